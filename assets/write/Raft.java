@@ -97,7 +97,7 @@ class Raft {
         var lines = new java.io.BufferedReader(new java.io.InputStreamReader(System.in, "UTF-8"));
         var out = new java.io.PrintStream(System.out, true, "UTF-8");
         for (String line; (line = lines.readLine()) != null; ) {
-            var asked = (Question) read(new Json(line).next(), Question.class);
+            var asked = (Question) Json.read(new Json(line).next(), Question.class);
             var name = asked.message != null ? asked.message.type : asked.timer != null ? asked.timer : asked.kind;
             var sent = switch (name) {
                 case "request_vote" -> onRequestVote(asked.me, asked.nodes, asked.state, asked.message);
@@ -108,88 +108,7 @@ class Raft {
                 case "heartbeat" -> onHeartbeatTimeout(asked.me, asked.nodes, asked.state);
                 default -> onClientRequest(asked.me, asked.nodes, asked.state, asked.command);
             };
-            out.println("{\"state\":" + write(asked.state) + ",\"sent\":" + write(sent) + "}");
+            out.println("{\"state\":" + Json.write(asked.state) + ",\"sent\":" + Json.write(sent) + "}");
         }
-    }
-
-    /** JSON, since a single file has no libraries. */
-    static class Json {
-        final String text;
-        int at = 0;
-
-        Json(String text) {
-            this.text = text;
-        }
-
-        boolean has(char sign) {
-            while (" ,:".indexOf(text.charAt(at)) >= 0) at++;
-            if (text.charAt(at) != sign) return false;
-            at++;
-            return true;
-        }
-
-        Object next() {
-            if (has('"')) {
-                var read = new StringBuilder();
-                for (; text.charAt(at) != '"'; at++) {
-                    if (text.charAt(at) != '\\') {
-                        read.append(text.charAt(at));
-                    } else if (text.charAt(++at) == 'u') {
-                        read.append((char) Integer.parseInt(text.substring(at + 1, at + 5), 16));
-                        at += 4;
-                    } else {
-                        read.append(text.charAt(at));
-                    }
-                }
-                at++;
-                return read.toString();
-            }
-            if (has('[')) {
-                var items = new ArrayList<Object>();
-                while (!has(']')) items.add(next());
-                return items;
-            }
-            if (has('{')) {
-                var fields = new TreeMap<String, Object>();
-                while (!has('}')) fields.put((String) next(), next());
-                return fields;
-            }
-            int start = at;
-            while (at < text.length() && Character.isLetterOrDigit(text.charAt(at))) at++;
-            var word = text.substring(start, at);
-            return word.equals("null") ? null : word.matches("\\d+") ? Long.valueOf(word) : (Object) word.equals("true");
-        }
-    }
-
-    static Object read(Object value, java.lang.reflect.Type type) throws Exception {
-        if (value instanceof List<?> list) {
-            var items = new ArrayList<Object>();
-            var of = ((java.lang.reflect.ParameterizedType) type).getActualTypeArguments()[0];
-            for (var item : list) items.add(read(item, of));
-            return items;
-        }
-        if (!(value instanceof Map<?, ?> map) || !(type instanceof Class<?> object)) return value;
-        var made = object.getDeclaredConstructor().newInstance();
-        for (var field : object.getDeclaredFields()) {
-            var read = read(map.get(field.getName()), field.getGenericType());
-            if (read != null) field.set(made, read);
-        }
-        return made;
-    }
-
-    static String write(Object value) throws Exception {
-        if (value == null || value instanceof Number || value instanceof Boolean) return String.valueOf(value);
-        if (value instanceof String text) return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
-        var parts = new ArrayList<String>();
-        if (value instanceof List<?> list) {
-            for (var item : list) parts.add(write(item));
-            return "[" + String.join(",", parts) + "]";
-        }
-        if (value instanceof Map<?, ?> map) {
-            for (var field : map.entrySet()) parts.add(write(field.getKey()) + ":" + write(field.getValue()));
-        } else {
-            for (var field : value.getClass().getDeclaredFields()) parts.add(write(field.getName()) + ":" + write(field.get(value)));
-        }
-        return "{" + String.join(",", parts) + "}";
     }
 }

@@ -28,13 +28,13 @@ struct Entry {
 #[derive(Clone, Debug, Default)]
 struct State {
     // A crash keeps these three.
-    current_term: u64, // 0 at first
+    current_term: u64,         // 0 at first
     voted_for: Option<String>, // in the current term
     log: Vec<Entry>,
     // After a crash these are as at first: a follower that knows of nothing that it is committed.
     role: String, // "follower", "candidate" or "leader"
     commit_index: u64,
-    votes_granted: Vec<String>, // a candidate's votes, with its own
+    votes_granted: Vec<String>,        // a candidate's votes, with its own
     next_index: BTreeMap<String, u64>, // a leader has both of these, for each other server
     match_index: BTreeMap<String, u64>,
 }
@@ -69,7 +69,12 @@ fn on_election_timeout(me: &str, nodes: &[String], state: &mut State) -> Vec<Mes
     Vec::new()
 }
 
-fn on_request_vote_response(me: &str, nodes: &[String], state: &mut State, message: &Message) -> Vec<Message> {
+fn on_request_vote_response(
+    me: &str,
+    nodes: &[String],
+    state: &mut State,
+    message: &Message,
+) -> Vec<Message> {
     Vec::new()
 }
 
@@ -81,7 +86,12 @@ fn on_client_request(me: &str, nodes: &[String], state: &mut State, command: &st
     Vec::new()
 }
 
-fn on_append_entries_response(me: &str, nodes: &[String], state: &mut State, message: &Message) -> Vec<Message> {
+fn on_append_entries_response(
+    me: &str,
+    nodes: &[String],
+    state: &mut State,
+    message: &Message,
+) -> Vec<Message> {
     Vec::new()
 }
 
@@ -89,7 +99,8 @@ fn on_append_entries_response(me: &str, nodes: &[String], state: &mut State, mes
 fn main() {
     for line in std::io::stdin().lines() {
         let asked = Value::parse(&line.unwrap());
-        let (me, nodes, mut state) = (String::read(asked.get("me")), Vec::read(asked.get("nodes")), State::read(asked.get("state")));
+        let (me, nodes, mut state) =
+            (String::read(asked.get("me")), Vec::read(asked.get("nodes")), State::read(asked.get("state")));
         let (message, command) = (Message::read(asked.get("message")), String::read(asked.get("command")));
         let (kind, timer) = (String::read(asked.get("kind")), String::read(asked.get("timer")));
         let sent = match (kind.as_str(), timer.as_str(), message.kind.as_str()) {
@@ -105,159 +116,7 @@ fn main() {
     }
 }
 
-/// JSON, since a single file has no crates.
-enum Value {
-    Null,
-    Flag(bool),
-    Number(u64),
-    Text(String),
-    List(Vec<Value>),
-    Object(Vec<(String, Value)>),
-}
-
-impl Value {
-    fn parse(text: &str) -> Value {
-        Value::next(&mut text.chars().peekable())
-    }
-
-    fn get(&self, name: &str) -> &Value {
-        let Value::Object(fields) = self else { return &Value::Null };
-        fields.iter().find(|(known, _)| known == name).map_or(&Value::Null, |(_, value)| value)
-    }
-
-    fn next(text: &mut std::iter::Peekable<std::str::Chars<'_>>) -> Value {
-        while text.next_if(|sign| sign.is_whitespace() || matches!(sign, ',' | ':')).is_some() {}
-        match text.next().unwrap() {
-            '"' => {
-                let mut read = String::new();
-                loop {
-                    match text.next().unwrap() {
-                        '"' => return Value::Text(read),
-                        '\\' => match text.next().unwrap() {
-                            'n' => read.push('\n'),
-                            't' => read.push('\t'),
-                            'u' => {
-                                let code: String = text.by_ref().take(4).collect();
-                                read.extend(char::from_u32(u32::from_str_radix(&code, 16).unwrap()));
-                            }
-                            sign => read.push(sign),
-                        },
-                        sign => read.push(sign),
-                    }
-                }
-            }
-            '[' => Value::List(Value::until(text, ']')),
-            '{' => {
-                let mut all = Value::until(text, '}').into_iter();
-                let mut fields = Vec::new();
-                while let (Some(Value::Text(name)), Some(value)) = (all.next(), all.next()) {
-                    fields.push((name, value));
-                }
-                Value::Object(fields)
-            }
-            first => {
-                let mut word = String::from(first);
-                while let Some(sign) = text.next_if(char::is_ascii_alphanumeric) {
-                    word.push(sign);
-                }
-                match word.as_str() {
-                    "null" => Value::Null,
-                    "true" | "false" => Value::Flag(word == "true"),
-                    _ => Value::Number(word.parse().unwrap()),
-                }
-            }
-        }
-    }
-
-    fn until(text: &mut std::iter::Peekable<std::str::Chars<'_>>, end: char) -> Vec<Value> {
-        let mut all = Vec::new();
-        loop {
-            while text.next_if(|sign| sign.is_whitespace() || matches!(sign, ',' | ':')).is_some() {}
-            if text.next_if_eq(&end).is_some() {
-                return all;
-            }
-            all.push(Value::next(text));
-        }
-    }
-}
-
-trait Json {
-    fn read(value: &Value) -> Self;
-    fn write(&self) -> String;
-}
-
-impl Json for bool {
-    fn read(value: &Value) -> bool {
-        matches!(value, Value::Flag(true))
-    }
-    fn write(&self) -> String {
-        self.to_string()
-    }
-}
-
-impl Json for u64 {
-    fn read(value: &Value) -> u64 {
-        if let Value::Number(number) = value { *number } else { 0 }
-    }
-    fn write(&self) -> String {
-        self.to_string()
-    }
-}
-
-impl Json for String {
-    fn read(value: &Value) -> String {
-        if let Value::Text(text) = value { text.clone() } else { String::new() }
-    }
-    fn write(&self) -> String {
-        format!("\"{}\"", self.replace('\\', "\\\\").replace('"', "\\\""))
-    }
-}
-
-impl<T: Json> Json for Option<T> {
-    fn read(value: &Value) -> Option<T> {
-        if let Value::Null = value { None } else { Some(T::read(value)) }
-    }
-    fn write(&self) -> String {
-        self.as_ref().map_or("null".into(), T::write)
-    }
-}
-
-impl<T: Json> Json for Vec<T> {
-    fn read(value: &Value) -> Vec<T> {
-        if let Value::List(items) = value { items.iter().map(T::read).collect() } else { Vec::new() }
-    }
-    fn write(&self) -> String {
-        format!("[{}]", self.iter().map(T::write).collect::<Vec<_>>().join(","))
-    }
-}
-
-impl Json for BTreeMap<String, u64> {
-    fn read(value: &Value) -> Self {
-        let Value::Object(fields) = value else { return BTreeMap::new() };
-        fields.iter().map(|(name, value)| (name.clone(), u64::read(value))).collect()
-    }
-    fn write(&self) -> String {
-        let fields = self.iter().map(|(name, number)| format!("{}:{number}", name.write()));
-        format!("{{{}}}", fields.collect::<Vec<_>>().join(","))
-    }
-}
-
-macro_rules! object {
-    ($object:ident $($name:literal $field:ident)*) => {
-        impl Json for $object {
-            fn read(value: &Value) -> $object {
-                $object { $($field: Json::read(value.get($name)),)* }
-            }
-            fn write(&self) -> String {
-                format!("{{{}}}", [$(format!("\"{}\":{}", $name, self.$field.write())),*].join(","))
-            }
-        }
-    };
-}
-
-object!(Entry "term" term "index" index "command" command);
-object!(State "current_term" current_term "voted_for" voted_for "log" log "role" role "commit_index" commit_index
-    "votes_granted" votes_granted "next_index" next_index "match_index" match_index);
-object!(Message "type" kind "from" from "to" to "term" term "last_log_index" last_log_index "last_log_term" last_log_term
-    "vote_granted" vote_granted "prev_log_index" prev_log_index "prev_log_term" prev_log_term "entries" entries
-    "leader_commit" leader_commit "success" success "match_index" match_index);
+object!(Entry: term index command);
+object!(State: current_term voted_for log role commit_index votes_granted next_index match_index);
+object!(Message: kind from to term last_log_index last_log_term vote_granted prev_log_index prev_log_term
+    entries leader_commit success match_index);

@@ -9,7 +9,7 @@ use crate::words::Words;
 use include_dir::{Dir, include_dir};
 use std::path::Path;
 
-/// One file per protocol and language.
+/// One file per protocol and language. A language may have a `common` file, which ends each of its templates.
 static BEGINNINGS: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/assets/write");
 
 /// Creates the file and prints the first steps. Existing files are not overwritten.
@@ -28,7 +28,12 @@ pub fn write(language: &str, protocol: &str, words: &Words) -> CommandResult {
     if Path::new(&file).symlink_metadata().is_ok() {
         return Err(Trouble::word("write.there", &file).with("command", language.command(protocol)).into());
     }
-    Whole::open(Path::new(&file))?.write(text, false)?;
+    let common = BEGINNINGS.get_file(format!("common.{}", language.ending));
+    let text = match common.and_then(|common| common.contents_utf8()) {
+        Some(common) => format!("{text}\n{common}"),
+        None => text.to_owned(),
+    };
+    Whole::open(Path::new(&file))?.write(&text, false)?;
     let said = Saying::plain(format!("write.{protocol}")).with("file", file);
     let said = said.with("command", language.command(protocol));
     report::print(words.say(&said) + "\n")

@@ -15,11 +15,21 @@ fn solution(file: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/trial").join(file)
 }
 
+/// The template of `synod write`, with the common part of its language if there is one.
+fn template(file: &str) -> String {
+    let own = Path::new(env!("CARGO_MANIFEST_DIR")).join("assets/write").join(file);
+    let common = own.with_file_name("common").with_extension(own.extension().unwrap());
+    let own = std::fs::read_to_string(own).unwrap();
+    match std::fs::read_to_string(common) {
+        Ok(common) => format!("{own}\n{common}"),
+        Err(_) => own,
+    }
+}
+
 /// Writes a right server into this folder, and adds the part that `synod write` provides.
 fn whole_solution(folder: &Path, file: &str) -> PathBuf {
-    let (path, template) = (folder.join(file), Path::new(env!("CARGO_MANIFEST_DIR")).join("assets/write"));
-    let [own, template] =
-        [solution(file), template.join(file)].map(|it| std::fs::read_to_string(it).unwrap());
+    let (path, template) = (folder.join(file), template(file));
+    let own = std::fs::read_to_string(solution(file)).unwrap();
     let whole = match own.split_once(PROVIDED).zip(template.split_once(PROVIDED)) {
         Some(((own, _), (template, provided))) => {
             // The first line says so, and has no place below the types.
@@ -38,7 +48,8 @@ fn whole_solution(folder: &Path, file: &str) -> PathBuf {
 
 /// The part of a template above its first empty function.
 fn types(template: &str) -> &str {
-    let first = ["on_request_vote(", "onRequestVote("].iter().find_map(|name| template.find(name)).unwrap();
+    let names = ["on_request_vote(", "onRequestVote(", "on_prepare(", "onPrepare("];
+    let first = names.iter().find_map(|name| template.find(name)).unwrap();
     &template[..template[..first].rfind("\n\n").unwrap() + 2]
 }
 
@@ -62,24 +73,30 @@ fn has(program: &str) -> bool {
     found
 }
 
-/// For each language: its program, its name, the command for a file, and the tested files.
-const LANGUAGES: [(&str, &str, &str, &[&str]); 5] = [
-    ("python3", "python", "python3 FILE", &["raft.py", "paxos.py", "two_phase_commit.py"]),
-    ("node", "javascript", "node FILE", &["raft.js"]),
-    ("go", "go", "go run FILE", &["raft.go"]),
-    ("rustc", "rust", "rustc -O FILE -o SERVER && SERVER", &["raft.rs"]),
-    ("java", "java", "java FILE", &["Raft.java"]),
+/// The protocols that have templates.
+const PROTOCOLS: [&str; 3] = ["raft", "paxos", "two-phase-commit"];
+
+/// For each language: its program, its name, a command for a file that starts quickly, and the file of each protocol.
+const LANGUAGES: [(&str, &str, &str, [&str; 3]); 5] = [
+    ("python3", "python", "python3 FILE", ["raft.py", "paxos.py", "two_phase_commit.py"]),
+    ("node", "javascript", "node FILE", ["raft.js", "paxos.js", "two_phase_commit.js"]),
+    ("go", "go", "go run FILE", ["raft.go", "paxos.go", "two_phase_commit.go"]),
+    ("rustc", "rust", "rustc FILE -o SERVER && SERVER", ["raft.rs", "paxos.rs", "two_phase_commit.rs"]),
+    ("java", "java", "java -XX:TieredStopAtLevel=1 FILE", ["Raft.java", "Paxos.java", "TwoPhaseCommit.java"]),
 ];
 
 #[test]
 fn right_servers_pass_in_each_language() {
     let folder = tempfile::tempdir().unwrap();
     for (needs, _, command, files) in LANGUAGES.iter().filter(|(needs, ..)| has(needs)) {
-        for file in *files {
+        // The search is the same for all languages, so one long one is enough.
+        let states = if *needs == "python3" { "8000" } else { "1000" };
+        for file in files {
             let server = folder.path().join(file.replace('.', "-"));
             let command = command.replace("FILE", whole_solution(folder.path(), file).to_str().unwrap());
-            let done = tried(&command.replace("SERVER", server.to_str().unwrap()), "8000");
-            assert_eq!(done.code, Some(0), "{needs}: {}{}", done.out, done.err);
+            let done = tried(&command.replace("SERVER", server.to_str().unwrap()), states);
+            assert_eq!(done.code, Some(0), "{file}: {}{}", done.out, done.err);
+            assert!(!done.out.contains("synod does this"), "{file}: {}", done.out);
             assert_tells(
                 &done.out,
                 &["✓  1", "✓  2", "a whole cluster: no promise is broken", "Not checked"],
@@ -91,17 +108,17 @@ fn right_servers_pass_in_each_language() {
 #[test]
 fn templates_run_and_pass_no_level() {
     for (_, language, command, files) in LANGUAGES.iter().filter(|(needs, ..)| has(needs)) {
-        for file in *files {
-            let protocol = file.split('.').next().unwrap().to_lowercase().replace('_', "-");
-            let (done, folder) = synod(&["write", language, &protocol], "");
+        for (&file, protocol) in files.iter().zip(PROTOCOLS) {
+            let (done, folder) = synod(&["write", language, protocol], "");
             assert_eq!(done.code, Some(0), "{}", done.err);
             assert_tells(&done.out, &[file, "synod try"]);
             let path = folder.path().join(file);
             let text = std::fs::read_to_string(&path).unwrap();
+            assert_eq!(text, template(file));
             // The file was edited.
             std::fs::write(&path, format!("{text}\n")).unwrap();
             let again =
-                run(&folder.path().join("state"), folder.path(), "en", &["write", language, &protocol], "");
+                run(&folder.path().join("state"), folder.path(), "en", &["write", language, protocol], "");
             assert_eq!((again.code, std::fs::read_to_string(&path).unwrap()), (Some(2), format!("{text}\n")));
             assert_tells(&again.err, &["is there already", "synod try"]);
             let server = folder.path().join("server");
