@@ -201,7 +201,7 @@ pub mod same_order;
 pub mod two_phase_commit;
 pub mod written;
 
-pub use written::{KnownPast, RecordedRun};
+pub use written::{KnownPast, RecordedRun, RecordedStep};
 
 /// The given fields of each server, each with its value and column. 0 for added values.
 pub type Given = Vec<(NodeId, Vec<(String, String, usize)>)>;

@@ -39,19 +39,26 @@ pub trait RecordedRun<P: Protocol>: Debug + Send + Sync {
     /// The step may include a received message.
     fn correct(&self, step: (u64, Option<&P::Message>), before: &P, node: &mut P, out: &mut Effects<P>);
     /// As above, with the states of the others and the past of the run.
-    fn correct_among(
-        &self,
-        step: (u64, Option<&P::Message>),
-        (before, past): (&P, &KnownPast<'_, P>),
-        node: &mut P,
-        out: &mut Effects<P>,
-    ) {
-        self.correct(step, before, node, out);
+    fn correct_among(&self, step: RecordedStep<'_, P>, node: &mut P, out: &mut Effects<P>) {
+        self.correct((step.number, step.got), step.before, node, out);
     }
     /// Whether enough is recorded to check this guarantee.
     fn can_judge(&self, guarantee: &str) -> bool {
         true
     }
+}
+
+/// A step of a recorded run.
+#[allow(missing_debug_implementations, reason = "the past cannot be printed")]
+#[non_exhaustive]
+pub struct RecordedStep<'a, P: Protocol> {
+    /// From 1.
+    pub number: u64,
+    /// The received message.
+    pub got: Option<&'a P::Message>,
+    /// The node before the step.
+    pub before: &'a P,
+    pub past: Option<&'a KnownPast<'a, P>>,
 }
 
 /// The other nodes and the past, for a step of a recorded run.
@@ -168,20 +175,42 @@ pub(crate) type DueField = (&'static Field, &'static [&'static str]);
 /// The fields of a message that must agree with the protocol's own message. `None` if the message is optional now.
 pub(crate) type DueMessage<P> = fn(&<P as Protocol>::Message) -> Option<&'static [&'static str]>;
 
-/// The reason why a step is wrong: a required message or value is missing or differs.
-pub(crate) fn differs<P: Protocol>(
-    (fields, due): (&[DueField], DueMessage<P>),
-    [is, right]: [&P; 2],
-    sent: &[(NodeId, P::Message)],
+/// The reason why a step is wrong if one of these fields differs.
+pub(crate) fn field_differs<P: Protocol>(
+    fields: &[DueField],
+    is: &P,
+    right: &P,
     out: &Effects<P>,
 ) -> Option<Reason> {
     for (field, rules) in fields {
         let [is, right] = [is, right].map(|node| field.whole().read(node));
         if is != right {
             let rule = followed(out).find(|rule| rules.contains(&rule.name)).or(followed(out).last())?;
-            return Some(wrong(out.node, rule, "field", (Name::Field(field), is, right), None));
+            return Some(wrong(out.node, rule, "field", Name::Field(field.name), is, right, None));
         }
     }
+    None
+}
+
+/// As above, for parts of the state by the names that the program knows.
+pub(crate) fn state_differs<P: Protocol>(
+    names: &[&'static str],
+    is: &P,
+    right: &P,
+    out: &Effects<P>,
+) -> Option<Reason> {
+    let [is, right] = [is, right].map(P::WRITTEN?.state);
+    let name = names.iter().find(|name| is[name] != right[name])?;
+    let [is, right] = [is, right].map(|state| Datum::from(state[name].to_string()));
+    Some(wrong(out.node, followed(out).last()?, "field", Name::Field(name), is, right, None))
+}
+
+/// The reason why a step is wrong if a required message is missing or differs.
+pub(crate) fn sent_differs<P: Protocol>(
+    due: DueMessage<P>,
+    sent: &[(NodeId, P::Message)],
+    out: &Effects<P>,
+) -> Option<Reason> {
     let mut rule = followed(out).next()?;
     for effect in &out.all {
         match effect {
@@ -191,8 +220,15 @@ pub(crate) fn differs<P: Protocol>(
                 let kind = message.kind();
                 let own = sent.iter().find(|(other, own)| other == to && own.kind() == kind);
                 let Some((_, own)) = own else {
-                    let nothing = (Name::Kind(kind), Datum::Nothing, Datum::Nothing);
-                    return Some(wrong(out.node, rule, "silent", nothing, Some(*to)));
+                    return Some(wrong(
+                        out.node,
+                        rule,
+                        "silent",
+                        Name::Kind(kind),
+                        Datum::Nothing,
+                        Datum::Nothing,
+                        Some(*to),
+                    ));
                 };
                 let (own, right) = (own.fields(), message.fields());
                 for (name, right) in right.into_iter().filter(|(name, _)| names.contains(name)) {
@@ -200,7 +236,7 @@ pub(crate) fn differs<P: Protocol>(
                     let is = is.unwrap_or(Datum::Nothing);
                     if is != right {
                         let mut reason =
-                            wrong(out.node, rule, "answers", (Name::Kind(kind), is, right), Some(*to));
+                            wrong(out.node, rule, "answers", Name::Kind(kind), is, right, Some(*to));
                         reason.with("field", name);
                         return Some(reason);
                     }
@@ -220,7 +256,7 @@ pub(crate) fn followed<P: Protocol>(out: &Effects<P>) -> impl Iterator<Item = &'
 }
 
 enum Name {
-    Field(&'static Field),
+    Field(&'static str),
     Kind(&'static MessageKind),
 }
 
@@ -228,12 +264,14 @@ fn wrong(
     node: NodeId,
     rule: &'static Rule,
     says: &'static str,
-    (name, is, right): (Name, Datum, Datum),
+    name: Name,
+    is: Datum,
+    right: Datum,
     to: Option<NodeId>,
 ) -> Reason {
     let mut reason = Reason::new(rule, node, None);
     match name {
-        Name::Field(field) => reason.with("field", field.name),
+        Name::Field(name) => reason.with("field", name),
         Name::Kind(kind) => reason.with("kind", kind.trace),
     };
     reason.with("is", is).with("right", right).with("to", to).broken_says(&RECORDED, says);

@@ -10,7 +10,7 @@ use crate::model::{
     Ledger, MessageId, NodeFacts, NodeId, NodeSet, Profile, Program, Rule, Timer, Told, Trouble, Verb,
     Violation,
 };
-use crate::protocol::{Effect, Effects, Input, KnownPast, Protocol, RecordedRun, World};
+use crate::protocol::{Effect, Effects, Input, KnownPast, Protocol, RecordedRun, RecordedStep, World};
 use siphasher::sip128::{Hasher128, SipHasher13};
 use std::cell::Cell;
 use std::hash::Hash;
@@ -98,6 +98,7 @@ impl<P: Protocol> Cluster<P> {
         for node in plants.iter().map(|(node, _)| *node).collect::<NodeSet>().iter() {
             cluster.judge_planted(node, world);
         }
+        cluster.watch();
         Ok(cluster)
     }
 
@@ -213,7 +214,8 @@ impl<P: Protocol> Cluster<P> {
         let nodes = &self.nodes;
         let past = KnownPast { node: &|id| &*nodes[id.place()].node, ledger: &self.ledger };
         let got = cause.map(|envelope| &envelope.body);
-        script.correct_among((self.step, got), (&before, &past), &mut node, &mut out);
+        let step = RecordedStep { number: self.step, got, before: &*before, past: Some(&past) };
+        script.correct_among(step, &mut node, &mut out);
         self.slot(id).node = node.into();
         out
     }

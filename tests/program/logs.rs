@@ -168,6 +168,28 @@ fn the_reason_of_a_stuck_cluster_is_reported() {
 }
 
 #[test]
+fn late_rejections_do_not_make_a_leader_stuck() {
+    let entries = r#"[{"term":1},{"term":1},{"term":1},{"term":1}]"#;
+    let writes = format!(
+        r#"{{"kind":"client_request","node":"0","states":{{"0":{{"log":{entries},"next_index":{{"1":5,"2":5}}}}}}}}"#
+    );
+    let rejects = |prev: u64| {
+        format!(
+            r#"{{"kind":"deliver","node":"1","message":{{"type":"append_entries","from":"0","to":"1","term":1,"prev_log_index":{prev},"prev_log_term":1,"entries":[],"leader_commit":0}},"states":{{"1":{{"current_term":1,"log":[]}}}}}}"#
+        )
+    };
+    let hears = r#"{"kind":"deliver","node":"0","message":{"type":"append_entries_response","from":"1","to":"0","term":1,"success":false},"states":{"0":{"next_index":{"1":4,"2":5}}}}"#;
+    let (old, new) = (rejects(4), rejects(3));
+    let backs_up_once = [STANDS, LEADS, &writes, &old, &old, &old, hears, hears, hears];
+    says(&backs_up_once, 0, "steps: 9");
+    says(
+        &[&backs_up_once[..], &[&new, hears, &new, hears, &new, hears]].concat(),
+        1,
+        "nextIndex for it stays 4",
+    );
+}
+
+#[test]
 fn reads_snapshots_and_other_events_of_scripts_are_judged_right() {
     let folder = tempfile::tempdir().unwrap();
     let synod = |arguments: &[&str]| run(&folder.path().join("state"), folder.path(), "en", arguments, "");
@@ -278,6 +300,56 @@ fn the_provided_files_write_valid_logs() {
     }
 }
 
+/// Builds the file for a library in Go with its driver, and judges some runs. Nothing is done unless the library is in
+/// `GOPATH`, where Debian's packages are.
+#[allow(clippy::print_stderr)]
+fn judged_library(name: &str, package: &str, driver: &str) -> Vec<String> {
+    let folder = tempfile::tempdir().unwrap();
+    let synod = |arguments: &[&str]| run(&folder.path().join("state"), folder.path(), "en", arguments, "");
+    let go = |arguments: &[&str]| {
+        let mut command = Command::new("go");
+        let path = std::env::var_os("GOPATH").unwrap_or_else(|| "/usr/share/gocode".into());
+        command.args(arguments).current_dir(folder.path()).env("GOPATH", path);
+        command.env("GO111MODULE", "off").env("CGO_ENABLED", "0").output().ok()
+    };
+    if !go(&["list", package]).is_some_and(|done| done.status.success()) {
+        eprintln!("{package}: not at hand, so nothing was tried with it");
+        return Vec::new();
+    }
+    for (file, text) in [("trace.go", synod(&["trace-lines", name]).out.as_str()), ("run.go", driver)] {
+        std::fs::write(folder.path().join(file), text.replace("go.etcd.io/raft/v3", package)).unwrap();
+    }
+    for arguments in [&["vet", "."][..], &["build", "-o", "run", "."]] {
+        let done = go(arguments).unwrap();
+        assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
+    }
+    let judged = (1..=6).map(|seed: u8| {
+        let program = folder.path().join("run");
+        let log = ran(program.to_str().unwrap(), &[&seed.to_string()], folder.path(), folder.path()).unwrap();
+        std::fs::write(folder.path().join("run.jsonl"), &log).unwrap();
+        let done = synod(&["judge", "--strict", "run.jsonl"]);
+        assert_eq!(done.code, Some(0), "run {seed}: {}{}", done.out, done.err);
+        log
+    });
+    judged.collect()
+}
+
+#[test]
+fn etcds_raft_is_right_with_snapshots_and_restarts() {
+    for log in judged_library("etcd", "go.etcd.io/etcd/raft", include_str!("lines/etcd_run.go")) {
+        assert!(log.contains("install_snapshot") && log.matches("restart").count() > 5);
+    }
+}
+
+#[test]
+fn hashicorps_raft_is_right_with_snapshots_and_restarts() {
+    for log in
+        judged_library("hashicorp", "github.com/hashicorp/raft", include_str!("lines/hashicorp_run.go"))
+    {
+        assert!(log.contains(r#""snapshot":{"index":1"#) && log.matches("restart").count() == 5);
+    }
+}
+
 #[path = "../../assets/judge/lines/trace.rs"]
 mod trace;
 
@@ -294,22 +366,4 @@ fn the_provided_file_for_rust_writes_valid_logs() {
     trace.line("deliver", "0", state("leader"), Some(yes), &[]);
     let done = judge(&[("run", String::from_utf8(written).unwrap())], &[]);
     assert!(done.code == Some(0) && done.out.contains("steps: 2"), "{}", done.out);
-}
-
-/// Reads and checks a log like `synod judge`: `JUDGED_LOG=run.jsonl cargo test --test program reads_the_log --
-/// --ignored --nocapture`.
-#[test]
-#[ignore = "it is for a log of one's own"]
-fn reads_the_log_named_in_the_environment() {
-    let Ok(name) = std::env::var("JUDGED_LOG") else { return };
-    let begun = std::time::Instant::now();
-    let (recording, _) = synod::progress::traces::open(&[name]).unwrap();
-    println!("read after {:?}", begun.elapsed());
-    let recording = std::sync::Arc::new(recording);
-    let mut cluster = synod::catalog::Setup::of_recording(recording.clone()).unwrap().start().unwrap();
-    let is_wrong = |recorded: &&synod::catalog::Recorded| {
-        !cluster.apply(&recorded.event, recorded.time).unwrap().is_right()
-    };
-    let wrong = recording.steps().iter().filter(is_wrong).count();
-    println!("steps that are wrong: {wrong}, after {:?}", begun.elapsed());
 }

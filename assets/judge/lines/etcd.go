@@ -1,15 +1,16 @@
 package main
 
 // This file writes what `synod judge` reads, for servers that run etcd's Raft through raft.RawNode. Copy it into your program, and
-// change the first line and the imports to your package and version (go.etcd.io/raft/v3, or go.etcd.io/etcd/raft before).
+// change the first line to your package. It fits versions 3.4 to 3.7; before 3.6 the imports are those of go.etcd.io/etcd/raft.
 //
 //	tracer := NewTracer(file, 1, 2, 3)                  // once, for the whole cluster
 //
 // Each time that the node has done something, handle all that is Ready, and gather the messages that it sends. Then:
 //
-//	tracer.Line("deliver", &m, sent, node.Status(), storage)            // after node.Step(m)
+//	tracer.Line("deliver", m, sent, node.Status(), storage)             // after node.Step(m)
 //	tracer.Line("timeout", nil, sent, node.Status(), storage)           // after node.Tick(), if it made something Ready
 //	tracer.Line("client_request", nil, sent, node.Status(), storage)    // after node.Propose(data)
+//	tracer.Line("compact", nil, sent, node.Status(), storage)           // after storage.Compact(index)
 //	tracer.Line("restart", nil, sent, node.Status(), storage)           // after raft.NewRawNode
 //
 // Its heartbeats are a message of their own; they are written as AppendEntries without entries, behind what they commit.
@@ -21,11 +22,35 @@ import (
 	"sync"
 	"time"
 
-	"go.etcd.io/etcd/raft"
-	pb "go.etcd.io/etcd/raft/raftpb"
+	"go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
 )
 
 type fields map[string]interface{}
+
+// The library's own types have values up to version 3.6, and pointers since 3.7. Their JSON is the same.
+type plainEntry struct {
+	Index, Term uint64
+	Data        []byte
+}
+
+type plainMessage struct {
+	Type                                   pb.MessageType
+	From, To, Term, LogTerm, Index, Commit uint64
+	Reject                                 bool
+	Entries                                []plainEntry
+	Snapshot                               struct{ Metadata plainEntry }
+}
+
+func convert(from, to interface{}) {
+	text, err := json.Marshal(from)
+	if err == nil {
+		err = json.Unmarshal(text, to)
+	}
+	if err != nil {
+		panic(err)
+	}
+}
 
 // Tracer writes the lines of all servers, one after the other.
 type Tracer struct {
@@ -40,13 +65,17 @@ func NewTracer(out io.Writer, servers ...uint64) *Tracer {
 }
 
 // Line tells what a server got, what it has sent, and what it is now.
-func (t *Tracer) Line(kind string, got *pb.Message, sent []pb.Message, now raft.Status, log raft.Storage) {
+func (t *Tracer) Line(kind string, got, sent interface{}, now raft.Status, log raft.Storage) {
 	line := fields{"time": float64(time.Now().UnixNano()) / 1e6, "kind": kind, "node": now.ID}
 	if got != nil {
-		line["message"] = message(*got, log)
+		var m plainMessage
+		convert(got, &m)
+		line["message"] = message(m, log)
 	}
+	var messages []plainMessage
+	convert(sent, &messages)
 	all := []fields{}
-	for _, m := range sent {
+	for _, m := range messages {
 		if said := message(m, log); said != nil {
 			all = append(all, said)
 		}
@@ -69,15 +98,18 @@ func state(now raft.Status, log raft.Storage) fields {
 	first, _ := log.FirstIndex()
 	last, _ := log.LastIndex()
 	term, _ := log.Term(first - 1)
-	entries := []pb.Entry{}
+	var entries []plainEntry
 	if last >= first {
-		entries, _ = log.Entries(first, last+1, ^uint64(0))
+		stored, _ := log.Entries(first, last+1, ^uint64(0))
+		convert(stored, &entries)
 	}
+	var hard struct{ Term, Vote, Commit uint64 }
+	convert(now.HardState, &hard)
 	all := fields{
-		"role": role, "current_term": now.Term, "voted_for": now.Vote, "commit_index": now.Commit,
+		"role": role, "current_term": hard.Term, "voted_for": hard.Vote, "commit_index": hard.Commit,
 		"snapshot": fields{"index": first - 1, "term": term}, "log": written(entries),
 	}
-	if now.Vote == 0 {
+	if hard.Vote == 0 {
 		all["voted_for"] = nil
 	}
 	if now.RaftState == raft.StateLeader {
@@ -90,7 +122,7 @@ func state(now raft.Status, log raft.Storage) fields {
 	return all
 }
 
-func written(entries []pb.Entry) []fields {
+func written(entries []plainEntry) []fields {
 	all := []fields{}
 	for _, entry := range entries {
 		all = append(all, fields{"index": entry.Index, "term": entry.Term, "command": string(entry.Data)})
@@ -99,7 +131,7 @@ func written(entries []pb.Entry) []fields {
 }
 
 // A message by the names of the paper.
-func message(m pb.Message, log raft.Storage) fields {
+func message(m plainMessage, log raft.Storage) fields {
 	said := fields{"from": m.From, "to": m.To, "term": m.Term}
 	switch m.Type {
 	case pb.MsgVote:
@@ -110,8 +142,11 @@ func message(m pb.Message, log raft.Storage) fields {
 		said["type"], said["prev_log_index"], said["prev_log_term"] = "append_entries", m.Index, m.LogTerm
 		said["entries"], said["leader_commit"] = written(m.Entries), m.Commit
 	case pb.MsgHeartbeat:
-		term, _ := log.Term(m.Commit)
-		said["type"], said["prev_log_index"], said["prev_log_term"] = "append_entries", m.Commit, term
+		said["type"], said["prev_log_index"], said["prev_log_term"] = "append_entries", 0, 0
+		// The term is unknown if a snapshot has replaced the entry.
+		if term, err := log.Term(m.Commit); err == nil && term > 0 {
+			said["prev_log_index"], said["prev_log_term"] = m.Commit, term
+		}
 		said["entries"], said["leader_commit"] = []fields{}, m.Commit
 	case pb.MsgAppResp:
 		said["type"], said["success"], said["match_index"] = "append_entries_response", !m.Reject, m.Index

@@ -4,11 +4,11 @@ package main
 // line to your package, and give raft.NewRaft the hooks in place of what you have:
 //
 //	tracer := NewTracer(file, "a", "b", "c")                           // once, for the whole cluster
-//	hooks := tracer.Server("a", yourFSM, yourLogStore, yourStableStore)
-//	raft.NewRaft(config, hooks, hooks, hooks, snapshots, transport)
+//	hooks := tracer.Server("a", yourFSM, yourLogStore, yourStableStore, yourSnapshotStore)
+//	raft.NewRaft(config, hooks, hooks, hooks, hooks, transport)
 //
-// They see what a server writes to its disk, and what it applies: its terms, its votes, its log, and what is committed. So these are judged,
-// and messages are not.
+// They see what a server writes to its disk, and what it applies: its terms, its votes, its log, its snapshots, and what is committed.
+// So these are judged, and messages are not.
 
 import (
 	"encoding/json"
@@ -33,29 +33,43 @@ func NewTracer(out io.Writer, servers ...string) *Tracer {
 	return tracer
 }
 
-// Hooks stand between a server and its state machine, its log and its disk.
+// Hooks stand between a server and its state machine, its log, its disk and its snapshots.
 type Hooks struct {
 	raft.FSM
 	raft.LogStore
 	raft.StableStore
+	raft.SnapshotStore
 	tracer *Tracer
 	name   string
+	// The library stores entries, applies them and makes snapshots in three goroutines.
+	mu       sync.Mutex
+	snapshot raft.SnapshotMeta
+	commit   uint64
 }
 
-func (t *Tracer) Server(name string, fsm raft.FSM, log raft.LogStore, disk raft.StableStore) *Hooks {
-	hooks := &Hooks{fsm, log, disk, t, name}
-	term, _ := disk.GetUint64([]byte("CurrentTerm"))
-	first, _ := log.FirstIndex()
-	last, _ := log.LastIndex()
-	entries := []*raft.Log{}
-	for index := first; index > 0 && index <= last; index++ {
-		entry := new(raft.Log)
-		if log.GetLog(index, entry) == nil {
-			entries = append(entries, entry)
-		}
+func (t *Tracer) Server(name string, fsm raft.FSM, log raft.LogStore, disk raft.StableStore, snapshots raft.SnapshotStore) *Hooks {
+	hooks := &Hooks{FSM: fsm, LogStore: log, StableStore: disk, SnapshotStore: snapshots, tracer: t, name: name}
+	if newestFirst, _ := snapshots.List(); len(newestFirst) > 0 {
+		hooks.snapshot, hooks.commit = *newestFirst[0], newestFirst[0].Index
 	}
-	hooks.line("restart", fields{"current_term": term, "voted_for": hooks.vote(term), "log": written(entries), "commit_index": 0})
+	state := hooks.stored()
+	term, _ := disk.GetUint64([]byte("CurrentTerm"))
+	state["current_term"], state["voted_for"] = term, hooks.vote(term)
+	hooks.line("restart", state)
 	return hooks
+}
+
+// The snapshot, and the entries behind it.
+func (h *Hooks) stored() fields {
+	entries := []*raft.Log{}
+	for index := h.snapshot.Index + 1; ; index++ {
+		entry := new(raft.Log)
+		if h.LogStore.GetLog(index, entry) != nil {
+			break
+		}
+		entries = append(entries, entry)
+	}
+	return fields{"snapshot": fields{"index": h.snapshot.Index, "term": h.snapshot.Term}, "log": written(entries), "commit_index": h.commit}
 }
 
 func (h *Hooks) line(kind string, state fields) {
@@ -87,7 +101,7 @@ func written(entries []*raft.Log) []fields {
 func (h *Hooks) SetUint64(key []byte, value uint64) error {
 	err := h.StableStore.SetUint64(key, value)
 	if string(key) == "CurrentTerm" {
-		h.line("", fields{"current_term": value, "voted_for": nil})
+		h.line("", fields{"current_term": value, "voted_for": h.vote(value)})
 	}
 	return err
 }
@@ -107,23 +121,54 @@ func (h *Hooks) StoreLog(entry *raft.Log) error {
 }
 
 func (h *Hooks) StoreLogs(entries []*raft.Log) error {
+	h.mu.Lock()
+	defer h.mu.Unlock()
 	err := h.LogStore.StoreLogs(entries)
 	h.line("", fields{"log_from": entries[0].Index, "log": written(entries)})
 	return err
 }
 
-// A range at the end is deleted because it conflicts; one at the start has been replaced by a snapshot.
 func (h *Hooks) DeleteRange(from, to uint64) error {
-	last, _ := h.LogStore.LastIndex()
+	h.mu.Lock()
+	defer h.mu.Unlock()
 	err := h.LogStore.DeleteRange(from, to)
-	if to >= last {
-		h.line("", fields{"log_from": from, "log": []fields{}})
-	}
+	h.line("", h.stored())
 	return err
 }
 
 func (h *Hooks) Apply(entry *raft.Log) interface{} {
 	result := h.FSM.Apply(entry)
-	h.line("", fields{"commit_index": entry.Index, "last_applied": entry.Index})
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if entry.Index > h.commit {
+		h.commit = entry.Index
+		h.line("", fields{"commit_index": entry.Index, "last_applied": entry.Index})
+	}
 	return result
+}
+
+// A snapshot counts when its sink is closed, whether the server has made or received it.
+type tracedSink struct {
+	raft.SnapshotSink
+	hooks *Hooks
+	meta  raft.SnapshotMeta
+}
+
+func (h *Hooks) Create(version raft.SnapshotVersion, index, term uint64, members raft.Configuration, since uint64, transport raft.Transport) (raft.SnapshotSink, error) {
+	sink, err := h.SnapshotStore.Create(version, index, term, members, since, transport)
+	return tracedSink{sink, h, raft.SnapshotMeta{Index: index, Term: term}}, err
+}
+
+func (s tracedSink) Close() error {
+	h := s.hooks
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	err := s.SnapshotSink.Close()
+	if err == nil && s.meta.Index > h.snapshot.Index {
+		if h.snapshot = s.meta; s.meta.Index > h.commit {
+			h.commit = s.meta.Index
+		}
+		h.line("", h.stored())
+	}
+	return err
 }

@@ -14,35 +14,41 @@ log has term, index and command. A message has type (request_vote, request_vote_
 to, term and the fields of Figure 2. `python trace.py` writes an example.
 """
 
+from __future__ import annotations
+
 import json
 import sys
 import threading
 import time
+from collections.abc import Iterable
+from typing import Any, TextIO
 
 
 class Trace:
-    def __init__(self, file, nodes):
+    def __init__(self, file: str | TextIO, nodes: list[Any]) -> None:
         self.lock = threading.Lock()
-        self.file = open(file, "w", encoding="utf-8") if isinstance(file, str) else file
+        self.file = open(file, "w", encoding="utf-8") if isinstance(file, str) else file  # noqa: SIM115 (open until the end)
         self.write({"schema": "consensus-trace/1", "protocol": "raft", "nodes": nodes})
 
-    def __call__(self, kind, node, state, message=None, sent=()):
+    def __call__(
+        self, kind: str, node: Any, state: dict[str, Any], message: dict[str, Any] | None = None, sent: Iterable[dict[str, Any]] = ()
+    ) -> None:
         self.write({
             "time": time.time() * 1000, "kind": kind, "node": node, "message": message, "sent": list(sent),
             "states": {str(node): state},
         })
 
-    def write(self, line):
+    def write(self, line: dict[str, Any]) -> None:
         with self.lock:
             self.file.write(json.dumps(line) + "\n")
             self.file.flush()
 
 
-def example():
+def example() -> None:
     trace = Trace(sys.stdout, nodes=[0, 1, 2])
 
-    def state(role, vote, log=(), commit=0):
-        return {"role": role, "current_term": 1, "voted_for": vote, "log": list(log), "commit_index": commit}
+    def state(role: str, vote: int, log: Iterable[dict[str, Any]] = ()) -> dict[str, Any]:
+        return {"role": role, "current_term": 1, "voted_for": vote, "log": list(log), "commit_index": 0}
 
     ask = {"type": "request_vote", "from": 0, "to": 1, "term": 1, "last_log_index": 0, "last_log_term": 0}
     yes = {"type": "request_vote_response", "from": 1, "to": 0, "term": 1, "vote_granted": True}

@@ -30,7 +30,7 @@ pub fn table(folder: &Path, json: bool, options: &JudgeOptions, words: &Words) -
             let files = if test.is_dir() { entries(&test)? } else { vec![test.clone()] };
             let files: Vec<String> = files.iter().map(|file| file.display().to_string()).collect();
             if !files.is_empty() {
-                rows.push(row((&student, &test), folder, &files, options, words));
+                rows.push(row(&student, &test, folder, &files, options, words));
             }
         }
     }
@@ -64,7 +64,8 @@ fn name(path: &Path) -> String {
 }
 
 fn row(
-    (student, test): (&Path, &Path),
+    student: &Path,
+    test: &Path,
     folder: &Path,
     files: &[String],
     options: &JudgeOptions,

@@ -1,9 +1,8 @@
 //! A program that replaces a Paxos node, or only its acceptor.
 
-use super::fields::{ACCEPTED_BALLOT, ACCEPTED_VALUE, DECIDED, PROMISED, PROMISES, PROPOSER};
 use super::{Disk, Message, Out, Paxos, Phase, Proposal, Proposer, RETRY};
 use crate::model::{Ballot, Datum, Done, NodeId, NodeSet, Ticket, Trouble};
-use crate::protocol::written::{self, AnswerFields, DueField, WrittenServer};
+use crate::protocol::written::{self, AnswerFields, WrittenServer};
 use crate::protocol::{Effect, RecordedRun};
 use serde_json::{Value, json};
 
@@ -138,9 +137,15 @@ impl RecordedRun<Paxos> for WrittenPaxos {
             .into_iter()
             .collect();
         let is_old = matches!(got, Some(Message::Accepted(ballot, _)) if !before.asks_with(*ballot));
-        let fields = due_fields([before, node, &right], got, is_old);
-        let due = if is_old { |_: &Message| None } else { due };
-        let wrong = written::differs((&fields, due), [node, &right], &self.sent, out);
+        // The paper promises only to a higher ballot, so a repeated request needs no answer.
+        let is_repeated =
+            matches!(got, Some(Message::Prepare(ballot)) if before.disk.promised == Some(*ballot));
+        let promises = self.sent.iter().any(|(_, message)| matches!(message, Message::Promise(..)));
+        let due = if is_old || is_repeated && !promises { |_: &Message| None } else { due };
+        // Acceptances of an old ballot may be ignored.
+        let right = if is_old && node.decided == before.decided { before } else { &right };
+        let wrong = written::state_differs(&due_fields(right), node, right, out);
+        let wrong = wrong.or_else(|| written::sent_differs(due, &self.sent, out));
         let asks = |paxos: &Paxos| {
             paxos.proposer.as_ref().filter(|own| own.phase != Phase::Done).map(|own| own.ballot)
         };
@@ -166,19 +171,16 @@ impl RecordedRun<Paxos> for WrittenPaxos {
     }
 }
 
-/// Fields in which the paper leaves no choice. Accepting may raise the promise, acceptances of an old ballot may be
-/// forgotten, and a node that knows the outcome may stop.
-fn due_fields([before, is, right]: [&Paxos; 3], got: Option<&Message>, is_old: bool) -> Vec<DueField> {
-    let mut fields: Vec<DueField> = vec![(&ACCEPTED_BALLOT, &[]), (&ACCEPTED_VALUE, &[])];
-    let accepts = matches!(got, Some(Message::Propose(..)));
-    fields.extend((!accepts || is.disk.promised != before.disk.promised).then_some((&PROMISED, &[][..])));
-    if !is_old {
-        fields.push((&DECIDED, &[]));
-    }
+/// The parts of the state that must be as the protocol has them. A node that knows the outcome may stop. Accepting
+/// must raise the promise: an acceptor that compares only with its promise would otherwise replace a proposal by an
+/// older one.
+fn due_fields(right: &Paxos) -> Vec<&'static str> {
+    let mut fields = vec!["accepted_ballot", "accepted_value", "promised", "decided"];
     if right.decided.is_none() {
-        fields.push((&PROPOSER, &[]));
-        let gathers = right.proposer.as_ref().is_some_and(|own| own.phase == Phase::Prepare);
-        fields.extend(gathers.then_some((&PROMISES, &[][..])));
+        fields.extend(["proposer", "acceptances"]);
+        if right.proposer.as_ref().is_some_and(|own| own.phase == Phase::Prepare) {
+            fields.extend(["promises", "reported_ballot", "reported_value"]);
+        }
     }
     fields
 }

@@ -9,7 +9,7 @@ use super::message::{Message, ServedRequests};
 use super::{Disk, ELECTION, HEARTBEAT, Out, Raft, Role};
 use crate::model::rule::{DOUBTED, EXPECTED};
 use crate::model::{Event, Log, MAX_NODES, MessageId, NodeId, NodeSet, PerNode, Store};
-use crate::protocol::{Effect, KnownPast, RecordedRun};
+use crate::protocol::{Effect, RecordedRun, RecordedStep};
 use std::borrow::Cow;
 use std::sync::Arc;
 
@@ -270,18 +270,12 @@ impl RecordedRun<Raft> for Recording {
         first.inspect(|(_, state)| node.become_recorded(state, out)).is_some()
     }
 
-    fn correct(&self, step: (u64, Option<&Message>), before: &Raft, node: &mut Raft, out: &mut Out) {
-        self.make_recorded(step, (before, None), node, out);
+    fn correct(&self, (number, got): (u64, Option<&Message>), before: &Raft, node: &mut Raft, out: &mut Out) {
+        self.make_recorded(RecordedStep { number, got, before, past: None }, node, out);
     }
 
-    fn correct_among(
-        &self,
-        step: (u64, Option<&Message>),
-        (before, past): (&Raft, &KnownPast<'_, Raft>),
-        node: &mut Raft,
-        out: &mut Out,
-    ) {
-        self.make_recorded(step, (before, Some(past)), node, out);
+    fn correct_among(&self, step: RecordedStep<'_, Raft>, node: &mut Raft, out: &mut Out) {
+        self.make_recorded(step, node, out);
     }
 
     /// Unknown entries may differ from those of others.
@@ -292,15 +286,9 @@ impl RecordedRun<Raft> for Recording {
 }
 
 impl Recording {
-    fn make_recorded(
-        &self,
-        (step, got): (u64, Option<&Message>),
-        (before, past): (&Raft, Option<&KnownPast<'_, Raft>>),
-        node: &mut Raft,
-        out: &mut Out,
-    ) {
-        let number = step as usize;
-        let Some(recorded) = self.steps.get(number - 1) else { return };
+    fn make_recorded(&self, step: RecordedStep<'_, Raft>, node: &mut Raft, out: &mut Out) {
+        let RecordedStep { number, before, past, .. } = step;
+        let Some(recorded) = self.steps.get(number as usize - 1) else { return };
         let send = |out: &mut Out| {
             recorded.sent.iter().for_each(|(to, message)| out.send(*to, message.clone()));
         };
@@ -318,10 +306,9 @@ impl Recording {
             }
         });
         let missing = |case: &compare::Case<'_>, found: &compare::Differs| gap::missing(case, found, past?);
-        let judged = (self, number);
         let wrong = match recorded.is_given {
             true => None,
-            false => compare::compare(judged, (recorded, state.as_deref(), got), before, node, out, &missing),
+            false => compare::compare(self, step, state.as_deref(), node, out, &missing),
         };
         let is_doubted = wrong.as_ref().is_some_and(|reason| reason.broken == Some(&DOUBTED));
         if is_doubted && !recorded.lacks.is_empty() {

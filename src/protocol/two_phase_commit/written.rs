@@ -1,10 +1,9 @@
 //! A program that replaces a participant or the coordinator.
 
 use super::coordinator::{OpenTransaction, done, ticket};
-use super::fields::{AMOUNT, LOCKED, OPEN, TRANSACTIONS, YES};
 use super::{Disk, Fate, INQUIRE, Message, Out, PATIENCE, Says, Server, message};
 use crate::model::{Datum, NodeId, NodeSet, Trouble, text::number};
-use crate::protocol::written::{self, AnswerFields, DueField, WrittenServer};
+use crate::protocol::written::{self, AnswerFields, WrittenServer};
 use crate::protocol::{Effect, RecordedRun};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
@@ -110,7 +109,8 @@ impl RecordedRun<Server> for WrittenTransactions {
             (*number, OpenTransaction { command, participants: *participants, yes: *yes, since })
         };
         node.open = self.open.iter().map(opened).collect();
-        let wrong = written::differs((DUE, due), [node, &right], &self.sent, out);
+        let wrong = written::state_differs(DUE, node, &right, out);
+        let wrong = wrong.or_else(|| written::sent_differs(due, &self.sent, out));
         out.all.retain(|effect| match effect {
             Effect::Because(_) => true,
             Effect::Take(ticket) => node.disk.fates.contains_key(&ticket.index),
@@ -140,7 +140,7 @@ impl RecordedRun<Server> for WrittenTransactions {
     }
 }
 
-const DUE: &[DueField] = &[(&AMOUNT, &[]), (&LOCKED, &[]), (&TRANSACTIONS, &[]), (&OPEN, &[]), (&YES, &[])];
+const DUE: &[&str] = &["balance", "prepared", "transactions", "open"];
 
 /// Confirmations are optional.
 fn due(message: &Message) -> Option<&'static [&'static str]> {

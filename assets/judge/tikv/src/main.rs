@@ -1,4 +1,4 @@
-//! The crate `raft` of tikv, driven as its documentation says, while servers crash, links are cut, and messages are lost;
+//! The crate `raft` of tikv, driven as its documentation says, while servers crash and make snapshots, links are cut, and messages are lost;
 //! with `late` they are copied and overtake each other too. It prints what `synod judge` reads:
 //!
 //! ```text
@@ -8,11 +8,12 @@
 //!
 //! Where it differs from the paper on purpose: its heartbeats are a message of their own, which say no more than an
 //! AppendEntries without entries behind what they commit; and a server takes over a commit index that it finds in a vote or
-//! in a refusal, for which such a step is printed without its message.
+//! in a refusal, for which such a step is printed without its message. With `late`, a refusal that was overtaken can take
+//! nextIndex below matchIndex, which only costs time: `synod judge --allow back-up` goes on behind that.
 
 use raft::eraftpb::{Entry, Message, MessageType};
 use raft::storage::MemStorage;
-use raft::{Config, RawNode, StateRole};
+use raft::{Config, RawNode, SnapshotStatus, StateRole};
 use serde_json::{Value, json};
 
 type Server = Option<RawNode<MemStorage>>;
@@ -45,8 +46,8 @@ fn entry(entry: &Entry) -> Value {
     json!({"term": entry.term, "index": entry.index, "command": command})
 }
 
-/// A message by the names of the paper.
-fn message(id: u64, message: &Message, sender: &RawNode<MemStorage>) -> Option<Value> {
+/// A message by the names of the paper, as this server sees it.
+fn message(id: u64, message: &Message, server: &RawNode<MemStorage>) -> Option<Value> {
     let Message { term, index, log_term, commit, reject, .. } = *message;
     let mut said = match message.get_msg_type() {
         MessageType::MsgRequestVote => {
@@ -59,10 +60,18 @@ fn message(id: u64, message: &Message, sender: &RawNode<MemStorage>) -> Option<V
             "type": "append_entries", "prev_log_index": index, "prev_log_term": log_term, "leader_commit": commit,
             "entries": message.entries.iter().map(entry).collect::<Vec<_>>(),
         }),
-        MessageType::MsgHeartbeat => json!({
-            "type": "append_entries", "prev_log_index": commit, "leader_commit": commit, "entries": [],
-            "prev_log_term": sender.raft.raft_log.term(commit).unwrap_or(0),
-        }),
+        MessageType::MsgHeartbeat => {
+            // The term is unknown if a snapshot has replaced the entry.
+            let term = server.raft.raft_log.term(commit).unwrap_or(0);
+            json!({
+                "type": "append_entries", "leader_commit": commit, "entries": [],
+                "prev_log_index": if term > 0 { commit } else { 0 }, "prev_log_term": term,
+            })
+        }
+        MessageType::MsgSnapshot => {
+            let last = message.get_snapshot().get_metadata();
+            json!({"type": "install_snapshot", "last_included_index": last.index, "last_included_term": last.term})
+        }
         MessageType::MsgAppendResponse => {
             json!({"type": "append_entries_response", "success": !reject, "match_index": index})
         }
@@ -88,7 +97,7 @@ fn state(server: &RawNode<MemStorage>) -> Value {
     let vote = (raft.vote > 0).then(|| name(raft.vote));
     let mut state = json!({
         "up": true, "role": role, "current_term": raft.term, "voted_for": vote, "log": log,
-        "commit_index": raft.raft_log.committed,
+        "commit_index": raft.raft_log.committed, "snapshot": {"index": raft.raft_log.first_index() - 1},
     });
     if raft.state == StateRole::Leader {
         let of = |number: fn(&raft::Progress) -> u64| -> Value {
@@ -106,6 +115,9 @@ fn settle(server: &mut RawNode<MemStorage>, disk: &MemStorage) -> Vec<Message> {
     while server.has_ready() {
         let mut ready = server.ready();
         sent.extend(ready.take_messages());
+        if !ready.snapshot().is_empty() {
+            disk.wl().apply_snapshot(ready.snapshot().clone()).expect("it is newer than the log");
+        }
         disk.wl().append(ready.entries()).expect("entries follow each other");
         if let Some(hard) = ready.hs() {
             disk.wl().set_hardstate(hard.clone());
@@ -173,13 +185,15 @@ impl Run {
         let (id, said) = if copies { self.flying[chosen].clone() } else { self.flying.remove(chosen) };
         let is_cut = [said.from, said.to].contains(&self.alone) || self.draw(20) == 0;
         let place = said.to as usize - 1;
+        if said.get_msg_type() == MessageType::MsgSnapshot
+            && (is_cut || self.servers[place].is_none())
+            && let Some(sender) = &mut self.servers[said.from as usize - 1]
+        {
+            sender.report_snapshot(said.to, SnapshotStatus::Failure);
+        }
         let (Some(server), false) = (&mut self.servers[place], is_cut) else { return };
         let told = server.raft.raft_log.committed;
-        let sender = start(9, &MemStorage::new_with_conf_state((vec![9], vec![])));
-        let mut line = json!({"kind": "deliver", "message": message(id, &said, &sender)});
-        if said.get_msg_type() == MessageType::MsgHeartbeat {
-            line["message"]["prev_log_term"] = json!(server.raft.raft_log.term(said.commit).unwrap_or(0));
-        }
+        let mut line = json!({"kind": "deliver", "message": message(id, &said, server)});
         // What comes too late for a leader that is gone is refused with an error.
         let _ = server.step(said.clone());
         let votes = [MessageType::MsgRequestVote, MessageType::MsgRequestVoteResponse];
@@ -211,6 +225,11 @@ impl Run {
                 }
             }
             61..=130 => self.tick(place),
+            131..=135 => {
+                let Some(server) = &self.servers[place] else { return };
+                self.disks[place].wl().compact(server.raft.raft_log.applied).expect("it has applied no more than it has");
+                self.print(place, json!({"kind": "compact"}));
+            }
             _ => self.deliver(),
         }
     }

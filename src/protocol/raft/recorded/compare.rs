@@ -8,7 +8,7 @@ use crate::model::rule::{DOUBTED, RECORDED};
 use crate::model::{Datum, Event, Log, NodeId, Reason, Rule};
 use crate::protocol::raft::message::{Append, AppendReply, Message, Vote};
 use crate::protocol::raft::{ELECTION, Out, Raft, Role, rules};
-use crate::protocol::written::followed;
+use crate::protocol::written::{RecordedStep, followed};
 use crate::protocol::{Effect, Message as _};
 
 /// A difference: its sentence, and the rule to cite if the step followed none from these rows of the card.
@@ -27,7 +27,8 @@ pub(super) struct Differs {
 impl Differs {
     fn new(
         says: &'static str,
-        (is, right): (impl Into<Datum>, impl Into<Datum>),
+        is: impl Into<Datum>,
+        right: impl Into<Datum>,
         rows: &'static [&'static str],
         rule: &'static Rule,
     ) -> Option<Differs> {
@@ -46,7 +47,7 @@ impl Differs {
         let entry = |log: &Log| log.slice(index - 1, log.last_index().min(index));
         let deletes = index > is.last_index() && before.term_at(index) == right.term_at(index);
         let says = if deletes { "deletes" } else { "log" };
-        let differs = Differs::new(says, (entry(is), entry(right)), rows, rule)?;
+        let differs = Differs::new(says, entry(is), entry(right), rows, rule)?;
         Some(Differs { index, ..differs })
     }
 }
@@ -67,13 +68,14 @@ pub(super) struct Case<'a> {
 /// Why a step is wrong: the violated rule with both values. `right` is the server after the right step. If a missing
 /// line could explain the difference, the reason names that line.
 pub(super) fn compare(
-    (recording, number): (&Recording, usize),
-    (step, state, got): (&Recorded, Option<&RecordedState>, Option<&Message>),
-    before: &Raft,
+    recording: &Recording,
+    RecordedStep { number, got, before, .. }: RecordedStep<'_, Raft>,
+    state: Option<&RecordedState>,
     right: &mut Raft,
     out: &mut Out,
     missing: &dyn Fn(&Case<'_>, &Differs) -> Option<&'static str>,
 ) -> Option<Reason> {
+    let (number, step) = (number as usize, &recording.steps[number as usize - 1]);
     let is_told = state.is_some();
     // The state has been unknown since a missing line.
     if !is_told && (step.boots() || before.made.is_unsure) {
@@ -174,11 +176,11 @@ impl Case<'_> {
         let (term, vote) = (right.disk.current_term, right.disk.voted_for);
         if state.term != term {
             let rule = if self.step.boots() { &rules::RESTART } else { &rules::NEWER_TERM };
-            return Differs::new("term", (state.term, term), TERM_ROWS, rule);
+            return Differs::new("term", state.term, term, TERM_ROWS, rule);
         }
         let is_old = state.vote.is_some() && state.vote == before.disk.voted_for;
         if state.vote != vote && is_old && before.disk.current_term < term {
-            return Differs::new("vote", (state.vote, vote), &["newer-term"], &rules::NEWER_TERM);
+            return Differs::new("vote", state.vote, vote, &["newer-term"], &rules::NEWER_TERM);
         }
         // Without logs, it is unknown which one is newer.
         let by_log = !self.has_logs() && matches!(self.got, Some(Message::Vote(_)));
@@ -187,14 +189,19 @@ impl Case<'_> {
         // A vote stays the same during a term.
         let had = before.disk.voted_for.is_some() && before.disk.current_term == term;
         if state.vote != vote && !by_log && (had || self.step.boots() || state.vote.is_some() || !may_wait) {
-            return Differs::new("vote", (state.vote, vote), VOTE_ROWS, &rules::ONE_VOTE);
+            return Differs::new("vote", state.vote, vote, VOTE_ROWS, &rules::ONE_VOTE);
         }
         // A candidate may give up early.
         let gives_up = state.role == Role::Follower && before.disk.current_term == term;
         let leads_later = right.role == Role::Leader && state.role == before.role;
         if state.role != right.role && !gives_up && !leads_later {
-            let names = (state.role.name(), right.role.name());
-            return Differs::new("role", names, ROLE_ROWS, &rules::MAJORITY_OF_VOTES);
+            return Differs::new(
+                "role",
+                state.role.name(),
+                right.role.name(),
+                ROLE_ROWS,
+                &rules::MAJORITY_OF_VOTES,
+            );
         }
         if !self.has_logs() {
             return None;
@@ -245,9 +252,9 @@ impl Case<'_> {
             return None;
         }
         if self.state.role == Role::Leader && self.state.log.term_at(is) == Some(self.state.term) {
-            return Differs::new("commit", (is, right), &["on-majority"], &rules::COMMIT_BY_MAJORITY);
+            return Differs::new("commit", is, right, &["on-majority"], &rules::COMMIT_BY_MAJORITY);
         }
-        Differs::new("commit", (is, right), COMMIT_ROWS, &rules::FOLLOW_COMMIT)
+        Differs::new("commit", is, right, COMMIT_ROWS, &rules::FOLLOW_COMMIT)
     }
 
     /// Checks a step without recorded input: only the transition between two states.
@@ -255,13 +262,13 @@ impl Case<'_> {
         let Case { before, state, .. } = *self;
         let (term, vote) = (before.disk.current_term, before.disk.voted_for);
         if state.term < term {
-            return Differs::new("term", (state.term, term), &[], &rules::NEWER_TERM);
+            return Differs::new("term", state.term, term, &[], &rules::NEWER_TERM);
         }
         if state.term == term && vote.is_some() && state.vote != vote {
-            return Differs::new("vote", (state.vote, vote), &[], &rules::ONE_VOTE);
+            return Differs::new("vote", state.vote, vote, &[], &rules::ONE_VOTE);
         }
         if state.role != Role::Follower && state.vote.is_some_and(|vote| vote != before.id) {
-            return Differs::new("vote", (state.vote, before.id), &[], &rules::ELECTION_TIMEOUT);
+            return Differs::new("vote", state.vote, before.id, &[], &rules::ELECTION_TIMEOUT);
         }
         let led = before.role == Role::Leader && state.role == Role::Leader && state.term == term;
         if led && let Some(differs) = self.leads_log() {
@@ -272,13 +279,13 @@ impl Case<'_> {
             let before = &before.disk.log;
             return Differs::log(&state.log, before, before, &[], &rules::DELETE_CONFLICT);
         }
-        let commits = (state.commit, before.commit_index);
-        if commits.0 < commits.1 {
-            return Differs::new("commit", commits, &[], &rules::FOLLOW_COMMIT);
+        let (is, was) = (state.commit, before.commit_index);
+        if is < was {
+            return Differs::new("commit", is, was, &[], &rules::FOLLOW_COMMIT);
         }
-        let rises = led && commits.0 > commits.1;
+        let rises = led && is > was;
         if rises && state.log.term_at(state.commit).is_some_and(|own| own < term) {
-            return Differs::new("commit", commits, &["own-term"], &rules::COMMIT_OWN_TERM);
+            return Differs::new("commit", is, was, &["own-term"], &rules::COMMIT_OWN_TERM);
         }
         let counts = self.recording.has_messages || state.known[1].is_some();
         if rises && counts { self.commit() } else { None }
@@ -289,16 +296,16 @@ impl Case<'_> {
         let Case { state, step, .. } = *self;
         let (last, has_commits) = (state.log.last_index(), self.recording.lacks.has_commit());
         if state.commit > last && self.has_logs() {
-            return Differs::new("beyond", (state.commit, last), &[], &rules::FOLLOW_COMMIT);
+            return Differs::new("beyond", state.commit, last, &[], &rules::FOLLOW_COMMIT);
         }
         let leads = state.role == Role::Leader;
         let commits = if leads { &rules::COMMIT_BY_MAJORITY } else { &rules::FOLLOW_COMMIT };
         if step.applied != u64::MAX && step.applied > state.commit && has_commits {
-            return Differs::new("applies", (step.applied, state.commit), &[], commits);
+            return Differs::new("applies", step.applied, state.commit, &[], commits);
         }
         let committed = state.commit.max(self.before.commit_index);
         if step.snapshot > committed && has_commits && !step.boots() {
-            return Differs::new("compacts", (step.snapshot, committed), &[], &rules::COMPACT);
+            return Differs::new("compacts", step.snapshot, committed, &[], &rules::COMPACT);
         }
         let restarts = |effect: &Effect<Raft>| matches!(effect, Effect::Arm(timer) if **timer == ELECTION);
         let may = !self.step.is_whole
@@ -307,7 +314,7 @@ impl Case<'_> {
             || self.out.all.iter().any(restarts);
         if let Some(due) = self.step.due.filter(|_| !may) {
             let left = due.saturating_sub(self.out.world.now);
-            return Differs::new("timer", (left, Datum::Nothing), &[], &rules::ELECTION_TIMEOUT);
+            return Differs::new("timer", left, Datum::Nothing, &[], &rules::ELECTION_TIMEOUT);
         }
         self.follows()
     }
@@ -326,12 +333,12 @@ impl Case<'_> {
         let is = matched.unwrap_or(new);
         if self.step.is_whole && !(old..=new.max(old)).contains(&is) {
             let (says, right) = if is < old { ("match-falls", old) } else { ("match-rises", new) };
-            let differs = Differs::new(says, (is, right), NEXT_ROWS, &rules::MATCH);
+            let differs = Differs::new(says, is, right, NEXT_ROWS, &rules::MATCH);
             return differs.map(|differs| Differs { peer: Some(peer), ..differs });
         }
         let may = [before.next_index.get(peer), right.next_index.get(peer)];
         let next = next.filter(|next| *next <= is && !may.contains(next))?;
-        Differs::new("next", (next, is), NEXT_ROWS, &rules::BACK_UP)
+        Differs::new("next", next, is, NEXT_ROWS, &rules::BACK_UP)
     }
 
     /// Checks sent messages: they must agree with the state, and answers must be right.
@@ -346,20 +353,22 @@ impl Case<'_> {
                 let (index, term) = (gone.last_index(), gone.last_term());
                 let holds = index <= self.state.commit && log.term_at(index) == Some(term);
                 let is = format!("last_included_index {index}, last_included_term {term}");
-                (!holds).then(|| Differs::new("sends", (is, *to), &[], &rules::SEND_SNAPSHOT)).flatten()
+                (!holds).then(|| Differs::new("sends", is, *to, &[], &rules::SEND_SNAPSHOT)).flatten()
             }
             Message::Append(append) => {
                 let log = &self.state.log;
                 let (prev, last) = (append.prev_log_index(), append.entries.last_index());
                 let holds = |index| log.term_at(index) == append.entries.term_at(index);
-                let holds = log.term_at(prev) == Some(append.prev_log_term) && (prev + 1..=last).all(holds);
+                let has_entries = (prev + 1..=last).all(holds);
+                let holds = log.term_at(prev) == Some(append.prev_log_term) && has_entries;
                 let leads = self.state.role == Role::Leader && append.term == self.state.term;
                 if leads && holds && append.leader_commit <= self.state.commit {
                     return None;
                 }
-                let said = message.fields().into_iter().filter(|(name, _)| *name != "entries");
+                let said =
+                    message.fields().into_iter().filter(|(name, _)| *name != "entries" || !has_entries);
                 let said: Vec<String> = said.map(|(name, value)| format!("{name} {value}")).collect();
-                Differs::new("sends", (said.join(", "), *to), &[], &rules::HEARTBEAT)
+                Differs::new("sends", said.join(", "), *to, &[], &rules::HEARTBEAT)
             }
             _ => None,
         })
@@ -380,7 +389,7 @@ impl Case<'_> {
         let is_kept = self.state.vote == Some(to);
         let differs = right.map_or(is && !is_kept, |right| is != right && (is || is_kept));
         let says = if is { "yes" } else { "no" };
-        differs.then(|| Differs::new(says, (to, self.state.vote), VOTE_ROWS, &rules::ONE_VOTE)).flatten()
+        differs.then(|| Differs::new(says, to, self.state.vote, VOTE_ROWS, &rules::ONE_VOTE)).flatten()
     }
 
     fn answers_append(&self, to: NodeId, is: &AppendReply) -> Option<Differs> {
@@ -390,11 +399,11 @@ impl Case<'_> {
         })?;
         if is.success != right.success {
             let says = if is.success { "takes" } else { "declines" };
-            return Differs::new(says, (to, self.state.log.last_index()), LOG_ROWS, &rules::ENTRY_MISSING);
+            return Differs::new(says, to, self.state.log.last_index(), LOG_ROWS, &rules::ENTRY_MISSING);
         }
         let most = right.match_index.max(self.state.commit);
         if is.match_index > most && !self.step.guesses {
-            return Differs::new("match", (is.match_index, most), LOG_ROWS, &rules::APPEND_ENTRIES);
+            return Differs::new("match", is.match_index, most, LOG_ROWS, &rules::APPEND_ENTRIES);
         }
         None
     }
@@ -405,6 +414,6 @@ impl Case<'_> {
         let is = format!("{}: {}:{}", vote.term, vote.last_log_term, vote.last_log_index);
         let right = format!("{}: {}:{}", self.state.term, log.last_term(), log.last_index());
         let differs = is != right || self.state.role == Role::Follower;
-        differs.then(|| Differs::new("asks", (is, right), &[], &rules::ELECTION_TIMEOUT)).flatten()
+        differs.then(|| Differs::new("asks", is, right, &[], &rules::ELECTION_TIMEOUT)).flatten()
     }
 }

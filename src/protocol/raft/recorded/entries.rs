@@ -40,7 +40,8 @@ impl LastEntries {
     pub(super) fn read(
         &mut self,
         old: &Log,
-        (place, list): (ListPlace, &str),
+        place: ListPlace,
+        list: &str,
         names: &mut SeenNames,
         begin: &mut dyn FnMut(u64, Option<u64>) -> Log,
     ) -> Result<Log, Trouble> {

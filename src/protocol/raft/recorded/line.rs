@@ -172,6 +172,7 @@ impl<'a> Said<'a> {
             .hash(&mut hasher);
         (self.prev_log_index, self.last_log_index, self.match_index).hash(&mut hasher);
         (self.prev_log_term, self.last_log_term, self.leader_commit).hash(&mut hasher);
+        (self.last_included_index, self.last_included_term).hash(&mut hasher);
         self.entries.as_ref().map_or(0, Vec::len).hash(&mut hasher);
         hasher.finish()
     }

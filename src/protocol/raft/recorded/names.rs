@@ -85,7 +85,7 @@ const MOST_REFUSED: usize = 20;
 
 impl SeenNames {
     pub(super) fn look(&mut self, row: &Row<'_>, servers: &[String]) {
-        self.note(STEP, (row.seen, row.odd), &row.unknown);
+        self.note(STEP, row.seen, row.odd, &row.unknown);
         let kind = row.kind();
         if !kind.is_empty() && !is_known(kind) {
             self.wonder("error.record-kind", kind);
@@ -98,7 +98,7 @@ impl SeenNames {
             let is_server = |name: &JsonText<'_>| servers.iter().any(|known| known == name.text());
             let is_between = || is_server(said.sender()) && is_server(&said.to);
             match kind_of(kind) {
-                Some(part) => self.note(part, (said.seen, said.odd), &said.unknown),
+                Some(part) => self.note(part, said.seen, said.odd, &said.unknown),
                 // Requests and answers of clients are not checked.
                 None if !is_between() || is_beyond(kind) => {}
                 None => self.wonder("error.record-type", kind),
@@ -109,14 +109,14 @@ impl SeenNames {
     }
 
     pub(super) fn state(&mut self, was: &Was<'_>) {
-        self.note(STATE, (was.seen, was.odd), &was.unknown);
+        self.note(STATE, was.seen, was.odd, &was.unknown);
     }
 
     pub(super) fn entries(&mut self, items: &[Item<'_>]) {
-        items.iter().for_each(|item| self.note(ENTRY, (item.seen, item.odd), &item.unknown));
+        items.iter().for_each(|item| self.note(ENTRY, item.seen, item.odd, &item.unknown));
     }
 
-    fn note(&mut self, part: usize, (seen, odd): (u32, u32), unknown: &[JsonText<'_>]) {
+    fn note(&mut self, part: usize, seen: u32, odd: u32, unknown: &[JsonText<'_>]) {
         self.seen[part] |= seen;
         for name in unknown {
             self.fields.entry((part, name.text().into())).or_insert(self.place);

@@ -171,12 +171,12 @@ impl TraceReader {
             return Ok(());
         }
         if was.is_some() || row.sent.iter().flatten().next().is_some() || !kind.is_empty() {
-            self.step(place, own, (kind, was), row)?;
+            self.step(place, own, kind, was, row)?;
         }
         for (name, was) in states() {
             let other = self.node(name)?;
             if other != own {
-                self.step(place, other, ("", Some(was)), &Row::default())?;
+                self.step(place, other, "", Some(was), &Row::default())?;
             }
         }
         Ok(())
@@ -241,7 +241,8 @@ impl TraceReader {
         &mut self,
         place: FileLine,
         own: NodeId,
-        (kind, was): (&str, Option<&Was<'_>>),
+        kind: &str,
+        was: Option<&Was<'_>>,
         row: &Row<'_>,
     ) -> Result<(), Trouble> {
         let installed = row.message.as_ref().and_then(|said| self.index(said.last_included_index));

@@ -45,7 +45,7 @@ impl TraceReader {
         let log = if has(LOG) {
             let from = self.index(was.log_from).filter(|_| has(LOG_FROM));
             let place = ListPlace { from, snapshot: (snapshot, term), shift: self.shift };
-            self.log(own, (place, was.log.map_or("[]", RawValue::get)))?
+            self.log(own, place, was.log.map_or("[]", RawValue::get))?
         } else {
             self.servers[own.place()].state.log.clone()
         };
@@ -58,8 +58,8 @@ impl TraceReader {
         };
         let votes = was.votes_granted.as_ref();
         let votes = votes.map(|names| self.nodes(names)).transpose()?;
-        let next = self.numbers(own, (&was.next_index, has(NEXT_INDEX)))?;
-        let matched = self.numbers(own, (&was.match_index, has(MATCH_INDEX)))?;
+        let next = self.numbers(own, &was.next_index, has(NEXT_INDEX))?;
+        let matched = self.numbers(own, &was.match_index, has(MATCH_INDEX))?;
         let term = was.current_term.get().map_or(old.term, |term| term.max(0) as u64);
         let state = RecordedState {
             role,
@@ -81,7 +81,8 @@ impl TraceReader {
     fn numbers(
         &self,
         own: NodeId,
-        (numbers, is_there): (&ServerNumbers<'_>, bool),
+        numbers: &ServerNumbers<'_>,
+        is_there: bool,
     ) -> Result<Option<Box<PerNode>>, Trouble> {
         if !is_there || numbers.by_name.is_empty() && numbers.by_place.is_empty() {
             return Ok(None);
@@ -98,7 +99,7 @@ impl TraceReader {
         Ok(Some(Box::new(all)))
     }
 
-    fn log(&mut self, own: NodeId, list: (ListPlace, &str)) -> Result<Log, Trouble> {
+    fn log(&mut self, own: NodeId, place: ListPlace, list: &str) -> Result<Log, Trouble> {
         let mut written = std::mem::take(&mut self.servers[own.place()].written);
         let old = self.servers[own.place()].state.log.clone();
         let (servers, mut is_unknown) = (&self.servers, false);
@@ -108,7 +109,7 @@ impl TraceReader {
             is_unknown |= !is_known;
             log
         };
-        let log = written.read(&old, list, &mut self.names, &mut begin);
+        let log = written.read(&old, place, list, &mut self.names, &mut begin);
         self.recording.has_unknown |= is_unknown;
         self.servers[own.place()].written = written;
         log

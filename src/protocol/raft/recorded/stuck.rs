@@ -7,6 +7,7 @@
 use super::gap::stands;
 use super::{Recorded, Recording};
 use crate::model::{AnyEnvelope, Datum, Event, Ledger, NodeFacts, NodeId, NodeSet, Reason, Rule};
+use crate::protocol::raft::message::Message;
 use crate::protocol::raft::{Raft, Role, rules, terms};
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -62,6 +63,27 @@ struct WaitedSince {
     answered: NodeSet,
 }
 
+/// What has happened between a leader and a follower that lacks entries, in one term.
+#[derive(Clone, Copy, Debug, Default)]
+struct Repair {
+    term: u64,
+    /// Whether the leader has ever lowered `next_index`.
+    has_backed_up: bool,
+    /// The last entry of the newest snapshot that it has sent.
+    snapshot: u64,
+    /// The `prev_log_index` that the follower has rejected last, and how often in a row.
+    rejected: u64,
+    times: u64,
+}
+
+impl Repair {
+    /// Whether rejections may be late answers to messages from before the leader went back to `next`.
+    fn may_be_late(&self, next: u64) -> bool {
+        let is_repeated = self.rejected + 1 == next && self.times > 1;
+        self.snapshot + 1 >= next || self.has_backed_up && self.times > 0 && !is_repeated
+    }
+}
+
 /// A step of the recorded cluster.
 pub(crate) struct JudgedStep<'a> {
     pub number: u64,
@@ -75,9 +97,21 @@ pub(crate) struct JudgedStep<'a> {
     pub ledger: &'a Ledger,
 }
 
+impl JudgedStep<'_> {
+    fn before(&self) -> &Raft {
+        self.change.0.of()
+    }
+
+    fn after(&self) -> &Raft {
+        self.change.1.of()
+    }
+}
+
 #[derive(Debug, Default)]
 pub(crate) struct Watch {
     waits: BTreeMap<(NodeId, Wait), WaitedSince>,
+    /// By leader and follower.
+    repairs: BTreeMap<(NodeId, NodeId), Repair>,
     /// For each server: the term, the last message of its leader, the number of messages and the total time between
     /// them.
     heard: BTreeMap<NodeId, (u64, u64, u64, u64)>,
@@ -89,7 +123,7 @@ pub(crate) struct Watch {
 impl Watch {
     pub fn look(&mut self, recording: &Recording, step: &JudgedStep<'_>) {
         let recorded = &recording.steps[step.number as usize - 1];
-        let (before, after) = (step.change.0.of::<Raft>(), step.change.1.of::<Raft>());
+        let (before, after) = (step.before(), step.after());
         self.read(recorded, after, step);
         if recorded.is_dead {
             return;
@@ -99,9 +133,22 @@ impl Watch {
         if !self.found.is_empty() {
             self.found.retain(|found| !found.is_over(after));
         }
+        for (to, message) in &recorded.sent {
+            if let Message::Install(install) = message {
+                self.repair(after.id, *to, install.term).snapshot = install.snapshot.gone.last_index();
+            }
+        }
+        if let Some(letter) =
+            step.letter.filter(|_| follows(&rules::ENTRY_MISSING) || follows(&rules::ENTRY_DIFFERS))
+            && let Some(Datum::Number(prev)) = letter.field("prev_log_index")
+        {
+            let repair = self.repair(letter.from(), after.id, after.term());
+            (repair.rejected, repair.times) =
+                (prev, if repair.rejected == prev { repair.times + 1 } else { 1 });
+        }
         let next = recorded.state.as_ref().is_some_and(|state| state.known[0].is_some());
         if let Some(from) = from.filter(|_| next && follows(&rules::BACK_UP)) {
-            self.refused(from, (before, after), step);
+            self.refused(from, step);
         }
         // Missing parts may have changed in a missing line.
         let tells = recorded.state.is_some() && recorded.lacks.has_commit();
@@ -114,20 +161,21 @@ impl Watch {
         if tells && after.role == Role::Follower && follows(&rules::FOLLOW_COMMIT) {
             let waits = after.commit_index == before.commit_index;
             let index = after.commit_index;
-            let since = self.wait((after, Wait::Follow), index, step);
+            let since = self.wait(Wait::Follow, index, step);
             if waits && since.rounds >= TOLD {
-                self.find(&rules::FOLLOW_COMMIT, "judge.stuck-follow", (after, Wait::Follow), since, step);
+                self.find(&rules::FOLLOW_COMMIT, "judge.stuck-follow", Wait::Follow, since, step);
             }
         }
-        self.count_votes(from, (before, after), step);
+        self.count_votes(from, step);
         if recording.is_real {
-            self.time_timer((before, after), step);
+            self.time_timer(step);
         }
     }
 
     /// With a real clock, an election timer must not run out sooner after a message of the leader than the leader sends
     /// the next one. Otherwise the message has not reset the timer (§5.2).
-    fn time_timer(&mut self, (before, after): (&Raft, &Raft), step: &JudgedStep<'_>) {
+    fn time_timer(&mut self, step: &JudgedStep<'_>) {
+        let (before, after) = (step.before(), step.after());
         let (node, term) = (after.id, after.term());
         let hears = step.letter.is_some_and(|letter| letter.kind().trace == "append_entries");
         let (of, last, count, all) = self.heard.get(&node).copied().unwrap_or_default();
@@ -151,7 +199,8 @@ impl Watch {
     }
 
     /// Records another confirmation of a wait.
-    fn wait(&mut self, (node, wait): (&Raft, Wait), index: u64, step: &JudgedStep<'_>) -> WaitedSince {
+    fn wait(&mut self, wait: Wait, index: u64, step: &JudgedStep<'_>) -> WaitedSince {
+        let node = step.after();
         let (term, answered) = (node.term(), NodeSet::default());
         let fresh = WaitedSince { term, index, step: step.number, time: step.time, rounds: 0, answered };
         let since = self.waits.entry((node.id, wait)).or_insert(fresh);
@@ -166,10 +215,11 @@ impl Watch {
         &mut self,
         rule: &'static Rule,
         says: &'static str,
-        (node, wait): (&Raft, Wait),
+        wait: Wait,
         since: WaitedSince,
         step: &JudgedStep<'_>,
     ) {
+        let node = step.after();
         if self.found.iter().any(|found| found.node == node.id && found.wait == Some(wait)) {
             return;
         }
@@ -182,10 +232,21 @@ impl Watch {
         self.found.push(Finding { rule, says, node, values, since, step, wait });
     }
 
+    fn repair(&mut self, leader: NodeId, follower: NodeId, term: u64) -> &mut Repair {
+        let repair = self.repairs.entry((leader, follower)).or_default();
+        if repair.term != term {
+            *repair = Repair { term, ..Repair::default() };
+        }
+        repair
+    }
+
     /// A follower rejects entries because it lacks the one before them: the leader must go back (§5.3).
-    fn refused(&mut self, from: NodeId, (before, after): (&Raft, &Raft), step: &JudgedStep<'_>) {
+    fn refused(&mut self, from: NodeId, step: &JudgedStep<'_>) {
+        let (before, after) = (step.before(), step.after());
         let next = after.next_index.get(from);
-        if next <= 1 || before.next_index.get(from) != next {
+        let repair = self.repair(after.id, from, after.term());
+        repair.has_backed_up |= next < before.next_index.get(from);
+        if next <= 1 || before.next_index.get(from) != next || repair.may_be_late(next) {
             return;
         }
         let peer = (step.node)(from);
@@ -193,7 +254,7 @@ impl Watch {
         if peer.of::<Raft>().disk.log.common(&after.disk.log) >= next - 1 {
             return;
         }
-        let wait = (after, Wait::Next(from));
+        let wait = Wait::Next(from);
         let since = self.wait(wait, next, step);
         if since.rounds > 1 {
             self.find(&rules::BACK_UP, "judge.stuck-next", wait, since, step);
@@ -209,7 +270,7 @@ impl Watch {
         let old = old.filter(|old| old.term == leader.term() && old.index > leader.commit_index);
         let Some(mut since) = old else {
             self.waits.remove(&key);
-            self.wait((leader, Wait::Commit), index, step);
+            self.wait(Wait::Commit, index, step);
             return;
         };
         if let Some(from) = from
@@ -238,18 +299,19 @@ impl Watch {
     fn judge_commit(&mut self, leader: &Raft, since: WaitedSince, step: &JudgedStep<'_>) {
         let enough = if step.time > since.time { 3 } else { 2 };
         if since.rounds >= enough && leader.commit_index < since.index {
-            self.find(&rules::COMMIT_BY_MAJORITY, "judge.stuck-commit", (leader, Wait::Commit), since, step);
+            self.find(&rules::COMMIT_BY_MAJORITY, "judge.stuck-commit", Wait::Commit, since, step);
         }
     }
 
     /// A candidate with the votes of a majority starts another election.
-    fn count_votes(&mut self, from: Option<NodeId>, (before, after): (&Raft, &Raft), step: &JudgedStep<'_>) {
+    fn count_votes(&mut self, from: Option<NodeId>, step: &JudgedStep<'_>) {
+        let (before, after) = (step.before(), step.after());
         let key = (after.id, Wait::Lead);
         if after.role == Role::Candidate
             && let Some(from) = from.filter(|_| votes(step, after.term()))
         {
             let old = self.waits.get(&key).copied().filter(|old| old.term == after.term());
-            let mut since = old.unwrap_or_else(|| self.wait((after, Wait::Lead), 0, step));
+            let mut since = old.unwrap_or_else(|| self.wait(Wait::Lead, 0, step));
             since.answered.insert(from);
             self.waits.insert(key, since);
         }
@@ -259,7 +321,7 @@ impl Watch {
         if let Some(since) =
             waited.filter(|since| since.term == before.term() && since.answered.len() + 1 >= quorum)
         {
-            self.find(&rules::MAJORITY_OF_VOTES, "judge.stuck-lead", (after, Wait::Lead), since, step);
+            self.find(&rules::MAJORITY_OF_VOTES, "judge.stuck-lead", Wait::Lead, since, step);
         }
     }
 

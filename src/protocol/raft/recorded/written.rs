@@ -8,7 +8,7 @@ use crate::model::{Log, NodeId, Reason, Trouble};
 use crate::protocol::raft::fields::{COMMIT, LOG, MATCH, NEXT, ROLE, TERM, VOTE, VOTES};
 use crate::protocol::raft::message::Message;
 use crate::protocol::raft::{Disk, Out, Raft, Role, rules};
-use crate::protocol::written::{self, DueField, WrittenServer};
+use crate::protocol::written::{self, DueField, RecordedStep, WrittenServer};
 use crate::protocol::{Effect, RecordedRun};
 use serde_json::{Value, json};
 
@@ -71,7 +71,14 @@ impl RecordedRun<Raft> for WrittenStep {
             return;
         };
         let right = node.clone();
-        let judged = compare((&self.record, 1), (step, Some(state), got), before, node, out, &|_, _| None);
+        let judged = compare(
+            &self.record,
+            RecordedStep { number: 1, got, before, past: None },
+            Some(state),
+            node,
+            out,
+            &|_, _| None,
+        );
         let mut own = Out::new(out.node, None, out.world);
         // It has executed what it says, and its clients hear of that.
         (node.applied, node.store) = (before.applied.clone(), before.store.clone());
@@ -120,16 +127,21 @@ fn lacks([before, is, right]: [&Raft; 3], sent: &[(NodeId, Message)], out: &Out)
     let mut fields = [ALWAYS, of_role].concat();
     let leads = |raft: &Raft| raft.role == Role::Leader;
     fields.extend((leads(right) && right.last_index() > before.last_index()).then_some(WRITES));
-    // After a rejection, earlier entries are sent. The paper leaves open how many steps back.
+    // After a rejection, earlier entries are sent. The paper leaves open how many steps back, and a leader may count
+    // them as sent at once (dissertation §10.2.2).
     let may_be = |peer: NodeId| {
         let [was, next, must] = [before, is, right].map(|raft| raft.next_index.get(peer));
         let backs_up = leads(before) && must < was;
-        next > is.match_index.get(peer) && next <= is.last_index() + 1 && !(backs_up && next >= was)
+        let is_earlier = |(to, message): &(NodeId, Message)| {
+            *to == peer && matches!(message, Message::Append(append) if append.prev_log_index() + 1 < was)
+        };
+        let stays = backs_up && next >= was && !sent.iter().any(is_earlier);
+        next > is.match_index.get(peer) && next <= is.last_index() + 1 && !stays
     };
     fields.extend((leads(right) && !right.peers().all(may_be)).then_some(NEXT_INDEX));
     let beats = written::followed(out).any(|rule| rule.name == rules::HEARTBEAT.name);
     let due = if beats || leads(right) && !leads(before) { due_from_all } else { due };
-    written::differs((&fields, due), [is, right], sent, out)
+    written::field_differs(&fields, is, right, out).or_else(|| written::sent_differs(due, sent, out))
 }
 
 /// What a server must answer, and say when it asks for votes.
