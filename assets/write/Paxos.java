@@ -28,7 +28,7 @@ class Paxos {
     /** What a server keeps. What is not there yet is null. */
     static class State {
         // An acceptor needs only these three. A crash keeps them.
-        Ballot promised;
+        Ballot promised; // the highest that you have promised or accepted
         Ballot accepted_ballot;
         String accepted_value;
         // The rest is for the proposer. A crash forgets it, but for highest_round.

@@ -71,6 +71,7 @@ class TwoPhaseCommit {
     }
 
     // Then write the coordinator, too. Until you do, synod has its own: null leaves a step to it.
+    // It is n1. Clients may ask the others, too: those do nothing.
 
     /** A client asks for a transaction with this number, such as "n2-=30 n3+=30". It may ask a participant, too. */
     static List<Message> onClientRequest(String me, List<String> nodes, State state, String command, long number) {

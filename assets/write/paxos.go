@@ -43,7 +43,7 @@ type Proposer struct {
 // State is what a server keeps.
 type State struct {
 	// An acceptor needs only these three. A crash keeps them.
-	Promised       Ballot  `json:"promised"`
+	Promised       Ballot  `json:"promised"` // the highest that you have promised or accepted
 	AcceptedBallot Ballot  `json:"accepted_ballot"`
 	AcceptedValue  *string `json:"accepted_value"`
 	// The rest is for the proposer. A crash forgets it, but for HighestRound.

@@ -24,7 +24,7 @@
 /**
  * What a server keeps. An acceptor needs only the first three. A crash keeps the first four.
  * @typedef {object} State
- * @property {Ballot | null} promised
+ * @property {Ballot | null} promised  the highest that you have promised or accepted
  * @property {Ballot | null} accepted_ballot
  * @property {string | null} accepted_value
  * @property {number} highest_round  the highest round that you have seen; a new ballot has the next one

@@ -27,7 +27,7 @@ class Ballot(TypedDict):
 
 class State(TypedDict):
     # A crash keeps all of this.
-    promised: Ballot | None
+    promised: Ballot | None  # the highest that you have promised or accepted
     accepted_ballot: Ballot | None
     accepted_value: str | None
 

@@ -33,7 +33,7 @@ struct Proposer {
 #[derive(Clone, Debug, Default)]
 struct State {
     // An acceptor needs only these three. A crash keeps them.
-    promised: Option<Ballot>,
+    promised: Option<Ballot>, // the highest that you have promised or accepted
     accepted_ballot: Option<Ballot>,
     accepted_value: Option<String>,
     // The rest is for the proposer. A crash forgets it, but for highest_round.

@@ -84,6 +84,7 @@ func onInquireTimeout(me string, nodes []string, state *State) []Message {
 }
 
 // Then write the coordinator, too. Until you do, synod has its own: leftToSynod leaves a step to it.
+// It is n1. Clients may ask the others, too: those do nothing.
 
 // A client asks for a transaction with this number, such as "n2-=30 n3+=30". It may ask a participant, too.
 func onClientRequest(me string, nodes []string, state *State, command string, number int) []Message {

@@ -56,6 +56,7 @@ def on_inquire_timeout(me: str, nodes: list[str], state: State) -> list[Message]
 
 
 # Then write the coordinator, too. Until you do, synod has its own. Its functions are called like these, and get the same:
+# It is n1. Clients may ask the others, too: those do nothing.
 #   on_client_request    with {"number": 1, "command": "n2-=30 n3+=30"} in place of a message
 #   on_yes, on_no, on_inquire
 #   on_patience_timeout  without a message: not all have answered

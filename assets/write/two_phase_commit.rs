@@ -80,6 +80,7 @@ fn on_inquire_timeout(me: &str, nodes: &[String], state: &mut State) -> Vec<Mess
 }
 
 // Then write the coordinator, too. Until you do, synod has its own: left_to_synod() leaves a step to it.
+// It is n1. Clients may ask the others, too: those do nothing.
 
 /// A client asks for a transaction with this number, such as "n2-=30 n3+=30". It may ask a participant, too.
 fn on_client_request(

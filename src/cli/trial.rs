@@ -10,8 +10,9 @@ use crate::progress::settings::Settings;
 use crate::search::Verdict;
 use crate::session::{Session, tell};
 use crate::trial::cases::{self, CASES, LevelResult, TrialCase};
+use crate::trial::cluster::{self, ClusterFault};
 use crate::trial::levels::{self, TrialTable};
-use crate::trial::{cluster, told};
+use crate::trial::told;
 use crate::tui::{state::lab::Notice, update};
 use crate::words::{Words, lines::wrap};
 use std::io::IsTerminal;
@@ -110,6 +111,9 @@ impl Trier<'_> {
     /// Tests all levels up to the first that fails, then the whole cluster, and prints the results.
     fn look(&mut self) -> Result<Option<WrongRun>, Failure> {
         let (program, mut out) = (self.program()?, Output::new());
+        let tried = [("protocol", self.table.protocol.into()), ("seed", self.seed.to_string().into())];
+        out.line(format_args!("  {}\n", self.words.fill("trial.head", &tried)));
+        let mut is_unwritten = true;
         for level in 0..self.table.levels.len() {
             if level == self.cases.len() {
                 self.cases.push(cases::draw(self.table, level, self.seed)?);
@@ -123,6 +127,7 @@ impl Trier<'_> {
             }
             out.line(self.level(level, &result));
             out.flush();
+            is_unwritten &= result.is_unwritten;
             if let Some((place, step)) = result.wrong {
                 for level in level + 1..self.table.levels.len() {
                     out.line(format_args!("    {}", self.title(level)));
@@ -142,6 +147,11 @@ impl Trier<'_> {
                 out.end()?;
                 return Ok(Some(WrongRun::Case(level, place)));
             }
+        }
+        if is_unwritten {
+            out.line(paragraph(&self.words.fill("trial.all-unwritten", &tried)));
+            out.end()?;
+            return Ok(Some(WrongRun::Nothing));
         }
         let wrong = self.cluster(&program, &mut out)?;
         out.end()?;
@@ -170,9 +180,18 @@ impl Trier<'_> {
     fn cluster(&self, program: &Arc<dyn Program>, out: &mut Output) -> Result<Option<Session>, Failure> {
         let number = self.cases.len() + 1;
         let mut end = |mark: &str, says: &str| out.line(format_args!("  {mark} {number:2} {says}"));
-        if let Some((says, session)) = cluster::stuck(self.table, program.clone())? {
+        if let Some((fault, session)) = cluster::fault(self.table, program.clone())? {
             program::check(Some(program), self.words)?;
-            end("✕", &self.name(says));
+            let (says, told) = match fault {
+                ClusterFault::Stuck(says) => (self.name(says), session.show(None, self.words)?),
+                ClusterFault::Step(step) => {
+                    let told = tell::line(step.number as usize, &step, session.setup().profile(), self.words);
+                    (self.words.get("trial.wrong-step").into(), told)
+                }
+            };
+            end("✕", &says);
+            out.line("");
+            told.lines().for_each(|line| out.line(&paragraph(line)[1..]));
             return Ok(Some(session));
         }
         let (mut seen, mut passing) = (0, Passing::begin());

@@ -1,6 +1,5 @@
 //! Random cases: events at a server that the program runs.
 
-use super::cluster::HARM;
 use super::levels::{TrialLevel, TrialTable};
 use crate::catalog::Setup;
 use crate::model::rule::RECORDED;
@@ -12,6 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
+pub(super) const HARM: &str = "violated|length > 0";
 /// The number of counted cases per level: those in which the server must act.
 pub(crate) const CASES: usize = 200;
 /// The number of additional cases in which it must do nothing.

@@ -1,13 +1,13 @@
 //! Tests of a cluster that one program runs: whether it makes progress, and the shortest run that violates a guarantee.
 
+use super::cases::{HARM, wrong};
 use super::levels::TrialTable;
 use crate::catalog::{Setup, protocol};
 use crate::model::{Program, Trouble};
 use crate::search::{self, Search, SearchRequest};
 use crate::session::Session;
+use crate::sim::Step;
 use std::sync::Arc;
-
-pub(super) const HARM: &str = "violated|length > 0";
 
 fn session(table: &TrialTable, program: Arc<dyn Program>) -> Result<Session, Trouble> {
     let mut setup = Setup::new(protocol(table.protocol)?);
@@ -15,18 +15,39 @@ fn session(table: &TrialTable, program: Arc<dyn Program>) -> Result<Session, Tro
     Session::new(setup)
 }
 
-/// Plays a script with requests and crashes. If it cannot be completed, returns the key of the reason and the run so
-/// far.
-pub(crate) fn stuck(
+/// Why a cluster has failed its script.
+#[derive(Debug)]
+pub(crate) enum ClusterFault {
+    /// It does not get on: the key of the reason.
+    Stuck(&'static str),
+    /// A wrong step. Single cases cannot show those that depend on what the program has left in its own state.
+    Step(Arc<Step>),
+}
+
+/// Plays a script with requests, elections and crashes. Returns the first fault with the run up to it.
+pub(crate) fn fault(
     table: &TrialTable,
     program: Arc<dyn Program>,
-) -> Result<Option<(&'static str, Session)>, Trouble> {
+) -> Result<Option<(ClusterFault, Session)>, Trouble> {
     let (mut session, mut says) = (session(table, program)?, "");
     for line in table.script.lines() {
-        match line.strip_prefix("# ") {
-            Some(name) => says = name,
-            None if session.read(line, &mut |_| {}).is_err() => return Ok(Some((says, session))),
-            None => {}
+        if let Some(name) = line.strip_prefix("# ") {
+            says = name;
+            continue;
+        }
+        let mut first: Option<Arc<Step>> = None;
+        let read = session.read(line, &mut |step| {
+            if first.is_none() && wrong(step).is_some() {
+                first = Some(step.clone());
+            }
+        });
+        if let Some(step) = first {
+            // The run has no branches, so its moments have the numbers of its steps.
+            let past = session.past(step.number as usize);
+            return Ok(Some((ClusterFault::Step(step), past)));
+        }
+        if read.is_err() {
+            return Ok(Some((ClusterFault::Stuck(says), session)));
         }
     }
     Ok(None)

@@ -87,10 +87,18 @@ const LANGUAGES: [(&str, &str, &str, [&str; 3]); 5] = [
 
 #[test]
 fn right_servers_pass_in_each_language() {
+    right_servers_pass("1000");
+}
+
+#[test]
+#[ignore = "minutes: cargo test --test program -- --ignored million"]
+fn right_servers_pass_a_search_of_a_million_states() {
+    right_servers_pass("1000000");
+}
+
+fn right_servers_pass(states: &str) {
     let folder = tempfile::tempdir().unwrap();
-    for (needs, _, command, files) in LANGUAGES.iter().filter(|(needs, ..)| has(needs)) {
-        // The search is the same for all languages, so one long one is enough.
-        let states = if *needs == "python3" { "8000" } else { "1000" };
+    for (_, _, command, files) in LANGUAGES.iter().filter(|(needs, ..)| has(needs)) {
         for file in files {
             let server = folder.path().join(file.replace('.', "-"));
             let command = command.replace("FILE", whole_solution(folder.path(), file).to_str().unwrap());
@@ -131,11 +139,12 @@ fn templates_run_and_pass_no_level() {
 }
 
 /// Mistakes with the level or the consequence that reveals them. Those in single steps are tested with the levels.
-const MISTAKES: [(&str, &str); 6] = [
+const MISTAKES: [(&str, &str); 7] = [
     ("both-newer", "✕  2"),
     ("literal-commit", "✕  5"),
     ("late-answer", "✕  9"),
     ("old-term", "✕ 10"),
+    ("keeps-match", "✕ 12 a whole cluster: a step is wrong"),
     ("forgets-vote", "✕ 12 a whole cluster. After"),
     ("forgets-log", "✕ 12 a whole cluster: servers stop and come back"),
 ];
@@ -166,6 +175,13 @@ fn common_mistakes_are_found() {
         }
     });
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+fn a_program_that_leaves_everything_to_synod_does_not_pass() {
+    let done = tried("while read -r line; do echo null; done", "1");
+    assert_eq!(done.code, Some(1), "{}", done.out);
+    assert_tells(&done.out, &["A server of raft", "--seed 1", "nothing was checked"]);
 }
 
 #[test]

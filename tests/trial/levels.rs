@@ -6,6 +6,7 @@ use crate::model::{NodeId, Program, Saying};
 use crate::session::Session;
 use crate::words::Language;
 use std::io::{BufRead, BufReader, Write};
+use std::path::Path;
 use std::process::{Child, ChildStdout, Command, Stdio};
 use std::sync::{Arc, Mutex};
 
@@ -66,11 +67,14 @@ fn doing_nothing_fails_each_level() {
 fn the_protocol_itself_passes() {
     for name in PROTOCOLS {
         let table = levels::of(name).unwrap();
-        let stuck = |answer| cluster::stuck(table, Arc::new(Same(answer))).unwrap().map(|(says, _)| says);
-        assert_eq!(stuck("null"), None, "{name}");
-        assert!(stuck("{}").is_some(), "{name}");
+        let fault = |answer| cluster::fault(table, Arc::new(Same(answer))).unwrap().map(|(fault, _)| fault);
+        assert!(fault("null").is_none(), "{name}: {:?}", fault("null"));
+        assert!(fault("{}").is_some(), "{name}");
     }
 }
+
+/// The comment above the part of a template that a solution may leave out.
+const PROVIDED: &str = "From here on there is nothing to do";
 
 /// A server in Python with a mistake.
 #[derive(Debug)]
@@ -78,10 +82,16 @@ struct Mistaken(Mutex<(Child, BufReader<ChildStdout>)>);
 
 impl Mistaken {
     /// `None` without Python.
-    fn start(mistake: &str) -> Option<Mistaken> {
-        let file = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/trial/raft.py");
+    fn start(protocol: &str, mistake: &str) -> Option<Mistaken> {
+        let file = |folder: &str| {
+            let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("{folder}/{protocol}.py"));
+            std::fs::read_to_string(path).unwrap()
+        };
+        let (own, template) = (file("tests/trial"), file("assets/write"));
+        let rest = template.split_once(PROVIDED).filter(|_| own.contains(PROVIDED));
+        let whole = own + rest.and_then(|(_, rest)| rest.split_once('\n')).map_or("", |(_, rest)| rest);
         let mut command = Command::new("python3");
-        command.args([file, mistake]).stdin(Stdio::piped()).stdout(Stdio::piped());
+        command.args(["-c", &whole, mistake]).stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut child = command.spawn().ok()?;
         let answers = BufReader::new(child.stdout.take()?);
         Some(Mistaken(Mutex::new((child, answers))))
@@ -110,8 +120,8 @@ impl Drop for Mistaken {
     }
 }
 
-/// Common mistakes from course guides, each with the level that reveals it.
-const MISTAKES: [(&str, usize); 30] = [
+/// Common mistakes from course guides, each with the level that reveals it. Right variants have 0.
+const MISTAKES: &[(&str, usize)] = &[
     ("votes-twice", 1),
     ("keeps-vote", 1),
     ("votes-once", 1),
@@ -123,7 +133,9 @@ const MISTAKES: [(&str, usize); 30] = [
     ("old-leader", 3),
     ("heartbeat-yes", 3),
     ("asks-on", 3),
+    ("higher-prev", 3),
     ("keeps-conflict", 4),
+    ("higher-stays", 4),
     ("cuts-log", 5),
     ("match-log-end", 5),
     ("commits-all", 5),
@@ -134,26 +146,49 @@ const MISTAKES: [(&str, usize); 30] = [
     ("same-vote", 6),
     ("silent-winner", 6),
     ("wrong-prev-term", 6),
+    ("half-the-votes", 6),
     ("no-heartbeat", 7),
     ("ignores-clients", 8),
     ("anybody-writes", 8),
     ("no-back-up", 9),
     ("match-falls", 9),
     ("late-answer", 9),
+    ("half-the-copies", 9),
     ("old-term", 10),
+    ("right-no-op", 0),
+    ("right-pipeline", 0),
     ("", 0),
+];
+
+const PAXOS_MISTAKES: &[(&str, usize)] = &[
+    ("no-promise", 1),
+    ("reports-nothing", 1),
+    ("keeps-promise", 2),
+    ("keeps-acceptances", 3),
+    ("counts-values", 5),
+    ("half", 5),
+    ("right-strict", 0),
 ];
 
 #[test]
 fn every_draw_reveals_each_mistake() {
-    let table = levels::of("raft").unwrap();
+    reveals("raft", MISTAKES);
+    reveals("paxos", PAXOS_MISTAKES);
+}
+
+fn reveals(protocol: &str, mistakes: &[(&str, usize)]) {
+    let table = levels::of(protocol).unwrap();
     // Random cases can only add to these.
     let always = |level| cases::LevelCases::written(table, level).unwrap().cases();
     let always: Vec<Vec<TrialCase>> = (0..table.levels.len()).map(always).collect();
-    for (mistake, level) in MISTAKES {
-        let Some(program) = Mistaken::start(mistake) else { return };
+    for &(mistake, level) in mistakes {
+        let Some(program) = Mistaken::start(protocol, mistake) else { return };
         let program = Arc::new(program) as Arc<dyn Program>;
         let is_wrong = |cases: &Vec<TrialCase>| cases::ask(cases, &program).wrong.is_some();
         assert_eq!(always.iter().position(is_wrong).map_or(0, |place| place + 1), level, "{mistake}");
+        if level == 0 {
+            let fault = cluster::fault(table, program).unwrap().map(|(fault, _)| fault);
+            assert!(fault.is_none(), "{mistake}: {fault:?}");
+        }
     }
 }

@@ -1,5 +1,5 @@
 """A whole Paxos node, and, by name, mistakes."""
-import json
+import json  # noqa: F401 (for the part from assets/write)
 import sys
 
 BUG = sys.argv[1] if len(sys.argv) > 1 else ""
@@ -12,6 +12,8 @@ def number(ballot):
 def on_prepare(me, nodes, state, message):
     if number(message["ballot"]) < number(state["promised"]):
         return [{"type": "nack", "to": message["from"], "ballot": message["ballot"], "promised": state["promised"]}]
+    if BUG == "right-strict" and message["ballot"] == state["promised"]:
+        return []
     if BUG != "no-promise":
         state["promised"] = message["ballot"]
     reported = [None, None] if BUG == "reports-nothing" else [state["accepted_ballot"], state["accepted_value"]]
@@ -21,7 +23,9 @@ def on_prepare(me, nodes, state, message):
 def on_accept(me, nodes, state, message):
     if number(message["ballot"]) < number(state["promised"]) and BUG != "accepts-all":
         return [{"type": "nack", "to": message["from"], "ballot": message["ballot"], "promised": state["promised"]}]
-    state.update(promised=message["ballot"], accepted_ballot=message["ballot"], accepted_value=message["value"])
+    if BUG != "keeps-promise":
+        state["promised"] = message["ballot"]
+    state.update(accepted_ballot=message["ballot"], accepted_value=message["value"])
     return [{"type": "accepted", "to": message["from"], "ballot": message["ballot"], "value": message["value"]}]
 
 
@@ -29,7 +33,9 @@ def prepare(me, nodes, state, wish):
     state["highest_round"] += 1
     ballot = {"round": state["highest_round"], "proposer": me}
     state["proposer"] = {"phase": "prepare", "ballot": ballot, "value": wish, "wish": wish}
-    state.update(promises=[], reported_ballot=None, reported_value=None, acceptances=[])
+    state.update(promises=[], reported_ballot=None, reported_value=None)
+    if BUG != "keeps-acceptances":
+        state["acceptances"] = []
     return [{"type": "prepare", "to": node, "ballot": ballot} for node in nodes]
 
 
@@ -57,10 +63,11 @@ def on_promise(me, nodes, state, message):
 
 def on_accepted(me, nodes, state, message):
     own = state["proposer"]
-    if state["decided"] or not own or own["ballot"] != message["ballot"]:
+    counted = "value" if BUG == "counts-values" else "ballot"
+    if state["decided"] or not own or own[counted] != message[counted]:
         return []
     state["acceptances"] = sorted({*state["acceptances"], message["from"]})
-    if 2 * len(state["acceptances"]) <= len(nodes):
+    if 2 * len(state["acceptances"]) + (BUG == "half") <= len(nodes):
         return []
     state["decided"], own["phase"] = message["value"], "done"
     return [{"type": "decide", "to": node, "ballot": own["ballot"], "value": message["value"]} for node in nodes if node != me]

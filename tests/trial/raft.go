@@ -1,5 +1,15 @@
 // The functions of a whole Raft server. Its types are in assets/write.
 
+// Go has these two only since version 1.21.
+func min(a, b int) int {
+	if a < b {
+		return a
+	}
+	return b
+}
+
+func max(a, b int) int { return a + b - min(a, b) }
+
 func termAt(state *State, index int) int {
 	if index == 0 {
 		return 0

@@ -1,4 +1,4 @@
-"""A whole Raft server, and, by name, mistakes that guides of courses list."""
+"""A whole Raft server, and, by name, common mistakes and right variants."""
 import json
 import sys
 
@@ -14,7 +14,9 @@ def term_at(state, index):
 
 
 def follow(state):
-    state.update(role="follower", votes_granted=[], next_index={}, match_index={})
+    state.update(role="follower", votes_granted=[], next_index={})
+    if BUG != "keeps-match":
+        state["match_index"] = {}
 
 
 def observe(state, term):
@@ -29,6 +31,8 @@ def observe(state, term):
 def append(state, peer, entries=True):
     prev = state["next_index"][peer] - 1
     term = term_at(state, prev)
+    if BUG == "right-pipeline":
+        state["next_index"][peer] = len(state["log"]) + 1
     if BUG == "wrong-prev-term":
         term = state["current_term"]
     return {"type": "append_entries", "to": peer, "term": state["current_term"], "prev_log_index": prev,
@@ -69,6 +73,8 @@ def on_append_entries(me, nodes, state, message):
         if state["role"] == "candidate" and BUG != "asks-on":
             follow(state)
         success = prev <= len(state["log"]) and term_at(state, prev) == message["prev_log_term"]
+        if BUG == "higher-prev":
+            success = prev <= len(state["log"]) and term_at(state, prev) >= message["prev_log_term"]
         if BUG == "no-check":
             success = prev <= len(state["log"])
         if BUG == "heartbeat-yes" and not entries:
@@ -78,7 +84,8 @@ def on_append_entries(me, nodes, state, message):
         if BUG == "cuts-log":
             del log[prev:]
         for entry in entries:
-            if len(log) >= entry["index"] and log[entry["index"] - 1]["term"] != entry["term"] and BUG != "keeps-conflict":
+            own = term_at(state, entry["index"]) if len(log) >= entry["index"] else entry["term"]
+            if own != entry["term"] and BUG != "keeps-conflict" and not (BUG == "higher-stays" and own > entry["term"]):
                 del log[entry["index"] - 1:]
             if len(log) < entry["index"]:
                 log.append(entry)
@@ -113,10 +120,13 @@ def on_request_vote_response(me, nodes, state, message):
         state["votes_granted"].append(message["from"])
     else:
         state["votes_granted"] = sorted({*state["votes_granted"], message["from"]})
-    if 2 * len(state["votes_granted"]) <= len(nodes):
+    if 2 * len(state["votes_granted"]) + (BUG == "half-the-votes") <= len(nodes):
         return []
     others = [peer for peer in nodes if peer != me]
-    state.update(role="leader", next_index={peer: len(state["log"]) + 1 for peer in others}, match_index={peer: 0 for peer in others})
+    matched = {peer: state["match_index"].get(peer, 0) for peer in others}
+    state.update(role="leader", next_index={peer: len(state["log"]) + 1 for peer in others}, match_index=matched)
+    if BUG == "right-no-op":
+        state["log"].append({"index": len(state["log"]) + 1, "term": state["current_term"], "command": "no-op"})
     return [] if BUG == "silent-winner" else to_all(me, nodes, state)
 
 
@@ -140,13 +150,15 @@ def on_append_entries_response(me, nodes, state, message):
         if BUG == "no-back-up":
             return []
         state["next_index"][peer] = max(1, state["next_index"][peer] - 1)
+        if BUG == "right-pipeline":
+            state["next_index"][peer] = state["match_index"][peer] + 1
         return [append(state, peer)]
     known = 0 if BUG == "match-falls" else state["match_index"][peer]
     state["match_index"][peer] = max(known, message["match_index"])
     state["next_index"][peer] = state["match_index"][peer] + 1
     for index in range(len(state["log"]), state["commit_index"], -1):
         count = 1 + sum(matched >= index for matched in state["match_index"].values())
-        enough = 2 * count >= len(nodes) - (len(nodes) % 2) if BUG == "half" else 2 * count > len(nodes)
+        enough = 2 * count + (BUG == "half-the-copies") > len(nodes)
         if enough and (BUG == "old-term" or term_at(state, index) == state["current_term"]):
             state["commit_index"] = index
             break

@@ -1,5 +1,5 @@
 """A whole server of two-phase commit, and, by name, mistakes."""
-import json
+import json  # noqa: F401 (for the part from assets/write)
 import re
 import sys
 

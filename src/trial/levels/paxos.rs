@@ -11,7 +11,10 @@ pub(super) static TABLE: TrialTable = TrialTable {
         TrialLevel { name: "choose", has: |it| it.about == "promise" },
         TrialLevel { name: "count", has: |it| it.about == "accepted" || it.about == "decide" },
     ],
-    rare: &[],
+    rare: &[
+        include_str!("../../../assets/trial/paxos-again.synod"),
+        include_str!("../../../assets/trial/paxos-even.synod"),
+    ],
     script: include_str!("../../../assets/trial/paxos.synod"),
     searches: &["--drops any", "--drops any --crashes 1", "--drops any --crashes 1 --late 1"],
 };

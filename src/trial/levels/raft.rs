@@ -46,6 +46,8 @@ pub(super) static TABLE: TrialTable = TrialTable {
         include_str!("../../../assets/trial/raft-logs.synod"),
         include_str!("../../../assets/trial/raft-leader.synod"),
         include_str!("../../../assets/trial/raft-commit.synod"),
+        include_str!("../../../assets/trial/raft-even.synod"),
+        include_str!("../../../assets/trial/raft-higher.synod"),
     ],
     script: include_str!("../../../assets/trial/raft.synod"),
     searches: &[
