@@ -196,7 +196,7 @@ impl Session {
                 let event = self.change_members(&change)?;
                 self.act(&event, listener)?;
             }
-            Line::Plant(node, fields) => self.plant((node, fields))?,
+            Line::Plant(node, fields) => self.plant(node, fields)?,
             Line::At(time) => self.wait_until(time)?,
             Line::Expect(expression) => self.expect(&expression, &self.facts())?,
             Line::Show(pane) => return Ok(Outcome::Show(pane)),

@@ -7,7 +7,7 @@ use crate::measure::{Plan, Stopped, Values, Variant};
 use crate::model::{NOTHING, Saying, Spread, Trouble, text::number};
 use crate::search;
 use crate::story::chart;
-use crate::tui::theme::{ASCII, UNICODE};
+use crate::tui::theme::{ASCII, Glyphs, UNICODE};
 use crate::words::{Words, lines::width};
 use serde_json::{Map, Value, json};
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -35,8 +35,7 @@ pub fn measure(arguments: &MeasureArguments, ascii: bool, words: &'static Words)
     let plan = Plan::new(&setup, &vary, runs)?;
     let lines: Vec<&str> = lines.iter().map(String::as_str).collect();
     let glyphs = if ascii { &ASCII } else { &UNICODE };
-    let marks = (glyphs.full, glyphs.empty);
-    let values = count(&plan, &lines, &arguments.value, marks).map_err(|Stopped { line, seed, why }| {
+    let values = count(&plan, &lines, &arguments.value, glyphs).map_err(|Stopped { line, seed, why }| {
         let stopped = seed.map(|seed| Saying::plain("measure.stopped").with("seed", seed));
         stopped.iter().for_each(|said| report::notice(said, words));
         let place = line.and_then(|line| Some((source.name.clone(), *numbers.get(line)?)));
@@ -45,12 +44,13 @@ pub fn measure(arguments: &MeasureArguments, ascii: bool, words: &'static Words)
     report::print(match arguments {
         MeasureArguments { json: true, value, .. } => json(&plan, &values, value),
         MeasureArguments { csv: true, .. } => csv(&plan, &values),
-        MeasureArguments { value, .. } => table(&plan, &values, value, marks, words),
+        MeasureArguments { value, .. } => table(&plan, &values, value, glyphs, words),
     })
 }
 
 /// Plays all runs. Shows the progress on a terminal if it takes long.
-fn count(plan: &Plan, lines: &[&str], value: &str, (full, empty): (&str, &str)) -> Result<Values, Stopped> {
+fn count(plan: &Plan, lines: &[&str], value: &str, glyphs: &Glyphs) -> Result<Values, Stopped> {
+    let Glyphs { full, empty, .. } = glyphs;
     let (done, mut told) = (AtomicUsize::new(0), Passing::begin());
     std::thread::scope(|scope| {
         let runs = scope.spawn(|| plan.play(lines, value, search::processors(), &done));
@@ -64,7 +64,8 @@ fn count(plan: &Plan, lines: &[&str], value: &str, (full, empty): (&str, &str)) 
 }
 
 /// One row per option, with its numbers and a bar.
-fn table(plan: &Plan, values: &Values, value: &str, (full, empty): (&str, &str), words: &Words) -> String {
+fn table(plan: &Plan, values: &Values, value: &str, glyphs: &Glyphs, words: &Words) -> String {
+    let Glyphs { full, empty, .. } = glyphs;
     let spreads = plan.spreads(values);
     let seed = plan.choices[0].setup.config.seed;
     let head = [("runs", plan.runs.into()), ("seed", seed.into()), ("value", String::from(value).into())];

@@ -154,7 +154,7 @@ fn go_on(
         if matches!(event, Event::Request(..)) && sim.config().all().any(is_full) {
             continue;
         }
-        let found = scene::before(setting, (run.session.setup(), sim), &event, me, LIMITS);
+        let found = scene::before(setting, &run.session, &event, me, LIMITS);
         if let Some(found) = found {
             let history = run.session.history();
             let before = history.moments_to(history.cursor()).map(|moment| moment.event.clone()).collect();

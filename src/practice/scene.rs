@@ -10,6 +10,7 @@ use super::table::{PracticeQuestion, Setting, Trap};
 use super::view::ServerView;
 use crate::catalog::{Setup, protocol};
 use crate::model::{AnyEnvelope, AnyInFlight, Doing, Event, NodeFacts, NodeId, Trouble};
+use crate::session::Session;
 use crate::sim::Simulation;
 use std::sync::Arc;
 
@@ -67,7 +68,7 @@ pub(crate) fn play(setting: &'static Setting, seed: u64, take: &mut dyn FnMut(Fo
     for _ in 0..EVENTS {
         let flights = sim.flights();
         let Some(event) = next(&mut dice, setting, &*sim, &flights) else { break };
-        let asked = asked(setting, &*sim, &event, (&flights, GLANCE));
+        let asked = asked(setting, &*sim, &event, &flights, GLANCE);
         let Ok(step) = sim.apply(&event, sim.time()) else { continue };
         let is_unseen = step.reasons.iter().any(|reason| setting.unseen.contains(&reason.rule.name));
         for Askable { me, servers, question, trap, right, size } in asked.into_iter().filter(|_| !is_unseen) {
@@ -137,7 +138,8 @@ fn asked(
     setting: &'static Setting,
     sim: &dyn Simulation,
     event: &Event,
-    (flights, limits): (&[AnyInFlight], ReadingLimits),
+    flights: &[AnyInFlight],
+    limits: ReadingLimits,
 ) -> Vec<Askable> {
     let Some(Arrival { node, letter, about }) = Arrival::new(event, flights) else { return Vec::new() };
     let mut fitting = setting.questions.iter().filter(|question| question.about == about).peekable();
@@ -177,13 +179,14 @@ fn size(sim: &dyn Simulation, flights: usize, limits: ReadingLimits) -> Option<u
 /// filled in.
 pub(super) fn before(
     setting: &'static Setting,
-    (setup, sim): (&Setup, &dyn Simulation),
+    session: &Session,
     event: &Event,
     me: NodeId,
     limits: ReadingLimits,
 ) -> Option<Found> {
+    let (setup, sim) = (session.setup(), session.present());
     let flights = sim.flights();
-    let asked = asked(setting, sim, event, (&flights, limits)).into_iter().next()?;
+    let asked = asked(setting, sim, event, &flights, limits).into_iter().next()?;
     if asked.me.id != me {
         return None;
     }

@@ -39,11 +39,11 @@ pub(crate) fn walk(protocol: &str, seed: u64, see: &mut dyn FnMut(&Happening<'_>
         {
             let elsewhere = Event::Request(other, command.clone());
             if let Ok(step) = before.fork().apply(&elsewhere, before.time()) {
-                show((setting, &setup), &events, &*before, &step, see);
+                show(setting, &setup, &events, &*before, &step, see);
             }
         }
         let Ok(step) = sim.apply(&event, sim.time()) else { continue };
-        show((setting, &setup), &events, &*before, &step, see);
+        show(setting, &setup, &events, &*before, &step, see);
         events.push(event);
     }
     Ok(())
@@ -57,7 +57,7 @@ pub(crate) fn walk_again(session: &Session, see: &mut dyn FnMut(&Happening<'_>))
     for moment in history.moments_to(history.cursor()) {
         let before = sim.fork();
         let step = sim.apply(&moment.event, moment.time).map_err(Trouble::new)?;
-        show((setting, setup), &events, &*before, &step, see);
+        show(setting, setup, &events, &*before, &step, see);
         events.push(moment.event.clone());
     }
     Ok(())
@@ -69,7 +69,8 @@ fn setting(protocol: &str) -> Result<&'static Setting, Trouble> {
 }
 
 fn show(
-    (setting, setup): (&Setting, &Setup),
+    setting: &Setting,
+    setup: &Setup,
     events: &[Event],
     before: &dyn Simulation,
     step: &Step,

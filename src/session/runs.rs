@@ -67,12 +67,12 @@ impl Session {
     }
 
     /// Changes the disk of a node. Only possible before the first event.
-    pub(super) fn plant(&mut self, plant: (NodeId, Planting)) -> Result<(), Trouble> {
+    pub(super) fn plant(&mut self, node: NodeId, planting: Planting) -> Result<(), Trouble> {
         if !self.history.is_empty() {
             return Err(Trouble::plain("error.plant-late"));
         }
         let mut setup = self.setup.clone();
-        setup.plants.push(plant);
+        setup.plants.push((node, planting));
         self.replace(setup)
     }
 

@@ -113,7 +113,7 @@ impl<M: Message> Network<M> {
     }
 
     /// Draws the latency of a message or a copy on this link.
-    fn draw(&mut self, seed: u64, (from, to): (NodeId, NodeId), is_copy: bool) -> u64 {
+    fn draw(&mut self, seed: u64, from: NodeId, to: NodeId, is_copy: bool) -> u64 {
         let place = 2 * (from.place() * usize::from(MAX_NODES) + to.place()) + usize::from(is_copy);
         let ordinal = self.drawn[place];
         self.drawn[place] = ordinal.wrapping_add(1);
@@ -128,7 +128,7 @@ impl<M: Message> Network<M> {
         (step, now): (u64, u64),
         seed: u64,
     ) -> Arc<Envelope<M>> {
-        let due = now + self.draw(seed, (from, to), false);
+        let due = now + self.draw(seed, from, to, false);
         let depth = depth + u64::from(from != to);
         let envelope =
             Arc::new(Envelope { id: MessageId(self.next_id), from, to, reply_to, step, depth, body });
@@ -159,7 +159,7 @@ impl<M: Message> Network<M> {
     /// Adds a copy of a message, with a latency of its own.
     pub fn duplicate(&mut self, place: usize, seed: u64, now: u64) -> Arc<Envelope<M>> {
         let envelope = self.in_flight[place].envelope.clone();
-        let due = now + self.draw(seed, (envelope.from, envelope.to), true);
+        let due = now + self.draw(seed, envelope.from, envelope.to, true);
         let behind = self.in_flight.partition_point(|flight| flight.envelope.id <= envelope.id);
         self.in_flight.insert(behind, InFlight { envelope: envelope.clone(), held: false, sent: now, due });
         envelope

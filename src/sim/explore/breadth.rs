@@ -85,7 +85,8 @@ impl<P: Protocol> Breadth<P> {
         let bounds = Bounds { requests: Some(most as u64), ..*bounds };
         let trade = trade(start, &bounds, reads);
         let mut tables = Tables::new(start, reads, trade, &commands[..most]);
-        let slots: Vec<u32> = start.nodes.iter().map(|slot| tables.slot(stripped(slot, reads))).collect();
+        let slots = start.nodes.iter().map(|slot| stripped(slot, reads));
+        let slots: Vec<u32> = slots.map(|(slot, digest)| tables.slot(slot, digest)).collect();
         let ledger = tables.ledger(start.ledger.clone(), start.ledger.digest(reads.rules, Names::OWN));
         let mut first = vec![ledger, 0, 0, 0, 0, 0];
         if reads.counts {
@@ -150,18 +151,18 @@ impl<P: Protocol> Breadth<P> {
     /// Expands this many states of the level.
     fn batch(&mut self, states: usize) -> Result<(), Trouble> {
         let (from, to) = (self.cursor, self.cursor + states);
-        let level = (&self.level, self.base);
+        let (level, base) = (&self.level, self.base);
         let wanted = Targets::first(self.found.len()).without(self.progress.found);
         let is_alone = states < ALONE || self.workers.len() == 1;
         let count = if is_alone { 1 } else { states.div_ceil(PIECE) };
         self.batches.resize_with(count.max(self.batches.len()), Batch::default);
         let batches = &mut self.batches[..count];
         if is_alone {
-            self.workers[0].work(level, from..to, wanted, Some(&mut self.seen), &mut batches[0]);
+            self.workers[0].work(level, base, from..to, wanted, Some(&mut self.seen), &mut batches[0]);
         } else {
             let pieces = (from..to).step_by(PIECE).zip(batches.iter_mut());
             share_out(&mut self.workers, pieces, |worker, (start, batch)| {
-                worker.work(level, start..(start + PIECE).min(to), wanted, None, batch);
+                worker.work(level, base, start..(start + PIECE).min(to), wanted, None, batch);
             });
             // Each thread checks its share of the candidates. Of duplicates the first is kept.
             let found = &*batches;

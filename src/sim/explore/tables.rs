@@ -29,7 +29,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 type Successor<P> = (Cluster<P>, (Slot<P>, u128), u128);
 
 /// Lets a cluster make a move. This takes most of the time, and needs no tables.
-fn made<P: Protocol>((mut cluster, event): (Cluster<P>, Event), place: usize, reads: Reads) -> Successor<P> {
+fn made<P: Protocol>(mut cluster: Cluster<P>, event: Event, place: usize, reads: Reads) -> Successor<P> {
     cluster.looked = false;
     let service = cluster.clients.service.clone();
     let (time, before) = (cluster.time, cluster.nodes[place].node.epoch());
@@ -127,7 +127,7 @@ impl<P: Protocol> Tables<P> {
     }
 
     /// The number of a [`stripped`] node.
-    pub fn slot(&mut self, (slot, digest): (Slot<P>, u128)) -> u32 {
+    pub fn slot(&mut self, slot: Slot<P>, digest: u128) -> u32 {
         if let Some(number) = self.numbers[0].get(&digest) {
             return number;
         }
@@ -266,10 +266,10 @@ impl<P: Protocol> Tables<P> {
     fn learn(
         &mut self,
         scene: &PendingTransition<'_>,
-        (cluster, slot, ledger): Successor<P>,
+        (cluster, (slot, digest), ledger): Successor<P>,
     ) -> TransitionResult {
         let outcome = self.known.outcome_of(scene).unwrap_or_else(|| {
-            let slot = self.slot(slot);
+            let slot = self.slot(slot, digest);
             let sent = cluster.network.in_flight.iter();
             let sends = sent.map(|flight| self.message(&flight.envelope)).collect();
             self.known.outcomes.push(NodeOutcome { slot, sends, rules: cluster.last_rules.into() });
@@ -353,9 +353,9 @@ impl<P: Protocol> Mirror<P> {
         let verdict = match outcome.and_then(|outcome| tables.known.verdict(scene, outcome)) {
             Some(verdict) => verdict,
             None => {
-                let (stage, reads) = (tables.stage(scene), tables.reads);
+                let ((cluster, event), reads) = (tables.stage(scene), tables.reads);
                 drop(tables);
-                let made = made(stage, scene.place, reads);
+                let made = made(cluster, event, scene.place, reads);
                 tables = self.shared.lock();
                 tables.learn(scene, made)
             }

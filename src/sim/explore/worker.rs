@@ -85,7 +85,8 @@ impl<P: Protocol> Worker<P> {
     /// works alone adds to the visited set at once; several do so afterwards.
     pub fn work(
         &mut self,
-        (level, base): (&Frontier, u32),
+        level: &Frontier,
+        base: u32,
         range: Range<usize>,
         mut wanted: Targets,
         mut seen: Option<&mut Visited>,

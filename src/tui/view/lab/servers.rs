@@ -66,7 +66,7 @@ pub fn draw(paint: &mut Paint<'_>, area: Rect, cx: Context<'_>) -> usize {
         paint.put(part, (x + 2, area.y), &index.to_string(), look(all.len()));
         point(paint, part, Pane::Servers, Some(Spot::Heading(all.len())));
         for (node, row) in &rows {
-            entry(paint, Rect { y: row.y, ..part }, (index, node), cx);
+            entry(paint, Rect { y: row.y, ..part }, index, node, cx);
         }
         x = part.right();
     }
@@ -179,7 +179,7 @@ fn text(entry: &Entry) -> (String, String) {
 }
 
 /// An entry on its colour: full where the server knows it to be committed, and behind the last of these a bar.
-fn entry(paint: &mut Paint<'_>, part: Rect, (index, node): (u64, &NodeFacts), cx: Context<'_>) {
+fn entry(paint: &mut Paint<'_>, part: Rect, index: u64, node: &NodeFacts, cx: Context<'_>) {
     let theme = cx.theme;
     let Some(log) = node.log() else { return };
     let found = log.entry(index).filter(|entry| !entry.is_hole());
