@@ -23,8 +23,10 @@ from collections.abc import Iterator
 
 ELEMENT = "element-6066-11e4-a52e-4f735466cecf"
 KEYS = {"right": "\ue014", "left": "\ue012", "space": " ", "next": "\ue00f", "before": "\ue00e"}
-FLAGS = """--headless --disable-gpu --disable-quic --no-first-run --disable-background-networking
-    --disable-component-update --disable-sync --window-size=1200,800""".split()
+FLAGS = [
+    "--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
+    "--disable-component-update", "--disable-sync", "--window-size=1200,800",
+]
 
 
 class Browser:

@@ -111,7 +111,6 @@ class Reader:
         self.browser.tell("Input.dispatchTouchEvent", type="touchStart", touchPoints=[{"x": x, "y": y}])
         self.browser.tell("Input.dispatchTouchEvent", type="touchEnd", touchPoints=[])
 
-
     def types(self, text: str) -> None:
         """What the system types, such as Chinese: no keys are heard for it."""
         self.browser.tell("Input.insertText", text=text)
@@ -130,7 +129,7 @@ def until(is_so: Callable[[], object], why: str | Callable[[], str]) -> None:
 def lessons(folder: str, pattern: str) -> set[str]:
     """The ids of all lessons that are built in, or the names of all incidents."""
     files = (ROOT / folder).rglob(pattern)
-    ids = (re.search(r'^id = "(.*)"', file.read_text(encoding="utf-8"), re.M) for file in files)
+    ids = (re.search(r'^id = "(.*)"', file.read_text(encoding="utf-8"), re.MULTILINE) for file in files)
     return {found[1] for found in ids if found}
 
 

@@ -13,6 +13,7 @@ jobs:
         with: { fetch-depth: 0 }
       - run: rustup toolchain install stable --profile minimal && rustup default stable
       - run: .ci/release "$GITHUB_REF_NAME"
+      - run: cargo test --locked --test program -- --ignored million
   page:
     needs: check
     runs-on: ubuntu-24.04
@@ -27,6 +28,16 @@ jobs:
           gh release upload "$GITHUB_REF_NAME" web/dist/synod.html --clobber
         env:
           GH_TOKEN: ${{ github.token }}
+      - run: cp web/dist/synod.html web/dist/index.html
+      - uses: actions/upload-pages-artifact@v3
+        with: { path: web/dist }
+  pages: # needs GitHub Pages with the source "GitHub Actions", and tags allowed in its environment
+    needs: page
+    runs-on: ubuntu-24.04
+    permissions: { pages: write, id-token: write }
+    environment: github-pages
+    steps:
+      - uses: actions/deploy-pages@v4
   build:
     needs: check
     strategy:
