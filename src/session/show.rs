@@ -5,7 +5,7 @@ use crate::history::{Branch, Moment, trail::Trail};
 use crate::model::text::join;
 use crate::model::{
     Answer, Column, Config, Datum, Doing, Event, Facts, Field, Guarantee, Lead, NOTHING, NodeFacts, NodeId,
-    Reason, Request, Rule, Saying, Storage, Trouble,
+    NodeSet, Reason, Request, Rule, Saying, Storage, Trouble,
 };
 use crate::search::{self, Bounds, Search, SearchEnd};
 use crate::sim::line::{FORMS, Placed};
@@ -60,6 +60,11 @@ pub const VIEWS: &[PrintedView] = &[
     printed("guarantees", |_, facts, words| guarantees(facts, words)),
     printed("clients", |session, facts, words| session.clients(facts, words)),
     in_lab("leaders", |session, facts, words| session.leaders(facts, words)),
+    about("members", |session, _, words| {
+        let members = session.members().map_err(Trouble::new)?;
+        let others: NodeSet = session.setup().config.all().filter(|node| !members.contains(*node)).collect();
+        Ok(lines([words.fill("show.members", &[("members", members.into()), ("others", others.into())])]))
+    }),
     printed("rules", |_, facts, words| rules(facts, words)),
     about("twin", |session, _, words| match session.twin() {
         Some(twin) => Ok(twin.text(session, words)),

@@ -3,7 +3,9 @@
 //!
 //! To find out who can win, each server starts an election on a copy. So no rule of a protocol is repeated here.
 
-use crate::model::{Datum, Doing, Event, Facts, Ground, NodeFacts, NodeId, NodeSet, Saying, Timer};
+use crate::model::{
+    Answer, AnyInFlight, Datum, Doing, Event, Facts, Ground, NodeFacts, NodeId, NodeSet, Saying, Timer,
+};
 use crate::sim::Simulation;
 use crate::words::Words;
 
@@ -79,6 +81,10 @@ pub fn waits(facts: &Facts) -> Saying {
     if let Some(flight) = facts.messages.iter().find(|flight| flight.held) {
         return Saying::plain("health.waits-held").with("message", flight.letter.id().to_string());
     }
+    let mut requests = facts.clients.newest().map(|(_, request)| request);
+    if let Some(request) = requests.find(|request| matches!(request.answer, Answer::Nothing)) {
+        return Saying::plain("health.waits-answer").with("node", request.node);
+    }
     match facts.chief() {
         Some(leader) => Saying::plain("health.waits-client").with("node", leader.id),
         None => Saying::plain("health.waits-anybody"),
@@ -98,7 +104,14 @@ fn leads(leader: &NodeFacts, facts: &Facts) -> Saying {
     };
     let heard = asked.iter().filter(hears).count();
     let is_alone = heard < 2 && asked.len() > 1;
-    let says = Saying::plain(if is_alone { "health.leads-alone" } else { "health.leads" });
+    let is_on_way = |flight: &AnyInFlight| {
+        flight.letter.from() == leader.id && !flight.held && facts.arrives(leader.id, flight.letter.to())
+    };
+    let says = Saying::plain(match is_alone {
+        true if facts.messages.iter().any(is_on_way) => "health.leads-new",
+        true => "health.leads-alone",
+        false => "health.leads",
+    });
     says.with("node", leader.id).with("count", heard).with("of", asked.len())
 }
 

@@ -1,5 +1,5 @@
 //! Likely questions at a moment: why a vote was refused, why there is no leader, why a client waits, why another value
-//! is proposed.
+//! is proposed, who can win with these logs.
 //!
 //! The answers come from the protocol's questions. Only their order is decided here.
 
@@ -14,8 +14,14 @@ const REFUSALS: usize = 2;
 pub fn wonders(facts: &Facts, history: &History) -> Vec<(Saying, Vec<NonEvent>)> {
     let open = NonEvent::open(facts, None);
     let alone = |question: NonEvent| (question.saying(), vec![question]);
-    let mut all: Vec<(Saying, Vec<NonEvent>)> =
-        refused(facts, history, &open).into_iter().map(alone).collect();
+    let mut all: Vec<(Saying, Vec<NonEvent>)> = Vec::new();
+    // The logs of an exam paper usually come with this question.
+    all.extend(winners(facts).filter(|_| history.last().is_none()));
+    let mut refusals = refused(facts, history, &open).into_iter().map(alone);
+    // Once there is a leader, a waiting client matters more than a refusal.
+    if facts.chief().is_none_or(|leader| !leader.up) {
+        all.extend(refusals.by_ref());
+    }
     all.extend(leaderless(facts));
     // A proposer that proposes another value than its client's had to.
     let instead =
@@ -24,6 +30,8 @@ pub fn wonders(facts: &Facts, history: &History) -> Vec<(Saying, Vec<NonEvent>)>
     let known = facts.clients.newest().map(|(_, request)| request);
     let waits = known.filter(|request| matches!(request.answer, Answer::Nothing) && request.mode.is_none());
     all.extend(waits.take(REQUESTS).filter_map(|request| waiting(request, facts, &open)));
+    all.extend(refusals);
+    all.extend(winners(facts).filter(|_| facts.chief().is_none() || !facts.down().is_empty()));
     let mut seen = Vec::new();
     all.retain(|(asked, _)| {
         let is_new = !seen.contains(asked);
@@ -53,7 +61,17 @@ fn refuses(letter: &dyn AnyEnvelope) -> bool {
     letter.kind().line == "refuse" || says_no("vote_granted") || says_no("success")
 }
 
-/// Why there is no leader. Explained for each candidate; without candidates, for the server whose timer runs out first.
+/// Who can win an election, if logs differ.
+fn winners(facts: &Facts) -> Option<(Saying, Vec<NonEvent>)> {
+    let win = facts.profile.why_not.iter().find(|known| known.word == "win")?;
+    let end = |node: &NodeFacts| node.log().map(|log| (log.last_term(), log.last_index()));
+    let differ = facts.nodes.windows(2).any(|pair| end(&pair[0]) != end(&pair[1]));
+    let each = facts.nodes.iter().map(|node| NonEvent::Known(win, vec![node.id.into()]));
+    differ.then(|| (Saying::plain("why.who-can-win"), each.collect()))
+}
+
+/// Why there is no leader. Explained for the last one if it is gone, and for each candidate; without candidates, for the
+/// server whose timer runs out first.
 fn leaderless(facts: &Facts) -> Option<(Saying, Vec<NonEvent>)> {
     let lead = facts.profile.why_not.iter().find(|known| known.word == "lead")?;
     if facts.chief().is_some_and(|leader| leader.up) {
@@ -63,7 +81,11 @@ fn leaderless(facts: &Facts) -> Option<(Saying, Vec<NonEvent>)> {
     let asks: Vec<&NodeFacts> = up().filter(|node| node.status.doing == Doing::Asks).collect();
     let next = up().min_by_key(|node| node.timers.iter().map(|(_, due)| *due).min().unwrap_or(u64::MAX));
     let who = if asks.is_empty() { next.into_iter().collect() } else { asks };
-    let by = who.into_iter().map(|node| NonEvent::Known(lead, vec![node.id.into()])).collect();
+    let last = facts.clients.service.leads().last().and_then(|lead| facts.node(lead.node));
+    let is_removed =
+        |node: &NodeFacts| matches!(node.field("members"), Some(Datum::Nodes(all)) if !all.contains(node.id));
+    let gone = last.filter(|node| !node.up || is_removed(node));
+    let by = gone.into_iter().chain(who).map(|node| NonEvent::Known(lead, vec![node.id.into()])).collect();
     Some((Saying::plain("why.nobody-leads"), by))
 }
 

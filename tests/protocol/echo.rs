@@ -85,7 +85,10 @@ fn an_external_protocol_works_in_every_command_and_pane() {
         for pane in PANES {
             let placed = Placed { text: pane.into(), column: 1 };
             let shown = session.show(Some(&placed), language.words());
-            assert!(shown.is_ok() || ["twin", "compare", "why-not"].contains(&pane), "{pane}: {shown:?}");
+            assert!(
+                shown.is_ok() || ["twin", "compare", "why-not", "members"].contains(&pane),
+                "{pane}: {shown:?}"
+            );
         }
     }
 }

@@ -57,7 +57,7 @@ fn the_header_names_the_leader_or_why_there_is_none() {
     // Only servers that know it count.
     let won = ["fire n2 election", "deliver n2>n1 vote", "deliver n2>n3 vote", "deliver n1>n2 vote-reply"];
     let won = [&won[..], &["deliver n3>n2 vote-reply"]].concat();
-    assert!(first(&led(&won)).starts_with(" n2 leads, nobody else hears it"), "{}", first(&led(&won)));
+    assert!(first(&led(&won)).starts_with(" n2 leads, nobody has heard it yet"), "{}", first(&led(&won)));
     let heard = [&won[..], &["deliver n2>n4 append"]].concat();
     assert!(first(&led(&heard)).starts_with(" n2 leads, 2 of 5 hear it"), "{}", first(&led(&heard)));
     press(&mut app, "k");
@@ -354,7 +354,7 @@ fn a_users_first_lab_is_already_running() {
     let seen = screen(&mut app, WIDE);
     assert!(seen.contains("leads, 3 of 3 hear it") && seen.contains("Press k to stop n"), "{seen}");
     press(&mut app, "knn");
-    assert!(first(&app).contains("leads, nobody else hears it"), "{}", first(&app));
+    assert!(first(&app).contains("leads, nobody has heard it yet"), "{}", first(&app));
 }
 
 #[test]

@@ -5,6 +5,7 @@ use crate::lab::{SIZES, WIDE, click, column, led};
 use synod::catalog::PROTOCOLS;
 use synod::lesson::lesson;
 use synod::progress::settings::Settings;
+use synod::sim::line::Placed;
 use synod::tui::state::pane::{Pane, Spot};
 use synod::tui::state::{Act, Meaning, State};
 use synod::tui::update;
@@ -254,7 +255,39 @@ fn what_is_broken_is_asked_about_first_and_nothing_that_is_not_so() {
     assert!(menu.starts_with("Why what? One vote per term"), "{menu}");
     for place in 0..6 {
         press(&mut app, &format!("{}\r", "↓".repeat(place)));
-        assert!(!column(&app).contains("But it has"), "{}", column(&app));
+        assert!(!column(&app).contains(" did vote for "), "{}", column(&app));
         press(&mut app, "w");
     }
+}
+
+#[test]
+fn the_logs_of_an_exam_paper_come_with_who_can_win() {
+    let mut app =
+        typed(&["given S1 1 1 2 4 term 4 leader; S2 1 1 2 vote S1; S3 1 1 2; S4 1 1; S5 1 1 3 term 3 down"]);
+    press(&mut app, "w\r");
+    let answer = column(&app);
+    for says in ["n2 can: n2, n3, n4 would", "n4 can't: only n4 would", "n5 can: n2, n3, n4, n5 would"] {
+        assert!(answer.contains(says), "{answer}");
+    }
+    let shown = |view: &str| {
+        let view = Placed { text: view.into(), column: 1 };
+        lab(&app).session.show(Some(&view), Language::En.words()).unwrap()
+    };
+    assert!(shown("leaders").starts_with("n1 has led term 4"), "{}", shown("leaders"));
+}
+
+#[test]
+fn members_without_a_list_shows_them() {
+    let mut app = led(&["request n1 x", "settle", "remove n3", "settle"]);
+    press(&mut app, ":members\r");
+    let seen = screen(&mut app, WIDE);
+    assert!(seen.contains("Members: n1, n2, n4, n5. Not members: n3."), "{seen}");
+}
+
+#[test]
+fn a_client_that_still_waits_is_named_when_nothing_changes() {
+    let mut app = led(&["cut n1 | n2,n3,n4,n5", "request n1 x"]);
+    press(&mut app, "nnnnnnnn");
+    let seen = screen(&mut app, WIDE);
+    assert!(seen.contains("n1's client still waits"), "{seen}");
 }

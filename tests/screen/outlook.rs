@@ -142,7 +142,9 @@ fn once_a_value_is_chosen_no_other_can_be() {
     let rest = written(&["drop n1>n2 prepare"]);
     let mut session = paxos(&lines(&[&once(), &written(&chosen), &rest, &written(&asked)]));
     assert_eq!(values(&session), (written(&["X"]), written(&["Y"])));
-    assert!(shown(&mut session).starts_with("X is chosen.\nY can't be chosen any more.\nLooked at"));
+    assert!(
+        shown(&mut session).starts_with("X is chosen.\nY can't be chosen any more.\nSituations looked at")
+    );
 }
 
 #[test]

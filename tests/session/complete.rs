@@ -62,6 +62,10 @@ fn all_lines(session: &Session) -> Vec<String> {
     {
         all.extend(lines(session, text));
     }
+    // With these breakages, a leader and a follower can answer each other for ever.
+    let is_endless =
+        session.facts().broken.iter().any(|it| ["refuse-all", "article-append"].contains(&it.name));
+    all.retain(|line| line != "settle" || !is_endless);
     // Only the lab writes files, and the fields of disks differ between protocols.
     all.retain(|line| !line.starts_with("save") && !line.starts_with("cluster"));
     all
@@ -85,9 +89,7 @@ proptest! {
     fn every_line_that_is_offered_is_accepted(moves in vec(any::<u16>(), 0..MOVES), raft in any::<bool>()) {
         let mut session = session(if raft { "raft" } else { "paxos" });
         wander(&mut session, &moves);
-        // With `refuse-all`, messages are repeated for ever.
-        let is_endless = session.facts().broken.iter().any(|breakage| breakage.name == "refuse-all");
-        for line in all_lines(&session).into_iter().filter(|line| line != "settle" || !is_endless) {
+        for line in all_lines(&session) {
             let done = run(&mut fork(&session), &line);
             prop_assert!(!matches!(done, Err(Stop::Trouble(_))), "{}: {:?}\n{}", line, done, session.script());
         }

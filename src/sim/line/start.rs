@@ -1,7 +1,7 @@
 //! Lines for the start of a run and for its members.
 
 use super::parse::{Grammar, LineWords, Word, rest, wrong};
-use super::{Line, MemberChange, Planting};
+use super::{Line, MemberChange, Placed, Planting};
 use crate::model::text::{join, number};
 use crate::model::{Event, MAX_NODES, NodeId, Order, Trouble};
 use std::fmt;
@@ -31,7 +31,7 @@ impl Grammar {
     }
 
     /// Reads `n1 1,1,2 term=3 vote=n2; n2 1,1 down`. An entry is a term, or `1:x` with its command. More servers than
-    /// the cluster has are accepted.
+    /// the cluster has are accepted, and so are `S1` and `term 3`, as exam papers write them.
     pub(super) fn given(&self, words: &mut LineWords<'_>) -> Result<Line, Trouble> {
         let Ok(given) = rest(words, "node") else { return Ok(Line::Given(Vec::new())) };
         let wide = Grammar { nodes: MAX_NODES, ..*self };
@@ -42,16 +42,33 @@ impl Grammar {
             if part.trim().is_empty() {
                 continue;
             }
-            let node = wide.need_node(&mut words)?;
+            let node = wide.exam_node(words.need("node")?)?;
             all.push((node, wide.given_to(words)?));
         }
         Ok(Line::Given(all))
     }
 
-    fn given_to(&self, words: LineWords<'_>) -> Result<Planting, Trouble> {
+    /// Reads `n1` or `S1`.
+    fn exam_node(&self, word: Word<'_>) -> Result<NodeId, Trouble> {
+        let renamed = word.text.strip_prefix(['S', 's']).map(|number| format!("n{number}"));
+        let known = renamed.and_then(|name| self.node(Word { text: &name, ..word }).ok());
+        known.map_or_else(|| self.node(word), Ok)
+    }
+
+    fn given_to(&self, mut words: LineWords<'_>) -> Result<Planting, Trouble> {
         let (mut fields, mut log, mut place, mut highest) = (Planting::new(), Vec::new(), 0, 1);
-        for word in words {
+        while let Some(word) = words.next() {
+            if let ("vote", value) = word.text.split_once('=').unwrap_or((word.text, ""))
+                && (value.is_empty() || value.starts_with(['S', 's']))
+            {
+                let voted = if value.is_empty() { words.need("node")? } else { Word { text: value, ..word } };
+                fields.push(("vote".into(), self.exam_node(voted)?.to_string(), word.column));
+                continue;
+            }
             match word.text {
+                "term" | "commit" => {
+                    fields.push((word.text.into(), words.need("number")?.text.into(), word.column));
+                }
                 "down" | "role=down" => fields.push(("up".into(), "no".into(), word.column)),
                 role if role.chars().all(char::is_alphabetic) => {
                     fields.push(("role".into(), role.into(), word.column));
@@ -86,9 +103,11 @@ impl Grammar {
         Grammar { nodes: MAX_NODES, ..*self }.need_node(words)
     }
 
-    /// Reads `n1,n2,n3`, with an optional `members=`.
+    /// Reads `n1,n2,n3`, with an optional `members=`. Without a list, the members are shown.
     pub(super) fn members(&self, words: &mut LineWords<'_>) -> Result<Line, Trouble> {
-        let list = rest(words, "members")?;
+        let Ok(list) = rest(words, "members") else {
+            return Ok(Line::Show(Some(Placed { text: "members".into(), column: 1 })));
+        };
         let text = list.text.strip_prefix(MEMBERS).unwrap_or(&list.text);
         let mut column = list.column + list.text.chars().count() - text.chars().count();
         let mut names = Vec::new();

@@ -44,17 +44,7 @@ pub fn perform(state: &mut State, act: Act) {
         },
         Act::Read(line) => lab.read(line, words),
         Act::Refuse(why) => lab.refuse(why),
-        Act::Happen(Spot::Message(id)) => {
-            let beside = lab.beside_choice();
-            if lab.flight(id).is_some_and(|flight| flight.held) {
-                lab.run(on_message(Verb::Release, id, &lab.facts.messages));
-            }
-            lab.run(on_message(Verb::Deliver, id, &lab.facts.messages));
-            // After a selected message, the next one is selected, and not the first.
-            let due = lab.due();
-            lab.chosen = lab.chosen.or_else(|| beside.into_iter().find(|spot| due.contains(spot)));
-        }
-        Act::Happen(spot) => lab.event(spot).into_iter().for_each(|event| lab.run(event.into())),
+        Act::Happen(spot) => happen(lab, spot),
         Act::ToChange => lab.to_change(),
         Act::Play => lab.play(),
         Act::Select(by) if lab.panes.focus == Pane::Now => lab.select_way(by, drawn),
@@ -86,6 +76,24 @@ pub fn perform(state: &mut State, act: Act) {
     }
     lab.say_who_leads();
     judge(state);
+}
+
+/// Delivers a message or lets a timer run out, and selects what comes next.
+fn happen(lab: &mut Lab, spot: Spot) {
+    let Spot::Message(id) = spot else {
+        lab.event(spot).into_iter().for_each(|event| lab.run(event.into()));
+        // A timer starts again, but what it has sent comes next.
+        lab.chosen = None;
+        return;
+    };
+    let beside = lab.beside_choice();
+    if lab.flight(id).is_some_and(|flight| flight.held) {
+        lab.run(on_message(Verb::Release, id, &lab.facts.messages));
+    }
+    lab.run(on_message(Verb::Deliver, id, &lab.facts.messages));
+    // After a selected message, the next one is selected, and not the first.
+    let due = lab.due();
+    lab.chosen = lab.chosen.or_else(|| beside.into_iter().find(|spot| due.contains(spot)));
 }
 
 /// Opens a window over the lab, or passes a choice on to it.

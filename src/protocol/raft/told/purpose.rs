@@ -4,7 +4,7 @@ use super::ledger::terms;
 use super::why_not;
 use crate::model::text::join;
 use crate::model::{Entry, Facts, Flight, Limits, Log, NodeSet, Prospect, Purpose, Query};
-use crate::protocol::raft::message::VOTE_REPLY;
+use crate::protocol::raft::message::{APPEND, SNAPSHOT, VOTE_REPLY};
 use crate::protocol::raft::{Raft, Role, SERIALS};
 use std::collections::BTreeSet;
 
@@ -65,6 +65,7 @@ fn rafts(facts: &Facts) -> impl Iterator<Item = &Raft> {
 /// For each entry in a log or committed: that it is committed, and that it is lost; or that it is safe.
 fn prospects(facts: &Facts) -> Vec<Prospect> {
     let safe = if is_safe(facts) { terms(&facts.ledger).committed.clone() } else { Log::default() };
+    let shared = shared(facts);
     let both = |(index, entry): (u64, Entry)| {
         let about = format!("{index}  {entry}");
         let values = vec![("index", index.into()), ("entry", entry.to_string().into())];
@@ -72,7 +73,7 @@ fn prospects(facts: &Facts) -> Vec<Prospect> {
         let committed = Prospect::new("committed", about.clone(), values.clone(), move |facts| {
             terms(&facts.ledger).committed.entry(index) == Some(&same)
         });
-        if safe.entry(index) == Some(&entry) {
+        if [&safe, &shared].iter().any(|log| log.entry(index) == Some(&entry)) {
             return [committed, Prospect::new("safe", about, values, |_| true)];
         }
         let lost = Prospect::new("lost", about, values, move |facts| is_lost(index, &entry, facts));
@@ -120,6 +121,22 @@ fn is_safe(facts: &Facts) -> bool {
         && !facts.config.secret
         && rafts(facts).all(majority)
         && others.iter().all(|other| is_older(other) && !may_lead(other))
+}
+
+/// The entries that every server has, committed or not. Every future leader has them, so only a message of an earlier
+/// leader could replace one.
+fn shared(facts: &Facts) -> Log {
+    let is_earlier = |flight: &Flight| {
+        let (letter, sender) =
+            (&flight.letter, facts.node(flight.letter.from()).map(|node| node.of::<Raft>()));
+        let leads = sender.is_some_and(|raft| raft.role == Role::Leader && raft.term() == letter.epoch());
+        [APPEND.line, SNAPSHOT.line].contains(&letter.kind().line) && !leads
+    };
+    if !facts.broken.is_empty() || facts.config.secret || facts.messages.iter().any(is_earlier) {
+        return Log::default();
+    }
+    let logs = rafts(facts).map(|raft| raft.disk.log.clone());
+    logs.reduce(|all, log| all.up_to(all.common(&log))).unwrap_or_default()
 }
 
 /// The newest entries in logs or committed, by index and term.

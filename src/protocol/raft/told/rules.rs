@@ -154,7 +154,7 @@ crate::protocol::rules! {
     SEND_THE_REST = "send-the-rest", "§5.3", row "next";
     BACK_UP = "back-up", "§5.3", row "next";
     BACK_UP_NO_FURTHER = "back-up-no-further", "§5.3", row "next";
-    NO_NEW_MAJORITY = "no-new-majority", "§5.3", only COMMIT, beside APPEND_REQUEST MATCH_KNOWN,
+    NO_NEW_MAJORITY = "no-new-majority", "§5.3", only COMMIT, beside APPEND_REQUEST MATCH_KNOWN CHANGE_MEMBERS CHANGE_LEARNERS,
         row "on-majority";
     COMMIT_BY_MAJORITY = "commit-by-majority", "§5.3, §5.4.2", only COMMIT, heads "on-majority", broken by {
         COMMIT_AT_ONCE = "commit-at-once"

@@ -1,4 +1,4 @@
-//! The questions for `why-not` in Raft: a vote, accepted entries, a committed entry, a leader.
+//! The questions for `why-not` in Raft: a vote, accepted entries, a committed entry, a leader, a log that can win.
 
 use super::fields::{COMMIT, LEADER, LOG, ROLE, TERM, VOTE};
 use super::grants::{TAKES, VOTES, WOULD_VOTE, reaches, without};
@@ -13,6 +13,7 @@ use std::iter::once;
 
 pub static ALL: &[&WhyNot] = &[
     &WhyNot::new("lead", &[Blank::Node], leaderless, leads),
+    &WhyNot::new("win", &[Blank::Node], |_| Vec::new(), wins),
     &COMMITTED,
     &WhyNot::new("vote", Blank::GRANT, |facts| [VOTES.open(facts), led_without(facts)].concat(), voted),
     &WhyNot::new("append", Blank::GRANT, |facts| TAKES.open(facts), took),
@@ -193,12 +194,11 @@ fn leads(facts: &Facts, asked: &[Datum]) -> Vec<Ground> {
     if !facts.arrives(node, node) {
         return vec![Ground::Stopped(node)];
     }
+    if let Some(says) = never_stands(own).filter(|_| own.role != Role::Leader) {
+        return vec![Ground::Says(says)];
+    }
     match own.role {
         Role::Leader => vec![Ground::At(term("why-not.did-lead", own), since())],
-        _ if own.witness => vec![Ground::Says(Saying::plain("why-not.witness").with("node", node))],
-        _ if !own.may_stand() => {
-            vec![Ground::Says(term("why-not.no-member", own).with("members", own.members.newest))]
-        }
         _ if own.asks_first() => {
             let says = Ground::Says(few("why-not.prevotes-missing", own, own.prevotes));
             once(says).chain(without_vote(own, own.prevotes, &WOULD_VOTE.grant)).collect()
@@ -211,6 +211,23 @@ fn leads(facts: &Facts, asked: &[Datum]) -> Vec<Ground> {
             once(says).chain(missing).chain([Ground::Shows(since())]).collect()
         }
     }
+}
+
+/// Whether a server would win with its log, if all were up and it stood first (§5.4.1).
+fn wins(facts: &Facts, asked: &[Datum]) -> Vec<Ground> {
+    let [Datum::Node(node)] = *asked else { return Vec::new() };
+    let Some(own) = raft(facts, node) else { return Vec::new() };
+    let gives = |voter: &NodeId| raft(facts, *voter).is_some_and(|it| newer_log(facts, it, own).is_none());
+    let votes: NodeSet = own.members.newest.iter().filter(gives).collect();
+    let key = if votes.len() >= own.members.quorum() { "why-not.can-win" } else { "why-not.cannot-win" };
+    vec![Ground::Says(never_stands(own).unwrap_or_else(|| few(key, own, votes)))]
+}
+
+fn never_stands(own: &Raft) -> Option<Saying> {
+    if own.witness {
+        return Some(Saying::plain("why-not.witness").with("node", own.id));
+    }
+    (!own.may_stand()).then(|| term("why-not.no-member", own).with("members", own.members.newest))
 }
 
 fn few(key: &'static str, own: &Raft, votes: NodeSet) -> Saying {
@@ -245,20 +262,24 @@ fn waits(own: &Raft, facts: &Facts) -> Vec<Ground> {
     once(Ground::Says(few("why-not.votes-short", own, votes))).chain(missing).collect()
 }
 
-/// Why a voter would refuse a candidate: it hears from a leader, or its log is more up-to-date (§5.4.1), unless a
-/// breakage ignores that.
+/// Why a voter would refuse a candidate: it hears from a leader, or its log is more up-to-date.
 fn refusal(facts: &Facts, voter: NodeId, candidate: &Raft) -> Option<Saying> {
     let own = raft(facts, voter)?;
-    let says = |key: &'static str| Saying::plain(key).with("other", voter).with("node", candidate.id);
     if own.hears_leader() {
-        return Some(says("why-not.hears"));
+        return Some(Saying::plain("why-not.hears").with("other", voter).with("node", candidate.id));
     }
+    newer_log(facts, own, candidate)
+}
+
+/// That a voter's log is more up-to-date than a candidate's (§5.4.1), unless a breakage ignores that.
+fn newer_log(facts: &Facts, own: &Raft, candidate: &Raft) -> Option<Saying> {
     let end = |raft: &Raft| (raft.disk.log.last_term(), raft.last_index());
     let ((term, index), asks) = (end(own), end(candidate));
     let breaks = |breakage: &Breakage| facts.broken.contains(&breakage);
     let is_newer = if breaks(&rules::LENGTH_ONLY) { index > asks.1 } else { (term, index) > asks };
     let is_blind = breaks(&rules::NO_UP_TO_DATE) || own.witness && breaks(&rules::WITNESS_VOTES_BLIND);
-    (is_newer && !is_blind).then(|| says("why-not.newer-log").with("index", index).with("last_term", term))
+    let says = || Saying::plain("why-not.newer-log").with("other", own.id).with("node", candidate.id);
+    (is_newer && !is_blind).then(|| says().with("index", index).with("last_term", term))
 }
 
 /// Why each of the others has not agreed, or what became of its answer. Its term matters only for a vote.
