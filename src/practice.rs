@@ -5,7 +5,7 @@
 //! answers with their conditions, of which exactly one holds. [`Case::answer`] applies the learner's answer with a
 //! breakage of the protocol and searches for harm: a [`Consequence`]. If the answer is harmless, [`elsewhere()`] finds a
 //! case in which the same mistake does harm. In a [`NightShift`], one cluster continues with all answers, right or
-//! wrong.
+//! wrong. In [`sabotage`], the learner looks for the answer that does harm.
 //!
 //! What the learner has [mastered](Known) is plain data, which is saved.
 //!
@@ -29,6 +29,7 @@ mod night;
 mod picture;
 mod pool;
 mod round;
+mod sabotage;
 mod scene;
 mod table;
 mod view;
@@ -42,6 +43,7 @@ pub use known::{Known, Sure};
 pub use night::{MORNING, NightShift};
 pub use pool::Pool;
 pub use round::{AskedCase, CASES, PracticeRound as Round};
+pub(crate) use sabotage::{PLOTS, Sabotage};
 pub use table::{PracticeRule as Rule, rule, rules};
 pub(crate) use walk::{Happening, walk, walk_again};
 

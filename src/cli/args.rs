@@ -226,6 +226,8 @@ pub struct PracticeArguments {
     pub seed: Option<u64>,
     #[arg(long, conflicts_with_all = ["about", "json", "sheet"])]
     pub night: bool,
+    #[arg(long, conflicts_with_all = ["about", "json", "sheet", "night"])]
+    pub saboteur: bool,
     #[arg(long, conflicts_with = "sheet")]
     pub json: bool,
     #[arg(long, value_name = "N", default_value = "10", requires = "json", value_parser = clap::value_parser!(u64).range(1..))]

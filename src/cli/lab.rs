@@ -6,7 +6,6 @@ use super::{is_dumb, variable as value};
 use super::{play, program};
 use crate::catalog;
 use crate::model::{Saying, Trouble};
-use crate::practice::Rule;
 use crate::progress::{files, journal, settings::Settings};
 use crate::session::Session;
 use crate::tui::state::lab::Notice;
@@ -21,22 +20,6 @@ use std::time::{SystemTime, UNIX_EPOCH};
 pub fn home(global: &Arguments, settings: Settings, words: &'static Words) -> CommandResult {
     let mut state = state(global, settings, words)?;
     update::show_home(&mut state);
-    run(state, global)
-}
-
-/// A round of practice with these rules. Without any, a night shift.
-pub fn practice(
-    rules: Option<Vec<Rule>>,
-    global: &Arguments,
-    settings: Settings,
-    words: &'static Words,
-) -> CommandResult {
-    let mut state = state(global, settings, words)?;
-    update::show_home(&mut state);
-    match rules {
-        Some(rules) => update::practice::open(&mut state, rules, false),
-        None => update::practice::open_night(&mut state),
-    }
     run(state, global)
 }
 

@@ -8,6 +8,7 @@ use crate::catalog::{self, USUAL};
 use crate::model::Trouble;
 use crate::practice::{Case, Pool, Rule, rule, rules};
 use crate::progress::settings::Settings;
+use crate::tui::update;
 use crate::words::Words;
 use serde_json::{Value, json};
 use std::process::ExitCode;
@@ -25,8 +26,17 @@ pub fn practice(
     words: &'static Words,
 ) -> CommandResult {
     if !arguments.json && arguments.sheet.is_none() {
-        let rules = if arguments.night { None } else { Some(about(&arguments.about)?) };
-        return lab::practice(rules, global, settings, words);
+        let rules = about(&arguments.about)?;
+        let mut state = lab::state(global, settings, words)?;
+        update::show_home(&mut state);
+        if arguments.night {
+            update::practice::open_night(&mut state);
+        } else if arguments.saboteur {
+            update::practice::open_sabotage(&mut state);
+        } else {
+            update::practice::open(&mut state, rules, false);
+        }
+        return lab::run(state, global);
     }
     let mut pool = Pool::new(arguments.seed.unwrap_or(SEED), about(&arguments.about)?);
     if let Some(count) = arguments.sheet {

@@ -132,7 +132,9 @@ impl PracticeCase {
         // The server's own reason may belong to another question.
         let own = self.saying(&format!("why-{}-{}", self.question(), right.name));
         if words.has(&own.key) {
-            let cite = self.step.reasons.first().map(|reason| format!(" [{}]", reason.rule.cite));
+            let reasons = &self.step.reasons;
+            let decisive = reasons.iter().find(|reason| rules.contains(&reason.rule.name)).or(reasons.last());
+            let cite = decisive.map(|reason| format!(" [{}]", reason.rule.cite));
             return words.say(&own) + &cite.unwrap_or_default();
         }
         let decides = |name: &str| rules.is_empty() || rules.contains(&name);

@@ -194,9 +194,7 @@ async fn of(case: &PracticeCase, answer: &PossibleAnswer, states: u64) -> Conseq
         }
     }
     if done.is_none() || tale.session.present().fingerprint() == right.fingerprint() {
-        // A breakage without an effect here is not what the learner said.
-        let is_same = matches!(answer.deed, Deed::Right | Deed::Nothing);
-        return lucky(tale, if is_same { "practice.lucky.same" } else { "practice.lucky.nothing" });
+        return lucky(tale, "practice.lucky.same");
     }
     let setting = case.setting();
     let at_once = !setting.at_once.is_empty() && tale.is(setting.at_once);
@@ -223,7 +221,8 @@ async fn of(case: &PracticeCase, answer: &PossibleAnswer, states: u64) -> Conseq
             let name = aim.says.rsplit('.').next().unwrap_or_default();
             Saying::plain(format!("practice.never.{name}")).with("time", WATCHED)
         }
-        _ => return lucky(tale, "practice.lucky.nothing"),
+        _ if can_harm(setting, answer.deed) => return lucky(tale, "practice.lucky.nothing"),
+        _ => return lucky(tale, "practice.lucky.lost"),
     };
     tale.go_on(late.unwrap_or(now + WATCHED));
     tale.says = vec![said];

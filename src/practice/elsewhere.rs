@@ -41,7 +41,9 @@ impl Aftermath {
     pub(crate) async fn look(case: &PracticeCase, place: usize) -> Aftermath {
         let here = case.look_within(place, STATES).await;
         let other = if here.weight() < LITTLE { look_elsewhere(case, place).await } else { None };
-        let elsewhere = other.filter(|(_, comes)| comes.weight() > here.weight());
+        // A longer delay than here would teach nothing new.
+        let elsewhere =
+            other.filter(|(_, comes)| here.weight() == 0 || matches!(comes, Consequence::Harm(_)));
         Aftermath { here, elsewhere }
     }
 

@@ -1,6 +1,6 @@
 //! What a learner has mastered for each rule. Plain data, which is saved.
 
-use super::table::PracticeRule;
+use super::table::{PracticeRule, Trap, traps};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -34,6 +34,9 @@ pub struct Sure {
     /// Traps with a wrong answer and no right one since, the oldest first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub missed: Vec<String>,
+    /// Traps that were never asked, once the rule was.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub unmet: Vec<String>,
     /// Keys of other versions.
     #[serde(flatten)]
     pub others: toml::Table,
@@ -44,7 +47,12 @@ fn is_zero(number: &u32) -> bool {
 }
 
 impl Sure {
+    /// Whether the last answers were right, and each trap was met and answered right at last.
     pub fn is_sure(&self) -> bool {
+        self.goes_well() && self.unmet.is_empty()
+    }
+
+    fn goes_well(&self) -> bool {
         self.streak >= SURE && self.missed.is_empty()
     }
 
@@ -81,6 +89,16 @@ impl Known {
         self.rules.get(rule).is_some_and(Sure::is_sure)
     }
 
+    /// Whether the last answers about a rule were right, so that the next rule can join.
+    pub(super) fn goes_well(&self, rule: &str) -> bool {
+        self.rules.get(rule).is_some_and(Sure::goes_well)
+    }
+
+    /// Whether a trap was never asked, although its rule was.
+    pub(super) fn is_unmet(&self, trap: &Trap) -> bool {
+        self.rules.get(trap.rule).is_some_and(|sure| sure.unmet.iter().any(|unmet| unmet == trap.name))
+    }
+
     /// The rules that are due on this day, counted from 1970.
     pub fn waiting(&self, today: u64) -> impl Iterator<Item = &str> {
         self.rules.iter().filter(move |(_, sure)| sure.waits(today)).map(|(rule, _)| rule.as_str())
@@ -88,6 +106,11 @@ impl Known {
 
     /// Records an answer.
     pub fn take(&mut self, rule: &str, trap: &str, right: bool, today: u64) {
-        self.rules.entry(rule.into()).or_default().take(trap, right, today);
+        let others = || traps(rule).map(|other| other.name).filter(|other| *other != trap);
+        let new = || Sure { unmet: others().map(String::from).collect(), ..Sure::default() };
+        let sure = self.rules.entry(rule.into()).or_insert_with(new);
+        // The file may name traps of another version.
+        sure.unmet.retain(|unmet| others().any(|other| other == unmet));
+        sure.take(trap, right, today);
     }
 }

@@ -22,9 +22,11 @@ impl PracticeCase {
         picture.cards.iter_mut().for_each(|card| card.tally = None);
         let Some(letter) = self.letter() else { return picture };
         let row = (self.setting().written)(&self.view(), &show);
-        let word = picture.columns.first().map_or("", |column| column.word);
-        let count = row.len().max(picture.columns.len());
-        picture.columns = (1..=count).map(|index| TableColumn { word, index: Some(index) }).collect();
+        if facts.profile.log.is_some() {
+            let word = picture.columns.first().map_or("", |column| column.word);
+            let count = row.len().max(picture.columns.len());
+            picture.columns = (1..=count).map(|index| TableColumn { word, index: Some(index) }).collect();
+        }
         let sender = Card {
             id: letter.from(),
             up: true,

@@ -14,7 +14,7 @@ const CHOICE: usize = 4;
 const ENOUGH: usize = 30;
 
 /// An endless sequence of cases about some rules in turn. The same seed gives the same cases.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Pool {
     rules: Vec<PracticeRule>,
     dice: Chance,

@@ -180,15 +180,23 @@ impl RoundPlan {
         }
         let open: Vec<&'static str> = self.open().map(|rule| rule.name).collect();
         let count = |trap: &Trap| self.asked.iter().filter(|asked| asked.trap == trap.name).count();
-        // The rarest rule so far comes first, and among those one that is not mastered.
+        // The rarest rule so far comes first. One that is mastered counts as asked once more.
         let often = |rule: &&str| self.asked.iter().filter(|asked| asked.rule == *rule).count();
-        let rules =
-            open.iter().map(|rule| (often(rule), self.known.is_sure(rule), self.dice.number(), *rule));
+        let rules = open
+            .iter()
+            .map(|rule| (often(rule) + usize::from(self.known.is_sure(rule)), self.dice.number(), *rule));
         let (.., rule) = rules.min().ok_or_else(|| Trouble::plain("practice.trouble.nothing"))?;
         let traps = traps(rule);
         let mut traps: Vec<_> = traps.map(|trap| (count(trap), self.dice.number(), trap)).collect();
-        traps.sort_unstable_by_key(|(count, chance, _)| (*count, *chance));
+        traps.sort_unstable_by_key(|(count, chance, trap)| (!self.known.is_unmet(trap), *count, *chance));
         let (.., wanted) = traps.first().ok_or_else(|| Trouble::plain("practice.trouble.nothing"))?;
+        // Rare traps, such as that of Figure 8, come only if they are looked for.
+        if self.known.goes_well(rule)
+            && self.known.is_unmet(wanted)
+            && let Ok(case) = pool::find(&mut self.dice, rule, wanted.name)
+        {
+            return Ok(case);
+        }
         let truths = &self.truths;
         let cost = |found: &Found| {
             let right = found.question.answers[found.right].name;
@@ -202,11 +210,11 @@ impl RoundPlan {
         pool::draw(setting, &mut self.dice, &cost)
     }
 
-    /// The rules that are asked now: all mastered ones, and the first of the others.
+    /// The rules that are asked now: all that go well, and the first of the others.
     fn open(&self) -> impl Iterator<Item = &PracticeRule> {
         let mut new = 0;
         self.rules.iter().take_while(move |rule| {
-            new += usize::from(!self.known.is_sure(rule.name));
+            new += usize::from(!self.known.goes_well(rule.name));
             new <= NEW_RULES
         })
     }

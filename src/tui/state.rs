@@ -41,7 +41,7 @@ pub struct State {
     pub story: Option<Box<Story>>,
     pub practice: Option<Box<Practice>>,
     pub left: Option<Box<Practice>>, // an interrupted round or night shift
-    pub nights: u64,                 // counts night shifts, since each has other random events
+    pub games: u64,                  // counts night shifts and sabotages, since each has other cases
     pub lab: Option<Box<Lab>>,
     pub kept: Option<Box<Lab>>,   // the lab that was left, as it was
     pub overlay: Option<Overlay>, // lies over the lab
@@ -83,7 +83,7 @@ impl State {
             story: None,
             practice: None,
             left: None,
-            nights: 0,
+            games: 0,
             lab: None,
             kept: None,
             overlay: None,

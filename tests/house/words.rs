@@ -261,6 +261,8 @@ fn why_keys() -> Vec<String> {
             .into();
     keys.push("why.up".into());
     let any = keys.clone();
+    // Practice shows it on the card of a sender.
+    keys.push("field.ballot".into());
     for profile in PROTOCOLS.iter().map(|entry| entry.profile) {
         // A field without a short name has its own.
         let names =
@@ -286,7 +288,7 @@ const WRITTEN: &[&str] = &[
     "space", "compare", "twin", "finder", "why", "why-not", "outlook", "shortest", "fresh", "palette",
     "clients", "keys", "story", "article", "picture", "topic", "list", "outage", "measure", "page", "stage",
     "tally", "judge", "signs", "exam", "usage", "practice", "round", "trial", "write", "written", "browser",
-    "night",
+    "night", "saboteur",
 ];
 
 /// Keys in the source code.

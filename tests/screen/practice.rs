@@ -3,7 +3,7 @@
 use crate::keys::look_at;
 use crate::story::{home, press, screen};
 use std::time::Duration;
-use synod::practice::CASES;
+use synod::practice::{CASES, Consequence, Known, Round, rule, rules};
 use synod::tui::state::practice::After;
 use synod::tui::state::{Practice, State};
 use synod::tui::update;
@@ -30,6 +30,35 @@ fn answer(state: &mut State, right: bool) {
     while matches!(practice(state).after, After::Looks(_)) {
         update::pass(state, Duration::ZERO);
     }
+    if matches!(practice(state).after, After::Harmless(_)) {
+        assert!(!screen(state, (80, 24)).join("\n").contains("Another case."), "its own case comes first");
+        press(state, " ");
+    }
+}
+
+#[test]
+fn no_case_of_any_protocol_shows_the_key_of_a_sentence() {
+    for rule in rules("") {
+        let mut state = State { still: true, ..home(Language::En) };
+        update::practice::open(&mut state, vec![rule], false);
+        for _ in 0..3 {
+            let seen = screen(&mut state, (120, 36)).join("\n");
+            assert!(["field.", "practice.", "stage.", "{{"].iter().all(|key| !seen.contains(key)), "{seen}");
+            answer(&mut state, true);
+            press(&mut state, " ");
+        }
+    }
+}
+
+#[test]
+fn a_rule_is_sure_only_after_all_of_its_traps() {
+    let mut round = Round::about(1, vec![rule("commit").unwrap()], &Known::default(), 0).unwrap();
+    while !round.known().is_sure("commit") {
+        assert!(round.asked().len() < 20, "{:?}", round.known());
+        round.go_on().unwrap();
+        round.take(true);
+    }
+    assert!(round.asked().iter().any(|asked| asked.trap == "older-term"), "Figure 8 is among them");
 }
 
 #[test]
@@ -69,6 +98,32 @@ fn a_round_ends_with_the_mastered_rules() {
     press(&mut state, "\u{1b}");
     assert!(state.practice.is_none(), "home again");
     assert!(state.home.waits > 0, "what was wrong waits to be asked again");
+}
+
+#[test]
+fn the_saboteur_finds_one_harmful_answer_in_each_case() {
+    let mut state = State { still: true, ..home(Language::En) };
+    update::practice::open_sabotage(&mut state);
+    for number in 0..5 {
+        while practice(&state).is_drawing() {
+            update::pass(&mut state, Duration::ZERO);
+        }
+        let case = practice(&state).case();
+        let harms = |place: &usize| matches!(case.answer(*place), Consequence::Harm(_));
+        let harmful: Vec<usize> = (0..case.answers().count()).filter(harms).collect();
+        assert_eq!(harmful.len(), 1);
+        let (place, says) = match number {
+            0 | 1 => (case.right(), format!("Answer {} does it.", harmful[0] + 1)),
+            _ => (harmful[0], "That does it.".into()),
+        };
+        press(&mut state, &(place + 1).to_string());
+        let seen = screen(&mut state, (80, 24)).join("\n");
+        assert!(seen.contains(&says) && practice(&state).missed().unwrap().harms(), "{seen}");
+        assert_eq!(state.drawn.rows.1, 0, "more than fits\n{seen}");
+        press(&mut state, " ");
+    }
+    let seen = screen(&mut state, (80, 24)).join("\n");
+    assert!(seen.contains("in 3 of 5 cases"), "{seen}");
 }
 
 #[test]

@@ -235,6 +235,7 @@ fn names(it: &ServerView<'_>) -> Vec<(&'static str, Datum)> {
     vec![
         ("wish", wish.unwrap_or(Datum::Nothing)),
         ("promises", promises(it).into()),
+        ("servers", (it.servers as u64).into()),
         ("others", others.into()),
         ("mine", it.own("accepted_value")),
     ]

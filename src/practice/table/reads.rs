@@ -76,7 +76,7 @@ pub(super) static MEMBERS: Setting = Setting {
         about: "request",
         // An older uncommitted change also delays the new one, and no breakage exists for that rule.
         when: |it| asked(it).is_some() && it.is("leader") && last_list(it) <= it.own_number("commit_index"),
-        heard: "",
+        heard: "heard-members",
         aim: TOLD,
         answers: &[
             PossibleAnswer::new(

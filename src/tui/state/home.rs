@@ -28,6 +28,7 @@ pub enum HomeItem {
     Rule(Rule),          // practises a rule
     Write,               // how to write a server
     Night,               // a night shift
+    Saboteur,            // cases in which one looks for the harmful answer
     Test,                // a test of what the learner already knows
     Lab(&'static ProtocolEntry),
     Incident(&'static str),
@@ -131,9 +132,7 @@ impl Home {
         let is_open = |name: &str| self.open == Some(name);
         items.push(HomeItem::Practice);
         if is_open(PRACTICE) {
-            items.push(HomeItem::Round(catalog::USUAL));
-            items.push(HomeItem::Night);
-            items.extend(rules("").map(HomeItem::Rule));
+            items.extend(to_practise());
         }
         // Suggested after practice. A web page has no command line for it.
         let is_sure = |rule: Rule| self.sure(rule.name) == LessonStatus::Finished;
@@ -165,4 +164,15 @@ impl Home {
         items.extend(incidents().filter(|_| is_open(INCIDENTS)).map(HomeItem::Incident));
         items
     }
+}
+
+/// A round for each protocol, with its rules below it.
+fn to_practise() -> impl Iterator<Item = HomeItem> {
+    let mut protocols: Vec<&'static str> = rules("").map(|rule| rule.protocol).collect();
+    protocols.dedup();
+    protocols.into_iter().flat_map(|protocol| {
+        let games =
+            [HomeItem::Night, HomeItem::Saboteur].into_iter().filter(move |_| protocol == catalog::USUAL);
+        [HomeItem::Round(protocol)].into_iter().chain(games).chain(rules(protocol).map(HomeItem::Rule))
+    })
 }

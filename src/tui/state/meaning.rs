@@ -3,7 +3,7 @@
 use super::act::{Meaning, Named, named};
 use super::home::HomeItem;
 use super::keys::{self, Key, deeds};
-use super::practice::After;
+use super::practice::{After, Course};
 use super::{Practice, State, Story};
 use crate::lesson::runner::Page;
 use crate::model::{NodeId, Saying};
@@ -163,11 +163,16 @@ fn in_practice(state: &State, practice: &Practice, code: KeyCode) -> Option<Name
         KeyCode::Char(' ') | KeyCode::Enter => match practice.asks() {
             _ if state.drawn.rows.1 > 0 => named("keys.rest", Meaning::Rest),
             true => practice.chosen.and_then(|_| named("keys.answer", Meaning::GoOn)),
-            false if matches!(practice.after, After::Waits(_)) => None,
+            false if matches!(practice.after, After::Waits(_) | After::Draws(_)) => None,
             false if practice.is_over() => {
-                let next = if practice.round().is_some() { "keys.next-round" } else { "keys.next-night" };
+                let next = if matches!(practice.course, Course::Night(_)) {
+                    "keys.next-night"
+                } else {
+                    "keys.next-round"
+                };
                 named(next, Meaning::GoOn)
             }
+            false if matches!(practice.after, After::Harmless(_)) => named("keys.other-case", Meaning::GoOn),
             false => named("keys.next-message", Meaning::GoOn),
         },
         KeyCode::Up if practice.asks() => named("keys.choose", Meaning::Select(-1)),

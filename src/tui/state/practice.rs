@@ -1,9 +1,9 @@
-//! Practice on the screen: the present round or night shift, and the consequence of the last answer.
+//! Practice on the screen: the present round, night shift or sabotage, and the consequence of the last answer.
 
 use super::story::Playing;
 use crate::lesson::sheet::{Click, SheetItem, Tone};
 use crate::model::{Datum, NodeId, Saying, text::join};
-use crate::practice::{Aftermath, Case, Consequence, NightShift, Round, Rule, Tale};
+use crate::practice::{Aftermath, Case, Consequence, NightShift, PLOTS, Round, Rule, Sabotage, Tale};
 use crate::search::background::Background;
 use crate::session::tell;
 use crate::story::Picture;
@@ -25,6 +25,7 @@ pub struct Practice {
 pub enum Course {
     Round(Box<Round>),
     Night(Box<NightShift>),
+    Sabotage(Box<Sabotage>),
 }
 
 /// What follows the question.
@@ -34,6 +35,8 @@ pub enum After {
     Right,
     Looks(Background<Option<Arc<Aftermath>>>), // the consequences of a wrong answer are being searched for
     Waits(Background<Option<Box<NightShift>>>), // the cluster continues in the background
+    Draws(Background<Option<Option<Box<Sabotage>>>>), // a case for the saboteur is being searched for
+    Harmless(Arc<Aftermath>), // a wrong answer that hurts only in another case, which comes next
     Comes(Box<Missed>),
     End, // the round or the night is over
 }
@@ -63,7 +66,18 @@ impl Practice {
         match &self.course {
             Course::Round(round) => round.case(),
             Course::Night(night) => night.case(),
+            Course::Sabotage(game) => game.case(),
         }
+    }
+
+    /// The index of the answer to find.
+    fn sought(&self) -> usize {
+        if let Course::Sabotage(game) = &self.course { game.harmful() } else { self.case().right() }
+    }
+
+    /// Whether there is no case to show yet.
+    pub fn is_drawing(&self) -> bool {
+        matches!(self.after, After::Draws(_))
     }
 
     pub fn round(&self) -> Option<&Round> {
@@ -101,12 +115,22 @@ impl Practice {
 
     /// The question with its answers. Its height stays the same after an answer.
     pub fn question(&self, words: &Words) -> Vec<SheetItem> {
+        if let Some(missed) = self.missed()
+            && let Some(other) = missed.elsewhere()
+        {
+            let arrives = arrives(other, ["round.elsewhere", "round.elsewhere-asked"], words);
+            let answer =
+                SheetItem::plain(Tone::Answer(false), words.say(&missed.answer)).keyed(" ", Click::None);
+            return vec![SheetItem::plain(Tone::Tell, arrives), answer];
+        }
         let case = self.case();
         let heard = case.heard().map(|heard| SheetItem::plain(Tone::Tell, words.say(&heard)));
         let asks = SheetItem::plain(Tone::Say, words.say(&case.asks()));
         let answers =
             case.answers().enumerate().map(|(place, answer)| self.answer(place, words.say(&answer)));
-        heard.into_iter().chain([asks]).chain(answers).collect()
+        let plots = matches!(self.course, Course::Sabotage(_));
+        let plots = plots.then(|| SheetItem::plain(Tone::Say, words.get("saboteur.asks")));
+        heard.into_iter().chain([asks]).chain(plots).chain(answers).collect()
     }
 
     /// The text below: an explanation of the signs, or the consequence of the answer.
@@ -120,19 +144,27 @@ impl Practice {
             }
             // The film appears when it is ready.
             After::Right | After::Looks(_) => vec![SheetItem::plain(Tone::Tell, case.why(words))],
+            After::Harmless(after) => {
+                let here = after.here.tale().and_then(|tale| tale.says.last()).map(|said| words.say(said));
+                let said = tell::sentences(here.into_iter().chain([words.get("round.not-always").into()]));
+                vec![SheetItem::plain(Tone::Tell, case.why(words)), SheetItem::plain(Tone::Say, said)]
+            }
             After::Comes(missed) => {
-                let mut items = vec![SheetItem::plain(Tone::Tell, case.why(words))];
-                items.extend(missed.harmless(words).map(|said| SheetItem::plain(Tone::Tell, said)));
+                let first = match (&self.course, self.chosen) {
+                    (Course::Sabotage(game), Some(chosen)) => Some(sabotaged(game, chosen, words)),
+                    _ => missed.elsewhere().is_none().then(|| case.why(words)),
+                };
+                let mut items = Vec::from_iter(first.map(|first| SheetItem::plain(Tone::Tell, first)));
                 items.push(SheetItem::plain(Tone::Say, missed.told(words)));
                 items.push(SheetItem::plain(Tone::Keep, words.say(&missed.remember)));
                 items
             }
-            After::Waits(_) | After::End => Vec::new(),
+            After::Waits(_) | After::Draws(_) | After::End => Vec::new(),
         }
     }
 
     fn answer(&self, place: usize, text: String) -> SheetItem {
-        let (is_chosen, is_right) = (self.chosen == Some(place), self.case().right() == place);
+        let (is_chosen, is_right) = (self.chosen == Some(place), self.sought() == place);
         let (tone, click) = match self.after {
             After::Nothing => (Tone::Open(is_chosen), Click::Option(place)),
             // A night shift does not reveal mistakes.
@@ -148,16 +180,33 @@ impl Practice {
         let mut items = match &self.course {
             Course::Round(round) => score(round, words),
             Course::Night(night) => survived(night, words),
+            Course::Sabotage(game) => {
+                let values = [("right", game.won().into()), ("all", PLOTS.into())];
+                vec![SheetItem::plain(Tone::Say, words.fill("saboteur.end", &values))]
+            }
         };
         if let Some(missed) = &self.last {
             items.push(SheetItem::plain(Tone::Tell, missed.told(words)));
             items.push(SheetItem::plain(Tone::Keep, words.say(&missed.remember)));
         }
-        let again = if self.round().is_some() { "round.again" } else { "night.again" };
+        let again = if matches!(self.course, Course::Night(_)) { "night.again" } else { "round.again" };
         items.push(SheetItem::plain(Tone::Open(true), words.get(again)).keyed("space", Click::Next));
         items.push(SheetItem::plain(Tone::Open(false), words.get("stage.enough")).keyed("esc", Click::Leave));
         items
     }
+}
+
+/// What the saboteur's answer does, and which one does harm.
+fn sabotaged(game: &Sabotage, chosen: usize, words: &Words) -> String {
+    if chosen == game.harmful() {
+        return words.get("saboteur.found").into();
+    }
+    let key = match game.comes(chosen).map(|comes| &comes.here) {
+        Some(Consequence::Right) => "saboteur.right",
+        Some(Consequence::Slower(_)) => "saboteur.slower",
+        _ => "saboteur.lucky",
+    };
+    words.fill(key, &[("number", (game.harmful() + 1).into())])
 }
 
 /// One line per rule.
@@ -208,7 +257,8 @@ fn arrives(case: &Case, [written, asked]: [&str; 2], words: &Words) -> String {
 fn signs(mut picture: Picture, words: &Words) -> Vec<String> {
     // The learner's own server comes first.
     picture.cards.reverse();
-    let mut signs = picture.key(picture.columns.first().map(|column| column.word).into_iter(), words);
+    let shown = picture.columns.first().map(|column| column.word);
+    let mut signs = picture.key(shown.into_iter().chain(["commit"]), words);
     let mut cells = picture.cards.iter().flat_map(|card| &card.row);
     signs.extend(cells.any(|cell| cell.text.ends_with('?')).then(|| words.get("round.unknown").into()));
     signs
@@ -236,15 +286,6 @@ impl Missed {
             MissedSource::Answer(after) => after.elsewhere.as_ref().map(|(case, _)| case),
             MissedSource::Night(_) => None,
         }
-    }
-
-    /// Explains that the answer was harmless here, and where it is not.
-    fn harmless(&self, words: &Words) -> Option<String> {
-        let MissedSource::Answer(after) = &self.source else { return None };
-        let (why, other) = (after.here.tale()?.says.last()?, self.elsewhere()?);
-        Some(tell::sentences(
-            [words.say(why), arrives(other, ["round.elsewhere", "round.elsewhere-asked"], words)].into_iter(),
-        ))
     }
 
     /// The result; a harmful one with its number of steps.

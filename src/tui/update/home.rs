@@ -130,6 +130,7 @@ fn open(state: &mut State, item: Option<HomeItem>) {
         Some(HomeItem::Round(protocol)) => practice::open(state, rules(protocol).collect(), false),
         Some(HomeItem::Rule(rule)) => practice::open(state, vec![rule], false),
         Some(HomeItem::Night) => practice::open_night(state),
+        Some(HomeItem::Saboteur) => practice::open_sabotage(state),
         Some(HomeItem::Test) => practice::open(state, Vec::new(), true),
         Some(HomeItem::Lab(entry)) => lab::open(state, entry),
         Some(HomeItem::Incident(name)) => learn(state, name),

@@ -3,7 +3,7 @@
 use super::store;
 use super::story::FRAME;
 use crate::model::{Event, Saying, Trouble};
-use crate::practice::{Aftermath, CASES, Known, NightShift, Round, Rule, Tale, rules};
+use crate::practice::{Aftermath, CASES, Case, Known, NightShift, PLOTS, Round, Rule, Sabotage, Tale, rules};
 use crate::progress::journal::Journal;
 use crate::progress::path::taught_in;
 use crate::search::background::beside;
@@ -38,14 +38,33 @@ pub fn open(state: &mut State, about: Vec<Rule>, test: bool) {
 }
 
 pub fn open_night(state: &mut State) {
-    if let Some(left) = state.left.take().filter(|left| left.round().is_none()) {
+    if let Some(left) = state.left.take().filter(|left| matches!(left.course, Course::Night(_))) {
         state.practice = Some(left);
         return;
     }
-    let (today, known) = (state.today, store(state).progress().practice());
-    state.nights += 1;
-    let night = NightShift::new(seed(&known, today) + state.nights);
+    let night = NightShift::new(game_seed(state));
     begin(state, night.map(|night| Course::Night(night.into())), false);
+}
+
+pub fn open_sabotage(state: &mut State) {
+    let game = Sabotage::new(game_seed(state));
+    begin(state, game.map(|game| Course::Sabotage(game.into())), false);
+    if let Some(practice) = &mut state.practice
+        && let Course::Sabotage(game) = &practice.course
+    {
+        practice.after = draw(game);
+    }
+}
+
+fn draw(game: &Sabotage) -> After {
+    let game = game.clone();
+    After::Draws(beside(async move { game.go_on().await.map(Box::new) }))
+}
+
+/// A new seed for each game, although games do not change progress.
+fn game_seed(state: &mut State) -> u64 {
+    state.games += 1;
+    seed(&store(state).progress().practice(), state.today) + state.games
 }
 
 /// Changes with progress and the day, so that there are always new cases.
@@ -99,6 +118,7 @@ fn leave(state: &mut State) {
 }
 
 fn answer(state: &mut State, place: usize) {
+    let still = state.still;
     let Some(practice) = &mut state.practice else { return };
     let is_right = place == practice.case().right();
     practice.chosen = Some(place);
@@ -106,6 +126,12 @@ fn answer(state: &mut State, place: usize) {
         Course::Night(night) => {
             let night = (**night).clone();
             After::Waits(beside(async move { Box::new(night.go_on_with(place).await) }))
+        }
+        Course::Sabotage(game) => {
+            game.answer(place);
+            let harmful = game.harmful();
+            let Some(comes) = game.comes(harmful).cloned() else { return };
+            seen(comes, game.case(), harmful, still)
         }
         Course::Round(round) => {
             round.take(is_right);
@@ -121,18 +147,26 @@ fn answer(state: &mut State, place: usize) {
 }
 
 fn go_on(state: &mut State) {
+    let still = state.still;
     let Some(practice) = &mut state.practice else { return };
-    if matches!(practice.after, After::Waits(_)) {
+    if matches!(practice.after, After::Waits(_) | After::Draws(_)) {
         return;
     }
     if practice.asks() {
         return practice.chosen.into_iter().for_each(|place| answer(state, place));
     }
+    if let After::Harmless(comes) = &practice.after {
+        practice.after = seen(comes.clone(), practice.case(), practice.chosen.unwrap_or_default(), still);
+        return;
+    }
     if practice.is_over() {
-        let about = practice.round().map(|round| round.rules().to_vec());
-        return match about {
-            Some(about) => open(state, about, false),
-            None => open_night(state),
+        return match &practice.course {
+            Course::Round(round) => {
+                let about = round.rules().to_vec();
+                open(state, about, false);
+            }
+            Course::Night(_) => open_night(state),
+            Course::Sabotage(_) => open_sabotage(state),
         };
     }
     if let After::Comes(missed) = std::mem::replace(&mut practice.after, After::Nothing) {
@@ -142,12 +176,16 @@ fn go_on(state: &mut State) {
         }
     }
     practice.chosen = None;
-    let Course::Round(round) = &mut practice.course else { return };
-    if round.is_over() {
-        end(state);
-    } else if let Err(trouble) = round.go_on() {
-        state.said = Some(trouble.what);
-        practice.after = After::End;
+    match &mut practice.course {
+        Course::Round(round) if !round.is_over() => {
+            if let Err(trouble) = round.go_on() {
+                state.said = Some(trouble.what);
+                practice.after = After::End;
+            }
+        }
+        Course::Sabotage(game) if game.number() < PLOTS => practice.after = draw(game),
+        Course::Round(_) | Course::Sabotage(_) => end(state),
+        Course::Night(_) => {}
     }
 }
 
@@ -214,7 +252,16 @@ pub fn pass(practice: &mut Practice, time: Duration, still: bool) -> bool {
     match &practice.after {
         After::Looks(search) => {
             let (Some(comes), _) = search.news() else { return false };
-            practice.after = seen(comes, practice, still);
+            practice.after = match comes.elsewhere {
+                Some(_) => After::Harmless(comes),
+                None => seen(comes, practice.case(), practice.chosen.unwrap_or_default(), still),
+            };
+            return true;
+        }
+        After::Draws(search) => {
+            let (Some(game), _) = search.news() else { return false };
+            practice.after = if game.is_some() { After::Nothing } else { After::End };
+            game.into_iter().for_each(|game| practice.course = Course::Sabotage(game));
             return true;
         }
         After::Waits(search) => {
@@ -230,13 +277,13 @@ pub fn pass(practice: &mut Practice, time: Duration, still: bool) -> bool {
 }
 
 /// The consequences of an answer as a film.
-fn seen(comes: Arc<Aftermath>, practice: &Practice, still: bool) -> After {
-    let case = comes.elsewhere.as_ref().map_or(practice.case(), |(case, _)| case);
-    let answer = practice.chosen.and_then(|place| practice.case().answer_in(case, place));
+fn seen(comes: Arc<Aftermath>, asked: &Case, place: usize, still: bool) -> After {
+    let case = comes.elsewhere.as_ref().map_or(asked, |(case, _)| case);
+    let answer = asked.answer_in(case, place);
     let Some(playing) = comes.consequence().tale().map(|tale| playing(tale, still)) else {
         return After::Right;
     };
-    let remember = practice.case().remember_after(practice.chosen.unwrap_or_default());
+    let remember = asked.remember_after(place);
     let (node, answer) = (case.me(), answer.unwrap_or_default());
     After::Comes(Box::new(Missed { source: MissedSource::Answer(comes), playing, node, answer, remember }))
 }
@@ -263,7 +310,7 @@ fn playing(tale: &Tale, still: bool) -> Playing {
 }
 
 pub fn wake_in(practice: &Practice) -> Option<Duration> {
-    if matches!(practice.after, After::Looks(_) | After::Waits(_)) {
+    if matches!(practice.after, After::Looks(_) | After::Waits(_) | After::Draws(_)) {
         return Some(FRAME);
     }
     practice.missed().filter(|missed| !missed.playing.is_over()).map(|_| FRAME)

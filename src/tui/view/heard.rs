@@ -61,6 +61,9 @@ fn of_lesson(story: &Story, words: &Words) -> Vec<String> {
 
 fn of_practice(practice: &Practice, words: &Words) -> Vec<String> {
     let mut lines = Vec::new();
+    if practice.is_drawing() {
+        return lines;
+    }
     if practice.asks() {
         let case = practice.case();
         lines.extend([practice::who(case, words), words.say(&case.says())]);

@@ -221,9 +221,15 @@ fn lines(state: &State, low: bool) -> Vec<HomeLine> {
                 (set_in, words.fill("home.round", &values), takes, about("home.about-round"))
             }
             HomeItem::Night => (set_in, get("night.title"), String::new(), about("night.about")),
+            HomeItem::Saboteur => (set_in, get("saboteur.title"), String::new(), about("saboteur.about")),
             HomeItem::Rule(rule) => {
                 let sure = dot(home.sure(rule.name), state).into();
-                (set_in, get(&format!("practice.rule.{}", rule.name)), sure, vec![marks(state)])
+                (
+                    set_in,
+                    format!("  {}", get(&format!("practice.rule.{}", rule.name))),
+                    sure,
+                    vec![marks(state)],
+                )
             }
             HomeItem::Test => {
                 (set_in, get("home.test"), count("home.questions", CASES), about("home.about-test"))

@@ -4,7 +4,7 @@
 use super::stage::{self, Scene};
 use super::{Paint, below, cut, part, rect, sheet, width};
 use crate::lesson::sheet::{Air, SheetItem, SheetRow, Tone, lay};
-use crate::practice::{CASES, Case};
+use crate::practice::{CASES, Case, PLOTS};
 use crate::story::film::FilmMessage;
 use crate::story::stage::{Form, Stage};
 use crate::story::{Picture, page::Area};
@@ -22,6 +22,9 @@ const RING: u16 = 10; // rows for a ring
 
 pub fn draw(paint: &mut Paint<'_>, area: Rect, practice: &Practice) {
     title(paint, area, practice);
+    if practice.is_drawing() {
+        return;
+    }
     let rows = area.height.saturating_sub(2 + u16::from(area.height >= ROOMY));
     let inner = Rect { y: area.y + 1, height: rows, ..area };
     let asked = if practice.is_over() { Vec::new() } else { practice.question(paint.words) };
@@ -66,11 +69,15 @@ fn title(paint: &mut Paint<'_>, area: Rect, practice: &Practice) {
             let place = night.survived() + usize::from(!practice.is_over());
             (words.fill("night.place", &[("count", place.into())]), "night.title")
         }
+        Course::Sabotage(game) => {
+            let place = game.number() + usize::from(practice.is_drawing());
+            (words.fill("story.place", &[("task", place.into()), ("tasks", PLOTS.into())]), "saboteur.title")
+        }
     };
     let column = area.right().saturating_sub(width(&place) as u16 + 1);
     let other = practice.missed().and_then(Missed::elsewhere);
     let who = match (&practice.after, other) {
-        (After::End, _) => words.get(name).into(),
+        (After::End | After::Draws(_), _) => words.get(name).into(),
         (After::Looks(_), _) => words.get("round.looks").into(),
         (_, Some(other)) => words.fill("round.other", &[("who", who(other, words).into())]),
         _ => who(practice.case(), words),

@@ -177,6 +177,7 @@ pub(in crate::practice::table) fn names(it: &ServerView<'_>) -> Vec<(&'static st
         ("new", new.into()),
         ("last", last_new(it).into()),
         ("asked", asked.into()),
+        ("members", it.me.field("members").unwrap_or(Datum::Nothing)),
         ("copies", copies(it)),
         ("commit", it.own("commit_index")),
         ("votes", it.own("votes_granted")),
@@ -192,10 +193,10 @@ pub(in crate::practice::table) fn names(it: &ServerView<'_>) -> Vec<(&'static st
 /// The syntax of a request for a membership change.
 pub(in crate::practice::table) const LIST: &str = "members=";
 
-/// How many entries the others have confirmed to the leader, such as `n2 3, n4 0`. They may have more.
+/// How many entries the others have confirmed to the leader, such as `n2=3, n4=0`. They may have more.
 pub(super) fn copies(it: &ServerView<'_>) -> Datum {
     let Datum::PerNode(known) = it.own("match_index") else { return Datum::Nothing };
-    let one = |(node, index): (NodeId, u64)| format!("{node} {index}");
+    let one = |(node, index): (NodeId, u64)| format!("{node}={index}");
     let others = known.iter().filter(|(node, _)| *node != it.me.id).map(one);
     others.collect::<Vec<_>>().join(", ").into()
 }
