@@ -213,6 +213,10 @@ async fn of(case: &PracticeCase, answer: &PossibleAnswer, states: u64) -> Conseq
     }
     let aim = case.aim();
     let [late, early] = [tale.session.present(), &*right].map(|run| reaches(run, aim, case));
+    // A request that was not taken is not in the run, where an earlier client would count in its place.
+    let is_ignored =
+        answer.deed == Deed::Nothing && matches!(case.event(), Event::Request(..) | Event::Read(..));
+    let late = late.filter(|_| !is_ignored);
     let said = match (late, early) {
         (Some(late), Some(early)) if late >= early + NOTICED => {
             Saying::plain(aim.says).with("time", late - early)

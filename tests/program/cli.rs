@@ -376,7 +376,7 @@ fn a_script_that_cannot_begin_is_refused_with_its_place() {
         (b"cluster raft nodes=10", "s:1:20: ", "1 to 9"),
         (b"cluster raft seed=-1", "s:1:19: ", "whole number"),
         (b"cluster raft noeds=3", "s:1:14:", "`nodes`"),
-        (b"cluster raft five", "s:1:14: ", "name=value"),
+        (b"cluster raft five", "s:1:14: ", "`nodes=3`"),
         (b"cluster raft break=commit-old-trm", "s:1:20: ", "`commit-old-term`"),
         (b"cluster raft option=leader_nop=on", "s:1:21: ", "`leader_noop`"),
         (b"cluster raft option=leader_noop=yes", "s:1:21: ", "on, off"),

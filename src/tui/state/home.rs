@@ -173,6 +173,6 @@ fn to_practise() -> impl Iterator<Item = HomeItem> {
     protocols.into_iter().flat_map(|protocol| {
         let games =
             [HomeItem::Night, HomeItem::Saboteur].into_iter().filter(move |_| protocol == catalog::USUAL);
-        [HomeItem::Round(protocol)].into_iter().chain(games).chain(rules(protocol).map(HomeItem::Rule))
+        [HomeItem::Round(protocol)].into_iter().chain(rules(protocol).map(HomeItem::Rule)).chain(games)
     })
 }

@@ -174,7 +174,8 @@ fn servers(paint: &mut Paint<'_>, area: Rect, practice: &Practice, speaks: bool)
 fn numbers(paint: &mut Paint<'_>, stage: &Stage, picture: &Picture) {
     let Some(seat) = picture.cards.last().and_then(|card| stage.seat(card.id)) else { return };
     let row = seat.row + seat.rows;
-    if picture.columns.len() < 2 || row >= stage.area.row + stage.area.rows {
+    let is_log = picture.columns.iter().all(|column| column.index.is_some());
+    if !is_log || picture.columns.len() < 2 || row >= stage.area.row + stage.area.rows {
         return;
     }
     for place in 0..picture.columns.len() as u16 {
