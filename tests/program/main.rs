@@ -23,6 +23,7 @@ mod measure;
 mod offered;
 mod older;
 mod page;
+mod practice;
 mod program;
 mod progress;
 #[cfg(unix)]

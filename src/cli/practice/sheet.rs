@@ -85,8 +85,13 @@ fn question(case: &Case, harm: Option<&Harm>, words: &Words) -> Value {
 fn cards(picture: &Picture, words: &Words) -> Vec<Value> {
     let card = |card: &Card| {
         let cells = card.row.iter().map(|cell| context! { text => cell.text, hue => cell.hue % 5 });
+        // Paper has no mark for the end of what is committed.
+        let committed = card.row.iter().filter(|cell| cell.done).count();
+        let committed =
+            (committed > 0).then(|| words.fill("practice.sheet.committed", &[("index", committed.into())]));
+        let facts: Vec<String> = card.facts(words).into_iter().chain(committed).collect();
         context! {
-            name => card.id.name(), does => card.does(words), facts => card.facts(words),
+            name => card.id.name(), does => card.does(words), facts,
             row => cells.collect::<Vec<_>>(),
         }
     };
