@@ -138,7 +138,7 @@ async fn search(case: &PracticeCase, mistake: &Mistake<'_>) -> Option<(PracticeC
             let right = found.question.answers[found.right].name;
             (found.question.name == mistake.question && right != mistake.wrong).then_some(0)
         };
-        let Ok(other) = pool::draw(setting, &mut dice, &is_other) else { continue };
+        let Ok(other) = pool::draw(setting, &mut dice, is_other).await else { continue };
         let Some(place) = other.place_of(mistake.wrong) else { continue };
         let comes = other.look_within(place, SHORT).await;
         if hurts(&comes) {

@@ -5,6 +5,7 @@ use super::dice::Chance;
 use super::scene::{self, Found};
 use super::table::{PracticeRule, Setting, setting, traps};
 use crate::model::Trouble;
+use crate::search::background::{finish, pause};
 
 /// The limit of runs to find a case.
 const RUNS: usize = 400;
@@ -33,6 +34,11 @@ impl Pool {
 
     /// The next case: of the next rule, and of its rarest trap so far.
     pub fn draw(&mut self) -> Result<PracticeCase, Trouble> {
+        finish(self.next())
+    }
+
+    /// As above, with pauses for hosts without threads.
+    pub(super) async fn next(&mut self) -> Result<PracticeCase, Trouble> {
         let rule = self.rules.get(self.drawn.len() % self.rules.len().max(1));
         let rule = rule.map(|rule| rule.name).ok_or_else(|| Trouble::plain("practice.trouble.nothing"))?;
         let traps = traps(rule).map(|trap| trap.name);
@@ -40,24 +46,27 @@ impl Pool {
             .map(|trap| (self.drawn.iter().filter(|drawn| **drawn == trap).count(), self.dice.number(), trap))
             .collect();
         traps.sort_unstable();
-        let case = traps.iter().find_map(|(.., trap)| find(&mut self.dice, rule, trap).ok());
-        let case = case.ok_or_else(|| Trouble::plain("practice.trouble.none"))?;
-        self.drawn.push(case.trap());
-        Ok(case)
+        for (.., trap) in traps {
+            if let Ok(case) = find(&mut self.dice, rule, trap).await {
+                self.drawn.push(case.trap());
+                return Ok(case);
+            }
+        }
+        Err(Trouble::plain("practice.trouble.none"))
     }
 }
 
-pub(super) fn find(dice: &mut Chance, rule: &str, trap: &str) -> Result<PracticeCase, Trouble> {
+pub(super) async fn find(dice: &mut Chance, rule: &str, trap: &str) -> Result<PracticeCase, Trouble> {
     let setting = setting(rule).ok_or_else(|| Trouble::plain("practice.trouble.nothing"))?;
-    draw(setting, dice, &|found| (found.trap.name == trap).then_some(0))
+    draw(setting, dice, |found| (found.trap.name == trap).then_some(0)).await
 }
 
 /// Plays runs until a few cases have no cost or the limit is reached, and returns the one with the lowest cost. Cases
-/// whose cost is `None` are skipped.
-pub(super) fn draw(
+/// whose cost is `None` are skipped. There is a pause after each run.
+pub(super) async fn draw(
     setting: &'static Setting,
     dice: &mut Chance,
-    cost: &dyn Fn(&Found) -> Option<usize>,
+    cost: impl Fn(&Found) -> Option<usize>,
 ) -> Result<PracticeCase, Trouble> {
     let mut best: Option<((usize, usize), Found)> = None;
     let mut right = 0;
@@ -73,6 +82,7 @@ pub(super) fn draw(
         if right >= CHOICE || (best.is_some() && run >= ENOUGH) {
             break;
         }
+        pause().await;
     }
     PracticeCase::new(best.ok_or_else(|| Trouble::plain("practice.trouble.none"))?.1)
 }

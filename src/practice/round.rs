@@ -8,6 +8,7 @@ use super::pool;
 use super::scene::Found;
 use super::table::{PracticeRule, Trap, rules, setting, traps};
 use crate::model::Trouble;
+use crate::search::background::finish;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -24,14 +25,14 @@ const MORE: usize = 3;
 
 /// Show [`PracticeRound::case`], pass the learner's [`answer`](PracticeRound::answer), and continue with the [next
 /// one](PracticeRound::go_on).
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct PracticeRound {
     plan: RoundPlan,
     case: Arc<PracticeCase>,
 }
 
 /// The questions so far, and the plan for the next ones.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct RoundPlan {
     /// All rules of the round, also those that are added later.
     rules: Vec<PracticeRule>,
@@ -72,7 +73,7 @@ impl PracticeRound {
     ) -> Result<PracticeRound, Trouble> {
         let (dice, known, back) = (Chance::new(seed), known.clone(), VecDeque::new());
         let mut plan = RoundPlan { rules, dice, today, known, asked: Vec::new(), truths: Vec::new(), back };
-        let case = plan.next()?;
+        let case = finish(plan.next())?;
         let mut round = PracticeRound { plan, case: case.into() };
         round.note(false);
         Ok(round)
@@ -109,11 +110,19 @@ impl PracticeRound {
         }
     }
 
-    /// Continues with the next case. Takes about 10 ms.
+    /// Continues with the next case. Takes about 10 ms, and ten times as long for a rare trap.
     pub fn go_on(&mut self) -> Result<(), Trouble> {
+        finish(self.draw())
+    }
+
+    /// As above, with pauses for hosts without threads.
+    pub(crate) async fn draw(&mut self) -> Result<(), Trouble> {
         let more = self.more();
         let is_more = more.is_some();
-        self.case = more.map_or_else(|| self.plan.next(), Ok)?.into();
+        self.case = match more {
+            Some(case) => case.into(),
+            None => self.plan.next().await?.into(),
+        };
         self.note(is_more);
         Ok(())
     }
@@ -173,10 +182,10 @@ impl RoundPlan {
     }
 
     /// The next case: one to repeat, or a rare trap with another right answer than before.
-    fn next(&mut self) -> Result<PracticeCase, Trouble> {
+    async fn next(&mut self) -> Result<PracticeCase, Trouble> {
         let is_due = self.back.front().is_some_and(|(due, _)| *due <= self.messages() + 1);
         if let Some((_, asked)) = if is_due { self.back.pop_front() } else { None } {
-            return pool::find(&mut self.dice, asked.rule, asked.trap);
+            return pool::find(&mut self.dice, asked.rule, asked.trap).await;
         }
         let open: Vec<&'static str> = self.open().map(|rule| rule.name).collect();
         let count = |trap: &Trap| self.asked.iter().filter(|asked| asked.trap == trap.name).count();
@@ -190,10 +199,11 @@ impl RoundPlan {
         let mut traps: Vec<_> = traps.map(|trap| (count(trap), self.dice.number(), trap)).collect();
         traps.sort_unstable_by_key(|(count, chance, trap)| (!self.known.is_unmet(trap), *count, *chance));
         let (.., wanted) = traps.first().ok_or_else(|| Trouble::plain("practice.trouble.nothing"))?;
-        // Rare traps, such as that of Figure 8, come only if they are looked for.
-        if self.known.goes_well(rule)
+        // Rare traps, such as that of Figure 8, come only if they are looked for. The first case must be there at once.
+        if !self.asked.is_empty()
+            && self.known.goes_well(rule)
             && self.known.is_unmet(wanted)
-            && let Ok(case) = pool::find(&mut self.dice, rule, wanted.name)
+            && let Ok(case) = pool::find(&mut self.dice, rule, wanted.name).await
         {
             return Ok(case);
         }
@@ -207,7 +217,7 @@ impl RoundPlan {
             open.contains(&found.trap.rule).then_some(cost)
         };
         let setting = setting(wanted.rule).ok_or_else(|| Trouble::plain("practice.trouble.nothing"))?;
-        pool::draw(setting, &mut self.dice, &cost)
+        pool::draw(setting, &mut self.dice, cost).await
     }
 
     /// The rules that are asked now: all that go well, and the first of the others.

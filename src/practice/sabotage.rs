@@ -2,12 +2,13 @@
 
 use super::case::PracticeCase;
 use super::consequence::{Consequence, STATES, can_harm};
+use super::dice::Chance;
 use super::elsewhere::{Aftermath, SHORT};
-use super::pool::Pool;
-use super::table::rules;
+use super::pool::{self, Pool};
+use super::table::{SETTINGS, rules};
 use crate::catalog::USUAL;
 use crate::model::Trouble;
-use crate::search::background::pause;
+use crate::search::background::finish;
 use std::sync::Arc;
 
 /// Cases per game.
@@ -22,7 +23,7 @@ const MOST_DRAWN: usize = 400;
 pub struct Sabotage {
     pool: Pool,
     case: Arc<PracticeCase>,
-    /// The consequences of each answer. Empty until a case [was found](Sabotage::go_on).
+    /// The consequences of each answer. Empty until a case [was found](Sabotage::draw).
     comes: Vec<Arc<Aftermath>>,
     /// The question and the harmful answer of each case so far.
     plots: Vec<[&'static str; 2]>,
@@ -31,16 +32,15 @@ pub struct Sabotage {
 
 impl Sabotage {
     pub(crate) fn new(seed: u64) -> Result<Sabotage, Trouble> {
-        let mut pool = Pool::new(seed, rules(USUAL).collect());
-        let case = pool.draw()?.into();
+        let pool = Pool::new(seed, rules(USUAL).collect());
+        let case = finish(pool::draw(SETTINGS[0], &mut Chance::new(seed), |_| Some(0)))?.into();
         Ok(Sabotage { pool, case, comes: Vec::new(), plots: Vec::new(), won: 0 })
     }
 
-    /// Looks for the next case. `None` if there is none within the limit.
-    pub(crate) async fn go_on(mut self) -> Option<Sabotage> {
+    /// Looks for the next case.
+    pub(crate) async fn draw(&mut self) -> Result<(), Trouble> {
         for drawn in 0..MOST_DRAWN {
-            pause().await;
-            let case = self.pool.draw().ok()?;
+            let case = self.pool.next().await?;
             let is_wanted = |plot: &[&str; 2]| drawn >= PATIENCE || !self.plots.contains(plot);
             let Some(plot) = quick_harm(&case, is_wanted).await else { continue };
             let mut comes = Vec::new();
@@ -51,10 +51,10 @@ impl Sabotage {
             if comes.iter().filter(|comes| harms(comes)).count() == 1 {
                 (self.case, self.comes) = (case.into(), comes);
                 self.plots.push(plot);
-                return Some(self);
+                return Ok(());
             }
         }
-        None
+        Err(Trouble::plain("practice.trouble.none"))
     }
 
     pub(crate) fn case(&self) -> &PracticeCase {

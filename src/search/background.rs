@@ -25,6 +25,20 @@ pub(crate) fn finish<T>(work: impl Future<Output = T>) -> T {
     }
 }
 
+/// Runs work that is usually short: here for up to so many pauses, and the rest in the background.
+pub(crate) fn soon<T: Clone + Send + 'static>(
+    work: impl Future<Output = T> + Send + 'static,
+    pauses: usize,
+) -> Result<T, Background<Option<T>>> {
+    let mut work = Box::pin(work);
+    for _ in 0..pauses {
+        if let Poll::Ready(done) = work.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
+            return Ok(done);
+        }
+    }
+    Err(beside(work))
+}
+
 /// Runs work whose result is available only at its end.
 pub(crate) fn beside<T: Clone + Send + 'static>(
     work: impl Future<Output = T> + Send + 'static,

@@ -176,7 +176,7 @@ pub fn pass(state: &mut State, time: Duration) -> bool {
         }
         (None, Some(_)) => story::pass(state, time),
         (None, None) => match &mut state.practice {
-            Some(practice) => practice::pass(practice, time, state.still),
+            Some(practice) => practice::pass(practice, time, state.still, &mut state.said),
             None => home::pass(&mut state.home, time, state.still),
         },
     }

@@ -22,6 +22,18 @@ fn practice(state: &State) -> &Practice {
     state.practice.as_ref().unwrap()
 }
 
+fn wait(state: &mut State) {
+    while practice(state).is_drawing() {
+        update::pass(state, Duration::ZERO);
+    }
+}
+
+/// Goes on to the next case.
+fn next(state: &mut State) {
+    press(state, " ");
+    wait(state);
+}
+
 /// Gives a right or a wrong answer, and waits for its consequences.
 fn answer(state: &mut State, right: bool) {
     let (truth, count) = (practice(state).case().right(), practice(state).case().answers().count());
@@ -45,7 +57,7 @@ fn no_case_of_any_protocol_shows_the_key_of_a_sentence() {
             let seen = screen(&mut state, (120, 36)).join("\n");
             assert!(["field.", "practice.", "stage.", "{{"].iter().all(|key| !seen.contains(key)), "{seen}");
             answer(&mut state, true);
-            press(&mut state, " ");
+            next(&mut state);
         }
     }
 }
@@ -75,7 +87,7 @@ fn cases_and_consequences_look_like_their_pictures() {
         while !matches!(practice(&state).after, After::Comes(_)) {
             answer(&mut state, false);
             if !matches!(practice(&state).after, After::Comes(_)) {
-                press(&mut state, " ");
+                next(&mut state);
             }
         }
         look("practice-harm", &mut state);
@@ -89,7 +101,7 @@ fn a_round_ends_with_the_mastered_rules() {
     while !practice(&state).is_over() {
         assert!(practice(&state).asks());
         answer(&mut state, count != 2);
-        press(&mut state, " ");
+        next(&mut state);
         count += 1;
     }
     assert!(count >= CASES);
@@ -105,9 +117,7 @@ fn the_saboteur_finds_one_harmful_answer_in_each_case() {
     let mut state = State { still: true, ..home(Language::En) };
     update::practice::open_sabotage(&mut state);
     for number in 0..5 {
-        while practice(&state).is_drawing() {
-            update::pass(&mut state, Duration::ZERO);
-        }
+        wait(&mut state);
         let case = practice(&state).case();
         let harms = |place: &usize| matches!(case.answer(*place), Consequence::Harm(_));
         let harmful: Vec<usize> = (0..case.answers().count()).filter(harms).collect();
@@ -120,7 +130,7 @@ fn the_saboteur_finds_one_harmful_answer_in_each_case() {
         let seen = screen(&mut state, (80, 24)).join("\n");
         assert!(seen.contains(&says) && practice(&state).missed().unwrap().harms(), "{seen}");
         assert_eq!(state.drawn.rows.1, 0, "more than fits\n{seen}");
-        press(&mut state, " ");
+        next(&mut state);
     }
     let seen = screen(&mut state, (80, 24)).join("\n");
     assert!(seen.contains("in 3 of 5 cases"), "{seen}");
@@ -138,7 +148,7 @@ fn every_case_fits_the_smallest_supported_screen() {
                     answer(&mut state, place % 2 == 0);
                 }
             }
-            press(&mut state, " ");
+            next(&mut state);
         }
     }
 }

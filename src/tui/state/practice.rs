@@ -21,7 +21,7 @@ pub struct Practice {
 }
 
 /// The source of the cases.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub enum Course {
     Round(Box<Round>),
     Night(Box<NightShift>),
@@ -35,7 +35,7 @@ pub enum After {
     Right,
     Looks(Background<Option<Arc<Aftermath>>>), // the consequences of a wrong answer are being searched for
     Waits(Background<Option<Box<NightShift>>>), // the cluster continues in the background
-    Draws(Background<Option<Option<Box<Sabotage>>>>), // a case for the saboteur is being searched for
+    Draws(Background<Option<Result<Course, Saying>>>), // the next case is being searched for
     Harmless(Arc<Aftermath>), // a wrong answer that hurts only in another case, which comes next
     Comes(Box<Missed>),
     End, // the round or the night is over

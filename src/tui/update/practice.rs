@@ -6,7 +6,7 @@ use crate::model::{Event, Saying, Trouble};
 use crate::practice::{Aftermath, CASES, Case, Known, NightShift, PLOTS, Round, Rule, Sabotage, Tale, rules};
 use crate::progress::journal::Journal;
 use crate::progress::path::taught_in;
-use crate::search::background::beside;
+use crate::search::background::{beside, soon};
 use crate::session::Session;
 use crate::sim::line::Line;
 use crate::story::Show;
@@ -17,6 +17,9 @@ use crate::tui::state::story::Playing;
 use crate::tui::state::{Lab, Meaning, State};
 use std::sync::Arc;
 use std::time::Duration;
+
+/// Random runs that are played for a case before the screen is drawn again: most cases need no more.
+const AT_ONCE: usize = 30;
 
 /// Begins a round about these rules, or about all of Raft. An interrupted round continues.
 pub fn open(state: &mut State, about: Vec<Rule>, test: bool) {
@@ -49,16 +52,34 @@ pub fn open_night(state: &mut State) {
 pub fn open_sabotage(state: &mut State) {
     let game = Sabotage::new(game_seed(state));
     begin(state, game.map(|game| Course::Sabotage(game.into())), false);
-    if let Some(practice) = &mut state.practice
-        && let Course::Sabotage(game) = &practice.course
-    {
-        practice.after = draw(game);
+    draw(state);
+}
+
+/// Goes on to the next case, in the background if it is hard to find.
+fn draw(state: &mut State) {
+    let Some(practice) = &mut state.practice else { return };
+    let mut course = practice.course.clone();
+    // The saboteur's cases always need searches.
+    let pauses = if practice.round().is_some() { AT_ONCE } else { 0 };
+    let work = async move {
+        let drawn = match &mut course {
+            Course::Round(round) => round.draw().await,
+            Course::Sabotage(game) => game.draw().await,
+            Course::Night(_) => Ok(()),
+        };
+        drawn.map(|()| course).map_err(|trouble| trouble.what)
+    };
+    match soon(work, pauses) {
+        Ok(course) => drawn(practice, course, &mut state.said),
+        Err(search) => practice.after = After::Draws(search),
     }
 }
 
-fn draw(game: &Sabotage) -> After {
-    let game = game.clone();
-    After::Draws(beside(async move { game.go_on().await.map(Box::new) }))
+fn drawn(practice: &mut Practice, course: Result<Course, Saying>, said: &mut Option<Saying>) {
+    match course {
+        Ok(course) => (practice.course, practice.after) = (course, After::Nothing),
+        Err(why) => (*said, practice.after) = (Some(why), After::End),
+    }
 }
 
 /// A new seed for each game, although games do not change progress.
@@ -176,14 +197,9 @@ fn go_on(state: &mut State) {
         }
     }
     practice.chosen = None;
-    match &mut practice.course {
-        Course::Round(round) if !round.is_over() => {
-            if let Err(trouble) = round.go_on() {
-                state.said = Some(trouble.what);
-                practice.after = After::End;
-            }
-        }
-        Course::Sabotage(game) if game.number() < PLOTS => practice.after = draw(game),
+    match &practice.course {
+        Course::Round(round) if !round.is_over() => draw(state),
+        Course::Sabotage(game) if game.number() < PLOTS => draw(state),
         Course::Round(_) | Course::Sabotage(_) => end(state),
         Course::Night(_) => {}
     }
@@ -248,7 +264,7 @@ fn film(practice: &mut Practice) -> Option<&mut Missed> {
     }
 }
 
-pub fn pass(practice: &mut Practice, time: Duration, still: bool) -> bool {
+pub fn pass(practice: &mut Practice, time: Duration, still: bool, said: &mut Option<Saying>) -> bool {
     match &practice.after {
         After::Looks(search) => {
             let (Some(comes), _) = search.news() else { return false };
@@ -259,9 +275,8 @@ pub fn pass(practice: &mut Practice, time: Duration, still: bool) -> bool {
             return true;
         }
         After::Draws(search) => {
-            let (Some(game), _) = search.news() else { return false };
-            practice.after = if game.is_some() { After::Nothing } else { After::End };
-            game.into_iter().for_each(|game| practice.course = Course::Sabotage(game));
+            let (Some(course), _) = search.news() else { return false };
+            drawn(practice, course, said);
             return true;
         }
         After::Waits(search) => {

@@ -62,7 +62,7 @@ fn title(paint: &mut Paint<'_>, area: Rect, practice: &Practice) {
     let (theme, words) = (paint.theme, paint.words);
     let (place, name) = match &practice.course {
         Course::Round(round) => {
-            let place = round.message().min(CASES);
+            let place = (round.message() + usize::from(practice.is_drawing())).min(CASES);
             (words.fill("story.place", &[("task", place.into()), ("tasks", CASES.into())]), "round.title")
         }
         Course::Night(night) => {
