@@ -234,7 +234,7 @@ const FOLLOW: PracticeQuestion = PracticeQuestion {
             "proven",
             |it| commits_to(it) == last_new(it),
             &["follow-commit"],
-            Breaks(&["commit-at-once"]),
+            Breaks(&["commit-all-sent"]),
         )
         .done(|it, step| committed(it, step) == last_new(it)),
         PossibleAnswer::new("stay", |it| commits_to(it) == 0, &[], Breaks(&["commit-never"]))

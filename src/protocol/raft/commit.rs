@@ -28,11 +28,13 @@ impl Raft {
         let world = out.world;
         let unbounded = world.breaks(&rules::FOLLOWER_COMMIT_UNBOUNDED);
         let backwards = world.breaks(&rules::FOLLOWER_COMMIT_BACKWARDS);
-        if !unbounded && !backwards && !world.breaks(&rules::ARTICLE_APPEND) {
+        let all_sent = world.breaks(&rules::COMMIT_ALL_SENT);
+        if !unbounded && !backwards && !all_sent && !world.breaks(&rules::ARTICLE_APPEND) {
             return false;
         }
         let (last_new, last) = (append.entries.last_index(), self.last_index());
-        let commit = append.leader_commit.min(if unbounded { last } else { last_new.min(last) });
+        let limit = if all_sent { append.leader_commit.max(last_new) } else { append.leader_commit };
+        let commit = limit.min(if unbounded { last } else { last_new.min(last) });
         if commit < self.commit_index && backwards {
             let reason = self.tell_follow_commit(append, out).broken(&rules::FOLLOWER_COMMIT_BACKWARDS);
             reason.had("commit", self.commit_index, &COMMIT).with("lower", commit);
@@ -42,6 +44,8 @@ impl Raft {
             if commit > last_new {
                 reason.with("range", Datum::range(last_new + 1, commit));
                 reason.broken(&rules::FOLLOWER_COMMIT_UNBOUNDED);
+            } else if commit > append.leader_commit {
+                reason.broken(&rules::COMMIT_ALL_SENT);
             }
             self.apply(commit, out);
         }

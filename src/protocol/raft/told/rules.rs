@@ -143,6 +143,11 @@ crate::protocol::rules! {
             sources ["raft.tla #19 (the specification of Raft's own author)", "raft-java #54"]
             => breaks "commits_never_fall" 9 within ["drops" "any", "requests" "1", "heartbeats" "1",
                 "late" "1"];
+        COMMIT_ALL_SENT = "commit-all-sent"
+            // Five servers: among three, the leader and one follower are a majority already.
+            => breaks "leader_completeness" 6 within ["nodes" "5", "drops" "any", "requests" "0", "timeouts" "1",
+                "max-term" "2"]
+                after ["fire n1 election", "settle", "request n1 a"];
     };
     COMMITTED_DELETED = "committed-deleted", "Figure 2, commitIndex", row "follow";
     NOT_LEADING = "not-leading", "§5.3", row "next";
