@@ -205,6 +205,7 @@ const APPEND: PracticeQuestion = PracticeQuestion {
         Trap::new("entries", "new-entry", |it| takes(it) && !conflicts(it) && !has_all(it)),
         Trap::new("entries", "gap", |it| !is_old(it) && before(it) > length(it)),
         Trap::new("entries", "other-term", |it| !is_old(it) && !fits(it) && before(it) <= length(it)),
+        Trap::new("entries", "empty-is-checked", |it| !is_old(it) && !fits(it) && it.entries().is_empty()),
         Trap::new("entries", "conflict", |it| takes(it) && conflicts(it)),
         Trap::new("entries", "all-there", |it| takes(it) && has_new(it) && last_new(it) == length(it)),
         Trap::new("entries", "only-beginning", |it| takes(it) && has_new(it) && last_new(it) < length(it)),
