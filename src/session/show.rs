@@ -60,6 +60,7 @@ pub const VIEWS: &[PrintedView] = &[
     printed("guarantees", |_, facts, words| guarantees(facts, words)),
     printed("clients", |session, facts, words| session.clients(facts, words)),
     in_lab("leaders", |session, facts, words| session.leaders(facts, words)),
+    in_lab("votes", |_, facts, words| votes(facts, words)),
     about("members", |session, _, words| {
         let members = session.members().map_err(Trouble::new)?;
         let others: NodeSet = session.setup().config.all().filter(|node| !members.contains(*node)).collect();
@@ -297,6 +298,21 @@ fn logs(facts: &Facts, words: &Words) -> String {
         if left.is_empty() { NOTHING.into() } else { join(entries, " ") }
     };
     lines(facts.nodes.iter().map(|node| format!("{} {}", node.id, row(node))))
+}
+
+/// Each node's term, and its vote in that term. A node that is down shows what is on its disk.
+fn votes(facts: &Facts, words: &Words) -> String {
+    if facts.profile.vote().is_none() {
+        return lines([words.get("show.no-votes").into()]);
+    }
+    lines(facts.nodes.iter().map(|node| {
+        let says = match node.vote() {
+            Some(Datum::Node(vote)) if vote == node.id => Saying::plain("show.voted-itself"),
+            Some(Datum::Node(vote)) => Saying::plain("show.voted").with("vote", vote),
+            _ => Saying::plain("show.not-voted"),
+        };
+        words.say(&says.with("node", node.id).with("term", node.epoch))
+    }))
 }
 
 fn in_flight(facts: &Facts, words: &Words) -> String {
