@@ -17,7 +17,7 @@ use crate::sim::Simulation;
 use crate::sim::threads::slice;
 use crate::story::{Film, Show};
 
-/// The limit of states in the search for harm, first without crashes and then with one.
+/// The limit of states in the search for harm, for each of its stages.
 pub(super) const STATES: u64 = 8_000;
 /// How long both runs are compared, in virtual milliseconds.
 const WATCHED: u64 = 3_000;
@@ -255,10 +255,12 @@ pub(crate) fn harm(session: &Session, until: &str, states: u64) -> Option<Vec<Ev
 /// As above, with pauses for hosts without threads.
 pub(super) async fn look_for_harm(session: &Session, until: &str, states: u64) -> Option<Vec<Event>> {
     let from = session.present();
-    for (crashes, drops) in [(0, 0), (1, 1)] {
+    // Among five servers, requests and heartbeats use up the states before an election is over, as in Figure 8.
+    let elections = (from.config().nodes >= 5).then_some((0, 0));
+    for (faults, traffic) in elections.into_iter().chain([(0, 1), (1, 1)]) {
         let mut bounds = search::usual_from(from);
-        (bounds.crashes, bounds.drops, bounds.requests) = (Some(crashes), Some(drops), Some(1));
-        (bounds.heartbeats, bounds.states) = (Some(1), Some(states));
+        (bounds.crashes, bounds.drops, bounds.requests) = (Some(faults), Some(faults), Some(traffic));
+        (bounds.heartbeats, bounds.states) = (Some(traffic), Some(states));
         let mut search = Search::new(from, until, &bounds, 1).ok()?;
         while search.progress().end.is_none() {
             search.advance(slice(states)).ok()?;

@@ -156,6 +156,16 @@ fn wrong_answers(protocol: &str, cases: usize) -> ([usize; 3], Vec<String>) {
 }
 
 #[test]
+fn an_entry_of_an_older_term_that_is_committed_by_counting_gets_lost() {
+    let mut dice = Chance::new(1);
+    let harms = |_| {
+        let case = finish(super::pool::find(&mut dice, "commit", "older-term")).unwrap();
+        matches!(case.answer(case.place_of("yes").unwrap()), Consequence::Harm(_))
+    };
+    assert!((0..8).any(harms));
+}
+
+#[test]
 fn stories_of_other_cases_hurt() {
     let all: Vec<_> = stories().collect();
     for (mistake, seed) in all.iter().step_by(all.len() / 5) {
