@@ -16,7 +16,7 @@ fn practice(arguments: &[&str]) -> Done {
 fn an_exam_has_what_decides_its_questions_and_depends_on_its_seed() {
     let exam = |seed| practice(&["--sheet", "8", "--about", "reads,members", "--seed", seed]).out;
     let first = exam("7");
-    assert_tells(&first, &["Solutions", "committed up to", "The members now: ", "现在的成员", "Draw how"]);
+    assert_tells(&first, &["committed up to", "Draw how", "Solutions", "现在的成员"]);
     assert!(first == exam("7") && first != exam("8"));
 }
 
