@@ -190,6 +190,18 @@ fn late_rejections_do_not_make_a_leader_stuck() {
 }
 
 #[test]
+fn a_snapshot_without_its_term_replaces_entries_that_differ() {
+    let state =
+        |node: &str, state: &str| format!(r#"{{"states":{{"{node}":{{"current_term":2,{state}}}}}}}"#);
+    let leads = state("0", r#""role":"leader","log":[{"term":2},{"term":2}],"commit_index":2"#);
+    let differs =
+        state("1", r#""role":"follower","log":[{"term":1},{"term":1},{"term":1}],"commit_index":0"#);
+    let installs = r#"{"kind":"deliver","node":"1","message":{"type":"install_snapshot","from":"0","to":"1","term":2,"last_included_index":2,"last_included_term":2},"states":{"1":{"snapshot":{"index":2},"log":[],"commit_index":2}}}"#;
+    let done = judge(&[("run", [HEADER, &leads, &differs, installs].join("\n"))], &["--strict"]);
+    assert_eq!(done.code, Some(0), "{}", done.out);
+}
+
+#[test]
 fn reads_snapshots_and_other_events_of_scripts_are_judged_right() {
     let folder = tempfile::tempdir().unwrap();
     let synod = |arguments: &[&str]| run(&folder.path().join("state"), folder.path(), "en", arguments, "");

@@ -42,6 +42,8 @@ impl TraceReader {
         let taken = if commit.is_some_and(|commit| commit >= installed) { installed.max(old) } else { old };
         let snapshot = if is_given { covered } else { taken };
         let term = given.1.get().filter(|_| snapshot > 0 && is_given).map(|term| term.max(0) as u64);
+        // A new snapshot may replace entries of another term.
+        let term = term.or_else(|| if snapshot > old { self.committed_term(snapshot) } else { None });
         let log = if has(LOG) {
             let from = self.index(was.log_from).filter(|_| has(LOG_FROM));
             let place = ListPlace { from, snapshot: (snapshot, term), shift: self.shift };
@@ -72,6 +74,12 @@ impl TraceReader {
         };
         let lacks = Lacks::of(was.seen);
         Ok(ToldState { state, lacks, applied: self.last_index(was.last_applied), snapshot })
+    }
+
+    /// The term of an entry that some server has committed.
+    fn committed_term(&self, index: u64) -> Option<u64> {
+        let states = self.servers.iter().map(|server| &server.state);
+        states.filter(|state| state.commit >= index).find_map(|state| state.log.term_at(index))
     }
 
     pub(super) fn nodes(&self, names: &[JsonText<'_>]) -> Result<NodeSet, Trouble> {
