@@ -139,6 +139,11 @@ macro_rules! old_names {
         #[deprecated]
         #[doc(hidden)]
         pub use {AnyEnvelope as Letter, AnyInFlight as Flight, table as view};
+        impl NodeFacts {
+            #[deprecated]
+            #[doc(hidden)]
+            pub const VOTES: &str = "votes_granted";
+        }
     };
     (model::field) => {
         #[deprecated]

@@ -5,6 +5,7 @@ use super::written::{Prose, Tongues};
 use crate::model::{Saying, Trouble};
 use crate::session::{Disappointment, Stop};
 use std::ops::Range;
+use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::sync::OnceLock;
 use toml::Spanned;
 
@@ -36,6 +37,10 @@ pub struct LessonFile {
     /// Others build a `Lesson` field by field, so that it can have no new ones.
     pub(super) late: OnceLock<LateFields>,
 }
+
+// Released versions had both traits. The late fields are set once and whole, so no panic leaves half of them.
+impl UnwindSafe for LessonFile {}
+impl RefUnwindSafe for LessonFile {}
 
 /// Fields of a lesson that the first releases did not have.
 #[derive(Debug)]

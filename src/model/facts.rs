@@ -273,9 +273,6 @@ impl NodeFacts {
         self.kept.downcast_ref().expect("a protocol looks at its own nodes only")
     }
 
-    #[doc(hidden)]
-    pub const VOTES: &str = "votes_granted";
-
     /// The node it voted for, in protocols with votes.
     pub fn vote(&self) -> Option<Datum> {
         self.profile.vote().map(|field| self.read(field.whole()))
