@@ -190,7 +190,12 @@ impl PracticeCase {
 
     /// The text of this answer in another case of the same question.
     pub fn answer_in(&self, other: &PracticeCase, place: usize) -> Option<Saying> {
-        other.place_of(self.answer_at(place).name).and_then(|place| other.answers().nth(place))
+        self.place_in(other, place).and_then(|place| other.answers().nth(place))
+    }
+
+    /// The index of this answer in another case of the same question.
+    pub(crate) fn place_in(&self, other: &PracticeCase, place: usize) -> Option<usize> {
+        other.place_of(self.answer_at(place).name)
     }
 
     pub(super) fn view(&self) -> ServerView<'_> {

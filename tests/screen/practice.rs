@@ -123,12 +123,12 @@ fn the_saboteur_finds_one_harmful_answer_in_each_case() {
         let harmful: Vec<usize> = (0..case.answers().count()).filter(harms).collect();
         assert_eq!(harmful.len(), 1);
         let (place, says) = match number {
-            0 | 1 => (case.right(), format!("Answer {} does it.", harmful[0] + 1)),
-            _ => (harmful[0], "That does it.".into()),
+            0 | 1 => (case.right(), "so it harms nobody"),
+            _ => (harmful[0], "That does it."),
         };
         press(&mut state, &(place + 1).to_string());
         let seen = screen(&mut state, (80, 24)).join("\n");
-        assert!(seen.contains(&says) && practice(&state).missed().unwrap().harms(), "{seen}");
+        assert!(seen.contains(says) && practice(&state).missed().unwrap().harms(), "{seen}");
         assert_eq!(state.drawn.rows.1, 0, "more than fits\n{seen}");
         next(&mut state);
     }

@@ -206,7 +206,7 @@ fn sabotaged(game: &Sabotage, chosen: usize, words: &Words) -> String {
         Some(Consequence::Slower(_)) => "saboteur.slower",
         _ => "saboteur.lucky",
     };
-    words.fill(key, &[("number", (game.harmful() + 1).into())])
+    words.get(key).into()
 }
 
 /// One line per rule.

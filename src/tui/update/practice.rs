@@ -298,7 +298,8 @@ fn seen(comes: Arc<Aftermath>, asked: &Case, place: usize, still: bool) -> After
     let Some(playing) = comes.consequence().tale().map(|tale| playing(tale, still)) else {
         return After::Right;
     };
-    let remember = asked.remember_after(place);
+    // The other case may be of another trap.
+    let remember = case.remember_after(asked.place_in(case, place).unwrap_or(place));
     let (node, answer) = (case.me(), answer.unwrap_or_default());
     After::Comes(Box::new(Missed { source: MissedSource::Answer(comes), playing, node, answer, remember }))
 }
