@@ -77,7 +77,8 @@ fn title(paint: &mut Paint<'_>, area: Rect, practice: &Practice) {
     let column = area.right().saturating_sub(width(&place) as u16 + 1);
     let other = practice.missed().and_then(Missed::elsewhere);
     let who = match (&practice.after, other) {
-        (After::End | After::Draws(_), _) => words.get(name).into(),
+        (After::End, _) => words.get(name).into(),
+        (After::Draws(_), _) => words.get("round.draws").into(),
         (After::Looks(_), _) => words.get("round.looks").into(),
         (_, Some(other)) => words.fill("round.other", &[("who", who(other, words).into())]),
         _ => who(practice.case(), words),
