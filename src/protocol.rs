@@ -209,12 +209,14 @@ pub struct Effects<P: Protocol> {
     /// The node that handles the event.
     pub node: NodeId,
     pub(crate) from: Option<NodeId>,
+    /// Whether reasons get their arguments, and commands their results. A step that nobody reads needs neither.
+    pub(crate) explains: bool,
 }
 
 impl<P: Protocol> Effects<P> {
     /// `from` is the sender of the message that the node handles, if any.
     pub fn new(node: NodeId, from: Option<NodeId>, world: World) -> Effects<P> {
-        Effects { all: Vec::with_capacity(8), world, node, from }
+        Effects { all: Vec::with_capacity(8), world, node, from, explains: true }
     }
 
     /// Writes the node's persistent state to disk.
@@ -275,7 +277,8 @@ impl<P: Protocol> Effects<P> {
     /// Records the rule that the node follows. The compared values, and how the rule was broken, are added to the
     /// returned reason.
     pub fn because(&mut self, rule: &'static Rule) -> &mut Reason {
-        self.all.push(Effect::Because(Reason::new(rule, self.node, self.from)));
+        let reason = if self.explains { Reason::new(rule, self.node, self.from) } else { Reason::bare(rule) };
+        self.all.push(Effect::Because(reason));
         self.reason()
     }
 

@@ -7,10 +7,10 @@ use super::liveness::{CheckedStep, Finding, LivenessMonitor};
 use super::{Fields, Recorded, Recording, TERM_GUARANTEES};
 use crate::model::rule::SUSPECTED;
 use crate::model::{
-    BugSet, Change, Config, Event, Guarantee, NodeFacts, NodeId, NodeSet, Reason, SafetyHistory, Store,
+    BugSet, Change, Config, Event, Guarantee, Log, NodeFacts, NodeId, NodeSet, Reason, SafetyHistory,
     Violation, safety,
 };
-use crate::protocol::raft::{Message, Out, PROFILE, Raft, Terms};
+use crate::protocol::raft::{Message, Out, PROFILE, Raft, Role, Terms, terms};
 use crate::protocol::{self, Effect, KnownPast, Protocol, RecordedRun, RecordedStep, World};
 use std::sync::Arc;
 
@@ -44,7 +44,6 @@ pub(crate) struct Replay<'a> {
     liveness: LivenessMonitor,
     /// Reused by every step.
     out: Out,
-    empty_store: Store,
     /// Whether the history contains a state that may be outdated because of a missing line.
     is_history_unsure: bool,
 }
@@ -65,7 +64,6 @@ impl<'a> Replay<'a> {
             guarantees: guarantees.collect(),
             liveness: LivenessMonitor::default(),
             out: Out::new(NodeId::FIRST, None, World { begun: true, ..world }),
-            empty_store: Store::default(),
             is_history_unsure: false,
         };
         for id in config.all() {
@@ -84,14 +82,21 @@ impl<'a> Replay<'a> {
     }
 
     /// Takes the correct step, checks the recorded one against it, and returns the node with the recorded state.
-    fn run_node(&mut self, id: NodeId, step: &Recorded, received: Option<(NodeId, &Message)>) -> Arc<Raft> {
+    /// Unless it `explains`, the reasons only name their rules.
+    fn run_node(
+        &mut self,
+        id: NodeId,
+        step: &Recorded,
+        received: Option<(NodeId, &Message)>,
+        explains: bool,
+    ) -> Arc<Raft> {
         let (before, out): (&Raft, _) = (self.nodes[id.index()].of(), &mut self.out);
         out.all.clear();
+        out.explains = explains;
         (out.node, out.from, out.world.now) = (id, received.map(|(from, _)| from), step.time);
         if matches!(step.event, Event::Restart(_)) {
             out.world.live.insert(id);
         }
-        self.requests += u64::from(matches!(step.event, Event::Request(..)));
         let mut shared = Arc::new(before.clone());
         let node = Arc::make_mut(&mut shared);
         node.take_step(&step.event, received, self.requests, out);
@@ -102,25 +107,31 @@ impl<'a> Replay<'a> {
         if matches!(step.event, Event::Crash(_)) {
             out.world.live.remove(id);
         }
-        // No check reads the store, and applying a command copies it.
-        if node.applied != before.applied {
-            node.store = self.empty_store.clone();
-        }
         shared
     }
 
     fn take_step(&mut self, step: &'a Recorded) -> Option<IrregularStep> {
         let (id, received) = (step.node.or_else(|| step.event.node())?, self.recording.received(step));
-        let node = self.run_node(id, step, received);
-        let after = facts(node, self.out.world.live.contains(id));
-        let mut before = std::mem::replace(&mut self.nodes[id.index()], after);
+        self.requests += u64::from(matches!(step.event, Event::Request(..)));
+        let node = self.run_node(id, step, received, false);
         let bug = match self.out.all.first() {
             Some(Effect::Because(reason)) => reason.broken,
             _ => None,
         };
+        // Almost all steps are correct. The others are taken again, to explain them.
+        if bug.is_some() {
+            self.run_node(id, step, received, true);
+        }
+        let after = facts(node, self.out.world.live.contains(id));
+        let mut before = std::mem::replace(&mut self.nodes[id.index()], after);
         // The trace may be missing a restart.
         before.up &= bug != Some(&SUSPECTED);
         let violations = self.check_guarantees(Some(&step.event), &before);
+        if bug.is_none() && !violations.is_empty() {
+            std::mem::swap(&mut self.nodes[id.index()], &mut before);
+            self.run_node(id, step, received, true);
+            std::mem::swap(&mut self.nodes[id.index()], &mut before);
+        }
         let (before, after): (&Raft, &Raft) = (before.of(), self.nodes[id.index()].of());
         self.is_history_unsure |= step.state.is_some() && after.log_cache.unsure_fields != 0;
         let (number, nodes, history, out) = (self.number, &self.nodes[..], &self.history, &self.out);
@@ -161,7 +172,14 @@ impl<'a> Replay<'a> {
         let change = Change { event, quorum: self.out.world.config.quorum(), before, after, others: &others };
         (PROFILE.record)(&mut self.history, &change);
         let guarantees = if has_same_status { &self.log_guarantees } else { &self.guarantees };
-        safety::judge(guarantees, &change, &mut self.history, self.number)
+        let is_safe = has_same_status && only_grows(old, new, nodes, terms(&self.history));
+        // Tests confirm the shortcut at every step.
+        if is_safe && !cfg!(debug_assertions) {
+            return Vec::new();
+        }
+        let violations = safety::judge(guarantees, &change, &mut self.history, self.number);
+        debug_assert!(!is_safe || violations.is_empty(), "the shortcut would miss {violations:?}");
+        violations
     }
 }
 
@@ -175,6 +193,23 @@ impl Iterator for Replay<'_> {
             self.take_step(step)
         })
     }
+}
+
+/// Whether a node has only appended, committed and applied entries, in agreement with all logs and with the history,
+/// which already includes this step. If its role and term are unchanged too, it has violated no guarantee.
+fn only_grows(old: &Raft, new: &Raft, nodes: &[NodeFacts], history: &Terms) -> bool {
+    let starts =
+        |prefix: &Log, log: &Log| log.digest_at(prefix.last_index()) == prefix.digest_at(prefix.last_index());
+    let (log, all) = (&new.disk.log, || nodes.iter().map(NodeFacts::of::<Raft>));
+    let agrees = |other: &Raft| starts(&other.disk.log, log) || starts(log, &other.disk.log);
+    let has_committed = |node: &Raft| node.role != Role::Leader || starts(&history.committed, &node.disk.log);
+    let applies_safely =
+        || !history.contradicted && starts(&new.applied, &history.applied) && all().all(has_committed);
+    new.commit_index >= old.commit_index
+        && starts(&old.disk.log, log)
+        && starts(&old.applied, log)
+        && (old.applied == new.applied || applies_safely())
+        && (old.disk.log == *log || all().all(agrees))
 }
 
 fn facts(node: Arc<Raft>, up: bool) -> NodeFacts {

@@ -1,7 +1,8 @@
 //! Splits a stream into UTF-8 lines of limited length. The stream may be UTF-8 or UTF-16, with LF, CRLF or CR line ends.
 
 use crate::model::text::normalize_text;
-use std::io::{self, BufRead, Read};
+use std::borrow::Cow;
+use std::io::{self, Read};
 
 /// The maximum length of a line, in bytes of UTF-8.
 pub(super) const MAX_LINE_BYTES: usize = 64 << 20;
@@ -34,8 +35,11 @@ impl Lines {
     pub fn read_line(&mut self, line: &mut Vec<u8>) -> io::Result<bool> {
         line.clear();
         while line.len() <= MAX_LINE_BYTES && self.fill()? {
-            self.position += (&self.text[self.position..]).read_until(b'\n', line)?;
-            if line.pop_if(|last| *last == b'\n').is_some() {
+            let rest = &self.text[self.position..];
+            let end = memchr::memchr(b'\n', rest);
+            line.extend_from_slice(&rest[..end.unwrap_or(rest.len())]);
+            self.position += end.map_or(rest.len(), |end| end + 1);
+            if end.is_some() {
                 return Ok(true);
             }
         }
@@ -68,7 +72,11 @@ impl Lines {
                 _ => 0,
             };
             self.held = block.split_off(block.len() - held);
-            (self.text, self.position) = (normalize_text(&block).into_owned(), 0);
+            (self.position, self.text) = match normalize_text(&block) {
+                // Only the mark was removed.
+                Cow::Borrowed(text) => (block.len() - text.len(), block),
+                Cow::Owned(text) => (0, text),
+            };
         }
         Ok(self.position < self.text.len())
     }

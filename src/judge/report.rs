@@ -69,17 +69,15 @@ impl Judgement {
 
     /// The first line of a report without a wrong step or a finding.
     fn headline(&self, catalog: &MessageCatalog) -> String {
+        let count = self.recording.lines();
         let key = match self.outcome() {
-            _ if self.recording.lines() == 0 => "judge.nothing",
+            _ if count == 0 => "judge.nothing",
             VerdictKind::Right => "judge.right",
             VerdictKind::Incomplete => "judge.inconclusive",
             VerdictKind::Unread => "judge.unread",
             _ => "judge.partly",
         };
-        catalog.fill(
-            key,
-            &[("count", self.recording.lines().into()), ("unsure", self.inconclusive_count.into())],
-        )
+        catalog.fill(key, &[("count", count.into()), ("unsure", self.inconclusive_count.into())])
     }
 
     fn inconclusive_lines(&self, catalog: &MessageCatalog) -> Vec<String> {

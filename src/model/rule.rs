@@ -87,6 +87,9 @@ pub struct Reason {
     pub looks: Vec<FieldRead>,
 }
 
+/// The value of [`Reason::says`] in a [bare](Reason::bare) reason.
+const BARE: &str = "(bare)";
+
 /// A part of its own state that a node read.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct FieldRead {
@@ -105,9 +108,16 @@ impl Reason {
         Reason { rule, broken: None, says: "", values, looks: Vec::new() }
     }
 
+    /// Creates a reason that only names its rule, and discards the arguments and reads that are added to it.
+    pub(crate) fn bare(rule: &'static Rule) -> Reason {
+        Reason { rule, broken: None, says: BARE, values: Vec::new(), looks: Vec::new() }
+    }
+
     /// Adds an argument to the explanation.
     pub fn with(&mut self, name: &'static str, value: impl Into<Datum>) -> &mut Reason {
-        self.values.push((name, value.into()));
+        if self.says != BARE {
+            self.values.push((name, value.into()));
+        }
         self
     }
 
@@ -133,8 +143,10 @@ impl Reason {
 
     /// Records the reads. Index 0 is skipped, because it holds no entry.
     fn record_reads(&mut self, parts: impl Parts, before: bool) -> &mut Reason {
-        let parts = parts.into_iter().filter(|part| part.of != Selector::Index(0));
-        self.looks.extend(parts.map(|part| FieldRead { part, before }));
+        if self.says != BARE {
+            let parts = parts.into_iter().filter(|part| part.of != Selector::Index(0));
+            self.looks.extend(parts.map(|part| FieldRead { part, before }));
+        }
         self
     }
 

@@ -33,7 +33,7 @@ pub fn normalize_text(bytes: &[u8]) -> Cow<'_, [u8]> {
         [0xef, 0xbb, 0xbf, rest @ ..] => Cow::Borrowed(rest),
         _ => Cow::Borrowed(bytes),
     };
-    if !text.contains(&b'\r') {
+    if memchr::memchr(b'\r', &text).is_none() {
         return text;
     }
     let is_end = |(at, _): &(usize, &u8)| !text[*at..].starts_with(b"\r\n");

@@ -76,7 +76,8 @@ impl Raft {
         if self.answer_logged_read(index, out) || self.is_unanswered_change(index) {
             return;
         }
-        let held = if self.extensions.witness || membership::is_configuration(&command, &out.world) {
+        let has_store = out.explains && !self.extensions.witness;
+        let held = if !has_store || membership::is_configuration(&command, &out.world) {
             Datum::Nothing
         } else {
             self.execute_once(index, &entry, &command, out).into()

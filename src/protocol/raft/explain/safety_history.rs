@@ -78,6 +78,10 @@ impl Terms {
     fn apply(&mut self, before: &Raft, after: &Raft) {
         let term = after.term();
         let known = self.known(before.applied.common(&after.applied), after);
+        // Usually the node continues the recorded log, whose entries can then be shared.
+        if self.applied.common(&after.applied) == self.applied.last_index() {
+            self.applied = after.applied.clone();
+        }
         for index in known + 1..=after.applied.last_index() {
             let Some(entry) = after.applied.entry(index) else { break };
             if index > self.applied.last_index() {
