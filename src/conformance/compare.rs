@@ -176,7 +176,11 @@ impl Case<'_> {
     pub(super) fn differs(&self) -> Option<Difference> {
         let follows_input = self.step.has_input && !self.disregards_vote_request();
         let found = if follows_input { self.check_with_input() } else { self.check_transition() };
-        found.or_else(|| self.check_invariants()).or_else(|| self.check_sent())
+        let has_checked_peers = follows_input && self.has_logs();
+        found
+            .or_else(|| self.check_invariants())
+            .or_else(|| if has_checked_peers { None } else { self.check_peer_indexes() })
+            .or_else(|| self.check_sent())
     }
 
     /// A node that believes that a leader exists may disregard a RequestVote, and keep its term (§6). Unless the header
@@ -297,7 +301,12 @@ impl Case<'_> {
 
     fn check_commit(&self) -> Option<Difference> {
         let (actual, expected) = (self.state.commit, self.expected.commit_index);
-        if self.step.boots() || (self.before.commit_index.min(expected)..=expected).contains(&actual) {
+        // After a restart, a node knows that its snapshot is committed.
+        let is_snapshot = actual > expected && actual == self.step.snapshot && !self.step.has_new_snapshot;
+        if self.step.boots()
+            || is_snapshot
+            || (self.before.commit_index.min(expected)..=expected).contains(&actual)
+        {
             return None;
         }
         if self.state.role == Role::Leader && self.state.log.term_at(actual) == Some(self.state.term) {
@@ -378,11 +387,8 @@ impl Case<'_> {
             || self.step.is_first
             || state.role == Role::Leader
             || self.out.all.iter().any(restarts);
-        if let Some(due) = self.step.due.filter(|_| !may) {
-            let left = due.saturating_sub(self.out.world.now);
-            return Difference::new("timer", left, Datum::Nothing, &[], &rules::ELECTION_TIMEOUT);
-        }
-        self.check_peer_indexes()
+        let left = self.step.due.filter(|_| !may)?.saturating_sub(self.out.world.now);
+        Difference::new("timer", left, Datum::Nothing, &[], &rules::ELECTION_TIMEOUT)
     }
 
     /// Checks a leader's `next_index` and `match_index`.

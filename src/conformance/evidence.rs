@@ -3,7 +3,10 @@
 use super::{Fields, LogExtent, Recorded, RecordedState};
 use crate::model::{Log, MAX_NODES, MessageId, NodeId, NodeSet};
 use crate::protocol::raft::{Message, Role};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// How many delivered messages are compared to find out whether the network repeats messages.
+const MAX_COMPARED: usize = 10_000;
 
 /// What the lines of one node say about one term.
 #[derive(Debug, Default)]
@@ -50,6 +53,10 @@ pub(crate) struct Evidence {
     unsent_types: u8,
     /// Whether more votes were delivered than granted.
     has_surplus_votes: bool,
+    /// The keys of the first delivered messages that have an id, but whose sending is not recorded.
+    delivered: BTreeSet<u64>,
+    /// Whether one of them was delivered twice.
+    has_repeats: bool,
     /// The messages of which a copy was neither delivered nor dropped, in order.
     undelivered: Vec<MessageId>,
     /// Whether the step numbers allow a missing line anywhere.
@@ -135,6 +142,11 @@ impl Evidence {
         }
     }
 
+    /// Notes the delivery of a message that has an id, but whose sending is not recorded.
+    pub fn add_unsent(&mut self, key: impl FnOnce() -> u64) {
+        self.has_repeats |= self.delivered.len() < MAX_COMPARED && !self.delivered.insert(key());
+    }
+
     pub fn create_vote_reply(&mut self, vote: Vote) {
         self.votes.entry(vote).or_default().created += 1;
     }
@@ -181,7 +193,8 @@ impl Evidence {
     /// Whether a vote can have reached its candidate by this step. It cannot if every reply that carried it is
     /// delivered later or dropped, unless the trace shows that its network duplicates messages without recording that.
     pub(super) fn may_have_arrived(&self, vote: Vote, step: usize) -> bool {
-        let duplicates_silently = self.has_surplus_votes || self.sent_types & self.unsent_types != 0;
+        let duplicates_silently =
+            self.has_surplus_votes || self.has_repeats || self.sent_types & self.unsent_types != 0;
         let Some(replies) = self.votes.get(&vote) else { return true };
         duplicates_silently
             || replies.consumed != replies.created

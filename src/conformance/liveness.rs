@@ -110,6 +110,10 @@ pub(super) struct LivenessMonitor {
     heartbeats: BTreeMap<NodeId, (u64, u64, u64, u64)>,
     /// For each read, the commit index at its request.
     reads: BTreeMap<String, u64>,
+    /// The candidates that a missing restart may have made followers before their votes arrived.
+    may_have_restarted: NodeSet,
+    /// Those for which this has already been assumed once.
+    excused: NodeSet,
     pub found: Vec<Finding>,
 }
 
@@ -317,6 +321,11 @@ impl LivenessMonitor {
             let mut since = old.unwrap_or_else(|| self.wait(Wait::Lead, 0, step));
             since.answered.insert(from);
             self.waits.insert(key, since);
+            if step.recorded.may_follow_gap && !step.recorded.states(Fields::ROLE) {
+                self.may_have_restarted.insert(after.id);
+            } else {
+                self.may_have_restarted.remove(after.id);
+            }
         }
         let starts_election = starts_election(&step.recorded.event);
         let waited =
@@ -324,6 +333,7 @@ impl LivenessMonitor {
         let quorum = before.extensions.members.quorum();
         if let Some(since) =
             waited.filter(|since| since.term == before.term() && since.answered.len() + 1 >= quorum)
+            && !(self.may_have_restarted.contains(after.id) && self.excused.insert(after.id))
         {
             self.report_stuck(&rules::MAJORITY_OF_VOTES, "judge.stuck-lead", Wait::Lead, since, step);
         }
@@ -337,7 +347,11 @@ impl LivenessMonitor {
             self.reads.insert(asked.clone(), committed);
         }
         for answered in &read.answered {
-            let Some(asked) = self.reads.remove(answered).filter(|asked| *asked > server.commit_index) else {
+            let is_known =
+                !recorded.is_unchecked && !Fields(server.log_cache.unsure_fields).contains(Fields::COMMIT);
+            let Some(asked) =
+                self.reads.remove(answered).filter(|asked| is_known && *asked > server.commit_index)
+            else {
                 continue;
             };
             let values = vec![

@@ -53,7 +53,11 @@ pub(super) fn missing(
             _ => Fields::default(),
         };
         // Since an earlier inconclusive step, the trace has not stated all that this step depends on.
-        let depends_on = if field == Fields::LOG { step.inherited().with(field) } else { step.inherited() };
+        let depends_on = match field {
+            Fields::LOG => step.inherited().with(field),
+            _ if case.state.commit < case.before.commit_index => step.inherited().with(Fields::COMMIT),
+            _ => step.inherited(),
+        };
         if Fields(case.before.log_cache.unsure_fields).contains(depends_on)
             || step.omitted.contains(field) && gap.later_line_agrees(field)
         {

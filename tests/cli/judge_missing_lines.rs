@@ -109,7 +109,12 @@ fn correct_run(seed: u64, steps: usize) -> String {
 /// Seeded runs of both kinds. `JUDGED_SEEDS=100 cargo test-full --test cli judge_missing` tries more of them.
 fn seeded_runs() -> Vec<String> {
     let seeds = std::env::var("JUDGED_SEEDS").map_or(by_tier(2, 6), |count| count.parse().unwrap());
-    (1..=seeds).map(|seed| correct_run(seed, by_tier(30, 160))).collect()
+    // Each of these runs has a rare situation, such as a state that is lost before any line shows it.
+    let hard = by_tier::<&[u64]>(&[], &[13, 15, 37, 49, 81, 83, 107, 124, 138, 185, 189, 191, 211, 259, 289])
+        .iter()
+        .copied()
+        .filter(|seed| *seed > seeds);
+    (1..=seeds).chain(hard).map(|seed| correct_run(seed, by_tier(30, 160))).collect()
 }
 
 /// Correct runs of three nodes without PreVote or CheckQuorum.

@@ -25,7 +25,11 @@ impl MissingLines<'_, '_> {
             .as_ref()
             .is_some_and(|(step, _)| step.inherited().without(recording.never_recorded).is_empty());
         let likely = match (&step.state, next) {
-            (None, Some((next_step, next))) => self.states_from_next_line(&next_step.event, &next),
+            (None, Some((next_step, next))) => [
+                self.states_from_next_line(&next_step.event, &next),
+                self.state_from_appends().into_iter().collect(),
+            ]
+            .concat(),
             _ => vec![state.clone()],
         };
         let open = step.inherited().without(recording.never_recorded);
@@ -42,7 +46,7 @@ impl MissingLines<'_, '_> {
         };
         if step.due.is_some() && !step.boots() {
             // A leader that steps down starts its election timer.
-            let led = (before.term()..after.term).rev().take(MAX_TERMS).find(|term| self.is_elected(*term));
+            let led = (before.term()..=after.term).rev().take(MAX_TERMS).find(|term| self.is_elected(*term));
             earlier.extend(led.map(|term| RecordedState {
                 role: Role::Leader,
                 term,
@@ -70,8 +74,35 @@ impl MissingLines<'_, '_> {
         for term in terms {
             let with = |vote, role| RecordedState { term, vote, role, votes: None, ..now.clone() };
             all.extend([with(Some(self.own()), Role::Candidate), with(None, Role::Follower)]);
+            all.push(RecordedState {
+                log: next.log.clone(),
+                commit: next.commit,
+                ..with(None, Role::Follower)
+            });
+            // A repeated RequestVote changes nothing if the vote was already granted.
+            let candidate = self.case.out.from.filter(|_| matches!(self.case.got, Some(Message::Vote(_))));
+            all.extend(candidate.map(|candidate| with(Some(candidate), Role::Follower)));
         }
         all
+    }
+
+    /// The state of a leader that sends the step's AppendEntries. The node may have lost it before its next line.
+    fn state_from_appends(&self) -> Option<RecordedState> {
+        let mut state = None;
+        for (_, message) in &self.case.step.sent {
+            let Message::Append(append) = message else { continue };
+            let state = state.get_or_insert_with(|| RecordedState {
+                role: Role::Leader,
+                term: append.term,
+                vote: Some(self.own()),
+                ..RecordedState::of(self.case.before)
+            });
+            state.commit = state.commit.max(append.leader_commit);
+            if append.entries.last_index() > state.log.last_index() {
+                state.log = append.entries.log().clone();
+            }
+        }
+        state
     }
 
     /// The term of the messages that the step sends, or else of the one that it receives.
@@ -163,7 +194,7 @@ impl MissingLines<'_, '_> {
         logs.extend(self.longer_logs());
         logs.extend(self.next_stating(Fields::LOG).map(|(_, next)| next.log));
         logs.extend(self.others().flat_map(|other| self.known_states(other)).map(|state| state.log));
-        let mut lengths = vec![u64::MAX, state.commit];
+        let mut lengths = vec![u64::MAX, state.commit, state.log.last_index()];
         for message in self.messages() {
             match message {
                 Message::Vote(request) => lengths.push(request.last_log_index),
@@ -197,7 +228,9 @@ impl MissingLines<'_, '_> {
         let ends =
             distinct(mentioned.chain([last + 1]).filter(|end| (last + 1..=last + MAX_ENTRIES).contains(end)));
         let terms = (state.log.last_term()..=state.term).rev().take(MAX_TERMS);
-        let terms = terms.filter(|term| *term == state.term || recording.evidence.leader(*term).is_some());
+        let terms = terms.filter(|term| {
+            *term == state.term || recording.evidence.leader(*term).is_some() || self.may_have_won(*term)
+        });
         let extended = |term: u64, end: u64| {
             let mut log = state.log.clone();
             (last..end).for_each(|_| log.push(Entry { term, command: None, serial: 0 }));

@@ -79,6 +79,12 @@ impl MissingLines<'_, '_> {
         is_alone && 1 + self.others().filter(voted).count() >= before.quorum(&out.world)
     }
 
+    /// Whether a missing line may have ended the node's last known candidacy with a win in this term.
+    pub(super) fn may_have_won(&self, term: u64) -> bool {
+        let before = self.case.before;
+        before.disk.voted_for == Some(before.id) && before.term() == term && self.is_elected(term)
+    }
+
     fn may_have_role(&self, now: &RecordedState) -> bool {
         let before = self.case.before;
         match now.role {
@@ -140,6 +146,7 @@ impl MissingLines<'_, '_> {
         };
         received
             || has(&self.case.before.disk.log)
+            || self.may_have_won(term)
             || leaders.is_some_and(|all| all.iter().any(has_moved_on))
             || self.others().any(|other| {
                 self.is_unknown(other, term) || self.known_states(other).iter().any(|state| has(&state.log))
@@ -216,7 +223,8 @@ impl MissingLines<'_, '_> {
         let matched = now.known[1].as_deref();
         let rises =
             |peer: &NodeId| matched.is_some_and(|matched| matched.get(*peer) > before.match_index.get(*peer));
-        let peer = self.others().find(rises);
+        // The step's own message may be what raises the index of its sender.
+        let peer = self.others().filter(rises).min_by_key(|peer| self.case.out.from == Some(*peer));
         if peer.is_none() && now.commit <= before.commit_index {
             return true;
         }

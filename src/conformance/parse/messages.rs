@@ -58,8 +58,11 @@ impl TraceReader {
             }
             "install_snapshot" => {
                 let index = self.last_index(raw.last_included_index).unwrap_or(0);
-                let compacted =
-                    self.with_entry([from, to], index, raw.last_included_term.count())?.up_to(index);
+                let last_term = raw.last_included_term.count();
+                // The entries may have been compacted before the trace began.
+                let is_known = self.servers.iter().any(|it| it.state.log.term_at(index) == Some(last_term));
+                self.recording.has_unknown |= self.recording.starts_mid_run && !is_known;
+                let compacted = self.with_entry([from, to], index, last_term)?.up_to(index);
                 let store = self.store_after(&compacted);
                 let snapshot = Snapshot { log: compacted, store, ..Snapshot::default() };
                 Message::Install(InstallSnapshot { term, snapshot: snapshot.into(), round: 0 })

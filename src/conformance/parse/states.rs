@@ -49,7 +49,11 @@ impl TraceReader {
         let term = given.1.get().filter(|_| snapshot > 0 && has_snapshot).map(|term| term.max(0) as u64);
         // A new snapshot may replace entries of another term.
         let term = term.or_else(|| if snapshot > old { self.committed_term(snapshot) } else { None });
-        let (log, log_extent) = if has(LOG) {
+        // An installed snapshot replaces the log, although the list of entries after it may stay empty and be omitted.
+        let own_term = self.servers[own.index()].state.log.term_at(snapshot);
+        let replaces_log = has_snapshot && snapshot > old && term.is_some() && own_term != term;
+        let seen = raw_state.seen | if replaces_log { LOG } else { 0 };
+        let (log, log_extent) = if seen & LOG != 0 {
             let from = self.index(raw_state.log_from).filter(|_| has(LOG_FROM));
             let position = LogPosition { from, snapshot: (snapshot, term) };
             self.log(own, position, raw_state.log.map_or("[]", RawValue::get))?
@@ -73,7 +77,7 @@ impl TraceReader {
             votes,
             known: [next, matched],
         };
-        let (omitted, applied) = (Fields::omitted(raw_state.seen), self.last_index(raw_state.last_applied));
+        let (omitted, applied) = (Fields::omitted(seen), self.last_index(raw_state.last_applied));
         Ok(ReportedState { state, omitted, log_extent, applied, snapshot })
     }
 

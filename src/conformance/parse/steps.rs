@@ -241,6 +241,9 @@ impl TraceReader {
         let Some(message) = self.message(raw, from, own)? else { return Ok((Event::Turn(own), None)) };
         let id = self.next_id();
         self.recording.has_unsent = true;
+        if raw.id.0.is_some() {
+            self.recording.evidence.add_unsent(|| raw.key());
+        }
         Ok((Event::Deliver(id), Some(Box::new((from, own, message)))))
     }
 }
