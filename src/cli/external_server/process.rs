@@ -96,7 +96,9 @@ pub fn kill_on_signal(is_handled: fn(i32) -> bool) {
         };
         std::thread::spawn(move || {
             for signal in signals.forever() {
-                kill_all();
+                // If synod exits, the lock keeps other servers from starting in the meantime.
+                let mut groups = locked(&GROUPS);
+                groups.drain(..).for_each(end);
                 if !is_handled(signal) {
                     // The terminal may be waiting for a key.
                     let _ = crossterm::terminal::disable_raw_mode();
