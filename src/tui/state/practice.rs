@@ -2,15 +2,19 @@
 //! last answer.
 
 use super::lesson::Playback;
+use crate::diagram::Show;
+use crate::diagram::board::Parts;
 use crate::i18n::MessageCatalog;
 use crate::lesson::sheet::{Click, SheetItem, Tone};
-use crate::model::{Datum, NodeId, UiText};
+use crate::model::overview::Overview;
+use crate::model::{Datum, NodeId, PictureSlot, UiText};
 use crate::practice::{
     Aftermath, Case, Consequence, ExampleRun, NightShift, Question, Round, Rule, SABOTAGE_CASES, Sabotage,
 };
 use crate::search::background::Background;
 use crate::session::describe;
 use std::sync::Arc;
+use std::time::Duration;
 
 #[derive(Debug)]
 pub struct Practice {
@@ -49,6 +53,10 @@ pub enum Phase {
 pub struct Mistake {
     pub source: MistakeSource,
     pub playback: Playback,
+    /// The rounds and the table at the start of the animation and after each of its steps.
+    pub overviews: Vec<Overview>,
+    /// Whether the nodes' state is in a table. Otherwise it is on their cards.
+    pub has_table: bool,
     pub node: NodeId,   // the learner's node
     pub answer: UiText, // the learner's answer
     pub takeaway: UiText,
@@ -58,6 +66,15 @@ pub struct Mistake {
 pub enum MistakeSource {
     Answer(Arc<Aftermath>),
     Night(Arc<ExampleRun>),
+}
+
+impl MistakeSource {
+    fn example_run(&self) -> Option<&ExampleRun> {
+        match self {
+            MistakeSource::Answer(after) => after.consequence().example_run(),
+            MistakeSource::Night(example) => Some(example),
+        }
+    }
 }
 
 impl Practice {
@@ -270,12 +287,33 @@ fn describe_arrival(case: &Case, [written, question]: [&str; 2], catalog: &Messa
 }
 
 impl Mistake {
+    /// Animates the run that follows a node's answer, and goes to its end at once with `reduced_motion`. Returns `None`
+    /// if there is no such run.
+    pub fn new(
+        source: MistakeSource,
+        (node, answer): (NodeId, UiText),
+        takeaway: UiText,
+        reduced_motion: bool,
+    ) -> Option<Mistake> {
+        let example = source.example_run()?;
+        let (facts, history) = (example.session.facts(), example.session.history());
+        let mut show = Show { clients: false, ..Show::all(facts.profile, facts.nodes.len() as u8) };
+        show.fields.retain(|field| match field.spot {
+            PictureSlot::Card => field.word != "snapshot",
+            PictureSlot::Bare | PictureSlot::Members(..) => false,
+            _ => true,
+        });
+        let parts = Parts::new(show);
+        let (animation, overviews) =
+            parts.animate(history, (example.begin, history.cursor()), &|_| usize::MAX);
+        let time = if reduced_motion { Duration::from_millis(animation.ends()) } else { Duration::ZERO };
+        let (playback, has_table) = (Playback { animation, time }, parts.has_table());
+        Some(Mistake { source, playback, overviews, has_table, node, answer, takeaway })
+    }
+
     /// The run that the animation shows.
     pub fn example_run(&self) -> Option<&ExampleRun> {
-        match &self.source {
-            MistakeSource::Answer(after) => after.consequence().example_run(),
-            MistakeSource::Night(example) => Some(example),
-        }
+        self.source.example_run()
     }
 
     pub fn is_harmful(&self) -> bool {

@@ -2,11 +2,10 @@
 
 use super::lesson::FRAME;
 use super::store;
-use crate::diagram::Show;
 use crate::model::{Diagnostic, Event, UiText};
 use crate::practice::{
-    Aftermath, CASES, Case, ExampleRun, MasteryByRule, NightShift, Round, Rule, SABOTAGE_CASES, Sabotage,
-    all_rules, rules,
+    Aftermath, CASES, Case, MasteryByRule, NightShift, Round, Rule, SABOTAGE_CASES, Sabotage, all_rules,
+    rules,
 };
 use crate::progress::status::lesson_for_rule;
 use crate::search::background::{beside, run_or_spawn};
@@ -15,7 +14,6 @@ use crate::sim::script::ScriptCommand;
 use crate::storage::journal::Journal;
 use crate::tui::state::action::step_wrapping;
 use crate::tui::state::lab::Notice;
-use crate::tui::state::lesson::Playback;
 use crate::tui::state::practice::{Mistake, MistakeSource, Phase, Practice, PracticeMode};
 use crate::tui::state::{Lab, State, UiCommand};
 use std::sync::Arc;
@@ -326,43 +324,27 @@ fn show_selected(aftermath: Arc<Aftermath>, practice: &Practice, reduced_motion:
 fn show_consequence(aftermath: Arc<Aftermath>, question: &Case, index: usize, reduced_motion: bool) -> Phase {
     let case = aftermath.elsewhere.as_ref().map_or(question, |(case, _)| case);
     let answer = question.answer_in(case, index);
-    let Some(playback) =
-        aftermath.consequence().example_run().map(|example| start_playback(example, reduced_motion))
-    else {
-        return Phase::Correct;
-    };
     // The other case may teach a different point.
-    let remember = case.remember_after(question.place_in(case, index).unwrap_or(index));
-    let (node, answer) = (case.me(), answer.unwrap_or_default());
-    Phase::Consequence(Box::new(Mistake {
-        source: MistakeSource::Answer(aftermath),
-        playback,
-        node,
-        answer,
-        takeaway: remember,
-    }))
+    let takeaway = case.remember_after(question.place_in(case, index).unwrap_or(index));
+    let answer = (case.me(), answer.unwrap_or_default());
+    let mistake = Mistake::new(MistakeSource::Answer(aftermath), answer, takeaway, reduced_motion);
+    mistake.map_or(Phase::Correct, |mistake| Phase::Consequence(mistake.into()))
 }
 
 /// The next message of the night shift, or its end.
 fn resume_night(practice: &mut Practice, night: Box<NightShift>, reduced_motion: bool) {
     practice.selected = None;
     practice.phase = if night.is_over() { Phase::End } else { Phase::Asking };
-    practice.last_mistake = night.harm().zip(night.wrong()).map(|(example, (case, index))| Mistake {
-        source: MistakeSource::Night(example.clone()),
-        playback: start_playback(example, reduced_motion),
-        node: case.me(),
-        answer: case.answers().nth(index).unwrap_or_default(),
-        takeaway: case.remember_after(index),
+    practice.last_mistake = night.harm().zip(night.wrong()).and_then(|(example, (case, index))| {
+        let answer = (case.me(), case.answers().nth(index).unwrap_or_default());
+        Mistake::new(
+            MistakeSource::Night(example.clone()),
+            answer,
+            case.remember_after(index),
+            reduced_motion,
+        )
     });
     practice.mode = PracticeMode::Night(night);
-}
-
-fn start_playback(example: &ExampleRun, reduced_motion: bool) -> Playback {
-    let facts = example.session.facts();
-    let animation = example
-        .animation(&Show { clients: false, ..Show::default_for(facts.profile, facts.nodes.len() as u8) });
-    let time = if reduced_motion { Duration::from_millis(animation.ends()) } else { Duration::ZERO };
-    Playback { animation, time }
 }
 
 pub fn wake_in(practice: &Practice) -> Option<Duration> {

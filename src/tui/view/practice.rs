@@ -1,10 +1,10 @@
 //! Practice: the round tracker and the node table above the question, or the animation of an answer's consequences.
 
-use super::stage::{self, Scene};
-use super::{Painter, below, cut, sheet, to_area, tracker, width};
+use super::stage::Scene;
+use super::{Painter, below, board, cut, sheet, to_area, tracker, width};
 use crate::diagram::Diagram;
 use crate::diagram::animation::AnimatedMessage;
-use crate::diagram::placement::Placement;
+use crate::diagram::board::layout::BoardSizes;
 use crate::i18n::MessageCatalog;
 use crate::lesson::sheet::{Compactness, SheetItem, SheetRow, Tone, lay_out};
 use crate::practice::{CASES, SABOTAGE_CASES};
@@ -21,8 +21,8 @@ const TALL: u16 = 26; // minimum rows at which there is an empty one below the t
 const FEEDBACK_ROWS: u16 = 4; // rows that empty rows must leave for the feedback
 const MIN_TEXT_ROWS: u16 = 4; // minimum rows for the text below a table
 const MIN_NODE_ROWS: u16 = 2; // minimum rows for an animation
-const ROWS: u16 = 6; // rows for all nodes of an animation below each other
-const RING: u16 = 10; // rows for a ring
+const TABLE_ROWS: u16 = 7; // rows for an animation's table with its headings
+const BOARD_ROWS: u16 = 11; // the same with the tracker, the legend and the messages
 
 pub fn draw(painter: &mut Painter<'_>, area: Rect, practice: &Practice) {
     title(painter, area, practice);
@@ -81,7 +81,7 @@ fn draw_outcome(painter: &mut Painter<'_>, area: Rect, practice: &Practice, mist
         (Rect { x: 1, width: area.width - panel - 3, ..area }, below(text_area, top), lines)
     } else {
         let columns = area.width.saturating_sub(2).min(MAX_WIDTH);
-        let lines = fitting(&items, columns, area.height, &[RING, ROWS, MIN_NODE_ROWS + 1]);
+        let lines = fitting(&items, columns, area.height, &[BOARD_ROWS, TABLE_ROWS, MIN_NODE_ROWS + 1]);
         let free = area.height - (lines.len() as u16).min(area.height.saturating_sub(MIN_NODE_ROWS));
         let animation = Rect { height: free.saturating_sub(u16::from(free > MIN_NODE_ROWS)), ..area };
         (animation, Rect { x: (area.width - columns) / 2, width: columns, ..below(area, free) }, lines)
@@ -174,13 +174,14 @@ pub fn draw_picture(painter: &mut Painter<'_>, area: Rect, practice: &Practice) 
     }
 }
 
-/// The animation. At its end, the last message on each link stays. White corners mark the learner's node.
+/// The animation. At its end, the last message on each link stays. The learner's node is selected.
 fn draw_animation(painter: &mut Painter<'_>, area: Rect, mistake: &Mistake) {
     let animation = &mistake.playback.animation;
     let diagrams: Vec<&Diagram> = std::iter::once(&animation.start)
         .chain(animation.rounds.iter().map(|round| &round.picture))
         .collect();
-    let stage = Placement::new(to_area(area), &diagrams, painter.catalog);
+    let layout = BoardSizes::new(mistake.has_table, diagrams, &mistake.overviews, painter.catalog)
+        .layout(to_area(area));
     let mut scene = Scene { node: Some(mistake.node), ..Scene::of_frame(mistake.playback.frame()) };
     if mistake.playback.is_over() {
         let messages = &scene.diagram.notes;
@@ -190,5 +191,8 @@ fn draw_animation(painter: &mut Painter<'_>, area: Rect, mistake: &Mistake) {
         };
         scene.past_messages = animation.last_moves().into_iter().filter(is_free).collect();
     }
-    stage::draw(painter, &stage, &scene);
+    let step = animation.steps_done(mistake.playback.time.as_millis() as u64);
+    if let Some(overview) = mistake.overviews.get(step) {
+        board::draw(painter, &layout, scene, overview);
+    }
 }
