@@ -7,7 +7,7 @@
     clippy::unwrap_used,
     clippy::print_stdout,
     missing_docs,
-    reason = "a benchmark may stop where it stands"
+    reason = "a benchmark prints its results and may panic"
 )]
 
 mod pty;
@@ -31,6 +31,8 @@ use synod::tui::{update, view};
 const MARK: &str = "quit";
 /// A program without output for this long is idle.
 const REST: Duration = Duration::from_millis(700);
+/// At the start, synod waits up to two seconds for the cursor position, which this terminal never reports.
+const STARTUP: Duration = Duration::from_millis(2500);
 
 fn main() {
     if std::env::args().any(|argument| argument == "--bare") {
@@ -42,7 +44,8 @@ fn main() {
     frames();
     keys();
     motion();
-    film();
+    animation();
+    restart();
     idle();
 }
 
@@ -194,7 +197,7 @@ fn keys() {
     let folder = tempfile::tempdir().unwrap();
     let mut ours = Program::start(&synod_command(folder.path(), &["lab", "raft", "--nodes", "5"]), SIZE);
     let mut theirs = Program::start(&bare_command(), SIZE);
-    ours.rest(REST);
+    ours.rest(STARTUP);
     theirs.rest(REST);
     let (mut our_times, mut their_times) = (Vec::new(), Vec::new());
     for _ in 0..15 {
@@ -217,7 +220,7 @@ fn keys() {
 fn motion() {
     let folder = tempfile::tempdir().unwrap();
     let mut program = Program::start(&synod_command(folder.path(), &["lab", "raft", "--nodes", "5"]), SIZE);
-    program.rest(REST);
+    program.rest(STARTUP);
     program.press(b"p");
     let (start, mut sizes) = (Instant::now(), Vec::new());
     while start.elapsed() < Duration::from_secs(6) {
@@ -232,7 +235,7 @@ fn motion() {
     program.end();
     sizes.sort_unstable();
     row(
-        "pictures while time runs by itself, 120x40",
+        "frames during automatic playback, 120x40",
         &format!("{:.1} a second, median {} bytes", sizes.len() as f64 / seconds, sizes[sizes.len() / 2]),
         "10 a second, 2,000 bytes",
         &format!("largest {} bytes", sizes[sizes.len() - 1]),
@@ -246,16 +249,14 @@ fn used(process: u32) -> Duration {
     Duration::from_millis(ticks.filter_map(|ticks| ticks.parse::<u64>().ok()).sum::<u64>() * 10)
 }
 
-/// The cost of an animation: repeated elections of five servers.
-fn film() {
+/// The cost of an animation in which five nodes vote.
+fn animation() {
     let folder = tempfile::tempdir().unwrap();
     let mut program = Program::start(
-        &synod_command(folder.path(), &["learn", "kill-a-leader", "--task", "vote"]),
+        &synod_command(folder.path(), &["learn", "kill-a-leader", "--task", "tally"]),
         (120, 36),
     );
-    program.rest(REST);
-    program.press(b" ");
-    program.rest(REST);
+    program.rest(STARTUP);
     program.press(b" ");
     program.rest(REST);
     let (process, mut bytes, mut most, mut time) =
@@ -265,6 +266,7 @@ fn film() {
         let start = Instant::now();
         program.press(b"r");
         let played = program.rest(REST).len();
+        assert!(played > 0, "the page has no animation to replay");
         time += start.elapsed().saturating_sub(REST);
         (bytes, most) = (bytes + played, most.max(played));
     }
@@ -272,8 +274,34 @@ fn film() {
     program.end();
     let measured =
         format!("{:.1} KB a second, {:.1} % of a core", bytes as f64 / 1e3 / seconds, share * 100.0);
-    let most = format!("{:.1} KB for all of it at the most", most as f64 / 1e3);
-    row("a film, 120x36: five servers vote", &measured, "15 KB a second, 3 %", &most);
+    let most = format!("at most {:.1} KB in all", most as f64 / 1e3);
+    row("an animation of an election, 120x36", &measured, "15 KB a second, 3 %", &most);
+}
+
+/// The time from saving a server until `synod try` starts again, while it waits for a response or for a key.
+fn restart() {
+    const CLEAR: &str = "\x1b[2J";
+    for (state, script) in [("a response", "sleep 60\n"), ("a key", "exit 1\n")] {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("server.sh");
+        std::fs::write(&file, script).unwrap();
+        let command = format!("sh {}", file.display());
+        let program = Program::start(&synod_command(folder.path(), &["try", &command]), SIZE);
+        let times = (1..=10).map(|round| {
+            // synod checks the file at intervals, so each save comes at another point of the interval.
+            program.rest(REST + Duration::from_millis(10) * round as u32);
+            let (start, mut seen) = (Instant::now(), String::new());
+            std::fs::write(&file, format!("{script}{}", "\n".repeat(round))).unwrap();
+            while !seen.contains(CLEAR) {
+                seen.push_str(&String::from_utf8_lossy(&program.output.recv().unwrap()));
+            }
+            start.elapsed()
+        });
+        let worst = milliseconds(times.max().unwrap());
+        program.end();
+        let what = format!("a save restarts `synod try` while it waits for {state}");
+        row(&what, &format!("{worst:.0} ms (worst of 10)"), "1 s", "–");
+    }
 }
 
 /// How often a process has woken up so far.
@@ -287,7 +315,7 @@ fn wakes(process: u32) -> u64 {
 fn idle() {
     let folder = tempfile::tempdir().unwrap();
     let program = Program::start(&synod_command(folder.path(), &["lab", "raft", "--nodes", "5"]), SIZE);
-    program.rest(REST);
+    program.rest(STARTUP);
     let process = program.child.process_id().unwrap();
     let before = wakes(process);
     let mut bytes = 0;

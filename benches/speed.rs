@@ -7,7 +7,7 @@
     clippy::unwrap_used,
     clippy::print_stdout,
     missing_docs,
-    reason = "a benchmark may stop where it stands"
+    reason = "a benchmark prints its results and may panic"
 )]
 
 use std::hint::black_box;
@@ -124,7 +124,7 @@ fn runs() {
     };
     let (one, all) = (time(1), time(processors));
     row(
-        "1,000 runs of 300 events with 5 servers",
+        "1,000 runs of 300 events with 5 nodes",
         &format!("{all:.2} s"),
         "2 s",
         &format!("{:.1} × as fast as on one processor; there are {processors}", one / all),
@@ -232,17 +232,17 @@ fn record() {
     }
     let judged = start.elapsed().as_secs_f64();
     row(
-        &format!("`synod judge`: 1,000,000 lines of three servers, {megabytes} MB"),
+        &format!("`synod judge`: 1,000,000 lines of three nodes, {megabytes} MB"),
         &format!("{judged:.1} s, {} MB", most / 1024),
         "as long as reading them as JSON, 500 MB",
-        &format!("{:.1} × reading them as JSON ({plain:.1} s)", judged / plain),
+        &format!("{:.2} × reading them as JSON ({plain:.1} s)", judged / plain),
     );
 }
 
 fn answers() {
     let (few, many) = (judged(500), judged(5_000));
     row(
-        "whether the answers to 5,000 requests fit together, each judged when it is given",
+        "checking linearizability after each of 5,000 requests",
         &format!("{many:.0} ms"),
         "–",
         &format!("{:.1} × ten times as long as for 500", many / few / 10.0),
@@ -294,7 +294,7 @@ fn moments() {
     let output =
         std::process::Command::new(std::env::current_exe().unwrap()).arg("--moments").output().unwrap();
     let megabytes = String::from_utf8_lossy(&output.stdout).trim().to_string();
-    row("100,000 moments with logs of 1,000 entries", &format!("{megabytes} MB"), "400 MB", "–");
+    row("100,000 steps with logs of 1,000 entries", &format!("{megabytes} MB"), "400 MB", "–");
     let (mut session, early, late) = long_session(100_000);
     let jumps = (1..=200).map(|n| {
         let target = n * 499 % 100_000;
@@ -307,10 +307,10 @@ fn moments() {
     let (median, worst) = (micros(median(jumps)) / 1e3, micros(worst) / 1e3);
     row("a jump to any of them", &format!("{median:.2} ms (worst of 200: {worst:.2} ms)"), "5 ms", "–");
     row(
-        "a step at moment 100,000",
+        "a step after 100,000 steps",
         &format!("{:.1} µs", micros(late)),
         "the same",
-        &format!("{:.2} × a step at moment 100 ({:.1} µs)", micros(late) / micros(early), micros(early)),
+        &format!("{:.2} × a step after 100 ({:.1} µs)", micros(late) / micros(early), micros(early)),
     );
 }
 
@@ -340,8 +340,8 @@ fn practice() {
         }
     }
     for (what, mut times, goal) in [
-        ("a case to practise", drawn, "50 ms"),
-        ("from a wrong answer to the film of what comes of it", answered, "300 ms"),
+        ("generating a practice case", drawn, "50 ms"),
+        ("finding and animating the consequence of a wrong answer", answered, "300 ms"),
     ] {
         times.sort_unstable();
         let at = |part: usize| micros(times[(times.len() - 1) * part / 100]) / 1e3;
@@ -351,5 +351,10 @@ fn practice() {
     let share = |kind: usize| 100 * kinds[kind] / kinds.iter().sum::<usize>();
     let shares =
         format!("{} % do harm, {} % cost time, {} % hurt in another case", share(0), share(1), share(2));
-    row("what comes of wrong answers", &shares, "0 without a consequence", &format!("{} without", kinds[3]));
+    row(
+        "consequences of wrong answers",
+        &shares,
+        "0 without a consequence",
+        &format!("{} without", kinds[3]),
+    );
 }

@@ -1,6 +1,6 @@
 //! Runs a program in a pseudo-terminal, for benchmarks and recordings: keys in, bytes out.
 
-#![allow(dead_code, reason = "whoever uses it uses a part of it")]
+#![allow(dead_code, reason = "each user needs only a part of it")]
 
 use portable_pty::{Child, CommandBuilder, MasterPty, PtySize, native_pty_system};
 use std::io::{Read, Write};
