@@ -107,11 +107,12 @@ impl Parts {
     }
 
     fn simplify(&self, round: &mut Round) {
-        if !self.show.terms && round.title.key == "tracker.election-of" {
+        let has_terms = self.names("term") || self.has(PictureSlot::Table);
+        if !has_terms && round.title.key == "tracker.election-of" {
             round.title.key = "tracker.election-by".into();
         }
         if let RoundState::Stuck(why) = &mut round.state
-            && !self.show.terms
+            && !has_terms
             && why.key == "tracker.lost"
         {
             why.key = "tracker.lost-short".into();

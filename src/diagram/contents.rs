@@ -190,6 +190,12 @@ impl Diagram {
         self.key(new, catalog)
     }
 
+    /// The nodes that a partition separates from the largest group.
+    pub(crate) fn cut_off(&self) -> NodeSet {
+        let largest = self.rooms.iter().max_by_key(|group| group.len());
+        self.rooms.iter().filter(|group| Some(*group) != largest).flat_map(|group| group.iter()).collect()
+    }
+
     /// The card of a node, if the node is shown.
     pub fn card(&self, id: NodeId) -> Option<&Card> {
         self.cards.iter().find(|card| card.id == id)

@@ -1,7 +1,7 @@
 //! The recent past of a run, with one short line for each event that matters.
 //!
 //! Messages that change nothing get no line. Nodes that do the same thing one after another share a line, and
-//! so do repeated events such as heartbeats.
+//! so do repeated events. Heartbeats are folded into one line, which the next event replaces.
 
 use crate::catalog;
 use crate::history::timeline::ChangedFields;
@@ -20,6 +20,7 @@ const MAX_LINES: usize = 48;
 /// After a jump, the number of steps that are examined and the number of those that are replayed.
 const MAX_EXAMINED: usize = 20_000;
 const MAX_REPLAYED: usize = 4 * MAX_LINES;
+const HEARTBEATS: &str = "history.heartbeats";
 
 /// The most recent lines, oldest first.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -39,6 +40,12 @@ enum Subject {
     Headline(Headline),
     /// A rare event, which is described by its usual sentence.
     Event(Event),
+}
+
+impl Subject {
+    fn is_heartbeat(&self) -> bool {
+        matches!(self, Subject::Headline(line) if line.text.key == HEARTBEATS)
+    }
 }
 
 impl RecapLine {
@@ -117,6 +124,16 @@ impl Recap {
     }
 
     fn add(&mut self, subject: Subject) {
+        if self.lines.back().is_some_and(|last| last.subject.is_heartbeat())
+            && let Some(mut last) = self.lines.pop_back()
+            && subject.is_heartbeat()
+            && let (Subject::Headline(all), Subject::Headline(next)) = (&mut last.subject, &subject)
+        {
+            // Several leaders beat at the same rate, so only the first one's heartbeats are counted.
+            last.repeats += usize::from(all.nodes.iter().next() == next.nodes.iter().next());
+            all.nodes = all.nodes.iter().chain(next.nodes.iter()).collect();
+            return self.lines.push_back(last);
+        }
         match (self.lines.back_mut(), &subject) {
             (Some(last), _) if last.subject == subject => last.repeats += 1,
             (Some(RecapLine { subject: Subject::Headline(last), repeats: 1 }), Subject::Headline(next))
@@ -145,7 +162,7 @@ fn may_matter(moment: &Moment) -> bool {
 }
 
 fn heartbeat(node: NodeId) -> Subject {
-    Subject::Headline(Headline::new("history.heartbeats", node))
+    Subject::Headline(Headline::new(HEARTBEATS, node))
 }
 
 /// The line for an event itself, unless the lines for its changes say enough.

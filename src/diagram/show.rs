@@ -95,7 +95,14 @@ impl Show {
 
     /// The short label of a message. `is_later` adds the higher term that explains a rejection.
     pub fn short_label(&self, message: &dyn AnyEnvelope, profile: &Profile, is_later: bool) -> UiText {
-        labels::message(message, profile, is_later, &|value| self.brief(value))
+        // An entry is written as in the node table: `t1 +50`.
+        let brief = |value: &Datum| match (value, self.brief(value)) {
+            (Datum::Entries(_), text) if self.has_table() && !text.is_empty() => {
+                format!("t{}", text.replacen(':', " ", 1))
+            }
+            (_, text) => text,
+        };
+        labels::message(message, profile, is_later, &brief)
     }
 
     /// Formats a value briefly. Of a list of entries, only the last is shown.
@@ -111,7 +118,11 @@ impl Show {
     /// Formats a log entry. The term is included only if logs are shown.
     pub fn entry(&self, entry: &Entry) -> String {
         let label = entry.command.as_deref().map_or_else(|| NOTHING.into(), command);
-        if self.at(PictureSlot::Table).next().is_some() { format!("{}:{label}", entry.term) } else { label }
+        if self.has_table() { format!("{}:{label}", entry.term) } else { label }
+    }
+
+    fn has_table(&self) -> bool {
+        self.at(PictureSlot::Table).next().is_some()
     }
 }
 

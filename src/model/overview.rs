@@ -129,7 +129,7 @@ pub enum RoundState {
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Count {
-    /// The catalog key of the text, which takes the arguments `have` and `needed`.
+    /// The catalog key of the text, which takes the arguments `have`, `needed` and `missing`.
     pub key: &'static str,
     /// One quorum, or those of the old and the new configuration during joint consensus.
     pub parts: Vec<Quorum>,
@@ -160,8 +160,10 @@ impl Count {
 
     /// Returns the count as text.
     pub fn text(&self) -> UiText {
-        let with =
-            |key, part: &Quorum| UiText::plain(key).with("have", part.have).with("needed", part.needed);
+        let with = |key, Quorum { have, needed }: &Quorum| {
+            let text = UiText::plain(key).with("have", *have).with("needed", *needed);
+            text.with("missing", needed.saturating_sub(*have))
+        };
         match &self.parts[..] {
             [old, new] => {
                 // One configuration may have more than it needs while the other is still short.

@@ -48,6 +48,9 @@ pub fn event_sentence(event: &Event, message: Option<&dyn AnyEnvelope>, catalog:
         Event::Timeouts(_, Some(span)) => plain.with("time", span.to_string()),
         Event::Timeouts(node, None) => UiText::plain("event.timeouts-usual").with("node", *node),
         Event::Break(bug) | Event::Mend(bug) => plain.with("name", String::from(bug.name)),
+        Event::Deliver(_) => {
+            with_article(UiText { values: message.map_or(plain.values, sentence_values), ..plain }, catalog)
+        }
         _ => UiText { values: message.map_or(plain.values, sentence_values), ..plain },
     };
     catalog.format(&text)
@@ -63,6 +66,17 @@ fn sentence_values(message: &dyn AnyEnvelope) -> Vec<(&'static str, Datum)> {
     };
     let all = message.field("entries").map(|entries| ("all", entries));
     about_message(message).values.into_iter().map(named).chain(all).collect()
+}
+
+/// Gives a message's label an indefinite article if it is a common noun, as in "a heartbeat".
+fn with_article(mut text: UiText, catalog: &MessageCatalog) -> UiText {
+    for (_, value) in text.values.iter_mut().filter(|(name, _)| *name == "kind") {
+        let key = format!("{value}-indefinite");
+        if catalog.has(&key) {
+            *value = key.into();
+        }
+    }
+    text
 }
 
 /// Joins phrases with "and".
@@ -98,7 +112,7 @@ pub fn point(text: &str) -> usize {
 pub fn sent(step: &Step, catalog: &MessageCatalog) -> Option<String> {
     let message = |envelope: &Arc<dyn AnyEnvelope>| {
         let text = UiText { key: "event.sent".into(), values: sentence_values(&**envelope) };
-        (catalog.format(&text), envelope.to())
+        (catalog.format(&with_article(text, catalog)), envelope.to())
     };
     let sent = grouped(step.sent.iter().map(message)).into_iter().map(|(message, nodes)| {
         let names: NodeSet = nodes.into_iter().collect();
@@ -106,7 +120,8 @@ pub fn sent(step: &Step, catalog: &MessageCatalog) -> Option<String> {
     });
     let sent = join(sent, &catalog.comma());
     // Not a list argument: the commas inside a label must stay as they are.
-    (!sent.is_empty()).then(|| catalog.fill("event.sends", &[("messages", sent.into())]))
+    (!sent.is_empty())
+        .then(|| catalog.fill("event.sends", &[("node", step.node.into()), ("messages", sent.into())]))
 }
 
 /// Describes a safety violation and its evidence.

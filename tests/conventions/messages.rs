@@ -258,6 +258,8 @@ fn made_keys() -> Vec<String> {
     // Some events have a sentence of their own.
     keys.extend(VERBS.iter().map(|verb| format!("event.{verb}")).filter(|key| languages()[0].has(key)));
     keys.extend(VIEW_NAMES.iter().map(|pane| format!("complete.show-{pane}")));
+    let in_lab = synod::session::show::VIEWS.iter().filter(|view| view.in_lab);
+    keys.extend(in_lab.map(|view| format!("pane.{}", view.name)));
     keys.extend(why_keys());
     keys.extend(Pane::ALL.iter().map(|pane| pane.title()));
     keys.extend(incidents().map(|name| format!("incident.{name}")));
@@ -427,9 +429,10 @@ fn every_sentence_is_used() {
     // own tables.
     let others = ["word.", "command.", "argument.", "type.", "practice.", "trial."];
     let is_other = |key: &String| others.iter().any(|table| key.starts_with(table));
-    // The longer form of a message label is used wherever the label is.
+    // The longer forms of a message label are used wherever the label is.
     let all = all.map(|key| {
-        key.strip_suffix("-whole").filter(|_| key.starts_with("message.")).map_or(key.clone(), String::from)
+        let label = key.strip_suffix("-whole").or_else(|| key.strip_suffix("-whole-indefinite"));
+        label.filter(|_| key.starts_with("message.")).map_or(key.clone(), String::from)
     });
     let left: Vec<String> = all.filter(|key| !is_other(key) && !used.contains(key)).collect();
     assert!(left.is_empty(), "nothing uses {left:?}");

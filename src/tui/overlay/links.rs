@@ -13,11 +13,12 @@ use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{pad, width};
 use crate::model::TimeRange;
 use crate::model::event::{Ends, Link};
-use crate::model::{Event, Facts, Groups, NodeId, NodeSet};
+use crate::model::{Event, Facts, Groups, NodeId, NodeSet, UiText};
+use crate::session::describe;
 use crate::sim::script::ScriptCommand;
 use crate::tui::state::action::{Action, Binding, LinkChoice, UiCommand, bind};
+use crate::tui::state::lab::Lab;
 use crate::tui::state::touch::{Item, Look, Panel};
-use crate::tui::state::{keys, lab::Lab};
 use crate::tui::terminal::KeyCode;
 use crate::tui::view::paint::{Painter, below};
 use ratatui::{layout::Rect, style::Style};
@@ -77,7 +78,9 @@ impl Links {
             Some(groups) => group_action(groups, lab, code),
             None => self.matrix_action(lab, code),
         }?;
-        Some((keys::action_label(lab, name), UiCommand::Action(action)))
+        // The keys act on the selected row, which need not be the lab's selected node.
+        let node = lab.facts.nodes.get(self.from).map(|node| node.id);
+        Some((UiText::plain(format!("keys.{name}")).with("node", node), UiCommand::Action(action)))
     }
 
     fn matrix_action(&self, lab: &Lab, code: KeyCode) -> Option<(&'static str, Action)> {
@@ -122,7 +125,9 @@ impl Links {
         match self.ends(&lab.facts) {
             _ if self.groups.is_some() => catalog.get("links.draw").into(),
             Some((from, to)) => {
-                catalog.fill(describe_link(lab, from, to), &[("from", from.into()), ("to", to.into())])
+                let values = [("from", from.into()), ("to", to.into())];
+                let state = catalog.fill(describe_link(lab, from, to), &values);
+                describe::sentences([state, catalog.get("links.legend").into()].into_iter())
             }
             None => catalog.get("links.own").into(),
         }

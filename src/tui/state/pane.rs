@@ -74,7 +74,7 @@ impl Panes {
     /// The catalog key of the side pane's title.
     pub fn title(&self) -> Option<String> {
         match self.side? {
-            Pane::Printed => Some(format!("complete.show-{}", self.printed)),
+            Pane::Printed => Some(format!("pane.{}", self.printed)),
             pane => Some(pane.title()),
         }
     }

@@ -114,7 +114,7 @@ fn network(painter: &Painter<'_>, scene: &Scene<'_>) -> Vec<(String, Style)> {
         false => scene.flying.iter().map(|(moved, _)| &moved.note).collect(),
     };
     if let Some(first) = messages.first() {
-        let label = stage::message_label(first, catalog);
+        let label = catalog.format(&first.word);
         spans.push((format!("{}  ", catalog.get("pane.next")), theme.dim));
         spans.push((format!("{}  {label}", route(first.from, first.to)), theme.term_text(first.hue)));
     }

@@ -112,6 +112,21 @@ pub fn draw_diagram(painter: &mut Painter<'_>, screen: &LessonScreen, cached: &C
         }
         board::draw(painter, layout, scene, overview);
     }
+    if let [left, right] = &boards[..]
+        && left.area.column != right.area.column
+    {
+        draw_divider(painter, Rect { x: right.area.column - 1, width: 1, ..to_rect(right.area) });
+    }
+}
+
+/// Draws a vertical line through the empty cells of a column.
+fn draw_divider(painter: &mut Painter<'_>, column: Rect) {
+    let theme = painter.theme;
+    for at in column.positions() {
+        if painter.buffer.cell(at).is_some_and(|cell| cell.symbol() == " ") {
+            painter.put(column, at, theme.glyphs.border.vertical_left, theme.faint);
+        }
+    }
 }
 
 /// An excerpt of the tutorial above the nodes: the part around the lines that were executed last.

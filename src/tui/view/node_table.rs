@@ -4,7 +4,7 @@
 //!     role      term  votedFor  commitIndex   index 1     index 2
 //! n1  follower  2     n2        1             t1 x=1 ✓    t2 y=7
 //! n2  leader    2     n2        1             t1 x=1 ✓    t2 y=7
-//!                            leader's view:  committed   has 1, needs 2
+//!                            leader's view:  committed   has 1, needs 1 more
 //! ```
 
 use super::Painter;

@@ -21,7 +21,6 @@ mod cards;
 mod links;
 
 pub use captions::captions;
-pub use links::message_label;
 
 const INDENT: u16 = 3; // columns before a bar
 const MAX_BAR_ROWS: u16 = 3; // rows

@@ -1,12 +1,13 @@
 //! The round tracker: one row for each round, with its phases in order and the current one highlighted.
 //!
 //! ```text
-//! Entry 3 (y=7)   Append ▸ Replicate: has 2 confirmed copies, needs 3 ▸ Commit ▸ Reply to client
+//! Entry 3 (y=7)   Append ▸ Replicate: has 2 confirmed copies, needs 1 more ▸ Commit ▸ Reply to client
 //! ```
 
 use super::Painter;
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{pad, width};
+use crate::model::UiText;
 use crate::model::overview::{Round, RoundState};
 use crate::tui::theme::Theme;
 use ratatui::layout::Rect;
@@ -33,15 +34,29 @@ const FORMS: [Form; 6] = [
     Form { only_current: true, ..SHORT },
 ];
 
-/// Draws the most relevant rounds, one on each row of the area.
+/// Draws the most relevant rounds, one on each row of the area, and the number of other running ones if it fits.
+/// A round that has not started gives way to a running one.
 pub fn draw(painter: &mut Painter<'_>, area: Rect, rounds: &[Round]) {
-    let shown = &rounds[rounds.len().saturating_sub(area.height.into())..];
+    let is_crowded =
+        rounds.len() > area.height.into() && rounds.iter().any(|round| round.state == RoundState::Running);
+    let is_kept = |round: &&Round| !is_crowded || round.state != RoundState::Waiting;
+    let rounds: Vec<Round> = rounds.iter().filter(is_kept).cloned().collect();
+    let (hidden, shown) = rounds.split_at(rounds.len().saturating_sub(area.height.into()));
     let (theme, lines) = (painter.theme, lines(shown, area.width.into(), painter.theme, painter.catalog));
     painter.lines(area, &lines);
     for (_, row) in lines.iter().zip(area.rows()).filter(|(line, _)| line.width() > area.width.into()) {
         let end = Rect { x: row.right().saturating_sub(1), width: 1, ..row }.intersection(row);
         painter.clear(end, theme.background);
         painter.put(end, (end.x, end.y), theme.glyphs.more, theme.dim);
+    }
+    let running = hidden.iter().filter(|round| round.state == RoundState::Running).count();
+    let more = UiText::plain("tracker.more").with("count", running);
+    let narrowest = lines.iter().zip(area.rows()).min_by_key(|(line, _)| line.width());
+    if let Some((line, row)) = narrowest.filter(|_| running > 0) {
+        let forms = [false, true].map(|short| painter.catalog.format_as(&more, short));
+        if let Some(text) = forms.iter().find(|text| line.width() + 2 + width(text) <= area.width.into()) {
+            painter.put(row, (row.right() - width(text) as u16, row.y), text, theme.dim);
+        }
     }
 }
 

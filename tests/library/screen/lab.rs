@@ -264,7 +264,7 @@ fn a_server_is_cut_off_with_two_keys() {
     let moments = lab(&app).session.history().len();
     press(&mut app, "o\u{1b}");
     assert_eq!(lab(&app).session.history().len(), moments, "once more changes nothing");
-    assert!(first(&app).contains("network partitioned"), "{}", first(&app));
+    assert!(first(&app).contains("partition n1 | n2,n3,n4,n5"), "{}", first(&app));
     // Links that are already cut stay cut, even if only in one direction.
     press(&mut app, "5xo\u{1b}");
     let is_alone = |app: &App, node: usize| lab(app).facts.cuts[node].len() == 4;

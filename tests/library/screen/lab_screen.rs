@@ -50,8 +50,8 @@ fn the_raft_screen_shows_votes_commits_and_the_phase() {
         "n4 follower 2 n5",
         "1 t1 x=1 ✓",
         "leader's view: committed committed",
-        "2, needs 3",
-        "Replicate: has 2",
+        "needs 1 more",
+        "2 confirmed",
         "n5 → n4 AppendEntries [y=7]",
         "Leader n5 appends y=7 at index 3 ",
         "n1 appends y=7 at index 3 ",
@@ -80,6 +80,75 @@ fn the_paxos_screen_shows_both_ballots_and_their_acceptors() {
     assert_shows(&mut opened(PAXOS, Language::En), &english);
     let chinese = ["尚未选定值", "抢占", "Propose X：", "n1 1.n3 X (1.n1)", "n1 → n2 Propose(1.n1, X)"];
     assert_shows(&mut opened(PAXOS, Language::Zh), &chinese);
+}
+
+/// Two leaders on both sides of a partition.
+const PARTITION: &str =
+    "cluster raft nodes=5; fire n1 election; settle; cut n1,n2 | n3,n4,n5; fire n5 election; settle";
+
+#[test]
+fn heartbeats_share_one_line_until_something_else_happens() {
+    let beats = format!("{PARTITION}{}", "; fire n1 heartbeat; fire n5 heartbeat; settle".repeat(3));
+    let history = ["n5 becomes leader of term 2", "n1 and n5 send heartbeats (3 times)"];
+    assert_shows(&mut opened(&beats, Language::En), &history);
+    let seen = screen(&mut opened(&format!("{beats}; crash n3"), Language::En), (120, 36));
+    assert!(seen.contains("n3 crashes") && !seen.contains("heartbeats"), "{seen}");
+}
+
+#[test]
+fn a_partition_and_the_leader_that_counts_are_named() {
+    let mut app = opened(&format!("{PARTITION}; request n5 x=1"), Language::En);
+    assert!(screen(&mut app, (120, 36)).contains("partition n1,n2 | n3,n4,n5"));
+    assert!(screen(&mut app, (80, 24)).contains("n1,n2 cut off"));
+    assert_shows(&mut app, &["n5's view:"]);
+    // The old leader's entry matters more than one that nobody has requested.
+    assert_shows(&mut opened(&format!("{PARTITION}; request n1 x=1"), Language::En), &["n1's entry 1"]);
+}
+
+#[test]
+fn the_links_pane_names_the_node_that_it_would_isolate() {
+    let mut app = opened("cluster raft nodes=5", Language::En);
+    press(&mut app, "x↓↓");
+    assert!(screen(&mut app, (120, 36)).contains("isolate n3"));
+    press(&mut app, "o\u{1b}");
+    assert!(screen(&mut app, (80, 24)).contains("n3 cut off"));
+}
+
+#[test]
+fn the_explanation_names_everything_that_a_step_changed() {
+    let script = format!(
+        "{PARTITION}; request n1 x=1; request n5 x=2; settle; heal; fire n5 heartbeat; deliver n5>n1"
+    );
+    let seen = screen(&mut opened(&script, Language::En), (120, 36));
+    let explanation =
+        seen.split("In flight").next().unwrap().split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(["n1 deletes its log", "n1 steps down"].iter().all(|part| explanation.contains(part)), "{seen}");
+}
+
+#[test]
+fn the_tracker_counts_the_rounds_that_do_not_fit() {
+    let script = "cluster raft nodes=5; fire n1 election; fire n2 election; fire n3 election";
+    let mut app = opened(script, Language::En);
+    assert!(screen(&mut app, (120, 36)).contains("1 more in progress"));
+    assert!(screen(&mut app, (80, 24)).lines().any(|line| line.contains("Votes:") && line.ends_with(" +1")));
+}
+
+#[test]
+fn totals_never_run_together() {
+    let mut app = opened(RAFT, Language::En);
+    for columns in 40..=80 {
+        let seen = screen(&mut app, (columns, 24));
+        let totals = seen.lines().rev().nth(1).unwrap();
+        let words = ["leader's", "view:", "committed", "has", "2,", "needs", "1", "more", "2/3", "copies"];
+        assert!(totals.split_whitespace().all(|word| words.contains(&word)), "{seen}");
+        assert!(totals.contains("1 more") || totals.contains("2/3 copies"), "{seen}");
+    }
+}
+
+#[test]
+fn a_ballot_without_a_value_has_no_count_of_acceptances() {
+    let script = "cluster paxos nodes=3; request n1 X; deliver n1>n2; deliver n2>n1";
+    assert_shows(&mut opened(script, Language::En), &["Promise: has 1", "accepted by: none yet"]);
 }
 
 #[test]

@@ -49,8 +49,22 @@ fn logs_are_aligned_by_index() {
         let seen = text("raft-replicate", "two-down", " ", size);
         let (first, second) = (columns_of(&seen, "index 1")[0], columns_of(&seen, "index 2")[0]);
         assert_eq!(columns_of(&seen, "t1 +20"), [first; 5], "{seen}");
-        assert_eq!(columns_of(&seen, "t1 +50"), [second; 3], "{seen}");
+        let table = &seen[seen.find("Nodes and logs").unwrap()..];
+        assert_eq!(columns_of(table, "t1 +50"), [second; 3], "{seen}");
     }
+}
+
+#[test]
+fn a_partition_is_visible_when_the_nodes_are_rows() {
+    let seen = text("raft-joint-consensus", "which-side", "", (80, 24));
+    let marked: Vec<&str> = seen.lines().filter(|line| line.contains("⊗ cut off")).collect();
+    assert!(marked.len() == 2 && marked[0].contains("n1") && marked[1].contains("n2"), "{seen}");
+}
+
+#[test]
+fn a_lost_message_does_not_look_like_one_in_flight() {
+    let seen = text("raft-replicate", "two-down", " ", WIDE);
+    assert_eq!(seen.matches("⊗ success").count(), 1, "{seen}");
 }
 
 #[test]
@@ -115,7 +129,7 @@ fn the_page_before_a_question_does_not_count_for_the_learner() {
     assert!(before.contains("Propose Momo") && !before.contains("needs"), "{before}");
     press(&mut state, " 1 ");
     let after = screen(&mut state, WIDE).join("\n");
-    assert!(after.contains("has 1, needs 2"), "{after}");
+    assert!(after.contains("has 1, needs 1 more"), "{after}");
 }
 
 #[test]

@@ -74,7 +74,12 @@ fn a_predicted_denial_has_the_reason_of_the_real_node() {
     shows(
         &mut behind,
         "why-not lead n1",
-        &["votes-short", "rule.raft.one-vote node=n2", "wins-later node=n1 term=2"],
+        &[
+            "votes-short",
+            "rule.raft.one-vote-own node=n2",
+            "rule.raft.one-vote node=n3",
+            "wins-later node=n1 term=2",
+        ],
     );
     run(&mut behind, "fire n1 election; settle; fire n1 election; settle; expect n1.role == 'leader'");
 }

@@ -175,13 +175,15 @@ fn column(position: u64, ballot: Ballot, replies: &Replies, facts: &Facts) -> Gr
         accepted.or_else(|| replies.get(&(ballot, node.id.index())).cloned())
     };
     let (voters, quorum) = (history.voters(ballot), facts.config.quorum());
-    let count = Count::new("tracker.count", voters.len(), quorum).text();
+    let count = |key| Count::new(key, voters.len(), quorum).text();
     let total = match blockers(ballot, voters, facts, promised) {
         _ if voters.len() >= quorum => {
             (UiText::plain("table.chosen-by").with("count", voters.len()), Tone::Good)
         }
-        Some(_) => (count, Tone::Neutral),
-        None => (count, Tone::Pending),
+        // A second count beside that of the promises would seem to contradict it.
+        _ if proposed_value(ballot, facts).is_none() => ("table.not-proposed".into(), Tone::Neutral),
+        Some(_) => (count("table.final-acceptances"), Tone::Neutral),
+        None => (count("table.acceptances"), Tone::Pending),
     };
     GridColumn {
         position,
@@ -214,7 +216,12 @@ fn row(node: &NodeFacts, facts: &Facts) -> NodeRow {
     let (paxos, proposer) = (node.of::<Paxos>(), active_proposer(node));
     let caption = match (&paxos.decided, proposer) {
         (Some(value), _) => Some(UiText::plain("table.caption-decided").with("value", value)),
-        (None, Some(proposer)) => Some(UiText::plain("table.ballot").with("ballot", proposer.ballot)),
+        (None, Some(Proposer { ballot, .. })) => {
+            let voters = ballots(&facts.ledger).voters(*ballot);
+            let is_preempted = blockers(*ballot, voters, facts, promised).is_some();
+            let key = if is_preempted { "table.caption-preempted" } else { "table.ballot" };
+            Some(UiText::plain(key).with("ballot", *ballot))
+        }
         (None, None) => {
             paxos.disk.promised.map(|it| UiText::plain("table.caption-promised").with("ballot", it))
         }

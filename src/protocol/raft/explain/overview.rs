@@ -165,13 +165,14 @@ fn grid(source: &Source<'_>) -> Grid {
     let len = source.facts.nodes.iter().map(|node| node.of::<Raft>().last_index()).max().unwrap_or(0);
     let mut grid = log_grid(source, "table.index", (len, leader.map_or(len, entry_in_play)), tile);
     let Some(leader) = leader.filter(|leader| leader.last_index() > 0) else { return grid };
-    grid.totals = Some("table.leader-view".into());
+    let key = if source.facts.leaders().count() > 1 { "table.view-of" } else { "table.leader-view" };
+    grid.totals = Some(UiText::plain(key).with("node", leader.id));
     for column in &mut grid.columns {
         column.total = leader.disk.log.term_at(column.position).map(|term| match column.position {
             index if index <= leader.commit_index => ("table.committed".into(), Tone::Good),
             // Counting copies never commits an entry of an earlier term (§5.4.2).
             _ if term < leader.term() => ("table.old-term".into(), Tone::Pending),
-            index => (copies(leader, index, "tracker.count").text(), Tone::Pending),
+            index => (copies(leader, index, "table.copies").text(), Tone::Pending),
         });
     }
     grid

@@ -48,6 +48,9 @@ impl Raft {
         let reason = out.because(rule);
         if rule.name == rules::ONE_VOTE.name {
             reason.has("term", term, &TERM).had("vote", self.disk.voted_for, &VOTE);
+            if self.disk.voted_for == Some(self.id) {
+                reason.with_text("rule.raft.one-vote-own");
+            }
             return;
         }
         reason.has("own_index", last, LOG.end(last)).with("own_term", log.last_term());

@@ -50,7 +50,8 @@ fn under_way(node: &NodeFacts, leader_facts: &NodeFacts, facts: &Facts) -> Vec<U
     let (common, last) = (raft.disk.log.common(&leader_state.disk.log), leader_state.last_index());
     let known = leader_state.match_index.get(node.id);
     let [answer, refusal, entries] = notes(node, leader_facts, facts);
-    let news = [answer.filter(|it| it.index > known), refusal, entries.filter(|it| it.index > common)];
+    let entries = entries.filter(|it| node.up && it.index > common);
+    let news = [answer.filter(|it| it.index > known), refusal, entries];
     if let Some((keys, note)) = NOTES.iter().zip(news).find_map(|(keys, note)| Some((keys, note?))) {
         let says = UiText::plain(keys[usize::from(note.held)]).with("index", note.index);
         return says.with("message", note.message.to_string()).with_short_form();

@@ -167,7 +167,8 @@ crate::protocol::rules! {
     BACK_UP = "back-up", "§5.3", row "next";
     BACK_UP_NO_FURTHER = "back-up-no-further", "§5.3", row "next";
     NO_NEW_MAJORITY = "no-new-majority", "§5.3", only COMMIT,
-        beside APPEND_REQUEST MATCH_KNOWN CHANGE_MEMBERS CHANGE_LEARNERS ENTER_JOINT LEAVE_JOINT, row "on-majority";
+        beside APPEND_REQUEST MATCH MATCH_KNOWN CHANGE_MEMBERS CHANGE_LEARNERS ENTER_JOINT LEAVE_JOINT,
+        row "on-majority";
     COMMIT_BY_MAJORITY = "commit-by-majority", "§5.3, §5.4.2", only COMMIT, heads "on-majority", broken by {
         COMMIT_AT_ONCE = "commit-at-once"
             // One of the four others has the entry, and has not confirmed it yet.

@@ -124,7 +124,7 @@ fn views(lab: &Lab) -> Vec<MenuItem> {
         MenuItem {
             checked: on,
             description: about,
-            ..item(literal(view.name), Action::TogglePrintedView(view.name))
+            ..item(UiText::plain(format!("pane.{}", view.name)), Action::TogglePrintedView(view.name))
         }
     };
     let panes = Pane::ALL.into_iter().filter(|pane| pane.is_side_pane()).map(entry_item);

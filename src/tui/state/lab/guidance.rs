@@ -28,7 +28,7 @@ impl Lab {
         self.ready_event().or_else(|| Some(self.session.present().next()?.0))?.node()
     }
 
-    /// What to try next. The suggestions lead through a request, the crash of a leader and its replacement.
+    /// What to try next. The suggestions lead through a request, the crash of a leader, its replacement and a partition.
     pub(crate) fn suggestion(&self) -> Option<UiText> {
         let (facts, history) = (&self.facts, self.session.history());
         if self.task.is_some() || history.cursor() == 0 || self.session.setup().recording.is_some() {
@@ -71,6 +71,8 @@ impl Lab {
                 Some(selected(leader, ["hint.kill", "hint.select-kill"]))
             }
             (Some(_), 2, Some(node)) if !is_waiting => Some(about("hint.restart", node)),
+            (Some(_), 2 | 3, None) if facts.cuts.iter().any(|cut| !cut.is_empty()) => Some("hint.cut".into()),
+            (Some(_), 2, None) if !is_waiting => Some("hint.partition".into()),
             _ => None,
         }
     }

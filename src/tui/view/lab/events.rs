@@ -13,6 +13,8 @@ use ratatui::layout::Rect;
 
 /// The maximum number of entries that a message's label lists.
 const MAX_LISTED_ENTRIES: u64 = 3;
+/// The columns that a row needs besides its text and its remark.
+const REMARK_MARGIN: usize = 3;
 
 /// Draws the messages by due time. A timer is listed only while it is next or selected.
 pub fn draw_in_flight(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
@@ -38,7 +40,11 @@ pub fn draw_in_flight(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
         let problem = flight.and_then(|flight| problem(cx, flight));
         let style = if problem.is_some() { theme.dim } else { theme.text };
         let remark = match (problem, flight) {
-            (Some(problem), _) => Some((problem, theme.bad.not_bold())),
+            (Some(problem), _) => {
+                let room = usize::from(row.width).saturating_sub(width(&text) + REMARK_MARGIN);
+                let is_long = width(&catalog.format(&problem)) > room;
+                Some((catalog.format_as(&problem, is_long), theme.bad.not_bold()))
+            }
             (None, Some(flight)) => Some((flight.letter.id().to_string(), theme.dim)),
             (None, None) => None,
         };
@@ -64,7 +70,9 @@ fn draw_row(
         painter.put(row, (row.x, row.y), theme.glyphs.selected, theme.text);
     }
     painter.put(row, (row.x + 1, row.y), &cut(text, room, theme.glyphs.more), style);
-    if let Some((remark, style)) = remark.filter(|(remark, _)| width(text) + width(remark) + 3 <= room) {
+    if let Some((remark, style)) =
+        remark.filter(|(remark, _)| width(text) + width(remark) + REMARK_MARGIN <= room + 1)
+    {
         painter.put(row, (row.right() - 1 - width(&remark) as u16, row.y), &remark, style);
     }
 }
@@ -100,7 +108,7 @@ pub fn message_text(cx: Context<'_>, flight: &AnyInFlight) -> String {
 }
 
 /// Why a message cannot arrive.
-pub fn problem(cx: Context<'_>, flight: &AnyInFlight) -> Option<String> {
+pub fn problem(cx: Context<'_>, flight: &AnyInFlight) -> Option<UiText> {
     let (from, to) = (flight.letter.from(), flight.letter.to());
     let receiver = cx.lab.facts.node(to)?;
     let key = match () {
@@ -110,7 +118,7 @@ pub fn problem(cx: Context<'_>, flight: &AnyInFlight) -> Option<String> {
         () if receiver.paused => "lab.receiver-paused",
         () => return None,
     };
-    Some(cx.catalog.fill(key, &[("node", to.into())]))
+    Some(UiText::plain(key).with("node", to))
 }
 
 fn timer_text(cx: Context<'_>, target: Target) -> String {
@@ -119,8 +127,8 @@ fn timer_text(cx: Context<'_>, target: Target) -> String {
         return String::new();
     };
     let time = due.saturating_sub(cx.lab.facts.time);
-    cx.catalog
-        .fill("lab.timer", &[("node", node.into()), ("timer", timer.name.into()), ("time", time.into())])
+    let key = if timer.beats { "lab.heartbeat" } else { "lab.timer" };
+    cx.catalog.fill(key, &[("node", node.into()), ("timer", timer.name.into()), ("time", time.into())])
 }
 
 /// What `space` does in an idle cluster.

@@ -15,15 +15,7 @@ type Spans = Vec<(String, Style)>;
 /// Draws as many of the last step's reasons as fit, or at the start what to press.
 pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     let (columns, rows) = (usize::from(area.width), usize::from(area.height));
-    let mut sentences = sentences(cx).into_iter();
-    let mut spans = sentences.next().unwrap_or_default();
-    for sentence in sentences {
-        let longer = [spans.clone(), sentence].concat();
-        if wrap_looks(&longer, columns).len() > rows {
-            break;
-        }
-        spans = longer;
-    }
+    let spans = fitting(&sentences(cx), |spans| wrap_looks(spans, columns).len() <= rows);
     let lines = wrap_looks(&spans, columns);
     for (line, row) in lines.iter().zip(area.rows()) {
         let end = line
@@ -37,6 +29,37 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
         }
     }
     super::record_click(painter, area, Pane::Now, None);
+}
+
+/// The first reason, then what else happened, and then why, as far as the text fits.
+fn fitting(reasons: &[Spans], fits: impl Fn(&Spans) -> bool) -> Spans {
+    let mut shown: Vec<Spans> = reasons.iter().take(1).cloned().collect();
+    for reason in reasons.iter().skip(1) {
+        shown.push(first_sentence(reason));
+        if !fits(&shown.concat()) {
+            shown.pop();
+            break;
+        }
+    }
+    for (index, reason) in reasons.iter().enumerate().take(shown.len()).skip(1) {
+        let short = std::mem::replace(&mut shown[index], reason.clone());
+        if !fits(&shown.concat()) {
+            shown[index] = short;
+        }
+    }
+    shown.concat()
+}
+
+fn first_sentence(spans: &Spans) -> Spans {
+    let mut first = Vec::new();
+    for (text, style) in spans {
+        let end = [". ", "。"].iter().filter_map(|mark| Some(text.find(mark)? + mark.len())).min();
+        first.push((text[..end.unwrap_or(text.len())].into(), *style));
+        if end.is_some() {
+            break;
+        }
+    }
+    first
 }
 
 /// The sentences about the last step, the most important first.
@@ -54,7 +77,9 @@ pub fn sentences(cx: Context<'_>) -> Vec<Spans> {
         let first = if reason.broken.is_some() { theme.bad } else { theme.strong };
         with_point(&text, if index == 0 { first } else { theme.text })
     };
-    let mut all: Vec<Spans> = reasons(step).into_iter().enumerate().map(sentence).collect();
+    let mut reasons = reasons(step);
+    reasons.retain(|reason| reason.broken.is_some() || !is_redundant(reason, step));
+    let mut all: Vec<Spans> = reasons.into_iter().enumerate().map(sentence).collect();
     if all.is_empty() {
         all.push(with_point(&describe::event(step, catalog), theme.strong));
     }
@@ -77,12 +102,14 @@ fn start(cx: Context<'_>) -> String {
     cx.catalog.fill(key, &[("node", next.into())])
 }
 
+/// Whether another reason of the step already says enough.
+fn is_redundant(reason: &Reason, step: &Step) -> bool {
+    step.reasons.iter().any(|other| reason.rule.beside.iter().any(|rule| rule.name == other.rule.name))
+}
+
 /// The reasons of a step, the most important first.
 fn reasons(step: &Step) -> Vec<&Reason> {
-    let is_reported = |reason: &&Reason| {
-        let is_beside = |other: &Reason| reason.rule.beside.iter().any(|rule| rule.name == other.rule.name);
-        reason.says != EXPECTED && !step.reasons.iter().any(is_beside)
-    };
+    let is_reported = |reason: &&Reason| reason.says != EXPECTED && !is_redundant(reason, step);
     // The most important reason is the last one.
     let mut reasons: Vec<_> = step.reasons.iter().collect();
     if let Some(index) = reasons.iter().rposition(is_reported) {

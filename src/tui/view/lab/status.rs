@@ -1,7 +1,7 @@
 //! The status line, and the row for notices and hints.
 
 use super::{events, timeline};
-use crate::model::{ProtocolOption, UiText, text::join};
+use crate::model::{NodeSet, ProtocolOption, UiText, text::join};
 use crate::session::{Stop, describe};
 use crate::tui::state::lab::Notice;
 use crate::tui::state::pane::Pane;
@@ -69,8 +69,15 @@ pub fn summary(cx: Context<'_>, short: bool) -> String {
     let (all, up) = (facts.nodes.len(), facts.nodes.len() - facts.down().len());
     let up = UiText::plain("status.up").with("count", up).with("all", all);
     let is_cut = facts.cuts.iter().any(|cut| !cut.is_empty());
-    let network = if cx.lab.diagram.rooms.len() > 1 { "status.partitioned" } else { "status.links-down" };
-    let parts = cx.lab.overview.summary.iter().cloned().chain([up]).chain(is_cut.then(|| network.into()));
+    let network = match cx.lab.diagram.cut_off() {
+        cut_off if cut_off.is_empty() => UiText::plain("status.links-down"),
+        cut_off => {
+            let names = |nodes: &NodeSet| join(nodes.iter(), ",");
+            let groups = join(cx.lab.diagram.rooms.iter().map(names), " | ");
+            UiText::plain("status.partitioned").with("groups", groups).with("names", names(&cut_off))
+        }
+    };
+    let parts = cx.lab.overview.summary.iter().cloned().chain([up]).chain(is_cut.then_some(network));
     join(parts.map(|part| catalog.format_as(&part, short)), &format!(" {} ", cx.theme.glyphs.dot))
 }
 

@@ -192,7 +192,7 @@ fn add_step(panel: &mut Panel, cx: Context<'_>) {
         let Some(flight) = lab.in_flight(id) else { continue };
         let select = UiCommand::Action(Action::Select(Pane::Next, Some(target)));
         panel.add([Item {
-            aside: events::problem(cx, flight).unwrap_or_default(),
+            aside: events::problem(cx, flight).map(|text| cx.catalog.format(&text)).unwrap_or_default(),
             selected: current == Some(target),
             ..Item::choice(format!("message-{}", id.0), &events::message_text(cx, flight), [select])
         }]);

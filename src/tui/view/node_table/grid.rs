@@ -36,7 +36,8 @@ pub(super) fn draw(
     let heading = view.table.columns.len();
     let totals_row =
         Some(top.bottom() + view.body_height(rows.len())).filter(|row| view.totals && *row < area.bottom());
-    let mut x = left;
+    // Where the next column starts, and where its total may start.
+    let (mut x, mut after_total) = (left, left);
     for (index, placed) in columns.iter().enumerate() {
         let part = Rect { x, width: placed.width as u16, ..area }.intersection(area);
         let style = if view.heading == Some(heading) { theme.highlight } else { theme.dim };
@@ -53,10 +54,13 @@ pub(super) fn draw(
         }
         if let Some(((text, tone), row)) = placed.column.total.as_ref().zip(totals_row) {
             // The last total may be wider than its column.
-            let room = if index + 1 == columns.len() { area.right().saturating_sub(x) } else { part.width };
+            let (start, end) =
+                (x.max(after_total), if index + 1 == columns.len() { area } else { part }.right());
+            let room = end.saturating_sub(start);
             let text = painter.fitting(text, room.into());
-            let inset = u16::from(width(&text) < room.into());
-            painter.put(area, (x + inset, row), &text, theme.tone(*tone));
+            // Without a gap between the columns, a total that fills its column must leave one.
+            let inset = u16::from(start == x && width(&text) + usize::from(1 - gap) < room.into());
+            after_total = painter.put(area, (start + inset, row), &text, theme.tone(*tone)) + 1;
         }
         x = part.right() + gap;
     }

@@ -19,7 +19,8 @@ const DETAILED_WIDTH: u16 = 48;
 /// The height of the smallest map on which equal messages each get a label. More nodes need more.
 const ROOMY_ROWS: usize = 11;
 /// How far a label may be moved off its link, in columns and rows.
-const OFFSETS: [(i16, i16); 9] = [(0, 0), (1, 0), (-1, 0), (0, -1), (0, 1), (-4, 0), (4, 0), (-8, 0), (8, 0)];
+const OFFSETS: [(i16, i16); 10] =
+    [(0, 0), (1, 0), (-1, 0), (0, -1), (0, 1), (-4, 0), (4, 0), (-8, 0), (8, 0), (0, -2)];
 
 /// The two lines of each card. If a card is too narrow for a role, all roles are shown as symbols.
 pub fn captions(
@@ -56,6 +57,12 @@ impl StagePainter<'_> {
         self.message_labels();
     }
 
+    /// Whether this is a map beside a table that has room only for the essentials.
+    pub(super) fn is_small_map(&self) -> bool {
+        let roomy = ROOMY_ROWS.max(2 * self.stage.seats.len() + 1);
+        !self.scene.captions.is_empty() && usize::from(self.stage.area.rows) < roomy
+    }
+
     /// Draws each link with a message in flight in the message's color, and the selected one brightly.
     fn used_links(&mut self) {
         let (theme, scene) = (self.theme, self.scene);
@@ -63,7 +70,8 @@ impl StagePainter<'_> {
         let links = grouped(scene.diagram.notes.iter().map(|message| ((message.from, message.to), message)));
         for message in links.iter().map(|(_, all)| all[0]).chain(scene.diagram.notes.iter().find(is_selected))
         {
-            let Some(line) = self.line(message.from, message.to) else { continue };
+            let is_shown = message.arrives || is_selected(&message) || !self.is_small_map();
+            let Some(line) = self.line(message.from, message.to).filter(|_| is_shown) else { continue };
             let line =
                 Segment { end: line.at(self.until_wall(message.from, message.to).unwrap_or(1.0)), ..line };
             let (color, mark) = match message.arrives {
@@ -101,7 +109,8 @@ impl StagePainter<'_> {
     }
 
     /// Labels the first message on each link, beginning with the selected one. During an animation, only the moving
-    /// messages are labeled. A message whose label finds no room becomes a dot, and so does a repeated one on a small map.
+    /// messages are labeled. A message whose label finds no room becomes a dot. On a small map, so does a repeated one,
+    /// and one that cannot arrive is left out.
     fn message_labels(&mut self) {
         let (theme, scene) = (self.theme, self.scene);
         let is_selected =
@@ -113,23 +122,30 @@ impl StagePainter<'_> {
             );
         }
         messages.sort_by_key(|message| (!is_selected(message), !message.arrives));
-        let is_small = usize::from(self.stage.area.rows) < ROOMY_ROWS.max(2 * self.stage.seats.len() + 1);
+        let is_small = self.is_small_map();
+        messages.retain(|message| !is_small || message.arrives || is_selected(message));
         let mut labeled = Vec::new();
         for ((from, to), all) in grouped(messages.into_iter().map(|it| ((it.from, it.to), it))) {
             let (message, Some(line)) = (all[0], self.line(from, to)) else { continue };
-            let word = super::message_label(message, self.catalog);
+            let word = self.catalog.format(&message.word);
             if from == to {
                 is_selected(message).then(|| self.own_label(message, &word));
                 continue;
             }
+            let is_lost = scene.past_messages.iter().any(|moved| moved.lost && moved.note.id == message.id);
             let style = match message.arrives {
+                _ if is_lost => theme.bad.bg(theme.colors.background),
                 _ if is_selected(message) => theme.highlight,
                 true => theme.term_text(message.hue).bg(theme.colors.background),
                 false => theme.dim.bg(theme.colors.background),
             };
-            let more = if all.len() > 1 { format!(" +{}", all.len() - 1) } else { String::new() };
+            let more = match all.len() - 1 {
+                0 => String::new(),
+                count => format!(" {}", self.catalog.fill("stage.more-messages", &[("count", count.into())])),
+            };
             let name = word.split(['(', '[', ':', '：']).next().unwrap_or_default().trim_end();
-            let (arrow, is_leftward) = (self.arrow(line), line.direction().0 < 0.0);
+            let arrow = if is_lost { theme.glyphs.down } else { self.arrow(line) };
+            let is_leftward = line.direction().0 < 0.0;
             let with_arrow = |text: String| {
                 if is_leftward { format!("{arrow} {text}") } else { format!("{text} {arrow}") }
             };
@@ -143,7 +159,7 @@ impl StagePainter<'_> {
                     self.tag((spot.column, spot.row), text, style);
                     labeled.push(word);
                 }
-                None if scene.is_flying(message) => {}
+                None if is_lost || scene.is_flying(message) => {}
                 None => self.dot_outside_sender(message, line),
             }
         }

@@ -1,4 +1,4 @@
-//! Nodes as cards in a ring, as rows, or as chips; and their entries.
+//! Nodes as cards in a ring, as rows, or as chips.
 
 use super::{StagePainter, signed_distance};
 use crate::diagram::areas::Area;
@@ -7,7 +7,6 @@ use crate::diagram::placement::LARGE_CHAR_COLUMNS;
 use crate::model::Activity;
 use crate::tui::view::pixels::glyph;
 use crate::tui::view::{cut, pad, to_rect, width};
-use ratatui::layout::Position;
 use ratatui::style::{Color, Style};
 use ratatui::widgets::{Block, Widget};
 use ratatui::{buffer::Buffer, symbols::border};
@@ -61,7 +60,6 @@ impl StagePainter<'_> {
         for (row, line) in (area.row + free / 2..area.row + area.rows).zip(lines) {
             self.label((left, row), cut(&line, room, theme.glyphs.more), style);
         }
-        self.log(card, Position::new(area.column, area.row + area.rows), area.columns);
     }
 
     /// The background of a node: strong for a leader, pale for a follower.
@@ -156,35 +154,6 @@ impl StagePainter<'_> {
         self.canvas.shade(body, self.theme.colors.text, |_| 1.0);
     }
 
-    /// The entries of a node, below its card or after its row, with the same index in the same column.
-    fn log(&mut self, card: &Card, at: Position, columns: u16) {
-        let Position { x: column, y: row } = at;
-        let (theme, entry, skip) = (self.theme, self.stage.entry, self.stage.skip);
-        let labels = card.entries();
-        if skip > 0 && !labels.is_empty() {
-            self.label((column.saturating_sub(1), row), theme.glyphs.more, theme.dim);
-        }
-        for (index, label) in labels.iter().enumerate().skip(skip) {
-            let left = column + (index - skip) as u16 * (entry + 1);
-            let after = left + label.columns() as u16;
-            if after > column + columns.max(entry) {
-                break;
-            }
-            if !label.text.is_empty() {
-                self.label((left, row), label.head.clone(), theme.term_text(label.hue));
-                let text = format!(" {} ", label.text);
-                self.label(
-                    (left + width(&label.head) as u16, row),
-                    text,
-                    theme.entry_style(label.hue, label.done),
-                );
-            }
-            if label.done && !labels.get(index + 1).is_some_and(|next| next.done) {
-                self.label((after, row), theme.glyphs.commit_bar, theme.strong);
-            }
-        }
-    }
-
     /// The style of a node without a card.
     fn row_style(&self, card: &Card) -> Style {
         match card.up {
@@ -204,20 +173,19 @@ impl StagePainter<'_> {
         let name = format!(" {} {role}", card.id);
         let room = usize::from(stage.header_width()).saturating_sub(width(&fact) + 1).max(width(&name));
         self.label((seat.column, seat.row), format!("{}{fact} ", pad(&name, room, "")), style);
-        let mut left = seat.column + stage.header_width() + 1;
-        if stage.tally > 0 {
-            if let Some(tally) = card.tally {
-                let (word, segments) = (self.catalog.get(tally.word), self.segments(tally));
-                let text = format!("{word} {segments} {}/{}", tally.yes, tally.of);
-                self.label((left, seat.row), text, theme.text);
+        if self.scene.diagram.cut_off().contains(card.id) {
+            // Rows have no wall between them. The mark goes before the row, or else into its first column.
+            let mark = format!("{} {} ", theme.glyphs.down, self.catalog.get("stage.cut-off"));
+            match seat.column.checked_sub(width(&mark) as u16).filter(|left| *left >= stage.area.column) {
+                Some(left) => self.label((left, seat.row), mark, theme.bad),
+                None => self.label((seat.column, seat.row), theme.glyphs.down, theme.on(theme.colors.lost)),
             }
-            left += stage.tally + 1;
         }
-        self.log(
-            card,
-            Position::new(left, seat.row),
-            (stage.area.column + stage.area.columns).saturating_sub(left),
-        );
+        if let Some(tally) = card.tally.filter(|_| stage.tally > 0) {
+            let (word, segments) = (self.catalog.get(tally.word), self.segments(tally));
+            let text = format!("{word} {segments} {}/{}", tally.yes, tally.of);
+            self.label((seat.column + stage.header_width() + 1, seat.row), text, theme.text);
+        }
     }
 
     pub(super) fn chip(&mut self, card: &Card) {

@@ -5,7 +5,6 @@ use crate::diagram::animation::AnimatedMessage;
 use crate::diagram::areas::Area;
 use crate::diagram::contents::{Card, ShownMessage};
 use crate::diagram::placement::{CLIENT_COLUMNS, Form, Point};
-use crate::i18n::MessageCatalog;
 use crate::model::text::grouped;
 use crate::model::{NodeId, NodeSet};
 use crate::tui::view::pixels::Segment;
@@ -15,6 +14,7 @@ use ratatui::style::Color;
 const LABEL_POSITION: f32 = 0.26; // the position of a text along its message's path
 const SELECTED_LABEL_POSITION: f32 = 0.45; // the same for the selected message
 const MIN_WALL_GAP: f32 = 2.0; // minimum pixels between nodes for a wall
+const SMALL_WALL: f32 = 0.55; // the scale of a wall's thickness and teeth on a small map
 const MAX_CUT_MARKS: usize = 6; // marks for one partition; more would hide the nodes
 const PERSON: &str = concat!("..###..", "..###..", ".......", ".#####.", "#######"); // seven pixels wide
 
@@ -24,15 +24,6 @@ type Wall = (Point, f32);
 /// The signed distance of a point from a wall.
 fn wall_distance(((across, down), far): Wall, (x, y): Point) -> f32 {
     x * across + y * down - far
-}
-
-/// The text of a message. The term of an entry is shown by its color.
-pub fn message_label(message: &ShownMessage, catalog: &MessageCatalog) -> String {
-    let word = catalog.format(&message.word);
-    match word.split_once(':') {
-        Some((head, text)) if head.parse::<u64>().is_ok() => text.into(),
-        _ => word,
-    }
 }
 
 impl StagePainter<'_> {
@@ -112,11 +103,23 @@ impl StagePainter<'_> {
             let line = |(from, to)| if is_small { self.line(from, to) } else { self.line(to, from) };
             let mut lines: Vec<Segment> = pairs.filter_map(line).collect();
             let length = |line: &Segment| line.direction().0.hypot(line.direction().1);
-            if lines.len() > MAX_CUT_MARKS {
+            if lines.len() > MAX_CUT_MARKS || self.is_small_map() {
                 lines.sort_by(|one, other| length(one).total_cmp(&length(other)));
-                lines.truncate(MAX_CUT_MARKS);
             }
+            if self.is_small_map() {
+                // One mark for each node of the smaller group.
+                lines = grouped(lines.into_iter().map(|line| (line.start, line)))
+                    .into_iter()
+                    .map(|(_, all)| all[0])
+                    .collect();
+            }
+            lines.truncate(MAX_CUT_MARKS);
             for line in lines {
+                // A map with captions draws few links, and a mark must not float in the air.
+                if !scene.captions.is_empty() && !self.is_small_map() {
+                    let theme = self.theme;
+                    self.canvas.draw_line(line, 0.6, theme.pale(0), (theme.glyphs.wait, theme.faint));
+                }
                 self.tag_along(line, 0.3, self.theme.glyphs.down, self.theme.on(self.theme.colors.lost));
             }
         }
@@ -124,12 +127,14 @@ impl StagePainter<'_> {
 
     fn zigzag(&mut self, wall: Wall) {
         let (theme, area, (across, down)) = (self.theme, self.stage.area, wall.0);
-        let tooth =
-            |(x, y): Point| (((x * down - y * across) / 10.0).rem_euclid(1.0) - 0.5).abs() * 6.0 - 1.5;
+        let size = if self.is_small_map() { SMALL_WALL } else { 1.0 };
+        let tooth = |(x, y): Point| {
+            ((((x * down - y * across) / 10.0).rem_euclid(1.0) - 0.5).abs() * 6.0 - 1.5) * size
+        };
         let is_client =
             |at: Point| self.stage.clients.iter().any(|client| signed_distance(*client, at) < 0.0);
         self.canvas.shade(area.corners(), theme.colors.lost, |at| {
-            f32::from((wall_distance(wall, at) + tooth(at)).abs() < 1.0 && !is_client(at))
+            f32::from((wall_distance(wall, at) + tooth(at)).abs() < size && !is_client(at))
         });
         let middle = |(column, row): (u16, u16)| (f32::from(column) + 0.5, f32::from(row) * 2.0 + 1.0);
         let cells = to_rect(area).positions().map(|at| (at.x, at.y));
@@ -305,7 +310,7 @@ impl StagePainter<'_> {
     }
 
     fn bubble(&mut self, message: &ShownMessage, to_many: bool) {
-        let word = message_label(message, self.catalog);
+        let word = self.catalog.format(&message.word);
         let Some(card) = self.stage.card(message.from) else { return };
         let (area, now, glyphs) = (self.stage.area, self.theme.highlight, self.theme.glyphs);
         if self.stage.form != Form::Ring {
