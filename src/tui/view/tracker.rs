@@ -8,7 +8,7 @@ use super::Painter;
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{pad, width};
 use crate::model::UiText;
-use crate::model::overview::{Round, RoundState};
+use crate::model::overview::{Count, Round, RoundState};
 use crate::tui::theme::Theme;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
@@ -20,18 +20,27 @@ struct Form {
     short_phases: bool,
     short_count: bool,
     only_current: bool,
+    /// Whether a count says only how many more are needed.
+    only_missing: bool,
 }
 
-const FULL: Form = Form { short_title: false, short_phases: false, short_count: false, only_current: false };
-const SHORT: Form = Form { short_title: true, short_phases: true, short_count: true, only_current: false };
+const FULL: Form = Form {
+    short_title: false,
+    short_phases: false,
+    short_count: false,
+    only_current: false,
+    only_missing: false,
+};
+const SHORT: Form = Form { short_title: true, short_phases: true, short_count: true, ..FULL };
 /// The forms from the longest to the shortest.
-const FORMS: [Form; 6] = [
+const FORMS: [Form; 7] = [
     FULL,
     Form { short_phases: true, ..FULL },
     Form { short_count: true, ..FULL },
     Form { short_title: false, ..SHORT },
     SHORT,
     Form { only_current: true, ..SHORT },
+    Form { only_current: true, only_missing: true, ..SHORT },
 ];
 
 /// Draws the most relevant rounds, one on each row of the area, and the number of other running ones if it fits.
@@ -108,7 +117,8 @@ fn phases(round: &Round, form: Form, theme: Theme, catalog: &MessageCatalog) -> 
             (RoundState::Stuck(_), _) if form.only_current || index > round.current => continue,
             _ if form.only_current && !is_current => continue,
             (RoundState::Running, Some(count)) if is_current => {
-                let count = catalog.format_as(&count.text(), form.short_count);
+                let key = if form.only_missing { "tracker.missing" } else { count.key };
+                let count = catalog.format_as(&Count { key, ..count.clone() }.text(), form.short_count);
                 let text =
                     catalog.fill("tracker.counted", &[("phase", name.into()), ("count", count.into())]);
                 current(&text, theme)

@@ -134,6 +134,13 @@ fn the_tracker_counts_the_rounds_that_do_not_fit() {
 }
 
 #[test]
+fn narrow_screens_still_say_what_is_missing_and_who_is_down() {
+    let mut app = opened(RAFT, Language::En);
+    assert!(screen(&mut app, (40, 12)).contains("Replicate: needs 1 more"));
+    assert!(screen(&mut app, (80, 24)).contains("[y=7] n3 down"));
+}
+
+#[test]
 fn totals_never_run_together() {
     let mut app = opened(RAFT, Language::En);
     for columns in 40..=80 {

@@ -14,7 +14,7 @@ use ratatui::layout::Rect;
 /// The maximum number of entries that a message's label lists.
 const MAX_LISTED_ENTRIES: u64 = 3;
 /// The columns that a row needs besides its text and its remark.
-const REMARK_MARGIN: usize = 3;
+const REMARK_MARGIN: usize = 2;
 
 /// Draws the messages by due time. A timer is listed only while it is next or selected.
 pub fn draw_in_flight(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
@@ -73,7 +73,8 @@ fn draw_row(
     if let Some((remark, style)) =
         remark.filter(|(remark, _)| width(text) + width(remark) + REMARK_MARGIN <= room + 1)
     {
-        painter.put(row, (row.right() - 1 - width(&remark) as u16, row.y), &remark, style);
+        let margin = u16::from(width(text) + width(&remark) + REMARK_MARGIN <= room);
+        painter.put(row, (row.right() - margin - width(&remark) as u16, row.y), &remark, style);
     }
 }
 
