@@ -122,7 +122,8 @@ fn the_explanation_names_everything_that_a_step_changed() {
     let seen = screen(&mut opened(&script, Language::En), (120, 36));
     let explanation =
         seen.split("In flight").next().unwrap().split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(["n1 deletes its log", "n1 steps down"].iter().all(|part| explanation.contains(part)), "{seen}");
+    let positions = ["n1 deletes its log", "n1 steps down", "n1 appends"].map(|part| explanation.find(part));
+    assert!(positions[0].is_some() && positions.is_sorted(), "{seen}");
 }
 
 #[test]

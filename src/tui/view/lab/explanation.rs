@@ -110,15 +110,11 @@ fn is_redundant(reason: &Reason, step: &Step) -> bool {
 /// The reasons of a step, the most important first.
 fn reasons(step: &Step) -> Vec<&Reason> {
     let is_reported = |reason: &&Reason| reason.says != EXPECTED && !is_redundant(reason, step);
-    // The most important reason is the last one.
-    let mut reasons: Vec<_> = step.reasons.iter().collect();
-    if let Some(index) = reasons.iter().rposition(is_reported) {
-        reasons[..=index].rotate_right(1);
-    }
-    // Deleted entries are reported before new ones.
     let log = step.change.as_ref().and_then(|(_, after)| after.profile.log);
     let is_loss = |reason: &&Reason| reason.looks.iter().any(|it| it.before && Some(it.part.field) == log);
-    if let Some(index) = reasons.iter().position(is_loss) {
+    // Deleted entries matter most, and otherwise the last reason does. The others stay in the order of events.
+    let mut reasons: Vec<_> = step.reasons.iter().collect();
+    if let Some(index) = reasons.iter().position(is_loss).or_else(|| reasons.iter().rposition(is_reported)) {
         reasons[..=index].rotate_right(1);
     }
     reasons
