@@ -346,9 +346,10 @@ impl LivenessMonitor {
         if let Some(asked) = &read.asked {
             self.reads.insert(asked.clone(), committed);
         }
+        // A missing line may have raised the commit index.
+        let is_known =
+            !recorded.is_unchecked && !Fields(server.log_cache.unsure_fields).contains(Fields::COMMIT);
         for answered in &read.answered {
-            let is_known =
-                !recorded.is_unchecked && !Fields(server.log_cache.unsure_fields).contains(Fields::COMMIT);
             let Some(asked) =
                 self.reads.remove(answered).filter(|asked| is_known && *asked > server.commit_index)
             else {

@@ -25,11 +25,11 @@ impl MissingLines<'_, '_> {
             .as_ref()
             .is_some_and(|(step, _)| step.inherited().without(recording.never_recorded).is_empty());
         let likely = match (&step.state, next) {
-            (None, Some((next_step, next))) => [
-                self.states_from_next_line(&next_step.event, &next),
-                self.state_from_appends().into_iter().collect(),
-            ]
-            .concat(),
+            (None, Some((next_step, next))) => {
+                let mut states = self.states_from_next_line(&next_step.event, &next);
+                states.extend(self.state_from_appends());
+                states
+            }
             _ => vec![state.clone()],
         };
         let open = step.inherited().without(recording.never_recorded);

@@ -50,8 +50,8 @@ impl TraceReader {
         // A new snapshot may replace entries of another term.
         let term = term.or_else(|| if snapshot > old { self.committed_term(snapshot) } else { None });
         // An installed snapshot replaces the log, although the list of entries after it may stay empty and be omitted.
-        let own_term = self.servers[own.index()].state.log.term_at(snapshot);
-        let replaces_log = has_snapshot && snapshot > old && term.is_some() && own_term != term;
+        let own_term = || self.servers[own.index()].state.log.term_at(snapshot);
+        let replaces_log = has_snapshot && snapshot > old && term.is_some() && own_term() != term;
         let seen = raw_state.seen | if replaces_log { LOG } else { 0 };
         let (log, log_extent) = if seen & LOG != 0 {
             let from = self.index(raw_state.log_from).filter(|_| has(LOG_FROM));
