@@ -47,7 +47,7 @@ pub use world::World;
 pub(crate) use crate::model::Storage::{
     Disk as DISK, Memory as MEMORY, Nowhere as NOWHERE, Seldom as SELDOM,
 };
-pub(crate) use macros::{downcast, kinds, rules, says};
+pub(crate) use macros::{downcast, kinds, message_fields, rules};
 
 /// The names that papers and exams use for fields, in lower case.
 pub(crate) const PAPER_NAMES: [(&str, &str); 6] = [

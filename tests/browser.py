@@ -38,11 +38,11 @@ SLIDE_FAULTS = """(() => {
     if (!step.matches('.now')) fault('the slide is not shown');
     // The links of the map are bars without a visible text.
     const shown = texts(article).map(text => text.parentElement).filter(it => it.checkVisibility() && !it.closest('.map'));
-    const stages = [...step.querySelectorAll('.stage')];
-    const sizes = [...shown.map(size), ...stages.map(stage => size(document.querySelector('.rows text')) * stage.getScreenCTM().a)];
+    const diagrams = [...step.querySelectorAll('.diagram')];
+    const sizes = [...shown.map(size), ...diagrams.map(diagram => size(document.querySelector('.rows text')) * diagram.getScreenCTM().a)];
     if (Math.min(...sizes) < 16) fault(`text of ${Math.min(...sizes).toFixed(1)} px`);
     if (document.documentElement.scrollWidth > innerWidth) fault('the slide is too wide');
-    if (stages.length === 2 && box(stages[0]).right > box(stages[1]).left) fault('the clusters are not side by side');
+    if (diagrams.length === 2 && box(diagrams[0]).right > box(diagrams[1]).left) fault('the clusters are not side by side');
     for (const option of step.querySelectorAll('.options button')) {
       const [number, text] = texts(option).map(firstLine);
       if (Math.abs(number.bottom - text.bottom) > text.height / 2) fault('a number is not beside the first line of its option');
@@ -222,17 +222,17 @@ def without_scripts(browser: Browser, page: str) -> None:
 
 def motion(browser: Browser, page: str) -> None:
     """Messages move, and then the picture stands still; where that is not wanted, it does so at once."""
-    stage = "document.querySelector('#en-5 .stage').innerHTML"
+    diagram = "document.querySelector('#en-5 .diagram').innerHTML"
     for wanted in ["reduce", "no-preference"]:
         wants(browser, wanted)
         browser.open(page + "#en-4")
-        slow = "film.dataset.film = film.dataset.film.replace(/(\\d+):/g, '$1000:')"
-        browser.run(f"document.querySelectorAll('[data-film]').forEach(film => {{ {slow}; }})")
-        still = browser.run(stage)
+        slow = "figure.dataset.frames = figure.dataset.frames.replace(/(\\d+):/g, '$1000:')"
+        browser.run(f"document.querySelectorAll('[data-frames]').forEach(figure => {{ {slow}; }})")
+        still = browser.run(diagram)
         browser.press("space")
-        assert (browser.run(stage) != still) == (wanted != "reduce"), wanted
+        assert (browser.run(diagram) != still) == (wanted != "reduce"), wanted
     browser.press("space")
-    assert browser.run(stage) == still, "a second space does not end the film"
+    assert browser.run(diagram) == still, "a second space does not end the animation"
     sees(browser, "Luckily, you kept the receipt.", not_=["One night, n1 crashes."])
 
 
@@ -246,7 +246,7 @@ def phone(browser: Browser, page: str) -> None:
             width = browser.run("document.documentElement.scrollWidth")
             assert width <= PHONE[0], f"{name} is {width} pixels wide in {language}"
     browser.open(page + "#en-1")
-    browser.tap(*browser.run("(({ x, y }) => [x + 100, y + 20])(document.querySelector('.now .stage').getBoundingClientRect())"))
+    browser.tap(*browser.run("(({ x, y }) => [x + 100, y + 20])(document.querySelector('.now .diagram').getBoundingClientRect())"))
     until(lambda: browser.run("location.hash") == "#en-2", "the tap does not continue")
     browser.emulate(DESK)
 

@@ -92,8 +92,8 @@ impl Recording {
             "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"-{EDGE} -{EDGE} {} {}\" font-family=\"{}\" \
              font-size=\"{SIZE}\">\n<rect x=\"-{EDGE}\" y=\"-{EDGE}\" width=\"100%\" height=\"100%\" rx=\"{EDGE}\" \
              fill=\"{background}\"/>\n<style>\npath {{ shape-rendering: crispEdges }} .b {{ font-weight: bold }}\n{}\n{}@media \
-             (prefers-reduced-motion: reduce) {{ .film {{ animation: none; transform: translateX(-{last}px) }} }}\n\
-             </style>\n<defs>\n{}</defs>\n<svg width=\"{wide}\" height=\"{outer}\"><g class=\"film\">\n{strip}</g></svg>\n\
+             (prefers-reduced-motion: reduce) {{ .frames {{ animation: none; transform: translateX(-{last}px) }} }}\n\
+             </style>\n<defs>\n{}</defs>\n<svg width=\"{wide}\" height=\"{outer}\"><g class=\"frames\">\n{strip}</g></svg>\n\
              </svg>\n",
             wide + 2 * EDGE,
             outer + 2 * EDGE,
@@ -115,8 +115,8 @@ impl Recording {
         }
         let last = wide * (self.screens.len() - 1) as u32;
         format!(
-            "@keyframes film {{\n{frames}100% {{ transform: translateX(-{last}px) }} }}\n\
-             .film {{ animation: film {all:.1}s step-end infinite }}\n"
+            "@keyframes frames {{\n{frames}100% {{ transform: translateX(-{last}px) }} }}\n\
+             .frames {{ animation: frames {all:.1}s step-end infinite }}\n"
         )
     }
 }

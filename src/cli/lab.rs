@@ -56,10 +56,10 @@ pub fn lab(
 /// Whether a trace is correct, and if not, where it is wrong.
 fn judged(session: &Session) -> Option<UiText> {
     let recording = session.setup().recording.as_ref()?;
-    if let Some((step, says)) = recording.opens {
+    if let Some((step, key)) = recording.opens {
         let (file, line) = recording.location(step);
         let file = Path::new(file).file_name().unwrap_or(file.as_ref()).to_string_lossy();
-        return Some(UiText::plain(says).with("place", format!("{file}:{line}")));
+        return Some(UiText::plain(key).with("place", format!("{file}:{line}")));
     }
     Some(UiText::plain(if recording.is_partly { "judge.lab-partly" } else { "judge.lab-right" }))
 }

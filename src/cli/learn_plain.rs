@@ -66,13 +66,13 @@ impl PlainLesson {
         while !self.out.is_closed() {
             let text = self.store.keep(&self.runner.lesson().record_name(), self.runner.record());
             self.note(text);
-            let stand = self.runner.position();
-            if task.replace(stand.task) != Some(stand.task) {
-                let values = [("task", (stand.task + 1).into()), ("tasks", stand.tasks.into())];
+            let position = self.runner.position();
+            if task.replace(position.task) != Some(position.task) {
+                let values = [("task", (position.task + 1).into()), ("tasks", position.tasks.into())];
                 self.out.line(format!("\n{}", self.words.fill("story.place", &values)));
             }
-            self.page(stand.page);
-            let goes = match stand.page {
+            self.page(position.page);
+            let goes = match position.page {
                 Page::End => false,
                 Page::Text if !self.runner.options().is_empty() => self.ask()?,
                 Page::Turn => self.act()?,
@@ -89,13 +89,13 @@ impl PlainLesson {
 
     fn page(&mut self, page: Page) {
         self.runner.prove(true);
-        let is_film = matches!(page, Page::Film(_));
-        if !is_film {
+        let is_animation = matches!(page, Page::Film(_));
+        if !is_animation {
             self.article();
         }
         for paragraph in self.runner.text() {
             let is_new = match paragraph.part {
-                ParagraphKind::Text => !is_film,
+                ParagraphKind::Text => !is_animation,
                 ParagraphKind::Answered => matches!(page, Page::Film(0)),
                 ParagraphKind::Said { newest } => newest,
                 ParagraphKind::Why | ParagraphKind::So | ParagraphKind::Proved | ParagraphKind::Hint => true,
@@ -104,7 +104,7 @@ impl PlainLesson {
                 self.blocks(&paragraph.blocks);
             }
         }
-        if is_film {
+        if is_animation {
             let before = self.runner.facts_before();
             before.into_iter().for_each(|before| self.changes(&before));
             self.indented(self.runner.measured());

@@ -52,7 +52,7 @@ fn describe_bug(
     text: &mut String,
     catalog: &MessageCatalog,
 ) -> Value {
-    let about = catalog.get(&format!("breakage.{}.about", bug.name)).to_string();
+    let about = catalog.get(&format!("bug.{}.about", bug.name)).to_string();
     *text += &format!("    --break {:<16} {about}\n", bug.name);
     let kinds: Vec<&str> = bug.kinds.iter().map(|kind| kind.line).collect();
     for kind in &kinds {
@@ -150,7 +150,7 @@ pub fn lessons(query: &str, as_json: bool, settings: &Settings, catalog: &Messag
     }
     let width = found.iter().map(|lesson| lesson.id.len()).max().unwrap_or(0);
     for lesson in found {
-        let standing = known
+        let status = known
             .clone()
             .find(|(card, _)| card.id == lesson.id)
             .map_or(LessonStatus::New, |(_, known)| *known);
@@ -161,9 +161,9 @@ pub fn lessons(query: &str, as_json: bool, settings: &Settings, catalog: &Messag
         let (id, title, level) = (&lesson.id, lesson.heading(catalog.language), lesson.level.name());
         let (best, par) = (progress.lessons.get(id).and_then(|record| record.best), lesson.par());
         let minutes = catalog.fill("learn.minutes", &[("count", u64::from(lesson.minutes).into())]);
-        let (level_key, standing_key) = (format!("level.{level}"), format!("learn.{}", standing.name()));
+        let (level_key, status_key) = (format!("level.{level}"), format!("learn.{}", status.name()));
         text += &format!("  {id:<width$}  {title} ({}, {minutes}) ", catalog.get(&level_key));
-        text += catalog.get(&standing_key);
+        text += catalog.get(&status_key);
         if let Some((best, par)) = best.zip(par) {
             text +=
                 &format!("  {}", catalog.fill("learn.best", &[("best", best.into()), ("par", par.into())]));
@@ -172,7 +172,7 @@ pub fn lessons(query: &str, as_json: bool, settings: &Settings, catalog: &Messag
         all.push(json!({
             "id": id, "chapter": lesson.chapter, "title": lesson.title(catalog.language),
             "topic": lesson.topic(catalog.language), "level": level, "minutes": lesson.minutes,
-            "progress": standing.name(), "best": best, "par": par, "optional": !course::is_on_route(id),
+            "progress": status.name(), "best": best, "par": par, "optional": !course::is_on_route(id),
         }));
     }
     let short = tracks::short().map(|step| match step {

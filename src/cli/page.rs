@@ -102,10 +102,10 @@ impl Sheet {
     /// A sheet without steps.
     pub fn new(
         languages: impl IntoIterator<Item = Language>,
-        mut says: impl FnMut(Language) -> (String, String),
+        mut heading: impl FnMut(Language) -> (String, String),
     ) -> Sheet {
         let editions = languages.into_iter().map(|language| {
-            let (title, about) = says(language);
+            let (title, about) = heading(language);
             Edition { language, title, about, parts: Vec::new(), answers: Vec::new() }
         });
         Sheet { number: 0, editions: editions.collect(), places: Vec::new() }
@@ -138,20 +138,20 @@ impl Sheet {
     }
 
     /// Adds a solution to the last page of a handout.
-    pub fn answer(&mut self, says: &mut dyn FnMut(&'static MessageCatalog) -> (String, Value)) {
+    pub fn answer(&mut self, write: &mut dyn FnMut(&'static MessageCatalog) -> (String, Value)) {
         for Edition { language, answers, .. } in &mut self.editions {
-            answers.push(says(language.catalog()));
+            answers.push(write(language.catalog()));
         }
     }
 
     fn link(&self, Edition { language, title, about, .. }: &Edition) -> Value {
         let (code, number) = (language.code(), self.number);
         let name = if number == 0 { code.into() } else { format!("{code}-{number}") };
-        let says = match language.has_catalog() {
+        let label = match language.has_catalog() {
             true => language.catalog().get("page.language").into(),
             false => code.to_uppercase(),
         };
-        context! { code, name, number, title, about, says }
+        context! { code, name, number, title, about, label }
     }
 
     /// One edition with the map of the run, and links to all lessons of the course.

@@ -123,7 +123,7 @@ fn as_json(question: &Question, catalog: &MessageCatalog) -> Value {
         "protocol": question.rule().protocol, "rule": question.rule().name, "trap": question.trap(),
         "server": case.map(|case| case.me().name()),
         "from": case.and_then(|case| case.message()).map(|letter| letter.from().name()),
-        "says": question.says().map(|says| catalog.format(&says)),
+        "says": question.message_text().map(|message| catalog.format(&message)),
         "heard": question.facts().iter().map(|fact| catalog.format(fact)).collect::<Vec<_>>(),
         "asks": catalog.format(&question.asks()), "answers": answers.collect::<Vec<_>>(),
         "why": question.why(catalog), "trace": case.map(|case| case.trace()),

@@ -81,9 +81,9 @@ impl Grader<'_> {
         settings: &Settings,
     ) -> Result<bool, Failure> {
         let key = match found {
-            None | Some(TestFailure::Nothing) => "trial.keys-right",
-            Some(TestFailure::Case(..)) => "trial.keys",
-            Some(TestFailure::Cluster(_)) => "trial.keys-cluster",
+            None | Some(TestFailure::Nothing) => "try.keys-right",
+            Some(TestFailure::Case(..)) => "try.keys",
+            Some(TestFailure::Cluster(_)) => "try.keys-cluster",
         };
         print_error(&format!("{}\n", paragraph(self.catalog.get(key))));
         loop {

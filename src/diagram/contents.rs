@@ -187,7 +187,7 @@ impl Diagram {
     }
 
     /// Explains the new elements of the diagram.
-    #[deprecated = "it is explained as the stage shows it, by `key`"]
+    #[deprecated = "it is explained as the diagram shows it, by `key`"]
     pub fn legend(&self, new: impl Iterator<Item = &'static str>, catalog: &MessageCatalog) -> Vec<String> {
         self.key(new, catalog)
     }
@@ -224,7 +224,7 @@ impl Card {
 impl Client {
     /// Whether and how the request was answered.
     pub(crate) fn status(&self, catalog: &MessageCatalog) -> String {
-        let key = format!("stage.client-{}", self.answer.trim_start_matches("picture."));
+        let key = format!("diagram.client-{}", self.answer.trim_start_matches("picture."));
         catalog.fill(&key, &[("node", self.node.into())])
     }
 }

@@ -380,7 +380,7 @@ impl Diagram {
             })?;
             let values = [("head", label.head.clone().into()), ("text", label.text.clone().into())];
             let term = label.head.trim_start_matches('t').to_string();
-            let key = format!("stage.key-{word}");
+            let key = format!("diagram.key-{word}");
             catalog.has(&key).then(|| catalog.fill(&key, &[&values[..], &[("term", term.into())]].concat()))
         };
         new.filter_map(line).collect()
@@ -395,11 +395,11 @@ impl Card {
             _ if self.paused => "picture.paused",
             // Protocols have different names for a candidate and a leader.
             Some(activity @ (Activity::Asks | Activity::Leads)) => {
-                let base = if activity == Activity::Asks { "stage.asks" } else { "stage.leads" };
+                let base = if activity == Activity::Asks { "diagram.asks" } else { "diagram.leads" };
                 let role = self.status.and_then(|status| status.word.rsplit_once('.')).unwrap_or_default().1;
                 return catalog.get(&format!("{base}-{role}")).into();
             }
-            Some(Activity::Knows) => "stage.knows",
+            Some(Activity::Knows) => "diagram.knows",
             _ => self.status.map_or("", |status| status.word),
         };
         if key.is_empty() {
@@ -412,7 +412,7 @@ impl Card {
     pub fn facts(&self, catalog: &MessageCatalog) -> Vec<String> {
         let lines = self.lines.iter().filter(|line| !line.value.is_empty() && line.value != NOTHING);
         let text_width = lines.map(|line| {
-            let key = format!("stage.{}", line.word);
+            let key = format!("diagram.{}", line.word);
             match line.bare {
                 true if Some(line.value.as_str()) == self.main_number() => format!("= {}", line.value),
                 true => line.value.clone(),

@@ -24,11 +24,11 @@ pub(crate) fn step(
     let mut lines = vec![describe_node(&request, profile, catalog), describe_input(&request, catalog)];
     let handler = ("handler", spell(&handler(&request)).into());
     let Some(reason) = violation(step) else {
-        lines.push(catalog.fill("trial.left", &[handler]));
+        lines.push(catalog.fill("try.left", &[handler]));
         return lines;
     };
     let problem = catalog.format(&reason.text(profile.name));
-    lines.push(catalog.fill("trial.problem", &[handler, ("problem", problem.into())]));
+    lines.push(catalog.fill("try.problem", &[handler, ("problem", problem.into())]));
     if is_failure(reason) {
         // The shell command that repeats the request.
         let has_case = reason.values.iter().any(|(name, _)| *name == "case");
@@ -41,12 +41,12 @@ pub(crate) fn step(
     };
     let rule = catalog.fill(&rule, &[]);
     lines.push(
-        catalog.fill("trial.rule", &[("rule", rule.into()), ("cite", String::from(reason.rule.cite).into())]),
+        catalog.fill("try.rule", &[("rule", rule.into()), ("cite", String::from(reason.rule.cite).into())]),
     );
     lines.extend(risk);
     let expected = step.reasons.iter().filter(|reason| reason.says == EXPECTED);
     let why = join(expected.map(|reason: &Reason| catalog.format(&reason.text(profile.name))), " ");
-    lines.extend((!why.is_empty()).then(|| catalog.fill("trial.right", &[("why", why.into())])));
+    lines.extend((!why.is_empty()).then(|| catalog.fill("try.right", &[("why", why.into())])));
     lines
 }
 
@@ -85,25 +85,25 @@ fn describe_node(request: &Value, profile: &Profile, catalog: &MessageCatalog) -
     let nodes = format_value(&request["nodes"]);
     let values =
         [("node", format_value(&request["me"]).into()), ("nodes", nodes.into()), ("state", state.into())];
-    catalog.fill("trial.who", &values)
+    catalog.fill("try.who", &values)
 }
 
 /// The input.
 fn describe_input(request: &Value, catalog: &MessageCatalog) -> String {
     let message = &request["message"];
-    let says = message.as_object().into_iter().flatten();
-    let says = says.filter(|(name, _)| !["type", "from"].contains(&name.as_str()));
-    let says = join(says.map(|(name, value)| format!("{name} {}", format_value(value))), ", ");
+    let fields = message.as_object().into_iter().flatten();
+    let fields = fields.filter(|(name, _)| !["type", "from"].contains(&name.as_str()));
+    let fields = join(fields.map(|(name, value)| format!("{name} {}", format_value(value))), ", ");
     let key = match request["kind"].as_str() {
-        Some("timeout") => "trial.timer",
-        Some("deliver") => "trial.message",
-        _ => "trial.request",
+        Some("timeout") => "try.timer",
+        Some("deliver") => "try.message",
+        _ => "try.request",
     };
     let named = |value: &Value| format_value(value).into();
     let values = [
         ("from", named(&message["from"])),
         ("type", named(&message["type"])),
-        ("says", says.into()),
+        ("fields", fields.into()),
         ("timer", named(&request["timer"])),
         ("command", named(&request["command"])),
     ];

@@ -11,7 +11,7 @@ mod two_phase_commit;
 /// Each level needs one new ability beyond those of the levels before.
 #[derive(Debug)]
 pub(crate) struct Level {
-    /// The last part of its catalog key, `trial.<protocol>.<name>`.
+    /// The last part of its catalog key, `try.<protocol>.<name>`.
     pub(crate) name: &'static str,
     /// Whether an event at a node belongs to it.
     pub(crate) has: fn(&ObservedStep<'_>) -> bool,

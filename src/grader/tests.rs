@@ -24,7 +24,7 @@ fn levels_have_titles() {
         for name in PROTOCOLS {
             let suite = levels::of(name).unwrap();
             let names = suite.levels.iter().map(|level| level.name).chain(["unchecked"]);
-            for key in names.map(|part| format!("trial.{name}.{part}")) {
+            for key in names.map(|part| format!("try.{name}.{part}")) {
                 assert!(language.catalog().has(&key), "{key} in {}", language.code());
             }
         }

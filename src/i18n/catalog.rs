@@ -15,7 +15,7 @@ const LIST_ARGUMENTS: [&str; 4] = ["names", "right", "sent", "list"];
 const RUN_SECTIONS: [&str; 10] = [
     "rule.",
     "result.",
-    "breakage.",
+    "bug.",
     "event.",
     "guarantee.",
     "clients.",

@@ -120,7 +120,7 @@ fn name(reason: &Reason) -> String {
     match reason.broken {
         None => reason.rule.name.into(),
         // The bug's default message.
-        Some(bug) if reason.says == "says" => bug.name.into(),
+        Some(bug) if reason.says == "explanation" => bug.name.into(),
         Some(bug) => format!("{}.{}", bug.name, reason.says),
     }
 }
@@ -189,7 +189,7 @@ pub struct Statement {
     pub section: String,
     /// Whether it is correct.
     pub verdict: StatementVerdict,
-    says: BTreeMap<String, String>,
+    summary: BTreeMap<String, String>,
     fact: BTreeMap<String, String>,
     /// The source for the fact; empty if nothing is claimed.
     pub source: String,
@@ -200,7 +200,7 @@ pub struct Statement {
 impl Statement {
     /// The text of the statement. Empty if it has no translation into this language.
     pub fn text(&self, language: Language) -> &str {
-        self.says.get(language.code()).map_or("", String::as_str)
+        self.summary.get(language.code()).map_or("", String::as_str)
     }
 
     /// The correct fact. Empty if it has no translation into this language.

@@ -36,7 +36,7 @@ impl Next {
             Next::Lesson(card) => {
                 let title = card.title(catalog.language).to_string();
                 catalog.fill(
-                    "stage.next",
+                    "diagram.next",
                     &[("title", title.into()), ("minutes", u64::from(card.minutes).into())],
                 )
             }

@@ -11,10 +11,10 @@ use std::sync::Arc;
 
 /// Defines a struct and a constant `PLAIN` that holds the default of each field.
 macro_rules! with_defaults {
-    ($(#[$about:meta])* $name:ident { $($(#[$says:meta])* $field:ident: $kind:ty = $usual:expr,)* }) => {
+    ($(#[$about:meta])* $name:ident { $($(#[$field_doc:meta])* $field:ident: $kind:ty = $usual:expr,)* }) => {
         $(#[$about])*
         #[derive(Debug)]
-        pub struct $name { $($(#[$says])* pub $field: $kind,)* }
+        pub struct $name { $($(#[$field_doc])* pub $field: $kind,)* }
         impl $name {
             /// The default value of every field.
             pub const PLAIN: $name = $name { $($field: $usual,)* };

@@ -26,7 +26,7 @@ pub struct Rule {
     pub heads: bool,
 }
 
-/// A specific way to implement a rule incorrectly. Its catalog keys start with `breakage.<name>`.
+/// A specific way to implement a rule incorrectly. Its catalog keys start with `bug.<name>`.
 #[derive(Debug)]
 pub struct InjectedBug {
     /// The kebab-case name, unique across all protocols.
@@ -37,7 +37,7 @@ pub struct InjectedBug {
     pub sources: &'static [&'static str],
     /// The message types that exist only with this bug.
     pub kinds: &'static [&'static MessageKind],
-    /// Its catalog entries other than `says`, if it affects several code paths.
+    /// Its catalog entries other than `explanation`, if it affects several code paths.
     pub also: &'static [&'static str],
 }
 
@@ -158,12 +158,12 @@ impl Reason {
 
     /// Marks the rule as violated by this bug.
     pub fn broken(&mut self, bug: &'static InjectedBug) -> &mut Reason {
-        self.broken_with_text(bug, "says")
+        self.broken_with_text(bug, "explanation")
     }
 
-    /// Like [`Reason::broken`], with a catalog entry other than `says`.
-    pub fn broken_with_text(&mut self, bug: &'static InjectedBug, says: &'static str) -> &mut Reason {
-        (self.broken, self.says) = (Some(bug), says);
+    /// Like [`Reason::broken`], with a catalog entry other than `explanation`.
+    pub fn broken_with_text(&mut self, bug: &'static InjectedBug, key: &'static str) -> &mut Reason {
+        (self.broken, self.says) = (Some(bug), key);
         self
     }
 
@@ -196,7 +196,7 @@ impl Reason {
             _ if self.says.contains('.') => self.says.into(),
             Some(bug) => {
                 let name = if *bug == SUSPECTED { RECORDED.name } else { bug.name };
-                format!("breakage.{name}.{}", self.says)
+                format!("bug.{name}.{}", self.says)
             }
             None => format!("rule.{protocol}.{}", self.rule.name),
         };

@@ -90,8 +90,8 @@ impl Service {
     pub fn summary(&self, now: u64) -> UiText {
         let (all, max) = self.lost(now);
         let key = if self.state.works { "show.served" } else { "show.not-served" };
-        let says = UiText::plain(key).with("count", self.count).with("time", now);
-        says.with("all", all).with("most", max)
+        let text = UiText::plain(key).with("count", self.count).with("time", now);
+        text.with("all", all).with("most", max)
     }
 }
 

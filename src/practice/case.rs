@@ -91,14 +91,14 @@ impl PracticeCase {
         let Some(message) = &self.message else {
             let event = self.event().to_string();
             let verb = event.split(' ').next().unwrap_or_default();
-            return self.ui_text(&format!("says-{verb}"));
+            return self.ui_text(&format!("message-{verb}"));
         };
         let kind = message.kind();
         let tells = message.field(kind.tells).map(|value| match value {
             Datum::Entries(entries) => !entries.is_empty(),
             other => other.is_truthy(),
         });
-        let mut key = format!("says-{}", kind.line);
+        let mut key = format!("message-{}", kind.line);
         key.push_str(tells.map_or("", |yes| if yes { "-yes" } else { "-no" }));
         // There is no entry 0.
         let is_first = (self.setting().names)(&self.view()).contains(&("first", Datum::Flag(true)));

@@ -95,8 +95,9 @@ impl ExampleRun {
 
     /// Applies an event, and records violated guarantees.
     pub(super) fn act(&mut self, event: &Event) -> Option<()> {
-        let says = &mut self.says;
-        let acted = self.session.act(event, &mut |step| says.extend(step.broke.iter().map(|one| one.text())));
+        let texts = &mut self.says;
+        let acted =
+            self.session.act(event, &mut |step| texts.extend(step.broke.iter().map(|one| one.text())));
         acted.ok()
     }
 
@@ -228,10 +229,10 @@ fn delay(
     let late = late.filter(|_| !is_ignored);
     let text = match (late, early) {
         (Some(late), Some(early)) if late >= early + MIN_DELAY_MS => {
-            UiText::plain(objective.says).with("time", late - early)
+            UiText::plain(objective.text_key).with("time", late - early)
         }
         (None, Some(_)) => {
-            let name = objective.says.rsplit('.').next().unwrap_or_default();
+            let name = objective.text_key.rsplit('.').next().unwrap_or_default();
             UiText::plain(format!("practice.never.{name}")).with("time", OBSERVATION_MS)
         }
         _ if can_harm(case.setting(), effect) => return lucky(example, "practice.lucky.nothing"),

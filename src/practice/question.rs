@@ -73,7 +73,7 @@ impl Question {
     }
 
     /// The arriving message or request.
-    pub(crate) fn says(&self) -> Option<UiText> {
+    pub(crate) fn message_text(&self) -> Option<UiText> {
         self.case().map(|case| case.message_text())
     }
 
@@ -110,7 +110,7 @@ impl Question {
     /// A text that is equal for two questions if they look the same except for the names of nodes.
     pub(super) fn signature(&self) -> String {
         let catalog = Language::En.catalog();
-        let sentences = self.says().into_iter().chain(self.facts()).chain([self.asks()]);
+        let sentences = self.message_text().into_iter().chain(self.facts()).chain([self.asks()]);
         let lines =
             self.givens().lines(catalog).into_iter().chain(sentences.map(|text| catalog.format(&text)));
         let mut text = String::new();

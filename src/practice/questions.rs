@@ -134,7 +134,7 @@ pub(crate) struct Objective {
     /// Whether it is reached, for the node that was asked and its message.
     pub(crate) reached: fn(&dyn Simulation, NodeId, Option<&dyn AnyEnvelope>) -> bool,
     /// The catalog key of the sentence about the delay.
-    pub(crate) says: &'static str,
+    pub(crate) text_key: &'static str,
 }
 
 /// The effect of an answer.

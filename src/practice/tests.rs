@@ -99,7 +99,7 @@ fn every_question_has_its_sentences_and_none_is_unused() {
             let part = key.strip_prefix("practice.").and_then(|rest| rest.split_once('.'));
             part.is_some_and(|(part, name)| {
                 own(part)
-                    && !name.starts_with("says-")
+                    && !name.starts_with("message-")
                     && !name.starts_with("keep-")
                     && !used.contains(&format!("practice.{part}.{}", name.trim_start_matches("why-")))
             })

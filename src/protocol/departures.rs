@@ -36,7 +36,7 @@ impl<P: Protocol> BuiltInStep<P> {
         let [actual, expected] = [actual, &self.node].map(server.state);
         let (name, expected) = expected.as_object()?.iter().find(|(name, value)| actual[name] != **value)?;
         let mut reason = Reason::new(main_rule(out), out.node, None);
-        reason.with_text("trial.step.other-state").with("name", name.clone());
+        reason.with_text("try.step.other-state").with("name", name.clone());
         reason.with("actual", actual[name].to_string()).with("expected", expected.to_string());
         Some(reason)
     }
@@ -45,7 +45,7 @@ impl<P: Protocol> BuiltInStep<P> {
         let sent = addresses(out);
         let (to, kind) = self.sent.iter().find(|address| !sent.contains(address))?;
         let mut reason = Reason::new(main_rule(out), out.node, None);
-        reason.with_text("trial.step.omitted").with("to", *to).with("type", Datum::from(String::from(*kind)));
+        reason.with_text("try.step.omitted").with("to", *to).with("type", Datum::from(String::from(*kind)));
         Some(reason)
     }
 }

@@ -203,7 +203,7 @@ pub(crate) fn state_differs<P: Protocol>(
     let name = *names.iter().find(|name| actual[name] != expected[name])?;
     let [actual, expected] = [actual, expected].map(|state| Datum::from(state[name].to_string()));
     let values = [("name", String::from(name).into()), ("actual", actual), ("expected", expected)];
-    Some(violation(out.node, main_rule(out), "trial.step.field", &values))
+    Some(violation(out.node, main_rule(out), "try.step.field", &values))
 }
 
 /// Returns why a step is wrong if it lacks a message of the built-in protocol for which `is_required` is true.
@@ -226,7 +226,7 @@ pub(crate) fn missing_message<P: Protocol>(
                 .then(|| [("name", String::from(name).into()), ("actual", actual), ("expected", expected)])
         })
     });
-    let key = if differing.is_some() { "trial.step.message-field" } else { "trial.step.message-missing" };
+    let key = if differing.is_some() { "try.step.message-field" } else { "try.step.message-missing" };
     let mut reason = violation(out.node, main_rule(out), key, &address(to, message));
     reason.values.extend(differing.into_iter().flatten());
     Some(reason)
@@ -243,7 +243,7 @@ pub(crate) fn unjustified_message<P: Protocol>(
         |to: NodeId, message: &P::Message| sent_by(out).any(|expected| expected == (to, message));
     let (to, message) =
         sent.iter().find(|(to, message)| !is_justified(message) && !is_expected(*to, message))?;
-    Some(violation(out.node, main_rule(out), "trial.step.message-unexpected", &address(*to, message)))
+    Some(violation(out.node, main_rule(out), "try.step.message-unexpected", &address(*to, message)))
 }
 
 fn address(to: NodeId, message: &impl Message) -> [(&'static str, Datum); 2] {

@@ -10,7 +10,7 @@ use crate::model::AnyNode;
 ///
 /// `broken by` declares a rule's injected bugs, and `broken as` refers to bugs declared elsewhere. A bug has a name,
 /// its `sources`, the `kinds` of messages that only it sends, and the catalog entries that it `also` has besides
-/// `says`. After `=>` comes its shortest counterexample: the guarantee that it `breaks` or the condition in which it
+/// `explanation`. After `=>` comes its shortest counterexample: the guarantee that it `breaks` or the condition in which it
 /// `ends`, and the number of events. No shorter run exists `within` the given search bounds, `after` the given
 /// commands. `states any` marks a search of more than a million states. A bug that violates nothing `breaks no
 /// guarantee`.
@@ -191,7 +191,7 @@ pub(crate) use kinds;
 
 /// Implements `kind`, `fields` and `LABEL` of [`Message`](super::Message). It takes the fields of the label, each with
 /// its separator, then one arm per message with its type and its fields, named as in the trace format.
-macro_rules! says {
+macro_rules! message_fields {
     (label [$($label:literal $separator:literal),*]; $($pattern:pat $(if $guard:expr)? => $kind:ident {$($name:ident: $value:expr),* $(,)?})*) => {
         #[allow(unused_variables, reason = "only `fields` uses the bindings")]
         fn kind(&self) -> &'static $crate::model::MessageKind {
@@ -205,7 +205,7 @@ macro_rules! says {
         }
     };
 }
-pub(crate) use says;
+pub(crate) use message_fields;
 
 /// Downcasts a node to its protocol's type.
 pub(crate) fn downcast<P: 'static>(node: &AnyNode) -> &P {

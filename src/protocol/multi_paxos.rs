@@ -94,8 +94,8 @@ impl SlotValue {
 
 impl From<SlotValue> for Datum {
     fn from(value: SlotValue) -> Datum {
-        let says = |command| if value.reads { format!("read {command}").into() } else { command };
-        value.command.map(says).into()
+        let label = |command| if value.reads { format!("read {command}").into() } else { command };
+        value.command.map(label).into()
     }
 }
 

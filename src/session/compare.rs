@@ -131,7 +131,7 @@ pub struct Comparison {
 struct Counterpart {
     moment: MomentId,
     refusal: Option<Arc<UiText>>,   // why the line was impossible there
-    standing: Arc<Vec<Difference>>, // differences in the outcomes of both runs
+    outcomes: Arc<Vec<Difference>>, // differences in the outcomes of both runs
     firsts: Arc<FirstDifferences>,  // the first differences on the way here
 }
 
@@ -157,7 +157,7 @@ impl Comparison {
         let history = History::new(start);
         let outcome_differences = Arc::new(difference::result_differences(&*run.start(), history.present()));
         let start =
-            Counterpart { moment: 0, refusal: None, standing: outcome_differences, firsts: Arc::default() };
+            Counterpart { moment: 0, refusal: None, outcomes: outcome_differences, firsts: Arc::default() };
         let mut all =
             Comparison { other, branch: run.branch_index(), history, sides: vec![start], news: None };
         let mut reader = HistoryReader::new(run, 0);
@@ -250,7 +250,7 @@ impl Comparison {
         let outcome_differences = difference::result_differences(here, self.history.present());
         let mut new: Vec<Difference> = self.line(moment, there.as_deref()).into_iter().collect();
         new.extend(changes([here, self.history.present()], [Some(step), there.as_deref()]));
-        new.extend(outcome_differences.iter().filter(|other| !before.standing.contains(other)).cloned());
+        new.extend(outcome_differences.iter().filter(|other| !before.outcomes.contains(other)).cloned());
         if new.iter().any(|other| side.firsts.get(other.aspect).is_none()) {
             Arc::make_mut(&mut side.firsts).take(&new, |difference| First {
                 moments: (id, side.moment),
@@ -258,8 +258,8 @@ impl Comparison {
                 refusal: refusal.as_deref().cloned(),
             });
         }
-        if *side.standing != outcome_differences {
-            side.standing = Arc::new(outcome_differences);
+        if *side.outcomes != outcome_differences {
+            side.outcomes = Arc::new(outcome_differences);
         }
         self.sides.push(side);
         if let Some(news) = self.news.as_mut().filter(|_| !new.is_empty()) {

@@ -358,7 +358,7 @@ fn guarantees(facts: &Facts, catalog: &MessageCatalog) -> String {
         let id = guarantee.id;
         match facts.ledger.violations.iter().find(|found| found.guarantee == id) {
             Some(violation) => format!("✗ {id} {}", describe::broken(violation, catalog)),
-            None => format!("✓ {id} {}", catalog.get(&format!("guarantee.{id}.says"))),
+            None => format!("✓ {id} {}", catalog.get(&format!("guarantee.{id}.statement"))),
         }
     };
     lines(facts.profile.guarantees.iter().map(line))
@@ -368,7 +368,7 @@ fn rules(facts: &Facts, catalog: &MessageCatalog) -> String {
     let line = |(index, rule): (usize, &&Rule)| {
         let fired = if facts.ledger.rules & (1 << index) != 0 { "*" } else { " " };
         let bugs = rule.breakages.iter().map(|bug| {
-            let key = if facts.broken.contains(bug) { "show.broken" } else { "show.breakage" };
+            let key = if facts.broken.contains(bug) { "show.broken" } else { "show.bug" };
             format!("  {}", catalog.fill(key, &[("name", bug.name.into())]))
         });
         format!("{fired} {} [{}]{}", rule.name, rule.cite, bugs.collect::<String>())
@@ -427,7 +427,7 @@ fn sentence(timeline: &Timeline<'_>, number: u64, moment: &Moment, catalog: &Mes
         let sent = timeline.id(route.sent).unwrap_or(0);
         let sentence = describe::brief(message, ("✓", "✗"), false);
         text.push_str(
-            &catalog.fill("show.space-sent", &[("says", sentence.into()), ("moment", sent.into())]),
+            &catalog.fill("show.space-sent", &[("sentence", sentence.into()), ("moment", sent.into())]),
         );
     }
     for guarantee in &moment.mark.broke {

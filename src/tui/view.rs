@@ -10,6 +10,7 @@ use ratatui::buffer::Buffer;
 
 mod article;
 pub(crate) mod board;
+pub mod cluster_diagram;
 mod course;
 mod footer;
 mod home;
@@ -23,7 +24,6 @@ mod practice;
 mod review;
 pub(crate) mod screen_reader;
 mod sheet;
-pub mod stage;
 pub mod touch;
 pub mod tracker;
 

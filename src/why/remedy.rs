@@ -54,24 +54,24 @@ impl Trial<'_> {
 /// The sentence that says what reaches the goal.
 pub(super) fn find(from: &dyn Simulation, facts: &Facts, node: NodeId, goal: &Goal) -> UiText {
     let start = || Trial { sim: from.fork(), now: facts.time, goal };
-    let says = |key: &'static str, result: UiText| {
+    let sentence = |key: &'static str, result: UiText| {
         UiText { key: key.into(), values: result.values }.with("kind", result.key.into_owned())
     };
     let (mut trial, repairs) = (start(), outage::ending(facts));
     if let Some(result) = trial.stage(&[]) {
-        return says("why-not.tried-waiting", result);
+        return sentence("why-not.tried-waiting", result);
     }
     if !repairs.is_empty() {
         trial = start();
         if let Some(result) = trial.stage(&repairs) {
-            return says("why-not.tried-repair", result);
+            return sentence("why-not.tried-repair", result);
         }
     }
     let contact = trial.contact(node);
     let request = Event::Request(contact, (facts.profile.wish)(facts.clients.len() as usize + 1).into());
     let text = match (trial.stage(&[request]), repairs.is_empty()) {
-        (Some(result), true) => says("why-not.tried-request", result),
-        (Some(result), false) => says("why-not.tried-repair-and-request", result),
+        (Some(result), true) => sentence("why-not.tried-request", result),
+        (Some(result), false) => sentence("why-not.tried-repair-and-request", result),
         (None, _) => UiText::plain("why-not.tried-all"),
     };
     text.with("contact", contact)

@@ -96,7 +96,7 @@ fn ascii_mode_shows_only_ascii() {
     look(&lesson, "question");
     lesson.get("2 ", "You chose:");
     lesson.rest();
-    look(&lesson, "film");
+    look(&lesson, "animation");
     lesson.get("?", "theme");
     look(&lesson, "keys");
     lab.get("s", "result");

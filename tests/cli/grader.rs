@@ -239,7 +239,7 @@ fn a_program_without_answers_gets_one_message() {
         return;
     }
     let folder = tempfile::tempdir().unwrap();
-    let says = [
+    let expected_text = [
         ("input()\nraise ValueError('no vote')", "raise ValueError('no vote') / ValueError: no vote"),
         ("while True: pass", "did not respond within"),
         ("print('here')", "output was `here`"),
@@ -251,7 +251,7 @@ fn a_program_without_answers_gets_one_message() {
         ),
         ("input(); print('[]')", "output was `[]`"),
     ];
-    for (text, said) in sample(says, 6) {
+    for (text, said) in sample(expected_text, 6) {
         let file = folder.path().join("raft.py");
         std::fs::write(&file, text).unwrap();
         let command = format!("python3 {}", file.display());

@@ -206,7 +206,7 @@ fn ten_mistakes_in_a_small_raft_are_found_at_their_steps() {
         "the entry is from an earlier term",
     ];
     let mut failed = Vec::new();
-    for ((mistake, rule), says) in sample(student::MISTAKES.into_iter().zip(plainly), 5) {
+    for ((mistake, rule), message) in sample(student::MISTAKES.into_iter().zip(plainly), 5) {
         let acts = (1..300).find_map(|seed| {
             let mut run = student::Run::new(mistake, seed);
             (0..2000).find(|_| {
@@ -219,7 +219,7 @@ fn ten_mistakes_in_a_small_raft_are_found_at_their_steps() {
         });
         let (lines, found) = acts.unwrap_or_else(|| panic!("{mistake} never acts"));
         if found.as_ref().is_none_or(|(line, named, said)| {
-            (*line as usize, named[0].name) != (lines.len(), rule) || !said.contains(says)
+            (*line as usize, named[0].name) != (lines.len(), rule) || !said.contains(message)
         }) {
             failed.push(format!("{mistake}: {} {rule}, {found:?}", lines.len()));
         }
@@ -277,7 +277,7 @@ fn invalid_lines_are_reported() {
     let line = || state("b", "follower", 4, "a");
     let at = |time: u64| line().replacen('{', &format!(r#"{{"time":{time},"#), 1);
     let other = HEADER.replace("trace/1", "trace/9");
-    for (lines, code, says) in [
+    for (lines, code, message) in [
         (vec![other, line()], 2, "run:1:1: The header has the unknown schema `consensus-trace/9`"),
         (
             vec![HEADER.into(), line(), line().replace("\"b\"", "\"d\"")],
@@ -298,8 +298,8 @@ fn invalid_lines_are_reported() {
     ] {
         let done = judge(&[("run", lines.join("\n"))], &[]);
         assert!(
-            done.code == Some(code) && (done.out + &done.err).contains(says),
-            "{says}: {:?} {}",
+            done.code == Some(code) && (done.out + &done.err).contains(message),
+            "{message}: {:?} {}",
             done.code,
             done.err
         );
@@ -328,7 +328,7 @@ fn names_are_understood_or_reported() {
         ("\"from\"", "\"leaderId\""),
     ];
     assert_eq!(reworded(&spelt).out, known.out);
-    for (old, new, says) in [
+    for (old, new, message) in [
         (
             "current_term",
             "curTerm",
@@ -342,7 +342,7 @@ fn names_are_understood_or_reported() {
         ("\"from\"", "\"sender\"", "The message has no sender. Add a `from` field."),
     ] {
         let done = reworded(&[(old, new)]);
-        assert!((done.out.clone() + &done.err).contains(says), "{says}: {}{}", done.out, done.err);
+        assert!((done.out.clone() + &done.err).contains(message), "{message}: {}{}", done.out, done.err);
         assert!(!done.out.contains("Right"), "{}", done.out);
     }
 }

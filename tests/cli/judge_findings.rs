@@ -189,7 +189,7 @@ fn harmless_then_harmful() -> [Trace; 3] {
 #[test]
 fn the_worst_finding_comes_first() {
     let [_, forgets, votes_twice] = harmless_then_harmful();
-    for (trace, severity, says) in
+    for (trace, severity, expected_text) in
         [(forgets, "unsafe", "shows no violation"), (votes_twice, "violates", "violates a guarantee")]
     {
         let (_, json) = verdict(&trace, &[]);
@@ -204,7 +204,7 @@ fn the_worst_finding_comes_first() {
         let report = judge::judge(&[("run", trace.numbered(|index| index).text().join("\n"))], &[]).out;
         crate::common::program::assert_in_order(
             &report,
-            &["run:11: ", says, "run:10: ", "only departs from the paper"],
+            &["run:11: ", expected_text, "run:10: ", "only departs from the paper"],
         );
     }
 }

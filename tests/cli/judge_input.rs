@@ -116,12 +116,15 @@ fn a_missing_term_is_reported_and_not_read_as_zero() {
         json!({"type": "append_entries_response", "from": "b", "to": "a", "success": true, "match_index": 1});
     let sends = json!({"node": "b", "sent": [reply]}).to_string();
     let entry = json!({"states": {"b": {"log": [{"index": 1, "command": "x"}]}}}).to_string();
-    for (last, says) in [
+    for (last, expected_text) in [
         (json!({"message": reply}).to_string(), "run:3: The message cannot be checked without its term"),
         (entry, "run:3: A log entry has no term"),
     ] {
         let (verdict, report) = verdict_of(&[HEADER, &sends, &last]);
-        assert!(verdict == "unread" && report.starts_with("No verdict") && report.contains(says), "{report}");
+        assert!(
+            verdict == "unread" && report.starts_with("No verdict") && report.contains(expected_text),
+            "{report}"
+        );
     }
 }
 

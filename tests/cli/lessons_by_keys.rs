@@ -56,7 +56,7 @@ fn play(language: &str, [go_on, compare, choose, answer, deliver, end]: [&str; 6
             }
         } else {
             // While an animation plays.
-            assert!(start.elapsed() < 120 * SECOND, "the film never ends:\n{}", terminal.text());
+            assert!(start.elapsed() < 120 * SECOND, "the animation never ends:\n{}", terminal.text());
             std::thread::sleep(Duration::from_millis(50));
             keys -= 1;
         }

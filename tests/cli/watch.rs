@@ -59,7 +59,7 @@ fn errors_appear_below_the_last_valid_lesson() {
 #[test]
 fn only_a_file_can_be_watched() {
     let state = folder();
-    for (arguments, says) in [
+    for (arguments, expected_text) in [
         (&["learn", "--watch", "raft-election"][..], "is a built-in lesson"),
         (&["learn", "--watch"], "LESSON"),
         (&["learn", "--watch", "none.toml"], "Cannot read none.toml"),
@@ -67,6 +67,10 @@ fn only_a_file_can_be_watched() {
     ] {
         let done = program::run(&state.path().join("state"), state.path(), "en", arguments, "");
         assert_eq!(done.code, Some(2), "{arguments:?}");
-        assert!(done.err.contains(says) && done.err.lines().count() <= 2, "{arguments:?}: {}", done.err);
+        assert!(
+            done.err.contains(expected_text) && done.err.lines().count() <= 2,
+            "{arguments:?}: {}",
+            done.err
+        );
     }
 }

@@ -19,7 +19,7 @@ use synod::tui::state::pane::Pane;
 use synod::tui::theme::ThemeName;
 
 /// The possible differences between a recorded run and the rules.
-const RECORDED_SAYS: &str = "term vote role log deletes commit beyond match next yes no takes declines asks sends timer \
+const RECORDED_TEXTS: &str = "term vote role log deletes commit beyond match next yes no takes declines asks sends timer \
     applies compacts match-rises match-falls forgets-term forgets-vote forgets-log votes-blindly keeps-vote counts-old-term \
     commits-unchecked votes-late takes-late commit-falls sends-as-leader sender-not-leader sender-other-leader \
     sender-other-entry sender-not-candidate sender-old-term sends-to-itself reply-term leader-commit-falls counts-votes \
@@ -140,7 +140,7 @@ fn own_keys() -> Vec<String> {
     let contradictions = ["unasked", "wrong", "values", "stale", "twice"];
     let said = contradictions
         .iter()
-        .flat_map(|name| ["since", "broken"].map(|says| format!("clients.{says}-{name}")))
+        .flat_map(|name| ["since", "broken"].map(|name_part| format!("clients.{name_part}-{name}")))
         .chain(
             ["clients.broken-stale-read", "clients.since-unsure", "clients.since-nothing"].map(String::from),
         );
@@ -172,21 +172,21 @@ fn skeleton_keys() -> impl Iterator<Item = &'static str> {
 /// Keys used in diagrams: message labels and explanations.
 fn picture_keys() -> Vec<String> {
     // In the cluster diagram, some labels have a longer form.
-    let stage = ["vote", "term", "key-log", "key-commit", "key-accepted", "key-decided"];
+    let labels = ["vote", "term", "key-log", "key-commit", "key-accepted", "key-decided"];
     let clients = ["client-waits", "client-refused", "client-told", "client-unknown"];
-    let stage = stage
+    let labels = labels
         .into_iter()
         .chain(["asks-in-doubt", "asks-prepare", "leads-primary", "leads-coordinator", "leads-propose"])
         .chain(["old-count", "new-count"])
         .chain(clients);
-    let mut keys: Vec<String> = stage.map(|word| format!("stage.{word}")).collect();
+    let mut keys: Vec<String> = labels.map(|word| format!("diagram.{word}")).collect();
     for profile in PROTOCOLS.iter().map(|entry| entry.profile) {
         let shown = profile.fields.iter().filter(|field| field.spot != PictureSlot::None);
         keys.extend(shown.map(|field| format!("field.{}", field.word)));
         for kind in profile.kinds {
             let key = |end: &str| format!("message.{}.{}{end}", profile.name, kind.line);
             let ends: &[&str] = if kind.tells.is_empty() { &[""] } else { &["-yes", "-no"] };
-            let own = ["-no-later", "-says", "-yes-says", "-no-says", "-yes-known"]
+            let own = ["-no-later", "-detail", "-yes-detail", "-no-detail", "-yes-known"]
                 .map(key)
                 .into_iter()
                 .filter(|key| Language::En.catalog().has(key));
@@ -251,9 +251,9 @@ fn made_keys() -> Vec<String> {
         for rule in profile.rules {
             keys.push(format!("rule.{}.{}", profile.name, rule.name));
             keys.push(format!("about.{}.{}", profile.name, rule.name));
-            for breakage in rule.breakages {
-                let parts = ["title", "about", "says"].iter().chain(breakage.also);
-                keys.extend(parts.map(|part| format!("breakage.{}.{part}", breakage.name)));
+            for bug in rule.breakages {
+                let parts = ["title", "about", "explanation"].iter().chain(bug.also);
+                keys.extend(parts.map(|part| format!("bug.{}.{part}", bug.name)));
             }
         }
         // The grader quotes the rule card.
@@ -268,7 +268,9 @@ fn made_keys() -> Vec<String> {
             keys.extend(fields.iter().map(|field| format!("fact.{of}.{}", field.name)));
         }
     }
-    keys.extend(RECORDED_SAYS.split_whitespace().map(|says| format!("breakage.{}.{says}", RECORDED.name)));
+    keys.extend(
+        RECORDED_TEXTS.split_whitespace().map(|name_part| format!("bug.{}.{name_part}", RECORDED.name)),
+    );
     keys.extend(["home.paxos-topics", "home.raft-topics"].map(String::from));
     keys.extend(pseudocode_keys());
     // Some explanations have a shorter form for sequence diagrams.
@@ -281,7 +283,7 @@ fn made_keys() -> Vec<String> {
     keys.extend(picture_keys());
     for guarantee in synod::catalog::PROTOCOLS.iter().flat_map(|entry| entry.profile.guarantees) {
         keys.extend(
-            ["name", "says", guarantee.broken, "asked"]
+            ["name", "statement", guarantee.broken, "asked"]
                 .map(|part| format!("guarantee.{}.{part}", guarantee.id)),
         );
     }
@@ -392,7 +394,7 @@ fn every_sentence_is_used() {
     let all = languages()[0].all().map(|(key, _)| key);
     // Help keys use the names of commands and arguments, which another test checks. Practice and the grader have their
     // own tables.
-    let others = ["word.", "command.", "argument.", "type.", "practice.", "trial."];
+    let others = ["word.", "command.", "argument.", "type.", "practice.", "try."];
     let is_other = |key: &String| others.iter().any(|table| key.starts_with(table));
     // The longer forms of a message label are used wherever the label is.
     let all = all.map(|key| {

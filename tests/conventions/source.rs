@@ -248,7 +248,7 @@ fn signatures(code: &str) -> impl Iterator<Item = &str> {
 }
 
 /// What drawing may change. None of them outlives the frame.
-const DRAWN_ON: [&str; 3] = ["Painter", "StagePainter", "TextRows"];
+const DRAWN_ON: [&str; 3] = ["Painter", "DiagramPainter", "TextRows"];
 
 #[test]
 fn drawing_changes_nothing_but_the_frame() {

@@ -4,7 +4,7 @@
   const root = document.documentElement, articles = [...document.querySelectorAll('article')];
   const calm = matchMedia('(prefers-reduced-motion: reduce)');
   // The states visited during the reader's turn, ending with the current one.
-  let article = articles[0], here = 0, film = 0, addressTimer = 0, way = [0];
+  let article = articles[0], here = 0, frameTimer = 0, addressTimer = 0, way = [0];
 
   const all = (what, where = article) => [...where.querySelectorAll(what)];
   const step = () => all('.step')[here];
@@ -15,31 +15,31 @@
   /** Draws a diagram from its row numbers. */
   function draw(rows) {
     const use = (row, place) => row > 0 ? `<use href="#r${row}" y="${place * 20}"/>` : '';
-    one('.stage').innerHTML = rows.map(use).join('');
+    one('.diagram').innerHTML = rows.map(use).join('');
   }
 
   /** Plays this step's animation, starting at the given frame. */
   function play(place = 0, rows = []) {
-    const frames = one('figure')?.dataset.film?.split(';') ?? [];
+    const frames = one('figure')?.dataset.frames?.split(';') ?? [];
     if (!frames[place]) return stop();
     const [time, changed] = frames[place].split(':');
     changed.split(' ').forEach((row, at) => { if (row) rows[at] = row; });
     draw(rows);
     const next = frames[place + 1];
-    film = next ? setTimeout(() => play(place + 1, rows), next.split(':')[0] - time) : 0;
+    frameTimer = next ? setTimeout(() => play(place + 1, rows), next.split(':')[0] - time) : 0;
   }
 
   /** Stops the animation and shows its last frame. */
   function stop() {
-    clearTimeout(film);
-    if (film) {
+    clearTimeout(frameTimer);
+    if (frameTimer) {
       const rows = [];
-      for (const frame of one('figure').dataset.film.split(';')) {
+      for (const frame of one('figure').dataset.frames.split(';')) {
         frame.split(':')[1].split(' ').forEach((row, at) => { if (row) rows[at] = row; });
       }
       draw(rows);
     }
-    film = 0;
+    frameTimer = 0;
   }
 
   function say(text) {
@@ -134,14 +134,14 @@
 
   /** Turns the page; after the last page, opens the next lesson of the course. */
   function by(steps) {
-    if (film) return stop();
+    if (frameTimer) return stop();
     const to = here + steps, other = articles[articles.indexOf(article) + steps];
     if (all('.step')[to]) go(article, to, steps > 0);
     else if (other?.lang === article.lang) go(other, steps > 0 ? 0 : Infinity, steps > 0);
   }
 
   function next() {
-    if (!film && one('.options') && section().dataset.answered === undefined) say(article.querySelector('[role=status]').dataset.choose);
+    if (!frameTimer && one('.options') && section().dataset.answered === undefined) say(article.querySelector('[role=status]').dataset.choose);
     else by(1);
   }
 

@@ -32,7 +32,7 @@ struct Row {
     guarantee: Option<&'static str>,
     place: Option<String>,
     steps: u64,
-    says: String,
+    explanation: String,
 }
 
 pub fn table(folder: &Path, json: bool, options: &JudgeOptions, catalog: &MessageCatalog) -> CommandResult {
@@ -72,7 +72,7 @@ pub fn table(folder: &Path, json: bool, options: &JudgeOptions, catalog: &Messag
             std::iter::once(String::new()).chain(legend).for_each(|line| out.line(line));
         }
         if is_unreadable {
-            let values = [("test", rows[0].test.clone().into()), ("why", rows[0].says.clone().into())];
+            let values = [("test", rows[0].test.clone().into()), ("why", rows[0].explanation.clone().into())];
             out.line(catalog.fill("judge.none-read", &values));
         }
         out.end()?;
@@ -110,7 +110,7 @@ fn row(
     options: &JudgeOptions,
     catalog: &MessageCatalog,
 ) -> Row {
-    let known = |outcome, says| Row {
+    let known = |outcome, explanation| Row {
         student: name(student),
         test: test.file_stem().unwrap_or_default().to_string_lossy().into_owned(),
         outcome,
@@ -119,7 +119,7 @@ fn row(
         guarantee: None,
         place: None,
         steps: 0,
-        says,
+        explanation,
     };
     let runs = match verdict::judge(files, options) {
         Ok(runs) => runs,
@@ -129,7 +129,7 @@ fn row(
         }
     };
     let run = &runs[verdict::worst_of(&runs)];
-    let says = run.lines(catalog).into_iter().next().unwrap_or_default();
+    let explanation = run.lines(catalog).into_iter().next().unwrap_or_default();
     // Messages must not depend on the location of the folder.
     let short = |text: String| text.replace(&folder.join("").display().to_string(), "");
     Row {
@@ -138,7 +138,7 @@ fn row(
         guarantee: run.guarantee(),
         place: run.place().map(short),
         steps: runs.iter().map(|run: &Judgement| run.recording.lines()).sum(),
-        ..known(run.outcome(), short(says))
+        ..known(run.outcome(), short(explanation))
     }
 }
 
@@ -146,7 +146,7 @@ impl Row {
     fn json(&self) -> Value {
         json!({
             "student": self.student, "test": self.test, "verdict": self.outcome.name(), "rule": self.rule,
-            "place": self.place, "steps": self.steps, "says": self.says,
+            "place": self.place, "steps": self.steps, "says": self.explanation,
             "severity": self.severity.map(Severity::name), "guarantee": self.guarantee,
         })
     }
@@ -163,9 +163,9 @@ impl Row {
         {
             return format!("{word}: {guarantee} ({rule})");
         }
-        let says_why =
+        let names_rule =
             [VerdictKind::Wrong, VerdictKind::Stuck, VerdictKind::Incomplete].contains(&self.outcome);
-        self.rule.filter(|_| says_why).map_or(word.clone(), |rule| format!("{word}: {rule}"))
+        self.rule.filter(|_| names_rule).map_or(word.clone(), |rule| format!("{word}: {rule}"))
     }
 }
 

@@ -13,7 +13,7 @@ use crate::lesson::format::{Task, TaskKind};
 use crate::lesson::{Page, Runner, markup::Block, sheet::Tone};
 use crate::model::{Event, Facts};
 use crate::sim::Simulation;
-use crate::tui::view::stage::Scene;
+use crate::tui::view::cluster_diagram::Scene;
 use minijinja::{Value, context};
 use serde_json::json;
 use std::collections::{BTreeMap, VecDeque};
@@ -43,12 +43,12 @@ pub fn steps(
     let mut task = None;
     loop {
         runner.prove(true);
-        let stand = runner.position();
-        let place = [("task", (stand.task + 1).into()), ("tasks", stand.tasks.into())];
-        if task.replace(stand.task) != Some(stand.task) {
+        let position = runner.position();
+        let place = [("task", (position.task + 1).into()), ("tasks", position.tasks.into())];
+        if task.replace(position.task) != Some(position.task) {
             sheet.part(&|catalog| catalog.fill("story.place", &place));
         }
-        let is_shown = match stand.page {
+        let is_shown = match position.page {
             Page::Text | Page::Turn | Page::Exam => true,
             Page::End if lesson.exam().is_some() => false,
             _ => runner.task().kind == TaskKind::Read,
@@ -56,17 +56,17 @@ pub fn steps(
         let command = format!("synod learn {name} --task {}", runner.task().id.get_ref());
         match is_handout && !is_shown {
             false => write(&mut sheet, &mut runner, renderer, &command),
-            true if stand.page == Page::End && lesson.exam().is_none() => {}
+            true if position.page == Page::End && lesson.exam().is_none() => {}
             true => sheet.answer(&mut |catalog| {
                 runner.language = catalog.language;
-                let title = match stand.page {
+                let title = match position.page {
                     Page::End => catalog.get("exam.title").into(),
                     _ => catalog.fill("story.place", &place),
                 };
                 (title, text(&runner, "", false, false))
             }),
         }
-        let goes = match stand.page {
+        let goes = match position.page {
             Page::End => false,
             Page::Turn => runner.show_solution(),
             // Every answer is printed, and all continue in the same way.
@@ -80,16 +80,16 @@ pub fn steps(
 
 /// Adds the current page of the lesson.
 fn write(sheet: &mut Sheet, runner: &mut Runner, renderer: &mut DiagramRenderer, command: &str) {
-    let (lesson, stand, facts) = (runner.lesson().clone(), runner.position(), runner.facts());
+    let (lesson, position, facts) = (runner.lesson().clone(), runner.position(), runner.facts());
     let (views, parts) = (runner.views(), runner.parts());
     let has_twin = views.len() > 1;
     let animation =
         runner.animation().filter(|(it, _)| facts.chart.is_none() && !has_twin && !it.rounds.is_empty());
     let path = runner.playthrough().run.history().path(runner.checkpoint().moment);
-    let own = runner.turn().filter(|_| stand.page == Page::Turn && !has_twin);
+    let own = runner.turn().filter(|_| position.page == Page::Turn && !has_twin);
     let own = own.and_then(|turn| reach(turn.run.present().fork(), runner.task()));
     let (diagrams, overviews) = (runner.diagrams(), runner.task_overviews());
-    let quote = lesson.quote(stand.task);
+    let quote = lesson.quote(position.task);
     sheet.step(&path, &mut |catalog| {
         runner.language = catalog.language;
         let quoted = quote.into_iter().flat_map(|quote| quote.excerpt.lines(catalog.language));
@@ -102,13 +102,14 @@ fn write(sheet: &mut Sheet, runner: &mut Runner, renderer: &mut DiagramRenderer,
             (Some(own), _) => draw_turn(renderer, own, &parts, room, catalog),
             (None, Some(animation)) => renderer.animation(&boards[0], animation, true, catalog),
             (None, None) => {
-                let names = lesson.twin_at(stand.task).and_then(|beside| beside.sides.get(catalog.language));
+                let names =
+                    lesson.twin_at(position.task).and_then(|beside| beside.sides.get(catalog.language));
                 let mut names = names.into_iter().flatten().map(|name| name.written.get_ref().clone());
                 let sides = boards.iter().zip(&views).map(|(board, view)| {
                     let name = has_twin.then(|| names.next().unwrap_or_default());
                     (name, renderer.still(board, (&view.diagram, &view.overview), catalog))
                 });
-                PictureMarkup { sides: sides.collect(), film: String::new() }
+                PictureMarkup { sides: sides.collect(), frames: String::new() }
             }
         };
         let is_back = animation.as_ref().is_some_and(|(animation, _)| animation.begins == Begins::Earlier);
@@ -232,5 +233,5 @@ fn draw_turn(
     let all = json!(all.collect::<Vec<_>>()).to_string().replace('<', "\\u003c");
     let data = format!("<script type=\"application/json\">{all}</script>\n");
     let picture = renderer.still(&board, (&diagrams[0], &overviews[0]), catalog) + &data;
-    PictureMarkup { sides: vec![(None, picture)], film: String::new() }
+    PictureMarkup { sides: vec![(None, picture)], frames: String::new() }
 }

@@ -1,4 +1,4 @@
-//! The diagrams of a page: the terminal's stage in two themes, for the screen and for paper.
+//! The diagrams of a page: the terminal's cluster diagram in two themes, for the screen and for paper.
 
 use crate::diagram::areas::Area;
 use crate::diagram::board::layout::{BoardLayout, BoardSizes};
@@ -11,14 +11,14 @@ use crate::model::text::{escape_markup, join};
 use crate::tui::state::HitMap;
 use crate::tui::svg::{self, CELL, Rows};
 use crate::tui::theme::{Depth, Theme, ThemeName};
+use crate::tui::view::cluster_diagram::{self, Scene};
 use crate::tui::view::paint::{Painter, to_rect};
-use crate::tui::view::stage::{self, Scene};
 use crate::tui::view::{board, tracker};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use serde::Serialize;
 
-/// Sizes of a stage in columns and rows. The smallest one that fits is used, to be readable on phones.
+/// Sizes of a diagram in columns and rows. The smallest one that fits is used, to be readable on phones.
 const SIZES: [(u16, u16); 5] = [(42, 16), (50, 19), (60, 23), (72, 27), (88, 28)];
 /// The minimum width of a board with a table.
 const MIN_TABLE_COLUMNS: u16 = 70;
@@ -44,7 +44,7 @@ pub struct DiagramRenderer {
 pub struct PictureMarkup {
     pub sides: Vec<(Option<String>, String)>,
     /// For each frame, its time and the numbers of the rows that change.
-    pub film: String,
+    pub frames: String,
 }
 
 /// The most columns and rows of a board whose text is at least 16 pixels high on a slide of 1280 by 720 pixels.
@@ -87,15 +87,15 @@ pub(super) fn board(
     if is_filled {
         return layout((max_columns, max_rows));
     }
-    let is_ring = |board: &BoardLayout| board.stage.form == Form::Ring && board.is_complete;
+    let is_ring = |board: &BoardLayout| board.placement.form == Form::Ring && board.is_complete;
     if has_table {
         let columns = (sizes.table_width() + 2).max(MIN_TABLE_COLUMNS);
         let mut boards = (sizes.min_rows()..max_rows).map(|rows| layout((columns, rows)));
         let found = boards.find(|board| is_ring(board) && board.row_height > 1);
         return found.unwrap_or_else(|| layout((columns, max_rows)));
     }
-    let is_whole = |board: &BoardLayout| is_ring(board) && board.stage.clients.len() == clients;
-    let large = SIZES.into_iter().map(layout).find(|board| is_whole(board) && board.stage.scale > 0);
+    let is_whole = |board: &BoardLayout| is_ring(board) && board.placement.clients.len() == clients;
+    let large = SIZES.into_iter().map(layout).find(|board| is_whole(board) && board.placement.scale > 0);
     let ring = || SIZES.into_iter().map(layout).find(is_whole);
     large.or_else(ring).unwrap_or_else(|| layout((max_columns, max_rows)))
 }
@@ -146,8 +146,8 @@ impl DiagramRenderer {
             let rows = self.scene(layout, &Scene::of_diagram(diagram), overview, catalog);
             return image(to_rect(layout.area), &rows, &alt_text(diagram, &overview.rounds, catalog));
         }
-        let area = Rect::new(0, 0, BARS, stage::chart_rows(spreads) as u16);
-        let rows = self.paint(area, catalog, |paint| stage::draw_chart(paint, area, spreads));
+        let area = Rect::new(0, 0, BARS, cluster_diagram::chart_rows(spreads) as u16);
+        let rows = self.paint(area, catalog, |paint| cluster_diagram::draw_chart(paint, area, spreads));
         image(area, &rows, &alt_text(diagram, &[], catalog))
     }
 
@@ -183,7 +183,7 @@ impl DiagramRenderer {
         let diagram = image(to_rect(layout.area), &rows, &alt_text(last, &overview.rounds, catalog));
         PictureMarkup {
             sides: vec![(None, diagram)],
-            film: if plays { frames.join(";") } else { String::new() },
+            frames: if plays { frames.join(";") } else { String::new() },
         }
     }
 
@@ -208,7 +208,7 @@ fn image(area: Rect, numbers: &[usize], label: &str) -> String {
     let (uses, label) = (svg::uses(numbers), escape_markup(label));
     let size = format!("--columns:{};--rows:{}", area.width, area.height);
     format!(
-        "<svg class=\"stage\" viewBox=\"0 0 {wide} {high}\" style=\"{size}\" role=\"img\" \
+        "<svg class=\"diagram\" viewBox=\"0 0 {wide} {high}\" style=\"{size}\" role=\"img\" \
          aria-label=\"{label}\">{uses}</svg>\n"
     )
 }

@@ -34,7 +34,7 @@ fn article(language: Language, all: &[Language]) -> Value {
     });
     let others = all.iter().filter(|other| **other != language);
     let others =
-        others.map(|other| context! { code => other.code(), says => other.catalog().get("page.language") });
+        others.map(|other| context! { code => other.code(), label => other.catalog().get("page.language") });
     context! {
         code => language.code(), title => catalog.get("exam.revise"), about => catalog.get("exam.about-page"),
         made => catalog.get("page.made"), others => others.collect::<Vec<_>>(), subjects => subjects.collect::<Vec<_>>(),

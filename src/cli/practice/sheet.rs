@@ -153,7 +153,7 @@ fn question(question: &Question, harm: Option<&Harm>, catalog: &'static MessageC
         protocol => catalog.get(&format!("protocol.{}", question.rule().protocol)),
         intro => catalog.format(&question.intro()), table => table(&givens, catalog),
         timeline => givens.timeline(TIMELINE_WIDTH),
-        says => question.says().map(|says| catalog.format(&says)),
+        message => question.message_text().map(|message| catalog.format(&message)),
         facts => question.facts().iter().map(|fact| catalog.format(fact)).collect::<Vec<_>>(),
         asks => catalog.format(&question.asks()), answer => answer(question.right()),
         after => case.filter(|_| harm.is_none()).map(|case| case.persistent_state_after(catalog)),
@@ -214,7 +214,7 @@ fn run(example: &ExampleRun, catalog: &'static MessageCatalog) -> Value {
     };
     context! {
         table => table(&start, catalog), steps => steps.iter().enumerate().map(describe).collect::<Vec<_>>(),
-        harm => describe::sentences(example.says.iter().map(|says| catalog.format(says))),
+        harm => describe::sentences(example.says.iter().map(|text| catalog.format(text))),
     }
 }
 

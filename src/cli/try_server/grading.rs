@@ -61,7 +61,7 @@ impl Grader<'_> {
     pub fn run_tests(&mut self) -> Result<Option<TestFailure>, Failure> {
         let (protocol, seed) = (self.suite.protocol, self.seed());
         let values = [("protocol", protocol.into()), ("seed", seed.to_string().into())];
-        let mut results = Results::begin(self.arguments.json, &self.catalog.fill("trial.head", &values));
+        let mut results = Results::begin(self.arguments.json, &self.catalog.fill("try.head", &values));
         let failure = self.test_levels(&mut results)?;
         results.end(json!({"protocol": protocol, "seed": seed, "passed": failure.is_none()}))?;
         Ok(failure)
@@ -99,7 +99,7 @@ impl Grader<'_> {
         if is_unimplemented {
             self.skip_remaining(results);
             results
-                .paragraph(&catalog.fill("trial.all-unwritten", &[("protocol", self.suite.protocol.into())]));
+                .paragraph(&catalog.fill("try.all-unwritten", &[("protocol", self.suite.protocol.into())]));
             return Ok(Some(TestFailure::Nothing));
         }
         self.test_cluster(subject.program(), results)
@@ -108,9 +108,9 @@ impl Grader<'_> {
     /// The name and title of a level.
     fn heading(&self, level: usize) -> (&'static str, String) {
         let Some(level) = self.suite.levels.get(level) else {
-            return (CLUSTER, self.catalog.get("trial.cluster").into());
+            return (CLUSTER, self.catalog.get("try.cluster").into());
         };
-        (level.name, self.spell(self.catalog.get(&format!("trial.{}.{}", self.suite.protocol, level.name))))
+        (level.name, self.spell(self.catalog.get(&format!("try.{}.{}", self.suite.protocol, level.name))))
     }
 
     fn add_level(&self, result: &LevelResult, results: &mut Results) {
@@ -119,14 +119,13 @@ impl Grader<'_> {
             return results.level(
                 (name, &title),
                 Outcome::NotImplemented,
-                self.catalog.get("trial.unwritten"),
+                self.catalog.get("try.unwritten"),
                 &[],
             );
         }
         let outcome = if result.wrong.is_none() { Outcome::Passed } else { Outcome::Failed };
-        let count = self
-            .catalog
-            .fill("trial.count", &[("right", result.right.into()), ("count", result.count.into())]);
+        let count =
+            self.catalog.fill("try.count", &[("right", result.right.into()), ("count", result.count.into())]);
         let fields = [("right", result.right.into()), ("cases", result.count.into())];
         results.level((name, &title), outcome, &count, &fields);
     }
@@ -146,7 +145,7 @@ impl Grader<'_> {
         }
         let printed = external_server::debug_output(&self.arguments.command, request);
         if !printed.trim().is_empty() {
-            results.paragraph(self.catalog.get("trial.errors"));
+            results.paragraph(self.catalog.get("try.errors"));
             let lines: Vec<&str> = printed.lines().collect();
             for line in &lines[lines.len().saturating_sub(MAX_PRINTED_LINES)..] {
                 results.line(line);
@@ -161,7 +160,7 @@ impl Grader<'_> {
         let budget = Budget { seed: self.seed(), steps, nodes: None };
         let report = cluster::test(self.suite.protocol, program, budget, |report| {
             if progress_line.is_visible() {
-                progress_line.update(&self.catalog.fill("trial.searching", &what_if::counts(&report.safety)));
+                progress_line.update(&self.catalog.fill("try.searching", &what_if::counts(&report.safety)));
             }
             !external_server::is_cancelled()
         });
@@ -204,7 +203,7 @@ impl Grader<'_> {
         for text in self.verdicts(&report) {
             results.paragraph(&text);
         }
-        results.paragraph(catalog.get(&format!("trial.{}.unchecked", self.suite.protocol)));
+        results.paragraph(catalog.get(&format!("try.{}.unchecked", self.suite.protocol)));
         Ok(None)
     }
 
@@ -212,16 +211,16 @@ impl Grader<'_> {
     fn verdicts(&self, report: &Report) -> [String; 2] {
         [
             self.catalog
-                .fill("trial.safety", &[("verdict", what_if::safety(&report.safety, self.catalog).into())]),
+                .fill("try.safety", &[("verdict", what_if::safety(&report.safety, self.catalog).into())]),
             self.catalog.fill(
-                "trial.progress",
+                "try.progress",
                 &[("verdict", what_if::progress(&report.progress, self.catalog).into())],
             ),
         ]
     }
 
     fn verdict(&self, finding: &Finding) -> String {
-        let key = if finding.failure.guarantee().is_some() { "trial.safety" } else { "trial.progress" };
+        let key = if finding.failure.guarantee().is_some() { "try.safety" } else { "try.progress" };
         self.catalog.fill(key, &[("verdict", what_if::failure(finding, self.catalog).into())])
     }
 
@@ -233,10 +232,10 @@ impl Grader<'_> {
             results.line(line);
         }
         if let Some((request, step)) = cluster::first_wrong_step(finding)? {
-            results.paragraph(&self.catalog.fill("trial.wrong-step", &[("step", step.number.into())]));
+            results.paragraph(&self.catalog.fill("try.wrong-step", &[("step", step.number.into())]));
             return self.explain_step(&request, &step, results);
         }
-        results.paragraph(self.catalog.get("trial.final-state"));
+        results.paragraph(self.catalog.get("try.final-state"));
         for line in explain::nodes(&Session::of_finding(finding)?.facts(), self.catalog) {
             results.line(&line);
         }
@@ -259,11 +258,11 @@ impl Grader<'_> {
             return Ok(None);
         }
         if let Some(finding) = cluster::failure(&report) {
-            let text = self.catalog.fill("trial.consequence", &[("verdict", self.verdict(finding).into())]);
+            let text = self.catalog.fill("try.consequence", &[("verdict", self.verdict(finding).into())]);
             return Ok(Some((Session::of_finding(finding)?, text)));
         }
         let session = self.cases[level][failed.index].replay(self.suite.protocol, failed, start())?;
-        let key = if report.error.is_some() { "trial.no-cluster" } else { "trial.no-harm" };
+        let key = if report.error.is_some() { "try.no-cluster" } else { "try.no-harm" };
         Ok(Some((session, self.catalog.fill(key, &what_if::counts(&report.safety)))))
     }
 }

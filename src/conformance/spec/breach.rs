@@ -47,7 +47,7 @@ pub(crate) struct Breach(Box<Details>);
 
 struct Details {
     requirement: &'static Requirement,
-    /// The name of its text under `breakage.recorded`, or a full key.
+    /// The name of its text under `bug.recorded`, or a full key.
     says: &'static str,
     values: Vec<(&'static str, Datum)>,
     /// The field of the state that is wrong, if one is.

@@ -59,7 +59,7 @@ fn appends_command(step: &Step<'_>) -> Verdict {
     let log = &step.after.log;
     let new = log.slice(step.before.last_index(), log.last_index()).to_vec();
     let count = new.iter().filter(|(_, entry)| entry.command.as_deref() == Some(command)).count();
-    require(count == 1, || undone(&REQUEST, "trial.step.command-count").with("count", count))
+    require(count == 1, || undone(&REQUEST, "try.step.command-count").with("count", count))
 }
 
 /// A leader has a nextIndex for each follower, and moves both indexes up to what the follower has acknowledged.
@@ -73,13 +73,13 @@ fn tracks_followers(step: &Step<'_>) -> Verdict {
         let (actual, acknowledged) = (matched.get(peer), step.acknowledged(peer));
         let has_risen = was_leader && actual > step.before.match_index.get(peer);
         require(actual == acknowledged || !has_risen && step.permits(Deviation::IgnoresReply), || {
-            breach(&MATCH, "trial.step.match-stays").comparing(actual, acknowledged)
+            breach(&MATCH, "try.step.match-stays").comparing(actual, acknowledged)
         })?;
-        require(next.has(peer), || breach(&NEW_LEADER, "trial.step.next-missing").with("right", end))?;
+        require(next.has(peer), || breach(&NEW_LEADER, "try.step.next-missing").with("right", end))?;
         let (index, requirement) = (next.get(peer), if was_leader { &NEXT } else { &NEW_LEADER });
         require((1..=end).contains(&index), || breach(requirement, "next").comparing(index, end))?;
         require(!has_risen || index > actual, || {
-            breach(&NEXT, "trial.step.next-stays").comparing(index, actual)
+            breach(&NEXT, "try.step.next-stays").comparing(index, actual)
         })
     })
 }
@@ -95,7 +95,7 @@ fn backs_up(step: &Step<'_>) -> Verdict {
     });
     let must = !reply.success && old > step.acknowledged(peer) + 1 && !step.permits(Deviation::IgnoresReply);
     require(!must || next.get(peer) < old || retries_earlier, || {
-        undone(&NEXT, "trial.step.no-back-up").with("peer", peer)
+        undone(&NEXT, "try.step.no-back-up").with("peer", peer)
     })
 }
 
@@ -133,16 +133,16 @@ fn replies(step: &Step<'_>) -> Verdict {
     }
     step.sent.iter().try_for_each(|(to, sent)| match (sent, step.append()) {
         (Message::VoteReply(..), _) if step.request_for(*to, sent).is_none() => {
-            Err(addressed(undone(&GRANT, "trial.step.message-unexpected"), *to, sent.kind()))
+            Err(addressed(undone(&GRANT, "try.step.message-unexpected"), *to, sent.kind()))
         }
         (Message::AppendReply(_), _) if step.request_for(*to, sent).is_none() => {
-            Err(addressed(undone(&ACKNOWLEDGE, "trial.step.message-unexpected"), *to, sent.kind()))
+            Err(addressed(undone(&ACKNOWLEDGE, "try.step.message-unexpected"), *to, sent.kind()))
         }
         (Message::AppendReply(reply), Some(append)) if reply.success => {
             let (last, skips) = (append.entries.last_index(), step.permits(Deviation::SkipsCommitted));
             let min = if skips { last.min(step.before.commit_index) } else { last };
             require(reply.match_index >= min, || {
-                undone(&ACKNOWLEDGE, "trial.step.reply-match").comparing(reply.match_index, last)
+                undone(&ACKNOWLEDGE, "try.step.reply-match").comparing(reply.match_index, last)
             })
         }
         _ => Ok(()),
@@ -151,7 +151,7 @@ fn replies(step: &Step<'_>) -> Verdict {
 
 fn sends(step: &Step<'_>, requirement: &'static Requirement, to: NodeId, kind: &MessageKind) -> Verdict {
     let is_sent = step.sent.iter().any(|(other, message)| *other == to && message.kind() == kind);
-    require(is_sent, || addressed(undone(requirement, "trial.step.message-missing"), to, kind))
+    require(is_sent, || addressed(undone(requirement, "try.step.message-missing"), to, kind))
 }
 
 fn addressed(breach: Breach, to: NodeId, kind: &MessageKind) -> Breach {

@@ -57,7 +57,7 @@ pub(crate) struct BoardLayout {
     pub area: Area,
     pub tracker: Area,
     /// The nodes as cards. With a table, this is the map, which has no seats if there is no room for it.
-    pub stage: Placement,
+    pub placement: Placement,
     /// The line about partitions and messages that stands in for the map.
     pub network: Area,
     pub legend: Area,
@@ -172,14 +172,14 @@ impl<'a> BoardSizes<'a> {
         let alone = below(0);
         let wanted = if self.has_table { 0 } else { self.tracker_rows };
         let choices = [(wanted, 1), (wanted, 0), (1, 0)].into_iter().filter(|_| wanted > 0);
-        let found = choices.map(|(rows, gap)| (rows, below(rows + gap))).find(|(_, stage)| {
-            stage.form == alone.form
-                && stage.form != Form::Chips
-                && stage.clients.len() == alone.clients.len()
+        let found = choices.map(|(rows, gap)| (rows, below(rows + gap))).find(|(_, placement)| {
+            placement.form == alone.form
+                && placement.form != Form::Chips
+                && placement.clients.len() == alone.clients.len()
         });
-        let (rows, stage) = found.unwrap_or((0, alone));
+        let (rows, placement) = found.unwrap_or((0, alone));
         let tracker = Area { rows, ..centered(area, TRACKER_COLUMNS) };
-        BoardLayout { tracker, stage, is_complete: rows == wanted, ..layout }
+        BoardLayout { tracker, placement, is_complete: rows == wanted, ..layout }
     }
 
     fn with_table(&self, mut layout: BoardLayout) -> BoardLayout {
@@ -246,7 +246,7 @@ impl<'a> BoardSizes<'a> {
         let form = if seats.is_empty() { Form::Rows } else { Form::Ring };
         let mut seats: Vec<(NodeId, Area)> = self.nodes.iter().copied().zip(seats).collect();
         seats.sort_by_key(|(node, _)| node.index());
-        layout.stage = Placement { area: map, form, seats, ..Placement::default() };
+        layout.placement = Placement { area: map, form, seats, ..Placement::default() };
         let room = layout.table.columns.saturating_sub(self.state_width);
         layout.grid_width = self.grid_width.min(room.max(layout.table.columns * 11 / 20));
         if layout.row_height > 1 && self.grid_width + self.grid_columns <= room {

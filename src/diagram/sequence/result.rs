@@ -92,7 +92,7 @@ fn clause(reason: &Reason, protocol: &str, is_short: bool, catalog: &MessageCata
         Some(key) => catalog.fill(&key, &whole.values),
         None => catalog.first_sentence(&whole),
     };
-    match reason.broken.filter(|bug| whole.key.starts_with(&format!("breakage.{}.", bug.name))) {
+    match reason.broken.filter(|bug| whole.key.starts_with(&format!("bug.{}.", bug.name))) {
         Some(bug) if *bug != crate::model::rule::RECORDED => {
             catalog.fill("sequence.bug", &[("text", text.into())])
         }

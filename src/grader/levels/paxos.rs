@@ -36,5 +36,5 @@ fn asks_every_acceptor_in_time(sim: &mut dyn Simulation, step: &Step, _: &Step) 
         asked = asked.iter().chain(receivers(&retry).iter()).collect();
     }
     let peer = config.all().find(|other| !asked.contains(*other))?;
-    Some(violation(node, &rules::RETRY, "trial.step.never-asks", &[("peer", peer.into())]))
+    Some(violation(node, &rules::RETRY, "try.step.never-asks", &[("peer", peer.into())]))
 }

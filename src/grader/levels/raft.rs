@@ -63,13 +63,13 @@ fn catches_up_by_next_timeout(sim: &mut dyn Simulation, step: &Step, expected: &
     };
     let breach = match (after.role, expected.role) {
         (Role::Candidate, Role::Leader) if fire(&ELECTION)?.role != Role::Leader => {
-            Breach::new(&MAJORITY, "trial.step.never-leads").with("votes", after.votes_granted)
+            Breach::new(&MAJORITY, "try.step.never-leads").with("votes", after.votes_granted)
         }
         (Role::Leader, _)
             if after.commit_index < expected.commit_index.min(before.commit_index + 1)
                 && fire(&HEARTBEAT)?.commit_index == after.commit_index =>
         {
-            Breach::new(&COMMIT, "trial.step.never-commits")
+            Breach::new(&COMMIT, "try.step.never-commits")
                 .comparing(after.commit_index, expected.commit_index)
         }
         _ => return None,

@@ -1,4 +1,4 @@
-//! The layout of a task. All its pages share one stage, so nothing jumps, and there is room for the longest text.
+//! The layout of a task. All its pages share one diagram, so nothing jumps, and there is room for the longest text.
 
 use super::{Page, Runner};
 use crate::diagram::areas::Area;
@@ -15,7 +15,7 @@ use std::sync::Arc;
 
 mod arrange;
 
-const SIDE_BY_SIDE_COLUMNS: u16 = 100; // minimum width for text beside the stage
+const SIDE_BY_SIDE_COLUMNS: u16 = 100; // minimum width for text beside the diagram
 /// The maximum width of text in columns. Longer lines are hard to read.
 pub const LONGEST: u16 = 72;
 /// The minimum screen height that gets an empty row above the footer.
@@ -24,9 +24,9 @@ pub const ROOMY: u16 = 16;
 /// Where the diagram and the text of a task go on the screen.
 #[derive(Clone, Debug)]
 pub struct PageLayout {
-    /// The stage, or two of them for a comparison.
+    /// The diagram, or two of them for a comparison.
     pub stages: Vec<Placement>,
-    /// The whole area of the stages.
+    /// The whole area of the diagrams.
     pub area: Area,
     /// The area of the tutorial excerpt. It has no rows if there is no room.
     pub code: Area,
@@ -50,7 +50,7 @@ pub(crate) struct TaskLayout {
 
 impl TaskLayout {
     fn has_form(&self, form: Form) -> bool {
-        self.boards.iter().all(|board| board.stage.form == form)
+        self.boards.iter().all(|board| board.placement.form == form)
     }
 }
 
@@ -123,8 +123,10 @@ impl Runner {
         let (chosen, truth) = (self.progress().chosen, self.played().correct_option(self.task()));
         let one = |(index, option): (usize, &Choice)| {
             let (tone, key) = match (chosen == Some(index), truth == Some(index)) {
-                (true, right) => (Tone::Answer(right), if right { "stage.mine-right" } else { "stage.mine" }),
-                (false, true) => (Tone::Right, "stage.right"),
+                (true, right) => {
+                    (Tone::Answer(right), if right { "diagram.mine-right" } else { "diagram.mine" })
+                }
+                (false, true) => (Tone::Right, "diagram.right"),
                 _ => (Tone::Past, ""),
             };
             let mut blocks = self.fill(&option.text, self.begin());
@@ -153,7 +155,7 @@ impl Runner {
             items.push(next.keyed("space", Click::Next));
         }
         items.push(
-            SheetItem::plain(Tone::Open(false), catalog.get("stage.enough")).keyed("esc", Click::Leave),
+            SheetItem::plain(Tone::Open(false), catalog.get("diagram.enough")).keyed("esc", Click::Leave),
         );
         items
     }
@@ -299,7 +301,7 @@ impl Runner {
         let boards = self.board_sizes(&diagrams);
         let room = LayoutInput { columns, rows, pages: vec![], captions: vec![], boards, min_rows: 1, code };
         let (code, boards) = room.boards(area, self);
-        let stages = boards.iter().map(|board| board.stage.clone()).collect();
+        let stages = boards.iter().map(|board| board.placement.clone()).collect();
         let page =
             PageLayout { stages, area, code, words: none, film: none, air: Compactness::Free, surplus: 0 };
         TaskLayout { page, boards }

@@ -168,5 +168,5 @@ const SERVED: Objective = Objective {
         let is_told = run.clients().newest().next().is_some_and(|(_, request)| request.reply().is_some());
         is_told && applied.windows(2).all(|pair| pair[0] == pair[1])
     },
-    says: "practice.slower.applied",
+    text_key: "practice.slower.applied",
 };

@@ -201,7 +201,7 @@ const CHOSEN: Objective = Objective {
         let knows = |node| run.node(node).field("decided").is_some_and(|value| value != Datum::Nothing);
         run.config().all().any(knows)
     },
-    says: "practice.slower.chosen",
+    text_key: "practice.slower.chosen",
 };
 
 /// Whether the node has promised a higher ballot than that of the message.

@@ -375,7 +375,7 @@ const LEADER: Objective = Objective {
         let term = message.map_or(0, |message| message.epoch());
         run.config().all().map(|node| run.node(node)).any(|node| leads(&node) && node.epoch >= term)
     },
-    says: "practice.slower.leader",
+    text_key: "practice.slower.leader",
 };
 
 /// The node follows the leader of the newest term.
@@ -388,7 +388,7 @@ const FOLLOWS: Objective = Objective {
         let mut current = nodes.iter().filter(|node| Some(node.epoch) == newest);
         current.clone().any(follows) && current.any(leads)
     },
-    says: "practice.slower.follows",
+    text_key: "practice.slower.follows",
 };
 
 /// The node has all entries of its leader.
@@ -397,7 +397,7 @@ const REPLICATED: Objective = Objective {
         let other = message.map_or(me, |message| message.from());
         run.node(me).log() == run.node(other).log()
     },
-    says: "practice.slower.copied",
+    text_key: "practice.slower.copied",
 };
 
 /// The node has committed as much as the message allows.
@@ -407,5 +407,5 @@ const COMMITTED: Objective = Objective {
         number(run.node(me).field("commit_index"))
             >= message_number("match_index").max(message_number("leader_commit"))
     },
-    says: "practice.slower.committed",
+    text_key: "practice.slower.committed",
 };

@@ -123,7 +123,7 @@ pub(super) static MEMBERS: Setting = Setting {
 /// The client of the last request has its answer.
 const ACKNOWLEDGED: Objective = Objective {
     reached: |run, _, _| run.clients().newest().next().is_some_and(|(_, request)| request.reply().is_some()),
-    says: "practice.slower.told",
+    text_key: "practice.slower.told",
 };
 
 /// Whether an entry of the leader's own term is committed.

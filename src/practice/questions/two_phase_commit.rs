@@ -167,7 +167,7 @@ const DECIDED: Objective = Objective {
         let is_open = run.node(NodeId::FIRST).field("open").is_some_and(|open| open.length() > 0);
         !is_open && !run.config().all().any(is_locked)
     },
-    says: "practice.slower.decided",
+    text_key: "practice.slower.decided",
 };
 
 /// The state of the transaction at this node.

@@ -19,7 +19,7 @@ pub enum Message {
 }
 
 impl protocol::Message for Message {
-    protocol::says! {
+    protocol::message_fields! {
         label [];
         Message::Command { text, .. } => COMMAND { text: text }
     }

@@ -173,16 +173,16 @@ fn decide(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
 
 /// Why a node does not know the value of a slot.
 fn undecided(node: NodeId, slot: u64, facts: &Facts) -> Vec<Obstacle> {
-    let says = |key| about(key, node, slot);
+    let sentence = |key| about(key, node, slot);
     if facts.down().contains(node) {
-        return vec![Obstacle::Says(says("why-not.decide-down")), Obstacle::Stopped(node)];
+        return vec![Obstacle::Says(sentence("why-not.decide-down")), Obstacle::Stopped(node)];
     }
     let ballots = slots(&facts.ledger).get(slot).cloned().unwrap_or_default();
     let Some(value) = ballots.chosen.first() else {
         let proposes =
             move |it: &dyn AnyEnvelope| *it.kind() == PROPOSE && it.field("slot") == Some(slot.into());
         return vec![
-            Obstacle::Says(says("why-not.slot-open")),
+            Obstacle::Says(sentence("why-not.slot-open")),
             Obstacle::Sent(Box::new(proposes), unaccepted),
         ];
     };
@@ -194,15 +194,15 @@ fn undecided(node: NodeId, slot: u64, facts: &Facts) -> Vec<Obstacle> {
         };
         vec![Obstacle::Message(Box::new(tells))]
     };
-    let forgot = Obstacle::If(says("why-not.decide-forgot"), Earlier::Wrote(node, DECIDED.index(slot)));
+    let forgot = Obstacle::If(sentence("why-not.decide-forgot"), Earlier::Wrote(node, DECIDED.index(slot)));
     let ways = vec![
         vec![forgot],
         newest(&DECIDE),
         newest(&ACCEPTED),
-        vec![Obstacle::Says(says("why-not.slot-unsent"))],
+        vec![Obstacle::Says(sentence("why-not.slot-unsent"))],
     ];
     vec![
-        Obstacle::Names(says("why-not.slot-untold").with("value", value.clone()), chosen),
+        Obstacle::Names(sentence("why-not.slot-untold").with("value", value.clone()), chosen),
         Obstacle::First(ways),
     ]
 }

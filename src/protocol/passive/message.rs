@@ -31,7 +31,7 @@ pub enum Message {
 }
 
 impl protocol::Message for Message {
-    protocol::says! {
+    protocol::message_fields! {
         label ["view" " v", "number" " "];
         Message::Update { view, store, writes } => UPDATE {
             view: view, number: writes.last_index(), store: store,

@@ -61,7 +61,7 @@ impl<V> protocol::Message for Message<V>
 where
     V: Clone + Debug + Eq + Hash + Into<Datum> + Send + Sync + 'static,
 {
-    protocol::says! {
+    protocol::message_fields! {
         label ["ballot" " ", "accepted_ballot" ", ", "accepted_value" ":", "value" ":", "promised" " < "];
         Message::Prepare(ballot) => PREPARE { ballot: ballot }
         Message::Promise(ballot, accepted) => PROMISE {

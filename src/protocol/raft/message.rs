@@ -167,7 +167,7 @@ impl Message {
 }
 
 impl protocol::Message for Message {
-    protocol::says! {
+    protocol::message_fields! {
         label ["term" " t", "vote_granted" " ", "entries" " ", "success" " ", "length" " "];
         Message::Vote(vote) if vote.called => VOTE {
             term: vote.term, last_log_index: vote.last_log_index, last_log_term: vote.last_log_term,

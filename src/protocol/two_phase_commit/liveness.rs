@@ -106,8 +106,8 @@ fn outcome(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
         ([Datum::Number(number)], _) | ([], Some(number)) => *number,
         _ => return Vec::new(),
     };
-    let says = |key: &'static str| UiText::plain(key).with("node", node).with("transaction", number);
-    let result = says("why-not.then-outcome");
+    let sentence = |key: &'static str| UiText::plain(key).with("node", node).with("transaction", number);
+    let result = sentence("why-not.then-outcome");
     let knows = move |it: &NodeFacts| !matches!(it.of::<Server>().state_name(number), Some("open" | "yes"));
     let trial = Obstacle::Trial(
         coordinator::ID,
@@ -116,15 +116,15 @@ fn outcome(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
     if let Some(open) = server.open.get(&number) {
         let missing: NodeSet = open.participants.iter().filter(|other| !open.yes.contains(*other)).collect();
         let apart = missing.iter().map(|other| Obstacle::Apart(node, other));
-        return once(Obstacle::Says(says("why-not.yes-missing").with("nodes", missing)))
+        return once(Obstacle::Says(sentence("why-not.yes-missing").with("nodes", missing)))
             .chain(apart)
             .chain([trial])
             .collect();
     }
     let key = match server.disk.fates.get(&number) {
-        None => return vec![Obstacle::Says(says("why-not.no-transaction"))],
+        None => return vec![Obstacle::Says(sentence("why-not.no-transaction"))],
         Some(TransactionState::Yes(_)) => {
-            return in_doubt(says("why-not.in-doubt"), node, number).into_iter().chain([trial]).collect();
+            return in_doubt(sentence("why-not.in-doubt"), node, number).into_iter().chain([trial]).collect();
         }
         Some(TransactionState::Commit | TransactionState::Committing(_)) => "why-not.did-commit",
         Some(TransactionState::No) => "why-not.did-refuse",
@@ -132,17 +132,17 @@ fn outcome(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
     };
     let state = server.state_name(number);
     let is_so = move |node: &NodeFacts| node.of::<Server>().state_name(number) == state;
-    vec![Obstacle::At(says(key), Earlier::Became(node, TRANSACTIONS.whole(), Box::new(is_so)))]
+    vec![Obstacle::At(sentence(key), Earlier::Became(node, TRANSACTIONS.whole(), Box::new(is_so)))]
 }
 
 /// What the coordinator has decided, and why a participant has not heard of it.
-fn in_doubt(says: UiText, node: NodeId, number: u64) -> Vec<Obstacle> {
+fn in_doubt(sentence: UiText, node: NodeId, number: u64) -> Vec<Obstacle> {
     let tells = move |envelope: &dyn AnyEnvelope| {
         let is_decision = [COMMIT.line, ABORT.line].contains(&envelope.kind().line);
         is_decision && envelope.to() == node && envelope.field("transaction") == Some(number.into())
     };
     vec![
-        Obstacle::Says(says.with("coordinator", coordinator::ID)),
+        Obstacle::Says(sentence.with("coordinator", coordinator::ID)),
         Obstacle::Apart(node, coordinator::ID),
         Obstacle::Because(&OUTCOME, vec![coordinator::ID.into(), number.into()]),
         Obstacle::Message(Box::new(tells)),

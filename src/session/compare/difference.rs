@@ -74,7 +74,7 @@ impl Difference {
 
     /// Describes the difference in a sentence, for screen readers.
     pub fn sentence(&self, catalog: &MessageCatalog) -> String {
-        catalog.fill("compare.says", &self.values(catalog))
+        catalog.fill("compare.difference", &self.values(catalog))
     }
 
     fn values(&self, catalog: &MessageCatalog) -> [(&'static str, Datum); 3] {

@@ -55,8 +55,8 @@ impl Completer<'_> {
             "heal" => Box::new(self.links(true)),
             "restore" => self.backups(),
             "slow" => self.slow(),
-            "break" => self.breakages(false),
-            "mend" | "fix" => self.breakages(true),
+            "break" => self.bugs(false),
+            "mend" | "fix" => self.bugs(true),
             "run" => {
                 let until = Suggestion::new("until", UiText::plain("complete.until")).more();
                 Box::new([until, Suggestion::new("100ms", UiText::plain("complete.wait"))].into_iter())
@@ -182,12 +182,11 @@ impl Completer<'_> {
         })
     }
 
-    fn breakages(&self, on: bool) -> Choices<'_> {
+    fn bugs(&self, on: bool) -> Choices<'_> {
         let all = self.facts.profile.bugs();
         let fitting = all.filter(move |bug| self.facts.broken.contains(bug) == on);
         Box::new(
-            fitting
-                .map(|bug| Suggestion::new(bug.name, UiText::plain(format!("breakage.{}.about", bug.name)))),
+            fitting.map(|bug| Suggestion::new(bug.name, UiText::plain(format!("bug.{}.about", bug.name)))),
         )
     }
 

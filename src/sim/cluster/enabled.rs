@@ -57,7 +57,7 @@ impl<P: Protocol> Cluster<P> {
         }
         match event {
             Event::Break(bug) | Event::Mend(bug) if P::PROFILE.bug(bug.name).is_none() => {
-                Err(UiText::plain("refusal.no-breakage").with("name", bug.name))
+                Err(UiText::plain("refusal.no-bug").with("name", bug.name))
             }
             Event::Turn(_) => Err(UiText::plain("refusal.not-recorded")),
             Event::Read(_, _, mode) if !P::PROFILE.reads.contains(mode) => {

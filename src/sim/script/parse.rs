@@ -374,7 +374,7 @@ impl Grammar {
     }
 
     fn injected_bug(&self, words: &mut CommandWords<'_>) -> Result<&'static InjectedBug, Diagnostic> {
-        let word = words.need("breakage")?;
+        let word = words.need("bug")?;
         injected_bug(self.profile, word.text).map_err(|error| error.at(word.column))
     }
 
@@ -454,7 +454,7 @@ pub fn node(name: &str, nodes: u8) -> Result<NodeId, Diagnostic> {
 /// Finds an injected bug by name.
 pub fn injected_bug(profile: &Profile, name: &str) -> Result<&'static InjectedBug, Diagnostic> {
     let names = profile.bugs().map(|bug| bug.name);
-    let unknown = || Diagnostic::unknown("error.breakage", name, names).with("protocol", profile.name);
+    let unknown = || Diagnostic::unknown("error.bug", name, names).with("protocol", profile.name);
     profile.bug(name).ok_or_else(unknown)
 }
 

@@ -123,7 +123,7 @@ fn in_lesson(state: &State, screen: &LessonScreen, code: KeyCode) -> Option<Bind
             bind("keys.close", UiCommand::Close)
         }
         KeyCode::Esc | KeyCode::Char(' ') | KeyCode::Enter if screen.playback.is_some() => {
-            bind("keys.end-film", UiCommand::Close)
+            bind("keys.skip-animation", UiCommand::Close)
         }
         KeyCode::Esc => bind("keys.home", UiCommand::Close),
         KeyCode::Char(' ') | KeyCode::Enter => Some(match screen {
@@ -165,7 +165,7 @@ fn in_lesson(state: &State, screen: &LessonScreen, code: KeyCode) -> Option<Bind
 fn in_practice(state: &State, practice: &Practice, code: KeyCode) -> Option<Binding> {
     let moves = practice.mistake().is_some_and(|mistake| !mistake.playback.is_over());
     match code {
-        KeyCode::Esc if moves => bind("keys.end-film", UiCommand::Close),
+        KeyCode::Esc if moves => bind("keys.skip-animation", UiCommand::Close),
         KeyCode::Esc => bind("keys.home", UiCommand::Close),
         KeyCode::Char(' ') | KeyCode::Enter => match practice.is_asking() {
             _ if state.hit_map.text_rows.1 > 0 => bind("keys.rest", UiCommand::ScrollDown),

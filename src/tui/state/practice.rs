@@ -221,7 +221,7 @@ impl Practice {
         let again = if matches!(self.mode, PracticeMode::Night(_)) { "night.again" } else { "round.again" };
         items.push(SheetItem::plain(Tone::Open(true), catalog.get(again)).keyed("space", Click::Next));
         items.push(
-            SheetItem::plain(Tone::Open(false), catalog.get("stage.enough")).keyed("esc", Click::Leave),
+            SheetItem::plain(Tone::Open(false), catalog.get("diagram.enough")).keyed("esc", Click::Leave),
         );
         items
     }
@@ -278,7 +278,7 @@ fn night_summary(night: &NightShift, catalog: &MessageCatalog) -> Vec<SheetItem>
 
 /// Describes who sends what to whom. The second key is for events without a sender.
 fn describe_arrival(case: &Case, [written, question]: [&str; 2], catalog: &MessageCatalog) -> String {
-    let text = ("says", catalog.format(&case.message_text()).into());
+    let text = ("message", catalog.format(&case.message_text()).into());
     let node = ("node", case.me().into());
     match case.message() {
         Some(message) => catalog.fill(written, &[node, text, ("from", message.from().into())]),

@@ -110,9 +110,9 @@ pub fn open_next(state: &mut State) {
 /// Shows the runner's current page, and starts its animation.
 pub fn enter_page(screen: &mut LessonScreen, reduced_motion: bool) {
     screen.previous_text = screen.runner.before();
-    let stand = screen.runner.position();
+    let position = screen.runner.position();
     let lesson = screen.runner.lesson().clone();
-    screen.show = lesson.show(stand.task).clone();
+    screen.show = lesson.show(position.task).clone();
     (screen.why, screen.playback, screen.scroll, screen.rewound, screen.since) = (None, None, 0, false, 0);
     refresh(screen);
     screen.runner.prove(false);
@@ -338,9 +338,9 @@ fn changes(history: &History, events: &[MomentId], show: &Show) -> Vec<MomentId>
         let moment = history.moment(*id)?;
         sim.apply(&moment.event, moment.time).ok()?;
         let now = Diagram::of(&sim.facts(), show);
-        let stands = before.same_state_as(&now);
+        let is_unchanged = before.same_state_as(&now);
         before = now;
-        (!stands).then_some(*id)
+        (!is_unchanged).then_some(*id)
     };
     events.iter().filter_map(changes).collect()
 }

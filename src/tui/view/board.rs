@@ -1,7 +1,7 @@
 //! Draws the board of a lesson with the lab's widgets: the round tracker, the map and the node table.
 
+use super::cluster_diagram::{self, Scene};
 use super::node_table::{TableAreas, TableView};
-use super::stage::{self, Scene};
 use super::{Painter, cut, to_rect, tracker, width};
 use crate::diagram::Diagram;
 use crate::diagram::board::layout::BoardLayout;
@@ -18,15 +18,20 @@ const SIDES: Margin = Margin::new(1, 0);
 pub(crate) fn draw(painter: &mut Painter<'_>, layout: &BoardLayout, scene: Scene<'_>, overview: &Overview) {
     tracker::draw(painter, to_rect(layout.tracker).inner(SIDES), &overview.rounds);
     if layout.table.rows == 0 {
-        stage::draw(painter, &layout.stage, &scene);
+        cluster_diagram::draw(painter, &layout.placement, &scene);
         return;
     }
     draw_table(painter, layout, &scene, overview);
     draw_line(painter, to_rect(layout.clients), &clients(painter, scene.diagram));
     draw_line(painter, to_rect(layout.network), &network(painter, &scene));
-    if !layout.stage.seats.is_empty() {
-        let captions = stage::captions(painter, &layout.stage, scene.diagram, &overview.table.rows);
-        stage::draw(painter, &layout.stage, &Scene { captions: &captions, labels_on_links: true, ..scene });
+    if !layout.placement.seats.is_empty() {
+        let captions =
+            cluster_diagram::captions(painter, &layout.placement, scene.diagram, &overview.table.rows);
+        cluster_diagram::draw(
+            painter,
+            &layout.placement,
+            &Scene { captions: &captions, labels_on_links: true, ..scene },
+        );
     }
 }
 
@@ -88,7 +93,7 @@ fn draw_line(painter: &mut Painter<'_>, area: Rect, spans: &[(String, Style)]) {
 /// The latest client requests and their replies.
 fn clients(painter: &Painter<'_>, diagram: &Diagram) -> Vec<(String, Style)> {
     let (theme, catalog) = (painter.theme, painter.catalog);
-    let title = diagram.clients.first().map(|_| (catalog.get("stage.client").into(), theme.dim));
+    let title = diagram.clients.first().map(|_| (catalog.get("diagram.client").into(), theme.dim));
     let requests = diagram.clients.iter().flat_map(|client| {
         [
             (format!("  {}", catalog.format(&client.command)), theme.strong),
@@ -107,7 +112,7 @@ fn network(painter: &Painter<'_>, scene: &Scene<'_>) -> Vec<(String, Style)> {
         groups.into_iter().chain(diagram.cuts.iter().map(|(from, to)| route(*from, *to))).collect();
     let mut spans = Vec::new();
     if !cuts.is_empty() {
-        let text = format!("{} {} {}   ", theme.glyphs.down, catalog.get("stage.cut"), cuts.join(", "));
+        let text = format!("{} {} {}   ", theme.glyphs.down, catalog.get("diagram.cut"), cuts.join(", "));
         spans.push((text, theme.bad.not_bold()));
     }
     let messages: Vec<&ShownMessage> = match scene.flying.is_empty() {
@@ -120,7 +125,7 @@ fn network(painter: &Painter<'_>, scene: &Scene<'_>) -> Vec<(String, Style)> {
         spans.push((format!("{}  {label}", route(first.from, first.to)), theme.term_text(first.hue)));
     }
     if messages.len() > 1 {
-        let more = catalog.fill("stage.more-messages", &[("count", (messages.len() - 1).into())]);
+        let more = catalog.fill("diagram.more-messages", &[("count", (messages.len() - 1).into())]);
         spans.push((format!("  {more}"), theme.dim));
     }
     spans

@@ -1,7 +1,7 @@
 //! The home screen: the next lesson, the Paxos and Raft labs, and sections that open in place.
 
+use super::cluster_diagram::{self, Scene};
 use super::pixels::Canvas;
-use super::stage::{self, Scene};
 use super::{Painter, article, below, course, cut, review, to_area, width, wrap};
 use crate::diagram::Diagram;
 use crate::diagram::placement::Placement;
@@ -137,8 +137,8 @@ pub fn draw_animation(painter: &mut Painter<'_>, area: Rect, home: &Home) {
     let Some(playback) = home.playback.as_ref().filter(|_| area.height > 0) else { return };
     let mut diagrams: Vec<&Diagram> = vec![&playback.animation.start];
     diagrams.extend(playback.animation.rounds.iter().map(|round| &round.picture));
-    let stage = Placement::new(to_area(area), &diagrams, painter.catalog);
-    stage::draw(painter, &stage, &Scene::of_frame(playback.frame()));
+    let placement = Placement::new(to_area(area), &diagrams, painter.catalog);
+    cluster_diagram::draw(painter, &placement, &Scene::of_frame(playback.frame()));
 }
 
 /// As much of the list as fits around the selected item.

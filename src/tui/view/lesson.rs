@@ -1,6 +1,6 @@
-//! A page of a lesson: its title, the stage, and the text beside or below it.
+//! A page of a lesson: its title, the diagram, and the text beside or below it.
 
-use super::stage::{self, Scene};
+use super::cluster_diagram::{self, Scene};
 use super::{Painter, below, board, cut, sheet, to_rect, width};
 use crate::diagram::animation::AnimatedMessage;
 use crate::diagram::areas::Area;
@@ -12,7 +12,7 @@ use crate::tui::state::LessonScreen;
 use crate::tui::state::lesson::{CachedLayout, page_items};
 use ratatui::layout::Rect;
 
-const SIDE_KEYS: [&str; 2] = ["stage.left-run", "stage.right-run"];
+const SIDE_KEYS: [&str; 2] = ["diagram.left-run", "diagram.right-run"];
 
 /// Computes the layout of the current task for a screen of this size, if it is missing.
 pub fn update_layout(screen: &mut LessonScreen, size: (u16, u16)) {
@@ -41,13 +41,13 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, screen: &LessonScreen) {
     let items = screen.items(painter.catalog);
     let Area { columns, rows, .. } = layout.words;
     let lines = lay_out(&items, columns.into(), layout.air, rows.into());
-    // An explanation on request may cover the stage; other text is scrolled.
+    // An explanation on request may cover the diagram; other text is scrolled.
     let max = if screen.why.is_some() { rows.max(area.height.saturating_sub(3)) } else { rows };
     let needed = (lines.len() as u16).clamp(rows, max);
     let mut text_area = to_rect(layout.words);
     (text_area.y, text_area.height) = ((text_area.y + rows).saturating_sub(needed), needed);
     if needed > rows {
-        // Over the stage it has the whole width.
+        // Over the diagram it has the whole width.
         let wide = if layout.is_side_by_side() { text_area } else { area };
         let over = Rect { y: text_area.y.saturating_sub(1), height: needed + 1, ..wide };
         painter.clear(over, painter.theme.background);
@@ -70,18 +70,18 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, screen: &LessonScreen) {
 }
 
 fn title(painter: &mut Painter<'_>, area: Rect, screen: &LessonScreen) {
-    let (theme, catalog, stand) = (painter.theme, painter.catalog, screen.runner.position());
+    let (theme, catalog, position) = (painter.theme, painter.catalog, screen.runner.position());
     let title = screen.runner.title();
-    let position =
-        catalog.fill("story.place", &[("task", (stand.task + 1).into()), ("tasks", stand.tasks.into())]);
+    let label = catalog
+        .fill("story.place", &[("task", (position.task + 1).into()), ("tasks", position.tasks.into())]);
     let back = if screen.rewound { format!("↶ {}   ", catalog.get("story.back")) } else { String::new() };
-    let column = area.right().saturating_sub(width(&position) as u16 + 1);
+    let column = area.right().saturating_sub(width(&label) as u16 + 1);
     let room = usize::from(column).saturating_sub(3 + width(&back));
     let end = painter.put(area, (1, area.y), &cut(&title, room, theme.glyphs.more), theme.dim);
     if usize::from(end) + 3 + width(&back) <= usize::from(column) {
         painter.put(area, (column - width(&back) as u16, area.y), &back, theme.strong);
     }
-    painter.put(area, (column, area.y), &position, theme.dim);
+    painter.put(area, (column, area.y), &label, theme.dim);
 }
 
 /// Draws an animation frame, the current state, two runs side by side, or a measurement.
@@ -92,7 +92,7 @@ pub fn draw_diagram(painter: &mut Painter<'_>, screen: &LessonScreen, cached: &C
         code(painter, to_rect(layout.code), screen, task);
     }
     if !screen.diagram.spreads.is_empty() {
-        return stage::draw_chart(painter, to_rect(layout.area), &screen.diagram.spreads);
+        return cluster_diagram::draw_chart(painter, to_rect(layout.area), &screen.diagram.spreads);
     }
     let sides = screen.runner.lesson().twin_at(task);
     let names = sides.and_then(|beside| beside.sides.get(screen.runner.language)).into_iter().flatten();

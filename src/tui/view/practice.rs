@@ -1,6 +1,6 @@
 //! Practice: the round tracker and the node table above the question, or the animation of an answer's consequences.
 
-use super::stage::Scene;
+use super::cluster_diagram::Scene;
 use super::{Painter, below, board, cut, sheet, to_area, tracker, width};
 use crate::diagram::Diagram;
 use crate::diagram::animation::AnimatedMessage;
@@ -52,7 +52,8 @@ fn draw_question(painter: &mut Painter<'_>, area: Rect, practice: &Practice) {
     let legend = Some(givens.legend(painter.theme.glyphs.yes, catalog)).filter(|text| !text.is_empty());
     let mut items: Vec<SheetItem> = rows.into_iter().map(|row| SheetItem::plain(Tone::Tell, row)).collect();
     items.extend(legend.map(|legend| SheetItem::plain(Tone::Was, legend)));
-    items.extend(question.says().map(|says| SheetItem::plain(Tone::Say, catalog.format(&says))));
+    items
+        .extend(question.message_text().map(|message| SheetItem::plain(Tone::Say, catalog.format(&message))));
     items.extend(practice.question(catalog));
     let table_rows = table.as_ref().map_or(0, table::Table::height);
     // The tracker and the empty rows around the table are shown if the question leaves room for them.

@@ -48,8 +48,8 @@ fn home_lines(state: &State, catalog: &'static MessageCatalog) -> Vec<String> {
 }
 
 fn lesson_lines(screen: &LessonScreen, catalog: &MessageCatalog) -> Vec<String> {
-    let (runner, stand) = (&screen.runner, screen.runner.position());
-    let values = [("task", (stand.task + 1).into()), ("tasks", stand.tasks.into())];
+    let (runner, position) = (&screen.runner, screen.runner.position());
+    let values = [("task", (position.task + 1).into()), ("tasks", position.tasks.into())];
     let mut lines = vec![runner.title(), catalog.fill("story.place", &values)];
     if screen.why.is_none() {
         lines.extend(plain(&runner.caption()));
@@ -70,7 +70,7 @@ fn practice_lines(practice: &Practice, catalog: &MessageCatalog) -> Vec<String> 
         let case = practice.case();
         lines.push(catalog.format(&case.intro()));
         lines.extend(case.givens().lines(catalog));
-        lines.extend(case.says().map(|says| catalog.format(&says)));
+        lines.extend(case.message_text().map(|message| catalog.format(&message)));
     }
     lines.extend(sheet_lines(&practice.items(catalog)));
     lines

@@ -79,7 +79,7 @@ fn protocol(profile: &'static Profile) -> String {
     });
     let guarantees =
         profile.guarantees.iter().map(|it| [code(it.id), text(format!("guarantee.{}.name", it.id))]);
-    let bugs = profile.bugs().map(|bug| [code(bug.name), text(format!("breakage.{}.about", bug.name))]);
+    let bugs = profile.bugs().map(|bug| [code(bug.name), text(format!("bug.{}.about", bug.name))]);
     let tables = [
         table(["Option", "Values", "Default", "Meaning"], options),
         table(["Guarantee", "Name"], guarantees),

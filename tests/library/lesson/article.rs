@@ -37,15 +37,15 @@ fn excerpts_refer_to_existing_lines_and_reasons() {
     for excerpt in excerpts() {
         let entry = PROTOCOLS.iter().find(|entry| entry.profile.name == excerpt.protocol).unwrap();
         let lines: Vec<&str> = excerpt.lines(Language::En).collect();
-        for (breakage, reasons) in runs(excerpt.name) {
-            let known = entry.profile.bugs().find(|known| known.name == breakage);
-            let known = known.unwrap_or_else(|| panic!("{}: {breakage}", excerpt.name));
-            assert!(known.sources.iter().any(|source| source.contains("a published tutorial")), "{breakage}");
+        for (bug, reasons) in runs(excerpt.name) {
+            let known = entry.profile.bugs().find(|known| known.name == bug);
+            let known = known.unwrap_or_else(|| panic!("{}: {bug}", excerpt.name));
+            assert!(known.sources.iter().any(|source| source.contains("a published tutorial")), "{bug}");
             for (reason, ran) in reasons.as_table().unwrap() {
-                let (name, says) = reason.split_once('.').unwrap_or((reason, "says"));
-                let is_says = name == known.name && (says == "says" || known.also.contains(&says));
-                let is_rule = says == "says" && rules(entry.profile).contains(&name);
-                assert!(is_says || is_rule, "{}: {reason}", excerpt.name);
+                let (name, key) = reason.split_once('.').unwrap_or((reason, "explanation"));
+                let is_bug = name == known.name && (key == "explanation" || known.also.contains(&key));
+                let is_rule = key == "explanation" && rules(entry.profile).contains(&name);
+                assert!(is_bug || is_rule, "{}: {reason}", excerpt.name);
                 for line in ran.as_array().unwrap() {
                     let text = lines[line.as_integer().unwrap() as usize - 1].trim();
                     assert!(!text.is_empty() && !text.starts_with('#'), "{}: {reason}: {text}", excerpt.name);
@@ -130,8 +130,8 @@ fn each_statement_is_reported_in_every_language_with_its_source_and_a_lesson_tha
     assert_eq!(StatementVerdict::ALL.map(|(_, verdict)| verdict.count()), [18, 11, 9, 3]);
     for statement in statements() {
         for language in Language::all().take(2) {
-            let (says, fact) = (statement.text(language), statement.fact(language));
-            assert!(!says.is_empty() && !fact.is_empty(), "{}: {statement:?}", language.code());
+            let (key, fact) = (statement.text(language), statement.fact(language));
+            assert!(!key.is_empty() && !fact.is_empty(), "{}: {statement:?}", language.code());
         }
         let is_vague = statement.verdict == StatementVerdict::Vague;
         assert!(is_vague || !statement.source.is_empty(), "{statement:?}");

@@ -48,7 +48,7 @@ fn a_new_lesson_is_written_once_and_is_valid() {
 #[test]
 fn an_invalid_new_lesson_is_refused_without_a_file() {
     let folder = tempfile::tempdir().unwrap();
-    for (arguments, says) in [
+    for (arguments, expected_text) in [
         (&["../mine"][..], "`../mine` is not a valid ID"),
         (&["Mine"], "`Mine` is not a valid ID"),
         (&["7"], "`7` is not a valid ID"),
@@ -58,7 +58,11 @@ fn an_invalid_new_lesson_is_refused_without_a_file() {
     ] {
         let done = synod(folder.path(), &[&["new-lesson"], arguments].concat(), "");
         assert_eq!((done.code, done.out.as_str()), (Some(2), ""), "{arguments:?}");
-        assert!(done.err.contains(says) && done.err.lines().count() <= 2, "{arguments:?}: {}", done.err);
+        assert!(
+            done.err.contains(expected_text) && done.err.lines().count() <= 2,
+            "{arguments:?}: {}",
+            done.err
+        );
     }
     assert_eq!(std::fs::read_dir(folder.path()).unwrap().count(), 0);
 }

@@ -74,14 +74,18 @@ fn is_unsafe(letter: char) -> bool {
 }
 
 /// Checks and plays malicious lessons. The output of the check contains `says`.
-fn harmless(name: &str, files: &[(&str, Vec<u8>)], says: &str) {
+fn harmless(name: &str, files: &[(&str, Vec<u8>)], expected_text: &str) {
     let folder = tempfile::tempdir().unwrap();
     for (file, bytes) in files {
         std::fs::write(folder.path().join(file), bytes).unwrap();
     }
     let checked = run(folder.path(), &["check", "."]);
     assert_eq!(checked.code, Some(1), "{name}: {}", checked.said);
-    assert!(checked.said.contains(says), "{name}: `{says}` is not said: {}", head(&checked.said));
+    assert!(
+        checked.said.contains(expected_text),
+        "{name}: `{expected_text}` is not said: {}",
+        head(&checked.said)
+    );
     let learned = run(folder.path(), &["learn", files[0].0, "--plain"]);
     assert!(matches!(learned.code, Some(0 | 2)), "{name}: {:?} {}", learned.code, head(&learned.said));
     for (does, done) in [("check", checked), ("learn", learned)] {
@@ -99,8 +103,8 @@ fn head(said: &str) -> String {
 }
 
 /// One malicious lesson.
-fn one(name: &str, text: impl Into<Vec<u8>>, says: &str) {
-    harmless(name, &[("a.toml", text.into())], says);
+fn one(name: &str, text: impl Into<Vec<u8>>, expected_text: &str) {
+    harmless(name, &[("a.toml", text.into())], expected_text);
 }
 
 /// The valid lesson with one change.
@@ -270,13 +274,13 @@ fn files_without_a_lesson() {
     one("zeros", vec![0; LARGEST], "a.toml:");
     one("one long text", with_text(&"x".repeat(LARGEST - BASE.len() - 10)), "longer than 8000 bytes");
     one("ids that are the same", changed("id = \"guess\"", "id = \"stand\""), "appears more than once");
-    for (many, says) in [(60_000, "at most 30000 values"), (5_000, "Unknown field `f0`")] {
+    for (many, expected_text) in [(60_000, "at most 30000 values"), (5_000, "Unknown field `f0`")] {
         let fields: String = (0..many).map(|field| format!("f{field} = 1\n")).collect();
-        one("unknown fields", format!("{fields}{BASE}"), says);
+        one("unknown fields", format!("{fields}{BASE}"), expected_text);
     }
-    for (many, says) in [(90_000, "at most 30000 values"), (20_000, "`no-such`")] {
+    for (many, expected_text) in [(90_000, "at most 30000 values"), (20_000, "`no-such`")] {
         let lessons = "\"no-such\",".repeat(many);
-        one("unknown lessons", changed("requires = [", &format!("requires = [{lessons}")), says);
+        one("unknown lessons", changed("requires = [", &format!("requires = [{lessons}")), expected_text);
     }
 }
 

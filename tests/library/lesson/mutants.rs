@@ -151,7 +151,7 @@ const MUTANTS: &[Mutant] = &[
         "check.string",
         "claims.once",
     ),
-    ("[\"article-request-vote\"]", "[\"article-reqest-vote\"]", "error.breakage", "twin ="),
+    ("[\"article-request-vote\"]", "[\"article-reqest-vote\"]", "error.bug", "twin ="),
     ("[[src:raft]].", "[[src:raf]].", "check.source", "so.en = \"[[first"),
     ("requires = [\"raft-election\"]", "requires = [\"raft-electon\"]", "check.requires", "requires ="),
     ("key(\"crash\") }})", "key(\"crsh\") }})", "check.key", "text.en = 'Stop"),

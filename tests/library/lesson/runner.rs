@@ -69,7 +69,7 @@ fn at(task: usize) -> Runner {
 }
 
 /// The text of the page, a line for each paragraph.
-fn says(runner: &Runner) -> String {
+fn page_text(runner: &Runner) -> String {
     runner.text().iter().map(|part| plain(&part.blocks).join("/")).collect::<Vec<_>>().join("\n")
 }
 
@@ -94,14 +94,14 @@ fn a_solution_may_refer_to_a_state_of_another_story() {
 #[test]
 fn a_task_is_read_page_by_page_and_each_text_keeps_its_values() {
     let mut runner = story();
-    assert_eq!(says(&runner), "Step 1");
+    assert_eq!(page_text(&runner), "Step 1");
     runner.advance().unwrap();
-    let then = says(&runner);
+    let then = page_text(&runner);
     assert!(then.starts_with("Step 1\nThen "), "{then}");
-    let film = runner.animated_part().unwrap();
-    assert!(film.history.depth(film.to) > film.history.depth(film.from));
+    let animation = runner.animated_part().unwrap();
+    assert!(animation.history.depth(animation.to) > animation.history.depth(animation.from));
     runner.advance().unwrap();
-    assert!(says(&runner).starts_with(&format!("{then}\nBack at ")), "{}", says(&runner));
+    assert!(page_text(&runner).starts_with(&format!("{then}\nBack at ")), "{}", page_text(&runner));
     assert_eq!(runner.text().last().unwrap().part, ParagraphKind::Said { newest: true });
     let before = runner.facts_before().unwrap();
     assert_eq!(before.step, runner.facts().step + 2);
@@ -122,7 +122,7 @@ fn learners_act_on_their_own_run_without_later_states() {
     act(&mut runner, "crash n2").unwrap();
     assert!(runner.aims()[0].1);
     runner.advance().unwrap();
-    assert_eq!((runner.position().page, says(&runner).as_str()), (Page::Answer, "Down: n2"));
+    assert_eq!((runner.position().page, page_text(&runner).as_str()), (Page::Answer, "Down: n2"));
     assert!(runner.back() && runner.position().page == Page::Turn, "as he left it");
 }
 
@@ -133,7 +133,7 @@ fn the_lessons_run_is_shown_if_the_conclusion_is_false_for_the_learners() {
     act(&mut runner, "crash n2").unwrap();
     runner.advance().unwrap();
     assert!(runner.is_elsewhere());
-    assert!(says(&runner).ends_with("\nDown: n2"), "{}", says(&runner));
+    assert!(page_text(&runner).ends_with("\nDown: n2"), "{}", page_text(&runner));
     assert!(runner.facts().nodes[0].up);
     runner.advance().unwrap();
     assert!(runner.facts().nodes[0].up, "the story goes on from its own moment");
@@ -143,10 +143,10 @@ fn the_lessons_run_is_shown_if_the_conclusion_is_false_for_the_learners() {
 fn the_solution_plays_after_the_last_hint() {
     let mut runner = at(1);
     for hint in ["First", "Second"] {
-        assert!(runner.hint() && says(&runner).ends_with(hint));
+        assert!(runner.hint() && page_text(&runner).ends_with(hint));
     }
     assert!(runner.hint());
-    assert_eq!((runner.position().page, says(&runner).as_str()), (Page::Film(0), "n2 stops."));
+    assert_eq!((runner.position().page, page_text(&runner).as_str()), (Page::Film(0), "n2 stops."));
     runner.advance().unwrap();
     assert_eq!(runner.position().page, Page::Answer);
     assert!(runner.back() && runner.back() && runner.position().page == Page::Turn);
@@ -156,7 +156,7 @@ fn the_solution_plays_after_the_last_hint() {
 #[test]
 fn the_twin_has_run_the_same_commands() {
     let runner = at(2);
-    assert_eq!(says(&runner), "0 and 1");
+    assert_eq!(page_text(&runner), "0 and 1");
     assert!(!runner.facts().twin.as_ref().unwrap().nodes[1].up);
 }
 
@@ -194,11 +194,15 @@ fn golf_shows_par_once_solved_and_keeps_the_best_score() {
     let mut runner = begin();
     runner.go_to(3);
     act(&mut runner, "fire n3 heartbeat").unwrap();
-    assert!(!runner.offers_best() && !says(&runner).contains("solved in"), "nobody is told before");
+    assert!(!runner.offers_best() && !page_text(&runner).contains("solved in"), "nobody is told before");
     act(&mut runner, "restart n2").unwrap();
     runner.advance().unwrap();
-    assert!(says(&runner).contains("used 2 events. The task can be solved in 1."), "{}", says(&runner));
-    assert!(runner.hint(), "the best way is a film");
+    assert!(
+        page_text(&runner).contains("used 2 events. The task can be solved in 1."),
+        "{}",
+        page_text(&runner)
+    );
+    assert!(runner.hint(), "the best way is an animation");
     assert_eq!(runner.position().page, Page::Film(0));
     while runner.advance().is_ok() {}
     let mut again = begin();
@@ -216,7 +220,7 @@ fn a_lesson_continues_where_it_was_left() {
     runner.hint();
     let mut again = story();
     again.resume(&runner.record());
-    assert_eq!((again.position(), says(&again)), (runner.position(), says(&runner)));
+    assert_eq!((again.position(), page_text(&again)), (runner.position(), page_text(&runner)));
     let mut record = runner.record();
     record.task = Some(String::from("gone"));
     again = story();

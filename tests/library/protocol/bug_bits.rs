@@ -19,7 +19,7 @@ const TWO_PHASE_COMMIT: &str = "forget-yes yes-always commit-early tell-before-w
 #[test]
 fn every_bug_keeps_its_bit() {
     for (name, expected) in [("raft", RAFT), ("paxos", PAXOS), ("two-phase-commit", TWO_PHASE_COMMIT)] {
-        // Through the rules, because `Profile::breakages` would hide a bug that shares its bit with another.
+        // Through the rules, because `Profile::bugs` would hide a bug that shares its bit with another.
         let bugs = protocol(name).unwrap().profile.rules.iter().flat_map(|rule| rule.breakages);
         let mut actual: Vec<(u8, &str)> = bugs.map(|bug| (bug.bit, bug.name)).collect();
         actual.sort_unstable();

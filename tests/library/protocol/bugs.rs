@@ -45,17 +45,17 @@ fn verdict(session: &Session) -> &'static str {
     search.advance(u64::MAX).unwrap();
     let report = search.report();
     let answer = report.answer(&MessageCatalog::bare(""));
-    let says = |key: &str| answer.starts_with(&format!("search.{key}"));
+    let has_key = |key: &str| answer.starts_with(&format!("search.{key}"));
     match &report.verdict {
-        Verdict::Alive(events) if events.is_empty() && says("reached") => "reached",
-        Verdict::Alive(events) if !events.is_empty() && says("alive") => "alive",
-        Verdict::Dead if says("dead") => "dead",
-        Verdict::Stuck(_) if says("stuck") => "stuck",
-        Verdict::Stuck(_) if says("no-progress") => "stuck within the bounds",
-        Verdict::Closed(_) if says("closed") => "closed",
-        Verdict::Closed(_) if says("no-progress") => "closed within the bounds",
-        Verdict::Idle if says("idle") => "idle",
-        Verdict::Unknown if says("unknown") => "unknown",
+        Verdict::Alive(events) if events.is_empty() && has_key("reached") => "reached",
+        Verdict::Alive(events) if !events.is_empty() && has_key("alive") => "alive",
+        Verdict::Dead if has_key("dead") => "dead",
+        Verdict::Stuck(_) if has_key("stuck") => "stuck",
+        Verdict::Stuck(_) if has_key("no-progress") => "stuck within the bounds",
+        Verdict::Closed(_) if has_key("closed") => "closed",
+        Verdict::Closed(_) if has_key("no-progress") => "closed within the bounds",
+        Verdict::Idle if has_key("idle") => "idle",
+        Verdict::Unknown if has_key("unknown") => "unknown",
         verdict => panic!("{verdict:?} is reported as {answer}"),
     }
 }
@@ -92,20 +92,20 @@ fn proof(entry: &str, lines: &[String]) -> Proof {
 
 /// The results of a bug's transcript with and without the bug, and whether the result with the bug is as
 /// expected.
-fn halves(protocol: &str, breakage: &str) -> ([Proof; 2], bool) {
-    let name = breakage.replace('-', "_");
+fn halves(protocol: &str, bug: &str) -> ([Proof; 2], bool) {
+    let name = bug.replace('-', "_");
     let runs = [runs(protocol, &name), runs(protocol, &format!("{name}_kept"))].concat();
-    let [wrong, right] = runs.as_slice() else { panic!("{breakage}: its lines, broken and kept") };
-    assert_eq!(wrong[0], format!("{} break={breakage}", right[0]));
+    let [wrong, right] = runs.as_slice() else { panic!("{bug}: its lines, broken and kept") };
+    assert_eq!(wrong[0], format!("{} break={bug}", right[0]));
     let acts = |lines: &[String]| -> Vec<String> {
         lines[1..].iter().filter(|line| !line.starts_with("expect ")).cloned().collect()
     };
     // Only the last command may differ: a message that the bug causes may not exist.
     let (last, common) =
         acts(right).split_last().map(|(last, common)| (last.clone(), common.to_vec())).unwrap();
-    assert!(acts(wrong).starts_with(&common), "{breakage}: both have the same lines up to `{last}`");
+    assert!(acts(wrong).starts_with(&common), "{bug}: both have the same lines up to `{last}`");
     let both = [proof(protocol, wrong), proof(protocol, right)];
-    assert!(both.iter().all(|proof| proof.as_expected), "{breakage}: {both:?}");
+    assert!(both.iter().all(|proof| proof.as_expected), "{bug}: {both:?}");
     let same = proof(protocol, &[&right[..1], &wrong[1..]].concat()).as_expected;
     (both, same)
 }
@@ -115,20 +115,19 @@ fn each_bug_breaks_a_guarantee_or_leads_to_a_dead_end_and_the_correct_protocol_n
     for profile in PROTOCOLS.iter().map(|entry| entry.profile) {
         // Their dead ends take a search of more than 10,000 states.
         let is_slow = |name| ["length-confirm-3", "first-come-vote", "accept-strict"].contains(&name);
-        for breakage in sample(profile.bugs(), 4).filter(|bug| FULL || !is_slow(bug.name)) {
-            let ([wrong, right], same) = halves(profile.name, breakage.name);
-            println!("{} {}: {wrong:?}", profile.name, breakage.name);
-            assert_eq!(right.broken, BTreeSet::new(), "{}, kept", breakage.name);
+        for bug in sample(profile.bugs(), 4).filter(|bug| FULL || !is_slow(bug.name)) {
+            let ([wrong, right], same) = halves(profile.name, bug.name);
+            println!("{} {}: {wrong:?}", profile.name, bug.name);
+            assert_eq!(right.broken, BTreeSet::new(), "{}, kept", bug.name);
             assert!(
                 right.verdicts.iter().all(|verdict| *verdict == "alive"),
                 "{}, kept: {right:?}",
-                breakage.name
+                bug.name
             );
-            let expected =
-                DEAD_ENDS.iter().find(|(name, _)| *name == breakage.name).map(|(_, verdict)| *verdict);
-            assert_eq!(wrong.verdicts, expected.as_slice(), "{}", breakage.name);
+            let expected = DEAD_ENDS.iter().find(|(name, _)| *name == bug.name).map(|(_, verdict)| *verdict);
+            assert_eq!(wrong.verdicts, expected.as_slice(), "{}", bug.name);
             let ends = expected.is_some();
-            assert!(ends || !wrong.broken.is_empty() || !same, "{} does no harm: {wrong:?}", breakage.name);
+            assert!(ends || !wrong.broken.is_empty() || !same, "{} does no harm: {wrong:?}", bug.name);
         }
     }
 }
@@ -139,10 +138,8 @@ fn each_guarantee_is_broken_by_an_injected_bug() {
     // In a protocol without injected bugs, the normal rules violate the guarantees, as the transcripts show.
     let can_break = |profile: &&Profile| profile.bugs().next().is_some();
     for profile in PROTOCOLS.iter().map(|entry| entry.profile).filter(can_break) {
-        let broken: BTreeSet<&str> = profile
-            .bugs()
-            .flat_map(|breakage| halves(profile.name, breakage.name).0[0].broken.clone())
-            .collect();
+        let broken: BTreeSet<&str> =
+            profile.bugs().flat_map(|bug| halves(profile.name, bug.name).0[0].broken.clone()).collect();
         let given: BTreeSet<&str> = profile.guarantees.iter().map(|guarantee| guarantee.id).collect();
         assert_eq!(broken, given, "{}", profile.name);
     }

@@ -50,8 +50,8 @@ fn event(session: &Session, numbers: &mut Numbers, switches: bool) -> Option<Eve
         _ => None,
     };
     let node = NodeId::new(1 + numbers.below(session.setup().config.nodes.into()) as u8).unwrap();
-    let breakages: Vec<_> = profile().bugs().collect();
-    let breakage = numbers.pick(&breakages).unwrap();
+    let bugs: Vec<_> = profile().bugs().collect();
+    let bug = numbers.pick(&bugs).unwrap();
     match numbers.below(64) {
         0..48 => arrival.or_else(|| Some(Event::Request(node, ["X", "Y", "Z"][numbers.below(3)].into()))),
         48..53 => timer,
@@ -60,8 +60,8 @@ fn event(session: &Session, numbers: &mut Numbers, switches: bool) -> Option<Eve
         57 => message.map(Event::Duplicate),
         58 => down,
         59..62 => up,
-        62 if switches => Some(Event::Break(breakage)),
-        63 if switches => Some(Event::Mend(breakage)),
+        62 if switches => Some(Event::Break(bug)),
+        63 if switches => Some(Event::Mend(bug)),
         _ => None,
     }
 }
@@ -98,15 +98,15 @@ fn replays(run: &Session, line: &str) {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn no_bug_panics_or_replays_differently() {
-    for breakage in sample(profile().bugs(), 2) {
-        let name = breakage.name;
+    for bug in sample(profile().bugs(), 2) {
+        let name = bug.name;
         let only_ends = |row: &MinimalCounterexample| matches!(row.damage, BugEffect::DeadEnd(_));
         for seed in 0..by_tier(1, SEEDS) {
             let nodes = 3 + seed % 3;
             let option = ["", " option=accepted_to=everyone", " option=refusals=off"][seed as usize % 3];
             let line = format!("cluster paxos nodes={nodes} seed={seed} break={name}{option}");
             let run = run(&line, seed, false);
-            if profile().counterexamples_of(breakage).all(only_ends) {
+            if profile().counterexamples_of(bug).all(only_ends) {
                 assert_eq!(violations(&run), [], "{line}: a dead end is all that it makes");
             }
             replays(&run, &line);

@@ -15,7 +15,7 @@ use synod::trace;
 const MOVES: usize = 200;
 const CASES: u32 = by_tier(1, 24);
 
-fn breakages() -> impl Iterator<Item = &'static InjectedBug> {
+fn bugs() -> impl Iterator<Item = &'static InjectedBug> {
     catalog::protocol("raft").unwrap().profile.bugs()
 }
 
@@ -121,10 +121,10 @@ fn broken_by(cluster: &[(&str, &str)]) -> BTreeSet<&'static str> {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn an_injected_bug_never_panics_and_its_runs_replay() {
-    in_parallel(sample(breakages(), 4), |breakage| {
+    in_parallel(sample(bugs(), 4), |bug| {
         for &nodes in by_tier(&["3"][..], &["1", "3", "5"]) {
-            let found = broken_by(&[("nodes", nodes), ("break", breakage.name)]);
-            println!("{} nodes={nodes}: {found:?}", breakage.name);
+            let found = broken_by(&[("nodes", nodes), ("break", bug.name)]);
+            println!("{} nodes={nodes}: {found:?}", bug.name);
         }
     });
 }
@@ -139,7 +139,7 @@ fn a_forced_configuration_never_panics_and_its_runs_replay() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn all_bugs_together_never_panic() {
-    let all: Vec<&str> = breakages().map(|breakage| breakage.name).collect();
+    let all: Vec<&str> = bugs().map(|bug| bug.name).collect();
     for options in ["leader_noop=on", "batch=1"] {
         broken_by(&[("break", &all.join(",")), ("option", options)]);
         broken_by(&[("break", &all[1..].join(",")), ("option", options)]);
@@ -162,8 +162,8 @@ fn without_an_injected_bug_the_same_schedules_break_nothing_and_make_progress() 
 fn no_two_bugs_share_a_bit_or_a_name() {
     for entry in catalog::PROTOCOLS {
         let all: Vec<&InjectedBug> = entry.profile.bugs().collect();
-        let bits: BTreeSet<u8> = all.iter().map(|breakage| breakage.bit).collect();
-        let names: BTreeSet<&str> = all.iter().map(|breakage| breakage.name).collect();
+        let bits: BTreeSet<u8> = all.iter().map(|bug| bug.bit).collect();
+        let names: BTreeSet<&str> = all.iter().map(|bug| bug.name).collect();
         assert_eq!((bits.len(), names.len()), (all.len(), all.len()), "{}", entry.profile.name);
     }
 }

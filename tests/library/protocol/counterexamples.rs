@@ -123,7 +123,7 @@ fn check(profile: &'static Profile, row: &MinimalCounterexample) {
 fn each_bug_that_does_harm_has_a_row_with_a_guarantee_of_its_protocol() {
     let harms: BTreeSet<&str> = rows().map(|(_, row)| row.breakage.name).collect();
     for profile in PROTOCOLS.iter().map(|entry| entry.profile) {
-        let all: BTreeSet<&str> = profile.bugs().map(|breakage| breakage.name).collect();
+        let all: BTreeSet<&str> = profile.bugs().map(|bug| bug.name).collect();
         let in_table: BTreeSet<&str> = profile.shortest.iter().map(|row| row.breakage.name).collect();
         assert_eq!(all.intersection(&harms).copied().collect::<BTreeSet<_>>(), in_table);
         let guarantees: Vec<&str> = profile.guarantees.iter().map(|guarantee| guarantee.id).collect();

@@ -8,20 +8,20 @@ use synod::search;
 
 /// Writes the commands for each bug that has no transcripts. Their results are added when they are played.
 pub fn write_missing(profile: &'static Profile) {
-    for breakage in profile.bugs() {
-        let file = folder().join(profile.name).join(breakage.name.replace('-', "_"));
+    for bug in profile.bugs() {
+        let file = folder().join(profile.name).join(bug.name.replace('-', "_"));
         if file.exists() {
             continue;
         }
-        let Some(row) = profile.counterexamples_of(breakage).next() else {
-            panic!("{} breaks no guarantee: show in {} what it costs", breakage.name, file.display());
+        let Some(row) = profile.counterexamples_of(bug).next() else {
+            panic!("{} breaks no guarantee: show in {} what it costs", bug.name, file.display());
         };
         let (cluster, lines) = run(profile, row);
         let (broken, kept) = match row.damage {
             BugEffect::Guarantee(id) => (format!("expect '{id}' in violated"), "expect violated == []"),
             BugEffect::DeadEnd(_) => ("show dead-end".into(), "show dead-end"),
         };
-        let name = breakage.name;
+        let name = bug.name;
         write(&file, format!("# {name}\n> {cluster} break={name}\n{lines}> {broken}\n---\n")).unwrap();
         let right = format!("# {name}, but the rule is kept.\n> {cluster}\n{lines}> {kept}\n---\n");
         write(file.with_file_name(format!("{}_kept", name.replace('-', "_"))), right).unwrap();

@@ -287,14 +287,14 @@ fn no_schedule_breaks_raft_while_members_change_and_logs_are_compacted() {
 // ---------------------------------------------------------------------------------------------- injected bugs
 
 /// The guarantees that a fixed set of schedules violates, and how often the reference checker reports an error.
-fn broken_by(protocol: &str, breakage: Option<&str>) -> (BTreeSet<&'static str>, usize) {
+fn broken_by(protocol: &str, bug: Option<&str>) -> (BTreeSet<&'static str>, usize) {
     let (mut found, mut objections) = (BTreeSet::new(), 0);
     for seed in 1..=by_tier(12, 64) {
         let rng = TestRng::from_seed(RngAlgorithm::XorShift, &[seed; 16]);
         let mut runner = TestRunner::new_with_rng(ProptestConfig::default(), rng);
         let moves = schedule().new_tree(&mut runner).unwrap().current();
         let mut session = session(protocol, &[("nodes", "3")]);
-        if let Some(name) = breakage {
+        if let Some(name) = bug {
             session.read(&format!("break {name}"), &mut |_| {}).unwrap();
         }
         let (_, verdict) = play(&mut session, &moves);
@@ -375,7 +375,7 @@ fn walk() -> impl Strategy<Value = Vec<Walk>> {
 
 /// Rejected commands change nothing.
 fn wander(session: &mut Session, walk: &[Walk]) {
-    let breakage = if session.setup().profile().name == "paxos" { "own-value" } else { "commit-old-term" };
+    let bug = if session.setup().profile().name == "paxos" { "own-value" } else { "commit-old-term" };
     for (asked, step) in walk.iter().enumerate() {
         let flights = session.present().flights();
         let message = |number| pick(&flights, number).map(|flight| flight.letter.id());
@@ -402,7 +402,7 @@ fn wander(session: &mut Session, walk: &[Walk]) {
                 format!("switch {}", branches[usize::from(*number) % branches.len()].name)
             }
             Walk::Other(number) => OTHER[usize::from(*number) % OTHER.len()].into(),
-            Walk::Break(on) => format!("{} {breakage}", if *on { "break" } else { "mend" }),
+            Walk::Break(on) => format!("{} {bug}", if *on { "break" } else { "mend" }),
         };
         let _ = session.read(&line, &mut |_| {});
     }

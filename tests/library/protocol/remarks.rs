@@ -19,7 +19,7 @@ fn said(lines: &str) -> Vec<String> {
 
 #[test]
 fn a_remark_explains_why_a_log_differs_from_the_leaders() {
-    for (lines, node, says) in [
+    for (lines, node, expected_text) in [
         ("", 1, "commitIndex 0, lastApplied 0"),
         ("", 3, "index 1 conflicts with n1 and will be overwritten"),
         ("cut n1>n2", 2, "n1 cannot reach it"),
@@ -30,7 +30,7 @@ fn a_remark_explains_why_a_log_differs_from_the_leaders() {
         ("settle; request n1 z; drop n1>n2 append", 2, "1 entry behind n1"),
     ] {
         let said = said(lines);
-        assert!(said[node - 1].starts_with(says), "{lines}: {said:?}");
+        assert!(said[node - 1].starts_with(expected_text), "{lines}: {said:?}");
     }
 }
 

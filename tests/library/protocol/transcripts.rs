@@ -73,9 +73,9 @@ struct Coverage {
 
 impl Coverage {
     /// Records a sentence.
-    fn hear(&mut self, says: &UiText) {
-        self.sentences.entry(says.key.to_string()).or_insert_with(|| {
-            Language::all().map(|language| format!("  {}\n", language.catalog().format(says))).collect()
+    fn hear(&mut self, sentence: &UiText) {
+        self.sentences.entry(sentence.key.to_string()).or_insert_with(|| {
+            Language::all().map(|language| format!("  {}\n", language.catalog().format(sentence))).collect()
         });
     }
 
@@ -109,7 +109,7 @@ impl Coverage {
             _ => return,
         };
         let Ok(answer) = answer else { return };
-        answer.says.iter().for_each(|says| self.hear(says));
+        answer.says.iter().for_each(|sentence| self.hear(sentence));
         let links = answer.moments.first().map(|number| past.chain(*number, usize::MAX).0);
         links.iter().flatten().flat_map(|(_, links)| links).for_each(|link| self.hear(&link.what));
     }
@@ -118,8 +118,8 @@ impl Coverage {
         self.fired.extend(other.fired);
         self.explained.extend(other.explained);
         self.said.extend(other.said);
-        other.sentences.into_iter().for_each(|(key, says)| {
-            self.sentences.entry(key).or_insert(says);
+        other.sentences.into_iter().for_each(|(key, sentence)| {
+            self.sentences.entry(key).or_insert(sentence);
         });
     }
 }
@@ -179,9 +179,9 @@ impl goldenscript::Runner for Player {
 
 /// The rule that a line of an explanation is about, unless it was broken.
 fn explained(line: &str, profile: &Profile) -> Option<&'static str> {
-    let (name, says) = line.strip_prefix("  ")?.split_once(": ")?;
+    let (name, sentence) = line.strip_prefix("  ")?.split_once(": ")?;
     let rule = profile.rules.iter().find(|rule| rule.name == name)?;
-    let cited = says.strip_suffix(&format!(" [{}]", rule.cite))?;
+    let cited = sentence.strip_suffix(&format!(" [{}]", rule.cite))?;
     (!cited.is_empty()).then_some(rule.name)
 }
 
@@ -193,9 +193,8 @@ fn told(step: &Step) -> String {
     let time = if step.time > 0 { format!(" @{}ms", step.time) } else { String::new() };
     let mut text = format!("{}{time} {}{letter}{lost}\n", step.number, step.event);
     for reason in &step.reasons {
-        let broken = reason
-            .broken
-            .map_or(String::new(), |breakage| format!(" BROKEN {} {}", breakage.name, reason.says));
+        let broken =
+            reason.broken.map_or(String::new(), |bug| format!(" BROKEN {} {}", bug.name, reason.says));
         text.push_str(&format!("  {}{broken}", reason.rule.name));
         // These two are in the first line.
         for (name, value) in reason.values.iter().filter(|(name, _)| !["node", "from"].contains(name)) {
@@ -230,7 +229,7 @@ fn play_all(profile: &'static Profile) -> Coverage {
         println!("{}", file.display());
         let name = file.file_name().unwrap().to_string_lossy();
         // The commands of a bug's transcript may be impossible without the bug.
-        let kept = |breakage: &InjectedBug| name == format!("{}_kept", breakage.name.replace('-', "_"));
+        let kept = |bug: &InjectedBug| name == format!("{}_kept", bug.name.replace('-', "_"));
         let refuses =
             ["impossible", "misspelt"].iter().any(|word| name.starts_with(word)) || profile.bugs().any(kept);
         let mut player = Player { refuses, ..Player::default() };
@@ -244,8 +243,8 @@ fn play_all(profile: &'static Profile) -> Coverage {
         assert!(silent.is_empty(), "no transcript {does} these rules of {protocol}: {silent:?}");
     }
     for rule in profile.rules {
-        let says = known.sentences.get_mut(&format!("rule.{protocol}.{}", rule.name)).unwrap();
-        says.insert_str(0, &format!("  {}\n", rule.cite));
+        let sentence = known.sentences.get_mut(&format!("rule.{protocol}.{}", rule.name)).unwrap();
+        sentence.insert_str(0, &format!("  {}\n", rule.cite));
     }
     known
 }
@@ -285,7 +284,7 @@ fn transcripts_of_all_protocols_match_and_produce_the_golden_sentences() {
         played(entry.profile.name);
     }
     PROTOCOLS.iter().for_each(|entry| known.add(played(entry.profile.name).clone()));
-    let told: String = known.sentences.iter().map(|(key, says)| format!("{key}\n{says}")).collect();
+    let told: String = known.sentences.iter().map(|(key, sentence)| format!("{key}\n{sentence}")).collect();
     let file = folder().join("sentences");
     if writes() {
         std::fs::write(&file, &told).unwrap();

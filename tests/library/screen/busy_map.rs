@@ -190,7 +190,7 @@ fn a_large_cluster_shows_only_the_links_in_use() {
 fn rivals_and_their_supporters_differ_in_color_and_in_words() {
     let votes = ["fire n1 election", "fire n2 election", "deliver n1>n5", "deliver n2>n3"];
     let promises = ["request n1 A", "request n6 B", "deliver n1>n5", "deliver n6>n3"];
-    for (cluster, lines, rival, says) in [
+    for (cluster, lines, rival, expected_text) in [
         ("cluster raft nodes=5", votes, 1, ["n1", "n2"]),
         ("cluster paxos nodes=6", promises, 5, ["1.n1", "1.n6"]),
         ("cluster multi-paxos nodes=6", promises, 5, ["1.n1", "1.n6"]),
@@ -201,7 +201,11 @@ fn rivals_and_their_supporters_differ_in_color_and_in_words() {
             let color = |index: usize| map.buffer[(map.cards[index].1.x + 1, map.cards[index].1.y)].bg;
             assert!(color(0) != color(rival) && color(4) != color(2), "{cluster} {size:?}");
             let [one, other] = [4, 2].map(|index| map.text(map.cards[index].1));
-            assert!(one.contains(says[0]) && other.contains(says[1]), "{}", screen(&mut app, size));
+            assert!(
+                one.contains(expected_text[0]) && other.contains(expected_text[1]),
+                "{}",
+                screen(&mut app, size)
+            );
         }
         let diagram = &lab(&app).diagram;
         let hue_from = |index: usize| diagram.notes.iter().find(|it| it.from.index() == index).unwrap().hue;
@@ -231,8 +235,8 @@ fn an_acceptor_shows_what_it_accepted_and_a_choice_is_reported_first() {
                 let map = map(&mut app, size);
                 assert!(map.text(map.cards[1].1).contains("accepted X"), "{}", map.text(map.area));
                 let explanation = map.text(LabLayout::of(map.buffer.area, 3, &lab(&app).panes).explanation);
-                let says = format!("{news}n2 and n3 have accepted it in ballot 1.n1");
-                assert_eq!(explanation.trim().starts_with(&says), steps == 8, "{explanation}");
+                let expected_text = format!("{news}n2 and n3 have accepted it in ballot 1.n1");
+                assert_eq!(explanation.trim().starts_with(&expected_text), steps == 8, "{explanation}");
             }
         }
     }

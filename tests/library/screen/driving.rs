@@ -47,7 +47,7 @@ fn is_cut(app: &App) -> bool {
 #[test]
 fn paxos_decides_in_five_phases_and_every_node_knows_after_the_sixth() {
     let mut app = home_lab("paxos", "");
-    for (says, state) in [
+    for (expected_text, state) in [
         ("n1 starts ballot 1.n1", "n1.promised is none"),
         ("n1, n2, n3, n4 and n5 promise to reject ballots below 1.n1", "n1.promises == []"),
         ("n1 proposes its own value, X", "n1.accepted_value is none"),
@@ -60,7 +60,7 @@ fn paxos_decides_in_five_phases_and_every_node_knows_after_the_sixth() {
     ] {
         press(&mut app, "→");
         let shown = screen(&mut app, SMALL).split_whitespace().collect::<Vec<_>>().join(" ");
-        assert!(shown.contains(says) && holds(&app, state), "{says}; {state}\n{shown}");
+        assert!(shown.contains(expected_text) && holds(&app, state), "{expected_text}; {state}\n{shown}");
     }
 }
 
@@ -210,7 +210,7 @@ fn a_log_repair_stops_at_each_rejection_retry_and_deletion() {
             press(&mut app, &format!(":goto {start}\r:branch live\r"));
             assert!(!lab(&app).session.history().has_future());
         }
-        for says in [
+        for expected_text in [
             "n3 rejects the AppendEntries",
             "n1 lowers n3's nextIndex from 4 to 3",
             "n3 rejects the AppendEntries",
@@ -219,7 +219,7 @@ fn a_log_repair_stops_at_each_rejection_retry_and_deletion() {
         ] {
             press(&mut app, "→");
             let shown = screen(&mut app, SMALL);
-            assert!(shown.contains(says), "{says}\n{shown}");
+            assert!(shown.contains(expected_text), "{expected_text}\n{shown}");
         }
     }
 }

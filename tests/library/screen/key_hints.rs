@@ -186,10 +186,10 @@ fn learn(id: &str, task: usize) -> App {
 fn told(meaning: &UiCommand, before: &App, now: &App) -> bool {
     let events =
         |app: &App| app.screens.lesson().and_then(|story| Some(story.runner.turn()?.attempt.events()));
-    let stand = |app: &App| app.screens.lesson().map(|story| (story.runner.position().task, story.page()));
+    let position = |app: &App| app.screens.lesson().map(|story| (story.runner.position().task, story.page()));
     match meaning {
         UiCommand::Continue | UiCommand::SkipPage | UiCommand::Back => {
-            stand(now) != stand(before) || now.notice.is_some()
+            position(now) != position(before) || now.notice.is_some()
         }
         UiCommand::Deliver | UiCommand::Do(_) => events(now) > events(before) || now.notice.is_some(),
         UiCommand::Undo => events(now) < events(before),

@@ -89,8 +89,11 @@ fn a_predicted_effect_is_the_real_one() {
 fn selecting_a_node_previews_its_crash() {
     let mut app = led(&[]);
     press(&mut app, "1");
-    let says = column(&app);
-    assert!(says.contains("If you kill n1 with k: ") && says.contains("n2, n3, n4"), "{says}");
+    let expected_text = column(&app);
+    assert!(
+        expected_text.contains("If you kill n1 with k: ") && expected_text.contains("n2, n3, n4"),
+        "{expected_text}"
+    );
     press(&mut app, "k");
     assert!(column(&app).contains("n1 (leader) crashes") && column(&app).contains("r restart n1"));
 }
@@ -170,7 +173,7 @@ fn two_keys_explain_a_missing_vote() {
 
 #[test]
 fn skipping_continues_or_says_what_is_missing() {
-    for (lines, says) in [
+    for (lines, expected_text) in [
         (&["request n1 x", "step 3"][..], "The cluster is idle. Press c"),
         (&["crash n2,n3,n4"][..], "3 of 5 nodes, and at most 2 are connected"),
         (&["request n1 x", "hold n1>n2 append"][..], "Select it and press space to deliver it"),
@@ -180,13 +183,13 @@ fn skipping_continues_or_says_what_is_missing() {
             let (step, notice) = (lab(&app).facts.step, lab(&app).facts.messages.len());
             press(&mut app, "n");
             let seen = screen(&mut app, WIDE);
-            if seen.contains(says) {
+            if seen.contains(expected_text) {
                 break;
             }
             assert!(lab(&app).facts.step > step, "{notice} on their way, and nothing happens\n{seen}");
         }
         let seen = screen(&mut app, WIDE);
-        assert!(seen.contains(says), "{seen}");
+        assert!(seen.contains(expected_text), "{seen}");
         assert!(lab(&app).facts.messages.iter().all(|flight| flight.held), "{seen}");
     }
 }

@@ -143,14 +143,14 @@ fn typed(lines: &[&str]) -> App {
 #[test]
 fn a_hint_explains_how_to_select_another_node() {
     let mut app = typed(&["fire n1 election", "settle"]);
-    for (keys, says) in [
+    for (keys, expected_text) in [
         ("4", "`:add n4` to add one"),
         (":add n1\r", "n1 is already a member"),
         (":add n4\r", "`:promote n4` to add it"),
     ] {
         press(&mut app, keys);
         let seen = screen(&mut app, WIDE);
-        assert!(seen.contains(says), "{keys}\n{seen}");
+        assert!(seen.contains(expected_text), "{keys}\n{seen}");
     }
     press(&mut app, "4");
     let _ = app.act("palette");
@@ -197,12 +197,12 @@ fn the_logs_of_an_exam_paper_come_with_who_can_win() {
     ]);
     press(&mut app, "w\r");
     let answer = column(&app);
-    for says in [
+    for expected_text in [
         "n2 can win: with all nodes up, n2, n3 and n4 would",
         "n4 cannot win: even with all nodes up, it would get 1 vote",
         "n5 can win: with all nodes up, n2, n3, n4 and n5 would",
     ] {
-        assert!(answer.contains(says), "{answer}");
+        assert!(answer.contains(expected_text), "{answer}");
     }
     let shown = |view: &str| {
         let view = Placed { text: view.into(), column: 1 };

@@ -102,11 +102,11 @@ impl Reading {
         let title = Area { column: 0, row: 0, columns: size.0, rows: 1 };
         missing
             .extend(Some(story.runner.title()).filter(|text| !seen(buffer, title).contains(&letters(text))));
-        let (stand, more) = (story.runner.position(), self.state.hit_map.text_rows.1);
+        let (position, more) = (story.runner.position(), self.state.hit_map.text_rows.1);
         // The detailed wording is longer, so the text may need scrolling.
         if !missing.is_empty() || more > 0 && !language.is_detailed() {
             let (id, columns, rows) = (story.runner.lesson().id.get_ref(), size.0, size.1);
-            let (task, page) = (stand.task + 1, stand.page);
+            let (task, page) = (position.task + 1, position.page);
             self.wrong.push(format!(
                 "{id} {task} {page:?} {} {columns}x{rows}: {more} rows more, missing {missing:?}",
                 key.0

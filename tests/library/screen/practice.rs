@@ -61,7 +61,10 @@ fn no_case_of_any_protocol_shows_the_key_of_a_sentence() {
         update::practice::open(&mut state, vec![rule], false);
         for _ in 0..3 {
             let seen = screen(&mut state, (120, 36)).join("\n");
-            assert!(["field.", "practice.", "stage.", "{{"].iter().all(|key| !seen.contains(key)), "{seen}");
+            assert!(
+                ["field.", "practice.", "diagram.", "{{"].iter().all(|key| !seen.contains(key)),
+                "{seen}"
+            );
             answer(&mut state, true);
             next(&mut state);
         }
@@ -143,13 +146,13 @@ fn the_saboteur_finds_one_harmful_answer_in_each_case() {
         let harms = |place: &usize| matches!(case.answer(*place), Consequence::Harm(_));
         let harmful: Vec<usize> = (0..case.answers().count()).filter(harms).collect();
         assert_eq!(harmful.len(), 1);
-        let (place, says) = match number {
+        let (place, expected_text) = match number {
             0 | 1 => (case.correct_index(), "so it is harmless"),
             _ => (harmful[0], "You found it."),
         };
         press(&mut state, &(place + 1).to_string());
         let seen = screen(&mut state, (80, 24)).join("\n");
-        assert!(seen.contains(says) && practice(&state).mistake().unwrap().is_harmful(), "{seen}");
+        assert!(seen.contains(expected_text) && practice(&state).mistake().unwrap().is_harmful(), "{seen}");
         assert_eq!(state.hit_map.text_rows.1, 0, "more than fits\n{seen}");
         next(&mut state);
     }

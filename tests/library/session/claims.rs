@@ -100,16 +100,16 @@ fn answers(run: &Run) -> Vec<(Question, Vec<UiText>)> {
     let (facts, mut past) = (run.session.facts(), Past::new(run.session.history()));
     let mut all = vec![(Question::Health, health::of(run.session.present()))];
     for question in why_not_questions(run) {
-        let says = question.answer(&mut past, &facts).says;
-        assert!(!says.is_empty(), "no answer to `{question}` after\n{}", run.session.script());
+        let sentences = question.answer(&mut past, &facts).says;
+        assert!(!sentences.is_empty(), "no answer to `{question}` after\n{}", run.session.script());
         let NonEvent::Known(known, values) = question else { continue };
-        trials::check_first_obstacle(run, known.word, &values, &says);
+        trials::check_first_obstacle(run, known.word, &values, &sentences);
         // In Raft, both words ask the same.
         let word = if known.word == "apply" && facts.profile.name == "raft" { "commit" } else { known.word };
-        all.push((Question::WhyNot(word, values), says));
+        all.push((Question::WhyNot(word, values), sentences));
     }
     for subject in why_questions(run) {
-        let mut says =
+        let mut sentences =
             subject.answer(&mut past, &facts).map_or_else(|error| vec![error.what], |answer| answer.says);
         // For a pending request, the answer also includes the answers to the open `why-not` questions.
         let request =
@@ -120,10 +120,10 @@ fn answers(run: &Run) -> Vec<(Question, Vec<UiText>)> {
         for question in own.into_iter().chain(NonEvent::open(&facts, None)).filter(|_| request.is_some()) {
             let theirs = question.answer(&mut past, &facts).says;
             let NonEvent::Known(known, values) = question else { continue };
-            let borrowed = says.extract_if(.., |text| theirs.contains(text)).collect();
+            let borrowed = sentences.extract_if(.., |text| theirs.contains(text)).collect();
             all.push((Question::WhyNot(known.word, values), borrowed));
         }
-        all.push((Question::Why(subject), says));
+        all.push((Question::Why(subject), sentences));
     }
     all
 }
@@ -148,8 +148,8 @@ impl Results {
 
     fn check(&mut self, run: &Run, random: &mut Numbers) {
         let mut seen = Vec::new();
-        for (question, says) in answers(run) {
-            for text in &says {
+        for (question, sentences) in answers(run) {
+            for text in &sentences {
                 let claim = Claim { run, question: &question, text };
                 let sentence = Language::En.catalog().format(text);
                 self.record(&format!("prose of {}", text.key), views::is_prose(&sentence), || {

@@ -22,8 +22,8 @@ fn first(firsts: &FirstDifferences, session: &Session, aspect: Aspect) -> Option
 // ---------------------------------------------------------------------------------------------- first differences
 
 /// The transcript of an injected bug, with the bug enabled.
-fn transcript(protocol: &str, breakage: &str) -> Session {
-    let file = format!("tests/golden/{protocol}/{}", breakage.replace('-', "_"));
+fn transcript(protocol: &str, bug: &str) -> Session {
+    let file = format!("tests/golden/{protocol}/{}", bug.replace('-', "_"));
     let file = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join(file);
     let text = std::fs::read_to_string(file).unwrap();
     let mut lines = text.lines().filter_map(|line| line.strip_prefix("> "));
@@ -92,26 +92,26 @@ const FIRSTS: [(&str, &str, Aspect, &str); 18] = [
 
 #[test]
 fn the_first_difference_is_the_effect_of_the_bug() {
-    for (protocol, breakage, aspect, expected) in FIRSTS {
-        let session = transcript(protocol, breakage);
+    for (protocol, bug, aspect, expected) in FIRSTS {
+        let session = transcript(protocol, bug);
         let firsts = twin(&session).firsts(session.history().cursor());
-        assert_eq!(first(firsts, &session, aspect).as_deref(), Some(expected), "{breakage}");
+        assert_eq!(first(firsts, &session, aspect).as_deref(), Some(expected), "{bug}");
     }
 }
 
 #[test]
 fn the_correct_twin_of_every_bug_differs_and_violates_nothing() {
     for entry in catalog::PROTOCOLS {
-        for breakage in entry.profile.bugs() {
-            let session = transcript(entry.profile.name, breakage.name);
+        for bug in entry.profile.bugs() {
+            let session = transcript(entry.profile.name, bug.name);
             let cursor = session.history().cursor();
             let earliest = twin(&session).firsts(cursor).earliest().map(|first| first.moments.0);
             // A twin repeats the commands at the same times, so a bug that only costs time may make no difference.
             // This one shows a difference before any message arrives.
-            let only_time = entry.profile.counterexamples_of(breakage).next().is_none()
-                || breakage.name == "refuse-numbers";
-            assert!(only_time || earliest.is_some_and(|moment| moment <= cursor), "{}", breakage.name);
-            assert_eq!(twin(&session).history().present().ledger().violations.len(), 0, "{}", breakage.name);
+            let only_time =
+                entry.profile.counterexamples_of(bug).next().is_none() || bug.name == "refuse-numbers";
+            assert!(only_time || earliest.is_some_and(|moment| moment <= cursor), "{}", bug.name);
+            assert_eq!(twin(&session).history().present().ledger().violations.len(), 0, "{}", bug.name);
         }
     }
 }
@@ -214,20 +214,20 @@ fn switching_branches_swaps_the_compared_runs() {
     read(&mut session, &["step 2", "branch other", "switch main"]);
     session.compare(Some(OtherRun::Branch(1))).unwrap();
     read(&mut session, &["step 3"]);
-    let stands = |session: &Session| {
+    let position = |session: &Session| {
         let both = twin(session);
         let names = both.names(session.history(), Language::En.catalog());
         (names, both.facts().step, both.firsts(session.history().cursor()).earliest().is_some())
     };
     let main = [String::from("main"), String::from("other")];
-    assert_eq!(stands(&session), (main.clone(), 2, false));
+    assert_eq!(position(&session), (main.clone(), 2, false));
     read(&mut session, &["switch other", "crash n2"]);
     let other = [main[1].clone(), main[0].clone()];
-    assert_eq!(stands(&session), (other, 3, true));
+    assert_eq!(position(&session), (other, 3, true));
     read(&mut session, &["switch main"]);
-    assert_eq!(stands(&session), (main.clone(), 3, true));
+    assert_eq!(position(&session), (main.clone(), 3, true));
     read(&mut session, &["back 3"]);
-    assert_eq!(stands(&session), (main, 2, false));
+    assert_eq!(position(&session), (main, 2, false));
 }
 
 #[test]

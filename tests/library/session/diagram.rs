@@ -21,7 +21,7 @@ impl Run {
     }
 
     /// Runs the commands, and returns their animation.
-    fn film(&mut self, lines: &[&str]) -> Animation {
+    fn animate(&mut self, lines: &[&str]) -> Animation {
         let from = self.0.history().cursor();
         for line in lines {
             self.0.read(line, &mut |_| {}).unwrap_or_else(|stop| panic!("{line}: {stop:?}"));
@@ -35,23 +35,23 @@ impl Run {
 }
 
 /// The text of the messages in each round: `n1>n2 RequestVote`, with `x` after lost ones.
-fn said(film: &Animation) -> Vec<Vec<String>> {
+fn said(animation: &Animation) -> Vec<Vec<String>> {
     let words = Language::En.catalog();
     let one = |passed: &synod::diagram::animation::AnimatedMessage| {
         let note = &passed.note;
         let lost = if passed.lost { " x" } else { "" };
         format!("{}>{} {}{lost}", note.from, note.to, words.format(&note.word))
     };
-    film.rounds.iter().map(|round| round.moves.iter().map(one).collect()).collect()
+    animation.rounds.iter().map(|round| round.moves.iter().map(one).collect()).collect()
 }
 
 #[test]
 fn an_election_is_a_round_of_requests_and_a_round_of_replies() {
     let mut run = Run::raft(3, &["role", "votes"]);
-    let film = run.film(&["crash n3", "fire n1 election", "settle"]);
+    let animation = run.animate(&["crash n3", "fire n1 election", "settle"]);
     let expected: [&[&str]; 4] =
         [&[], &["n1>n2 RequestVote", "n1>n3 RequestVote x"], &["n2>n1 vote granted"], &[]];
-    assert_eq!(said(&film)[..3], expected[..3], "{film:#?}");
+    assert_eq!(said(&animation)[..3], expected[..3], "{animation:#?}");
     let bars = &run.picture().bars;
     assert_eq!((bars.len(), bars[0].count, bars[0].of, bars[0].enough), (1, 2, 3, true));
 }
@@ -63,7 +63,7 @@ fn members_are_marked_by_votes_or_by_logs() {
     let show = Show::read(["members"], setup.profile(), 3).unwrap();
     let mut run = Run(Session::new(setup).unwrap(), show);
     let mut bar = |lines: &[&str]| {
-        run.film(lines);
+        run.animate(lines);
         let bar = run.picture().bars.remove(0);
         (bar.word, bar.count)
     };
@@ -80,20 +80,20 @@ fn members_are_marked_by_votes_or_by_logs() {
 #[test]
 fn what_the_diagram_does_not_show_takes_no_time() {
     let mut run = Run::raft(5, &["role"]);
-    let film = run.film(&["fire n1 election", "settle"]);
-    assert!(film.rounds.len() <= 3, "{:?}", said(&film));
-    let idle = run.film(&["fire n1 heartbeat", "settle"]);
+    let animation = run.animate(&["fire n1 election", "settle"]);
+    assert!(animation.rounds.len() <= 3, "{:?}", said(&animation));
+    let idle = run.animate(&["fire n1 heartbeat", "settle"]);
     assert_eq!(idle.rounds.len(), 1, "where nothing changes, the last round plays");
 }
 
 #[test]
 fn a_changed_entry_says_what_it_was() {
     let mut run = Run::raft(3, &["role", "term", "log", "commit"]);
-    run.film(&["fire n1 election", "settle", "cut n1 | n2,n3", "request n1 X", "settle"]);
+    run.animate(&["fire n1 election", "settle", "cut n1 | n2,n3", "request n1 X", "settle"]);
     let apart = run.picture();
     assert_eq!(apart.rooms.len(), 2);
     assert_eq!(apart.cards[0].row[0].text, "1:X");
-    let film = run.film(&[
+    let animation = run.animate(&[
         "fire n2 election",
         "settle",
         "request n2 Y",
@@ -102,35 +102,36 @@ fn a_changed_entry_says_what_it_was() {
         "fire n2 heartbeat",
         "settle",
     ]);
-    assert!(film.rounds.len() <= 10, "{}", film.rounds.len());
+    assert!(animation.rounds.len() <= 10, "{}", animation.rounds.len());
     let lines = change::lines(&apart, &run.picture(), Language::En.catalog());
     assert!(lines[0].starts_with("n1  follower   term 1 → 2   log 1:X → 2:Y"), "{lines:?}");
-    assert!(run.picture().same_state_as(&film.rounds.last().unwrap().picture));
+    assert!(run.picture().same_state_as(&animation.rounds.last().unwrap().picture));
 }
 
 #[test]
 fn going_back_is_visible() {
     let mut run = Run::raft(3, &["role"]);
-    assert_eq!(run.film(&["fire n1 election", "settle"]).begins, Begins::Here);
-    let film = run.film(&["back 3", "fire n2 election"]);
-    assert_eq!(film.begins, Begins::Earlier);
-    assert_eq!(film.rounds.last().unwrap().picture, run.picture());
+    assert_eq!(run.animate(&["fire n1 election", "settle"]).begins, Begins::Here);
+    let animation = run.animate(&["back 3", "fire n2 election"]);
+    assert_eq!(animation.begins, Begins::Earlier);
+    assert_eq!(animation.rounds.last().unwrap().picture, run.picture());
 }
 
 #[test]
 fn after_going_back_the_animation_skips_the_setup_of_the_scene() {
     let mut run = Run::raft(3, &["role", "votes", "log"]);
-    run.film(&["crash n3"]);
-    let film = run.film(&["goto 0", "fire n1 election", "settle", "request n1 X", "deliver n1>n2 append"]);
-    assert_eq!((film.begins, film.start.cards[0].role_key()), (Begins::Anew, "word.leader"));
-    assert_eq!(film.rounds.len(), 2, "{:?}", said(&film));
+    run.animate(&["crash n3"]);
+    let animation =
+        run.animate(&["goto 0", "fire n1 election", "settle", "request n1 X", "deliver n1>n2 append"]);
+    assert_eq!((animation.begins, animation.start.cards[0].role_key()), (Begins::Anew, "word.leader"));
+    assert_eq!(animation.rounds.len(), 2, "{:?}", said(&animation));
 }
 
 #[test]
 fn a_candidate_has_the_votes_that_it_has_heard_of() {
     let mut run = Run::raft(5, &["role", "votes"]);
     let mut count = |lines: &[&str]| {
-        run.film(lines);
+        run.animate(lines);
         run.picture().bars[0].count
     };
     assert_eq!(count(&["fire n1 election", "deliver n1>n2 vote"]), 1, "the answer is on its way");
@@ -156,7 +157,7 @@ fn client_requests_are_described_in_words() {
         let setup = Setup::new(protocol(name).unwrap());
         let show = Show::read(["clients"], setup.profile(), setup.config.nodes).unwrap();
         let mut run = Run(Session::new(setup).unwrap(), show);
-        run.film(lines);
+        run.animate(lines);
         let client = run.picture().clients.pop().unwrap();
         ["en", "zh"].map(|code| {
             Language::all().find(|known| known.code() == code).unwrap().catalog().format(&client.command)

@@ -27,7 +27,7 @@ fn printed(cluster: &str, commands: &str, view: &str) -> String {
 }
 
 /// Asserts that the parts occur in this order, and that the last text does not occur.
-fn assert_says(text: &str, parts: &[&str], never: &str) {
+fn assert_explains(text: &str, parts: &[&str], never: &str) {
     let mut rest = text;
     for part in parts {
         rest = rest.split_once(part).unwrap_or_else(|| panic!("{part}\n{text}")).1;
@@ -40,13 +40,13 @@ fn a_stale_log_matters_more_than_lost_requests() {
     let commands =
         "fire n1 election; settle; cut n3 | n1,n2; request n1 x=1; settle; fire n3 election; settle; heal";
     let answer = printed("raft", commands, "why-not lead n3");
-    assert_says(&answer, &["n1 and n2 would not vote for it", "up-to-date", "was dropped"], "can win");
+    assert_explains(&answer, &["n1 and n2 would not vote for it", "up-to-date", "was dropped"], "can win");
 }
 
 #[test]
 fn a_lease_is_a_temporary_obstacle() {
     let answer = printed("raft option=lease=on", &format!("{COMMITTED}; crash n1"), "why-not lead n2");
-    assert_says(&answer, &["n3 would not vote", "lease", "have expired, n2 can win"], "Even after");
+    assert_explains(&answer, &["n3 would not vote", "lease", "have expired, n2 can win"], "Even after");
 }
 
 #[test]
@@ -54,8 +54,8 @@ fn a_commit_outlives_the_memory_of_its_leader() {
     let commands = format!("{COMMITTED}; crash n1");
     let parts =
         ["Entry 1 was committed in step 13", "no longer the leader", "another request, n2 commits entry 1"];
-    assert_says(&printed("raft", &commands, "why-not commit n2 1"), &parts, "only 0");
-    assert_says(
+    assert_explains(&printed("raft", &commands, "why-not commit n2 1"), &parts, "only 0");
+    assert_explains(
         &printed("raft", &commands, "why commit n1"),
         &["down since step 15", "lost in the crash"],
         "been 0",
@@ -66,14 +66,14 @@ fn a_commit_outlives_the_memory_of_its_leader() {
 fn a_link_is_cut_since_it_was_last_up() {
     let commands = "fire n1 election; settle; cut n1 | n2,n3; request n1 x=1; settle; cut n1 | n2 | n3";
     let answer = printed("raft", commands, "why-not commit n1 1");
-    assert_says(&answer, &["cut since step 10", "Waiting did not help"], "since step 14");
+    assert_explains(&answer, &["cut since step 10", "Waiting did not help"], "since step 14");
 }
 
 #[test]
 fn an_uncommitted_change_is_not_the_configuration_of_the_cluster() {
     let commands = format!("{COMMITTED}; cut n1 | n2,n3,n4,n5; remove n5; settle; crash n1");
     let parts = ["Members: n1, n2, n3, n4, n5.", "n1 has a change that is not committed", "n1, n2, n3, n4."];
-    assert_says(&printed("raft nodes=5", &commands, "members"), &parts, "Non-members");
+    assert_explains(&printed("raft nodes=5", &commands, "members"), &parts, "Non-members");
 }
 
 #[test]
@@ -84,20 +84,20 @@ fn configurations_are_described_in_words() {
         "first commit an entry from its own term",
         "[no-op]",
     ];
-    assert_says(&events, &parts, "n1 n2");
+    assert_explains(&events, &parts, "n1 n2");
 }
 
 #[test]
 fn a_learner_is_no_part_of_a_majority() {
     let cluster = "raft nodes=2 option=members=1 option=check_quorum=on";
     let events = printed(cluster, "fire n1 election; members n1,n2:learner; run 70ms", "");
-    assert_says(&events, &["still reach a majority: n1."], "majority: n1 and n2");
+    assert_explains(&events, &["still reach a majority: n1."], "majority: n1 and n2");
 }
 
 #[test]
 fn the_summary_counts_from_the_current_time() {
     let summary = printed("raft", &format!("{COMMITTED}; crash n1; run 140ms"), "cluster");
-    assert_says(
+    assert_explains(
         &summary,
         &["no leader for 140 ms", "n2 in 16 ms"],
         "commit_index 0  last_applied 0  votes_granted –  next_index –  match_index –  leader –",
@@ -109,14 +109,14 @@ fn a_gap_is_named() {
     for view in ["why answer 3", "why-not apply n1 3"] {
         let parts =
             ["n1 cannot apply slot 3 before slot 2", "No value is chosen in slot 2", "only takes time"];
-        assert_says(&printed("multi-paxos", GAP, view), &parts, "did not help");
+        assert_explains(&printed("multi-paxos", GAP, view), &parts, "did not help");
     }
-    assert_says(
+    assert_explains(
         &printed("multi-paxos", GAP, "why-not decide n2 2"),
         &["slot 2", "was dropped"],
         "slot 3 before",
     );
-    assert_says(&printed("multi-paxos", GAP, "outlook"), &["fills a gap with a no-op"], "adopt another");
+    assert_explains(&printed("multi-paxos", GAP, "outlook"), &["fills a gap with a no-op"], "adopt another");
 }
 
 #[test]
@@ -131,20 +131,24 @@ fn slots_are_described_one_by_one_and_a_no_op_is_named() {
         ("clients", "confirmed (slot 4)"),
         ("leaders", "n2 has acted as the leader with ballot 2.n2"),
     ] {
-        assert_says(&printed("multi-paxos", &commands, view), &[part], " –");
+        assert_explains(&printed("multi-paxos", &commands, view), &[part], " –");
     }
-    assert_says(&printed("raft", &format!("{COMMITTED}; read n2 y local"), ""), &["y has no value"], " –");
+    assert_explains(
+        &printed("raft", &format!("{COMMITTED}; read n2 y local"), ""),
+        &["y has no value"],
+        " –",
+    );
 }
 
 #[test]
 fn a_committed_transaction_may_not_be_applied() {
     let votes = "deliver n1>n2; deliver n1>n3; deliver n2>n1; deliver n3>n1";
     let commands = format!("request n1 n2-=30 n3+=30; {votes}; drop n1>n3; crash n1; settle");
-    assert_says(
+    assert_explains(
         &printed("two-phase-commit", &commands, "outlook"),
         &["n3 has not applied it yet"],
         "complete",
     );
     let aborted = printed("two-phase-commit", "request n1 n2-=300 n3+=300; settle", "outlook");
-    assert_says(&aborted, &["is aborted, and no participant holds a lock"], "complete");
+    assert_explains(&aborted, &["is aborted, and no participant holds a lock"], "complete");
 }

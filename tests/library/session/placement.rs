@@ -37,15 +37,15 @@ fn servers_never_overlap() {
                 .flat_map(|columns| (1..60).step_by(3).map(move |rows| (columns, rows)))
             {
                 let area = Area { column: 3, row: 2, columns, rows };
-                let stage = Placement::new(area, &[&picture], Language::En.catalog());
-                let seats: Vec<Area> = stage.seats.iter().map(|(_, seat)| *seat).collect();
+                let placement = Placement::new(area, &[&picture], Language::En.catalog());
+                let seats: Vec<Area> = placement.seats.iter().map(|(_, seat)| *seat).collect();
                 assert_eq!(seats.len(), usize::from(nodes), "{columns}x{rows}");
                 for (place, seat) in seats.iter().enumerate() {
                     assert!(area.contains(seat), "{nodes} on {columns}x{rows}: {seat:?}");
-                    let others = seats[place + 1..].iter().chain(&stage.clients);
+                    let others = seats[place + 1..].iter().chain(&placement.clients);
                     assert!(
                         others.into_iter().all(|other| !seat.overlaps(other)),
-                        "{nodes} on {columns}x{rows}: {stage:?}"
+                        "{nodes} on {columns}x{rows}: {placement:?}"
                     );
                 }
             }
@@ -54,19 +54,20 @@ fn servers_never_overlap() {
 }
 
 /// The sampled points in time of an animation.
-fn moments(film: &Animation) -> impl Iterator<Item = AnimationFrame<'_>> {
-    (0..=film.ends()).step_by(20).map(|time| film.at(time))
+fn moments(animation: &Animation) -> impl Iterator<Item = AnimationFrame<'_>> {
+    (0..=animation.ends()).step_by(20).map(|time| animation.at(time))
 }
 
 #[test]
 fn a_message_changes_its_receiver_when_it_arrives_and_not_before() {
     let run = raft(5, &["fire n3 election", "settle"]);
-    let film = Animation::between(run.history(), 0, run.history().cursor(), &show(&run, &["role", "votes"]));
+    let animation =
+        Animation::between(run.history(), 0, run.history().cursor(), &show(&run, &["role", "votes"]));
     let voted = |shot: &AnimationFrame<'_>, node: u8| {
         shot.picture.card(NodeId::new(node).unwrap()).unwrap().lines.iter().any(|line| line.value == "n3")
     };
     let mut seen = 0;
-    for shot in moments(&film) {
+    for shot in moments(&animation) {
         for (moved, far) in &shot.flying {
             assert!((0.0..1.0).contains(far));
             if moved.note.word.key.ends_with(".vote") {
@@ -77,9 +78,9 @@ fn a_message_changes_its_receiver_when_it_arrives_and_not_before() {
     }
     assert!(seen > 20, "questions were on their way");
     let votes: Vec<usize> =
-        moments(&film).filter_map(|shot| Some(shot.picture.cards[2].tally?.yes)).collect();
+        moments(&animation).filter_map(|shot| Some(shot.picture.cards[2].tally?.yes)).collect();
     assert!(votes.is_sorted() && votes.contains(&1) && votes.contains(&2) && votes.contains(&3), "{votes:?}");
-    assert_eq!(film.at(film.ends()).picture, &film.rounds.last().unwrap().picture);
+    assert_eq!(animation.at(animation.ends()).picture, &animation.rounds.last().unwrap().picture);
 }
 
 #[test]
@@ -87,12 +88,16 @@ fn a_sentence_is_revealed_only_as_it_becomes_true() {
     let run = raft(3, &["fire n1 election", "settle"]);
     let (history, show) = (run.history(), show(&run, &["role"]));
     let says = |facts: synod::model::Facts| if facts.leaders().next().is_some() { 9 } else { 4 };
-    let film = Animation::with_caption(history, (0, history.cursor()), &show, &says);
-    for shot in moments(&film) {
+    let animation = Animation::with_caption(history, (0, history.cursor()), &show, &says);
+    for shot in moments(&animation) {
         let leads = shot.picture.cards.iter().any(synod::diagram::contents::Card::is_leader);
         assert!(shot.said < 9 || leads, "it leads, says the sentence");
     }
-    assert_eq!((film.at(0).said, film.at(film.ends()).said), (4, usize::MAX), "at the end all of it is read");
+    assert_eq!(
+        (animation.at(0).said, animation.at(animation.ends()).said),
+        (4, usize::MAX),
+        "at the end all of it is read"
+    );
 }
 
 #[test]
@@ -103,7 +108,7 @@ fn lost_messages_are_visible() {
     );
     let history = run.history();
     let from = history.path(history.cursor()).len() - 1;
-    let film = Animation::between(history, from, history.cursor(), &show(&run, &["role", "log"]));
-    assert!(moments(&film).any(|shot| shot.flying.iter().any(|(moved, _)| moved.lost)));
-    assert_eq!(film.at(film.ends()).lost.len(), 1, "it stays to be seen");
+    let animation = Animation::between(history, from, history.cursor(), &show(&run, &["role", "log"]));
+    assert!(moments(&animation).any(|shot| shot.flying.iter().any(|(moved, _)| moved.lost)));
+    assert_eq!(animation.at(animation.ends()).lost.len(), 1, "it stays to be seen");
 }

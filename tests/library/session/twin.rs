@@ -66,8 +66,8 @@ fn event(session: &Session, numbers: &mut Numbers) -> Option<Event> {
     let down = some(|event| matches!(event, Event::Crash(_)));
     let message = numbers.pick(&session.present().flights()).map(|flight| flight.letter.id());
     let node = NodeId::new(1 + numbers.below(session.setup().config.nodes.into()) as u8).unwrap();
-    let breakages: Vec<&'static InjectedBug> = session.setup().profile().bugs().collect();
-    let breakage = numbers.pick(&breakages).unwrap();
+    let bugs: Vec<&'static InjectedBug> = session.setup().profile().bugs().collect();
+    let bug = numbers.pick(&bugs).unwrap();
     let request = Event::Request(node, ["X", "Y", "Z"][numbers.below(3)].into());
     match numbers.below(64) {
         0..38 => arrival.or(Some(request)),
@@ -86,8 +86,8 @@ fn event(session: &Session, numbers: &mut Numbers) -> Option<Event> {
             Some(Event::Partition(Groups(vec![group(0), group(1)])))
         }
         59..62 => Some(Event::Heal(None)),
-        62 => Some(Event::Break(breakage)),
-        _ => Some(Event::Mend(breakage)),
+        62 => Some(Event::Break(bug)),
+        _ => Some(Event::Mend(bug)),
     }
 }
 
@@ -123,15 +123,15 @@ fn wander(session: &mut Session, numbers: &mut Numbers) {
 fn from_scratch(session: &Session, moment: MomentId) -> (Session, bool) {
     let mut setup = session.setup().clone();
     let OtherRun::Rules(fixed) = twin(session).other().clone() else { panic!("it has rules of its own") };
-    setup.broken.retain(|breakage| !fixed.iter().any(|(known, _)| known == breakage));
-    setup.broken.extend(fixed.iter().filter(|(_, on)| *on).map(|(breakage, _)| *breakage));
+    setup.broken.retain(|bug| !fixed.iter().any(|(known, _)| known == bug));
+    setup.broken.extend(fixed.iter().filter(|(_, on)| *on).map(|(bug, _)| *bug));
     let mut alone = Session::new(setup).unwrap();
     let mut did = true;
     for id in session.history().path(moment) {
         let mut line = session.history().moment(id).unwrap().line.to_string();
-        for (breakage, on) in &fixed {
-            if line == format!("break {}", breakage.name) || line == format!("mend {}", breakage.name) {
-                line = format!("{} {}", if *on { "break" } else { "mend" }, breakage.name);
+        for (bug, on) in &fixed {
+            if line == format!("break {}", bug.name) || line == format!("mend {}", bug.name) {
+                line = format!("{} {}", if *on { "break" } else { "mend" }, bug.name);
             }
         }
         did = alone.read(&line, &mut |_| {}).is_ok();
@@ -140,7 +140,7 @@ fn from_scratch(session: &Session, moment: MomentId) -> (Session, bool) {
 }
 
 /// Checks that the twin is where it would be if it had run the same commands alone.
-fn stands_right(session: &Session, what: &str) {
+fn assert_in_step(session: &Session, what: &str) {
     let here = session.history().cursor();
     let (alone, did) = from_scratch(session, here);
     let twin = twin(session);
@@ -180,7 +180,7 @@ fn walks_in_step(protocol: &str, names: &str, broken: Option<&str>, seed: u64) {
         }
         wander(&mut session, &mut numbers);
         if step >= born && step % 12 == 0 {
-            stands_right(&session, &what);
+            assert_in_step(&session, &what);
         }
     }
     let late = Comparison::new(twin(&session).other().clone(), session.setup(), session.history()).unwrap();
@@ -190,7 +190,7 @@ fn walks_in_step(protocol: &str, names: &str, broken: Option<&str>, seed: u64) {
     }
     for moment in (0..=session.history().len()).step_by(7) {
         session.read(&format!("goto {moment}"), &mut |_| {}).unwrap();
-        stands_right(&session, &what);
+        assert_in_step(&session, &what);
     }
 }
 

@@ -1,4 +1,4 @@
-//! Divides the screen between the stage and the text of a task.
+//! Divides the screen between the diagram and the text of a task.
 
 use super::{LONGEST, PageLayout, ROOMY, SIDE_BY_SIDE_COLUMNS, TaskLayout};
 use crate::diagram::areas::Area;
@@ -10,8 +10,8 @@ use crate::lesson::runner::{Page, Runner};
 use crate::lesson::sheet::{Compactness, SheetItem, Tone, lay_out};
 
 const PANEL_COLUMNS: (u16, u16) = (40, 56); // minimum and maximum width of that text
-const SHORT_TEXT_ROWS: usize = 4; // a text of up to this many rows goes below the stage, like a caption
-const TALL_STAGE_ROWS: u16 = 10; // a stage of this height has priority over empty rows in the text
+const SHORT_TEXT_ROWS: usize = 4; // a text of up to this many rows goes below the diagram, like a caption
+const TALL_DIAGRAM_ROWS: u16 = 10; // a diagram of this height has priority over empty rows in the text
 
 pub(super) struct LayoutInput<'a> {
     pub columns: u16,
@@ -68,7 +68,7 @@ impl LayoutInput<'_> {
         (Area { rows: code, ..area }, (0..).zip(&self.boards).map(board).collect())
     }
 
-    /// The layout with the text to the right of the stage and the caption below the stage, or `None` if all text should
+    /// The layout with the text to the right of the diagram and the caption below the diagram, or `None` if all text should
     /// go below.
     pub fn side_by_side(&self, runner: &Runner) -> Option<TaskLayout> {
         let mut tones = self.pages.iter().flatten().map(|item| item.tone);
@@ -90,29 +90,29 @@ impl LayoutInput<'_> {
         let panel = (self.columns * 2 / 5).clamp(PANEL_COLUMNS.0, PANEL_COLUMNS.1);
         let (column, left) = (self.columns - panel, self.columns - panel - 3);
         let columns = left.min(LONGEST);
-        let film = self.animation(columns) as u16;
-        let gap = u16::from(film > 0);
+        let caption_rows = self.animation(columns) as u16;
+        let gap = u16::from(caption_rows > 0);
         let inner = Area { row: inner.row + 1, rows: inner.rows - 1, ..inner };
-        let rows = inner.rows.saturating_sub(film + 2 * gap);
+        let rows = inner.rows.saturating_sub(caption_rows + 2 * gap);
         let area = Area { column: 1, columns: left, rows, ..inner };
         let (code, boards) = self.boards(area, runner);
-        let stages = boards.iter().map(|board| board.stage.clone()).collect();
+        let stages = boards.iter().map(|board| board.placement.clone()).collect();
         let compactness = Compactness::ALL
             .into_iter()
             .find(|compactness| self.longest(panel - 2, *compactness) <= inner.rows.into())?;
         let words = Area { column, columns: panel - 2, ..inner };
-        let film = Area {
+        let caption = Area {
             column: area.column + (left - columns) / 2,
             row: area.row + area.rows + gap,
             columns,
-            rows: film,
+            rows: caption_rows,
         };
-        let page = PageLayout { stages, area, code, words, film, air: compactness, surplus: 0 };
+        let page = PageLayout { stages, area, code, words, film: caption, air: compactness, surplus: 0 };
         let is_wide_enough = !self.boards[0].has_table() || self.boards[0].table_width() <= left;
         Some(TaskLayout { page, boards }).filter(|layout| is_wide_enough && layout.has_form(Form::Ring))
     }
 
-    /// The layout without a stage, with the text in the middle of the screen.
+    /// The layout without a diagram, with the text in the middle of the screen.
     pub fn text_only(&self) -> TaskLayout {
         let (inner, columns) = (self.inner(), self.columns.saturating_sub(2).min(LONGEST));
         let fits = |air: &Compactness| self.longest(columns, *air) < inner.rows.into();
@@ -139,7 +139,7 @@ impl LayoutInput<'_> {
             let (gap, top) = (u16::from(free > 2) + u16::from(free > 16) * margin, margin);
             let area = Area { row: inner.row + top, rows: free.saturating_sub(gap + top), ..inner };
             let (code, boards) = self.boards(area, runner);
-            let stages = boards.iter().map(|board| board.stage.clone()).collect();
+            let stages = boards.iter().map(|board| board.placement.clone()).collect();
             let left = (self.columns - columns) / 2;
             let words = Area { column: left, row: inner.row + free, columns, rows: words };
             let surplus = (needed + self.min_rows).saturating_sub(inner.rows.into());
@@ -149,7 +149,7 @@ impl LayoutInput<'_> {
         let mut all: Vec<TaskLayout> = Compactness::ALL.into_iter().map(arrange).collect();
         // Show as much of the excerpt as possible while each node still has a row.
         let compares =
-            |layout: &&TaskLayout| layout.boards.iter().all(|board| board.stage.form != Form::Chips);
+            |layout: &&TaskLayout| layout.boards.iter().all(|board| board.placement.form != Form::Chips);
         let max =
             all.iter().filter(compares).map(|layout| layout.page.code.rows).max().filter(|rows| *rows > 0);
         if let Some(max) = max {
@@ -168,11 +168,11 @@ fn best_for_cards(all: &[TaskLayout]) -> Option<usize> {
     let find =
         |form, rows| all.iter().position(|layout| layout.page.area.rows >= rows && layout.has_form(form));
     let is_complete = |layout: &TaskLayout| {
-        let is_tall = layout.page.area.rows >= TALL_STAGE_ROWS && layout.page.air <= Compactness::None;
+        let is_tall = layout.page.area.rows >= TALL_DIAGRAM_ROWS && layout.page.air <= Compactness::None;
         is_tall && layout.has_form(Form::Ring) && layout.boards.iter().all(|board| board.is_complete)
     };
     let tight = Some(2).filter(|index| all.get(*index).is_some_and(|layout| layout.has_form(Form::Ring)));
-    let best = all.iter().position(is_complete).or(find(Form::Ring, TALL_STAGE_ROWS));
+    let best = all.iter().position(is_complete).or(find(Form::Ring, TALL_DIAGRAM_ROWS));
     best.or(tight).or(find(Form::Ring, 0)).or(find(Form::Rows, 0))
 }
 

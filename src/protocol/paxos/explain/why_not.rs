@@ -129,8 +129,8 @@ pub(crate) fn too_few_promises(
 ) -> Vec<Obstacle> {
     let text = UiText::plain("why-not.few-promises").with("value", value).with("ballot", ballot);
     let text = text.with("node", ballot.proposer).with("promises", promises).with("count", promises.len());
-    let says = once(text.with("quorum", facts.config.quorum())).chain(facts.lost_majority());
-    says.map(Obstacle::Says).chain(missing(&PROMISES, promises, ballot, None, facts)).collect()
+    let sentence = once(text.with("quorum", facts.config.quorum())).chain(facts.lost_majority());
+    sentence.map(Obstacle::Says).chain(missing(&PROMISES, promises, ballot, None, facts)).collect()
 }
 
 /// Too few nodes have accepted a value with one ballot: which have not and why, and which did with another ballot.
@@ -165,8 +165,8 @@ pub(crate) fn too_few_acceptances<V: PartialEq + Clone + Into<Datum>>(
         let nodes: NodeSet = nodes.iter().filter(|node| !voters.contains(*node)).collect();
         (!nodes.is_empty()).then(|| text("why-not.other-ballot", other, nodes))
     });
-    let says = once(first).chain(others).chain(facts.lost_majority());
-    says.map(Obstacle::Says).chain(missing(&ACCEPTS, voters, ballot, slot, facts)).collect()
+    let sentence = once(first).chain(others).chain(facts.lost_majority());
+    sentence.map(Obstacle::Says).chain(missing(&ACCEPTS, voters, ballot, slot, facts)).collect()
 }
 
 /// For each acceptor that has not agreed: what became of the requests with this ballot and slot, and of a lost promise.

@@ -108,7 +108,7 @@ impl Raft {
         let reason = out.reason();
         if let Some((bug, min_length)) = by_length {
             reason.with("lengths", self.bugs.log_lengths).with("least", min_length);
-            reason.broken_with_text(bug, if new { "says" } else { "waits" });
+            reason.broken_with_text(bug, if new { "explanation" } else { "waits" });
         } else if correct && holders.among(members.voters).len() < members.quorum().min(holders.len()) {
             reason.with("learners", holders.among(members.learners)).broken(&rules::COUNT_LEARNERS);
         } else if correct && !members.is_quorum(holders) {
@@ -157,7 +157,7 @@ impl Raft {
         let enough = last > self.commit_index && 2 * last > nodes;
         let reason = out.because(&rules::COMMIT_BY_MAJORITY).looks_at(&ROLE).with("nodes", nodes);
         reason.has("last", last, LOG.index(last)).had("commit", self.commit_index, &COMMIT);
-        reason.broken_with_text(&rules::COMMIT_OWN_LENGTH, if enough { "says" } else { "waits" });
+        reason.broken_with_text(&rules::COMMIT_OWN_LENGTH, if enough { "explanation" } else { "waits" });
         if enough {
             self.apply(last, out);
         }

@@ -67,7 +67,7 @@ impl Raft {
             return None;
         }
         self.explain_vote(&rules::UP_TO_DATE, request, out);
-        out.reason().broken_with_text(bug, if refuses { "refuses" } else { "says" });
+        out.reason().broken_with_text(bug, if refuses { "refuses" } else { "explanation" });
         if !refuses {
             self.vote_for(from, out);
         }
@@ -109,8 +109,8 @@ impl Raft {
         let before = self.disk.voted_for.replace(from);
         let again = before == Some(from);
         let reason = out.because(&rules::ONE_VOTE).has("term", self.term(), &TERM);
-        let says = if again { "refuses" } else { "says" };
-        reason.had("vote", before, &VOTE).broken_with_text(&rules::ARTICLE_REQUEST_VOTE, says);
+        let key = if again { "refuses" } else { "explanation" };
+        reason.had("vote", before, &VOTE).broken_with_text(&rules::ARTICLE_REQUEST_VOTE, key);
         if !again {
             self.reset_election_timer(out);
         }

@@ -156,20 +156,20 @@ impl Raft {
         let reason = out.because(&rules::APPEND_ENTRIES).with("commit", commit).with("count", count);
         reason.has("last", last, LOG.index(last)).with("sent", request.entries.clone());
         reason.with("now", last + count);
-        let says = match count {
+        let key = match count {
             _ if commit > last => "refuses",
             _ if last + count > MAX_LOG_LENGTH => "full",
             0 => "nothing",
-            _ => "says",
+            _ => "explanation",
         };
-        reason.broken_with_text(&rules::ARTICLE_APPEND, says);
-        if says == "says" {
+        reason.broken_with_text(&rules::ARTICLE_APPEND, key);
+        if key == "explanation" {
             for (_, entry) in self.disk.log.slice(commit, last).to_vec() {
                 self.disk.log.push(entry);
             }
             out.persist(&self.disk);
         }
-        Some(says != "refuses")
+        Some(key != "refuses")
     }
 
     /// `truncate-on-heartbeat` and `keep-tail`: deletes too much or too little. Returns whether it handled the

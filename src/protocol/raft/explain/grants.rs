@@ -85,12 +85,17 @@ impl GrantRequest {
         let is_current = |flight: &AnyInFlight| (self.is_current)(raft, flight);
         let counts =
             move |flight: &AnyInFlight| is_current(flight) && (self.counts)(raft, other.of(), flight);
-        let says = |answer| {
+        let has_answer = |answer| {
             move |flight: &AnyInFlight| flight.field(flag) == Some(Datum::Flag(answer)) && counts(flight)
         };
         let refuses = (self.cannot_grant)(raft, other.of())
-            || facts.in_flight_status(grants, link, says(false), PollAnswer::No).is_some();
-        facts.stance(link, ((self.has)(raft, other.id), refuses), (grants, says(true)), (asks, is_current))
+            || facts.in_flight_status(grants, link, has_answer(false), PollAnswer::No).is_some();
+        facts.stance(
+            link,
+            ((self.has)(raft, other.id), refuses),
+            (grants, has_answer(true)),
+            (asks, is_current),
+        )
     }
 }
 

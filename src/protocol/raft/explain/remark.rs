@@ -53,8 +53,8 @@ fn under_way(node: &NodeFacts, leader_facts: &NodeFacts, facts: &Facts) -> Vec<U
     let entries = entries.filter(|it| node.up && it.index > common);
     let news = [answer.filter(|it| it.index > known), refusal, entries];
     if let Some((keys, note)) = NOTES.iter().zip(news).find_map(|(keys, note)| Some((keys, note?))) {
-        let says = UiText::plain(keys[usize::from(note.held)]).with("index", note.index);
-        return says.with("message", note.message.to_string()).with_short_form();
+        let sentence = UiText::plain(keys[usize::from(note.held)]).with("index", note.index);
+        return sentence.with("message", note.message.to_string()).with_short_form();
     }
     let say = |key: &'static str| UiText::plain(key).with("leader", leader_facts.id);
     if common < last {

@@ -1,7 +1,7 @@
 //! The rules of Raft, with their sections in the paper, and how they can be broken.
 //!
 //! Their texts are in the message catalog under `about.raft`, and with values under `rule.raft`; those of injected bugs
-//! under `breakage`.
+//! under `bug`.
 //!
 //! The search found the number of events. `drops any` lets answers be lost, which saves the event of their arrival:
 //! every row was searched so, up to term 3 unless it says otherwise. No row that begins with a new cluster and has at

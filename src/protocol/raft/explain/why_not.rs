@@ -88,8 +88,8 @@ fn voted(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
         return vec![Obstacle::Refused(&VOTES.grant, voter, candidate)];
     }
     let own = raft(facts, voter).is_some_and(|raft| raft.disk.voted_for == Some(voter));
-    let says = UiText::plain(if own { "why-not.voted-itself" } else { "why-not.itself-vote" });
-    vec![Obstacle::At(says.with("node", voter), Earlier::Wrote(voter, VOTE.whole()))]
+    let sentence = UiText::plain(if own { "why-not.voted-itself" } else { "why-not.itself-vote" });
+    vec![Obstacle::At(sentence.with("node", voter), Earlier::Wrote(voter, VOTE.whole()))]
 }
 
 fn took(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
@@ -217,14 +217,14 @@ fn counts(own: &Raft, index: u64, facts: &Facts) -> Vec<Obstacle> {
         ];
     }
     if is_quorum(known) {
-        let says = entry("why-not.commit-pending", own.id, index).with("holders", known);
-        return vec![Obstacle::Says(says), Obstacle::Shows(counted)];
+        let sentence = entry("why-not.commit-pending", own.id, index).with("holders", known);
+        return vec![Obstacle::Says(sentence), Obstacle::Shows(counted)];
     }
-    let says = entry("why-not.no-majority", own.id, index).with("holders", known);
+    let sentence = entry("why-not.no-majority", own.id, index).with("holders", known);
     let missing = members.iter().filter(|other| !known.contains(*other));
     let missing = missing.flat_map(|other| unacknowledged(own, other, index, really.contains(other)));
-    let says = once(with_count(says, own, known)).chain(facts.lost_majority());
-    says.map(Obstacle::Says).chain(missing).collect()
+    let sentence = once(with_count(sentence, own, known)).chain(facts.lost_majority());
+    sentence.map(Obstacle::Says).chain(missing).collect()
 }
 
 /// Why a leader has no acknowledgment of an entry from a follower, which may have the entry all the same.
@@ -238,8 +238,8 @@ fn unacknowledged(leader: &Raft, follower: NodeId, index: u64, has_entry: bool) 
         is_reply(reply) && reply.epoch() == term && reaches(reply.field("match_index"), index)
     };
     let reply = vec![Obstacle::Missing(Box::new(acknowledges))];
-    let says = entry("why-not.unheard", leader.id, index).with("other", follower);
-    vec![Obstacle::Says(says), Obstacle::First(vec![reply, requests])]
+    let sentence = entry("why-not.unheard", leader.id, index).with("other", follower);
+    vec![Obstacle::Says(sentence), Obstacle::First(vec![reply, requests])]
 }
 
 /// A follower commits what its leader has committed, as far as it has been told.
@@ -247,13 +247,13 @@ fn follows(own: &Raft, index: u64, leader: NodeId, facts: &Facts) -> Vec<Obstacl
     let node = own.id;
     let leads = |raft: &&Raft| raft.role == Role::Leader && raft.term() == own.term();
     let Some(known) = raft(facts, leader).filter(leads).map(|raft| raft.commit_index) else {
-        let says = term("why-not.commit-no-leader", own).with("leader", leader);
-        return vec![Obstacle::Says(says), Obstacle::Stopped(leader)];
+        let sentence = term("why-not.commit-no-leader", own).with("leader", leader);
+        return vec![Obstacle::Says(sentence), Obstacle::Stopped(leader)];
     };
-    let says = |key| Obstacle::Says(entry(key, node, index).with("leader", leader).with("commit", known));
+    let sentence = |key| Obstacle::Says(entry(key, node, index).with("leader", leader).with("commit", known));
     if known < index {
         return vec![
-            says("why-not.commit-leader"),
+            sentence("why-not.commit-leader"),
             Obstacle::Because(&COMMITTED, vec![leader.into(), index.into()]),
         ];
     }
@@ -262,8 +262,8 @@ fn follows(own: &Raft, index: u64, leader: NodeId, facts: &Facts) -> Vec<Obstacl
             && (reaches(message.field("leader_commit"), index) || includes(message, index))
     };
     let asked = Obstacle::Asked(&APPENDS.grant, Box::new(tells));
-    let untold = Obstacle::First(vec![vec![asked], vec![says("why-not.commit-not-sent")]]);
-    vec![says("why-not.commit-untold"), untold]
+    let untold = Obstacle::First(vec![vec![asked], vec![sentence("why-not.commit-not-sent")]]);
+    vec![sentence("why-not.commit-untold"), untold]
 }
 
 /// Candidates, and all followers if there is no leader and no candidate.
@@ -280,8 +280,8 @@ fn leads(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
     if !facts.arrives(node, node) {
         return vec![Obstacle::Stopped(node)];
     }
-    if let Some(says) = cannot_campaign(own).filter(|_| own.role != Role::Leader) {
-        return vec![Obstacle::Says(says)];
+    if let Some(sentence) = cannot_campaign(own).filter(|_| own.role != Role::Leader) {
+        return vec![Obstacle::Says(sentence)];
     }
     let is_demoted = own.role != Role::Leader && own.extensions.members.learners.contains(node);
     let demoted =
@@ -290,15 +290,15 @@ fn leads(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
     let obstacles = match own.role {
         Role::Leader => vec![Obstacle::At(term("why-not.did-lead", own), since())],
         _ if own.is_prevoting() => {
-            let says = Obstacle::Says(few("why-not.prevotes-missing", own, own.extensions.prevotes));
-            [says, lasting()].into_iter().chain(without_vote(own)).collect()
+            let sentence = Obstacle::Says(few("why-not.prevotes-missing", own, own.extensions.prevotes));
+            [sentence, lasting()].into_iter().chain(without_vote(own)).collect()
         }
         Role::Follower => waits(own, facts),
         Role::Candidate => {
-            let says = Obstacle::Names(few("why-not.votes-missing", own, own.votes_granted), since());
+            let sentence = Obstacle::Names(few("why-not.votes-missing", own, own.votes_granted), since());
             let missing = without_vote(own);
             let missing = facts.lost_majority().map(Obstacle::Says).into_iter().chain(missing);
-            [says, lasting()].into_iter().chain(missing).chain([Obstacle::Shows(since())]).collect()
+            [sentence, lasting()].into_iter().chain(missing).chain([Obstacle::Shows(since())]).collect()
         }
     };
     demoted.into_iter().chain(obstacles).collect()
@@ -309,8 +309,8 @@ fn wins(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
     let [Datum::Node(node)] = *asked else { return Vec::new() };
     let verdict = |facts: &Facts, trial: &TrialElection| {
         let key = if trial.last.won.is_some() { "why-not.can-win" } else { "why-not.cannot-win" };
-        let says = raft(facts, trial.node).map(|own| few(key, own, trial.last.votes));
-        says.map(Obstacle::Says).into_iter().collect()
+        let sentence = raft(facts, trial.node).map(|own| few(key, own, trial.last.votes));
+        sentence.map(Obstacle::Says).into_iter().collect()
     };
     let cannot = raft(facts, node).and_then(cannot_campaign).map(Obstacle::Says);
     vec![cannot.unwrap_or(Obstacle::Election(node, TrialStart::Recovered, verdict))]
@@ -334,14 +334,14 @@ fn few(key: &'static str, own: &Raft, votes: NodeSet) -> UiText {
 }
 
 /// Adds to a sentence how many voters have agreed and how many must, for each part of a joint configuration.
-fn with_count(says: UiText, own: &Raft, agreed: NodeSet) -> UiText {
+fn with_count(sentence: UiText, own: &Raft, agreed: NodeSet) -> UiText {
     let members = &own.extensions.members;
     let Some(joint) = members.joint else {
-        return says.with("count", agreed.len()).with("quorum", members.quorum());
+        return sentence.with("count", agreed.len()).with("quorum", members.quorum());
     };
-    let key = JOINT_TEXTS.into_iter().find(|key| key.strip_suffix("-joint") == Some(&says.key));
-    let values = says.values.into_iter().chain(joint.names()).chain(joint.counts(agreed)).collect();
-    UiText { key: key.map_or(says.key, Into::into), values }
+    let key = JOINT_TEXTS.into_iter().find(|key| key.strip_suffix("-joint") == Some(&sentence.key));
+    let values = sentence.values.into_iter().chain(joint.names()).chain(joint.counts(agreed)).collect();
+    UiText { key: key.map_or(sentence.key, Into::into), values }
 }
 
 /// What delays the next election: a leader, too few votes, or only a timer.
@@ -358,8 +358,8 @@ fn waits(own: &Raft, facts: &Facts) -> Vec<Obstacle> {
         let is_connected = own.voters().all(|voter| facts.connected_to(node).contains(voter));
         return if is_connected { next } else { vec![Obstacle::First(vec![vec![lasting], next])] };
     };
-    let says = term("why-not.follows", own).with("leader", leader);
-    vec![Obstacle::At(says, Earlier::Wrote(node, LEADER.whole())), lasting]
+    let sentence = term("why-not.follows", own).with("leader", leader);
+    vec![Obstacle::At(sentence, Earlier::Wrote(node, LEADER.whole())), lasting]
 }
 
 /// The voters that refuse a node even without an outage, a lease or a rival, if it loses because of them.
@@ -372,8 +372,8 @@ fn lasting_refusals(facts: &Facts, trial: &TrialElection) -> Vec<Obstacle> {
     }
     denials.sort_by_key(|(voter, _)| *voter);
     let names: NodeSet = denials.iter().map(|(voter, _)| *voter).collect();
-    let says = UiText::plain("why-not.would-refuse").with("node", trial.node).with("names", names);
-    once(says)
+    let sentence = UiText::plain("why-not.would-refuse").with("node", trial.node).with("names", names);
+    once(sentence)
         .chain(denials.into_iter().filter_map(|(_, reason)| reason.clone()))
         .map(Obstacle::Says)
         .collect()
@@ -383,13 +383,16 @@ fn lasting_refusals(facts: &Facts, trial: &TrialElection) -> Vec<Obstacle> {
 fn next_election(facts: &Facts, trial: &TrialElection) -> Vec<Obstacle> {
     let (node, result) = (trial.node, &trial.first);
     let Some(own) = raft(facts, node) else { return Vec::new() };
-    let says = |key: &'static str| UiText::plain(key).with("node", node);
+    let sentence = |key: &'static str| UiText::plain(key).with("node", node);
     if let Some(won) = result.won {
         let since = [("why-not.follower-since", &ROLE), ("why-not.term-since", &TERM)]
             .map(|(key, field)| vec![Obstacle::If(term(key, own), Earlier::Wrote(node, field.whole()))]);
-        return vec![Obstacle::Says(says("why-not.waits").with("term", won)), Obstacle::First(since.into())];
+        return vec![
+            Obstacle::Says(sentence("why-not.waits").with("term", won)),
+            Obstacle::First(since.into()),
+        ];
     }
-    let mut obstacles = vec![Obstacle::Says(says("why-not.votes-short"))];
+    let mut obstacles = vec![Obstacle::Says(sentence("why-not.votes-short"))];
     let denial =
         |election: &ElectionResult, voter| election.denials.iter().find(|(it, _)| *it == voter).cloned();
     for other in own.voters().filter_map(|voter| raft(facts, voter)) {
@@ -399,15 +402,16 @@ fn next_election(facts: &Facts, trial: &TrialElection) -> Vec<Obstacle> {
         let lasting = denial(&trial.last, other.id).filter(|_| remains);
         let key = if lasting.is_some() { "why-not.would-deny-again" } else { "why-not.would-deny" };
         if let Some((_, reason)) = lasting.or_else(|| denial(result, other.id)) {
-            obstacles.extend(once(says(key).with("other", other.id)).chain(reason).map(Obstacle::Says));
+            obstacles.extend(once(sentence(key).with("other", other.id)).chain(reason).map(Obstacle::Says));
         } else if other.term() > own.term() && result.votes.contains(other.id) {
-            let later = says("why-not.higher-term").with("other", other.id).with("term", other.term());
+            let later = sentence("why-not.higher-term").with("other", other.id).with("term", other.term());
             obstacles.push(Obstacle::Says(later));
         }
     }
-    obstacles.extend(trial.last.won.map(|won| Obstacle::Says(says("why-not.wins-later").with("term", won))));
+    obstacles
+        .extend(trial.last.won.map(|won| Obstacle::Says(sentence("why-not.wins-later").with("term", won))));
     let wins_later = trial.later.as_ref().is_some_and(|later| later.won.is_some());
-    obstacles.extend(wins_later.then(|| Obstacle::Says(says("why-not.wins-after-timeouts"))));
+    obstacles.extend(wins_later.then(|| Obstacle::Says(sentence("why-not.wins-after-timeouts"))));
     obstacles
 }
 

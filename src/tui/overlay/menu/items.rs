@@ -161,10 +161,10 @@ fn protocols() -> Vec<MenuItem> {
 fn bug_item(bug: &'static InjectedBug, lab: &Lab) -> MenuItem {
     let on = lab.facts.broken.contains(&bug);
     let event = if on { Event::Mend(bug) } else { Event::Break(bug) };
-    let mut about = vec![UiText::plain(format!("breakage.{}.about", bug.name))];
+    let mut about = vec![UiText::plain(format!("bug.{}.about", bug.name))];
     let seen = || UiText::plain("menu.seen-in").with("sources", bug.sources.join("; "));
     about.extend((!bug.sources.is_empty()).then(seen));
-    let title = format!("breakage.{}.title", bug.name);
+    let title = format!("bug.{}.title", bug.name);
     let label = UiText::plain("algorithm.bug").with("kind", title).with("name", String::from(bug.name));
     MenuItem { checked: on, description: about, ..item(label, Action::Run(event.into())) }
 }
@@ -209,7 +209,7 @@ fn comparisons(lab: &Lab) -> Vec<MenuItem> {
     }
     for bug in profile.bugs().filter(|bug| broken != &[*bug]) {
         let label = UiText::plain("compare.value").with("value", String::from(bug.name));
-        let about = UiText::plain(format!("breakage.{}.about", bug.name));
+        let about = UiText::plain(format!("bug.{}.about", bug.name));
         put(OtherRun::exactly(&[bug], profile), label, about);
     }
     for entry in PROTOCOLS.iter().filter(|entry| entry.profile.name != profile.name) {

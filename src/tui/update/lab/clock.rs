@@ -131,9 +131,9 @@ impl Lab {
     /// Delivers the remaining messages and reports what the cluster is waiting for.
     fn deliver_all(&mut self) {
         let is_under_way = |lab: &Lab| {
-            let stands = |to: NodeId| lab.facts.node(to).is_some_and(|node| node.paused);
+            let is_paused = |to: NodeId| lab.facts.node(to).is_some_and(|node| node.paused);
             let all = lab.session.present().flights();
-            all.iter().any(|flight| !flight.held && !stands(flight.letter.to()))
+            all.iter().any(|flight| !flight.held && !is_paused(flight.letter.to()))
         };
         for _ in 0..MAX_EVENTS {
             if !is_under_way(self) || self.advance().is_none() {

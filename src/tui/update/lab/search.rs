@@ -77,13 +77,13 @@ impl Lab {
     /// If losing the selected entry needs `batch=1`: the commands that begin such a run, and those that lose it there.
     fn loss_with_single_entries(&self) -> Option<(Vec<ScriptCommand>, Vec<ScriptCommand>)> {
         let Finding::Entry(entry) = self.selected_finding()?.1 else { return None };
-        let (mut trial, mut start) = (Session::new(self.session.setup().clone()).ok()?, Vec::new());
+        let (mut replay, mut start) = (Session::new(self.session.setup().clone()).ok()?, Vec::new());
         for line in self.session.with_single_entries() {
-            let command = trial.parse(&line).ok()??;
-            trial.run(command.clone(), &mut |_| {}).ok()?;
+            let command = replay.parse(&line).ok()??;
+            replay.run(command.clone(), &mut |_| {}).ok()?;
             start.push(command);
         }
-        let exact = trial.exact_outlook().ok()?;
+        let exact = replay.exact_outlook().ok()?;
         let is_same = |found: &&Finding| matches!(found, Finding::Entry(other) if (other.index, other.term) == (entry.index, entry.term));
         let events = exact.run(exact.findings.iter().find(is_same)?)?;
         Some((start, search::lines(&*exact.from, &events)))

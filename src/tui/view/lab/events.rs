@@ -98,7 +98,7 @@ pub fn message_text(cx: Context<'_>, flight: &AnyInFlight) -> String {
         );
     }
     let text = catalog.format(&whole).replace(['“', '”'], "");
-    let detail = format!("{}-says", label.key);
+    let detail = format!("{}-detail", label.key);
     match catalog.has(&detail) && !catalog.language.is_detailed() {
         true => {
             let values = [("label", text.into()), ("detail", catalog.fill(&detail, &label.values).into())];

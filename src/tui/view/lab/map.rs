@@ -7,7 +7,7 @@ use crate::model::MessageId;
 use crate::model::overview::NodeRow;
 use crate::tui::state::Lab;
 use crate::tui::state::pane::{Pane, Target};
-use crate::tui::view::stage::{self, Scene};
+use crate::tui::view::cluster_diagram::{self, Scene};
 use crate::tui::view::{Painter, to_area, to_rect};
 use ratatui::layout::Rect;
 
@@ -21,10 +21,10 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, diagram: &Diagram, rows: &[No
     };
     let seats = rows.iter().map(|row| row.id).zip(seats).collect();
     let placement = Placement { area: to_area(area), seats, ..Placement::default() };
-    let captions = stage::captions(painter, &placement, diagram, rows);
+    let captions = cluster_diagram::captions(painter, &placement, diagram, rows);
     let scene =
         Scene { node: lab.map(|lab| lab.node), message, captions: &captions, ..Scene::of_diagram(diagram) };
-    let labels = stage::draw(painter, &placement, &scene);
+    let labels = cluster_diagram::draw(painter, &placement, &scene);
     for (message, label) in labels.into_iter().filter(|_| lab.is_some()) {
         record_click(painter, to_rect(label), Pane::Next, Some(Target::Message(MessageId(message))));
     }

@@ -47,7 +47,7 @@ fn guarantees(cx: Context<'_>, rows: &mut TextRows) {
     let mut all: Vec<_> = facts.profile.guarantees.iter().collect();
     all.sort_by_key(|guarantee| broken(guarantee).map_or(u64::MAX, |violation| violation.step));
     for guarantee in all {
-        let [name, text] = ["name", "says"].map(|part| format!("guarantee.{}.{part}", guarantee.id));
+        let [name, text] = ["name", "statement"].map(|part| format!("guarantee.{}.{part}", guarantee.id));
         let name = catalog.get(&name);
         match broken(guarantee) {
             Some(violation) => {

@@ -14,7 +14,7 @@ use crate::tui::view::{Painter, lesson, to_area};
 use ratatui::layout::Rect;
 
 pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
-    let (catalog, runner, stand) = (state.catalog(), &screen.runner, screen.runner.position());
+    let (catalog, runner, position) = (state.catalog(), &screen.runner, screen.runner.position());
     // Closing first ends an explanation or an animation.
     let open = 1 + usize::from(screen.why.is_some()) + usize::from(screen.playback.is_some());
     let shown = screen.playback.as_ref().map_or(&screen.diagram, |playback| playback.frame().picture);
@@ -23,18 +23,18 @@ pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
     let continues = !screen.is_question() && !screen.awaits_action();
     let mut panel = Panel {
         screen: ScreenKind::Lesson,
-        page: format!("{}/{}/{:?}/{}", screen.id(), stand.task, stand.page, screen.why.is_some()),
+        page: format!("{}/{}/{:?}/{}", screen.id(), position.task, position.page, screen.why.is_some()),
         title: runner.title(),
         position: catalog
-            .fill("story.place", &[("task", (stand.task + 1).into()), ("tasks", stand.tasks.into())]),
+            .fill("story.place", &[("task", (position.task + 1).into()), ("tasks", position.tasks.into())]),
         leave: Some(Item::button("leave", catalog.get("keys.home"), vec![UiCommand::Close; open])),
-        picture: match stand.page {
+        picture: match position.page {
             Page::Exam | Page::End => Picture::Hidden,
             _ if runner.is_about_timeline() => Picture::Hidden,
             _ if items.iter().flat_map(|item| &item.blocks).any(|block| !block.cells().is_empty()) => {
                 Picture::Small
             }
-            _ if screen.twin_diagram.is_some() || runner.lesson().quote(stand.task).is_some() => {
+            _ if screen.twin_diagram.is_some() || runner.lesson().quote(position.task).is_some() => {
                 Picture::Tall
             }
             _ => Picture::Half,
@@ -47,12 +47,12 @@ pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
         panel.controls = turn_controls(state, screen, &items);
     }
     let bound = |label| screen_binding(state, key(label).0);
-    let (name, binding) = match stand.page {
+    let (name, binding) = match position.page {
         Page::End => ("practice", bound("p")),
         _ if screen.why.is_none() && (screen.awaits_action() || runner.offers_best()) => ("hint", bound("H")),
         _ => ("why", bound("w")),
     };
-    let otherwise = if stand.page == Page::End { "keys.practise" } else { "keys.why" };
+    let otherwise = if position.page == Page::End { "keys.practise" } else { "keys.why" };
     let back = Item::bound("back", bound("←"), "keys.back", catalog);
     panel.controls.push(vec![back, Item::bound(name, binding, otherwise, catalog), next]);
     panel.add(screen.rewound.then(|| Item::text(Look::Dim, format!("↶ {}", catalog.get("story.back")))));

@@ -53,8 +53,8 @@ pub fn panel(state: &State, practice: &Practice) -> Panel {
         let question = practice.case();
         // The picture may be too small for the table, and the answer depends on it.
         let rows = if mistake.is_none() { question.givens().lines(catalog) } else { Vec::new() };
-        let says = question.says().map(|says| catalog.format(&says));
-        panel.add(rows.into_iter().chain(says).map(|line| Item::text(Look::Plain, line)));
+        let message = question.message_text().map(|message| catalog.format(&message));
+        panel.add(rows.into_iter().chain(message).map(|line| Item::text(Look::Plain, line)));
     }
     // The explanation needs the room of the answers that are neither chosen nor right.
     let items = practice.items(catalog).into_iter().filter(|item| item.tone != Tone::Past);

@@ -10,7 +10,7 @@ use synod::why::Subject;
 /// Whether the sentence is true; `None` if it is not about the past or the present.
 pub fn holds(claim: &Claim<'_>) -> Option<bool> {
     let key = &*claim.text.key;
-    if key.starts_with("rule.") || key.starts_with("breakage.") || key.starts_with("pane.chosen") {
+    if key.starts_with("rule.") || key.starts_with("bug.") || key.starts_with("pane.chosen") {
         // A node gave this reason itself, or it is a fact that other tests cover.
         return Some(true);
     }

@@ -101,9 +101,10 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
 }
 
 /// An answer must not leave out an obstacle that outlasts the others, or a commit that the node has not heard of.
-pub fn check_first_obstacle(run: &Run, word: &str, values: &[Datum], says: &[UiText]) {
-    let (facts, position) = (run.now(), |key: &str| says.iter().position(|text| text.key.starts_with(key)));
-    let context = || format!("why-not {word} {values:?}: {says:?}\n{}", run.session.script());
+pub fn check_first_obstacle(run: &Run, word: &str, values: &[Datum], sentences: &[UiText]) {
+    let (facts, position) =
+        (run.now(), |key: &str| sentences.iter().position(|text| text.key.starts_with(key)));
+    let context = || format!("why-not {word} {values:?}: {sentences:?}\n{}", run.session.script());
     match (word, values) {
         ("commit", [Datum::Node(node), Datum::Number(index)]) if !run.node(*node).is_final(*index) => {
             let is_committed =

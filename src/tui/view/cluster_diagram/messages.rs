@@ -3,7 +3,7 @@
 //! A label covers nothing. It is beside its link, with a gap to cards, walls, other links and other labels. The
 //! selected message is labeled first, and if there is no room beside its link, at the nearest free place.
 
-use super::{DOT, StagePainter, link_bit};
+use super::{DOT, DiagramPainter, link_bit};
 use crate::diagram::areas::Area;
 use crate::diagram::contents::ShownMessage;
 use crate::model::MessageId;
@@ -33,10 +33,11 @@ fn cell(at: Position) -> Area {
     Area { column: at.x, row: at.y, columns: 1, rows: 1 }
 }
 
-impl StagePainter<'_> {
+impl DiagramPainter<'_> {
     /// The cells of a message's way that no card hides. For a message to its own sender, those next to the card.
     fn path(&self, message: &ShownMessage) -> Vec<Position> {
-        let (Some(line), Some(card)) = (self.line(message.from, message.to), self.stage.card(message.from))
+        let (Some(line), Some(card)) =
+            (self.line(message.from, message.to), self.placement.card(message.from))
         else {
             return Vec::new();
         };
@@ -130,7 +131,7 @@ impl StagePainter<'_> {
             let text = if is_leftward { format!("{arrow} {text}") } else { format!("{text} {arrow}") };
             if is_selected { format!(" {text} ") } else { text }
         };
-        let has_contents = self.stage.area.columns >= DETAILED_WIDTH && name(word) != word;
+        let has_contents = self.placement.area.columns >= DETAILED_WIDTH && name(word) != word;
         let mut forms: Vec<String> = has_contents.then(|| with_arrow(word)).into_iter().collect();
         forms.push(with_arrow(name(word)));
         forms.extend(is_selected.then(|| with_arrow(name(word)).trim().into()));
@@ -144,7 +145,7 @@ impl StagePainter<'_> {
     fn place(&self, label: &Label<'_>, word: &str) -> Option<(Area, String)> {
         let (message, mut path) = (label.message, self.path(label.message));
         let middle =
-            *path.get(path.len() / 2).unwrap_or(&to_rect(self.stage.card(message.from)?).as_position());
+            *path.get(path.len() / 2).unwrap_or(&to_rect(self.placement.card(message.from)?).as_position());
         path.sort_by_key(|at| at.x.abs_diff(middle.x) + 2 * at.y.abs_diff(middle.y));
         let own = link_bit((message.from, message.to));
         for text in &label.forms {
@@ -175,7 +176,7 @@ impl StagePainter<'_> {
 
     /// A row of this width that is centered on a cell, as far as the map allows.
     fn centered(&self, at: Position, columns: u16) -> Area {
-        let area = self.stage.area;
+        let area = self.placement.area;
         let column =
             at.x.saturating_sub(columns / 2).min((area.column + area.columns).saturating_sub(columns));
         Area { column: column.max(area.column), row: at.y, columns, rows: 1 }
@@ -203,7 +204,7 @@ impl StagePainter<'_> {
         };
         let touches_card = |spot: &Area| {
             let tall = Area { row: spot.row.saturating_sub(1), rows: 2 + spot.row.min(1), ..*spot };
-            self.stage.seats.iter().any(|(_, seat)| seat.overlaps(&tall))
+            self.placement.seats.iter().any(|(_, seat)| seat.overlaps(&tall))
         };
         let mut spots = path.iter().flat_map(around).flatten().filter(fits).map(|(spot, _)| spot);
         let first = spots.next()?;
@@ -213,7 +214,7 @@ impl StagePainter<'_> {
 
     /// The free place that is closest to a cell.
     fn nearest(&self, to: Position, columns: u16) -> Option<Area> {
-        let spots = to_rect(self.stage.area).positions().map(|at| Area { columns, ..cell(at) });
+        let spots = to_rect(self.placement.area).positions().map(|at| Area { columns, ..cell(at) });
         let distance = |spot: &Area| (spot.column + columns / 2).abs_diff(to.x) + 2 * spot.row.abs_diff(to.y);
         spots.filter(|spot| self.has_room(spot, 1, 0)).min_by_key(distance)
     }
@@ -227,7 +228,7 @@ impl StagePainter<'_> {
         let is_stacked = |(_, other): &(u64, Area)| {
             other.row.abs_diff(spot.row) == 1 && Area { row: spot.row, ..*other }.overlaps(spot)
         };
-        self.stage.area.contains(spot)
+        self.placement.area.contains(spot)
             && self.canvas.owners(to_rect(*spot)) == 0
             && self.canvas.owners(to_rect(widened(gap))) & !own == 0
             && !self.occupied.iter().any(|taken| taken.overlaps(&widened(1)))

@@ -1,6 +1,6 @@
 //! The map that goes with a node table: small cards with given captions, and the links between them.
 
-use super::StagePainter;
+use super::DiagramPainter;
 use crate::diagram::Diagram;
 use crate::diagram::contents::{Card, ShownMessage};
 use crate::diagram::map::USUAL_CAPTION;
@@ -19,14 +19,14 @@ const MAX_MESHED_NODES: usize = 5;
 /// for a role, all roles are shown as symbols.
 pub fn captions(
     painter: &Painter<'_>,
-    stage: &Placement,
+    placement: &Placement,
     diagram: &Diagram,
     rows: &[NodeRow],
 ) -> Vec<[String; 2]> {
     let (catalog, glyphs) = (painter.catalog, painter.theme.glyphs);
-    let has_words = stage.seats.iter().all(|(_, seat)| seat.columns >= USUAL_CAPTION);
+    let has_words = placement.seats.iter().all(|(_, seat)| seat.columns >= USUAL_CAPTION);
     let caption = |card: &Card| {
-        let (row, seat) = (rows.iter().find(|row| row.id == card.id)?, stage.card(card.id)?);
+        let (row, seat) = (rows.iter().find(|row| row.id == card.id)?, placement.card(card.id)?);
         let (name, room) = (row.id.to_string(), usize::from(seat.columns).saturating_sub(2));
         let symbol =
             glyphs.role(card.up, card.paused, card.status.map_or(Activity::Rests, |status| status.doing));
@@ -42,12 +42,12 @@ pub fn captions(
     diagram.cards.iter().map(|card| caption(card).unwrap_or_default()).collect()
 }
 
-impl StagePainter<'_> {
+impl DiagramPainter<'_> {
     pub(super) fn draw_captioned(&mut self) {
         let (scene, theme) = (self.scene, self.theme);
         // The mesh of unused links would hide the few that matter.
         let is_busy = !scene.diagram.notes.is_empty() || scene.diagram.cards.iter().any(Card::is_leader);
-        if self.stage.seats.len() <= MAX_MESHED_NODES {
+        if self.placement.seats.len() <= MAX_MESHED_NODES {
             self.links(!is_busy);
         }
         // The mark of a faulty link must not float in the air.
@@ -68,13 +68,13 @@ impl StagePainter<'_> {
     /// Whether links are made of characters.
     pub(super) fn has_thin_links(&self) -> bool {
         !self.theme.has_pixels()
-            || !self.scene.captions.is_empty() && self.stage.seats.len() > MAX_MESHED_NODES
+            || !self.scene.captions.is_empty() && self.placement.seats.len() > MAX_MESHED_NODES
     }
 
     /// Whether this is a map beside a table that has room only for the essentials.
     pub(super) fn is_small_map(&self) -> bool {
-        let roomy = ROOMY_ROWS.max(2 * self.stage.seats.len() + 1);
-        !self.scene.captions.is_empty() && usize::from(self.stage.area.rows) < roomy
+        let roomy = ROOMY_ROWS.max(2 * self.placement.seats.len() + 1);
+        !self.scene.captions.is_empty() && usize::from(self.placement.area.rows) < roomy
     }
 
     /// Draws each link with a message in flight in the message's color, and the selected one brightly.
@@ -107,7 +107,7 @@ impl StagePainter<'_> {
     }
 
     fn captioned_card(&mut self, card: &Card, caption: &[String; 2]) {
-        let (theme, Some(area)) = (self.theme, self.stage.card(card.id)) else { return };
+        let (theme, Some(area)) = (self.theme, self.placement.card(card.id)) else { return };
         let ground = if card.up { self.background(card) } else { theme.colors.raised };
         if card.is_leader() {
             self.glow(area, ground, 1.0 + f32::from(area.rows));

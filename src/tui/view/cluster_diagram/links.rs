@@ -1,6 +1,6 @@
 //! Draws everything between the nodes: links, partitions (as walls), quorums, messages and clients.
 
-use super::{StagePainter, WALL, link_bit, signed_distance};
+use super::{DiagramPainter, WALL, link_bit, signed_distance};
 use crate::diagram::Diagram;
 use crate::diagram::animation::AnimatedMessage;
 use crate::diagram::areas::Area;
@@ -28,15 +28,15 @@ fn wall_distance(((across, down), far): Wall, (x, y): Point) -> f32 {
 }
 
 /// The walls between groups: the nodes behind each, and its position; `None` for groups that overlap.
-pub(super) fn partitions(stage: &Placement, diagram: &Diagram) -> Vec<(NodeSet, Option<Wall>)> {
+pub(super) fn partitions(placement: &Placement, diagram: &Diagram) -> Vec<(NodeSet, Option<Wall>)> {
     let wall = |room: &NodeSet| {
-        let (gap, way, far) = stage.gap(*room);
+        let (gap, way, far) = placement.gap(*room);
         (*room, (gap >= MIN_WALL_GAP).then_some((way, far)))
     };
     diagram.rooms.iter().skip(1).map(wall).collect()
 }
 
-impl StagePainter<'_> {
+impl DiagramPainter<'_> {
     /// Links. Those of a candidate or leader have its color, and the others are idle. Links across a wall are
     /// missing.
     pub(super) fn links(&mut self, with_idle: bool) {
@@ -77,14 +77,14 @@ impl StagePainter<'_> {
         let bars = &self.scene.diagram.bars;
         for bar in bars.iter().filter(|bar| !bar.who.is_empty()) {
             let with = bar.who.iter().filter(|(_, with)| *with == Some(true)).map(|(node, _)| *node);
-            let corners: Vec<Point> = with.filter_map(|node| self.stage.middle(node)).collect();
+            let corners: Vec<Point> = with.filter_map(|node| self.placement.middle(node)).collect();
             let hue = self.scene.diagram.card(bar.node).map_or(0, |card| card.hue);
             let side = |turn: i32| {
                 let way = (turn as f32 * 3.0).to_radians().sin_cos();
                 (way, corners.iter().map(|at| wall_distance((way, 0.0), *at)).fold(f32::MIN, f32::max))
             };
             let sides: Vec<Wall> = (0..120).map(side).collect();
-            self.canvas.shade(self.stage.area.corners(), self.theme.pale(hue), |at| {
+            self.canvas.shade(self.placement.area.corners(), self.theme.pale(hue), |at| {
                 let is_stripe = (at.0 + at.1) % 4.0 < 1.0;
                 f32::from(is_stripe && sides.iter().all(|side| wall_distance(*side, at) < 0.0))
             });
@@ -105,7 +105,7 @@ impl StagePainter<'_> {
 
     /// A zigzag with a text. Without a wall, the shortest cut links have a mark, near the smaller group.
     pub(super) fn walls(&mut self) {
-        let (stage, scene) = (self.stage, self.scene);
+        let (placement, scene) = (self.placement, self.scene);
         let (mut walls, mut cuts) = (Vec::new(), Vec::new());
         for (room, wall) in self.partitions.clone() {
             if let Some(wall) = wall {
@@ -113,7 +113,7 @@ impl StagePainter<'_> {
                 continue;
             }
             let is_up = |node: &NodeId| scene.diagram.card(*node).is_some_and(|card| card.up);
-            let nodes = stage.seats.iter().map(|(node, _)| *node);
+            let nodes = placement.seats.iter().map(|(node, _)| *node);
             let others: Vec<NodeId> = nodes.filter(|node| !room.contains(*node)).collect();
             let is_small = room.len() <= others.len();
             let pairs = room.iter().flat_map(|from| others.iter().map(move |to| (from, *to)));
@@ -140,7 +140,7 @@ impl StagePainter<'_> {
         for link in cuts.iter().filter(|_| has_lines) {
             self.link(*link, 1.0, theme.pale(0), theme.faint);
         }
-        let word = format!("{} {}", theme.glyphs.down, self.catalog.get("stage.cut"));
+        let word = format!("{} {}", theme.glyphs.down, self.catalog.get("diagram.cut"));
         let columns = width(&word) as u16 + 2;
         let tag =
             |at: &(u16, u16)| Area { column: at.0.saturating_sub(columns / 2), row: at.1, columns, rows: 1 };
@@ -173,13 +173,13 @@ impl StagePainter<'_> {
     /// Draws a wall, and returns its cells.
     fn zigzag(&mut self, wall: Wall) -> Vec<(u16, u16)> {
         self.canvas.owner = WALL;
-        let (theme, area, (across, down)) = (self.theme, self.stage.area, wall.0);
+        let (theme, area, (across, down)) = (self.theme, self.placement.area, wall.0);
         let size = if self.is_small_map() { SMALL_WALL } else { 1.0 };
         let tooth = |(x, y): Point| {
             ((((x * down - y * across) / 10.0).rem_euclid(1.0) - 0.5).abs() * 6.0 - 1.5) * size
         };
         let is_client =
-            |at: Point| self.stage.clients.iter().any(|client| signed_distance(*client, at) < 0.0);
+            |at: Point| self.placement.clients.iter().any(|client| signed_distance(*client, at) < 0.0);
         self.canvas.shade(area.corners(), theme.colors.lost, |at| {
             f32::from((wall_distance(wall, at) + tooth(at)).abs() < size && !is_client(at))
         });
@@ -200,8 +200,8 @@ impl StagePainter<'_> {
     pub(super) fn link_faults(&mut self) {
         let (theme, diagram) = (self.theme, self.scene.diagram);
         for (links, sign, word, background) in [
-            (&diagram.cuts, theme.glyphs.down, "stage.cut", theme.colors.lost),
-            (&diagram.slow, theme.glyphs.held, "stage.slow", theme.colors.card),
+            (&diagram.cuts, theme.glyphs.down, "diagram.cut", theme.colors.lost),
+            (&diagram.slow, theme.glyphs.held, "diagram.slow", theme.colors.card),
         ] {
             for (from, to) in links {
                 let is_both = links.contains(&(*to, *from));
@@ -232,7 +232,7 @@ impl StagePainter<'_> {
                 let (wide, high) = ((right - left) / 2.0 + more, (low - top) / 2.0 + more);
                 ((left + right) / 2.0 + across * wide, (top + low) / 2.0 + down * high)
             });
-            if signed_distance(self.stage.area, far) < 0.0 {
+            if signed_distance(self.placement.area, far) < 0.0 {
                 self.canvas.draw_line(
                     Segment { start: near, end: far },
                     0.6,
@@ -246,8 +246,8 @@ impl StagePainter<'_> {
     /// Clients with their requests and answers.
     pub(super) fn clients(&mut self) {
         let (theme, catalog) = (self.theme, self.catalog);
-        let inset = if self.stage.scale > 0 { CLIENT_COLUMNS + 1 } else { 0 };
-        for (client, seat) in self.scene.diagram.clients.iter().zip(&self.stage.clients) {
+        let inset = if self.placement.scale > 0 { CLIENT_COLUMNS + 1 } else { 0 };
+        for (client, seat) in self.scene.diagram.clients.iter().zip(&self.placement.clients) {
             if inset > 0 {
                 self.canvas.stamp(
                     (seat.column, seat.row * 2),
@@ -287,7 +287,7 @@ impl StagePainter<'_> {
             }
             let same = |other: &&ShownMessage| (other.from, other.to) == (message.from, message.to);
             let before = messages[..index].iter().filter(same).count() as f32;
-            let card = self.stage.card(message.from).unwrap_or_default();
+            let card = self.placement.card(message.from).unwrap_or_default();
             let at = if message.from == message.to {
                 // A message to the node itself is on its upper edge.
                 let ((_, top), (right, _)) = card.corners();
@@ -325,7 +325,7 @@ impl StagePainter<'_> {
         let far = match self.scene.diagram.card(to) {
             _ if !moved.lost => return 2.0,
             Some(card) if !card.up => {
-                let card = self.stage.card(to).unwrap_or_default();
+                let card = self.placement.card(to).unwrap_or_default();
                 let mut way = (0..50).map(|step| step as f32 / 50.0);
                 way.find(|far| signed_distance(card, line.at(*far)) < 1.5)
             }
@@ -353,13 +353,13 @@ impl StagePainter<'_> {
 
     fn bubble(&mut self, message: &ShownMessage, to_many: bool) {
         let word = self.catalog.format(&message.word);
-        let Some(card) = self.stage.card(message.from) else { return };
-        let (area, now, glyphs) = (self.stage.area, self.theme.highlight, self.theme.glyphs);
-        if self.stage.form != Form::Ring {
+        let Some(card) = self.placement.card(message.from) else { return };
+        let (area, now, glyphs) = (self.placement.area, self.theme.highlight, self.theme.glyphs);
+        if self.placement.form != Form::Ring {
             let to = if to_many { String::from(glyphs.more) } else { message.to.to_string() };
             let text = format!("{word} {} {to}", glyphs.arrow);
             let left = area.column + area.columns - (width(&text) as u16 + 2).min(area.columns);
-            let has_room = self.stage.form == Form::Rows && left > card.column + card.columns;
+            let has_room = self.placement.form == Form::Rows && left > card.column + card.columns;
             if has_room && self.scene.message.is_none() {
                 self.tag((left, card.row), &text, now);
             }
@@ -367,7 +367,7 @@ impl StagePainter<'_> {
             let columns = width(&word) as u16 + 2;
             let column = card.column + card.columns.saturating_sub(columns) / 2;
             let is_low = card.row > area.row + area.rows / 2;
-            let seat = self.stage.node_area(message.from).unwrap_or(card);
+            let seat = self.placement.node_area(message.from).unwrap_or(card);
             let is_above = is_low || message.from == message.to && card.row > area.row;
             let row = if is_above { card.row.saturating_sub(1) } else { seat.row + seat.rows };
             let row = row.max(area.row);

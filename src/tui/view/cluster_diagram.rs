@@ -73,8 +73,8 @@ impl<'a> Scene<'a> {
     }
 }
 
-struct StagePainter<'a> {
-    stage: &'a Placement,
+struct DiagramPainter<'a> {
+    placement: &'a Placement,
     scene: &'a Scene<'a>,
     theme: Theme,
     catalog: &'static MessageCatalog,
@@ -86,38 +86,39 @@ struct StagePainter<'a> {
 }
 
 /// Draws a scene. Returns the labels of messages, by message number.
-pub fn draw(painter: &mut Painter<'_>, stage: &Placement, scene: &Scene<'_>) -> Vec<(u64, Area)> {
-    let area = to_rect(stage.area).intersection(painter.buffer.area);
+pub fn draw(painter: &mut Painter<'_>, placement: &Placement, scene: &Scene<'_>) -> Vec<(u64, Area)> {
+    let area = to_rect(placement.area).intersection(painter.buffer.area);
     let (theme, catalog) = (painter.theme, painter.catalog);
-    let taken = stage.seats.iter().map(|(_, seat)| *seat).chain(stage.clients.iter().copied()).collect();
-    let mut stage_painter = StagePainter {
-        stage,
+    let taken =
+        placement.seats.iter().map(|(_, seat)| *seat).chain(placement.clients.iter().copied()).collect();
+    let mut diagram_painter = DiagramPainter {
+        placement,
         scene,
         theme,
         catalog,
         canvas: Canvas::new(area, theme),
-        partitions: links::partitions(stage, scene.diagram),
+        partitions: links::partitions(placement, scene.diagram),
         labels: Vec::new(),
         occupied: taken,
         labeled: Vec::new(),
     };
-    stage_painter.draw_all();
-    stage_painter.canvas.render(painter.buffer);
-    for (at, text, style) in &stage_painter.labels {
+    diagram_painter.draw_all();
+    diagram_painter.canvas.render(painter.buffer);
+    for (at, text, style) in &diagram_painter.labels {
         painter.put(area, *at, text, *style);
     }
-    for (node, seat) in &stage.seats {
+    for (node, seat) in &placement.seats {
         painter.click(to_rect(*seat), Some(UiCommand::SelectNode(*node)));
     }
-    stage_painter.labeled
+    diagram_painter.labeled
 }
 
-impl StagePainter<'_> {
+impl DiagramPainter<'_> {
     fn draw_all(&mut self) {
         if !self.scene.captions.is_empty() {
             return self.draw_captioned();
         }
-        let is_ring = self.stage.form == Form::Ring;
+        let is_ring = self.placement.form == Form::Ring;
         if is_ring {
             self.groups();
             self.links(true);
@@ -126,7 +127,7 @@ impl StagePainter<'_> {
             self.moving_messages();
         }
         for card in &self.scene.diagram.cards {
-            match self.stage.form {
+            match self.placement.form {
                 Form::Ring => self.card(card),
                 Form::Rows => self.row(card),
                 Form::Chips => self.chip(card),
@@ -154,7 +155,7 @@ impl StagePainter<'_> {
     /// is no room.
     fn tag_along(&mut self, link: (NodeId, NodeId), from: f32, word: &str, style: Style) -> bool {
         let Some(line) = self.line(link.0, link.1) else { return false };
-        let (area, columns) = (self.stage.area, width(word) as u16 + 2);
+        let (area, columns) = (self.placement.area, width(word) as u16 + 2);
         let area_at = |step: i32| {
             let at = line.at((from + step as f32 * 0.02).min(1.0));
             let column = (at.0 as u16).saturating_sub(columns / 2).max(area.column);
@@ -172,11 +173,11 @@ impl StagePainter<'_> {
     }
 
     fn is_free(&self, part: &Area) -> bool {
-        self.stage.area.contains(part) && self.occupied.iter().all(|taken| !taken.overlaps(part))
+        self.placement.area.contains(part) && self.occupied.iter().all(|taken| !taken.overlaps(part))
     }
 
     fn line(&self, from: NodeId, to: NodeId) -> Option<Segment> {
-        Some(Segment { start: self.stage.middle(from)?, end: self.stage.middle(to)? })
+        Some(Segment { start: self.placement.middle(from)?, end: self.placement.middle(to)? })
     }
 
     fn arrow(&self, line: Segment) -> &'static str {

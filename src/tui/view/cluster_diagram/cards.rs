@@ -1,6 +1,6 @@
 //! Nodes as cards in a ring, as rows, or as chips.
 
-use super::{StagePainter, signed_distance};
+use super::{DiagramPainter, signed_distance};
 use crate::diagram::areas::Area;
 use crate::diagram::contents::{Card, Tally};
 use crate::diagram::placement::LARGE_CHAR_COLUMNS;
@@ -14,10 +14,10 @@ use ratatui::{buffer::Buffer, symbols::border};
 const GLOW: f32 = 5.0; // in pixels
 const FADE_MS: u64 = 400; // how long a crashed node fades, in milliseconds
 
-impl StagePainter<'_> {
+impl DiagramPainter<'_> {
     pub(super) fn card(&mut self, card: &Card) {
-        let Some(area) = self.stage.card(card.id) else { return };
-        let (theme, scale) = (self.theme, self.stage.scale);
+        let Some(area) = self.placement.card(card.id) else { return };
+        let (theme, scale) = (self.theme, self.placement.scale);
         let selected = self.scene.node == Some(card.id);
         let news = self.scene.recent_changes.iter().find(|(node, _)| *node == card.id).map(|(_, ago)| *ago);
         if selected {
@@ -95,13 +95,13 @@ impl StagePainter<'_> {
     fn lines(&self, card: &Card) -> Vec<String> {
         let mut lines = vec![format!("{} {}", card.id, self.role(card))];
         // The main number is printed once: in large digits, if the card has them.
-        let large = card.main_number().filter(|_| self.stage.scale > 0 && self.theme.has_pixels());
+        let large = card.main_number().filter(|_| self.placement.scale > 0 && self.theme.has_pixels());
         let is_repeated = |fact: &String| large.is_some() && fact.strip_prefix("= ") == large;
         lines.extend(card.facts(self.catalog).into_iter().filter(|fact| !is_repeated(fact)));
         if let Some(tally) = card.tally {
             let (word, segments) = (self.catalog.get(tally.word), self.segments(tally));
             let count = tally.count(self.catalog);
-            match self.stage.is_split {
+            match self.placement.is_split {
                 true => lines.extend([format!("{word} {count}"), segments]),
                 false => lines.push(format!("{word} {segments} {count}")),
             }
@@ -168,39 +168,40 @@ impl StagePainter<'_> {
     }
 
     pub(super) fn row(&mut self, card: &Card) {
-        let Some(seat) = self.stage.node_area(card.id) else { return };
-        let (stage, theme) = (self.stage, self.theme);
+        let Some(seat) = self.placement.node_area(card.id) else { return };
+        let (placement, theme) = (self.placement, self.theme);
         let style = if self.scene.node == Some(card.id) { theme.highlight } else { self.row_style(card) };
-        let role = if stage.role > 1 { self.role(card) } else { self.role_glyph(card).into() };
+        let role = if placement.role > 1 { self.role(card) } else { self.role_glyph(card).into() };
         let (fields, counts) = card.row_texts(self.catalog);
-        let fact = if stage.fact > 0 { fields } else { String::new() };
-        let fact = cut(&fact, stage.fact.into(), theme.glyphs.more);
+        let fact = if placement.fact > 0 { fields } else { String::new() };
+        let fact = cut(&fact, placement.fact.into(), theme.glyphs.more);
         let name = format!(" {} {role}", card.id);
-        let room = usize::from(stage.header_width()).saturating_sub(width(&fact) + 1).max(width(&name));
+        let room = usize::from(placement.header_width()).saturating_sub(width(&fact) + 1).max(width(&name));
         self.label((seat.column, seat.row), format!("{}{fact} ", pad(&name, room, "")), style);
         if self.scene.diagram.cut_off().contains(card.id) {
             // Rows have no wall between them. The mark goes before the row, or else into its first column.
-            let mark = format!("{} {} ", theme.glyphs.down, self.catalog.get("stage.cut-off"));
+            let mark = format!("{} {} ", theme.glyphs.down, self.catalog.get("diagram.cut-off"));
             // Its last space may overlap the space that the row begins with.
-            match (seat.column + 1).checked_sub(width(&mark) as u16).filter(|it| *it >= stage.area.column) {
+            match (seat.column + 1).checked_sub(width(&mark) as u16).filter(|it| *it >= placement.area.column)
+            {
                 Some(left) => {
-                    self.label((left.saturating_sub(1).max(stage.area.column), seat.row), mark, theme.bad)
+                    self.label((left.saturating_sub(1).max(placement.area.column), seat.row), mark, theme.bad)
                 }
                 None => self.label((seat.column, seat.row), theme.glyphs.down, theme.on(theme.colors.lost)),
             }
         }
-        if stage.tally > 0 && !counts.is_empty() {
-            self.label((seat.column + stage.header_width() + 1, seat.row), counts, theme.text);
+        if placement.tally > 0 && !counts.is_empty() {
+            self.label((seat.column + placement.header_width() + 1, seat.row), counts, theme.text);
         }
-        if let Some(tally) = card.tally.filter(|_| stage.tally > 0) {
+        if let Some(tally) = card.tally.filter(|_| placement.tally > 0) {
             let (word, segments) = (self.catalog.get(tally.word), self.segments(tally));
             let text = format!("{word} {segments} {}", tally.count(self.catalog));
-            self.label((seat.column + stage.header_width() + 1, seat.row), text, theme.text);
+            self.label((seat.column + placement.header_width() + 1, seat.row), text, theme.text);
         }
     }
 
     pub(super) fn chip(&mut self, card: &Card) {
-        let Some(seat) = self.stage.node_area(card.id).filter(|seat| seat.rows > 0) else { return };
+        let Some(seat) = self.placement.node_area(card.id).filter(|seat| seat.rows > 0) else { return };
         let asks = card.tally.filter(|_| card.up && !card.is_leader());
         let named = |sign: &str| format!("{} {sign}", card.id);
         let count = asks
