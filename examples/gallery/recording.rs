@@ -74,10 +74,10 @@ impl Recording {
         let (columns, rows) = script::SIZE;
         let (wide, high) = (u32::from(columns) * CELL.0, u32::from(rows) * CELL.1);
         let background = self.screens[0].screen[(0, 0)].bg;
-        let mut rows = Rows::new(vec![background]);
+        let mut rows = Rows::new([background]);
         let mut strip = String::new();
         for (index, frame) in self.screens.iter().enumerate() {
-            let taken = rows.add(std::slice::from_ref(&frame.screen));
+            let taken = rows.add([frame.screen.clone()]);
             let _ = writeln!(
                 strip,
                 "<g transform=\"translate({})\">{}{}</g>",

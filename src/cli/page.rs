@@ -132,8 +132,9 @@ impl Sheet {
         self.places.push(MapPosition { moment, row, column, up: if above > 0 { row - above } else { 0 } });
         for Edition { language, parts, .. } in &mut self.editions {
             let (text, shown) = leaf(language.catalog());
-            let step = context! { number => self.places.len(), text, shown };
-            parts.last_mut().into_iter().for_each(|(_, steps)| steps.push(step.clone()));
+            if let Some((_, steps)) = parts.last_mut() {
+                steps.push(context! { number => self.places.len(), text, shown });
+            }
         }
     }
 

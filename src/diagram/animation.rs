@@ -115,14 +115,16 @@ impl Animation {
         show: &Show,
         revealed_at: &dyn Fn(Facts) -> usize,
     ) -> Animation {
-        Animation::with_states(history, (from, to), show, revealed_at).0
+        Animation::with_states(history, (from, to), show, usize::MAX, revealed_at).0
     }
 
-    /// Like [`Animation::with_caption`]. Also returns the state at the start and after each step.
+    /// Like [`Animation::with_caption`]. Also returns the state at the start and after each step. The diagrams
+    /// have the last `max_entries` entries of each log.
     pub(crate) fn with_states(
         history: &History,
         (from, to): (MomentId, MomentId),
         show: &Show,
+        max_entries: usize,
         revealed_at: &dyn Fn(Facts) -> usize,
     ) -> (Animation, Vec<State>) {
         let (path, known) = (history.path(to), history.path(from));
@@ -134,8 +136,9 @@ impl Animation {
             _ => Begins::Earlier,
         };
         let begin = common + if begins == Begins::Here { 0 } else { setup_len(history, &path[common..]) };
+        let diagram = |facts: &Facts| Diagram::with_log_ends(facts, show, max_entries);
         let (mut sim, _) = history.replay(moment(begin));
-        let (start, revealed) = (Diagram::of(&sim.facts(), show), revealed_at(sim.facts()));
+        let (start, revealed) = (diagram(&sim.facts()), revealed_at(sim.facts()));
         let (mut rounds, mut open) = (Vec::new(), OpenRound::default());
         let mut states = vec![(moment(begin), sim.facts())];
         for (id, moment) in path[begin..].iter().filter_map(|id| Some((*id, history.moment(*id)?))) {
@@ -146,7 +149,7 @@ impl Animation {
             }
             let after = sim.facts();
             open.states.push((id, after.clone()));
-            open.take(&step, &before, show, Diagram::of(&after, show), revealed_at(after));
+            open.take(&step, &before, show, diagram(&after), revealed_at(after));
         }
         if open.changes_network || !open.touched.is_empty() || !open.moves.is_empty() {
             rounds.extend(open.end());
@@ -157,7 +160,7 @@ impl Animation {
         states.push((to, sim.facts()));
         // The messages in flight at the end are shown even if the last round is left out.
         if let Some(round) = rounds.last_mut() {
-            round.picture = Diagram::of(&sim.facts(), show);
+            round.picture = diagram(&sim.facts());
             if let Some(step) = round.steps.last_mut() {
                 (step.picture, step.said) = (round.picture.clone(), usize::MAX);
             }

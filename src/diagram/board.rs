@@ -16,6 +16,9 @@ const PRIORITIES: [&str; 8] =
     ["store", "timeout", "accepted", "promise", "term", "members", "role", "decided"];
 /// The width to reserve for a value with its ballot.
 const PROPOSAL_WIDTH: usize = 12;
+/// The number of entries of each log that the diagrams of an animation keep. With whole logs, the memory for a run would
+/// grow with the square of its length. The node table is drawn from the overview.
+const MAX_ENTRIES: usize = 20;
 
 /// What a page shows of a run.
 #[derive(Clone, Debug, Default)]
@@ -75,7 +78,8 @@ impl Parts {
         range: (MomentId, MomentId),
         revealed_at: &dyn Fn(Facts) -> usize,
     ) -> (Animation, Vec<Overview>) {
-        let (animation, states) = Animation::with_states(history, range, &self.show, revealed_at);
+        let (animation, states) =
+            Animation::with_states(history, range, &self.show, MAX_ENTRIES, revealed_at);
         let mut all: Vec<Overview> =
             states.iter().map(|(moment, facts)| self.at(history, *moment, facts)).collect();
         if let Some((start, later)) = all.split_first_mut() {

@@ -9,6 +9,7 @@ use crate::model::{
 };
 
 mod joint;
+mod table;
 
 /// Everything that is drawn for one cluster state.
 #[derive(Clone, Debug, PartialEq)]
@@ -149,9 +150,14 @@ pub struct Client {
 impl Diagram {
     /// Builds the diagram of a cluster state.
     pub fn of(facts: &Facts, show: &Show) -> Diagram {
+        Diagram::with_log_ends(facts, show, usize::MAX)
+    }
+
+    /// Like [`Diagram::of`], with table columns only for the last `max_entries` entries of each node's log.
+    pub(crate) fn with_log_ends(facts: &Facts, show: &Show, max_entries: usize) -> Diagram {
         let drawn = || facts.nodes.iter().filter(|node| show.nodes.contains(node.id));
         let mut cards: Vec<Card> = drawn().map(|node| card(node, facts, show)).collect();
-        let columns = fill_table(&mut cards, &drawn().collect::<Vec<_>>(), facts, show);
+        let columns = table::fill(&mut cards, &drawn().collect::<Vec<_>>(), facts, show, max_entries);
         let is_linked = |from, to| !facts.is_cut(from, to);
         let rooms = rooms(show.nodes, &|one, other| is_linked(one, other) || is_linked(other, one));
         let together = |from, to| rooms.iter().any(|group| group.contains(from) && group.contains(to));
@@ -361,51 +367,6 @@ fn tally(node: &NodeFacts, facts: &Facts, show: &Show) -> Option<Tally> {
     let won = counted(votes).filter(|_| facts.messages.iter().any(is_vote));
     let written = counted(holders).map(|yes| tally(REPLICATED_KEY, yes));
     written.or_else(|| won.map(|yes| tally("tally.won", yes))).filter(|_| is_active)
-}
-
-/// Fills the rows of the cards and returns the columns: one for each list element, or one for a single value.
-fn fill_table(cards: &mut [Card], nodes: &[&NodeFacts], facts: &Facts, show: &Show) -> Vec<TableColumn> {
-    let mut columns = Vec::new();
-    for field in show.at(PictureSlot::Table) {
-        let values: Vec<Datum> = nodes.iter().map(|node| node.read(field.whole())).collect();
-        let lists: Vec<Option<Vec<String>>> = values.iter().map(|value| cells(value, show)).collect();
-        let is_list = lists.iter().any(Option::is_some);
-        let single =
-            |value: &Datum| if *value == Datum::Nothing { Vec::new() } else { vec![show.brief(value)] };
-        let rows = lists.into_iter().zip(&values).map(|(list, value)| list.unwrap_or_else(|| single(value)));
-        let rows: Vec<Vec<String>> = rows.collect();
-        let (start, longest) = (columns.len(), rows.iter().map(Vec::len).max().unwrap_or(0));
-        let indexes = 1..=if is_list { longest.max(1) } else { 1 };
-        columns
-            .extend(indexes.map(|index| TableColumn { word: field.word, index: is_list.then_some(index) }));
-        let shows_done = is_list && show.at(PictureSlot::Done).next().is_some();
-        for ((card, node), row) in cards.iter_mut().zip(nodes).zip(rows) {
-            if !row.is_empty() {
-                card.row.resize(start, Cell::default());
-            }
-            let cell = |(index, text): (u64, String)| Cell {
-                done: shows_done && node.is_final(index),
-                hue: hue::of_slot(node, field, index).unwrap_or_else(|| hue::of_text(&text, facts)),
-                text,
-            };
-            card.row.extend((1..).zip(row).map(cell));
-        }
-    }
-    columns
-}
-
-/// The elements of a list as text; `None` for other values.
-fn cells(value: &Datum, show: &Show) -> Option<Vec<String>> {
-    match value {
-        Datum::Entries(entries) => {
-            let compacted = (1..=entries.after()).map(|index| match entries.log().term_at(index) {
-                Some(term) if index == entries.after() => format!("{term}:…"),
-                _ => String::from("…"),
-            });
-            Some(compacted.chain(entries.to_vec().iter().map(|(_, entry)| show.entry(entry))).collect())
-        }
-        other => other.items().map(|items| items.iter().map(|item| show.brief(item)).collect()),
-    }
 }
 
 /// Bars with the votes of each candidate and leader, or with the members that have agreed.

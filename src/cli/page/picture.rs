@@ -14,7 +14,7 @@ use crate::tui::theme::{Depth, Theme, ThemeName};
 use crate::tui::view::cluster_diagram::{self, Scene};
 use crate::tui::view::paint::{Painter, to_rect};
 use crate::tui::view::{board, tracker};
-use ratatui::buffer::Buffer;
+use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
 use serde::Serialize;
 
@@ -36,7 +36,7 @@ pub struct DiagramRenderer {
     themes: [Theme; 2],
     /// Whether the page follows the reader's preference for a light theme.
     follows: bool,
-    pub rows: Rows,
+    pub rows: Rows<2>,
 }
 
 /// Diagrams for a step, with names if there are several, or the last diagram of an animation.
@@ -104,23 +104,29 @@ impl DiagramRenderer {
     pub fn new(tone: Option<ThemeName>) -> DiagramRenderer {
         let themes =
             [tone.unwrap_or_default(), ThemeName::Light].map(|tone| Theme::new(tone, Depth::True, false));
-        let ground = themes.iter().map(|theme| theme.colors.background).collect();
+        let ground = themes.map(|theme| theme.colors.background);
         DiagramRenderer { themes, follows: tone.is_none(), rows: Rows::new(ground) }
     }
 
+    /// An empty frame in each theme.
+    fn blank(&self, area: Rect) -> [Buffer; 2] {
+        self.themes.map(|theme| {
+            let mut cell = Cell::EMPTY;
+            cell.set_style(theme.background);
+            Buffer::filled(area, cell)
+        })
+    }
+
     fn paint(
-        &mut self,
-        area: Rect,
+        &self,
+        mut frame: [Buffer; 2],
         catalog: &'static MessageCatalog,
         paint: impl Fn(&mut Painter<'_>),
-    ) -> Vec<usize> {
-        let painted = self.themes.map(|theme| {
-            let mut buffer = Buffer::empty(area);
-            buffer.set_style(area, theme.background);
-            paint(&mut Painter { buffer: &mut buffer, theme, catalog, hit_map: HitMap::default() });
-            buffer
-        });
-        self.rows.add(&painted)
+    ) -> [Buffer; 2] {
+        for (buffer, theme) in frame.iter_mut().zip(self.themes) {
+            paint(&mut Painter { buffer, theme, catalog, hit_map: HitMap::default() });
+        }
+        frame
     }
 
     /// Paints a state, with the messages of an animation frame or those that stay visible after one.
@@ -131,7 +137,8 @@ impl DiagramRenderer {
         overview: &Overview,
         catalog: &'static MessageCatalog,
     ) -> Vec<usize> {
-        self.paint(to_rect(layout.area), catalog, |paint| board::draw(paint, layout, scene.clone(), overview))
+        let blank = self.blank(to_rect(layout.area));
+        self.rows.add(self.paint(blank, catalog, |paint| board::draw(paint, layout, scene.clone(), overview)))
     }
 
     /// A diagram without animation, or a chart.
@@ -147,7 +154,9 @@ impl DiagramRenderer {
             return image(to_rect(layout.area), &rows, &alt_text(diagram, &overview.rounds, catalog));
         }
         let area = Rect::new(0, 0, BARS, cluster_diagram::chart_rows(spreads) as u16);
-        let rows = self.paint(area, catalog, |paint| cluster_diagram::draw_chart(paint, area, spreads));
+        let chart =
+            self.paint(self.blank(area), catalog, |paint| cluster_diagram::draw_chart(paint, area, spreads));
+        let rows = self.rows.add(chart);
         image(area, &rows, &alt_text(diagram, &[], catalog))
     }
 
@@ -160,12 +169,24 @@ impl DiagramRenderer {
         catalog: &'static MessageCatalog,
     ) -> PictureMarkup {
         let (mut frames, mut shown) = (Vec::new(), Vec::new());
-        for time in (0..animation.ends()).step_by(FRAME).filter(|_| plays) {
-            let overview = &overviews[animation.steps_done(time)];
-            let rows = self.scene(layout, &Scene::of_frame(animation.at(time)), overview, catalog);
-            if rows != shown {
-                frames.push(frame(time, &shown, &rows));
-                shown = rows;
+        let times: Vec<u64> = (0..animation.ends()).step_by(FRAME).filter(|_| plays).collect();
+        // The tracker and the table are painted once for all frames between two steps.
+        for times in times.chunk_by(|one, next| animation.steps_done(*one) == animation.steps_done(*next)) {
+            let overview = &overviews[animation.steps_done(times[0])];
+            let mut scenes: Vec<_> =
+                times.iter().map(|time| (*time, Scene::of_frame(animation.at(*time)))).collect();
+            scenes.dedup_by(|(_, next), (_, scene)| scene.is_at_rest() && next.is_at_rest());
+            let blank = self.blank(to_rect(layout.area));
+            let state =
+                self.paint(blank, catalog, |paint| board::draw_state(paint, layout, &scenes[0].1, overview));
+            for (time, scene) in &scenes {
+                let draw =
+                    |paint: &mut Painter<'_>| board::draw_network(paint, layout, scene.clone(), overview);
+                let rows = self.rows.add(self.paint(state.clone(), catalog, draw));
+                if rows != shown {
+                    frames.push(frame(*time, &shown, &rows));
+                    shown = rows;
+                }
             }
         }
         let last = animation.rounds.last().map_or(&animation.start, |round| &round.picture);

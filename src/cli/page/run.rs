@@ -18,7 +18,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 
-/// The maximum number of animated steps. An animation takes about twenty times as long to render as its last frame.
+/// The maximum number of animated steps. An animation takes about ten times as long to render as its last frame.
 const MAX_ANIMATIONS: usize = 200;
 /// For traces: the numbers of steps before and after the wrong one. Only the wrong one has an animation.
 const CONTEXT_STEPS: (u64, u64) = (9, 6);
@@ -91,15 +91,23 @@ fn draw(
 ) {
     let (history, setup) = (session.history(), session.setup());
     let parts = Parts::new(Show { clients: true, ..Show::default_for(setup.profile(), setup.config.nodes) });
-    let animate =
-        |passage: &ScriptPassage| parts.animate(history, (passage.from, passage.to), &|_| usize::MAX);
+    let plays = passages.len() <= MAX_ANIMATIONS;
+    let animate = |passage: &ScriptPassage| {
+        let (mut animation, mut overviews) =
+            parts.animate(history, (passage.from, passage.to), &|_| usize::MAX);
+        if !plays {
+            // Only the last frame is drawn, so a long run need not keep the states in between.
+            animation.rounds.iter_mut().for_each(|round| round.steps = Vec::new());
+            overviews = overviews.pop().into_iter().collect();
+        }
+        (animation, overviews)
+    };
     let animations: Vec<_> = passages.iter().map(animate).collect();
     let later = animations.iter().flat_map(|(animation, _)| &animation.rounds).map(|round| &round.picture);
     let diagrams: Vec<&Diagram> =
         animations.iter().map(|(animation, _)| &animation.start).chain(later).collect();
     let overviews: Vec<_> =
         animations.iter().filter_map(|(_, overviews)| overviews.last().cloned()).collect();
-    let plays = passages.len() <= MAX_ANIMATIONS;
     // All steps share one size.
     let mut boards = BTreeMap::new();
     for (ScriptPassage { remarks, lines, steps, from, to }, animation) in passages.iter().zip(&animations) {

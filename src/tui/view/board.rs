@@ -16,13 +16,35 @@ use ratatui::style::Style;
 const SIDES: Margin = Margin::new(1, 0);
 
 pub(crate) fn draw(painter: &mut Painter<'_>, layout: &BoardLayout, scene: Scene<'_>, overview: &Overview) {
+    draw_state(painter, layout, &scene, overview);
+    draw_network(painter, layout, scene, overview);
+}
+
+/// Draws the parts that stay the same while messages move.
+pub(crate) fn draw_state(
+    painter: &mut Painter<'_>,
+    layout: &BoardLayout,
+    scene: &Scene<'_>,
+    overview: &Overview,
+) {
     tracker::draw(painter, to_rect(layout.tracker).inner(SIDES), &overview.rounds);
+    if layout.table.rows > 0 {
+        draw_table(painter, layout, scene, overview);
+        draw_line(painter, to_rect(layout.clients), &clients(painter, scene.diagram));
+    }
+}
+
+/// Draws the cards or the map with the messages, after [`draw_state`].
+pub(crate) fn draw_network(
+    painter: &mut Painter<'_>,
+    layout: &BoardLayout,
+    scene: Scene<'_>,
+    overview: &Overview,
+) {
     if layout.table.rows == 0 {
         cluster_diagram::draw(painter, &layout.placement, &scene);
         return;
     }
-    draw_table(painter, layout, &scene, overview);
-    draw_line(painter, to_rect(layout.clients), &clients(painter, scene.diagram));
     draw_line(painter, to_rect(layout.network), &network(painter, &scene));
     if !layout.placement.seats.is_empty() {
         let captions =

@@ -68,6 +68,11 @@ impl<'a> Scene<'a> {
         }
     }
 
+    /// Whether nothing moves or fades, so that the scene shows only its diagram.
+    pub fn is_at_rest(&self) -> bool {
+        self.flying.is_empty() && self.past_messages.is_empty() && self.recent_changes.is_empty()
+    }
+
     fn is_flying(&self, message: &ShownMessage) -> bool {
         self.flying.iter().any(|(moved, _)| moved.note.id == message.id)
     }
