@@ -2,7 +2,7 @@
 
 use super::store::{normalize_command, split};
 use super::text::{join, number, plain};
-use super::{AnyEnvelope, Command, Datum, NodeId, NodeSet, Profile, UiText};
+use super::{AnyEnvelope, Command, Datum, Entries, NodeId, NodeSet, Profile, UiText};
 
 /// The prefix of an entry that only reads a key.
 pub const READ: &str = "read ";
@@ -11,6 +11,9 @@ pub const ACCOUNT: &str = "balance";
 
 /// The label of an entry or a slot without a command.
 pub(crate) const NO_OP: &str = "no-op";
+
+/// The maximum number of entries that a label lists in full.
+const MAX_LISTED_ENTRIES: u64 = 3;
 
 /// Returns the short label of a message. `is_later` selects the variant for a rejection caused by a higher
 /// term.
@@ -33,11 +36,23 @@ pub fn message(
         let label = match &value {
             Datum::Nothing if name == "value" => String::from(NO_OP),
             Datum::Store(store) if store.iter().next().is_none() => String::from("empty"),
+            Datum::Entries(entries) => list_entries(entries, brief),
             value => brief(value),
         };
         values.push((name, label.into()));
     }
     UiText { key: key.into(), values }
+}
+
+/// Lists entries. Of a long list, only the first and the last are named: the first is where a log repair begins.
+pub(crate) fn list_entries(entries: &Entries, brief: &dyn Fn(&Datum) -> String) -> String {
+    let (first, last) = (entries.after() + 1, entries.last_index());
+    let label = |index: u64| brief(&entries.log().slice(index - 1, index).into());
+    if entries.len() > MAX_LISTED_ENTRIES {
+        format!("{},…,{}", label(first), label(last))
+    } else {
+        join((first..=last).map(label), ",")
+    }
 }
 
 /// Formats a value as briefly as possible. For log entries, only the last command is shown.

@@ -6,7 +6,7 @@
 
 use super::Session;
 use crate::catalog;
-use crate::history::timeline::Timeline;
+use crate::history::timeline::{ChangedFields, Timeline};
 use crate::model::overview::{Round, RoundState, Source};
 use crate::model::{AnyEnvelope, AnyInFlight, Event, Facts, MessageId, UiText};
 use crate::sim::{Simulation, Step};
@@ -94,6 +94,12 @@ fn has_news(step: &Step) -> bool {
         || !step.told.is_empty()
         || delivered.chain(&step.sent).any(|message| refuses(&**message))
         || step.change.as_ref().is_some_and(|(before, after)| !catalog::headlines(before, after).is_empty())
+}
+
+/// Whether a step sent a message or changed its node.
+fn has_effect(step: &Step) -> bool {
+    let changes = |(before, after): &(_, _)| ChangedFields::of(before, after) != ChangedFields::default();
+    !step.sent.is_empty() || step.change.as_ref().is_some_and(changes)
 }
 
 /// Plays phases on a copy of the cluster.
@@ -202,7 +208,7 @@ impl<'a> Planner<'a> {
         causes.take(MAX_CHAIN).any(|(event, _)| matches!(event, Event::Fire(_, timer, _) if timer.beats))
     }
 
-    /// Whether a learner would notice a phase: it has news, or it belongs to an open round.
+    /// Whether a learner would notice a phase: it has news, or it affects an open round.
     fn is_noticed(&self, phase: &[Step], before: &Facts) -> bool {
         let rounds = LazyCell::new(|| catalog::overview(&Source::new(before)).rounds);
         let is_in_round = |message: &dyn AnyEnvelope| {
@@ -212,7 +218,8 @@ impl<'a> Planner<'a> {
         };
         let matters = |step: &Step| match (&step.event, &step.letter) {
             (Event::Fire(_, timer, _), _) => !timer.beats && !step.sent.is_empty(),
-            (event, Some(message)) if is_arrival(event) => is_in_round(&**message),
+            (Event::Deliver(_), Some(message)) => has_effect(step) && is_in_round(&**message),
+            (Event::Drop(_), Some(message)) => is_in_round(&**message),
             _ => true,
         };
         phase.iter().any(has_news) || phase.iter().any(matters)

@@ -25,6 +25,7 @@ macro_rules! situation {
     };
 }
 
+/// The classic ones come first, so that they have the same places in every menu.
 static SITUATIONS: [Situation; 9] = [
     situation!("split-vote", true),
     situation!("log-repair", true),
@@ -37,15 +38,14 @@ static SITUATIONS: [Situation; 9] = [
     situation!("coordinator-crash", false),
 ];
 
-/// The situations that a protocol's lab offers, its own first.
+/// The situations that a protocol's lab offers: those of every lab, and then its own.
 pub(crate) fn offered(protocol: &str) -> impl Iterator<Item = &'static Situation> {
-    let own = SITUATIONS.iter().filter(move |it| it.protocol() == protocol);
-    own.chain(SITUATIONS.iter().filter(move |it| it.is_classic && it.protocol() != protocol))
+    SITUATIONS.iter().filter(move |it| it.is_classic || it.protocol() == protocol)
 }
 
 impl Situation {
     /// The protocol in the script's `cluster` command.
-    fn protocol(&self) -> &'static str {
+    pub(crate) fn protocol(&self) -> &'static str {
         let arguments = self.script.lines().find_map(|line| line.strip_prefix("cluster "));
         arguments.and_then(|arguments| arguments.split(' ').next()).unwrap_or_default()
     }

@@ -8,10 +8,15 @@ use crate::history::History;
 use crate::model::{Activity, Answer, AnyEnvelope, Datum, Event, Facts, NodeFacts, NodeId, Request, UiText};
 use crate::sim::script::ScriptCommand;
 
+#[cfg(feature = "screen")]
+mod repairs;
 mod subjects;
 
 #[cfg(feature = "screen")]
-pub(crate) use subjects::{details, results, violations};
+pub(crate) use {
+    repairs::repairs,
+    subjects::{details, results, violations},
+};
 
 const MAX_REQUESTS: usize = 2; // how many waiting clients are asked about
 const MAX_REFUSALS: usize = 2;

@@ -197,9 +197,9 @@ fn the_events_of_an_interrupted_command_are_stored() {
 fn help_opens_and_closes() {
     let state = folder();
     let mut terminal = Terminal::lab(state.path(), &["raft"]);
-    terminal.get("?", "Messages and links");
+    terminal.get("?", "Understand");
     terminal.press(ESCAPE);
-    terminal.miss("Messages and links");
+    terminal.miss("Understand");
 }
 
 /// Shrinks the window to nothing and enlarges it again. `seen` must be visible at each size with enough room.
@@ -252,10 +252,10 @@ fn resizing_keeps_a_partly_typed_command() {
 fn resizing_keeps_help_open() {
     let state = folder();
     let mut terminal = Terminal::lab(state.path(), &["raft"]);
-    terminal.get("?", "Messages and links");
-    through_all_sizes(&mut terminal, ["Messages and links", "Messages and links", "", "Messages and links"]);
+    terminal.get("?", "Understand");
+    through_all_sizes(&mut terminal, ["Understand", "Understand", "", "Understand"]);
     terminal.press(ESCAPE);
-    terminal.miss("Messages and links");
+    terminal.miss("Understand");
     terminal.see("Every node starts as a follower");
     terminal.quit();
 }

@@ -5,10 +5,14 @@ use synod::i18n::Language;
 
 /// The texts of prepared situations, and the sentences of rules for several nodes at once or for a narrow diagram.
 pub fn keys() -> Vec<String> {
-    let mut keys = Vec::new();
+    // The protocols of the situations that every lab offers.
+    let mut keys: Vec<String> = ["paxos", "raft"].map(|name| format!("menu.switches-to-{name}")).into();
     for file in std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/assets/situations")).unwrap() {
         let name = file.unwrap().path().file_stem().unwrap().to_string_lossy().into_owned();
         keys.extend(["", "-about", "-start", "-end"].map(|end| format!("situation.{name}{end}")));
+        keys.extend(
+            Some(format!("situation.{name}-end-short")).filter(|key| Language::En.catalog().has(key)),
+        );
     }
     for profile in PROTOCOLS.iter().map(|entry| entry.profile) {
         let plurals = profile.rules.iter().map(|rule| format!("rule.{}.{}-all", profile.name, rule.name));

@@ -183,6 +183,8 @@ function handleRequests(news) {
     }
   }
   if (news.address !== undefined) showAddress(news.address);
+  // A run that has outgrown the address gets a notice.
+  if (news.address === "lab") timed("notice", draw);
 }
 
 let hasWarned = false;

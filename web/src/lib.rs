@@ -276,7 +276,7 @@ pub extern "C" fn take() {
 }
 
 /// Returns a JSON string with requests for the page (save files, copy text, choose a file), and with the screen reader
-/// text and the address if they have changed.
+/// text and the address if they have changed. A new address may come with a notice, which the page must draw.
 #[unsafe(no_mangle)]
 pub extern "C" fn news() {
     let news = with(|page| {
@@ -285,6 +285,11 @@ pub extern "C" fn news() {
             Flow::Copy(text) => news["copy"] = text.into(),
             Flow::ChooseFile => news["choose"] = true.into(),
             _ => {}
+        }
+        let address = update::address::announce(&mut page.state, page.address.as_deref());
+        if page.address.as_ref() != Some(&address) {
+            news["address"] = address.as_str().into();
+            page.address = Some(address);
         }
         let heard = view::screen_reader_lines(&page.state);
         if heard != page.heard {
@@ -300,11 +305,6 @@ pub extern "C" fn news() {
                 json!({ "name": path.to_string_lossy(), "text": String::from_utf8_lossy(&text(&path)) })
             });
             news["files"] = written.collect();
-        }
-        let address = update::address::of(&page.state);
-        if page.address.as_ref() != Some(&address) {
-            news["address"] = address.as_str().into();
-            page.address = Some(address);
         }
         news.to_string()
     });

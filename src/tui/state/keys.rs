@@ -254,7 +254,7 @@ fn bound_rows() -> &'static [(Key, &'static KeyAction)] {
 
 /// Every key once, by purpose: the title of each group, and each key with its description. The lab's help,
 /// `synod help keys` and the manual all print this table.
-pub const GROUPS: [(&str, &[(&str, &str)]); 5] = [
+pub const GROUPS: [(&str, &[(&str, &str)]); 6] = [
     (
         "lab.keys-run",
         &[
@@ -266,7 +266,12 @@ pub const GROUPS: [(&str, &[(&str, &str)]); 5] = [
             ("p", "help.play"),
             ("+ -", "lab.keys-speed"),
             ("N", "help.new-run"),
+            ("esc", "lab.keys-close"),
         ],
+    ),
+    (
+        "lab.keys-understand",
+        &[("w", "help.why"), ("s", "help.sequence"), ("a", "help.algorithm"), ("v", "help.view")],
     ),
     (
         "lab.keys-nodes",
@@ -284,16 +289,7 @@ pub const GROUPS: [(&str, &[(&str, &str)]); 5] = [
     ),
     (
         "lab.keys-explore",
-        &[
-            ("w", "help.why"),
-            ("s", "help.sequence"),
-            ("v", "help.view"),
-            ("a", "help.algorithm"),
-            ("b", "help.break"),
-            ("g", "help.watch"),
-            ("/", "help.search"),
-            ("tab", "help.next-pane"),
-        ],
+        &[("b", "help.break"), ("g", "help.watch"), ("/", "help.search"), ("tab", "help.next-pane")],
     ),
     (
         "lab.keys-program",
@@ -303,7 +299,6 @@ pub const GROUPS: [(&str, &[(&str, &str)]); 5] = [
             ("L", "help.language"),
             ("F", "help.words"),
             ("?", "help.help"),
-            ("esc", "lab.keys-close"),
             ("q", "help.quit"),
         ],
     ),

@@ -48,6 +48,19 @@ pub fn of(state: &State) -> String {
     }
 }
 
+/// The address of the current screen. If it replaces one that the page has `shown`, and the run no longer fits into it,
+/// the lab says so.
+pub fn announce(state: &mut State, shown: Option<&str>) -> String {
+    let address = of(state);
+    if address == LAST_LAB
+        && shown.is_some_and(|shown| shown != LAST_LAB)
+        && let Some(lab) = state.screens.lab_mut()
+    {
+        lab.notice = Some(Notice::Info("browser.too-long".into()));
+    }
+    address
+}
+
 fn of_lab(lab: &Lab) -> String {
     if lab.session.setup().recording.is_some() {
         return FILE.into();

@@ -9,7 +9,7 @@ use crate::why::{Place, Subject};
 /// The number of a log's newest entries that are asked about.
 const MAX_ENTRIES: usize = 5;
 
-type Question = (Subject, UiText);
+pub(super) type Question = (Subject, UiText);
 
 pub(crate) fn violations(facts: &Facts) -> Vec<Question> {
     let ask = |guarantee: &'static str| {

@@ -54,7 +54,7 @@ fn the_handler_of_the_last_step_is_open_and_the_lines_that_ran_are_marked() {
     let mut app = open("raft", &[ELECTED, &["request n1 y=7", "deliver n1>n2 append"]].concat(), "a");
     assert!(row(&mut app, "Raft (§").ends_with("n2, step 11"));
     assert!(row(&mut app, "on AppendEntries from").contains("from n1"));
-    assert!(row(&mut app, "append the new").contains("✓ append the new entries; persist index 1"));
+    assert!(row(&mut app, "append the new").contains("✓ append the new entries; persist y=7 at index 1"));
     assert!(row(&mut app, "reply success").contains("✓ reply success matchIndex 1"));
     assert!(!row(&mut app, "if an entry conflicts").contains("✓ if"));
     press(&mut app, "←");

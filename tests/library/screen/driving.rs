@@ -29,13 +29,13 @@ fn holds(app: &App, expression: &str) -> bool {
     stop.is_none()
 }
 
-fn labels(app: &App) -> Vec<String> {
+pub fn labels(app: &App) -> Vec<String> {
     let Some(Overlay::Menu(menu)) = app.screens.overlay() else { panic!("no menu is open") };
     menu.items.iter().map(|item| app.catalog().format(&item.label)).collect()
 }
 
 /// The digit of the menu item that begins with this text.
-fn digit(app: &App, label: &str) -> String {
+pub fn digit(app: &App, label: &str) -> String {
     let index = labels(app).iter().position(|item| item.starts_with(label));
     (index.unwrap_or_else(|| panic!("no {label} in {:?}", labels(app))) + 1).to_string()
 }
@@ -88,9 +88,11 @@ fn a_write_is_answered_within_four_phases_whatever_is_in_flight() {
 }
 
 #[test]
-fn every_protocol_serves_a_request_by_the_phase_key_alone() {
+fn every_protocol_serves_a_request_within_six_phases() {
     for entry in PROTOCOLS {
-        let app = home_lab(entry.profile.name, "→→→→→→");
+        // Raft opens with an election instead of a request.
+        let keys = if entry.profile.name == "raft" { "→→→c\r→→" } else { "→→→→→→" };
+        let app = home_lab(entry.profile.name, keys);
         assert!(holds(&app, "told|length > 0 and violated == []"), "{}", entry.profile.name);
     }
 }
@@ -188,7 +190,7 @@ fn every_situation_shows_what_its_script_expects_and_ends_with_a_conclusion() {
         assert!(stop.is_none(), "{path:?}: {stop:?}");
         let key = format!("situation.{}", path.file_stem().unwrap().to_string_lossy());
         let mut app = home_lab(expected.setup().profile().name, "N");
-        let digit = digit(&app, app.catalog().get(&key));
+        let digit = digit(&app, app.catalog().get(&key).split(" (").next().unwrap());
         press(&mut app, &digit);
         while lab(&app).session.history().has_future() {
             press(&mut app, "→");

@@ -7,6 +7,7 @@ mod busy_table;
 mod clients;
 mod course;
 mod driving;
+mod guidance;
 mod harness;
 mod home;
 mod input_method;

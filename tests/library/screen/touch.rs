@@ -17,7 +17,7 @@ use synod::tui::{update, view};
 
 const RUN: &str = "lab=cluster raft nodes=3\nfire n1 election";
 
-fn open(address: &str, language: Language) -> State {
+pub fn open(address: &str, language: Language) -> State {
     let mut state = State { reduced_motion: true, ..State::new(theme(), language, Settings::default()) };
     update::show_home(&mut state);
     update::address::open(&mut state, address);
@@ -50,7 +50,7 @@ pub fn tap(state: &mut State, names: &[&str]) {
 }
 
 /// The screen at this size.
-fn picture(state: &mut State, (columns, height): (u16, u16)) -> String {
+pub fn picture(state: &mut State, (columns, height): (u16, u16)) -> String {
     let (panel, mut buffer) = (panel(state), Buffer::empty(Rect::new(0, 0, columns, height)));
     view::touch::render(state, &panel, &mut buffer);
     rows(&buffer).join("\n")

@@ -83,12 +83,12 @@ crate::protocol::rules! {
         VOTE_ONCE = "vote-once", sources ["akka-raft #29", "willemt/raft PR #116", "nebula PR #2419"],
             breaks no guarantee;
     };
-    STALE_REPLY = "stale-reply", "§5.1", row "older-term", broken by {
+    STALE_REPLY = "stale-reply", "§5.1", beside STEP_DOWN NEWER_TERM, row "older-term", broken by {
         LATE_VOTE = "late-vote", sources ["little-raft #44"]
             => breaks "election_safety" 7 within ["drops" "any", "requests" "0", "max-term" "2", "late" "1"];
     };
     STALE_REFUSAL = "stale-refusal", "§5.1", row "older-term";
-    NOT_CANDIDATE = "not-candidate", "§5.2", row "majority";
+    NOT_CANDIDATE = "not-candidate", "§5.2", beside STEP_DOWN NEWER_TERM, row "majority";
     VOTE_DENIED = "vote-denied", "§5.2", row "majority";
     SAME_VOTE = "same-vote", "§5.2", row "majority";
     VOTES_MISSING = "votes-missing", "§5.2", beside ELECTION_TIMEOUT, row "majority", broken by {
@@ -157,7 +157,7 @@ crate::protocol::rules! {
                 after ["fire n1 election", "settle", "request n1 a"];
     };
     COMMITTED_DELETED = "committed-deleted", "Figure 2, commitIndex", row "follow";
-    NOT_LEADING = "not-leading", "§5.3", row "next";
+    NOT_LEADING = "not-leading", "§5.3", beside STEP_DOWN NEWER_TERM, row "next";
     MATCH = "match", "§5.3", heads "next", broken by {
         MATCH_LOG_END = "match-log-end", sources ["Students' Guide to Raft"]
             => breaks "leader_completeness" 9 within ["drops" "any", "requests" "1", "late" "1"];
@@ -219,7 +219,7 @@ crate::protocol::rules! {
     HEARS_LEADER = "hears-leader", "dissertation §9.6", row "prevote";
     WOULD_REFUSE = "would-refuse", "dissertation §9.6", row "prevote";
     WOULD_VOTE = "would-vote", "dissertation §9.6", row "prevote";
-    ASKS_NO_MORE = "asks-no-more", "dissertation §9.6", row "prevote";
+    ASKS_NO_MORE = "asks-no-more", "dissertation §9.6", beside STEP_DOWN NEWER_TERM, row "prevote";
     TOO_FEW_WOULD_VOTE = "too-few-would-vote", "dissertation §9.6", beside ASK_FIRST, row "prevote";
     ENOUGH_WOULD_VOTE = "enough-would-vote", "dissertation §9.6", row "prevote";
     COMPACT = "compact", "§7", row "snapshot";

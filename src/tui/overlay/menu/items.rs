@@ -128,15 +128,38 @@ fn views(lab: &Lab) -> Vec<MenuItem> {
     first.chain(others.into_iter().map(entry_item)).chain(printed).collect()
 }
 
-/// The same cluster again, other clusters, and the prepared situations.
+/// The same cluster again, other clusters, and the prepared situations. The first eight items have the same digits in
+/// every lab, so one that is not possible here stays in its place.
 fn new_runs(lab: &Lab) -> Vec<MenuItem> {
-    let sizes = [("three", 3), ("five", 5)].into_iter().filter(|(_, nodes)| *nodes != lab.facts.config.nodes);
-    let names = ["start-over"].into_iter().chain(sizes.map(|(name, _)| name)).chain(["protocol", "logs"]);
-    let prepared = situations::offered(lab.facts.profile.name).map(|situation| MenuItem {
-        description: vec![UiText::plain(format!("situation.{}-about", situation.name))],
-        ..item(UiText::plain(format!("situation.{}", situation.name)), Action::Situation(situation))
+    let (protocol, nodes) = (lab.facts.profile.name, lab.facts.config.nodes);
+    let action = |name: &'static str| {
+        let action = (ROWS.iter().find(|row| row.name == name)?.action)(lab);
+        let label = match name {
+            "protocol" => {
+                let other = PROTOCOLS.iter().map(|entry| entry.profile.name).find(|name| *name != protocol);
+                UiText::plain("menu.switch").with("kind", format!("protocol.{}", other?))
+            }
+            _ => keys::action_label(lab, name),
+        };
+        let description = vec![UiText::plain(format!("help.{name}"))];
+        Some(MenuItem {
+            disabled: action.is_err(),
+            description,
+            ..item(label, action.unwrap_or_else(Action::Refuse))
+        })
+    };
+    let prepared = situations::offered(protocol).map(|situation| {
+        let place = match situation.protocol() {
+            own if own == protocol => format!("protocol.{own}"),
+            other => format!("menu.switches-to-{other}"),
+        };
+        let label = UiText::plain(format!("situation.{}", situation.name)).with("kind", place);
+        let description = vec![UiText::plain(format!("situation.{}-about", situation.name))];
+        MenuItem { description, ..item(label, Action::Situation(situation)) }
     });
-    names.filter_map(|name| by_name(lab, name)).chain(prepared).collect()
+    let first = ["start-over", if nodes == 5 { "three" } else { "five" }, "protocol", "logs"];
+    let last = (nodes != 3 && nodes != 5).then_some("three");
+    first.into_iter().filter_map(action).chain(prepared).chain(last.and_then(action)).collect()
 }
 
 /// An action without a key, if it is possible now.
@@ -223,7 +246,8 @@ fn comparisons(lab: &Lab) -> Vec<MenuItem> {
     found
 }
 
-/// The questions, the most relevant first: violations, what is stuck, what was achieved, and then the details.
+/// The questions, the most relevant first: violations, a recent log repair, what is stuck, what was achieved, and
+/// then the details.
 fn questions(lab: &Lab) -> Vec<MenuItem> {
     let (facts, history) = (&lab.facts, lab.session.history());
     let mut stuck = suggestions::suggested_questions(facts, history);
@@ -243,8 +267,10 @@ fn questions(lab: &Lab) -> Vec<MenuItem> {
         |(text, parts): (UiText, Vec<NonEvent>)| item(text.clone(), Action::SuggestedQuestion(text, parts));
     let message = lab.selected_message().map(|flight| &*flight.letter);
     let mut items: Vec<MenuItem> = suggestions::violations(facts).into_iter().map(why).collect();
+    let (new_repairs, old_repairs) = suggestions::repairs(&mut past, facts);
+    items.extend(new_repairs.into_iter().map(why));
     items.extend(stuck.into_iter().map(why_not));
-    items.extend(suggestions::results(facts, history).into_iter().map(why));
+    items.extend(suggestions::results(facts, history).into_iter().chain(old_repairs).map(why));
     items.extend(others.into_iter().map(why_not));
     for detail in suggestions::details(facts, lab.node, message).into_iter().map(why) {
         if items.iter().all(|item| item.label != detail.label) {

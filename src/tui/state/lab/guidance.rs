@@ -1,7 +1,15 @@
 //! What the lab offers when nothing is pending, and what it suggests trying next.
 
 use super::Lab;
-use crate::model::{Answer, Event, NodeFacts, NodeId, UiText};
+use crate::model::{Answer, Datum, Event, Log, NodeFacts, NodeId, UiText};
+
+/// The number of requests that are searched for a waiting client.
+const RECENT_REQUESTS: usize = 8;
+
+/// A text about a node and the key that selects it.
+fn about(key: &'static str, node: NodeId) -> UiText {
+    UiText::plain(key).with("node", node).with("number", u64::from(node.number()))
+}
 
 impl Lab {
     /// The event that `space` causes if no message or timer is pending: a client request, or else whatever gets
@@ -17,7 +25,7 @@ impl Lab {
     }
 
     /// The event that gives an idle cluster something to do.
-    pub(crate) fn idle_event(&self) -> Option<Event> {
+    fn idle_event(&self) -> Option<Event> {
         let nodes = || self.facts.node(self.node).into_iter().chain(&self.facts.nodes);
         let runs = |node: &&NodeFacts| node.up && !node.paused;
         let request = |node: &NodeFacts| Event::Request(node.id, self.next_value().as_str().into());
@@ -26,6 +34,42 @@ impl Lab {
             |node: &NodeFacts| if node.up { Event::Resume(node.id) } else { Event::Restart(node.id) };
         let stopped = || nodes().find(|node| !runs(node)).map(revive);
         willing.map(request).or_else(stopped).or_else(|| nodes().next().map(request))
+    }
+
+    /// The request that `→` sends unasked: the first one of a run that cannot begin without it. The screen announces it.
+    pub(crate) fn opening_request(&self) -> Option<Event> {
+        let setup = self.session.setup();
+        let is_new = self.session.history().cursor() == 0 && setup.plants.is_empty();
+        let is_due = self.facts.clients.is_empty() && (is_new || self.ready_event().is_some());
+        self.idle_event().filter(|event| is_due && setup.recording.is_none() && self.is_served(event))
+    }
+
+    /// Whether an event is a request that its node would not reject.
+    fn is_served(&self, event: &Event) -> bool {
+        let serves = |node: &NodeFacts| !(node.profile.refuses)(node);
+        matches!(event, Event::Request(node, _) if self.facts.node(*node).is_some_and(serves))
+    }
+
+    /// What to do when nothing more will happen by itself.
+    pub(crate) fn idle_advice(&self) -> UiText {
+        match self.idle_event().filter(|_| self.session.setup().recording.is_none()) {
+            Some(ref request @ Event::Request(node, _)) if self.is_served(request) => {
+                self.about_selected(node, ["phase.idle", "phase.idle-select"])
+            }
+            Some(Event::Restart(node)) => about("phase.idle-restart", node),
+            _ => "phase.over".into(),
+        }
+    }
+
+    /// The first text if the node is selected, and otherwise the second.
+    fn about_selected(&self, node: NodeId, keys: [&'static str; 2]) -> UiText {
+        about(keys[usize::from(self.node != node)], node)
+    }
+
+    /// Whether one of the latest requests went to this node and has no answer.
+    pub(crate) fn has_waiting_client(&self, node: NodeId) -> bool {
+        let mut recent = self.facts.clients.newest().take(RECENT_REQUESTS);
+        recent.any(|(_, request)| request.node == node && matches!(request.answer, Answer::Nothing))
     }
 
     /// The node at which the next step happens, unless it delivers a message.
@@ -51,34 +95,34 @@ impl Lab {
     /// The experiments lead through a request, the crash of a leader, its replacement and a partition.
     fn next_experiment(&self) -> Option<UiText> {
         let facts = &self.facts;
-        let about = |key: &'static str, node: NodeId| {
-            UiText::plain(key).with("node", node).with("number", u64::from(node.number()))
-        };
         if facts.lost_majority().is_some() {
             return Some(
                 facts.down().iter().next().map_or("hint.heal".into(), |node| about("hint.no-majority", node)),
             );
         }
         if facts.cuts.iter().any(|cut| !cut.is_empty()) {
-            return Some("hint.cut".into());
+            return Some(self.partition_experiment());
         }
         let is_waiting =
             facts.clients.newest().next().is_some_and(|(_, it)| matches!(it.answer, Answer::Nothing));
         if !facts.has_leaders() {
             return match self.ready_event() {
-                Some(Event::Request(node, _))
-                    if facts.node(node).is_some_and(|it| (it.profile.refuses)(it)) =>
-                {
-                    Some("hint.finished".into())
+                Some(_) if self.opening_request().is_some() => None,
+                Some(ref request @ Event::Request(node, _)) if self.is_served(request) => {
+                    Some(self.about_selected(node, ["hint.idle", "hint.idle-select"]))
                 }
-                Some(_) => Some("hint.idle".into()),
+                Some(Event::Request(..)) => Some("hint.finished".into()),
+                Some(Event::Restart(node)) => Some(about("hint.idle-restart", node)),
+                Some(_) => None,
                 None => None,
             };
         }
         let (leaderships, down) =
             (facts.clients.service.leaderships().take(3).count(), facts.down().iter().next());
-        let selected =
-            |leader: NodeId, keys: [&'static str; 2]| about(keys[usize::from(self.node != leader)], leader);
+        let selected = |leader: NodeId, keys: [&'static str; 2]| self.about_selected(leader, keys);
+        if let Some((leader, follower)) = self.surplus_entry() {
+            return Some(selected(leader, ["hint.surplus", "hint.select-surplus"]).with("other", follower));
+        }
         match (facts.newest_leader().map(|leader| leader.id), leaderships, down) {
             (None, 1, _) => Some("hint.election".into()),
             (Some(leader), 1, None) if facts.clients.is_empty() => {
@@ -92,5 +136,35 @@ impl Lab {
             (Some(_), 3.., None) if !is_waiting => Some("hint.situations".into()),
             _ => None,
         }
+    }
+
+    /// In a partition, the experiment is a write to a leader in the minority.
+    fn partition_experiment(&self) -> UiText {
+        let facts = &self.facts;
+        let voters = |node: &NodeFacts| match node.field("members") {
+            Some(Datum::Nodes(members)) => members,
+            _ => facts.config.all().collect(),
+        };
+        let is_stranded = |node: &&NodeFacts| {
+            let has_majority = facts.connected_to(node.id).among(voters(node)).len() > voters(node).len() / 2;
+            node.up && !node.paused && node.joint().is_none() && !has_majority
+        };
+        match facts.leaders().filter(|_| facts.has_leaders()).find(is_stranded) {
+            Some(leader) if self.has_waiting_client(leader.id) => about("hint.minority-waits", leader.id),
+            Some(leader) => self.about_selected(leader.id, ["hint.minority", "hint.select-minority"]),
+            None => "hint.cut".into(),
+        }
+    }
+
+    /// The leader, and a follower in its term whose log continues the leader's. Only a new entry removes the rest.
+    fn surplus_entry(&self) -> Option<(NodeId, NodeId)> {
+        let leader = self.facts.newest_leader().filter(|it| it.up)?;
+        // Slots, unlike entries, are not replaced by a repair.
+        let Datum::Entries(entries) = leader.read(leader.profile.log?.whole()) else { return None };
+        let own = entries.log();
+        let continues = |log: Log| log.last_index() > own.last_index() && log.common(own) == own.last_index();
+        let has_surplus =
+            |node: &&NodeFacts| node.up && node.epoch == leader.epoch && node.log().is_some_and(continues);
+        Some((leader.id, self.facts.nodes.iter().find(has_surplus)?.id))
     }
 }

@@ -3,7 +3,7 @@
 use crate::history::MomentId;
 use crate::i18n::MessageCatalog;
 use crate::model::overview::{Round, RoundState};
-use crate::model::{AnyInFlight, Event, NodeId, NodeSet, UiText};
+use crate::model::{AnyInFlight, NodeId, NodeSet, UiText};
 use crate::protocol::news::newly_chosen;
 use crate::session::Stop;
 use crate::session::phase::{Plan, is_open};
@@ -14,8 +14,7 @@ use crate::tui::state::lab::phases::{OpenSituation, PlayedPhase};
 use crate::tui::state::lab::{Lab, Notice};
 
 impl Lab {
-    /// Plays the next phase that a learner would notice. If there is none, gives the cluster something to do, unless
-    /// a round is waiting.
+    /// Plays the next phase that a learner would notice. If there is none, says why.
     pub fn play_phase(&mut self, catalog: &MessageCatalog) {
         let (from, before, mut plan) = (self.moment, self.facts.clone(), self.session.plan_phase());
         let (played, was_stepping) = (self.apply_plan(&plan), self.phases.is_stepping);
@@ -48,18 +47,15 @@ impl Lab {
         Ok(played?)
     }
 
-    /// When waiting would change nothing: sends a request or revives a node, or says why it does not. Returns the
-    /// step that it took.
+    /// When waiting would change nothing: sends the request that opens the run, or says what the user can do. Returns
+    /// the step that it took.
     fn continue_idle_cluster(&mut self, catalog: &MessageCatalog) -> Vec<Step> {
-        let is_refused = |node: NodeId| self.facts.node(node).is_some_and(|it| (it.profile.refuses)(it));
         let stalled = self.stalled_round(|_| true, catalog);
-        match self.idle_event().filter(|_| stalled.is_none() && self.session.setup().recording.is_none()) {
-            Some(event) if !matches!(event, Event::Request(node, _) if is_refused(node)) => {
-                self.run(event.into());
-                return self.session.history().last().map(|step| Step::clone(step)).into_iter().collect();
-            }
-            _ => self.notice = Some(Notice::Info(stalled.unwrap_or_else(|| "phase.over".into()))),
+        if let Some(request) = self.opening_request().filter(|_| stalled.is_none()) {
+            self.run(request.into());
+            return self.session.history().last().map(|step| Step::clone(step)).into_iter().collect();
         }
+        self.notice = Some(Notice::Info(stalled.unwrap_or_else(|| self.idle_advice())));
         Vec::new()
     }
 
@@ -99,7 +95,10 @@ impl Lab {
             }
             () if missing.is_empty() => ("phase.stalled", missing),
             () if missing == facts.down() => ("phase.stalled-down", missing),
-            () => ("phase.stalled-cut", missing.iter().filter(|other| *other != node).collect()),
+            () => (
+                if self.has_waiting_client(node) { "phase.stalled-client" } else { "phase.stalled-cut" },
+                missing.iter().filter(|other| *other != node).collect(),
+            ),
         };
         UiText::plain(key).with("node", node).with("state", catalog.format(&state)).with("names", names)
     }

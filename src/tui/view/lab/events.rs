@@ -4,15 +4,13 @@ use super::explanation::result;
 use super::{record_click, record_pane};
 use crate::diagram::contents::ShownMessage;
 use crate::model::overview::{Tile, Tone};
-use crate::model::{AnyInFlight, Datum, Event, UiText};
+use crate::model::{AnyInFlight, Datum, Event, UiText, labels};
 use crate::session::describe;
 use crate::tui::state::pane::{Pane, Target};
 use crate::tui::view::{Context, Painter, cut, width};
 use crate::why::health;
 use ratatui::layout::Rect;
 
-/// The maximum number of entries that a message's label lists.
-const MAX_LISTED_ENTRIES: u64 = 3;
 /// The columns that a row needs besides its text and its remark.
 const REMARK_MARGIN: usize = 2;
 
@@ -90,12 +88,7 @@ pub fn message_text(cx: Context<'_>, flight: &AnyInFlight) -> String {
     };
     let mut whole = UiText { key: format!("{}-whole", label.key).into(), values: label.values.clone() };
     if let Some(Datum::Entries(entries)) = message.field("entries") {
-        let last = entries.entry(entries.last_index()).map(ToString::to_string);
-        let abridged = || Datum::List(vec![String::from("…").into(), last.into()]);
-        whole = whole.with(
-            "all",
-            if entries.len() > MAX_LISTED_ENTRIES { abridged() } else { entries.clone().into() },
-        );
+        whole = whole.with("all", labels::list_entries(&entries, &ToString::to_string));
     }
     let text = catalog.format(&whole).replace(['“', '”'], "");
     let detail = format!("{}-detail", label.key);
@@ -132,11 +125,13 @@ pub(super) fn timer_text(cx: Context<'_>, target: Target) -> String {
     cx.catalog.fill(key, &[("node", node.into()), ("timer", timer.name.into()), ("time", time.into())])
 }
 
-/// What `space` does in an idle cluster.
+/// What `space` does in an idle cluster. The text names the key unless `→` does the same.
 pub(super) fn ready_text(cx: Context<'_>, event: &Event) -> String {
     let text = match event {
         Event::Request(_, command) => {
-            UiText::plain("lab.next-request").with("value", Tile::label(Some(command)))
+            let key =
+                if cx.lab.opening_request().is_some() { "lab.next-request" } else { "lab.idle-request" };
+            UiText::plain(key).with("value", Tile::label(Some(command)))
         }
         Event::Restart(_) => UiText::plain("lab.next-restart"),
         _ => UiText::plain("lab.next-resume"),

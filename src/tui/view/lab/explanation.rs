@@ -160,13 +160,22 @@ fn explanation_spans(step: &Step, cx: Context<'_>) -> Spans {
     let broke =
         step.broke.iter().map(|broken| (format!("{} ", describe::broken(broken, catalog)), theme.bad));
     let mut spans: Spans = broke.collect();
-    for (index, reason) in reasons(step).into_iter().enumerate() {
-        let text = catalog.reason(protocol, reason);
+    let all = statements(reasons(step), protocol);
+    for (index, statement) in all.iter().enumerate() {
+        let (text, reason) = (statement.text(protocol, catalog), statement.reason);
         let (result, why) = text.split_at(if index == 0 { describe::point(&text) } else { 0 });
         spans.push((result.into(), if reason.broken.is_some() { theme.bad } else { theme.strong }));
-        spans.push((format!("{why} "), theme.text));
-        let source = format!("[{} {} {}] ", reason.rule.name, theme.glyphs.dot, reason.rule.cite);
-        spans.extend((!reason.is_secret()).then_some((source, theme.dim)));
+        spans.push((spaced(why), theme.text));
+        // Sentences from one section share a citation. Scripts know a rule by its name, which is a detail.
+        let source = match all.get(index + 1) {
+            _ if reason.is_secret() => continue,
+            _ if catalog.language.is_detailed() => {
+                format!("{} {} {}", reason.rule.cite, theme.glyphs.dot, reason.rule.name)
+            }
+            Some(next) if next.reason.rule.cite == reason.rule.cite && !next.reason.is_secret() => continue,
+            _ => reason.rule.cite.into(),
+        };
+        spans.push((spaced(&catalog.fill("pane.citation", &[("source", source.into())])), theme.dim));
     }
     if step.reasons.is_empty() {
         spans.push((format!("{} ", describe::event(step, catalog)), theme.strong));
@@ -205,6 +214,13 @@ pub fn full(cx: Context<'_>, columns: usize) -> Vec<TextRow> {
     shown.answer.iter().for_each(|text| rows.paragraph(&catalog.format(text), theme.text));
     match &shown.step {
         Some(step) => {
+            if !shown.answer.is_empty() {
+                let moment = shown.moment.unwrap_or_default();
+                rows.paragraph(
+                    &catalog.fill("pane.evidence-step", &[("moment", moment.into())]),
+                    theme.accent,
+                );
+            }
             if let Some(text) = chosen(cx).filter(|_| shown.moment == Some(cx.lab.moment)) {
                 rows.paragraph(&text, theme.good().bold());
             }
@@ -218,6 +234,15 @@ pub fn full(cx: Context<'_>, columns: usize) -> Vec<TextRow> {
         None => rows.paragraph(catalog.get("show.start"), theme.text),
     }
     for (position, link) in shown.links.iter().enumerate() {
+        if position == 0 || shown.links[position - 1].relation != link.relation {
+            let heading = match link.relation {
+                Relation::Cause => "pane.causes",
+                Relation::Evidence => "pane.evidence",
+                Relation::Effect => "pane.effects",
+            };
+            rows.target = None;
+            rows.paragraph(catalog.get(heading), theme.accent);
+        }
         rows.target = Some(Target::Related(position));
         let style = if explanation.selected == Some(position) { theme.highlight } else { theme.dim };
         related(cx, link, style, &mut rows);

@@ -14,6 +14,17 @@ use ratatui::style::Style;
 /// The maximum number of rows of a notice.
 const MAX_NOTICE_ROWS: usize = 3;
 const GAP: usize = 3;
+/// The facts that a narrow status line leaves out, in this order. The map and the table show them too.
+const MINOR_FACTS: [&str; 8] = [
+    "status.ballots",
+    "status.up",
+    "status.term",
+    "status.view",
+    "table.ballot",
+    "status.partitioned",
+    "status.links-down",
+    "status.coordinator",
+];
 
 /// Draws the protocol and the main facts at the left, and the guarantees and the step at the right.
 pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
@@ -23,16 +34,22 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     let step = catalog.fill("status.step", &[("step", facts.step.into())]);
     let is_safe = facts.ledger.violations.is_empty();
     let row = |(short_summary, short_verdict, dropped): (bool, bool, usize)| {
+        // The step goes first, then the protocol, and then the minor facts.
         let (verdict, bugs) = (verdict(cx, short_verdict), injected_bugs(cx, short_verdict));
         let name = if dropped > 1 { "" } else { protocol };
         let step = if dropped > 0 { "" } else { step.as_str() };
-        let texts = [name.into(), summary(cx, short_summary), bugs, verdict, step.into()];
+        let texts =
+            [name.into(), summary(cx, short_summary, dropped.saturating_sub(2)), bugs, verdict, step.into()];
         let needed: usize = texts.iter().filter(|text| !text.is_empty()).map(|text| width(text) + GAP).sum();
-        (texts, (usize::from(area.width) + GAP).checked_sub(needed))
+        let spare = (usize::from(area.width) + GAP).checked_sub(needed);
+        // The room of an omitted fact is not for the seed.
+        (texts, spare.map(|spare| if dropped > 2 { 0 } else { spare }))
     };
-    let forms = [(false, false, 0), (true, false, 0), (true, true, 0), (true, true, 1), (true, true, 2)];
-    let fitting = forms.into_iter().map(row).find(|(_, spare)| spare.is_some());
-    let ([name, summary, bugs, verdict, step], spare) = fitting.unwrap_or_else(|| row(forms[4]));
+    let most = 2 + MINOR_FACTS.len();
+    let forms =
+        [(false, false, 0), (true, false, 0)].into_iter().chain((0..=most).map(|it| (true, true, it)));
+    let fitting = forms.map(row).find(|(_, spare)| spare.is_some());
+    let ([name, summary, bugs, verdict, step], spare) = fitting.unwrap_or_else(|| row((true, true, most)));
     let setup = Some(setup(cx)).filter(|setup| spare.is_some_and(|spare| width(setup) + GAP <= spare));
     let mut end = area.right();
     let verdict_style = if is_safe { theme.good() } else { theme.bad };
@@ -60,8 +77,8 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     );
 }
 
-/// The main facts of the cluster, or the subject of the run if it has one.
-pub fn summary(cx: Context<'_>, short: bool) -> String {
+/// The main facts of the cluster, or the subject of the run if it has one. Leaves out this many [`MINOR_FACTS`].
+fn summary(cx: Context<'_>, short: bool, omitted: usize) -> String {
     let (catalog, facts) = (cx.catalog, &cx.lab.facts);
     if !cx.lab.title.is_empty() {
         return describe::sentences(cx.lab.title.iter().map(|text| catalog.format(text)));
@@ -80,6 +97,7 @@ pub fn summary(cx: Context<'_>, short: bool) -> String {
     let unsaved = cx.lab.commands.journal.is_behind().then(|| UiText::plain("kept.not-saved"));
     let parts = unsaved.into_iter().chain(cx.lab.overview.summary.iter().cloned());
     let parts = parts.chain([up]).chain(is_cut.then_some(network));
+    let parts = parts.filter(|part| !MINOR_FACTS[..omitted].contains(&&*part.key));
     join(parts.map(|part| catalog.format_as(&part, short)), &format!(" {} ", cx.theme.glyphs.dot))
 }
 
@@ -140,6 +158,12 @@ pub fn notice(cx: Context<'_>) -> Option<(String, Style)> {
 
 /// What the focused pane shows, the effect of the selection, the evidence of a violation, or what to try next.
 pub fn hint(cx: Context<'_>, short: bool) -> Option<(String, Style)> {
+    let suggestion = || Some((cx.catalog.format_as(cx.lab.hint.as_ref()?, short), cx.theme.dim));
+    remark(cx, short).or_else(suggestion)
+}
+
+/// A hint that takes priority over the suggestion of what to try next.
+pub fn remark(cx: Context<'_>, short: bool) -> Option<(String, Style)> {
     let (theme, catalog, lab) = (cx.theme, cx.catalog, cx.lab);
     let about = match lab.panes.focus {
         Pane::Servers => Some(match lab.overview.table.columns.get(lab.panes.heading) {
@@ -154,8 +178,7 @@ pub fn hint(cx: Context<'_>, short: bool) -> Option<(String, Style)> {
     };
     let violation =
         lab.facts.ledger.violations.first().map(|first| (describe::broken(first, catalog), theme.bad));
-    let suggestion = || Some((catalog.format_as(lab.hint.as_ref()?, short), theme.dim));
-    about.map(|text| (text, theme.text)).or(violation).or_else(suggestion)
+    about.map(|text| (text, theme.text)).or(violation)
 }
 
 /// Draws a notice, or else a hint if there is a row for it. A long notice covers the rows next to it.
@@ -163,10 +186,13 @@ pub fn draw_notice(painter: &mut Painter<'_>, row: Rect, explanation: Rect, cx: 
     let (theme, screen) = (cx.theme, painter.buffer.area);
     let columns = usize::from(screen.width) - 2;
     let Some((text, style)) = notice(cx) else {
-        let fitting = hint(cx, false).filter(|(text, _)| width(text) <= columns).or_else(|| hint(cx, true));
+        // The backticks around keys are not drawn.
+        let fits = |text: &str| width(&theme.spell_arrows(text)) - text.matches('`').count() <= columns;
+        let fitting = hint(cx, false).filter(|(text, _)| fits(text)).or_else(|| hint(cx, true));
         if let Some((text, style)) = fitting.filter(|_| !row.is_empty()) {
             painter.clear(row, theme.background);
-            let spans = super::with_keys(&cut(&text, columns, theme.glyphs.more), style, theme);
+            let text = if fits(&text) { text } else { cut(&text, columns, theme.glyphs.more).into() };
+            let spans = super::with_keys(&text, style, theme);
             let line: ratatui::text::Line<'_> =
                 spans.into_iter().map(|(text, style)| ratatui::text::Span::styled(text, style)).collect();
             painter.lines(row.inner(Margin::new(1, 0)), [&line]);

@@ -228,7 +228,8 @@ fn add_step(panel: &mut Panel, cx: Context<'_>) {
         span.style.strong = [cx.theme.strong, cx.theme.bad].contains(style);
     }
     panel.add([explanation]);
-    panel.add(status::hint(cx, false).map(|(text, style)| {
+    let suggestion = || Some((text::reworded(lab.hint.as_ref()?, catalog), cx.theme.dim));
+    panel.add(status::remark(cx, false).or_else(suggestion).map(|(text, style)| {
         let look = if style == cx.theme.bad { Look::Wrong } else { Look::Hint };
         with_buttons(look, text.split('`').zip([false, true].into_iter().cycle()), catalog)
     }));

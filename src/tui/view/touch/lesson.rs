@@ -53,7 +53,8 @@ pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
         _ => ("why", bound("w")),
     };
     let otherwise = if position.page == Page::End { "keys.practise" } else { "keys.why" };
-    let back = Item::bound("back", bound("←"), "keys.back", catalog);
+    // The texts name this button, so it has one label whether it undoes an action or turns the page.
+    let back = Item::button("back", catalog.get("keys.back"), bound("←").map(|(_, command)| command));
     panel.controls.push(vec![back, Item::bound(name, binding, otherwise, catalog), next]);
     panel.add(screen.rewound.then(|| Item::text(Look::Dim, format!("↶ {}", catalog.get("story.back")))));
     panel.add(items.into_iter().filter_map(|item| text::of_sheet(item, catalog)));

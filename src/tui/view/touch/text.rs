@@ -10,7 +10,13 @@ use crate::tui::state::touch::{Item, Look, capitalized};
 use crate::tui::theme::{Theme, UNICODE};
 
 /// Messages that name keys in plain words, and their replacements.
-const REWORDED: [(&str, &str); 12] = [
+const REWORDED: [(&str, &str); 18] = [
+    ("hint.start", "browser.start"),
+    ("phase.idle", "browser.idle-request"),
+    ("phase.idle-select", "browser.idle-request"),
+    ("phase.idle-restart", "browser.idle-restart"),
+    ("phase.stalled-cut", "browser.stalled-cut"),
+    ("phase.stalled-client", "browser.stalled-client"),
     ("phase.over", "browser.over"),
     ("keys.idle", "browser.idle"),
     ("keys.unreachable", "browser.unreachable"),
@@ -43,11 +49,11 @@ const BUTTONS: [(&str, &str); 17] = [
     ("tab", "browser.to-lab"),
     ("tab b", "keys.break"),
     ("space", "browser.deliver"),
-    ("←", "keys.take-back"),
+    ("←", "keys.back"),
 ];
 /// The buttons that have other labels in the lab.
 const LAB_BUTTONS: [(&str, &str); 4] =
-    [("space", "keys.step"), ("→", "keys.phase"), ("←", "keys.back"), ("N", "footer.new-run")];
+    [("s", "sequence.title"), ("space", "keys.step"), ("→", "keys.phase"), ("N", "footer.new-run")];
 
 pub fn reworded(text: &UiText, catalog: &MessageCatalog) -> String {
     let other = REWORDED.iter().find(|(key, _)| text.key == *key);

@@ -1,8 +1,8 @@
 //! The rows of the algorithm pane as text, for both the terminal and the touch screen.
 
 use crate::model::config::RunFormat;
-use crate::model::{Datum, Event};
-use crate::pseudocode::{Change, LineId};
+use crate::model::{Datum, Event, labels};
+use crate::pseudocode::{Change, LineId, Mark};
 use crate::tui::state::lab::algorithm::Listing;
 use crate::tui::state::pane::CodeRow;
 use crate::tui::view::Context;
@@ -114,12 +114,27 @@ fn note(id: LineId, listing: &Listing<'_>, cx: Context<'_>) -> String {
         let mut names = cx.catalog.get(&key).split("{{ ").skip(1).filter_map(|rest| rest.split(' ').next());
         cx.catalog.has(&key) && names.all(|name| values.iter().any(|(known, _)| *known == name))
     };
-    let marks: Vec<_> = listing.trace.marks.iter().filter(|it| it.line == id && fits(&it.values)).collect();
+    let marks = listing.trace.marks.iter().filter(|mark| mark.line == id);
+    let marks: Vec<_> = marks.map(|mark| with_commands(mark, cx)).filter(|values| fits(values)).collect();
     let (Some(first), Some(last)) = (marks.first(), marks.last()) else { return String::new() };
-    match [first, last].map(|mark| cx.catalog.fill(&key, &mark.values)) {
+    match [first, last].map(|values| cx.catalog.fill(&key, values)) {
         [first, last] if first == last => first,
         [first, last] => format!("{first} {} {last}", cx.theme.glyphs.more),
     }
+}
+
+/// The values of a mark. If it is about a range of the node's log, also the commands that are there now.
+fn with_commands(mark: &Mark, cx: Context<'_>) -> Vec<(&'static str, Datum)> {
+    let commands = || {
+        let (_, range) = mark.values.iter().find(|(name, _)| *name == "range")?;
+        let (_, node) = cx.lab.session.history().last()?.change.as_ref()?;
+        let (log, range) = (node.log()?, range.to_string());
+        let mut ends = range.split('–').filter_map(|end| end.parse::<u64>().ok());
+        let first = ends.next()?;
+        let entries = log.slice(first.checked_sub(1)?, ends.next().unwrap_or(first));
+        Some(("commands", labels::list_entries(&entries, &labels::brief).into()))
+    };
+    mark.values.iter().cloned().chain(commands()).collect()
 }
 
 /// Warnings about injected bugs that do more in this run than the diff shows.

@@ -1,12 +1,17 @@
-//! Words the reasons of a step so that a change of a follower's log is told first, and whole.
+//! Words the reasons of a step so that a change of a follower's log is told first, and whole, and so that a
+//! reply whose term was adopted is not called ignored.
 
 use crate::i18n::MessageCatalog;
 use crate::model::{Datum, Reason, UiText};
 
+/// The rules by which a node adopts a message's term, and those by which it then ignores the rest of a reply.
+const NEW_TERM: [&str; 2] = ["step-down", "newer-term"];
+const IGNORED_REPLY: [&str; 4] = ["stale-reply", "not-candidate", "not-leading", "asks-no-more"];
+
 /// A reason as the explanation states it.
 pub struct Statement<'a> {
     pub reason: &'a Reason,
-    /// The text that replaces the reason's own, because it covers another reason too.
+    /// The text that replaces the reason's own, because of another reason of the step.
     pub combined: Option<UiText>,
 }
 
@@ -25,6 +30,14 @@ pub fn statements<'a>(reasons: Vec<&'a Reason>, protocol: &str) -> Vec<Statement
             .map(|key| reasons.iter().position(|reason| is_plain && reason.text(protocol).key == key));
     let mut all: Vec<Statement<'a>> =
         reasons.into_iter().map(|reason| Statement { reason, combined: None }).collect();
+    let is_rule =
+        |statement: &Statement<'_>, names: &[&str]| is_plain && names.contains(&statement.reason.rule.name);
+    if all.iter().any(|it| is_rule(it, &NEW_TERM)) {
+        for ignored in all.iter_mut().filter(|it| is_rule(it, &IGNORED_REPLY)) {
+            ignored.combined =
+                Some(UiText { key: "phase.only-term".into(), ..ignored.reason.text(protocol) });
+        }
+    }
     match (deletes, appends, commits) {
         (Some(deletes), Some(appends), _) => {
             all[deletes].combined = Some(replacement(all[deletes].reason, all[appends].reason));

@@ -1,0 +1,285 @@
+//! What the lab tells a newcomer: its menus, hints, labels and answers must not mislead.
+
+use crate::common::tier::sample;
+use crate::screen::driving::{digit, home_lab, labels};
+use crate::screen::harness::{App, lab, press, screen};
+use crate::screen::touch::{open, panel, picture, tap, text};
+use synod::catalog::PROTOCOLS;
+use synod::i18n::Language;
+use synod::model::Event;
+use synod::tui::update::address;
+use synod::tui::view::screen_reader_lines;
+
+const SMALL: (u16, u16) = (80, 24);
+
+/// The screen as running text.
+fn words(app: &mut App, size: (u16, u16)) -> String {
+    screen(app, size).split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+fn assert_shows(app: &mut App, text: &str) {
+    assert!(words(app, SMALL).contains(text), "{text}\n{}", screen(app, SMALL));
+}
+
+fn ask(app: &mut App, question: &str) -> String {
+    press(app, "w");
+    let digit = digit(app, question);
+    press(app, &digit);
+    screen_reader_lines(app).join("\n")
+}
+
+#[test]
+fn the_digits_of_new_run_mean_the_same_in_every_lab() {
+    const FIRST: [&str; 8] = [
+        "Start over",
+        " nodes",
+        "or another protocol",
+        "given logs",
+        "Split vote",
+        "Log repair",
+        "Figure 8",
+        "Two proposers",
+    ];
+    for entry in PROTOCOLS {
+        for keys in ["N", "N2N", ":cluster nodes=4\rN"] {
+            let labels = labels(&home_lab(entry.profile.name, keys));
+            assert!(labels.iter().zip(FIRST).all(|(label, part)| label.contains(part)), "{labels:?}");
+            let is_raft = entry.profile.name == "raft";
+            assert_eq!(
+                labels[5],
+                if is_raft { "Log repair (Raft)" } else { "Log repair (switches to Raft)" }
+            );
+        }
+    }
+    assert_shows(&mut home_lab("paxos", "N4"), "Only a Raft run can start from given logs.");
+}
+
+#[test]
+fn the_phase_key_sends_only_the_request_that_opens_a_run() {
+    for entry in PROTOCOLS {
+        let mut app = home_lab(entry.profile.name, &"→".repeat(12));
+        let opens_itself = entry.profile.name == "raft";
+        let requests = |app: &App| lab(app).facts.clients.newest().count();
+        assert_eq!(requests(&app), usize::from(!opens_itself), "{}", entry.profile.name);
+        assert_shows(&mut app, "Nothing more will happen by itself.");
+        if entry.profile.name != "paxos" {
+            assert_shows(&mut app, "Press c to send n1 a request.");
+            press(&mut app, "c\r→→→→→→→");
+            assert_eq!(requests(&app), 1 + usize::from(!opens_itself));
+        }
+    }
+    assert_shows(&mut home_lab("raft", "→→→3→"), "Press 1, then c, to send n1 a request.");
+}
+
+#[test]
+fn following_the_hints_shows_a_write_stall_in_the_minority_and_get_replaced() {
+    let mut app = home_lab("raft", "→→→");
+    for (keys, text) in [
+        ("x\r", "Leader n1 is in the minority. Press c to try a write there, or x to heal."),
+        ("c\r", "n1's client is waiting."),
+        ("→→", "It is cut off from n2, n3 and n4, so its client gets no reply. Press x to heal the network."),
+        ("→→→x\r→", "n1 has an entry that the leader lacks. Press c"),
+        ("c\r→", "n1 deletes its log from index 1 onward"),
+    ] {
+        press(&mut app, keys);
+        assert_shows(&mut app, text);
+    }
+    press(&mut app, "w");
+    assert!(labels(&app)[0].ends_with("delete its entry 1?"), "{:?}", labels(&app));
+}
+
+#[test]
+fn a_write_to_a_replaced_leader_stalls_too() {
+    let mut app = home_lab("raft", "→→→x\r→→→");
+    assert_shows(&mut app, "n1 still leads the minority. Press 1, c to try a write there, or x to heal.");
+    press(&mut app, "1c\r→→→");
+    assert_shows(&mut app, "so its client gets no reply");
+}
+
+#[test]
+fn at_eighty_columns_the_hints_fit_and_the_first_page_of_the_help_has_the_other_keys() {
+    assert_shows(&mut home_lab("raft", ""), "esc to leave");
+    assert_shows(&mut home_lab("raft", "→"), "w to ask why, s for a diagram");
+    let help = screen(&mut home_lab("raft", "?"), SMALL);
+    assert!(["│ esc ", "│ w ", "│ s ", "│ c "].iter().all(|key| help.contains(key)), "{help}");
+    for (protocol, keys) in [("raft", "→→→x\rc\r→→→→→x\r→3→c\r→→"), ("paxos", "→→→→→→"), ("raft", "N6→→→→→→")]
+    {
+        for language in [Language::En, Language::Zh] {
+            let mut app = home_lab(protocol, "");
+            app.language = language;
+            for key in keys.chars() {
+                press(&mut app, &key.to_string());
+                let shown = screen(&mut app, SMALL);
+                let is_cut_off = shown.lines().nth(5).unwrap().ends_with('…');
+                assert!(!is_cut_off || app.screens.overlay().is_some(), "{shown}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_label_names_the_entry_that_repairs_a_log() {
+    let mut app = home_lab("raft", "N6→→→→");
+    assert_shows(&mut app, "n1 → n3 AppendEntries [y=2,z=3]");
+    assert!(screen_reader_lines(&app).join(" ").contains("n1 sends AppendEntries [y=2,z=3] to n3."));
+    let mut app = home_lab("raft", "→→→c\rc\rc\rc\r");
+    assert!(screen_reader_lines(&app).join(" ").contains("AppendEntries [x=1,…,x=4]"));
+    press(&mut app, "N6→→→→→a");
+    assert!(words(&mut app, (160, 45)).contains("y=2,z=3 at indexes 2–3"), "{}", screen(&mut app, (160, 45)));
+}
+
+#[test]
+fn the_pseudocode_names_the_entry_that_was_appended() {
+    assert_shows(&mut home_lab("raft", "→→→c\r→a"), "append the new entries; persist x=1 at index 1");
+}
+
+#[test]
+fn a_log_repair_can_be_asked_about_and_the_answers_cite_only_the_paper() {
+    let mut app = home_lab("raft", "N6→→→→→→w");
+    let first = [
+        "Why did n3 delete its entry 2?",
+        "Why did n1 lower n3's nextIndex to 2?",
+        "Why did n3 reject the AppendEntries at index 2?",
+        "Why did n1 lower n3's nextIndex to 3?",
+        "Why did n3 reject the AppendEntries at index 3?",
+    ];
+    assert_eq!(labels(&app)[..5], first);
+    press(&mut app, "\u{1b}");
+    let answers = [
+        "n3's entry 2 was from term 2, not 3",
+        "from 3 to 2",
+        "its entry at index 2 is from term 2, while the leader's is from term 3",
+        "from 4 to 3",
+        "It has no entry at index 3",
+    ];
+    for (question, part) in first.into_iter().zip(answers) {
+        let answer = ask(&mut app, question);
+        assert!(answer.contains(part) && answer.matches("(Raft §5.3)").count() == 1, "{answer}");
+    }
+    // A later question puts an old repair behind the present.
+    press(&mut app, "\u{1b}\u{1b}c\r→→→c\rw");
+    assert!(labels(&app)[0].contains("still waiting") && labels(&app).iter().any(|it| it == first[0]));
+    press(&mut app, "\u{1b}F");
+    assert!(ask(&mut app, first[0]).contains("(Raft §5.3 · delete-conflict)"));
+}
+
+#[test]
+fn a_leader_that_learns_a_term_from_a_reply_is_not_said_to_ignore_it() {
+    let script = ":cluster nodes=3\r:fire n1 election\r:settle\r:fire n1 heartbeat\r:fire n2 election\r\
+                  :deliver n1>n2 append\r:deliver n2>n1 append-reply\r";
+    for (keys, part) in
+        [("", "n1 steps down"), ("s", "n1 steps down"), ("\t", "Only the term in n2's reply mattered")]
+    {
+        let shown = words(&mut home_lab("raft", &format!("{script}{keys}")), (160, 45));
+        assert!(shown.contains(part) && !shown.contains("ignores n2"), "{shown}");
+    }
+}
+
+#[test]
+fn in_a_situation_that_shows_timers_they_fire_when_they_expire() {
+    for (protocol, keys) in [("raft", "N5"), ("raft", "N7"), ("passive", "N9")] {
+        let (mut app, mut fired) = (home_lab(protocol, keys), 0);
+        while lab(&app).session.history().has_future() {
+            let before = lab(&app).facts.clone();
+            press(&mut app, " ");
+            let step = lab(&app).session.history().last().unwrap();
+            if let Event::Fire(node, timer, _) = step.event {
+                let due = before.node(node).unwrap().timers.iter().find(|(it, _)| it.name == timer.name);
+                assert_eq!(due.unwrap().1, step.time, "{protocol} {keys}: {}", step.event);
+                fired += 1;
+            }
+        }
+        assert!(fired > 0);
+    }
+}
+
+#[test]
+fn nodes_that_act_alike_share_the_sentences_of_a_phase() {
+    let paxos_after_crash = "→→→:deliver n1>n2 propose\r:deliver n1>n3 propose\r1k:settle\r4c\r→";
+    for (protocol, keys, sentences) in [
+        (
+            "paxos",
+            "5k1→→",
+            "n1, n2, n3 and n4 promise to reject ballots below 1.n1. None of them has accepted a value yet.",
+        ),
+        ("paxos", "5k1→→", "n1's Prepare(1.n1) did not reach n5."),
+        (
+            "paxos",
+            "5k1→→→",
+            "n1 proposes its own value, X. It has enough promises for ballot 1.n1, and none of them reports",
+        ),
+        ("paxos", "5k1→→→", "n1 received Promise(1.n1) from n1, n2, n3 and n4."),
+        ("paxos", paxos_after_crash, "They also report that they accepted X in ballot 1.n1."),
+        (
+            "paxos",
+            "N8→→→→",
+            "n1, n2 and n3 reject X. Ballot 1.n1 is lower than 1.n3, which they have already promised.",
+        ),
+        ("raft", "→→", "n2, n3, n4 and n5 vote for n1. They had not yet voted in term 1"),
+        ("raft", "→→→c\r→", "n2, n3, n4 and n5 append a new entry at index 1. Their consistency checks pass"),
+        ("raft", "→→→c\r→→→", "n2, n3, n4 and n5 advance their commitIndex to 1."),
+        (
+            "multi-paxos",
+            "→→",
+            "n1, n2, n3, n4 and n5 promise to reject ballots below 1.n1. Each promise covers every slot",
+        ),
+        ("passive", "→→", "n2, n3, n4 and n5 replace their state with version 1 from view 1."),
+        ("active", "→→", "n1, n2, n3, n4 and n5 apply x=1 as soon as it arrives."),
+        ("two-phase-commit", "→→", "n2 and n3 vote Yes on transaction 1."),
+    ] {
+        let heard = screen_reader_lines(&home_lab(protocol, keys)).join(" ");
+        assert!(heard.contains(sentences), "{protocol} {keys:?}: {heard}");
+    }
+}
+
+#[test]
+fn a_run_that_outgrows_its_link_says_so_once() {
+    let mut state = open("lab=cluster raft nodes=3 seed=1 format=4\nfire n1 election", Language::En);
+    let shown = address::announce(&mut state, None);
+    assert!(shown.starts_with("lab="), "{shown}");
+    assert!(state.screens.lab().unwrap().notice.is_none());
+    tap(&mut state, &["more", "line"]);
+    synod::tui::update::touch::set_text(&mut state, "step 800");
+    tap(&mut state, &["next"]);
+    while state.screens.lab().unwrap().is_running() {
+        synod::tui::update::tick(&mut state, std::time::Duration::from_millis(10));
+    }
+    assert_eq!(address::announce(&mut state, Some(&shown)), "lab");
+    assert!(text(&panel(&state).notice.unwrap()).contains("too long for a link"));
+    tap(&mut state, &["next"]);
+    assert_eq!(address::announce(&mut state, Some("lab")), "lab");
+    assert!(panel(&state).notice.is_none());
+}
+
+#[test]
+fn the_status_line_is_never_cut_off_on_a_phone() {
+    for (entry, language) in PROTOCOLS.iter().flat_map(|it| [(it, Language::En), (it, Language::Zh)]) {
+        let mut state = open(&format!("lab=cluster {} nodes=5", entry.profile.name), language);
+        for button in ["phase", "phase", "links", "option-0", "phase", "phase", "node-3", "crash", "phase"] {
+            tap(&mut state, &[button]);
+            for columns in sample([40, 44, 50], 1).filter(|_| button != "links") {
+                let picture = picture(&mut state, (columns, 24));
+                assert!(!picture.lines().next().unwrap().contains('…'), "{picture}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_lesson_calls_the_back_button_by_its_label() {
+    for (language, label) in [(Language::En, "Back"), (Language::Zh, "后退")] {
+        let mut state = open("quorum", language);
+        let back = |state: &synod::tui::state::State| {
+            text(panel(state).items().find(|it| it.name == "back").unwrap())
+        };
+        while !state.screens.lesson().unwrap().has_acted() {
+            assert_eq!(back(&state), label);
+            let button = if panel(&state).button("next").is_some() { "next" } else { "option-0" };
+            tap(&mut state, &[button]);
+        }
+        assert_eq!(back(&state), label);
+        for key in ["browser.idle", "browser.unreachable", "browser.all-arrived"] {
+            assert!(state.catalog().get(key).contains(label), "{key}");
+        }
+    }
+}
