@@ -24,7 +24,7 @@ mod tests;
 )]
 pub(crate) use {
     self::check::{FailingPrefix, Verdict, check},
-    self::operation::{Action, History, Initial, Operation, Word},
+    self::operation::{Action, History, Initial, Operation, Time, Word},
     self::parse::{MAX_OPERATIONS, initial_values, parse},
     self::reads::{OpenRead, Unwritten, open_reads, unwritten},
     self::sequential::{MAX_SEQUENTIAL, MAX_UNTIMED, sequential_order},

@@ -82,11 +82,37 @@ pub(crate) struct Operation {
     pub action: Action,
     /// The line of the file on which the operation starts, or 0.
     pub line: usize,
+    /// The decimal places of `start` and `end`, which count in the last place. In a history, all are the same.
+    pub decimals: [u32; 2],
+}
+
+/// A time as it is written: `digits`, of which the last `decimals` follow the point.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Time {
+    pub digits: u64,
+    pub decimals: u32,
+}
+
+impl Display for Time {
+    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
+        let unit = 10_u64.pow(self.decimals);
+        let fraction = format!(".{:01$}", self.digits % unit, self.decimals as usize);
+        write!(formatter, "{}{}", self.digits / unit, fraction.trim_end_matches('0').trim_end_matches('.'))
+    }
 }
 
 impl Operation {
     pub(crate) fn new(client: &str, start: u64, end: Option<u64>, key: &str, action: Action) -> Operation {
-        Operation { client: client.into(), start, end, key: key.into(), action, line: 0 }
+        Operation { client: client.into(), start, end, key: key.into(), action, line: 0, decimals: [0; 2] }
+    }
+
+    /// The start and the end, with their decimal places.
+    pub(crate) fn times(&self) -> (Time, Option<Time>) {
+        let [of_start, of_end] = self.decimals;
+        (
+            Time { digits: self.start, decimals: of_start },
+            self.end.map(|digits| Time { digits, decimals: of_end }),
+        )
     }
 
     /// Describes the request and its result, such as `write x 1`, `read x → 1` or `cas x 1 2 → ok`.

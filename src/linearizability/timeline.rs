@@ -10,7 +10,7 @@
 //! Only the order of the times matters, so they are evenly spaced. Two bars share a column exactly if their operations
 //! are concurrent. To keep that true, a timeline with very many different times is wider than requested.
 
-use super::operation::{Operation, Word};
+use super::operation::{Operation, Time, Word};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 /// The most columns between two consecutive times.
@@ -25,8 +25,9 @@ pub(crate) fn timeline(history: &[Operation], order: &[usize], width: usize) -> 
     let intervals: Vec<Interval> = history.iter().map(|operation| (operation.start, operation.end)).collect();
     let scale = Scale::new(&intervals);
     let Some(last_time) = scale.times.last() else { return Vec::new() };
+    let decimals = history[0].decimals[0];
     // The last number of the axis, or the end of an unanswered bar, extends past the last time.
-    let overhang = last_time.to_string().len().max(3);
+    let overhang = Time { digits: *last_time, decimals }.to_string().len().max(3);
     let clients =
         column(history.iter().map(|operation| Word(Some(&operation.client)).to_string()), MAX_CLIENT_WIDTH);
     let room = width.saturating_sub(clients[0].width() + 3 + overhang);
@@ -36,7 +37,7 @@ pub(crate) fn timeline(history: &[Operation], order: &[usize], width: usize) -> 
     let margin = " ".repeat(clients[0].width() + labels[0].width() + 3);
     let rows = clients.iter().zip(&labels).zip(scale.bars(&intervals, order));
     let rows = rows.map(|((client, label), bar)| format!("{client} {label}  {bar}"));
-    std::iter::once(margin + &scale.axis()).chain(rows).collect()
+    std::iter::once(margin + &scale.axis(decimals)).chain(rows).collect()
 }
 
 /// Replaces a symbol of a timeline with an ASCII character of the same width.
@@ -91,10 +92,11 @@ impl Scale {
     }
 
     /// Writes each time at its column, omitting those that would touch the previous one.
-    fn axis(&self) -> String {
+    fn axis(&self, decimals: u32) -> String {
         let mut axis = String::new();
         for (index, time) in self.times.iter().enumerate() {
             if index == 0 || axis.len() < index * self.step {
+                let time = Time { digits: *time, decimals };
                 axis = format!("{axis:width$}{time}", width = index * self.step);
             }
         }

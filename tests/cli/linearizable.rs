@@ -121,3 +121,41 @@ fn a_hard_history_is_undecided() {
     let output = check(&(pairs + "C 2 3 read x 1\nC 4 5 read x 2"), &["--timeout", "1"]);
     assert!(output.code == Some(3) && output.out.starts_with("Undecided"), "{output:?}");
 }
+
+#[test]
+fn times_may_have_decimals() {
+    // 0.25 is before 0.3, although 25 is greater than 3.
+    for stale in [
+        "A 0.1 0.25 write x 1\nB 0.3 2 read x nil",
+        "A [0.1, 0.25] write x 1\nB 0.3..2 read x nil",
+        "client;start;end;op\nA;0,1;0,25;put(x,1)\nB;0,3;2;get(x) -> nil",
+    ] {
+        let output = check(stale, &[]);
+        assert_eq!(output.code, Some(1), "{output:?}");
+        assert_in_order(&output.out, &["0.1 ", "0.25 ", "0.3 ", "ends at time 2 "]);
+        let report: Value = serde_json::from_str(&check(stale, &["--json"]).out).unwrap();
+        let last = &report["prefix"]["last"];
+        assert_eq!((&last["start"], &last["end"]), (&json!(0.3), &json!(2)));
+    }
+    assert_eq!(check("A 0.1 0.30 write x 1\nB 0.3 2 read x nil", &[]).code, Some(0));
+    assert_eq!(check("A 1.125 2.500 write x 1\nB 3.000 4.000 read x 1", &[]).code, Some(0));
+    let ambiguous = check("A 1 900 write x 1\nB 1.000 2.000 read x nil", &[]);
+    assert!(ambiguous.code == Some(2) && ambiguous.err.contains("thousands separator"), "{ambiguous:?}");
+}
+
+#[test]
+fn lines_may_be_numbered_and_writes_may_be_assignments() {
+    let expected = check("A 0 4 write r 1\nB 5 6 read r 1", &["--json"]).out;
+    for text in [
+        "1. A 0 4 r := 1\n2. B 5 6 read r 1",
+        "9) A [0, 4] r:=1\n10) B [5, 6] get(r) -> 1",
+        "(1) A 0 4 r ← 1\n(2) B 5 6 R(r)1",
+        "1 A 0 4 r <- 1\n2 B 5 6 read r 1",
+        "1,A,0,4,r := 1\n2,B,5,6,read,r,1",
+    ] {
+        assert_eq!(check(text, &["--json"]).out, expected, "{text}");
+    }
+    assert_eq!(check("1. P1: x := 1  x := 2\n2. P2: R(x)2 R(x)1", &[]).code, Some(1));
+    assert_eq!(check("1: x := 1  x := 2\n2: R(x)1 R(x)2", &[]).code, Some(0));
+    assert_eq!(check(" 9. A: |- x := 1 -|\n10. B:              |-R(x)nil-|", &[]).code, Some(1));
+}

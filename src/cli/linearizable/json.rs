@@ -1,7 +1,7 @@
 //! The output of `synod linearizable --json`. `docs/linearizability.md` describes the fields.
 
 use super::Findings;
-use crate::linearizability::{Action, Limit, OpenRead, Operation, Verdict, unwritten};
+use crate::linearizability::{Action, Limit, OpenRead, Operation, Time, Verdict, unwritten};
 use serde::ser::{Serialize, SerializeMap, Serializer};
 
 #[derive(Default, serde::Serialize)]
@@ -81,16 +81,21 @@ pub(super) fn render(findings: &Findings) -> String {
 
 impl Serialize for Row<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let Operation { client, start, end, key, action, line } = self.0;
+        let (Operation { client, key, action, line, .. }, (start, end)) = (self.0, self.0.times());
         let mut map = serializer.serialize_map(None)?;
         map.serialize_entry("line", line)?;
         map.serialize_entry("client", client)?;
-        map.serialize_entry("start", start)?;
-        map.serialize_entry("end", end)?;
+        map.serialize_entry("start", &number(start))?;
+        map.serialize_entry("end", &end.and_then(number))?;
         map.serialize_entry("key", key)?;
         serialize_action(&mut map, action, end.is_some())?;
         map.end()
     }
+}
+
+/// A time as a JSON number, which is an integer if the time is.
+fn number(time: Time) -> Option<serde_json::Number> {
+    time.to_string().parse().ok()
 }
 
 /// One read or write of a transaction, with its key and whether the transaction was answered.

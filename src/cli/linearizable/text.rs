@@ -171,7 +171,8 @@ impl Printer<'_> {
             (true, true) => "linearizable.shortest-all-keys",
             (false, _) => "linearizable.not-shortest",
         };
-        self.say(key, &[("count", operations.len().into()), ("time", last.end.unwrap_or_default().into())]);
+        let time = last.times().1.map(|end| end.to_string());
+        self.say(key, &[("count", operations.len().into()), ("time", time.into())]);
         if operations.iter().any(|operation| operation.end.is_none()) {
             self.say("linearizable.pending", &[]);
         }

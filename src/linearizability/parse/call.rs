@@ -1,7 +1,8 @@
-//! One operation with its result, as people write it: `write x 1`, `put(x, 1)`, `get(x) -> 1`, `W(x)1`, `x.read() = 1` or `Wx1`.
+//! One operation with its result, as people write it: `write x 1`, `put(x, 1)`, `get(x) -> 1`, `W(x)1`, `x.read() = 1`, `Wx1`
+//! or `x := 1`.
 
 use super::super::operation::Action;
-use super::words::{Words, is_one_of, strip_connector, text_of, value_of};
+use super::words::{Words, is_one_of, is_space, strip_connector, strip_sign, text_of, value_of};
 use super::{Parsed, Problem, offset};
 use crate::model::lookalike::fold_char;
 use std::borrow::Cow;
@@ -145,9 +146,14 @@ fn after_name<'a>(
     results: Vec<Argument<'a>>,
     is_answered: bool,
 ) -> Parsed<'a, Call> {
+    let assigns =
+        [":=", "<-"].iter().any(|sign| strip_sign(words.0.trim_start_matches(is_space), sign).is_some());
     let has_parentheses = words.skip("(")?;
-    let (kind, mut arguments) =
-        split_name(name, has_parentheses).ok_or(Problem { key: "linearizable.operation", at: name })?;
+    // Before `:=`, even `r` and `w` are keys.
+    let known = split_name(name, has_parentheses).filter(|_| !assigns || name.len() > 1);
+    let (kind, mut arguments) = known
+        .or_else(|| (assigns && !has_parentheses).then(|| (Kind::Write, vec![name.into()])))
+        .ok_or(Problem { key: "linearizable.operation", at: name })?;
     let named = arguments.len();
     while has_parentheses && !words.skip(")")? {
         arguments.push(words.token()?.ok_or(Problem { key: "linearizable.unclosed-call", at: name })?.into());

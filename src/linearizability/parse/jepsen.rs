@@ -315,7 +315,8 @@ impl<'a> Invocation<'a> {
         };
         let client = value(self.event.process).unwrap_or_else(|| self.event.process.into());
         let key = key.unwrap_or_default().into();
-        Ok(Operation { client, start: self.start, end: reply.map(|(time, _)| time), key, action, line: 0 })
+        let end = reply.map(|(time, _)| time);
+        Ok(Operation { client, start: self.start, end, key, action, line: 0, decimals: [0; 2] })
     }
 }
 

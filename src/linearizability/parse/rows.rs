@@ -8,7 +8,7 @@
 //! In a drawing with bars, columns are times. A row without bars gives only the order of that client's operations.
 
 use super::super::operation::Operation;
-use super::words::{Words, is_blank, is_one_of, is_space, text_of};
+use super::words::{Words, is_blank, is_one_of, is_space, strip_sign, text_of, unnumbered};
 use super::{Parsed, Problem, call};
 use crate::model::lookalike::fold_char;
 use unicode_width::UnicodeWidthChar;
@@ -39,10 +39,17 @@ pub(super) fn is_axis(line: &str) -> bool {
 
 /// Reads a row, given the operations of the rows above it. Returns `None` if the line is not a row.
 pub(super) fn read<'a>(line: &'a str, above: &[Operation]) -> Option<Parsed<'a, (Vec<Operation>, Notation)>> {
-    let label_end =
-        line.char_indices().find(|(_, ch)| !(ch.is_alphanumeric() || is_space(*ch) || *ch == '_'));
-    let (at, sign) = label_end?;
-    let (label, is_labeled) = (line[..at].trim_matches(is_space), fold_char(sign) == ':');
+    // A number before a client's name only numbers the line.
+    let named = unnumbered(line).filter(|rest| {
+        let name_end = rest.trim_start_matches(|ch: char| ch.is_alphanumeric() || is_space(ch));
+        name_end.len() < rest.len()
+            && strip_sign(name_end, ":").is_some()
+            && strip_sign(name_end, ":=").is_none()
+    });
+    let from = line.len() - named.unwrap_or(line).len();
+    let mut chars = line.char_indices().skip_while(|(at, _)| *at < from);
+    let (at, sign) = chars.find(|(_, ch)| !(ch.is_alphanumeric() || is_space(*ch) || *ch == '_'))?;
+    let (label, is_labeled) = (line[from..at].trim_matches(is_space), fold_char(sign) == ':');
     let rest = if is_labeled { &line[at + sign.len_utf8()..] } else { &line[at..] };
     let client = match label {
         "" => format!("C{}", 1 + above.chunk_by(|one, other| one.line == other.line).count()),

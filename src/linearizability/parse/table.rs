@@ -2,7 +2,7 @@
 
 use super::super::operation::Operation;
 use super::call::{self, Argument, Kind};
-use super::times::{time, times};
+use super::times::{time, timed, times};
 use super::words::{Words, is_space, text_of};
 use super::{Parsed, Problem};
 use crate::model::lookalike::{fold, fold_char};
@@ -93,7 +93,7 @@ impl Header {
         let filled =
             cells.into_iter().filter(|(column, cell)| *column >= Column::Key && !cell.word.is_empty());
         let mut arguments: Vec<Argument<'a>> = filled.map(|(_, cell)| cell).collect();
-        let (key, action) = match Kind::named(name) {
+        let call = match Kind::named(name) {
             Some(kind) => {
                 // A table with values but no keys describes a single register.
                 let first_argument = self.columns.iter().flatten().filter(|it| **it >= Column::Key).min();
@@ -104,7 +104,7 @@ impl Header {
             }
             None => call::read_with_results(name, arguments, end.is_some())?,
         };
-        Ok(Operation::new(&client, start, end, &key, action))
+        Ok(timed(&client, (start, end), call))
     }
 }
 

@@ -1,14 +1,15 @@
 //! What each format means, and where errors are reported.
 
+use super::super::operation::Time;
 use super::{MAX_OPERATIONS, parse};
 
 /// Each operation as `line: client start end label`.
 fn read(text: &str) -> Vec<String> {
     let history = parse(text).unwrap().operations;
-    let end = |end: Option<u64>| end.map_or("?".into(), |end| end.to_string());
+    let end = |end: Option<Time>| end.map_or("?".into(), |end| end.to_string());
     history
         .iter()
-        .map(|op| format!("{}: {} {} {} {}", op.line, op.client, op.start, end(op.end), op.label()))
+        .map(|op| format!("{}: {} {} {} {}", op.line, op.client, op.times().0, end(op.times().1), op.label()))
         .collect()
 }
 
@@ -144,7 +145,7 @@ fn errors_have_a_line_a_column_and_a_cause() {
         ("[]", "1:1 empty"),
         ("A 0 1 read x 1\nA 2", "2:4 incomplete"),
         ("甲 -1 1 read x 1", "1:3 start"),
-        ("A 0 1.5 read x 1", "1:5 end"),
+        ("A 0 1.5.2 read x 1", "1:5 end"),
         ("A 0 18446744073709551615 read x 1", "1:5 late"),
         ("A 5 4 read x 1", "1:5 backward"),
         ("A 0 1 raed x 1", "1:7 operation"),
@@ -177,7 +178,11 @@ fn errors_have_a_line_a_column_and_a_cause() {
         ("A: R(x) R(x)1", "1:8 usage-read"),
         ("A 0 1 put(x, 1", "1:7 unclosed-call"),
         ("initially x 0", "1:11 initial"),
-        ("A,0,4.000,write,x,1", "1:5 end"),
+        ("A,1,4.000,write,x,1", "1:1 thousands"),
+        ("A 900 4.000 write x 1", "1:7 thousands"),
+        ("A 1.25 1.2 write x 1", "1:8 backward"),
+        ("A 0 0.5 write x 1\nA 1 9223372036854775807 read x 1", "2:1 late"),
+        ("1. A 0 4 raed x 1", "1:10 operation"),
         ("A,0,4,read,x,", "1:14 usage-read"),
         ("0 :ok :read 1", "1:1 not-invoked"),
         ("0 :invoke :read nil\n0 :invoke :read nil", "2:1 still-waiting"),

@@ -3,9 +3,9 @@
 
 use super::super::operation::{History, Operation};
 use super::table::{self, Header};
-use super::times::{interval, time, times};
-use super::words::{Words, is_blank, is_one_of, is_space, strip_sign, text_of, value_of};
-use super::{MAX_OPERATIONS, Parsed, Problem, call, rows};
+use super::times::{align, interval, time, timed, times};
+use super::words::{Words, is_blank, is_one_of, is_space, strip_sign, text_of, unnumbered, value_of};
+use super::{MAX_OPERATIONS, Parsed, Problem, call, offset, rows};
 use crate::model::lookalike::fold_char;
 
 /// The words that begin a line with initial values, and those that may appear in it without adding anything.
@@ -60,6 +60,7 @@ pub(super) fn read(text: &str) -> Parsed<'_, History> {
             history.operations.push(Operation { line: number, ..operation });
         }
     }
+    align(&mut history.operations, text)?;
     history.is_untimed = notation == Some(Some(rows::Notation::Sequence));
     Ok(history)
 }
@@ -69,9 +70,18 @@ pub(super) fn begins_with_operation(text: &str) -> bool {
     text.lines().find(|line| !is_blank(line)).is_some_and(|line| listed(line).is_ok())
 }
 
-/// Reads a client, two times and an operation, separated by spaces or as the cells of a table without a header.
+/// Reads a client, two times and an operation, separated by spaces or as the cells of a table without a header. The
+/// line may be numbered.
 fn listed(line: &str) -> Parsed<'_, Operation> {
-    spaced(Words(line)).or_else(|problem| Header::implied(line).ok_or(problem)?.row(line))
+    fn plain(line: &str) -> Parsed<'_, Operation> {
+        spaced(Words(line)).or_else(|problem| Header::implied(line).ok_or(problem)?.row(line))
+    }
+    plain(line).or_else(|problem| match unnumbered(line).map(plain) {
+        Some(Ok(operation)) => Ok(operation),
+        // The number may also be the client, so the reading that got further names the problem.
+        Some(Err(other)) if offset(line, other.at) > offset(line, problem.at) => Err(other),
+        _ => Err(problem),
+    })
 }
 
 fn spaced(mut words: Words<'_>) -> Parsed<'_, Operation> {
@@ -85,8 +95,8 @@ fn spaced(mut words: Words<'_>) -> Parsed<'_, Operation> {
             times(start, words.require(SHAPE)?)?
         }
     };
-    let (key, action) = call::read(words.0, end.is_some())?;
-    Ok(Operation::new(&text_of(client.trim_end_matches(|ch| fold_char(ch) == ':')), start, end, &key, action))
+    let call = call::read(words.0, end.is_some())?;
+    Ok(timed(&text_of(client.trim_end_matches(|ch| fold_char(ch) == ':')), (start, end), call))
 }
 
 /// The rest of a line that begins with `initially`.

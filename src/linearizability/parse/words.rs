@@ -32,6 +32,15 @@ pub(super) fn strip_connector(text: &str) -> Option<&str> {
     CONNECTORS.iter().find_map(|sign| strip_sign(text, sign))
 }
 
+/// The rest of a line that begins with a number, as in `1.`, `1)`, `(1)`, `[1]`, `1:` or a bare `1`.
+pub(super) fn unnumbered(line: &str) -> Option<&str> {
+    let line = line.trim_start_matches(|ch| is_space(ch) || matches!(fold_char(ch), '(' | '['));
+    let after = line.trim_start_matches(char::is_numeric);
+    let is_mark = |ch: char| is_space(ch) || ch == '、' || ".)]:,;".contains(fold_char(ch));
+    let rest = after.trim_start_matches(is_mark);
+    (after.len() < line.len() && rest.len() < after.len()).then_some(rest)
+}
+
 /// Splits off the quoted text at the start, with its quotes. A curly or single quote that is never closed is a letter.
 fn split_quoted(text: &str) -> Parsed<'_, Option<(&str, &str)>> {
     let mut chars = text.char_indices();
