@@ -15,6 +15,7 @@
 //! The scheduler's choices and the durations of timers are not explained.
 
 mod client;
+pub(crate) mod given;
 pub mod health;
 pub mod non_event;
 pub mod past;
@@ -30,7 +31,8 @@ pub use subject::Subject;
 use crate::history::Moment;
 use crate::i18n::Language;
 use crate::model::{
-    Datum, Event, Field, FieldPart, InjectedBug, NOTHING, NodeFacts, NodeId, Profile, Selector, UiText,
+    Datum, Event, Field, FieldPart, InjectedBug, NOTHING, NodeFacts, NodeId, Profile, Selector, Storage,
+    UiText,
 };
 
 /// The answer to a question, with its evidence.
@@ -142,7 +144,7 @@ impl Place {
                     return UiText::plain(key).with("node", node).with("ballot", ballot.clone());
                 }
                 let suffix = match (suffix, part.of) {
-                    _ if value.to_string() != NOTHING => suffix,
+                    _ if ![NOTHING, ""].contains(&value.to_string().as_str()) => suffix,
                     ("" | "-start", Selector::Index(_)) => "-gone",
                     ("-start", Selector::All) => "-none",
                     ("-is", Selector::All | Selector::Index(_)) => "-cleared",
@@ -152,6 +154,11 @@ impl Place {
             }
         }
     }
+}
+
+/// Whether a field holds a role that a node takes on, and does not have while it is down.
+fn is_role(field: &Field) -> bool {
+    field.word == "role" && field.home != Storage::Nowhere
 }
 
 /// Whether a part is a log entry that a snapshot has replaced.

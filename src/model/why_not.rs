@@ -121,6 +121,8 @@ pub enum Obstacle {
     Trial(NodeId, Goal),
     /// The obstacles that follow from the newest matching message, if one was ever sent.
     Sent(MessageTest, fn(&Facts, &dyn AnyEnvelope) -> Vec<Obstacle>),
+    /// A node's disk was wiped or restored from a backup.
+    LostDisk(NodeId),
 }
 
 /// Says what has happened, if a step has answered the question. It gets the node that took the step.

@@ -156,6 +156,9 @@ impl Protocol for MultiPaxos {
     fn boot(id: NodeId, disk: Disk, out: &mut Out) -> MultiPaxos {
         let reason = out.because(&paxos::rules::RESTART).had("promised", disk.promised, &PROMISED);
         reason.had("accepted", Accepted(&disk.accepted), &SLOTS).had("round", disk.highest_round, &ROUND);
+        if disk.promised.is_none() {
+            reason.with_text("why.restart-without-promise");
+        }
         let accepted = Arc::new(SlotMap::from(&*disk.accepted));
         let disk = OpenDisk { promised: disk.promised, accepted, highest_round: disk.highest_round };
         let mut node = MultiPaxos { id, disk, ..MultiPaxos::default() };

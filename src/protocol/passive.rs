@@ -33,6 +33,7 @@ pub mod fields;
 pub mod message;
 mod overview;
 pub mod rules;
+mod why_not;
 
 pub use durability::Writes;
 pub use message::Message;
@@ -69,6 +70,7 @@ pub static PROFILE: Profile = Profile {
         done: |request, history| request.is(terms(history).committed.entry(request.ticket.index)),
         ..ProgressSpec::PLAIN
     },
+    why_not: why_not::ALL,
     office: Some(&fields::ROLE),
     refuses: |node| node.status.doing != Activity::Leads,
     ..Profile::PLAIN

@@ -5,7 +5,7 @@ use crate::i18n::MessageCatalog;
 use crate::model::store::is_unsupported_update;
 use crate::model::text::{grouped, join};
 use crate::model::{
-    AdminCommand, AnyEnvelope, Datum, Diagnostic, Event, Link, NodeFacts, NodeSet, Profile, UiText,
+    AdminCommand, AnyEnvelope, Datum, Diagnostic, Event, Link, NodeFacts, NodeSet, Profile, Rule, UiText,
     Violation, labels,
 };
 use crate::session::{FailedExpectation, Stop};
@@ -99,6 +99,12 @@ pub fn line(moment: MomentId, step: &Step, profile: &Profile, catalog: &MessageC
     let broke = step.broke.iter().map(|violation| broken(violation, catalog));
     let all = once(event(step, catalog)).chain(reasons).chain(sent(step, catalog)).chain(broke);
     format!("{moment:>4} {:>6} ms  {}", step.time, sentences(all))
+}
+
+/// The source of a rule. The detailed level adds the name that `show rules` lists.
+pub(crate) fn citation(rule: &Rule, catalog: &MessageCatalog) -> String {
+    let values = [("cite", String::from(rule.cite).into()), ("name", String::from(rule.name).into())];
+    catalog.fill("why.citation", &values)
 }
 
 /// Joins sentences with spaces, except after a full-width period.

@@ -6,15 +6,15 @@ use crate::history::{Branch, Moment};
 use crate::i18n::MessageCatalog;
 use crate::model::text::join;
 use crate::model::{
-    Activity, Answer, Column, Config, Datum, Diagnostic, Event, Facts, Field, Guarantee, Lead, NOTHING,
-    NodeFacts, NodeId, Reason, Request, Rule, Storage, Timer, UiText, labels,
+    Activity, Answer, Column, Config, Datum, Diagnostic, Event, Facts, Field, Guarantee, NOTHING, NodeFacts,
+    NodeId, Request, Rule, Storage, Timer, UiText, labels,
 };
 use crate::search::{self, Bounds, Search, SearchEnd};
+use crate::sim::parse::CommandWords;
 use crate::sim::script::Placed;
-use crate::sim::{Step, parse::CommandWords};
-use crate::why::{Past, health};
-use std::collections::BTreeMap;
+use crate::why::{Past, given, health};
 
+mod leaders;
 mod reference;
 mod why;
 
@@ -136,7 +136,9 @@ impl Session {
     }
 
     fn cluster(&self, facts: &Facts, catalog: &MessageCatalog) -> String {
-        let mut all = vec![health::sentence_at(self.present(), facts.time, catalog)];
+        let health = health::at(self.present(), facts.time).into_iter();
+        let mut all =
+            vec![join(health.map(|part| catalog.format(&given::qualify(part, self.history()))), " · ")];
         all.retain(|health| !health.is_empty());
         all.extend(facts.nodes.iter().map(|node| node_line(node, &facts.config, catalog)));
         for from in facts.nodes.iter().map(|node| node.id) {
@@ -204,58 +206,6 @@ impl Session {
         all.push(format!("{mark} {verdict} {reason_text} [{}]", catalog.get("clients.cite")));
         lines(all)
     }
-
-    /// Each leader with its term, how long it led and why it stopped, followed by the time without progress.
-    fn leaders(&self, facts: &Facts, catalog: &MessageCatalog) -> String {
-        // A protocol with leaders of another kind than Raft's has its own sentences.
-        if !facts.has_leaders() && !catalog.has(&format!("show.leads-{}", facts.profile.name)) {
-            return lines([catalog.get("show.no-leaders").into()]);
-        }
-        let (service, ends) = (&facts.clients.service, self.ends(catalog));
-        let line = |lead: Lead| {
-            let key = if lead.until.is_some() { "show.led" } else { "show.leads" };
-            let text = UiText::plain(format!("{key}-{}", facts.profile.name))
-                .with("node", lead.node)
-                .with("term", lead.term);
-            let text = text.with("since", lead.since).with("until", lead.until);
-            let text = catalog.format(&text.with("long", lead.until.map(|until| until - lead.since)));
-            let reason_text = ends.get(&(lead.node, lead.term)).filter(|_| lead.until.is_some());
-            join([&text].into_iter().chain(reason_text), " ")
-        };
-        // Availability is measured by Raft's rule, a majority without a higher term.
-        let summary = facts.has_leaders().then(|| catalog.format(&service.summary(facts.time)));
-        let all: Vec<String> = service.leaderships().map(line).chain(summary).collect();
-        if all.is_empty() { lines([catalog.get("show.no-leader-yet").into()]) } else { lines(all) }
-    }
-
-    /// Why each leadership ended: who started a later term and why, or what happened to the leader.
-    fn ends(&self, catalog: &MessageCatalog) -> BTreeMap<(NodeId, u64), String> {
-        let (mut past, profile) = (Past::new(self.history()), self.setup().profile());
-        let text = |step: &Step, reason: Option<&Reason>| match reason {
-            Some(reason) if !matches!(step.event, Event::Crash(_)) => catalog.reason(profile.name, reason),
-            _ => describe::event_sentence(&step.event, step.letter.as_deref(), catalog),
-        };
-        let reason_text = |step: &Step| text(step, step.reasons.first());
-        // An event can have several reasons. The one that ended the leadership read the role.
-        let ended = |step: &Step| {
-            let looks =
-                |reason: &&Reason| reason.looks.iter().any(|look| Some(look.part.field) == profile.office);
-            text(step, step.reasons.iter().rev().find(looks).or(step.reasons.first()))
-        };
-        let (mut begun, mut ends) = (BTreeMap::new(), BTreeMap::new());
-        for step in (1..=past.here()).filter_map(|number| past.step(number)) {
-            let Some((before, after)) = &step.change else { continue };
-            if begun.last_key_value().is_none_or(|(last, _)| *last < after.epoch) {
-                begun.insert(after.epoch, reason_text(&step));
-            }
-            let lead = before.status;
-            if lead.doing == Activity::Leads && after.status != lead {
-                let later = begun.get(&after.epoch).filter(|_| after.epoch > lead.epoch);
-                ends.insert((before.id, lead.epoch), later.cloned().unwrap_or_else(|| ended(&step)));
-            }
-        }
-        ends
-    }
 }
 
 /// The fields of a node without its log, and its timers.
@@ -268,9 +218,15 @@ fn node_line(node: &NodeFacts, config: &Config, catalog: &MessageCatalog) -> Str
     let fields = node.profile.fields.iter().filter(is_shown).map(|field| (field, read(field)));
     let fields = fields.filter(|(field, value)| field.home != Storage::Seldom || *value != Datum::Nothing);
     let fields = join(fields.map(|(field, value)| format!("{} {value}", field.name)), "  ");
-    let up = catalog.get(if node.up { "show.up" } else { "show.down" });
+    let up = catalog.get(match (node.up, node.paused) {
+        (false, _) => "show.down",
+        (true, true) => "show.paused",
+        (true, false) => "show.up",
+    });
+    // The timers of a paused node stand still, so their deadlines are not known.
+    let key = if node.paused { "show.timer-stopped" } else { "show.timer-at" };
     let timer = |(timer, due): &(&Timer, u64)| {
-        catalog.fill("show.timer-at", &[("timer", timer.to_string().into()), ("time", (*due).into())])
+        catalog.fill(key, &[("timer", timer.to_string().into()), ("time", (*due).into())])
     };
     let timers = join(node.timers.iter().map(timer), ", ");
     let timers = if timers.is_empty() { NOTHING } else { &timers };
@@ -314,7 +270,10 @@ fn logs(facts: &Facts, catalog: &MessageCatalog) -> String {
     let row = |node: &NodeFacts| {
         let Some(log) = node.log() else {
             let text = |column: &Column| format!("{} {}", catalog.field(column.field), column.read(node));
-            return join(columns.iter().map(text), "  ");
+            // What only a leader records would read as a statement about another node.
+            let applies =
+                |column: &&Column| column.doing != [Activity::Leads] || node.status.doing == Activity::Leads;
+            return join(columns.iter().filter(applies).map(text), "  ");
         };
         let left = log.slice(node.compacted().saturating_sub(1), log.last_index()).to_vec();
         let entries = left.iter().map(|(index, entry)| {

@@ -1,5 +1,6 @@
 //! Explains the answer to a client request: the event that gave it, or why there is none.
 
+use super::past::MessageFate;
 use super::subject::Inquiry;
 use super::{Findings, NonEvent, Past, suggestions};
 use crate::model::{Answer, Datum, Diagnostic, Reason, Request, UiText};
@@ -26,11 +27,23 @@ impl Inquiry<'_, '_> {
                     suggestions::waiting(request, facts, &open).filter(|_| request.mode.is_none());
                 let questions = questions.into_iter().flat_map(|(_, questions)| questions);
                 let answers = questions.map(|question| question.answer(self.past, facts));
-                answers
-                    .fold(Findings::new(text("why.request-pending")), Findings::with)
-                    .shown(request.asked.step)
+                let answer = answers.reduce(Findings::with).unwrap_or_else(|| self.undelivered(request));
+                Findings::new(text("why.request-pending")).with(answer).shown(request.asked.step)
             }
         })
+    }
+
+    /// For a request that no question of the protocol covers: the messages that it caused and that have not arrived, and
+    /// whether its node is paused.
+    fn undelivered(&mut self, request: &Request) -> Findings {
+        let sent = self.past.trail.mark(request.asked.step).into_iter().flat_map(|step| &step.sent);
+        let own = sent.clone().filter(|message| message.to() == request.node);
+        // A node that sends a request to itself answers when that copy arrives.
+        let needed: Vec<_> = if own.clone().next().is_some() { own.collect() } else { sent.collect() };
+        let fates =
+            needed.into_iter().map(|message| MessageFate::of(message.id(), request.asked.step, self.past));
+        let answers = fates.filter(|fate| !fate.arrived()).map(|fate| fate.answer(self.past));
+        answers.fold(Findings::default(), Findings::with).with(self.stopped(request.node).unwrap_or_default())
     }
 }
 

@@ -153,6 +153,9 @@ fn leads(leader: &NodeFacts, facts: &Facts) -> UiText {
         Some(Datum::Nodes(members)) => members,
         _ => facts.config.all().collect(),
     };
+    if leader.paused {
+        return about_role("health.leads-paused", facts).with("node", leader.id);
+    }
     let ahead: NodeSet = facts.nodes.iter().filter(|it| is_ahead(it, leader)).map(|it| it.id).collect();
     if 2 * (voters.len() - ahead.among(voters).len()) <= voters.len() {
         return about_role("health.superseded", facts).with("node", leader.id).with("names", ahead);

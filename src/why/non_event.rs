@@ -6,12 +6,11 @@
 
 use super::past::{MessageFate, Past, sent};
 use super::subject::{Inquiry, index};
-use super::{Findings, Place, remedy, trial};
+use super::{Findings, Place, given, remedy, trial};
 use crate::model::{
     AnyEnvelope, Datum, Diagnostic, Earlier, Event, Facts, Grant, NodeFacts, NodeId, Obstacle,
     QuestionArgument, Timer, UiText, WhyNot, text::distinct, text::number,
 };
-use crate::search::exact::occurrence::may_hide_chosen;
 use crate::sim::Simulation;
 use crate::sim::parse::{CommandWords, Grammar, Word, rest, wrong};
 use crate::sim::script::{Address, ScriptCommand, VERBS};
@@ -176,14 +175,7 @@ impl Inquiry<'_, '_> {
     /// Checks one condition. Returns `None` if it prevented nothing.
     fn one(&mut self, obstacle: Obstacle) -> Option<Findings> {
         Some(match obstacle {
-            // A given state does not tell what was accepted before it.
-            Obstacle::Says(text)
-                if text.key == "why-not.nothing-chosen"
-                    && may_hide_chosen(&self.past.history.start().facts()) =>
-            {
-                Findings::new(UiText::plain("given.chosen-unknown"))
-            }
-            Obstacle::Says(text) => Findings::new(text),
+            Obstacle::Says(text) => Findings::new(given::qualify(text, self.past.history)),
             Obstacle::At(text, earlier) => {
                 let number = self.event(&earlier).unwrap_or(0);
                 self.past.tells(text, number)
@@ -196,6 +188,7 @@ impl Inquiry<'_, '_> {
             }
             Obstacle::Shows(earlier) => Findings::default().with_evidence_from(self.event(&earlier)),
             Obstacle::Stopped(node) => self.stopped(node)?,
+            Obstacle::LostDisk(node) => self.lost_disk(node, 0)?,
             Obstacle::Apart(one, other) => self.cut_off(one, other).or_else(|| self.cut_off(other, one))?,
             Obstacle::Refused(grant, by, requester) => self.refused(grant, by, requester),
             Obstacle::Requests(grant, by, requester, predicate) => {
@@ -284,9 +277,22 @@ impl Inquiry<'_, '_> {
             // Some traces record deliveries but not sends, so the reply is unknown.
             return Findings::default().shown(number);
         }
-        let key = if self.granted(grant, number) { "did" } else { "refused" };
-        let text = about(key, grant, message.to(), message.from());
-        self.past.tells(text.with("message", message.id().to_string()), number)
+        let is_granted = self.granted(grant, number);
+        let text = about(if is_granted { "did" } else { "refused" }, grant, message.to(), message.from());
+        let lost = self.lost_disk(message.to(), number).filter(|_| is_granted).unwrap_or_default();
+        self.past.tells(text.with("message", message.id().to_string()), number).with(lost)
+    }
+
+    /// The last event after a step that wiped or restored a node's disk.
+    fn lost_disk(&self, node: NodeId, after: u64) -> Option<Findings> {
+        (after + 1..=self.past.here()).rev().find_map(|number| {
+            let key = match self.past.trail.moment(number)?.event {
+                Event::Wipe(own) if own == node => "why-not.wiped",
+                Event::Restore(own, _) if own == node => "why-not.restored",
+                _ => return None,
+            };
+            Some(self.past.tells(UiText::plain(key).with("node", node), number))
+        })
     }
 
     /// Why messages from one node to another are lost.

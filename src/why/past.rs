@@ -1,13 +1,14 @@
 //! Walks backward through a run to find the event that wrote a value, its causes and effects, and the fate of
 //! a message.
 
-use super::{Findings, Place, is_compacted, value_of};
+use super::{Findings, Place, is_compacted, is_role, value_of};
 use crate::catalog::{PROTOCOLS, with_empty_disks};
 use crate::history::timeline::Timeline;
 use crate::history::{History, MomentId};
+use crate::i18n::Language;
 use crate::model::rule::{RECORDED, SUSPECTED};
 use crate::model::{
-    Activity, AnyEnvelope, Datum, Earlier, Field, FieldPart, MessageId, NodeId, Profile, Reason, Rule,
+    Activity, AnyEnvelope, Datum, Earlier, Event, Field, FieldPart, MessageId, NodeId, Profile, Reason, Rule,
     SafetyHistory, Selector, UiText, Verb, labels,
 };
 use crate::sim::{Simulation, Step};
@@ -81,7 +82,15 @@ impl<'a> Past<'a> {
     }
 
     /// An answer with one sentence and its supporting event.
-    pub fn tells(&self, text: UiText, number: u64) -> Findings {
+    pub fn tells(&self, mut text: UiText, number: u64) -> Findings {
+        // A node did not vote, promise or accept in a step that only changed what is on its disk.
+        let event = self.trail.moment(number).map(|moment| &moment.event);
+        let stored = format!("{}-stored", text.key);
+        if matches!(event, Some(Event::Restore(..) | Event::Crash(_) | Event::Restart(_)))
+            && Language::default().catalog().has(&stored)
+        {
+            text.key = stored.into();
+        }
         Findings::new(text.with("moment", self.id(number))).shown(number)
     }
 
@@ -131,9 +140,17 @@ impl<'a> Past<'a> {
         (since.max(1)..before).rev().find(|number| self.wrote(*number, place))
     }
 
-    /// The event since which a value has been the same. A later one may have written it again, such as a
-    /// proposal in another phase.
+    /// The event since which a value has been the same. A role begins again with a restart.
     pub(super) fn since(&mut self, place: Place, before: u64) -> Option<u64> {
+        let changed = self.last_change(place, before);
+        let Place::Of(node, part) = place else { return changed };
+        let restarts =
+            |number: &u64| self.trail.moment(*number).is_some_and(|it| it.event == Event::Restart(node));
+        is_role(part.field).then(|| (changed.unwrap_or(0)..before).rev().find(restarts)).flatten().or(changed)
+    }
+
+    /// The last event that changed a value. A later one may have written it again, such as a proposal in another phase.
+    fn last_change(&mut self, place: Place, before: u64) -> Option<u64> {
         let mut number = self.writer(place, before, 1)?;
         while let Place::Of(_, part) = place
             && let Some(step) = self.step(number)

@@ -1,20 +1,29 @@
 //! The subjects of *why* questions, their syntax, and the event that answers each.
 
 use super::past::{MessageFate, Past, about_message, sent};
-use super::{Findings, Place, about};
+use super::{Findings, Place, about, given, is_role};
 use crate::history::MomentId;
 use crate::model::{
     Datum, Diagnostic, Earlier, Facts, Field, FieldPart, MessageId, NodeId, Profile, Reading, SafetyHistory,
     Selector, UiText, Verb, text::distinct, text::number,
 };
-use crate::search::exact::occurrence::may_hide_chosen;
 use crate::sim::parse::{CommandWords, Grammar, Word, wrong};
 use crate::sim::script::{Address, ScriptCommand};
 
 /// The number of slots that an answer about a whole log lists.
 const MAX_SLOTS: usize = 5;
 /// The sentences about unused fields, which an answer about a whole node leaves out.
-const UNUSED: [&str; 3] = ["why.field-none", "why.heard-none", "why.decision-none"];
+const UNUSED: [&str; 9] = [
+    "why.field-none",
+    "why.heard-none",
+    "why.decision-none",
+    "why.store-none",
+    "why.balance-none",
+    "why.locked-none",
+    "why.open-none",
+    "why.yes-none",
+    "why.yes-cleared",
+];
 
 /// The subject of a `why` question.
 #[derive(Clone, Debug, PartialEq)]
@@ -159,9 +168,9 @@ impl Inquiry<'_, '_> {
         Err(Diagnostic::new(what.with("last", last)))
     }
 
-    /// For a volatile field of a crashed node, whose initial value must not pass for its knowledge.
+    /// For a volatile field of a crashed node, whose initial value must not pass for its knowledge, and for its role.
     fn lost_memory(&mut self, node: NodeId, field: &'static Field) -> Option<Findings> {
-        self.facts.node(node).filter(|node| !node.up && !field.is_on_disk())?;
+        self.facts.node(node).filter(|node| !node.up && (!field.is_on_disk() || is_role(field)))?;
         Some(self.stopped(node)?.and(UiText::plain("why.memory-lost").with("node", node)))
     }
 
@@ -204,12 +213,7 @@ impl Inquiry<'_, '_> {
         };
         let values: Vec<Datum> = chosen.items().into_iter().flatten().map(value).collect();
         if values.is_empty() {
-            let is_unknown = may_hide_chosen(&self.past.history.start().facts());
-            return Findings::new(UiText::plain(if is_unknown {
-                "given.chosen-unknown"
-            } else {
-                "why-not.nothing-chosen"
-            }));
+            return Findings::new(given::qualify(UiText::plain("why-not.nothing-chosen"), self.past.history));
         }
         let since = Earlier::since(move |history| read(history) == chosen);
         let number = self.past.event(&since, self.past.here() + 1).unwrap_or(0);
@@ -248,8 +252,7 @@ impl Inquiry<'_, '_> {
             let part = self.about_decision(node, field.whole()).or_else(|| self.lost_memory(node, field));
             let part = part.unwrap_or_else(|| self.about_field(node, field));
             // A field that has never had a value belongs to another role.
-            let is_blank = |text: &UiText| text.values.contains(&("value", String::new().into()));
-            if part.says.iter().any(|text| UNUSED.contains(&&*text.key) || is_blank(text)) {
+            if part.says.iter().any(|text| UNUSED.contains(&&*text.key)) {
                 continue;
             }
             answer.says.extend(part.says);

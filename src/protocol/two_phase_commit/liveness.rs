@@ -1,8 +1,9 @@
 //! Liveness of two-phase commit: whether a transaction is open or in doubt, how the participants voted, and why a node
 //! does not know an outcome.
 
-use super::message::{ABORT, COMMIT, PREPARE, YES};
+use super::message::{ABORT, COMMIT, NO, PREPARE, YES};
 use super::{Outcomes, Server, TransactionState, coordinator, fields::TRANSACTIONS};
+use crate::model::why_not::route;
 use crate::model::{
     AnyEnvelope, AnyInFlight, Datum, Earlier, Facts, NodeFacts, NodeId, NodeSet, Obstacle, Poll, PollAnswer,
     ProgressSpec, Prospect, Query, QuestionArgument, UiText, WhyNot,
@@ -115,14 +116,15 @@ fn outcome(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
     );
     if let Some(open) = server.open.get(&number) {
         let missing: NodeSet = open.participants.iter().filter(|other| !open.yes.contains(*other)).collect();
-        let apart = missing.iter().map(|other| Obstacle::Apart(node, other));
+        let apart =
+            missing.iter().flat_map(|other| [missing_vote(other, number), Obstacle::Apart(node, other)]);
         return once(Obstacle::Says(sentence("why-not.yes-missing").with("nodes", missing)))
             .chain(apart)
             .chain([trial])
             .collect();
     }
     let key = match server.disk.fates.get(&number) {
-        None => return vec![Obstacle::Says(sentence("why-not.no-transaction"))],
+        None => return vec![Obstacle::Says(sentence("why-not.no-transaction")), Obstacle::LostDisk(node)],
         Some(TransactionState::Yes(_)) => {
             return in_doubt(sentence("why-not.in-doubt"), node, number).into_iter().chain([trial]).collect();
         }
@@ -133,6 +135,22 @@ fn outcome(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
     let state = server.state_name(number);
     let is_so = move |node: &NodeFacts| node.of::<Server>().state_name(number) == state;
     vec![Obstacle::At(sentence(key), Earlier::Became(node, TRANSACTIONS.whole(), Box::new(is_so)))]
+}
+
+/// What became of a participant's vote or, before that, of the request for it.
+fn missing_vote(participant: NodeId, number: u64) -> Obstacle {
+    let ways = [
+        (&YES, participant, coordinator::ID),
+        (&NO, participant, coordinator::ID),
+        (&PREPARE, coordinator::ID, participant),
+    ];
+    let fates = ways.map(|(kind, from, to)| {
+        let is_route = route(kind, from, to);
+        vec![Obstacle::Missing(Box::new(move |it| {
+            is_route(it) && it.field("transaction") == Some(number.into())
+        }))]
+    });
+    Obstacle::First(fates.into())
 }
 
 /// What the coordinator has decided, and why a participant has not heard of it.

@@ -70,11 +70,16 @@ pub(crate) fn occurrence(facts: &Facts, typed: Typed) -> Occurrence {
     Occurrence::Unknown(UiText::plain(key))
 }
 
-/// Whether a value may have been chosen before this initial state, although no majority holds it with one ballot.
-pub(crate) fn may_hide_chosen(facts: &Facts) -> bool {
-    paxos::instances(facts)
-        .iter()
-        .any(|instance| instance.chosen.is_none() && instance.inevitable().is_some())
+/// Whether a value may have been chosen before this initial state, although no majority holds it with one ballot. Without a
+/// slot, any slot counts.
+pub(crate) fn may_hide_chosen(facts: &Facts, slot: Option<u64>) -> bool {
+    let mut instances = paxos::instances(facts).into_iter().filter(|it| slot.is_none() || it.slot == slot);
+    instances.any(|instance| instance.chosen.is_none() && instance.inevitable().is_some())
+}
+
+/// Whether any acceptor has accepted a proposal.
+pub(crate) fn has_accepted(facts: &Facts) -> bool {
+    paxos::instances(facts).iter().any(|instance| instance.acceptors.iter().any(Option::is_some))
 }
 
 fn of_instance(instance: &Instance, facts: &Facts, typed: Typed) -> Occurrence {

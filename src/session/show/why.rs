@@ -72,7 +72,7 @@ impl Explainer<'_> {
             let broken = reason.broken.map_or(String::new(), |bug| {
                 format!(" {}", catalog.fill("show.broken", &[("name", bug.name.into())]))
             });
-            format!("  {}{broken}: {text} [{}]", reason.rule.name, reason.rule.cite)
+            format!("  {text} {}{broken}", describe::citation(reason.rule, catalog))
         });
         let broke = step.broke.iter().map(|violation| format!("  {}", describe::broken(violation, catalog)));
         let happened = format!("{} {}", self.past.id(number), describe::event(&step, catalog));

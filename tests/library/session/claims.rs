@@ -1,7 +1,7 @@
 //! Explanations are claims, and this test tries to refute them.
 //!
 //! It asks every question in random states of every protocol. Sentences about the past and the present are compared
-//! with the trace ([`past`], [`slots`], [`answers`]), and predictions with continuations ([`future`], [`trials`],
+//! with the trace ([`past`], [`slots`], [`answers`], [`losses`]), and predictions with continuations ([`future`], [`trials`],
 //! [`outlook`]). A sentence without a check fails the test, so a new kind of sentence needs a new check. [`views`] checks
 //! what `show` prints, and that no sentence contains the signs of a table.
 
@@ -10,11 +10,12 @@ use crate::common::tier::by_tier;
 use std::collections::{BTreeMap, BTreeSet};
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
-use synod::model::{Datum, NodeId, NodeSet, QuestionArgument, UiText};
+use synod::model::{Answer, Datum, NodeId, NodeSet, QuestionArgument, UiText};
 use synod::why::{NonEvent, Past, Subject, health};
 
 mod answers;
 mod future;
+mod losses;
 mod outlook;
 mod past;
 mod runs;
@@ -114,6 +115,9 @@ fn answers(run: &Run) -> Vec<(Question, Vec<UiText>)> {
         // For a pending request, the answer also includes the answers to the open `why-not` questions.
         let request =
             if let Subject::Answer(number) = subject { facts.clients.get(number - 1) } else { None };
+        if request.is_some_and(|it| matches!(it.answer, Answer::Nothing) && it.mode.is_none()) {
+            assert!(sentences.len() > 1, "no reason for {subject:?} after\n{}", run.session.script());
+        }
         let commit = facts.profile.why_not.iter().find(|known| known.word == "commit");
         let own = commit.zip(request.filter(|it| it.ticket.index > 0));
         let own = own.map(|(known, it)| NonEvent::Known(known, vec![it.node.into(), it.ticket.index.into()]));
@@ -149,21 +153,31 @@ impl Results {
     fn check(&mut self, run: &Run, random: &mut Numbers) {
         let mut seen = Vec::new();
         for (question, sentences) in answers(run) {
+            for (name, holds) in losses::check_answer(run, &question, &sentences) {
+                self.record(name, holds, || format!("{question:?}: {sentences:?}\n{}", run.session.script()));
+            }
             for text in &sentences {
-                let claim = Claim { run, question: &question, text };
                 let sentence = Language::En.catalog().format(text);
-                self.record(&format!("prose of {}", text.key), views::is_prose(&sentence), || {
-                    format!("a sign in: {sentence}")
-                });
+                // A value that is only said to be stored has the same checks as the action that stores it.
+                let plain =
+                    UiText { key: text.key.trim_end_matches("-stored").to_string().into(), ..text.clone() };
+                let is_action = losses::names_an_action(&Claim { run, question: &question, text });
+                let claim = Claim { run, question: &question, text: &plain };
+                self.record(
+                    &format!("prose of {}", text.key),
+                    views::is_prose(&sentence) && !text.key.starts_with("why.field"),
+                    || format!("a sign in: {sentence}"),
+                );
                 let holds =
                     answers::holds(&claim).or_else(|| slots::holds(&claim)).or_else(|| trials::holds(&claim));
-                let holds = holds.or_else(|| past::holds(&claim)).or_else(|| {
-                    // A prediction does not depend on the question, so one attempt to refute it is enough.
-                    let is_known = seen.contains(text);
-                    seen.push(text.clone());
-                    if is_known { Some(true) } else { future::holds(&claim, random) }
-                });
-                self.record(&text.key, holds == Some(true), || {
+                let holds =
+                    holds.or_else(|| losses::holds(&claim)).or_else(|| past::holds(&claim)).or_else(|| {
+                        // A prediction does not depend on the question, so one attempt to refute it is enough.
+                        let is_known = seen.contains(text);
+                        seen.push(text.clone());
+                        if is_known { Some(true) } else { future::holds(&claim, random) }
+                    });
+                self.record(&text.key, is_action && holds == Some(true), || {
                     let problem = if holds.is_some() { "false" } else { "no check" };
                     let asked = match &question {
                         Question::Why(Subject::Part(node, part)) => {
@@ -189,7 +203,7 @@ impl Results {
 /// Checks random states of a protocol. The sentences in `expected` must occur, so that the test cannot pass vacuously.
 fn refute(protocol: &str, states: u64, expected: &[&str]) {
     let mut results = Results::default();
-    for seed in 0..states {
+    for seed in (0..states).chain(runs::MESSY..runs::MESSY + states.div_ceil(2)) {
         let mut random = Numbers(seed);
         let run = Run::random(protocol, seed, &mut random);
         results.check(&run, &mut random);
@@ -268,8 +282,8 @@ fn explanations_of_two_phase_commit_are_true() {
 
 #[test]
 fn explanations_of_simple_replication_are_true() {
-    refute("active", by_tier(6, 100), &["why.field-is"]);
-    refute("passive", by_tier(6, 100), &["health.leads"]);
+    refute("active", by_tier(6, 100), &["why.executed-is"]);
+    refute("passive", by_tier(6, 100), &["health.leads", "why-not.not-pending"]);
     assert_eq!(PROTOCOLS.len(), 6, "a new protocol needs a test here");
 }
 

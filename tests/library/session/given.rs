@@ -269,3 +269,28 @@ fn errors_quote_what_was_typed_and_give_the_reason() {
         assert!(error.contains(message) && !error.contains("plant"), "{given}: {error}");
     }
 }
+
+#[test]
+fn a_typed_slot_may_not_show_whether_a_value_was_chosen() {
+    let session = run("cluster multi-paxos nodes=3\ngiven n1 1.1:a,1.1:b; n2 2.2:a; n3 promised=2.2");
+    assert!(
+        show(&session, "why-not decide n3 1").contains("do not show whether a value was chosen in slot 1")
+    );
+    assert!(show(&session, "why-not decide n3 2").contains("No value is chosen in slot 2"));
+    let session = run("cluster paxos nodes=3\ngiven n1 1.1:red; n2 2.2:red; n3 promised=2.2");
+    assert!(show(&session, "cluster").starts_with("the given states do not show"));
+    assert!(show(&session, "why-not decide n3").contains("known to have accepted"));
+}
+
+#[test]
+fn states_of_five_acceptors_always_get_a_verdict() {
+    let mut random = crate::common::random::Numbers(5);
+    for _ in 0..by_tier(5, 2000) {
+        let rounds = random.pick(&[5, 1000]).unwrap();
+        let acceptor =
+            |node| format!("n{node} {}.{node}:{}", 1 + random.below(rounds), VALUES[random.below(3)]);
+        let given = join((1..=5).map(acceptor).collect::<Vec<_>>(), "; ");
+        let verdict = show(&run(&format!("cluster paxos nodes=5\ngiven {given}")), "given");
+        assert!(!verdict.contains("could not check"), "{given}");
+    }
+}

@@ -152,3 +152,44 @@ fn a_committed_transaction_may_not_be_applied() {
     let aborted = printed("two-phase-commit", "request n1 n2-=300 n3+=300; settle", "outlook");
     assert_explains(&aborted, &["is aborted, and no participant holds a lock"], "complete");
 }
+
+#[test]
+fn a_leadership_ends_when_the_leader_learns_of_its_successor() {
+    let commands = "pause n1; fire n2 takeover; run 100ms; resume n1; settle";
+    let parts = ["until 100 ms. That was in step 10: n1 steps down", "View 2 had begun at 0 ms, in step 2"];
+    assert_explains(&printed("passive", commands, "leaders"), &parts, "crashes");
+    let restarted = printed("passive", &format!("{commands}; crash n2; run 30ms; restart n2"), "why n2");
+    assert_explains(
+        &restarted,
+        &["the primary since step 19", "in view 2 since step 2"],
+        "primary since step 2",
+    );
+}
+
+#[test]
+fn a_majority_does_not_show_that_a_leader_commits() {
+    let commands = "fire n1 election; settle; request n1 a; run 200ms";
+    let text = printed("raft break=commit-never", commands, "leaders");
+    assert_explains(&text, &["n1 has had entry 1 for 200 ms"], "unable to commit");
+}
+
+#[test]
+fn a_wipe_is_named_where_it_explains_a_loss() {
+    let wipe = "crash n2; wipe n2; restart n2";
+    let answer = printed("raft", &format!("{COMMITTED}; {wipe}"), "why-not append n2 n1");
+    assert_explains(&answer, &["n2's disk was wiped in step"], "already has");
+    for protocol in ["paxos", "multi-paxos"] {
+        let answer = printed(protocol, &format!("request n1 a; settle; {wipe}"), "why");
+        assert_explains(&answer, &["holds no promise"], "its promise");
+    }
+}
+
+#[test]
+fn a_pending_write_names_the_backup_that_has_not_confirmed_it() {
+    let answer = printed("passive", "crash n3; request n1 x=1; settle", "why answer 1");
+    assert_explains(
+        &answer,
+        &["no confirmation from n3", "n3 has been down", "n1 acknowledges write 1"],
+        "from n2",
+    );
+}

@@ -12,6 +12,9 @@ impl Paxos {
         let reason = out.because(&rules::RESTART).had("promised", self.disk.promised, &PROMISED);
         reason.had("accepted", format_proposal(self.disk.accepted.as_ref()), &ACCEPTED);
         reason.had("round", self.disk.highest_round, &ROUND);
+        if self.disk.promised.is_none() {
+            reason.with_text("why.restart-without-promise");
+        }
     }
 
     pub(crate) fn explain_rejected_request(&self, value: Command, out: &mut Out) {

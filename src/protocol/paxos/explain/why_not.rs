@@ -68,7 +68,10 @@ fn proposes(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle> {
     let key = match fixed {
         Some((_, proposer)) if proposer.value == *value => "why-not.did-propose",
         Some((_, proposer)) if proposer.wish == *value => "why-not.must-propose",
-        _ => return vec![Obstacle::Because(&CHOSEN, vec![value.into()])],
+        _ => {
+            let text = UiText::plain("why-not.no-proposal").with("node", *node).with("value", value);
+            return vec![Obstacle::Says(text), Obstacle::Because(&CHOSEN, vec![value.into()])];
+        }
     };
     let proposer = fixed.map(|(_, proposer)| proposer);
     let text = UiText::plain(key).with("node", *node).with("value", value);

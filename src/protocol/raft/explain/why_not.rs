@@ -94,11 +94,19 @@ fn voted(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
 
 fn took(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
     let [Datum::Node(node), Datum::Node(from)] = *asked else { return Vec::new() };
-    match raft(facts, from) {
-        _ if node == from => vec![Obstacle::Says(UiText::plain("why-not.itself-append").with("node", node))],
-        Some(leader) if leader.role == Role::Leader => replication(leader, node, leader.last_index()),
+    let Some((own, sender)) = raft(facts, node).zip(raft(facts, from)).filter(|_| node != from) else {
+        return vec![Obstacle::Says(UiText::plain("why-not.itself-append").with("node", node))];
+    };
+    let first = if own.disk.log.common(&sender.disk.log) < sender.last_index() {
+        Obstacle::LostDisk(node)
+    } else {
+        Obstacle::Says(UiText::plain("why-not.has-log").with("node", node).with("from", from))
+    };
+    let requests = match sender.role {
+        Role::Leader => replication(sender, node, sender.last_index()),
         _ => refused(&APPENDS.grant, asked),
-    }
+    };
+    once(first).chain(requests).collect()
 }
 
 /// Whether a message is a snapshot that includes an entry.

@@ -196,7 +196,7 @@ fn entries(claim: &Claim<'_>, key: &str) -> Option<bool> {
     let commit = |facts: &Facts, name| number(Some(get(facts, claim.node(name), "commit_index")));
     let has_it = |other| entry(run.now(), other) == entry(run.now(), claim.node("node"));
     let is_open = || commit(run.now(), "node") < claim.number("index");
-    let is_correct = run.now().broken.is_empty();
+    let is_correct = run.is_correct();
     let leads = || {
         let leader = run.node(claim.node("leader")).status;
         (leader.doing, leader.epoch) == (Activity::Leads, run.node(claim.node("node")).epoch)
@@ -273,8 +273,7 @@ fn paxos(claim: &Claim<'_>, key: &str) -> Option<bool> {
         _ => !is_chosen(run.now(), &value),
     };
     // Injected bugs may accept without replying, or reply without accepting.
-    let replied =
-        |nodes: NodeSet, kind| !run.now().broken.is_empty() || nodes.among(senders(claim, kind)) == nodes;
+    let replied = |nodes: NodeSet, kind| !run.is_correct() || nodes.among(senders(claim, kind)) == nodes;
     let proposes = |name| {
         let Datum::Record(parts) = get(run.now(), claim.node("node"), "proposer") else { return false };
         parts.contains(&("value", claim.value(name)))
@@ -284,10 +283,10 @@ fn paxos(claim: &Claim<'_>, key: &str) -> Option<bool> {
         "not-told" => chosen_since() && get(run.now(), claim.node("node"), "decided") == Datum::Nothing,
         "other-chosen" | "slot-taken" => is_open() && is_chosen(run.now(), &claim.value("other")),
         "nobody-proposes" | "not-proposing" => is_open(),
-        "none-accepted" => {
-            is_open() && (!run.now().broken.is_empty() || senders(claim, "accepted").is_empty())
+        "none-accepted" => is_open() && (!run.is_correct() || senders(claim, "accepted").is_empty()),
+        "few-accepted" | "few-known" | "other-ballot" => {
+            is_open() && replied(claim.nodes("voters"), "accepted")
         }
-        "few-accepted" | "other-ballot" => is_open() && replied(claim.nodes("voters"), "accepted"),
         "few-promises" => is_open() && replied(claim.nodes("promises"), "promise"),
         "did-propose" => proposes("value"),
         "must-propose" => proposes("other"),
@@ -405,6 +404,13 @@ fn field(claim: &Claim<'_>, key: &str) -> Option<bool> {
         if let Datum::Number(index) = claim.value("index") { field.index(index) } else { field.whole() };
     // The initial values of a crashed node are not its knowledge.
     if !run.node(node).up && !field.is_on_disk() {
+        return Some(false);
+    }
+    // A node that is down has no role, unless that is fixed.
+    if word == "role"
+        && profile.name != "two-phase-commit"
+        && !run.since(claim.number("moment"), |it| !it.down().contains(node))
+    {
         return Some(false);
     }
     Some(run.since(claim.number("moment"), |facts| read(facts.node(node).unwrap(), part) == value))

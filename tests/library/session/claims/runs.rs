@@ -23,12 +23,17 @@ const RAFT_OPTIONS: [&str; 10] = [
 /// In place of a protocol's name: Raft runs that begin with a change by joint consensus.
 pub const JOINT_RAFT: &str = "raft with joint consensus";
 
+/// Runs from this seed on also have lost disks, reads, given states and more bugs.
+pub const MESSY: u64 = 1000;
+
 pub struct Run {
     pub session: Session,
     /// The trace. Step `n` is at index `n - 1`.
     pub steps: Vec<Arc<Step>>,
     /// The state after each step, from the start.
     pub states: Vec<Facts>,
+    /// Whether the run began in a given state.
+    pub is_given: bool,
 }
 
 impl Run {
@@ -40,23 +45,30 @@ impl Run {
         let options = match name {
             "raft" => RAFT_OPTIONS[seed as usize % RAFT_OPTIONS.len()],
             "two-phase-commit" if seed % 2 == 1 => "option=resend=on",
+            "passive" => ["", "option=ack=majority", "option=ack=none"][seed as usize % 3],
             _ => "",
         };
+        let is_messy = seed >= MESSY;
         let bugs: Vec<_> = session.setup().profile().bugs().collect();
-        let bug = random.pick(&bugs).filter(|_| seed % 9 == 8);
+        let bug = random.pick(&bugs).filter(|_| seed % 9 == 8 || is_messy && seed % 3 == 2);
         let bug = bug.map_or(String::new(), |bug| format!("break={}", bug.name));
         let (nodes, joint) = if is_joint { (5, "option=members=3 option=joint=on") } else { (nodes, "") };
         let cluster = format!("cluster {name} nodes={nodes} seed={seed} {options} {joint} {bug}");
         session.read(&cluster, &mut |_| {}).unwrap();
+        let given = given(name, seed).filter(|_| is_messy && nodes == 3);
+        let is_given = given.is_some_and(|line| session.read(line, &mut |_| {}).is_ok());
         let first = if name == "raft" { String::from("fire n1 election") } else { request(name, 1, 0) };
         let mut steps = Vec::new();
         for line in if is_joint { joint_change(random) } else { Vec::new() } {
             session.read(&line, &mut |step| steps.push(step.clone())).ok();
         }
-        for number in 0..4 + random.below(36) {
+        for number in 0..if is_given && seed.is_multiple_of(4) { 0 } else { 4 + random.below(36) } {
             let line = if number == 0 { first.clone() } else { command(&session, number, random) };
             // Impossible commands are skipped.
             session.read(&line, &mut |step| steps.push(step.clone())).ok();
+            for line in if is_messy { mishap(&session, random) } else { Vec::new() } {
+                session.read(&line, &mut |step| steps.push(step.clone())).ok();
+            }
         }
         for line in ending(name, seed) {
             session.read(&line, &mut |step| steps.push(step.clone())).ok();
@@ -67,7 +79,13 @@ impl Run {
             sim.apply(&step.event, step.time).unwrap();
             states.push(sim.facts());
         }
-        Run { session, steps, states }
+        Run { session, steps, states, is_given }
+    }
+
+    /// Whether the nodes follow the protocol, keep their disks, and have no past before the trace.
+    pub fn is_correct(&self) -> bool {
+        let loses = |step: &Arc<Step>| matches!(step.event, Event::Wipe(_) | Event::Restore(..));
+        self.now().broken.is_empty() && !self.is_given && !self.steps.iter().any(loses)
     }
 
     pub fn now(&self) -> &Facts {
@@ -95,6 +113,36 @@ impl Run {
     pub fn exactly_since(&self, number: u64, holds: impl Fn(&Facts) -> bool) -> bool {
         self.since(number, &holds) && (number == 0 || !holds(&self.states[number as usize - 1]))
     }
+}
+
+/// An initial state for every second run. A majority with one value may have chosen it before.
+fn given(protocol: &str, seed: u64) -> Option<&'static str> {
+    let states = match protocol {
+        "raft" => ["given n1 1,1,2 leader; n2 1,1; n3 1", "given n1 1,2 term=3; n2 1,2 down; n3 1"],
+        "paxos" => {
+            ["given n1 1.1:v1; n2 2.2:v1; n3 promised=2.2", "given n1 1.1:v1; n2 2.2:v2; n3 promised=2.2"]
+        }
+        "multi-paxos" => [
+            "given n1 1.1:a,1.1:b; n2 2.2:a; n3 promised=2.2",
+            "given n1 1.1:a,1.1:b chosen=1; n2 1.1:a,2.2:b",
+        ],
+        _ => return None,
+    };
+    seed.is_multiple_of(2).then(|| states[usize::from(!seed.is_multiple_of(3))])
+}
+
+/// Now and then, a read, or a crash with a restart. In between, the disk may be wiped or restored.
+fn mishap(session: &Session, random: &mut Numbers) -> Vec<String> {
+    let facts = session.facts();
+    let node = random.below(facts.nodes.len()) + 1;
+    let between = match random.below(32) {
+        0 => format!("wipe n{node}"),
+        1 => format!("restore n{node} {}", random.below(facts.step as usize + 1)),
+        2 => String::from("run 30ms"),
+        3 => return vec![format!("read n{node} x")],
+        _ => return Vec::new(),
+    };
+    vec![format!("crash n{node}"), between, format!("restart n{node}")]
 }
 
 /// Commands that begin a change, often during an outage that keeps it in the joint configuration.

@@ -61,6 +61,9 @@ fn happens(run: &Run, (word, values): (&str, &[Datum]), stages: &[Vec<String>]) 
             .read(line, &mut |step| changed.extend(step.change.iter().map(|(_, after)| after.clone())));
     }
     let facts = session.facts();
+    if let ("acknowledge", [Datum::Node(node), Datum::Number(write)]) = (word, values) {
+        return !super::losses::is_pending(&facts, *node, *write);
+    }
     let chosen: Vec<Datum> =
         match facts.profile.facts.iter().find(|it| it.name.name == "chosen").map(|it| &it.read) {
             Some(Reading::Outcome(read)) if facts.profile.name == "paxos" => {

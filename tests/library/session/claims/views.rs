@@ -15,10 +15,28 @@ type Checked = (&'static str, String, bool);
 /// Whether a sentence is free of a table's sign for nothing, of raw fields, and of the labels of log cells.
 pub fn is_prose(sentence: &str) -> bool {
     let has_entry = sentence.split(' ').any(|word| {
-        word.split_once(':')
-            .is_some_and(|(head, rest)| head.starts_with(char::is_numeric) && rest.contains('='))
+        word.split_once(':').is_some_and(|(head, rest)| {
+            head.trim_start_matches('(').starts_with(char::is_numeric) && !rest.is_empty()
+        })
     });
-    let signs = [" – ", " –.", " –,", "[–", "(–", " –)", ",–", ", ,", "phase=", "members=", "+n1", "n1 n2"];
+    let signs = [
+        " – ",
+        " –.",
+        " –,",
+        "[–",
+        "(–",
+        " –)",
+        ",–",
+        ", ,",
+        "phase=",
+        "members=",
+        "+n1",
+        "n1 n2",
+        ": ,",
+        "x?",
+        "balance-=",
+        "balance+=",
+    ];
     !has_entry && signs.iter().all(|sign| !sentence.contains(sign))
 }
 
@@ -30,7 +48,10 @@ pub fn check(run: &Run) -> Vec<Checked> {
     let mut all = steps(run);
     all.extend(cluster(run));
     all.extend([leaders(run)]);
-    all.extend(show(run, "clients").lines().map(|line| ("prose", line.into(), is_prose(line))));
+    all.extend(ends_of_leaderships(run));
+    for view in ["clients", "guarantees", "leaders", "why"] {
+        all.extend(show(run, view).lines().map(|line| ("prose", line.into(), is_prose(line))));
+    }
     match run.now().profile.name {
         "raft" => all.push(members(run)),
         "two-phase-commit" => all.extend(transactions(run)),
@@ -44,10 +65,18 @@ fn steps(run: &Run) -> Vec<Checked> {
     let mut all = Vec::new();
     for step in &run.steps {
         let line = describe::line(0, step, run.now().profile, Language::En.catalog());
-        // The evidence of an injected bug or a violation quotes the state as the table shows it.
-        if step.broke.is_empty() && step.reasons.iter().all(|reason| reason.broken.is_none()) {
-            let rule = step.reasons.last().map_or("prose", |reason| reason.rule.name);
-            all.push((rule, line.clone(), is_prose(&line)));
+        all.push((
+            step.reasons.last().map_or("prose", |reason| reason.rule.name),
+            line.clone(),
+            is_prose(&line),
+        ));
+        if step.event.to_string().starts_with("restart") && line.contains("its promise for") {
+            let promised = step.change.as_ref().and_then(|(_, after)| after.field("promised")).unwrap();
+            all.push((
+                "a restart",
+                line.clone(),
+                line.contains(&format!("its promise for ballot {promised}")),
+            ));
         }
         let Some((before, after)) = &step.change else { continue };
         let voters = |nodes: NodeSet| {
@@ -93,6 +122,13 @@ fn cluster(run: &Run) -> Vec<Checked> {
         let last = run.states.iter().rposition(|facts| facts.leaders().next().is_some()).unwrap();
         all.push(("the clock", text.clone(), run.states[last + 1].time + time == now));
     }
+    for node in &facts.nodes {
+        all.push((
+            "a paused node",
+            text.clone(),
+            text.contains(&format!("{} PAUSED", node.id)) == node.paused,
+        ));
+    }
     for node in facts.nodes.iter().filter(|node| !node.up) {
         let line = text.lines().find(|line| line.starts_with(&format!("{} DOWN", node.id))).unwrap();
         let mut volatile = facts.profile.node_facts().filter(|field| !field.is_on_disk());
@@ -108,11 +144,30 @@ fn leaders(run: &Run) -> Checked {
     let (text, facts) = (show(run, "leaders"), run.now());
     let has_leaders = ["raft", "multi-paxos", "passive"].contains(&facts.profile.name);
     let is_right = |node: &synod::model::NodeFacts| {
-        let is_listed = text.lines().any(|line| line.starts_with(&format!("{} has ", node.id)));
+        let is_listed = text
+            .lines()
+            .any(|line| line.starts_with(&format!("{} has ", node.id)) && line.contains(" since "));
         is_listed == (has_leaders && node.status.doing == Activity::Leads)
     };
     let holds = text.contains("no long-lived leader") != has_leaders && facts.nodes.iter().all(is_right);
     ("show leaders", text, holds)
+}
+
+/// The step that is named after "until" happened at that time, and ended that node's leadership.
+fn ends_of_leaderships(run: &Run) -> Vec<Checked> {
+    let check = |line: &str| {
+        let number =
+            line.split_once("That was in step ").and_then(|(_, rest)| rest.split(':').next()?.parse().ok());
+        let holds = number.and_then(|number| run.step(number)).is_some_and(|step| {
+            let (before, after) = step.change.as_ref().unwrap();
+            Some(step.time) == number_after(line, "until ")
+                && line.starts_with(&format!("{} was ", before.id))
+                && before.status.doing == Activity::Leads
+                && after.status != before.status
+        });
+        ("the end of a leadership", line.into(), holds)
+    };
+    show(run, "leaders").lines().filter(|line| line.contains(", until ")).map(check).collect()
 }
 
 /// The members are those of the last committed configuration, and a node with a later one is said to have it uncommitted.

@@ -1,0 +1,127 @@
+//! Checks sentences about restarts, lost disks, given states and unacknowledged writes against the trace.
+
+use super::past::get;
+use super::runs::Run;
+use super::{Claim, Question, slots};
+use synod::model::{Answer, Datum, Event, Facts, NodeId, UiText};
+
+/// The sentences that say what a node did in a step.
+const ACTIONS: [&str; 7] = [
+    "why.vote-is",
+    "why.promise-is",
+    "why.accepted-at-is",
+    "why.executed-at-is",
+    "why-not.voted-itself",
+    "why-not.did-commit",
+    "why-not.did-refuse",
+];
+
+/// Whether a node did what a sentence says that it did, rather than finding it on its disk.
+pub fn names_an_action(claim: &Claim<'_>) -> bool {
+    let acts = |event: &Event| {
+        matches!(event, Event::Deliver(_) | Event::Fire(..) | Event::Request(..) | Event::Order(..))
+    };
+    !ACTIONS.contains(&&*claim.text.key)
+        || claim.run.step(claim.number("moment")).is_none_or(|step| acts(&step.event))
+}
+
+/// Whether a client waits for a node to acknowledge a write.
+pub fn is_pending(facts: &Facts, node: NodeId, write: u64) -> bool {
+    let mut requests = facts.clients.newest().map(|(_, request)| request);
+    requests.any(|it| matches!(it.answer, Answer::Nothing) && (it.node, it.ticket.index) == (node, write))
+}
+
+/// The values that the acceptors held in the initial state, for one slot of a log.
+fn initial_values(run: &Run, slot: Option<u64>) -> Vec<Datum> {
+    let value = |node: NodeId| match (slot, get(&run.states[0], node, "accepted")) {
+        (Some(slot), Datum::Slots(slots)) => slots.into_iter().find_map(|(own, proposal)| match proposal {
+            Datum::Record(parts) if own == slot => Some(parts[1].1.clone()),
+            _ => None,
+        }),
+        _ => Some(get(&run.states[0], node, "accepted_value")).filter(|value| *value != Datum::Nothing),
+    };
+    run.now().config.all().filter_map(value).collect()
+}
+
+/// Whether a majority began with the same value, which may then have been chosen before the run.
+fn has_majority(run: &Run, slot: Option<u64>) -> bool {
+    let values = initial_values(run, slot);
+    values
+        .iter()
+        .any(|value| values.iter().filter(|other| *other == value).count() >= run.now().config.quorum())
+}
+
+/// Whether the sentence is true; `None` if it is of another kind.
+pub fn holds(claim: &Claim<'_>) -> Option<bool> {
+    let (run, now) = (claim.run, claim.run.now());
+    let (node, event) = (|| claim.node("node"), || &run.step(claim.number("moment")).unwrap().event);
+    let log = |name| run.node(claim.node(name)).log().unwrap();
+    Some(match &*claim.text.key {
+        "why-not.wiped" => *event() == Event::Wipe(node()),
+        "why-not.restored" => matches!(event(), Event::Restore(own, _) if *own == node()),
+        "why-not.has-log" => {
+            log("from").entries().into_iter().all(|(index, entry)| log("node").entry(index) == Some(&entry))
+        }
+        "why-not.no-proposal" => match get(now, node(), "proposer") {
+            Datum::Record(parts) => parts[0].1 == "prepare".into() || parts[2].1 != claim.value("value"),
+            _ => true,
+        },
+        "why-not.not-pending" => !is_pending(now, node(), claim.number("index")),
+        "why-not.acks-missing" => {
+            let has_acknowledged = |backup: NodeId| {
+                let delivered = run.steps.iter().rev().take_while(|step| step.event != Event::Crash(node()));
+                let delivered = delivered.filter(|step| matches!(step.event, Event::Deliver(_)));
+                delivered.filter_map(|step| step.letter.as_deref()).any(|it| {
+                    (it.from(), it.to(), it.kind().line, it.epoch()) == (backup, node(), "update-reply", run.node(node()).epoch)
+                        && matches!(it.field("number"), Some(Datum::Number(number)) if number >= claim.number("index"))
+                })
+            };
+            let confirmed = now.config.others(node()).filter(|it| has_acknowledged(*it)).count() as u64;
+            is_pending(now, node(), claim.number("index"))
+                && confirmed < claim.number("count")
+                && now
+                    .config
+                    .others(node())
+                    .all(|it| claim.nodes("nodes").contains(it) != has_acknowledged(it))
+        }
+        "why-not.later-view" => {
+            run.node(claim.node("other")).epoch == claim.number("view")
+                && run.node(node()).epoch < claim.number("view")
+        }
+        "health.leads-paused" => run.node(node()).paused && now.leaders().any(|leader| leader.id == node()),
+        "given.chosen-unknown" => {
+            has_majority(run, None) || (1..=3).any(|slot| has_majority(run, Some(slot)))
+        }
+        "given.slot-unknown" => {
+            has_majority(run, Some(claim.number("slot")))
+                && slots::chosen(now, claim.number("slot")).is_empty()
+        }
+        _ => return None,
+    })
+}
+
+/// What an answer as a whole must not leave out. Returns the name of each check with its result.
+pub fn check_answer(run: &Run, question: &Question, sentences: &[UiText]) -> Vec<(&'static str, bool)> {
+    let has = |key: &str| sentences.iter().any(|text| text.key.starts_with(key));
+    let is_wiped = |node: &NodeId| run.steps.iter().any(|step| step.event == Event::Wipe(*node));
+    let mut checks = Vec::new();
+    if let Question::WhyNot(word, values) = question
+        && let Some(Datum::Node(node)) = values.first()
+        && is_wiped(node)
+        && (*word == "append" && values[0] != values[1] && !has("why-not.has-log")
+            || *word == "outcome" && sentences.first().is_some_and(|it| it.key == "why-not.no-transaction"))
+    {
+        checks.push(("a wipe is named", has("why-not.wiped") || has("why-not.restored")));
+    }
+    // In these runs, a majority that begins with one value has the highest ballots.
+    for text in sentences.iter().filter(|_| run.is_given) {
+        let slot = text.values.iter().find_map(|(name, value)| match value {
+            Datum::Number(slot) if *name == "slot" => Some(*slot),
+            _ => None,
+        });
+        if ["why-not.nothing-chosen", "why-not.slot-open", "why-not.slot-abandoned"].contains(&&*text.key) {
+            checks.push(("an earlier choice is not denied", !has_majority(run, slot)));
+        }
+    }
+    checks
+}
