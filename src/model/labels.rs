@@ -81,6 +81,18 @@ pub fn brief(value: &Datum) -> String {
     }
 }
 
+/// Like [`brief`], but a read is spelled out.
+pub(crate) fn in_sentence(value: &Datum) -> String {
+    let command = match value {
+        Datum::Text(text) => Some(text.clone()),
+        Datum::Entries(entries) => entries.to_vec().pop().and_then(|(_, entry)| entry.command),
+        _ => None,
+    };
+    command
+        .filter(|text| text.starts_with(READ))
+        .map_or_else(|| brief(value), |text| plain(&text).into_owned())
+}
+
 /// Describes a command. A transfer between nodes gets its own text.
 pub fn change(text: &str) -> UiText {
     transfer(text).unwrap_or_else(|| UiText::plain("picture.command").with("text", command(text)))

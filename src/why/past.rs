@@ -330,7 +330,7 @@ pub fn about_message(message: &dyn AnyEnvelope) -> UiText {
     let kind = message.kind();
     let knows = |profile: &&Profile| profile.kinds.iter().any(|known| std::ptr::eq(*known, kind));
     let label = match PROTOCOLS.iter().map(|entry| entry.profile).find(knows) {
-        Some(profile) => labels::message(message, profile, false, &labels::brief),
+        Some(profile) => labels::message(message, profile, false, &labels::in_sentence),
         None => UiText::plain(kind.line),
     };
     let mut link = UiText::plain("why.message")

@@ -38,6 +38,7 @@ drop = 'drop {{ message }}'
 [picture]
 command = '{{ text }}'
 [why]
+citation = '[{{ cite }}, rule {{ name }}]'
 back = 'led to {{ moment }}:'
 line = '{{ moment }} {{ happened }} [{{ said }}]'
 message = '{{ message }}'
@@ -179,9 +180,9 @@ impl goldenscript::Runner for Player {
 
 /// The rule that a line of an explanation is about, unless it was broken.
 fn explained(line: &str, profile: &Profile) -> Option<&'static str> {
-    let (name, sentence) = line.strip_prefix("  ")?.split_once(": ")?;
+    let (sentence, name) = line.strip_prefix("  ")?.strip_suffix(']')?.rsplit_once(", rule ")?;
     let rule = profile.rules.iter().find(|rule| rule.name == name)?;
-    let cited = sentence.strip_suffix(&format!(" [{}]", rule.cite))?;
+    let cited = sentence.strip_suffix(&format!(" [{}", rule.cite))?;
     (!cited.is_empty()).then_some(rule.name)
 }
 

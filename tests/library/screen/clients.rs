@@ -64,7 +64,7 @@ fn show_clients_lists_each_request_and_the_two_that_contradict_each_other() {
     let lines: Vec<&str> = text.lines().collect();
     assert_eq!(lines.len(), 5, "{text}");
     assert!(
-        lines[0].starts_with("1 ✗ A client sent early to n2")
+        lines[0].starts_with("1 ✗ A client sent n2 the request early")
             && lines[0].contains("redirects the client to n1"),
         "{text}"
     );

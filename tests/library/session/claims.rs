@@ -10,7 +10,7 @@ use crate::common::tier::by_tier;
 use std::collections::{BTreeMap, BTreeSet};
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
-use synod::model::{Answer, Datum, NodeId, NodeSet, QuestionArgument, UiText};
+use synod::model::{Answer, Datum, NodeId, NodeSet, QuestionArgument, Request, UiText};
 use synod::why::{NonEvent, Past, Subject, health};
 
 mod answers;
@@ -115,7 +115,9 @@ fn answers(run: &Run) -> Vec<(Question, Vec<UiText>)> {
         // For a pending request, the answer also includes the answers to the open `why-not` questions.
         let request =
             if let Subject::Answer(number) = subject { facts.clients.get(number - 1) } else { None };
-        if request.is_some_and(|it| matches!(it.answer, Answer::Nothing) && it.mode.is_none()) {
+        // A read or a queued change of the members is explained by the step that took it.
+        let is_write = |it: &&Request| it.mode.is_none() && !it.command.starts_with("members=");
+        if request.filter(is_write).is_some_and(|it| matches!(it.answer, Answer::Nothing)) {
             assert!(sentences.len() > 1, "no reason for {subject:?} after\n{}", run.session.script());
         }
         let commit = facts.profile.why_not.iter().find(|known| known.word == "commit");

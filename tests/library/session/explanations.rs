@@ -168,11 +168,7 @@ fn a_chain_of_causes_gives_the_rule_for_the_message_that_it_follows() {
 #[test]
 fn acceptances_with_another_ballot_are_mentioned() {
     let mut session = play("paxos nodes=3; plant n1 accepted=1.n1:tea; plant n2 accepted=2.n2:tea");
-    shows(
-        &mut session,
-        "why-not choose tea",
-        &["few-accepted", "other-ballot value=tea ballot=1.n1 voters=n1"],
-    );
+    shows(&mut session, "why-not choose tea", &["few-known", "other-ballot value=tea ballot=1.n1 voters=n1"]);
 }
 
 #[test]

@@ -146,7 +146,7 @@ fn a_committed_transaction_may_not_be_applied() {
     let commands = format!("request n1 n2-=30 n3+=30; {votes}; drop n1>n3; crash n1; settle");
     assert_explains(
         &printed("two-phase-commit", &commands, "outlook"),
-        &["n3 has not applied it yet"],
+        &["It is not applied on n3"],
         "complete",
     );
     let aborted = printed("two-phase-commit", "request n1 n2-=300 n3+=300; settle", "outlook");
