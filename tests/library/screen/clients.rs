@@ -68,7 +68,10 @@ fn show_clients_lists_each_request_and_the_two_that_contradict_each_other() {
             && lines[0].contains("redirects the client to n1"),
         "{text}"
     );
-    assert!(lines[1].starts_with("2 ✓ A client sent x=1 to n1") && lines[1].contains("index 1"), "{text}");
+    assert!(
+        lines[1].starts_with("2 ✓ A client sent n1 the request x=1") && lines[1].contains("index 1"),
+        "{text}"
+    );
     assert!(
         lines[4].starts_with(
             "✗ Not linearizable: n2's client requested x and got no value, although x=1 had already been confirmed"

@@ -150,7 +150,7 @@ fn a_committed_transaction_may_not_be_applied() {
         "complete",
     );
     let aborted = printed("two-phase-commit", "request n1 n2-=300 n3+=300; settle", "outlook");
-    assert_explains(&aborted, &["is aborted, and no participant holds a lock"], "complete");
+    assert_explains(&aborted, &["as aborted, and no participant holds a lock"], "complete");
 }
 
 #[test]
