@@ -15,7 +15,10 @@ impl Inquiry<'_, '_> {
         let text = |key: &'static str| UiText::plain(key).with("number", number).with("node", request.node);
         Ok(match &request.answer {
             Answer::Told(reply) => self.past.tells(text("why.request-answered"), reply.when.step),
-            Answer::Unknown => Findings::new(text("why.request-abandoned")).shown(request.asked.step),
+            Answer::Unknown => {
+                let end = self.past.abandonment(number - 1, request.asked.step);
+                Findings::new(text("why.request-abandoned")).shown(end).shown(request.asked.step)
+            }
             Answer::Refused(reason) => {
                 let is_same = |other: &Reason| reason.as_ref().is_some_and(|it| it.values == other.values);
                 let found = self.past.first_reason(request, is_same);
@@ -48,6 +51,20 @@ impl Inquiry<'_, '_> {
 }
 
 impl Past<'_> {
+    /// The step in which a request that is abandoned now lost its chance of an answer, such as a crash.
+    fn abandonment(&self, index: u64, asked: u64) -> u64 {
+        let is_abandoned = |number| {
+            let clients = self.history.replay(self.id(number)).0.facts().clients;
+            clients.get(index).is_some_and(|request| matches!(request.answer, Answer::Unknown))
+        };
+        let (mut first, mut known) = (asked, self.here());
+        while first < known {
+            let middle = first.midpoint(known);
+            (first, known) = if is_abandoned(middle) { (first, middle) } else { (middle + 1, known) };
+        }
+        known
+    }
+
     /// The first matching reason since a request was made, with its step number.
     fn first_reason(&mut self, request: &Request, is: impl Fn(&Reason) -> bool) -> Option<(u64, Reason)> {
         (request.asked.step..=self.here())

@@ -324,6 +324,12 @@ fn why_keys() -> Vec<String> {
     .into();
     keys.push("why.up".into());
     let any = keys.clone();
+    let actions = ["why.vote-is", "why.promise-is", "why.accepted-at-is", "why.executed-at-is"];
+    let actions =
+        actions.into_iter().chain(["why-not.voted-itself", "why-not.did-commit", "why-not.did-refuse"]);
+    keys.extend(actions.map(|key| format!("{key}-stored")));
+    keys.extend(["open", "yes", "no", "commit", "abort"].map(|state| format!("phrase.state-{state}")));
+    keys.extend(["term", "view"].map(|epoch| format!("show.began-{epoch}")));
     // Practice shows it on the card of a sender.
     keys.push("field.ballot".into());
     for profile in PROTOCOLS.iter().map(|entry| entry.profile) {

@@ -114,9 +114,11 @@ pub(super) fn read(text: &str, is_answered: bool) -> Parsed<'_, Call> {
     let ends_with_sign =
         |word: &str| word.char_indices().next_back().is_some_and(|(at, _)| is_sign(&word[at..]));
     let has_punctuation = arguments.iter().skip(1).any(|argument| is_sign(argument.at))
-        || arguments
-            .first()
-            .is_some_and(|key| ends_with_sign(key.at) || key.at.chars().next().map(fold_char) == Some('('));
+        || arguments.first().is_some_and(|key| {
+            ends_with_sign(key.at)
+                || strip_connector(key.at) == Some("")
+                || key.at.chars().next().map(fold_char) == Some('(')
+        });
     match build(kind, &arguments, is_answered, words.0) {
         Ok(call) if !has_punctuation => Ok(call),
         spaced => read_with_results(text, Vec::new(), is_answered).or(spaced),

@@ -193,3 +193,9 @@ fn a_pending_write_names_the_backup_that_has_not_confirmed_it() {
         "from n2",
     );
 }
+
+#[test]
+fn an_abandoned_request_shows_the_event_that_ended_it() {
+    let answer = printed("passive", "request n1 x=1; step 1; crash n1; run 40ms", "why answer 1");
+    assert_explains(&answer, &["stopped waiting.\n3 n1 crashes", "1 A client sends n1"], "not answered");
+}
