@@ -184,14 +184,18 @@ impl<'a> Past<'a> {
     /// The event since which a number has been at least this high.
     fn reached(&mut self, node: NodeId, part: FieldPart, least: u64, before: u64) -> Option<u64> {
         let is_reached = |value: Datum| matches!(value, Datum::Number(number) if number >= least);
-        let (mut found, mut continues) = (None, true);
-        while continues && let Some(number) = self.writer(Place::Of(node, part), found.unwrap_or(before), 1) {
+        let mut number = before;
+        loop {
+            // Without an earlier writer, the number was this high in the initial state.
+            number = self.writer(Place::Of(node, part), number, 1)?;
             let step = self.step(number)?;
             let (was, is) = step.change.as_ref()?;
-            found = if is_reached(is.read(part)) { Some(number) } else { found };
-            continues = is_reached(was.read(part)) && is_reached(is.read(part));
+            if !is_reached(is.read(part)) {
+                return None;
+            } else if !is_reached(was.read(part)) {
+                return Some(number);
+            }
         }
-        found
     }
 
     fn followed(&mut self, number: u64, node: NodeId, rules: &[&Rule]) -> bool {
