@@ -88,7 +88,9 @@ impl Writer {
         let rest = json!({"sent": sent, "states": states, "moment": moment, "line": line, "rules": rules});
         for part in [more, rest] {
             let Value::Object(part) = part else { continue };
-            part.into_iter().for_each(|(name, value)| all[name] = value);
+            for (name, value) in part {
+                all[name] = value;
+            }
         }
         if !timers.is_empty() {
             all["timers"] = timers.into();
@@ -240,6 +242,8 @@ fn compact_state(before: &NodeFacts, after: &NodeFacts) -> Value {
 }
 
 fn with(mut object: Value, fields: impl IntoIterator<Item = (&'static str, Datum)>) -> Value {
-    fields.into_iter().for_each(|(name, datum)| object[name] = json!(datum));
+    for (name, datum) in fields {
+        object[name] = json!(datum);
+    }
     object
 }

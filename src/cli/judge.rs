@@ -41,7 +41,9 @@ pub fn judge(
         report::print_json(&format!("{text:#}\n"))?;
     } else {
         let mut out = Output::new();
-        summarize(&runs, catalog).into_iter().for_each(|line| out.line(line));
+        for line in summarize(&runs, catalog) {
+            out.line(line);
+        }
         if runs.iter().any(|run| run.place().is_some()) && !files.iter().any(|file| file == "-") {
             let command =
                 format!("synod lab {}", files.iter().map(|file| quoted(file)).collect::<Vec<_>>().join(" "));

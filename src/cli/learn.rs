@@ -47,7 +47,9 @@ pub fn learn(
         return lab::run(state, global);
     }
     let mut runner = Runner::new(lesson, catalog.language).map_err(located_failure)?;
-    task.into_iter().for_each(|task| runner.go_to(task));
+    if let Some(task) = task {
+        runner.go_to(task);
+    }
     let (mut store, notice) = Progress::open(settings.folder());
     let found = store.find(runner.lesson());
     notice.iter().chain(&found).for_each(|notice| report::notice(notice, catalog));

@@ -106,7 +106,9 @@ impl PlainLesson {
         }
         if is_animation {
             let before = self.runner.facts_before();
-            before.into_iter().for_each(|before| self.changes(&before));
+            if let Some(before) = before {
+                self.changes(&before);
+            }
             self.indented(self.runner.measured());
             self.article();
         }
@@ -197,7 +199,9 @@ impl PlainLesson {
                         self.note(UiText::plain("learn.no-hint"));
                     } else if self.runner.position().page == Page::Turn {
                         let newest = self.runner.text().pop();
-                        newest.into_iter().for_each(|hint| self.blocks(&hint.blocks));
+                        if let Some(hint) = newest {
+                            self.blocks(&hint.blocks);
+                        }
                     } else {
                         // The animation begins where the next page is printed.
                         self.page(self.runner.position().page);
@@ -264,6 +268,8 @@ impl PlainLesson {
     }
 
     fn note(&mut self, text: impl Into<Option<UiText>>) {
-        text.into().into_iter().for_each(|text| self.out.line(self.words.format(&text)));
+        if let Some(text) = text.into() {
+            self.out.line(self.words.format(&text));
+        }
     }
 }

@@ -110,8 +110,12 @@ impl Recap {
         let is_running = change.is_some_and(|(before, after)| before.up && after.up);
         let changes =
             change.filter(|_| is_running).map_or(Vec::new(), |(old, new)| catalog::headlines(old, new));
-        event_line(step, !changes.is_empty()).into_iter().for_each(|subject| self.add(subject));
-        changes.into_iter().for_each(|line| self.add(Subject::Headline(line)));
+        if let Some(subject) = event_line(step, !changes.is_empty()) {
+            self.add(subject);
+        }
+        for line in changes {
+            self.add(Subject::Headline(line));
+        }
         if step.sent.iter().any(|message| is_mismatch(&**message))
             && let (Some(request), Some((before, _))) = (&step.letter, change)
             && let Some(line) = rejection(&**request, before)

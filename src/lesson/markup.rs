@@ -402,14 +402,18 @@ impl Builder {
             }
             Tag::TableCell => {
                 let line = Span { words: String::from("│ "), style: BEFORE_CELL };
-                self.blocks.last_mut().into_iter().for_each(|row| row.spans.push(line.clone()));
+                if let Some(row) = self.blocks.last_mut() {
+                    row.spans.push(line.clone());
+                }
                 (self.open, self.pending_break) = (true, false);
             }
             Tag::List(first) => self.lists.push(first),
             Tag::Item => {
                 let number = self.lists.last_mut().and_then(Option::as_mut);
                 self.bullet = Some(number.as_ref().map_or("-".into(), |number| format!("{number}.")));
-                number.into_iter().for_each(|number| *number += 1);
+                if let Some(number) = number {
+                    *number += 1;
+                }
             }
             Tag::Emphasis => self.style.emphasis = true,
             Tag::Strong => self.style.strong = true,

@@ -46,7 +46,9 @@ pub fn of_run(session: &Session, name: &str, catalog: &MessageCatalog) -> String
             // An `at` command belongs with the next command.
             Some(line) if line.starts_with("at ") => {}
             Some(line) if line.starts_with("deliver ") && !beats.is_empty() => {
-                beats.last_mut().into_iter().for_each(|beat| beat.append(&mut pending));
+                if let Some(beat) = beats.last_mut() {
+                    beat.append(&mut pending);
+                }
             }
             _ => beats.push(std::mem::take(&mut pending)),
         }

@@ -165,7 +165,9 @@ impl Clients {
         let chosen = request.chosen();
         *self.requests.entry(number) = Some(Arc::new(request));
         self.settled = self.settled.min(number);
-        chosen.into_iter().for_each(|chosen| self.check_chosen_value(number, &chosen, true));
+        if let Some(chosen) = chosen {
+            self.check_chosen_value(number, &chosen, true);
+        }
     }
 
     /// Marks the newest request as a read in this mode. Its command is the key.

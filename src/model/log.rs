@@ -186,7 +186,9 @@ impl fmt::Debug for Log {
 impl FromIterator<Entry> for Log {
     fn from_iter<I: IntoIterator<Item = Entry>>(entries: I) -> Log {
         let mut log = Log::default();
-        entries.into_iter().for_each(|entry| log.push(entry));
+        for entry in entries {
+            log.push(entry);
+        }
         log
     }
 }
@@ -267,7 +269,9 @@ impl Entries {
             *log = self.log.clone();
         } else {
             let tail = Entries { log: self.log.clone(), after: end };
-            tail.to_vec().into_iter().for_each(|(_, entry)| log.push(entry));
+            for (_, entry) in tail.to_vec() {
+                log.push(entry);
+            }
         }
     }
 }

@@ -228,7 +228,9 @@ impl RuleSentence {
     pub fn new(name: &'static str, all: &[&'static Rule]) -> RuleSentence {
         let mut rules: Vec<_> = all.iter().copied().filter(|rule| rule.row == name).collect();
         let head = rules.iter().rposition(|rule| rule.heads).unwrap_or(0);
-        rules.get_mut(..=head).into_iter().for_each(|rules| rules.rotate_right(1));
+        if let Some(rules) = rules.get_mut(..=head) {
+            rules.rotate_right(1);
+        }
         RuleSentence { name, rules }
     }
 

@@ -15,7 +15,9 @@ pub(crate) fn breaks<P: Protocol>(steps: &str, change: fn(&mut P, &str, &str)) -
     let mut nodes: Vec<(NodeId, bool, P)> =
         NodeId::all(3).map(|id| (id, true, reboot(id, &P::Durable::default()))).collect();
     let mut history = SafetyHistory::new::<P::Record>();
-    ["X", "Y"].into_iter().for_each(|value| history.record_request(&value.into()));
+    for value in ["X", "Y"] {
+        history.record_request(&value.into());
+    }
     let facts = |(id, up, node): &(NodeId, bool, P)| super::facts(*id, *up, Vec::new(), node.clone().into());
     for step in steps.split("; ") {
         let (name, words) = step.split_once(' ').unwrap();

@@ -36,7 +36,9 @@ fn update_table(text: &mut dyn TableLike, values: &dyn TableLike, old_table: &Ta
             (Some(Item::Value(existing)), _) if item.is_value() => {
                 // A comment after a value belongs to it.
                 let decor = existing.decor().clone();
-                item.as_value().into_iter().for_each(|value| *existing = value.clone());
+                if let Some(value) = item.as_value() {
+                    *existing = value.clone();
+                }
                 *existing.decor_mut() = decor;
             }
             _ => drop(text.insert(key, without_position(item.clone()))),

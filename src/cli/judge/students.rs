@@ -63,7 +63,9 @@ pub fn table(folder: &Path, json: bool, options: &JudgeOptions, catalog: &Messag
     } else {
         let mut out = Output::new();
         let cells = if is_flat { list(&rows, catalog) } else { grid(&rows, catalog) };
-        align(&cells).into_iter().for_each(|line| out.line(line));
+        for line in align(&cells) {
+            out.line(line);
+        }
         let is_used =
             |(severity, ..): &&(Severity, _, _)| rows.iter().any(|row| row.severity == Some(*severity));
         let legend: Vec<String> =

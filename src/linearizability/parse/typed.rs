@@ -31,7 +31,9 @@ pub(super) fn read(text: &str) -> Parsed<'_, History> {
         let (operations, own) = match (operations, initial_line(line)) {
             (Ok(operations), _) => (operations, None),
             (Err(_), Some(values)) => {
-                initial_pairs(values)?.into_iter().for_each(|(key, value)| history.initial.set(key, value));
+                for (key, value) in initial_pairs(values)? {
+                    history.initial.set(key, value);
+                }
                 continue;
             }
             (Err(_), None)

@@ -170,7 +170,9 @@ impl RecordedRun<Paxos> for ExternalStep {
         }
         out.persist(self.disk.as_ref().unwrap_or(&node.disk));
         self.sent.iter().for_each(|(to, message)| out.send(*to, message.clone()));
-        mismatch.into_iter().for_each(|mismatch| external::blame(mismatch, out));
+        if let Some(mismatch) = mismatch {
+            external::blame(mismatch, out);
+        }
     }
 }
 

@@ -159,7 +159,9 @@ impl RecordedRun<Server> for ExternalStep {
         }
         out.persist(self.persisted.as_ref().unwrap_or(&self.disk));
         self.sent.iter().for_each(|(to, message)| out.send(*to, message.clone()));
-        mismatch.into_iter().for_each(|mismatch| external::blame(mismatch, out));
+        if let Some(mismatch) = mismatch {
+            external::blame(mismatch, out);
+        }
     }
 }
 

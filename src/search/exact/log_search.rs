@@ -234,7 +234,9 @@ impl<'a> LogSearch<'a> {
             if state.sender == Some(number)
                 || state.sender.is_none_or(is_earlier) && self.can_act(state, sender)
             {
-                self.changes(state, number).into_iter().for_each(|change| add(number, sender.node, change));
+                for change in self.changes(state, number) {
+                    add(number, sender.node, change);
+                }
             }
         }
         all

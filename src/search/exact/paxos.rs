@@ -100,7 +100,9 @@ pub(super) fn single_decree(facts: &Facts) -> Instance {
     let acceptors = accepted.map(|it| it.map(|(ballot, value)| (ballot, Some(value)))).collect();
     let mut instance = Instance { acceptors, ..Instance::default() };
     instance.unused = instance.nodes_with(Option::is_none);
-    facts.ledger.requested().into_iter().for_each(|value| instance.add(Some(value)));
+    for value in facts.ledger.requested() {
+        instance.add(Some(value));
+    }
     instance.record(ballots(&facts.ledger), facts.config.quorum());
     instance
 }

@@ -148,7 +148,9 @@ impl Raft {
         out.persist(&self.disk);
         self.commit_index = 0;
         let others: Vec<NodeId> = self.next_index.iter().map(|(node, _)| node).collect();
-        others.into_iter().for_each(|node| self.reset_progress(node, 1));
+        for node in others {
+            self.reset_progress(node, 1);
+        }
     }
 
     /// `commit-own-length`: compares the length of the leader's own log with the size of the cluster.

@@ -195,7 +195,9 @@ impl Raft {
         if before != self.disk.log.digest_at(last) {
             let kept = Datum::range(last + 1, end);
             out.because(&rules::DELETE_CONFLICT).with("range", kept).broken(&rules::KEEP_TAIL);
-            tail.to_vec().into_iter().for_each(|(_, entry)| self.disk.log.push(entry));
+            for (_, entry) in tail.to_vec() {
+                self.disk.log.push(entry);
+            }
             out.persist(&self.disk);
         }
         true
