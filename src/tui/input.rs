@@ -1,21 +1,19 @@
-//! A single-line text editor.
+//! A line of editable text. `tui-input` does the editing; this module adds the keys, a length limit and placeholders.
 
-use crate::i18n::text_layout::width;
 use crate::tui::terminal::{KeyCode, KeyEvent, KeyModifiers};
+use tui_input::{Input, InputRequest};
 
 const MAX_CHARS: usize = 2_000;
 
 #[derive(Clone, Debug, Default)]
 pub struct TextInput {
-    chars: Vec<char>,
-    cursor: usize,
+    input: Input,
     is_placeholder: bool,
 }
 
 impl TextInput {
     pub fn new(text: &str) -> TextInput {
-        let chars: Vec<char> = text.chars().collect();
-        TextInput { cursor: chars.len(), chars, is_placeholder: false }
+        TextInput { input: text.into(), is_placeholder: false }
     }
 
     /// Creates an input whose text is replaced by typing, unless the cursor is moved first.
@@ -29,71 +27,57 @@ impl TextInput {
 
     fn clear_placeholder(&mut self) {
         if std::mem::take(&mut self.is_placeholder) {
-            self.chars.clear();
-            self.cursor = 0;
+            self.input.reset();
         }
     }
 
     pub fn text(&self) -> String {
-        self.chars.iter().collect()
+        self.input.value().into()
     }
 
     /// Moves the cursor to a character index, clamped to the end.
     pub fn set_cursor(&mut self, index: usize) {
-        self.cursor = index.min(self.chars.len());
+        self.input.handle(InputRequest::SetCursor(index));
     }
 
     /// The position of the cursor in bytes.
     pub fn byte_offset(&self) -> usize {
-        self.chars[..self.cursor].iter().map(|ch| ch.len_utf8()).sum()
+        self.input.value().chars().take(self.input.cursor()).map(char::len_utf8).sum()
     }
 
     /// The position of the cursor in columns.
     pub fn column(&self) -> usize {
-        width(&self.chars[..self.cursor].iter().collect::<String>())
+        self.input.visual_cursor()
     }
 
     /// Inserts text at the cursor, skipping control characters.
     pub fn insert(&mut self, text: &str) {
         self.clear_placeholder();
-        for ch in text.chars().filter(|ch| !ch.is_control()) {
-            if self.chars.len() < MAX_CHARS {
-                self.chars.insert(self.cursor, ch);
-                self.cursor += 1;
-            }
+        let room = MAX_CHARS.saturating_sub(self.input.value().chars().count());
+        for ch in text.chars().filter(|ch| !ch.is_control()).take(room) {
+            self.input.handle(InputRequest::InsertChar(ch));
         }
     }
 
-    /// Applies an editing key. Returns false for any other key.
-    pub fn handle_key(&mut self, key: KeyEvent) -> bool {
-        let control = key.modifiers.contains(KeyModifiers::CONTROL);
-        if self.is_placeholder && matches!(key.code, KeyCode::Backspace | KeyCode::Delete) {
-            self.clear_placeholder();
-            return true;
-        }
-        match key.code {
-            KeyCode::Char('u') if control => {
-                self.chars.drain(..std::mem::take(&mut self.cursor)).for_each(drop)
+    /// Applies an editing key. Other keys do nothing.
+    pub fn handle_key(&mut self, key: KeyEvent) {
+        let request = match (key.code, key.modifiers.contains(KeyModifiers::CONTROL)) {
+            (KeyCode::Backspace | KeyCode::Delete, _) if self.is_placeholder => {
+                return self.clear_placeholder();
             }
-            KeyCode::Char('a') if control => self.cursor = 0,
-            KeyCode::Char('e') if control => self.cursor = self.chars.len(),
-            KeyCode::Char('w') if control => self.delete_word(),
-            KeyCode::Char(ch) if !control => self.insert(ch.encode_utf8(&mut [0; 4])),
-            KeyCode::Backspace if self.cursor > 0 => {
-                self.cursor -= 1;
-                self.chars.remove(self.cursor);
-            }
-            KeyCode::Delete if self.cursor < self.chars.len() => {
-                self.chars.remove(self.cursor);
-            }
-            KeyCode::Left => self.cursor = self.cursor.saturating_sub(1),
-            KeyCode::Right => self.cursor = (self.cursor + 1).min(self.chars.len()),
-            KeyCode::Home => self.cursor = 0,
-            KeyCode::End => self.cursor = self.chars.len(),
-            _ => return false,
-        }
+            (KeyCode::Char(ch), false) => return self.insert(ch.encode_utf8(&mut [0; 4])),
+            (KeyCode::Char('w'), true) => return self.delete_word(),
+            (KeyCode::Char('u'), true) => InputRequest::DeleteFromStart,
+            (KeyCode::Char('a'), true) | (KeyCode::Home, _) => InputRequest::GoToStart,
+            (KeyCode::Char('e'), true) | (KeyCode::End, _) => InputRequest::GoToEnd,
+            (KeyCode::Backspace, _) => InputRequest::DeletePrevChar,
+            (KeyCode::Delete, _) => InputRequest::DeleteNextChar,
+            (KeyCode::Left, _) => InputRequest::GoToPrevChar,
+            (KeyCode::Right, _) => InputRequest::GoToNextChar,
+            _ => return,
+        };
+        self.input.handle(request);
         self.is_placeholder = false;
-        true
     }
 
     /// Edits the filter of a list. Returns false for keys that navigate, open or close the list.
@@ -105,11 +89,11 @@ impl TextInput {
         types
     }
 
+    /// Deletes back to the previous space, as a shell does. The words of `tui-input` would also end inside `n1>n2`.
     fn delete_word(&mut self) {
-        let is_blank = |at: &usize| self.chars[*at].is_whitespace();
-        let blank = (0..self.cursor).rev().skip_while(is_blank).find(is_blank);
-        let start = blank.map_or(0, |blank| blank + 1);
-        self.chars.drain(start..self.cursor);
-        self.cursor = start;
+        let (before, after) = self.input.value().split_at(self.byte_offset());
+        let kept = before.trim_end().trim_end_matches(|ch: char| !ch.is_whitespace());
+        let input = Input::new([kept, after].concat()).with_cursor(kept.chars().count());
+        *self = TextInput { input, is_placeholder: false };
     }
 }

@@ -138,7 +138,11 @@ impl LogForm {
             KeyCode::Char('-') => self.resize(-1),
             KeyCode::Left if self.column == ROLE => self.cycle_role(-1),
             KeyCode::Right | KeyCode::Char(' ') if self.column == ROLE => self.cycle_role(1),
-            _ => drop(self.cell().map(|cell| cell.handle_key(key))),
+            _ => {
+                if let Some(cell) = self.cell() {
+                    cell.handle_key(key);
+                }
+            }
         }
         true
     }
@@ -150,7 +154,9 @@ impl LogForm {
     }
 
     pub fn paste(&mut self, text: &str) {
-        self.cell().into_iter().for_each(|cell| cell.insert(text));
+        if let Some(cell) = self.cell() {
+            cell.insert(text);
+        }
     }
 
     /// The selected cell with its node and heading, and the resulting command, for screen readers.

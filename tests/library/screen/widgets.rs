@@ -46,6 +46,17 @@ fn a_line_is_edited_at_its_cursor() {
 }
 
 #[test]
+fn a_word_ends_at_a_space_and_an_accent_belongs_to_its_letter() {
+    let mut input = TextInput::new("cut n1>n2  cafe\u{301}!");
+    press(&mut input, &[KeyCode::Left, KeyCode::Backspace]);
+    assert_eq!(input.text(), "cut n1>n2  caf!");
+    for rest in ["cut n1>n2  !", "cut !", "!", "!"] {
+        input.handle_key(KeyEvent::new(KeyCode::Char('w'), KeyModifiers::CONTROL));
+        assert_eq!((input.text().as_str(), input.byte_offset()), (rest, rest.len() - 1));
+    }
+}
+
+#[test]
 fn each_theme_is_complete_and_has_its_name() {
     let known = [ThemeName::Dark, ThemeName::Light, ThemeName::Contrast, ThemeName::Mono];
     assert_eq!(ThemeName::all().collect::<Vec<_>>(), known);
