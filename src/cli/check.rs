@@ -12,7 +12,7 @@ use crate::lesson::check::{self, CompletedSearch, Proof};
 use crate::lesson::file::{Fault, LessonFile};
 use crate::lesson::{Lesson, library, read::MAX_BYTES};
 use crate::measure::in_parallel;
-use crate::model::text::{normalize_text, plain};
+use crate::model::text::{clip, normalize_text, plain};
 use crate::model::{Datum, Diagnostic};
 use crate::search;
 use crate::session::describe;
@@ -216,8 +216,7 @@ impl FaultPrinter {
         let (line, column) = (fault.line, fault.trouble.column.unwrap_or(1));
         let color = if is_error { "1;31" } else { "1;33" };
         let location = self.paint("1", &plain(&format!("{name}:{line}:{column}:")));
-        let message: String = message.chars().take(MAX_CHARS).collect();
-        let mut text = format!("{location} {}\n", self.paint(color, &message));
+        let mut text = format!("{location} {}\n", self.paint(color, &clip(message, MAX_CHARS)));
         let number = line.to_string();
         let gutter = |number: &str, width: usize| self.paint("34", &format!("{number:>width$} |"));
         let columns = number.len() + 2;
@@ -228,8 +227,7 @@ impl FaultPrinter {
             text.push_str(&format!("{} {}{mark}\n", gutter("", columns), " ".repeat(blanks)));
         }
         for line in &fault.evidence {
-            let line: String = line.chars().take(MAX_CHARS).collect();
-            text.push_str(&format!("{} {}\n", gutter("", columns), plain(&line)));
+            text.push_str(&format!("{} {}\n", gutter("", columns), plain(&clip(line, MAX_CHARS))));
         }
         text
     }

@@ -1,5 +1,6 @@
 //! Text on a grid: its width, and where it may be cut or wrapped.
 
+use crate::model::text::prefix;
 use unicode_linebreak::{BreakOpportunity, linebreaks};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
@@ -17,13 +18,8 @@ pub fn cut(text: &str, columns: usize, more: &str) -> String {
     if width(text) <= columns {
         return text.into();
     }
-    let (room, mut taken) = (columns.saturating_sub(width(more)), 0);
-    let fits = |letter: &char| {
-        taken += letter.width().unwrap_or(0);
-        taken <= room
-    };
-    let kept: String = text.chars().take_while(fits).collect();
-    if columns >= width(more) { kept + more } else { kept }
+    let kept = prefix(text, columns.saturating_sub(width(more)), |letter| letter.width().unwrap_or(0));
+    if columns >= width(more) { [kept, more].concat() } else { kept.into() }
 }
 
 /// Fills a text with blanks up to `columns`, or cuts it.

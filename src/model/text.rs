@@ -108,12 +108,20 @@ pub fn grouped<K: PartialEq, T>(pairs: impl IntoIterator<Item = (K, T)>) -> Vec<
     all
 }
 
+/// Returns the longest start of a text whose characters have a total `size` of at most `max`.
+pub(crate) fn prefix(text: &str, max: usize, size: impl Fn(char) -> usize) -> &str {
+    let mut total = 0;
+    let overflows = |ch: char| {
+        total += size(ch);
+        total > max
+    };
+    &text[..text.find(overflows).unwrap_or(text.len())]
+}
+
 /// Truncates text to `max` characters, and appends an ellipsis if anything was removed.
 pub fn clip(text: &str, max: usize) -> Cow<'_, str> {
-    match text.char_indices().nth(max) {
-        Some((end, _)) => Cow::Owned(format!("{}…", &text[..end])),
-        None => Cow::Borrowed(text),
-    }
+    let kept = prefix(text, max, |_| 1);
+    if kept.len() < text.len() { Cow::Owned(format!("{kept}…")) } else { Cow::Borrowed(text) }
 }
 
 /// Returns the candidate that is most similar to the input, if it is close enough to be a likely typo.
