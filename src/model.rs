@@ -53,6 +53,8 @@ pub use event::{AdminCommand, Backup, Ends, Event, Groups, Link, MessageKind, Ti
 pub use facts::{Activity, AnyEnvelope, AnyInFlight, Facts, NodeFacts, Status};
 pub use field::{AnyNode, Field, FieldPart, Parts, PictureSlot, Selector, Storage};
 pub(crate) use id::NodeNamesGuard;
+#[cfg(feature = "screen")]
+pub(crate) use id::set_node_names;
 pub use id::{Ballot, MAX_NODES, MessageId, NodeId, NodeSet, PerNode};
 pub(crate) use joint::JointConfiguration;
 pub use log::{Command, Entries, Entry, Log};

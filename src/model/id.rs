@@ -71,6 +71,12 @@ thread_local! {
     static CUSTOM_NAMES: Cell<Option<&'static [String]>> = const { Cell::new(None) };
 }
 
+/// Makes the current thread display and parse nodes by these names until the next call.
+#[cfg(feature = "screen")]
+pub(crate) fn set_node_names(names: Option<&'static [String]>) {
+    CUSTOM_NAMES.set(names);
+}
+
 /// While this guard exists, the current thread displays and parses nodes by custom names, such as those of a
 /// recorded run.
 #[derive(Debug)]

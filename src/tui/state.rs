@@ -6,7 +6,7 @@
 use super::theme::{Depth, Theme, ThemeName};
 use crate::diagram::areas;
 use crate::i18n::{Language, MessageCatalog};
-use crate::model::{NodeNamesGuard, UiText};
+use crate::model::UiText;
 use crate::progress::store::ProgressStore;
 use crate::storage::settings::Settings;
 
@@ -64,11 +64,6 @@ pub enum Flow {
 }
 
 impl State {
-    /// Uses the trace's own node names while the lab shows a recorded run.
-    pub(super) fn own_names(&self) -> NodeNamesGuard {
-        NodeNamesGuard::new(self.screens.lab().and_then(|lab| lab.session.own_names()))
-    }
-
     /// Creates a state with nothing open and no progress loaded.
     pub fn new(theme: Theme, language: Language, settings: Settings) -> State {
         State {

@@ -25,7 +25,7 @@ pub mod reload;
 pub mod touch;
 
 pub fn key(state: &mut State, key: KeyEvent) {
-    let (_names, key) = (state.own_names(), without_alt_gr(key));
+    let key = without_alt_gr(key);
     (state.notice, state.clicked) = (None, None);
     let meant = as_ascii(key);
     let parsed = binding(state, meant).map(|(_, command)| command);
@@ -89,7 +89,6 @@ fn interrupt_command(state: &mut State) -> bool {
 }
 
 pub fn paste(state: &mut State, text: &str) {
-    let _names = state.own_names();
     match (state.screens.top(), &mut state.home.filter) {
         (Screen::Overlay(_), _) => overlay::paste(state, text),
         (Screen::Home, Some(filter)) => filter.insert(text),
@@ -99,7 +98,6 @@ pub fn paste(state: &mut State, text: &str) {
 
 /// A click performs the key whose label it hits, or selects what it hits.
 pub fn mouse(state: &mut State, mouse: MouseEvent) {
-    let _names = state.own_names();
     let (column, row) = (mouse.column, mouse.row);
     let wheel = match mouse.kind {
         MouseEventKind::Down(MouseButton::Left) => None,
@@ -150,7 +148,6 @@ fn click(state: &mut State, before: Option<UiCommand>, command: UiCommand) {
 }
 
 pub fn perform(state: &mut State, command: UiCommand) {
-    let _names = state.own_names();
     match command {
         UiCommand::Quit => state.flow = Flow::Quit,
         UiCommand::Suspend => state.flow = Flow::Suspend,

@@ -32,7 +32,6 @@ pub use screen_reader::screen_reader_lines;
 const MIN_SIZE: (u16, u16) = (20, 6); // columns and rows below which nothing fits
 
 pub fn draw(state: &State, buffer: &mut Buffer) -> HitMap {
-    let _names = state.own_names();
     let (area, theme, catalog) = (buffer.area, state.theme, state.catalog());
     let mut painter = Painter { buffer, theme, catalog, hit_map: HitMap::default() };
     painter.clear(area, theme.background);

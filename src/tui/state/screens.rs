@@ -9,6 +9,7 @@
 //! ```
 
 use super::{Lab, LessonScreen, Practice};
+use crate::model::set_node_names;
 use crate::tui::overlay::Overlay;
 
 #[derive(Debug)]
@@ -49,17 +50,23 @@ impl Screen {
 #[derive(Debug, Default)]
 pub struct Screens(Vec<Screen>);
 
+impl Drop for Screens {
+    fn drop(&mut self) {
+        set_node_names(None);
+    }
+}
+
 /// Defines the two methods that find a kind of screen anywhere in the stack.
 macro_rules! finders {
     ($variant:ident, $state:ty, $find:ident, $find_mut:ident) => {
         pub fn $find(&self) -> Option<&$state> {
-            self.0
+            self.stack()
                 .iter()
                 .find_map(|screen| if let Screen::$variant(it) = screen { Some(&**it) } else { None })
         }
 
         pub fn $find_mut(&mut self) -> Option<&mut $state> {
-            let mut screens = self.0.iter_mut();
+            let mut screens = self.stack_mut().iter_mut();
             screens.find_map(|screen| if let Screen::$variant(it) = screen { Some(&mut **it) } else { None })
         }
     };
@@ -70,6 +77,20 @@ impl Screens {
     finders!(Practice, Practice, practice, practice_mut);
     finders!(Lab, Lab, lab, lab_mut);
     finders!(Overlay, Overlay, overlay, overlay_mut);
+
+    /// The only way to the screens, and therefore the one place that puts the lab's node names into effect. Whatever
+    /// handles input, advances time or draws then prints and parses a recorded run's nodes by their own names.
+    fn stack(&self) -> &[Screen] {
+        let names =
+            |screen: &Screen| if let Screen::Lab(lab) = screen { lab.session.own_names() } else { None };
+        set_node_names(self.0.iter().find_map(names));
+        &self.0
+    }
+
+    fn stack_mut(&mut self) -> &mut [Screen] {
+        self.stack();
+        &mut self.0
+    }
 
     /// The first visible row of the help, if it is open.
     pub fn help(&self) -> Option<usize> {
@@ -93,7 +114,7 @@ impl Screens {
 
     /// Like [`full`](Self::full), but `None` for the home screen.
     pub fn full_mut(&mut self) -> Option<&mut Screen> {
-        self.0.iter_mut().rfind(|screen| screen.level() <= Level::Lab)
+        self.stack_mut().iter_mut().rfind(|screen| screen.level() <= Level::Lab)
     }
 
     /// The screen that the lab was opened from, or would be.
@@ -102,18 +123,18 @@ impl Screens {
     }
 
     fn highest(&self, limit: Level) -> &Screen {
-        self.0.iter().rfind(|screen| screen.level() <= limit).unwrap_or(&Screen::Home)
+        self.stack().iter().rfind(|screen| screen.level() <= limit).unwrap_or(&Screen::Home)
     }
 
     pub fn lab_and_overlay(&mut self) -> Option<(&mut Lab, &mut Overlay)> {
-        match &mut self.0[..] {
+        match self.stack_mut() {
             [.., Screen::Lab(lab), Screen::Overlay(overlay)] => Some((lab, overlay)),
             _ => None,
         }
     }
 
     pub fn lesson_and_lab(&mut self) -> Option<(&mut LessonScreen, &mut Lab)> {
-        match &mut self.0[..] {
+        match self.stack_mut() {
             [Screen::Lesson(lesson), Screen::Lab(lab), ..] => Some((lesson, lab)),
             _ => None,
         }
@@ -133,7 +154,7 @@ impl Screens {
 
     /// Removes the screen on a level and everything above it.
     fn close(&mut self, level: Level) -> Option<Screen> {
-        let index = self.0.iter().position(|screen| screen.level() == level)?;
+        let index = self.stack().iter().position(|screen| screen.level() == level)?;
         self.0.drain(index..).next()
     }
 

@@ -19,7 +19,6 @@ pub fn press(state: &mut State, button: &Item) {
 
 /// Replaces the text of the open prompt, filter or form cell.
 pub fn set_text(state: &mut State, text: &str) {
-    let _names = state.own_names();
     let mut input = TextInput::default();
     input.insert(text);
     if let Some((lab, overlay)) = state.screens.lab_and_overlay() {

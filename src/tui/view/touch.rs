@@ -30,7 +30,6 @@ const OTHER_KEYS: [(&str, &str); 12] = [
 ];
 
 pub fn panel(state: &State) -> Panel {
-    let _names = state.own_names();
     let catalog = state.catalog();
     let context = state.screens.lab().map(|lab| Context { theme: state.theme, catalog, lab });
     let mut panel = match (state.screens.top(), context) {
@@ -77,7 +76,6 @@ fn other_actions(state: &State) -> Panel {
 
 /// Draws the picture of a panel into the whole buffer, and stores the hit map.
 pub fn render(state: &mut State, panel: &Panel, buffer: &mut Buffer) {
-    let _names = state.own_names();
     let (area, theme, catalog) = (buffer.area, state.theme, state.catalog());
     let mut painter = Painter { buffer, theme, catalog, hit_map: HitMap::default() };
     painter.clear(area, theme.background);

@@ -7,6 +7,7 @@ use ratatui::layout::Rect;
 use synod::i18n::Language;
 use synod::lesson::markup::Text;
 use synod::lesson::sheet::{Compactness, SheetItem, Tone, lay_out};
+use synod::model::NodeId;
 use synod::storage::settings::Settings;
 use synod::tui::state::{State, UiCommand};
 use synod::tui::theme::ThemeName;
@@ -128,4 +129,27 @@ fn a_table_is_stacked_rather_than_breaking_a_word() {
     };
     assert_eq!(lines(29)[1..], ["Multi-Paxos  any       ballot", "proposer"]);
     assert_eq!(lines(28), ["Multi-Paxos", "- Leader: any proposer", "- Number: ballot"]);
+}
+
+#[test]
+fn a_recorded_run_keeps_its_own_node_names_until_it_is_closed() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("run.jsonl");
+    let lines = [
+        r#"{"schema":"consensus-trace/1","protocol":"raft","nodes":["alpha","beta","gamma"]}"#,
+        r#"{"kind":"timeout","node":"beta","states":{"beta":{"role":"candidate","current_term":1,"voted_for":"beta"}}}"#,
+    ];
+    std::fs::write(&file, lines.join("\n")).unwrap();
+    let (mut recorded, mut simulated) = (home(&folder), home(&folder));
+    update::files::open(&mut recorded, &[file.display().to_string()]);
+    recorded.screens.lab_mut().unwrap().notice = None;
+    update::lab::open_session(&mut simulated, session("raft", &[], &["fire n2 election"]), None);
+    for _ in 0..2 {
+        let (own, standard) = (heard(&recorded), heard(&simulated));
+        assert!(own.contains("beta") && !own.contains("n2"), "{own}");
+        assert!(standard.contains("n2") && !standard.contains("beta"), "{standard}");
+    }
+    heard(&recorded);
+    drop(recorded);
+    assert_eq!(NodeId::FIRST.to_string(), "n1");
 }
