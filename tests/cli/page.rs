@@ -170,3 +170,23 @@ fn a_printed_course_is_complete() {
         assert!(article.ends_with(&format!("class=\"{class}\"")), "{article}");
     }
 }
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_long_log_is_described_by_its_end_even_on_a_node_that_lags() {
+    let writes = |range: std::ops::Range<u32>| -> String {
+        range.map(|number| format!("request n1 x={number}\nsettle\n")).collect::<Vec<_>>().concat()
+    };
+    let script = format!(
+        "cluster raft nodes=3\nfire n1 election\nsettle\n{}crash n3\n{}",
+        writes(1..4),
+        writes(4..31)
+    );
+    let place = Place::new();
+    place.write("long.synod", &script);
+    let page = place.synod(&["page", "long.synod", "--lang", "en"]).good();
+    let label = page.split("aria-label=\"").filter(|label| label.starts_with("n1 Leader")).last().unwrap();
+    let nodes: Vec<&str> = label.split('"').next().unwrap().split("; ").collect();
+    assert!(nodes[0].contains(" x=3  … t1 x=11 ") && nodes[0].ends_with(" x=30"), "{nodes:?}");
+    assert!(nodes[2].ends_with("t1 x=1 t1 x=2 t1 x=3"), "{nodes:?}");
+}

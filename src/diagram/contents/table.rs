@@ -84,10 +84,10 @@ pub(super) fn fill(
             card.row.resize(start, Cell::default());
             for &(index, is_shown) in indexes.iter().take_while(|(index, _)| *index <= row.len()) {
                 let text = if is_shown { row.text(index, show) } else { OMITTED.into() };
+                let of_text = || if text == OMITTED { 0 } else { hue::of_text(&text, facts) };
                 card.row.push(Cell {
                     done: shows_done && node.is_final(index as u64),
-                    hue: hue::of_slot(node, field, index as u64)
-                        .unwrap_or_else(|| hue::of_text(&text, facts)),
+                    hue: hue::of_slot(node, field, index as u64).unwrap_or_else(of_text),
                     text,
                 });
             }
