@@ -5,6 +5,7 @@ use super::operation::{Action, History, Initial, Operation};
 use super::reads::open_reads;
 use super::timeline::timeline;
 use crate::model::linearizability::budget::{Budget, Limit};
+use crate::sim::rng::Rng;
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -104,52 +105,43 @@ fn assert_shortest(history: &[Operation], prefix: &FailingPrefix) {
     }
 }
 
-struct Random(u64);
+fn choose<'a>(rng: &mut Rng, words: &[&'a str]) -> &'a str {
+    rng.pick(words).unwrap()
+}
 
-impl Random {
-    fn below(&mut self, bound: u64) -> u64 {
-        self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (self.0 >> 33) % bound
-    }
-
-    fn choose<'a>(&mut self, words: &[&'a str]) -> &'a str {
-        words[self.below(words.len() as u64) as usize]
-    }
-
-    fn value(&mut self) -> Option<String> {
-        Some(self.choose(&["1", "1", "2", "2", "3", "12", "", "nil"]))
-            .filter(|word| *word != "nil")
-            .map(String::from)
-    }
+fn random_value(rng: &mut Rng) -> Option<String> {
+    Some(choose(rng, &["1", "1", "2", "2", "3", "12", "", "nil"]))
+        .filter(|word| *word != "nil")
+        .map(String::from)
 }
 
 /// Runs random operations on a single store, blurs their times, and then corrupts some results and drops some replies.
-fn random_history(random: &mut Random, count: u64, corrupt_one_in: u64) -> Vec<Operation> {
-    let (kinds, keys, blur) = (2 + random.below(3), 1 + random.below(2) as usize, 1 + random.below(6));
+fn random_history(rng: &mut Rng, count: u64, corrupt_one_in: usize) -> Vec<Operation> {
+    let (kinds, keys, blur) = (2 + rng.below(3), 1 + rng.below(2), 1 + rng.below(6));
     let mut store = Store::new();
     let operation = |time: u64| {
-        let key = random.choose(&["x", "y"][..keys]);
-        let is_corrupt = random.below(corrupt_one_in) == 0;
+        let key = choose(rng, &["x", "y"][..keys]);
+        let is_corrupt = rng.below(corrupt_one_in) == 0;
         // Half of the corrupt results are the initial value, which is stale but often sequentially consistent.
-        let corrupt = random.value().filter(|_| random.below(2) == 0);
+        let corrupt = random_value(rng).filter(|_| rng.below(2) == 0);
         let seen = if is_corrupt { corrupt } else { store.get(key).cloned().flatten() };
-        let action = match random.below(kinds) {
+        let action = match rng.below(kinds) {
             0 => Action::Read(seen),
-            1 => Action::Write(random.value()),
-            2 => Action::Append(random.choose(&["1", "2", "12", ""]).into()),
+            1 => Action::Write(random_value(rng)),
+            2 => Action::Append(choose(rng, &["1", "2", "12", ""]).into()),
             _ => Action::Cas {
-                expected: if random.below(2) == 0 { seen } else { random.value() },
-                new: random.value(),
+                expected: if rng.below(2) == 0 { seen } else { random_value(rng) },
+                new: random_value(rng),
                 succeeded: true,
             },
         };
-        let (start, end) = (10 + time - random.below(blur), 10 + time + random.below(blur));
-        let mut operation = Operation::new(random.choose(&["A", "B", "C"]), start, Some(end), key, action);
+        let (start, end) = (10 + time - rng.below(blur) as u64, 10 + time + rng.below(blur) as u64);
+        let mut operation = Operation::new(choose(rng, &["A", "B", "C"]), start, Some(end), key, action);
         let is_right = execute(&mut store, &operation);
         if let Action::Cas { succeeded, .. } = &mut operation.action {
             *succeeded = is_right != is_corrupt;
         }
-        Operation { end: operation.end.filter(|_| random.below(5) > 0), line: time as usize, ..operation }
+        Operation { end: operation.end.filter(|_| rng.below(5) > 0), line: time as usize, ..operation }
     };
     (0..count).map(operation).collect()
 }
@@ -164,12 +156,12 @@ fn with_own_clients(history: Vec<Operation>) -> Vec<Operation> {
 
 #[test]
 fn verdicts_orders_and_prefixes_agree_with_trying_every_order() {
-    let (mut random, mut counts) = (Random(1), [0; 3]);
+    let (mut rng, mut counts) = (Rng::new(1), [0; 3]);
     for _ in 0..RUNS {
-        let count = 2 + random.below(if cfg!(full_tests) { 7 } else { 5 });
-        let mut history = random_history(&mut random, count, 3);
+        let count = 2 + rng.below(if cfg!(full_tests) { 7 } else { 5 }) as u64;
+        let mut history = random_history(&mut rng, count, 3);
         // With a coarse clock, many operations start when another one ends.
-        let tick = 1 + random.below(2) * random.below(8);
+        let tick = 1 + (rng.below(2) * rng.below(8)) as u64;
         for operation in &mut history {
             (operation.start, operation.end) = (operation.start / tick, operation.end.map(|end| end / tick));
         }
@@ -196,9 +188,9 @@ fn verdicts_orders_and_prefixes_agree_with_trying_every_order() {
 
 #[test]
 fn long_histories_of_a_single_store_get_a_valid_order() {
-    let mut random = Random(2);
+    let mut rng = Rng::new(2);
     for _ in 0..RUNS / 100 {
-        let history = with_own_clients(random_history(&mut random, 120, u64::MAX));
+        let history = with_own_clients(random_history(&mut rng, 120, usize::MAX));
         let Verdict::Linearizable(order) = check(&history, &|| false) else { panic!("{history:#?}") };
         assert_valid_order(&history, &order, REAL_TIME);
     }
@@ -223,10 +215,10 @@ fn collect_values(rest: &[&Operation], store: &Store, line: usize, found: &mut B
 
 #[test]
 fn an_open_read_may_return_exactly_the_values_of_all_valid_orders() {
-    let (mut random, mut with_choice) = (Random(4), 0);
+    let (mut rng, mut with_choice) = (Rng::new(4), 0);
     for _ in 0..RUNS / 5 {
-        let mut operations = random_history(&mut random, 5, u64::MAX);
-        let start = 10 + random.below(8);
+        let mut operations = random_history(&mut rng, 5, usize::MAX);
+        let start = 10 + rng.below(8) as u64;
         operations.push(Operation {
             line: 5,
             ..Operation::new("A", start, Some(start + 2), "x", Action::OpenRead(Vec::new()))
@@ -316,9 +308,9 @@ fn the_timeline_marks_the_order_and_unanswered_operations() {
 
 #[test]
 fn bars_share_a_column_exactly_if_their_operations_are_concurrent() {
-    let mut random = Random(3);
+    let mut rng = Rng::new(3);
     for width in [0, 40, 80].repeat(20) {
-        let history = with_own_clients(random_history(&mut random, 6, u64::MAX));
+        let history = with_own_clients(random_history(&mut rng, 6, usize::MAX));
         let Verdict::Linearizable(order) = check(&history, &|| false) else { panic!("{history:#?}") };
         let lines = timeline(&history, &order, width);
         assert!(width == 0 || lines.iter().all(|line| line.chars().count() <= width), "{lines:#?}");

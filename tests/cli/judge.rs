@@ -3,6 +3,7 @@
 use crate::common::program::{ProcessOutput, run};
 #[cfg(unix)]
 use crate::common::pty::{Terminal, folder};
+use crate::common::random::Numbers;
 use crate::common::tier::{by_tier, sample};
 use std::sync::Arc;
 use synod::catalog::{Recording, Setup, TraceReader};
@@ -46,22 +47,16 @@ pub type Broken = (u32, Vec<&'static str>);
 /// A random run of synod's own Raft. If an injected bug has an effect, the run ends there, and the result includes that
 /// line of its trace and the rows of the violated rules.
 pub fn own(setup: &Setup, seed: u64, most: usize) -> (Vec<(Event, u64)>, Option<Broken>) {
-    let mut rng = seed.wrapping_mul(0x9E37_79B9_7F4A_7C15) | 1;
-    let mut draw = |below: usize| {
-        rng ^= rng << 13;
-        rng ^= rng >> 7;
-        rng ^= rng << 17;
-        (rng >> 16) as usize % below
-    };
+    let mut numbers = Numbers(seed);
     let (mut sim, mut events, mut acted) = (setup.start().unwrap(), Vec::new(), None);
     while events.len() < most && acted.is_none() {
-        let chance = draw(100);
+        let chance = numbers.below(100);
         // No event is due if all nodes are down.
         let (due, time) = sim.next().unwrap_or((Event::Restart(NodeId::FIRST), sim.time()));
         let ids: Vec<_> = setup.config.all().collect();
-        let node = ids[draw(ids.len())];
+        let node = ids[numbers.below(ids.len())];
         let flights = sim.flights();
-        let letter = (!flights.is_empty()).then(|| flights[draw(flights.len())].letter.id());
+        let letter = (!flights.is_empty()).then(|| flights[numbers.below(flights.len())].letter.id());
         let event = match (chance, letter) {
             (0..15, _) => Event::Request(node, format!("x={chance}").as_str().into()),
             (15..18, _) => Event::Crash(node),

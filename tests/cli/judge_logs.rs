@@ -19,7 +19,7 @@ fn judged(lines: &[&str]) -> (Option<i32>, String) {
     (done.code, done.out + &done.err)
 }
 
-fn expected_text(lines: &[&str], code: i32, expected_text: &str) {
+fn assert_judged(lines: &[&str], code: i32, expected_text: &str) {
     let (is, said) = judged(lines);
     assert!(is == Some(code) && said.contains(expected_text), "{code} {expected_text}\n{is:?} {said}");
     assert!(code == 1 || !said.contains(": Raft does not allow"), "{said}");
@@ -39,14 +39,14 @@ fn an_incomplete_last_line_is_ignored() {
 
 #[test]
 fn logs_may_be_incomplete() {
-    expected_text(&[CAMPAIGNS, HEADER, CAMPAIGNS], 0, "Checked 2 runs; 2 had no violations.");
+    assert_judged(&[CAMPAIGNS, HEADER, CAMPAIGNS], 0, "Checked 2 runs; 2 had no violations.");
     let restarts = r#"{"kind":"restart","node":"0","states":{"0":{"role":"follower","current_term":5,"voted_for":"1"}}}"#;
-    expected_text(&[restarts], 0, "in 1 step,");
+    assert_judged(&[restarts], 0, "in 1 step,");
     let votes = r#"{"kind":"deliver","node":"1","message":{"type":"request_vote","from":"0","to":"1","term":1},"states":{"1":{"current_term":1,"voted_for":"0"}}}"#;
     let led = LEADS
         .replace(r#""from":"2""#, r#""from":"1""#)
         .replace(r#""role":"leader""#, r#""role":"leader","current_term":1,"voted_for":"0""#);
-    expected_text(&[votes, &led], 0, "the trace does not show 0 starting an election");
+    assert_judged(&[votes, &led], 0, "the trace does not show 0 starting an election");
     let done = judge(&[("run", [HEADER, votes, &led].join("\n"))], &["--strict"]);
     assert!(
         done.code == Some(1) && done.out.contains("run:3: Raft does not allow this step."),
@@ -54,14 +54,14 @@ fn logs_may_be_incomplete() {
         done.out
     );
     let entries = r#"{"kind":"deliver","node":"1","message":{"type":"append_entries","from":"0","to":"1","term":1,"prev_log_index":0,"prev_log_term":0,"entries":[{"term":1,"command":"x"}],"leader_commit":0},"states":{"1":{"role":"follower","current_term":1}}}"#;
-    expected_text(&[entries], 0, "No state includes voted_for, log, commit_index");
-    expected_text(&[CAMPAIGNS, LEADS], 0, "No leader state includes next_index or match_index");
+    assert_judged(&[entries], 0, "No state includes voted_for, log, commit_index");
+    assert_judged(&[CAMPAIGNS, LEADS], 0, "No leader state includes next_index or match_index");
     let crash = CAMPAIGNS.replace("timeout", "crash").replace("candidate", "follower");
     let writes_on = CAMPAIGNS.replace(r#""current_term":1"#, r#""current_term":2"#);
     let restart = crash.replace("crash", "restart");
-    expected_text(&[CAMPAIGNS, &crash, &writes_on, &restart], 0, "that node 0 wrote after it crashed");
+    assert_judged(&[CAMPAIGNS, &crash, &writes_on, &restart], 0, "that node 0 wrote after it crashed");
     let at = |line: &str, time: u64| line.replacen('{', &format!(r#"{{"time":{time},"#), 1);
-    expected_text(&[&at(LEADS, 9), &at(CAMPAIGNS, 3)], 0, " 2 steps");
+    assert_judged(&[&at(LEADS, 9), &at(CAMPAIGNS, 3)], 0, " 2 steps");
 }
 
 #[test]
@@ -75,12 +75,12 @@ fn values_can_have_different_forms() {
         (r#""kind""#, r#""time":1766570400.123,"kind""#),
         (r#""kind""#, r#""time":"10:00:00.5","kind""#),
     ] {
-        expected_text(&[CAMPAIGNS, &LEADS.replace(old, new)], 0, " 2 steps");
+        assert_judged(&[CAMPAIGNS, &LEADS.replace(old, new)], 0, " 2 steps");
     }
     let votes = r#"{"kind":"deliver","node":"1","message":{"type":"request_vote","from":"0","to":"1","term":1,"last_log_index":0,"last_log_term":-1},"states":{"1":{"current_term":1,"voted_for":"0"}}}"#;
-    expected_text(&[CAMPAIGNS, votes], 0, " 2 steps");
+    assert_judged(&[CAMPAIGNS, votes], 0, " 2 steps");
     let odd = votes.replace(r#""last_log_term":-1"#, r#""last_log_term":"none yet""#);
-    expected_text(&[CAMPAIGNS, &odd, LEADS], 0, "Ignored 1 invalid value of `request_vote.last_log_term`");
+    assert_judged(&[CAMPAIGNS, &odd, LEADS], 0, "Ignored 1 invalid value of `request_vote.last_log_term`");
 }
 
 #[test]
@@ -96,33 +96,33 @@ fn indexes_can_start_at_zero() {
         r#"{{"kind":"deliver","node":"0","message":{{"type":"append_entries_response","from":"1","to":"0","term":1,"success":true,"match_index":0}},"states":{{"0":{{"match_index":{{"1":0,"2":-1}},{}}}}}}}"#,
         log(0, 0)
     );
-    expected_text(&[&with(CAMPAIGNS, log(-1, -1)), LEADS, &writes, &confirms], 0, " 4 steps");
+    assert_judged(&[&with(CAMPAIGNS, log(-1, -1)), LEADS, &writes, &confirms], 0, " 4 steps");
     // The entries of the others are unknown, so a line may be missing.
     let early = writes.replace(r#""commit_index":-1"#, r#""commit_index":0"#);
-    expected_text(&[&with(CAMPAIGNS, log(-1, -1)), LEADS, &early], 0, "commitIndex: expected 0, got 1");
+    assert_judged(&[&with(CAMPAIGNS, log(-1, -1)), LEADS, &early], 0, "commitIndex: expected 0, got 1");
 }
 
 #[test]
 fn errors_are_reported_at_their_lines() {
-    expected_text(&[CAMPAIGNS, YIELDS], 1, "run:3: Raft does not allow this step.");
+    assert_judged(&[CAMPAIGNS, YIELDS], 1, "run:3: Raft does not allow this step.");
     let done = judge(&[("run", [HEADER, CAMPAIGNS, YIELDS].join("\n"))], &["--allow", "one-vote"]);
     let rule = "one-vote is violated here, but you allowed it (1 step in total)";
     assert!(done.code == Some(0) && done.out.contains(rule), "{}", done.out);
     let done = judge(&[("run", [HEADER, CAMPAIGNS].join("\n"))], &["--allow", "one-votes"]);
     assert!(done.code == Some(2) && done.err.contains("one-vote"), "{}", done.err);
     let applies = r#"{"kind":"client_request","node":"0","states":{"0":{"log":[{"index":1,"term":1,"command":"x"}],"commit_index":0,"last_applied":1}}}"#;
-    expected_text(
+    assert_judged(
         &[CAMPAIGNS, LEADS, applies],
         1,
         "0 has applied entries up to index 1, but its commitIndex is only 0.",
     );
     let covers = applies.replace(r#""last_applied":1"#, r#""snapshot":{"index":1,"term":1}"#);
-    expected_text(
+    assert_judged(
         &[CAMPAIGNS, LEADS, &covers],
         1,
         "0's snapshot covers entries up to index 1, but its commitIndex is only 0.",
     );
-    expected_text(&[CAMPAIGNS, YIELDS], 1, "To view this step, run: synod lab run");
+    assert_judged(&[CAMPAIGNS, YIELDS], 1, "To view this step, run: synod lab run");
 }
 
 #[test]
@@ -141,7 +141,7 @@ fn a_message_from_the_leader_resets_the_election_timer() {
         let stands = CAMPAIGNS.replace(r#""current_term":1"#, r#""current_term":2"#);
         let stands = stands.replacen('{', &format!(r#"{{"time":{},"#, begun + 350 + after), 1);
         let lines: Vec<&str> = beats.iter().chain([&stands]).map(String::as_str).collect();
-        expected_text(&lines, code, said);
+        assert_judged(&lines, code, said);
     }
 }
 
@@ -149,27 +149,27 @@ fn a_message_from_the_leader_resets_the_election_timer() {
 fn the_reason_of_a_stuck_cluster_is_reported() {
     let writes = r#"{"kind":"client_request","node":"0","states":{"0":{"log":[{"index":1,"term":1,"command":"x"}],"commit_index":0,"next_index":{"1":2,"2":2},"match_index":{"1":0,"2":0}}}}"#;
     let refuses = r#"{"kind":"deliver","node":"0","message":{"type":"append_entries_response","from":"1","to":"0","term":1,"success":false},"states":{"0":{"next_index":{"1":2,"2":2}}}}"#;
-    expected_text(
+    assert_judged(
         &[CAMPAIGNS, LEADS, writes, refuses, refuses],
         1,
         "run:6: No progress since run:5. 1 keeps rejecting AppendEntries, but 0's nextIndex for it stays at 2.",
     );
     // A log may end at any point, and a server that continues later was not stuck.
-    expected_text(&[CAMPAIGNS, LEADS, writes, refuses], 0, " 4 steps");
+    assert_judged(&[CAMPAIGNS, LEADS, writes, refuses], 0, " 4 steps");
     let backs_up = refuses.replace(r#"{"1":2,"2":2}"#, r#"{"1":1,"2":2}"#);
-    expected_text(&[CAMPAIGNS, LEADS, writes, refuses, refuses, &backs_up], 0, " 6 steps");
+    assert_judged(&[CAMPAIGNS, LEADS, writes, refuses, refuses, &backs_up], 0, " 6 steps");
     let confirms = r#"{"kind":"deliver","node":"0","message":{"type":"append_entries_response","from":"2","to":"0","term":1,"success":true,"match_index":1},"states":{"0":{"match_index":{"1":0,"2":1},"commit_index":0}}}"#;
     let beats = r#"{"kind":"timeout","node":"0","states":{"0":{"commit_index":0}}}"#;
-    expected_text(
+    assert_judged(
         &[CAMPAIGNS, LEADS, writes, confirms, beats],
         1,
         "Entry 1 is on a majority and is from the current term (1)",
     );
-    expected_text(&[CAMPAIGNS, LEADS, writes, confirms], 0, " 4 steps");
-    expected_text(&[CAMPAIGNS, LEADS, writes, confirms, beats, &beats.replace(":0}", ":1}")], 0, " 6 steps");
+    assert_judged(&[CAMPAIGNS, LEADS, writes, confirms], 0, " 4 steps");
+    assert_judged(&[CAMPAIGNS, LEADS, writes, confirms, beats, &beats.replace(":0}", ":1}")], 0, " 6 steps");
     let stands_again = CAMPAIGNS.replace(r#""current_term":1"#, r#""current_term":2"#);
     let waits = LEADS.replace("leader", "candidate");
-    expected_text(
+    assert_judged(
         &[CAMPAIGNS, &waits, &stands_again],
         1,
         "0 has votes from a majority in term 1 but has not become leader.",
@@ -190,8 +190,8 @@ fn late_rejections_do_not_make_a_leader_stuck() {
     let hears = r#"{"kind":"deliver","node":"0","message":{"type":"append_entries_response","from":"1","to":"0","term":1,"success":false},"states":{"0":{"next_index":{"1":4,"2":5}}}}"#;
     let (old, new) = (rejects(4), rejects(3));
     let backs_up_once = [CAMPAIGNS, LEADS, &writes, &old, &old, &old, hears, hears, hears];
-    expected_text(&backs_up_once, 0, " 9 steps");
-    expected_text(
+    assert_judged(&backs_up_once, 0, " 9 steps");
+    assert_judged(
         &[&backs_up_once[..], &[&new, hears, &new, hears, &new, hears]].concat(),
         1,
         "nextIndex for it stays at 4",

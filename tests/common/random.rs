@@ -12,7 +12,12 @@ impl Numbers {
         ((number ^ (number >> 31)) % bound as u64) as usize
     }
 
+    /// An item of a list that is not empty.
+    pub fn one_of<T: Clone>(&mut self, of: &[T]) -> T {
+        of[self.below(of.len())].clone()
+    }
+
     pub fn pick<T: Clone>(&mut self, of: &[T]) -> Option<T> {
-        if of.is_empty() { None } else { of.get(self.below(of.len())).cloned() }
+        (!of.is_empty()).then(|| self.one_of(of))
     }
 }

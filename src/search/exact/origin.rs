@@ -151,7 +151,7 @@ impl Search<'_> {
         held.iter().map(shape).collect()
     }
 
-    /// Goes on to the next final proposal as soon as possible, and otherwise tries the fewest hidden ballots first.
+    /// Moves to the next final proposal as soon as possible, and otherwise tries the fewest hidden ballots first.
     fn run(&self, tries: &mut u32) -> Result<Option<Vec<Round>>, TooLarge> {
         // The last ballot with a free choice found a majority empty, so each other value was held outside it.
         let values: BTreeSet<usize> = self.proposals.iter().map(|(_, value)| *value).collect();

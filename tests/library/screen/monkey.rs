@@ -5,6 +5,7 @@
 //! changes them. If something breaks, the last keys are printed.
 
 use crate::common::in_own_process;
+use crate::common::random::Numbers;
 use crate::common::tier::by_tier;
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use ratatui::Terminal;
@@ -32,17 +33,12 @@ fn number(name: &str, usual: u64) -> u64 {
     std::env::var(name).map_or(usual, |text| text.parse().unwrap())
 }
 
-/// Reproducible random numbers.
-struct RandomSource(u64);
+/// Random keys, mouse events, sizes and screens.
+struct RandomInput(Numbers);
 
-impl RandomSource {
-    fn below(&mut self, most: u64) -> u64 {
-        self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (self.0 >> 33) % most
-    }
-
-    fn one<T: Copy>(&mut self, of: &[T]) -> T {
-        of[self.below(of.len() as u64) as usize]
+impl RandomInput {
+    fn below(&mut self, bound: u64) -> u64 {
+        self.0.below(bound as usize) as u64
     }
 
     fn key(&mut self) -> KeyEvent {
@@ -74,8 +70,8 @@ impl RandomSource {
         ];
         const LETTERS: &[u8] = b"   krtcdDhxbpwWz+-:?LM123456789uqaLn>=#/[]yBHSUnNsRTCfvsvi";
         let code = match self.below(3) {
-            0 => self.one(&CODES),
-            _ => Char(char::from(self.one(LETTERS))),
+            0 => self.0.one_of(&CODES),
+            _ => Char(char::from(self.0.one_of(LETTERS))),
         };
         let held = if self.below(20) == 0 { KeyModifiers::CONTROL } else { KeyModifiers::NONE };
         KeyEvent::new(code, held)
@@ -84,7 +80,7 @@ impl RandomSource {
     fn size(&mut self) -> Rect {
         const COMMON_SIZES: [(u16, u16); 4] = [(120, 36), (80, 24), (40, 12), (200, 60)];
         let (columns, rows) = match self.below(2) {
-            0 => self.one(&COMMON_SIZES),
+            0 => self.0.one_of(&COMMON_SIZES),
             _ => (self.below(201) as u16, self.below(61) as u16),
         };
         Rect::new(0, 0, columns, rows)
@@ -104,21 +100,21 @@ impl RandomSource {
         ];
         // Sometimes outside of the screen, as the window may have shrunk since.
         let (column, row) = (self.below(u64::from(area.width) + 3), self.below(u64::from(area.height) + 3));
-        let kind = self.one(&KINDS);
+        let kind = self.0.one_of(&KINDS);
         MouseEvent { kind, column: column as u16, row: row as u16, modifiers: KeyModifiers::NONE }
     }
 
     /// A fresh start: the home screen, a lab, or a task of a lesson.
     fn start(&mut self, place: u64) -> State {
-        let language = self.one(&[Language::En, Language::Zh]);
-        let depth = self.one(&[Depth::None, Depth::Sixteen, Depth::Indexed, Depth::True]);
-        let tone = self.one(&ThemeName::all().collect::<Vec<_>>());
+        let language = self.0.one_of(&[Language::En, Language::Zh]);
+        let depth = self.0.one_of(&[Depth::None, Depth::Sixteen, Depth::Indexed, Depth::True]);
+        let tone = self.0.one_of(&ThemeName::all().collect::<Vec<_>>());
         let theme = Theme::new(tone, depth, self.below(4) == 0);
         let mut state = State::new(theme, language, Settings::default());
         match place % 3 {
             0 => update::show_home(&mut state),
             1 => {
-                let mut setup = Setup::new(catalog::protocol(self.one(&["raft", "paxos"])).unwrap());
+                let mut setup = Setup::new(catalog::protocol(self.0.one_of(&["raft", "paxos"])).unwrap());
                 setup.config.nodes = 1 + self.below(9) as u8;
                 setup.config.seed = self.below(1000);
                 update::lab::open_session(&mut state, Session::new(setup).unwrap(), None);
@@ -154,7 +150,7 @@ impl Coverage {
 }
 
 /// Sends this many random keys, optionally with mouse events.
-fn monkey(mut rng: RandomSource, keys: u64, with_mouse: bool) -> Coverage {
+fn monkey(mut rng: RandomInput, keys: u64, with_mouse: bool) -> Coverage {
     let mut coverage = Coverage::default();
     let mut screen = Terminal::new(TestBackend::new(120, 36)).unwrap();
     let (mut state, mut area) = (rng.start(0), Rect::new(0, 0, 120, 36));
@@ -210,7 +206,7 @@ fn monkey(mut rng: RandomSource, keys: u64, with_mouse: bool) -> Coverage {
 fn play(with_mouse: bool) {
     let (keys, seed) = (number("SYNOD_MONKEY_KEYS", by_tier(600, 20_000)), number("SYNOD_MONKEY_SEED", 2026));
     let start = Instant::now();
-    let coverage = monkey(RandomSource(seed), keys, with_mouse);
+    let coverage = monkey(RandomInput(Numbers(seed)), keys, with_mouse);
     println!("seed {seed}, {keys} keys in {:.1} s: {coverage:?}", start.elapsed().as_secs_f64());
     let explored = coverage.moments > 20 && coverage.branches > 2 && coverage.pages > 1;
     assert!(by_tier(coverage.moments > 0, explored), "the keys had too little effect: {coverage:?}");

@@ -117,20 +117,16 @@ fn tracker_and_table_agree_with_the_facts() {
     {
         let name = entry.profile.name;
         let mut run = session(name, &[], &[&format!("cluster {name} nodes={} seed={seed}", 3 + seed % 3)]);
-        let (mut state, mut recap, mut counts) = (seed, Recap::default(), 0);
-        let mut random = |below: usize| {
-            state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-            (state >> 33) as usize % below
-        };
+        let (mut numbers, mut recap, mut counts) = (Numbers(seed), Recap::default(), 0);
         for _ in 0..120 {
             let (before, enabled) = (run.facts(), run.present().enabled());
-            let node = before.newest_leader().unwrap_or(&before.nodes[random(before.nodes.len())]).id;
+            let node = before.newest_leader().unwrap_or(&before.nodes[numbers.below(before.nodes.len())]).id;
             let request =
                 Event::Request(node, (entry.profile.wish)(before.clients.len() as usize + 1).as_str().into());
             let next = run.present().next().map(|(event, _)| event);
-            let event = match random(12) {
+            let event = match numbers.below(12) {
                 0 => request,
-                1 | 2 => enabled[random(enabled.len())].clone(),
+                1 | 2 => enabled[numbers.below(enabled.len())].clone(),
                 _ => next.unwrap_or(request),
             };
             if run.act(&event, &mut |step| recap.push(step)).is_err() {

@@ -104,7 +104,7 @@ fn a_long_run_scrolls_to_its_first_row() {
     assert!(line_with(&screen(&mut app, NARROW), "election timer").contains('▸'));
 }
 
-/// The diagram keeps rows between frames. It must look as if it were computed anew.
+/// The diagram keeps rows between frames. It must look as if it were computed again.
 #[test]
 fn after_any_keys_the_diagram_equals_that_of_a_new_lab() {
     let commands =

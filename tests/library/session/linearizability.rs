@@ -1,5 +1,6 @@
 //! Whether one order explains all answers to clients, compared with stateright, which tries all orders.
 
+use crate::common::random::Numbers;
 use crate::common::tier::by_tier;
 use stateright::semantics::{ConsistencyTester, LinearizabilityTester, SequentialSpec};
 use std::collections::BTreeSet;
@@ -68,19 +69,6 @@ fn agrees(clients: &Clients) -> bool {
     right
 }
 
-struct Draws(u64);
-
-impl Draws {
-    fn below(&mut self, below: usize) -> usize {
-        self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (self.0 >> 33) as usize % below
-    }
-
-    fn of<T: Clone>(&mut self, all: &[T]) -> T {
-        all[self.below(all.len())].clone()
-    }
-}
-
 fn when(step: u64) -> EventTime {
     EventTime { step, time: step }
 }
@@ -93,15 +81,16 @@ fn done(command: &str, step: u64) -> ClientReply {
 }
 
 /// A random history: two replicas execute the requests in different orders, and either may answer.
-fn made_up(draws: &mut Draws) -> Clients {
+fn made_up(numbers: &mut Numbers) -> Clients {
     let (mut clients, mut open) = (Clients::default(), Vec::new());
     let mut copies = [Store::default(), Store::default()];
     let dice = RandomSource { seed: 0, node: NodeId::FIRST, place: 0 };
     for step in 1..=14 {
-        if clients.len() < 7 && draws.below(2) == 0 {
-            let (number, reads) = (clients.len(), draws.below(2) == 0);
+        if clients.len() < 7 && numbers.below(2) == 0 {
+            let (number, reads) = (clients.len(), numbers.below(2) == 0);
             let command: Command =
-                if reads { "x" } else { draws.of(&["x=1", "x=2", "x=3", "x+=1", "x*=2", "x-=1"]) }.into();
+                if reads { "x" } else { numbers.one_of(&["x=1", "x=2", "x=3", "x+=1", "x*=2", "x-=1"]) }
+                    .into();
             let ticket = Ticket { epoch: 0, index: number };
             clients.record_request((NodeId::FIRST, &command, when(step)), Ok(ticket));
             if reads {
@@ -109,14 +98,14 @@ fn made_up(draws: &mut Draws) -> Clients {
             }
             open.push((number, command, reads));
         } else if !open.is_empty() {
-            let (number, command, reads) = open.swap_remove(draws.below(open.len()));
-            let copy = draws.below(3) % 2;
+            let (number, command, reads) = open.swap_remove(numbers.below(open.len()));
+            let copy = numbers.below(3) % 2;
             if reads {
                 clients.answer(number, ReadResult { held: copies[copy].get("x"), version: 0 }, when(step));
             } else {
                 copies[0].execute(&command, dice);
                 copies[1].execute(&command, dice);
-                if draws.below(3) > 0 {
+                if numbers.below(3) > 0 {
                     clients.record_reply(
                         NodeId::FIRST,
                         Ticket { epoch: 0, index: number },
@@ -125,7 +114,7 @@ fn made_up(draws: &mut Draws) -> Clients {
                     );
                 }
             }
-        } else if draws.below(3) == 0 {
+        } else if numbers.below(3) == 0 {
             copies[1].execute("x=2", dice);
         }
     }
@@ -134,34 +123,37 @@ fn made_up(draws: &mut Draws) -> Clients {
 
 #[test]
 fn verdicts_agree_with_trying_all_orders() {
-    let (mut draws, mut right, mut wrong) = (Draws(7), 0, 0);
+    let (mut numbers, mut right, mut wrong) = (Numbers(7), 0, 0);
     for _ in 0..by_tier(400, 4_000) {
-        if agrees(&made_up(&mut draws)) { right += 1 } else { wrong += 1 }
+        if agrees(&made_up(&mut numbers)) { right += 1 } else { wrong += 1 }
     }
     assert!(right.min(wrong) > by_tier(40, 400), "{right} {wrong}");
 }
 
 /// Twelve rounds with a concurrent write and read; some writes are unanswered, and some reads are stale.
-fn long(draws: &mut Draws) -> Clients {
+fn long(numbers: &mut Numbers) -> Clients {
     let (mut clients, mut store, mut late) = (Clients::default(), Store::default(), Datum::Nothing);
     let (dice, mut lost) = (RandomSource { seed: 0, node: NodeId::FIRST, place: 0 }, 0);
     for step in (0..12).map(|round| 1 + 4 * round) {
-        let (number, command) = (clients.len(), draws.of(&["x+=1", "x+=2", "x=3", "x=4"]).into());
+        let (number, command) = (clients.len(), numbers.one_of(&["x+=1", "x+=2", "x=3", "x=4"]).into());
         let ticket = Ticket { epoch: 0, index: number };
         clients.record_request((NodeId::FIRST, &command, when(step)), Ok(ticket));
         clients.record_request((NodeId::FIRST, &"x".into(), when(step + 1)), Ok(Ticket::default()));
         clients.reads("local");
         let before = store.get("x");
-        let is_lost = lost < 2 && draws.below(6) == 0;
+        let is_lost = lost < 2 && numbers.below(6) == 0;
         lost += u32::from(is_lost);
-        if !is_lost || draws.below(2) == 0 {
+        if !is_lost || numbers.below(2) == 0 {
             store.execute(&command, dice);
         }
         if !is_lost {
             clients.record_reply(NodeId::FIRST, ticket, done(&command, step + 2), true);
         }
-        let held =
-            if draws.below(40) == 0 { late.clone() } else { draws.of(&[before.clone(), store.get("x")]) };
+        let held = if numbers.below(40) == 0 {
+            late.clone()
+        } else {
+            numbers.one_of(&[before.clone(), store.get("x")])
+        };
         clients.answer(number + 1, ReadResult { held, version: 0 }, when(step + 3));
         late = before;
     }
@@ -170,27 +162,27 @@ fn long(draws: &mut Draws) -> Clients {
 
 #[test]
 fn long_histories_are_judged_in_parts_with_the_same_result() {
-    let (mut draws, mut right, mut wrong) = (Draws(5), 0, 0);
+    let (mut numbers, mut right, mut wrong) = (Numbers(5), 0, 0);
     for _ in 0..by_tier(12, 60) {
-        if agrees(&long(&mut draws)) { right += 1 } else { wrong += 1 }
+        if agrees(&long(&mut numbers)) { right += 1 } else { wrong += 1 }
     }
     assert!(right.min(wrong) > by_tier(0, 5), "{right} {wrong}");
 }
 
 /// A random run in which clients write and read a few times, from any server and in any way.
-fn random_run(sim: &mut dyn Simulation, draws: &mut Draws) {
+fn random_run(sim: &mut dyn Simulation, numbers: &mut Numbers) {
     let modes = sim.profile().reads;
-    let most = 4 + draws.below(3) as u64;
-    for _ in 0..60 + draws.below(60) {
-        let node = NodeId::new(1 + draws.below(3) as u8).unwrap();
-        let asks = sim.clients().len() < most && draws.below(8) == 0;
-        let event = match draws.below(2) {
-            _ if !asks => draws.of(&sim.enabled()),
-            0 => Event::Request(node, draws.of(&["x=1", "x=2", "x+=1", "y=1", "y*=2"]).into()),
-            _ => Event::Read(node, draws.of(&["x", "x", "y"]).into(), draws.of(modes)),
+    let most = 4 + numbers.below(3) as u64;
+    for _ in 0..60 + numbers.below(60) {
+        let node = NodeId::new(1 + numbers.below(3) as u8).unwrap();
+        let asks = sim.clients().len() < most && numbers.below(8) == 0;
+        let event = match numbers.below(2) {
+            _ if !asks => numbers.one_of(&sim.enabled()),
+            0 => Event::Request(node, numbers.one_of(&["x=1", "x=2", "x+=1", "y=1", "y*=2"]).into()),
+            _ => Event::Read(node, numbers.one_of(&["x", "x", "y"]).into(), numbers.one_of(modes)),
         };
         // Crashes and timeouts are rarer than messages.
-        let is_rare = matches!(event, Event::Crash(_) | Event::Fire(..)) && draws.below(4) > 0;
+        let is_rare = matches!(event, Event::Crash(_) | Event::Fire(..)) && numbers.below(4) > 0;
         if !is_rare && sim.check(&event).is_ok() {
             let time = sim.time() + 1;
             sim.apply(&event, time).unwrap();
@@ -202,12 +194,12 @@ fn random_run(sim: &mut dyn Simulation, draws: &mut Draws) {
 fn verdicts_agree_in_every_protocol() {
     let mut wrong = 0;
     for entry in PROTOCOLS.iter().filter(|entry| !entry.profile.reads.is_empty()) {
-        let (mut draws, mut right) = (Draws(3), 0);
+        let (mut numbers, mut right) = (Numbers(3), 0);
         for _ in 0..by_tier(45, 300) {
             let mut setup = Setup::new(entry);
             setup.config.nodes = 3;
             let mut sim = setup.start().unwrap();
-            random_run(&mut *sim, &mut draws);
+            random_run(&mut *sim, &mut numbers);
             if agrees(sim.clients()) { right += 1 } else { wrong += 1 }
         }
         assert!(right > by_tier(2, 20), "{}: {right}", entry.profile.name);

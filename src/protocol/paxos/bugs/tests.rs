@@ -3,15 +3,12 @@
 use crate::model::{BugSet, Config, NodeId, NodeSet};
 use crate::protocol::paxos::{Paxos, RETRY, rules};
 use crate::protocol::{Effect, Effects, Input, Protocol, World};
+use crate::sim::rng::Rng;
 use std::collections::BTreeSet;
 
 /// Runs a random schedule with lost, duplicated and reordered messages, and collects the rules that the nodes follow.
 fn compare_random_run(seed: u64, followed: &mut BTreeSet<&'static str>) {
-    let mut rng = seed;
-    let mut below = |bound: usize| {
-        rng = rng.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (rng >> 33) as usize % bound
-    };
+    let mut rng = Rng::new(seed);
     let size = 1 + (seed % 5) as u8;
     let mut config = Config::default();
     config.nodes = size;
@@ -19,8 +16,8 @@ fn compare_random_run(seed: u64, followed: &mut BTreeSet<&'static str>) {
     let mut nodes: Vec<Paxos> = config.all().map(|id| Paxos { id, ..Paxos::default() }).collect();
     let mut in_flight: Vec<(NodeId, Input<Paxos>)> = Vec::new();
     for _ in 0..120 {
-        let id = nodes[below(nodes.len())].id;
-        let (to, input) = match below(30) {
+        let id = nodes[rng.below(nodes.len())].id;
+        let (to, input) = match rng.below(30) {
             0 => {
                 let disk = nodes[id.index()].disk.clone();
                 nodes[id.index()] = Paxos::boot(id, disk, &mut Effects::new(id, None, world));
@@ -28,10 +25,10 @@ fn compare_random_run(seed: u64, followed: &mut BTreeSet<&'static str>) {
             }
             1 => (id, Input::Timeout(&RETRY, None)),
             choice if choice == 2 || in_flight.is_empty() => {
-                (id, Input::Request(["X", "Y", "Z"][below(3)].into(), 1))
+                (id, Input::Request(["X", "Y", "Z"][rng.below(3)].into(), 1))
             }
-            3..=6 => in_flight[below(in_flight.len())].clone(),
-            _ => in_flight.swap_remove(below(in_flight.len())),
+            3..=6 => in_flight[rng.below(in_flight.len())].clone(),
+            _ => in_flight.swap_remove(rng.below(in_flight.len())),
         };
         let node = &mut nodes[to.index()];
         let (mut expected, mut actual) = (Effects::new(to, None, world), Effects::new(to, None, world));
