@@ -14,6 +14,7 @@ pub fn keys() -> Vec<String> {
             Some(format!("situation.{name}-end-short")).filter(|key| Language::En.catalog().has(key)),
         );
     }
+    keys.extend(["phase.replaces-all", "phase.replaces-first-all"].map(String::from));
     for profile in PROTOCOLS.iter().map(|entry| entry.profile) {
         let plurals = profile.rules.iter().map(|rule| format!("rule.{}.{}-all", profile.name, rule.name));
         keys.extend(plurals.filter(|key| Language::En.catalog().has(key)));

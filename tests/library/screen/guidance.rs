@@ -79,7 +79,7 @@ fn following_the_hints_shows_a_write_stall_in_the_minority_and_get_replaced() {
         ("c\r", "n1's client is waiting."),
         ("→→", "It is cut off from n2, n3 and n4, so its client gets no reply. Press x to heal the network."),
         ("→→→x\r→", "n1 has an entry that the leader lacks. Press c"),
-        ("c\r→", "n1 deletes its log from index 1 onward"),
+        ("c\r→", "n1 and n5 delete their logs from index 1 onward"),
     ] {
         press(&mut app, keys);
         assert_shows(&mut app, text);
@@ -92,8 +92,26 @@ fn following_the_hints_shows_a_write_stall_in_the_minority_and_get_replaced() {
 fn a_write_to_a_replaced_leader_stalls_too() {
     let mut app = home_lab("raft", "→→→x\r→→→");
     assert_shows(&mut app, "n1 still leads the minority. Press 1, c to try a write there, or x to heal.");
-    press(&mut app, "1c\r→→→");
+    press(&mut app, "1");
+    assert_shows(&mut app, "Press c to try a write there");
+    press(&mut app, "c\r→→→");
     assert_shows(&mut app, "so its client gets no reply");
+}
+
+#[test]
+fn following_the_hints_makes_two_proposers_compete() {
+    let mut app = home_lab("paxos", "");
+    for (keys, text) in [
+        ("→", "or 2, then c, to make n2 a competing proposer."),
+        ("2", "Press c, then enter, to make n2 a competing proposer."),
+        ("c\r→→", "preempted by higher ballot"),
+    ] {
+        press(&mut app, keys);
+        assert_shows(&mut app, text);
+    }
+    for entry in PROTOCOLS.iter().filter(|entry| entry.profile.name != "paxos") {
+        assert!(!words(&mut home_lab(entry.profile.name, "→"), SMALL).contains("competing"));
+    }
 }
 
 #[test]
@@ -217,6 +235,11 @@ fn nodes_that_act_alike_share_the_sentences_of_a_phase() {
         ),
         ("raft", "→→", "n2, n3, n4 and n5 vote for n1. They had not yet voted in term 1"),
         ("raft", "→→→c\r→", "n2, n3, n4 and n5 append a new entry at index 1. Their consistency checks pass"),
+        (
+            "raft",
+            "N7→→→→→→→→",
+            "n2 and n3 delete their logs from index 2 onward and copy the leader's entry 2.",
+        ),
         ("raft", "→→→c\r→→→", "n2, n3, n4 and n5 advance their commitIndex to 1."),
         (
             "multi-paxos",

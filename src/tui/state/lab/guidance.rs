@@ -114,7 +114,9 @@ impl Lab {
                 Some(Event::Request(..)) => Some("hint.finished".into()),
                 Some(Event::Restart(node)) => Some(about("hint.idle-restart", node)),
                 Some(_) => None,
-                None => None,
+                None => self
+                    .rival()
+                    .map(|node| self.about_selected(node, ["hint.compete", "hint.select-compete"])),
             };
         }
         let (leaderships, down) =
@@ -136,6 +138,13 @@ impl Lab {
             (Some(_), 3.., None) if !is_waiting => Some("hint.situations".into()),
             _ => None,
         }
+    }
+
+    /// A node that could compete for the single value, right after the first request.
+    fn rival(&self) -> Option<NodeId> {
+        let is_due = self.facts.profile.purpose.one && self.facts.step == 1;
+        let (_, request) = self.facts.clients.newest().next().filter(|_| is_due)?;
+        std::iter::once(self.node).chain(self.facts.config.all()).find(|node| *node != request.node)
     }
 
     /// In a partition, the experiment is a write to a leader in the minority.

@@ -155,8 +155,12 @@ impl Lab {
         let present = self.session.history().cursor();
         match target {
             Some(Target::Node(node)) => {
-                (self.node, self.node_pinned, self.previews_node) = (node, true, true);
+                (self.node, self.node_pinned) = (node, true);
+                let earlier = self.hint.take();
                 self.hint = self.suggestion();
+                // If the hint asked for this node, its second half matters more than the effect of a crash.
+                let asks_for_node = |hint: &UiText| hint.values.contains(&("node", node.into()));
+                self.previews_node = earlier == self.hint || !earlier.as_ref().is_some_and(asks_for_node);
             }
             Some(Target::Message(_) | Target::Timer(..)) => {
                 self.select_step(None);
