@@ -112,7 +112,9 @@ pub fn mouse(state: &mut State, mouse: MouseEvent) {
     let before = state.clicked.take();
     match wheel {
         Some((by, _)) if matches!(state.screens.top(), Screen::Lab(_)) => {
-            state.hit_map.pane_at(column, row).into_iter().for_each(|pane| lab::wheel(state, pane, by));
+            if let Some(pane) = state.hit_map.pane_at(column, row) {
+                lab::wheel(state, pane, by);
+            }
         }
         Some((_, key)) => press(state, key),
         None => {
@@ -167,7 +169,9 @@ pub fn perform(state: &mut State, command: UiCommand) {
             set_language(state, next_language(state));
             state.settings.remember(state.language);
             let news = state.settings.take_warning();
-            news.into_iter().for_each(|news| notify(state, news));
+            if let Some(news) = news {
+                notify(state, news);
+            }
         }
         UiCommand::ToggleDetail => {
             let with_detail = !state.language.is_detailed();

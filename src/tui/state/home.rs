@@ -234,7 +234,9 @@ fn found_items(query: &str, language: Language) -> Vec<HomeItem> {
     // Lessons that teach it come first, then `synod judge`, then the lesson that leads to it.
     let leads_there = |item: &HomeItem| matches!(item, HomeItem::Lesson(card) if card.id == JUDGE);
     let index = found.iter().position(leads_there).unwrap_or(found.len()).min(1);
-    judges.then_some(HomeItem::Judge).into_iter().for_each(|judge| found.insert(index, judge));
+    if let Some(judge) = judges.then_some(HomeItem::Judge) {
+        found.insert(index, judge);
+    }
     found
 }
 

@@ -101,7 +101,9 @@ fn perform_in_panes(lab: &mut Lab, action: Action, hit_map: &HitMap) {
         Action::Zoom => lab.panes.zoomed = !lab.panes.zoomed,
         Action::PlayFound => {
             let found = lab.search_task.take();
-            found.into_iter().for_each(|task| lab.play_path(task.moment, &task.report.lines));
+            if let Some(task) = found {
+                lab.play_path(task.moment, &task.report.lines);
+            }
         }
         Action::PlayProspect => lab.play_prospect(),
         Action::FollowLink => lab.follow_link(),
@@ -116,7 +118,9 @@ fn perform_in_panes(lab: &mut Lab, action: Action, hit_map: &HitMap) {
 /// Delivers a message or fires a timer, and selects the next event.
 fn trigger(lab: &mut Lab, target: Target) {
     let Target::Message(id) = target else {
-        lab.event(target).into_iter().for_each(|event| lab.run(event.into()));
+        if let Some(event) = lab.event(target) {
+            lab.run(event.into());
+        }
         // The timer restarts, but the messages that it caused are selected first.
         lab.selected_event = None;
         return;

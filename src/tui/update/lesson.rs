@@ -37,7 +37,9 @@ pub fn open(state: &mut State, lesson: Arc<Lesson>, task: Option<usize>) -> Resu
     if let Some(record) = known {
         runner.resume(record);
     }
-    task.into_iter().for_each(|task| runner.go_to(task));
+    if let Some(task) = task {
+        runner.go_to(task);
+    }
     runner.next = super::store(state).progress().after(runner.lesson());
     show(state, new_screen(runner));
     Ok(())

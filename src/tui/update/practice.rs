@@ -118,7 +118,9 @@ pub fn perform(state: &mut State, command: &UiCommand) {
         }
         UiCommand::Continue | UiCommand::NextLesson => advance(state),
         UiCommand::Replay => {
-            mistake_mut(practice).into_iter().for_each(|mistake| mistake.playback.time = Duration::ZERO);
+            if let Some(mistake) = mistake_mut(practice) {
+                mistake.playback.time = Duration::ZERO;
+            }
         }
         UiCommand::Lab => open_lab(state),
         UiCommand::Close => match mistake_mut(practice).filter(|mistake| !mistake.playback.is_over()) {

@@ -118,7 +118,9 @@ impl Lab {
             }
             Pane::Time => {
                 let history = self.session.history();
-                tree::neighbor(history, by).into_iter().for_each(|index| self.switch(index));
+                if let Some(index) = tree::neighbor(history, by) {
+                    self.switch(index);
+                }
             }
             // The last heading is that of the logs, which can be scrolled.
             Pane::Servers => {
