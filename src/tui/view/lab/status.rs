@@ -191,7 +191,7 @@ pub fn draw_notice(painter: &mut Painter<'_>, row: Rect, explanation: Rect, cx: 
         let fitting = hint(cx, false).filter(|(text, _)| fits(text)).or_else(|| hint(cx, true));
         if let Some((text, style)) = fitting.filter(|_| !row.is_empty()) {
             painter.clear(row, theme.background);
-            let text = if fits(&text) { text } else { cut(&text, columns, theme.glyphs.more).into() };
+            let text = if fits(&text) { text } else { cut(&text, columns, theme.glyphs.more) };
             let spans = super::with_keys(&text, style, theme);
             let line: ratatui::text::Line<'_> =
                 spans.into_iter().map(|(text, style)| ratatui::text::Span::styled(text, style)).collect();
