@@ -25,8 +25,10 @@ const RUN_SECTIONS: [&str; 10] = [
     "pseudocode.",
 ];
 /// Arguments with these names are client commands.
-const COMMAND_ARGUMENTS: [&str; 11] =
-    ["command", "wish", "value", "decided", "proposed", "entry", "write", "own", "first", "one", "other"];
+const COMMAND_ARGUMENTS: [&str; 12] = [
+    "command", "wish", "value", "decided", "proposed", "entry", "write", "own", "first", "one", "two",
+    "other",
+];
 
 /// The texts of one language at one level of detail. Each section is parsed when it is first needed.
 #[derive(Debug)]

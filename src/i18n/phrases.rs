@@ -5,7 +5,7 @@ use crate::model::text::{join, number};
 use crate::model::{Ballot, Datum, Entry, NOTHING, labels};
 
 /// The arguments that hold the value of a slot.
-const SLOT_VALUES: [&str; 6] = ["value", "decided", "command", "wish", "one", "other"];
+const SLOT_VALUES: [&str; 7] = ["value", "decided", "command", "wish", "one", "two", "other"];
 /// The roles that take the definite article.
 const SOLE_ROLES: [&str; 3] = ["leader", "primary", "coordinator"];
 /// The sections whose sentences quote a node's state as evidence.

@@ -83,13 +83,16 @@ impl<'a> Past<'a> {
 
     /// An answer with one sentence and its supporting event.
     pub fn tells(&self, mut text: UiText, number: u64) -> Findings {
-        // A node did not vote, promise or accept in a step that only changed what is on its disk.
-        let event = self.trail.moment(number).map(|moment| &moment.event);
-        let stored = format!("{}-stored", text.key);
-        if matches!(event, Some(Event::Restore(..) | Event::Crash(_) | Event::Restart(_)))
-            && Language::default().catalog().has(&stored)
-        {
-            text.key = stored.into();
+        // A node did not vote, promise or commit in a step that only changed its disk, or in the initial state.
+        let variant = match self.trail.moment(number).map(|moment| &moment.event) {
+            _ if number == 0 => Some(format!("{}-given", text.key)),
+            Some(Event::Restore(..) | Event::Crash(_) | Event::Restart(_)) => {
+                Some(format!("{}-stored", text.key))
+            }
+            _ => None,
+        };
+        if let Some(key) = variant.filter(|key| Language::default().catalog().has(key)) {
+            text.key = key.into();
         }
         Findings::new(text.with("moment", self.id(number))).shown(number)
     }
@@ -156,10 +159,15 @@ impl<'a> Past<'a> {
             && let Some(step) = self.step(number)
             && let Some((old, new)) = &step.change
             && value_of(old, part) == value_of(new, part)
-            && (part.field.epoch)(&*old.kept) == (part.field.epoch)(&*new.kept)
-            && let Some(earlier) = self.writer(place, number, 1)
         {
-            number = earlier;
+            // Having no vote is the same in every term.
+            let is_empty = value_of(new, part) == Datum::Nothing;
+            let is_same = is_empty || (part.field.epoch)(&*old.kept) == (part.field.epoch)(&*new.kept);
+            match self.writer(place, number, 1) {
+                Some(earlier) if is_same => number = earlier,
+                None if is_empty => return None,
+                _ => break,
+            }
         }
         Some(number)
     }
@@ -309,10 +317,14 @@ fn looks(step: &Step, passed_on: Option<&[CausalLink]>) -> Vec<(Place, bool)> {
     for reason in step.reasons.iter().filter(|reason| concerns(reason, passed_on)) {
         reason.looks.iter().for_each(|it| look(Place::Of(node, it.part), it.before));
         let broken = reason.broken.filter(|bug| ![&RECORDED, &SUSPECTED].contains(bug));
-        broken.into_iter().for_each(|bug| look(Place::Rule(bug), true));
+        if let Some(bug) = broken {
+            look(Place::Rule(bug), true);
+        }
     }
     if passed_on.is_none_or(|links| links.iter().any(|link| link.place.is_none())) {
-        sent_entries(step).into_iter().for_each(|place| look(place, false));
+        for place in sent_entries(step) {
+            look(place, false);
+        }
     }
     places
 }

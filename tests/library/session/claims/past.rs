@@ -413,5 +413,10 @@ fn field(claim: &Claim<'_>, key: &str) -> Option<bool> {
     {
         return Some(false);
     }
+    if suffix == "cleared" && word == "vote" {
+        return Some(
+            run.exactly_since(claim.number("moment"), |facts| read(facts.node(node).unwrap(), part) == value),
+        );
+    }
     Some(run.since(claim.number("moment"), |facts| read(facts.node(node).unwrap(), part) == value))
 }

@@ -34,6 +34,7 @@ pub fn is_prose(sentence: &str) -> bool {
         "n1 n2",
         ": ,",
         "x?",
+        "in step 0",
         "balance-=",
         "balance+=",
     ];
