@@ -54,23 +54,6 @@ impl MessageCatalog {
             {
                 Some(self.command_phrase(text))
             }
-            Datum::Entries(entries) if is_evidence => {
-                let entry = |(_, entry): (u64, Entry)| self.entry_phrase(&entry.to_string());
-                Some(self.list(entries.to_vec().into_iter().filter_map(entry)))
-            }
-            Datum::List(reports) if name == "reports" => {
-                Some(self.list(reports.iter().filter_map(|report| self.entry_phrase(&report.to_string()))))
-            }
-            Datum::List(states)
-                if name == "transactions" || key.starts_with("why.transactions") && is_state =>
-            {
-                Some(self.list(states.iter().filter_map(|state| self.transaction_phrase(&state.to_string()))))
-            }
-            Datum::PerNode(numbers) if is_state || is_evidence => {
-                Some(self.list(numbers.iter().map(|(node, number)| {
-                    self.fill("phrase.for-node", &[("number", number.into()), ("node", node.into())])
-                })))
-            }
             Datum::Store(store) if store.iter().next().is_none() => Some(self.get("phrase.none").into()),
             Datum::Text(text) if is_state && !key.starts_with("why.field") => self.entry_phrase(text),
             Datum::Commands(log) if is_state => {
@@ -89,6 +72,36 @@ impl MessageCatalog {
             Datum::List(items) if key == "why.chosen" => {
                 let item = |item: &Datum| if *item == Datum::Nothing { no_op() } else { item.to_string() };
                 Some(self.with_conjunction(&join(items.iter().map(item), ", ")))
+            }
+            _ => self.list_phrase(key, (name, value), is_state, is_evidence),
+        }
+    }
+
+    /// The phrase for entries, reported proposals, transactions, or a number for each node.
+    fn list_phrase(
+        &self,
+        key: &str,
+        (name, value): (&str, &Datum),
+        is_state: bool,
+        is_evidence: bool,
+    ) -> Option<String> {
+        match value {
+            Datum::Entries(entries) if is_evidence => {
+                let entry = |(_, entry): (u64, Entry)| self.entry_phrase(&entry.to_string());
+                Some(self.list(entries.to_vec().into_iter().filter_map(entry)))
+            }
+            Datum::List(reports) if name == "reports" => {
+                Some(self.list(reports.iter().filter_map(|report| self.entry_phrase(&report.to_string()))))
+            }
+            Datum::List(states)
+                if name == "transactions" || key.starts_with("why.transactions") && is_state =>
+            {
+                Some(self.list(states.iter().filter_map(|state| self.transaction_phrase(&state.to_string()))))
+            }
+            Datum::PerNode(numbers) if is_state || is_evidence => {
+                Some(self.list(numbers.iter().map(|(node, number)| {
+                    self.fill("phrase.for-node", &[("number", number.into()), ("node", node.into())])
+                })))
             }
             _ => None,
         }

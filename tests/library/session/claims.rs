@@ -105,6 +105,7 @@ fn answers(run: &Run) -> Vec<(Question, Vec<UiText>)> {
         assert!(!sentences.is_empty(), "no answer to `{question}` after\n{}", run.session.script());
         let NonEvent::Known(known, values) = question else { continue };
         trials::check_first_obstacle(run, known.word, &values, &sentences);
+        losses::check_wipe_is_named(run, known.word, &values, &sentences);
         // In Raft, both words ask the same.
         let word = if known.word == "apply" && facts.profile.name == "raft" { "commit" } else { known.word };
         all.push((Question::WhyNot(word, values), sentences));
@@ -155,7 +156,7 @@ impl Results {
     fn check(&mut self, run: &Run, random: &mut Numbers) {
         let mut seen = Vec::new();
         for (question, sentences) in answers(run) {
-            for (name, holds) in losses::check_answer(run, &question, &sentences) {
+            for (name, holds) in losses::check_answer(run, &sentences) {
                 self.record(name, holds, || format!("{question:?}: {sentences:?}\n{}", run.session.script()));
             }
             for text in &sentences {

@@ -2,7 +2,7 @@
 
 use super::past::get;
 use super::runs::Run;
-use super::{Claim, Question, slots};
+use super::{Claim, slots};
 use synod::model::{Answer, Datum, Event, Facts, NodeId, UiText};
 
 /// The sentences that say what a node did in a step.
@@ -100,19 +100,23 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
     })
 }
 
-/// What an answer as a whole must not leave out. Returns the name of each check with its result.
-pub fn check_answer(run: &Run, question: &Question, sentences: &[UiText]) -> Vec<(&'static str, bool)> {
-    let has = |key: &str| sentences.iter().any(|text| text.key.starts_with(key));
-    let is_wiped = |node: &NodeId| run.steps.iter().any(|step| step.event == Event::Wipe(*node));
-    let mut checks = Vec::new();
-    if let Question::WhyNot(word, values) = question
-        && let Some(Datum::Node(node)) = values.first()
-        && is_wiped(node)
-        && (*word == "append" && values[0] != values[1] && !has("why-not.has-log")
-            || *word == "outcome" && sentences.first().is_some_and(|it| it.key == "why-not.no-transaction"))
-    {
-        checks.push(("a wipe is named", has("why-not.wiped") || has("why-not.restored")));
+/// An answer about entries or a record that a node lacks must name the wipe of its disk.
+pub fn check_wipe_is_named(run: &Run, word: &str, values: &[Datum], sentences: &[UiText]) {
+    let has = |key: &str| sentences.iter().any(|text| text.key == key);
+    let Some(Datum::Node(node)) = values.first() else { return };
+    let lacks = match word {
+        "append" => values[0] != values[1] && !has("why-not.has-log"),
+        "outcome" => sentences[0].key == "why-not.no-transaction",
+        _ => false,
+    };
+    if lacks && run.steps.iter().any(|step| step.event == Event::Wipe(*node)) {
+        assert!(has("why-not.wiped") || has("why-not.restored"), "{sentences:?}\n{}", run.session.script());
     }
+}
+
+/// What an answer must not deny about the time before a given state. Returns the name of each check with its result.
+pub fn check_answer(run: &Run, sentences: &[UiText]) -> Vec<(&'static str, bool)> {
+    let mut checks = Vec::new();
     // In these runs, a majority that begins with one value has the highest ballots.
     for text in sentences.iter().filter(|_| run.is_given) {
         let slot = text.values.iter().find_map(|(name, value)| match value {

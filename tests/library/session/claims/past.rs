@@ -55,6 +55,10 @@ fn is_relevant(claim: &Claim<'_>, request: &dyn AnyEnvelope, is_newest: bool) ->
                 || is_chosen(claim.run.now(), &values[0])
         }
         Question::WhyNot("decide" | "propose" | "apply", _) => true,
+        // A node that has lost its term may campaign for the same term twice.
+        Question::WhyNot("lead", _) if !claim.run.is_correct() => {
+            is_newest || request.epoch() == sender.epoch
+        }
         _ => is_newest,
     }
 }
