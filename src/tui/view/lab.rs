@@ -39,10 +39,13 @@ type DrawRegion = fn(&mut Painter<'_>, Rect, Context<'_>);
 
 pub fn draw(painter: &mut Painter<'_>, cx: Context<'_>) {
     let lab = cx.lab;
-    let layout = LabLayout::of(painter.buffer.area, lab.facts.nodes.len(), &lab.panes);
+    let mut layout = LabLayout::of(painter.buffer.area, lab.facts.nodes.len(), &lab.panes);
     let is_printing = matches!(lab.notice, Some(Notice::Text(_)));
     let has_panel =
         is_printing || lab.search_task.is_some() || lab.panes.side.is_some() || lab.panes.focus == Pane::Now;
+    if !has_panel {
+        layout.make_room_for_notice(status::notice_lines(cx, painter.buffer.area).len() as u16);
+    }
     // A region beside an open pane gets narrower, and one below it is not drawn.
     let visible = |area: Rect| match has_panel && area.intersects(layout.panel) {
         true => Rect { width: layout.panel.x.saturating_sub(area.x), ..area },

@@ -96,7 +96,7 @@ fn a_repair_shows_in_the_table_the_tracker_and_the_history() {
     let back_up = ["deliver n3>n1", "deliver n1>n3"];
     let steps: [(&[&str], &[&str]); 5] = [
         (&back_up[1..], &["index 6", "n3 rejects: no entry 6", "1 1 2 2 3 ✗ ▸"]),
-        (&back_up[..1], &["Back up", "n1 lowers n3's nextIndex to 6", "1 1 2 2 3 ▸✗"]),
+        (&back_up[..1], &["Retry", "n1 lowers n3's nextIndex to 6", "1 1 2 2 3 ▸✗"]),
         (&back_up[1..], &["n3 rejects: entry 5 is not term 4", "1 1 2 2 3✗▸"]),
         (&back_up.repeat(3), &["[Copy", "n3 deletes entries from index 3 on", "1 1 4 4 4 4"]),
         (&back_up[..1], &["index 6 ✓", "n3 confirms index 6"]),

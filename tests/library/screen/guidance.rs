@@ -77,7 +77,7 @@ fn following_the_hints_shows_a_write_stall_in_the_minority_and_get_replaced() {
     for (keys, text) in [
         ("x\r", "Leader n1 is in the minority. Press c to try a write there, or x to heal."),
         ("c\r", "n1's client is waiting."),
-        ("→→", "It is cut off from n2, n3 and n4, so its client gets no reply. Press x to heal the network."),
+        ("→→", "It is cut off from n2, n3 and n4, so its client must wait. Press → to go on, or x to heal."),
         ("→→→x\r→", "n1 has an entry that the leader lacks. Press c"),
         ("c\r→", "n1 and n5 delete their logs from index 1 onward"),
     ] {
@@ -95,7 +95,7 @@ fn a_write_to_a_replaced_leader_stalls_too() {
     press(&mut app, "1");
     assert_shows(&mut app, "Press c to try a write there");
     press(&mut app, "c\r→→→");
-    assert_shows(&mut app, "so its client gets no reply");
+    assert_shows(&mut app, "so its client must wait");
 }
 
 #[test]
@@ -112,6 +112,38 @@ fn following_the_hints_makes_two_proposers_compete() {
     for entry in PROTOCOLS.iter().filter(|entry| entry.profile.name != "paxos") {
         assert!(!words(&mut home_lab(entry.profile.name, "→"), SMALL).contains("competing"));
     }
+}
+
+#[test]
+fn a_long_notice_leaves_the_map_whole() {
+    let shown = screen(&mut home_lab("raft", "→→→x\rc\r→→"), SMALL);
+    assert!(["is stalled", "n1 leader", "In flight"].iter().all(|part| shown.contains(part)), "{shown}");
+}
+
+#[test]
+fn an_entry_that_an_earlier_leader_committed_is_not_in_doubt() {
+    let mut app = home_lab("raft", "→→→c\r→→x\rc\r→→→→→x\r→→");
+    assert_shows(&mut app, "Entry 1 is already committed, but n4 does not know that.");
+    // The verdict on entry 1 ends before the column of the doomed entry 2.
+    let shown = screen(&mut app, SMALL);
+    let row = |part: &str| shown.lines().find(|row| row.contains(part)).unwrap();
+    assert!(row("view:  safe").len() <= row("index 2").find("index 2").unwrap(), "{shown}");
+    press(&mut app, "c\r");
+    assert!(screen_reader_lines(&app)[0].starts_with("n4 appends x=3 at index 2."));
+    press(&mut app, "→→");
+    assert_shows(&mut app, "Press w to ask why an entry was replaced");
+    // In Figure 8, nobody has committed the entry.
+    assert_shows(&mut home_lab("raft", "N7→→→→→→→→→"), "n5 cannot commit entry 2 yet.");
+}
+
+#[test]
+fn a_reply_to_an_earlier_ballot_names_it() {
+    assert_shows(&mut home_lab("paxos", "→2c\r→"), "◂ answered 1.n1");
+}
+
+#[test]
+fn a_situation_opens_with_one_instruction() {
+    assert_eq!(words(&mut home_lab("raft", "N6"), SMALL).matches("Press →").count(), 1);
 }
 
 #[test]

@@ -254,9 +254,20 @@ fn row(node: &NodeFacts, facts: &Facts) -> NodeRow {
     row.summary = row.caption.clone().filter(|_| proposer.is_none() && is_notable);
     row.backs = proposer.map(|it| it.ballot).or(paxos.disk.promised).map(|it| (it.proposer, it.round));
     let is_reply = |message: &dyn AnyEnvelope| message.from() == node.id && message.to() != node.id;
-    let mut in_flight = facts.messages.iter().map(|flight| &*flight.letter).filter(|it| is_reply(*it));
-    if in_flight.any(|message| ballot_of(message).is_some_and(|ballot| ballot.proposer == message.to())) {
-        row.remark = vec!["table.reply-in-flight".into()];
+    let in_flight = facts.messages.iter().map(|flight| &*flight.letter).filter(|it| is_reply(*it));
+    let answered = in_flight.filter_map(|it| ballot_of(it).filter(|ballot| ballot.proposer == it.to())).min();
+    if let Some(ballot) = answered {
+        // The remark follows the newest ballot's column, so it names any other.
+        let newest = facts
+            .nodes
+            .iter()
+            .filter_map(active_proposer)
+            .map(|it| it.ballot)
+            .chain(paxos.disk.promised)
+            .max();
+        let forms = ["table.earlier-reply", "table.earlier-reply-short"]
+            .map(|key| UiText::plain(key).with("ballot", ballot));
+        row.remark = if newest > Some(ballot) { forms.into() } else { vec!["table.reply-in-flight".into()] };
     }
     row
 }

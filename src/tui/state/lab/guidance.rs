@@ -1,10 +1,13 @@
 //! What the lab offers when nothing is pending, and what it suggests trying next.
 
 use super::Lab;
+use crate::history::timeline::{Landmark, Timeline};
 use crate::model::{Answer, Datum, Event, Log, NodeFacts, NodeId, UiText};
 
 /// The number of requests that are searched for a waiting client.
 const RECENT_REQUESTS: usize = 8;
+/// The number of steps for which a log repair counts as recent.
+const RECENT_STEPS: usize = 40;
 
 /// A text about a node and the key that selects it.
 fn about(key: &'static str, node: NodeId) -> UiText {
@@ -86,6 +89,8 @@ impl Lab {
         let general = |key| UiText::plain(key).with("digits", format!("1-{}", self.facts.nodes.len()));
         Some(match self.conclusion() {
             Some(conclusion) => conclusion,
+            // The introduction already says to press `→`.
+            None if self.introduction().is_some() => general("hint.start"),
             None if history.has_future() => general("hint.step"),
             None if history.cursor() == 0 => general("hint.start"),
             None => self.next_experiment().unwrap_or_else(|| general("hint.step")),
@@ -134,10 +139,18 @@ impl Lab {
                 Some(selected(leader, ["hint.kill", "hint.select-kill"]))
             }
             (Some(_), 2, Some(node)) if !is_waiting => Some(about("hint.restart", node)),
+            (Some(_), 2.., None) if !is_waiting && self.has_just_repaired() => Some("hint.repaired".into()),
             (Some(_), 2, None) if !is_waiting => Some("hint.partition".into()),
             (Some(_), 3.., None) if !is_waiting => Some("hint.situations".into()),
             _ => None,
         }
+    }
+
+    /// Whether one of the last steps replaced an entry.
+    fn has_just_repaired(&self) -> bool {
+        let timeline = Timeline::of(self.session.history());
+        let mut recent = (1..=timeline.here()).rev().take(RECENT_STEPS).filter_map(|it| timeline.mark(it));
+        recent.any(|mark| mark.touch.landmark() == Some(Landmark::Overwritten))
     }
 
     /// A node that could compete for the single value, right after the first request.

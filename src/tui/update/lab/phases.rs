@@ -26,7 +26,9 @@ impl Lab {
             (Ok(()), None) => self.continue_idle_cluster(catalog),
         };
         if self.notice.is_none() {
-            self.notice = self.stalled_round(|node| drives(node, &steps), catalog).map(Notice::Info);
+            self.notice = self
+                .stalled_round(|node| drives(node, &steps), catalog)
+                .map(|text| Notice::Info(text.with("kind", "phase.wait-or-heal")));
         }
         if self.moment != from {
             let result = newly_chosen(&before, &self.facts);
@@ -50,7 +52,7 @@ impl Lab {
     /// When waiting would change nothing: sends the request that opens the run, or says what the user can do. Returns
     /// the step that it took.
     fn continue_idle_cluster(&mut self, catalog: &MessageCatalog) -> Vec<Step> {
-        let stalled = self.stalled_round(|_| true, catalog);
+        let stalled = self.stalled_round(|_| true, catalog).map(|text| text.with("kind", "phase.heal"));
         if let Some(request) = self.opening_request().filter(|_| stalled.is_none()) {
             self.run(request.into());
             return self.session.history().last().map(|step| Step::clone(step)).into_iter().collect();
@@ -59,7 +61,8 @@ impl Lab {
         Vec::new()
     }
 
-    /// What is missing in the newest round of one of these nodes, if no message can advance it.
+    /// What is missing in the newest round of one of these nodes, if no message can advance it. The caller adds
+    /// the advice for a partition, as the argument `kind`.
     fn stalled_round(&self, matters: impl Fn(NodeId) -> bool, catalog: &MessageCatalog) -> Option<UiText> {
         let rounds = &self.overview.rounds;
         // An older ballot stays preempted forever, which is no news once a later one has succeeded.
@@ -145,7 +148,10 @@ impl Lab {
         let opened = self.record_situation(situation);
         self.refresh();
         match opened {
-            Ok(opened) => self.phases.situation = Some(opened),
+            Ok(opened) => {
+                self.phases.situation = Some(opened);
+                self.hint = self.suggestion();
+            }
             Err(stop) => self.refuse(stop),
         }
     }

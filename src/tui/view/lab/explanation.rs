@@ -2,7 +2,7 @@
 
 use super::with_keys;
 use crate::i18n::text_layout::wrap_looks;
-use crate::model::{Reason, rule::EXPECTED};
+use crate::model::{Event, Reason, rule::EXPECTED};
 use crate::protocol::news::newly_chosen;
 use crate::session::describe;
 use crate::sim::Step;
@@ -14,7 +14,7 @@ use ratatui::{layout::Rect, style::Style};
 mod phase;
 mod statement;
 
-use statement::{Statement, statements};
+use statement::{OWN_TERM, Statement, statements};
 
 type Spans = Vec<(String, Style)>;
 
@@ -82,7 +82,7 @@ pub fn sentences(cx: Context<'_>) -> Vec<Spans> {
         return vec![with_point(&catalog.format(&text), theme.strong)];
     }
     if let Some(phase) = cx.lab.explained_phase() {
-        let sentences = phase::sentences(phase, cx.lab.facts.profile.name, catalog).into_iter();
+        let sentences = phase::sentences(phase, cx.lab, catalog).into_iter();
         let first = |is_bug| if is_bug { theme.bad } else { theme.strong };
         let style = |index, is_bug| if index == 0 { first(is_bug) } else { theme.text };
         return sentences
@@ -100,7 +100,7 @@ pub fn sentences(cx: Context<'_>) -> Vec<Spans> {
         with_point(&text, if index == 0 { first } else { theme.text })
     };
     let mut all: Vec<Spans> =
-        statements(main_reasons(step), protocol).iter().enumerate().map(sentence).collect();
+        statements(main_reasons(step), protocol, Some(cx.lab)).iter().enumerate().map(sentence).collect();
     if all.is_empty() {
         all.push(with_point(&describe::event(step, catalog), theme.strong));
     }
@@ -143,7 +143,12 @@ fn is_redundant(reason: &Reason, step: &Step) -> bool {
 
 /// The reasons of a step, the most important first.
 fn reasons(step: &Step) -> Vec<&Reason> {
-    let is_reported = |reason: &&Reason| reason.says != EXPECTED && !is_redundant(reason, step);
+    // That an older entry still waits is not the result of a request.
+    let is_aside = |reason: &Reason| {
+        matches!(step.event, Event::Request(..)) && reason.rule.name == OWN_TERM && reason.broken.is_none()
+    };
+    let is_reported =
+        |reason: &&Reason| reason.says != EXPECTED && !is_redundant(reason, step) && !is_aside(reason);
     let log = step.change.as_ref().and_then(|(_, after)| after.profile.log);
     let is_loss = |reason: &&Reason| reason.looks.iter().any(|it| it.before && Some(it.part.field) == log);
     // Deleted entries matter most, and otherwise the last reason does. The others stay in the order of events.
@@ -160,7 +165,7 @@ fn explanation_spans(step: &Step, cx: Context<'_>) -> Spans {
     let broke =
         step.broke.iter().map(|broken| (format!("{} ", describe::broken(broken, catalog)), theme.bad));
     let mut spans: Spans = broke.collect();
-    let all = statements(reasons(step), protocol);
+    let all = statements(reasons(step), protocol, Some(cx.lab).filter(|lab| step.number == lab.facts.step));
     for (index, statement) in all.iter().enumerate() {
         let (text, reason) = (statement.text(protocol, catalog), statement.reason);
         let (result, why) = text.split_at(if index == 0 { describe::point(&text) } else { 0 });

@@ -102,6 +102,15 @@ impl LabLayout {
         layout
     }
 
+    /// Where the hint is above the map, a notice of several rows takes them from the explanation instead of the map.
+    pub(super) fn make_room_for_notice(&mut self, rows: u16) {
+        if !self.hint.is_empty() && self.hint.y == self.explanation.bottom() {
+            let taken = rows.saturating_sub(1).min(self.explanation.height);
+            self.explanation.height -= taken;
+            self.hint.y -= taken;
+        }
+    }
+
     fn place_sequence(&mut self, middle: Rect) {
         (self.sequence, self.map, self.in_flight, self.history) =
             (middle, Rect::ZERO, Rect::ZERO, Rect::ZERO);

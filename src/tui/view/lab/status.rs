@@ -181,11 +181,18 @@ pub fn remark(cx: Context<'_>, short: bool) -> Option<(String, Style)> {
     about.map(|text| (text, theme.text)).or(violation)
 }
 
+/// The rows of the notice on this screen.
+pub fn notice_lines(cx: Context<'_>, screen: Rect) -> Vec<String> {
+    let columns = usize::from(screen.width) - 2;
+    notice(cx)
+        .map_or(Vec::new(), |(text, _)| shortened(&text, columns, MAX_NOTICE_ROWS, cx.theme.glyphs.more))
+}
+
 /// Draws a notice, or else a hint if there is a row for it. A long notice covers the rows next to it.
 pub fn draw_notice(painter: &mut Painter<'_>, row: Rect, explanation: Rect, cx: Context<'_>) {
     let (theme, screen) = (cx.theme, painter.buffer.area);
     let columns = usize::from(screen.width) - 2;
-    let Some((text, style)) = notice(cx) else {
+    let Some((_, style)) = notice(cx) else {
         // The backticks around keys are not drawn.
         let fits = |text: &str| width(&theme.spell_arrows(text)) - text.matches('`').count() <= columns;
         let fitting = hint(cx, false).filter(|(text, _)| fits(text)).or_else(|| hint(cx, true));
@@ -199,7 +206,7 @@ pub fn draw_notice(painter: &mut Painter<'_>, row: Rect, explanation: Rect, cx: 
         }
         return;
     };
-    let lines = shortened(&text, columns, MAX_NOTICE_ROWS, theme.glyphs.more);
+    let lines = notice_lines(cx, screen);
     let (height, top) = (lines.len() as u16, if row.is_empty() { explanation.y } else { row.y });
     let area = Rect { y: top.min(screen.bottom() - 1 - height), height, ..screen };
     painter.clear(area, if height > 1 { theme.raised } else { theme.background });

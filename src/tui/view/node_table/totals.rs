@@ -30,9 +30,13 @@ pub(super) fn draw(
     let label = grid.totals.as_ref().map(|label| catalog.format(label)).unwrap_or_default();
     let mut spans = spans(painter, columns);
     let mut first = columns.first().map_or(row.right(), |(_, part)| part.x);
+    // The last total may run on to the right, unless it would seem to be about a later column.
+    let last_column = columns.last().map_or(0, |(_, part)| part.right());
+    let limit =
+        spans.last().map(|span| span.right).filter(|right| *right < last_column).unwrap_or(row.right());
     // A total that stands alone may also use the room to its left.
     if let [only] = &mut spans[..]
-        && let Some(left) = row.right().checked_sub(width(&catalog.format(only.text)) as u16 + 1)
+        && let Some(left) = limit.checked_sub(width(&catalog.format(only.text)) as u16 + 1)
         && left < only.left
         && usize::from(left.saturating_sub(row.x)) > width(&label)
     {
@@ -45,7 +49,7 @@ pub(super) fn draw(
     let mut free = first;
     for (index, span) in spans.iter().enumerate() {
         let start = (span.left + u16::from(is_brief)).max(free);
-        let end = if index + 1 == spans.len() { row.right() } else { span.right };
+        let end = if index + 1 == spans.len() { limit } else { span.right };
         let room = usize::from(end.saturating_sub(start));
         let (x, text) = if is_brief && width(&catalog.format_as(span.text, true)) > room {
             // The marks already show what is committed. A count reaches into the next columns.

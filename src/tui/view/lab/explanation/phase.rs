@@ -12,6 +12,7 @@ use crate::model::text::grouped;
 use crate::model::{Activity, Datum, Event, NodeFacts, NodeId, NodeSet, Reason, UiText};
 use crate::session::describe;
 use crate::sim::Step;
+use crate::tui::state::Lab;
 use crate::tui::state::lab::phases::PlayedPhase;
 use crate::why::suggestions::refuses;
 use std::cmp::Reverse;
@@ -70,12 +71,13 @@ fn ordered_reasons(step: &Step) -> Vec<&Reason> {
 }
 
 /// The sentences about a phase, the most important first. Each comes with whether an injected bug caused it.
-pub fn sentences(phase: &PlayedPhase, protocol: &str, catalog: &MessageCatalog) -> Vec<(String, bool)> {
+pub fn sentences(phase: &PlayedPhase, lab: &Lab, catalog: &MessageCatalog) -> Vec<(String, bool)> {
+    let protocol = lab.facts.profile.name;
     let steps = representatives(&phase.steps);
     let of_step = |step| {
         let mut reasons = ordered_reasons(step);
         reasons.retain(|reason| !phase.result.as_ref().is_some_and(|it| reports(it, reason, protocol)));
-        statements(reasons, protocol)
+        statements(reasons, protocol, Some(lab))
     };
     let stated: Vec<Vec<Statement<'_>>> = steps.iter().copied().map(of_step).collect();
     let count = if steps.iter().any(|step| has_roles(step)) { 1 } else { usize::MAX };

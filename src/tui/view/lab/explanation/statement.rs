@@ -2,11 +2,16 @@
 //! reply whose term was adopted is not called ignored.
 
 use crate::i18n::MessageCatalog;
+use crate::model::overview::Tone;
 use crate::model::{Datum, Reason, UiText};
+use crate::tui::state::Lab;
 
 /// The rules by which a node adopts a message's term, and those by which it then ignores the rest of a reply.
 const NEW_TERM: [&str; 2] = ["step-down", "newer-term"];
 const IGNORED_REPLY: [&str; 4] = ["stale-reply", "not-candidate", "not-leading", "asks-no-more"];
+
+/// The rule by which a leader does not commit an entry of an earlier term.
+pub const OWN_TERM: &str = "commit-own-term";
 
 /// A reason as the explanation states it.
 pub struct Statement<'a> {
@@ -22,8 +27,9 @@ impl Statement<'_> {
 }
 
 /// The statements for the reasons of one step. New entries share a sentence with the deletion that made room for them,
-/// and come before a new commitIndex. A step in which a bug acted is left as it is.
-pub fn statements<'a>(reasons: Vec<&'a Reason>, protocol: &str) -> Vec<Statement<'a>> {
+/// and come before a new commitIndex. A step in which a bug acted is left as it is. `present` is the lab if the
+/// step belongs to the phase that it shows.
+pub fn statements<'a>(reasons: Vec<&'a Reason>, protocol: &str, present: Option<&Lab>) -> Vec<Statement<'a>> {
     let is_plain = reasons.iter().all(|reason| reason.broken.is_none());
     let [deletes, appends, commits] =
         ["rule.raft.delete-conflict", "rule.raft.append-entries", "rule.raft.follow-commit"]
@@ -38,6 +44,12 @@ pub fn statements<'a>(reasons: Vec<&'a Reason>, protocol: &str) -> Vec<Statement
                 Some(UiText { key: "phase.only-term".into(), ..ignored.reason.text(protocol) });
         }
     }
+    for waits in all.iter_mut().filter(|it| is_rule(it, &[OWN_TERM])) {
+        if present.is_some_and(|lab| is_committed_earlier(waits.reason, lab)) {
+            waits.combined =
+                Some(UiText { key: "phase.committed-earlier".into(), ..waits.reason.text(protocol) });
+        }
+    }
     match (deletes, appends, commits) {
         (Some(deletes), Some(appends), _) => {
             all[deletes].combined = Some(replacement(all[deletes].reason, all[appends].reason));
@@ -47,6 +59,15 @@ pub fn statements<'a>(reasons: Vec<&'a Reason>, protocol: &str) -> Vec<Statement
         _ => {}
     }
     all
+}
+
+/// Whether the table says that the entry which the leader cannot commit was committed by an earlier leader.
+fn is_committed_earlier(reason: &Reason, lab: &Lab) -> bool {
+    let is_leader = lab.facts.newest_leader().is_some_and(|it| reason.value("node") == it.id.into());
+    let mut columns = lab.overview.table.grid.columns.iter();
+    let total =
+        columns.find(|it| reason.value("index") == it.position.into()).and_then(|it| it.total.as_ref());
+    is_leader && total.is_some_and(|(text, tone)| *tone == Tone::Good && text.key != "table.committed")
 }
 
 /// Says that a follower replaced the end of its log with the leader's entries.
