@@ -124,6 +124,11 @@ impl Hash for NodeSet {
 }
 
 impl NodeSet {
+    /// The set as a number, which is the same only for equal sets.
+    pub(crate) fn bits(self) -> u16 {
+        self.0
+    }
+
     /// Returns all nodes of a cluster of this size.
     pub fn full(nodes: u8) -> NodeSet {
         NodeId::all(nodes).collect()

@@ -83,9 +83,20 @@ pub struct PendingTransition<'a> {
 }
 
 impl PendingTransition<'_> {
-    /// Everything that the outcome depends on.
-    fn key(&self) -> (u32, Transition, NodeSet) {
-        (self.slots[self.index], self.action, self.live)
+    /// The node's state and the running nodes, packed so that they are hashed in one step.
+    pub fn node_key(&self) -> u64 {
+        u64::from(self.slots[self.index]) << 32 | u64::from(self.live.bits())
+    }
+
+    /// Everything that the outcome depends on. Only deliveries and events have one.
+    fn key(&self) -> (u64, u32) {
+        let action = match self.action {
+            Transition::Event(event) => event << 1,
+            Transition::Deliver(message) | Transition::Duplicate(message) | Transition::Drop(message) => {
+                message << 1 | 1
+            }
+        };
+        (self.node_key(), action)
     }
 }
 
@@ -109,7 +120,7 @@ pub struct KnownStates {
     /// slot, and the second has one digest per node for each safety history.
     pub marks: [Vec<u128>; 2],
     pub outcomes: Vec<NodeOutcome>,
-    outcome_numbers: Memo<(u32, Transition, NodeSet), u32>,
+    outcome_numbers: Memo<(u64, u32), u32>,
     /// The safety history after an outcome; `None` if it depends on the nodes.
     after: Memo<(u32, u32), Option<u32>>,
     after_by_nodes: Memo<(u32, u32, u128), u32>,
@@ -144,11 +155,13 @@ impl KnownStates {
     }
 
     /// The outcome of a move, if it is known.
+    #[inline]
     pub fn outcome_of(&self, transition: &PendingTransition<'_>) -> Option<u32> {
         self.outcome_numbers.get(&transition.key())
     }
 
     /// The result of a move with this outcome, if it is known.
+    #[inline]
     pub fn result(&self, transition: &PendingTransition<'_>, outcome: u32) -> Option<TransitionResult> {
         let before = transition.state[HISTORY];
         let plain = self.after.get(&(before, outcome))?;

@@ -5,7 +5,7 @@
 
 #![allow(clippy::disallowed_types, reason = "wrapped so that their order cannot be seen")]
 
-use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
+use rustc_hash::{FxBuildHasher, FxHashMap};
 use std::hash::Hash;
 
 /// A memoization table.
@@ -38,7 +38,46 @@ const SHARDS: usize = 256;
 
 /// The fingerprints of all visited states.
 #[derive(Debug)]
-pub struct Visited(Vec<FxHashSet<u128>>);
+pub struct Visited(Vec<Shard>);
+
+/// A set of fingerprints, with linear probing. Unlike a general hash set, it finds an item with one access to memory,
+/// whose address is known in advance.
+#[derive(Clone, Debug)]
+struct Shard {
+    /// Their number is a power of two, and 0 marks a free one.
+    slots: Vec<u128>,
+    count: usize,
+}
+
+impl Shard {
+    fn home(&self, fingerprint: u128) -> usize {
+        (fingerprint >> 64) as usize & (self.slots.len() - 1)
+    }
+
+    fn insert(&mut self, fingerprint: u128) -> bool {
+        let (fingerprint, mut index) = (fingerprint.max(1), self.home(fingerprint));
+        while self.slots[index] != 0 {
+            if self.slots[index] == fingerprint {
+                return false;
+            }
+            index = (index + 1) & (self.slots.len() - 1);
+        }
+        self.slots[index] = fingerprint;
+        self.count += 1;
+        if self.count > self.slots.len() / 4 * 3 {
+            self.grow();
+        }
+        true
+    }
+
+    #[cold]
+    fn grow(&mut self) {
+        let larger = Shard { slots: vec![0; 2 * self.slots.len()], count: 0 };
+        for fingerprint in std::mem::replace(self, larger).slots.into_iter().filter(|slot| *slot != 0) {
+            self.insert(fingerprint);
+        }
+    }
+}
 
 fn shard_of(fingerprint: u128) -> usize {
     (fingerprint >> 120) as usize % SHARDS
@@ -47,6 +86,15 @@ fn shard_of(fingerprint: u128) -> usize {
 impl Visited {
     pub fn insert(&mut self, fingerprint: u128) -> bool {
         self.0[shard_of(fingerprint)].insert(fingerprint)
+    }
+
+    /// Loads the slots of these fingerprints into the processor's cache. The loads overlap, unlike those of `insert`.
+    pub fn prefetch(&self, fingerprints: impl Iterator<Item = u128>) {
+        let load = |fingerprint: u128| {
+            let shard = &self.0[shard_of(fingerprint)];
+            shard.slots[shard.home(fingerprint)] as u64
+        };
+        std::hint::black_box(fingerprints.map(load).fold(0, u64::wrapping_add));
     }
 
     /// Divides the shards among `count` threads. Each returned function inserts a fingerprint and returns
@@ -62,12 +110,12 @@ impl Visited {
     }
 
     pub fn bytes(&self) -> usize {
-        self.0.iter().map(|shard| shard.capacity() * (size_of::<u128>() + 1)).sum()
+        self.0.iter().map(|shard| size_of_val(&shard.slots[..])).sum()
     }
 }
 
 impl Default for Visited {
     fn default() -> Visited {
-        Visited(vec![FxHashSet::default(); SHARDS])
+        Visited(vec![Shard { slots: vec![0; 4], count: 0 }; SHARDS])
     }
 }

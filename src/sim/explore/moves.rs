@@ -3,7 +3,9 @@
 //! The fingerprint of a [`state`](super::state) is a weighted sum of the digests of its parts, so the order
 //! of the messages does not matter.
 
-use super::cache::{CRASH, FIRST_REQUEST, NodeOutcome, PendingTransition, RESTART, StatePart, Transition};
+use super::cache::{
+    CRASH, FIRST_REQUEST, MessageInfo, NodeOutcome, PendingTransition, RESTART, StatePart, Transition,
+};
 use super::state::{
     ANY_TIME, CHAIN, CRASHES, DROPS, DUPLICATES, Frontier, HEARTBEATS, HELD, HISTORY, LATE, READS, REPLY,
     REQUESTS, SENT, SLOTS, UNTIL_SUPERSEDED, USED, Used, messages, pack_message, unpack_message,
@@ -112,10 +114,10 @@ impl<P: Protocol> MoveGenerator<P> {
         for slot in self.slots(state) {
             sum = sum.wrapping_add(self.tables.digest(StatePart::Slot(*slot), names));
         }
-        messages(state, self.nodes).for_each(|(message, mode)| {
+        for (message, mode) in messages(state, self.nodes) {
             let digest = self.tables.digest(StatePart::Message(message), names);
             sum = sum.wrapping_add(digest.wrapping_mul(FACTORS[mode as usize]));
-        });
+        }
         sum
     }
 
@@ -176,10 +178,12 @@ impl<P: Protocol> MoveGenerator<P> {
             }
             return;
         }
-        for (event, beats) in self.tables.timers(&transition).iter() {
-            let (bound, max) =
-                if *beats { (HEARTBEATS, bounds.heartbeats) } else { (index, bounds.timeouts) };
-            act(*event, used.take(bound, 1, max), self);
+        let (heartbeat, timeout) =
+            (used.take(HEARTBEATS, 1, bounds.heartbeats), used.take(index, 1, bounds.timeouts));
+        if heartbeat.or(timeout).is_some() {
+            for (event, beats) in self.tables.timers(&transition).iter() {
+                act(*event, if *beats { heartbeat } else { timeout }, self);
+            }
         }
         if self.may_receive_request(index, slots, used, self.depth) {
             let asked = used.count(REQUESTS) as usize;
@@ -207,8 +211,9 @@ impl<P: Protocol> MoveGenerator<P> {
         let PendingTransition { state, slots, index, action, .. } = transition;
         let number = self.tables.outcome_of(&transition);
         let known = &self.tables.known;
-        let (before, after) = (*known.slot(slots[index]), *known.slot(known.outcome(number).slot));
+        let (before, after) = (known.slot(slots[index]), known.slot(known.outcome(number).slot));
         let higher = after.height > before.height;
+        let has_moved_on = higher || before.up != after.up || before.is_active && !after.is_active;
         if higher && self.bounds.height.is_some_and(|max| after.height > max) {
             return;
         }
@@ -241,15 +246,13 @@ impl<P: Protocol> MoveGenerator<P> {
                 *chain = *chain & !0xffff | (*chain & 0xffff).max(known.message(message).depth as u32);
             }
         }
-        let snapshot_index = higher || before.up != after.up || before.is_active && !after.is_active;
         let asked: NodeSet = requests().map(|sent| known.message(sent).to).collect();
+        let is_superseded =
+            |info: &MessageInfo| info.from.index() == index && (has_moved_on || asked.contains(info.to));
         for (_, word) in state[SLOTS + self.nodes..].iter().enumerate().filter(|(at, _)| Some(*at) != arrived)
         {
             let (message, mode) = unpack_message(*word);
-            let info = known.message(message);
-            let is_lost = mode == UNTIL_SUPERSEDED
-                && info.from.index() == index
-                && (snapshot_index || asked.contains(info.to));
+            let is_lost = mode == UNTIL_SUPERSEDED && is_superseded(known.message(message));
             if is_lost { &mut self.lost } else { &mut self.next }.push(*word);
         }
         let mode = if by_exchange { UNTIL_SUPERSEDED } else { ANY_TIME };

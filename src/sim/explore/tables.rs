@@ -17,9 +17,7 @@ use super::cache::{
 };
 use super::hash_tables::Memo;
 use super::state::{ANY_TIME, HELD, HISTORY, SLOTS, messages};
-use crate::model::{
-    Activity, Command, Digest, Event, Facts, MessageId, NodeId, NodeRenaming, NodeSet, SafetyHistory,
-};
+use crate::model::{Activity, Command, Digest, Event, Facts, MessageId, NodeId, NodeRenaming, SafetyHistory};
 use crate::protocol::{Message, Protocol, Symmetry};
 use crate::sim::Simulation;
 use crate::sim::cluster::{Cluster, Slot};
@@ -337,7 +335,7 @@ pub struct LocalTables<P: Protocol> {
     pub shared: Shared<P>,
     pub known: KnownStates,
     renamed: Memo<(StatePart, NodeRenaming), u128>,
-    timers: Memo<(u32, NodeSet), Timers>,
+    timers: Memo<u64, Timers>,
 }
 
 impl<P: Protocol> LocalTables<P> {
@@ -352,6 +350,7 @@ impl<P: Protocol> LocalTables<P> {
     }
 
     /// Returns the digest of a part under a renaming of the nodes.
+    #[inline]
     pub fn digest(&mut self, part: StatePart, names: NodeRenaming) -> u128 {
         if names == NodeRenaming::OWN {
             return match part {
@@ -360,6 +359,11 @@ impl<P: Protocol> LocalTables<P> {
                 StatePart::Ledger(history) => self.known.histories[history as usize],
             };
         }
+        self.renamed_digest(part, names)
+    }
+
+    #[inline(never)]
+    fn renamed_digest(&mut self, part: StatePart, names: NodeRenaming) -> u128 {
         let known = self.renamed.get(&(part, names));
         known.unwrap_or_else(|| self.renamed.insert((part, names), self.shared.lock().renamed(part, names)))
     }
@@ -373,6 +377,7 @@ impl<P: Protocol> LocalTables<P> {
         self.known.result(transition, outcome).unwrap_or_else(|| self.make(transition)).history
     }
 
+    #[cold]
     fn make(&mut self, transition: &PendingTransition<'_>) -> TransitionResult {
         let mut tables = self.shared.lock();
         let outcome = tables.known.outcome_of(transition);
@@ -392,7 +397,7 @@ impl<P: Protocol> LocalTables<P> {
     }
 
     pub fn timers(&mut self, transition: &PendingTransition<'_>) -> Timers {
-        let key = (transition.slots[transition.index], transition.live);
+        let key = transition.node_key();
         let known = self.timers.get(&key);
         known.unwrap_or_else(|| self.timers.insert(key, self.shared.lock().timers(transition)))
     }

@@ -100,6 +100,9 @@ impl<P: Protocol> Worker<P> {
         batch.clear();
         for index in range {
             generator.moves(level.state(index));
+            if let Some(visited) = &visited {
+                visited.prefetch(generator.successors.iter().map(|next| next.fingerprint));
+            }
             for (choice, next) in generator.successors.iter().enumerate() {
                 if wanted.is_empty() || batch.error.is_some() {
                     return;
