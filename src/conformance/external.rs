@@ -2,21 +2,21 @@
 //!
 //! [`spelling`] standardizes the server's response, [`response`] parses it, and the specification
 //! ([`super::spec`]) checks it. The node then adopts the reported state, whether or not it is correct, so that a run shows the
-//! consequences of a mistake.
+//! consequences of a mistake. In a search, [`standard`] reads the responses that need no rewriting.
 
 use super::spec::{Input, Observed, Step};
-use crate::model::{Log, Reason};
+use crate::model::{Datum, Log, Reason};
 use crate::protocol::external::{self, ExternalServer};
 use crate::protocol::raft::fields::{COMMIT, LOG, MATCH, NEXT, ROLE, TERM, VOTE, VOTES};
 use crate::protocol::raft::message::Message;
 use crate::protocol::raft::{Disk, Out, Raft, Role};
 use crate::protocol::{Effect, Protocol, RecordedRun};
 use response::{Cause, Response};
-use serde_json::json;
 use std::any::Any;
 
 mod response;
 mod spelling;
+mod standard;
 
 /// The adapter through which external programs replace the nodes of a protocol, if it has one.
 ///
@@ -28,11 +28,12 @@ pub(crate) fn external_server<P: Protocol>() -> Option<&'static ExternalServer<P
 pub(crate) static RAFT_SERVER: ExternalServer<Raft> = ExternalServer {
     state: |raft| {
         let fields = [&ROLE, &TERM, &VOTE, &LOG, &COMMIT, &VOTES, &NEXT, &MATCH];
-        fields.into_iter().map(|field| (field.name.to_string(), json!(field.whole().read(raft)))).collect()
+        Datum::Record(fields.map(|field| (field.name, field.whole().read(raft))).into())
     },
     standardize: spelling::standardize,
     includes_request_number: false,
     read: |request, response| Ok(Box::new(Response::read(request, response)?)),
+    read_standard: |text, before, nodes| Some(Box::new(standard::read(text, before, nodes)?)),
 };
 
 impl Response {

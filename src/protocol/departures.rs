@@ -33,7 +33,7 @@ impl<P: Protocol> BuiltInStep<P> {
         if *actual == self.node {
             return None;
         }
-        let [actual, expected] = [actual, &self.node].map(server.state);
+        let [actual, expected] = [actual, &self.node].map(|node| server.state_of(node));
         let (name, expected) = expected.as_object()?.iter().find(|(name, value)| actual[name] != **value)?;
         let mut reason = Reason::new(main_rule(out), out.node, None);
         reason.with_text("try.step.other-state").with("name", name.clone());

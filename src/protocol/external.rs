@@ -13,7 +13,7 @@ use serde_json::{Map, Value};
 use std::fmt::Debug;
 
 /// Larger numbers in an answer are errors: no term or log gets that far.
-const MAX_NUMBER: u64 = 1_000_000;
+pub(crate) const MAX_NUMBER: u64 = 1_000_000;
 
 /// A recorded run of another program. The answer of a program is one with a single step, for which
 /// [`RecordedRun::correct`] is enough.
@@ -75,34 +75,53 @@ pub struct KnownPast<'a, P: Protocol> {
 /// Parses an answer, given its request.
 type ReadAnswer<P> = fn(&Value, &Value) -> Result<Box<dyn RecordedRun<P>>, Diagnostic>;
 
+/// Parses an answer in the standard form, given the node before the step and all nodes.
+type ReadStandardAnswer<P> = fn(&str, &P, NodeSet) -> Option<Box<dyn RecordedRun<P>>>;
+
 /// The interface between a protocol and a program.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct ExternalServer<P: Protocol> {
     /// The state of a node in a question.
-    pub(crate) state: fn(&P) -> Value,
+    pub(crate) state: fn(&P) -> Datum,
     /// Whether questions contain the number of a request.
     pub(crate) includes_request_number: bool,
     /// Rewrites an answer to a question into the standard form, before anything else reads it.
     pub(crate) standardize: fn(&Value, &mut Value),
     /// Reads the answer to a question as a record of one step. Both are objects, and the state is complete.
     pub(crate) read: ReadAnswer<P>,
+    /// A faster way to read the usual answer, for steps that nobody explains. It returns `None` for any other answer.
+    pub(crate) read_standard: ReadStandardAnswer<P>,
 }
 
 /// The response of a program.
 pub(crate) struct ParsedResponse<P: Protocol> {
     pub(crate) step: Box<dyn RecordedRun<P>>,
-    /// The messages as the program wrote them, in the order in which the step sends them.
+    /// The messages as the program wrote them, in the order in which the step sends them. The list may be empty if
+    /// none of them has extra fields.
     pub(crate) sent: Vec<Value>,
 }
 
 impl<P: Protocol> ExternalServer<P> {
+    /// The state of a node as JSON.
+    pub(crate) fn state_of(&self, node: &P) -> Value {
+        serde_json::json!((self.state)(node))
+    }
+
     /// Reads an answer. Returns `None` if the program leaves the step to the protocol.
     pub(crate) fn answer(
         &self,
         question: &Value,
         text: &str,
     ) -> Result<Option<ParsedResponse<P>>, Diagnostic> {
+        let Some(mut answer) = self.complete(question, text)? else { return Ok(None) };
+        let step = (self.read)(question, &answer)?;
+        let sent = answer["sent"].as_array_mut().map(std::mem::take).unwrap_or_default();
+        Ok(Some(ParsedResponse { step, sent }))
+    }
+
+    /// An answer in the standard form, with the whole state and its messages in order.
+    pub(crate) fn complete(&self, question: &Value, text: &str) -> Result<Option<Value>, Diagnostic> {
         let no_object = || Diagnostic::plain("written.no-object").with("line", String::from(text.trim()));
         let mut answer: Value = serde_json::from_str(text).map_err(|_| no_object())?;
         if answer.is_null() {
@@ -138,8 +157,7 @@ impl<P: Protocol> ExternalServer<P> {
         let sent = answer["sent"].as_array_mut().map_or(&mut [][..], Vec::as_mut_slice);
         // A run must not depend on the iteration order of a hash map in the program.
         sent.sort_by(|one, other| one["to"].as_str().cmp(&other["to"].as_str()));
-        let sent = sent.to_vec();
-        Ok(Some(ParsedResponse { step: (self.read)(question, &answer)?, sent }))
+        Ok(Some(answer))
     }
 }
 
@@ -199,7 +217,8 @@ pub(crate) fn state_differs<P: Protocol>(
     expected: &P,
     out: &Effects<P>,
 ) -> Option<Reason> {
-    let [actual, expected] = [actual, expected].map(P::WRITTEN?.state);
+    let server = P::WRITTEN?;
+    let [actual, expected] = [actual, expected].map(|node| server.state_of(node));
     let name = *names.iter().find(|name| actual[name] != expected[name])?;
     let [actual, expected] = [actual, expected].map(|state| Datum::from(state[name].to_string()));
     let values = [("name", String::from(name).into()), ("actual", actual), ("expected", expected)];

@@ -4,27 +4,33 @@ use super::{Disk, Message, Out, Paxos, Phase, Proposal, Proposer, RETRY, rules};
 use crate::model::{Ballot, Command, CommandResult, Datum, Diagnostic, NodeId, NodeSet, Reason, Ticket};
 use crate::protocol::external::{self, AnswerFields, ExternalServer};
 use crate::protocol::{Effect, Input, Protocol, RecordedRun};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 /// The JSON interface for an external Paxos node.
 pub static EXTERNAL_SERVER: ExternalServer<Paxos> = ExternalServer {
     state: |paxos| {
         let (accepted, reported) = (paxos.disk.accepted.as_ref(), paxos.reported.as_ref());
-        let ballot = |proposal: Option<&Proposal>| json!(Datum::from(proposal.map(|(ballot, _)| *ballot)));
-        let value = |proposal: Option<&Proposal>| proposal.map(|(_, value)| value.to_string());
+        let ballot = |proposal: Option<&Proposal>| Datum::from(proposal.map(|(ballot, _)| *ballot));
+        let value = |proposal: Option<&Proposal>| Datum::from(proposal.map(|(_, value)| value));
         let proposal = paxos.proposer.as_ref().map(|proposer| (proposer.ballot, proposer.value.clone()));
         let voters = proposal.and_then(|proposal| paxos.tally.get(&proposal).copied()).unwrap_or_default();
-        json!({
-            "promised": Datum::from(paxos.disk.promised), "accepted_ballot": ballot(accepted),
-            "accepted_value": value(accepted), "decided": paxos.decided.as_deref(),
-            "highest_round": paxos.highest_seen(), "proposer": Datum::from(paxos.proposer.as_ref()),
-            "promises": Datum::from(paxos.promises), "reported_ballot": ballot(reported),
-            "reported_value": value(reported), "acceptances": Datum::from(voters),
-        })
+        Datum::Record(vec![
+            ("promised", paxos.disk.promised.into()),
+            ("accepted_ballot", ballot(accepted)),
+            ("accepted_value", value(accepted)),
+            ("decided", paxos.decided.as_ref().into()),
+            ("highest_round", paxos.highest_seen().into()),
+            ("proposer", paxos.proposer.as_ref().into()),
+            ("promises", paxos.promises.into()),
+            ("reported_ballot", ballot(reported)),
+            ("reported_value", value(reported)),
+            ("acceptances", voters.into()),
+        ])
     },
     standardize: |_, _| {},
     includes_request_number: false,
     read: |request, answer| Ok(Box::new(ExternalStep::read(request, answer)?)),
+    read_standard: |_, _, _| None,
 };
 
 impl Paxos {

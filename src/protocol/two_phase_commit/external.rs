@@ -6,32 +6,32 @@ use super::{Disk, INQUIRE, Message, MessageBody, Out, PATIENCE, Server, Transact
 use crate::model::{Datum, Diagnostic, NodeId, NodeSet, Reason, text::number};
 use crate::protocol::external::{self, AnswerFields, ExternalServer};
 use crate::protocol::{Effect, RecordedRun};
-use serde_json::{Map, Value, json};
+use serde_json::Value;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// The JSON interface for an external coordinator or participant.
 pub static EXTERNAL_SERVER: ExternalServer<Server> = ExternalServer {
     state: |server| {
-        let fates =
-            server.disk.fates.keys().map(|number| (number.to_string(), json!(server.state_name(*number))));
-        let transactions: Map<String, Value> = fates.collect();
+        let fates = server.disk.fates.keys().map(|number| (*number, server.state_name(*number).into()));
+        let transactions = ("transactions", Datum::Slots(fates.collect()));
         if !server.coordinates() {
-            let prepared = server.disk.prepared();
-            let prepared = prepared.map(|(number, change)| json!({"transaction": number, "change": change}));
-            return json!({
-                "balance": server.disk.balance, "prepared": prepared, "transactions": transactions,
+            let prepared = server.disk.prepared().map(|(number, change)| {
+                Datum::Record(vec![("transaction", number.into()), ("change", change.into())])
             });
+            let balance = ("balance", server.disk.balance.into());
+            return Datum::Record(vec![balance, ("prepared", prepared.into()), transactions]);
         }
         let open = server.open.iter().map(|(number, open)| {
-            let [all, yes] = [open.participants, open.yes].map(Datum::from);
-            (number.to_string(), json!({"participants": all, "yes": yes}))
+            let fields = vec![("participants", open.participants.into()), ("yes", open.yes.into())];
+            (*number, Datum::Record(fields))
         });
-        json!({"open": open.collect::<Map<_, _>>(), "transactions": transactions})
+        Datum::Record(vec![("open", Datum::Slots(open.collect())), transactions])
     },
     standardize: |_, _| {},
     includes_request_number: true,
     read: |request, answer| Ok(Box::new(ExternalStep::read(request, answer)?)),
+    read_standard: |_, _, _| None,
 };
 
 /// The response of a program: the new state and the sent messages.

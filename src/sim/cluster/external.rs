@@ -2,7 +2,7 @@
 //! the result.
 
 use super::Cluster;
-use crate::model::{BugSet, Diagnostic, NodeId, Program};
+use crate::model::{BugSet, Datum, Diagnostic, NodeId, NodeSet};
 use crate::protocol::departures::BuiltInStep;
 use crate::protocol::external::{self, ExternalServer, ParsedResponse};
 use crate::protocol::{Effect, Effects, Input, Message, Protocol, World};
@@ -23,11 +23,7 @@ impl<P: Protocol> Cluster<P> {
         cause: Option<&Envelope<P::Message>>,
         input: Input<P>,
     ) -> Effects<P> {
-        let Some((program, server, request)) = self.question(id, cause, &input) else {
-            return self.run_node(id, cause, |node, out| node.step(input, out));
-        };
-        let answer = program.answer(id, &request.to_string()).map_err(Diagnostic::new);
-        let Some(response) = answer.and_then(|answer| server.answer(&request, &answer)).transpose() else {
+        let Some(response) = self.response(id, cause, &input) else {
             return self.run_node(id, cause, |node, out| node.step(input, out));
         };
         // Compare the response with the correct protocol, even if bugs are injected.
@@ -36,6 +32,7 @@ impl<P: Protocol> Cluster<P> {
         let timer = if let Input::Timeout(timer, _) = input { Some(timer) } else { None };
         let explains = self.sandbox.is_none();
         out.explains = explains;
+        let adapter = self.adapter;
         let node = Arc::make_mut(&mut self.slot(id).node);
         let before = node.clone();
         node.step(input, &mut out);
@@ -43,7 +40,7 @@ impl<P: Protocol> Cluster<P> {
             Ok(ParsedResponse { step, sent }) => {
                 let built_in = explains.then(|| BuiltInStep::new(node, &out));
                 step.correct((1, cause.map(|envelope| &envelope.body)), &before, node, &mut out);
-                if let Some(built_in) = built_in {
+                if let Some((built_in, server)) = built_in.zip(adapter) {
                     built_in.explain_departure(server, node, &mut out);
                 }
                 let messages = external::sent_by(&out).zip(&sent);
@@ -52,61 +49,79 @@ impl<P: Protocol> Cluster<P> {
             Err(error) => {
                 *node = before;
                 out.all.retain(|effect| matches!(effect, Effect::Because(_)));
-                timer.into_iter().for_each(|timer| out.arm(timer));
+                if let Some(timer) = timer {
+                    out.arm(timer);
+                }
                 fail(error, &mut out);
             }
         }
         out
     }
 
-    /// The program that runs a node, if there is one, with its interface and the request for this input.
+    /// Asks the program that runs a node. Returns `None` if there is none, or if it leaves the step to the protocol.
+    fn response(
+        &self,
+        id: NodeId,
+        cause: Option<&Envelope<P::Message>>,
+        input: &Input<P>,
+    ) -> Option<Result<ParsedResponse<P>, Diagnostic>> {
+        let (program, server) = (self.program.as_ref()?, self.adapter?);
+        let request = self.take_announced(id, cause, input).or_else(|| self.question(id, cause, input))?;
+        let answer = match program.answer(id, &request) {
+            Ok(answer) => answer,
+            Err(why) => return Some(Err(Diagnostic::new(why))),
+        };
+        let (node, all) = (&self.nodes[id.index()].node, NodeSet::full(self.config.nodes));
+        if self.sandbox.is_some()
+            && let Some(step) = (server.read_standard)(&answer, node, all)
+        {
+            return Some(Ok(ParsedResponse { step, sent: Vec::new() }));
+        }
+        server.answer(&serde_json::from_str(&request).ok()?, &answer).transpose()
+    }
+
+    /// The request for this input, if a program runs the node.
     pub(super) fn question(
         &self,
         id: NodeId,
         cause: Option<&Envelope<P::Message>>,
         input: &Input<P>,
-    ) -> Option<(Arc<dyn Program>, &'static ExternalServer<P>, Value)> {
-        let program = self.program.clone().filter(|program| program.runs(id))?;
-        let server = self.adapter?;
-        if let Some(request) = self.take_announced(id, cause, input) {
-            return Some((program, server, request));
+    ) -> Option<String> {
+        let program = self.program.as_ref().filter(|program| program.runs(id))?;
+        let request = self.program_input(id, self.adapter?, input);
+        let text = serde_json::to_string(&request).ok()?;
+        let extra = cause.and_then(|envelope| {
+            self.network.extra_fields.get(&envelope.id).cloned().or_else(|| program.added_fields(&text))
+        });
+        let Some(extra) = extra else { return Some(text) };
+        let mut request = json!(request);
+        for (name, value) in serde_json::from_str::<Map<String, Value>>(&extra).unwrap_or_default() {
+            request["message"][name] = value;
         }
-        let mut request = self.program_input(id, server, input);
-        if let Some(envelope) = cause {
-            let carried = self.network.extra_fields.get(&envelope.id).cloned();
-            let extra = carried.or_else(|| program.added_fields(&request.to_string()));
-            let extra = extra.and_then(|extra| serde_json::from_str::<Map<String, Value>>(&extra).ok());
-            extra.into_iter().flatten().for_each(|(name, value)| request["message"][name] = value);
-        }
-        Some((program, server, request))
+        Some(request.to_string())
     }
 
     /// Builds the program's input: the node, its state and the event.
-    fn program_input(&self, id: NodeId, server: &ExternalServer<P>, input: &Input<P>) -> Value {
-        let nodes: Vec<&str> = self.config.all().map(NodeId::name).collect();
+    fn program_input(&self, id: NodeId, server: &ExternalServer<P>, input: &Input<P>) -> Datum {
+        let nodes = Datum::List(self.config.all().map(|node| node.name().into()).collect());
         let state = (server.state)(&self.nodes[id.index()].node);
-        let mut request = json!({"me": id.name(), "nodes": nodes, "state": state});
+        let mut request = vec![("me", id.name().into()), ("nodes", nodes), ("state", state)];
         match input {
             Input::Receive { from, message } => {
-                request["kind"] = "deliver".into();
-                let mut body = json!({"type": message.kind().trace, "from": from.name()});
-                message.fields().into_iter().for_each(|(name, value)| body[name] = json!(value));
-                request["message"] = body;
+                let mut body = vec![("type", message.kind().trace.into()), ("from", from.name().into())];
+                body.extend(message.fields());
+                request.extend([("kind", "deliver".into()), ("message", Datum::Record(body))]);
             }
             Input::Timeout(timer, _) => {
-                request["kind"] = "timeout".into();
-                request["timer"] = timer.name.into();
+                request.extend([("kind", "timeout".into()), ("timer", timer.name.into())]);
             }
             Input::Request(command, number) => {
-                request["kind"] = "client_request".into();
-                request["command"] = (**command).into();
+                request.extend([("kind", "client_request".into()), ("command", command.into())]);
                 // Include the number only if it is needed, so that equal inputs stay equal.
-                if server.includes_request_number {
-                    request["number"] = (*number).into();
-                }
+                request.extend(server.includes_request_number.then(|| ("number", (*number).into())));
             }
         }
-        request
+        Datum::Record(request)
     }
 }
 

@@ -7,7 +7,6 @@ use super::Cluster;
 use crate::model::{Event, NodeId};
 use crate::protocol::{Effect, Effects, Input, Protocol};
 use crate::sim::network::Envelope;
-use serde_json::Value;
 use siphasher::sip128::{Hasher128, SipHasher13};
 use std::collections::BTreeMap;
 use std::hash::Hash;
@@ -34,7 +33,7 @@ struct Generations<P: Protocol> {
     new: BTreeMap<u128, Arc<CachedStep<P>>>,
     old: BTreeMap<u128, Arc<CachedStep<P>>>,
     /// The requests that were sent ahead, until their steps are taken.
-    announced: BTreeMap<u128, Value>,
+    announced: BTreeMap<u128, String>,
 }
 
 /// The cache that all forks of a sandbox share.
@@ -113,8 +112,8 @@ impl<P: Protocol> Cluster<P> {
             && reason.says.starts_with(PROGRAM_ERRORS)
         {
             // The node is unchanged, so this is the request that failed.
-            if let Some((.., request)) = self.question(id, cause, &input) {
-                reason.with("request", request.to_string());
+            if let Some(request) = self.question(id, cause, &input) {
+                reason.with("request", request);
             }
             return out;
         }
@@ -149,9 +148,9 @@ impl<P: Protocol> Cluster<P> {
         let is_announced = cache.steps().announced.contains_key(&key);
         if !is_announced
             && cache.get(key).is_none()
-            && let Some((.., request)) = self.question(id, cause, &input)
+            && let Some(request) = self.question(id, cause, &input)
         {
-            program.prefetch(id, &request.to_string());
+            program.prefetch(id, &request);
             cache.steps().announced.insert(key, request);
         }
     }
@@ -162,7 +161,7 @@ impl<P: Protocol> Cluster<P> {
         id: NodeId,
         cause: Option<&Envelope<P::Message>>,
         input: &Input<P>,
-    ) -> Option<Value> {
+    ) -> Option<String> {
         self.cache_for(id)?.steps().announced.remove(&self.step_key(id, cause, input))
     }
 }

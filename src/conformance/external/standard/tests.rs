@@ -1,0 +1,83 @@
+//! The fast reader agrees with the general one, on standard responses and on every small change to them.
+
+use super::super::{RAFT_SERVER, Response};
+use crate::model::{Entry, NodeId, NodeSet};
+use crate::protocol::Message;
+use crate::protocol::external::extra_fields;
+use crate::protocol::raft::Raft;
+use serde_json::{Value, json};
+
+fn standard_response() -> Value {
+    let entry =
+        |term: u64, index: u64, command: &str| json!({"term": term, "index": index, "command": command});
+    let log = json!([entry(1, 1, "x=1"), entry(2, 2, "x=3")]);
+    json!({
+        "state": {
+            "role": "leader", "current_term": 2, "voted_for": "n1", "log": log, "commit_index": 1,
+            "votes_granted": ["n1", "n2"], "next_index": {"n1": 3, "n2": 3, "n3": 2}, "match_index": {"n2": 2},
+        },
+        "sent": [
+            {"type": "request_vote", "to": "n3", "term": 2, "last_log_index": 2, "last_log_term": 2},
+            {"type": "request_vote_response", "to": "n2", "term": 2, "vote_granted": true},
+            {"type": "append_entries", "to": "n3", "term": 2, "prev_log_index": 1, "prev_log_term": 1,
+             "entries": [entry(2, 2, "x=3")], "leader_commit": 1},
+            {"type": "append_entries_response", "to": "n2", "term": 2, "success": true, "match_index": 2},
+            {"type": "append_entries_response", "to": "n3", "term": 2, "success": false},
+        ],
+        "disk": {"current_term": 1, "voted_for": "n2", "log": log},
+    })
+}
+
+/// Copies of a value in which one part is replaced, removed or added.
+fn changed(value: &Value) -> Vec<Value> {
+    let others =
+        json!([null, 0, 1, 3, 2.0, -1, 2_000_000, "", "2", "n3", "n7", "follower", true, false, [], {}]);
+    let others = others.as_array().unwrap();
+    let mut all = others.clone();
+    let mut with = |change: &dyn Fn(&mut Value)| {
+        all.push(value.clone());
+        change(all.last_mut().unwrap());
+    };
+    for (name, part) in value.as_object().into_iter().flatten() {
+        with(&|copy| drop(copy.as_object_mut().unwrap().shift_remove(name)));
+        changed(part).iter().for_each(|part| with(&|copy| copy[name] = part.clone()));
+    }
+    for name in ["match_index", "success", "entries", "hint"].into_iter().filter(|_| value.is_object()) {
+        others.iter().for_each(|other| with(&|copy| copy[name] = other.clone()));
+    }
+    for (index, part) in value.as_array().into_iter().flatten().enumerate() {
+        with(&|copy| drop(copy.as_array_mut().unwrap().remove(index)));
+        changed(part).iter().for_each(|part| with(&|copy| copy[index] = part.clone()));
+    }
+    all
+}
+
+#[test]
+fn both_readers_agree() {
+    let mut before = Raft { id: NodeId::FIRST, ..Raft::default() };
+    for command in ["x=1", "x=2"] {
+        before.disk.log.push(Entry { term: 1, command: Some(command.into()), serial: 0 });
+    }
+    before.disk.voted_for = NodeId::new(3);
+    let request = json!({"me": "n1", "nodes": ["n1", "n2", "n3"], "state": RAFT_SERVER.state_of(&before)});
+    let read = |response: &Value| super::read(&response.to_string(), &before, NodeSet::full(3));
+    assert!(read(&standard_response()).is_some());
+    let mut compared = 0;
+    for response in changed(&standard_response()) {
+        let Some(fast) = read(&response) else { continue };
+        let general = RAFT_SERVER.complete(&request, &response.to_string()).unwrap().unwrap();
+        let slow = Response::read(&request, &general).unwrap();
+        let disk = |it: &Response| it.disk.as_ref().map(|disk| (disk.term, disk.vote, disk.log.clone()));
+        assert_eq!(
+            (&fast.state, &fast.sent, disk(&fast)),
+            (&slow.state, &slow.sent, disk(&slow)),
+            "{response}"
+        );
+        for (json, (_, message)) in general["sent"].as_array().unwrap().iter().zip(&slow.sent) {
+            let is_standard = |name: &str| message.fields().iter().any(|(known, _)| *known == name);
+            assert!(extra_fields(json, is_standard).is_empty(), "{response}");
+        }
+        compared += 1;
+    }
+    assert!(compared > 100, "{compared}");
+}
