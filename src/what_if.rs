@@ -39,7 +39,7 @@ pub(crate) use recovery::Obstacle;
 pub(crate) use way_out::way_out;
 
 /// The default number of steps in the search for a violation.
-pub(crate) const DEFAULT_STEPS: u64 = 1_000_000;
+pub(crate) const DEFAULT_STEPS: u64 = 500_000;
 /// The number of runs that end with an outage, unless the budget is small.
 const TRIALS: u64 = 1_000;
 /// About how many steps such a run takes.

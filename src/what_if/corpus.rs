@@ -21,13 +21,15 @@ pub const MAX_EVENTS: usize = 120;
 
 struct Saved {
     run: Run,
+    /// The number of different entries or ballots that the nodes store.
+    variety: usize,
     branches: usize,
 }
 
 impl Saved {
-    /// Short runs that have few branches are preferred.
+    /// Short runs with simple logs and few branches are preferred.
     fn cost(&self) -> usize {
-        self.run.events.len() + 4 * self.branches
+        self.run.events.len() + 4 * (self.variety + self.branches)
     }
 }
 
@@ -51,7 +53,7 @@ impl Corpus {
             let worst = rivals.into_iter().max_by_key(|index| list[*index].cost()).unwrap_or(0);
             list.swap_remove(worst);
         }
-        list.push(Saved { run: run.clone(), branches: 0 });
+        list.push(Saved { run: run.clone(), variety: variety(run), branches: 0 });
     }
 
     /// Whether an invariant has failed in some run.
@@ -66,7 +68,7 @@ impl Corpus {
         if list.is_empty() || !is_suspicious && rng.chance(15) {
             return None;
         }
-        let rivals = [(); 3].map(|()| rng.below(list.len()));
+        let rivals = [(); 5].map(|()| rng.below(list.len()));
         let best = rivals.into_iter().min_by_key(|index| list[*index].cost())?;
         list[best].branches += 1;
         Some(list[best].run.clone())
@@ -88,6 +90,18 @@ pub fn lacks_committed(run: &Run) -> NodeSet {
         _ => false,
     };
     run.nodes.iter().filter(lacks).map(|node| node.id).collect()
+}
+
+/// How much a node knows: the highest term or ballot in its log or accepted values, and their number.
+pub fn knowledge(run: &Run, node: NodeId) -> (u64, usize) {
+    let values = values(run, run.node(node));
+    (values.iter().map(|(epoch, _)| *epoch).max().unwrap_or(0), values.len())
+}
+
+fn variety(run: &Run) -> usize {
+    let all = run.nodes.iter().flat_map(|node| items(run, node).into_iter().enumerate());
+    let item = |(index, (epoch, _))| (if run.family == Family::Raft { index } else { 0 }, epoch);
+    all.map(item).collect::<BTreeSet<_>>().len()
 }
 
 /// One bit for each invariant of the unchanged protocol that does not hold.
@@ -128,12 +142,20 @@ fn warnings(run: &Run) -> u8 {
     all.into_iter().fold(0, |bits, is_set| bits << 1 | u8::from(is_set))
 }
 
-/// What a node stores, as a list of items. Each has a term or ballot, and a small number for its other properties.
+/// What a node stores: its [`values`], and in Paxos its promise.
 fn items(run: &Run, node: &NodeFacts) -> Vec<(u64, u64)> {
-    let promise = || match node.field("promised") {
-        Some(Datum::Ballot(ballot)) => (ballot.key(), 0),
-        _ => (0, 0),
-    };
+    let mut items = values(run, node);
+    if matches!(run.family, Family::Paxos | Family::MultiPaxos) {
+        items.push(match node.field("promised") {
+            Some(Datum::Ballot(ballot)) => (ballot.key(), 0),
+            _ => (0, 0),
+        });
+    }
+    items
+}
+
+/// A node's entries or accepted values. Each has a term or ballot, and a small number for its other properties.
+fn values(run: &Run, node: &NodeFacts) -> Vec<(u64, u64)> {
     match run.family {
         Family::Raft => raft_items(node.of()),
         Family::Paxos => {
@@ -145,11 +167,11 @@ fn items(run: &Run, node: &NodeFacts) -> Vec<(u64, u64)> {
                 let copies = if requested.len() > 1 { run.nodes.iter().filter(same).count() } else { 0 };
                 (ballot.key(), 2 * copies as u64 + u64::from(is_chosen))
             });
-            accepted.into_iter().chain([promise()]).collect()
+            accepted.into_iter().collect()
         }
         Family::MultiPaxos => {
             let slots = node.of::<MultiPaxos>().accepted().iter();
-            slots.map(|(slot, (ballot, _))| (ballot.key(), *slot)).chain([promise()]).collect()
+            slots.map(|(slot, (ballot, _))| (ballot.key(), *slot)).collect()
         }
         _ => {
             let mut hasher = SipHasher13::new();
@@ -174,7 +196,9 @@ fn shape(run: &Run, warnings: u8) -> u64 {
     let epochs: BTreeSet<u64> = all.iter().flatten().map(|(epoch, _)| *epoch).collect();
     let rank = |(epoch, rest): &(u64, u64)| (epochs.range(..epoch).count() as u64, *rest);
     let newest = run.newest_leader(run.all());
-    let role = |id: NodeId| (newest == Some(id), run.node(id).status.doing == Activity::Knows);
+    let misled = run.with_false_acknowledgments();
+    let role =
+        |id: NodeId| (newest == Some(id), run.node(id).status.doing == Activity::Knows, misled.contains(id));
     let described =
         run.all().iter().zip(&all).map(|(id, items)| (role(id), items.iter().map(rank).collect()));
     let mut nodes: Vec<(_, Vec<_>)> = described.collect();

@@ -5,7 +5,7 @@
 //! often too few to commit. Then the next episode begins, as if it had been cut off. Between these steps, old messages
 //! arrive late or again, and nodes crash.
 
-use super::corpus::lacks_committed;
+use super::corpus::{knowledge, lacks_committed};
 use super::plan::Features;
 use super::run::{Family, Run, Sent};
 use crate::model::{Activity, AdminCommand, Command, Event, NodeId, NodeSet};
@@ -78,16 +78,21 @@ impl Episode<'_> {
         // A guarantee can fail only if a node that lacks a committed entry comes to lead.
         let behind = lacks_committed(self.run);
         let among = if !behind.is_empty() && self.rng.chance(40) { behind } else { self.run.all() };
+        let misled = self.run.with_false_acknowledgments();
+        let among = if !misled.is_empty() && self.rng.chance(50) { misled } else { among };
         let node = self.any_node(among);
-        if let Some(since) = self.campaign(node).await {
-            self.reign(node, since).await;
+        if let Some((since, voters)) = self.campaign(node).await {
+            // In a partition, the nodes that a leader reaches are those that elected it.
+            let peers = if self.rng.chance(40) { voters } else { self.peers(node) };
+            self.reign(node, &peers, since).await;
         }
     }
 
     /// A leader that was cut off gets another turn.
     async fn resume(&mut self, leader: NodeId) {
         let since = if self.rng.chance(50) { 0 } else { self.run.messages.len() };
-        self.reign(leader, since).await;
+        let peers = self.peers(leader);
+        self.reign(leader, &peers, since).await;
     }
 
     /// The messages that one earlier step sent to several nodes reach some of them.
@@ -103,17 +108,14 @@ impl Episode<'_> {
         }
     }
 
-    /// Tries to make a node the leader. Returns the index of the first message that it sent as one.
-    async fn campaign(&mut self, node: NodeId) -> Option<usize> {
+    /// Tries to make a node the leader. Returns the index of the first message that it sent as one, and its peers in
+    /// the order in which it asked them.
+    async fn campaign(&mut self, node: NodeId) -> Option<(usize, Vec<NodeId>)> {
         for _ in 0..MAX_ATTEMPTS {
             let since = self.run.messages.len();
             self.start_campaign(node).await;
             self.disturb(node, node).await;
-            let mut peers = self.peers(node);
-            if self.rng.chance(40) {
-                let behind = lacks_committed(self.run);
-                peers.sort_by_key(|peer| !behind.contains(*peer));
-            }
+            let peers = self.voters(node);
             // With PreVote, each voter is asked twice.
             for peer in peers.iter().chain(&peers) {
                 if self.run.leads(node) {
@@ -135,11 +137,8 @@ impl Episode<'_> {
             if self.run.leads(node) {
                 let last = self.messages(since, |message| message.from == node).last().copied();
                 let cause = last.map(|last| self.run.messages[last].cause);
-                return Some(
-                    self.messages(since, |message| Some(message.cause) == cause)
-                        .first()
-                        .map_or(since, |it| *it),
-                );
+                let first = self.messages(since, |message| Some(message.cause) == cause).first().copied();
+                return Some((first.unwrap_or(since), peers));
             }
             // A voter that still hears from a leader may refuse until its own timer fires.
             if self.rng.chance(10) {
@@ -148,6 +147,20 @@ impl Episode<'_> {
             }
         }
         None
+    }
+
+    /// The order in which a candidate asks its peers. Those that know least often come first: safety rests on the one
+    /// node that two majorities share.
+    fn voters(&mut self, candidate: NodeId) -> Vec<NodeId> {
+        let mut peers = self.peers(candidate);
+        if self.rng.chance(40) {
+            let behind = lacks_committed(self.run);
+            peers.sort_by_key(|peer| !behind.contains(*peer));
+        }
+        if self.rng.chance(40) {
+            peers.sort_by_cached_key(|peer| knowledge(self.run, *peer));
+        }
+        peers
     }
 
     async fn start_campaign(&mut self, node: NodeId) {
@@ -174,9 +187,8 @@ impl Episode<'_> {
         self.run.apply(Event::Fire(node, timer, choice)).await
     }
 
-    /// A leader takes requests and talks to some others. Its messages before `since` are too old to matter.
-    async fn reign(&mut self, leader: NodeId, since: usize) {
-        let peers = self.peers(leader);
+    /// A leader takes requests and talks to its first peers. Its messages before `since` are too old to matter.
+    async fn reign(&mut self, leader: NodeId, peers: &[NodeId], since: usize) {
         let writes = match self.run.family {
             Family::Paxos => 0,
             Family::MultiPaxos => self.rng.weighted(&[75, 25]),
@@ -185,7 +197,8 @@ impl Episode<'_> {
         for _ in 0..writes {
             self.serve(leader).await;
         }
-        if self.rng.chance(20 + self.strays) {
+        let is_misled = self.run.with_false_acknowledgments().contains(leader);
+        if self.rng.chance(self.strays + if is_misled { 80 } else { 20 }) {
             self.replay_old_messages(leader).await;
         }
         let turns = match self.rng.weighted(&[20, 55, 25]) {

@@ -2,7 +2,7 @@
 
 use super::tasks::pause;
 use crate::model::{
-    Activity, AnyEnvelope, Command, Event, MessageId, MessageKind, NodeFacts, NodeId, NodeSet, Profile,
+    Activity, AnyEnvelope, Command, Event, Log, MessageId, MessageKind, NodeFacts, NodeId, NodeSet, Profile,
     Timer, UiText, Violation,
 };
 use crate::protocol::raft::Raft;
@@ -74,6 +74,8 @@ pub struct Run {
     pub nodes: Vec<NodeFacts>,
     pub events: Vec<Event>,
     pub messages: Vec<Sent>,
+    /// In Raft: each log that a follower has acknowledged after changing it, with the leader that it told.
+    acknowledged: Vec<(NodeId, Log)>,
     /// Whether a guarantee is violated. The run then takes no more steps.
     pub is_violated: bool,
     /// The first error of an external server in any run.
@@ -87,6 +89,7 @@ impl Clone for Run {
             nodes: self.nodes.clone(),
             events: self.events.clone(),
             messages: self.messages.clone(),
+            acknowledged: self.acknowledged.clone(),
             error: self.error.clone(),
             ..*self
         }
@@ -105,6 +108,7 @@ impl Run {
             nodes: from.config().all().map(|node| from.node(node)).collect(),
             events: Vec::new(),
             messages,
+            acknowledged: Vec::new(),
             is_violated: false,
             error: error.clone(),
         }
@@ -124,7 +128,13 @@ impl Run {
         let cause = self.events.len();
         self.events.push(event);
         self.messages.extend(step.sent.iter().map(|envelope| sent(&**envelope, cause)));
-        if let Some((_, after)) = step.change {
+        if let Some((before, after)) = step.change {
+            if let (Family::Raft, Some(request)) = (self.family, &step.letter) {
+                let [old, new] = [&before, &after].map(|node| &node.of::<Raft>().disk.log);
+                if old != new && step.sent.iter().map(|reply| reply.to()).eq([request.from()]) {
+                    self.acknowledged.push((request.from(), new.clone()));
+                }
+            }
             let index = after.id.index();
             self.nodes[index] = after;
         }
@@ -159,6 +169,15 @@ impl Run {
 
     pub fn raft(&self, id: NodeId) -> Option<&Raft> {
         self.node(id).kept.downcast_ref()
+    }
+
+    /// The former leaders that no longer have entries which a follower has acknowledged to them. Such an
+    /// acknowledgment can still arrive, and says something false.
+    pub fn with_false_acknowledgments(&self) -> NodeSet {
+        let is_false = |(node, log): &&(NodeId, Log)| {
+            self.raft(*node).is_some_and(|raft| raft.disk.log.common(log) < log.last_index())
+        };
+        self.acknowledged.iter().filter(is_false).map(|(node, _)| *node).collect()
     }
 
     pub fn all(&self) -> NodeSet {

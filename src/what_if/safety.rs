@@ -13,6 +13,11 @@ use std::sync::Arc;
 const SMALL_STEPS: u64 = 5_000;
 /// After a violation in a larger cluster, the smallest ones get this many more steps.
 const SECOND_CHANCE_STEPS: u64 = 15_000;
+/// After this many steps, a failure in a small cluster has usually been found. Clusters with at least `LARGE` nodes
+/// then get `LARGE_WEIGHT` times their share of the runs.
+const LARGE_AFTER_STEPS: u64 = 30_000;
+const LARGE: u8 = 5;
+const LARGE_WEIGHT: usize = 3;
 /// A variant in which an invariant has failed gets this many times its share of the runs.
 const SUSPICIOUS_WEIGHT: usize = 4;
 
@@ -98,11 +103,10 @@ impl<'a> Explorer<'a> {
         // In a cluster in which nothing can happen, runs have no steps.
         while self.lanes.steps < limit && shared.report().safety.runs < limit && !self.is_settled {
             while self.lanes.has_room() {
-                let boost = |corpus: &Corpus| if corpus.is_suspicious() { SUSPICIOUS_WEIGHT } else { 1 };
                 let boosted: Vec<usize> = weights
                     .iter()
-                    .zip(&self.corpora)
-                    .map(|(weight, corpus)| weight * boost(corpus))
+                    .enumerate()
+                    .map(|(variant, weight)| weight * self.boost(variant))
                     .collect();
                 let variant = self.rng.weighted(&boosted);
                 let saved = self.corpora[variant].branch(&mut self.rng);
@@ -126,6 +130,13 @@ impl<'a> Explorer<'a> {
             }
         }
         None
+    }
+
+    /// How many times its usual share of the runs a variant gets now.
+    fn boost(&self, variant: usize) -> usize {
+        let is_large = self.shared.variants[variant].setup.config.nodes >= LARGE;
+        let for_size = if is_large && self.lanes.steps > LARGE_AFTER_STEPS { LARGE_WEIGHT } else { 1 };
+        for_size * if self.corpora[variant].is_suspicious() { SUSPICIOUS_WEIGHT } else { 1 }
     }
 
     fn extend(&mut self, variant: usize, mut run: Run) {
