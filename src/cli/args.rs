@@ -344,7 +344,7 @@ pub struct TryArguments {
     pub once: bool,
     #[arg(long)]
     pub json: bool,
-    #[arg(long, value_name = "N", default_value = "1000000")]
+    #[arg(long, value_name = "N", default_value_t = crate::what_if::DEFAULT_STEPS)]
     #[arg(allow_negative_numbers = true, value_parser = number_in(0..=u64::MAX))]
     pub states: u64,
     #[arg(long, value_name = "SEED", allow_negative_numbers = true, value_parser = number_in(0..=u64::MAX))]

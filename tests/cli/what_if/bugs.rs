@@ -81,7 +81,7 @@ fn every_bug_gets_its_verdict() {
     let cases = cases().filter(|(_, bug, _)| by_tier(quick.contains(bug), true));
     let lengths = in_parallel(cases, |(protocol, bug, expected)| {
         // The search for a violation ends when it finds one, so only the others need a smaller budget.
-        let steps = by_tier("4000", if matches!(expected, Violated | Both) { "1000000" } else { "60000" });
+        let steps = by_tier("4000", if matches!(expected, Violated | Both) { "500000" } else { "60000" });
         let report = report(&Place::new(), &[protocol, "--break", bug, "--steps", steps], &[]);
         let [safety, progress] = verdicts(&report);
         let found = match (safety == "violated", progress == "stuck") {

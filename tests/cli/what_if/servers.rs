@@ -23,24 +23,9 @@ fn with_server(change: &Change) -> Place {
 
 const SERVER: [&str; 2] = ["--server", "python3 server.py"];
 
-/// The changes that may need more than the budget of this test. The benchmark searches for the unsafe ones.
-const DEEP: [&str; 12] = [
-    "commit-any-term",
-    "reply-of-earlier-term",
-    "compare-length-first",
-    "commit-to-log-end",
-    "vote-in-memory",
-    "append-of-earlier-term",
-    "overwrite-in-place",
-    "adopt-first-report",
-    "promise-in-memory",
-    "accepted-of-earlier-ballot",
-    "promise-restamps-value",
-    "accept-one-value",
-];
-
 fn check(change: &Change) {
-    let steps = by_tier("1000", "12000");
+    // The search for a violation ends when it finds one, so only the others need a smaller budget.
+    let steps = by_tier("1000", if change.harm == Harm::Unsafe { "500000" } else { "50000" });
     let report = report(&with_server(change), &[change.protocol, "--steps", steps], &SERVER);
     let [safety, progress] = verdicts(&report);
     let harm = match (&*safety, &*progress) {
@@ -54,7 +39,7 @@ fn check(change: &Change) {
 #[test]
 fn a_changed_server_gets_the_right_verdict() {
     let is_quick = |change: &&Change| ["commit-on-all", "one-entry-per-request"].contains(&change.name);
-    let is_tested = |change: &&Change| by_tier(is_quick(change), !DEEP.contains(&change.name));
+    let is_tested = |change: &&Change| by_tier(is_quick(change), true);
     in_parallel(CHANGES.iter().filter(is_tested).filter(|_| has_python()), check);
 }
 
