@@ -83,7 +83,9 @@ impl Evidence {
             received.filter(|_| !step.states(Fields::TERM)).map(|(_, message)| message.term());
         let facts = self.terms.entry((state.term.max(received_term.unwrap_or(0)), node)).or_default();
         if step.states(Fields::TERM.with(Fields::VOTE)) {
-            state.vote.into_iter().for_each(|vote| _ = facts.voted_for.insert(vote));
+            if let Some(vote) = state.vote {
+                _ = facts.voted_for.insert(vote);
+            }
             let follows = step.states(Fields::ROLE) && state.role == Role::Follower;
             facts.only_followed |= follows && state.vote != Some(node);
         }

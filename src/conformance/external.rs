@@ -82,6 +82,8 @@ impl RecordedRun<Raft> for Response {
             ..node.disk.clone()
         });
         self.sent.iter().for_each(|(to, message)| out.send(*to, message.clone()));
-        wrong.into_iter().for_each(|wrong| external::blame(wrong, out));
+        if let Some(wrong) = wrong {
+            external::blame(wrong, out);
+        }
     }
 }

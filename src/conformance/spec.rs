@@ -150,7 +150,7 @@ impl<'a> Step<'a> {
         Some(breaches.find(Breach::is_unsafe).map_or(first, |worse| worse.about(field)))
     }
 
-    /// The step without an input that the node may pass over.
+    /// The step without an input that the node may skip.
     fn as_handled(&self) -> Step<'a> {
         let leads_instead =
             matches!(self.input, Input::ElectionTimeout) && self.permits(Deviation::LeadsLater);

@@ -161,7 +161,9 @@ impl Judgement {
         let (file, line) = self.recording.location(step);
         let mut all = json!({"file": file, "line": line});
         if let Value::Object(more) = more {
-            more.into_iter().for_each(|(name, value)| all[name] = value);
+            for (name, value) in more {
+                all[name] = value;
+            }
         }
         all
     }
@@ -200,14 +202,14 @@ impl Judgement {
         }
         violations.sort_by_key(|violation| violation.step);
         let broke = violations.into_iter().map(|violation| {
-            let says = self.recording.with_recorded_names(&catalog.format(&violation.text()));
-            self.located(violation.step, json!({"guarantee": violation.guarantee, "says": says}))
+            let text = self.recording.with_recorded_names(&catalog.format(&violation.text()));
+            self.located(violation.step, json!({"guarantee": violation.guarantee, "says": text}))
         });
         let missing = self.inconclusive.iter().map(|step| {
             let rule = step.broken_rule().map(|reason| reason.rule.name);
-            let says = [vec![self.missing(step, catalog)], self.suspicions(step, catalog)].concat();
+            let text = [vec![self.missing(step, catalog)], self.suspicions(step, catalog)].concat();
             let (node, event) = (&self.recording.names[step.culprit().index()], self.event(step, catalog));
-            self.located(step.number, json!({"node": node, "rule": rule, "event": event, "says": says}))
+            self.located(step.number, json!({"node": node, "rule": rule, "event": event, "says": text}))
         });
         let outcome = self.outcome();
         let mut all = json!({

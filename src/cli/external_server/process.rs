@@ -3,6 +3,7 @@
 use super::locked;
 use crate::cli::report::print_error;
 use crate::model::UiText;
+use crate::model::text::clip;
 use crate::storage::files;
 use serde::de::IgnoredAny;
 use std::collections::BTreeMap;
@@ -395,7 +396,7 @@ fn listen(mut from: impl Read + Send + 'static, output: Arc<(Mutex<ServerOutput>
 
 fn shown(bytes: &[u8]) -> String {
     let text = String::from_utf8_lossy(bytes);
-    text.lines().next().unwrap_or_default().chars().take(MAX_SHOWN_CHARS).collect()
+    clip(text.lines().next().unwrap_or_default(), MAX_SHOWN_CHARS).into()
 }
 
 /// The most useful lines of standard error: the last one that names an error, with the location around it.

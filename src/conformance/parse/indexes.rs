@@ -120,7 +120,11 @@ impl IndexSurvey {
         let first = state.log_from.get().or_else(|| entries.first()?.index.get());
         match first {
             Some(first) => self.add(first.max(0) as u64, entries.len()),
-            None => snapshots.into_iter().for_each(|snapshot| self.add(snapshot, entries.len())),
+            None => {
+                for snapshot in snapshots {
+                    self.add(snapshot, entries.len());
+                }
+            }
         }
     }
 

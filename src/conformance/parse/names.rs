@@ -240,7 +240,9 @@ impl SeenNames {
             Diagnostic::plain("error.record-known"),
         );
         let gap = self.gaps().find(FieldGap::is_omitted).filter(|_| self.refused.is_empty());
-        gap.into_iter().for_each(|gap| remark(Some(gap.place), gap.describe("error.record-zero")));
+        if let Some(gap) = gap {
+            remark(Some(gap.place), gap.describe("error.record-zero"));
+        }
         let is_silent = steps.iter().all(|step| step.sent.is_empty());
         remark(first.filter(|_| is_silent), Diagnostic::plain("error.record-unsent"));
         all

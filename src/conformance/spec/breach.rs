@@ -48,7 +48,7 @@ pub(crate) struct Breach(Box<Details>);
 struct Details {
     requirement: &'static Requirement,
     /// The name of its text under `bug.recorded`, or a full key.
-    says: &'static str,
+    key: &'static str,
     values: Vec<(&'static str, Datum)>,
     /// The field of the state that is wrong, if one is.
     field: Fields,
@@ -56,9 +56,9 @@ struct Details {
 }
 
 impl Breach {
-    pub(crate) fn new(requirement: &'static Requirement, says: &'static str) -> Breach {
+    pub(crate) fn new(requirement: &'static Requirement, key: &'static str) -> Breach {
         let (values, field, risk) = (Vec::new(), Fields::default(), requirement.risk);
-        Breach(Box::new(Details { requirement, says, values, field, risk }))
+        Breach(Box::new(Details { requirement, key, values, field, risk }))
     }
 
     pub(crate) fn with(mut self, name: &'static str, value: impl Into<Datum>) -> Breach {
@@ -105,14 +105,14 @@ impl Breach {
     /// Blames a node. Of the rules that make up the requirement, the reason names one that synod's Raft has `followed`
     /// in the same step.
     pub(crate) fn reason(self, node: NodeId, followed: impl IntoIterator<Item = &'static Rule>) -> Reason {
-        let Details { requirement, says, values, risk, .. } = *self.0;
+        let Details { requirement, key, values, risk, .. } = *self.0;
         let is_part = |rule: &&Rule| requirement.rules.iter().any(|part| part.name == rule.name);
         let rule = followed.into_iter().find(is_part).unwrap_or(requirement.rules[0]);
         let mut reason = Reason::new(rule, node, None);
         reason.values.extend(values);
         reason.with("requirement", String::from(requirement.sentence));
         reason.with("risk", String::from(risk.key()));
-        reason.broken_with_text(&RECORDED, says);
+        reason.broken_with_text(&RECORDED, key);
         reason
     }
 }

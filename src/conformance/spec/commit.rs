@@ -23,9 +23,9 @@ pub(super) fn commit_index(step: &Step<'_>) -> Verdict {
 pub(super) fn never_falls(step: &Step<'_>) -> Verdict {
     let (actual, old) = (step.after.commit, step.before.commit_index);
     require(actual >= old, || {
-        let (requirement, says) =
+        let (requirement, key) =
             if step.stays_leader() { (&COMMIT, "leader-commit-falls") } else { (&FOLLOW, "commit-falls") };
-        Breach::new(requirement, says).comparing(actual, old)
+        Breach::new(requirement, key).comparing(actual, old)
     })
 }
 

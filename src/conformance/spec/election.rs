@@ -12,7 +12,7 @@ use crate::protocol::raft::message::{AppendEntriesReply, Message, RequestVote};
 /// The term rises to that of a message, and by one for an election. Nothing else changes it.
 pub(super) fn term(step: &Step<'_>) -> Verdict {
     let old = step.before.term();
-    let (expected, requirement, says) = match step.input {
+    let (expected, requirement, key) = match step.input {
         Input::Message(..) if step.is_stale() => (old, &STALE_VOTE, "term"),
         Input::Message(_, message) => (message.term(), &NEWER_TERM, "term"),
         Input::ElectionTimeout => (old + 1, &ELECTION, "term"),
@@ -29,7 +29,7 @@ pub(super) fn term(step: &Step<'_>) -> Verdict {
                     | Message::AppendReply(AppendEntriesReply { success: false, .. })
             ))
         );
-        let breach = Breach::new(requirement, says).comparing(step.after.term, expected).about(Fields::TERM);
+        let breach = Breach::new(requirement, key).comparing(step.after.term, expected).about(Fields::TERM);
         breach.harmless_if(is_rejection && step.after.term == old)
     })
 }

@@ -66,8 +66,8 @@ impl Step<'_> {
 }
 
 impl Sent<'_> {
-    fn breach(&self, requirement: &'static Requirement, says: &'static str) -> Breach {
-        let breach = Breach::new(requirement, says).with("peer", self.to).with("term", self.step.after.term);
+    fn breach(&self, requirement: &'static Requirement, key: &'static str) -> Breach {
+        let breach = Breach::new(requirement, key).with("peer", self.to).with("term", self.step.after.term);
         breach.with("type", String::from(self.message.kind().trace))
     }
 
@@ -100,7 +100,7 @@ impl Sent<'_> {
     /// A vote is granted only to the candidate in votedFor, and is not denied to it.
     fn vote_reply(&self, granted: bool) -> Verdict {
         let (step, to) = (self.step, self.to);
-        let breach = |requirement, says| self.breach(requirement, says).comparing(to, step.after.vote);
+        let breach = |requirement, key| self.breach(requirement, key).comparing(to, step.after.vote);
         let has_voted = step.after.vote == Some(to) || !step.knows(Fields::VOTE);
         match step.request_for(to, self.message) {
             Some(_) if step.is_stale() => require(!granted, || breach(&STALE_VOTE, "votes-late")),
@@ -160,9 +160,8 @@ impl Sent<'_> {
         if step.request_for(self.to, self.message).is_none() || !step.knows(Fields::LOG) {
             return Ok(());
         }
-        let breach = |requirement, says| {
-            self.breach(requirement, says).comparing(self.to, step.after.log.last_index())
-        };
+        let breach =
+            |requirement, key| self.breach(requirement, key).comparing(self.to, step.after.log.last_index());
         let verified = match step.leader_request() {
             None if step.is_stale() => {
                 let is_allowed = !reply.success || step.permits(Deviation::AcknowledgesNothing);
@@ -191,8 +190,8 @@ impl Sent<'_> {
         // The reply to an earlier request may have waited, for example for the disk.
         let is_delayed = || actual < own && self.step.request_for(self.to, self.message).is_none();
         require(actual == own || is_delayed() || !self.step.knows(Fields::TERM), || {
-            let says = if accepts && actual < own { "sender-old-term" } else { "reply-term" };
-            self.breach(&REPLY_TERM, says).comparing(actual, own).harmless_if(actual < own || !accepts)
+            let key = if accepts && actual < own { "sender-old-term" } else { "reply-term" };
+            self.breach(&REPLY_TERM, key).comparing(actual, own).harmless_if(actual < own || !accepts)
         })
     }
 }

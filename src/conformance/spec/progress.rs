@@ -21,8 +21,8 @@ pub(super) const DUTIES: [Check; 8] = [
     replies,
 ];
 
-fn undone(requirement: &'static Requirement, says: &'static str) -> Breach {
-    Breach::new(requirement, says).stalling()
+fn undone(requirement: &'static Requirement, key: &'static str) -> Breach {
+    Breach::new(requirement, key).stalling()
 }
 
 /// A node that steps down whenever it gets a vote, a command or a follower's reply never gets anything done.
@@ -69,7 +69,7 @@ fn tracks_followers(step: &Step<'_>) -> Verdict {
     };
     let (end, was_leader) = (step.after.log.last_index() + 1, step.was(Role::Leader));
     step.before.peers().try_for_each(|peer| {
-        let breach = |requirement, says| undone(requirement, says).with("peer", peer);
+        let breach = |requirement, key| undone(requirement, key).with("peer", peer);
         let (actual, acknowledged) = (matched.get(peer), step.acknowledged(peer));
         let has_risen = was_leader && actual > step.before.match_index.get(peer);
         require(actual == acknowledged || !has_risen && step.permits(Deviation::IgnoresReply), || {

@@ -165,14 +165,14 @@ impl Step<'_> {
         let end = actual.last_index().max(expected.last_index());
         let index = self.first_difference(expected, 1, end).unwrap_or(end + 1);
         let entry = |log: &Log| log.slice(index - 1, log.last_index().min(index));
-        let says = match [actual, expected].map(|log| index <= log.last_index()) {
+        let key = match [actual, expected].map(|log| index <= log.last_index()) {
             _ if matches!(self.input, Input::Restart) => "forgets-log",
             [false, _] if old.term_at(index) == expected.term_at(index) => "deletes",
             [false, _] => "entry-missing",
             [_, false] => "entry-extra",
             _ => "log",
         };
-        let breach = Breach::new(requirement, says).comparing(entry(actual), entry(expected));
+        let breach = Breach::new(requirement, key).comparing(entry(actual), entry(expected));
         breach.with("index", index).about(Fields::LOG)
     }
 }

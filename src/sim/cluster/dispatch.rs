@@ -41,7 +41,11 @@ impl<P: Protocol> Cluster<P> {
         step: &mut Step,
     ) {
         match event {
-            Event::Deliver(_) => envelope.into_iter().for_each(|envelope| self.deliver(envelope, step)),
+            Event::Deliver(_) => {
+                if let Some(envelope) = envelope {
+                    self.deliver(envelope, step);
+                }
+            }
             Event::Fire(node, timer, choice) => {
                 self.slot(*node).timers[timer.place].0 = None;
                 let out = self.handle_cached(*node, None, Input::Timeout(timer, *choice));

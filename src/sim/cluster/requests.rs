@@ -51,7 +51,9 @@ impl<P: Protocol> Cluster<P> {
                 Some(number) => clients.retry_request(number, id, taken),
                 None => clients.record_request((id, &command, now), taken),
             }
-            mode.filter(|_| again.is_none()).into_iter().for_each(|mode| clients.reads(mode));
+            if let Some(mode) = mode.filter(|_| again.is_none()) {
+                clients.reads(mode);
+            }
         };
         if let Some(ticket) = ticket {
             ask(&mut self.clients, Ok(ticket));
@@ -89,7 +91,9 @@ impl<P: Protocol> Cluster<P> {
         let is_quiet = |id| self.network.in_flight.iter().all(|flight| flight.envelope.to != id);
         if P::PROFILE.timers.is_empty() && self.ledger.clients.is_none() {
             let quiet: Vec<NodeId> = self.config.all().filter(|id| is_quiet(*id)).collect();
-            quiet.into_iter().for_each(|id| self.abandon(id));
+            for id in quiet {
+                self.abandon(id);
+            }
         }
     }
 

@@ -184,7 +184,10 @@ fn advance(state: &mut State) {
         return;
     }
     if practice.is_asking() {
-        return practice.selected.into_iter().for_each(|index| answer(state, index));
+        if let Some(index) = practice.selected {
+            answer(state, index);
+        }
+        return;
     }
     if let Phase::Harmless(aftermath) = &practice.phase
         && aftermath.elsewhere.is_some()
