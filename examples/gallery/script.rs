@@ -20,7 +20,10 @@ pub const MOVES: &[Move] = &[
     (KeyCode::Char('3'), "3", 1, 1.0),
     (KeyCode::Char('2'), "2", 1, 1.5),
     // An election and a write.
-    (KeyCode::Right, "→", 6, 1.75),
+    (KeyCode::Right, "→", 3, 1.75),
+    (KeyCode::Char('c'), "c", 1, 1.0),
+    (KeyCode::Enter, "enter", 1, 1.75),
+    (KeyCode::Right, "→", 3, 1.75),
     // The leader is killed, and a follower times out and wins.
     (KeyCode::Char('k'), "k", 1, 2.0),
     (KeyCode::Right, "→", 2, 2.0),
