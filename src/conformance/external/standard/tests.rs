@@ -54,7 +54,7 @@ fn changed(value: &Value) -> Vec<Value> {
 
 #[test]
 fn both_readers_agree() {
-    let mut before = Raft { id: NodeId::FIRST, ..Raft::default() };
+    let mut before = Raft::default();
     for command in ["x=1", "x=2"] {
         before.disk.log.push(Entry { term: 1, command: Some(command.into()), serial: 0 });
     }
