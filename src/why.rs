@@ -31,8 +31,8 @@ pub use subject::Subject;
 use crate::history::Moment;
 use crate::i18n::Language;
 use crate::model::{
-    Datum, Event, Field, FieldPart, InjectedBug, NOTHING, NodeFacts, NodeId, Profile, Selector, Storage,
-    UiText,
+    Activity, Ballot, Datum, Event, Field, FieldPart, InjectedBug, NOTHING, NodeFacts, NodeId, Profile,
+    Selector, Storage, UiText,
 };
 
 /// The answer to a question, with its evidence.
@@ -142,6 +142,15 @@ impl Place {
                     let key =
                         if *phase == "lead".into() { "why.proposer-leads" } else { "why.proposer-prepares" };
                     return UiText::plain(key).with("node", node).with("ballot", ballot.clone());
+                }
+                // A proposer of Paxos has proposed nothing before it has its promises.
+                if let Some(status) = node_facts.map(|facts| facts.status)
+                    && (status.doing, suffix) == (Activity::Asks, "-is")
+                    && let key = format!("why.{}-prepares", part.field.word)
+                    && Language::default().catalog().has(&key)
+                {
+                    let ballot = Ballot { round: status.epoch, proposer: node };
+                    return UiText::plain(key).with("node", node).with("ballot", ballot);
                 }
                 let suffix = match (suffix, part.of) {
                     _ if ![NOTHING, ""].contains(&value.to_string().as_str()) => suffix,

@@ -38,7 +38,7 @@ impl MessageCatalog {
                 Some(self.fill(key, &[("role", value.clone())]))
             }
             Datum::Nothing if SLOT_VALUES.contains(&name) && has("slot") && !has("key") => Some(no_op()),
-            Datum::Nothing if key.starts_with("clients.") && name == "value" => {
+            Datum::Nothing if key.starts_with("clients.") && ["value", "newer"].contains(&name) => {
                 Some(self.get("phrase.no-value").into())
             }
             Datum::Nothing if is_state || is_evidence && name != "value" => {

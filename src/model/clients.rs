@@ -41,7 +41,7 @@ pub enum Contradiction {
     Unasked(u64),
     /// Two requests at the same log index. Never reported, because replies are checked by value.
     SamePlace(u64, u64),
-    /// These requests received different chosen values.
+    /// These requests received different chosen values, or read values that disagree while neither is known to be older.
     TwoValues(u64, u64),
     /// Log indexes that contradict real-time order. Never reported, because replies are checked by value.
     Backwards(u64, u64),

@@ -89,7 +89,12 @@ impl Service {
     /// Summarizes leadership and availability up to the virtual time `now`.
     pub fn summary(&self, now: u64) -> UiText {
         let (all, max) = self.lost(now);
-        let key = if self.state.works { "show.served" } else { "show.not-served" };
+        let key = match (self.state.works, now) {
+            (true, 0) => "show.served-untimed",
+            (false, 0) => "show.not-served-untimed",
+            (true, _) => "show.served",
+            (false, _) => "show.not-served",
+        };
         let text = UiText::plain(key).with("count", self.count).with("time", now);
         text.with("all", all).with("most", max)
     }

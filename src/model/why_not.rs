@@ -123,6 +123,10 @@ pub enum Obstacle {
     Sent(MessageTest, fn(&Facts, &dyn AnyEnvelope) -> Vec<Obstacle>),
     /// A node's disk was wiped or restored from a backup.
     LostDisk(NodeId),
+    /// The receiver's response to the newest matching message, but only if that was delivered.
+    Answered(&'static Grant, MessageTest),
+    /// The end of a node's leadership that left this request, numbered from 0, without a response.
+    Abandoned(NodeId, u64),
 }
 
 /// Says what has happened, if a step has answered the question. It gets the node that took the step.

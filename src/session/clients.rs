@@ -41,6 +41,7 @@ pub fn refusal(request: &Request, protocol: &str) -> Option<UiText> {
 fn finding(clients: &Clients) -> &'static str {
     match (clients.contradiction(), clients.linearizable()) {
         (Some(Contradiction::Unasked(one)), _) if is_read(clients, one) => "wrong",
+        (Some(Contradiction::TwoValues(one, _)), _) if is_read(clients, one) => "order",
         (Some(contradiction), _) => contradiction.parts().0,
         _ if !clients.has_answers() => "nothing",
         (None, None) => "unsure",

@@ -17,6 +17,7 @@ pub(crate) fn qualify(text: UiText, history: &History) -> UiText {
         "why-not.nothing-chosen" if is_hidden() => "given.chosen-unknown",
         "why-not.slot-open" | "why-not.slot-abandoned" if is_hidden() => "given.slot-unknown",
         "pane.chosen-none" if is_hidden() => "given.none-known",
+        "status.none-chosen" if is_hidden() => "status.none-known",
         "why-not.few-accepted" if has_accepted(&history.start().facts()) => "why-not.few-known",
         _ => return text,
     };

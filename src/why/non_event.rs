@@ -8,7 +8,7 @@ use super::past::{MessageFate, Past, sent};
 use super::subject::{Inquiry, index};
 use super::{Findings, Place, given, remedy, trial};
 use crate::model::{
-    AnyEnvelope, Datum, Diagnostic, Earlier, Event, Facts, Grant, NodeFacts, NodeId, Obstacle,
+    Activity, AnyEnvelope, Datum, Diagnostic, Earlier, Event, Facts, Grant, NodeFacts, NodeId, Obstacle,
     QuestionArgument, Timer, UiText, WhyNot, text::distinct, text::number,
 };
 use crate::sim::Simulation;
@@ -214,6 +214,11 @@ impl Inquiry<'_, '_> {
                 fate if fate.arrived() => self.answered(grant, fate.shown()),
                 fate => fate.answer(self.past),
             },
+            Obstacle::Answered(grant, predicate) => {
+                let fate = MessageFate::of_newest(self.past, predicate).filter(MessageFate::arrived)?;
+                self.answered(grant, fate.shown())
+            }
+            Obstacle::Abandoned(node, request) => self.abandoned(node, request)?,
             Obstacle::Because(known, values) => self.all((known.grounds)(self.facts, &values)),
             Obstacle::First(alternatives) => {
                 let mut answers = alternatives.into_iter().map(|obstacles| self.all(obstacles));
@@ -293,6 +298,26 @@ impl Inquiry<'_, '_> {
             };
             Some(self.past.tells(UiText::plain(key).with("node", node), number))
         })
+    }
+
+    /// The last event that ended a node's leadership while a request was pending.
+    fn abandoned(&self, node: NodeId, request: u64) -> Option<Findings> {
+        let doing = |number: u64| self.past.trail.activities(number)[node.index()];
+        let is_pending = |number: u64| {
+            let (sim, _) = self.past.history.replay(self.past.id(number));
+            sim.clients().get(request).is_some_and(|it| it.node == node && it.is_pending())
+        };
+        let number = (1..=self.past.here()).rev().find(|number| {
+            doing(number - 1) == Activity::Leads
+                && doing(*number) != Activity::Leads
+                && is_pending(number - 1)
+        })?;
+        let key = if doing(number) == Activity::Down {
+            "why-not.abandoned-crash"
+        } else {
+            "why-not.abandoned-step-down"
+        };
+        Some(self.past.tells(UiText::plain(key).with("node", node).with("number", request + 1), number))
     }
 
     /// Why messages from one node to another are lost.

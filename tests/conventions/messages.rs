@@ -121,6 +121,7 @@ fn own_keys() -> Vec<String> {
                 "event.expected",
                 "outlook.empty",
                 "lab.start",
+                "show.brief",
                 "show.led",
                 "show.leads",
                 "clients.since",
@@ -137,7 +138,7 @@ fn own_keys() -> Vec<String> {
     let rules = PROTOCOLS.iter().flat_map(|entry| entry.profile.rules);
     let refused = rules.map(|rule| format!("clients.refused-{}", rule.name));
     let refused = refused.filter(|key| Language::En.catalog().has(key));
-    let contradictions = ["unasked", "wrong", "values", "stale", "twice"];
+    let contradictions = ["unasked", "wrong", "values", "order", "stale", "twice"];
     let said = contradictions
         .iter()
         .flat_map(|name| ["since", "broken"].map(|name_part| format!("clients.{name_part}-{name}")))

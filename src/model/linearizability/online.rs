@@ -88,8 +88,8 @@ impl Clients {
         let mut requests = self
             .get(number)
             .map_or(Vec::new(), |read| self.requests_for_key(&read.command, &KeyHistory::default()));
-        // A value that the key once held is stale. For other values, a search decides whether they were ever
-        // possible.
+        // A value that the key once held is stale, unless it may be the newest. For other values, a search decides
+        // whether they were ever possible.
         let once_held = |op: &KeyRequest| match &op.effect {
             KeyAccess::Read(read) => op.number != number && read == value,
             KeyAccess::Write(Mutation::Set(held)) => {
@@ -97,14 +97,45 @@ impl Clients {
             }
             KeyAccess::Write(_) => false,
         };
-        let is_stale = value.is_none()
-            || requests.iter().any(once_held)
-            || is_linearizable_since(&mut requests, number, 0);
+        let is_stale = !may_be_newest(&requests, number, value)
+            && (value.is_none()
+                || requests.iter().any(once_held)
+                || is_linearizable_since(&mut requests, number, 0));
         self.exclude_read(number, is_stale);
         if self.contradiction.is_none() {
-            let classify = || self.find_double_execution(&requests).unwrap_or(Contradiction::Unasked(number));
-            self.contradiction =
-                Some(if is_stale { stale_read_witness(&mut requests, number) } else { classify() });
+            self.contradiction = Some(self.classify(&mut requests, number, value, is_stale));
+        }
+    }
+
+    /// Finds the reply that a read contradicts. A write is named only if the writes alone rule out the value.
+    fn classify(
+        &self,
+        requests: &mut [KeyRequest],
+        number: u64,
+        value: &Option<StoreValue>,
+        is_stale: bool,
+    ) -> Contradiction {
+        let is_kept = |op: &&KeyRequest| op.number == number || matches!(op.effect, KeyAccess::Write(_));
+        let mut writes: Vec<KeyRequest> = requests.iter().filter(is_kept).cloned().collect();
+        let differing =
+            requests.iter().filter(|op| matches!(&op.effect, KeyAccess::Read(read) if read != value));
+        let last = differing.max_by_key(|op| op.responded_at).map(|op| op.number);
+        let other_read = last.filter(|_| may_be_linearizable(&writes));
+        if !is_stale {
+            let disagreement = other_read.map(|other| Contradiction::TwoValues(other, number));
+            return self
+                .find_double_execution(requests)
+                .or(disagreement)
+                .unwrap_or(Contradiction::Unasked(number));
+        }
+        match stale_read_witness(requests, number) {
+            Contradiction::Stale(other, _) if writes.iter().any(|op| op.number == other) => {
+                match other_read {
+                    Some(other) => Contradiction::Stale(other, number),
+                    None => stale_read_witness(&mut writes, number),
+                }
+            }
+            witness => witness,
         }
     }
 
@@ -192,6 +223,34 @@ impl Clients {
 
 fn key(request: &Request) -> &str {
     if request.mode.is_some() { &request.command } else { Store::key(&request.command) }
+}
+
+/// Whether a read returned the value of a write that no later write is known to have replaced, and that no client
+/// had read before. Such a read may disagree with other reads, but nothing shows that its value is the older one.
+fn may_be_newest(requests: &[KeyRequest], number: u64, value: &Option<StoreValue>) -> bool {
+    let Some(asked) = requests.iter().find(|op| op.number == number).map(|op| op.invoked_at) else {
+        return false;
+    };
+    let reads = || {
+        requests.iter().filter_map(|op| match &op.effect {
+            KeyAccess::Read(read) if op.number != number => Some((op.responded_at, read)),
+            _ => None,
+        })
+    };
+    let took_effect = |op: &KeyRequest| {
+        let KeyAccess::Write(mutation) = &op.effect else { return false };
+        let shows = |read: &Option<StoreValue>| match mutation {
+            Mutation::Set(held) => read.as_ref() == Some(held),
+            _ => true,
+        };
+        op.responded_at < asked || reads().any(|(at, read)| at > op.invoked_at && shows(read))
+    };
+    let writes_it = |op: &&KeyRequest| matches!(&op.effect, KeyAccess::Write(Mutation::Set(held)) if value.as_ref() == Some(held));
+    let Some(written) = requests.iter().filter(writes_it).map(|op| op.responded_at).max() else {
+        return false;
+    };
+    reads().all(|(_, read)| read != value)
+        && !requests.iter().filter(|op| op.invoked_at > written).any(took_effect)
 }
 
 /// Returns whether a linearization exists or the search is inconclusive.

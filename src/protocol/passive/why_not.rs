@@ -4,7 +4,7 @@ use super::Passive;
 use super::message::{UPDATE, UPDATE_REPLY};
 use crate::model::why_not::{MessageTest, route};
 use crate::model::{
-    Datum, Facts, NodeFacts, NodeSet, Obstacle, QuestionArgument, SafetyHistory, UiText, WhyNot,
+    Answer, Datum, Facts, NodeFacts, NodeSet, Obstacle, QuestionArgument, SafetyHistory, UiText, WhyNot,
 };
 use crate::protocol::raft::poll::reaches;
 use std::iter::once;
@@ -32,7 +32,13 @@ fn acknowledges(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
     let Some(primary) = facts.node(node).map(NodeFacts::of::<Passive>) else { return Vec::new() };
     let about = move |key: &'static str| UiText::plain(key).with("node", node).with("index", write);
     if !primary.is_pending(write) {
-        return vec![Obstacle::Says(about("why-not.not-pending")), Obstacle::Stopped(node)];
+        let request = facts.clients.newest().find(|(_, it)| (it.node, it.ticket.index) == (node, write));
+        let abandoned = request.filter(|(_, it)| matches!(it.answer, Answer::Unknown));
+        let cause = abandoned.map(|(number, _)| Obstacle::Abandoned(node, number));
+        return once(Obstacle::Says(about("why-not.not-pending")))
+            .chain(cause)
+            .chain([Obstacle::Stopped(node)])
+            .collect();
     }
     let missing: NodeSet =
         facts.config.others(node).filter(|it| primary.backup_acks.get(*it) < write).collect();

@@ -5,8 +5,8 @@ use super::message::{ABORT, COMMIT, NO, PREPARE, YES};
 use super::{Outcomes, Server, TransactionState, coordinator, fields::TRANSACTIONS};
 use crate::model::why_not::route;
 use crate::model::{
-    AnyEnvelope, AnyInFlight, Datum, Earlier, Facts, NodeFacts, NodeId, NodeSet, Obstacle, Poll, PollAnswer,
-    ProgressSpec, Prospect, Query, QuestionArgument, UiText, WhyNot,
+    AnyEnvelope, AnyInFlight, Datum, Earlier, Facts, MessageKind, NodeFacts, NodeId, NodeSet, Obstacle, Poll,
+    PollAnswer, ProgressSpec, Prospect, Query, QuestionArgument, UiText, WhyNot,
 };
 use std::iter::once;
 
@@ -99,13 +99,19 @@ fn unknown(facts: &Facts) -> Vec<Vec<Datum>> {
     facts.nodes.iter().flat_map(waits).collect()
 }
 
-/// What a node knows about a transaction, by default its newest one, and why it does not know the outcome.
+/// What a node knows about a transaction, and why it does not know the outcome. Without a number, this covers the
+/// transaction on which it is in doubt and its newest one.
 fn outcome(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
     let [Datum::Node(node), ref rest @ ..] = *asked else { return Vec::new() };
     let Some(server) = facts.node(node).map(NodeFacts::of::<Server>) else { return Vec::new() };
-    let number = match (rest, server.disk.fates.keys().next_back()) {
-        ([Datum::Number(number)], _) | ([], Some(number)) => *number,
-        _ => return Vec::new(),
+    let [Datum::Number(number)] = *rest else {
+        let mut numbers = Vec::from_iter(server.disk.prepared().map(|(number, _)| number));
+        numbers.extend(server.disk.fates.keys().next_back());
+        numbers.dedup();
+        return numbers
+            .into_iter()
+            .flat_map(|number| outcome(facts, &[node.into(), number.into()]))
+            .collect();
     };
     let sentence = |key: &'static str| UiText::plain(key).with("node", node).with("transaction", number);
     let result = sentence("why-not.then-outcome");
@@ -124,7 +130,14 @@ fn outcome(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
             .collect();
     }
     let key = match server.disk.fates.get(&number) {
-        None => return vec![Obstacle::Says(sentence("why-not.no-transaction")), Obstacle::LostDisk(node)],
+        None => {
+            let prepare = undelivered(&PREPARE, coordinator::ID, node, number);
+            return vec![
+                Obstacle::Says(sentence("why-not.no-transaction")),
+                Obstacle::LostDisk(node),
+                prepare,
+            ];
+        }
         Some(TransactionState::Yes(_)) => {
             return in_doubt(sentence("why-not.in-doubt"), node, number).into_iter().chain([trial]).collect();
         }
@@ -144,13 +157,13 @@ fn missing_vote(participant: NodeId, number: u64) -> Obstacle {
         (&NO, participant, coordinator::ID),
         (&PREPARE, coordinator::ID, participant),
     ];
-    let fates = ways.map(|(kind, from, to)| {
-        let is_route = route(kind, from, to);
-        vec![Obstacle::Missing(Box::new(move |it| {
-            is_route(it) && it.field("transaction") == Some(number.into())
-        }))]
-    });
-    Obstacle::First(fates.into())
+    Obstacle::First(ways.map(|(kind, from, to)| vec![undelivered(kind, from, to, number)]).into())
+}
+
+/// The fate of the newest such message about a transaction, unless it arrived.
+fn undelivered(kind: &'static MessageKind, from: NodeId, to: NodeId, number: u64) -> Obstacle {
+    let is_route = route(kind, from, to);
+    Obstacle::Missing(Box::new(move |it| is_route(it) && it.field("transaction") == Some(number.into())))
 }
 
 /// What the coordinator has decided, and why a participant has not heard of it.

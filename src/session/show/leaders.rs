@@ -18,7 +18,11 @@ impl Session {
         let (service, mut past) = (&facts.clients.service, Past::new(self.history()));
         let mut ends = ends(&mut past, catalog);
         let line = |lead: Lead| {
-            let key = if lead.until.is_some() { "show.led" } else { "show.leads" };
+            let key = match lead.until {
+                Some(until) if until == lead.since => "show.brief",
+                Some(_) => "show.led",
+                None => "show.leads",
+            };
             let text = UiText::plain(format!("{key}-{}", facts.profile.name)).with("node", lead.node);
             let text = text.with("term", lead.term).with("since", lead.since).with("until", lead.until);
             let text = catalog.format(&text.with("long", lead.until.map(|until| until - lead.since)));

@@ -85,6 +85,7 @@ impl<P: Protocol> Cluster<P> {
         let (up, is_running) = (self.is_up(node), self.is_running(node));
         match event {
             Event::Crash(_) => (!up).then_some("refusal.down"),
+            Event::Restart(_) if up && !is_running => Some("refusal.only-paused"),
             Event::Restart(_) => up.then_some("refusal.up"),
             Event::Resume(_) => (!up || is_running).then_some("refusal.not-paused"),
             Event::Wipe(_) | Event::Restore(..) | Event::Order(_, AdminCommand::Force(_)) => {

@@ -171,7 +171,7 @@ pub static ROWS: &[KeyAction] = &[
     lesson_row("drop", "drop", |lab| on_selected_message(lab, Verb::Drop)),
     lesson_row("crash", "crash", |lab| run_if_up(lab, Event::Crash(lab.node))),
     lesson_row("restart", "restart", |lab| match lab.facts.node(lab.node) {
-        Some(node) if node.up => Err(UiText::plain("refusal.up").with("node", node.id)),
+        Some(node) if node.up && !node.paused => Err(UiText::plain("refusal.up").with("node", node.id)),
         _ => run(lab, Event::Restart(lab.node)),
     }),
     lesson_row("request", "request", |lab| {

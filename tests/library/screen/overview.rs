@@ -2,7 +2,7 @@
 
 use crate::common::random::Numbers;
 use crate::common::tier::by_tier;
-use crate::screen::harness::session;
+use crate::screen::harness::{app, screen, session};
 use synod::catalog::PROTOCOLS;
 use synod::diagram::{overview, recap::Recap};
 use synod::i18n::Language;
@@ -215,4 +215,12 @@ fn tracker_and_table_follow_membership_changes() {
         }
     }
     assert!(joint_counts > 0, "no count of a joint configuration was checked");
+}
+
+#[test]
+fn the_status_line_does_not_deny_a_choice_that_a_given_state_may_hide() {
+    let shown = |given| screen(&mut app(session("paxos", &[], &[given]), Language::En), (160, 45));
+    let hidden = shown("given n1 1.1:red; n2 2.2:red; n3 promised=2.2");
+    assert!(hidden.contains("no value known to be chosen") && !hidden.contains("chosen yet"), "{hidden}");
+    assert!(shown("given n1 1.1:red").contains("no value chosen yet"));
 }

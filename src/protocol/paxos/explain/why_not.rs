@@ -169,7 +169,21 @@ pub(crate) fn too_few_acceptances<V: PartialEq + Clone + Into<Datum>>(
         (!nodes.is_empty()).then(|| text("why-not.other-ballot", other, nodes))
     });
     let sentence = once(first).chain(others).chain(facts.lost_majority());
-    sentence.map(Obstacle::Says).chain(missing(&ACCEPTS, voters, ballot, slot, facts)).collect()
+    let forgetful = facts
+        .nodes
+        .iter()
+        .filter(|node| voters.contains(node.id) && accepted_ballot(node, slot) < Some(ballot));
+    let losses = forgetful.map(|node| Obstacle::LostDisk(node.id));
+    sentence.map(Obstacle::Says).chain(losses).chain(missing(&ACCEPTS, voters, ballot, slot, facts)).collect()
+}
+
+/// The ballot of the proposal that an acceptor has stored, for one slot of a log.
+fn accepted_ballot(node: &NodeFacts, slot: Option<u64>) -> Option<Ballot> {
+    let ballot = |value: &Datum| if let Datum::Ballot(ballot) = value { Some(*ballot) } else { None };
+    let Some(slot) = slot else { return ballot(&node.field("accepted_ballot")?) };
+    let Datum::Slots(slots) = node.field("accepted")? else { return None };
+    let (_, Datum::Record(parts)) = slots.iter().find(|(own, _)| *own == slot)? else { return None };
+    parts.iter().find_map(|(_, part)| ballot(part))
 }
 
 /// For each acceptor that has not agreed: what became of the requests with this ballot and slot, and of a lost promise.

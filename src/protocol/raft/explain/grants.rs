@@ -1,7 +1,10 @@
 //! What one server can grant another: a pre-vote, a vote, or that it accepts entries. Both the display of open
 //! questions and `why-not` use this.
 
-use crate::model::{AnyInFlight, Datum, Facts, Grant, NodeFacts, NodeId, Poll, PollAnswer, UiText};
+use crate::model::why_not::MessageTest;
+use crate::model::{
+    AnyEnvelope, AnyInFlight, Datum, Facts, Grant, NodeFacts, NodeId, Poll, PollAnswer, UiText,
+};
 use crate::protocol::raft::message::{APPEND, APPEND_REPLY, PREVOTE, PREVOTE_REPLY, VOTE, VOTE_REPLY};
 use crate::protocol::raft::{Raft, Role};
 
@@ -113,4 +116,19 @@ pub fn poll(node: &NodeFacts, facts: &Facts) -> Option<Poll> {
     let poll = poll.among(members.voters);
     let agreed = || members.voters.iter().filter(|voter| (request.has)(raft, *voter)).collect();
     Some(Poll { needed: members.joint.map_or(poll.needed, |joint| joint.needed(agreed())), ..poll })
+}
+
+/// Whether a message is a snapshot that includes an entry.
+pub(super) fn includes(message: &dyn AnyEnvelope, index: u64) -> bool {
+    reaches(message.field("last_included_index"), index)
+}
+
+/// The messages of a leader's term that would bring a follower's log up to an index.
+pub(super) fn covers(leader: &Raft, follower: NodeId, index: u64) -> MessageTest {
+    let (from, term) = (leader.id, leader.term());
+    Box::new(move |message| {
+        let has_entries = message.field("entries").is_some_and(|entries| entries.last_index() >= index);
+        (message.from(), message.to(), message.epoch()) == (from, follower, term)
+            && (has_entries || includes(message, index))
+    })
 }

@@ -3,7 +3,7 @@
 //! Nothing here decides how a node would vote. That comes from a trial election.
 
 use super::fields::{COMMIT, LEADER, LOG, ROLE, TERM, VOTE};
-use super::grants::{APPENDS, VOTES, WOULD_VOTE, reaches, without};
+use super::grants::{APPENDS, VOTES, WOULD_VOTE, covers, includes, reaches, without};
 use super::rules;
 use super::safety_history::terms;
 use crate::model::why_not::{ElectionResult, MessageTest, TrialElection, TrialStart, refused, route};
@@ -19,8 +19,7 @@ pub static ALL: &[&WhyNot] = &[
     &WhyNot::new("lead", &[QuestionArgument::Node], leaderless, leads),
     &WhyNot::new("win", &[QuestionArgument::Node], |_| Vec::new(), wins),
     &COMMITTED,
-    // A server applies an entry as soon as it knows that the entry is committed.
-    &WhyNot::new("apply", &[QuestionArgument::Node, QuestionArgument::Index], |_| Vec::new(), committed),
+    &WhyNot::new("apply", &[QuestionArgument::Node, QuestionArgument::Index], |_| Vec::new(), applied),
     &WhyNot::new(
         "vote",
         QuestionArgument::GRANT,
@@ -97,35 +96,33 @@ fn took(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
     let Some((own, sender)) = raft(facts, node).zip(raft(facts, from)).filter(|_| node != from) else {
         return vec![Obstacle::Says(UiText::plain("why-not.itself-append").with("node", node))];
     };
-    let first = if own.disk.log.common(&sender.disk.log) < sender.last_index() {
-        Obstacle::LostDisk(node)
-    } else {
-        Obstacle::Says(UiText::plain("why-not.has-log").with("node", node).with("from", from))
-    };
+    if own.disk.log.common(&sender.disk.log) >= sender.last_index() {
+        // A message that has not arrived keeps nothing from this node.
+        let is_request = move |it: &dyn AnyEnvelope| {
+            (it.from(), it.to()) == (from, node) && ["append", "snapshot"].contains(&it.kind().line)
+        };
+        let test = if sender.role == Role::Leader {
+            covers(sender, node, sender.last_index())
+        } else {
+            Box::new(is_request)
+        };
+        let sentence = UiText::plain("why-not.has-log").with("node", node).with("from", from);
+        return vec![Obstacle::Says(sentence), Obstacle::Answered(&APPENDS.grant, test)];
+    }
     let requests = match sender.role {
         Role::Leader => replication(sender, node, sender.last_index()),
         _ => refused(&APPENDS.grant, asked),
     };
-    once(first).chain(requests).collect()
+    once(Obstacle::LostDisk(node)).chain(requests).collect()
 }
 
-/// Whether a message is a snapshot that includes an entry.
-fn includes(message: &dyn AnyEnvelope, index: u64) -> bool {
-    reaches(message.field("last_included_index"), index)
-}
-
-/// What became of the messages of a leader's term that would bring a follower's log up to an index.
+/// What became of the messages that would bring a follower's log up to an index.
 fn replication(leader: &Raft, follower: NodeId, index: u64) -> Vec<Obstacle> {
-    let (from, term) = (leader.id, leader.term());
-    let covers = move |message: &dyn AnyEnvelope| {
-        let has_entries = message.field("entries").is_some_and(|entries| entries.last_index() >= index);
-        (message.from(), message.to(), message.epoch()) == (from, follower, term)
-            && (has_entries || includes(message, index))
-    };
+    let from = leader.id;
     let is_compacted = index > 0 && leader.disk.snapshot_index() >= index;
     let compacted =
         is_compacted.then(|| entry("why-not.needs-snapshot", follower, index).with("leader", from));
-    let requests = Obstacle::Requests(&APPENDS.grant, follower, from, Box::new(covers));
+    let requests = Obstacle::Requests(&APPENDS.grant, follower, from, covers(leader, follower, index));
     compacted.map(Obstacle::Says).into_iter().chain([requests]).collect()
 }
 
@@ -144,12 +141,19 @@ fn uncommitted(facts: &Facts) -> Vec<Vec<Datum>> {
     up(facts).flat_map(open).collect()
 }
 
+fn applied(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
+    once(Obstacle::Says(UiText::plain("why-not.applies-committed"))).chain(committed(facts, asked)).collect()
+}
+
 fn committed(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
     let [Datum::Node(node), Datum::Number(index)] = *asked else { return Vec::new() };
     let Some(own) = raft(facts, node) else { return Vec::new() };
     if own.commit_index >= index {
         let reached = Earlier::Reached(node, COMMIT.whole(), index);
-        return vec![Obstacle::At(entry("why.commit-reached", node, index), reached)];
+        // It may have replaced the entry that the user has in mind.
+        let held = own.disk.log.entry(index).map(ToString::to_string);
+        let held = held.map(|held| Obstacle::Says(entry("why.entry-held", node, index).with("value", held)));
+        return once(Obstacle::At(entry("why.commit-reached", node, index), reached)).chain(held).collect();
     }
     // What the node or its leader knows may be less than what has happened.
     let is_committed = terms(&facts.ledger).committed.common(&own.disk.log) >= index;
@@ -271,7 +275,8 @@ fn follows(own: &Raft, index: u64, leader: NodeId, facts: &Facts) -> Vec<Obstacl
     };
     let asked = Obstacle::Asked(&APPENDS.grant, Box::new(tells));
     let untold = Obstacle::First(vec![vec![asked], vec![sentence("why-not.commit-not-sent")]]);
-    vec![sentence("why-not.commit-untold"), untold]
+    let behind = entry("why-not.commit-untold", node, index).with("leader", leader).with("commit", known);
+    vec![Obstacle::Says(behind.with("own", own.commit_index)), untold]
 }
 
 /// Candidates, and all followers if there is no leader and no candidate.

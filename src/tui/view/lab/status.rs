@@ -95,7 +95,8 @@ fn summary(cx: Context<'_>, short: bool, omitted: usize) -> String {
         }
     };
     let unsaved = cx.lab.commands.journal.is_behind().then(|| UiText::plain("kept.not-saved"));
-    let parts = unsaved.into_iter().chain(cx.lab.overview.summary.iter().cloned());
+    let qualified = |part: &UiText| crate::why::given::qualify(part.clone(), cx.lab.session.history());
+    let parts = unsaved.into_iter().chain(cx.lab.overview.summary.iter().map(qualified));
     let parts = parts.chain([up]).chain(is_cut.then_some(network));
     let parts = parts.filter(|part| !MINOR_FACTS[..omitted].contains(&&*part.key));
     join(parts.map(|part| catalog.format_as(&part, short)), &format!(" {} ", cx.theme.glyphs.dot))

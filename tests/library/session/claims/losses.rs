@@ -67,6 +67,12 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
             _ => true,
         },
         "why-not.not-pending" => !is_pending(now, node(), claim.number("index")),
+        key @ ("why-not.abandoned-crash" | "why-not.abandoned-step-down") => {
+            let moment = claim.number("moment") as usize;
+            let answer = |at: usize| &run.states[at].clients.get(claim.number("number") - 1).unwrap().answer;
+            matches!((answer(moment - 1), answer(moment)), (Answer::Nothing, Answer::Unknown))
+                && (*event() == Event::Crash(node())) == key.ends_with("crash")
+        }
         "why-not.acks-missing" => {
             let has_acknowledged = |backup: NodeId| {
                 let delivered = run.steps.iter().rev().take_while(|step| step.event != Event::Crash(node()));

@@ -225,7 +225,17 @@ fn entries(claim: &Claim<'_>, key: &str) -> Option<bool> {
             commit(run.now(), "leader") < claim.number("index") && is_open() && leads()
         }
         "why-not.commit-untold" => {
-            commit(run.now(), "leader") >= claim.number("index") && is_open() && leads()
+            commit(run.now(), "leader") >= claim.number("index")
+                && is_open()
+                && leads()
+                && commit(run.now(), "node") == claim.number("own")
+        }
+        "why.entry-held" => {
+            claim.value("value") == entry(run.now(), claim.node("node")).map(|it| it.to_string()).into()
+        }
+        "why-not.applies-committed" => {
+            !is_correct
+                || run.now().nodes.iter().all(|it| it.field("last_applied") == it.field("commit_index"))
         }
         "why-not.commit-no-leader" => {
             !leads() && get(run.now(), claim.node("node"), "leader") == claim.value("leader")

@@ -29,8 +29,8 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
     let was_proposed =
         || about_slot().any(|it| it.kind().line == "propose" && it.field("value") == Some(value.clone()));
     let in_phase = |phase: &'static str| {
-        let expected = Datum::Record(vec![("phase", phase.into()), ("ballot", claim.value("ballot"))]);
-        since(&|facts| own(facts, "proposer") == expected)
+        let expected = [("phase", phase.into()), ("ballot", claim.value("ballot"))];
+        since(&|facts| matches!(own(facts, "proposer"), Datum::Record(parts) if parts.starts_with(&expected)))
     };
     Some(match &*claim.text.key {
         "why-not.did-apply" => {

@@ -154,21 +154,25 @@ fn leaders(run: &Run) -> Checked {
     ("show leaders", text, holds)
 }
 
-/// The step that is named after "until" happened at that time, and ended that node's leadership.
+/// The step that is named after the end of a leadership happened at that time, and ended that node's leadership.
 fn ends_of_leaderships(run: &Run) -> Vec<Checked> {
     let check = |line: &str| {
         let number =
             line.split_once("That was in step ").and_then(|(_, rest)| rest.split(':').next()?.parse().ok());
         let holds = number.and_then(|number| run.step(number)).is_some_and(|step| {
             let (before, after) = step.change.as_ref().unwrap();
-            Some(step.time) == number_after(line, "until ")
+            Some(step.time) == number_after(line, "until ").or_else(|| number_after(line, "briefly, at "))
                 && line.starts_with(&format!("{} was ", before.id))
                 && before.status.doing == Activity::Leads
                 && after.status != before.status
         });
         ("the end of a leadership", line.into(), holds)
     };
-    show(run, "leaders").lines().filter(|line| line.contains(", until ")).map(check).collect()
+    show(run, "leaders")
+        .lines()
+        .filter(|line| line.contains(", until ") || line.contains("briefly, at "))
+        .map(check)
+        .collect()
 }
 
 /// The members are those of the last committed configuration, and a node with a later one is said to have it uncommitted.
