@@ -358,6 +358,7 @@ fn changed_solution(protocol: &str, old: &str, new: &str) -> (String, tempfile::
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn json_has_the_result_of_every_level() {
     if !has("python3") {
         return;

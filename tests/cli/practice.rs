@@ -45,8 +45,9 @@ fn raft_keys_follow_from_what_is_shown() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn paxos_keys_follow_from_what_is_shown() {
-    examine("paxos", by_tier(4, 200));
+    examine("paxos", 200);
 }
 
 #[test]

@@ -9,6 +9,7 @@ fn answer(script: &str) -> String {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_cluster_that_has_lost_its_leader_is_no_dead_end() {
     for (nodes, fault) in
         [(5, "crash n1"), (3, "crash n1\nrestart n1"), (5, "cut n1,n2 | n3,n4,n5"), (3, "pause n1")]
@@ -27,6 +28,7 @@ fn a_cluster_that_has_lost_its_leader_is_no_dead_end() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_cluster_that_can_elect_nobody_is_not_called_idle() {
     let answer = answer("cluster raft nodes=3 break=up-to-date-strict\nrun 1s\n");
     assert!(answer.starts_with("Dead end"), "{answer}");

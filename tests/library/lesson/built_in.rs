@@ -25,6 +25,7 @@ fn the_claims_of_all_lessons_are_proved() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_claims_of_all_incidents_are_proved() {
     for name in incidents() {
         let file = format!("{}/assets/incidents/{name}.synod", env!("CARGO_MANIFEST_DIR"));

@@ -250,6 +250,7 @@ fn explanations_of_raft_are_true() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn explanations_of_joint_consensus_are_true() {
     let rare = [
         "why-not.votes-missing-joint",
