@@ -317,6 +317,8 @@ fn changes(sims: [&dyn Simulation; 2], steps: [Option<&Step>; 2]) -> Vec<Differe
     let changes = steps.map(|step| step.and_then(|step| step.change.as_ref()));
     let mut nodes: Vec<_> = changes.iter().flatten().map(|(_, after)| after.id).collect();
     nodes.dedup();
+    // The other cluster may be smaller or larger.
+    nodes.retain(|id| sims.iter().all(|sim| id.number() <= sim.config().nodes));
     let mut new = Vec::new();
     for id in nodes {
         let [here, there] = [0, 1].map(|side| {

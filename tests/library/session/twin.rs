@@ -355,3 +355,10 @@ fn a_twin_stops_following_when_too_many_messages_are_undelivered() {
     let said = Language::En.catalog().format(refusal);
     assert!(said.contains("stops here"), "{said}");
 }
+
+#[test]
+fn a_node_that_the_other_cluster_lacks_is_not_compared() {
+    let lines = ["fire n4 election", "crash n5", "crash n1"];
+    let session = with_twin("raft", &[("nodes", "5")], "cluster raft nodes=3", &lines);
+    assert!(holds(&session, "down|length == 1 and nodes|length == 3"));
+}
