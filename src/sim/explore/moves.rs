@@ -59,6 +59,9 @@ pub const FACTORS: [u128; 4] = [
 pub const USED_FACTOR: u128 = 0xC2B2_AE3D_27D4_EB4F_1656_67B1_9E37_79F9;
 const COUNT_FACTOR: u128 = 0x5851_F42D_4C95_7F2D_1405_7B7E_F767_814F;
 
+/// Of the messages that one move supersedes, only this many may arrive late.
+const MAX_DELAYABLE: usize = 16;
+
 pub fn node(index: usize) -> NodeId {
     NodeId::new(index as u8 + 1).expect("a cluster has at most nine nodes")
 }
@@ -273,10 +276,10 @@ impl<P: Protocol> MoveGenerator<P> {
     fn emit_variants(&mut self, transition: &PendingTransition<'_>, outcome: u32, reply: Option<u32>) {
         let (end, lost) = (self.next.len(), std::mem::take(&mut self.lost));
         let (action, outcome, bound) = (transition.action, Some(outcome), self.bounds.late);
-        let max = if bound == Some(0) { 1 } else { 1_u32 << lost.len().min(16) };
-        for kept in 0..max {
+        let delayable = &lost[..if bound == Some(0) { 0 } else { lost.len().min(MAX_DELAYABLE) }];
+        for kept in 0..1_u32 << delayable.len() {
             let Some(used) = transition.used.take(LATE, kept.count_ones().into(), bound) else { continue };
-            let chosen = lost.iter().enumerate().filter(|(index, _)| kept & 1 << index != 0);
+            let chosen = delayable.iter().enumerate().filter(|(index, _)| kept & 1 << index != 0);
             self.next.extend(chosen.map(|(_, word)| pack_message(unpack_message(*word).0, ANY_TIME)));
             if let Some(reply) = reply {
                 let arrives = self.arrives(reply, transition.live);
