@@ -120,7 +120,7 @@ fn leaderless(facts: &Facts) -> Option<(UiText, Vec<NonEvent>)> {
     Some((UiText::plain("why.nobody-leads"), by))
 }
 
-/// Why a client has no answer: its entry is not committed, or its value not chosen.
+/// Why a client has no answer: its entry is not committed, or its value not chosen or decided.
 pub(super) fn waiting(
     request: &Request,
     facts: &Facts,
@@ -133,7 +133,12 @@ pub(super) fn waiting(
         |one: &&NonEvent| matches!(one, NonEvent::Known(_, values) if *values == entry || *values == value);
     let committed = known("commit").filter(|_| request.ticket.index > 0);
     let found = committed.map(|known| NonEvent::Known(known, entry.clone()));
-    let found = found.or_else(|| open.iter().find(is_about).cloned())?;
+    // A value may be chosen before the node that has to answer knows it.
+    let is_undecided = |one: &&NonEvent| match one {
+        NonEvent::Known(known, values) => known.word == "decide" && *values == entry[..1],
+        NonEvent::Line(_) => false,
+    };
+    let found = found.or_else(|| open.iter().find(is_about).or(open.iter().find(is_undecided)).cloned())?;
     let text = UiText::plain("why.client-waits").with("node", request.node).with("command", &request.command);
     Some((text, vec![found]))
 }

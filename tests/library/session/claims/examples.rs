@@ -121,3 +121,11 @@ fn a_participant_names_its_missing_prepare_and_its_doubt() {
     assert_says(&text, "n2 voted Yes on transaction 1 and is in doubt", "transaction 2 and is in doubt");
     assert!(text.contains("n2 voted No on transaction 2"), "{text}");
 }
+
+#[test]
+fn a_client_waits_until_its_proposer_knows_that_the_value_is_chosen() {
+    let promised = "request n1 X; deliver n1>n2; deliver n1>n3; deliver n2>n1; deliver n3>n1";
+    let commands = format!("{promised}; deliver n1>n2 propose; deliver n1>n3 propose");
+    let text = show("paxos nodes=3", &commands, "why answer 1");
+    assert_says(&text, "but n1 does not know that", "No value");
+}
