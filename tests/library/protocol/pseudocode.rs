@@ -92,7 +92,9 @@ fn check(session: &Session, step: &Step, marked: &mut BTreeSet<String>) {
         marked.insert(code.line_key(line));
         let note = code.note_key(line);
         let names = Language::En.catalog().get(&note).split("{{ ").skip(1);
-        if names.filter_map(|it| it.split(' ').next()).all(|name| mark.values.iter().any(|it| it.0 == name)) {
+        // The lab looks up the commands of a range in the node's log; a test of the screen checks that.
+        let has = |name| mark.values.iter().any(|it| it.0 == if name == "commands" { "range" } else { name });
+        if names.filter_map(|it| it.split(' ').next()).all(has) {
             marked.insert(note);
         }
     }
