@@ -445,6 +445,10 @@ def main() -> None:
     with browsing() as (browser, folder):
         reader = Reader(browser, page, folder)
         wants(browser, "reduce")
+        start = time.monotonic()
+        reader.open()
+        print(f"first frame after {time.monotonic() - start:.1f} s", flush=True)
+        browser.run("localStorage.clear()")
         for test in tests:
             start = time.monotonic()
             test(reader)
