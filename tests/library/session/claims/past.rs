@@ -194,12 +194,12 @@ fn elections(claim: &Claim<'_>, key: &str) -> Option<bool> {
 }
 
 fn entries(claim: &Claim<'_>, key: &str) -> Option<bool> {
-    let run = claim.run;
-    let entry =
-        |facts: &Facts, node| facts.node(node).unwrap().log().unwrap().entry(claim.number("index")).cloned();
+    let (run, index) = (claim.run, || claim.number("index"));
+    let entry = |facts: &Facts, node| facts.node(node).unwrap().log().unwrap().entry(index()).cloned();
+    let lacks = |facts: &Facts| entry(facts, claim.node("node")).is_none();
     let commit = |facts: &Facts, name| number(Some(get(facts, claim.node(name), "commit_index")));
     let has_it = |other| entry(run.now(), other) == entry(run.now(), claim.node("node"));
-    let is_open = || commit(run.now(), "node") < claim.number("index");
+    let is_open = || commit(run.now(), "node") < index();
     let is_correct = run.is_correct();
     let leads = || {
         let leader = run.node(claim.node("leader")).status;
@@ -207,25 +207,19 @@ fn entries(claim: &Claim<'_>, key: &str) -> Option<bool> {
     };
     Some(match key {
         "why.commit-reached" => {
-            run.exactly_since(claim.number("moment"), |facts| commit(facts, "node") >= claim.number("index"))
+            run.exactly_since(claim.number("moment"), |facts| commit(facts, "node") >= index())
         }
-        "why.no-entry" if run.now().profile.name == "raft" => {
-            run.since(0, |facts| entry(facts, claim.node("node")).is_none())
-        }
-        "why.no-entry" | "why-not.no-entry" => entry(run.now(), claim.node("node")).is_none(),
-        "why-not.entry-gone" => {
-            run.exactly_since(claim.number("moment"), |facts| entry(facts, claim.node("node")).is_none())
-        }
+        "why.no-entry" if run.now().profile.name == "raft" => run.since(0, lacks),
+        "why.no-entry" | "why-not.no-entry" => lacks(run.now()),
+        "why-not.entry-gone" => run.exactly_since(claim.number("moment"), lacks),
         "why-not.unheard" => has_it(claim.node("other")),
         "why-not.no-majority" | "why-not.no-majority-joint" => {
             (!is_correct || claim.nodes("holders").iter().all(has_it))
                 && is_short_of_quorum(claim, claim.nodes("holders"))
         }
-        "why-not.commit-leader" => {
-            commit(run.now(), "leader") < claim.number("index") && is_open() && leads()
-        }
+        "why-not.commit-leader" => commit(run.now(), "leader") < index() && is_open() && leads(),
         "why-not.commit-untold" => {
-            commit(run.now(), "leader") >= claim.number("index")
+            commit(run.now(), "leader") >= index()
                 && is_open()
                 && leads()
                 && commit(run.now(), "node") == claim.number("own")
@@ -242,18 +236,16 @@ fn entries(claim: &Claim<'_>, key: &str) -> Option<bool> {
         }
         "why-not.commit-known" => {
             let knows = |facts: &Facts, node: &NodeFacts| {
-                node.is_final(claim.number("index"))
-                    && entry(facts, node.id) == entry(run.now(), claim.node("node"))
+                node.is_final(index()) && entry(facts, node.id) == entry(run.now(), claim.node("node"))
             };
             let first = run.states.iter().position(|facts| facts.nodes.iter().any(|node| knows(facts, node)));
             is_open() && (!is_correct || first == Some(claim.number("moment") as usize))
         }
         "why-not.commit-not-sent" => !run.sent().any(|it| {
             let told = number(it.field("leader_commit")).max(number(it.field("last_included_index")));
-            (it.from(), it.to()) == (claim.node("leader"), claim.node("node"))
-                && told >= claim.number("index")
+            (it.from(), it.to()) == (claim.node("leader"), claim.node("node")) && told >= index()
         }),
-        "why-not.needs-snapshot" => run.node(claim.node("leader")).compacted() >= claim.number("index"),
+        "why-not.needs-snapshot" => run.node(claim.node("leader")).compacted() >= index(),
         "why-not.commit-counted" | "why-not.commit-pending" => !is_correct && is_open(),
         _ => return None,
     })
