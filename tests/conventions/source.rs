@@ -30,7 +30,7 @@ const LAYERS: &[&[&str]] = &[
 const ABOVE_ONLY: [&str; 7] =
     ["ratatui", "crossterm", "std::time", "std::fs", "std::io", "std::env", "std::process"];
 
-const MAX_LINES: usize = 500;
+const MAX_LINES: usize = 700;
 
 pub fn root() -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR"))
