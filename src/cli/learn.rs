@@ -52,7 +52,9 @@ pub fn learn(
     }
     let (mut store, notice) = Progress::open(settings.folder());
     let found = store.find(runner.lesson());
-    notice.iter().chain(&found).for_each(|notice| report::notice(notice, catalog));
+    for notice in [notice, found, runner.lesson().format_notice()].iter().flatten() {
+        report::notice(notice, catalog);
+    }
     runner.next = store.progress().after(runner.lesson());
     let name = name.unwrap_or_else(|| runner.lesson().id.get_ref().clone());
     learn_plain::run(runner, name, store, catalog)

@@ -54,9 +54,11 @@ pub struct LessonFile {
     starts: Vec<usize>,
     /// Stored here because `Lesson` has only public fields, so adding one would break its users.
     pub(super) late: OnceLock<LateFields>,
+    /// Set if the file names no saved-run format and plays differently in several.
+    pub(super) format_notice: OnceLock<UiText>,
 }
 
-// Earlier releases implemented both traits. `late` is set once, atomically, so a panic cannot leave it half written.
+// Earlier releases implemented both traits. A `OnceLock` is set atomically, so a panic cannot leave it half written.
 impl UnwindSafe for LessonFile {}
 impl RefUnwindSafe for LessonFile {}
 
@@ -74,7 +76,7 @@ impl LessonFile {
     /// Indexes the lines of a source text.
     pub fn new(text: String) -> LessonFile {
         let starts = std::iter::once(0).chain(text.match_indices('\n').map(|(at, _)| at + 1)).collect();
-        LessonFile { text, starts, late: OnceLock::new() }
+        LessonFile { text, starts, late: OnceLock::new(), format_notice: OnceLock::new() }
     }
 
     /// Up to `max` characters on each side of a column, and the position of that column among them. All positions are

@@ -1,53 +1,87 @@
-//! Finds the saved-run format of a lesson that names none: the newest one in which the lesson works.
+//! Finds the saved-run format of a lesson that names none.
+//!
+//! The lesson is checked in each format that could make a difference, and takes the one with the fewest faults. If
+//! several tie and the lesson plays differently in them, its format cannot be told, and the lesson gets a notice.
 
 use super::check::prove;
 use super::file::Fault;
 use super::format::Lesson;
-use super::playthrough::Playthrough;
+use super::library::is_built_in;
+use super::playthrough::{PlayedTask, Playthrough};
 use super::read::read_as;
 use crate::model::config::RunFormat;
+use crate::model::{Datum, Facts, UiText};
+use siphasher::sip::SipHasher13;
+use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-/// How well a lesson works in a format, best first.
+/// The order of preference among formats that tie. Format 3 is that of the last release that saved lessons without one.
+const PREFERENCE: [RunFormat; 4] = [RunFormat::V3, RunFormat::V4, RunFormat::V2, RunFormat::V1];
+
+/// How badly a lesson fits a format. Less is better.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Fit {
-    /// It passes every check that needs no search.
-    Passes,
-    /// All of its commands are possible.
-    Plays,
-    Fails,
+struct Misfit {
+    /// An impossible command is only one fault, but it hides all later ones.
+    stops_early: bool,
+    faults: usize,
+}
+
+/// The result of playing and checking a lesson in one format.
+struct Trial {
+    format: RunFormat,
+    misfit: Misfit,
+    /// A hash of the states that the learner sees.
+    fingerprint: u64,
 }
 
 impl Lesson {
     /// Parses as much of a file as possible: the lesson, if it can be played, and all errors.
     pub fn read_on(bytes: &[u8]) -> (Option<Lesson>, Vec<Fault>) {
-        let (lesson, faults) = read_as(bytes, RunFormat::CURRENT);
-        let candidates = lesson.as_ref().map(candidates).unwrap_or_default();
+        let newest = read_as(bytes, RunFormat::CURRENT);
+        let Some(lesson) = &newest.0 else { return newest };
+        let candidates = candidates(lesson);
         if candidates.len() < 2 {
-            return (lesson, faults);
+            return newest;
         }
-        let mut best = (Fit::Fails, RunFormat::CURRENT);
-        for format in candidates {
-            let fit = fit(bytes, format);
-            if fit < best.0 {
-                best = (fit, format);
-            }
-            if fit == Fit::Passes {
-                break;
-            }
+
+        let best = best_trials(bytes, &candidates, oldest_format(lesson));
+        let Some(chosen) = preferred(&best) else { return newest };
+        let (lesson, faults) = read_as(bytes, chosen.format);
+
+        let rival = best.iter().find(|trial| trial.fingerprint != chosen.fingerprint);
+        if let (Some(lesson), Some(rival)) = (&lesson, rival) {
+            let notice = UiText::plain("kept.lesson-format")
+                .with("format", chosen.format.number())
+                .with("other", rival.format.number());
+            lesson.file.format_notice.get_or_init(|| notice);
         }
-        if best.1 == RunFormat::CURRENT { (lesson, faults) } else { read_as(bytes, best.1) }
+        (lesson, faults)
+    }
+
+    /// The notice for a lesson whose format cannot be told.
+    pub(crate) fn format_notice(&self) -> Option<UiText> {
+        self.file.format_notice.get().cloned()
+    }
+
+    /// The same notice as a warning at the `[cluster]` table, where the format belongs.
+    pub(super) fn format_warning(&self) -> Option<Fault> {
+        let table = self.file.text().find("\n[cluster]").map_or(0, |newline| newline + 1);
+        Some(self.file.say(&(table..table), self.format_notice()?))
     }
 }
 
-/// The formats in which the lesson could behave differently, newest first. Empty if the file names its format.
+/// The formats in which the lesson could behave differently, newest first. Empty if its format is known.
 fn candidates(lesson: &Lesson) -> Vec<RunFormat> {
     let twins = (0..lesson.tasks.len()).filter_map(|task| lesson.twin_at(task)).map(|twin| &twin.setup);
     let clusters: Vec<String> = twins.chain([&lesson.setup]).map(|setup| setup.line()).collect();
     let beats = lesson.tasks.iter().flat_map(|task| &task.beats).flat_map(|beat| &beat.lines);
     let commands = lesson.start.iter().chain(beats).map(|command| command.written.get_ref());
+
     let candidates = RunFormat::candidates(clusters.iter().chain(commands).map(String::as_str));
-    if candidates.len() > 1 && names_format(lesson) { Vec::new() } else { candidates }
+    if candidates.len() < 2 || names_format(lesson) || is_built_in(&lesson.file) {
+        return Vec::new();
+    }
+    candidates
 }
 
 fn names_format(lesson: &Lesson) -> bool {
@@ -55,13 +89,71 @@ fn names_format(lesson: &Lesson) -> bool {
     file.get("cluster").is_some_and(|cluster| cluster.get("format").is_some())
 }
 
-fn fit(bytes: &[u8], format: RunFormat) -> Fit {
-    let Some(lesson) = read_as(bytes, format).0.map(Arc::new) else { return Fit::Fails };
-    if prove(&lesson, 0).faults.is_empty() {
-        Fit::Passes
-    } else if Playthrough::play(&lesson).is_ok_and(|(_, stopped)| stopped.is_none()) {
-        Fit::Plays
+/// The format of the oldest release that knew all keys of the lesson.
+fn oldest_format(lesson: &Lesson) -> RunFormat {
+    let Some(late) = lesson.file.late.get() else { return RunFormat::V1 };
+    let cites = late.exam.as_ref().is_some_and(|exam| exam.cite.is_some());
+    if cites || !late.timeouts.is_empty() {
+        RunFormat::V3
+    } else if late.exam.is_some() || late.topic.all().next().is_some() {
+        RunFormat::V2
     } else {
-        Fit::Fails
+        RunFormat::V1
+    }
+}
+
+/// The trials with the best fit, newest first. Those before `oldest` count only if no later one fits as well.
+fn best_trials(bytes: &[u8], candidates: &[RunFormat], oldest: RunFormat) -> Vec<Trial> {
+    let mut trials: Vec<Trial> = candidates.iter().filter_map(|format| Trial::run(bytes, *format)).collect();
+
+    let least = trials.iter().map(|trial| trial.misfit).min();
+    trials.retain(|trial| Some(trial.misfit) == least);
+
+    if trials.iter().any(|trial| trial.format >= oldest) {
+        trials.retain(|trial| trial.format >= oldest);
+    }
+    trials
+}
+
+/// The newest of the trials that play like the one with the preferred format, since it is best for the lesson's lab.
+fn preferred(trials: &[Trial]) -> Option<&Trial> {
+    let first = PREFERENCE.iter().find_map(|format| trials.iter().find(|trial| trial.format == *format))?;
+    trials.iter().find(|trial| trial.fingerprint == first.fingerprint)
+}
+
+impl Trial {
+    /// `None` if the lesson cannot even start in this format.
+    fn run(bytes: &[u8], format: RunFormat) -> Option<Trial> {
+        let (lesson, read_faults) = read_as(bytes, format);
+        let lesson = Arc::new(lesson?);
+        let (play, stopped) = Playthrough::play(&lesson).ok()?;
+
+        let faults = read_faults.len() + prove(&lesson, 0).faults.len();
+        let misfit = Misfit { stops_early: stopped.is_some(), faults };
+        Some(Trial { format, misfit, fingerprint: fingerprint(&play.scenes) })
+    }
+}
+
+fn fingerprint(tasks: &[PlayedTask]) -> u64 {
+    let mut hasher = SipHasher13::new();
+    for task in tasks {
+        for checkpoint in std::iter::once(&task.begin).chain(&task.beats) {
+            with_twin(&checkpoint.facts).for_each(|facts| hash_cluster(facts, &mut hasher));
+        }
+        // The record of the clients only grows, so its last version covers the earlier ones.
+        with_twin(&task.end().facts).for_each(|facts| format!("{:?}", facts.clients).hash(&mut hasher));
+    }
+    hasher.finish()
+}
+
+fn with_twin(facts: &Facts) -> impl Iterator<Item = &Facts> {
+    std::iter::once(facts).chain(facts.twin.as_deref())
+}
+
+fn hash_cluster(facts: &Facts, hasher: &mut SipHasher13) {
+    (facts.step, facts.time, facts.sent).hash(hasher);
+    for node in &facts.nodes {
+        let fields: Vec<(&str, Datum)> = node.fields().collect();
+        format!("{fields:?}").hash(hasher);
     }
 }

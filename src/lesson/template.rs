@@ -38,7 +38,6 @@ pub fn of_run(session: &Session, name: &str, catalog: &MessageCatalog) -> String
     let plants =
         setup.plants.iter().map(|(node, fields)| ScriptCommand::Plant(*node, fields.clone()).to_string());
     let cluster = cluster(setup, &plants.collect::<Vec<_>>());
-    let cluster = format!("{cluster}format = {}\n", setup.config.format.number());
     let (mut beats, mut pending): (Vec<Vec<String>>, Vec<String>) = Default::default();
     for line in session.path_lines() {
         pending.push(line);
@@ -87,6 +86,7 @@ pub(super) fn cluster<T: AsRef<str>>(setup: &Setup, start: &[T]) -> String {
     let Config { nodes, seed, secret, .. } = setup.config;
     let name = setup.profile().name;
     let mut text = format!("[cluster]\nprotocol = \"{name}\"\nnodes = {nodes}\nseed = {seed}\n");
+    text.push_str(&format!("format = {}\n", setup.config.format.number()));
     for choice in setup.profile().choices {
         let value = choice.get(&setup.config);
         if value != choice.get(&Config::default()) {

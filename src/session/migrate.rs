@@ -15,34 +15,56 @@ use std::hash::{Hash, Hasher};
 /// that wrote none, and it may also be a new script that only looks like a saved run.
 const FOR_SAVED_RUNS: [RunFormat; 4] = [RunFormat::V2, RunFormat::V1, RunFormat::V3, RunFormat::V4];
 
+/// A script's complete run in one format.
+#[derive(Clone, Copy)]
+struct Replay {
+    format: RunFormat,
+    fingerprint: u64,
+}
+
 /// Returns the script to execute, and a notice if its meaning depends on the release that saved it.
 pub(crate) fn migrate(script: &str) -> (Cow<'_, str>, Option<UiText>) {
     if !may_be_old_run(script) {
         return (script.into(), None);
     }
+    let replays = replays(script);
+
     // synod never saves a `show` command, so somebody has edited this script, perhaps today.
     let is_edited = commands(script).any(|line| verb(line) == "show");
-    if is_edited && fingerprint(script).is_some() {
-        return (script.into(), None);
-    }
-    let replays = replays(script);
-    let Some(&(_, preferred)) = replays.first() else { return (script.into(), None) };
-    let formats_of = |run: u64| -> Vec<RunFormat> {
-        RunFormat::ALL.into_iter().filter(|format| replays.contains(&(*format, run))).collect()
+    let newest = replays.iter().find(|replay| replay.format == RunFormat::CURRENT);
+    let chosen = if is_edited { newest.or(replays.first()) } else { replays.first() };
+    let Some(chosen) = chosen else { return (script.into(), None) };
+    let same = formats_like(chosen, &replays);
+
+    let notice = if let Some(rival) = replays.iter().find(|it| it.fingerprint != chosen.fingerprint) {
+        let others = formats_like(rival, &replays);
+        let other = newest_of(&others).number();
+        Some(UiText::plain("kept.run-format").with("others", numbers(&others)).with("other", other))
+    } else if is_edited && newest.is_none() {
+        Some(UiText::plain("kept.old-run-format"))
+    } else {
+        None
     };
-    let numbers = |formats: &[RunFormat]| formats.iter().map(|it| it.number().into()).collect::<Vec<Datum>>();
-    let same = formats_of(preferred);
-    let other = replays.iter().find(|(_, run)| *run != preferred).map(|(_, run)| formats_of(*run));
-    let notice = match other.as_deref() {
-        Some(others @ [.., newest]) => Some(
-            UiText::plain("kept.run-format").with("others", numbers(others)).with("other", newest.number()),
-        ),
-        _ if is_edited => Some(UiText::plain("kept.old-run-format")),
-        _ => None,
-    };
+
     // Of the formats that give the same run, the newest is best for continuing it.
-    let format = same.last().copied().unwrap_or(RunFormat::CURRENT);
-    (with_format(script, format).into(), notice.map(|notice| notice.with("formats", numbers(&same))))
+    let script = with_format(script, newest_of(&same));
+    (script.into(), notice.map(|notice| notice.with("formats", numbers(&same))))
+}
+
+/// The formats that give the same run as this replay, oldest first.
+fn formats_like(replay: &Replay, replays: &[Replay]) -> Vec<RunFormat> {
+    let same = replays.iter().filter(|other| other.fingerprint == replay.fingerprint);
+    let mut formats: Vec<RunFormat> = same.map(|other| other.format).collect();
+    formats.sort();
+    formats
+}
+
+fn newest_of(formats: &[RunFormat]) -> RunFormat {
+    formats.iter().copied().max().unwrap_or(RunFormat::CURRENT)
+}
+
+fn numbers(formats: &[RunFormat]) -> Vec<Datum> {
+    formats.iter().map(|format| format.number().into()).collect()
 }
 
 /// For a script that fails in the newest format: advice to name an older one, if the script runs to its end there.
@@ -51,13 +73,13 @@ pub(crate) fn suggest_format(script: &str) -> Option<UiText> {
     if !may_be_old_run(script) || fingerprint(script).is_some() {
         return None;
     }
-    let &(format, _) = replays(script).first()?;
+    let format = replays(script).first()?.format;
     Some(UiText::plain("kept.try-run-format").with("format", format.number()))
 }
 
-/// The formats in which a script runs to its end, in order of preference, each with the fingerprint of its run.
-fn replays(script: &str) -> Vec<(RunFormat, u64)> {
-    let replay = |format| Some((format, fingerprint(&with_format(script, format))?));
+/// The replays in the formats in which a script runs to its end, in order of preference.
+fn replays(script: &str) -> Vec<Replay> {
+    let replay = |format| Some(Replay { format, fingerprint: fingerprint(&with_format(script, format))? });
     FOR_SAVED_RUNS.into_iter().filter_map(replay).collect()
 }
 

@@ -6,7 +6,8 @@ use crate::commands::Place;
 use serde_json::{Map, Value, json};
 use std::path::Path;
 use synod::i18n::Language;
-use synod::lesson::template;
+use synod::lesson::playthrough::Playthrough;
+use synod::lesson::{Lesson, template};
 use synod::session::Session;
 
 /// A fixture's name, its format, its script and its result.
@@ -98,7 +99,7 @@ fn an_old_run_with_a_show_command_replays_and_on_standard_input_names_its_format
 }
 
 #[test]
-fn a_lesson_without_a_format_opens_in_the_newest_one_that_fits() {
+fn a_lesson_without_a_format_opens_in_the_one_that_fits() {
     let place = Place::new();
     let check = |text: &str| {
         place.write("a-lesson.toml", text);
@@ -110,6 +111,81 @@ fn a_lesson_without_a_format_opens_in_the_newest_one_that_fits() {
     assert_ne!(check(&in_format(4)).code, Some(0));
     let newer = check(&in_format(5));
     assert!(format!("{}{}", newer.out, newer.err).contains("newer version"), "{newer:?}");
+}
+
+/// A lesson that release 0.4 saved. n1 becomes leader in format 3, and nobody does in format 4.
+const LESSON_WITH_CORRECTED_BUG: &str = include_str!("../fixtures/saved_runs/format-3-lesson.toml");
+
+fn elects_a_leader(lesson: &str) -> bool {
+    let lesson = Lesson::read(lesson.as_bytes()).unwrap();
+    Playthrough::play(&lesson).unwrap().0.run.facts().newest_leader().is_some()
+}
+
+#[test]
+fn a_lesson_whose_format_cannot_be_told_plays_in_format_3_and_says_so() {
+    assert!(elects_a_leader(LESSON_WITH_CORRECTED_BUG));
+
+    let place = Place::new();
+    place.write("lead.toml", LESSON_WITH_CORRECTED_BUG);
+    let learned = place.synod(&["learn", "lead.toml", "--plain"]);
+    let checked = place.synod(&["check", "lead.toml"]);
+    for output in [learned, checked] {
+        assert!(
+            output.err.contains("It is played in format 3. To choose, add `format = 3` or `format = 4`"),
+            "{output:?}"
+        );
+    }
+
+    let named = LESSON_WITH_CORRECTED_BUG.replace("seed = 1\n", "seed = 1\nformat = 4\n");
+    assert!(!elects_a_leader(&named));
+    place.write("lead.toml", named);
+    assert!(!place.synod(&["check", "lead.toml"]).err.contains("names no format"));
+}
+
+#[test]
+fn a_lesson_takes_the_format_with_the_fewest_faults_even_if_it_has_some() {
+    let place = Place::new();
+    for (role, has_leader) in [("leader", true), ("candidate", false)] {
+        // The unused claim is a fault in every format.
+        let beat = format!(
+            "[[task.beat]]\ndo = [\"crash n3\"]\nsay.en = \"[[role|See.]]\"\n\
+             claims.role = \"n1.role == '{role}'\"\nclaims.unused = \"n1.up\"\n"
+        );
+        let lesson = format!("{LESSON_WITH_CORRECTED_BUG}\n{beat}");
+        assert_eq!(elects_a_leader(&lesson), has_leader);
+
+        place.write("lead.toml", lesson);
+        let checked = place.synod(&["check", "lead.toml"]);
+        assert!(checked.code == Some(1) && !checked.err.contains("names no format"), "{checked:?}");
+    }
+}
+
+#[test]
+fn a_lesson_that_plays_alike_in_all_formats_has_no_notice() {
+    let place = Place::new();
+    let one_election =
+        LESSON_WITH_CORRECTED_BUG.replace("\"fire n1 election\", \"deliver n2", "\"deliver n2");
+    place.write("lead.toml", one_election);
+    assert!(!place.synod(&["learn", "lead.toml", "--plain"]).err.contains("format"));
+}
+
+#[test]
+fn a_new_lesson_records_its_format() {
+    let place = Place::new();
+    place.synod(&["new-lesson", "mine"]).good();
+    assert!(place.read("mine.toml").contains("\nformat = 4\n"));
+}
+
+#[test]
+fn an_edited_run_that_replays_in_two_ways_says_so() {
+    let script = "cluster raft nodes=3 seed=1 break=lead-at-once\nfire n1 election\ndeliver n1>n2 vote\n\
+        fire n1 election\ndeliver n2>n1 vote-reply\nshow logs\n";
+    let (replayed, notice) = replay(script);
+    assert_eq!(replayed, replay(&with_format(script, "4")).0);
+    assert!(
+        notice.contains("as in format 4. For the result of formats 1, 2 and 3, add `format=3`"),
+        "{notice}"
+    );
 }
 
 #[test]

@@ -33,7 +33,7 @@ const PARTS: [(Part, &str, &str); 4] = [
 pub fn warnings(lesson: &Arc<Lesson>) -> Vec<Fault> {
     let Ok((play, None)) = Playthrough::play(lesson) else { return Vec::new() };
     let mut runner = Runner::with(lesson.clone(), lesson.languages[0], play);
-    let mut warnings = Vec::new();
+    let mut warnings = Vec::from_iter(lesson.format_warning());
     for (index, task) in lesson.tasks.iter().enumerate() {
         runner.go_to(index);
         let texts = texts(task).flat_map(Translated::all).filter(|(language, _)| language.has_catalog());

@@ -32,7 +32,7 @@ const READING_MS: (u64, u64) = (60, 200);
 pub fn open(state: &mut State, lesson: Arc<Lesson>, task: Option<usize>) -> Result<(), Fault> {
     let mut runner = Runner::new(lesson, state.language)?;
     let text = super::store(state).find(runner.lesson());
-    state.notice = state.notice.take().or(text);
+    state.notice = state.notice.take().or(text).or_else(|| runner.lesson().format_notice());
     let known = super::store(state).lesson(&runner.lesson().record_name());
     if let Some(record) = known {
         runner.resume(record);
