@@ -4,9 +4,9 @@ use super::comments;
 use super::files::{self, AtomicFile};
 use crate::i18n::Language;
 use crate::lesson::library;
-use crate::model::UiText;
 use crate::model::lookalike::fold;
 use crate::model::text::{join, normalize_text};
+use crate::model::{Diagnostic, UiText};
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use toml::{Table, Value};
@@ -40,42 +40,54 @@ impl Settings {
     pub fn read(folder: Option<PathBuf>) -> Settings {
         // An empty path counts as unset.
         let folder = folder.filter(|folder| !folder.as_os_str().is_empty()).or_else(files::home);
-        let bytes = folder.as_ref().and_then(|folder| files::read_state_file(&folder.join(FILE)).ok());
-        let values = bytes.as_ref().map(|bytes| table(bytes));
-        let file = || folder.as_ref().map_or(String::new(), |folder| folder.join(FILE).display().to_string());
-        let warning =
-            matches!(values, Some(None)).then(|| UiText::plain("kept.settings").with("file", file()));
-        let source = String::from_utf8_lossy(&normalize_text(&bytes.unwrap_or_default())).into_owned();
-        let mut values = values.flatten().unwrap_or_default();
+        let mut settings = Settings { folder, ..Settings::default() };
+        let Some(path) = settings.path() else { return settings };
+
+        match load(&path) {
+            Ok(file) => {
+                settings.values = file.values;
+                settings.source = file.source;
+            }
+            Err(warning) => settings.warning = Some(warning),
+        }
+
         for name in [LANGUAGE, THEME, WORDS] {
-            if let Some(Value::String(value)) = values.get_mut(name) {
+            if let Some(Value::String(value)) = settings.values.get_mut(name) {
                 *value = fold(value).trim().to_lowercase();
             }
         }
-        Settings { folder, values, warning, source }
+        settings
+    }
+
+    fn path(&self) -> Option<PathBuf> {
+        Some(self.folder.as_ref()?.join(FILE))
     }
 
     /// A warning for each setting whose value is unknown. The caller knows the themes.
     pub(crate) fn unknown_values(&self, themes: &[&str]) -> Vec<UiText> {
-        let settings = [
-            (LANGUAGE, self.language().is_some(), join(Language::codes(), ", ")),
-            (THEME, self.theme().is_some_and(|theme| themes.contains(&theme)), themes.join(", ")),
-            (WORDS, self.detail_level().is_some(), join([PLAIN, FIELD], ", ")),
-        ];
-        let file =
-            self.folder.as_ref().map_or(String::new(), |folder| folder.join(FILE).display().to_string());
-        let unknown =
-            settings.into_iter().filter(|(_, is_known, _)| !is_known).filter_map(|(name, _, valid)| {
-                let value = self.values.get(name)?;
-                let word = value.as_str().map_or_else(|| value.to_string(), String::from);
-                let is_own = |line: &str| {
-                    line.split('=').next().is_some_and(|key| key.trim().trim_matches(['"', '\'']) == name)
-                };
-                let line = 1 + self.source.lines().position(is_own).unwrap_or(0);
-                let text = UiText::plain("input.setting").with("file", file.clone()).with("line", line);
-                Some(text.with("word", word).with("name", name).with("right", valid))
-            });
-        unknown.collect()
+        let mut warnings = Vec::new();
+        if self.language().is_none() {
+            warnings.extend(self.unknown_value(LANGUAGE, join(Language::codes(), ", ")));
+        }
+        if !self.theme().is_some_and(|theme| themes.contains(&theme)) {
+            warnings.extend(self.unknown_value(THEME, themes.join(", ")));
+        }
+        if self.detail_level().is_none() {
+            warnings.extend(self.unknown_value(WORDS, join([PLAIN, FIELD], ", ")));
+        }
+        warnings
+    }
+
+    /// The warning about the value of a setting, unless the setting is missing.
+    fn unknown_value(&self, name: &'static str, valid: String) -> Option<UiText> {
+        let value = self.values.get(name)?;
+        let word = value.as_str().map_or_else(|| value.to_string(), String::from);
+
+        let keys = self.source.lines().map(|line| line.split('=').next().unwrap_or_default());
+        let line = 1 + keys.map(str::trim).position(|key| key.trim_matches(['"', '\'']) == name).unwrap_or(0);
+
+        let warning = about_file("input.setting", &self.path()?).with("line", line);
+        Some(warning.with("word", word).with("name", name).with("right", valid))
     }
 
     /// The chosen language, if any.
@@ -128,45 +140,78 @@ impl Settings {
         self.warning.take()
     }
 
-    /// Saves one setting and preserves the rest of the file. An invalid file is renamed, and a file from a
-    /// newer version is left unchanged. If the write fails, the setting lasts only until the program exits.
+    /// Changes one setting. If it cannot be saved, it lasts until the program exits, and there is a warning.
     fn store(&mut self, key: &str, value: &str) {
         self.values.insert(key.into(), value.into());
-        let Some(folder) = &self.folder else { return };
+        if let Err(error) = self.write(key, value) {
+            self.warning = Some(UiText { key: "kept.settings-not-written".into(), ..error.what });
+        }
+    }
+
+    /// Saves one setting and preserves the rest of the file. An invalid file is renamed, and a file from a
+    /// newer version is left unchanged.
+    fn write(&mut self, key: &str, value: &str) -> Result<(), Diagnostic> {
+        let Some(folder) = &self.folder else { return Ok(()) };
         let path = folder.join(FILE);
-        let old = files::read_state_file(&path);
-        let existing = match &old {
-            Ok(bytes) => table(bytes),
-            Err(error) => (error.kind() == ErrorKind::NotFound).then(Table::new),
-        };
-        let mut warn = |key: &'static str, file: &Path| {
-            self.warning = Some(UiText::plain(key).with("file", file.display().to_string()));
-        };
-        let mut table = match existing {
-            Some(table) => table,
-            None => {
-                let Ok(moved_to) = files::move_aside(&path, "damaged") else { return };
-                warn("kept.settings-damaged", &moved_to);
-                Table::new()
+        files::make_folder(folder)
+            .map_err(|error| files::io_error("error.write", &path.display().to_string(), &error))?;
+
+        let mut file = match load(&path) {
+            Ok(file) => file,
+            Err(_) => {
+                let moved_to = files::move_aside(&path, "damaged")?;
+                self.warning = Some(about_file("kept.settings-damaged", &moved_to));
+                SettingsFile::default()
             }
         };
-        if table.get("schema").and_then(Value::as_integer).is_some_and(|schema| schema > SCHEMA) {
-            return warn("kept.settings-newer", &path);
+        if file.values.get("schema").and_then(Value::as_integer).is_some_and(|schema| schema > SCHEMA) {
+            self.warning = Some(about_file("kept.settings-newer", &path));
+            return Ok(());
         }
-        table.insert(key.into(), value.into());
-        if let (Ok(()), Ok(file)) = (files::make_folder(folder), AtomicFile::open(&path)) {
-            let old = old.unwrap_or_default();
-            let old = String::from_utf8_lossy(&normalize_text(&old)).into_owned();
-            let _ = file.write(&comments::update_preserving_comments(&old, &table.to_string()), true);
-        }
+
+        file.values.insert(key.into(), value.into());
+        let text = comments::update_preserving_comments(&file.source, &file.values.to_string());
+        AtomicFile::open(&path)?.write(&text, true)
     }
 }
 
-fn table(bytes: &[u8]) -> Option<Table> {
-    let bytes = normalize_text(bytes);
-    let text = std::str::from_utf8(&bytes).ok()?;
+#[derive(Default)]
+struct SettingsFile {
+    values: Table,
+    source: String,
+}
+
+/// Reads the file, or says why that is impossible. A missing file counts as empty.
+fn load(path: &Path) -> Result<SettingsFile, UiText> {
+    let bytes = match files::read_state_file(path) {
+        Ok(bytes) => bytes,
+        Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) => Vec::new(),
+        Err(error) => return Err(files::io_error("kept.settings", &path.display().to_string(), &error).what),
+    };
+
+    let bytes = normalize_text(&bytes);
+    let source = std::str::from_utf8(&bytes).map_err(|error| {
+        about_file("kept.settings-encoding", path).with("line", line_at(&bytes, error.valid_up_to()))
+    })?;
+
     // An input method may have changed the quotes or the equals sign.
-    text.parse().or_else(|_| fold(text).parse()).ok()
+    let values = source.parse::<Table>().or_else(|error| fold(source).parse().or(Err(error)));
+    let values = values.map_err(|error| {
+        // An unclosed bracket is noticed only at the end of the file.
+        let position = error.span().map_or(0, |span| span.start).min(source.trim_end().len());
+        let warning = about_file("kept.settings-invalid", path).with("line", line_at(&bytes, position));
+        warning.with("why", error.message().to_string())
+    })?;
+    Ok(SettingsFile { values, source: source.into() })
+}
+
+/// The number of the line that contains this byte, counting from 1.
+fn line_at(text: &[u8], position: usize) -> usize {
+    1 + text.iter().take(position).filter(|byte| **byte == b'\n').count()
+}
+
+fn about_file(key: &'static str, file: &Path) -> UiText {
+    UiText::plain(key).with("file", file.display().to_string())
 }
 
 old_names!(storage::settings);
