@@ -6,6 +6,7 @@ use super::report::{self, CommandResult};
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{pad, width};
 use crate::lesson::library;
+use crate::model::lookalike::fold_char;
 use crate::model::text::{join, plain};
 use crate::model::{Diagnostic, UiText};
 use crate::practice::Mastery;
@@ -102,9 +103,19 @@ fn json_text(value: &serde_json::Value) -> String {
 /// The name of a learner: the file name, or that of the folder for a `progress.toml`.
 fn name(file: &str) -> String {
     let path = Path::new(file);
-    let stem = path.file_stem().filter(|stem| *stem != "progress");
-    let folder = || path.parent()?.file_name();
-    stem.or_else(folder).map_or(file.into(), |name| plain(&name.to_string_lossy()).into_owned())
+    let mut stem = path.file_stem().unwrap_or_default().to_string_lossy().into_owned();
+    // A mail program may have added an extension, as in `ann.toml.txt`.
+    if stem.to_ascii_lowercase().ends_with(".toml") {
+        stem.truncate(stem.len() - ".toml".len());
+    }
+    if !stem.is_empty() && !stem.eq_ignore_ascii_case("progress") {
+        return plain(&stem).into_owned();
+    }
+
+    match path.parent().and_then(Path::file_name) {
+        Some(folder) => plain(&folder.to_string_lossy()).into_owned(),
+        None => file.into(),
+    }
 }
 
 /// Who has finished which lessons, and the questions with the most wrong answers.
@@ -168,14 +179,18 @@ fn table(learners: &[Learner]) -> String {
     text
 }
 
-/// A CSV field. Spreadsheets must not read it as a formula.
+/// A CSV field. Spreadsheets must not read any part of it as a formula.
 fn field(text: &str) -> String {
-    let text = plain(text);
-    let mark = if text.starts_with(['=', '+', '-', '@']) { "'" } else { "" };
-    match text.contains([',', '"']) {
-        true => format!("\"{mark}{}\"", text.replace('"', "\"\"")),
-        false => format!("{mark}{text}"),
-    }
+    // A spreadsheet that splits at `;` ignores quotes that do not begin its own cell, so each part gets a mark.
+    let text = join(plain(text).split(';').map(marked_as_text), ";");
+    if text.contains([',', ';', '"']) { format!("\"{}\"", text.replace('"', "\"\"")) } else { text }
+}
+
+/// Puts an apostrophe before a cell that would be a formula.
+fn marked_as_text(cell: &str) -> String {
+    let content = cell.trim_start_matches(|ch: char| ch.is_whitespace() || ch == '"');
+    let first = content.chars().next().map(fold_char);
+    if matches!(first, Some('=' | '+' | '-' | '@')) { format!("'{cell}") } else { cell.into() }
 }
 
 fn about(id: &str, record: &LessonRecord, catalog: &MessageCatalog) -> String {

@@ -48,8 +48,13 @@ impl Progress {
 }
 
 /// Reads a `progress.toml`, or the output of `synod progress --json`.
-pub(crate) fn read_progress_file(file: &str) -> Result<Progress, Diagnostic> {
-    let bytes = files::read(file)?;
+pub(crate) fn read_progress_file(path: impl AsRef<Path>) -> Result<Progress, Diagnostic> {
+    let file = &*path.as_ref().to_string_lossy();
+    let bytes = files::read_prefix(path.as_ref(), files::MAX_BYTES + 1)?;
+    if bytes.len() as u64 > files::MAX_BYTES {
+        return Err(files::too_large(file));
+    }
+
     let bytes = normalize_text(&bytes);
     let text = std::str::from_utf8(&bytes).unwrap_or_default();
     let progress =

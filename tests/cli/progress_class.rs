@@ -137,3 +137,52 @@ fn the_report_on_single_files_also_prints_the_questions() {
     let (_, missed) = text.split_once("missed by 1 of 1").unwrap();
     assert!(missed.contains('?') && !missed.contains("{{") && !missed.contains("[["), "{text}");
 }
+
+#[test]
+fn renamed_submissions_are_found_and_other_files_are_skipped() {
+    let place = Place::new();
+    let done = progress(&[("quorum", true, &[])]).text();
+    for file in
+        ["ann/progress.toml.txt", "bob/PROGRESS.TOML", "cy.toml.txt", "di.txt", "__MACOSX/ann/progress.toml"]
+    {
+        let path = place.path("class").join(file);
+        std::fs::create_dir_all(path.parent().unwrap()).unwrap();
+        std::fs::write(path, &done).unwrap();
+    }
+    for file in ["README.md", "Thumbs.db", "eve.zip"] {
+        place.write(&format!("class/{file}"), "Not progress.");
+    }
+
+    let json = as_json(&place, &[]);
+    let rows: Vec<Value> = json["students"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|row| json!([row["student"], row["finished"]]))
+        .collect();
+    assert_eq!(json!(rows), json!([["ann", 1], ["bob", 1], ["cy", 1], ["di", 1], ["eve", null]]));
+}
+
+#[test]
+#[cfg(target_os = "linux")] // other systems refuse such names
+fn a_name_that_is_not_utf8_is_read() {
+    use std::os::unix::ffi::OsStrExt;
+
+    let place = Place::new();
+    let folder = place.path("class").join(std::ffi::OsStr::from_bytes(b"ren\xe9"));
+    std::fs::create_dir_all(&folder).unwrap();
+    std::fs::write(folder.join("progress.toml"), progress(&[("quorum", true, &[])]).text()).unwrap();
+    assert_eq!(as_json(&place, &[])["students"][0]["finished"], 1);
+}
+
+#[test]
+fn no_cell_is_a_formula_whether_a_spreadsheet_splits_at_commas_or_semicolons() {
+    let place = Place::new();
+    std::fs::create_dir(place.path("class")).unwrap();
+    for name in ["dee;=1+1", " =2+2", "fay; @x"] {
+        place.write(&format!("class/{name}.toml"), progress(&[("quorum", true, &[])]).text());
+    }
+    let csv = report(&place, &["--csv"]);
+    let names: Vec<&str> = csv.lines().skip(1).map(|row| row.split(',').next().unwrap()).collect();
+    assert_eq!(names, ["' =2+2", "\"dee;'=1+1\"", "\"fay;' @x\""]);
+}

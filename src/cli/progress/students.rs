@@ -10,6 +10,12 @@ use std::path::{Path, PathBuf};
 
 /// How many directories deep a student's own directory is searched.
 const MAX_DEPTH: usize = 3;
+/// What archivers and file managers leave in a directory, in lower case.
+const SYSTEM_FILES: [&str; 5] =
+    ["__macosx", "thumbs.db", "desktop.ini", "$recycle.bin", "system volume information"];
+/// The extensions of progress files. Mail programs and editors may add another one, as in `progress.toml.txt`.
+const EXTENSIONS: [&str; 2] = ["toml", "json"];
+const ARCHIVES: [&str; 5] = ["zip", "tar", "tgz", "rar", "7z"];
 
 pub struct Student {
     pub name: String,
@@ -18,7 +24,7 @@ pub struct Student {
     pub progress: Result<Progress, Diagnostic>,
 }
 
-/// A file is one student. In a directory, every visible file or subdirectory is one.
+/// A file is one student. In a directory, every subdirectory is one, and so is every file that is or looks like progress.
 pub fn find(paths: &[String]) -> Result<Vec<Student>, Diagnostic> {
     let mut students = Vec::new();
     for path in paths {
@@ -30,7 +36,8 @@ pub fn find(paths: &[String]) -> Result<Vec<Student>, Diagnostic> {
             });
             continue;
         }
-        let found: Vec<Student> = entries(Path::new(path))?.iter().map(|entry| student(entry)).collect();
+        let found: Vec<Student> =
+            entries(Path::new(path))?.iter().filter_map(|entry| student(entry)).collect();
         if found.iter().all(|student| student.progress.is_err()) {
             return Err(Diagnostic::plain("class.no-students").with("file", path.clone()));
         }
@@ -46,43 +53,69 @@ pub fn find(paths: &[String]) -> Result<Vec<Student>, Diagnostic> {
     Ok(students)
 }
 
-fn student(entry: &Path) -> Student {
-    let path = entry.display().to_string();
-    if !entry.is_dir() {
-        return Student { name: name(&path), progress: read(entry), file: path };
+/// The student whose submission this is. `None` for another file, such as the teacher's notes.
+fn student(entry: &Path) -> Option<Student> {
+    if entry.is_dir() {
+        return Some(student_of_directory(entry));
     }
-    let name = plain(&entry.file_name().unwrap_or_default().to_string_lossy()).into_owned();
+    let file = entry.display().to_string();
+    let progress = read(entry);
+    if progress.is_err() && !looks_like_progress(entry) {
+        return None;
+    }
+    Some(Student { name: name(&file), file, progress })
+}
+
+fn student_of_directory(folder: &Path) -> Student {
+    let name = plain(&folder.file_name().unwrap_or_default().to_string_lossy()).into_owned();
     let mut candidates = Vec::new();
-    collect_candidates(entry, MAX_DEPTH, &mut candidates);
+    collect_candidates(folder, MAX_DEPTH, &mut candidates);
+
     // A state directory also has backups, which must not stand in for a damaged `progress.toml`.
-    let own = candidates.iter().find(|file| file.file_name().is_some_and(|name| name == FILE));
-    match own.or_else(|| candidates.iter().find(|file| read(file).is_ok())) {
+    let exact = candidates.iter().find(|file| lowercase_name(file) == FILE);
+    let renamed = || candidates.iter().find(|file| lowercase_name(file).starts_with(FILE));
+    let readable = || candidates.iter().find(|file| read(file).is_ok());
+
+    match exact.or_else(renamed).or_else(readable) {
         Some(file) => Student { name, file: file.display().to_string(), progress: read(file) },
         None => {
-            let progress = Err(Diagnostic::plain("class.no-file").with("file", path.clone()));
-            Student { name, file: path, progress }
+            let file = folder.display().to_string();
+            let progress = Err(Diagnostic::plain("class.no-file").with("file", file.clone()));
+            Student { name, file, progress }
         }
     }
 }
 
 fn read(path: &Path) -> Result<Progress, Diagnostic> {
-    let file = path.display().to_string();
     // Reading a pipe would never end.
     if path.is_file() {
-        read_progress_file(&file)
+        read_progress_file(path)
     } else {
-        Err(Diagnostic::plain("kept.no-progress").with("file", file))
+        Err(Diagnostic::plain("kept.no-progress").with("file", path.display().to_string()))
     }
 }
 
-/// The TOML and JSON files in a directory, and then those in its subdirectories.
+fn lowercase_name(path: &Path) -> String {
+    path.file_name().unwrap_or_default().to_string_lossy().to_lowercase()
+}
+
+/// Whether a file's name suggests progress. An archive may hold some, so its student is listed with an error.
+fn looks_like_progress(file: &Path) -> bool {
+    let name = lowercase_name(file);
+    let mut extensions = name.split('.').skip(1);
+    name.contains("progress") || extensions.any(|it| EXTENSIONS.contains(&it) || ARCHIVES.contains(&it))
+}
+
+/// The files in a directory that look like progress, and then those in its subdirectories.
 fn collect_candidates(folder: &Path, depth: usize, found: &mut Vec<PathBuf>) {
     let (folders, others): (Vec<_>, Vec<_>) =
         entries(folder).unwrap_or_default().into_iter().partition(|entry| entry.is_dir());
-    let is_candidate = |file: &PathBuf| file.extension().is_some_and(|it| it == "toml" || it == "json");
-    found.extend(others.into_iter().filter(is_candidate));
-    for folder in folders.iter().filter(|_| depth > 1) {
-        collect_candidates(folder, depth - 1, found);
+    found.extend(others.into_iter().filter(|file| looks_like_progress(file)));
+
+    if depth > 1 {
+        for folder in &folders {
+            collect_candidates(folder, depth - 1, found);
+        }
     }
 }
 
@@ -92,7 +125,8 @@ fn entries(folder: &Path) -> Result<Vec<PathBuf>, Diagnostic> {
     let mut all = Vec::new();
     for entry in std::fs::read_dir(folder).map_err(failed)? {
         let entry = entry.map_err(failed)?;
-        if !entry.file_name().to_string_lossy().starts_with('.') {
+        let name = lowercase_name(&entry.path());
+        if !name.starts_with('.') && !SYSTEM_FILES.contains(&name.as_str()) {
             all.push(entry.path());
         }
     }
