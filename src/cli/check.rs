@@ -4,7 +4,7 @@
 //! error. The exit status is 0 if all lessons are valid, 1 if one is wrong or there is none, and 2 if a file cannot be read.
 
 use super::report::{self, CommandResult};
-use super::{is_dumb, variable};
+use super::variable;
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{cut, width};
 use crate::lesson::check::cross_references::{self, Checked};
@@ -197,17 +197,16 @@ fn walk(folder: &Path, found: &mut Vec<PathBuf>) -> Result<(), Diagnostic> {
 /// Prints faults like a compiler: location and message, the source line, and a caret under the column.
 #[derive(Clone, Copy)]
 struct FaultPrinter {
-    colours: bool,
+    colors: bool,
     columns: usize,
 }
 
 impl FaultPrinter {
     /// Settings for the terminal of standard error, or plain text without one.
     fn of_terminal(no_color: bool) -> FaultPrinter {
-        let is_terminal = std::io::stderr().is_terminal();
-        let size = is_terminal.then(|| terminal::size().ok()).flatten();
+        let size = if std::io::stderr().is_terminal() { terminal::size().ok() } else { None };
         FaultPrinter {
-            colours: is_terminal && !is_dumb() && !no_color && variable("NO_COLOR").is_none(),
+            colors: !no_color && variable("NO_COLOR").is_none() && report::stderr_takes_escape_codes(),
             columns: size.map_or(COLUMNS, |(columns, _)| usize::from(columns).clamp(40, 200)),
         }
     }
@@ -233,7 +232,7 @@ impl FaultPrinter {
     }
 
     fn paint(self, code: &str, text: &str) -> String {
-        if self.colours { format!("\u{1b}[{code}m{text}\u{1b}[0m") } else { text.into() }
+        if self.colors { format!("\u{1b}[{code}m{text}\u{1b}[0m") } else { text.into() }
     }
 }
 

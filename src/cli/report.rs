@@ -72,6 +72,15 @@ pub fn notice(text: &UiText, catalog: &MessageCatalog) {
     print_error(&format!("synod: {}\n", plain(&catalog.format(text))));
 }
 
+/// Whether standard error is a terminal that interprets escape codes. On Windows, this turns them on.
+pub fn stderr_takes_escape_codes() -> bool {
+    #[cfg(windows)]
+    if !crossterm::ansi_support::supports_ansi() {
+        return false;
+    }
+    std::io::stderr().is_terminal() && !is_dumb()
+}
+
 /// Writes to standard error. A closed one is ignored.
 pub fn print_error(text: &str) {
     let _ = std::io::stderr().lock().write_all(text.as_bytes());
@@ -156,10 +165,8 @@ pub struct ProgressLine {
 
 impl ProgressLine {
     pub fn begin() -> ProgressLine {
-        ProgressLine {
-            begun: Instant::now(),
-            shown: (std::io::stderr().is_terminal() && !is_dumb()).then(String::new),
-        }
+        let shown = if stderr_takes_escape_codes() { Some(String::new()) } else { None };
+        ProgressLine { begun: Instant::now(), shown }
     }
 
     pub fn is_visible(&self) -> bool {
