@@ -332,9 +332,9 @@ def keyboard(reader: Reader) -> None:
 def mouse(reader: Reader) -> None:
     """The keys in the footer and in a prompt can be clicked."""
     reader.open(RUN)
-    reader.click("c request")
+    reader.click("c write")
     reader.click("esc cancel")
-    reader.click("c request")
+    reader.click("c write")
     reader.click("enter run")
     reader.has_address(r"request n\d \S+$")
 

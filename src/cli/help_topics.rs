@@ -11,7 +11,7 @@ use crate::model::Diagnostic;
 use crate::model::text::join;
 use crate::session::show::VIEW_NAMES;
 use crate::sim::script::FORMS;
-use crate::tui::state::keys::GROUPS;
+use crate::tui::state::keys::help_lines;
 use clap::Command;
 use clap::builder::Resettable;
 use clap_mangen::Man;
@@ -114,8 +114,7 @@ fn views(catalog: &MessageCatalog) -> Vec<HelpItem> {
 
 fn keys(catalog: &MessageCatalog) -> Vec<HelpItem> {
     let text = format!("{}\n\n{}", catalog.get("topic.keys-story"), catalog.get("topic.keys-lab"));
-    let keys = GROUPS.iter().flat_map(|(_, keys)| *keys);
-    let rows = keys.map(|(key, about)| row(key, catalog.get(about)));
+    let rows = help_lines().map(|line| row(line.label, catalog.get(&line.description)));
     std::iter::once(HelpItem::Text(text)).chain(rows).collect()
 }
 

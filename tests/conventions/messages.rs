@@ -199,8 +199,7 @@ fn picture_keys() -> Vec<String> {
 
 /// Keys of actions in the lab: a short form and a sentence.
 fn action_keys() -> impl Iterator<Item = String> {
-    let common = ["help", "language", "words", "theme", "quit"];
-    let all = ROWS.iter().map(|row| row.name).chain(common);
+    let all = ROWS.iter().map(|row| row.name);
     // The names of these depend on the state.
     let is_named = |name: &&str| !["up", "down"].contains(name);
     let names = all.clone().filter(is_named).map(|name| format!("keys.{name}"));
@@ -217,7 +216,7 @@ fn action_keys() -> impl Iterator<Item = String> {
         "split",
         "link",
     ];
-    let sentences = all.chain(["node"]).map(|name| format!("help.{name}"));
+    let sentences = all.map(|name| format!("help.{name}"));
     names.chain(sentences).chain(links.map(|name| format!("keys.{name}")))
 }
 

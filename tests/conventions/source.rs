@@ -237,7 +237,6 @@ fn every_protocol_and_pane_is_in_its_list() {
 fn the_lab_has_few_keys() {
     use synod::tui::state::keys::ROWS;
     let mut keys: Vec<&str> = ROWS.iter().filter_map(|row| row.label()).collect();
-    keys.extend(["1-9", "?", "L", "F", "esc", "q"]);
     keys.sort_unstable();
     keys.dedup();
     assert!(keys.len() <= 34, "{} keys: what few use belongs into the palette: {keys:?}", keys.len());

@@ -110,7 +110,7 @@ impl Links {
                 ("delay", run(Event::Slow(Ends::Link(Link::one_way(from, to)), latency)))
             }),
             KeyCode::Char('g') => Some(("groups", Action::Link(LinkChoice::Groups))),
-            KeyCode::Char('a') => heal_all(&lab.facts).map(|action| ("mend-all", action)),
+            KeyCode::Char('a') => heal_all(lab).map(|action| ("mend-all", action)),
             KeyCode::Char('o') => isolate(self.from, &lab.facts).map(|line| ("cut-off", Action::Run(line))),
             _ => None,
         }
@@ -165,7 +165,7 @@ impl Links {
         let close_and = |action: Option<Action>| {
             action.into_iter().flat_map(|action| [UiCommand::Close, UiCommand::Action(action)])
         };
-        let heal = heal_all(facts);
+        let heal = heal_all(lab);
         let split = Some(partition(&groups, facts)).filter(|event| matches!(event, Event::Partition(_)));
         let note = split.as_ref().map_or(String::new(), |split| split.to_string().replacen("cut ", "", 1));
         panel.controls = vec![vec![
@@ -221,13 +221,8 @@ fn run(event: Event) -> Action {
 }
 
 /// Heals every link; `None` if all of them work.
-fn heal_all(facts: &Facts) -> Option<Action> {
-    (!is_whole(facts)).then(|| run(Event::Heal(None)))
-}
-
-/// Whether no link is cut or slow.
-pub(super) fn is_whole(facts: &Facts) -> bool {
-    facts.cuts.iter().all(|cut| cut.is_empty()) && facts.slow.is_empty()
+fn heal_all(lab: &Lab) -> Option<Action> {
+    if lab.is_network_whole() { None } else { Some(run(Event::Heal(None))) }
 }
 
 fn group_action(groups: &[usize], lab: &Lab, code: KeyCode) -> Option<(&'static str, Action)> {

@@ -2,6 +2,7 @@
 
 use super::links::Links;
 use super::{Place, window};
+use crate::catalog::PROTOCOLS;
 use crate::i18n::text_layout::{cut, width};
 use crate::i18n::{Language, MessageCatalog};
 use crate::model::{UiText, text::join};
@@ -80,8 +81,14 @@ impl Menu {
         for (item, digit) in items.iter_mut().zip(DIGITS).filter(|_| input.is_none()) {
             item.key = digit;
         }
-        let selected = items.iter().position(|item| item.checked && kind == MenuKind::Compare).unwrap_or(0);
-        Menu { kind, items, selected, input }
+        let selected = match kind {
+            MenuKind::Compare => items.iter().position(|item| item.checked),
+            MenuKind::Protocol => {
+                PROTOCOLS.iter().position(|entry| entry.profile.name == items::other_protocol(lab))
+            }
+            _ => None,
+        };
+        Menu { kind, items, selected: selected.unwrap_or(0), input }
     }
 
     fn title(&self) -> &'static str {

@@ -86,8 +86,10 @@ fn in_lab(state: &State, key: KeyEvent) -> Option<Binding> {
         };
         return bind(word, UiCommand::Close);
     }
-    let (name, action) = keys::resolve(lab, key)?;
-    action.ok().map(|action| (keys::action_label(lab, name), UiCommand::Action(action)))
+    let (name, command) = keys::resolve(lab, key)?;
+    // A web page cannot quit.
+    let command = command.ok().filter(|command| !IN_BROWSER || *command != UiCommand::Quit)?;
+    Some((keys::action_label(lab, name), command))
 }
 
 fn in_home(state: &State, code: KeyCode) -> Option<Binding> {
@@ -249,7 +251,7 @@ pub fn footer_keys(state: &State) -> Vec<Key> {
         Screen::Help(_) => vec!["?"],
         Screen::Practice(_) => vec!["space", "1-9", "↓", "r"],
         Screen::Overlay(overlay) => overlay.keys().into(),
-        Screen::Lab(lab) => return keys::footer_keys(lab),
+        Screen::Lab(lab) => return keys::footer_keys(lab).iter().map(|offer| offer.key).collect(),
         Screen::Lesson(screen) => lesson_footer_keys(screen, state.hit_map.text_rows.1 > 0),
         // If there is more text, `space` scrolls to it.
         Screen::Home if state.hit_map.text_rows.1 > 0 => {

@@ -1,23 +1,24 @@
-//! The table of lab actions: each action's name, its key, and what it currently does. The footer, the help,
-//! the palette and key handling all read it.
+//! The lab's keys. [`ROWS`] has one row for each action: its name, its key, its group in the help, its place in the
+//! footer, and what it does. Key handling, the footer, the help, the palette and the touch screen all read it.
 
-use super::action::{Action, CodeChoice, MenuKind};
+use super::action::{Action, UiCommand};
 use super::lab::Lab;
-use super::pane::{Pane, Target};
-use crate::lesson::markup::KEYS;
-use crate::model::{AdminCommand, Event, NodeId, UiText};
-use crate::search::outlook::ProspectStatus;
-use crate::sim::script::resolve::on_message;
-use crate::sim::script::{ClusterCommand, MemberChange, ScriptCommand, Verb};
+use crate::model::UiText;
 use crate::tui::terminal::{KeyCode, KeyEvent, KeyModifiers};
 use std::sync::OnceLock;
 
+mod actions;
 mod footer;
+mod table;
 
-pub use footer::{footer_keys, optional_keys, required_keys};
+pub use footer::{FooterKey, Place, footer_keys};
+pub use table::ROWS;
 
 /// A key and its label.
 pub type Key = (KeyEvent, &'static str);
+
+/// The label of the digits, which select a node or an item.
+pub const DIGITS: &str = "1-9";
 
 /// Finds a key by its label. `1-9` and the arrows are one key each.
 pub fn key(label: &'static str) -> Key {
@@ -39,204 +40,169 @@ pub fn key(label: &'static str) -> Key {
     (code.into(), label)
 }
 
-/// A lab action. Its label is the catalog entry `keys.<name>` and its description is `help.<name>`.
-#[derive(Debug)]
-pub struct KeyAction {
-    /// The name of its key in [`KEYS`]. An action without a key appears only in the palette.
-    pub name: &'static str,
-    pub verb: &'static str, // its script verb, if lessons offer it too
-    pub action: fn(&Lab) -> Result<Action, UiText>,
+/// A group of keys in the help.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Group {
+    Run,
+    Understand,
+    Nodes,
+    Network,
+    Experiment,
+    Program,
 }
 
-const fn row(name: &'static str, action: fn(&Lab) -> Result<Action, UiText>) -> KeyAction {
-    KeyAction { name, verb: "", action }
-}
+impl Group {
+    /// In the order of the help, whose first page ends with the nodes at 80x24.
+    pub const ALL: [Group; 6] =
+        [Group::Run, Group::Understand, Group::Nodes, Group::Network, Group::Experiment, Group::Program];
 
-const fn lesson_row(
-    name: &'static str,
-    verb: &'static str,
-    action: fn(&Lab) -> Result<Action, UiText>,
-) -> KeyAction {
-    KeyAction { name, verb, action }
-}
+    /// The catalog key of the group's heading.
+    pub fn title(self) -> &'static str {
+        match self {
+            Group::Run => "lab.keys-run",
+            Group::Understand => "lab.keys-understand",
+            Group::Nodes => "lab.keys-nodes",
+            Group::Network => "lab.keys-network",
+            Group::Experiment => "lab.keys-explore",
+            Group::Program => "lab.keys-program",
+        }
+    }
 
-impl KeyAction {
-    pub fn label(&self) -> Option<&'static str> {
-        // What `enter` does depends on the focus.
-        let name = if ENTER.contains(&self.name) { "enter" } else { self.name };
-        let known = KEYS.iter().chain(LAB_KEYS).find(|(known, _)| *known == name);
-        known.map(|(_, label)| label.strip_prefix("tab ").unwrap_or(label))
+    pub fn lines(self) -> impl Iterator<Item = HelpLine> {
+        let rows = ROWS.iter().filter(move |row| row.group == Some(self));
+        rows.filter_map(KeyAction::help_line)
     }
 }
 
-/// The keys that lessons never name.
-const LAB_KEYS: &[(&str, &str)] = &[
-    ("phase", "→"),
-    ("phase-back", "shift-←"),
-    ("new-run", "N"),
-    ("faster", "+"),
-    ("slower", "-"),
-    ("sequence", "s"),
-    ("algorithm", "a"),
-    ("watch", "g"),
-    ("find-bug", "/"),
-];
+/// A line of the lab's help. `synod help keys` and the manual print the same lines.
+#[derive(Clone, Debug)]
+pub struct HelpLine {
+    pub label: &'static str,
+    pub description: String, // a catalog key
+}
 
-/// The actions of `enter` in panes other than the message list.
-const ENTER: [&str; 4] = ["play-found", "change-line", "walk", "go-there"];
+/// Every line of the help, without the headings.
+pub fn help_lines() -> impl Iterator<Item = HelpLine> {
+    Group::ALL.into_iter().flat_map(Group::lines)
+}
+
+/// What a row does.
+#[derive(Clone, Copy, Debug)]
+enum Effect {
+    /// An action of the lab, or the reason why it is impossible now.
+    InLab(fn(&Lab) -> Result<Action, UiText>),
+    /// A command that every screen has.
+    Anywhere(&'static UiCommand),
+}
+
+/// A row of [`ROWS`]. Its label is the catalog entry `keys.<name>`, and its description is `help.<name>`.
+#[derive(Clone, Copy, Debug)]
+pub struct KeyAction {
+    pub name: &'static str,
+    pub verb: &'static str, // its script verb, if lessons offer it too
+    effect: Effect,
+    /// An action without a key appears only in the palette and in menus.
+    key: Option<&'static str>,
+    /// `None` for a row that shares its line of the help with another.
+    group: Option<Group>,
+    /// The label and the description of a line of the help that covers several rows.
+    shared_line: Option<(&'static str, &'static str)>,
+    place: fn(&Lab) -> Place,
+    /// The catalog key of its words in the footer, if they differ from its label. The flag says that the footer is wide.
+    footer_word: Option<fn(&Lab, bool) -> &'static str>,
+}
+
+impl KeyAction {
+    const fn new(name: &'static str, effect: Effect) -> KeyAction {
+        KeyAction {
+            name,
+            verb: "",
+            effect,
+            key: None,
+            group: None,
+            shared_line: None,
+            place: |_| Place::Hidden,
+            footer_word: None,
+        }
+    }
+
+    /// Gives the row a key, and a line in this group of the help.
+    const fn key(self, label: &'static str, group: Group) -> KeyAction {
+        KeyAction { key: Some(label), group: Some(group), ..self }
+    }
+
+    /// Gives the row a key that another row lists in the help.
+    const fn also_key(self, label: &'static str) -> KeyAction {
+        KeyAction { key: Some(label), ..self }
+    }
+
+    const fn listed_as(self, label: &'static str, description: &'static str) -> KeyAction {
+        KeyAction { shared_line: Some((label, description)), ..self }
+    }
+
+    const fn footer(self, place: fn(&Lab) -> Place) -> KeyAction {
+        KeyAction { place, ..self }
+    }
+
+    const fn worded(self, word: fn(&Lab, bool) -> &'static str) -> KeyAction {
+        KeyAction { footer_word: Some(word), ..self }
+    }
+
+    const fn in_lessons(self, verb: &'static str) -> KeyAction {
+        KeyAction { verb, ..self }
+    }
+
+    /// The label of the row's key.
+    pub fn label(&self) -> Option<&'static str> {
+        self.key
+    }
+
+    /// What the row does now, or why it is impossible.
+    pub fn command(&self, lab: &Lab) -> Result<UiCommand, UiText> {
+        match self.effect {
+            Effect::InLab(action) => action(lab).map(UiCommand::Action),
+            Effect::Anywhere(command) => Ok(command.clone()),
+        }
+    }
+
+    fn help_line(&self) -> Option<HelpLine> {
+        Some(match self.shared_line {
+            Some((label, description)) => HelpLine { label, description: description.into() },
+            None => HelpLine { label: self.key?, description: format!("help.{}", self.name) },
+        })
+    }
+}
+
+pub fn by_name(name: &str) -> Option<&'static KeyAction> {
+    ROWS.iter().find(|row| row.name == name)
+}
 
 pub fn lesson_actions() -> impl Iterator<Item = &'static KeyAction> {
     ROWS.iter().filter(|row| !row.verb.is_empty())
 }
 
-/// All actions, the most common first. If several share a key, the first enabled one wins.
-pub static ROWS: &[KeyAction] = &[
-    row("play-found", |lab| match &lab.search_task {
-        Some(task) => allowed(task.has_found(), Action::PlayFound, "notice.no-prospect"),
-        None if lab.panes.focus == Pane::Verdicts => watch(lab),
-        None => {
-            require_focus(lab, Pane::Outlook)?;
-            let status = lab.prospect().zip(lab.outlook()).map(|(index, known)| known.standings[index]);
-            allowed(
-                matches!(status, Some(ProspectStatus::Can(_)))
-                    || lab.selected_finding().is_some_and(|(_, it)| it.has_run()),
-                Action::PlayProspect,
-                "notice.no-prospect",
-            )
-        }
-    }),
-    row("change-line", |lab| {
-        require_focus(lab, Pane::Algorithm)?;
-        lab.listing().selected_action().map(|(_, action)| action)
-    }),
-    row("walk", |lab| {
-        require_focus(lab, Pane::Now)?;
-        allowed(lab.explanation.selected.is_some(), Action::FollowLink, "notice.here")
-    }),
-    row("go-there", |lab| {
-        let present = lab.session.history().cursor();
-        let there = match lab.panes.focus {
-            Pane::Next => lab.selected_step().ok_or_else(|| UiText::plain("notice.no-message"))?,
-            Pane::Now => lab.explanation.explained.moment.unwrap_or(present),
-            _ => return Err(UiText::plain("notice.no-message")),
-        };
-        allowed(there != present, Action::Run(ScriptCommand::Goto(there as u64)), "notice.here")
-    }),
-    row("enter", deliver),
-    row("step", |lab| {
-        if let Some(selected) = lab.selected_event {
-            return trigger(lab, selected);
-        }
-        let known = lab.session.history().has_future();
-        let line = if known { ScriptCommand::Forward(1) } else { ScriptCommand::Step(1) };
-        let due = known || lab.session.present().next().is_some();
-        // Only delayed messages may be left.
-        let delayed = lab
-            .facts
-            .messages
-            .iter()
-            .find(|flight| flight.held && lab.facts.arrives(flight.letter.from(), flight.letter.to()));
-        match (delayed, lab.ready_event()) {
-            _ if due => run(lab, line),
-            (Some(flight), _) => trigger(lab, Target::Message(flight.letter.id())),
-            (None, Some(event)) => run(lab, event),
-            (None, None) => Err(UiText::plain("refusal.nothing-due")),
-        }
-    }),
-    row("phase", |lab| if_scheduled(lab, Action::NextPhase)),
-    row("change", |lab| if_scheduled(lab, Action::RunToChange)),
-    row("why", |lab| {
-        Ok(if lab.selected_step().is_some() { Action::Explain } else { Action::Menu(MenuKind::Why) })
-    }),
-    row("view", |_| Ok(Action::Menu(MenuKind::View))),
-    row("new-run", |lab| run(lab, ScriptCommand::Reset).map(|_| Action::Menu(MenuKind::NewRun))),
-    row("start-over", |lab| run(lab, ScriptCommand::Reset)),
-    row("three", |lab| resize_cluster(lab, "3")),
-    row("five", |lab| resize_cluster(lab, "5")),
-    row("protocol", |lab| resize_cluster(lab, "3").map(|_| Action::Menu(MenuKind::Protocol))),
-    row("logs", |lab| {
-        // Logs can only be given in protocols with one log per node.
-        let has_log = lab.facts.profile.node_facts().any(|field| field.name == "log");
-        run(lab, ScriptCommand::Reset)?;
-        allowed(has_log, Action::Logs, "notice.no-logs")
-    }),
-    row("add", |lab| {
-        lab.session.members()?;
-        let next = NodeId::new(lab.facts.config.nodes + 1).ok_or_else(|| UiText::plain("refusal.no-more"))?;
-        run(lab, ScriptCommand::Add(next))
-    }),
-    row("promote", |lab| change_members(lab, false, MemberChange::Promote(lab.node))),
-    row("remove", |lab| change_members(lab, true, MemberChange::Remove(lab.node))),
-    row("time-line", |_| Ok(Action::ToggleTimeline)),
-    lesson_row("drop", "drop", |lab| on_selected_message(lab, Verb::Drop)),
-    lesson_row("crash", "crash", |lab| run_if_up(lab, Event::Crash(lab.node))),
-    lesson_row("restart", "restart", |lab| match lab.facts.node(lab.node) {
-        Some(node) if node.up && !node.paused => Err(UiText::plain("refusal.up").with("node", node.id)),
-        _ => run(lab, Event::Restart(lab.node)),
-    }),
-    lesson_row("request", "request", |lab| {
-        run_if_up(lab, Event::Request(lab.node, lab.next_value().as_str().into()))?;
-        Ok(Action::Prompt(format!("request {} ", lab.node), lab.next_value()))
-    }),
-    lesson_row("time-out", "fire", time_out),
-    row("back", |lab| if_past(lab, Action::Run(ScriptCommand::Back(1)))),
-    row("phase-back", |lab| if_past(lab, Action::PreviousPhase)),
-    row("undo", |lab| if_past(lab, Action::Undo)),
-    row("down", |_| Ok(Action::MoveSelection(1))),
-    row("up", |_| Ok(Action::MoveSelection(-1))),
-    lesson_row("links", "cut", |_| Ok(Action::Menu(MenuKind::Network))),
-    row("algorithm", |_| Ok(Action::TogglePane(Pane::Algorithm))),
-    row("break", |_| Ok(Action::Code(CodeChoice::NextChangeable))),
-    row("watch", watch),
-    row("find-bug", |lab| {
-        require_focus(lab, Pane::Algorithm)?;
-        let has_bugs = lab.facts.profile.bugs().next().is_some();
-        allowed(has_bugs, Action::Menu(MenuKind::FindBug), "algorithm.no-bugs")
-    }),
-    row("search", |_| Ok(Action::Prompt("/".into(), String::new()))),
-    row("line", |_| Ok(Action::Prompt(":".into(), String::new()))),
-    row("play", |lab| if_scheduled(lab, Action::Play)),
-    row("faster", |lab| if_scheduled(lab, Action::Speed(1))),
-    row("slower", |lab| if_scheduled(lab, Action::Speed(-1))),
-    row("next-pane", |_| Ok(Action::NextPane)),
-    row("palette", |_| Ok(Action::Menu(MenuKind::Palette))),
-    row("hold", |lab| {
-        let held = lab.selected_message().is_some_and(|flight| flight.held);
-        on_selected_message(lab, if held { Verb::Release } else { Verb::Hold })
-    }),
-    row("duplicate", |lab| on_selected_message(lab, Verb::Duplicate)),
-    row("compact", |lab| run_admin_command(lab, lab.node, AdminCommand::Compact)),
-    row("transfer", |lab| {
-        let leader = lab.facts.newest_leader().map_or(lab.node, |leader| leader.id);
-        run_admin_command(lab, leader, AdminCommand::Transfer(lab.node))
-    }),
-    row("map", |_| Ok(Action::TogglePane(Pane::Map))),
-    row("sequence", |_| Ok(Action::ToggleSequence)),
-    row("outlook", |_| Ok(Action::TogglePane(Pane::Outlook))),
-    row("verdicts", |lab| lab.check_verdicts_apply().map(|()| Action::TogglePane(Pane::Verdicts))),
-    row("clients", |_| Ok(Action::TogglePane(Pane::Clients))),
-    row("guarantees", |_| Ok(Action::TogglePane(Pane::Guarantees))),
-    row("beside", |_| Ok(Action::Menu(MenuKind::Compare))),
-    row("zoom", |lab| allowed(lab.panes.side.is_some(), Action::Zoom, "notice.close-first")),
-    row("first", |_| Ok(Action::Run(ScriptCommand::Goto(0)))),
-    row("newest", |lab| Ok(Action::Run(ScriptCommand::Switch(lab.branch())))),
-    row("copy", |_| Ok(Action::Copy)),
-];
-
-/// Resolves a key to an action name and either the action or the reason why it is disabled.
-pub fn resolve(lab: &Lab, key: KeyEvent) -> Option<(&'static str, Result<Action, UiText>)> {
+/// Resolves a key to the name of a row, and either its command or the reason why it is disabled.
+pub fn resolve(lab: &Lab, mut key: KeyEvent) -> Option<(&'static str, Result<UiCommand, UiText>)> {
     if let KeyCode::Char(digit @ '1'..='9') = key.code {
-        return Some(("node", select_node(lab, digit as u8 - b'0')));
+        let action = actions::select_node(lab, digit as u8 - b'0');
+        return Some(("node", action.map(UiCommand::Action)));
     }
-    let own = bound_rows().iter().filter(|((known, _), _)| *known == key);
-    let mut candidates = own.map(|(_, row)| (row.name, (row.action)(lab))).peekable();
-    // If none is possible, the last one gives the reason.
-    while let Some(candidate) = candidates.next() {
-        if candidate.1.is_ok() || candidates.peek().is_none() {
-            return Some(candidate);
+    // Shift is still held when one goes forward again after `shift-←`.
+    if key.code == KeyCode::Right && key.modifiers == KeyModifiers::SHIFT {
+        key.modifiers = KeyModifiers::NONE;
+    }
+
+    // Of the rows that share a key, the first possible one wins. If none is, the last one gives the reason.
+    let mut resolved = None;
+    for (_, row) in bound_rows().iter().filter(|((known, _), _)| *known == key) {
+        let command = row.command(lab);
+        let is_possible = command.is_ok();
+        resolved = Some((row.name, command));
+        if is_possible {
+            break;
         }
     }
-    None
+    resolved
 }
 
 /// All keys of the table, each once. Rows with the same key are next to each other.
@@ -252,58 +218,7 @@ fn bound_rows() -> &'static [(Key, &'static KeyAction)] {
     KEYED.get_or_init(|| ROWS.iter().filter_map(|row| Some((key(row.label()?), row))).collect())
 }
 
-/// Every key once, by purpose: the title of each group, and each key with its description. The lab's help,
-/// `synod help keys` and the manual all print this table.
-pub const GROUPS: [(&str, &[(&str, &str)]); 6] = [
-    (
-        "lab.keys-run",
-        &[
-            ("space", "help.step"),
-            ("→", "help.phase"),
-            ("←", "help.back"),
-            ("shift-←", "help.phase-back"),
-            ("n", "help.change"),
-            ("p", "help.play"),
-            ("+ -", "lab.keys-speed"),
-            ("N", "help.new-run"),
-            ("esc", "lab.keys-close"),
-        ],
-    ),
-    (
-        "lab.keys-understand",
-        &[("w", "help.why"), ("s", "help.sequence"), ("a", "help.algorithm"), ("v", "help.view")],
-    ),
-    (
-        "lab.keys-nodes",
-        &[
-            ("1-9", "help.node"),
-            ("k", "help.crash"),
-            ("r", "help.restart"),
-            ("c", "help.request"),
-            ("t", "help.time-out"),
-        ],
-    ),
-    (
-        "lab.keys-network",
-        &[("↑↓", "lab.keys-select"), ("enter", "lab.keys-enter"), ("d", "help.drop"), ("x", "help.links")],
-    ),
-    (
-        "lab.keys-explore",
-        &[("b", "help.break"), ("g", "help.watch"), ("/", "help.search"), ("tab", "help.next-pane")],
-    ),
-    (
-        "lab.keys-program",
-        &[
-            (":", "help.line"),
-            ("ctrl-p", "help.palette"),
-            ("L", "help.language"),
-            ("F", "help.words"),
-            ("?", "help.help"),
-            ("q", "help.quit"),
-        ],
-    ),
-];
-
+/// The label of the row with this name, in menus and on buttons.
 pub fn action_label(lab: &Lab, name: &'static str) -> UiText {
     let key = match name {
         "drop" => "keys.drop-this".into(),
@@ -312,136 +227,8 @@ pub fn action_label(lab: &Lab, name: &'static str) -> UiText {
         }
         "time-out" => "keys.time-out-of".into(),
         "up" | "down" => "keys.choose".into(),
-        "node" => "footer.select".into(),
         _ => format!("keys.{name}"),
     };
     let message = lab.selected_message().map(|flight| flight.letter.id().to_string());
     UiText::plain(key).with("node", lab.node).with("message", message)
-}
-
-fn allowed(possible: bool, action: Action, otherwise: &'static str) -> Result<Action, UiText> {
-    if possible { Ok(action) } else { Err(UiText::plain(otherwise)) }
-}
-
-fn require_focus(lab: &Lab, pane: Pane) -> Result<(), UiText> {
-    if lab.panes.focus == pane { Ok(()) } else { Err(UiText::plain("notice.no-message")) }
-}
-
-/// Runs a command, unless the lesson forbids it.
-fn run(lab: &Lab, line: impl Into<ScriptCommand>) -> Result<Action, UiText> {
-    let line = line.into();
-    let forbidden = lab.forbidden(&line);
-    forbidden.map_or(Ok(Action::Run(line)), Err)
-}
-
-/// Starts a new run with this many nodes.
-fn resize_cluster(lab: &Lab, count: &str) -> Result<Action, UiText> {
-    run(
-        lab,
-        ScriptCommand::Cluster(ClusterCommand {
-            protocol: None,
-            pairs: vec![("nodes".into(), count.into(), 1)],
-        }),
-    )
-}
-
-/// A membership change, if it is possible for the selected node.
-fn change_members(lab: &Lab, is_member: bool, change: MemberChange) -> Result<Action, UiText> {
-    let members = lab.session.members()?;
-    let key = if is_member { "refusal.no-member" } else { "refusal.member" };
-    let refusal = || UiText::plain(key).with("node", lab.node).with("members", members);
-    let leads = lab.facts.newest_leader().is_some_and(|leader| leader.up);
-    let fits = (members.contains(lab.node) == is_member).then_some(()).ok_or_else(refusal);
-    fits.and(leads.then_some(()).ok_or_else(|| UiText::plain("refusal.nobody-leads")))?;
-    run(lab, ScriptCommand::Members(change))
-}
-
-/// Runs an event that requires the selected node to be up.
-fn run_if_up(lab: &Lab, event: Event) -> Result<Action, UiText> {
-    let is_up = lab.facts.node(lab.node).is_some_and(|node| node.up);
-    if is_up { run(lab, event) } else { Err(UiText::plain("refusal.down").with("node", lab.node)) }
-}
-
-fn run_admin_command(lab: &Lab, node: NodeId, order: AdminCommand) -> Result<Action, UiText> {
-    lab.session.present().check(&Event::Order(node, order))?;
-    run(lab, Event::Order(node, order))
-}
-
-/// Plays the failing run behind the verdicts that are shown.
-fn watch(lab: &Lab) -> Result<Action, UiText> {
-    allowed(lab.failing_run().is_some(), Action::Watch, "algorithm.nothing-to-watch")
-}
-
-fn if_past(lab: &Lab, action: Action) -> Result<Action, UiText> {
-    allowed(lab.session.history().cursor() > 0, action, "notice.first")
-}
-
-/// An action driven by the scheduler, which is disabled during the learner's turn.
-fn if_scheduled(lab: &Lab, action: Action) -> Result<Action, UiText> {
-    if lab.task.is_some() {
-        return Err(UiText::plain("lesson.your-turn"));
-    }
-    Ok(action)
-}
-
-/// Delivers the selected message, unless `enter` does something else in the focused pane.
-fn deliver(lab: &Lab) -> Result<Action, UiText> {
-    match lab.panes.focus {
-        Pane::Algorithm => return Err(UiText::plain("algorithm.fixed-line")),
-        Pane::Verdicts => return Err(UiText::plain("algorithm.nothing-to-watch")),
-        Pane::Now => return Err(UiText::plain("notice.here")),
-        _ if lab.selected_step().is_some() => return Err(UiText::plain("notice.here")),
-        Pane::Outlook => return Err(UiText::plain("notice.no-prospect")),
-        _ => {}
-    }
-    if let Some(timer @ Target::Timer(..)) = lab.selected_event {
-        return trigger(lab, timer);
-    }
-    let selected = lab.selected_message().ok_or_else(|| UiText::plain("notice.no-message"))?;
-    // A message that cannot arrive is skipped; a held one can be released.
-    let can = lab.facts.arrives(selected.letter.from(), selected.letter.to());
-    let other = || lab.facts.messages.iter().find(|flight| lab.arrives(flight));
-    let flight = Some(selected).filter(|_| can).or_else(other);
-    trigger(lab, Target::Message(flight.ok_or_else(|| UiText::plain("notice.unreachable"))?.letter.id()))
-}
-
-/// Delivers the selected message or fires the selected timer.
-fn trigger(lab: &Lab, target: Target) -> Result<Action, UiText> {
-    match target {
-        Target::Message(id) => drop(run(lab, on_message(Verb::Deliver, id, &lab.facts.messages))?),
-        target => drop(run(lab, lab.event(target).ok_or_else(|| UiText::plain("refusal.nothing-due"))?)?),
-    }
-    Ok(Action::Trigger(target))
-}
-
-fn on_selected_message(lab: &Lab, verb: Verb) -> Result<Action, UiText> {
-    if lab.selected_step().is_some() {
-        return Err(UiText::plain("sequence.select-message"));
-    }
-    let flight = lab.selected_message().ok_or_else(|| UiText::plain("notice.no-message"))?;
-    run(lab, on_message(verb, flight.letter.id(), &lab.facts.messages))
-}
-
-/// Fires the timer of the selected node. If an injected bug lets it name a leader, the user chooses first.
-fn time_out(lab: &Lab) -> Result<Action, UiText> {
-    let node = lab.facts.node(lab.node).filter(|node| node.up);
-    let node = node.ok_or_else(|| UiText::plain("refusal.down").with("node", lab.node))?;
-    let (timer, _) =
-        node.timers.first().ok_or_else(|| UiText::plain("notice.no-timer").with("node", node.id))?;
-    if lab.session.present().choices(timer).is_empty() {
-        return run(lab, Event::Fire(node.id, timer, None));
-    }
-    Ok(Action::Menu(MenuKind::Leader))
-}
-
-fn select_node(lab: &Lab, number: u8) -> Result<Action, UiText> {
-    let node = NodeId::new(number).filter(|node| lab.facts.node(*node).is_some());
-    let last = lab.facts.nodes.last().map(|node| node.id);
-    let can_be_added = NodeId::new(number).is_some() && lab.session.members().is_ok() && lab.task.is_none();
-    let key = if can_be_added { "notice.no-node" } else { "error.node" };
-    let wrong = || {
-        let next = NodeId::new(lab.facts.config.nodes + 1);
-        UiText::plain(key).with("word", format!("n{number}")).with("last", last).with("node", next)
-    };
-    node.map(|node| Action::Select(lab.panes.focus, Some(Target::Node(node)))).ok_or_else(wrong)
 }

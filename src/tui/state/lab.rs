@@ -268,6 +268,20 @@ impl Lab {
         !flight.held && self.facts.arrives(flight.letter.from(), flight.letter.to())
     }
 
+    pub(crate) fn is_selected_up(&self) -> bool {
+        self.facts.node(self.node).is_some_and(|node| node.up)
+    }
+
+    /// Whether no link is cut or slow.
+    pub(crate) fn is_network_whole(&self) -> bool {
+        self.facts.cuts.iter().all(|cut| cut.is_empty()) && self.facts.slow.is_empty()
+    }
+
+    /// Whether the protocol has bugs to inject.
+    pub(crate) fn has_bugs(&self) -> bool {
+        self.facts.profile.bugs().next().is_some()
+    }
+
     /// A value for a client's request: the first one that was not used before on this path.
     pub fn next_value(&self) -> String {
         self.unused_value.clone()

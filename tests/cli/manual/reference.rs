@@ -9,7 +9,7 @@ use synod::catalog::PROTOCOLS;
 use synod::i18n::{Language, MessageCatalog};
 use synod::model::Profile;
 use synod::sim::script::FORMS;
-use synod::tui::state::keys::GROUPS;
+use synod::tui::state::keys::help_lines;
 
 const START: &str = "<!-- generated: ";
 const END: &str = "<!-- end -->";
@@ -92,8 +92,7 @@ fn generate(name: &str) -> String {
     match name {
         "subcommands" => subcommands(),
         "lab keys" => {
-            let keys = GROUPS.iter().flat_map(|(_, keys)| *keys);
-            table(["Key", "Action"], keys.map(|(key, about)| [code(key), text(about.to_string())]))
+            table(["Key", "Action"], help_lines().map(|line| [code(line.label), text(line.description)]))
         }
         "script commands" => table(
             ["Command", "Effect"],

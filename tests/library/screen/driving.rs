@@ -10,7 +10,6 @@ use synod::session::Session;
 use synod::storage::settings::Settings;
 use synod::tui::overlay::Overlay;
 use synod::tui::state::State;
-use synod::tui::state::keys::{GROUPS, ROWS};
 use synod::tui::update;
 
 const SMALL: (u16, u16) = (80, 24);
@@ -325,22 +324,35 @@ fn a_key_that_is_ignored_gets_a_visible_answer() {
 }
 
 #[test]
-fn the_footer_has_the_eight_main_keys_at_eighty_columns() {
+fn the_footer_has_the_main_keys_at_eighty_columns() {
     for entry in PROTOCOLS {
-        let shown = screen(&mut home_lab(entry.profile.name, ""), SMALL);
-        let footer = " space step  → phase  ← back  k kill  c request  x partition  N new  ? help";
-        assert_eq!(shown.lines().last(), Some(footer));
+        let mut app = home_lab(entry.profile.name, "");
+        let shown = screen(&mut app, SMALL);
+        let footer = shown.lines().last().unwrap();
+        for key in ["→ phase", "space step", "← back", "k kill", "x partition", "? help"] {
+            assert!(footer.contains(key), "{key}: {footer}");
+        }
+        assert!(footer.contains(if entry.profile.name == "paxos" { "c propose" } else { "c write" }));
+        assert_eq!(footer.contains("b break"), entry.profile.bugs().next().is_some(), "{footer}");
         assert!(shown.contains("Press 1-5 to select a node, p to play"), "{shown}");
+
+        press(&mut app, "→→");
+        let shown = screen(&mut app, SMALL);
+        let footer = shown.lines().last().unwrap();
+        assert!(footer.contains("shift-← back") && footer.contains("x partition"), "{footer}");
+        assert_eq!(footer.contains("b break"), entry.profile.bugs().next().is_some(), "{footer}");
     }
 }
 
 #[test]
-fn the_help_lists_every_key_once() {
-    let listed: Vec<&str> = GROUPS.iter().flat_map(|(_, keys)| *keys).map(|(key, _)| *key).collect();
-    for key in ROWS.iter().filter_map(|row| row.label()).chain(listed.iter().copied()) {
-        let covers = |label: &&&str| **label == key || ["↑↓", "+ -"].contains(label) && label.contains(key);
-        // A pane may have a key of its own, which it names itself.
-        assert!(listed.iter().filter(covers).count() == 1 || key == "g", "{key}");
+fn the_list_of_protocols_opens_at_the_one_that_was_named() {
+    for entry in PROTOCOLS {
+        let mut app = home_lab(entry.profile.name, "N");
+        let label = labels(&app).remove(2);
+        press(&mut app, "3\r");
+        let opened = lab(&app).facts.profile.name;
+        assert_ne!(opened, entry.profile.name);
+        assert!(label.contains(app.catalog().get(&format!("protocol.{opened}"))), "{label}: {opened}");
     }
 }
 

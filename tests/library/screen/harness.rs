@@ -12,7 +12,7 @@ use synod::i18n::Language;
 use synod::session::Session;
 use synod::storage::settings::Settings;
 use synod::tui::state::keys::ROWS;
-use synod::tui::state::{Flow, Lab, State, UiCommand};
+use synod::tui::state::{Flow, Lab, State};
 use synod::tui::theme::{Depth, Theme, ThemeName};
 use synod::tui::{update, view};
 
@@ -43,8 +43,8 @@ impl App {
     /// Performs an action of the lab by its name.
     pub fn act(&mut self, name: &str) -> Flow {
         let row = ROWS.iter().find(|row| row.name == name).unwrap_or_else(|| panic!("there is no {name}"));
-        match (row.action)(lab(self)) {
-            Ok(act) => update::perform(self, UiCommand::Action(act)),
+        match row.command(lab(self)) {
+            Ok(command) => update::perform(self, command),
             Err(why) => panic!("{name}: {why:?}"),
         }
         self.draw();

@@ -1,8 +1,9 @@
 //! On every scene, each key that is shown is pressed, and must do what its label says.
 
 use crate::common::tier::{by_tier, sample};
-use crate::screen::harness::{App, app, lab, press, session, theme, until_quiet};
-use crossterm::event::KeyEvent;
+use crate::screen::algorithm::wait_for;
+use crate::screen::harness::{App, app, lab, press, screen, session, theme, until_quiet};
+use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use synod::i18n::Language;
 use synod::lesson::lesson;
 use synod::model::Event;
@@ -10,8 +11,9 @@ use synod::storage::settings::Settings;
 use synod::tui::overlay::Overlay;
 use synod::tui::state::action::MenuKind;
 use synod::tui::state::bindings::{binding, help_keys};
+use synod::tui::state::keys::{self, ROWS, help_lines};
 use synod::tui::state::pane::Pane;
-use synod::tui::state::{Lab, State, UiCommand};
+use synod::tui::state::{Flow, Lab, State, UiCommand};
 use synod::tui::update;
 
 /// The state of the lab that is compared before and after a key.
@@ -67,6 +69,8 @@ fn did(name: &str, before: &Observed, app: &App) -> bool {
         "time-out" => last(app, |event| matches!(event, Event::Fire(..))) || asks(app, MenuKind::Leader),
         "crash" => now.down == before.down + 1,
         "restart" => now.down + 1 == before.down,
+        "drop-sent" => last(app, |event| matches!(event, Event::Drop(_))) && now.down == before.down,
+        "watch" => lab(app).clock.playing && lab(app).session.history().has_future(),
         "drop" => last(app, |event| matches!(event, Event::Drop(_))),
         "request" => types(app, "request n"),
         "search" => types(app, "/"),
@@ -103,10 +107,16 @@ fn raft(keys: &str) -> App {
     app
 }
 
-const SCENES: [Scene; 12] = [
+const SCENES: [Scene; 14] = [
     ("a fresh lab", || app(session("raft", &[], &[]), Language::En)),
     ("an election", || raft("")),
     ("a node is down", || raft("2k")),
+    ("the leader is down", || raft("1k")),
+    ("a bug fails", || {
+        let mut app = raft("b/vote-for-all\r");
+        wait_for(&mut app, "g watch");
+        app
+    }),
     ("the past", || raft("←←")),
     ("why", || raft("\t")),
     ("a way of why", || raft("\t↓")),
@@ -130,11 +140,11 @@ const SCENES: [Scene; 12] = [
 #[test]
 fn each_key_of_the_lab_does_what_its_label_says() {
     let mut pressed = std::collections::BTreeSet::new();
-    for (scene, at) in sample(SCENES, 12) {
+    for (scene, at) in sample(SCENES, 14) {
         let app = at();
         for (key, label) in help_keys(&app) {
             let Some((_, UiCommand::Action(_))) = binding(&app, key) else { continue };
-            let (name, _) = synod::tui::state::keys::resolve(lab(&app), key).unwrap();
+            let (name, _) = keys::resolve(lab(&app), key).unwrap();
             let (mut app, before) = (at(), Observed::of(lab(&app)));
             let _ = app.key(key);
             assert!(did(name, &before, &app), "{scene}: {label} is called {name}, and does something else");
@@ -145,14 +155,55 @@ fn each_key_of_the_lab_does_what_its_label_says() {
 }
 
 #[test]
+fn every_key_that_the_help_lists_does_something() {
+    for line in help_lines() {
+        let key = keys::key(line.label).0;
+        let mut scenes = SCENES.iter().skip(1).map(|(_, scene)| scene());
+        let mut app = scenes.find(|app| binding(app, key).is_some()).expect(line.label);
+        // The node that `1` selects must not be selected already.
+        if line.label == keys::DIGITS {
+            press(&mut app, "2");
+        }
+
+        let before = screen(&mut app, (120, 36));
+        let flow = app.key(key);
+        assert!(flow == Flow::Quit || screen(&mut app, (120, 36)) != before, "{}", line.label);
+    }
+}
+
+#[test]
+fn the_help_lists_every_key_once() {
+    for key in ROWS.iter().filter_map(|row| row.label()) {
+        let covers = |label: &&str| *label == key || ["↑↓", "+ -"].contains(label) && label.contains(key);
+        assert_eq!(help_lines().map(|line| line.label).filter(covers).count(), 1, "{key}");
+    }
+}
+
+#[test]
+fn lessons_name_the_keys_of_the_table() {
+    for (name, label) in synod::lesson::markup::KEYS {
+        // In a lesson, `tab` opens the lab first.
+        let label = label.strip_prefix("tab ").unwrap_or(label);
+        assert!(keys::by_name(name).is_none_or(|row| row.label() == Some(label)), "{name}");
+    }
+}
+
+#[test]
+fn shift_makes_no_difference_to_the_phase_key() {
+    let mut shifted = raft("");
+    let _ = shifted.key(KeyEvent::new(KeyCode::Right, KeyModifiers::SHIFT));
+    assert_eq!(lab(&shifted).session.script(), lab(&raft("→")).session.script());
+}
+
+#[test]
 fn a_key_that_does_nothing_says_why() {
-    for (scene, at) in sample(SCENES, 12) {
+    for (scene, at) in sample(SCENES, 14) {
         let app = at();
         for (key, label) in help_keys(&app) {
-            if binding(&app, key).is_none() && key != KeyEvent::from(crossterm::event::KeyCode::Char('M')) {
+            if binding(&app, key).is_none() && key != KeyEvent::from(KeyCode::Char('M')) {
                 let mut app = at();
                 let _ = app.key(key);
-                let known = synod::tui::state::keys::resolve(lab(&app), key).is_some();
+                let known = keys::resolve(lab(&app), key).is_some();
                 assert!(!known || lab(&app).notice.is_some(), "{scene}: {label} says nothing");
             }
         }

@@ -58,7 +58,7 @@ fn the_raft_screen_shows_votes_commits_and_the_phase() {
         "n1 confirms index 3",
         "n2 appends y=7 at index 3 ",
         "k kill",
-        "c request",
+        "c write",
     ];
     assert_shows(&mut opened(RAFT, Language::En), &english);
     let chinese =

@@ -5,11 +5,12 @@ use crate::catalog::{PROTOCOLS, ProtocolEntry, Setup};
 use crate::model::{Event, InjectedBug, UiText};
 use crate::session::complete::{self, Suggestion};
 use crate::session::show::{PrintedView, VIEWS};
+use crate::session::situations::Situation;
 use crate::session::{Comparison, OtherRun, situations};
 use crate::sim::parse;
 use crate::sim::script::{ClusterCommand, ScriptCommand};
 use crate::tui::state::action::{Action, MenuKind, UiCommand};
-use crate::tui::state::keys::{self, ROWS};
+use crate::tui::state::keys::{self, KeyAction, ROWS};
 use crate::tui::state::lab::Lab;
 use crate::tui::state::pane::{Pane, Target};
 use crate::tui::terminal::IN_BROWSER;
@@ -40,41 +41,36 @@ fn literal(text: impl Into<String>) -> UiText {
     UiText::plain("menu.name").with("name", text.into())
 }
 
+/// The item for a row of the table of actions. It is disabled if the action is impossible now.
+fn row_item(lab: &Lab, row: &KeyAction) -> MenuItem {
+    let command = row.command(lab);
+    MenuItem {
+        key: "",
+        checked: false,
+        disabled: command.is_err(),
+        label: keys::action_label(lab, row.name),
+        description: vec![UiText::plain(format!("help.{}", row.name))],
+        command: command.unwrap_or_else(|why| UiCommand::Action(Action::Refuse(why))),
+    }
+}
+
 /// Every lab action and script command, including those that are currently disabled.
 fn palette_items(lab: &Lab) -> Vec<MenuItem> {
     let mut items: Vec<MenuItem> = Vec::new();
-    let help = |name: &str| vec![UiText::plain(format!("help.{name}"))];
-    for row in ROWS {
-        let key = row.label().unwrap_or_default();
-        let by_key = row.label().and_then(|label| keys::resolve(lab, keys::key(label).0));
-        let (name, means) = by_key.unwrap_or_else(|| (row.name, (row.action)(lab)));
-        // Several rows may share a key.
-        if row.name != "palette" && (key.is_empty() || items.iter().all(|item| item.key != key)) {
-            let (idle, action) = (means.is_err(), means.unwrap_or_else(Action::Refuse));
-            items.push(MenuItem {
-                key,
-                disabled: idle,
-                description: help(name),
-                ..item(keys::action_label(lab, name), action)
-            });
+    for row in ROWS.iter().filter(|row| !["palette", "node", "close"].contains(&row.name)) {
+        // Of the rows that share a key, only the one that the key stands for now is listed.
+        let meant = row.label().and_then(|label| keys::resolve(lab, keys::key(label).0));
+        if meant.is_none_or(|(name, _)| name == row.name) {
+            items.push(MenuItem { key: row.label().unwrap_or_default(), ..row_item(lab, row) });
         }
     }
     for (node, key) in lab.facts.nodes.iter().zip(DIGITS) {
         let point = Action::Select(lab.panes.focus, Some(Target::Node(node.id)));
         let label = UiText::plain("palette.node").with("node", node.id);
-        items.push(MenuItem { key, description: help("node"), ..item(label, point) });
-    }
-    for (key, name, command) in [
-        ("?", "help", UiCommand::Help),
-        ("L", "language", UiCommand::Language),
-        ("F", "words", UiCommand::ToggleDetail),
-        ("q", "quit", UiCommand::Quit),
-        ("", "theme", UiCommand::Theme),
-    ] {
-        let label = UiText::plain(format!("keys.{name}"));
-        items.push(MenuItem { key, description: help(name), command, ..item(label, Action::NextPane) });
+        items.push(MenuItem { key, description: vec!["help.node".into()], ..item(label, point) });
     }
     items.retain(|item| !(IN_BROWSER && item.command == UiCommand::Quit));
+
     let lines = complete::lines(&lab.session).into_iter().filter(|choice| is_allowed(lab, choice));
     items.extend(lines.map(command_item));
     items
@@ -131,42 +127,39 @@ fn views(lab: &Lab) -> Vec<MenuItem> {
 /// The same cluster again, other clusters, and the prepared situations. The first eight items have the same digits in
 /// every lab, so one that is not possible here stays in its place.
 fn new_runs(lab: &Lab) -> Vec<MenuItem> {
-    let (protocol, nodes) = (lab.facts.profile.name, lab.facts.config.nodes);
-    let action = |name: &'static str| {
-        let action = (ROWS.iter().find(|row| row.name == name)?.action)(lab);
-        let label = match name {
-            "protocol" => {
-                let other = PROTOCOLS.iter().map(|entry| entry.profile.name).find(|name| *name != protocol);
-                UiText::plain("menu.switch").with("kind", format!("protocol.{}", other?))
-            }
-            _ => keys::action_label(lab, name),
-        };
-        let description = vec![UiText::plain(format!("help.{name}"))];
-        Some(MenuItem {
-            disabled: action.is_err(),
-            description,
-            ..item(label, action.unwrap_or_else(Action::Refuse))
-        })
-    };
-    let prepared = situations::offered(protocol).map(|situation| {
-        let place = match situation.protocol() {
-            own if own == protocol => format!("protocol.{own}"),
-            other => format!("menu.switches-to-{other}"),
-        };
-        let label = UiText::plain(format!("situation.{}", situation.name)).with("kind", place);
-        let description = vec![UiText::plain(format!("situation.{}-about", situation.name))];
-        MenuItem { description, ..item(label, Action::Situation(situation)) }
-    });
-    let first = ["start-over", if nodes == 5 { "three" } else { "five" }, "protocol", "logs"];
-    let last = (nodes != 3 && nodes != 5).then_some("three");
-    first.into_iter().filter_map(action).chain(prepared).chain(last.and_then(action)).collect()
+    let nodes = lab.facts.config.nodes;
+    let other_size = if nodes == 5 { "three" } else { "five" };
+    let mut items: Vec<MenuItem> =
+        ["start-over", other_size].iter().filter_map(|name| by_name(lab, name)).collect();
+
+    let switch = UiText::plain("menu.switch").with("kind", format!("protocol.{}", other_protocol(lab)));
+    items.extend(by_name(lab, "protocol").map(|item| MenuItem { label: switch, ..item }));
+    items.extend(by_name(lab, "logs"));
+    items.extend(situations::offered(lab.facts.profile.name).map(|situation| situation_item(lab, situation)));
+    if nodes != 3 && nodes != 5 {
+        items.extend(by_name(lab, "three"));
+    }
+    items
 }
 
-/// An action without a key, if it is possible now.
+/// The protocol that the menu for a new run names, and that the list of protocols opens at.
+pub fn other_protocol(lab: &Lab) -> &'static str {
+    let mut names = PROTOCOLS.iter().map(|entry| entry.profile.name);
+    names.find(|name| *name != lab.facts.profile.name).unwrap_or(lab.facts.profile.name)
+}
+
+fn situation_item(lab: &Lab, situation: &'static Situation) -> MenuItem {
+    let place = match situation.protocol() {
+        own if own == lab.facts.profile.name => format!("protocol.{own}"),
+        other => format!("menu.switches-to-{other}"),
+    };
+    let label = UiText::plain(format!("situation.{}", situation.name)).with("kind", place);
+    let description = vec![UiText::plain(format!("situation.{}-about", situation.name))];
+    MenuItem { description, ..item(label, Action::Situation(situation)) }
+}
+
 fn by_name(lab: &Lab, name: &str) -> Option<MenuItem> {
-    let row = ROWS.iter().find(|row| row.name == name)?;
-    let about = vec![UiText::plain(format!("help.{}", row.name))];
-    Some(MenuItem { description: about, ..item(keys::action_label(lab, row.name), (row.action)(lab).ok()?) })
+    keys::by_name(name).map(|row| row_item(lab, row))
 }
 
 /// One item per protocol. Each starts a new run.

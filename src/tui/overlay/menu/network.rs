@@ -3,12 +3,12 @@
 use super::{MenuItem, item};
 use crate::model::{Activity, Event, Groups, NodeId, NodeSet, UiText};
 use crate::sim::script::ScriptCommand;
-use crate::tui::overlay::links::{is_whole, isolate};
+use crate::tui::overlay::links::isolate;
 use crate::tui::state::action::{Action, LinkChoice};
 use crate::tui::state::lab::Lab;
 
 pub fn items(lab: &Lab) -> Vec<MenuItem> {
-    let heal = (!is_whole(&lab.facts)).then(|| {
+    let heal = (!lab.is_network_whole()).then(|| {
         command_item(lab, "network.heal".into(), "network.heal-about".into(), Event::Heal(None).into())
     });
     let alone = isolate(lab.node.index(), &lab.facts).map(|command| {

@@ -1,44 +1,56 @@
-//! Which keys the lab's footer offers, and in which order.
+//! Which keys the lab's footer offers, and with which words.
 
-use super::{Key, key, resolve};
+use super::{Key, KeyAction, action_label, bound_rows};
+use crate::model::UiText;
 use crate::tui::state::lab::Lab;
 
-/// The keys that the footer offers even while they are disabled, the most important first. At 80 columns, they fill
-/// the footer.
-pub fn required_keys(lab: &Lab) -> Vec<&'static str> {
-    let is_up = lab.facts.node(lab.node).is_some_and(|node| node.up);
-    // In the message list, `enter` does the same as `space`.
-    let enter = action(lab, "enter").filter(|name| *name != "enter").map(|_| "enter");
-    let leave = match () {
-        () if lab.clock.playing => Some("p"),
-        () => (lab.has_open_pane() || lab.task.is_some()).then_some("esc"),
-    };
-    let phase = lab.task.is_none().then_some("→");
-    let main = [Some("space"), Some("?"), phase, Some("←"), leave, enter];
-    let faults = [if is_up { "k" } else { "r" }, "c", "x"];
-    main.into_iter().flatten().chain(faults).chain(lab.task.is_none().then_some("N")).collect()
+/// A key's claim to room in the footer. A lower number gets its room first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Place {
+    /// Stays in its place even while it is disabled. At 80 columns, these fill the footer.
+    Main(u8),
+    /// Shown while it is possible, if there is room.
+    Extra(u8),
+    Hidden,
 }
 
-/// The keys that the footer offers if there is room, the most important first.
-pub fn optional_keys(lab: &Lab) -> Vec<&'static str> {
-    let required = required_keys(lab);
-    let speed = ["+", "-"].into_iter().filter(|_| lab.clock.playing);
-    let others = speed.chain(["w", "v", "p", "1-9", "s", "a", "b", "n", "t"]);
-    let possible = others.filter(|label| action(lab, label).is_some()).chain(["esc"]);
-    possible.filter(|label| !required.contains(label)).collect()
+impl Place {
+    pub(super) fn only_if(self, condition: bool) -> Place {
+        if condition { self } else { Place::Hidden }
+    }
+}
+
+#[derive(Clone, Copy, Debug)]
+pub struct FooterKey {
+    pub key: Key,
+    pub place: Place,
+    pub row: &'static KeyAction,
+}
+
+impl FooterKey {
+    /// What the key does, in a word or two.
+    pub fn word(&self, lab: &Lab, is_wide: bool) -> UiText {
+        match self.row.footer_word {
+            Some(word) => UiText::plain(word(lab, is_wide)).with("node", lab.node),
+            None => action_label(lab, self.row.name),
+        }
+    }
 }
 
 /// All keys that the footer may show, from left to right.
-pub fn footer_keys(lab: &Lab) -> Vec<Key> {
-    const ORDER: [&str; 22] = [
-        "enter", "space", "→", "←", "p", "+", "-", "n", "1-9", "k", "r", "c", "t", "x", "b", "w", "s", "a",
-        "v", "N", "esc", "?",
-    ];
-    let (required, optional) = (required_keys(lab), optional_keys(lab));
-    ORDER.into_iter().filter(|label| required.contains(label) || optional.contains(label)).map(key).collect()
-}
-
-/// The name of what a key does, if it does something now.
-fn action(lab: &Lab, label: &'static str) -> Option<&'static str> {
-    resolve(lab, key(label).0).filter(|(_, action)| action.is_ok()).map(|(name, _)| name)
+pub fn footer_keys(lab: &Lab) -> Vec<FooterKey> {
+    let mut offered = Vec::new();
+    for &(key, row) in bound_rows() {
+        let place = (row.place)(lab);
+        let is_offered = match place {
+            Place::Main(_) => true,
+            Place::Extra(_) => row.command(lab).is_ok(),
+            Place::Hidden => false,
+        };
+        if is_offered {
+            offered.push(FooterKey { key, place, row });
+        }
+    }
+    offered.dedup_by_key(|offer| offer.key);
+    offered
 }

@@ -3,7 +3,7 @@
 
 use super::Lab;
 use crate::history::timeline::Timeline;
-use crate::model::{AnyInFlight, Event, Facts, MessageId, NodeFacts};
+use crate::model::{AnyInFlight, Event, Facts, MessageId, NodeFacts, NodeId};
 use crate::sim::{Simulation, Step};
 use crate::tui::state::pane::Target;
 
@@ -51,6 +51,14 @@ impl Lab {
             return Vec::new();
         };
         due[index + 1..].iter().chain(due[..index].iter().rev()).copied().collect()
+    }
+
+    /// The messages that a node sent before it went down, and that can still arrive.
+    pub(crate) fn left_in_flight(&self, node: NodeId) -> impl Iterator<Item = MessageId> {
+        let is_down = self.facts.down().contains(node);
+        let sent = self.facts.messages.iter().filter(move |flight| is_down && flight.letter.from() == node);
+        let left = sent.filter(move |flight| self.facts.arrives(node, flight.letter.to()));
+        left.map(|flight| flight.letter.id())
     }
 
     pub fn in_flight(&self, id: MessageId) -> Option<&AnyInFlight> {

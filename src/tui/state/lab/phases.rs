@@ -37,6 +37,13 @@ impl super::Lab {
         self.phases.played.get(&self.moment).filter(|phase| self.phases.is_stepping && phase.steps.len() > 1)
     }
 
+    /// Whether the user came here by a phase of several steps, of which `←` would undo only one.
+    pub(crate) fn has_phase_to_undo(&self) -> bool {
+        let history = self.session.history();
+        let Some(phase) = self.phases.played.get(&self.moment) else { return false };
+        self.phases.is_stepping && history.depth(self.moment) > history.depth(phase.from) + 1
+    }
+
     /// The introduction to a prepared situation, at its start.
     pub fn introduction(&self) -> Option<UiText> {
         let situation = self.phases.situation.as_ref().filter(|it| it.start == self.moment)?;

@@ -7,7 +7,7 @@ use super::{
 };
 use crate::i18n::MessageCatalog;
 use crate::tui::state::bindings::screen_binding;
-use crate::tui::state::keys::{self, ROWS};
+use crate::tui::state::keys;
 use crate::tui::state::lab::{Notice, SearchTask};
 use crate::tui::state::pane::{Pane, Target};
 use crate::tui::state::touch::{Item, Look, Panel, Picture, ScreenKind, capitalized};
@@ -97,7 +97,7 @@ pub fn panel(state: &State, cx: Context<'_>) -> Panel {
     let enter = keys::resolve(lab, keys::key("enter").0).filter(|(name, _)| *name != "enter");
     let enter = enter.and_then(|(name, action)| {
         let label = catalog.format(&keys::action_label(lab, name));
-        Some(Item::button(name, &label, [UiCommand::Action(action.ok()?)]))
+        Some(Item::button(name, &label, [action.ok()?]))
     });
     if let Some(Notice::Text(text)) = &lab.notice {
         panel.add([Item::text(Look::Preformatted, text)]);
@@ -157,8 +157,7 @@ pub fn other_actions(lab: &Lab, catalog: &MessageCatalog) -> Vec<Item> {
 
 /// The command of the action with this name, if it is possible now.
 fn command(lab: &Lab, name: &str) -> Option<UiCommand> {
-    let row = ROWS.iter().find(|row| row.name == name)?;
-    (row.action)(lab).ok().map(UiCommand::Action)
+    keys::by_name(name)?.command(lab).ok()
 }
 
 fn button(lab: &Lab, name: &str, label: &str) -> Item {

@@ -1,0 +1,150 @@
+//! The table of the lab's actions.
+
+use super::actions::{
+    add_node, allowed, change_line, change_members, deliver, drop_sent, find_bug, given_logs, go_there, hold,
+    if_past, if_scheduled, on_selected_message, play_found, request, resize_cluster, restart, run,
+    run_admin_command, run_if_up, select_node, step, time_out, transfer, walk, watch,
+};
+use super::footer::Place::{self, Extra, Hidden, Main};
+use super::{DIGITS, Effect, Group, KeyAction};
+use crate::model::{AdminCommand, Event, UiText};
+use crate::sim::script::{MemberChange, ScriptCommand, Verb};
+use crate::tui::state::action::{Action, CodeChoice, MenuKind, UiCommand};
+use crate::tui::state::lab::Lab;
+use crate::tui::state::pane::Pane;
+
+/// All actions, in the order of the footer and, within a group, of the help. If several share a key, the first one that
+/// is possible wins.
+pub static ROWS: &[KeyAction] = &[
+    // Moving through the run.
+    row("phase", |lab| if_scheduled(lab, Action::NextPhase))
+        .key("→", Group::Run)
+        .footer(|lab| Main(3).only_if(lab.task.is_none() && !lab.clock.playing))
+        .worded(|_, _| "footer.phase"),
+    row("step", step).key("space", Group::Run).footer(|lab| Main(1).only_if(!lab.clock.playing)),
+    row("back", |lab| if_past(lab, Action::Run(ScriptCommand::Back(1))))
+        .key("←", Group::Run)
+        .footer(|lab| if lab.has_phase_to_undo() { Extra(9) } else { Main(4) }),
+    row("phase-back", |lab| if_past(lab, Action::PreviousPhase))
+        .key("shift-←", Group::Run)
+        .footer(|lab| Main(4).only_if(lab.has_phase_to_undo()))
+        .worded(|_, _| "footer.phase-back"),
+    row("change", |lab| if_scheduled(lab, Action::RunToChange)).key("n", Group::Run).footer(|_| Extra(11)),
+    row("play", |lab| if_scheduled(lab, Action::Play))
+        .key("p", Group::Run)
+        .footer(|lab| if lab.clock.playing { Main(1) } else { Extra(3) })
+        .worded(|lab, _| if lab.clock.playing { "footer.pause" } else { "keys.play" }),
+    row("faster", |lab| if_scheduled(lab, Action::Speed(1)))
+        .key("+", Group::Run)
+        .listed_as("+ -", "lab.keys-speed")
+        .footer(|lab| Extra(2).only_if(lab.clock.playing)),
+    row("slower", |lab| if_scheduled(lab, Action::Speed(-1)))
+        .also_key("-")
+        .footer(|lab| Extra(2).only_if(lab.clock.playing)),
+    // The selected node.
+    row("node", |lab| select_node(lab, 1)).key(DIGITS, Group::Nodes).footer(|_| Extra(1)),
+    row("drop-sent", drop_sent).also_key("k").footer(|lab| Extra(0).only_if(!lab.is_selected_up())),
+    row("crash", |lab| run_if_up(lab, Event::Crash(lab.node)))
+        .key("k", Group::Nodes)
+        .footer(|lab| Main(6).only_if(lab.is_selected_up()))
+        .worded(|_, is_wide| if is_wide { "keys.crash" } else { "footer.crash" })
+        .in_lessons("crash"),
+    row("restart", restart)
+        .key("r", Group::Nodes)
+        .footer(|lab| Main(6).only_if(!lab.is_selected_up()))
+        .worded(|_, is_wide| if is_wide { "keys.restart" } else { "footer.restart" })
+        .in_lessons("restart"),
+    row("request", request)
+        .key("c", Group::Nodes)
+        .footer(|_| Main(7))
+        .worded(|lab, _| if lab.facts.profile.purpose.one { "footer.propose" } else { "footer.write" })
+        .in_lessons("request"),
+    row("time-out", time_out).key("t", Group::Nodes).footer(|_| Extra(12)).in_lessons("fire"),
+    // Messages and links. What `enter` does depends on the focus.
+    row("down", |_| Ok(Action::MoveSelection(1))).key("↓", Group::Network).listed_as("↑↓", "lab.keys-select"),
+    row("up", |_| Ok(Action::MoveSelection(-1))).also_key("↑"),
+    row("play-found", play_found).also_key("enter").footer(|lab| if_possible(play_found(lab))),
+    row("change-line", change_line).also_key("enter").footer(|lab| if_possible(change_line(lab))),
+    row("walk", walk).also_key("enter").footer(|lab| if_possible(walk(lab))),
+    row("go-there", go_there).also_key("enter").footer(|lab| if_possible(go_there(lab))),
+    row("enter", deliver).key("enter", Group::Network).listed_as("enter", "lab.keys-enter"),
+    row("drop", |lab| on_selected_message(lab, Verb::Drop)).key("d", Group::Network).in_lessons("drop"),
+    row("links", |_| Ok(Action::Menu(MenuKind::Network)))
+        .key("x", Group::Network)
+        .footer(|_| Main(8))
+        .worded(|lab, _| if lab.is_network_whole() { "keys.links" } else { "footer.heal" })
+        .in_lessons("cut"),
+    // Bugs and searches.
+    row("break", |_| Ok(Action::Code(CodeChoice::NextChangeable)))
+        .key("b", Group::Experiment)
+        .footer(|lab| Main(9).only_if(lab.has_bugs() && lab.task.is_none()))
+        .worded(|_, is_wide| if is_wide { "keys.break" } else { "footer.break" }),
+    row("watch", watch).key("g", Group::Experiment).footer(|lab| if_possible(watch(lab))),
+    row("find-bug", find_bug).also_key("/"),
+    row("search", |_| Ok(Action::Prompt("/".into(), String::new()))).key("/", Group::Experiment),
+    row("next-pane", |_| Ok(Action::NextPane)).key("tab", Group::Experiment),
+    // Questions and views.
+    row("why", |lab| {
+        Ok(if lab.selected_step().is_some() { Action::Explain } else { Action::Menu(MenuKind::Why) })
+    })
+    .key("w", Group::Understand)
+    .footer(|_| Extra(4)),
+    row("sequence", |_| Ok(Action::ToggleSequence)).key("s", Group::Understand).footer(|_| Extra(7)),
+    row("algorithm", |_| Ok(Action::TogglePane(Pane::Algorithm)))
+        .key("a", Group::Understand)
+        .footer(|_| Extra(8)),
+    row("view", |_| Ok(Action::Menu(MenuKind::View))).key("v", Group::Understand).footer(|_| Extra(6)),
+    // Other runs, and the program.
+    row("new-run", |lab| run(lab, ScriptCommand::Reset).map(|_| Action::Menu(MenuKind::NewRun)))
+        .key("N", Group::Run)
+        .footer(|_| Extra(5))
+        .worded(|_, _| "footer.new-run"),
+    anywhere("close", &UiCommand::Close)
+        .key("esc", Group::Run)
+        .footer(|lab| if lab.has_open_pane() || lab.task.is_some() { Main(5) } else { Extra(13) }),
+    row("line", |_| Ok(Action::Prompt(":".into(), String::new()))).key(":", Group::Program),
+    row("palette", |_| Ok(Action::Menu(MenuKind::Palette))).key("ctrl-p", Group::Program),
+    anywhere("language", &UiCommand::Language).key("L", Group::Program),
+    anywhere("words", &UiCommand::ToggleDetail).key("F", Group::Program),
+    anywhere("help", &UiCommand::Help).key("?", Group::Program).footer(|_| Main(2)),
+    anywhere("quit", &UiCommand::Quit).key("q", Group::Program),
+    // Without a key.
+    anywhere("theme", &UiCommand::Theme),
+    row("start-over", |lab| run(lab, ScriptCommand::Reset)),
+    row("three", |lab| resize_cluster(lab, "3")),
+    row("five", |lab| resize_cluster(lab, "5")),
+    row("protocol", |lab| resize_cluster(lab, "3").map(|_| Action::Menu(MenuKind::Protocol))),
+    row("logs", given_logs),
+    row("add", add_node),
+    row("promote", |lab| change_members(lab, MemberChange::Promote(lab.node))),
+    row("remove", |lab| change_members(lab, MemberChange::Remove(lab.node))),
+    row("time-line", |_| Ok(Action::ToggleTimeline)),
+    row("undo", |lab| if_past(lab, Action::Undo)),
+    row("hold", hold),
+    row("duplicate", |lab| on_selected_message(lab, Verb::Duplicate)),
+    row("compact", |lab| run_admin_command(lab, lab.node, AdminCommand::Compact)),
+    row("transfer", transfer),
+    row("map", |_| Ok(Action::TogglePane(Pane::Map))),
+    row("outlook", |_| Ok(Action::TogglePane(Pane::Outlook))),
+    row("verdicts", |lab| lab.check_verdicts_apply().map(|()| Action::TogglePane(Pane::Verdicts))),
+    row("clients", |_| Ok(Action::TogglePane(Pane::Clients))),
+    row("guarantees", |_| Ok(Action::TogglePane(Pane::Guarantees))),
+    row("beside", |_| Ok(Action::Menu(MenuKind::Compare))),
+    row("zoom", |lab| allowed(lab.panes.side.is_some(), Action::Zoom, "notice.close-first")),
+    row("first", |_| Ok(Action::Run(ScriptCommand::Goto(0)))),
+    row("newest", |lab| Ok(Action::Run(ScriptCommand::Switch(lab.branch())))),
+    row("copy", |_| Ok(Action::Copy)),
+];
+
+const fn row(name: &'static str, action: fn(&Lab) -> Result<Action, UiText>) -> KeyAction {
+    KeyAction::new(name, Effect::InLab(action))
+}
+
+const fn anywhere(name: &'static str, command: &'static UiCommand) -> KeyAction {
+    KeyAction::new(name, Effect::Anywhere(command))
+}
+
+/// The place of an action that belongs to an open pane.
+fn if_possible(action: Result<Action, UiText>) -> Place {
+    action.map_or(Hidden, |_| Main(5))
+}
