@@ -72,13 +72,39 @@ pub fn register(entry: &'static ProtocolEntry) {
 /// The name of the default protocol.
 pub const DEFAULT_PROTOCOL: &str = "raft";
 
-/// Finds a built-in or registered protocol by name.
+/// The names that the screen uses for protocols, with the names that files contain. Help uses the first of each.
+const ALIASES: [(&str, &str); 4] = [
+    ("primary-backup", "passive"),
+    ("active-replication", "active"),
+    ("two-phase-commit", "two-phase-commit"),
+    ("2pc", "two-phase-commit"),
+];
+
+/// Finds a built-in or registered protocol by name or by its title on the screen, such as `Primary-backup` or `2PC`.
 pub fn protocol(name: &str) -> Result<&'static ProtocolEntry, Diagnostic> {
     let has_name = |entry: &&'static ProtocolEntry| entry.profile.name == name;
     let registered =
         || REGISTERED.read().unwrap_or_else(PoisonError::into_inner).iter().copied().find(has_name);
     let known = PROTOCOLS.iter().find(has_name).or_else(registered);
-    known.ok_or_else(|| Diagnostic::unknown("error.protocol", name, names()))
+    known.or_else(|| titled(name)).ok_or_else(|| Diagnostic::unknown("error.protocol", name, shown_names()))
+}
+
+/// The built-in protocol with this name or alias, whatever its capitals, hyphens and spaces.
+fn titled(title: &str) -> Option<&'static ProtocolEntry> {
+    let letters = |name: &str| name.to_lowercase().replace(['-', '_', ' '], "");
+    let alias = ALIASES.into_iter().find(|(alias, _)| letters(alias) == letters(title));
+    let name = letters(alias.map_or(title, |(_, name)| name));
+    PROTOCOLS.iter().find(|entry| letters(entry.profile.name) == name)
+}
+
+/// The name that help and hints use for a protocol.
+pub(crate) fn shown_name(name: &'static str) -> &'static str {
+    ALIASES.into_iter().find(|(_, stored)| *stored == name).map_or(name, |(shown, _)| shown)
+}
+
+/// The names that help and hints use for the built-in protocols.
+pub(crate) fn shown_names() -> impl Iterator<Item = &'static str> {
+    names().map(shown_name)
 }
 
 /// The registered protocol with exactly this profile. Another one of the same name has other node types.
@@ -110,7 +136,7 @@ pub fn names() -> impl Iterator<Item = &'static str> {
 }
 
 /// The keys of the `cluster` command.
-const KEYS: [&str; 7] = ["nodes", "seed", "break", "option", "latency", "trace", "format"];
+const KEYS: [&str; 7] = ["nodes", "seed", "bug", "option", "latency", "trace", "format"];
 
 /// Loads a recorded run by name. It may consist of several files.
 type TraceLoader = fn(&str) -> Result<Recording, Diagnostic>;
@@ -231,7 +257,7 @@ impl Setup {
                 let unknown = || invalid("error.run-format")().with("newest", RunFormat::CURRENT.number());
                 self.config.format = number(value).and_then(RunFormat::from_number).ok_or_else(unknown)?;
             }
-            "break" => {
+            "bug" | "break" => {
                 for name in value.split(',') {
                     let bug = parse::injected_bug(self.profile(), name)?;
                     if !self.broken.contains(&bug) {
@@ -274,7 +300,7 @@ impl Setup {
     pub fn take(&mut self, line: &ClusterCommand) -> Result<(), Diagnostic> {
         line.pairs.iter().try_for_each(|(key, value, column)| {
             let value_column = column + key.chars().count() + 1;
-            let at = if KEYS.contains(&key.as_str()) { value_column } else { *column };
+            let at = if KEYS.contains(&key.as_str()) || key == "break" { value_column } else { *column };
             self.set(key, value).map_err(|error| error.at(at))
         })
     }

@@ -122,7 +122,10 @@ fn parse(given: &mut [OsString]) -> Result<(Arguments, clap::ArgMatches), clap::
         given.iter_mut().skip(1).for_each(usage::tidy);
         Arguments::command().try_get_matches_from(&*given)
     })?;
-    Ok((Arguments::from_arg_matches(&matches)?, matches))
+
+    let mut arguments = Arguments::from_arg_matches(&matches)?;
+    arguments.words = arguments.detail.or(arguments.words);
+    Ok((arguments, matches))
 }
 
 fn report_settings(settings: &mut Settings, catalog: &crate::i18n::MessageCatalog) {

@@ -24,6 +24,7 @@ pub(crate) mod logs;
 pub(crate) mod map;
 pub mod overview;
 pub mod placement;
+mod printed;
 pub mod recap;
 #[cfg(feature = "screen")]
 pub(crate) mod rivals;

@@ -19,7 +19,11 @@ use std::path::PathBuf;
 pub struct Arguments {
     #[arg(long, global = true, value_parser = language())]
     pub lang: Option<Language>,
-    #[arg(long, global = true, value_parser = words())]
+    #[arg(long, global = true, value_name = "on|off", value_parser = on_or_off())]
+    #[arg(num_args = 0..=1, require_equals = true, default_missing_value = "on")]
+    pub detail: Option<bool>,
+    // The level of detail, by the names that the settings file uses. After parsing, it also reflects `detail`.
+    #[arg(long, global = true, hide = true, value_parser = words())]
     pub words: Option<bool>,
     #[arg(long, global = true)]
     pub no_color: bool,
@@ -48,6 +52,10 @@ fn language() -> impl TypedValueParser<Value = Language> {
 
 fn words() -> impl TypedValueParser<Value = bool> {
     PossibleValuesParser::new([PLAIN, FIELD]).map(|name| name == FIELD)
+}
+
+fn on_or_off() -> impl TypedValueParser<Value = bool> {
+    PossibleValuesParser::new(["on", "off"]).map(|name| name == "on")
 }
 
 fn tone() -> impl TypedValueParser<Value = ThemeName> {
@@ -150,7 +158,7 @@ pub struct ClusterArguments {
     pub nodes: Option<String>,
     #[arg(long, value_name = "SEED")]
     pub seed: Option<String>,
-    #[arg(long = "break", value_name = "BUG")]
+    #[arg(long = "bug", visible_alias = "break", value_name = "BUG")]
     pub broken: Vec<String>,
     #[arg(long = "option", value_name = "NAME=VALUE")]
     pub options: Vec<String>,
@@ -275,7 +283,7 @@ fn bounds() -> impl Iterator<Item = Arg> {
 pub struct LinearizableArguments {
     #[arg(value_name = "FILE", value_hint = clap::ValueHint::FilePath)]
     pub file: String,
-    #[arg(long, value_name = "SECONDS", default_value = "30")]
+    #[arg(long = "seconds", visible_alias = "timeout", value_name = "SECONDS", default_value = "30")]
     #[arg(allow_negative_numbers = true, value_parser = number_in(1..=u64::MAX))]
     pub timeout: u64,
     #[arg(long, value_name = "[KEY=]VALUE", allow_negative_numbers = true)]
@@ -344,7 +352,8 @@ pub struct TryArguments {
     pub once: bool,
     #[arg(long)]
     pub json: bool,
-    #[arg(long, value_name = "N", default_value_t = crate::what_if::DEFAULT_STEPS)]
+    #[arg(long = "steps", visible_alias = "states", value_name = "N")]
+    #[arg(default_value_t = crate::what_if::DEFAULT_STEPS)]
     #[arg(allow_negative_numbers = true, value_parser = number_in(0..=u64::MAX))]
     pub states: u64,
     #[arg(long, value_name = "SEED", allow_negative_numbers = true, value_parser = number_in(0..=u64::MAX))]
@@ -374,6 +383,11 @@ pub struct ProgressArguments {
 
 #[derive(Debug, Subcommand)]
 pub enum ProgressCommand {
-    Reset { lesson: Option<String> },
-    Take { file: String },
+    Reset {
+        lesson: Option<String>,
+    },
+    #[command(name = "import", visible_alias = "take")]
+    Take {
+        file: String,
+    },
 }

@@ -9,7 +9,7 @@ use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::wrap;
 use crate::model::Diagnostic;
 use crate::model::text::join;
-use crate::session::show::VIEW_NAMES;
+use crate::session::show::{VIEW_NAMES, shown_view, verb_purpose};
 use crate::sim::script::FORMS;
 use crate::tui::state::keys::help_lines;
 use clap::Command;
@@ -89,14 +89,16 @@ fn row(what: &str, about: &str) -> HelpItem {
 }
 
 fn lines(catalog: &MessageCatalog) -> Vec<HelpItem> {
-    let rows = FORMS.iter().map(|(verb, form)| row(form, catalog.get(&format!("line.{verb}"))));
+    let rows = FORMS.iter().map(|(verb, form)| row(form, &verb_purpose(verb, catalog)));
     rows.chain([HelpItem::Text(catalog.fill("topic.lines", &[("most", MAX_MOMENTS.into())]))]).collect()
 }
 
 /// The views of `show`, and the questions that `show why-not` takes in each protocol.
 fn views(catalog: &MessageCatalog) -> Vec<HelpItem> {
     let mut parts = vec![HelpItem::Text(catalog.get("topic.show").into())];
-    let about = |name: &&str| row(&format!("show {name}"), catalog.get(&format!("complete.show-{name}")));
+    let about = |name: &&'static str| {
+        row(&format!("show {}", shown_view(name)), catalog.get(&format!("complete.show-{name}")))
+    };
     parts.extend(VIEW_NAMES.iter().map(about));
     parts.push(HelpItem::Text(format!("\n{}", catalog.get("topic.why-not"))));
     for profile in PROTOCOLS.iter().map(|entry| entry.profile).filter(|profile| !profile.why_not.is_empty()) {

@@ -71,14 +71,18 @@ fn is_script(script: Option<&str>, file: &Path) -> bool {
 
 /// Determines which positional argument is the protocol and which is the script.
 pub fn protocol_and_script(what: &[String]) -> Result<(Option<&str>, Option<String>), Failure> {
-    let known = |name: &str| catalog::names().any(|known| known == name);
+    let known = |name: &str| catalog::protocol(name).is_ok();
     match what {
         [_, _, ..] if what.iter().all(|file| input::is_record(file)) => Ok((None, Some(what.join(",")))),
         [_, _, more, ..] => Err(Diagnostic::word("error.too-much", more).into()),
         [] => Ok((None, None)),
         [one] if known(one) => Ok((Some(one), None)),
         [one] if incidents::script(one).is_some() => Ok((None, Some(one.clone()))),
-        [one] if one != "-" && !Path::new(one).exists() && text::nearest(one, catalog::names()).is_some() => {
+        [one]
+            if one != "-"
+                && !Path::new(one).exists()
+                && text::nearest(one, catalog::shown_names()).is_some() =>
+        {
             Ok(catalog::protocol(one).map(|_| (None, None))?)
         }
         [one] => Ok((None, Some(one.clone()))),
@@ -201,7 +205,7 @@ impl LineReader {
             (None, Some((name, column))) => catalog::protocol(name).map_err(|it| failed(it.at(*column)))?,
             (None, None) => {
                 let key = if self.name == "-" { "error.no-protocol" } else { "error.no-script" };
-                let right = text::join(catalog::names(), ", ");
+                let right = text::join(catalog::shown_names(), ", ");
                 return Err(Diagnostic::word(key, &self.name).with("right", right).into());
             }
         };

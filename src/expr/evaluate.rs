@@ -3,7 +3,7 @@
 //! Every value that is read counts against a budget, including in filters and comparisons, so no expression
 //! runs for long.
 
-use super::parser::{Expression, Operation, names, unknown};
+use super::parser::{Expression, Operation, names, unknown_field};
 use crate::expr::Value;
 use crate::expr::fact_table;
 use crate::model::text::clip;
@@ -126,8 +126,13 @@ impl<'a> Evaluation<'a> {
         let is_node = matches!(value, Value::Node(_));
         let known =
             if is_node { names(fact_table::node(profile)) } else { names(fact_table::message(profile)) };
-        // Each kind of message has only some of the fields.
-        if known.contains(&name) { Ok(Value::Missing) } else { Err(unknown(name, known)) }
+        match fact_table::field_named(name, &known) {
+            // Each kind of message has only some of the fields.
+            Some(field) if field == name => Ok(Value::Missing),
+            // The parser cannot tell that `leaders[0].term` is a node's field.
+            Some(field) => self.field(value, field),
+            None => Err(unknown_field(name, &known)),
+        }
     }
 
     /// Applies a filter to each item or to a field of each, or selects the items that pass a test.

@@ -93,6 +93,49 @@ pub static PARTS: &[FactName] = &[
     FactName::new("most", "number"),
 ];
 
+/// The headings of the node table that are not the names of their fields. Help and hints use them.
+const HEADINGS: [(&str, &str); 10] = [
+    ("term", "current_term"),
+    ("votedFor", "voted_for"),
+    ("commitIndex", "commit_index"),
+    ("lastApplied", "last_applied"),
+    ("nextIndex", "next_index"),
+    ("matchIndex", "match_index"),
+    ("votes", "votes_granted"),
+    ("data", "store"),
+    ("version", "number"),
+    ("applied", "executed"),
+];
+
+/// Other words that the screen uses for a node's fields.
+const LABELS: [(&str, &str); 5] = [
+    ("config", "members"),
+    ("accepted", "accepted_value"),
+    ("proposal", "proposer"),
+    ("applied_up_to", "last_applied"),
+    ("voted_yes", "yes"),
+];
+
+/// The name that help and hints use for a node's field.
+pub(crate) fn shown_field(name: &'static str) -> &'static str {
+    HEADINGS.into_iter().find(|(_, field)| *field == name).map_or(name, |(heading, _)| heading)
+}
+
+/// The field among `known` that a word stands for: its name, the papers' `prevLogIndex` for `prev_log_index`, or a
+/// label on the screen.
+pub(crate) fn field_named(word: &str, known: &[&'static str]) -> Option<&'static str> {
+    let mut fields = known.iter().copied();
+    if let Some(field) = fields.clone().find(|field| *field == word) {
+        return Some(field);
+    }
+
+    let label = HEADINGS.into_iter().chain(LABELS).find(|(label, _)| *label == word);
+    fields.find(|field| match label {
+        Some((_, labelled)) => *field == labelled,
+        None => field.contains('_') && field.replace('_', "").eq_ignore_ascii_case(word),
+    })
+}
+
 /// Iterates over the cluster facts of a protocol.
 pub fn cluster(profile: &Profile) -> impl Iterator<Item = FactName> + Clone {
     CLUSTER.iter().chain(profile.facts).map(|fact| fact.name)

@@ -227,7 +227,10 @@ impl<'t> Parser<'t> {
         };
         if by_field {
             let (field, known) = (text(1)?, self.all_fields());
-            field.text.split('.').try_for_each(|part| check(Token { text: part, ..field }, &known))?;
+            field
+                .text
+                .split('.')
+                .try_for_each(|part| check(Token { text: part, ..field }, &known).map(drop))?;
         }
         let position = 1 + usize::from(by_field);
         let expected_count = match name {
@@ -274,9 +277,9 @@ impl<'t> Parser<'t> {
             }
             let part = if self.take(".") {
                 let name = self.next()?;
-                check(name, &known)?;
-                known = self.fields_after(name.text);
-                self.spanning(self.position - 1, Operation::Constant(name.text.into()))
+                let field = check(name, &known)?;
+                known = self.fields_after(field);
+                self.spanning(self.position - 1, Operation::Constant(field.into()))
             } else if self.word() == "[" {
                 let open = self.next()?;
                 let position = self.expression()?;
@@ -419,18 +422,31 @@ fn one_of(known: &[&'static str], token: Token<'_>, key: &'static str) -> Result
     found.ok_or_else(|| error_at(token, key).nearest(token.text, known.iter().copied()))
 }
 
-/// Checks a field, if the possible ones are known.
-fn check(name: Token<'_>, known: &[&'static str]) -> Result<(), Diagnostic> {
+/// Checks a field, if the possible ones are known, and returns the name under which it is stored.
+fn check<'t>(name: Token<'t>, known: &[&'static str]) -> Result<&'t str, Diagnostic> {
     if !name.text.starts_with(char::is_alphabetic) {
         return Err(error_at(name, "error.expression"));
     }
-    if known.is_empty() || known.contains(&name.text) {
-        return Ok(());
+    if known.is_empty() {
+        return Ok(name.text);
     }
-    Err(unknown(name.text, known.to_vec()).at(name.at))
+    fact_table::field_named(name.text, known).ok_or_else(|| unknown_field(name.text, known).at(name.at))
 }
 
-pub(super) fn unknown(name: &str, known: Vec<&str>) -> Diagnostic {
+/// The error for an unknown field. It names a node's fields as the screen does.
+pub(super) fn unknown_field(name: &str, known: &[&'static str]) -> Diagnostic {
+    let is_node = known.contains(&"timers");
+    let mut shown = Vec::new();
+    for field in known {
+        let field = if is_node { fact_table::shown_field(field) } else { field };
+        if !shown.contains(&field) {
+            shown.push(field);
+        }
+    }
+    unknown(name, shown)
+}
+
+fn unknown(name: &str, known: Vec<&str>) -> Diagnostic {
     // No fact begins with a capital letter, but many commands do.
     if name.starts_with(|ch: char| ch.is_ascii_uppercase()) {
         return Diagnostic::word("error.fact-or-text", name).nearest(name, known);

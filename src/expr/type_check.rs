@@ -3,7 +3,7 @@
 //! The type of a fact determines its possible strings, such as guarantees, rules or roles. Client commands
 //! can be any string, and so can values whose type is not inferred here.
 
-use super::parser::{Expression, Operation};
+use super::parser::{Expression, Operation, names};
 use super::value::Value;
 use crate::expr::fact_table;
 use crate::model::{Ballot, Diagnostic, FactName, MAX_NODES, NodeId, Profile};
@@ -117,10 +117,10 @@ impl ValueType {
             (kind, _) if kind.starts_with('{') && !kind.contains(':') => fact_table::PARTS.to_vec(),
             _ => Vec::new(),
         };
-        fields
-            .iter()
-            .find(|field| field.name == name)
-            .map_or(ValueType::default(), |field| ValueType::new(field.kind))
+
+        let stored = fact_table::field_named(name, &names(fields.iter().copied()));
+        let field = fields.iter().find(|field| Some(field.name) == stored);
+        field.map_or(ValueType::default(), |field| ValueType::new(field.kind))
     }
 
     /// Checks the string literals in `other`, which are nested in `nesting` list levels of this type.

@@ -9,7 +9,8 @@ use crate::expr::fact_table;
 use crate::expr::tokens;
 use crate::model::{FactName, Facts, NodeId, UiText};
 use crate::search::parse;
-use crate::sim::script::FORMS;
+use crate::sim::parse::{forms_of, shown_verb, stored_verb, verb_names};
+use crate::sim::script::VERBS;
 
 mod phrases;
 
@@ -70,7 +71,7 @@ pub fn complete(session: &Session, text: &str, cursor: usize) -> Completion {
     if cursor <= verb_end {
         let start = verb_start.min(cursor);
         let end = if cursor < verb_start { cursor } else { verb_end };
-        return Completion { start, end, choices: with_prefix(completer.verbs(), &text[start..cursor]) };
+        return Completion { start, end, choices: completer.verbs(&text[start..cursor]).collect() };
     }
     let verb = &text[verb_start..verb_end];
     let start = skip_whitespace(text, verb_end).min(cursor);
@@ -78,7 +79,11 @@ pub fn complete(session: &Session, text: &str, cursor: usize) -> Completion {
         return completer.complete_path(text, from, cursor);
     }
     // A client command or a disk is a single word after the node; other phrases take the rest of the line.
-    let end = if matches!(verb, "request" | "plant") { word_end(text, start) } else { text.trim_end().len() };
+    let end = if matches!(stored_verb(verb), Some("request" | "plant")) {
+        word_end(text, start)
+    } else {
+        text.trim_end().len()
+    };
     let typed = text[start..cursor].split_whitespace().collect::<Vec<_>>().join(" ");
     let ends_with_space = text[start..cursor].ends_with(char::is_whitespace) && !typed.is_empty();
     let typed = if ends_with_space { typed + " " } else { typed };
@@ -89,7 +94,7 @@ pub fn complete(session: &Session, text: &str, cursor: usize) -> Completion {
 /// listed.
 pub fn lines(session: &Session) -> Vec<Suggestion> {
     let completer = Completer { session, facts: session.facts() };
-    completer.verbs().flat_map(|verb| completer.lines_of(verb)).collect()
+    completer.verbs("").flat_map(|verb| completer.lines_of(verb)).collect()
 }
 
 fn with_prefix(choices: impl Iterator<Item = Suggestion>, typed: &str) -> Vec<Suggestion> {
@@ -145,11 +150,18 @@ pub fn complete_search(session: &Session, text: &str, cursor: usize) -> Completi
 }
 
 impl Completer<'_> {
-    /// The verbs that can have an effect now, in the order of the help.
-    fn verbs(&self) -> impl Iterator<Item = Suggestion> {
-        FORMS.into_iter().filter(|(verb, _)| self.can(verb)).map(|(verb, forms)| {
-            let more = !forms.split(" · ").any(|form| form == verb);
-            Suggestion { more, ..Suggestion::new(verb, UiText::plain(format!("line.{verb}"))) }
+    /// The verbs that can have an effect now, in the order of the help. Each appears under the screen's word, unless
+    /// only another of its names begins with the typed text.
+    fn verbs(&self, typed: &str) -> impl Iterator<Item = Suggestion> {
+        VERBS.into_iter().filter_map(move |verb| {
+            let mut names = std::iter::once(shown_verb(verb)).chain(verb_names(verb).iter().copied());
+            let name = names.find(|name| name.starts_with(typed))?;
+            if !self.can(verb) {
+                return None;
+            }
+
+            let more = forms_of(verb).all(|form| form.contains(' '));
+            Some(Suggestion { more, ..Suggestion::new(name, UiText::plain(format!("line.{verb}"))) })
         })
     }
 
@@ -245,7 +257,9 @@ impl Completer<'_> {
         if let Some(id) = typed.split('.').next().and_then(node) {
             for field in fact_table::node(profile) {
                 let about = UiText::plain(format!("fact.node.{}", field.name));
-                let path = format!("{id}.{}", field.name);
+                let shown = format!("{id}.{}", fact_table::shown_field(field.name));
+                let is_shown = shown.starts_with(typed) || typed.starts_with(&format!("{shown}|"));
+                let path = if is_shown { shown } else { format!("{id}.{}", field.name) };
                 let parts =
                     if typed.starts_with(&format!("{path}.")) { fact_table::parts(field.name) } else { &[] };
                 choices.extend(

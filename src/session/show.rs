@@ -1,13 +1,12 @@
 //! The text views that `show` prints.
 
 use super::{Comparison, Session, clients, describe};
-use crate::history::timeline::Timeline;
-use crate::history::{Branch, Moment};
+use crate::history::Branch;
 use crate::i18n::MessageCatalog;
 use crate::model::text::join;
 use crate::model::{
-    Activity, Answer, Column, Config, Datum, Diagnostic, Event, Facts, Field, Guarantee, NOTHING, NodeFacts,
-    NodeId, Request, Rule, Storage, Timer, UiText, labels,
+    Activity, Answer, Column, Config, Datum, Diagnostic, Facts, Field, Guarantee, NOTHING, NodeFacts, NodeId,
+    Request, Rule, Storage, Timer, UiText, labels,
 };
 use crate::search::{self, Bounds, Search, SearchEnd};
 use crate::sim::parse::CommandWords;
@@ -15,8 +14,13 @@ use crate::sim::script::Placed;
 use crate::why::{Past, given, health};
 
 mod leaders;
+mod names;
 mod reference;
 mod why;
+
+pub(crate) use names::shown_view;
+#[cfg(feature = "terminal")]
+pub(crate) use reference::verb_purpose;
 
 /// A view that `show` prints. Its description is in the catalog under `complete.show-<name>`.
 #[derive(Debug)]
@@ -34,6 +38,8 @@ enum Print {
     Now(fn(&Session, &Facts, &MessageCatalog) -> String),
     /// A view that takes arguments or can fail.
     About(fn(&Session, CommandWords<'_>, &MessageCatalog) -> Result<String, Diagnostic>),
+    /// The sequence diagram, which a higher layer draws.
+    Sequence,
 }
 
 const fn in_lab(name: &'static str, print: fn(&Session, &Facts, &MessageCatalog) -> String) -> PrintedView {
@@ -59,7 +65,7 @@ pub const VIEWS: &[PrintedView] = &[
     about("why", |session, args, catalog| session.why(args, catalog)),
     about("why-not", |session, args, catalog| session.why_not(args, catalog)),
     printed("timeline", |session, _, catalog| session.timeline(catalog)),
-    printed("space-time", |session, _, catalog| space_time(session, catalog)),
+    PrintedView { name: "space-time", in_lab: false, print: Print::Sequence },
     printed("guarantees", |session, facts, catalog| {
         lines(session.warning(catalog)) + &guarantees(facts, catalog)
     }),
@@ -96,7 +102,6 @@ pub const VIEW_NAMES: [&str; VIEWS.len()] = {
     names
 };
 
-const MAX_EVENTS: u64 = 40; // in the space-time view
 const MAX_STATES: u64 = 200_000; // for `dead-end`: about a second
 
 pub(super) fn lines(all: impl IntoIterator<Item = String>) -> String {
@@ -104,34 +109,33 @@ pub(super) fn lines(all: impl IntoIterator<Item = String>) -> String {
 }
 
 impl Session {
-    /// Prints a view. The default is the cluster, the logs and the messages in flight.
-    pub fn show(&self, view: Option<&Placed>, catalog: &MessageCatalog) -> Result<String, Diagnostic> {
+    /// Does the work of [`Session::show`], which supplies the sequence diagram.
+    pub(crate) fn print_view(
+        &self,
+        view: Option<&Placed>,
+        catalog: &MessageCatalog,
+        sequence: fn(&Session, &MessageCatalog) -> String,
+    ) -> Result<String, Diagnostic> {
         let facts = self.facts();
         let Some(view) = view else {
             let parts = [self.cluster(&facts, catalog), logs(&facts, catalog), in_flight(&facts, catalog)];
             return Ok(parts.concat());
         };
-        let mut args = CommandWords::new(&view.text, view.column);
-        let first = args.next().map_or("", |word| word.text);
-        let whole = view.text.replace(' ', "-");
-        if first != whole && VIEW_NAMES.contains(&&*whole) {
-            // The name was written with a space, as in `dead end`.
-            args.next();
+
+        if let Some((found, mut args)) = names::split_view(CommandWords::new(&view.text, view.column)) {
+            let printed = match found.print {
+                Print::Now(print) => args.end().map(|()| print(self, &facts, catalog)),
+                Print::About(print) => print(self, args, catalog),
+                Print::Sequence => args.end().map(|()| sequence(self, catalog)),
+            };
+            return printed
+                .map_err(|error| Diagnostic { column: error.column.or(Some(view.column)), ..error });
         }
-        let named = |found: &&PrintedView| match found.print {
-            Print::Now(_) => found.name == whole,
-            Print::About(_) => found.name == first || found.name == whole,
-        };
-        match VIEWS.iter().rfind(named).map(|found| &found.print) {
-            Some(Print::Now(print)) => Ok(print(self, &facts, catalog)),
-            Some(Print::About(print)) => print(self, args, catalog).map_err(|error| match error.column {
-                None => error.at(view.column),
-                Some(_) => error,
-            }),
-            None => match whole.parse().ok().and_then(|node| facts.node(node)) {
-                Some(node) => Ok(lines([node_line(node, &facts.config, catalog)])),
-                None => Err(Diagnostic::unknown("error.pane", &whole, VIEW_NAMES).at(view.column)),
-            },
+
+        let name = view.text.replace(' ', "-");
+        match name.parse().ok().and_then(|node| facts.node(node)) {
+            Some(node) => Ok(lines([node_line(node, &facts.config, catalog)])),
+            None => Err(Diagnostic::unknown("error.pane", &name, VIEW_NAMES.map(shown_view)).at(view.column)),
         }
     }
 
@@ -333,66 +337,6 @@ fn rules(facts: &Facts, catalog: &MessageCatalog) -> String {
         format!("{fired} {} [{}]{}", rule.name, rule.cite, bugs.collect::<String>())
     };
     lines(facts.profile.rules.iter().enumerate().map(line))
-}
-
-/// The latest events as a space-time diagram, the newest last: one column per node, one line per event, in
-/// ASCII.
-fn space_time(session: &Session, catalog: &MessageCatalog) -> String {
-    let (timeline, nodes) = (Timeline::of(session.history()), || session.setup().config.all());
-    let heads = [catalog.get("show.space-marks").into(), format!("{:>14}  {}", "ms", join(nodes(), " "))];
-    let first = (timeline.here() + 1).saturating_sub(MAX_EVENTS);
-    let events = (first..=timeline.here()).map(|number| {
-        let lanes = join(nodes().map(|node| mark(&timeline, number, node.index())), "  ");
-        let (id, moment) = (timeline.id(number).unwrap_or(0), timeline.moment(number));
-        let text = moment.map_or(catalog.get("pane.timeline-start").into(), |moment| {
-            sentence(&timeline, number, moment, catalog)
-        });
-        format!("{id:>6} {:>7}  {lanes}   {text}", moment.map_or(0, |moment| moment.time))
-    });
-    lines(heads.into_iter().chain(events))
-}
-
-/// The symbol for an event at a node, or for the node's activity.
-fn mark(timeline: &Timeline<'_>, number: u64, index: usize) -> &'static str {
-    let here = |moment: &&Moment| moment.mark.node.is_some_and(|node| node.index() == index);
-    let Some(moment) = timeline.moment(number).filter(here) else {
-        return match timeline.activities(number)[index] {
-            Activity::Down => " ",
-            Activity::Rests => "|",
-            Activity::Asks => ":",
-            Activity::Leads => "#",
-            Activity::Knows => "H",
-        };
-    };
-    match &moment.event {
-        _ if !moment.mark.broke.is_empty() => "!",
-        Event::Crash(_) => "x",
-        Event::Restart(_) => "r",
-        Event::Request(..) => "c",
-        Event::Fire(..) => "t",
-        _ => match moment.mark.route.map(|route| route.from.index()) {
-            Some(from) if from < index => ">",
-            Some(from) if from > index => "<",
-            _ => "@",
-        },
-    }
-}
-
-/// The event, the content and send time of its message, and the violations.
-fn sentence(timeline: &Timeline<'_>, number: u64, moment: &Moment, catalog: &MessageCatalog) -> String {
-    let message = timeline.message(number).map(|message| &**message);
-    let mut text = describe::event_sentence(&moment.event, message, catalog);
-    if let Some((message, route)) = message.zip(moment.mark.route) {
-        let sent = timeline.id(route.sent).unwrap_or(0);
-        let sentence = describe::brief(message, ("✓", "✗"), false);
-        text.push_str(
-            &catalog.fill("show.space-sent", &[("sentence", sentence.into()), ("moment", sent.into())]),
-        );
-    }
-    for guarantee in &moment.mark.broke {
-        text.push_str(&format!(" ✗ {}", catalog.get(&format!("guarantee.{guarantee}.name"))));
-    }
-    text
 }
 
 old_names!(session::show);

@@ -12,8 +12,9 @@ use crate::model::{
     QuestionArgument, Timer, UiText, WhyNot, text::distinct, text::number,
 };
 use crate::sim::Simulation;
+use crate::sim::parse::stored_verb;
 use crate::sim::parse::{CommandWords, Grammar, Word, rest, wrong};
-use crate::sim::script::{Address, ScriptCommand, VERBS};
+use crate::sim::script::{Address, ScriptCommand};
 use std::fmt;
 
 /// Something that did not happen, as the subject of a `why-not` question.
@@ -92,7 +93,7 @@ impl NonEvent {
     }
 
     fn line(all: CommandWords<'_>, first: Word<'_>, grammar: &Grammar) -> Result<NonEvent, Diagnostic> {
-        if VERBS.contains(&first.text) {
+        if stored_verb(first.text).is_some() {
             let acts = |line: &ScriptCommand| {
                 matches!(
                     line,
@@ -104,7 +105,7 @@ impl NonEvent {
         }
         let known = grammar.profile.why_not.iter().map(|known| known.word);
         let valid = known.chain(["deliver", "request", "fire"]);
-        let more = ["drop", "duplicate", "hold", "release", "crash", "restart", "break", "mend"];
+        let more = ["drop", "duplicate", "delay", "release", "kill", "restart", "inject", "fix"];
         let unknown = Diagnostic::unknown("error.question", first.text, valid.clone()).at(first.column);
         Err(unknown.nearest(first.text, valid.chain(more)))
     }

@@ -2,6 +2,7 @@
 
 use super::past::{MessageFate, Past, about_message, sent};
 use super::{Findings, Place, about, given, is_role};
+use crate::expr::fact_table;
 use crate::history::MomentId;
 use crate::model::{
     Datum, Diagnostic, Earlier, Facts, Field, FieldPart, MessageId, NodeId, Profile, Reading, SafetyHistory,
@@ -97,7 +98,10 @@ impl Subject {
             return Ok(Subject::Moment(usize::try_from(id).unwrap_or(usize::MAX)));
         }
         let log = profile.log.filter(|_| first.text == "entry");
-        let Some(field) = log.or_else(|| profile.questions().find(|field| field.word == first.text)) else {
+        let is_named = |field: &&Field| {
+            field.word == first.text || fact_table::field_named(first.text, &[field.name]).is_some()
+        };
+        let Some(field) = log.or_else(|| profile.questions().find(is_named)) else {
             let unknown = Diagnostic::unknown("error.subject", first.text, Subject::words(profile));
             return Err(unknown.at(first.column));
         };

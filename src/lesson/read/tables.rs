@@ -13,6 +13,7 @@ use crate::lesson::{article, playthrough::MAX_MEASURED};
 use crate::measure::Plan;
 use crate::model::{Diagnostic, UiText};
 use crate::search::{self, Bounds};
+use crate::sim::parse::verb_names;
 use crate::sim::parse::{self, Grammar};
 use crate::sim::script::VERBS;
 use std::collections::BTreeMap;
@@ -223,8 +224,12 @@ impl LessonReader {
             ["avoid", "from", "par_kind"].map(|name| goal.take::<Option<SpannedText>>(name));
         let (wrong, allow): (Vec<Vec<SpannedText>>, Vec<SpannedText>) =
             (goal.take("wrong"), goal.take("allow"));
-        let (reach, aims, verbs) =
-            (self.expression(spanned), goal.take("aim"), VERBS.map(|verb| (verb, verb)));
+        let reach = self.expression(spanned);
+        let aims = goal.take("aim");
+        let verbs: Vec<(&str, &str)> = VERBS
+            .into_iter()
+            .flat_map(|verb| verb_names(verb).iter().map(move |name| (*name, verb)))
+            .collect();
         let rules = Goal {
             from: from.and_then(|word| self.one_of(&word, &Since::FIXED)).unwrap_or_default(),
             avoid: avoid.and_then(|word| self.expression(word)),

@@ -1,11 +1,12 @@
 //! The phrases that can follow each verb at the current moment.
 
 use super::{Completer, Suggestion};
-use crate::catalog::PROTOCOLS;
+use crate::catalog::{PROTOCOLS, shown_name};
 use crate::history::MomentId;
 use crate::model::{AnyInFlight, Groups, MessageId, NodeFacts, NodeId, NodeSet, UiText};
 use crate::session::describe;
-use crate::session::show::VIEW_NAMES;
+use crate::session::show::{VIEW_NAMES, shown_view};
+use crate::sim::parse::stored_verb;
 use crate::sim::script::{Address, Verb};
 use crate::why::{NonEvent, Place};
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,14 +20,19 @@ type Choices<'a> = Box<dyn Iterator<Item = Suggestion> + 'a>;
 impl Completer<'_> {
     /// The phrases that can follow a verb. Message numbers are suggested only after an `m` has been typed.
     pub(super) fn phrases<'a>(&'a self, verb: &'a str, typed: &str) -> Choices<'a> {
+        if verb == "isolate" {
+            return Box::new(self.nodes());
+        }
+
+        let verb = stored_verb(verb).unwrap_or_default();
         if let Some(events) = self.events(verb) {
-            return Box::new(events.filter(|choice| self.can_happen(verb, choice).is_some()));
+            return Box::new(events.filter(move |choice| self.can_happen(verb, choice).is_some()));
         }
         let numbered = typed.starts_with('m');
         match verb {
             "cluster" => Box::new(PROTOCOLS.iter().map(|entry| {
                 let name = entry.profile.name;
-                Suggestion::new(name, UiText::plain(format!("protocol.{name}")))
+                Suggestion::new(shown_name(name), UiText::plain(format!("protocol.{name}")))
             })),
             "given" => Box::new(self.nodes().map(Suggestion::more)),
             "remove" | "promote" => {
@@ -56,7 +62,7 @@ impl Completer<'_> {
             "restore" => self.backups(),
             "slow" => self.slow(),
             "break" => self.bugs(false),
-            "mend" | "fix" => self.bugs(true),
+            "mend" => self.bugs(true),
             "run" => {
                 let until = Suggestion::new("until", UiText::plain("complete.until")).more();
                 Box::new([until, Suggestion::new("100ms", UiText::plain("complete.wait"))].into_iter())
@@ -271,8 +277,8 @@ impl Completer<'_> {
             "why-not" => self.why_not().next().is_some(),
             _ => true,
         };
-        let pane = |name: &&str| {
-            let choice = Suggestion::new(*name, UiText::plain(format!("complete.show-{name}")));
+        let pane = |name: &&'static str| {
+            let choice = Suggestion::new(shown_view(name), UiText::plain(format!("complete.show-{name}")));
             if *name == "why-not" { choice.more() } else { choice }
         };
         let others = self.branches().filter(|other| other.text != history.branch().name);

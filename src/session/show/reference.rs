@@ -41,5 +41,15 @@ pub(super) fn help(mut args: CommandWords<'_>, catalog: &MessageCatalog) -> Resu
     let is_listed =
         |verb: &str| topic.is_none_or(|it| it == verb || it == "members" && MEMBERSHIP_VERBS.contains(&verb));
     let listed = FORMS.iter().filter(|(verb, _)| is_listed(verb));
-    Ok(lines(listed.map(|(verb, form)| format!("{form}\n    {}", catalog.get(&format!("line.{verb}"))))))
+    Ok(lines(listed.map(|(verb, form)| format!("{form}\n    {}", verb_purpose(verb, catalog)))))
+}
+
+/// What a script command does, and its other names.
+pub(crate) fn verb_purpose(verb: &str, catalog: &MessageCatalog) -> String {
+    let purpose = catalog.get(&format!("line.{verb}")).to_string();
+    let aliases = parse::verb_aliases(verb);
+    if aliases.is_empty() {
+        return purpose;
+    }
+    catalog.fill("show.with-alias", &[("purpose", purpose.into()), ("word", aliases.join(", ").into())])
 }

@@ -3,10 +3,12 @@
 //! A line that does not parse is [tidied](tidy), but the parser never guesses. An error gives the column and suggests the closest valid word.
 
 mod hints;
+mod names;
 mod tidy;
 mod time;
 
 pub(crate) use self::hints::verb_named;
+pub(crate) use self::names::{forms_of, shown_verb, stored_verb, verb_aliases, verb_names};
 pub(crate) use self::tidy::{leniently, verb as first_word};
 
 use self::hints::unknown;
@@ -96,22 +98,22 @@ pub fn wrong(key: &'static str, word: Word<'_>) -> Diagnostic {
     Diagnostic::word(key, word.text).at(word.column)
 }
 
-/// Defines the verbs in help order. Each has its syntax, the words for which it is suggested, and the code
-/// that parses its arguments.
+/// Defines the verbs in help order. Each has its stored name and its other [names], its syntax, the words for which it
+/// is suggested, and the code that parses its arguments.
 macro_rules! verbs {
     (|$grammar:ident, $verb:ident, $words:ident| $(
-        $name:literal $(or $alias:literal)?, $form:literal $(, suggested_for $meant:literal)? => $line:expr;
+        $name:literal $(or $alias:literal)*, $form:literal $(, suggested_for $meant:literal)? => $line:expr;
     )*) => {
         /// The verbs in the order of the help, each with its syntax.
         pub const FORMS: [(&str, &str); [$($name),*].len()] = [$(($name, $form)),*];
         /// The verbs in the order of the help.
         pub const VERBS: [&str; FORMS.len()] = [$($name),*];
-        const ALIASES: [&str; FORMS.len()] = [$(concat!("" $(, $alias)?)),*];
+        const NAMES: [&[&str]; FORMS.len()] = [$(&[$name $(, $alias)*]),*];
         const SYNONYMS: [&str; FORMS.len()] = [$(concat!("" $(, $meant)?)),*];
 
         fn line($grammar: &Grammar, $verb: Word<'_>, $words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
             Ok(match $verb.text {
-                $($name $(| $alias)? => $line,)*
+                $($name $(| $alias)* => $line,)*
                 _ => return Err($grammar.option_error($verb, $words).unwrap_or_else(|| unknown($verb))),
             })
         }
@@ -119,54 +121,57 @@ macro_rules! verbs {
 }
 
 verbs! { |grammar, verb, words|
-    "cluster", "cluster raft nodes=5 seed=7 break=forget-vote option=batch=1 latency=5..15"
+    "cluster", "cluster raft nodes=5 seed=7 bug=forget-vote option=batch=1 latency=5..15"
         => ScriptCommand::Cluster(cluster(words)?);
     "plant", "plant n1 term=7 vote=n2 log=1:a,1:b" => grammar.plant(words)?;
     "given", "given n1 1,1,2 term=3 vote=n2; n2 1,1" => grammar.given(words)?;
     "deliver", "deliver n1>n2 vote #2", suggested_for "send receive" => grammar.message(Verb::Deliver, words)?;
     "drop", "drop n1>n2", suggested_for "lose discard" => grammar.message(Verb::Drop, words)?;
     "duplicate", "duplicate n1>n2 vote" => grammar.message(Verb::Duplicate, words)?;
-    "hold", "hold n1>n2" => grammar.message(Verb::Hold, words)?;
+    "hold" or "delay", "delay n1>n2" => grammar.delay(words)?;
     "release", "release n1>n2" => grammar.message(Verb::Release, words)?;
-    "fire", "fire n2 election", suggested_for "timeout elect campaign election" => grammar.fire(words)?;
-    "request", "request n1 x=1 · request leader x=1", suggested_for "write put set append propose submit client"
+    "fire" or "timeout", "timeout n2 · fire n2 election", suggested_for "elect campaign election heartbeat" => grammar.fire(words)?;
+    "request" or "write" or "propose", "write n1 x=1 · write leader x=1 · propose n1 tea",
+        suggested_for "put set append submit client"
         => Event::Request(grammar.need_node(words)?, rest(words, "command")?.text.into()).into();
     "read", "read n1 x · read n1 x local", suggested_for "get query select" => grammar.read(verb, words)?;
-    "again", "again 3 n2" => Event::Again(need_number(words)?, grammar.need_node(words)?).into();
-    "compact" or "snapshot", "compact n1 · snapshot n1" => Event::Order(grammar.need_node(words)?, AdminCommand::Compact).into();
+    "again" or "retry", "retry 3 n2" => Event::Again(need_number(words)?, grammar.need_node(words)?).into();
+    "compact" or "snapshot", "snapshot n1" => Event::Order(grammar.need_node(words)?, AdminCommand::Compact).into();
     "transfer", "transfer n1>n2 · transfer n2" => grammar.transfer(words)?;
     "members", "members n1,n2,n3 · members n1,n2,n3:learner" => grammar.members(words)?;
     "add", "add n4 · add n4 learner", suggested_for "join" => grammar.add(words)?;
     "promote", "promote n4" => ScriptCommand::Members(MemberChange::Promote(grammar.need_node(words)?));
     "remove", "remove n3", suggested_for "leave delete" => ScriptCommand::Members(MemberChange::Remove(grammar.need_node(words)?));
     "force", "force n1 members=n1" => grammar.force(words)?;
-    "crash", "crash n1 · crash n1,n2 · crash leader · crash all", suggested_for "stop kill shutdown down fail halt"
+    "crash" or "kill", "kill n1 · kill n1,n2 · kill leader · kill all", suggested_for "stop shutdown down fail halt"
         => grammar.each(words, Event::Crash)?;
-    "restart", "restart n1 · restart all", suggested_for "start boot up recover reboot" => grammar.each(words, Event::Restart)?;
+    "restart", "restart n1 · restart all", suggested_for "start boot up recover reboot revive" => grammar.each(words, Event::Restart)?;
     "wipe", "wipe n1" => grammar.each(words, Event::Wipe)?;
     "restore", "restore n1 12" => ScriptCommand::Restore(grammar.need_node(words)?, need_number(words)? as usize);
     "pause", "pause n1", suggested_for "freeze suspend sleep" => grammar.each(words, Event::Pause)?;
     "resume", "resume n1", suggested_for "continue unpause thaw" => grammar.each(words, Event::Resume)?;
-    "cut", "cut n1>n2 · cut n1-n2 · cut n1 | n2,n3", suggested_for "partition isolate disconnect split sever block"
-        => grammar.cut(words)?;
-    "heal", "heal · heal n1>n2 · heal n1-n2", suggested_for "connect join reconnect unblock"
+    "cut" or "partition" or "isolate", "partition n1 | n2,n3 · isolate n1 · cut n1>n2 · cut n1-n2",
+        suggested_for "disconnect split sever block"
+        => if verb.text == "isolate" { grammar.isolate(words)? } else { grammar.cut(words)? };
+    "heal", "heal · heal n1>n2 · heal n1-n2", suggested_for "connect reconnect unblock unpartition uncut"
         => Event::Heal(words.next().map(|word| grammar.link(word)).transpose()?).into();
-    "slow", "slow n1>n2 200ms · slow n2 80..120ms · slow n2", suggested_for "delay lag latency" => grammar.slow(words)?;
+    "slow", "slow n1>n2 200ms · slow n2 80..120ms · slow n2", suggested_for "lag latency" => grammar.slow(words)?;
     "timeouts", "timeouts n3=600..900 · timeouts n3" => grammar.timeouts(words)?;
     "step", "step · step 5", suggested_for "next tick" => ScriptCommand::Step(count(words)?);
-    "run", "run 200ms · run 10s · run 0..200ms · run until EXPR within 500" => run(words)?;
+    "run", "run 200ms · run 10s · run 0..200ms · run until EXPR within 500", suggested_for "wait play advance" => run(words)?;
     "at", "at 1200ms" => at(words)?;
     "settle", "settle" => ScriptCommand::Settle;
     "reset", "reset", suggested_for "clear anew" => ScriptCommand::Reset;
-    "back", "back · back 3", suggested_for "undo" => ScriptCommand::Back(count(words)?);
+    "back", "back · back 3", suggested_for "undo rewind prev previous" => ScriptCommand::Back(count(words)?);
     "forward", "forward · forward 3", suggested_for "redo" => ScriptCommand::Forward(count(words)?);
     "goto", "goto 12" => ScriptCommand::Goto(need_number(words)?);
     "branch", "branch NAME" => ScriptCommand::Branch(words.need("name")?.text.into());
     "switch", "switch NAME" => ScriptCommand::Switch(words.need("name")?.text.into());
-    "break", "break forget-vote" => Event::Break(grammar.injected_bug(words)?).into();
-    "mend" or "fix", "mend forget-vote · fix forget-vote" => Event::Mend(grammar.injected_bug(words)?).into();
+    "break" or "inject", "inject forget-vote", suggested_for "bug" => Event::Break(grammar.injected_bug(words)?).into();
+    "mend" or "fix", "fix forget-vote" => Event::Mend(grammar.injected_bug(words)?).into();
     "expect", "expect leaders|length == 1", suggested_for "assert check" => ScriptCommand::Expect(rest(words, "expression")?);
-    "show", "show · show why n2 · show why-not commit n1 3" => ScriptCommand::Show(rest(words, "pane").ok());
+    "show", "show · show why n2 · show why-not commit n1 3", suggested_for "print status state dump list view"
+        => ScriptCommand::Show(rest(words, "pane").ok());
     "help", "help · help members", suggested_for "? h man commands" => help(words);
     "save" or "save!", "save FILE · save! FILE"
         => ScriptCommand::Save { file: rest(words, "file")?.text, replaces: verb.text.ends_with('!') };
@@ -263,9 +268,8 @@ impl Grammar {
 
     /// Whether a node follows this verb.
     pub(crate) fn names_nodes(&self, verb: &str) -> bool {
-        let mut forms = FORMS.iter().flat_map(|(_, forms)| forms.split(" · "));
-        let form = forms.find(|form| form.split(' ').next() == Some(verb)).unwrap_or_default();
-        form.split(' ').nth(1).is_some_and(|word| word.starts_with('n'))
+        let mut forms = forms_of(stored_verb(verb).unwrap_or_default());
+        forms.any(|form| form.split(' ').nth(1).is_some_and(|word| word.starts_with('n')))
     }
 
     /// Parses a word as a node of this cluster.
@@ -335,6 +339,13 @@ impl Grammar {
         Ok(ScriptCommand::Message(verb, self.address(words)?))
     }
 
+    /// Parses a message to hold back. With a time, as in `delay n1>n2 200ms`, the whole link becomes slow.
+    fn delay(&self, words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
+        let mut ahead = *words;
+        let has_time = ahead.nth(1).is_some_and(|word| word.text.starts_with(|ch: char| ch.is_ascii_digit()));
+        if has_time { self.slow(words) } else { self.message(Verb::Hold, words) }
+    }
+
     /// Parses `n1>n2 vote #2`, `n1>n2` or `m7`.
     pub fn address(&self, words: &mut CommandWords<'_>) -> Result<Address, Diagnostic> {
         let word = words.need("message")?;
@@ -354,6 +365,14 @@ impl Grammar {
 
     fn kind(&self, word: Word<'_>) -> Result<&'static MessageKind, Diagnostic> {
         let kinds = self.profile.kinds;
+        // The screen calls a message what the paper calls it.
+        let is_script_name = kinds.iter().any(|kind| kind.line == word.text);
+        if !is_script_name
+            && let Some(kind) = kinds.iter().find(|kind| kind.paper.eq_ignore_ascii_case(word.text))
+        {
+            return Ok(kind);
+        }
+
         self.one_of(kinds, |kind| kind.line, word, "error.kind").map_err(|unknown| {
             let traced = kinds.iter().find(|kind| kind.trace == word.text);
             Diagnostic { nearest: traced.map(|kind| kind.line.into()).or(unknown.nearest), ..unknown }
@@ -417,6 +436,16 @@ impl Grammar {
             return Err(Diagnostic::new(what).at(start));
         }
         Ok(Event::Partition(Groups(groups)).into())
+    }
+
+    /// Parses the nodes to cut off from all others.
+    fn isolate(&self, words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
+        let Placed { text, column } = rest(words, "node")?;
+        let isolated = self.set(Word { text: &text, column })?;
+        let others: NodeSet = NodeId::all(self.nodes).filter(|node| !isolated.contains(*node)).collect();
+
+        let groups = [isolated, others].into_iter().filter(|group| !group.is_empty());
+        Ok(Event::Partition(Groups(groups.collect())).into())
     }
 
     /// Parses `n1>n2 200ms`, `n2 80..120ms`, or `n2` for the default.

@@ -46,7 +46,7 @@ fn lines(session: &Session, text: &str) -> Vec<String> {
         match (verb, choice.more) {
             ("branch", _) => all.push(format!("branch mine-{}", session.history().branches().len())),
             ("save", _) => all.push(String::from("save file")),
-            ("request", true) if line.contains(' ') => all.push(format!("{line} x")),
+            ("write", true) if line.contains(' ') => all.push(format!("{line} x")),
             ("plant", true) if line.contains(' ') => all.push(format!("{line} {disk}")),
             (_, true) => all.extend(lines(session, &format!("{line} "))),
             ("run", false) if line.contains("until") => all.push(format!("{line} within 9")),
@@ -100,7 +100,8 @@ proptest! {
     fn every_event_that_is_possible_is_offered(moves in vec(any::<u16>(), 0..MOVES), raft in any::<bool>()) {
         let mut session = session(if raft { "raft" } else { "paxos" });
         wander(&mut session, &moves);
-        let all = all_lines(&session);
+        let stored = |line: &String| session.parse(line).unwrap().unwrap().to_string();
+        let all: Vec<String> = all_lines(&session).iter().map(stored).collect();
         for event in session.present().enabled() {
             let line = line_of(&event, session.present()).to_string();
             prop_assert!(all.contains(&line), "{} is not among {:?}", line, all);
@@ -156,16 +157,16 @@ fn only_verbs_that_can_do_something_are_offered() {
     let calm = played("paxos", &[]);
     let verbs = offers(&calm, "|");
     for absent in
-        ["deliver", "drop", "release", "fire", "restart", "heal", "mend", "settle", "back", "goto", "read"]
+        ["deliver", "drop", "release", "timeout", "restart", "heal", "fix", "settle", "back", "goto", "read"]
     {
         assert!(!verbs.contains(&absent.into()), "{absent} in {verbs:?}");
     }
-    for present in ["plant", "request", "crash", "cut", "break", "branch", "expect", "show", "save"] {
+    for present in ["plant", "write", "kill", "partition", "inject", "branch", "expect", "show", "save"] {
         assert!(verbs.contains(&present.into()), "{present} not in {verbs:?}");
     }
     let busy = played("paxos", &["request n1 x", "hold n1>n2 prepare", "crash n3", "cut n1>n3"]);
-    assert_eq!(offers(&busy, "  re|"), ["release", "request", "restart", "restore", "reset"]);
-    assert_eq!(offers(&busy, "de|"), ["deliver"]);
+    assert_eq!(offers(&busy, "  re|"), ["release", "request", "retry", "restart", "restore", "reset"]);
+    assert_eq!(offers(&busy, "de|"), ["deliver", "delay"]);
     assert!(!offers(&busy, "|").contains(&"plant".into()));
     assert!(offers(&busy, "# de|").is_empty());
 }
@@ -210,10 +211,7 @@ fn the_tree_of_states_is_offered() {
 fn facts_are_offered_where_an_expression_needs_one() {
     let raft = played("raft", &[]);
     assert_eq!(offers(&raft, "expect leaders|"), ["leaders", "leaders|length", "leaders_of(1)"]);
-    assert_eq!(
-        offers(&raft, "run until n2.vot|"),
-        ["n2.voted_for", "n2.votes_granted", "n2.votes_granted|length"]
-    );
+    assert_eq!(offers(&raft, "run until n2.vot|"), ["n2.votedFor", "n2.votes", "n2.votes|length"]);
     assert!(offers(&raft, "expect step == |").contains(&"n3".into()));
     assert!(offers(&raft, "expect step == n3.role |").is_empty());
     assert!(offers(&raft, "expect n3.role == 'le|").is_empty());

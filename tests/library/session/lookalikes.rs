@@ -33,7 +33,7 @@ fn every_documented_command_survives_input_methods_and_documents() {
     ];
     let session = session("raft");
     let has_free_text = |line: &&str| {
-        ["request", "read", "branch", "switch", "save", "expect", "plant", "run until"]
+        ["write", "propose", "read", "branch", "switch", "save", "expect", "plant", "run until"]
             .iter()
             .any(|verb| line.starts_with(verb))
     };

@@ -19,6 +19,7 @@ mod obstacles;
 mod outage_recovery;
 mod placement;
 mod runs;
+mod screen_words;
 mod short_commands;
 mod twin;
 mod values;

@@ -103,7 +103,7 @@ fn a_hint_corrects_a_typo_but_never_changes_the_meaning() {
     for word in ["commit", "demote", "compare", "lead", "replicate", "resend", "rename"] {
         assert_eq!(hint(word), None, "{word}");
     }
-    for (word, verb) in [("crahs", "crash"), ("delivr", "deliver"), ("dup", "duplicate"), ("kill", "crash")] {
+    for (word, verb) in [("crahs", "crash"), ("delivr", "deliver"), ("dup", "duplicate"), ("stop", "kill")] {
         assert_eq!(hint(word).as_deref(), Some(verb));
     }
 }

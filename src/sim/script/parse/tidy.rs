@@ -3,7 +3,7 @@
 //! A command has syntax, whose [lookalikes](crate::model::lookalike), capitals and extra spaces do not matter, and free
 //! text, which is kept as it is: a client's command, a key, the name of a branch or file, or a value in a log.
 
-use super::strip_comment;
+use super::{stored_verb, strip_comment};
 use crate::model::lookalike::{Rewritten, fold, fold_char, is_invisible, unfold};
 use crate::model::{Diagnostic, NodeId};
 
@@ -37,17 +37,28 @@ fn is_prompt(ch: char) -> bool {
     matches!(fold_char(ch), ' ' | '\t' | ':' | '>') || is_invisible(ch)
 }
 
-/// The first word of a command, as it is meant.
+/// The first word of a command, as it is meant. A verb is returned under its stored name.
 pub(crate) fn verb(line: &str) -> String {
-    fold(line.trim_start_matches(is_prompt).split_whitespace().next().unwrap_or_default())
-        .to_ascii_lowercase()
+    let typed = line.trim_start_matches(is_prompt).split_whitespace().next().unwrap_or_default();
+    let word = fold(typed).to_ascii_lowercase();
+    stored_verb(&word).map_or(word, String::from)
 }
 
 fn tidy(line: &str) -> Rewritten {
     let chars: Vec<Char> = strip_comment(line).trim_end().chars().zip(1..).collect();
     // The prompt becomes spaces, so that the columns of the other words stay the same.
     let indent = chars.iter().take_while(|(ch, _)| is_prompt(*ch)).count();
-    (1..=indent).map(|column| (' ', column)).chain(command(&chars[indent..])).collect()
+    (1..=indent).map(|column| (' ', column)).chain(command(&join_verb(&chars[indent..]))).collect()
+}
+
+/// Removes the space in a verb that the screen writes as two words, such as `time out` and `go to`.
+fn join_verb(chars: &[Char]) -> Vec<Char> {
+    let mut joined = chars.to_vec();
+    let Some(space) = chars.iter().position(|(ch, _)| ch.is_whitespace()) else { return joined };
+    joined.remove(space);
+
+    let is_verb = |chars: &[Char]| stored_verb(&verb(&text(chars))).is_some();
+    if !is_verb(chars) && is_verb(&joined) { joined } else { chars.to_vec() }
 }
 
 fn command(chars: &[Char]) -> Vec<Char> {
@@ -55,7 +66,7 @@ fn command(chars: &[Char]) -> Vec<Char> {
         chars.split(|(ch, _)| ch.is_whitespace()).filter(|word| !word.is_empty()).collect();
     let name = |index: usize| words.get(index).map_or_else(String::new, |word| text(&folded(word)));
     let column = |index: usize| words.get(index).map_or(usize::MAX, |word| word[0].1);
-    let verb = name(0);
+    let verb = verb(&name(0));
     // The words from the first of these up to the second are free text.
     let (free, rest) = match (verb.as_str(), name(1).as_str()) {
         ("given" | "plant", _) => return state(chars, verb == "given"),
@@ -77,7 +88,7 @@ fn command(chars: &[Char]) -> Vec<Char> {
     };
     let position = |index: usize| chars.partition_point(|(_, own)| *own < column(index));
     let (free, rest) = (position(free), position(rest.max(free)));
-    let has_ranges = ["run", "slow", "timeouts"].contains(&verb.as_str());
+    let has_ranges = ["run", "slow", "hold", "timeouts"].contains(&verb.as_str());
     let parts =
         [syntax(&chars[..free], has_ranges), chars[free..rest].to_vec(), syntax(&chars[rest..], has_ranges)];
     parts.concat()

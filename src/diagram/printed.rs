@@ -1,0 +1,23 @@
+//! [`Session::show`]. It is here, and not in `session`, because one of its views is the sequence diagram.
+
+use super::export::Export;
+use crate::i18n::MessageCatalog;
+use crate::model::Diagnostic;
+use crate::session::Session;
+use crate::sim::script::Placed;
+
+/// The most steps that `show sequence` draws. `synod diagram` draws a whole run.
+const MAX_STEPS: u64 = 40;
+
+impl Session {
+    /// Prints a view. The default is the cluster, the logs and the messages in flight.
+    pub fn show(&self, view: Option<&Placed>, catalog: &MessageCatalog) -> Result<String, Diagnostic> {
+        self.print_view(view, catalog, latest_steps)
+    }
+}
+
+fn latest_steps(session: &Session, catalog: &MessageCatalog) -> String {
+    let last = session.present().step();
+    let first = last.saturating_sub(MAX_STEPS) + 1;
+    Export { steps: Some(first..=u64::MAX), ..Export::default() }.write(session, catalog)
+}
