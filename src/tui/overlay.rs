@@ -7,6 +7,7 @@ use super::state::action::{Binding, UiCommand, bind};
 use super::state::lab::Lab;
 use super::state::touch::{Item, Panel};
 use super::terminal::KeyCode;
+use super::view::frame::has_frames;
 use super::view::paint::Painter;
 use crate::i18n::MessageCatalog;
 use form::LogForm;
@@ -19,6 +20,9 @@ pub mod form;
 pub mod links;
 pub mod menu;
 pub mod prompt;
+
+/// The width that the link matrix of nine nodes and the log form need.
+const MIN_FORM_WIDTH: u16 = 57;
 
 #[derive(Debug)]
 pub enum Overlay {
@@ -89,7 +93,7 @@ impl Overlay {
         let outside = (!matches!(self, Overlay::Prompt(_))).then_some(UiCommand::Close);
         painter.click(painter.buffer.area, outside);
         match self {
-            Overlay::Menu(menu) => menu.draw(painter, place),
+            Overlay::Menu(menu) => super::view::menu::draw(painter, menu, place),
             Overlay::Links(links) => links.draw(painter, lab, place),
             Overlay::Form(form) => {
                 form.draw(painter, place);
@@ -117,15 +121,20 @@ impl Place {
     }
 }
 
-/// Opens a window over the right column, with `rows` below its title if the screen allows it, and returns those. The
+/// Opens a window over the right column, with `rows` for its contents if the screen allows it, and returns those. The
 /// window grows upward, and covers the table only if it needs more than all rows above it.
 fn window(painter: &mut Painter<'_>, place: Place, title: &str, rows: u16) -> Rect {
-    let (screen, panel) = (painter.buffer.area, place.panel);
+    let screen = painter.buffer.area;
+    let panel = place.panel;
     let above = place.rows_above_table(screen);
+    let edges = if has_frames(screen) { 2 } else { 1 };
+
     // The first row is the status line, the last one the footer.
-    let height = (rows + 1).max(panel.height.min(above)).min(screen.height - 2);
-    let width = if panel.width > 0 { panel.width } else { screen.width };
-    let area = Rect { y: panel.y.min(1 + above.saturating_sub(height)), height, width, ..panel };
+    let height = (rows + edges).max(panel.height.min(above)).min(screen.height - 2);
+    let width = panel.width.max(MIN_FORM_WIDTH).min(screen.width);
+    let y = panel.y.min(1 + above.saturating_sub(height));
+    let area = Rect { x: screen.right() - width, y, width, height };
+
     painter.click(area, None);
-    painter.titled(area, title)
+    painter.window(area, title)
 }

@@ -23,6 +23,7 @@ pub struct Theme {
     pub text: Style,
     pub dim: Style,
     pub faint: Style,  // lines between things; too faint for text
+    pub border: Style, // the frames of panes
     pub strong: Style, // important text
     pub accent: Style, // the focus, or the next step
     pub key: Style,
@@ -57,6 +58,11 @@ impl Theme {
             text,
             dim: back(colors.dim),
             faint: back(colors.faint),
+            border: back(if name == ThemeName::Contrast {
+                colors.faint
+            } else {
+                mix(colors.background, colors.faint, 0.5)
+            }),
             strong: text.bold(),
             accent: plain.fg(colors.accent).bold(),
             key: plain.fg(colors.key).bold(),
@@ -202,6 +208,18 @@ impl Theme {
 /// One of five colors for each term, in a cycle; none for 0.
 fn term_color(colors: &[Color; 5], term: u64) -> Option<Color> {
     term.checked_sub(1).map(|index| colors[(index % 5) as usize])
+}
+
+/// A color between two others. Colors of a fixed palette do not mix, so the nearer one is taken.
+pub(crate) fn mix(from: Color, to: Color, share: f32) -> Color {
+    let part = |from: u8, to: u8| (f32::from(from) + (f32::from(to) - f32::from(from)) * share).round() as u8;
+    match (from, to) {
+        (Color::Rgb(r, g, b), Color::Rgb(red, green, blue)) => {
+            Color::Rgb(part(r, red), part(g, green), part(b, blue))
+        }
+        _ if share >= 0.5 => to,
+        _ => from,
+    }
 }
 
 /// The relative luminance of a color, from 0 to 1 (WCAG 2).

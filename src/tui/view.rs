@@ -13,10 +13,12 @@ pub(crate) mod board;
 pub mod cluster_diagram;
 mod course;
 mod footer;
+pub mod frame;
 mod home;
 pub mod lab;
 mod lab_footer;
 mod lesson;
+pub(crate) mod menu;
 pub mod node_table;
 pub mod paint;
 mod pixels;
@@ -52,7 +54,7 @@ pub fn draw(state: &State, buffer: &mut Buffer) -> HitMap {
     }
     if let (Some(lab), Some(overlay)) = (state.screens.lab(), state.screens.overlay()) {
         let layout = lab::LabLayout::of(area, lab.facts.nodes.len(), &lab.panes);
-        let window = overlay.draw(&mut painter, lab, Place { panel: layout.window, table: layout.table });
+        let window = overlay.draw(&mut painter, lab, Place { panel: layout.window, table: layout.logs });
         lab::draw_covered_notice(&mut painter, window, layout.hint, Context { theme, catalog, lab });
     }
     // A prompt takes the last row.

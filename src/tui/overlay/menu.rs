@@ -1,9 +1,7 @@
 //! A menu that describes its selected item. The command palette is a menu of all actions with a text filter.
 
 use super::links::Links;
-use super::{Place, window};
 use crate::catalog::PROTOCOLS;
-use crate::i18n::text_layout::{cut, width};
 use crate::i18n::{Language, MessageCatalog};
 use crate::model::{UiText, text::join};
 use crate::tui::input::TextInput;
@@ -11,14 +9,10 @@ use crate::tui::state::action::{Action, Binding, MenuKind, UiCommand, bind, step
 use crate::tui::state::lab::Lab;
 use crate::tui::state::touch::{Item, Look, Panel};
 use crate::tui::terminal::{KeyCode, KeyEvent};
-use crate::tui::view::paint::{Painter, wrapped_lines};
-use ratatui::layout::Rect;
 
 mod items;
 mod network;
 
-const MAX_ROWS: usize = 20; // items that a window has room for, if the screen allows it
-const MIN_ROWS: u16 = 2; // rows below the title, even if they cover a part of the table
 pub(super) const DIGITS: [&str; 9] = ["1", "2", "3", "4", "5", "6", "7", "8", "9"];
 
 #[derive(Clone, Debug)]
@@ -91,7 +85,7 @@ impl Menu {
         Menu { kind, items, selected: selected.unwrap_or(0), input }
     }
 
-    fn title(&self) -> &'static str {
+    pub(crate) fn title(&self) -> &'static str {
         match self.kind {
             MenuKind::Palette => "palette.title",
             MenuKind::View => "menu.view",
@@ -197,58 +191,5 @@ impl Menu {
             }
         }));
         panel
-    }
-
-    pub fn draw(&self, painter: &mut Painter<'_>, place: Place) -> Rect {
-        let (theme, catalog, shown) = (painter.theme, painter.catalog, self.visible_items());
-        let typed = self.input.as_ref().map_or(String::new(), |input| format!(" {}", input.text()));
-        let title = format!("{}{typed}", catalog.get(self.title()));
-        // A long menu scrolls, so that the logs stay visible.
-        let room = place.rows_above_table(painter.buffer.area).saturating_sub(1).max(MIN_ROWS);
-        let area = window(painter, place, &title, (shown.len().min(MAX_ROWS) as u16 + 6).min(room));
-        if self.input.is_some() {
-            painter.hit_map.cursor = Some((area.x + width(&title) as u16, area.y - 1));
-        }
-        let Some(selected) = shown.get(self.selected) else {
-            painter.paragraph(area, catalog.get("palette.none"), theme.text);
-            return area;
-        };
-        let keys = shown.iter().map(|item| width(&theme.label(item.key))).max().unwrap_or(0);
-        let idle = selected.disabled.then(|| catalog.get("palette.not-now").into());
-        let about =
-            join(idle.into_iter().chain(selected.description.iter().map(|about| catalog.format(about))), " ");
-        let mut about = wrapped_lines(&about, usize::from(area.width).saturating_sub(keys + 4), theme.dim);
-        about.retain(|line| line.width() > 0);
-        // The description takes the spare rows, or up to half of a full window.
-        let height = usize::from(area.height);
-        about.truncate(height.saturating_sub(shown.len()).max(height.saturating_sub(1) / 2));
-        let room = usize::from(area.height).saturating_sub(about.len()).max(1);
-        let first = (self.selected + 1).saturating_sub(room);
-        let mut rows = area.rows();
-        for (index, item) in shown.iter().enumerate().skip(first).take(room) {
-            let Some(row) = rows.next() else { break };
-            let is_selected = index == self.selected;
-            let style = match item.disabled {
-                _ if is_selected => theme.highlight,
-                true => theme.dim,
-                false => theme.text,
-            };
-            let (key, mark) = (theme.label(item.key), if item.checked { theme.glyphs.here } else { " " });
-            let text = format!("{key:keys$} {mark} {}", catalog.format(&item.label));
-            painter.put(row, (row.x, row.y), &cut(&text, area.width.into(), theme.glyphs.more), style);
-            painter.click(row, Some(UiCommand::SelectIndex(index)));
-            for (line, row) in about.iter().filter(|_| is_selected).zip(&mut rows) {
-                painter.lines(Rect { x: row.x + keys as u16 + 3, ..row }, [line]);
-            }
-        }
-        let (up, down) = theme.glyphs.scroll;
-        for (more, mark, y) in
-            [(first > 0, up, area.y), (first + room < shown.len(), down, area.bottom() - 1)]
-        {
-            if more {
-                painter.write((area.right(), y), mark, 1, theme.strong);
-            }
-        }
-        area
     }
 }

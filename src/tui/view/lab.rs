@@ -4,6 +4,7 @@
 //! Nothing here knows a protocol. Everything that depends on the run is computed once per step, in
 //! [`Lab::refresh`](crate::tui::state::Lab::refresh), so a frame costs the same however long the run is.
 
+use super::frame::{self, SIDES, has_frames};
 use super::node_table::TableView;
 use super::{Context, Painter, TextRow, below, to_area, tracker};
 use crate::tui::state::lab::Notice;
@@ -12,7 +13,7 @@ use crate::tui::state::{Action, HitMap, ShownPane, UiCommand};
 use crate::tui::theme::Theme;
 use crate::why::health;
 use ratatui::buffer::Buffer;
-use ratatui::layout::{Margin, Rect};
+use ratatui::layout::Rect;
 use ratatui::style::Style;
 
 mod algorithm;
@@ -33,52 +34,58 @@ pub use layout::LabLayout;
 /// The minimum size in columns and rows.
 pub const MIN_SIZE: (u16, u16) = (40, 12);
 const SCREEN_READER_SIZE: (u16, u16) = (240, 60); // columns and rows of a pane rendered for screen readers
-const SIDES: Margin = Margin::new(1, 0); // one column on each side
-
-type DrawRegion = fn(&mut Painter<'_>, Rect, Context<'_>);
 
 pub fn draw(painter: &mut Painter<'_>, cx: Context<'_>) {
     let lab = cx.lab;
-    let mut layout = LabLayout::of(painter.buffer.area, lab.facts.nodes.len(), &lab.panes);
+    let screen = painter.buffer.area;
+    let mut layout = LabLayout::of(screen, lab.facts.nodes.len(), &lab.panes);
     let is_printing = matches!(lab.notice, Some(Notice::Text(_)));
     let has_panel =
         is_printing || lab.search_task.is_some() || lab.panes.side.is_some() || lab.panes.focus == Pane::Now;
     if !has_panel {
-        layout.make_room_for_notice(status::notice_lines(cx, painter.buffer.area).len() as u16);
+        layout.make_room_for_notice(status::notice_lines(cx, screen).len() as u16);
     }
-    // A region beside an open pane gets narrower, and one below it is not drawn.
-    let visible = |area: Rect| match has_panel && area.intersects(layout.panel) {
-        true => Rect { width: layout.panel.x.saturating_sub(area.x), ..area },
-        false => area,
-    };
-    let regions: [(Rect, DrawRegion); 9] = [
+
+    let regions: &[(Rect, DrawRegion)] = &[
         (layout.status.inner(SIDES), status::draw),
-        (layout.tracker.inner(SIDES), |painter, area, cx| {
-            tracker::draw(painter, area, &cx.lab.overview.rounds)
-        }),
+        (layout.tracker.inner(SIDES), draw_tracker),
         (layout.explanation.inner(SIDES), sequence::draw_explanation),
-        (layout.sequence.inner(SIDES), sequence::draw),
-        (layout.map, draw_map),
-        (layout.in_flight.inner(SIDES), events::draw_in_flight),
-        (layout.history.inner(SIDES), events::draw_history),
-        (
-            Rect { y: layout.legend.y, height: layout.legend.height + layout.table.height, ..layout.table },
-            draw_table,
-        ),
+        (layout.sequence, sequence::draw),
+        (layout.cluster, draw_cluster),
+        (layout.in_flight, events::draw_in_flight),
+        (layout.history, events::draw_history),
+        (layout.logs, draw_table),
         (layout.timeline, draw_timeline),
     ];
-    for (area, draw_region) in regions.map(|(area, draw)| (visible(area), draw)) {
+    let covered = if has_panel { layout.panel } else { Rect::ZERO };
+    for (area, draw_region) in regions {
+        let area = left_of(*area, covered);
         if !area.is_empty() {
             draw_region(painter, area, cx);
         }
     }
+
     if has_panel {
         draw_panel(painter, layout.panel, cx);
     }
-    let hint = if visible(layout.hint) == layout.hint { layout.hint } else { Rect::ZERO };
+    let hint = if layout.hint.intersects(covered) { Rect::ZERO } else { layout.hint };
     // A notice must not hide the top of a pane.
     let last_row = Rect { y: layout.panel.bottom() - 1, height: 1, ..layout.panel };
     status::draw_notice(painter, hint, if has_panel { last_row } else { layout.explanation }, cx);
+}
+
+type DrawRegion = fn(&mut Painter<'_>, Rect, Context<'_>);
+
+/// What is left of a region beside an open pane. Nothing is left of a region behind it.
+fn left_of(region: Rect, pane: Rect) -> Rect {
+    if region.intersects(pane) { Rect { width: pane.x.saturating_sub(region.x), ..region } } else { region }
+}
+
+/// Draws the tracker. Between frames, a single round keeps its distance from the status line.
+fn draw_tracker(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
+    let rounds = &cx.lab.overview.rounds;
+    let has_spare_row = has_frames(painter.buffer.area) && rounds.len() < area.height.into();
+    tracker::draw(painter, below(area, has_spare_row.into()), rounds);
 }
 
 /// Draws the notice again, at the bottom of a window that covers its usual row.
@@ -87,6 +94,15 @@ pub fn draw_covered_notice(painter: &mut Painter<'_>, window: Rect, hint: Rect, 
         let last_row = Rect { y: window.bottom() - 1, height: 1, ..window };
         status::draw_notice(painter, last_row, last_row, cx);
     }
+}
+
+/// Draws the map in its frame. Without frames, the map needs no title.
+fn draw_cluster(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
+    let mut inner = area;
+    if has_frames(painter.buffer.area) {
+        inner = painter.pane(area, cx.catalog.get("map.title"), &[]);
+    }
+    draw_map(painter, inner.inner(SIDES), cx);
 }
 
 fn draw_map(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
@@ -103,12 +119,21 @@ fn draw_table(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
         shrinks: lab.panes.focus != Pane::Servers,
         ..TableView::new(table)
     };
-    let legend = Rect { height: u16::from(area.height > view.height()), ..area };
-    let area = below(area, legend.height);
-    let areas = view.draw(painter, area);
-    if !legend.is_empty() {
-        view.draw_legend(painter, legend.inner(SIDES), areas.is_brief);
+    let screen = painter.buffer.area;
+    let spare_rows = area.height.saturating_sub(view.height());
+    let mut legend = Rect { height: spare_rows.min(1), ..area }.inner(SIDES);
+    let mut inner = below(area, legend.height);
+    if has_frames(screen) && spare_rows >= 2 {
+        painter.frame(area, cx.theme.border);
+        legend = frame::title_row(area, screen);
+        inner = frame::inside(area, screen);
     }
+
+    let areas = view.draw(painter, inner);
+    if !legend.is_empty() {
+        view.draw_legend(painter, legend, areas.is_brief);
+    }
+
     for (node, area) in areas.rows {
         record_click(painter, area, Pane::Next, Some(Target::Node(node)));
     }
@@ -235,11 +260,6 @@ fn draw_scrolled(
             record_click(painter, row, pane, *target);
         }
     }
-    let (up, down) = painter.theme.glyphs.scroll;
-    for (more, mark, y) in [(first > 0, up, area.y), (first < max, down, area.bottom().saturating_sub(1))] {
-        if more && !area.is_empty() {
-            painter.write((area.right(), y), mark, 1, painter.theme.strong);
-        }
-    }
+    painter.scroll_marks(area, first > 0, first < max);
     max
 }

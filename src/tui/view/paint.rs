@@ -9,7 +9,7 @@ use crate::tui::state::hit_map::HitMap;
 use crate::tui::state::{lab::Lab, pane::Target};
 use crate::tui::theme::Theme;
 use ratatui::buffer::{Buffer, Cell, CellWidth};
-use ratatui::layout::{Margin, Position, Rect};
+use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
@@ -65,27 +65,6 @@ impl Painter<'_> {
     /// Writes a text with line breaks.
     pub fn paragraph(&mut self, area: Rect, text: &str, style: Style) {
         self.lines(area, &wrapped_lines(text, area.width.into(), style));
-    }
-
-    /// Clears an area and writes a title into its first row; returns the room below it.
-    pub fn titled(&mut self, area: Rect, title: &str) -> Rect {
-        self.clear(area, self.theme.background);
-        let inner = area.inner(Margin::new(1, 0));
-        self.put(inner, (inner.x, inner.y), title, self.theme.strong);
-        below(inner, 1)
-    }
-
-    /// Draws a title, the first note that fits, and a line to the right edge. Returns the room below.
-    pub fn section(&mut self, area: Rect, title: &str, notes: &[String]) -> Rect {
-        let theme = self.theme;
-        let mut x = self.put(area, (area.x, area.y), title, theme.strong) + 2;
-        let room = usize::from(area.right().saturating_sub(x));
-        if let Some(note) = notes.iter().find(|note| width(note) <= room).or(notes.last()) {
-            x = self.put(area, (x, area.y), &cut(note, room, theme.glyphs.more), theme.dim) + 2;
-        }
-        let line = theme.glyphs.line.repeat(area.right().saturating_sub(x - 1).into());
-        self.put(area, (x - 1, area.y), &line, theme.faint);
-        below(area, 1)
     }
 
     /// Records the command for a click in an area. `None` swallows the click.

@@ -5,7 +5,7 @@
 //! characters.
 
 use crate::diagram::placement::Point;
-use crate::tui::theme::Theme;
+use crate::tui::theme::{Theme, mix};
 use ratatui::style::{Color, Style};
 use ratatui::{buffer::Buffer, layout::Position, layout::Rect};
 
@@ -193,16 +193,5 @@ impl Canvas {
                 _ => cell.set_symbol("█"),
             };
         }
-    }
-}
-
-fn mix(from: Color, to: Color, share: f32) -> Color {
-    let part = |from: u8, to: u8| (f32::from(from) + (f32::from(to) - f32::from(from)) * share).round() as u8;
-    match (from, to) {
-        (Color::Rgb(r, g, b), Color::Rgb(red, green, blue)) => {
-            Color::Rgb(part(r, red), part(g, green), part(b, blue))
-        }
-        _ if share >= 0.5 => to,
-        _ => from,
     }
 }

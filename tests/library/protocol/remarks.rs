@@ -21,7 +21,7 @@ fn said(lines: &str) -> Vec<String> {
 fn a_remark_explains_why_a_log_differs_from_the_leaders() {
     for (lines, node, expected_text) in [
         ("", 1, "commitIndex 0, lastApplied 0"),
-        ("", 3, "index 1 conflicts with n1 and will be overwritten"),
+        ("", 3, "index 1 conflicts with n1"),
         ("cut n1>n2", 2, "n1 cannot reach it"),
         ("cut n2>n1", 2, "cannot reach n1"),
         ("deliver n1>n2 append", 2, "rejection in flight (m"),

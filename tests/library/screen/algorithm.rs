@@ -24,7 +24,7 @@ fn row(app: &mut App, text: &str) -> String {
     let seen = screen(app, (100, 30));
     let found =
         seen.lines().find(|row| row.contains(text)).unwrap_or_else(|| panic!("no `{text}` in\n{seen}"));
-    found.split_whitespace().collect::<Vec<_>>().join(" ")
+    crate::screen::harness::unframed(found).split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 fn injected(app: &App) -> Vec<&'static str> {
@@ -67,7 +67,8 @@ fn the_handler_of_the_last_step_is_open_and_the_lines_that_ran_are_marked() {
 #[test]
 fn a_bug_is_chosen_by_line_reads_as_a_diff_and_is_undone_there() {
     let mut app = open("raft", &[], "b\r");
-    assert!(row(&mut app, "length-only").contains("Compare logs by length only"));
+    assert!(row(&mut app, "Compare logs by length only").starts_with("2 "));
+    assert!(screen(&mut app, NORMAL).contains("(length-only)"));
     press(&mut app, "↓\r");
     assert_eq!(injected(&app), ["length-only"]);
     assert!(row(&mut app, "is higher: deny").contains("− if my (last term, length)"));

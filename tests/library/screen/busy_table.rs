@@ -31,7 +31,7 @@ fn run(lines: &[&str]) -> Session {
 
 /// The numbers in the row above the first node of the table.
 fn visible_indexes(seen: &str) -> Vec<u64> {
-    let lines: Vec<&str> = seen.lines().collect();
+    let lines: Vec<&str> = seen.lines().map(|line| line.trim_matches('│')).collect();
     let first = lines.iter().rposition(|line| line.chars().skip(1).take(3).eq("n1 ".chars())).unwrap();
     lines[first - 1].split([' ', '…']).filter_map(|word| word.parse().ok()).collect()
 }

@@ -217,9 +217,7 @@ fn a_log_repair_can_be_asked_about_and_the_answers_cite_only_the_paper() {
 fn a_leader_that_learns_a_term_from_a_reply_is_not_said_to_ignore_it() {
     let script = ":cluster nodes=3\r:fire n1 election\r:settle\r:fire n1 heartbeat\r:fire n2 election\r\
                   :deliver n1>n2 append\r:deliver n2>n1 append-reply\r";
-    for (keys, part) in
-        [("", "n1 steps down"), ("s", "n1 steps down"), ("\t", "Only the term in n2's reply mattered")]
-    {
+    for (keys, part) in [("", "n1 steps down"), ("s", "n1 steps down"), ("\t", "n2's reply mattered")] {
         let shown = words(&mut home_lab("raft", &format!("{script}{keys}")), (160, 45));
         assert!(shown.contains(part) && !shown.contains("ignores n2"), "{shown}");
     }

@@ -208,3 +208,8 @@ pub fn look_at(name: &str, picture: &str) {
     settings.set_omit_expression(true);
     settings.bind(|| insta::assert_snapshot!(name, picture));
 }
+
+/// A text without the frames of panes.
+pub fn unframed(text: &str) -> String {
+    text.replace(['│', '─', '╭', '╮', '╰', '╯'], " ")
+}

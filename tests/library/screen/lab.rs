@@ -34,17 +34,26 @@ fn first(app: &App) -> String {
     rows(&drawn(app, WIDE)).remove(0)
 }
 
+/// Whether a character at the end of a row belongs to a frame, or is blank.
+pub fn is_frame(ch: char) -> bool {
+    " │─╭╮╰╯".contains(ch)
+}
+
 /// The text of the open pane or menu in one line, or else of the whole screen.
 pub fn column(app: &App) -> String {
     let (rows, panes) = (rows(&drawn(app, WIDE)), &lab(app).panes);
     let layout = LabLayout::of(Rect::new(0, 0, WIDE.0, WIDE.1), lab(app).facts.nodes.len(), panes);
     let area = match app.screens.overlay() {
-        Some(_) => Rect { y: 1, height: WIDE.1 - 2, ..layout.window },
+        Some(Overlay::Menu(_)) => layout.window,
+        Some(_) => Rect::new(layout.panel.x, 1, layout.panel.width, WIDE.1 - 2),
         None if panes.side.is_some() || panes.focus == Pane::Now => layout.panel,
         None => Rect::new(0, 0, WIDE.0, WIDE.1),
     };
     let text = area.rows().map(|row| rows[usize::from(row.y)].chars().skip(row.x.into()).collect::<String>());
-    text.map(|row| row.trim().to_string()).collect::<Vec<_>>().join(" ")
+    text.map(|row| row.trim_matches(is_frame).to_string())
+        .filter(|row| !row.is_empty())
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 /// Clicks on a text.

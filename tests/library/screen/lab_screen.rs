@@ -53,7 +53,6 @@ fn the_raft_screen_shows_votes_commits_and_the_phase() {
         "needs 1 more",
         "Replicate: has 2",
         "n5 → n4 AppendEntries [y=7]",
-        "Leader n5 appends y=7 at index 3 ",
         "n1 appends y=7 at index 3 ",
         "n1 confirms index 3",
         "n2 appends y=7 at index 3 ",
@@ -61,6 +60,7 @@ fn the_raft_screen_shows_votes_commits_and_the_phase() {
         "c write",
     ];
     assert_shows(&mut opened(RAFT, Language::En), &english);
+    assert!(screen(&mut opened(RAFT, Language::En), (120, 36)).contains("Leader n5 appends y=7 at index 3 "));
     let chinese =
         ["任期 2 · Leader n5", "n4 Follower 2 n5", "commitIndex", "已提交 已提交", "复制：", "c 请求"];
     assert_shows(&mut opened(RAFT, Language::Zh), &chinese);
@@ -148,7 +148,7 @@ fn totals_never_run_together() {
     for columns in 40..=80 {
         let seen = screen(&mut app, (columns, 24));
         let totals = seen.lines().rev().nth(1).unwrap();
-        let words = ["leader's", "view:", "committed", "has", "2,", "needs", "1", "more", "of", "2", "5"];
+        let words = ["leader's", "view:", "committed", "on", "5,", "needs", "1", "more", "of", "2", "5"];
         assert!(totals.split_whitespace().all(|word| words.contains(&word)), "{seen}");
         assert!(totals.contains("1 more") || totals.contains("2 of 5"), "{seen}");
     }
@@ -179,11 +179,11 @@ fn regions_are_dropped_in_order_and_never_overlap() {
             it.status,
             it.tracker,
             it.explanation,
-            it.table,
-            it.map,
+            it.logs,
+            it.cluster,
             it.in_flight,
             it.history,
-            it.legend,
+            it.clients,
             it.hint,
         ];
         assert!(all[..4].iter().all(|region| !region.is_empty()), "{nodes} {area}");

@@ -35,10 +35,13 @@ const EDGE: usize = 2;
 
 pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     let (listing, theme) = (cx.lab.listing(), cx.theme);
-    let inner = painter.titled(area, "");
+    let inner = painter.titled(area, &spell(&entries::title(&listing, cx), theme));
     let (columns, height) = (usize::from(inner.width), usize::from(inner.height));
-    let title = Rect { y: area.y, height: 1, ..inner };
-    painter.lines(title, [&title_line(&listing, cx, columns)]);
+    if let Some(step) = entries::step_label(&listing, cx) {
+        let step = format!(" {step} ");
+        let column = inner.right().saturating_sub(width(&step) as u16);
+        painter.put(area, (column, area.y), &step, theme.accent);
+    }
 
     let mut bottom = status_lines(cx, columns, false);
     if height < AMPLE_CODE_ROWS + bottom.len() + 2 {
@@ -58,14 +61,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
         painter.lines(at, [line]);
         record_click(painter, at, Pane::Algorithm, Some(Target::Code(*row)));
     }
-    let (up, down) = theme.glyphs.scroll;
-    for (has_more, mark, row) in
-        [(first > 0, up, 0), (first + room < rows.len(), down, room.saturating_sub(1))]
-    {
-        if has_more && room > 0 {
-            painter.write((inner.right(), inner.y + row as u16), mark, 1, theme.strong);
-        }
-    }
+    painter.scroll_marks(Rect { height: room as u16, ..inner }, first > 0, first + room < rows.len());
     record_pane(painter, area, Pane::Algorithm, rows.len().saturating_sub(room));
 }
 

@@ -20,7 +20,9 @@ pub fn draw_in_flight(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     let current = lab.current_event();
     let mut targets = lab.pending_events();
     targets.retain(|target| matches!(target, Target::Message(_)) || Some(*target) == current);
-    let room = usize::from(area.height) - 1;
+    let title = catalog.get("pane.next");
+    let list = painter.pane(area, title, &[]);
+    let room = usize::from(list.height);
     let selected = targets.iter().position(|target| Some(*target) == current);
     let first = selected.map_or(0, |index| (index + 2).min(targets.len()).saturating_sub(room).min(index));
     let note = match targets.len().saturating_sub(room) {
@@ -28,8 +30,7 @@ pub fn draw_in_flight(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
         0 => UiText::plain("lab.in-flight-keys"),
         hidden => UiText::plain("lab.in-flight-more").with("count", hidden),
     };
-    let list =
-        painter.section(area, catalog.get("pane.next"), &[theme.spell_arrows(&catalog.format(&note)).into()]);
+    painter.pane_keys(area, title, &catalog.format(&note));
     record_click(painter, area, Pane::Next, None);
     record_pane(painter, area, Pane::Next, 0);
     for (target, row) in targets.iter().skip(first).zip(list.rows()) {
@@ -156,7 +157,7 @@ pub fn preview(cx: Context<'_>) -> Option<String> {
 /// Draws the newest lines of the history, the newest one last.
 pub fn draw_history(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     let (theme, lines) = (cx.theme, cx.lab.recap.lines());
-    let list = painter.section(area, cx.catalog.get("lab.history"), &[]);
+    let list = painter.pane(area, cx.catalog.get("lab.history"), &[]);
     let (count, room) = (lines.len(), usize::from(list.width) - 1);
     for ((index, line), row) in
         lines.enumerate().skip(count.saturating_sub(list.height.into())).zip(list.rows())

@@ -4,50 +4,66 @@
 //! status
 //! round tracker
 //! explanation
-//! map              in flight
-//!                  history
-//! legend
-//! node table
+//! ╭ Cluster ───────╮╭ In flight ─╮
+//! │                │╰────────────╯
+//! │      map       │╭ Clients ───╮
+//! │                │╰────────────╯
+//! │                │╭ History ───╮
+//! ╰────────────────╯╰────────────╯
+//! ╭ Logs ────────────────────────╮
+//! │ table                        │
+//! ╰──────────────────────────────╯
+//! hint
 //! footer
 //! ```
 //! The result depends on the size of the screen, the number of nodes and the panes that the user has opened,
-//! but never on the run. If room is short, History goes first, then the map, then In flight.
+//! but never on the run. If room is short, History goes first, then the map, then Clients and In flight.
 
 use crate::diagram::map::{USUAL_CAPTION, lab_seats};
 use crate::tui::state::pane::{Pane, Panes};
-use crate::tui::view::to_area;
+use crate::tui::view::frame::{SIDES, has_frames, inside};
+use crate::tui::view::{below, to_area};
 use ratatui::layout::Rect;
 
 /// The minimum width at which the map is beside the lists, and at which a pane is beside the map.
 const MAP_WIDTH: u16 = 72;
 const WIDE: u16 = 100;
+/// The least and the greatest width of the framed right column.
+const MIN_COLUMN_WIDTH: u16 = 44;
+const MAX_COLUMN_WIDTH: u16 = 68;
 /// The minimum width of a pane beside the map.
-const MIN_PANEL_WIDTH: u16 = 55;
+const MIN_PANEL_WIDTH: u16 = 57;
 /// The minimum height of a pane. With less, it also covers the table.
 const MIN_PANEL_ROWS: u16 = 12;
-/// The minimum rows between the explanation and the table for In flight, the map and History.
-const IN_FLIGHT_ROWS: u16 = 2;
+/// The minimum height of a menu. With less, it covers the explanation, and then the table.
+const MIN_MENU_ROWS: u16 = 7;
+/// The minimum rows of the map.
 const MAP_ROWS: u16 = 5;
-const HISTORY_ROWS: u16 = 7;
 /// The minimum height of the sequence diagram. With less, it also replaces the table.
 const SEQUENCE_ROWS: u16 = 9;
 /// The rows between the explanation and the table that take priority over blank lines.
-const AMPLE_ROWS: u16 = 13;
+const AMPLE_ROWS: u16 = 15;
 /// The minimum height at which the timeline is always shown.
 const TIMELINE_HEIGHT: u16 = 42;
 
-/// The regions of the lab. An empty one is not shown.
+/// The regions of the lab. An empty one is not shown. Those of panes include their frames.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct LabLayout {
     pub status: Rect,
     pub tracker: Rect,
     pub explanation: Rect,
+    pub cluster: Rect,
+    /// The map inside `cluster`.
     pub map: Rect,
     pub in_flight: Rect,
+    /// The latest requests. With a height of 1, it has no title.
+    pub clients: Rect,
     pub history: Rect,
-    /// The sequence diagram, which replaces the map and both lists.
+    /// The sequence diagram, which replaces the map and the lists.
     pub sequence: Rect,
-    pub legend: Rect,
+    /// The table with its title and legend, if there is a row for them.
+    pub logs: Rect,
+    /// The table inside `logs`.
     pub table: Rect,
     pub timeline: Rect,
     /// The row for hints and notices. Without one, a notice covers the explanation.
@@ -58,46 +74,106 @@ pub struct LabLayout {
     pub window: Rect,
 }
 
-impl LabLayout {
-    pub fn of(area: Rect, nodes: usize, panes: &Panes) -> LabLayout {
-        // Rows are handed out in the order of their importance. The status and the footer come first.
-        let mut free = area.height.saturating_sub(2);
-        let mut take = |rows: u16, keep: u16| {
-            let rows = rows.min(free.saturating_sub(keep));
-            free -= rows;
-            rows
-        };
-        let (mut tracker, mut explanation) = (take(1, 0), take(1, 0));
-        let mut timeline = take(u16::from(panes.timeline || area.height >= TIMELINE_HEIGHT), 0);
-        let table = take(nodes as u16 + 2, 0);
-        tracker += take(1, 0);
-        explanation += take(1, 0);
-        let (hint, legend) = (take(1, 0), take(1, 0));
-        let branches =
-            if panes.focus == Pane::Time { 7 } else { (area.height / 12).saturating_sub(1).min(3) };
-        timeline += take(timeline * if panes.timeline { branches } else { 1 }, IN_FLIGHT_ROWS);
-        let gap = u16::from(take(4, AMPLE_ROWS) == 4);
-        // The timeline's legend.
-        timeline += take(timeline.min(1), AMPLE_ROWS);
-        let middle = area.height - (2 + tracker + explanation + timeline + table + hint + legend + 4 * gap);
+/// Rows that are handed out in the order of their importance.
+struct FreeRows(u16);
 
-        let mut y = area.y;
-        let mut next = |height: u16, gap: u16| {
-            y += height + gap;
-            Rect { y: y - height - gap, height, ..area }
-        };
-        let (status, tracker, explanation) = (next(1, gap), next(tracker, gap), next(explanation, gap));
-        // On a low screen, the hint doubles as the blank line below the explanation.
-        let high_hint = next(hint * (1 - gap), 0);
-        let (middle, legend, table) = (next(middle, gap), next(legend, 0), next(table, 0));
-        let (timeline, low_hint) = (next(timeline, 0), next(hint * gap, 0));
-        let hint = if gap > 0 { low_hint } else { high_hint };
-        let mut layout =
-            LabLayout { status, tracker, explanation, legend, table, timeline, hint, ..LabLayout::default() };
-        layout.divide_middle(middle, nodes, gap);
-        layout.place_panel(area, middle, panes);
+impl FreeRows {
+    /// Takes up to this many rows.
+    fn take(&mut self, rows: u16) -> u16 {
+        self.take_keeping(rows, 0)
+    }
+
+    fn take_keeping(&mut self, rows: u16, kept: u16) -> u16 {
+        let taken = rows.min(self.0.saturating_sub(kept));
+        self.0 -= taken;
+        taken
+    }
+}
+
+/// The heights of the bands of the screen.
+struct Heights {
+    tracker: u16,
+    gap: u16,
+    explanation: u16,
+    middle: u16,
+    legend: u16,
+    table: u16,
+    lower_border: u16,
+    timeline: u16,
+    hint: u16,
+}
+
+impl Heights {
+    fn of(screen: Rect, nodes: usize, panes: &Panes) -> Heights {
+        let border = u16::from(has_frames(screen));
+        // The status line and the footer come first.
+        let mut free = FreeRows(screen.height.saturating_sub(2));
+        let mut tracker = free.take(1);
+        let mut explanation = free.take(1);
+        let mut timeline = free.take(u16::from(panes.timeline || screen.height >= TIMELINE_HEIGHT));
+        let table = free.take(nodes as u16 + 2);
+        tracker += free.take(1);
+        explanation += free.take(1);
+        let hint = free.take(1);
+        let legend = free.take(1);
+        let lower_border = free.take(border);
+
+        if timeline > 0 {
+            let more_branches = if !panes.timeline {
+                1
+            } else if panes.focus == Pane::Time {
+                7
+            } else {
+                (screen.height / 12).saturating_sub(1).min(3)
+            };
+            // In flight keeps its title and one row.
+            timeline += free.take_keeping(more_branches, 2 + border);
+            // The timeline's legend.
+            timeline += free.take_keeping(1, AMPLE_ROWS - 2);
+        }
+        let gap = free.take_keeping(1, AMPLE_ROWS);
+
+        Heights { tracker, gap, explanation, middle: free.0, legend, table, lower_border, timeline, hint }
+    }
+}
+
+/// Cuts rows off the top of an area.
+fn cut_top(area: &mut Rect, rows: u16) -> Rect {
+    let top = Rect { height: rows, ..*area };
+    *area = below(*area, rows);
+    top
+}
+
+impl LabLayout {
+    pub fn of(screen: Rect, nodes: usize, panes: &Panes) -> LabLayout {
+        let heights = Heights::of(screen, nodes, panes);
+        let is_framed = has_frames(screen);
+        let mut layout = LabLayout::default();
+        let mut rest = screen;
+
+        layout.status = cut_top(&mut rest, 1);
+        layout.tracker = cut_top(&mut rest, heights.tracker);
+        cut_top(&mut rest, heights.gap);
+        layout.explanation = cut_top(&mut rest, heights.explanation);
+        if !is_framed {
+            // Without frames, the hint sets the explanation apart from the map.
+            layout.hint = cut_top(&mut rest, heights.hint);
+        }
+        let middle = cut_top(&mut rest, heights.middle);
+        layout.logs = cut_top(&mut rest, heights.legend + heights.table + heights.lower_border);
+        layout.table =
+            if is_framed { inside(layout.logs, screen) } else { below(layout.logs, heights.legend) };
+        layout.timeline = cut_top(&mut rest, heights.timeline);
+        if is_framed {
+            layout.hint = cut_top(&mut rest, heights.hint);
+        }
+
+        let column = layout.place_map(middle, nodes, screen);
+        layout.place_lists(column, nodes, is_framed);
+        layout.place_panel(screen, middle, panes);
+        layout.place_window(screen, middle, column, panes);
         if panes.sequence {
-            layout.place_sequence(middle);
+            layout.place_sequence(middle, is_framed);
         }
         layout
     }
@@ -111,46 +187,114 @@ impl LabLayout {
         }
     }
 
-    fn place_sequence(&mut self, middle: Rect) {
-        (self.sequence, self.map, self.in_flight, self.history) =
-            (middle, Rect::ZERO, Rect::ZERO, Rect::ZERO);
-        if middle.height < SEQUENCE_ROWS {
-            self.sequence.height = self.table.bottom() - middle.y;
-            (self.legend, self.table) = (Rect::ZERO, Rect::ZERO);
+    /// Places the map if it fits, and returns the room that is left for the lists.
+    fn place_map(&mut self, middle: Rect, nodes: usize, screen: Rect) -> Rect {
+        if middle.width < MAP_WIDTH {
+            return middle;
         }
+        let is_framed = has_frames(screen);
+        let column_width = if is_framed {
+            (middle.width * 23 / 60).clamp(MIN_COLUMN_WIDTH, MAX_COLUMN_WIDTH)
+        } else {
+            (middle.width / 2 - 1).min(MAX_COLUMN_WIDTH)
+        };
+        let cluster = Rect { width: middle.width - column_width, ..middle };
+        let map = if is_framed { inside(cluster, screen) } else { cluster };
+        let map = map.inner(SIDES);
+        if map.height < MAP_ROWS || lab_seats(to_area(map), nodes, USUAL_CAPTION).is_none() {
+            return middle;
+        }
+
+        self.cluster = cluster;
+        self.map = map;
+        Rect { x: cluster.right(), width: column_width, ..middle }
     }
 
-    fn divide_middle(&mut self, middle: Rect, nodes: usize, gap: u16) {
-        if middle.height < IN_FLIGHT_ROWS {
+    fn place_lists(&mut self, mut column: Rect, nodes: usize, is_framed: bool) {
+        // The rows of a pane that are not for its contents.
+        let edge = if is_framed { 2 } else { 1 };
+        if column.height <= edge {
             return;
         }
-        let lists = if middle.width < WIDE { middle.width / 2 - 1 } else { (middle.width * 9 / 20).min(72) };
-        let map = Rect { x: middle.x + 1, width: middle.width - lists - 2, ..middle };
-        let has_map = middle.width >= MAP_WIDTH
-            && middle.height >= MAP_ROWS
-            && lab_seats(to_area(map), nodes, USUAL_CAPTION).is_some();
-        self.map = if has_map { map } else { Rect::ZERO };
-        self.in_flight =
-            if has_map { Rect { x: middle.right() - lists, width: lists, ..middle } } else { middle };
-        if middle.height >= HISTORY_ROWS {
-            // History needs its title, the last event and three earlier ones.
-            let rows = (middle.height * 2 / 5).max(6).min(middle.height.saturating_sub(5 + gap).max(3));
-            self.history = super::below(self.in_flight, rows + gap);
-            self.in_flight.height = rows;
+
+        let mut free = FreeRows(column.height);
+        let mut in_flight = free.take(edge + 1);
+        let mut clients = free.take(1);
+        in_flight += free.take(1);
+        let mut history = if free.0 >= edge + 2 { free.take(edge + 2) } else { 0 };
+        if history > 0 {
+            in_flight += free.take(1);
+            history += free.take(1);
+        }
+        // Clients grows from a bare line into a pane.
+        if history > 0 && free.0 > edge {
+            clients += free.take(edge + 1);
+            history += free.take(1);
+            // A message to every node should fit.
+            in_flight += free.take((nodes as u16).saturating_sub(3).min(2));
+            history += free.take(1);
+            clients += free.take(1);
+            in_flight += free.take(free.0 / 3);
+            clients += free.take(free.0 / 3);
+        }
+        if history > 0 {
+            history += free.0;
+        } else {
+            in_flight += free.0;
+        }
+
+        self.in_flight = cut_top(&mut column, in_flight);
+        self.clients = cut_top(&mut column, clients);
+        self.history = cut_top(&mut column, history);
+    }
+
+    fn place_sequence(&mut self, middle: Rect, is_framed: bool) {
+        self.sequence = middle;
+        for replaced in
+            [&mut self.cluster, &mut self.map, &mut self.in_flight, &mut self.clients, &mut self.history]
+        {
+            *replaced = Rect::ZERO;
+        }
+        if middle.height < SEQUENCE_ROWS + 2 * u16::from(is_framed) {
+            self.sequence.height = self.logs.bottom() - middle.y;
+            self.logs = Rect::ZERO;
+            self.table = Rect::ZERO;
         }
     }
 
-    fn place_panel(&mut self, area: Rect, middle: Rect, panes: &Panes) {
-        let is_high = middle.bottom() > area.y + MIN_PANEL_ROWS;
-        let bottom = if is_high { middle.bottom() } else { area.bottom() - 1 };
-        let whole = Rect { y: area.y + 1, height: bottom - area.y - 1, ..area };
-        (self.panel, self.window) = (whole, whole);
-        if is_high && area.width >= WIDE && !self.map.is_empty() {
-            let width = self.in_flight.width.max(MIN_PANEL_WIDTH);
-            self.window = Rect { x: area.right() - width, width, ..middle };
-            if !(panes.zoomed && panes.side.is_some() || panes.side == Some(Pane::Map)) {
-                self.panel = Rect { x: self.window.x, width, ..whole };
-            }
+    fn place_panel(&mut self, screen: Rect, middle: Rect, panes: &Panes) {
+        let is_high = middle.bottom() > screen.y + MIN_PANEL_ROWS;
+        let bottom = if is_high { middle.bottom() } else { screen.bottom() - 1 };
+        self.panel = Rect { y: screen.y + 1, height: bottom - screen.y - 1, ..screen };
+
+        let covers_map = (panes.zoomed && panes.side.is_some()) || panes.side == Some(Pane::Map);
+        if is_high && screen.width >= WIDE && !self.map.is_empty() && !covers_map {
+            self.panel.width = self.in_flight.width.max(MIN_PANEL_WIDTH);
+            self.panel.x = screen.right() - self.panel.width;
         }
+    }
+
+    fn place_window(&mut self, screen: Rect, middle: Rect, column: Rect, panes: &Panes) {
+        // Without frames, the right column is too narrow for most items. The hint is about the lab, so it can go.
+        self.window = if panes.side == Some(Pane::Algorithm) && self.panel.x > screen.x {
+            // The menu is about a line of that pane, which must stay visible.
+            Rect { width: self.panel.x - screen.x, ..middle }
+        } else if has_frames(screen) {
+            column
+        } else {
+            Rect {
+                y: self.explanation.bottom(),
+                height: middle.bottom() - self.explanation.bottom(),
+                ..screen
+            }
+        };
+        if self.window.height >= MIN_MENU_ROWS {
+            return;
+        }
+
+        // The first row is the status line, and the last one the footer.
+        let is_high = middle.bottom() > screen.y + MIN_MENU_ROWS / 2;
+        let bottom = if is_high { middle.bottom() } else { screen.bottom() - 1 };
+        self.window = Rect { y: screen.y + 1, height: bottom - screen.y - 1, ..screen };
     }
 }

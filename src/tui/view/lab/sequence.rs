@@ -16,6 +16,7 @@ use crate::history::timeline::Timeline;
 use crate::model::UiText;
 use crate::model::overview::Tone;
 use crate::tui::state::pane::{Pane, Target};
+use crate::tui::view::frame::{SIDES, has_frames};
 use crate::tui::view::{Context, Painter, below, cut, shortened, width};
 use ratatui::layout::Rect;
 
@@ -114,6 +115,12 @@ fn pending_row(cx: Context<'_>, target: Target) -> Row {
 }
 
 pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
+    let mut area = area;
+    if has_frames(painter.buffer.area) {
+        area = painter.pane(area, cx.catalog.get("map.sequence-title"), &[]);
+    } else {
+        area = area.inner(SIDES);
+    }
     let has_legend = area.height >= LEGEND_HEIGHT;
     let body = Rect { height: area.height.saturating_sub(1 + u16::from(has_legend)), ..below(area, 1) };
     let window = Window::of(cx, body.height.into());

@@ -1,0 +1,149 @@
+//! Draws a menu in the lab's right column. Long items wrap, and the selected one is followed by its description.
+
+use super::frame::has_frames;
+use super::{Painter, pad, width, wrap};
+use crate::model::text::join;
+use crate::tui::overlay::Place;
+use crate::tui::overlay::menu::{Menu, MenuItem};
+use crate::tui::state::UiCommand;
+use ratatui::layout::Rect;
+
+/// A row of the list.
+struct Row {
+    /// The index of the item that it belongs to.
+    item: usize,
+    kind: RowKind,
+    text: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum RowKind {
+    /// The first row of an item's label, which also has its key.
+    First,
+    Continued,
+    Description,
+    Blank,
+}
+
+/// Draws the menu, and returns the room inside its frame.
+pub fn draw(painter: &mut Painter<'_>, menu: &Menu, place: Place) -> Rect {
+    let catalog = painter.catalog;
+    let typed = menu.input.as_ref().map_or(String::new(), |input| format!(" {}", input.text()));
+    let title = format!("{}{typed}", catalog.get(menu.title()));
+    let window = place.panel;
+
+    painter.click(window, None);
+    let list = painter.window(window, &title);
+    let items = menu.visible_items();
+    if menu.input.is_some() {
+        let column = (list.x + width(&title) as u16).min(list.right());
+        painter.hit_map.cursor = Some((column, window.y));
+    }
+    if has_frames(painter.buffer.area) {
+        painter.pane_keys(window, &title, &keys(painter, menu));
+    }
+
+    if menu.selected < items.len() {
+        draw_items(painter, list, &items, menu.selected);
+    } else {
+        painter.paragraph(list, catalog.get("palette.none"), painter.theme.text);
+    }
+    list
+}
+
+/// The keys for the lower border.
+fn keys(painter: &Painter<'_>, menu: &Menu) -> String {
+    let catalog = painter.catalog;
+    let choose = match menu.items.len().min(9) {
+        _ if menu.input.is_some() => format!("`↑↓` {}", catalog.get("keys.choose")),
+        0 | 1 => format!("`enter` {}", catalog.get("keys.confirm")),
+        last => format!("`1-{last}` {}", catalog.get("keys.pick")),
+    };
+    format!("{choose}  `esc` {}", catalog.get("keys.close"))
+}
+
+fn draw_items(painter: &mut Painter<'_>, list: Rect, items: &[&MenuItem], selected: usize) {
+    let theme = painter.theme;
+    let key_width = items.iter().map(|item| width(&theme.label(item.key))).max().unwrap_or(0);
+    let has_checks = items.iter().any(|item| item.checked);
+    let indent = key_width as u16 + if has_checks { 3 } else { 2 };
+    let text_width = usize::from(list.width.saturating_sub(indent));
+    let height = usize::from(list.height);
+
+    let rows = rows(painter, items, selected, text_width, height);
+    let end_of_selected = rows.iter().rposition(|row| row.item == selected).map_or(0, |last| last + 1);
+    let start_of_selected = rows.iter().position(|row| row.item == selected).unwrap_or(0);
+    let first = end_of_selected.saturating_sub(height).min(start_of_selected);
+
+    for (row, line) in rows[first..].iter().zip(list.rows()) {
+        let item = items[row.item];
+        let is_label = matches!(row.kind, RowKind::First | RowKind::Continued);
+        if is_label && row.item == selected {
+            let bar = Rect { x: line.x - 1, width: line.width + 2, ..line };
+            painter.clear(bar, theme.raised.patch(theme.selected));
+        }
+        if row.kind == RowKind::First {
+            let key = pad(&theme.label(item.key), key_width + 1, "");
+            let end = painter.put(line, (line.x, line.y), &key, theme.key);
+            if item.checked {
+                painter.put(line, (end, line.y), theme.glyphs.here, theme.accent);
+            }
+        }
+
+        let style = if is_label && !item.disabled { theme.text } else { theme.dim };
+        painter.put(line, (line.x + indent, line.y), &row.text, style);
+        if is_label {
+            painter.click(line, Some(UiCommand::SelectIndex(row.item)));
+        }
+    }
+    painter.scroll_marks(list, first > 0, first + height < rows.len());
+}
+
+/// All rows of a list of this width and height.
+fn rows(
+    painter: &Painter<'_>,
+    items: &[&MenuItem],
+    selected: usize,
+    columns: usize,
+    height: usize,
+) -> Vec<Row> {
+    let labels: Vec<Vec<String>> =
+        items.iter().map(|item| wrap(&painter.catalog.format(&item.label), columns)).collect();
+    let label_rows: usize = labels.iter().map(Vec::len).sum();
+
+    // Whether the items are set apart must not depend on the selection, or they would jump.
+    let longest_description = || items.iter().map(|item| description(painter, item, columns).len()).max();
+    let spaced_rows = label_rows + items.len();
+    let is_spaced = spaced_rows <= height && spaced_rows + longest_description().unwrap_or(0) <= height;
+
+    // The description takes the spare rows, or up to half of a full window.
+    let mut about = description(painter, items[selected], columns);
+    about.truncate(height.saturating_sub(label_rows).max(height.saturating_sub(1) / 2));
+
+    let mut rows = Vec::new();
+    for (item, label) in labels.into_iter().enumerate() {
+        if is_spaced {
+            rows.push(Row { item, kind: RowKind::Blank, text: String::new() });
+        }
+        for (index, text) in label.into_iter().enumerate() {
+            let kind = if index == 0 { RowKind::First } else { RowKind::Continued };
+            rows.push(Row { item, kind, text });
+        }
+        if item == selected {
+            rows.extend(about.drain(..).map(|text| Row { item, kind: RowKind::Description, text }));
+        }
+    }
+    rows
+}
+
+fn description(painter: &Painter<'_>, item: &MenuItem, columns: usize) -> Vec<String> {
+    let catalog = painter.catalog;
+    let mut sentences: Vec<String> = item.description.iter().map(|text| catalog.format(text)).collect();
+    if item.disabled {
+        sentences.insert(0, catalog.get("palette.not-now").into());
+    }
+
+    let mut lines = wrap(&join(sentences, " "), columns);
+    lines.retain(|line| !line.is_empty());
+    lines
+}
