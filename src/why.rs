@@ -15,6 +15,7 @@
 //! The scheduler's choices and the durations of timers are not explained.
 
 mod client;
+pub(crate) mod culprit;
 pub(crate) mod given;
 pub mod health;
 pub mod non_event;

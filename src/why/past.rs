@@ -94,7 +94,7 @@ impl<'a> Past<'a> {
         if let Some(key) = variant.filter(|key| Language::default().catalog().has(key)) {
             text.key = key.into();
         }
-        Findings::new(text.with("moment", self.id(number))).shown(number)
+        Findings::new(text.with("moment", number)).shown(number)
     }
 
     /// The step with this number, replayed if necessary; `None` for the start.

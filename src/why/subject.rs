@@ -272,7 +272,7 @@ impl Inquiry<'_, '_> {
     fn about_message(&self, id: MessageId) -> Result<Findings, Diagnostic> {
         let missing = || Diagnostic::plain("why.no-message").with("message", id.to_string());
         let (at, message) = sent(self.past, |message| message.id() == id).ok_or_else(missing)?;
-        let mut text = about_message(&*message).with("moment", self.past.id(at)).with("is", "");
+        let mut text = about_message(&*message).with("moment", at).with("is", "");
         text.key = "why.message-sent".into();
         let mut answer = Findings::new(text);
         answer.says.extend(MessageFate::of(id, at, self.past).answer(self.past).says);
@@ -284,11 +284,16 @@ impl Inquiry<'_, '_> {
         let known = self.facts.ledger.violations.iter().find(|violation| violation.guarantee == id);
         let holds = || Diagnostic::plain("why.holds").with("guarantee", String::from(id));
         let violation = known.ok_or_else(holds)?;
-        let text = UiText::plain("why.broken-at").with("moment", self.past.id(violation.step));
-        let answer = Findings::new(violation.text()).and(text).shown(violation.step);
-        let known = self.facts.profile.guarantees.iter().filter(|guarantee| guarantee.id == id);
-        let against = known.flat_map(|guarantee| (guarantee.against)(violation));
-        Ok(answer.with_evidence_from(against.filter_map(|earlier| self.past.event(&earlier, violation.step))))
+
+        let mut answer = Findings::default().shown(violation.step);
+        if let Some(culprit) = self.past.culprit(violation) {
+            let text = UiText::plain("why.bug-acted").with("name", String::from(culprit.bug.name));
+            let deed = culprit.reason.text(self.facts.profile.name);
+            answer = answer.with(self.past.tells(text, culprit.step)).and(deed);
+        }
+        let when = UiText::plain("why.broken-at").with("moment", violation.step);
+        let answer = answer.and(violation.text()).and(when);
+        Ok(answer.with_evidence_from(self.past.contradicted(violation)))
     }
 }
 

@@ -65,7 +65,7 @@ fn ends(past: &mut Past<'_>, catalog: &MessageCatalog) -> BTreeMap<(NodeId, u64)
         let Some(step) = past.step(number) else { continue };
         let Some((before, after)) = &step.change else { continue };
         let at = |key: String, reason| {
-            let text = UiText::plain(key).with("moment", past.id(number)).with("time", step.time);
+            let text = UiText::plain(key).with("moment", number).with("time", step.time);
             catalog.format(&text.with("term", after.epoch).with("reason", explain(&step, reason)))
         };
         // Several proposers may use the same round, so only terms and views have one beginning.

@@ -75,14 +75,14 @@ impl Explainer<'_> {
             format!("  {text} {}{broken}", describe::citation(reason.rule, catalog))
         });
         let broke = step.broke.iter().map(|violation| format!("  {}", describe::broken(violation, catalog)));
-        let happened = format!("{} {}", self.past.id(number), describe::event(&step, catalog));
+        let happened = format!("{number} {}", describe::event(&step, catalog));
         once(happened).chain(reasons).chain(broke).collect()
     }
 
     /// The causes of an event, the newest first, and its effects.
     fn causes_and_effects(&mut self, number: u64) -> Vec<String> {
         let (catalog, mut all) = (self.catalog, Vec::new());
-        let moment = [("moment", Datum::from(self.past.id(number)))];
+        let moment = [("moment", Datum::from(number))];
         let (chain, more) = self.past.chain(number, MAX_CAUSES);
         all.extend((!chain.is_empty()).then(|| catalog.fill("why.back", &moment)));
         for (cause, links) in chain {
@@ -101,7 +101,7 @@ impl Explainer<'_> {
             all.push(self.line("why.effect", these[0].effect, None, values_text));
         }
         if let Some(last) = effects.get(MAX_EFFECTS..).and_then(<[_]>::last) {
-            let moment = self.past.id(last[0].effect).into();
+            let moment = last[0].effect.into();
             let values = [("count", (effects.len() - MAX_EFFECTS).into()), ("moment", moment)];
             all.push(format!("  {}", catalog.fill("why.more-effects", &values)));
         }
@@ -125,14 +125,13 @@ impl Explainer<'_> {
             }
             None => self.catalog.get("pane.timeline-start").into(),
         };
-        let moment = self.past.id(number);
-        let values = [("moment", moment.into()), ("happened", happened.into()), ("said", values_text.into())];
+        let values = [("moment", number.into()), ("happened", happened.into()), ("said", values_text.into())];
         format!("  {}", self.catalog.fill(key, &values))
     }
 
     /// The values that an event passed on, each once, with the moments that read them.
     fn given(&self, links: &[CausalLink]) -> String {
-        let passed_on = links.iter().map(|link| (self.catalog.format(&link.what), self.past.id(link.effect)));
+        let passed_on = links.iter().map(|link| (self.catalog.format(&link.what), link.effect));
         let values_text = grouped(passed_on).into_iter().map(|(what, moments)| {
             let moments: Vec<Datum> = moments.into_iter().rev().map(Datum::from).collect();
             self.catalog.fill("why.for", &[("what", what.into()), ("moments", moments.into())])

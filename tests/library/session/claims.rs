@@ -209,7 +209,7 @@ impl Results {
 /// Checks random states of a protocol. The sentences in `expected` must occur, so that the test cannot pass vacuously.
 fn refute(protocol: &str, states: u64, expected: &[&str]) {
     let mut results = Results::default();
-    for seed in (0..states).chain(runs::MESSY..runs::MESSY + states.div_ceil(2)) {
+    for seed in runs::seeds(states) {
         let mut random = Numbers(seed);
         let run = Run::random(protocol, seed, &mut random);
         results.check(&run, &mut random);

@@ -1,9 +1,10 @@
 //! Random runs of every protocol, with the state after each step.
 
 use crate::common::random::Numbers;
+use std::ops::Range;
 use std::sync::Arc;
 use synod::catalog::{Setup, protocol};
-use synod::model::{AnyEnvelope, Event, Facts, NodeFacts, NodeId};
+use synod::model::{AnyEnvelope, Event, Facts, NodeFacts, NodeId, Profile};
 use synod::session::Session;
 use synod::sim::Step;
 
@@ -26,6 +27,15 @@ pub const JOINT_RAFT: &str = "raft with joint consensus";
 /// Runs from this seed on also have lost disks, reads, given states and more bugs.
 pub const MESSY: u64 = 1000;
 
+/// Runs from this seed on have competing proposers or a stale leader. Most also have an injected bug, a wiped disk or a
+/// branch.
+pub const CONTESTED: u64 = 2000;
+
+/// The seeds of `count` ordinary runs, half as many messy ones, and as many contested ones.
+pub fn seeds(count: u64) -> impl Iterator<Item = u64> {
+    (0..count).chain(MESSY..MESSY + count.div_ceil(2)).chain(CONTESTED..CONTESTED + count)
+}
+
 pub struct Run {
     pub session: Session,
     /// The trace. Step `n` is at index `n - 1`.
@@ -41,42 +51,36 @@ impl Run {
         let is_joint = name == JOINT_RAFT;
         let name = if is_joint { "raft" } else { name };
         let mut session = Session::new(Setup::new(protocol(name).unwrap())).unwrap();
-        let nodes = [3, 3, 4, 3, 5, 3, 3][seed as usize % 7];
-        let options = match name {
-            "raft" => RAFT_OPTIONS[seed as usize % RAFT_OPTIONS.len()],
-            "two-phase-commit" if seed % 2 == 1 => "option=resend=on",
-            "passive" => ["", "option=ack=majority", "option=ack=none"][seed as usize % 3],
-            _ => "",
-        };
-        let is_messy = seed >= MESSY;
-        let bugs: Vec<_> = session.setup().profile().bugs().collect();
-        let bug = random.pick(&bugs).filter(|_| seed % 9 == 8 || is_messy && seed % 3 == 2);
-        let bug = bug.map_or(String::new(), |bug| format!("break={}", bug.name));
-        let (nodes, joint) = if is_joint { (5, "option=members=3 option=joint=on") } else { (nodes, "") };
-        let cluster = format!("cluster {name} nodes={nodes} seed={seed} {options} {joint} {bug}");
+        let cluster = cluster(session.setup().profile(), is_joint, seed, random);
         session.read(&cluster, &mut |_| {}).unwrap();
-        let given = given(name, seed).filter(|_| is_messy && nodes == 3);
-        let is_given = given.is_some_and(|line| session.read(line, &mut |_| {}).is_ok());
-        let first = if name == "raft" { String::from("fire n1 election") } else { request(name, 1, 0) };
+
+        let may_be_given = (MESSY..CONTESTED).contains(&seed) && session.facts().nodes.len() == 3;
+        let is_given =
+            may_be_given && given(name, seed).is_some_and(|line| session.read(line, &mut |_| {}).is_ok());
+
+        if is_joint {
+            attempt(&mut session, joint_change(random));
+        }
+        if seed >= CONTESTED {
+            contest(&mut session, seed, random);
+        } else if !(is_given && seed.is_multiple_of(4)) {
+            let count = 4 + random.below(36);
+            wander(&mut session, 0..count, seed >= MESSY, random);
+        }
+        attempt(&mut session, ending(name, seed));
+
+        Run::of(session, is_given)
+    }
+
+    /// The run that leads to the current moment of a session. Other branches are not part of it.
+    pub fn of(session: Session, is_given: bool) -> Run {
+        let history = session.history();
+        let mut sim = history.start();
         let mut steps = Vec::new();
-        for line in if is_joint { joint_change(random) } else { Vec::new() } {
-            session.read(&line, &mut |step| steps.push(step.clone())).ok();
-        }
-        for number in 0..if is_given && seed.is_multiple_of(4) { 0 } else { 4 + random.below(36) } {
-            let line = if number == 0 { first.clone() } else { command(&session, number, random) };
-            // Impossible commands are skipped.
-            session.read(&line, &mut |step| steps.push(step.clone())).ok();
-            for line in if is_messy { mishap(&session, random) } else { Vec::new() } {
-                session.read(&line, &mut |step| steps.push(step.clone())).ok();
-            }
-        }
-        for line in ending(name, seed) {
-            session.read(&line, &mut |step| steps.push(step.clone())).ok();
-        }
-        let mut sim = session.history().start();
         let mut states = vec![sim.facts()];
-        for step in &steps {
-            sim.apply(&step.event, step.time).unwrap();
+        for id in history.path(history.cursor()) {
+            let moment = history.moment(id).unwrap();
+            steps.push(Arc::new(sim.apply(&moment.event, moment.time).unwrap()));
             states.push(sim.facts());
         }
         Run { session, steps, states, is_given }
@@ -113,6 +117,105 @@ impl Run {
     pub fn exactly_since(&self, number: u64, holds: impl Fn(&Facts) -> bool) -> bool {
         self.since(number, &holds) && (number == 0 || !holds(&self.states[number as usize - 1]))
     }
+}
+
+/// The command that sets up the cluster, with the size, options and injected bug of this seed.
+fn cluster(profile: &Profile, is_joint: bool, seed: u64, random: &mut Numbers) -> String {
+    let name = profile.name;
+    let nodes = if is_joint { 5 } else { [3, 3, 4, 3, 5, 3, 3][seed as usize % 7] };
+    let joint = if is_joint { "option=members=3 option=joint=on" } else { "" };
+    let options = match name {
+        "raft" => RAFT_OPTIONS[seed as usize % RAFT_OPTIONS.len()],
+        "two-phase-commit" if seed % 2 == 1 => "option=resend=on",
+        "passive" => ["", "option=ack=majority", "option=ack=none"][seed as usize % 3],
+        _ => "",
+    };
+
+    let has_bug = match seed {
+        CONTESTED.. => seed % 2 == 1,
+        MESSY.. => seed % 3 == 2,
+        _ => seed % 9 == 8,
+    };
+    let bugs: Vec<_> = profile.bugs().collect();
+    let bug = match random.pick(&bugs) {
+        Some(bug) if has_bug => format!("break={}", bug.name),
+        _ => String::new(),
+    };
+    format!("cluster {name} nodes={nodes} seed={seed} {options} {joint} {bug}")
+}
+
+/// Runs commands, and skips those that are impossible.
+fn attempt(session: &mut Session, lines: impl IntoIterator<Item = impl AsRef<str>>) {
+    for line in lines {
+        session.read(line.as_ref(), &mut |_| {}).ok();
+    }
+}
+
+/// Runs a random command for each number. Number 0 starts the protocol.
+fn wander(session: &mut Session, numbers: Range<usize>, has_mishaps: bool, random: &mut Numbers) {
+    let name = session.setup().profile().name;
+    for number in numbers {
+        let line = match number {
+            0 if name == "raft" => String::from("fire n1 election"),
+            0 => request(name, 1, 0),
+            _ => command(session, number, random),
+        };
+        attempt(session, [line]);
+        if has_mishaps {
+            let lines = mishap(session, random);
+            attempt(session, lines);
+        }
+    }
+}
+
+/// Delivers up to `most` messages in random order, which stops in the middle of a round.
+fn shuffle(session: &mut Session, most: usize, random: &mut Numbers) {
+    for _ in 0..random.below(most + 1) {
+        let Some(message) = random.pick(&session.facts().messages) else { return };
+        attempt(session, [format!("deliver {}", message.letter.id())]);
+    }
+}
+
+/// n1 and n2 compete, and a node may crash in the middle of that. Some runs then go back and continue on a branch.
+fn contest(session: &mut Session, seed: u64, random: &mut Numbers) {
+    let name = session.setup().profile().name;
+    let nodes = session.facts().nodes.len();
+    let campaign = |node: usize| match name {
+        "raft" => vec![format!("fire n{node} election")],
+        "passive" if node > 1 => vec![format!("fire n{node} takeover"), request(name, node, node)],
+        _ => vec![request(name, node, node - 1)],
+    };
+
+    attempt(session, campaign(1));
+    let is_stale = seed.is_multiple_of(3);
+    if is_stale {
+        // n1 has taken a request that it cannot finish, and does not hear of its successor.
+        attempt(session, ["settle", &request(name, 1, 6)]);
+        shuffle(session, 2, random);
+        attempt(session, ["isolate n1"]);
+        attempt(session, campaign(2));
+        attempt(session, ["settle", &request(name, 2, 8), "settle"]);
+        attempt(session, random.pick(&["heal", "step 2"]));
+    } else {
+        shuffle(session, 3 * nodes, random);
+        attempt(session, campaign(2));
+        shuffle(session, 3 * nodes, random);
+    }
+
+    let victim = 1 + random.below(nodes);
+    let mishaps: [&[&str]; 5] =
+        [&[], &["crash"], &["crash", "restart"], &["crash", "wipe"], &["crash", "wipe", "restart"]];
+    let mishap = mishaps[random.below(mishaps.len())];
+    attempt(session, mishap.iter().map(|verb| format!("{verb} n{victim}")));
+    shuffle(session, 3 * nodes, random);
+
+    if seed % 5 < 2 {
+        let steps = session.facts().step as usize;
+        attempt(session, [format!("back {}", 1 + random.below(steps / 2 + 1))]);
+        shuffle(session, 2 * nodes, random);
+    }
+    let count = random.below(6);
+    wander(session, 10..10 + count, false, random);
 }
 
 /// An initial state for every second run. A majority with one value may have chosen it before.

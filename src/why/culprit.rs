@@ -1,0 +1,58 @@
+//! Finds the step in which an injected bug acted on the way to a violation.
+//!
+//! A bug may act many times, and only some of those steps matter. The causes of the violation are searched first,
+//! including those of the earlier events that it contradicts.
+
+use super::Past;
+use crate::model::rule::{RECORDED, SUSPECTED};
+use crate::model::{InjectedBug, Reason, Violation};
+
+/// How many causes of an event are searched.
+const MAX_CAUSES: usize = 400;
+/// How many steps before the violation are searched if no bug acted in its causes.
+const MAX_STEPS: u64 = 4000;
+
+/// A step in which a node followed an injected bug instead of the protocol.
+#[derive(Clone, Debug)]
+pub(crate) struct Culprit {
+    pub(crate) bug: &'static InjectedBug,
+    /// The step number on the current branch.
+    pub(crate) step: u64,
+    /// What the node did.
+    pub(crate) reason: Reason,
+}
+
+impl Past<'_> {
+    /// The last step in which an injected bug led to a violation. There is none if bugs are secret, or if the
+    /// violation has another cause, such as a wiped disk.
+    pub(crate) fn culprit(&mut self, violation: &Violation) -> Option<Culprit> {
+        let mut causes = Vec::new();
+        for end in [violation.step].into_iter().chain(self.contradicted(violation)) {
+            let (chain, _) = self.chain(end, MAX_CAUSES);
+            causes.push(end);
+            causes.extend(chain.into_iter().map(|(number, _)| number));
+        }
+        causes.sort_unstable();
+
+        // A bug can also do harm by leaving something out, which no later step reads.
+        let earlier = violation.step.saturating_sub(MAX_STEPS)..violation.step;
+        causes.into_iter().rev().chain(earlier.rev()).find_map(|number| self.bug_in(number))
+    }
+
+    /// The earlier events that a violation contradicts, such as the first of two votes.
+    pub(super) fn contradicted(&mut self, violation: &Violation) -> Vec<u64> {
+        let guarantees = self.present().profile().guarantees;
+        let Some(guarantee) = guarantees.iter().find(|guarantee| guarantee.id == violation.guarantee) else {
+            return Vec::new();
+        };
+        let events = (guarantee.against)(violation);
+        events.iter().filter_map(|earlier| self.event(earlier, violation.step)).collect()
+    }
+
+    fn bug_in(&mut self, number: u64) -> Option<Culprit> {
+        self.step(number)?.reasons.iter().find_map(|reason| {
+            let bug = reason.broken.filter(|bug| ![&RECORDED, &SUSPECTED].contains(bug))?;
+            Some(Culprit { bug, step: number, reason: reason.clone() })
+        })
+    }
+}
