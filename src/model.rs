@@ -43,6 +43,7 @@ pub mod text;
 pub mod ui_text;
 pub mod why_not;
 
+pub(crate) use clients::Attempt;
 pub use clients::{
     Answer, ClientReply, Clients, CommandResult, Contradiction, EventTime, ReadResult, Request, Tag, Ticket,
 };

@@ -23,6 +23,7 @@ use std::sync::Arc;
 mod request;
 mod search_state;
 
+pub(crate) use request::Attempt;
 pub use request::{Answer, ClientReply, CommandResult, ReadResult, Request, Tag, Ticket};
 
 /// When an event happened.
@@ -138,15 +139,15 @@ impl Clients {
     ) {
         let number = self.count;
         self.count += 1;
-        let command = command.clone();
-        let (answer, ticket, earlier) = (Answer::Nothing, Ticket::default(), Vec::new());
+
         let request = Request {
             node,
-            command,
+            command: command.clone(),
             asked: made_at,
-            answer,
-            ticket,
-            earlier,
+            answer: Answer::Nothing,
+            ticket: Ticket::default(),
+            earlier: Vec::new(),
+            last_sent: made_at,
             mode: None,
             stale: false,
             fits: true,
@@ -179,11 +180,24 @@ impl Clients {
 
     /// Records that a client retries a request at `node`. The request keeps its number.
     pub fn retry_request(&mut self, number: u64, node: NodeId, admission: Admission) {
-        let Some(mut request) = self.get(number).cloned() else { return };
-        if !matches!(request.answer, Answer::Refused(_)) {
-            request.earlier.push(request.ticket);
+        if let Some(request) = self.get(number) {
+            self.record_retry(number, node, request.last_sent, admission);
         }
+    }
+
+    /// Like [`Clients::retry_request`], with the time of the retry.
+    pub(crate) fn record_retry(&mut self, number: u64, node: NodeId, sent: EventTime, admission: Admission) {
+        let Some(mut request) = self.get(number).cloned() else { return };
+
+        let mut replaced = request.last_attempt();
+        if request.is_pending() {
+            // The client stops waiting for the old attempt.
+            replaced.answer = Answer::Unknown;
+        }
+        request.earlier.push(replaced);
         request.node = node;
+        request.last_sent = sent;
+
         // The request may now be answered after all, but the summary of its key assumes that it never will
         // be.
         let key = if request.mode.is_some() { &*request.command } else { Store::key(&request.command) };

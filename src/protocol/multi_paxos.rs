@@ -235,6 +235,11 @@ impl MultiPaxos {
         self.proposer.as_ref().filter(|proposer| proposer.leads).map(|leader| &leader.slots)
     }
 
+    /// Whether a client waits here for this value to be executed.
+    pub(crate) fn has_client_for(&self, value: &SlotValue) -> bool {
+        self.waiting.contains(value)
+    }
+
     fn to_disk(&self) -> Disk {
         let OpenDisk { promised, ref accepted, highest_round } = self.disk;
         Disk { promised, accepted: Arc::new(accepted.to_map()), highest_round }

@@ -181,6 +181,11 @@ impl Passive {
         NodeId::new(((self.disk.view - 1) % u64::from(self.nodes)) as u8 + 1)
     }
 
+    /// The writes that led to this node's state.
+    pub(crate) fn writes(&self) -> &Log {
+        &self.disk.writes
+    }
+
     /// The number of writes in this node's state.
     pub fn number(&self) -> u64 {
         self.disk.writes.last_index()

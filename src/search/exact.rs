@@ -15,6 +15,7 @@ use std::sync::Arc;
 
 pub mod acceptors;
 mod driver;
+pub(crate) mod fate;
 mod log_search;
 mod log_tree;
 pub mod logs;
@@ -109,6 +110,24 @@ fn runs<P: 'static>(facts: &Facts) -> bool {
     facts.node(NodeId::FIRST).is_some_and(|node| node.kept.is::<P>())
 }
 
+/// Checks that the run has had no injected bug and no lost disk.
+pub(crate) fn check_assumptions<'a>(
+    facts: &Facts,
+    past: impl IntoIterator<Item = &'a Event>,
+) -> Result<(), Inexact> {
+    if facts.config.secret || !facts.broken.is_empty() {
+        return Err(Inexact::Bugs);
+    }
+    for event in past {
+        match event {
+            Event::Break(_) | Event::Mend(_) => return Err(Inexact::Bugs),
+            Event::Wipe(_) | Event::Restore(..) => return Err(Inexact::LostDisk),
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
 impl ExactOutlook {
     /// Analyzes the state that `past`, the events of the run so far, has led to.
     pub fn of<'a>(
@@ -119,16 +138,8 @@ impl ExactOutlook {
         if !(runs::<Raft>(&facts) || runs::<Paxos>(&facts) || runs::<MultiPaxos>(&facts)) {
             return Err(Inexact::Protocol);
         }
-        if facts.config.secret || !facts.broken.is_empty() {
-            return Err(Inexact::Bugs);
-        }
-        for event in past {
-            match event {
-                Event::Break(_) | Event::Mend(_) => return Err(Inexact::Bugs),
-                Event::Wipe(_) | Event::Restore(..) => return Err(Inexact::LostDisk),
-                _ => {}
-            }
-        }
+        check_assumptions(&facts, past)?;
+
         let findings = if runs::<Raft>(&facts) {
             raft::verdicts(&facts)?.into_iter().map(Finding::Entry).collect()
         } else {

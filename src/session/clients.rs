@@ -1,6 +1,14 @@
 //! Describes client replies and whether they are linearizable.
 
-use crate::model::{Answer, Clients, Contradiction, Datum, Facts, Request, UiText};
+use crate::model::{Answer, Clients, Command, Contradiction, Datum, Facts, Request, UiText};
+use crate::search::exact::NO_OP;
+
+pub(crate) mod attempts;
+pub(crate) mod table;
+
+fn value_or_no_op(value: Option<&Command>) -> Command {
+    value.cloned().unwrap_or_else(|| NO_OP.into())
+}
 
 /// The status of a request in a few words.
 pub fn answer(request: &Request, facts: &Facts) -> UiText {

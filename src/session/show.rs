@@ -11,7 +11,7 @@ use crate::model::{
 use crate::search::{self, Bounds, Search, SearchEnd};
 use crate::sim::parse::CommandWords;
 use crate::sim::script::Placed;
-use crate::why::{Past, given, health};
+use crate::why::{given, health};
 
 mod leaders;
 mod names;
@@ -190,25 +190,7 @@ impl Session {
 
     /// The client requests in order, their replies, and whether the history is linearizable.
     fn clients(&self, facts: &Facts, catalog: &MessageCatalog) -> String {
-        let found = self.history().clients();
-        let requests = found.newest().rev();
-        let mut past = Past::new(self.history());
-        let request = |(number, request)| {
-            let line = format!("{} {}", number + 1, request_line(request, facts, catalog));
-            let cause = past.reason_for_no(request).map(|reason| catalog.reason(facts.profile.name, &reason));
-            describe::sentences([line].into_iter().chain(cause))
-        };
-        let mut all: Vec<String> = requests.map(request).collect();
-        all.extend(found.is_empty().then(|| catalog.get("clients.none").into()));
-        let mark = match found.linearizable() {
-            Some(true) => "✓",
-            Some(false) => "✗",
-            None => "?",
-        };
-        let text = [clients::verdict(found), clients::explained(found, facts.profile.name)];
-        let [verdict, reason_text] = text.map(|text| catalog.format(&text));
-        all.push(format!("{mark} {verdict} {reason_text} [{}]", catalog.get("clients.cite")));
-        lines(all)
+        lines(self.client_table(facts, usize::MAX, catalog).into_iter().map(|line| line.text))
     }
 }
 

@@ -38,6 +38,7 @@ pub const WRITTEN: &[&str] = &[
     "fresh",
     "palette",
     "clients",
+    "fate",
     "keys",
     "story",
     "course",

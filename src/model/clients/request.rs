@@ -97,8 +97,10 @@ pub struct Request {
     pub answer: Answer,
     /// The ticket that the node issued when it accepted the request.
     pub ticket: Ticket,
-    /// The tickets of earlier attempts.
-    pub(crate) earlier: Vec<Ticket>,
+    /// The attempts that a retry has replaced, oldest first.
+    pub(crate) earlier: Vec<Attempt>,
+    /// When the client last sent the request. It differs from `asked` after a retry.
+    pub(crate) last_sent: EventTime,
     /// The read mode, or `None` for a write.
     pub mode: Option<&'static str>,
     /// Whether this read returned a stale value.
@@ -107,7 +109,32 @@ pub struct Request {
     pub(crate) fits: bool,
 }
 
+/// One sending of a request. Each retry is a new attempt.
+#[derive(Clone, Debug)]
+pub(crate) struct Attempt {
+    pub node: NodeId,
+    pub sent: EventTime,
+    pub ticket: Ticket,
+    pub answer: Answer,
+}
+
+impl Attempt {
+    pub fn is_refused(&self) -> bool {
+        matches!(self.answer, Answer::Refused(_))
+    }
+}
+
 impl Request {
+    /// Returns the newest attempt.
+    pub(crate) fn last_attempt(&self) -> Attempt {
+        Attempt { node: self.node, sent: self.last_sent, ticket: self.ticket, answer: self.answer.clone() }
+    }
+
+    /// Iterates over the tickets of the earlier attempts that a node accepted, oldest first.
+    pub(crate) fn earlier_tickets(&self) -> impl Iterator<Item = Ticket> {
+        self.earlier.iter().filter(|attempt| !attempt.is_refused()).map(|attempt| attempt.ticket)
+    }
+
     /// Returns the reply, if the client has received one.
     pub fn reply(&self) -> Option<&ClientReply> {
         if let Answer::Told(reply) = &self.answer { Some(reply) } else { None }
@@ -120,7 +147,7 @@ impl Request {
 
     /// Returns whether any attempt was accepted, so that the command may have been executed.
     pub(crate) fn may_have_executed(&self) -> bool {
-        !self.earlier.is_empty() || !matches!(self.answer, Answer::Refused(_))
+        self.earlier_tickets().next().is_some() || !matches!(self.answer, Answer::Refused(_))
     }
 
     /// Returns whether `entry` is this request's log entry: it has the same term and command.

@@ -32,7 +32,8 @@ impl Clients {
     pub(crate) fn hash_into(&self, hasher: &mut Digest) {
         for (number, request) in self.all() {
             (number, request.node, &request.command, request.asked.step, request.mode).hash(hasher);
-            (request.state(), request.ticket, &request.earlier, request.stale, request.fits).hash(hasher);
+            let earlier: Vec<_> = request.earlier_tickets().collect();
+            (request.state(), request.ticket, earlier, request.stale, request.fits).hash(hasher);
             let reply = request.reply();
             reply
                 .map(|reply| (reply.when.step, StoreValue::of(&reply.done.held), &reply.done.command))

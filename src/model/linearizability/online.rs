@@ -209,7 +209,8 @@ impl Clients {
     fn find_double_execution(&self, requests: &[KeyRequest]) -> Option<Contradiction> {
         self.retried.iter().find_map(|again| {
             let request = self.get(*again)?;
-            let (first, write) = (request.earlier.first()?, requests.iter().find(|op| op.number == *again)?);
+            let (first, write) =
+                (request.earlier_tickets().next()?, requests.iter().find(|op| op.number == *again)?);
             let copy = KeyRequest { number: NEVER, responded_at: NEVER, ..write.clone() };
             let all: Vec<KeyRequest> = requests.iter().cloned().chain([copy]).collect();
             may_be_linearizable(&all).then_some(Contradiction::Twice(

@@ -116,6 +116,8 @@ pub struct GridColumn {
     pub failed: NodeSet,
     /// The count or verdict below the column.
     pub total: Option<(UiText, Tone)>,
+    /// A node that has the entry which `total` is about. Other nodes may have a rival entry.
+    pub(crate) counted: Option<NodeId>,
 }
 
 /// What one node has at one position of the grid.
@@ -136,6 +138,8 @@ pub struct Tile {
     pub changed: bool,
     /// What is left of it when there is no room for all columns: the number of its term, or a letter.
     pub(crate) brief: Brief,
+    /// Whether it can never commit, and so will be overwritten.
+    pub(crate) is_doomed: bool,
 }
 
 /// The shortest form of a [`Tile`].
@@ -212,7 +216,7 @@ impl Tile {
     /// Creates the tile of a log entry. An entry without a command is a no-op.
     pub fn entry(prefix: String, command: Option<&str>, hue: u64, committed: bool) -> Tile {
         let text = literal(Tile::label(command));
-        Tile { prefix, text, hue, strong: committed, committed, changed: false, brief: Brief::Number(hue) }
+        Tile { prefix, text, hue, strong: committed, committed, brief: Brief::Number(hue), ..Tile::default() }
     }
 
     /// The short form of an entry's command.

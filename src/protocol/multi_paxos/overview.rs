@@ -116,6 +116,8 @@ fn table(source: &Source<'_>, in_play: Option<u64>) -> NodeTable {
         let Some(history) = facts.ledger.of::<Record>().0.get(column.position) else { continue };
         let mut newest = NodeSet::default();
         history.accepted.each(|key, _| newest = Ballot::of_key(key).map_or(newest, |it| history.voters(it)));
+        // Once a value is chosen, every higher ballot has it too.
+        column.counted = newest.iter().next();
         column.total = Some(match history.chosen.is_empty() {
             true => (Count::of_cluster("tracker.count", newest.len(), facts).text(), Tone::Pending),
             false => ("table.chosen".into(), Tone::Good),

@@ -65,6 +65,7 @@ fn table(source: &Source<'_>, primary: Option<&Passive>) -> NodeTable {
     if let Some(primary) = primary.filter(|primary| primary.number() > 0) {
         grid.totals = Some("table.primary-view".into());
         for column in grid.columns.iter_mut().filter(|column| column.position <= primary.number()) {
+            column.counted = primary.primary();
             column.total = Some(match column.position {
                 number if number <= primary.acknowledged => ("table.complete".into(), Tone::Good),
                 number => (acks(primary, number, "tracker.count", facts).text(), Tone::Pending),

@@ -12,8 +12,8 @@ use super::log_tree::{LogTree, Position, end};
 use crate::model::{MAX_NODES, MessageId, NodeId, NodeSet};
 use std::collections::BTreeSet;
 
-/// The search gives up after this many states.
-const MAX_STATES: usize = 200_000;
+/// The number of states after which a search that the user has asked for gives up.
+pub(super) const MAX_STATES: usize = 200_000;
 
 /// A node that can still change logs in a term that has already begun.
 #[derive(Clone, Debug)]
@@ -99,7 +99,7 @@ pub(super) struct LogSearch<'a> {
 
 impl<'a> LogSearch<'a> {
     /// Searches from logs that satisfy Log Matching, with senders sorted by term. Returns `None` if it gives up.
-    pub fn run(logs: &[Vec<u64>], senders: &'a [Sender]) -> Option<LogSearch<'a>> {
+    pub fn run(logs: &[Vec<u64>], senders: &'a [Sender], max_states: usize) -> Option<LogSearch<'a>> {
         let extend = |sender: &Sender| match sender.power {
             Power::InFlight(_) => Vec::new(),
             _ => [&logs[sender.node.index()][..], &[sender.term]].concat(),
@@ -126,14 +126,14 @@ impl<'a> LogSearch<'a> {
             tree,
         };
         search.visit(start, None);
-        for next in 0..MAX_STATES {
+        for next in 0..max_states {
             let Some((state, _)) = search.states.get(next).copied() else { return Some(search) };
             for (sender, step, log) in search.moves(&state) {
                 let mut after = State { sender: Some(sender), ..state };
                 after.logs[step.to.index()] = log;
                 search.visit(after, Some((next, step)));
             }
-            if search.states.len() > MAX_STATES {
+            if search.states.len() > max_states {
                 break;
             }
         }
@@ -147,6 +147,13 @@ impl<'a> LogSearch<'a> {
             .iter()
             .find(|(log, _)| self.tree.contains(*log, entry) == has_it)
             .map(|(_, winner)| winner)
+    }
+
+    /// The term and index of the last entry of each log, or prefix of one, with which a node can win.
+    pub fn winning_logs(&self) -> impl Iterator<Item = (u64, usize)> {
+        (0..self.tree.size())
+            .filter(|position| self.kept[*position])
+            .map(|position| self.tree.end_of(position))
     }
 
     fn quorum(&self) -> usize {

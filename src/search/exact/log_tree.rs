@@ -52,6 +52,11 @@ impl LogTree {
         self.ends.partition_point(|known| *known < end)
     }
 
+    /// The term and index of the last entry.
+    pub fn end_of(&self, log: Position) -> (u64, usize) {
+        self.ends[log]
+    }
+
     pub fn last_index(&self, log: Position) -> u64 {
         self.ends[log].1 as u64
     }

@@ -2,7 +2,7 @@
 //!
 //! A log is the list of its entries' terms. There is one log for each node, starting with n1.
 
-use super::log_search::{LogSearch, Move, Sender, Winner};
+use super::log_search::{LogSearch, MAX_STATES, Move, Sender, Winner};
 use super::log_tree::end;
 use crate::model::{MAX_NODES, NodeId, NodeSet, UiText};
 use std::collections::{BTreeMap, BTreeSet};
@@ -79,7 +79,7 @@ pub fn verdicts(logs: &[Vec<u64>]) -> Option<Vec<EntryVerdict>> {
 }
 
 pub(super) fn verdicts_with(logs: &[Vec<u64>], senders: &[Sender]) -> Option<Vec<EntryVerdict>> {
-    let search = LogSearch::run(logs, senders)?;
+    let search = LogSearch::run(logs, senders, MAX_STATES)?;
     let entries: BTreeSet<(usize, u64)> =
         logs.iter().flat_map(|log| (1..).zip(log.iter().copied())).collect();
     let judge = |(index, term): (usize, u64)| {

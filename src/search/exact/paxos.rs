@@ -67,7 +67,7 @@ impl Instance {
     }
 
     /// The verdict of a value, or of any other command for `None`.
-    fn judge(&self, value: Option<&Value>, sim: &dyn Simulation) -> ValueVerdict {
+    pub fn judge(&self, value: Option<&Value>, sim: &dyn Simulation) -> ValueVerdict {
         let adoptable = value.and_then(|value| acceptors::adoptable(&self.acceptors, value));
         let open = if value == Some(&None) { self.nodes_with(Option::is_none) } else { self.unused };
         let (verdict, grounds) = match (&self.chosen, adoptable) {

@@ -9,7 +9,7 @@ use crate::protocol::raft::message::{APPEND, SNAPSHOT, VOTE, VOTE_REPLY};
 use crate::protocol::raft::{Raft, Role, SIZE, WITNESSES, commit::nth_highest, terms};
 use std::collections::BTreeMap;
 
-fn rafts(facts: &Facts) -> impl Iterator<Item = &Raft> + Clone {
+pub(super) fn rafts(facts: &Facts) -> impl Iterator<Item = &Raft> + Clone {
     facts.nodes.iter().map(|node| node.of())
 }
 
@@ -17,7 +17,7 @@ fn terms_in(log: &Log) -> Vec<u64> {
     log.entries().into_iter().map(|(_, entry)| entry.term).collect()
 }
 
-fn logs_of(facts: &Facts) -> Vec<Vec<u64>> {
+pub(super) fn logs_of(facts: &Facts) -> Vec<Vec<u64>> {
     rafts(facts).map(|raft| terms_in(&raft.disk.log)).collect()
 }
 
@@ -52,7 +52,7 @@ pub(super) fn verdicts(facts: &Facts) -> Result<Vec<EntryVerdict>, Inexact> {
 }
 
 /// Whether a majority has voted in the newest term that had a leader, or has left it. `plant` does not ensure that.
-fn is_newest_term_taken(facts: &Facts) -> bool {
+pub(super) fn is_newest_term_taken(facts: &Facts) -> bool {
     let led = |raft: &Raft| if raft.role == Role::Leader { raft.term() } else { raft.disk.log.last_term() };
     let newest = rafts(facts).map(led).max().unwrap_or(0);
     let has_voted = |raft: &&Raft| (raft.term(), raft.disk.voted_for.is_some()) > (newest, false);
@@ -105,7 +105,7 @@ fn unsafe_commit(facts: &Facts, entries: &[EntryVerdict]) -> Option<UiText> {
 }
 
 /// The nodes that can act in a term that has begun, sorted by term.
-fn senders(facts: &Facts, logs: &[Vec<u64>]) -> Vec<Sender> {
+pub(super) fn senders(facts: &Facts, logs: &[Vec<u64>]) -> Vec<Sender> {
     let sender = |node: NodeId, term: u64, power: Power| {
         let receivers = rafts(facts).filter(|raft| raft.term() <= term).map(|raft| raft.id).collect();
         Sender { node, term, receivers, power }

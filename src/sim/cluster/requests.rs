@@ -48,7 +48,7 @@ impl<P: Protocol> Cluster<P> {
         let ask = |clients: &mut Arc<Clients>, taken| {
             let clients = Arc::make_mut(clients);
             match again {
-                Some(number) => clients.retry_request(number, id, taken),
+                Some(number) => clients.record_retry(number, id, now, taken),
                 None => clients.record_request((id, &command, now), taken),
             }
             if let Some(mode) = mode.filter(|_| again.is_none()) {

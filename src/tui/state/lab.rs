@@ -9,6 +9,7 @@ use crate::model::overview::Overview;
 use crate::model::{AnyInFlight, Event, Facts, NodeId, PictureSlot, UiText};
 use crate::search::exact::{ExactOutlook, Finding, Inexact};
 use crate::search::{Background, Outlook, Report};
+use crate::session::clients::attempts::AttemptRow;
 use crate::session::export::SavedPosition;
 use crate::session::multi_step::MultiStepCommand;
 use crate::session::outlook::verdicts;
@@ -199,6 +200,7 @@ pub struct Lab {
     pub moment: MomentId,                 // the step that the following fields describe
     pub facts_before: Option<Arc<Facts>>, // the facts before that step
     pub overview: Overview,               // the round tracker and the node table
+    pub(crate) requests: Vec<AttemptRow>, // the latest attempts of clients, oldest first
     pub diagram: Diagram,                 // the map
     pub recap: Recap,                     // the History list
     pub hint: Option<UiText>,             // what to try next
@@ -235,6 +237,7 @@ impl Lab {
             moment: 0,
             facts_before: None,
             overview: Overview::default(),
+            requests: Vec::new(),
             diagram: map_diagram(&facts),
             recap: Recap::default(),
             hint: None,

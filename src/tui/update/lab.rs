@@ -22,6 +22,7 @@ use crate::tui::terminal::{KeyCode, KeyEvent};
 mod algorithm;
 pub mod clock;
 pub mod commands;
+mod fates;
 mod phases;
 mod refresh;
 pub mod search;

@@ -17,6 +17,7 @@ use ratatui::layout::Rect;
 use ratatui::style::Style;
 
 mod algorithm;
+mod clients;
 mod events;
 mod explanation;
 mod layout;
@@ -53,6 +54,7 @@ pub fn draw(painter: &mut Painter<'_>, cx: Context<'_>) {
         (layout.sequence, sequence::draw),
         (layout.cluster, draw_cluster),
         (layout.in_flight, events::draw_in_flight),
+        (layout.clients, clients::draw),
         (layout.history, events::draw_history),
         (layout.logs, draw_table),
         (layout.timeline, draw_timeline),

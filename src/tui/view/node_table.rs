@@ -27,6 +27,8 @@ use ratatui::style::Style;
 mod grid;
 mod totals;
 
+/// The sign of an entry that will be overwritten.
+const DOOMED_MARK: &str = "!";
 /// The width below which columns are packed more tightly.
 const NARROW: u16 = 70;
 /// The number of cells in a timer's gauge.
@@ -159,6 +161,10 @@ impl<'a> TableView<'a> {
             let text = UiText::plain("table.legend-repair").with("next", String::from(glyphs.selected));
             text.with("failed", String::from(glyphs.no))
         }));
+        let mut tiles = table.grid.columns.iter().flat_map(|column| column.tiles.iter().flatten());
+        if tiles.any(|tile| tile.is_doomed) {
+            parts.push(UiText::plain("fate.legend-doomed").with("mark", String::from(DOOMED_MARK)));
+        }
         parts.extend(has_snapshot.then(|| "table.legend-snapshot".into()));
         let parts: Vec<String> = parts.iter().map(|part| catalog.format_as(part, short)).collect();
         parts.join(&catalog.comma())

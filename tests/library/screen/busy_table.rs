@@ -75,7 +75,7 @@ fn entries_of_an_earlier_leader_do_not_look_lost() {
         ["fire n1 election", "settle", "request n1 x=1", "settle", "crash n1", "fire n2 election", "settle"];
     for size in [(80, 24), (120, 36)] {
         let seen = screen(&mut opened(run(&lines), Language::En), size);
-        assert!(seen.contains("safe; committed here with the next write"), "{seen}");
+        assert!(seen.contains("safe; commits with the next write"), "{seen}");
         assert!(seen.contains("t1 = written in term 1"), "{seen}");
     }
     // Nothing is safe with an injected bug, and an entry that was never committed may be lost.
@@ -95,9 +95,9 @@ fn a_repair_shows_in_the_table_the_tracker_and_the_history() {
     lines.extend(["deliver n1>n2", "deliver n2>n1", "drop n1>n3 vote"]);
     let back_up = ["deliver n3>n1", "deliver n1>n3"];
     let steps: [(&[&str], &[&str]); 5] = [
-        (&back_up[1..], &["index 6", "n3 rejects: no entry 6", "1 1 2 2 3 ✗ ▸"]),
-        (&back_up[..1], &["Retry", "n1 lowers n3's nextIndex to 6", "1 1 2 2 3 ▸✗"]),
-        (&back_up[1..], &["n3 rejects: entry 5 is not term 4", "1 1 2 2 3✗▸"]),
+        (&back_up[1..], &["index 6", "n3 rejects: no entry 6", "1 1 2! 2! 3! ✗ ▸"]),
+        (&back_up[..1], &["Retry", "n1 lowers n3's nextIndex to 6", "1 1 2! 2! 3!▸✗"]),
+        (&back_up[1..], &["n3 rejects: entry 5 is not term 4", "1 1 2! 2! 3✗▸"]),
         (&back_up.repeat(3), &["[Copy", "n3 deletes entries from index 3 on", "1 1 4 4 4 4"]),
         (&back_up[..1], &["index 6 ✓", "n3 confirms index 6"]),
     ];

@@ -1,6 +1,6 @@
 //! The requests and answers of clients, on the screen and as text.
 
-use crate::screen::harness::{app, lab, look, press, session};
+use crate::screen::harness::{app, lab, look, press, screen, session};
 use synod::i18n::Language;
 use synod::model::{Answer, Contradiction};
 use synod::session::Session;
@@ -62,18 +62,11 @@ fn the_clients_key_toggles_the_clients_pane() {
 fn show_clients_lists_each_request_and_the_two_that_contradict_each_other() {
     let text = shown(&lost(), Language::En);
     let lines: Vec<&str> = text.lines().collect();
-    assert_eq!(lines.len(), 5, "{text}");
+    assert_eq!(lines.len(), 7, "{text}");
+    assert!(lines[1].starts_with("✗ 1  early") && lines[2].contains("redirects the client to n1"), "{text}");
+    assert!(lines[3].starts_with("✗ 2  x=1") && lines[3].contains("confirmed (index 1)"), "{text}");
     assert!(
-        lines[0].starts_with("1 ✗ A client sent n2 the request early")
-            && lines[0].contains("redirects the client to n1"),
-        "{text}"
-    );
-    assert!(
-        lines[1].starts_with("2 ✓ A client sent n1 the request x=1") && lines[1].contains("index 1"),
-        "{text}"
-    );
-    assert!(
-        lines[4].starts_with(
+        lines[6].starts_with(
             "✗ Not linearizable: n2's client requested x and got no value, although x=1 had already been confirmed"
         ),
         "{text}"
@@ -117,4 +110,39 @@ fn a_client_sends_a_request_that_was_not_sent_before() {
     ] {
         assert_eq!(lab(&app(session(protocol, &[], lines), Language::En)).next_value(), next);
     }
+}
+
+/// A partition in which the old leader has x=2, and the new one has committed x=3 at the same index.
+const WRITES_ON_BOTH_SIDES: [&str; 11] = [
+    "fire n1 election",
+    "settle",
+    "request n1 x=1",
+    "settle",
+    "cut n1 | n2,n3",
+    "request n1 x=2",
+    "settle",
+    "fire n2 election",
+    "settle",
+    "request n2 x=3",
+    "settle",
+];
+
+#[test]
+fn the_default_screen_shows_a_doomed_write_in_the_list_and_in_the_log() {
+    let mut app = app(session("raft", &[], &WRITES_ON_BOTH_SIDES), Language::En);
+    for size in [(160, 45), (120, 36), (80, 24)] {
+        let text = screen(&mut app, size);
+        assert!(text.contains("can never commit"), "{text}");
+        assert_eq!(text.matches("x=2 !").count(), 1, "{text}");
+        assert!(text.contains("x=3: committed"), "{text}");
+    }
+    look("clients-partition", &app, (120, 36));
+    look("clients-partition", &app, (80, 24));
+}
+
+#[test]
+fn an_entry_that_only_conflicts_with_the_leader_is_not_marked() {
+    let lines = [&WRITES_ON_BOTH_SIDES[..9], &["request n2 x=3"]].concat();
+    let text = screen(&mut app(session("raft", &[], &lines), Language::En), (160, 45));
+    assert!(!text.contains("x=2 !") && !text.contains("never commit"), "{text}");
 }

@@ -149,6 +149,8 @@ fn totals_never_run_together() {
         let seen = screen(&mut app, (columns, 24));
         let totals = seen.lines().rev().nth(1).unwrap();
         let words = ["leader's", "view:", "committed", "on", "5,", "needs", "1", "more", "of", "2", "5"];
+        // The last column has rival entries, so its total names one.
+        let words = [&words[..], &["t2", "t2:", "y=7:"]].concat();
         assert!(totals.split_whitespace().all(|word| words.contains(&word)), "{seen}");
         assert!(totals.contains("1 more") || totals.contains("2 of 5"), "{seen}");
     }

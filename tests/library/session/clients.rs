@@ -85,11 +85,11 @@ fn a_read_misses_a_lost_write() {
     assert_eq!(broken.contradiction(), Some(Contradiction::Stale(0, 2)));
 }
 
-/// The first line of `show clients`.
+/// The first row of `show clients`.
 fn first(session: &Session) -> String {
     let pane = Placed { text: "clients".into(), column: 1 };
     let shown = session.show(Some(&pane), Language::En.catalog()).unwrap();
-    shown.lines().next().unwrap().into()
+    shown.lines().nth(1).unwrap().into()
 }
 
 #[test]
@@ -110,20 +110,20 @@ fn a_client_without_an_answer_can_see_the_result() {
         [&passive[..], &["restart n1", "fire n2 heartbeat", "settle", "request n2 y=1", "settle"]].concat();
     let paxos = ["request n1 X", "deliver n1>n1", "deliver n1>n2", "deliver n1>n1", "deliver n2>n1"];
     let paxos = [&paxos[..], &["deliver n1>n1 propose", "crash n1", "deliver n1>n2 propose"]].concat();
-    for (protocol, lines) in [("raft", &raft[..]), ("passive", &passive), ("paxos", &paxos)] {
-        let (session, _) = clients(protocol, &[], lines);
-        assert!(
-            first(&session).ends_with("no response will arrive, but the request took effect."),
-            "{}",
-            first(&session)
-        );
+    let cases =
+        [("raft", &raft[..], "committed"), ("passive", &passive, "committed"), ("paxos", &paxos, "chosen")];
+    for (protocol, lines, truth) in cases {
+        let row = first(&clients(protocol, &[], lines).0);
+        assert!(row.contains("no reply  ") && row.ends_with(&format!("  {truth}")), "{row}");
     }
     // The same if no other server has it, or no client was told about something that depends on it.
     let raft = ["fire n1 election", "settle", "request n1 x=1", "crash n1"];
     let passive = [&passive[..5], &["fire n2 heartbeat", "settle"]].concat();
-    for (protocol, lines) in [("raft", &raft[..]), ("passive", &passive)] {
-        let (session, _) = clients(protocol, &[], lines);
-        assert!(first(&session).ends_with("no response will arrive."), "{}", first(&session));
+    for (protocol, lines, truth) in
+        [("raft", &raft[..], "may still commit"), ("passive", &passive, "n2 has it")]
+    {
+        let row = first(&clients(protocol, &[], lines).0);
+        assert!(row.contains("no reply  ") && row.ends_with(truth), "{row}");
     }
 }
 

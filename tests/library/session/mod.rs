@@ -11,6 +11,7 @@ mod exact_search;
 pub mod explanations;
 mod expression_limits;
 mod expressions;
+mod fates;
 mod given;
 mod history;
 mod linearizability;

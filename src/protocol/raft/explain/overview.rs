@@ -200,6 +200,7 @@ fn grid(source: &Source<'_>, repairs: &[Repair]) -> Grid {
     grid.totals = Some(UiText::plain(key).with("node", leader.id));
     let committed = terms(&facts.ledger).committed.common(&leader.disk.log);
     for column in &mut grid.columns {
+        column.counted = Some(leader.id);
         column.total = leader.disk.log.term_at(column.position).map(|term| match column.position {
             index if index <= leader.commit_index => ("table.committed".into(), Tone::Good),
             index if term < leader.term() && index <= committed => {

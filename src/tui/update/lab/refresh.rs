@@ -64,6 +64,7 @@ impl Lab {
         let focus = (scroll > 0).then(|| (self.overview.table.grid.len + 1).saturating_sub(scroll));
         let before = self.facts_before.as_deref();
         self.overview = overview::between(self.session.history(), self.moment, before, &self.facts, focus);
+        self.update_fates();
     }
 
     /// Resets the selection and the results of the previous run.

@@ -21,7 +21,7 @@ pub fn rows(painter: &mut Painter<'_>, area: Rect, pane: Pane, cx: Context<'_>) 
     match pane {
         Pane::Outlook => outlook(cx, &mut rows),
         Pane::Verdicts => super::verdicts::pane(cx, &mut rows),
-        Pane::Clients => printed(cx, "clients", &mut rows),
+        Pane::Clients => super::clients::table(cx, &mut rows),
         Pane::Guarantees => guarantees(cx, &mut rows),
         Pane::Printed => printed(cx, cx.lab.panes.printed, &mut rows),
         _ => comparison(painter, area, cx, &mut rows),

@@ -42,19 +42,20 @@ pub fn draw(painter: &mut Painter<'_>, cx: Context<'_>) {
     let mut free = area.height;
     let table = lab.facts.nodes.len() as u16 + 3;
     let table = if lab.panes.sequence && area.height < 2 * table + SEQUENCE_ROWS { 0 } else { table };
-    let wanted = [1, table, 2, u16::from(lab.panes.timeline) * TIMELINE_ROWS];
-    let [status, table, rounds, timeline] = wanted.map(|rows| {
+    let wanted = [1, table, 2, 1, u16::from(lab.panes.timeline) * TIMELINE_ROWS];
+    let [status, table, rounds, clients, timeline] = wanted.map(|rows| {
         let rows = rows.min(free);
         free -= rows;
         rows
     });
-    let regions: [(u16, super::DrawRegion); 5] = [
+    let regions: [(u16, super::DrawRegion); 6] = [
         (status, |painter, area, cx| status::draw(painter, area.inner(SIDES), cx)),
         (rounds, |painter, area, cx| tracker::draw(painter, area.inner(SIDES), &cx.lab.overview.rounds)),
         (free, |painter, area, cx| match cx.lab.panes.sequence {
             true => sequence::draw(painter, area.inner(SIDES), cx),
             false => super::draw_map(painter, area.inner(SIDES), cx),
         }),
+        (clients, super::clients::draw),
         (table, super::draw_table),
         (timeline, super::draw_timeline),
     ];

@@ -1,12 +1,12 @@
 //! The right part of the node table: log entries, ballots or transactions as colored tiles, the marks of a log
 //! repair, and remarks on the nodes.
 
-use super::{NARROW, TableAreas, TableView, totals};
+use super::{DOOMED_MARK, NARROW, TableAreas, TableView, totals};
 use crate::i18n::text_layout::{cut, pad, width};
 use crate::model::overview::{Brief, GridColumn, NodeRow, Tile};
 use crate::tui::view::Painter;
 use ratatui::layout::Rect;
-use ratatui::style::Color;
+use ratatui::style::{Color, Style};
 
 /// The width beyond which state columns get all further room.
 pub(super) const AMPLE_WIDTH: usize = 76;
@@ -223,7 +223,7 @@ fn tile_text(view: &TableView<'_>, painter: &Painter<'_>, tile: &Tile, short: bo
 
 fn draw_tile(view: &TableView<'_>, painter: &mut Painter<'_>, cell: Rect, tile: &Tile) {
     let theme = painter.theme;
-    let mark = if tile.committed && view.commits { format!(" {}", theme.glyphs.yes) } else { String::new() };
+    let mark = mark_of(tile, view, painter).map_or(String::new(), |mark| format!(" {mark}"));
     let room = usize::from(cell.width).saturating_sub(2 + width(&mark));
     let text = Some(tile_text(view, painter, tile, false)).filter(|text| width(text) <= room);
     let text = text.unwrap_or_else(|| cut(&tile_text(view, painter, tile, true), room, theme.glyphs.more));
@@ -234,8 +234,26 @@ fn draw_tile(view: &TableView<'_>, painter: &mut Painter<'_>, cell: Rect, tile: 
     if let Some(color) = style.bg.filter(|_| view.row_height > 1 && theme.has_pixels()) {
         extend_tile(painter, cell, color);
     }
-    if tile.changed {
-        painter.put(cell, (cell.x + 1, cell.y), &text, style.bold().underlined());
+    emphasize(painter, cell, tile, &text, style);
+}
+
+/// The sign after the text of a tile.
+fn mark_of(tile: &Tile, view: &TableView<'_>, painter: &Painter<'_>) -> Option<&'static str> {
+    if tile.is_doomed {
+        Some(DOOMED_MARK)
+    } else if tile.committed && view.commits {
+        Some(painter.theme.glyphs.yes)
+    } else {
+        None
+    }
+}
+
+/// Writes the text of a tile again if it is doomed or has just changed.
+fn emphasize(painter: &mut Painter<'_>, cell: Rect, tile: &Tile, text: &str, style: Style) {
+    if tile.is_doomed {
+        painter.put(cell, (cell.x + 1, cell.y), text, style.crossed_out());
+    } else if tile.changed {
+        painter.put(cell, (cell.x + 1, cell.y), text, style.bold().underlined());
     }
 }
 
@@ -243,11 +261,9 @@ fn draw_brief(view: &TableView<'_>, painter: &mut Painter<'_>, cell: Rect, tile:
     let theme = painter.theme;
     let style = theme.entry_style(tile.hue, tile.strong);
     let (text, room) = (tile.brief.to_string(), usize::from(cell.width).saturating_sub(2));
-    let mark = if tile.committed && view.commits { theme.glyphs.yes } else { " " };
+    let mark = mark_of(tile, view, painter).unwrap_or(" ");
     painter.put(cell, (cell.x + 1, cell.y), &format!("{text:<room$}{mark}"), style);
-    if tile.changed {
-        painter.put(cell, (cell.x + 1, cell.y), &text, style.bold().underlined());
-    }
+    emphasize(painter, cell, tile, &text, style);
 }
 
 /// Extends a tile by half a row at the top and at the bottom. The tile above it may already have half of that row.

@@ -1,0 +1,131 @@
+//! What has become of a client's write, whatever the client was told.
+//!
+//! A fate is that of one attempt: a retry may commit a command whose first attempt never will. Statements about the
+//! future are made only under the assumptions of the [exact verdicts](super), and agree with them. Unlike those, they
+//! are computed after every key press, so the common cases are decided without a search or a pass over a log.
+
+use super::runs;
+use crate::model::{Answer, Attempt, Command, Datum, Facts, NodeId, Request};
+use crate::protocol::multi_paxos::MultiPaxos;
+use crate::protocol::two_phase_commit::Server;
+use crate::protocol::{passive::Passive, paxos::Paxos, raft::Raft};
+use crate::sim::Simulation;
+
+mod entries;
+mod values;
+
+use entries::EntryFates;
+
+/// What is true of a write, beyond what its client knows.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Fate {
+    /// It is committed, or chosen.
+    Committed,
+    /// Some run commits it, without a retry.
+    MayCommit,
+    /// No run commits it, without a retry.
+    NeverCommits,
+    /// No acceptor holds its value.
+    NotAccepted,
+    /// The primary has it, which says nothing about the future.
+    HeldBy(NodeId),
+    /// It was confirmed, but no log or message has it.
+    Lost,
+    /// It was confirmed, but this node lacks it although it must have it.
+    MissingAt(NodeId),
+    /// It was confirmed, but this other value was chosen or decided too.
+    Contradicted(Option<Command>),
+}
+
+/// Finds the fates of the writes in one state.
+pub(crate) struct Fates<'a> {
+    sim: &'a dyn Simulation,
+    facts: &'a Facts,
+    /// Whether the run has had no bug, lost disk or violation, so that its future follows from the rules.
+    is_predictable: bool,
+    entries: EntryFates<'a>,
+}
+
+impl<'a> Fates<'a> {
+    pub fn new(sim: &'a dyn Simulation, facts: &'a Facts, follows_rules: bool) -> Fates<'a> {
+        let is_predictable = follows_rules && facts.ledger.violations.is_empty();
+        Fates { sim, facts, is_predictable, entries: EntryFates::new(facts, is_predictable) }
+    }
+
+    /// Whether the protocol says "chosen" where others say "committed".
+    pub fn chooses_values(&self) -> bool {
+        runs::<Paxos>(self.facts) || runs::<MultiPaxos>(self.facts)
+    }
+
+    /// The fate of an attempt, or `None` if nothing is established beyond what its client knows.
+    pub fn of(&self, request: &Request, attempt: &Attempt, is_retried: bool) -> Option<Fate> {
+        if request.mode.is_some() {
+            return None;
+        }
+        match attempt.answer {
+            Answer::Refused(_) => None,
+            Answer::Told(_) => self.after_reply(request, attempt),
+            Answer::Nothing | Answer::Unknown => self.without_reply(request, attempt, is_retried),
+        }
+    }
+
+    /// The first index from which no entry of a node's log can ever commit.
+    pub fn doomed_from(&self, node: NodeId) -> Option<u64> {
+        if runs::<Raft>(self.facts) { self.entries.doomed_from(node) } else { None }
+    }
+
+    fn after_reply(&self, request: &Request, attempt: &Attempt) -> Option<Fate> {
+        let facts = self.facts;
+        if self.is_predictable {
+            None
+        } else if runs::<Raft>(facts) || runs::<Passive>(facts) {
+            entries::loss(facts, attempt.ticket)
+        } else if runs::<Server>(facts) {
+            split_transaction(facts, attempt.ticket.index)
+        } else if self.chooses_values() {
+            values::rival(facts, request.reply()?)
+        } else {
+            None
+        }
+    }
+
+    fn without_reply(&self, request: &Request, attempt: &Attempt, is_retried: bool) -> Option<Fate> {
+        let facts = self.facts;
+        if runs::<Raft>(facts) {
+            return self.entries.of_write(request, attempt.ticket);
+        }
+        if runs::<Passive>(facts) {
+            return entries::at_primary(facts, attempt);
+        }
+
+        // In the other protocols, nothing tells the effect of one attempt from that of the next.
+        if is_retried {
+            return None;
+        }
+
+        if (facts.profile.purpose.done)(request, &facts.ledger) {
+            Some(Fate::Committed)
+        } else if !self.is_predictable {
+            None
+        } else if runs::<Paxos>(facts) {
+            values::in_single_decree(self.sim, facts, request)
+        } else if runs::<MultiPaxos>(facts) {
+            values::in_slots(self.sim, facts, request)
+        } else if runs::<Server>(facts) && !request.is_pending() {
+            // The coordinator replies in the step in which it commits, and a crash aborts its open transactions.
+            Some(Fate::NeverCommits)
+        } else {
+            None
+        }
+    }
+}
+
+/// The participant that has violated the atomicity of this transaction.
+fn split_transaction(facts: &Facts, number: u64) -> Option<Fate> {
+    let mut violations = facts.ledger.violations.iter();
+    let violation = violations.find(|violation| violation.number("transaction") == number)?;
+    match violation.value("other") {
+        Datum::Node(participant) => Some(Fate::MissingAt(participant)),
+        _ => None,
+    }
+}

@@ -1,0 +1,178 @@
+//! The attempts of clients, each with what its client was told and what is true.
+
+use crate::i18n::MessageCatalog;
+use crate::model::overview::Tone;
+use crate::model::text::clip;
+use crate::model::{Answer, Attempt, Facts, NodeId, Request, UiText, labels};
+use crate::search::exact::check_assumptions;
+use crate::search::exact::fate::{Fate, Fates};
+use crate::session::Session;
+use std::cmp::Reverse;
+
+/// The maximum number of characters of a command in a row.
+const MAX_COMMAND_CHARS: usize = 64;
+
+/// One attempt of one request.
+#[derive(Clone, Debug)]
+pub(crate) struct AttemptRow {
+    /// The number of the request, from 1. A retry has the same number.
+    pub number: u64,
+    pub request: Request,
+    pub attempt: Attempt,
+    pub is_retry: bool,
+    /// Whether the client has sent the request again since.
+    pub is_retried: bool,
+    pub fate: Option<Fate>,
+    /// Whether the protocol says "chosen" where others say "committed".
+    chooses_values: bool,
+}
+
+impl Session {
+    /// Whether the run so far has only correct nodes that have kept their disks.
+    fn follows_rules(&self, facts: &Facts) -> bool {
+        let past = self.history.moments_to(self.history.cursor()).map(|moment| &moment.event);
+        let is_simulated = self.setup.recording.is_none() && self.setup.program.is_none();
+        if !is_simulated || check_assumptions(facts, past).is_err() {
+            return false;
+        }
+
+        // A state that was entered by hand may be one that no run produces.
+        self.setup.plants.is_empty() || self.exact_outlook().is_ok()
+    }
+
+    /// The fates of the writes at the current moment, whose facts are `facts`.
+    pub(crate) fn fates<'a>(&'a self, facts: &'a Facts) -> Fates<'a> {
+        Fates::new(self.present(), facts, self.follows_rules(facts))
+    }
+}
+
+/// The newest `count` attempts, oldest first.
+pub(crate) fn latest(facts: &Facts, fates: &Fates<'_>, count: usize) -> Vec<AttemptRow> {
+    let clients = &facts.clients;
+    let mut numbers: Vec<u64> = clients.newest().take(count).map(|(number, _)| number).collect();
+    numbers.extend(&clients.retried);
+    numbers.sort_unstable();
+    numbers.dedup();
+
+    let mut rows = Vec::new();
+    for number in numbers {
+        let Some(request) = clients.get(number) else { continue };
+        let attempts = request.earlier.iter().cloned().chain([request.last_attempt()]);
+        for (position, attempt) in attempts.enumerate() {
+            rows.push(AttemptRow {
+                number: number + 1,
+                request: Request { earlier: Vec::new(), ..request.clone() },
+                attempt,
+                is_retry: position > 0,
+                is_retried: position < request.earlier.len(),
+                fate: None,
+                chooses_values: fates.chooses_values(),
+            });
+        }
+    }
+
+    rows.sort_by_key(|row| Reverse(row.attempt.sent));
+    rows.truncate(count);
+    rows.reverse();
+    for row in &mut rows {
+        row.fate = fates.of(&row.request, &row.attempt, row.is_retried);
+    }
+    rows
+}
+
+impl AttemptRow {
+    pub fn node(&self) -> NodeId {
+        self.attempt.node
+    }
+
+    /// The command or the read, as a table shows it.
+    pub fn subject(&self, catalog: &MessageCatalog) -> String {
+        let command = &self.request.command;
+        let label = match self.request.mode {
+            Some(_) => catalog.fill("fate.read", &[("key", command.into())]),
+            None if labels::configuration(command).is_some() => {
+                catalog.fill("clients.subject", &[("command", command.into())])
+            }
+            None => labels::command(command),
+        };
+        clip(&label, MAX_COMMAND_CHARS).into_owned()
+    }
+
+    /// What the client knows.
+    pub fn told(&self, catalog: &MessageCatalog) -> String {
+        catalog.format(&self.told_text(catalog))
+    }
+
+    fn told_text(&self, catalog: &MessageCatalog) -> UiText {
+        match &self.attempt.answer {
+            Answer::Nothing if self.fate == Some(Fate::NeverCommits) => UiText::plain("fate.no-reply"),
+            Answer::Nothing => UiText::plain("fate.waiting"),
+            Answer::Unknown => UiText::plain("fate.no-reply"),
+            Answer::Refused(_) => {
+                let attempt = Request { answer: self.attempt.answer.clone(), ..self.request.clone() };
+                let summary = super::rejection_summary(&attempt).filter(|text| catalog.has(&text.key));
+                summary.unwrap_or_else(|| UiText::plain("clients.refused"))
+            }
+            Answer::Told(reply) if self.request.mode.is_some() => {
+                let key = if self.request.stale { "clients.got-stale" } else { "clients.got" };
+                UiText::plain(key).with("value", reply.done.held.clone())
+            }
+            Answer::Told(reply) if self.got_other_value() => {
+                UiText::plain("fate.got-other").with("value", reply.done.command.clone())
+            }
+            Answer::Told(_) => UiText::plain("fate.confirmed"),
+        }
+    }
+
+    /// Whether the client of a Paxos proposer was told that another value is chosen.
+    fn got_other_value(&self) -> bool {
+        let Answer::Told(reply) = &self.attempt.answer else { return false };
+        self.request.mode.is_none()
+            && reply.done.place.is_none()
+            && reply.done.command != self.request.command
+    }
+
+    /// What is true, if the client does not know it. That a request in progress may succeed goes without saying.
+    pub fn truth(&self, catalog: &MessageCatalog) -> Option<String> {
+        let text = match (self.fate.as_ref()?, self.chooses_values) {
+            (Fate::MayCommit, _) if matches!(self.attempt.answer, Answer::Nothing) => return None,
+            (Fate::MayCommit, false) => UiText::plain("fate.may-commit"),
+            (Fate::MayCommit, true) => UiText::plain("fate.may-be-chosen"),
+            (Fate::Committed, false) => UiText::plain("fate.committed"),
+            (Fate::Committed, true) => UiText::plain("fate.chosen"),
+            (Fate::NeverCommits, false) => UiText::plain("fate.never-commits"),
+            (Fate::NeverCommits, true) => UiText::plain("fate.never-chosen"),
+            (Fate::NotAccepted, _) => UiText::plain("fate.not-accepted"),
+            (Fate::HeldBy(node), _) => UiText::plain("fate.held-by").with("node", *node),
+            (Fate::Lost, _) => UiText::plain("fate.lost"),
+            (Fate::MissingAt(node), _) => UiText::plain("fate.missing-at").with("node", *node),
+            (Fate::Contradicted(value), _) => {
+                UiText::plain("fate.contradicted").with("value", super::value_or_no_op(value.as_ref()))
+            }
+        };
+        Some(catalog.format(&text))
+    }
+
+    /// What the client knows and what is true, in one phrase: "no reply, but committed".
+    pub fn summary(&self, catalog: &MessageCatalog) -> String {
+        let told = self.told(catalog);
+        let Some(truth) = self.truth(catalog) else { return told };
+
+        let is_expected = matches!(self.fate, Some(Fate::MayCommit | Fate::NeverCommits | Fate::NotAccepted))
+            || matches!(self.attempt.answer, Answer::Nothing);
+        let key = if is_expected { "fate.and" } else { "fate.but" };
+        catalog.fill(key, &[("told", told.into()), ("truth", truth.into())])
+    }
+
+    /// Whether the row is good news, bad news, or an open question for the client.
+    pub fn tone(&self) -> Tone {
+        match (&self.attempt.answer, &self.fate) {
+            (_, Some(Fate::NeverCommits)) | (Answer::Refused(_), _) | (Answer::Told(_), Some(_)) => Tone::Bad,
+            (Answer::Told(_), None) if self.request.stale => Tone::Bad,
+            (Answer::Told(_), None) if self.got_other_value() => Tone::Pending,
+            (Answer::Told(_), None) => Tone::Good,
+            (Answer::Unknown, _) => Tone::Pending,
+            (Answer::Nothing, _) => Tone::Neutral,
+        }
+    }
+}

@@ -1,0 +1,139 @@
+//! The latest client requests and their fates.
+//!
+//! ```text
+//! x=1  to n1                ✓ confirmed
+//! x=2  to n1  no reply; can never commit
+//! ```
+
+use crate::model::overview::Tone;
+use crate::session::clients::attempts::AttemptRow;
+use crate::tui::view::frame::{SIDES, has_frames};
+use crate::tui::view::{Context, Painter, TextRows, cut, pad, width};
+use ratatui::layout::Rect;
+use ratatui::style::Style;
+use ratatui::text::Line;
+
+/// The blanks between the parts of a row.
+const GAP: usize = 2;
+/// A longer command is cut, so that its fate has room.
+const MAX_SUBJECT_WIDTH: usize = 14;
+
+/// Draws the pane, or a single line if there is no room for a title.
+pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
+    if area.height == 1 {
+        return draw_line(painter, area.inner(SIDES), cx);
+    }
+
+    let mut inner = painter.pane(area, cx.catalog.get("fate.title"), &[]);
+    if has_frames(painter.buffer.area) {
+        inner = inner.inner(SIDES);
+    }
+    if cx.lab.requests.is_empty() {
+        painter.put(inner, (inner.x, inner.y), cx.catalog.get("fate.none"), cx.theme.dim);
+        return;
+    }
+
+    let subjects = cx.lab.requests.iter().map(|row| width(&row.subject(cx.catalog)));
+    let subject_width = subjects.max().unwrap_or(0).min(MAX_SUBJECT_WIDTH);
+    let rows: Vec<Row> = cx.lab.requests.iter().map(|row| Row::new(row, subject_width, cx)).collect();
+
+    let mut y = inner.y;
+    for row in select(&rows, inner) {
+        row.draw(painter, Rect { y, height: row.height(inner.width), ..inner }.intersection(inner));
+        y += row.height(inner.width);
+    }
+}
+
+/// Draws the newest request whose fate is open or bad, or else the newest.
+fn draw_line(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
+    let requests = &cx.lab.requests;
+    let unsettled = requests.iter().rfind(|row| row.tone() != Tone::Good);
+    let Some(request) = unsettled.or(requests.last()) else { return };
+
+    let subject_width = width(&request.subject(cx.catalog)).min(MAX_SUBJECT_WIDTH);
+    let mut row = Row::new(request, subject_width, cx);
+    if row.height(area.width) > 1 {
+        row.head = cut(&request.subject(cx.catalog), subject_width, cx.theme.glyphs.more);
+    }
+    if row.height(area.width) > 1
+        && let Some(truth) = request.truth(cx.catalog)
+    {
+        row.fate = truth;
+    }
+
+    let room = usize::from(area.width).saturating_sub(width(&row.head) + GAP);
+    row.fate = cut(&row.fate, room, cx.theme.glyphs.more);
+    row.draw(painter, area);
+}
+
+/// The rows that fit, in the order of time. Confirmed requests give way first, except for the newest.
+fn select(rows: &[Row], area: Rect) -> Vec<&Row> {
+    let mut by_priority: Vec<usize> = (0..rows.len()).rev().collect();
+    by_priority.sort_by_key(|index| rows[*index].is_settled && index + 1 < rows.len());
+
+    let mut shown = Vec::new();
+    let mut free = area.height;
+    for index in by_priority {
+        let height = rows[index].height(area.width);
+        if height <= free || shown.is_empty() {
+            shown.push(index);
+            free = free.saturating_sub(height);
+        }
+    }
+
+    shown.sort_unstable();
+    shown.into_iter().map(|index| &rows[index]).collect()
+}
+
+struct Row {
+    /// The command and the node.
+    head: String,
+    fate: String,
+    style: Style,
+    /// Whether the client knows all there is to know.
+    is_settled: bool,
+}
+
+impl Row {
+    fn new(request: &AttemptRow, subject_width: usize, cx: Context<'_>) -> Row {
+        let subject = pad(&request.subject(cx.catalog), subject_width, cx.theme.glyphs.more);
+        let key = if request.is_retry { "fate.again" } else { "fate.to" };
+        let node = cx.catalog.fill(key, &[("node", request.node().into())]);
+
+        let summary = request.summary(cx.catalog);
+        let (fate, style) = match request.tone() {
+            Tone::Good => (format!("{} {summary}", cx.theme.glyphs.yes), cx.theme.good()),
+            Tone::Neutral => (summary, cx.theme.dim),
+            tone => (summary, cx.theme.tone(tone)),
+        };
+        let is_settled = request.tone() == Tone::Good || request.attempt.is_refused();
+        Row { head: format!("{subject} {node}"), fate, style, is_settled }
+    }
+
+    /// A fate that does not fit beside its request goes below it.
+    fn height(&self, columns: u16) -> u16 {
+        if width(&self.head) + GAP + width(&self.fate) <= usize::from(columns) { 1 } else { 2 }
+    }
+
+    fn draw(&self, painter: &mut Painter<'_>, area: Rect) {
+        if area.is_empty() {
+            return;
+        }
+        let theme = painter.theme;
+        painter.put(area, (area.x, area.y), &self.head, theme.text);
+
+        let beside_head = usize::from(area.width).saturating_sub(width(&self.head) + GAP);
+        let room = if area.height > 1 { area.width.into() } else { beside_head };
+        let fate = cut(&self.fate, room, theme.glyphs.more);
+        let x = area.right() - width(&fate) as u16;
+        painter.put(area, (x, area.bottom() - 1), &fate, self.style);
+    }
+}
+
+/// The table of all requests, for the *Clients* view.
+pub fn table(cx: Context<'_>, rows: &mut TextRows) {
+    for line in cx.lab.session.client_table(&cx.lab.facts, rows.columns, cx.catalog) {
+        let style = if line.tone == Tone::Neutral { cx.theme.text } else { cx.theme.tone(line.tone) };
+        rows.push(Line::styled(line.text, style));
+    }
+}
