@@ -8,6 +8,7 @@ mod check;
 mod client_order;
 mod operation;
 mod parse;
+mod placeholders;
 mod reads;
 mod register;
 mod run_timeline;
@@ -26,7 +27,8 @@ pub(crate) use {
     self::check::{FailingPrefix, Verdict, check},
     self::operation::{Action, History, Initial, Operation, Time, Word},
     self::parse::{MAX_OPERATIONS, initial_values, parse},
-    self::reads::{OpenRead, Unwritten, open_reads, unwritten},
+    self::placeholders::resolve_placeholders,
+    self::reads::{OpenRead, Unwritten, open_reads, overwriter, unwritten},
     self::sequential::{MAX_SEQUENTIAL, MAX_UNTIMED, sequential_order},
     self::timeline::{abbreviate, ascii_symbol, timeline},
     crate::model::linearizability::budget::Limit,

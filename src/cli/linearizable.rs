@@ -4,8 +4,8 @@ use super::args::LinearizableArguments;
 use super::report::{self, CommandResult, Failure};
 use crate::i18n::MessageCatalog;
 use crate::linearizability::{
-    History, Limit, MAX_OPERATIONS, MAX_SEQUENTIAL, MAX_UNTIMED, OpenRead, Operation, Verdict, check,
-    initial_values, open_reads, parse, sequential_order,
+    History, Initial, Limit, MAX_OPERATIONS, MAX_SEQUENTIAL, MAX_UNTIMED, OpenRead, Operation, Verdict,
+    check, initial_values, open_reads, parse, resolve_placeholders, sequential_order, unwritten,
 };
 use crate::model::Diagnostic;
 use crate::model::text::normalize_text;
@@ -27,6 +27,15 @@ struct Findings {
     /// A sequentially consistent order, or `None` if there is none. [`Limit::States`] if the history is too large.
     sequential: Result<Option<Vec<usize>>, Limit>,
     open_reads: Vec<OpenRead>,
+    /// An initial value with which a failing history would pass.
+    initial_hint: Option<InitialHint>,
+}
+
+/// The initial value is that of the first unwritten read.
+#[derive(Clone, Copy)]
+enum InitialHint {
+    AllKeys,
+    OneKey,
 }
 
 impl Findings {
@@ -41,23 +50,20 @@ impl Findings {
             }
             _ => sequential_order(&history.operations, initial, is_expired),
         };
-        let find_order = |operations: &[Operation]| {
-            if history.is_untimed {
-                return sequential_order(operations, initial, is_expired);
+
+        let mut findings =
+            Findings { history, verdict, sequential, open_reads: Vec::new(), initial_hint: None };
+        let history = &findings.history;
+        match (findings.holds(), &findings.sequential) {
+            (Ok(true), Ok(Some(order))) => {
+                let find =
+                    |operations: &[Operation]| find_order(history, operations, &history.initial, is_expired);
+                findings.open_reads = open_reads(history, order, &find, is_expired);
             }
-            match check(operations, initial, is_expired) {
-                Verdict::Linearizable(order) => Ok(Some(order)),
-                Verdict::NotLinearizable(_) => Ok(None),
-                Verdict::Undecided(limit) => Err(limit),
-            }
-        };
-        let open_reads = match (&verdict, &sequential) {
-            (None | Some(Verdict::Linearizable(_)), Ok(Some(order))) => {
-                open_reads(&history, order, &find_order, is_expired)
-            }
-            _ => Vec::new(),
-        };
-        Findings { history, verdict, sequential, open_reads }
+            (Ok(false), _) => findings.initial_hint = initial_hint(history, is_expired),
+            _ => {}
+        }
+        findings
     }
 
     /// Whether the history has the strongest property that can be judged, if that was decided.
@@ -66,6 +72,43 @@ impl Findings {
             Some(Verdict::NotLinearizable(_)) => Ok(false),
             _ => self.sequential.as_ref().map(Option::is_some).map_err(|limit| *limit),
         }
+    }
+}
+
+/// Searches for an order with the strongest property that can be judged in this history.
+fn find_order(
+    history: &History,
+    operations: &[Operation],
+    initial: &Initial,
+    is_expired: &dyn Fn() -> bool,
+) -> Result<Option<Vec<usize>>, Limit> {
+    if history.is_untimed {
+        return sequential_order(operations, initial, is_expired);
+    }
+    match check(operations, initial, is_expired) {
+        Verdict::Linearizable(order) => Ok(Some(order)),
+        Verdict::NotLinearizable(_) => Ok(None),
+        Verdict::Undecided(limit) => Err(limit),
+    }
+}
+
+/// Tries a value that nobody wrote as the initial one, of its key and then of all keys.
+fn initial_hint(history: &History, is_expired: &dyn Fn() -> bool) -> Option<InitialHint> {
+    let found = unwritten(history)?;
+    let passes_with = |key: Option<&str>| {
+        let mut initial = history.initial.clone();
+        initial.override_with(vec![(key.map(String::from), found.value.clone())]);
+        matches!(find_order(history, &history.operations, &initial, is_expired), Ok(Some(_)))
+    };
+
+    let has_several_keys =
+        history.operations.iter().flat_map(Operation::steps).any(|(key, _)| key != found.key);
+    if has_several_keys && passes_with(Some(found.key)) {
+        Some(InitialHint::OneKey)
+    } else if passes_with(None) {
+        Some(InitialHint::AllKeys)
+    } else {
+        None
     }
 }
 
@@ -80,6 +123,7 @@ pub fn linearizable(
     }
     let mut history = read(&arguments.file)?;
     history.initial.override_with(initial);
+    resolve_placeholders(&mut history);
     if history.is_untimed && history.operations.len() > MAX_UNTIMED {
         return Err(Diagnostic::plain("linearizable.too-long-untimed").with("most", MAX_UNTIMED).into());
     }

@@ -1,7 +1,7 @@
 //! The operations of a client history: who did what to which key, when, and with what result.
 
 use crate::model::text::join;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{self, Display, Formatter};
 
 /// The latest time that a history may contain.
@@ -66,8 +66,30 @@ pub(crate) struct History {
     pub initial: Initial,
     /// Whether the file gives only each client's own order. The times are then positions in that order.
     pub is_untimed: bool,
-    /// The number of operations that Jepsen marked as failed. They are not in `operations`.
+    /// The number of operations that are marked as failed. They are not in `operations`.
     pub failed: usize,
+    /// Whether the format lets a word such as `None` stand in place of a value, as all but Jepsen's do.
+    pub has_untyped_values: bool,
+    pub notes: ReadingNotes,
+}
+
+impl History {
+    /// The number of operations whose outcome is unknown.
+    pub(crate) fn unanswered(&self) -> usize {
+        self.operations.iter().filter(|operation| operation.end.is_none()).count()
+    }
+}
+
+/// How a file was read, as far as its verdict depends on that.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct ReadingNotes {
+    /// Whether a status says how some operation ended.
+    pub has_outcomes: bool,
+    pub ignored_columns: BTreeSet<String>,
+    /// The results that were read as `nil`.
+    pub nil_words: BTreeSet<String>,
+    /// Whether the times were dates. They are now seconds since the first start.
+    pub has_dates: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,8 +1,12 @@
-//! Reads a history from text, as people [type](typed) it or as [`jepsen`] and Maelstrom write it.
+//! Reads a history from text, as people [type](typed) it, as test harnesses log it, or as [`jepsen`] and Maelstrom write it.
 
 mod call;
+mod columns;
 mod edn;
+mod entry;
 mod jepsen;
+mod json_lines;
+mod outcome;
 mod rows;
 mod table;
 mod times;
@@ -15,6 +19,8 @@ mod tests;
 use super::operation::History;
 use crate::model::text::{FENCE, join};
 use typed::InitialValue;
+
+pub(super) use outcome::Outcome;
 
 /// The most operations in a history.
 pub(crate) const MAX_OPERATIONS: usize = 500_000;
@@ -54,7 +60,12 @@ pub(crate) fn parse(text: &str) -> Result<History, ParseError> {
     };
     if edn::begins_with_json(text) {
         let text = edn::from_json(text);
-        jepsen::read_edn(&text).map_err(|problem| locate(&text, problem))
+        let history = if json_lines::begins_with_event(&text) {
+            jepsen::read_edn(&text)
+        } else {
+            json_lines::read(&text)
+        };
+        history.map_err(|problem| locate(&text, problem))
     } else {
         read(text).map_err(|problem| locate(text, problem))
     }
@@ -68,9 +79,6 @@ fn read(text: &str) -> Parsed<'_, History> {
         return jepsen::read_log(text);
     }
     match typed::read(text) {
-        Ok(history) if history.operations.is_empty() => {
-            Err(Problem { key: "linearizable.empty", at: &text[..0] })
-        }
         Err(_) if !is_typed && text.lines().any(jepsen::is_log_line) => {
             Err(Problem { key: "linearizable.empty-log", at: &text[..0] })
         }

@@ -1,7 +1,7 @@
-//! Questions about single reads: what may an open read return, and did a read return a value that nobody wrote?
+//! Questions about single reads: what may an open read return, is a read stale, and did one return an unwritten value?
 
-use super::Limit;
-use super::operation::{Action, History, Operation};
+use super::operation::{Action, History, Initial, Operation};
+use super::{FailingPrefix, Limit};
 use std::collections::BTreeMap;
 
 /// The most values that are listed for one read.
@@ -66,6 +66,42 @@ fn value_at(history: &History, order: &[usize], read: usize) -> Option<String> {
         }
     }
     value
+}
+
+/// If a prefix ends with a stale read: the last write that replaced the value and ended before the read began.
+pub(crate) fn overwriter<'a>(prefix: &'a FailingPrefix, initial: &Initial) -> Option<&'a Operation> {
+    let read = &prefix.operations[prefix.last];
+    let Action::Read(found) = &read.action else { return None };
+    // An empty result also stands for `nil`.
+    let is_found = |value: &Option<String>| value == found || value.is_none() && found.as_deref() == Some("");
+
+    let mut sources = Vec::new();
+    let mut others = Vec::new();
+    for operation in &prefix.operations {
+        for (_, action) in operation.steps().filter(|(key, _)| *key == read.key) {
+            match action {
+                Action::Cas { succeeded: false, .. } if operation.end.is_some() => {}
+                Action::Write(new) | Action::Cas { new, .. } if is_found(new) => sources.push(operation),
+                Action::Write(_) | Action::Cas { .. } => others.push(operation),
+                // An append may have built the value at any time.
+                Action::Append(_) => return None,
+                _ => {}
+            }
+        }
+    }
+    if sources.is_empty() && !is_found(initial.of(&read.key)) {
+        return None;
+    }
+
+    others.retain(|write| precedes(write, read));
+    let latest = others.into_iter().max_by_key(|write| write.start)?;
+    if sources.iter().all(|source| precedes(source, latest)) { Some(latest) } else { None }
+}
+
+/// Whether one operation must take effect before another.
+fn precedes(first: &Operation, second: &Operation) -> bool {
+    let Some(end) = first.end else { return false };
+    end < second.start || end == second.start && first.client == second.client && first.start < end
 }
 
 /// An operation that found a value that was not the initial one, and that nobody had written.

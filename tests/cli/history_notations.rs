@@ -3,7 +3,7 @@
 use crate::common::program::{ProcessOutput, run};
 use serde_json::{Value, json};
 
-fn check(input: &[u8], options: &[&str]) -> ProcessOutput {
+pub fn check(input: &[u8], options: &[&str]) -> ProcessOutput {
     let folder = tempfile::tempdir().unwrap();
     std::fs::write(folder.path().join("history"), input).unwrap();
     run(
@@ -15,7 +15,7 @@ fn check(input: &[u8], options: &[&str]) -> ProcessOutput {
     )
 }
 
-fn report(input: &str, options: &[&str]) -> Value {
+pub fn report(input: &str, options: &[&str]) -> Value {
     let output = check(input.as_bytes(), &[options, &["--json"]].concat());
     serde_json::from_str(&output.out).unwrap_or_else(|_| panic!("{input}: {output:?}"))
 }

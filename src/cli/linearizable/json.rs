@@ -15,6 +15,8 @@ struct Report<'a> {
     sequential_order: Option<Vec<Row<'a>>>,
     limit: Option<&'static str>,
     failed: usize,
+    unknown: usize,
+    ignored_columns: Vec<&'a String>,
     open_reads: Vec<PossibleValues<'a>>,
     unwritten: Option<Row<'a>>,
 }
@@ -48,6 +50,8 @@ pub(super) fn render(findings: &Findings) -> String {
         sequentially_consistent: findings.sequential.as_ref().ok().map(Option::is_some),
         operations: history.len(),
         failed: findings.history.failed,
+        unknown: findings.history.unanswered(),
+        ignored_columns: findings.history.notes.ignored_columns.iter().collect(),
         open_reads: open_reads.collect(),
         limit: findings.holds().err().map(|limit| if limit == Limit::Time { "time" } else { "memory" }),
         ..Report::default()

@@ -1,13 +1,13 @@
 //! The output of `synod linearizable` for people: the verdict, the timeline, and the order or the failing prefix.
 
-use super::Findings;
+use super::{Findings, InitialHint};
 use crate::cli::args::LinearizableArguments;
 use crate::cli::report::{CommandResult, Output};
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::wrap;
 use crate::linearizability::{
     FailingPrefix, History, Limit, MAX_SEQUENTIAL, Operation, Unwritten, Verdict, Word, abbreviate,
-    ascii_symbol, timeline, unwritten,
+    ascii_symbol, overwriter, timeline, unwritten,
 };
 use crate::model::Datum;
 use crate::model::text::join;
@@ -37,33 +37,33 @@ pub(super) fn print(
     ascii: bool,
     catalog: &MessageCatalog,
 ) -> CommandResult {
-    let size = std::io::stdout().is_terminal().then(crossterm::terminal::size).and_then(Result::ok);
+    let size = if std::io::stdout().is_terminal() { crossterm::terminal::size().ok() } else { None };
     let columns =
         size.filter(|(columns, _)| *columns > 0).map_or(COLUMNS, |(columns, _)| usize::from(columns));
     let max_shown = if arguments.all { usize::MAX } else { PAGE };
     let mut printer = Printer { out: Output::new(), catalog, columns, ascii, max_shown };
-    let History { operations, failed, .. } = &findings.history;
+
+    printer.verdict(findings, arguments.timeout);
+    printer.notes(&findings.history);
+
+    let operations = &findings.history.operations;
     match (&findings.verdict, &findings.sequential) {
-        (Some(Verdict::Linearizable(_)), _) if operations.is_empty() => match *failed {
-            0 => printer.say("linearizable.only-nemesis", &[]),
-            count => printer.say("linearizable.all-failed", &[("count", count.into())]),
-        },
-        (Some(Verdict::Linearizable(order)), _) => {
-            printer.say("linearizable.yes", &[("count", operations.len().into())]);
+        (Some(Verdict::Linearizable(order)), _) if !operations.is_empty() => {
             printer.open_reads(findings);
             printer.valid_order(operations, order);
         }
         (Some(Verdict::NotLinearizable(prefix)), _) => {
-            printer.say("linearizable.no", &describe(&prefix.operations[prefix.last]));
-            printer.unwritten(&findings.history);
             printer.failing_prefix(prefix);
             printer.sequential_consistency(findings);
         }
-        (None, Ok(order)) => printer.untimed(findings, order.as_deref()),
-        (_, Err(Limit::Time)) => {
-            printer.say("linearizable.timed-out", &[("count", arguments.timeout.into())])
+        (None, Ok(Some(order))) => {
+            printer.open_reads(findings);
+            printer.say("linearizable.untimed-order", &[]);
+            printer.list(operations, order);
+            printer.say("linearizable.untimed-yes-note", &[]);
         }
-        _ => printer.say("linearizable.out-of-memory", &[]),
+        (None, Ok(None)) => printer.say("linearizable.untimed-no-note", &[]),
+        _ => {}
     }
     printer.out.end()
 }
@@ -82,18 +82,73 @@ fn shown(value: Option<&str>) -> String {
 }
 
 impl Printer<'_> {
-    fn untimed(&mut self, findings: &Findings, order: Option<&[usize]>) {
-        let operations = &findings.history.operations;
-        let Some(order) = order else {
-            self.say("linearizable.untimed-no", &[]);
-            self.unwritten(&findings.history);
-            return self.say("linearizable.untimed-no-note", &[]);
-        };
-        self.say("linearizable.untimed-yes", &[("count", operations.len().into())]);
-        self.open_reads(findings);
-        self.say("linearizable.untimed-order", &[]);
-        self.list(operations, order);
-        self.say("linearizable.untimed-yes-note", &[]);
+    /// The verdict, and its reason if there is a simple one.
+    fn verdict(&mut self, findings: &Findings, timeout: u64) {
+        let history = &findings.history;
+        let count = [("count", history.operations.len().into())];
+        match (&findings.verdict, &findings.sequential) {
+            (Some(Verdict::Linearizable(_)), _) if history.operations.is_empty() => match history.failed {
+                0 => self.say("linearizable.only-nemesis", &[]),
+                failed => self.say("linearizable.all-failed", &[("count", failed.into())]),
+            },
+            (Some(Verdict::Linearizable(_)), _) => {
+                let is_vacuous =
+                    history.notes.has_outcomes && history.unanswered() == history.operations.len();
+                self.say(if is_vacuous { "linearizable.none-succeeded" } else { "linearizable.yes" }, &count);
+            }
+            (Some(Verdict::NotLinearizable(prefix)), _) => {
+                self.say("linearizable.no", &describe(&prefix.operations[prefix.last]));
+                self.stale(prefix, history);
+                self.unwritten(findings);
+            }
+            (None, Ok(Some(_))) => self.say("linearizable.untimed-yes", &count),
+            (None, Ok(None)) => {
+                self.say("linearizable.untimed-no", &[]);
+                self.unwritten(findings);
+            }
+            (_, Err(Limit::Time)) => self.say("linearizable.timed-out", &[("count", timeout.into())]),
+            _ => self.say("linearizable.out-of-memory", &[]),
+        }
+    }
+
+    /// Says what was left out of the history, or read in a way that the file does not show.
+    fn notes(&mut self, history: &History) {
+        let notes = &history.notes;
+        if (notes.has_outcomes || history.failed > 0) && !history.operations.is_empty() {
+            let unknown = history.unanswered();
+            let completed = history.operations.len() - unknown;
+            let counts =
+                [("count", completed.into()), ("failed", history.failed.into()), ("unknown", unknown.into())];
+            self.say("linearizable.outcomes", &counts);
+        }
+
+        if !notes.ignored_columns.is_empty() {
+            let names = join(
+                notes.ignored_columns.iter().map(|name| format!("`{}`", abbreviate(name, MAX_LABEL_WIDTH))),
+                ", ",
+            );
+            self.say(
+                "linearizable.ignored",
+                &[("count", notes.ignored_columns.len().into()), ("list", names.into())],
+            );
+        }
+        for word in &notes.nil_words {
+            self.say("linearizable.read-as-nil", &[("word", word.clone().into())]);
+        }
+        if notes.has_dates {
+            self.say("linearizable.dates", &[]);
+        }
+    }
+
+    fn stale(&mut self, prefix: &FailingPrefix, history: &History) {
+        let Some(write) = overwriter(prefix, &history.initial) else { return };
+        let (_, write_end) = write.times();
+        let (read_start, _) = prefix.operations[prefix.last].times();
+
+        let mut arguments = describe(write);
+        arguments.push(("end", write_end.map(|end| end.to_string()).into()));
+        arguments.push(("start", read_start.to_string().into()));
+        self.say("linearizable.stale", &arguments);
     }
 
     fn open_reads(&mut self, findings: &Findings) {
@@ -113,17 +168,21 @@ impl Printer<'_> {
         }
     }
 
-    fn unwritten(&mut self, history: &History) {
-        let Some(Unwritten { operation, key, value }) = unwritten(history) else { return };
-        let has_one_key = history.operations.iter().flat_map(Operation::steps).all(|(other, _)| other == key);
-        let keeps_quotes = value.as_ref().is_some_and(|value| value.starts_with('"'));
-        let value = shown(value.as_deref());
-        let option = if has_one_key { value.clone() } else { format!("{}={value}", shown(Some(key))) };
-        let arguments = [("found", value.into()), ("line", operation.line.into()), ("option", option.into())];
-        self.say(
-            if keeps_quotes { "linearizable.unwritten-string" } else { "linearizable.unwritten" },
-            &arguments,
-        );
+    fn unwritten(&mut self, findings: &Findings) {
+        let Some(Unwritten { operation, key, value }) = unwritten(&findings.history) else { return };
+        let found = shown(value.as_deref());
+        let mut arguments = vec![("found", found.clone().into()), ("line", operation.line.into())];
+        if value.as_ref().is_some_and(|value| value.starts_with('"')) {
+            return self.say("linearizable.unwritten-string", &arguments);
+        }
+
+        let option = match findings.initial_hint {
+            None => return self.say("linearizable.unwritten", &arguments),
+            Some(InitialHint::AllKeys) => found,
+            Some(InitialHint::OneKey) => format!("{}={found}", shown(Some(key))),
+        };
+        arguments.push(("option", option.into()));
+        self.say("linearizable.unwritten-initial", &arguments);
     }
 
     fn valid_order(&mut self, history: &[Operation], order: &[usize]) {

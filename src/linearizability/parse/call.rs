@@ -7,7 +7,7 @@ use super::{Parsed, Problem, offset};
 use crate::model::lookalike::fold_char;
 use std::borrow::Cow;
 
-const SUCCESS: [&str; 7] = ["ok", "true", "success", "succeeded", "ack", "done", "成功"];
+pub(super) const SUCCESS: [&str; 7] = ["ok", "true", "success", "succeeded", "ack", "done", "成功"];
 const FAILURE: [&str; 5] = ["fail", "failed", "failure", "false", "失败"];
 /// Words that may stand before a result.
 const RETURNS: [&str; 3] = ["returns", "returned", "返回"];
@@ -33,7 +33,7 @@ impl Kind {
     }
 
     /// The number of words that follow the name, including the key and the result.
-    fn words(self) -> usize {
+    pub(super) fn words(self) -> usize {
         if self == Kind::Cas { 4 } else { 2 }
     }
 
@@ -48,6 +48,7 @@ impl Kind {
 }
 
 /// A key, a value or a result.
+#[derive(Clone)]
 pub(super) struct Argument<'a> {
     /// Where it is in the input.
     pub at: &'a str,

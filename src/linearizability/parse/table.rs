@@ -1,45 +1,27 @@
 //! A history as a table, from a spreadsheet or in Markdown. A header may name the columns, in any order.
 
-use super::super::operation::Operation;
-use super::call::{self, Argument, Kind};
-use super::times::{time, timed, times};
+use super::call::{self, Argument, Call, Kind};
+use super::columns::{self, Column, REQUIRED};
+use super::entry::Entry;
+use super::outcome::Outcome;
+use super::times::{time, times};
 use super::words::{Words, is_space, text_of};
 use super::{Parsed, Problem};
-use crate::model::lookalike::{fold, fold_char};
+use crate::model::lookalike::fold_char;
 
 const DELIMITERS: [char; 4] = ['\t', ',', ';', '|'];
-
-/// The columns from `Key` on are the arguments of an operation, in this order.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Column {
-    Client,
-    Start,
-    End,
-    Operation,
-    Key,
-    Expected,
-    Value,
-    Result,
-}
-
-/// Headings, in lower case, without spaces, units and the words `time` and `id`.
-const HEADINGS: [(Column, &str); 8] = [
-    (Column::Client, "client process proc thread 客户端 进程"),
-    (Column::Start, "start begin call invoke invoked invocation sent 开始 调用"),
-    (Column::End, "end finish complete completed completion return response received 结束 返回"),
-    (Column::Operation, "operation op action type f function method 操作"),
-    (Column::Key, "key register variable object 键"),
-    (Column::Expected, "expected old oldvalue 期望值"),
-    (Column::Value, "value new newvalue argument arg input 值"),
-    (Column::Result, "result output returned returnvalue 结果 返回值"),
-];
 
 pub(super) struct Header {
     /// `None` if spaces separate the cells.
     delimiter: Option<char>,
     /// `None` for a column that is ignored.
     columns: Vec<Option<Column>>,
+    /// Empty if the table has no header.
+    headings: Vec<String>,
 }
+
+/// The cells of one row, each with its column.
+type Cells<'a> = Vec<(Column, Argument<'a>)>;
 
 /// Returns whether a line has only delimiters, or is the rule below a header.
 pub(super) fn is_empty_row(line: &str) -> bool {
@@ -49,14 +31,14 @@ pub(super) fn is_empty_row(line: &str) -> bool {
 impl Header {
     /// Reads a line that names at least the client, both times and the operation.
     pub(super) fn read(line: &str) -> Option<Header> {
-        let required = [Column::Client, Column::Start, Column::End, Column::Operation];
         DELIMITERS.map(Some).into_iter().chain([None]).find_map(|delimiter| {
-            let columns: Vec<_> =
-                cells(line, delimiter).ok()?.iter().map(|cell| column(&cell.word)).collect();
-            required
-                .iter()
-                .all(|column| columns.contains(&Some(*column)))
-                .then_some(Header { delimiter, columns })
+            let cells = cells(line, delimiter).ok()?;
+            let headings: Vec<&str> = cells.iter().map(|cell| &*cell.word).collect();
+            let columns = columns::of_headings(&headings);
+            if !REQUIRED.iter().all(|column| columns.contains(&Some(*column))) {
+                return None;
+            }
+            Some(Header { delimiter, columns, headings: headings.into_iter().map(String::from).collect() })
         })
     }
 
@@ -65,58 +47,144 @@ impl Header {
         DELIMITERS.map(Some).into_iter().find_map(|delimiter| {
             let cells = cells(line, delimiter).ok()?;
             let first = cells.iter().position(|cell| !cell.word.is_empty())?;
-            time(cells.get(first + 1).filter(|_| cells.len() > first + 3)?.at, "").ok()?;
-            let known =
-                [Column::Client, Column::Start, Column::End, Column::Operation, Column::Key].map(Some);
-            Some(Header { delimiter, columns: std::iter::repeat_n(None, first).chain(known).collect() })
+            if cells.len() < first + REQUIRED.len() || time(cells[first + 1].at, "").is_err() {
+                return None;
+            }
+
+            let known = REQUIRED.into_iter().chain([Column::Key]).map(Some);
+            let columns = std::iter::repeat_n(None, first).chain(known).collect();
+            Some(Header { delimiter, columns, headings: Vec::new() })
         })
     }
 
-    pub(super) fn row<'a>(&self, line: &'a str) -> Parsed<'a, Operation> {
-        let line_end = &line[line.len()..];
-        // Cells beyond the last heading continue the arguments.
-        let columns = self.columns.iter().copied().chain(std::iter::repeat(Some(Column::Result)));
-        let mut cells: Vec<(Column, Argument<'a>)> = columns
-            .zip(cells(line, self.delimiter)?)
-            .filter_map(|(column, cell)| Some((column?, cell)))
-            .collect();
-        cells.sort_by_key(|(column, _)| *column);
-        let cell = |column: Column| {
-            let cell = cells.iter().find(|(own, _)| *own == column).map(|(_, cell)| cell);
-            cell.ok_or(Problem { key: "linearizable.incomplete", at: line_end })
-        };
-        let (client, name) = (text_of(&cell(Column::Client)?.word), cell(Column::Operation)?.at);
-        let (start, end) = times(cell(Column::Start)?.at, cell(Column::End)?.at)?;
-        if client.is_empty() {
-            return Err(Problem { key: "linearizable.incomplete", at: cell(Column::Client)?.at });
-        }
-        let filled =
-            cells.into_iter().filter(|(column, cell)| *column >= Column::Key && !cell.word.is_empty());
-        let mut arguments: Vec<Argument<'a>> = filled.map(|(_, cell)| cell).collect();
-        let call = match Kind::named(name) {
-            Some(kind) => {
-                // A table with values but no keys describes a single register.
-                let first_argument = self.columns.iter().flatten().filter(|it| **it >= Column::Key).min();
-                if first_argument.is_some_and(|column| *column != Column::Key) {
-                    arguments.insert(0, name[..0].into());
-                }
-                call::build(kind, &arguments, end.is_some(), line_end)?
+    pub(super) fn row<'a>(&self, line: &'a str) -> Parsed<'a, Entry> {
+        let mut known = Vec::new();
+        let mut ignored = Vec::new();
+        for (index, cell) in cells(line, self.delimiter)?.into_iter().enumerate() {
+            // Cells beyond the last heading continue the arguments.
+            match self.columns.get(index).copied().unwrap_or(Some(Column::Result)) {
+                Some(column) => known.push((column, cell)),
+                None if cell.word.is_empty() => {}
+                None => ignored.push(self.heading(index)),
             }
-            None => call::read_with_results(name, arguments, end.is_some())?,
-        };
-        Ok(timed(&client, (start, end), call))
+        }
+
+        // A row that ends before its key must not pass for one of a single register.
+        let line_end = &line[line.len()..];
+        if self.columns.contains(&Some(Column::Key)) && known.iter().all(|(it, _)| *it != Column::Key) {
+            known.push((Column::Key, line_end.into()));
+        }
+        Ok(Entry { ignored, ..entry(known, line_end)? })
+    }
+
+    /// The heading of a column, or else its number.
+    fn heading(&self, index: usize) -> String {
+        match self.headings.get(index) {
+            Some(heading) if !heading.is_empty() => heading.clone(),
+            _ => format!("#{}", index + 1),
+        }
     }
 }
 
-fn column(heading: &str) -> Option<Column> {
-    let heading = fold(heading).to_lowercase();
-    let name: String =
-        heading.chars().take_while(|ch| !"([".contains(*ch)).filter(|ch| ch.is_alphabetic()).collect();
-    let name = ["time", "时间", "ms", "id", "at"]
-        .iter()
-        .find_map(|suffix| name.strip_suffix(suffix))
-        .unwrap_or(&name);
-    HEADINGS.iter().find(|(_, names)| names.split(' ').any(|known| known == name)).map(|(column, _)| *column)
+/// Reads the cells of a row. `row_end` is where a missing one is reported.
+pub(super) fn entry<'a>(mut cells: Cells<'a>, row_end: &'a str) -> Parsed<'a, Entry> {
+    const INCOMPLETE: &str = "linearizable.incomplete";
+    cells.sort_by_key(|(column, _)| *column);
+    let [client, start, end, name] = REQUIRED.map(|column| {
+        let cell = cells.iter().find(|(own, _)| *own == column);
+        cell.map(|(_, cell)| cell.clone()).ok_or(Problem { key: INCOMPLETE, at: row_end })
+    });
+    let client = client?;
+    let name = name?.at;
+    let span = times(start?.at, end?.at)?;
+    if client.word.is_empty() {
+        return Err(Problem { key: INCOMPLETE, at: client.at });
+    }
+
+    let mut outcome = status(&cells)?;
+    let is_answered = span.has_end() && outcome.is_none_or(|it| it == Outcome::Succeeded);
+    let call = match read_call(name, &cells, is_answered, row_end) {
+        Ok(call) => call,
+        Err(problem) => {
+            // The place of the result may hold an error instead.
+            let (index, error) = error_among_results(&cells).ok_or(problem)?;
+            outcome = outcome.max(Some(error));
+            read_call(name, &cells[..index], false, row_end)?
+        }
+    };
+    Ok(span.entry(&text_of(&client.word), call, outcome))
+}
+
+/// What the status columns say, if there are any.
+fn status<'a>(cells: &[(Column, Argument<'a>)]) -> Parsed<'a, Option<Outcome>> {
+    let mut outcome = None;
+    for (column, cell) in cells {
+        let own = match column {
+            Column::Status => {
+                Outcome::of_status(&cell.word).ok_or(Problem { key: "linearizable.status", at: cell.at })?
+            }
+            Column::Flag => Outcome::of_flag(&cell.word),
+            Column::Error => Outcome::of_error(&cell.word),
+            _ => continue,
+        };
+        outcome = outcome.max(Some(own));
+    }
+    Ok(outcome)
+}
+
+/// The last result that names an error, and its index.
+fn error_among_results(cells: &[(Column, Argument<'_>)]) -> Option<(usize, Outcome)> {
+    let mut results = cells.iter().enumerate().rev().take_while(|(_, (column, _))| *column == Column::Result);
+    results.find_map(|(index, (_, cell))| Some((index, Outcome::named(&text_of(&cell.word))?)))
+}
+
+/// Reads the operation from its name and the cells from the key on.
+fn read_call<'a>(
+    name: &'a str,
+    cells: &[(Column, Argument<'a>)],
+    is_answered: bool,
+    row_end: &'a str,
+) -> Parsed<'a, Call> {
+    let kind = Kind::named(name);
+    let mut arguments = Vec::new();
+    for (column, cell) in cells.iter().filter(|(column, _)| *column >= Column::Key) {
+        if !cell.word.is_empty() {
+            arguments.push(cell.clone());
+        } else if *column == Column::Expected && kind == Some(Kind::Cas) {
+            arguments.push(Argument { at: cell.at, word: "nil".into() });
+        }
+    }
+    let has_results = cells.iter().any(|(column, cell)| *column >= Column::Value && !cell.word.is_empty());
+    let has_empty_result = !has_results && cells.iter().any(|(column, _)| *column >= Column::Value);
+    let nil = Argument { at: row_end, word: "nil".into() };
+
+    let Some(kind) = kind else {
+        return match call::read_with_results(name, arguments.clone(), is_answered) {
+            Err(Problem { key: "linearizable.usage-read", .. }) if has_empty_result => {
+                arguments.push(nil);
+                call::read_with_results(name, arguments, is_answered)
+            }
+            call => call,
+        };
+    };
+
+    // A table with values but no keys describes a single register.
+    if cells.iter().all(|(column, _)| *column != Column::Key) {
+        arguments.insert(0, name[..0].into());
+    }
+
+    // A read that left its cell empty found no value. A cas that has only a status succeeded.
+    let has_status =
+        cells.iter().any(|(it, cell)| matches!(it, Column::Status | Column::Flag) && !cell.word.is_empty());
+    let lacks_result = arguments.len() + 1 == kind.words();
+    match kind {
+        Kind::Read if lacks_result && has_empty_result => arguments.push(nil),
+        Kind::Cas if lacks_result && has_status => {
+            arguments.push(Argument { at: row_end, word: "ok".into() })
+        }
+        _ => {}
+    }
+    call::build(kind, &arguments, is_answered, row_end)
 }
 
 /// Splits a line into cells, as in RFC 4180. A delimiter within parentheses belongs to its cell, as in `put(x,1)`.

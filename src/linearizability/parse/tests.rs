@@ -183,7 +183,7 @@ fn errors_have_a_line_a_column_and_a_cause() {
         ("A 1.25 1.2 write x 1", "1:8 backward"),
         ("A 0 0.5 write x 1\nA 1 9223372036854775807 read x 1", "2:1 late"),
         ("1. A 0 4 raed x 1", "1:10 operation"),
-        ("A,0,4,read,x,", "1:14 usage-read"),
+        ("A,0,4,read,x", "1:13 usage-read"),
         ("0 :ok :read 1", "1:1 not-invoked"),
         ("0 :invoke :read nil\n0 :invoke :read nil", "2:1 still-waiting"),
         ("0 :invoke :read nil\n0 :ok :write 1", "2:7 mismatch"),

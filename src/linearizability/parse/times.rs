@@ -1,12 +1,60 @@
-//! The start and end times of a typed operation.
+//! The start and end times of a typed operation: numbers, or dates with times of day as in ISO 8601.
 
 use super::super::operation::{MAX_TIME, Operation, Time};
 use super::call::Call;
+use super::entry::Entry;
+use super::outcome::Outcome;
 use super::words::{Words, is_one_of, is_space, strip_sign};
-use super::{Parsed, Problem, is_number};
+use super::{Parsed, Problem, is_number, offset};
 use crate::model::lookalike::{fold, fold_char};
+use toml::value::{Date, Datetime, Offset};
 
 const MAX_DECIMALS: u32 = 18;
+/// The end times that say that there was no reply.
+const NO_REPLY: [&str; 9] = ["?", "", "∞", "inf", "-", "none", "nil", "null", "nan"];
+/// The length of a date such as `2026-12-26`.
+const DATE_LENGTH: usize = 10;
+
+/// How a time is written. Times of different kinds cannot be compared.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Clock {
+    Number,
+    LocalDate,
+    DateWithZone,
+}
+
+/// The times of an operation, as they are written.
+pub(super) struct Span {
+    start: Time,
+    end: Option<Time>,
+    clock: Clock,
+}
+
+impl Span {
+    pub(super) fn has_end(&self) -> bool {
+        self.end.is_some()
+    }
+
+    /// The operation with these times. An error is no reply: the request may take effect after it.
+    pub(super) fn entry(&self, client: &str, (key, action): Call, outcome: Option<Outcome>) -> Entry {
+        let end = if outcome.is_none_or(|it| it == Outcome::Succeeded) { self.end } else { None };
+        let mut operation =
+            Operation::new(client, self.start.digits, end.map(|end| end.digits), &key, action);
+        operation.decimals = [self.start.decimals, end.map_or(0, |end| end.decimals)];
+        Entry { operation, outcome, clock: self.clock, ignored: Vec::new() }
+    }
+}
+
+/// Returns the next time, which is two words if a space follows its date.
+pub(super) fn next_time<'a>(words: &mut Words<'a>, missing: &'static str) -> Parsed<'a, &'a str> {
+    let line = words.0;
+    let first = words.require(missing)?;
+    if first.len() != DATE_LENGTH || !is_dated(first) {
+        return Ok(first);
+    }
+    words.require(missing)?;
+    Ok(&line[offset(line, first)..offset(line, words.0)])
+}
 
 /// Reads both times if they are written together: `[0, 4]`, `(0, 4)`, `0-4` or `0..4`.
 pub(super) fn interval<'a>(words: &mut Words<'a>) -> Option<(&'a str, &'a str)> {
@@ -22,6 +70,9 @@ pub(super) fn interval<'a>(words: &mut Words<'a>) -> Option<(&'a str, &'a str)> 
         let length = text.char_indices().find(|it| !is_part(it)).map_or(text.len(), |(at, _)| at);
         (length > 0).then(|| text.split_at(length))
     }
+    if is_dated(words.0.trim_start_matches(is_space)) {
+        return None;
+    }
     let inside = strip(words.0, &["[", "("]);
     let (start, rest) = split_time(inside.unwrap_or(words.0.trim_start_matches(is_space)))?;
     // `0 -4` has a negative time.
@@ -32,20 +83,81 @@ pub(super) fn interval<'a>(words: &mut Words<'a>) -> Option<(&'a str, &'a str)> 
 }
 
 /// Reads the start and the end of an operation.
-pub(super) fn times<'a>(start: &'a str, end: &'a str) -> Parsed<'a, (Time, Option<Time>)> {
-    let start = time(start, "linearizable.start")?;
-    if is_one_of(end, &["?", "", "∞", "inf", "-"]) {
-        return Ok((start, None));
+pub(super) fn times<'a>(start_word: &'a str, end_word: &'a str) -> Parsed<'a, Span> {
+    let (start, clock) = time(start_word, "linearizable.start")?;
+    if is_one_of(end_word, &NO_REPLY) {
+        return Ok(Span { start, end: None, clock });
     }
-    match time(end, "linearizable.end")? {
-        time if in_places(time, MAX_DECIMALS) >= in_places(start, MAX_DECIMALS) => Ok((start, Some(time))),
-        time if may_be_thousands(time) => Err(Problem { key: "linearizable.thousands", at: end }),
-        _ => Err(Problem { key: "linearizable.backward", at: end }),
+
+    let (end, end_clock) = time(end_word, "linearizable.end")?;
+    if end_clock != clock {
+        return Err(Problem { key: "linearizable.mixed-times", at: end_word });
+    }
+    if in_places(end, MAX_DECIMALS) < in_places(start, MAX_DECIMALS) {
+        let key = if may_be_thousands(end) { "linearizable.thousands" } else { "linearizable.backward" };
+        return Err(Problem { key, at: end_word });
+    }
+    Ok(Span { start, end: Some(end), clock })
+}
+
+/// Reads a time. `key` names the error if the word is none.
+pub(super) fn time<'a>(word: &'a str, key: &'static str) -> Parsed<'a, (Time, Clock)> {
+    if is_dated(word) {
+        return date_and_time(word).ok_or(Problem { key: "linearizable.date", at: word });
+    }
+    Ok((number(word, key)?, Clock::Number))
+}
+
+/// Whether a text begins with a date such as `2026-12-26`.
+fn is_dated(text: &str) -> bool {
+    let Some(date) = text.get(..DATE_LENGTH) else { return false };
+    date.split('-').map(|part| if is_number(part) { part.len() } else { 0 }).eq([4, 2, 2])
+}
+
+/// Reads a date with a time of day, as the seconds since 1970.
+fn date_and_time(word: &str) -> Option<(Time, Clock)> {
+    // Unlike RFC 3339, ISO 8601 also allows a decimal comma, and a zone without a colon.
+    let mut text = word.replace(',', ".");
+    if let Some(sign) = text.rfind(['+', '-']).filter(|sign| *sign > DATE_LENGTH && sign + 5 == text.len())
+        && is_number(&text[sign + 1..])
+    {
+        text.insert(sign + 3, ':');
+    }
+    let written: Datetime = text.parse().ok()?;
+    let time = written.time?;
+
+    let (zone_minutes, clock) = match written.offset {
+        None => (0, Clock::LocalDate),
+        Some(Offset::Z) => (0, Clock::DateWithZone),
+        Some(Offset::Custom { minutes }) => (i64::from(minutes), Clock::DateWithZone),
+    };
+    let hours = 24 * days_since_1970(written.date?) + i64::from(time.hour);
+    let minutes = 60 * hours + i64::from(time.minute) - zone_minutes;
+    let seconds = 60 * minutes + i64::from(time.second.unwrap_or(0));
+    let nanoseconds = seconds.checked_mul(1_000_000_000)?.checked_add(time.nanosecond.unwrap_or(0).into())?;
+    Some((Time { digits: nanoseconds.try_into().ok()?, decimals: 9 }, clock))
+}
+
+fn days_since_1970(date: Date) -> i64 {
+    const DAYS_FROM_YEAR_0: i64 = 719_468;
+    // In a year that begins in March, the leap day comes last, and every five months have 153 days.
+    let year = i64::from(date.year) - i64::from(date.month <= 2);
+    let month = (i64::from(date.month) + 9) % 12;
+    let day_of_year = (153 * month + 2) / 5 + i64::from(date.day) - 1;
+    365 * year + year / 4 - year / 100 + year / 400 + day_of_year - DAYS_FROM_YEAR_0
+}
+
+/// Makes aligned times count from the earliest start, because seconds since 1970 are too long to read.
+pub(super) fn count_from_first_start(operations: &mut [Operation]) {
+    let first = operations.iter().map(|operation| operation.start).min().unwrap_or(0);
+    for operation in operations {
+        operation.start -= first;
+        operation.end = operation.end.map(|end| end - first);
     }
 }
 
 /// Reads a number, which may have a decimal point or a decimal comma.
-pub(super) fn time<'a>(word: &'a str, key: &'static str) -> Parsed<'a, Time> {
+fn number<'a>(word: &'a str, key: &'static str) -> Parsed<'a, Time> {
     let folded = fold(word);
     let (whole, fraction) = folded.split_once(['.', ',']).unzip();
     let whole = whole.unwrap_or(&folded);
@@ -57,12 +169,6 @@ pub(super) fn time<'a>(word: &'a str, key: &'static str) -> Parsed<'a, Time> {
     let digits = digits.ok().filter(|digits| *digits <= MAX_TIME && fraction.len() <= MAX_DECIMALS as usize);
     let digits = digits.ok_or(Problem { key: "linearizable.late", at: word })?;
     Ok(Time { digits, decimals: fraction.len() as u32 })
-}
-
-/// An operation with its times as they are written.
-pub(super) fn timed(client: &str, (start, end): (Time, Option<Time>), (key, action): Call) -> Operation {
-    let operation = Operation::new(client, start.digits, end.map(|end| end.digits), &key, action);
-    Operation { decimals: [start.decimals, end.map_or(0, |end| end.decimals)], ..operation }
 }
 
 fn in_places(time: Time, decimals: u32) -> u128 {

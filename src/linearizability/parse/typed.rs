@@ -1,11 +1,15 @@
 //! The histories that people type: a list of operations such as `A 0 4 write x 1`, a [`table`], or one of the [`rows`] of a
 //! textbook for each client. Any of them may state initial values.
 
-use super::super::operation::{History, Operation};
+use super::super::operation::History;
+use super::call::{self, Call};
+use super::entry::{Entries, Entry};
+use super::outcome::Outcome;
+use super::rows::{self, Notation};
 use super::table::{self, Header};
-use super::times::{align, interval, time, timed, times};
+use super::times::{interval, next_time, time, times};
 use super::words::{Words, is_blank, is_one_of, is_space, strip_sign, text_of, unnumbered, value_of};
-use super::{MAX_OPERATIONS, Parsed, Problem, call, offset, rows};
+use super::{Parsed, Problem, offset};
 use crate::model::lookalike::fold_char;
 
 /// The words that begin a line with initial values, and those that may appear in it without adding anything.
@@ -13,6 +17,8 @@ const INITIALLY: [&str; 5] = ["initially", "initial", "init", "初始", "初始�
 const FILLERS: [&str; 5] = ["value", "values", "state", "and", "is"];
 /// The most lines of titles above a table's header.
 const MAX_TITLES: usize = 10;
+/// The most words and parentheses of an operation.
+const MAX_TOKENS: usize = 10;
 
 /// A key, or `None` for all keys, with its initial value.
 pub(crate) type InitialValue = (Option<String>, Option<String>);
@@ -21,50 +27,61 @@ pub(super) fn read(text: &str) -> Parsed<'_, History> {
     let lines = text.lines().zip(1..).filter(|(line, _)| !is_blank(line) && !table::is_empty_row(line));
     let mut before_operations = lines.clone().take(MAX_TITLES).take_while(|(line, _)| listed(line).is_err());
     let header = before_operations.find_map(|(line, number)| Some((Header::read(line)?, number)));
-    let (mut history, mut notation) = (History::default(), None);
-    for (line, number) in lines {
-        let operations = match &header {
-            Some((_, own)) if number == *own => continue,
-            Some((header, own)) if number > *own => header.row(line).map(|operation| vec![operation]),
-            _ => listed(line).map(|operation| vec![operation]),
+    let header_line = header.as_ref().map_or(0, |(_, number)| *number);
+
+    let mut reader = Reader::default();
+    for (line, number) in lines.filter(|(_, number)| *number != header_line) {
+        let is_title = number < header_line;
+        let entry = match &header {
+            Some((header, _)) if !is_title => header.row(line),
+            _ => listed(line),
         };
-        let (operations, own) = match (operations, initial_line(line)) {
-            (Ok(operations), _) => (operations, None),
+
+        match (entry, initial_line(line)) {
+            (Ok(entry), _) => reader.add(entry, None, line, number)?,
             (Err(_), Some(values)) => {
                 for (key, value) in initial_pairs(values)? {
-                    history.initial.set(key, value);
+                    reader.entries.history.initial.set(key, value);
                 }
-                continue;
             }
-            (Err(_), None)
-                if header.as_ref().is_some_and(|(_, own)| number < *own) || rows::is_axis(line) =>
-            {
-                continue;
-            }
+            (Err(_), None) if is_title || rows::is_axis(line) => {}
             (Err(problem), None) => {
-                let (operations, own) = rows::read(line, &history.operations).ok_or(problem)??;
-                (operations, Some(own))
+                let (operations, notation) =
+                    rows::read(line, &reader.entries.history.operations).ok_or(problem)??;
+                for operation in operations {
+                    reader.add(operation.into(), Some(notation), line, number)?;
+                }
             }
-        };
-        if !operations.is_empty() && *notation.get_or_insert(own) != own {
-            return Err(Problem { key: "linearizable.mixed", at: line });
-        }
-        for operation in operations {
-            if history.operations.len() == MAX_OPERATIONS {
-                return Err(Problem { key: "linearizable.too-long", at: line });
-            } else if history
-                .operations
-                .first()
-                .is_some_and(|first| first.key.is_empty() != operation.key.is_empty())
-            {
-                return Err(Problem { key: "linearizable.some-keys", at: line });
-            }
-            history.operations.push(Operation { line: number, ..operation });
         }
     }
-    align(&mut history.operations, text)?;
-    history.is_untimed = notation == Some(Some(rows::Notation::Sequence));
-    Ok(history)
+
+    let is_untimed = reader.notation == Some(Notation::Sequence);
+    Ok(History { is_untimed, ..reader.entries.finish(text)? })
+}
+
+#[derive(Default)]
+struct Reader {
+    entries: Entries,
+    /// The notation of the rows so far. `None` if each operation has a line of its own.
+    notation: Option<Notation>,
+    has_entries: bool,
+}
+
+impl Reader {
+    fn add<'a>(
+        &mut self,
+        entry: Entry,
+        notation: Option<Notation>,
+        line: &'a str,
+        number: usize,
+    ) -> Parsed<'a, ()> {
+        if self.has_entries && self.notation != notation {
+            return Err(Problem { key: "linearizable.mixed", at: line });
+        }
+        self.notation = notation;
+        self.has_entries = true;
+        self.entries.add(entry, line, number)
+    }
 }
 
 /// Returns whether the first line that is not a comment is an operation with its times.
@@ -74,31 +91,52 @@ pub(super) fn begins_with_operation(text: &str) -> bool {
 
 /// Reads a client, two times and an operation, separated by spaces or as the cells of a table without a header. The
 /// line may be numbered.
-fn listed(line: &str) -> Parsed<'_, Operation> {
-    fn plain(line: &str) -> Parsed<'_, Operation> {
+fn listed(line: &str) -> Parsed<'_, Entry> {
+    fn plain(line: &str) -> Parsed<'_, Entry> {
         spaced(Words(line)).or_else(|problem| Header::implied(line).ok_or(problem)?.row(line))
     }
     plain(line).or_else(|problem| match unnumbered(line).map(plain) {
-        Some(Ok(operation)) => Ok(operation),
+        Some(Ok(entry)) => Ok(entry),
         // The number may also be the client, so the reading that got further names the problem.
         Some(Err(other)) if offset(line, other.at) > offset(line, problem.at) => Err(other),
         _ => Err(problem),
     })
 }
 
-fn spaced(mut words: Words<'_>) -> Parsed<'_, Operation> {
+fn spaced(mut words: Words<'_>) -> Parsed<'_, Entry> {
     const SHAPE: &str = "linearizable.incomplete";
-    let client = words.require(SHAPE)?;
-    let (start, end) = match interval(&mut words) {
+    let client = text_of(words.require(SHAPE)?.trim_end_matches(|ch| fold_char(ch) == ':'));
+    let span = match interval(&mut words) {
         Some((start, end)) => times(start, end)?,
         None => {
-            let start = words.require(SHAPE)?;
+            let start = next_time(&mut words, SHAPE)?;
             time(start, "linearizable.start")?;
-            times(start, words.require(SHAPE)?)?
+            times(start, next_time(&mut words, SHAPE)?)?
         }
     };
-    let call = call::read(words.0, end.is_some())?;
-    Ok(timed(&text_of(client.trim_end_matches(|ch| fold_char(ch) == ':')), (start, end), call))
+
+    match call::read(words.0, span.has_end()) {
+        Ok(call) => Ok(span.entry(&client, call, None)),
+        Err(problem) => {
+            let (call, outcome) = call_with_error(words.0).ok_or(problem)?;
+            Ok(span.entry(&client, call, Some(outcome)))
+        }
+    }
+}
+
+/// Reads an operation that is followed by an error, as in `write x 1 timeout`.
+fn call_with_error(text: &str) -> Option<(Call, Outcome)> {
+    let mut words = Words(text);
+    for _ in 0..MAX_TOKENS {
+        let (operation, rest) = text.split_at(offset(text, words.token().ok()??));
+        let comment = rest.find(" #").unwrap_or(rest.len());
+        if let Some(outcome) = Outcome::named(&rest[..comment])
+            && let Ok(call) = call::read(operation, false)
+        {
+            return Some((call, outcome));
+        }
+    }
+    None
 }
 
 /// The rest of a line that begins with `initially`.

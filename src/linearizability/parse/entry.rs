@@ -1,0 +1,71 @@
+//! Collects the operations of a list, a table or JSON lines into a history.
+
+use super::super::operation::{History, Operation};
+use super::outcome::Outcome;
+use super::times::{Clock, align, count_from_first_start};
+use super::{MAX_OPERATIONS, Parsed, Problem};
+
+/// An operation, with everything else that its line says.
+pub(super) struct Entry {
+    /// It has no end unless it succeeded.
+    pub operation: Operation,
+    /// `None` if the line has no status.
+    pub outcome: Option<Outcome>,
+    pub clock: Clock,
+    /// The headings of the cells that were not read.
+    pub ignored: Vec<String>,
+}
+
+impl From<Operation> for Entry {
+    fn from(operation: Operation) -> Entry {
+        Entry { operation, outcome: None, clock: Clock::Number, ignored: Vec::new() }
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Entries {
+    pub history: History,
+    /// The kind of the times so far.
+    clock: Option<Clock>,
+}
+
+impl Entries {
+    /// Adds the entry that was read from `source`, which begins on this line.
+    pub(super) fn add<'a>(&mut self, entry: Entry, source: &'a str, line: usize) -> Parsed<'a, ()> {
+        let history = &mut self.history;
+        if history.operations.len() == MAX_OPERATIONS {
+            return Err(Problem { key: "linearizable.too-long", at: source });
+        }
+        if history.operations.first().is_some_and(|it| it.key.is_empty() != entry.operation.key.is_empty()) {
+            return Err(Problem { key: "linearizable.some-keys", at: source });
+        }
+        if *self.clock.get_or_insert(entry.clock) != entry.clock {
+            return Err(Problem { key: "linearizable.mixed-times", at: source });
+        }
+
+        history.notes.has_outcomes |= entry.outcome.is_some();
+        history.notes.ignored_columns.extend(entry.ignored);
+        if entry.outcome == Some(Outcome::Failed) {
+            history.failed += 1;
+        } else {
+            history.operations.push(Operation { line, ..entry.operation });
+        }
+        Ok(())
+    }
+
+    /// `text` is where the entries were read.
+    pub(super) fn finish(self, text: &str) -> Parsed<'_, History> {
+        let mut history = self.history;
+        if history.operations.is_empty() && history.failed == 0 {
+            return Err(Problem { key: "linearizable.empty", at: &text[..0] });
+        }
+
+        align(&mut history.operations, text)?;
+        if self.clock != Some(Clock::Number) {
+            count_from_first_start(&mut history.operations);
+            history.notes.has_dates = true;
+        }
+        history.has_untyped_values = true;
+        Ok(history)
+    }
+}

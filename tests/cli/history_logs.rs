@@ -1,0 +1,185 @@
+//! `synod linearizable` on the logs of test harnesses: statuses, dates, JSON lines and placeholders for values.
+
+use crate::history_notations::{check, report};
+use serde_json::{Value, json};
+
+/// The output as one line, since long sentences are wrapped.
+fn text(input: &str, options: &[&str]) -> String {
+    let output = check(input.as_bytes(), options);
+    (output.out + &output.err).replace('\n', " ")
+}
+
+/// A history in which the second write ends with this status, as a table and as JSON lines.
+fn logs(column: &str, success: &Value, status: &Value, read: u64) -> [String; 2] {
+    let rows = [("A", 0, "put", 1, success), ("A", 2, "put", 2, status), ("B", 4, "get", read, success)];
+    let mut table = format!("client,start,end,op,key,value,{column}\n");
+    let mut lines = String::new();
+    for (client, start, op, value, status) in rows {
+        let end = start + 1;
+        table += &format!("{client},{start},{end},{op},x,{value},{status}\n");
+        let object = json!({"client": client, "start": start, "end": end, "op": op, "key": "x", "value": value, column: status});
+        lines += &format!("{object}\n");
+    }
+    [table, lines]
+}
+
+/// Whether the old and the new value may be read after the write.
+const NO_EFFECT: [bool; 2] = [true, false];
+const UNKNOWN: [bool; 2] = [true, true];
+const APPLIED: [bool; 2] = [false, true];
+
+#[test]
+fn only_an_explicit_failure_has_no_effect() {
+    for (column, success, status, expected) in [
+        ("status", json!("ok"), json!("fail"), NO_EFFECT),
+        ("status", json!("ok"), json!("timeout"), UNKNOWN),
+        ("status", json!("OK"), json!("Success"), APPLIED),
+        ("Status Code", json!(200), json!(503), UNKNOWN),
+        ("outcome", json!(":ok"), json!(":info"), UNKNOWN),
+        ("ok", json!(true), json!(false), UNKNOWN),
+        ("success", json!(1), json!(0), UNKNOWN),
+        ("error", json!(null), json!("failed to read the reply, giving up"), UNKNOWN),
+        ("err", json!(""), json!("None"), APPLIED),
+        ("result", json!("ok"), json!("TimeoutError"), UNKNOWN),
+        ("result", json!("ok"), json!("failed"), NO_EFFECT),
+    ] {
+        for (read, is_linearizable) in [1, 2].into_iter().zip(expected) {
+            for log in logs(column, &success, &status, read) {
+                assert_eq!(report(&log, &[])["linearizable"], is_linearizable, "{log}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_line_may_end_with_its_outcome() {
+    for (write, expected) in [
+        ("put x 2 timeout", UNKNOWN),
+        ("put(x, 2) -> timed out", UNKNOWN),
+        ("put x 2 error: connection reset", UNKNOWN),
+        ("put x 2 fail # disk full", NO_EFFECT),
+        ("put x 2 fail timeout", UNKNOWN),
+        ("cas x 1 2 timeout", UNKNOWN),
+        ("put x 2 ok", APPLIED),
+    ] {
+        for (read, is_linearizable) in [1, 2].into_iter().zip(expected) {
+            let log = format!("A 0 1 put x 1 ok\nA 2 3 {write}\nB 4 5 get x {read} ok");
+            assert_eq!(report(&log, &[])["linearizable"], is_linearizable, "{log}");
+        }
+    }
+}
+
+#[test]
+fn the_verdict_counts_the_outcomes_and_names_ignored_columns() {
+    let log = ",op_id,client,start,end,op,key,expected,value,status,error,node\n\
+               0,7,A,0,1,cas,x,,1,ok,,n1\n\
+               1,8,A,2,3,put,x,,2,fail,refused,n1\n\
+               2,9,B,2,3,put,x,,3,fail,request timed out,n2\n\
+               3,10,B,4,5,get,x,,3,ok,,n2\n";
+    let expected = "Linearizable (3 operations). Outcomes: 2 completed, 1 failed (no effect), 1 unknown (may have taken \
+                    effect). Ignored columns: `#1`, `node`, `op_id`.";
+    assert!(text(log, &[]).starts_with(expected), "{}", text(log, &[]));
+
+    let json = report(log, &[]);
+    assert_eq!(
+        json!([json["failed"], json["unknown"], json["ignored_columns"]]),
+        json!([1, 1, ["#1", "node", "op_id"]])
+    );
+}
+
+#[test]
+fn a_status_that_is_not_understood_never_passes_for_a_clean_result() {
+    let log = |status: &str| format!("client,start,end,op,key,value,status\nA,0,1,get,x,7,{status}");
+    assert!(text(&log("fine"), &[]).starts_with("Linearizable, but only because no operation succeeded."));
+    assert!(text(&log("1"), &[]).contains("history:2:15: The status `1` could mean success or an error."));
+}
+
+#[test]
+fn dates_are_compared_across_zones_days_and_years() {
+    for (write_end, read_start, seconds) in [
+        ("2026-12-26T18:09:53.1Z", "2026-12-26T18:09:53.25Z", json!(0.15)),
+        ("2026-12-31T23:59:59Z", "2027-01-01T08:00:01+08:00", json!(2)),
+        ("2028-02-28 23:00:00", "2028-03-01 00:00:00,5", json!(90_000.5)),
+        ("2026-03-01T00:30:00+0100", "2026-02-28T18:31:00-0500", json!(60)),
+    ] {
+        let list = format!("A {write_end} {write_end} put x 1\nB {read_start} {read_start} get x nil");
+        let table = format!("A;{write_end};{write_end};put;x;1\nB;{read_start};{read_start};get;x;");
+        for log in [list, table] {
+            assert_eq!(report(&log, &[])["prefix"]["last"]["start"], seconds, "{log}");
+        }
+    }
+}
+
+#[test]
+fn times_that_cannot_be_compared_are_refused() {
+    for (log, expected) in [
+        ("A 0 1 put x 1\nA 2026-01-01T00:00:00Z ? put x 2", "history:2:1: This time cannot be compared"),
+        ("A 2026-01-01T00:00:00Z 2026-01-01T09:00:00 put x 2", "history:1:24: This time cannot be compared"),
+        ("A 2026-02-30T00:00:00Z ? put x 2", "history:1:3: `2026-02-30T00:00:00Z` is not a valid date"),
+    ] {
+        assert!(text(log, &[]).starts_with(expected), "{}", text(log, &[]));
+    }
+}
+
+#[test]
+fn json_values_are_exact_and_may_be_left_out() {
+    let objects = |read: Value| {
+        json!([
+            {"worker": 1, "start_ns": 0, "end_ns": 1, "op": "get", "key": "a b"},
+            {"worker": 1, "start_ns": 2, "end_ns": 3, "op": "put", "key": "a b", "value": "null"},
+            {"worker": 2, "start_ns": 2, "op": "put", "key": "a b", "value": "“é\"\\"},
+            {"worker": 1, "start_ns": 4, "end_ns": 5, "op": "get", "key": "a b", "value": read},
+        ])
+    };
+    for (read, expected) in
+        [(json!("null"), true), (json!(null), false), (json!("“é\"\\"), true), (json!("\"é\"\\"), false)]
+    {
+        assert_eq!(report(&format!("{:#}", objects(read.clone())), &[])["linearizable"], expected, "{read}");
+    }
+    assert!(text("{\"who\": 1}", &[]).contains("Each JSON object needs the fields `client`"));
+}
+
+#[test]
+fn a_placeholder_is_a_value_only_if_the_history_has_it() {
+    for (log, options, expected) in [
+        ("A 0 1 get x None\nA 2 3 put x 1", &[][..], true),
+        ("A 0 1 put x 1\nA 2 3 get x None", &[], false),
+        ("A 0 1 get x None\nA 2 3 put x None", &[], false),
+        ("A 0 1 get x None", &["--initial", "None"], true),
+        ("A 0 1 append x No\nA 2 3 append x ne\nA 4 5 get x None", &[], true),
+        ("A 0 1 put x 1\nA 2 3 get x timeout", &[], true),
+        ("A 0 1 put x timeout\nA 2 3 put x 1\nA 4 5 get x timeout", &[], false),
+        ("client,start,end,op,key,value\nA,0,1,get,x,\nA,2,3,put,x,1", &[], true),
+        ("client,start,end,op,result\nA,0,1,\"put(x,1)\",\nA,2,3,get(x),", &[], false),
+        ("client,start,end,op,key,value,result\nA,0,1,get,x,,ok", &[], true),
+    ] {
+        assert_eq!(report(log, options)["linearizable"], expected, "{log}");
+    }
+    assert!(text("A 0 1 get x None", &[]).contains("The result `None` was read as nil"));
+}
+
+#[test]
+fn an_initial_value_is_suggested_only_if_it_helps() {
+    let hopeless = text("A 0 1 read x nil\nA 2 3 write x 1\nB 4 5 read x 7", &[]);
+    assert!(hopeless.contains("the value 7, which nobody had written.") && !hopeless.contains("--initial"));
+    assert!(text("A 0 1 read x 0\nA 2 3 read y 0", &[]).contains("`--initial 0`"));
+    assert!(text("A 0 1 read x 0\nA 2 3 read y nil", &[]).contains("`--initial x=0`"));
+}
+
+#[test]
+fn a_stale_read_names_the_write_that_had_ended() {
+    let stale = text("A 0 1 write x 1\nA 2 3 write x 2\nB 4 5 read x 1", &[]);
+    let expected = "It began at time 4, after `write x 2` by client A (line 2) had replaced that value and ended at time 3.";
+    assert!(stale.contains(expected), "{stale}");
+
+    for other_cause in [
+        // The write is still running.
+        "A 0 2 write x 1\nB 3 10 write x 2\nC 4 5 read x 2\nD 6 8 read x 1",
+        // The writes are concurrent, so neither had to come last.
+        "A 0 2 write x 1\nB 1 3 write x 2\nC 4 5 read x 2\nD 6 8 read x 1",
+        "A 0 1 write x 1\nB 2 3 read x 7",
+    ] {
+        let verdict = text(other_cause, &[]);
+        assert!(verdict.starts_with("Not linearizable") && !verdict.contains("stale"), "{verdict}");
+    }
+}
