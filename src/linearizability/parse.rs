@@ -52,14 +52,14 @@ pub(crate) fn parse(text: &str) -> Result<History, ParseError> {
     let unfenced: String;
     // A history that was copied from Markdown may still have its fences.
     let text = if text.trim_start().starts_with(FENCE) {
-        unfenced =
-            join(text.lines().map(|line| if line.trim_start().starts_with(FENCE) { "" } else { line }), "\n");
+        unfenced = without_lines(text, |line| line.trim_start().starts_with(FENCE));
         &unfenced
     } else {
         text
     };
+
     if edn::begins_with_json(text) {
-        let text = edn::from_json(text);
+        let text = edn::from_json(&without_lines(text, words::is_blank));
         let history = if json_lines::begins_with_event(&text) {
             jepsen::read_edn(&text)
         } else {
@@ -69,6 +69,11 @@ pub(crate) fn parse(text: &str) -> Result<History, ParseError> {
     } else {
         read(text).map_err(|problem| locate(text, problem))
     }
+}
+
+/// Empties some lines, so that the others keep their numbers.
+fn without_lines(text: &str, is_removed: impl Fn(&str) -> bool) -> String {
+    join(text.lines().map(|line| if is_removed(line) { "" } else { line }), "\n")
 }
 
 fn read(text: &str) -> Parsed<'_, History> {

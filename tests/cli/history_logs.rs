@@ -183,3 +183,25 @@ fn a_stale_read_names_the_write_that_had_ended() {
         assert!(verdict.starts_with("Not linearizable") && !verdict.contains("stale"), "{verdict}");
     }
 }
+
+#[test]
+fn exponents_comments_and_line_breaks_in_cells_do_not_change_a_history() {
+    let table = "client,start,end,op,key,value,error\n\
+                 A,5e-05,1.5E+01,put,x,1,\"Traceback:\n\n  File \"\"a.py\"\"\nTimeoutError\"\n\
+                 B,2e1,21,get,x,1,\n";
+    let lines = "# run 7\n{\"client\": \"A\", \"start\": 5e-05, \"op\": \"put\", \"key\": \"x\", \"value\": 1}\n\n\n#end\n\
+                 {\"client\": \"B\", \"start\": 2e1, \"end\": 21, \"op\": \"get\", \"key\": \"x\", \"value\": 1}";
+    for log in [table, lines] {
+        let order = report(log, &[])["order"].clone();
+        let row = |index: usize| json!([order[index]["line"], order[index]["start"], order[index]["end"]]);
+        assert_eq!([row(0), row(1)], [json!([2, 0.00005, null]), json!([6, 20, 21])], "{log}");
+    }
+}
+
+#[test]
+fn a_header_without_a_required_column_is_named_as_the_cause() {
+    assert!(
+        text("start,end,op,key,value\n0,1,put,x,1", &[])
+            .starts_with("history:1:1: A required column is missing.")
+    );
+}

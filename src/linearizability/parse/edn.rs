@@ -3,6 +3,7 @@
 //! A *form* is an atom, a string or a bracketed collection. Forms are slices of the input, and nothing here recurses,
 //! so neither a large file nor deep nesting needs more memory than the text.
 
+use super::words::is_blank;
 use super::{Parsed, Problem, offset, split_string, unescape};
 
 /// The rest of a sequence of forms.
@@ -98,9 +99,10 @@ pub(super) fn begins_with_map(text: &str) -> bool {
     }
 }
 
-/// Returns whether the text begins with a JSON object, or with an array of them.
+/// Returns whether the text begins with a JSON object, or with an array of them. Comments may come first.
 pub(super) fn begins_with_json(text: &str) -> bool {
-    let text = text.trim_start();
+    let Some(first) = text.lines().find(|line| !is_blank(line)) else { return false };
+    let text = text[offset(text, first)..].trim_start();
     let object = text.strip_prefix('[').unwrap_or(text).trim_start().strip_prefix('{');
     object.is_some_and(|fields| fields.trim_start().starts_with('"'))
 }

@@ -6,7 +6,7 @@ use super::entry::Entry;
 use super::outcome::Outcome;
 use super::times::{time, times};
 use super::words::{Words, is_space, text_of};
-use super::{Parsed, Problem};
+use super::{Parsed, Problem, offset};
 use crate::model::lookalike::fold_char;
 
 const DELIMITERS: [char; 4] = ['\t', ',', ';', '|'];
@@ -57,6 +57,21 @@ impl Header {
         })
     }
 
+    /// Extends a line of `text` to the end of its row. A quoted cell, such as an error message, may have line breaks.
+    pub(super) fn whole_row<'a>(&self, text: &'a str, line: &'a str) -> &'a str {
+        let start = offset(text, line);
+        let last_cell = cells(line, self.delimiter).ok().and_then(|mut cells| cells.pop());
+        let is_open = has_odd_quotes(line) && last_cell.is_some_and(|cell| cell.at.starts_with('"'));
+        if !is_open {
+            return line;
+        }
+
+        match text[start..].lines().skip(1).find(|next| has_odd_quotes(next)) {
+            Some(last) => &text[start..offset(text, last) + last.len()],
+            None => line,
+        }
+    }
+
     pub(super) fn row<'a>(&self, line: &'a str) -> Parsed<'a, Entry> {
         let mut known = Vec::new();
         let mut ignored = Vec::new();
@@ -84,6 +99,19 @@ impl Header {
             _ => format!("#{}", index + 1),
         }
     }
+}
+
+fn has_odd_quotes(line: &str) -> bool {
+    line.matches('"').count() % 2 == 1
+}
+
+/// Whether a line is a header that lacks only one of the required columns.
+pub(super) fn is_incomplete_header(line: &str) -> bool {
+    DELIMITERS.into_iter().filter_map(|delimiter| cells(line, Some(delimiter)).ok()).any(|cells| {
+        let headings: Vec<&str> = cells.iter().map(|cell| &*cell.word).collect();
+        let columns = columns::of_headings(&headings);
+        REQUIRED.iter().filter(|column| !columns.contains(&Some(**column))).count() == 1
+    })
 }
 
 /// Reads the cells of a row. `row_end` is where a missing one is reported.

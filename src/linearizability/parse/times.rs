@@ -156,19 +156,26 @@ pub(super) fn count_from_first_start(operations: &mut [Operation]) {
     }
 }
 
-/// Reads a number, which may have a decimal point or a decimal comma.
+/// Reads a number, which may have a decimal point or a decimal comma, and an exponent as in `5e-05`.
 fn number<'a>(word: &'a str, key: &'static str) -> Parsed<'a, Time> {
     let folded = fold(word);
-    let (whole, fraction) = folded.split_once(['.', ',']).unzip();
-    let whole = whole.unwrap_or(&folded);
+    let (mantissa, exponent) = folded.split_once(['e', 'E']).unwrap_or((&folded, "0"));
+    let exponent: i8 = exponent.parse().map_err(|_| Problem { key, at: word })?;
+    let (whole, fraction) = mantissa.split_once(['.', ',']).unzip();
+    let whole = whole.unwrap_or(mantissa);
     if !is_number(whole) || fraction.is_some_and(|digits| !is_number(digits)) {
         return Err(Problem { key, at: word });
     }
+
     let fraction = fraction.unwrap_or_default();
-    let digits = if fraction.is_empty() { whole.parse() } else { [whole, fraction].concat().parse() };
-    let digits = digits.ok().filter(|digits| *digits <= MAX_TIME && fraction.len() <= MAX_DECIMALS as usize);
-    let digits = digits.ok_or(Problem { key: "linearizable.late", at: word })?;
-    Ok(Time { digits, decimals: fraction.len() as u32 })
+    let decimals = fraction.len() as i64 - i64::from(exponent);
+    let zeros = "0".repeat(usize::try_from(-decimals).unwrap_or(0));
+    match [whole, fraction, &zeros].concat().parse() {
+        Ok(digits) if digits <= MAX_TIME && decimals <= MAX_DECIMALS.into() => {
+            Ok(Time { digits, decimals: decimals.max(0) as u32 })
+        }
+        _ => Err(Problem { key: "linearizable.late", at: word }),
+    }
 }
 
 fn in_places(time: Time, decimals: u32) -> u128 {

@@ -30,10 +30,16 @@ pub(super) fn read(text: &str) -> Parsed<'_, History> {
     let header_line = header.as_ref().map_or(0, |(_, number)| *number);
 
     let mut reader = Reader::default();
+    let mut row_end = 0;
     for (line, number) in lines.filter(|(_, number)| *number != header_line) {
         let is_title = number < header_line;
         let entry = match &header {
-            Some((header, _)) if !is_title => header.row(line),
+            Some(_) if offset(text, line) < row_end => continue,
+            Some((header, _)) if !is_title => {
+                let row = header.whole_row(text, line);
+                row_end = offset(text, row) + row.len();
+                header.row(row)
+            }
             _ => listed(line),
         };
 
@@ -45,6 +51,9 @@ pub(super) fn read(text: &str) -> Parsed<'_, History> {
                 }
             }
             (Err(_), None) if is_title || rows::is_axis(line) => {}
+            (Err(_), None) if header.is_none() && table::is_incomplete_header(line) => {
+                return Err(Problem { key: "linearizable.header", at: line });
+            }
             (Err(problem), None) => {
                 let (operations, notation) =
                     rows::read(line, &reader.entries.history.operations).ok_or(problem)??;
