@@ -6,10 +6,13 @@ use super::play::{LineReader, protocol_and_script, target};
 use super::report::{self, CommandResult};
 use crate::diagram::export::{Export, Format};
 use crate::i18n::MessageCatalog;
-use crate::model::Diagnostic;
 use crate::model::text::number;
+use crate::model::{Diagnostic, UiText};
 use std::ops::RangeInclusive;
 use std::process::ExitCode;
+
+/// The default of Mermaid's `maxTextSize`, which GitHub uses.
+const MAX_MERMAID_LENGTH: usize = 50_000;
 
 pub fn diagram(arguments: &DiagramArguments, ascii: bool, catalog: &MessageCatalog) -> CommandResult {
     let (protocol, script) = protocol_and_script(&arguments.what)?;
@@ -19,22 +22,34 @@ pub fn diagram(arguments: &DiagramArguments, ascii: bool, catalog: &MessageCatal
         external_server::kill_on_signal(|_| false);
         external_server::show_errors();
     }
+
     let mut lines = LineReader::open(script.as_deref())?;
     lines.notice.iter().for_each(|notice| report::notice(notice, catalog));
     let mut session = lines.start(protocol, &arguments.cluster)?;
     while let Some(line) = lines.next()? {
         session.read(&line, &mut |_| {}).map_err(|stop| lines.fail(stop))?;
     }
+
     let count = session.present().step();
     if steps.as_ref().is_some_and(|steps| *steps.start() > count) {
         let word = arguments.steps.as_deref().unwrap_or_default();
         return Err(Diagnostic::word("sequence.no-such-steps", word).with("count", count).into());
     }
+
     let named = Format::ALL.iter().find(|(name, _)| Some(*name) == arguments.format.as_deref());
     let format = named.map(|(_, format)| *format).or(arguments.output.as_deref().map(Format::of_file));
     let export = Export { format: format.unwrap_or_default(), logs: arguments.logs, steps, ascii };
     let text = export.write(&session, catalog);
     external_server::check(session.setup().program.as_ref(), catalog)?;
+
+    // JavaScript measures a string in UTF-16 units.
+    let length = text.encode_utf16().count();
+    if export.format == Format::Mermaid && length > MAX_MERMAID_LENGTH {
+        let warning =
+            UiText::plain("kept.long-mermaid").with("count", length).with("most", MAX_MERMAID_LENGTH);
+        report::notice(&warning, catalog);
+    }
+
     match output {
         Some(file) => Ok(file.write(&text, true).map(|()| ExitCode::SUCCESS)?),
         None => report::print(text),

@@ -263,3 +263,13 @@ fn values_stay_text_in_every_format() {
         }
     }
 }
+
+#[test]
+fn a_diagram_that_is_too_long_for_mermaid_has_a_warning() {
+    let script = format!("cluster multi-paxos nodes=9\n{}", "request n1 x=1\nsettle\n".repeat(30));
+    let long = attempt("en", &script, &["--format", "mermaid"]);
+    let warning = format!("This diagram has {} characters", long.out.encode_utf16().count());
+    assert!(long.code == Some(0) && long.err.replace(',', "").contains(&warning), "{}", long.err);
+
+    assert_eq!(attempt("en", &script, &["--format", "mermaid", "--steps", "..50"]).err, "");
+}
