@@ -190,6 +190,26 @@ impl History {
         path
     }
 
+    /// Whether `earlier` is on the path to `later`, or is that moment itself.
+    pub(crate) fn leads_to(&self, earlier: MomentId, later: MomentId) -> bool {
+        let depth = self.depth(earlier);
+        depth <= self.depth(later) && self.moment_at(self.branch_of(later), depth) == Some(earlier)
+    }
+
+    /// The last moment that the paths to `from` and `to` share, and the moments from there to `to`.
+    pub(crate) fn route(&self, from: MomentId, to: MomentId) -> (MomentId, Vec<MomentId>) {
+        let mut shared = to;
+        let mut later = Vec::new();
+        while !self.leads_to(shared, from)
+            && let Some(moment) = self.moment(shared)
+        {
+            later.push(shared);
+            shared = moment.parent;
+        }
+        later.reverse();
+        (shared, later)
+    }
+
     /// Iterates over the moments on the path to `to`, inclusive.
     pub(crate) fn moments_to(&self, to: MomentId) -> impl Iterator<Item = &Moment> {
         self.path(to).into_iter().filter_map(move |id| self.moment(id))

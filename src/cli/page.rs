@@ -7,7 +7,7 @@ use super::args::PageArguments;
 use super::check::lessons_in;
 use super::play::target;
 use super::report::{self, CommandResult};
-use crate::history::MomentId;
+use crate::history::{History, MomentId};
 use crate::i18n::{Language, MessageCatalog};
 use crate::lesson::library;
 use crate::model::text::escape_markup;
@@ -117,25 +117,32 @@ impl Sheet {
         }
     }
 
-    /// Adds a step at the current moment of the run, with its text and diagram.
-    pub fn step(
+    /// Adds a step with its text and diagram.
+    fn step(
         &mut self,
-        path: &[MomentId],
+        place: MapPosition,
         leaf: &mut dyn FnMut(&'static MessageCatalog) -> (Value, PictureMarkup),
     ) {
-        let (moment, last) = (path.last().copied().unwrap_or(0), self.places.len().checked_sub(1));
-        let parent = self.places.iter().rposition(|place| place.moment == 0 || path.contains(&place.moment));
-        let column = parent.map_or(1, |parent| self.places[parent].column + 1);
-        let above = parent.map_or(0, |parent| self.places[parent].row);
-        let lowest = self.places.iter().map(|place| place.row).max().unwrap_or(0);
-        let row = if parent == last && above > 0 { above } else { lowest + 1 };
-        self.places.push(MapPosition { moment, row, column, up: if above > 0 { row - above } else { 0 } });
+        self.places.push(place);
         for Edition { language, parts, .. } in &mut self.editions {
             let (text, shown) = leaf(language.catalog());
             if let Some((_, steps)) = parts.last_mut() {
                 steps.push(context! { number => self.places.len(), text, shown });
             }
         }
+    }
+
+    /// A step continues the row of the step before it if it follows from that one, and otherwise begins a new row.
+    fn place_of(&self, moment: MomentId, history: &History) -> MapPosition {
+        // A new row is always the lowest, and only the lowest is continued.
+        let lowest = self.places.last().map_or(0, |place| place.row);
+        let Some(index) = self.places.iter().rposition(|place| history.leads_to(place.moment, moment)) else {
+            return MapPosition { moment, row: lowest + 1, column: 1, up: 0 };
+        };
+
+        let parent = &self.places[index];
+        let row = if index + 1 == self.places.len() { lowest } else { lowest + 1 };
+        MapPosition { moment, row, column: parent.column + 1, up: row - parent.row }
     }
 
     /// Adds a solution to the last page of a handout.

@@ -127,21 +127,22 @@ impl Animation {
         max_entries: usize,
         revealed_at: &dyn Fn(Facts) -> usize,
     ) -> (Animation, Vec<State>) {
-        let (path, known) = (history.path(to), history.path(from));
-        let common = path.iter().zip(&known).take_while(|(one, other)| one == other).count();
-        let moment = |count: usize| count.checked_sub(1).map_or(0, |last| path[last]);
-        let begins = match common {
-            _ if moment(common) == from => Begins::Here,
+        let (shared, later) = history.route(from, to);
+        let begins = match shared {
+            _ if shared == from => Begins::Here,
             0 => Begins::Anew,
             _ => Begins::Earlier,
         };
-        let begin = common + if begins == Begins::Here { 0 } else { setup_len(history, &path[common..]) };
+        let skipped = if begins == Begins::Here { 0 } else { setup_len(history, &later) };
+        let (setup, path) = later.split_at(skipped);
+        let begin = setup.last().copied().unwrap_or(shared);
+
         let diagram = |facts: &Facts| Diagram::with_log_ends(facts, show, max_entries);
-        let (mut sim, _) = history.replay(moment(begin));
+        let (mut sim, _) = history.replay(begin);
         let (start, revealed) = (diagram(&sim.facts()), revealed_at(sim.facts()));
         let (mut rounds, mut open) = (Vec::new(), OpenRound::default());
-        let mut states = vec![(moment(begin), sim.facts())];
-        for (id, moment) in path[begin..].iter().filter_map(|id| Some((*id, history.moment(*id)?))) {
+        let mut states = vec![(begin, sim.facts())];
+        for (id, moment) in path.iter().filter_map(|id| Some((*id, history.moment(*id)?))) {
             let before = sim.facts();
             let Ok(step) = sim.apply(&moment.event, moment.time) else { continue };
             if open.ends_before(&step) {

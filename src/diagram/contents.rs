@@ -272,9 +272,11 @@ impl ShownMessage {
 const MAX_CLIENTS: usize = 2; // nodes whose requests are shown at once
 
 fn clients(facts: &Facts) -> Vec<Client> {
+    // Without a limit, a long run with one client would be searched to its start for every diagram.
+    const RECENT_REQUESTS: usize = 100;
     let mut seen_nodes = NodeSet::default();
-    let newest =
-        facts.clients.newest().filter(|(_, request)| seen_nodes.insert(request.node)).take(MAX_CLIENTS);
+    let recent = facts.clients.newest().take(RECENT_REQUESTS);
+    let newest = recent.filter(|(_, request)| seen_nodes.insert(request.node)).take(MAX_CLIENTS);
     let mut found: Vec<Client> = newest
         .map(|(_, request)| Client {
             node: request.node,

@@ -65,14 +65,18 @@ pub fn of_slot(node: &NodeFacts, field: &'static Field, index: u64) -> Option<u6
     Ballot::of_key(entry.serial).map(Ballot::hue)
 }
 
-/// The 1-based number of the client request with this text, or 0.
+/// The 1-based number of the first client request with this text, or 0.
 fn of_request(text: &str, facts: &Facts) -> u64 {
-    let requests = facts.clients.newest().rev();
-    let matches_text = |command: &str| command == text || super::show::command(command) == text;
-    requests
-        .enumerate()
-        .find(|(_, (_, request))| matches_text(&request.command))
-        .map_or(0, |(index, _)| index as u64 + 1)
+    // A diagram shows only the end of a long log, so the requests in the middle need not be searched.
+    const SEARCHED_AT_EACH_END: u64 = 32;
+    let count = facts.clients.count;
+    let oldest = 0..count.min(SEARCHED_AT_EACH_END);
+    let newest = count.saturating_sub(SEARCHED_AT_EACH_END).max(oldest.end)..count;
+
+    let has_text = |command: &str| command == text || super::show::command(command) == text;
+    let mut numbers = oldest.chain(newest);
+    let found = numbers.find(|number| facts.clients.get(*number).is_some_and(|it| has_text(&it.command)));
+    found.map_or(0, |number| number + 1)
 }
 
 old_names!(diagram::hue);

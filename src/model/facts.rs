@@ -183,7 +183,7 @@ impl Facts {
             (next <= log.last_index().min(other.last_index())).then_some(next)
         };
         match self.newest_leader() {
-            _ if matches!(node.committed(), Datum::Slots(_)) => None,
+            _ if node.decided_slots().is_some() => None,
             _ if self.profile.committed.is_none() => self.nodes.iter().filter_map(differs).min(),
             Some(leader) if node.epoch <= leader.epoch => differs(leader),
             _ => None,
@@ -353,8 +353,17 @@ impl NodeFacts {
         self.profile.committed.map_or(Datum::Nothing, |field| self.read(field.whole()))
     }
 
+    /// The field with the decided slots, in a protocol that decides each slot on its own.
+    fn decided_slots(&self) -> Option<&'static super::Field> {
+        self.profile.committed.filter(|field| field.kind.starts_with("{slot:"))
+    }
+
     /// Returns whether the node knows that the entry at this index is committed.
     pub fn is_final(&self, index: u64) -> bool {
+        // Reading all slots would take longer with each request.
+        if let Some(slots) = self.decided_slots() {
+            return self.read(slots.index(index)) != Datum::Nothing;
+        }
         match self.committed() {
             Datum::Number(last) => index <= last,
             Datum::Slots(slots) => slots.iter().any(|(slot, _)| *slot == index),

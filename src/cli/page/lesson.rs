@@ -85,12 +85,12 @@ fn write(sheet: &mut Sheet, runner: &mut Runner, renderer: &mut DiagramRenderer,
     let has_twin = views.len() > 1;
     let animation =
         runner.animation().filter(|(it, _)| facts.chart.is_none() && !has_twin && !it.rounds.is_empty());
-    let path = runner.playthrough().run.history().path(runner.checkpoint().moment);
+    let place = sheet.place_of(runner.checkpoint().moment, runner.playthrough().run.history());
     let own = runner.turn().filter(|_| position.page == Page::Turn && !has_twin);
     let own = own.and_then(|turn| reach(turn.run.present().fork(), runner.task()));
     let (diagrams, overviews) = (runner.diagrams(), runner.task_overviews());
     let quote = lesson.quote(position.task);
-    sheet.step(&path, &mut |catalog| {
+    sheet.step(place, &mut |catalog| {
         runner.language = catalog.language;
         let quoted = quote.into_iter().flat_map(|quote| quote.excerpt.lines(catalog.language));
         let room = if has_twin { Room::HALF } else { Room::SINGLE }.beside_article(quoted);

@@ -112,9 +112,9 @@ fn draw(
     let mut boards = BTreeMap::new();
     for (ScriptPassage { remarks, lines, steps, from, to }, animation) in passages.iter().zip(&animations) {
         sheet.part(&|catalog| catalog.fill("page.moment", &[("moment", (*to).into())]));
-        let is_back = !history.path(*to).starts_with(&history.path(*from));
+        let is_back = !history.leads_to(*from, *to);
         let plays = plays && wrong.is_none_or(|wrong| wrong == *to as u64);
-        sheet.step(&history.path(*to), &mut |catalog| {
+        sheet.step(sheet.place_of(*to, history), &mut |catalog| {
             let event = |step: &Arc<Step>| {
                 let reasons = step.reasons.iter().map(|reason| catalog.reason(setup.profile().name, reason));
                 let message: Vec<String> =

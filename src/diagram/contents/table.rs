@@ -11,24 +11,25 @@ const OMITTED: &str = "…";
 /// The value of a field in one node, as a row of cells with 1-based indexes.
 struct Row {
     value: Datum,
-    /// The elements of a list that is not a log of entries.
+    /// The elements of a list. A log can be long, so only its visible entries are read.
     items: Option<Vec<Datum>>,
 }
 
 impl Row {
     fn new(value: Datum) -> Row {
-        let items = if matches!(value, Datum::Entries(_)) { None } else { value.items() };
+        let items = if is_log(&value) { None } else { value.items() };
         Row { value, items }
     }
 
     fn is_list(&self) -> bool {
-        self.items.is_some() || matches!(self.value, Datum::Entries(_))
+        self.items.is_some() || is_log(&self.value)
     }
 
     fn len(&self) -> usize {
         match (&self.items, &self.value) {
             (Some(items), _) => items.len(),
             (None, Datum::Entries(entries)) => entries.last_index().max(entries.after()) as usize,
+            (None, Datum::Commands(log)) => log.last_index() as usize,
             (None, value) => usize::from(*value != Datum::Nothing),
         }
     }
@@ -44,9 +45,16 @@ impl Row {
                     (None, _) => OMITTED.into(),
                 }
             }
+            (None, Datum::Commands(log)) => {
+                show.brief(&log.entry(index as u64).and_then(|entry| entry.command.clone()).into())
+            }
             (None, value) => show.brief(value),
         }
     }
+}
+
+fn is_log(value: &Datum) -> bool {
+    matches!(value, Datum::Entries(_) | Datum::Commands(_))
 }
 
 /// The indexes of the last `max_entries` elements of each row. Each comes with `true`, except for an index that stands
