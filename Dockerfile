@@ -1,10 +1,16 @@
-# docker build -t synod . && docker run -it --rm -e TERM -e COLORTERM synod
+# docker build -t synod .
+# docker run -it --rm -e TERM -e COLORTERM -v synod-state:/state -v "$PWD":/work synod
+#
+# The volume keeps your progress and settings. The current directory is there for scripts, lessons and your own server.
 FROM rust:1-slim-bookworm AS build
 WORKDIR /synod
 COPY . .
 RUN cargo build --release --locked
 
 FROM debian:bookworm-slim
-ENV LANG=C.UTF-8
+# For `synod try "python3 raft.py"`.
+RUN apt-get update && apt-get install -y --no-install-recommends python3 && rm -rf /var/lib/apt/lists/*
+ENV LANG=C.UTF-8 SYNOD_STATE_DIR=/state
 COPY --from=build /synod/target/release/synod /usr/local/bin/
+WORKDIR /work
 ENTRYPOINT ["synod"]

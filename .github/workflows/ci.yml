@@ -15,7 +15,8 @@ jobs:
     timeout-minutes: 90
     steps:
       - run: apt-get update -qq && apt-get install -qq --no-install-recommends python3-venv
-      - uses: actions/setup-node@v4
-        with: { node-version: 20 }
+      - uses: actions/setup-node@v6
+        with: { node-version: 24 }
       - uses: actions/checkout@v7
+        with: { persist-credentials: false }
       - run: .ci/run

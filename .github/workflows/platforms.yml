@@ -1,11 +1,19 @@
-# Compiles every change on Windows and runs the tests that need no terminal.
-name: windows
+# Compiles every change on Windows and macOS, and runs the tests that need no terminal.
+name: platforms
 on: [push, pull_request]
+permissions:
+  contents: read
 jobs:
   test:
-    runs-on: windows-2022
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-2022, macos-15]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
+        with: { persist-credentials: false }
       - run: rustup toolchain install stable --profile minimal && rustup default stable
       - run: cargo check --locked --all-targets
-      - run: cargo test --locked --lib --test library -- --skip screen::
+      - run: "cargo test --locked --lib --test library -- --skip screen::"

@@ -4,7 +4,7 @@ on:
   push:
     tags: ["v*"]
 permissions:
-  contents: write
+  contents: read
 jobs:
   ci:
     uses: ./.github/workflows/ci.yml
@@ -13,14 +13,16 @@ jobs:
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v7
-        with: { fetch-depth: 0 }
+        with: { fetch-depth: 0, persist-credentials: false }
       - run: rustup toolchain install stable --profile minimal && rustup default stable
       - run: .ci/release "$GITHUB_REF_NAME"
   page:
     needs: check
+    permissions: { contents: write } # to upload to the release
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v7
+        with: { persist-credentials: false }
       - run: rustup toolchain install stable --profile minimal && rustup default stable
       - run: npx --yes --package typescript@5 tsc --project web/page
       - run: web/build
@@ -42,6 +44,7 @@ jobs:
       - uses: actions/deploy-pages@v5
   build:
     needs: check
+    permissions: { contents: write } # to upload to the release
     strategy:
       matrix:
         include:
@@ -56,16 +59,17 @@ jobs:
         shell: bash
     steps:
       - uses: actions/checkout@v7
+        with: { persist-credentials: false }
       - run: rustup toolchain install stable --profile minimal && rustup default stable
       - run: rustup target add ${{ matrix.target }}
       - run: cargo build --release --locked --target ${{ matrix.target }}
       - run: target/${{ matrix.target }}/release/synod check lessons/agree
       - if: runner.os == 'Linux' # static, so that it runs on any distribution
         run: file target/${{ matrix.target }}/release/synod | grep -E 'static(ally|-pie) linked'
+      - if: runner.os != 'Linux' # which the job `ci` has tested
+        run: "cargo test --release --locked --target ${{ matrix.target }} --lib --test library -- --skip screen::"
       - if: runner.os == 'Windows'
-        run: |
-          cargo test --release --locked --target ${{ matrix.target }} --lib --test library -- --skip screen::
-          7z a synod-${{ matrix.target }}.zip ./target/${{ matrix.target }}/release/synod.exe
+        run: 7z a synod-${{ matrix.target }}.zip ./target/${{ matrix.target }}/release/synod.exe
       - if: runner.os != 'Windows'
         run: tar -czf synod-${{ matrix.target }}.tar.gz -C target/${{ matrix.target }}/release synod
       - run: |
