@@ -102,7 +102,7 @@ fn unreadable_input_gets_its_line_and_the_cause() {
             "-:1:1: Process 0 completes an operation that it has not invoked.",
         ),
         (check("", &[]), "-:1:1: The history has no operations"),
-        (check("", &["--timeout", "0"]), "`--timeout` must be at least 1"),
+        (check("", &["--timeout", "0"]), "`--seconds` must be at least 1"),
         (synod("en", &["linearizable", "missing"], ""), "missing"),
         (check_file(&vec![b' '; (64 << 20) + 1]), "history exceeds the size limit of 64 MiB."),
     ] {
