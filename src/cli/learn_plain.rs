@@ -193,7 +193,10 @@ impl PlainLesson {
             match fold(&line).trim() {
                 "" => {}
                 "?" | "help" => self.possible(),
-                "back" => drop(self.runner.undo()),
+                "back" => {
+                    self.runner.undo();
+                    self.runner.assess_moves(true);
+                }
                 "hint" => {
                     if !self.runner.hint() {
                         self.note(UiText::plain("learn.no-hint"));
@@ -221,12 +224,7 @@ impl PlainLesson {
             Ok(()) => {
                 self.changes(&before);
                 self.article();
-                let turn = self.runner.turn().map(|turn| (turn.attempt.reached, turn.attempt.spoiled));
-                self.words.format(&match turn {
-                    Some((Some(events), _)) => UiText::plain("learn.act-done").with("count", events),
-                    Some((None, true)) => UiText::plain("learn.spoiled"),
-                    _ => UiText::plain("learn.not-yet"),
-                })
+                self.outcome()
             }
             Err(stop) => describe::stop(&stop, self.words),
         };
@@ -234,6 +232,19 @@ impl PlainLesson {
         let is_open = self.runner.turn().is_some_and(|turn| turn.attempt.reached.is_none());
         let counted = self.runner.counted().filter(|_| is_open);
         self.note(counted);
+    }
+
+    /// Whether the task is solved, lost or still open.
+    fn outcome(&mut self) -> String {
+        self.runner.assess_moves(true);
+        let text = if let Some(events) = self.runner.turn().and_then(|turn| turn.attempt.reached) {
+            UiText::plain("learn.act-done").with("count", events)
+        } else if let Some(moves) = self.runner.lost_moves() {
+            UiText::plain("way.notice-plain").with("statement", self.runner.loss_statement()).with("count", moves)
+        } else {
+            UiText::plain("learn.not-yet")
+        };
+        self.words.format(&text)
     }
 
     /// Lists the commands that are possible now.

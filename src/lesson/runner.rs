@@ -26,6 +26,7 @@ use std::sync::{Arc, LazyLock};
 use toml::Spanned;
 
 mod board;
+mod guidance;
 mod layout;
 mod learner_run;
 mod page_text;
@@ -80,6 +81,7 @@ pub struct AnimationRange<'a> {
 struct TaskProgress {
     chosen: Option<usize>,
     turn: Option<Turn>,
+    guidance: Option<guidance::Guidance>,
     shown: bool, // whether the solution is shown
 }
 
@@ -198,7 +200,8 @@ impl Runner {
         let is_shown = match self.page {
             Page::Turn => true,
             // The conclusion is shown with the learner's run only if all its claims hold there.
-            Page::Answer | Page::End if !self.progress().shown => {
+            Page::Exam | Page::End if !self.progress().shown && self.is_reached() => true,
+            Page::Answer if !self.progress().shown => {
                 let facts = turn.facts();
                 self.conclusion_claims().all(|(_, expr)| expr.is_true(&facts))
             }
@@ -448,7 +451,15 @@ impl Runner {
     pub fn hint(&mut self) -> bool {
         if self.page == Page::Turn && self.has_hint() && !self.offers_best() {
             let task = self.task().id.get_ref().clone();
-            *self.record.hints.entry(task).or_default() += 1;
+            let is_guided = self.is_guided();
+            let hints = self.record.hints.entry(task).or_default();
+            if is_guided {
+                // The count also selects the author's hint, so those for single moves count as one.
+                *hints = (*hints).max(1);
+                self.ask_for_next_move();
+            } else {
+                *hints += 1;
+            }
             return true;
         }
         self.show_solution()
@@ -461,6 +472,9 @@ impl Runner {
 
     /// Whether the task has a hint that has not been shown.
     pub fn has_hint(&self) -> bool {
+        if self.is_guided() {
+            return self.offers_next_move();
+        }
         self.hints() < self.task().hints.get(self.language).map_or(0, Vec::len)
     }
 

@@ -90,10 +90,17 @@ impl Runner {
                 let tone = |part| if part == super::ParagraphKind::So { Tone::Keep } else { Tone::Tell };
                 items.extend(self.outcome().map(|(part, blocks)| SheetItem::new(tone(part), blocks)));
             }
-            Page::Text | Page::Turn => {
-                items.extend([SheetItem::new(Tone::Tell, lead), SheetItem::new(Tone::Say, asked)]);
-                items.extend(self.open());
-            }
+            Page::Text | Page::Turn => match self.loss_notice() {
+                // The notice takes the rows of the instructions and the hint, which no longer apply.
+                Some(notice) => {
+                    items.extend(self.aim_items());
+                    items.push(SheetItem::new(Tone::Keep, notice));
+                }
+                None => {
+                    items.extend([SheetItem::new(Tone::Tell, lead), SheetItem::new(Tone::Say, asked)]);
+                    items.extend(self.open());
+                }
+            },
         }
         items.extend(self.proved().into_iter().map(|blocks| SheetItem::new(Tone::Tell, blocks)));
         items
@@ -108,13 +115,15 @@ impl Runner {
         if self.page != Page::Turn {
             return options.collect();
         }
-        let aims = self.aims().into_iter();
-        let aims = aims.map(|(aim, met)| SheetItem::new(Tone::Aim(met), aim).keyed("-", Click::None));
         let counted = self
             .counted()
             .map(|message| SheetItem::plain(Tone::Was, self.language.catalog().format(&message)));
         let hint = self.newest_hint().map(|hint| SheetItem::new(Tone::Hint, hint).keyed("?", Click::None));
-        aims.chain(counted).chain(hint).collect()
+        self.aim_items().chain(counted).chain(hint).collect()
+    }
+
+    fn aim_items(&self) -> impl Iterator<Item = SheetItem> {
+        self.aims().into_iter().map(|(aim, met)| SheetItem::new(Tone::Aim(met), aim).keyed("-", Click::None))
     }
 
     /// The options after the learner has answered, with the chosen and the correct one marked.
@@ -213,6 +222,8 @@ impl Runner {
             true => vec![page],
             false => std::iter::once(first).chain(animations).chain(end).collect(),
         };
+        // The layout must not depend on the learner's moves.
+        let guidance = self.progress_mut().guidance.take();
         self.is_measuring_layout = true;
         for page in pages {
             self.page = page;
@@ -227,8 +238,12 @@ impl Runner {
                 visit(self);
             }
         }
-        (self.page, self.progress_mut().chosen, self.record.hints, self.is_measuring_layout) =
-            (page, chosen, hints, false);
+
+        self.page = page;
+        self.progress_mut().chosen = chosen;
+        self.progress_mut().guidance = guidance;
+        self.record.hints = hints;
+        self.is_measuring_layout = false;
     }
 
     /// All diagrams of the current task: one list for the main run, and a second if there is a twin.

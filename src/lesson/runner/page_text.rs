@@ -135,6 +135,9 @@ impl Runner {
     }
 
     pub(super) fn newest_hint(&self) -> Option<Vec<Block>> {
+        if let Some(hint) = self.next_move_hint() {
+            return Some(block(&hint));
+        }
         self.every_hint().into_iter().take(self.hints()).next_back()
     }
 

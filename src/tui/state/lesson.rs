@@ -6,14 +6,14 @@ use crate::diagram::board::layout::BoardLayout;
 use crate::diagram::contents::ShownMessage;
 use crate::diagram::{Animation, Diagram, Show};
 use crate::i18n::{Language, MessageCatalog};
-use crate::lesson::format::{Task, TaskKind};
+use crate::lesson::format::TaskKind;
 use crate::lesson::markup::Block;
 use crate::lesson::runner::{Page, PageLayout, Runner};
 use crate::lesson::sheet::{Click, SheetItem, Tone};
+use crate::lesson::way::moves::{request_value, solution_verbs};
 use crate::model::overview::Overview;
-use crate::model::{Event, NodeId, NodeSet};
+use crate::model::{NodeId, NodeSet};
 use crate::session::incidents;
-use crate::sim::script::ScriptCommand;
 use crate::storage::files::WriteTime;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -190,7 +190,10 @@ impl LessonScreen {
                 let timer = own.timers.iter().map(|(timer, _)| timer).min_by_key(|timer| timer.beats)?;
                 own.up.then(|| format!("fire {node} {timer}"))
             }
-            "request" => own.up.then(|| format!("request {node} {}", self.request_value())),
+            "request" => {
+                let value = request_value(self.runner.lesson(), self.runner.task(), node);
+                own.up.then(|| format!("request {node} {value}"))
+            }
             "drop" => self.selected_message().map(|message| format!("drop m{}", message.id)),
             "cut" if facts.cuts.iter().any(|cut| !cut.is_empty()) => Some(String::from("heal")),
             "cut" => {
@@ -209,22 +212,6 @@ impl LessonScreen {
         let left: Vec<String> = self.solution_verbs().skip(self.events_done()).collect();
         needed.sort_by_key(|action| left.iter().position(|next| next == action.verb).unwrap_or(left.len()));
         needed.into_iter().filter_map(KeyAction::label)
-    }
-
-    /// The value for a client request: from the task's solution, preferably for this node, otherwise from
-    /// another task.
-    fn request_value(&self) -> String {
-        let value = |task: &Task| {
-            let value = |line: &ScriptCommand| match line {
-                ScriptCommand::Event(Event::Request(node, command)) => Some((*node, command.to_string())),
-                _ => None,
-            };
-            let values = || task.lines().filter_map(|line| value(&line.line));
-            values().find(|(node, _)| *node == self.node).or(values().last()).map(|(_, command)| command)
-        };
-        let lesson = self.runner.lesson();
-        let mut tasks = std::iter::once(self.runner.task()).chain(&lesson.tasks);
-        tasks.find_map(value).unwrap_or_else(|| String::from("x=1"))
     }
 
     /// Whether the task's solution uses this verb.
@@ -246,8 +233,7 @@ impl LessonScreen {
     }
 
     fn solution_verbs(&self) -> impl Iterator<Item = String> {
-        let lines = self.runner.task().lines();
-        lines.map(|line| line.line.to_string().split(' ').next().unwrap_or_default().into())
+        solution_verbs(self.runner.task())
     }
 }
 

@@ -150,6 +150,7 @@ pub fn refresh(screen: &mut LessonScreen) {
     let (diagram, overview) = views.next().map(|twin| (twin.diagram, twin.overview)).unzip();
     (screen.twin_diagram, screen.twin_overview) = (diagram, overview.unwrap_or_default());
     screen.executed_lines = screen.runner.executed_lines();
+    screen.runner.assess_moves(false);
     // The selected node must be up, unless the task is to restart one.
     let is_up = |node: NodeId| screen.diagram.card(node).is_some_and(|card| card.up);
     if screen.page() == Page::Turn && !is_up(screen.node) && !screen.needs("restart") {
@@ -199,6 +200,7 @@ pub fn perform(state: &mut State, command: UiCommand) {
             if screen.page() != Page::Turn {
                 enter_page(screen, reduced_motion);
             }
+            select_hinted_move(screen);
             text = (!shown).then(|| UiText::plain("keys.no-hint"));
         }
         other => text = take_turn(screen, &other),
@@ -248,7 +250,7 @@ fn take_turn(screen: &mut LessonScreen, command: &UiCommand) -> Option<UiText> {
             return refused;
         }
         UiCommand::Undo => {
-            screen.runner.undo();
+            screen.runner.go_back();
             screen.message = None;
             refresh(screen);
         }
@@ -257,25 +259,40 @@ fn take_turn(screen: &mut LessonScreen, command: &UiCommand) -> Option<UiText> {
     None
 }
 
+/// Selects the message or the node that the hint names, so that one key makes the move.
+fn select_hinted_move(screen: &mut LessonScreen) {
+    let Some(event) = screen.runner.hinted_move() else { return };
+    if let Some((_, id)) = event.on_message() {
+        screen.message = Some(id.0);
+    } else if let Some(node) = event.node() {
+        screen.node = node;
+    }
+}
+
 /// Delivers the selected message, and selects the next one.
 fn deliver(screen: &mut LessonScreen) -> Option<UiText> {
     let ready: Vec<u64> = screen.deliverable().map(|message| message.id).collect();
     let Some(id) = screen.selected_message().map(|message| message.id) else {
-        return Some(stuck_notice(screen));
+        return stuck_notice(screen);
     };
     let refused = run_command(screen, &format!("deliver m{id}"));
     let can_arrive = |id: &u64| screen.deliverable().any(|message| message.id == *id);
     screen.message = ready.iter().skip_while(|known| **known != id).copied().find(can_arrive);
     let is_stuck = screen.deliverable().next().is_none() && !screen.is_reached();
-    refused.or_else(|| is_stuck.then(|| stuck_notice(screen)))
+    if refused.is_none() && is_stuck { stuck_notice(screen) } else { refused }
 }
 
-fn stuck_notice(screen: &LessonScreen) -> UiText {
-    UiText::plain(match screen.needed_keys().next() {
+/// What to do when no message can be delivered. The page of a lost task already says so.
+fn stuck_notice(screen: &LessonScreen) -> Option<UiText> {
+    if screen.runner.lost_moves().is_some() {
+        return None;
+    }
+    let key = match screen.needed_keys().next() {
         None => "keys.all-arrived",
         Some(_) if screen.diagram.notes.is_empty() => "keys.idle",
         Some(_) => "keys.unreachable",
-    })
+    };
+    Some(UiText::plain(key))
 }
 
 fn run_command(screen: &mut LessonScreen, line: &str) -> Option<UiText> {
@@ -385,9 +402,11 @@ fn explanation_items(
 }
 
 pub fn wake_in(screen: &LessonScreen) -> Option<Duration> {
-    let animation = screen.playback.as_ref().map(|_| FRAME);
+    if screen.playback.is_some() || screen.runner.is_assessing() {
+        return Some(FRAME);
+    }
     let proof = screen.is_searching.then_some(SEARCH_POLL);
-    animation.or([screen.autoplay_in, proof].into_iter().flatten().min())
+    [screen.autoplay_in, proof].into_iter().flatten().min()
 }
 
 pub fn tick(state: &mut State, time: Duration) -> bool {
@@ -397,6 +416,14 @@ pub fn tick(state: &mut State, time: Duration) -> bool {
         playback.time += time;
         if playback.is_over() {
             screen.playback = None;
+        }
+        return true;
+    }
+    if screen.runner.poll_assessment() {
+        select_hinted_move(screen);
+        if screen.runner.lost_moves().is_some() {
+            // Advice to act on a node would contradict the page.
+            state.notice.take_if(|notice| notice.key.starts_with("keys."));
         }
         return true;
     }

@@ -18,6 +18,7 @@ mod lab_screen;
 mod learner_turn;
 mod lesson;
 mod lesson_board;
+mod lost_task;
 mod monkey;
 mod outlook;
 mod overview;

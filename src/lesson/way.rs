@@ -1,0 +1,86 @@
+//! Whether a learner can still solve an exercise, and how.
+//!
+//! A *way* is a list of events that leads from the learner's state to the task's conditions. [`assess`] looks for one
+//! with the [`moves`] that the task offers. If the [`finder`] has none, it goes back through the learner's moves to the
+//! last state that has a way. A way counts only after it has been played, and a task counts as impossible only with
+//! a proof. Anything else is reported as a search that found nothing.
+
+use super::format::{Lesson, Task};
+use crate::history::Moment;
+use crate::model::Event;
+use crate::sim::Simulation;
+use finder::{Finder, Finding};
+use std::sync::Arc;
+
+mod finder;
+mod goal;
+pub(crate) mod moves;
+
+/// An exercise, with what is known about it before the learner moves.
+#[derive(Debug)]
+pub(crate) struct Exercise {
+    pub lesson: Arc<Lesson>,
+    /// The index of the task.
+    pub index: usize,
+    pub start: Box<dyn Simulation>,
+    /// The events of the author's solution.
+    pub solution: Vec<Event>,
+}
+
+impl Exercise {
+    fn task(&self) -> &Task {
+        &self.lesson.tasks[self.index]
+    }
+}
+
+/// What became of a learner's attempt.
+#[derive(Clone, Debug)]
+pub(crate) enum Assessment {
+    /// The learner's moves, followed by a way to the goal.
+    Open(Vec<Event>),
+    Lost(Loss),
+}
+
+/// The point after which an attempt has no known way.
+#[derive(Clone, Debug)]
+pub(crate) struct Loss {
+    /// The learner's moves, up to and including the one that lost the task.
+    pub moves: Vec<Event>,
+    /// Whether it is established that there is no way. Otherwise a bounded search found none.
+    pub is_proved: bool,
+}
+
+/// Assesses the learner's moves. `solved` is any run that solves the exercise, and `earlier` a loss on the same path.
+pub(crate) async fn assess(
+    exercise: Arc<Exercise>,
+    path: Vec<Moment>,
+    solved: Vec<Event>,
+    earlier: Option<Loss>,
+) -> Assessment {
+    let moves: Vec<Event> = path.iter().map(|moment| moment.event.clone()).collect();
+    let finder = Finder::new(&exercise, &solved);
+    let is_impossible = match finder.find(&path).await {
+        Finding::Way(way) => return Assessment::Open([moves, way].concat()),
+        Finding::Impossible => true,
+        Finding::Nothing => false,
+    };
+    if let Some(loss) = earlier {
+        return Assessment::Lost(Loss { is_proved: loss.is_proved && is_impossible, ..loss });
+    }
+
+    // Bisect between the last state that `solved` passes through, which has a way, and the present one.
+    let mut open = moves.iter().zip(&solved).take_while(|(own, known)| own == known).count();
+    let mut lost = moves.len();
+    let mut is_proved = is_impossible;
+    while open + 1 < lost {
+        let middle = open.midpoint(lost);
+        match finder.find(&path[..middle]).await {
+            Finding::Way(_) => open = middle,
+            finding => {
+                lost = middle;
+                is_proved = is_impossible && finding == Finding::Impossible;
+            }
+        }
+    }
+    Assessment::Lost(Loss { moves: moves[..lost].to_vec(), is_proved })
+}

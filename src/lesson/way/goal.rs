@@ -1,0 +1,68 @@
+//! The conditions of an exercise, as the goal of a search.
+
+use super::Exercise;
+use crate::expr::CompiledExpr;
+use crate::lesson::format::SpannedExpr;
+use crate::model::{Diagnostic, Facts, NodeId};
+use crate::search::{Reads, SearchGoal, Targets};
+
+impl Exercise {
+    fn avoid(&self) -> Option<&SpannedExpr> {
+        self.task().goal.as_ref()?.avoid.as_ref()
+    }
+
+    fn conditions(&self) -> impl Iterator<Item = &CompiledExpr> {
+        self.task().expect.iter().map(|condition| &condition.question)
+    }
+
+    /// Whether the state fails the attempt for good.
+    pub(super) fn is_spoiled(&self, facts: &Facts) -> bool {
+        self.avoid().is_some_and(|avoid| holds(&avoid.question, facts))
+    }
+
+    pub(super) fn is_met(&self, facts: &Facts) -> bool {
+        self.conditions().all(|condition| holds(condition, facts))
+    }
+
+    /// Whether a condition is false and reads nothing but crashed nodes, so that only a restart can change it.
+    pub(super) fn needs_restart(&self, facts: &Facts) -> bool {
+        let down = facts.down();
+        self.conditions().any(|condition| {
+            let mut names = condition.names().iter();
+            let is_frozen = names.all(|name| name.parse::<NodeId>().is_ok_and(|node| down.contains(node)));
+            is_frozen && !holds(condition, facts)
+        })
+    }
+}
+
+/// As for the learner's own moves, a condition that cannot be evaluated is false.
+fn holds(condition: &CompiledExpr, facts: &Facts) -> bool {
+    condition.holds(facts).unwrap_or(false)
+}
+
+/// `avoid` is left out, which only adds runs. Those that are found are played to check it.
+impl SearchGoal for Exercise {
+    fn reads(&self) -> Reads {
+        let mut all = Reads::default();
+        for reads in self.conditions().map(SearchGoal::reads) {
+            all.nodes |= reads.nodes;
+            all.messages |= reads.messages;
+            all.rules |= reads.rules;
+            all.last_rules |= reads.last_rules;
+            all.counts |= reads.counts;
+        }
+        all
+    }
+
+    fn reads_clients(&self) -> bool {
+        self.conditions().any(SearchGoal::reads_clients)
+    }
+
+    fn count(&self) -> usize {
+        1
+    }
+
+    fn met(&self, facts: Facts) -> Result<Targets, Diagnostic> {
+        Ok(Targets::first(self.is_met(&facts).into()))
+    }
+}

@@ -1,0 +1,190 @@
+//! A learner who goes astray in an exercise is either told that it is lost, or led to the goal by hints.
+
+use crate::common::tier::by_tier;
+use crate::screen::lesson::{NORMAL, home, learn, press, screen};
+use std::sync::Arc;
+use std::time::Duration;
+use synod::i18n::Language;
+use synod::lesson::format::TaskKind;
+use synod::lesson::{Lesson, course, lesson};
+use synod::tui::state::{LessonScreen, State};
+use synod::tui::update;
+
+const PROVED: &str = "can no longer reach the goal. This move lost it: ";
+const UNPROVED: &str = "A limited search found no way to the goal after this move: ";
+const OFFER: &str = "Press ← to go back to before that move.";
+const HINT: &str = "A next move from here: ";
+
+fn open(id: &str, task: &str) -> State {
+    learn(id, lesson(id).unwrap().task(task).unwrap(), "", Language::En)
+}
+
+fn page(state: &State) -> &LessonScreen {
+    state.screens.lesson().unwrap()
+}
+
+fn moves(state: &State) -> u64 {
+    page(state).runner.turn().unwrap().attempt.events()
+}
+
+/// Presses keys and waits for the background work. Returns the words of an 80x24 screen on one line.
+fn after(state: &mut State, keys: &str) -> String {
+    press(state, keys);
+    while update::lesson::wake_in(page(state)).is_some() {
+        std::thread::sleep(Duration::from_millis(2));
+        update::tick(state, Duration::ZERO);
+    }
+    let rows = screen(state, NORMAL).join(" ");
+    rows.split_whitespace().filter(|word| *word != "┃").collect::<Vec<_>>().join(" ")
+}
+
+/// Solves the task with nothing but the hints on the screen.
+fn follow_hints(state: &mut State) {
+    for _ in 0..60 {
+        if page(state).is_reached() {
+            return;
+        }
+        let text = after(state, "H");
+        let (_, hint) = text.split_once(HINT).unwrap_or_else(|| panic!("no hint in: {text}"));
+        let key = match hint.split(' ').next() {
+            Some("deliver") => " ",
+            Some("kill") => "k",
+            Some("restart") => "r",
+            Some("make") => "t",
+            Some("send") => "c",
+            _ => panic!("no key for: {hint}"),
+        };
+        let text = after(state, key);
+        assert!(!text.contains(OFFER), "a hint lost the task: {text}");
+    }
+    panic!("the hints lead nowhere");
+}
+
+/// One random move with the keys that the task offers.
+fn random_move(state: &mut State, random: &mut impl FnMut(usize) -> usize) -> String {
+    let nodes = page(state).diagram.cards.len();
+    press(state, &(1 + random(nodes)).to_string());
+
+    let mut choices: Vec<String> = page(state).needed_keys().map(String::from).collect();
+    let messages = page(state).deliverable().count();
+    if messages > 0 {
+        choices.extend(std::iter::repeat_n("↓".repeat(random(messages)) + " ", 3));
+    }
+    if choices.is_empty() { String::new() } else { choices.swap_remove(random(choices.len())) }
+}
+
+/// Makes random moves, and goes back whenever the task is lost. Returns how often it was.
+fn go_astray(state: &mut State, seed: u64, length: usize) -> usize {
+    let mut number = seed;
+    let mut random = |below: usize| {
+        number = number.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+        (number >> 33) as usize % below
+    };
+
+    let mut losses = 0;
+    for _ in 0..length {
+        let before = moves(state);
+        let keys = random_move(state, &mut random);
+        let text = after(state, &keys);
+        if page(state).is_reached() {
+            break;
+        }
+        if text.contains(OFFER) {
+            losses += 1;
+            assert!(!after(state, "←").contains(OFFER), "still lost after going back from: {text}");
+            assert_eq!(moves(state), before);
+        } else if moves(state) > before {
+            let text = after(state, "H");
+            assert!(text.contains(HINT), "neither a notice nor a way: {text}");
+        }
+    }
+    losses
+}
+
+#[test]
+fn random_moves_in_every_task_of_the_route_always_leave_a_way_on() {
+    let mut losses = 0;
+    for card in course::route() {
+        let lesson = card.lesson();
+        for task in lesson.tasks.iter().filter(|task| task.kind == TaskKind::Act) {
+            for seed in 0..by_tier(1, 12) {
+                println!("{}/{}, seed {seed}", card.id, task.id.get_ref());
+                let mut state = open(&card.id, task.id.get_ref());
+                losses += go_astray(&mut state, seed, by_tier(3, 14));
+                if moves(&state) > 0 && !page(&state).is_reached() {
+                    // Undoing and redoing nothing would keep the last hint open, and the next key shows the solution.
+                    if page(&state).runner.has_hint() || moves(&state) > 1 {
+                        if !page(&state).runner.has_hint() {
+                            after(&mut state, "←");
+                        }
+                        follow_hints(&mut state);
+                    }
+                }
+            }
+        }
+    }
+    assert!(losses > 0, "the moves never went astray");
+}
+
+#[test]
+fn the_notice_names_the_losing_move_and_one_key_goes_back_to_before_it() {
+    let mut state = open("one-server", "you-decide");
+    let text = after(&mut state, "    ");
+    assert!(text.contains(&format!("{PROVED}deliver “+20” from n1 to itself. {OFFER}")), "{text}");
+    assert!(!after(&mut state, "←").contains(OFFER));
+    assert_eq!(moves(&state), 0);
+}
+
+#[test]
+fn a_condition_on_a_node_that_stays_down_is_proved_impossible() {
+    let mut state = open("kill-a-leader", "successor");
+    let text = after(&mut state, "3k5k1t");
+    assert!(text.contains(&format!("{PROVED}kill n5.")), "{text}");
+    after(&mut state, "←");
+    assert_eq!(moves(&state), 1);
+    follow_hints(&mut state);
+}
+
+#[test]
+fn a_search_that_proves_nothing_says_so() {
+    let mut state = open("kill-a-leader", "successor");
+    let text = after(&mut state, "3k1k2k");
+    assert!(text.contains(&format!("{UNPROVED}kill n2. {OFFER}")), "{text}");
+    assert!(!text.contains("Act on a node"), "{text}");
+}
+
+#[test]
+fn a_detour_that_the_author_did_not_foresee_still_has_a_way() {
+    // n2 has the deposit now, but n3 can take over and overwrite it.
+    let mut state = open("one-decides", "thief");
+    assert!(!after(&mut state, " ").contains(OFFER));
+    follow_hints(&mut state);
+}
+
+#[test]
+fn the_wrong_promise_loses_the_paxos_task() {
+    let mut state = open("paxos-adopt", "ask-others");
+    let text = after(&mut state, " ↓ ");
+    assert!(text.contains(PROVED) && text.contains("from n1 to n3"), "{text}");
+}
+
+#[test]
+fn the_last_task_of_raft_is_solved_by_the_keys_that_its_text_suggests() {
+    let mut state = open("raft-figure-8", "goal");
+    after(&mut state, "1t      2rt          t  ");
+    assert!(page(&state).is_reached(), "{}", after(&mut state, ""));
+}
+
+#[test]
+fn a_lesson_from_a_file_gets_the_same_guidance() {
+    let manual = include_str!("../../../docs/lesson-format.md");
+    let example = manual.split("```toml\n").nth(1).unwrap().split("```").next().unwrap();
+    let lesson = Arc::new(Lesson::read(example.as_bytes()).unwrap());
+    let task = lesson.task("elect");
+    let mut state = State { reduced_motion: true, ..home(Language::En) };
+    update::lesson::open(&mut state, lesson, task).unwrap();
+
+    assert!(after(&mut state, "2k").contains(&format!("{PROVED}kill n2.")));
+    after(&mut state, "←2t2t");
+    follow_hints(&mut state);
+}
