@@ -82,12 +82,6 @@ impl Mastery {
 }
 
 impl MasteryByRule {
-    /// A learner who has mastered all these rules.
-    pub(crate) fn all(rules: &[PracticeRule]) -> MasteryByRule {
-        let mastery = Mastery { streak: MASTERY_STREAK, ..Mastery::default() };
-        MasteryByRule { rules: rules.iter().map(|rule| (rule.name.into(), mastery.clone())).collect() }
-    }
-
     /// Whether the rule with this name is mastered.
     pub fn is_mastered(&self, rule: &str) -> bool {
         self.rules.get(rule).is_some_and(Mastery::is_mastered)

@@ -1,13 +1,14 @@
-//! A round: ten different questions about rules that the learner has not mastered yet.
+//! A round: ten different questions about rules that the learner has not mastered yet, or the questions of the
+//! [placement test](super::placement).
 
 use super::case::PracticeCase;
 use super::consequence::Consequence;
 use super::mastery::MasteryByRule;
-use super::pool;
 use super::question::Question;
 use super::questions::{PracticeRule, rules, setting, traps};
 use super::random_runs::Candidate;
 use super::rng::Rng;
+use super::{placement, pool};
 use crate::model::Diagnostic;
 use crate::search::background::finish;
 use std::collections::{BTreeSet, VecDeque};
@@ -54,6 +55,7 @@ struct RoundPlan {
     retries: VecDeque<(usize, AskedCase)>,
     /// The signatures of the questions so far.
     seen: BTreeSet<String>,
+    is_placement: bool,
 }
 
 /// A case that was asked in a round, and its result.
@@ -83,17 +85,16 @@ impl PracticeRound {
         mastery: &MasteryByRule,
         today: u64,
     ) -> Result<PracticeRound, Diagnostic> {
-        let (rng, mastery, retries) = (Rng::new(seed), mastery.clone(), VecDeque::new());
-        let mut plan = RoundPlan {
-            rules,
-            rng,
-            today,
-            known: mastery,
-            asked: Vec::new(),
-            right_answers: Vec::new(),
-            retries,
-            seen: BTreeSet::new(),
-        };
+        PracticeRound::begin(RoundPlan::new(seed, rules, mastery.clone(), today))
+    }
+
+    /// The placement test.
+    pub(crate) fn placement(seed: u64) -> Result<PracticeRound, Diagnostic> {
+        let plan = RoundPlan::new(seed, rules("").collect(), MasteryByRule::default(), 0);
+        PracticeRound::begin(RoundPlan { is_placement: true, ..plan })
+    }
+
+    fn begin(mut plan: RoundPlan) -> Result<PracticeRound, Diagnostic> {
         let question = finish(plan.next())?;
         let mut round = PracticeRound { plan, question };
         round.note(false);
@@ -169,7 +170,7 @@ impl PracticeRound {
         let is_due = self.plan.asked.iter().filter(|asked| asked.right == Some(true)).count()
             % FOLLOW_UP_INTERVAL
             == 1;
-        if !is_due || self.plan.lacks_rules() {
+        if !is_due || self.plan.lacks_rules() || self.plan.is_placement {
             return None;
         }
         let open: Vec<&str> = self.plan.open().map(|rule| rule.name).collect();
@@ -192,9 +193,14 @@ impl PracticeRound {
         self.plan.asked.len()
     }
 
+    /// The number of questions. In the placement test, a wrong answer lowers it.
+    pub(crate) fn length(&self) -> usize {
+        if self.plan.is_placement { placement::questions(self.asked()).len() } else { CASES }
+    }
+
     /// Whether the round's last question has been answered.
     pub fn is_over(&self) -> bool {
-        self.message() >= CASES && self.asked().iter().all(|asked| asked.right.is_some())
+        self.message() >= self.length() && self.asked().iter().all(|asked| asked.right.is_some())
     }
 
     /// All cases so far, the current one last.
@@ -220,6 +226,33 @@ impl PracticeRound {
 }
 
 impl RoundPlan {
+    fn new(seed: u64, rules: Vec<PracticeRule>, known: MasteryByRule, today: u64) -> RoundPlan {
+        RoundPlan {
+            rules,
+            rng: Rng::new(seed),
+            today,
+            known,
+            asked: Vec::new(),
+            right_answers: Vec::new(),
+            retries: VecDeque::new(),
+            seen: BTreeSet::new(),
+            is_placement: false,
+        }
+    }
+
+    async fn next_of_placement(&mut self) -> Result<Question, Diagnostic> {
+        let rung = placement::questions(&self.asked).get(self.asked.len()).copied();
+        let rung = rung.ok_or_else(|| Diagnostic::plain("practice.trouble.nothing"))?;
+
+        // The random runs of one draw may have no such case.
+        for _ in 0..MAX_FAILED_DRAWS {
+            if let Ok(question) = pool::find_question(&mut self.rng, rung.rule, rung.trap).await {
+                return Ok(question);
+            }
+        }
+        Err(Diagnostic::plain("practice.trouble.none"))
+    }
+
     /// Whether too few different rules have come up so far.
     fn lacks_rules(&self) -> bool {
         let asked: BTreeSet<&str> = self.asked.iter().map(|asked| asked.rule).collect();
@@ -228,6 +261,10 @@ impl RoundPlan {
 
     /// The next question: another case of a trap that was missed, or else a new one.
     async fn next(&mut self) -> Result<Question, Diagnostic> {
+        if self.is_placement {
+            return self.next_of_placement().await;
+        }
+
         let is_due = self.retries.front().is_some_and(|(due, _)| *due <= self.asked.len() + 1);
         let retry = if is_due && !self.lacks_rules() { self.retries.pop_front() } else { None };
         if let Some((_, asked)) = retry

@@ -34,9 +34,9 @@ impl LessonStatus {
 /// A lesson and the id of one of its question tasks.
 pub type QuestionId = (&'static LessonCard, String);
 
-/// The placement test for learners who already know Raft or Paxos.
+/// Questions of lessons that show what a learner already knows of Raft or Paxos.
 const PLACEMENT_TEST: [(&str, &str); 8] = [
-    ("quorum", "last-three"),
+    ("quorum", "rooms"),
     ("raft-split-vote", "continents"),
     ("raft-commit", "lost-answer"),
     ("raft-election-restriction", "shortest"),
@@ -68,11 +68,6 @@ const LESSON_OF_RULE: [(&str, &str); 19] = [
     ("in-doubt", "all-or-nothing"),
     ("outcome", "all-or-nothing"),
 ];
-
-/// The id of the lesson that teaches a rule.
-pub(crate) fn lesson_for_rule(rule: &str) -> Option<&'static str> {
-    LESSON_OF_RULE.iter().find(|(name, _)| *name == rule).map(|(_, lesson)| *lesson)
-}
 
 /// The rules that a lesson teaches.
 pub(crate) fn rules_of_lesson(lesson: &str) -> Vec<Rule> {

@@ -5,6 +5,7 @@ use super::lesson::Playback;
 use crate::diagram::Show;
 use crate::diagram::board::Parts;
 use crate::i18n::MessageCatalog;
+use crate::lesson::course::Next;
 use crate::lesson::sheet::{Click, SheetItem, Tone};
 use crate::model::overview::Overview;
 use crate::model::{Datum, NodeId, PictureSlot, UiText};
@@ -20,6 +21,7 @@ use std::time::Duration;
 pub struct Practice {
     pub mode: PracticeMode,
     pub is_test: bool, // whether this is the test of what the learner already knows
+    pub(crate) start: Option<Next>, // where to start the course, once the test is over
     pub selected: Option<usize>,
     pub phase: Phase,
     pub last_mistake: Option<Mistake>, // the last harmful answer, for the end of the round
@@ -79,7 +81,15 @@ impl MistakeSource {
 
 impl Practice {
     pub fn new(mode: PracticeMode, test: bool) -> Practice {
-        Practice { mode, is_test: test, selected: None, phase: Phase::Asking, last_mistake: None, scroll: 0 }
+        Practice {
+            mode,
+            is_test: test,
+            start: None,
+            selected: None,
+            phase: Phase::Asking,
+            last_mistake: None,
+            scroll: 0,
+        }
     }
 
     /// The current question.
@@ -206,6 +216,9 @@ impl Practice {
 
     /// The result, and what to remember.
     pub fn summary(&self, catalog: &MessageCatalog) -> Vec<SheetItem> {
+        if let Some((round, start)) = self.round().zip(self.start) {
+            return placement_summary(round, start, catalog);
+        }
         let mut items = match &self.mode {
             PracticeMode::Round(round) => score(round, catalog),
             PracticeMode::Night(night) => night_summary(night, catalog),
@@ -238,6 +251,24 @@ fn sabotage_feedback(game: &Sabotage, selected: usize, catalog: &MessageCatalog)
         _ => "saboteur.lucky",
     };
     catalog.get(key).into()
+}
+
+/// The result of the placement test, and where to start.
+fn placement_summary(round: &Round, start: Next, catalog: &MessageCatalog) -> Vec<SheetItem> {
+    let right = round.asked().iter().filter(|asked| asked.right == Some(true)).count();
+    let result = catalog.fill("round.end", &[("right", right.into()), ("all", round.asked().len().into())]);
+    let advice = match start {
+        Next::Lesson(card) => {
+            catalog.fill("placement.start", &[("title", card.title(catalog.language).to_string().into())])
+        }
+        Next::Choice | Next::Closing => catalog.get("placement.all-known").into(),
+    };
+    vec![
+        SheetItem::plain(Tone::Tell, result),
+        SheetItem::plain(Tone::Say, advice),
+        SheetItem::plain(Tone::Open(true), start.announcement(catalog)).keyed("space", Click::Next),
+        SheetItem::plain(Tone::Open(false), catalog.get("diagram.enough")).keyed("esc", Click::Leave),
+    ]
 }
 
 /// One line per rule.

@@ -2,12 +2,12 @@
 
 use super::lesson::FRAME;
 use super::store;
+use crate::lesson::course::Next;
 use crate::model::{Diagnostic, Event, UiText};
 use crate::practice::{
     Aftermath, CASES, Case, Consequence, MasteryByRule, NightShift, Round, Rule, SABOTAGE_CASES, Sabotage,
-    all_rules, rules,
+    all_rules, placement,
 };
-use crate::progress::status::lesson_for_rule;
 use crate::search::background::{beside, run_or_spawn};
 use crate::session::Session;
 use crate::sim::script::ScriptCommand;
@@ -22,22 +22,18 @@ use std::time::Duration;
 /// How many random runs to try before the search for a case moves to the background. Most cases need fewer.
 const FOREGROUND_RUNS: usize = 30;
 
-/// Begins a round about these rules, or about all of Raft. An interrupted round continues.
+/// Begins a round about these rules, or about all of Raft, or else the placement test. An interrupted round continues.
 pub fn open(state: &mut State, about: Vec<Rule>, test: bool) {
     let today = state.today;
-    let mut known = store(state).progress().practice();
-    let mut about =
-        if about.is_empty() { all_rules(crate::catalog::DEFAULT_PROTOCOL).collect() } else { about };
+    let known = store(state).progress().practice();
+    let about = if about.is_empty() { all_rules(crate::catalog::DEFAULT_PROTOCOL).collect() } else { about };
     if let Some(left) = state.paused_practice.take().filter(|left| !test && left.is_about(&about)) {
         state.screens.open(Screen::Practice(left));
         return;
     }
-    if test {
-        // The test asks about all rules of all protocols, as if the learner knew them.
-        about = rules("").collect();
-        known = MasteryByRule::all(&about);
-    }
-    let round = Round::about(seed(&known, today), about, &known, today);
+
+    let seed = seed(&known, today);
+    let round = if test { Round::placement(seed) } else { Round::about(seed, about, &known, today) };
     begin(state, round.map(|round| PracticeMode::Round(round.into())), test);
 }
 
@@ -195,6 +191,11 @@ fn advance(state: &mut State) {
         practice.phase = show_selected(aftermath.clone(), practice, reduced_motion);
         return;
     }
+    if practice.is_over() && practice.is_test {
+        let start = practice.start;
+        leave(state);
+        return super::lesson::open_in_course(state, start.unwrap_or(Next::Closing));
+    }
     if practice.is_over() {
         return match &practice.mode {
             PracticeMode::Round(round) => {
@@ -232,17 +233,19 @@ fn end(state: &mut State) {
     }
 }
 
-/// Marks lessons as known if the test had only right answers to their rules, unless they were begun.
+/// Marks the lessons that the test showed to be known, unless they were begun, and finds the first one to take.
 fn mark_known_lessons(state: &mut State) {
     let Some(round) = state.screens.practice().and_then(|practice| practice.round()) else { return };
-    let score = round.score();
-    let failed: Vec<_> =
-        score.iter().filter(|(_, right, all)| right < all).map(|(rule, ..)| lesson_for_rule(rule)).collect();
-    let lessons =
-        score.iter().map(|(rule, ..)| lesson_for_rule(rule)).filter(|lesson| !failed.contains(lesson));
-    for lesson in lessons.flatten() {
+    for lesson in placement::known_lessons(round.asked()) {
         let text = store(state).change(lesson, |record| record.known |= record.task.is_none());
         state.notice = text.or(state.notice.take());
+    }
+
+    let first = store(state).progress().course().remaining().next();
+    if let Some(practice) = state.screens.practice_mut() {
+        practice.start = Some(first.map_or(Next::Closing, Next::Lesson));
+        // The last page is about where to start.
+        practice.last_mistake = None;
     }
 }
 

@@ -8,6 +8,7 @@ use crate::diagram::placement::Placement;
 use crate::lesson::course::{lessons_of, route, section_title};
 use crate::lesson::library::{LessonCard, library};
 use crate::lesson::{index, tracks};
+use crate::practice::placement::MAX_QUESTIONS;
 use crate::practice::{CASES, all_rules};
 use crate::progress::status::LessonStatus;
 use crate::tui::state::home::{ARTICLE, CHOICE, CLOSING, HomeItem, INCIDENTS, LABS, PRACTICE, REVIEW, SHORT};
@@ -297,7 +298,7 @@ pub fn lines(state: &State, low: bool) -> Vec<HomeLine> {
                 )
             }
             HomeItem::Test => {
-                (indent, get("home.test"), count("home.questions", CASES), about("home.about-test"))
+                (indent, get("home.test"), count("home.questions", MAX_QUESTIONS), about("home.about-test"))
             }
             HomeItem::Section(SHORT) => (0, get("exam.short"), String::new(), about("exam.about-short")),
             HomeItem::Section(REVIEW) => {

@@ -7,7 +7,7 @@ use crate::diagram::animation::AnimatedMessage;
 use crate::diagram::board::layout::BoardSizes;
 use crate::i18n::MessageCatalog;
 use crate::lesson::sheet::{Compactness, SheetItem, SheetRow, Tone, lay_out};
-use crate::practice::{CASES, SABOTAGE_CASES};
+use crate::practice::SABOTAGE_CASES;
 use crate::tui::state::practice::{Mistake, Phase, Practice, PracticeMode};
 use ratatui::layout::Rect;
 
@@ -97,11 +97,10 @@ fn draw_outcome(painter: &mut Painter<'_>, area: Rect, practice: &Practice, mist
 pub fn heading(practice: &Practice, catalog: &MessageCatalog) -> (String, String, String) {
     let (position, name) = match &practice.mode {
         PracticeMode::Round(round) => {
-            let position = (round.message() + usize::from(practice.is_finding_case())).min(CASES);
-            (
-                catalog.fill("story.place", &[("task", position.into()), ("tasks", CASES.into())]),
-                "round.title",
-            )
+            let length = round.length();
+            let position = (round.message() + usize::from(practice.is_finding_case())).min(length);
+            let place = catalog.fill("story.place", &[("task", position.into()), ("tasks", length.into())]);
+            (place, if practice.is_test { "home.test" } else { "round.title" })
         }
         PracticeMode::Night(night) => {
             let position = night.survived() + usize::from(!practice.is_over());

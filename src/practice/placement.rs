@@ -1,0 +1,68 @@
+//! The questions of the placement test, and the lessons that its answers show to be known.
+//!
+//! Each protocol has a ladder of questions in the order of the course, and a wrong answer ends its ladder. A known
+//! lesson implies those before it, so the first one of a ladder takes the most right answers: a guess must not be enough.
+
+use super::round::AskedCase;
+
+/// A kind of case to ask about.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Rung {
+    pub rule: &'static str,
+    pub trap: &'static str,
+    /// The lesson that is known once this question and all before it are answered correctly.
+    lesson: Option<&'static str>,
+}
+
+const fn rung(rule: &'static str, trap: &'static str, lesson: Option<&'static str>) -> Rung {
+    Rung { rule, trap, lesson }
+}
+
+const RAFT: &[Rung] = &[
+    rung("votes", "other-vote", None),
+    rung("votes", "enough-votes", None),
+    rung("terms", "leader-hears-newer", None),
+    rung("terms", "old-leader", Some("raft-election")),
+    rung("commit", "with-oneself", Some("raft-replicate")),
+    rung("entries", "conflict", Some("raft-log-repair")),
+    rung("up-to-date", "longer-log", Some("raft-election-restriction")),
+    rung("commit", "older-term", Some("raft-figure-8")),
+];
+
+const PAXOS: &[Rung] = &[
+    rung("promises", "has-accepted", None),
+    rung("accepts", "promised-since", None),
+    rung("counts", "enough-have-accepted", None),
+    rung("accepts", "never-asked", Some("paxos-four-messages")),
+    rung("adopts", "two-values", Some("paxos-adopt")),
+    rung("stable-leader", "skips-phase-1", None),
+    rung("takeover", "unreported-slot", Some("paxos-multi")),
+];
+
+const LADDERS: [&[Rung]; 2] = [RAFT, PAXOS];
+
+/// The number of questions if every answer is right.
+pub(crate) const MAX_QUESTIONS: usize = RAFT.len() + PAXOS.len();
+
+impl Rung {
+    /// Whether the answer was right, if there is one.
+    fn result(&self, asked: &[AskedCase]) -> Option<bool> {
+        asked.iter().find(|case| case.trap == self.trap)?.right
+    }
+}
+
+/// The questions of the test, given the answers so far: each ladder up to its first wrong answer.
+pub(super) fn questions(asked: &[AskedCase]) -> Vec<Rung> {
+    let mut questions = Vec::new();
+    for ladder in LADDERS {
+        let wrong = ladder.iter().position(|rung| rung.result(asked) == Some(false));
+        questions.extend(&ladder[..wrong.map_or(ladder.len(), |index| index + 1)]);
+    }
+    questions
+}
+
+/// The ids of the lessons that the answers show to be known, without their prerequisites.
+pub(crate) fn known_lessons(asked: &[AskedCase]) -> Vec<&'static str> {
+    let passed = questions(asked).into_iter().filter(|rung| rung.result(asked) == Some(true));
+    passed.filter_map(|rung| rung.lesson).collect()
+}
