@@ -28,6 +28,7 @@ mod givens;
 mod harmful_cases;
 mod mastery;
 mod night_shift;
+pub(crate) mod placement;
 mod pool;
 mod question;
 mod questions;

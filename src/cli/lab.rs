@@ -1,7 +1,7 @@
 //! `synod` and `synod lab`: starts the terminal UI.
 
 use super::args::{Arguments, LabArguments};
-use super::report::{CommandResult, Failure};
+use super::report::{self, CommandResult, Failure};
 use super::{external_server, play};
 use super::{is_dumb, variable as value};
 use crate::catalog;
@@ -124,7 +124,14 @@ pub fn run(state: State, global: &Arguments) -> CommandResult {
 
 /// Like [`run`], but also ends when `should_quit` returns true.
 pub fn run_until(mut state: State, global: &Arguments, should_quit: &dyn Fn() -> bool) -> CommandResult {
-    match tui::run_until(&mut state, global.mouse, should_quit) {
+    let ended = tui::run_until(&mut state, global.mouse, should_quit);
+
+    let catalog = state.language.catalog();
+    if let Some(failure) = state.store.as_mut().and_then(|store| store.retry()) {
+        report::notice(failure, catalog);
+    }
+
+    match ended {
         Ok(Ended::Quit) => Ok(ExitCode::SUCCESS),
         Ok(Ended::Signal(signal)) => {
             external_server::kill_all();

@@ -12,8 +12,8 @@ use crate::model::{Datum, Facts, Field, NodeFacts, PictureSlot, UiText};
 pub(crate) mod layout;
 
 /// The ids of the state columns, from the one that is kept longest on a narrow screen.
-const PRIORITIES: [&str; 8] =
-    ["store", "timeout", "accepted", "promise", "term", "members", "role", "decided"];
+const PRIORITIES: [&str; 10] =
+    ["next", "match", "store", "timeout", "accepted", "promise", "term", "members", "role", "decided"];
 /// The width to reserve for a value with its ballot.
 const PROPOSAL_WIDTH: usize = 12;
 /// The number of entries of each log that the diagrams of an animation keep. With whole logs, the memory for a run would

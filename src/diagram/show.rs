@@ -33,13 +33,13 @@ impl Show {
         let mut show = Show::default();
         for name in names {
             let node = name.parse().ok().filter(|node| NodeId::all(nodes).any(|other| other == *node));
-            let field = fields(profile).find(|field| field.word == name || field.name == name);
+            let field = selectable(profile).find(|field| field.word == name || field.name == name);
             match (node, field) {
                 (Some(node), _) => drop(show.nodes.insert(node)),
                 (None, Some(field)) => show.fields.push(field),
                 (None, None) if name == CLIENTS => show.clients = true,
                 (None, None) => {
-                    let valid = fields(profile).map(|field| field.word).chain([CLIENTS]);
+                    let valid = selectable(profile).map(|field| field.word).chain([CLIENTS]);
                     return Err(Diagnostic::unknown("error.show", name, valid));
                 }
             }
@@ -128,6 +128,12 @@ impl Show {
 
 fn fields(profile: &'static Profile) -> impl Iterator<Item = &'static Field> {
     profile.fields.iter().copied().filter(|field| field.spot != PictureSlot::None)
+}
+
+/// The fields that a lesson can name. A leader's values for each follower have no place on a card, only a column.
+fn selectable(profile: &'static Profile) -> impl Iterator<Item = &'static Field> {
+    let columns = profile.fields.iter().copied().filter(|field| ["next", "match"].contains(&field.word));
+    fields(profile).chain(columns)
 }
 
 /// Describes a client request, including the result if it is a completed read.

@@ -200,8 +200,7 @@ impl Runner {
         let is_shown = match self.page {
             Page::Turn => true,
             // The conclusion is shown with the learner's run only if all its claims hold there.
-            Page::Exam | Page::End if !self.progress().shown && self.is_reached() => true,
-            Page::Answer if !self.progress().shown => {
+            Page::Answer | Page::Exam | Page::End if !self.progress().shown => {
                 let facts = turn.facts();
                 self.conclusion_claims().all(|(_, expr)| expr.is_true(&facts))
             }

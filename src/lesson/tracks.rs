@@ -17,7 +17,7 @@ struct Tracks {
     subject: Vec<ExamSubject>,
 }
 
-/// A real outage or bug, and what to know before playing it.
+/// An outage, a bug or a what-if, and what to know before playing it.
 #[derive(Debug, Deserialize)]
 pub(crate) struct Outage {
     /// The name of its [script](crate::session::incidents).

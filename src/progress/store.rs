@@ -24,8 +24,8 @@ pub struct ProgressStore {
     progress: Progress,
     /// The path of the file, or the reason that nothing is stored.
     path: Result<PathBuf, UiText>,
-    /// Whether the last save failed and the user has been warned.
-    failed: bool,
+    /// The warning about the last save, if it failed.
+    failure: Option<UiText>,
 }
 
 impl Progress {
@@ -33,7 +33,7 @@ impl Progress {
     pub fn open(folder: Option<&Path>) -> (ProgressStore, Option<UiText>) {
         folder.ok_or(Diagnostic::plain(NO_FOLDER_KEY)).and_then(open_writable).unwrap_or_else(|error| {
             let (progress, reason) = (Progress::read_from(folder).0, unsaved_warning(error));
-            (ProgressStore { progress, path: Err(reason.clone()), failed: false }, Some(reason))
+            (ProgressStore { progress, path: Err(reason.clone()), failure: None }, Some(reason))
         })
     }
 
@@ -71,7 +71,7 @@ fn open_writable(folder: &Path) -> Result<(ProgressStore, Option<UiText>), Diagn
     let _lock = lock(folder)?;
     let (progress, warning) = load_or_set_aside(&path)?;
     AtomicFile::open(&path)?;
-    Ok((ProgressStore { progress: progress.unwrap_or_default(), path: Ok(path), failed: false }, warning))
+    Ok((ProgressStore { progress: progress.unwrap_or_default(), path: Ok(path), failure: None }, warning))
 }
 
 /// Reads the file if it exists. Renames an invalid file and returns a warning.
@@ -117,7 +117,7 @@ impl ProgressStore {
             (stored.finished || self.progress.latest.as_deref() == Some(lesson))
                 && merge_lesson(lesson, record.clone(), stored.clone()) == *stored
         });
-        if adds_nothing {
+        if adds_nothing && self.failure.is_none() {
             return None;
         }
         self.write(|progress| {
@@ -154,7 +154,20 @@ impl ProgressStore {
 
     /// Whether every change so far is in the file.
     pub(crate) fn is_saved(&self) -> bool {
-        self.path.is_ok() && !self.failed
+        self.path.is_ok() && self.failure.is_none()
+    }
+
+    /// The warning that the latest changes are not in the file, for as long as that is so.
+    pub(crate) fn failure(&self) -> Option<&UiText> {
+        self.failure.as_ref()
+    }
+
+    /// Tries again to save changes that could not be saved. Returns the warning if that fails too.
+    pub(crate) fn retry(&mut self) -> Option<&UiText> {
+        if self.failure.is_some() {
+            self.write(|_| {});
+        }
+        self.failure()
     }
 
     /// Finds the record of a lesson that is opened, even under an earlier title, and renames it.
@@ -180,8 +193,15 @@ impl ProgressStore {
         change(&mut self.progress);
         self.progress.mark_first_halves();
         let saved = reloaded.and_then(|(_lock, warning)| self.save().map(|()| warning));
-        let already_reported = std::mem::replace(&mut self.failed, saved.is_err());
-        saved.unwrap_or_else(|error| (!already_reported).then(|| unsaved_warning(error)))
+
+        let was_reported = self.failure.take().is_some();
+        match saved {
+            Ok(warning) => warning,
+            Err(error) => {
+                self.failure = Some(unsaved_warning(error));
+                if was_reported { None } else { self.failure.clone() }
+            }
+        }
     }
 
     /// Deletes the results of one lesson or of all. Returns the path of a backup if there were any results.
@@ -216,7 +236,7 @@ impl ProgressStore {
         let lock = lock(path.parent().unwrap_or(path))?;
         let (found, warning) = load_or_set_aside(path)?;
         match found {
-            Some(found) if self.failed => {
+            Some(found) if self.failure.is_some() => {
                 let mut own = std::mem::take(&mut self.progress);
                 own.merge(found.clone());
                 let practice = own.practice();

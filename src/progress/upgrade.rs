@@ -47,20 +47,24 @@ impl Progress {
     }
 }
 
-/// Renames the tasks of a record, and returns the results of those that now belong to another lesson.
+/// Moves the position of a record, and returns the results of the tasks that now belong to another lesson. The results of
+/// a removed task stay under its name: they do not belong to the task that follows it.
 fn take_moved(lesson: &str, record: &mut LessonRecord) -> LessonRecord {
     let mut rest = LessonRecord::default();
     for ((_, old), (new_lesson, new)) in course::moves().filter(|((old, _), _)| *old == lesson) {
-        let (answer, hints) = (record.answers.remove(old), record.hints.remove(old));
         let is_current = record.task.as_deref() == Some(old);
+        if new_lesson == lesson {
+            if is_current {
+                record.task = Some(new.into());
+            }
+            continue;
+        }
+
+        rest.answers.extend(record.answers.remove(old).map(|answer| (new.into(), answer)));
+        rest.hints.extend(record.hints.remove(old).map(|hints| (new.into(), hints)));
         if is_current {
             record.task = Some("end".into());
-        }
-        let target = if new_lesson == lesson { &mut *record } else { &mut rest };
-        target.answers.extend(answer.map(|answer| (new.into(), answer)));
-        target.hints.extend(hints.map(|hints| (new.into(), hints)));
-        if is_current {
-            target.task = Some(new.into());
+            rest.task = Some(new.into());
         }
     }
     rest

@@ -1,4 +1,4 @@
-//! Real outages and bugs, as embedded scripts. Each names its source and tells its story in comments.
+//! Outages, bugs and what-ifs, as embedded scripts. Each names its source and tells its story in comments.
 
 use super::{Session, Stop};
 use crate::catalog::{self, Setup};

@@ -109,6 +109,8 @@ fn a_full_disk_is_reported_and_stops_nothing() {
     lab.quit();
     let mut lesson = full("learn kill-a-leader --task successor");
     lesson.see("Your progress was not saved");
+    lesson.get("H", "What makes a follower");
+    lesson.see("Your progress was not saved");
     lesson.quit();
 }
 

@@ -1,9 +1,9 @@
-//! Progress files, `--task` and class reports that name tasks of the release, some of which have moved.
+//! Progress files, `--task` and class reports that name tasks of earlier releases, some of which have moved.
 
 use crate::common::program::{ProcessOutput, run};
 use crate::common::tier::sample;
 use std::path::Path;
-use synod::lesson::library;
+use synod::lesson::{course, library};
 use synod::progress::record::Progress;
 
 /// Files that the release wrote, when `raft-replicate` still included `raft-commit`.
@@ -43,22 +43,37 @@ fn finishing_the_first_half_today_leaves_the_second_to_do() {
 }
 
 #[test]
-fn every_position_of_the_release_resumes_at_a_task_and_in_the_same_order() {
+fn every_position_of_every_release_resumes_at_a_task_and_in_the_same_order() {
     let lines = RELEASED_TASKS.lines().skip(1);
-    for line in sample(lines.clone(), 10).chain(lines.filter(|line| line.starts_with("raft-replicate "))) {
+    let on_route =
+        lines.clone().filter(|line| course::route().any(|card| line.split(' ').next() == Some(&card.id)));
+    for line in sample(lines, 10).chain(on_route) {
         let (id, tasks) = line.split_once(' ').unwrap();
+        let old = synod::lesson::lesson(id).unwrap();
         let place = |task: &str| {
             let file = BEGUN
                 .replace("raft-replicate", id)
                 .replace("task = \"lost-answer\"", &format!("task = \"{task}\""));
             let progress = Progress::read(&file).unwrap();
             let card = progress.next().unwrap();
-            let index = card.lesson().task(progress.lessons[&card.id].task.as_ref().unwrap());
+            let resumed = progress.lessons[&card.id].task.as_ref().unwrap();
+            assert!(
+                old.task(task).is_none() || (card.id == id && resumed == task),
+                "{id}/{task} resumes elsewhere"
+            );
+            let index = if card.id == id { old.task(resumed) } else { card.lesson().task(resumed) };
             let lesson = library().iter().position(|known| known.id == card.id);
             (lesson, index.unwrap_or_else(|| panic!("{id}/{task} is lost")))
         };
         assert!(tasks.split(' ').map(place).is_sorted(), "{id}");
     }
+}
+
+#[test]
+fn the_answer_to_a_removed_question_keeps_its_name() {
+    let file = FINISHED.replace("raft-replicate", "quorum").replace("lost-answer", "last-three");
+    let answers = &Progress::read(&file).unwrap().lessons["quorum"].answers;
+    assert!(answers.contains_key("last-three") && !answers.contains_key("guarantees"), "{answers:?}");
 }
 
 #[test]

@@ -275,7 +275,7 @@ fn a_known_lesson_implies_those_it_builds_on() {
         let mut progress = Progress::default();
         for (id, right) in answers {
             let mut now = LessonRecord::default();
-            now.answer("last-three", "option", *right);
+            now.answer("rooms", "option", *right);
             progress.lessons.entry(String::from(*id)).or_default().merge_test_answers(now);
         }
         (progress.next().unwrap().id.as_str(), progress.wrong().len())

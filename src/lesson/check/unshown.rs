@@ -1,8 +1,11 @@
-//! Warns when a text names a part of the screen that its page does not show: a column, a timer, a timeline or the lab.
+//! Warns when a text names a part of the screen that its page does not show: a column, a timer, a timeline, the
+//! map or the lab.
 //!
 //! The names of each part are in the catalog, so texts in a language without a catalog are not
 //! examined. The search is by word and can be wrong, which is why its findings are never errors.
 
+use crate::diagram::areas::Area;
+use crate::diagram::placement::Form;
 use crate::i18n::MessageCatalog;
 use crate::lesson::file::Fault;
 use crate::lesson::format::{Lesson, Prose, Task, TaskKind, Translated};
@@ -12,20 +15,25 @@ use crate::lesson::runner::Runner;
 use crate::model::Diagnostic;
 use std::sync::Arc;
 
+/// The picture of a lesson on a small phone. No supported screen has less room for it.
+const PHONE_PICTURE: Area = Area { column: 0, row: 0, columns: 43, rows: 17 };
+
 /// A part of the screen that a text can name.
 #[derive(Clone, Copy)]
 enum Part {
     Column,
     Timer,
     Timeline,
+    Map,
     Lab,
 }
 
 /// Each part with the catalog keys of its names and of its warning.
-const PARTS: [(Part, &str, &str); 4] = [
+const PARTS: [(Part, &str, &str); 5] = [
     (Part::Column, "unshown.column-names", "unshown.column"),
     (Part::Timer, "unshown.timer-names", "unshown.timer"),
     (Part::Timeline, "unshown.timeline-names", "unshown.timeline"),
+    (Part::Map, "unshown.map-names", "unshown.map"),
     (Part::Lab, "unshown.lab-names", "unshown.lab"),
 ];
 
@@ -78,9 +86,17 @@ fn shows(runner: &Runner, part: Part, name: Option<&str>, catalog: &MessageCatal
         }
         Part::Timer => runner.lesson().shows_timeouts(runner.position().task),
         Part::Timeline => all.any(Text::has_timeline),
+        // In a tutorial excerpt, lines are lines of code.
+        Part::Map => runner.lesson().quote(runner.position().task).is_some() || has_map(runner),
         // An exercise can be solved in the lab.
         Part::Lab => runner.task().kind == TaskKind::Act,
     }
+}
+
+/// Whether the nodes are drawn with their links, even on a phone.
+fn has_map(runner: &Runner) -> bool {
+    let boards = runner.diagram_layout(PHONE_PICTURE).boards;
+    boards.iter().all(|board| board.placement.form == Form::Ring)
 }
 
 /// The positions of a word, in any case, except inside a longer word. Chinese has no spaces between words.

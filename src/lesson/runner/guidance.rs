@@ -198,7 +198,9 @@ impl Runner {
         let text = match event {
             Event::Crash(node) => UiText::plain("way.crash").with("node", *node),
             Event::Restart(node) => UiText::plain("way.restart").with("node", *node),
-            Event::Fire(node, timer, None) if timer.beats => UiText::plain("way.heartbeat").with("node", *node),
+            Event::Fire(node, timer, None) if timer.beats => {
+                UiText::plain("way.heartbeat").with("node", *node)
+            }
             Event::Fire(node, _, None) => UiText::plain("way.time-out").with("node", *node),
             Event::Request(node, command) => {
                 UiText::plain("way.request").with("node", *node).with("command", labels::command(command))

@@ -309,7 +309,6 @@ impl Runner {
     }
 
     /// The layout of the current task in an area without any text, which a touch screen shows elsewhere.
-    #[cfg(feature = "screen")]
     pub(crate) fn diagram_layout(&self, area: Area) -> TaskLayout {
         let (Area { columns, rows, .. }, none, diagrams) = (area, Area::default(), self.diagrams());
         let code = self.lesson.quote(self.task).map(|quote| quote.excerpt);

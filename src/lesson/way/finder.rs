@@ -297,6 +297,7 @@ impl<'a> Finder<'a> {
 /// first attempt at an election may only catch up with the term.
 fn outline(script: &[ScriptCommand]) -> Vec<ScriptCommand> {
     let actions = script.iter().filter(|command| !matches!(command, ScriptCommand::Message(..)));
-    let once: Vec<ScriptCommand> = actions.flat_map(|action| [ScriptCommand::Settle, action.clone()]).collect();
+    let once: Vec<ScriptCommand> =
+        actions.flat_map(|action| [ScriptCommand::Settle, action.clone()]).collect();
     [once.clone(), once].concat()
 }

@@ -60,7 +60,10 @@ impl Moves {
 
 /// Whether the model checker generates events of this kind.
 pub(super) fn is_searched(event: &Event) -> bool {
-    matches!(event, Event::Deliver(_) | Event::Drop(_) | Event::Fire(..) | Event::Crash(_) | Event::Restart(_))
+    matches!(
+        event,
+        Event::Deliver(_) | Event::Drop(_) | Event::Fire(..) | Event::Crash(_) | Event::Restart(_)
+    )
 }
 
 /// The first word of each command of a task's solution.

@@ -18,6 +18,9 @@ use crate::storage::files::WriteTime;
 use std::path::PathBuf;
 use std::time::Duration;
 
+/// A longer list of messages would crowd out the diagram, so it scrolls instead.
+const MAX_LISTED_MESSAGES: usize = 5;
+
 #[derive(Debug)]
 pub struct LessonScreen {
     pub runner: Runner,
@@ -242,11 +245,14 @@ fn is_node_action(verb: &str) -> bool {
     lesson_actions().any(|action| action.verb == verb)
 }
 
-/// The text of a page. During the learner's turn, one row is reserved for a message.
+/// The text of a page. During the learner's turn, rows are reserved for the messages that it starts with.
 pub fn page_items(runner: &Runner) -> Vec<SheetItem> {
     let (mut items, catalog) = (runner.items(), runner.language.catalog());
     if runner.position().page == Page::Turn {
-        items.push(SheetItem::plain(Tone::Message(true), "n1"));
+        let played = &runner.playthrough().scenes[runner.position().task];
+        let messages = played.begin.facts.messages.len();
+        let rows = if (1..=MAX_LISTED_MESSAGES).contains(&messages) { messages } else { 1 };
+        items.extend(std::iter::repeat_n(SheetItem::plain(Tone::Message(true), "n1"), rows));
     }
     // After a real incident, readers may want to know more about it.
     if incidents::script(runner.lesson().id.get_ref()).is_some() {

@@ -92,21 +92,28 @@ pub fn follow_track(state: &mut State) {
 pub fn open_next(state: &mut State) {
     let Some(screen) = state.screens.lesson() else { return };
     let is_on_track = screen.is_on_track;
-    let page = match screen.runner.next {
-        Some(Next::Lesson(card)) => {
-            match open(state, card.lesson(), None) {
-                Ok(()) if is_on_track => follow_track(state),
-                Ok(()) => {}
-                Err(fault) => state.notice = Some(fault.trouble.what),
+    let Some(next) = screen.runner.next else { return super::go_home(state) };
+    open_in_course(state, next);
+    if is_on_track {
+        follow_track(state);
+    }
+}
+
+/// Opens a lesson, or one of the course's pages on the home screen.
+pub(super) fn open_in_course(state: &mut State, next: Next) {
+    let page = match next {
+        Next::Lesson(card) => {
+            if let Err(fault) = open(state, card.lesson(), None) {
+                state.notice = Some(fault.trouble.what);
             }
             return;
         }
-        Some(Next::Choice) => CHOICE,
-        Some(Next::Closing) => CLOSING,
-        None => return super::go_home(state),
+        Next::Choice => CHOICE,
+        Next::Closing => CLOSING,
     };
     super::go_home(state);
-    (state.home.open, state.home.selected) = (Some(page), 0);
+    state.home.open = Some(page);
+    state.home.selected = 0;
 }
 
 /// Shows the runner's current page, and starts its animation.
@@ -166,9 +173,8 @@ pub fn perform(state: &mut State, command: UiCommand) {
     match command {
         UiCommand::Close => {
             if screen.why.take().is_none() && screen.playback.take().is_none() {
-                super::go_home(state);
+                return super::go_home(state);
             }
-            return;
         }
         UiCommand::ScrollDown => screen.scroll += state.hit_map.text_rows.0.min(state.hit_map.text_rows.1),
         UiCommand::Continue => text = after_page_turn(screen.runner.advance(), screen, reduced_motion),
@@ -311,7 +317,8 @@ pub fn save_progress(state: &mut State) {
     let Some(screen) = state.screens.lesson() else { return };
     let record = screen.runner.record();
     let id = screen.runner.lesson().record_name();
-    let text = super::store(state).keep(&id, record);
+    let store = super::store(state);
+    let text = store.keep(&id, record).or_else(|| store.failure().cloned());
     state.notice = state.notice.take().or(text);
 }
 

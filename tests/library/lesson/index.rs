@@ -82,7 +82,7 @@ const TAUGHT: &[(&str, &str)] = &[
     ("ballot", "paxos-four-messages"),
     ("提案编号", "paxos-four-messages"),
     ("acceptor", "paxos-four-messages"),
-    ("FLP", "paxos-duel"),
+    ("FLP", "consensus-guarantees"),
     ("liveness", "paxos-duel"),
     ("活锁", "paxos-duel"),
     ("learner", "paxos-learn"),

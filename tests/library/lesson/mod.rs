@@ -9,6 +9,7 @@ mod edits;
 mod glossary;
 mod index;
 mod limits;
+mod minutes;
 mod mutants;
 mod runner;
 mod texts;

@@ -41,6 +41,7 @@ fn a_text_about_a_part_that_is_shown_gets_none() {
     for (keys, text) in [
         ("show = ['role', 'log']", "Look at the last column."),
         ("show = ['votes', 'log']", "The column “votedFor” is new."),
+        ("", "The lines are links."),
         ("timeouts = true", "Watch the timers."),
         ("", "This is the timeline:\n\n{{ timeline() }}"),
         ("", "A label is available, and so is {{ key(\"lab\") }}."),
@@ -50,8 +51,16 @@ fn a_text_about_a_part_that_is_shown_gets_none() {
 }
 
 #[test]
+fn a_map_that_does_not_fit_on_a_phone_gets_a_warning() {
+    let source =
+        lesson("show = ['role', 'log']", "en", "See the map.").replace("[cluster]", "[cluster]\nnodes = 9");
+    assert_eq!(warnings(&source), [("unshown.map".into(), line_of(&source, "See the map."))]);
+}
+
+#[test]
 fn built_in_lessons_have_no_warnings() {
-    for card in sample(library::library(), 12) {
+    let has_map = library::library().iter().filter(|card| card.id == "kill-a-leader");
+    for card in sample(library::library(), 12).chain(has_map) {
         let warnings: Vec<String> = check::warnings(&card.lesson()).iter().map(ToString::to_string).collect();
         assert_eq!(warnings, Vec::<String>::new(), "{}", card.id);
     }

@@ -18,7 +18,7 @@ fn a_first_start_lists_the_entries_in_order() {
         "Lessons",
         "Practice",
         "Exam and interview preparation",
-        "Real outages",
+        "Outages and bugs",
         "All labs",
     ] {
         rest = rest.split_once(text).unwrap_or_else(|| panic!("{text}\n{seen}")).1;

@@ -35,12 +35,9 @@ fn the_first_lesson_has_no_tracker_and_no_table() {
 }
 
 #[test]
-fn an_election_is_tracked_before_terms_are_taught() {
+fn an_election_is_tracked_with_its_term() {
     let seen = text("kill-a-leader", "vote", " ", NORMAL);
-    assert!(
-        seen.contains("Election of n3") && seen.contains("Votes ▸ Leader") && !seen.contains("term"),
-        "{seen}"
-    );
+    assert!(seen.contains("n3, term 1") && seen.contains("Votes ▸ Leader"), "{seen}");
     assert_eq!(seen.matches("n5").count(), 1, "{seen}");
 }
 
@@ -50,8 +47,38 @@ fn logs_are_aligned_by_index() {
         let seen = text("raft-commit", "two-down", " ", size);
         let (first, second) = (columns_of(&seen, "index 1")[0], columns_of(&seen, "index 2")[0]);
         assert_eq!(columns_of(&seen, "t1 +20"), [first; 5], "{seen}");
-        let table = &seen[seen.find("Nodes and logs").unwrap()..];
-        assert_eq!(columns_of(table, "t1 +50"), [second; 3], "{seen}");
+        // The map, above the table or beside it, has a message with the second entry.
+        let table = seen.lines().filter(|row| row.contains("t1 +20")).collect::<Vec<_>>().join("\n");
+        assert_eq!(columns_of(&table, "t1 +50"), [second; 3], "{seen}");
+    }
+}
+
+#[test]
+fn the_indexes_that_a_text_names_are_columns() {
+    let seen = text("raft-commit", "match-index", "", NORMAL);
+    assert!(seen.lines().any(|row| row.contains("matchIndex") && row.contains("index 1")), "{seen}");
+
+    for (keys, next) in [("", "3"), ("  ", "2"), ("   ", "3")] {
+        let seen = text("raft-log-repair", "indexes", keys, NORMAL);
+        let headings = seen.lines().find(|row| row.contains("index 1")).unwrap();
+        let column = columns_of(headings, "nextIndex")[0];
+        let row = seen.lines().find(|row| row.contains("n3 ") && row.contains("t1 +20")).unwrap();
+        let cell: String = row.chars().skip(column).take("nextIndex".len()).collect();
+        assert_eq!(cell.trim(), next, "{seen}");
+    }
+}
+
+#[test]
+fn the_board_of_a_paxos_lesson_has_the_same_area_in_every_task() {
+    for id in ["paxos-four-messages", "paxos-adopt", "paxos-duel"] {
+        let mut areas = Vec::new();
+        for task in 0..lesson(id).unwrap().tasks.len() {
+            let mut state = learn(id, task, "", Language::En);
+            screen(&mut state, (100, 30));
+            let area = state.screens.lesson().unwrap().cached_layout.as_ref().unwrap().layout.area;
+            areas.push((area.column, area.row, area.columns));
+        }
+        assert!(areas.iter().all(|area| *area == areas[0]), "{id}: {areas:?}");
     }
 }
 
@@ -195,5 +222,5 @@ fn the_table_agrees_with_the_map_in_every_frame() {
 #[test]
 fn screen_readers_get_the_current_phase() {
     let lines = screen_reader_lines(&open("kill-a-leader", "vote", " "));
-    assert!(lines.contains(&"Election of n3: RequestVote".into()), "{lines:#?}");
+    assert!(lines.contains(&"Election of n3, term 1: RequestVote".into()), "{lines:#?}");
 }

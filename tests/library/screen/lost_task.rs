@@ -38,13 +38,23 @@ fn after(state: &mut State, keys: &str) -> String {
     rows.split_whitespace().filter(|word| *word != "┃").collect::<Vec<_>>().join(" ")
 }
 
+/// The screen with a hint. If it already has one, the key would show the solution.
+fn hint(state: &mut State) -> String {
+    let keys = if page(state).runner.has_hint() { "H" } else { "" };
+    after(state, keys)
+}
+
 /// Solves the task with nothing but the hints on the screen.
 fn follow_hints(state: &mut State) {
     for _ in 0..60 {
         if page(state).is_reached() {
             return;
         }
-        let text = after(state, "H");
+        if moves(state) == 0 {
+            // No move is left to continue from, and `synod check` proves the author's solution.
+            return;
+        }
+        let text = hint(state);
         let (_, hint) = text.split_once(HINT).unwrap_or_else(|| panic!("no hint in: {text}"));
         let key = match hint.split(' ').next() {
             Some("deliver") => " ",
@@ -94,7 +104,7 @@ fn go_astray(state: &mut State, seed: u64, length: usize) -> usize {
             assert!(!after(state, "←").contains(OFFER), "still lost after going back from: {text}");
             assert_eq!(moves(state), before);
         } else if moves(state) > before {
-            let text = after(state, "H");
+            let text = hint(state);
             assert!(text.contains(HINT), "neither a notice nor a way: {text}");
         }
     }
@@ -102,24 +112,17 @@ fn go_astray(state: &mut State, seed: u64, length: usize) -> usize {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn random_moves_in_every_task_of_the_route_always_leave_a_way_on() {
     let mut losses = 0;
     for card in course::route() {
         let lesson = card.lesson();
         for task in lesson.tasks.iter().filter(|task| task.kind == TaskKind::Act) {
-            for seed in 0..by_tier(1, 12) {
+            for seed in 0..by_tier(2, 12) {
                 println!("{}/{}, seed {seed}", card.id, task.id.get_ref());
                 let mut state = open(&card.id, task.id.get_ref());
-                losses += go_astray(&mut state, seed, by_tier(3, 14));
-                if moves(&state) > 0 && !page(&state).is_reached() {
-                    // Undoing and redoing nothing would keep the last hint open, and the next key shows the solution.
-                    if page(&state).runner.has_hint() || moves(&state) > 1 {
-                        if !page(&state).runner.has_hint() {
-                            after(&mut state, "←");
-                        }
-                        follow_hints(&mut state);
-                    }
-                }
+                losses += go_astray(&mut state, seed, by_tier(6, 14));
+                follow_hints(&mut state);
             }
         }
     }
@@ -173,6 +176,23 @@ fn the_last_task_of_raft_is_solved_by_the_keys_that_its_text_suggests() {
     let mut state = open("raft-figure-8", "goal");
     after(&mut state, "1t      2rt          t  ");
     assert!(page(&state).is_reached(), "{}", after(&mut state, ""));
+}
+
+#[test]
+fn the_exam_question_keeps_the_learners_own_run() {
+    let mut state = open("raft-figure-8", "goal");
+    after(&mut state, "1t      2rt          t  ");
+    let own = page(&state).diagram.clone();
+    for _ in 0..3 {
+        press(&mut state, " ");
+        assert!(page(&state).diagram == own, "{:?}", page(&state).page());
+    }
+}
+
+#[test]
+fn the_first_task_lists_all_its_messages_on_a_small_screen() {
+    let text = after(&mut open("one-server", "you-decide"), "");
+    assert!(text.contains("n3 → n1 ×2") && text.contains("n3 → n2 ×2"), "{text}");
 }
 
 #[test]

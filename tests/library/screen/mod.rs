@@ -25,6 +25,7 @@ mod overview;
 mod page_contents;
 mod pages;
 mod phases;
+mod placement;
 mod practice;
 mod search_prompt;
 mod sequence;

@@ -11,6 +11,11 @@ use crate::lesson::sheet::{Compactness, SheetItem, Tone, lay_out};
 
 const PANEL_COLUMNS: (u16, u16) = (40, 56); // minimum and maximum width of that text
 const SHORT_TEXT_ROWS: usize = 4; // a text of up to this many rows goes below the diagram, like a caption
+/// The width from which a table and its map fit beside the text. The tasks of a lesson have tables of different widths,
+/// so this must not depend on the task: the board would move from page to page.
+const TABLE_BESIDE_TEXT_COLUMNS: u16 = 156;
+/// The height from which the text below a table gets a fixed share, for the same reason.
+const STEADY_ROWS: u16 = 26;
 const TALL_DIAGRAM_ROWS: u16 = 10; // a diagram of this height has priority over empty rows in the text
 
 pub(super) struct LayoutInput<'a> {
@@ -32,7 +37,12 @@ impl LayoutInput<'_> {
     }
 
     fn longest(&self, columns: u16, compactness: Compactness) -> usize {
-        self.pages.iter().map(|page| lay_out(page, columns.into(), compactness, 0).len()).max().unwrap_or(0)
+        let rows = |page: &Vec<SheetItem>| {
+            // Without a limit on the rows, only one of the messages is laid out.
+            let messages = page.iter().filter(|item| matches!(item.tone, Tone::Message(_))).count();
+            lay_out(page, columns.into(), compactness, 0).len() + messages.saturating_sub(1)
+        };
+        self.pages.iter().map(rows).max().unwrap_or(0)
     }
 
     fn animation(&self, columns: u16) -> usize {
@@ -68,25 +78,39 @@ impl LayoutInput<'_> {
         (Area { rows: code, ..area }, (0..).zip(&self.boards).map(board).collect())
     }
 
+    fn prefers_text_beside(&self) -> bool {
+        let mut items = self.pages.iter().flatten();
+        let has_text_table =
+            items.clone().flat_map(|item| &item.blocks).any(|block| !block.cells().is_empty());
+        if self.columns < SIDE_BY_SIDE_COLUMNS
+            || self.inner().rows < 2
+            || self.boards.len() > 1
+            || has_text_table
+        {
+            return false;
+        }
+        if self.boards[0].has_table() && self.code.is_none() {
+            return self.columns >= TABLE_BESIDE_TEXT_COLUMNS;
+        }
+
+        let has_list =
+            items.any(|item| item.tone.is_block() || matches!(item.tone, Tone::Aim(_) | Tone::Message(_)));
+        has_list || self.longest(self.text_columns(), Compactness::Some) > SHORT_TEXT_ROWS
+    }
+
+    /// The width of text that is not beside the diagram.
+    fn text_columns(&self) -> u16 {
+        self.columns.saturating_sub(2).min(LONGEST)
+    }
+
     /// The layout with the text to the right of the diagram and the caption below the diagram, or `None` if all text should
     /// go below.
     pub fn side_by_side(&self, runner: &Runner) -> Option<TaskLayout> {
-        let mut tones = self.pages.iter().flatten().map(|item| item.tone);
-        let is_plain_text =
-            tones.all(|tone| !tone.is_block() && !matches!(tone, Tone::Aim(_) | Tone::Message(_)));
-        let columns = self.columns.saturating_sub(2).min(LONGEST);
-        let has_table =
-            self.pages.iter().flatten().flat_map(|item| &item.blocks).any(|block| !block.cells().is_empty());
-        let is_short = is_plain_text && self.longest(columns, Compactness::Some) <= SHORT_TEXT_ROWS;
-        let inner = self.inner();
-        if self.columns < SIDE_BY_SIDE_COLUMNS
-            || inner.rows < 2
-            || self.boards.len() > 1
-            || is_short
-            || has_table
-        {
+        if !self.prefers_text_beside() {
             return None;
         }
+
+        let inner = self.inner();
         let panel = (self.columns * 2 / 5).clamp(PANEL_COLUMNS.0, PANEL_COLUMNS.1);
         let (column, left) = (self.columns - panel, self.columns - panel - 3);
         let columns = left.min(LONGEST);
@@ -114,7 +138,8 @@ impl LayoutInput<'_> {
 
     /// The layout without a diagram, with the text in the middle of the screen.
     pub fn text_only(&self) -> TaskLayout {
-        let (inner, columns) = (self.inner(), self.columns.saturating_sub(2).min(LONGEST));
+        let inner = self.inner();
+        let columns = self.text_columns();
         let fits = |air: &Compactness| self.longest(columns, *air) < inner.rows.into();
         let air = Compactness::ALL.into_iter().find(fits).unwrap_or(Compactness::Bare);
         let needed = self.longest(columns, air);
@@ -127,26 +152,50 @@ impl LayoutInput<'_> {
         TaskLayout { page, boards: Vec::new() }
     }
 
+    /// The layout with the text below the diagram, in at least this many rows.
+    fn arrange_below(&self, runner: &Runner, compactness: Compactness, min_text_rows: u16) -> TaskLayout {
+        let inner = self.inner();
+        let columns = self.text_columns();
+        let needed = self.longest(columns, compactness).max(self.animation(columns));
+        // Always leave a row for the leader.
+        let text_rows = (needed as u16).max(min_text_rows).min(inner.rows.saturating_sub(1));
+
+        let free = inner.rows.saturating_sub(text_rows);
+        let margin = u16::from(free > 14 && (!self.boards[0].has_table() || free > 22));
+        let gap = u16::from(free > 2) + u16::from(free > 16) * margin;
+        let area = Area { row: inner.row + margin, rows: free.saturating_sub(gap + margin), ..inner };
+        let (code, boards) = self.boards(area, runner);
+
+        let stages = boards.iter().map(|board| board.placement.clone()).collect();
+        let words =
+            Area { column: (self.columns - columns) / 2, row: inner.row + free, columns, rows: text_rows };
+        let surplus = (needed + self.min_rows).saturating_sub(inner.rows.into());
+        let page = PageLayout { stages, area, code, words, film: words, air: compactness, surplus };
+        TaskLayout { page, boards }
+    }
+
+    /// The layout that gives a table the same area in every task, if the screen is tall enough and the text fits.
+    fn steady(&self, runner: &Runner) -> Option<TaskLayout> {
+        let rows = self.inner().rows;
+        if rows < STEADY_ROWS || self.boards.len() > 1 || self.code.is_some() || !self.boards[0].has_table() {
+            return None;
+        }
+
+        let text_rows = rows * 2 / 5;
+        let with_all_text = [Compactness::Free, Compactness::Some, Compactness::None];
+        let fits = |air: &Compactness| self.longest(self.text_columns(), *air) <= text_rows.into();
+        let air = with_all_text.into_iter().find(fits).unwrap_or(Compactness::None);
+        let layout = self.arrange_below(runner, air, text_rows);
+        layout.boards[0].is_complete.then_some(layout)
+    }
+
     pub fn below(&self, runner: &Runner) -> TaskLayout {
+        if let Some(layout) = self.steady(runner) {
+            return layout;
+        }
+
         let has_table = self.boards[0].has_table();
-        let (inner, columns) = (self.inner(), self.columns.saturating_sub(2).min(LONGEST));
-        let arrange = |compactness: Compactness| {
-            let needed = self.longest(columns, compactness).max(self.animation(columns));
-            // Always leave a row for the leader.
-            let words = (needed as u16).min(inner.rows.saturating_sub(1));
-            let free = inner.rows.saturating_sub(words);
-            let margin = u16::from(free > 14 && (!has_table || free > 22));
-            let (gap, top) = (u16::from(free > 2) + u16::from(free > 16) * margin, margin);
-            let area = Area { row: inner.row + top, rows: free.saturating_sub(gap + top), ..inner };
-            let (code, boards) = self.boards(area, runner);
-            let stages = boards.iter().map(|board| board.placement.clone()).collect();
-            let left = (self.columns - columns) / 2;
-            let words = Area { column: left, row: inner.row + free, columns, rows: words };
-            let surplus = (needed + self.min_rows).saturating_sub(inner.rows.into());
-            let page = PageLayout { stages, area, code, words, film: words, air: compactness, surplus };
-            TaskLayout { page, boards }
-        };
-        let mut all: Vec<TaskLayout> = Compactness::ALL.into_iter().map(arrange).collect();
+        let mut all: Vec<TaskLayout> = Compactness::ALL.map(|air| self.arrange_below(runner, air, 0)).into();
         // Show as much of the excerpt as possible while each node still has a row.
         let compares =
             |layout: &&TaskLayout| layout.boards.iter().all(|board| board.placement.form != Form::Chips);

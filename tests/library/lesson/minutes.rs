@@ -1,0 +1,139 @@
+//! The minutes that a lesson states are those that it takes to read its pages and to press its keys.
+//!
+//! The estimate is for a learner who answers correctly and needs no hint. The exam question is optional and not counted.
+
+use crate::common::tier::FULL;
+use std::sync::Arc;
+use synod::i18n::Language;
+use synod::lesson::library::{LessonCard, library};
+use synod::lesson::markup::{Block, plain};
+use synod::lesson::runner::ParagraphKind;
+use synod::lesson::{Lesson, Page, Runner, course};
+use synod::model::{Event, NodeId};
+
+const WORDS_PER_MINUTE: f64 = 150.0;
+const SECONDS_PER_KEY: f64 = 3.0;
+
+fn words(blocks: &[Block]) -> usize {
+    plain(blocks).iter().map(|line| line.split_whitespace().count()).sum()
+}
+
+/// The words that a page adds to the one before it.
+fn new_words(runner: &Runner) -> usize {
+    let page = runner.position().page;
+    if let Page::Film(_) = page {
+        return words(&runner.caption());
+    }
+
+    let text = runner.text().into_iter().filter(|paragraph| paragraph.part != ParagraphKind::Answered);
+    let mut blocks: Vec<Vec<Block>> = text.map(|paragraph| paragraph.blocks).collect();
+    blocks.extend(runner.options());
+    if page == Page::Turn {
+        blocks.extend(runner.aims().into_iter().map(|(aim, _)| aim));
+    }
+    blocks.iter().map(|blocks| words(blocks)).sum()
+}
+
+/// Plays the solution of an exercise, and returns the keys that it takes: one for each move, and those that select its
+/// node or its message.
+fn solve(runner: &mut Runner) -> usize {
+    let played = &runner.playthrough().scenes[runner.position().task];
+    let history = runner.playthrough().run.history();
+    let moments = history.path(played.end().moment).split_off(history.path(played.begin.moment).len());
+    let moves: Vec<_> = moments.into_iter().map(|id| history.moment(id).unwrap().clone()).collect();
+
+    let mut keys = 0;
+    let mut selected: Option<NodeId> = None;
+    for moment in moves {
+        if runner.turn().unwrap().attempt.reached.is_some() {
+            break;
+        }
+        let pending = runner.turn().unwrap().run.present().enabled();
+        let mut deliveries = pending.iter().filter(|event| matches!(event, Event::Deliver(_)));
+        keys += match &moment.event {
+            // A message that cannot arrive is simply left.
+            Event::Drop(id) if !pending.contains(&Event::Deliver(*id)) => 0,
+            Event::Deliver(_) => {
+                // The list of messages wraps around.
+                let count = deliveries.clone().count();
+                let position = deliveries.position(|event| *event == moment.event).unwrap_or(0);
+                1 + position.min(count - position)
+            }
+            event => 1 + usize::from(std::mem::replace(&mut selected, event.node()) != event.node()),
+        };
+        runner.change(|run| Ok(run.act(&moment.event, &mut |_| {})?)).unwrap();
+    }
+    keys
+}
+
+fn estimated_minutes(card: &LessonCard) -> f64 {
+    let file = format!("{}/lessons/{}/{}.toml", env!("CARGO_MANIFEST_DIR"), card.chapter, card.id);
+    let lesson = Lesson::read(&std::fs::read(file).unwrap()).unwrap();
+    let mut runner = Runner::new(Arc::new(lesson), Language::En).unwrap();
+
+    let mut words = 0;
+    let mut keys = 0;
+    while !matches!(runner.position().page, Page::Exam | Page::End) {
+        words += new_words(&runner);
+        if runner.position().page == Page::Turn {
+            keys += solve(&mut runner);
+        } else if !runner.options().is_empty() {
+            let played = &runner.playthrough().scenes[runner.position().task];
+            runner.choose(played.correct_option(runner.task()).unwrap());
+            keys += 1;
+        }
+        runner.advance().unwrap_or_else(|why| panic!("{}: {why:?}", card.id));
+        keys += 1;
+    }
+    words as f64 / WORDS_PER_MINUTE + keys as f64 * SECONDS_PER_KEY / 60.0
+}
+
+fn wrong_minutes<'a>(cards: impl Iterator<Item = &'a LessonCard>) -> Vec<String> {
+    let mut wrong = Vec::new();
+    for card in cards {
+        let estimate = estimated_minutes(card);
+        let stated = f64::from(card.minutes);
+        // Most of a puzzle's time is spent looking for its solution.
+        let is_right =
+            if card.chapter == "challenges" { stated >= estimate } else { stated == estimate.round() };
+        if !is_right {
+            wrong.push(format!("{} states {} minutes and takes {estimate:.2}", card.id, card.minutes));
+        }
+    }
+    wrong
+}
+
+#[test]
+fn each_lesson_of_the_route_states_the_minutes_that_it_takes() {
+    let wrong = wrong_minutes(course::route());
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn each_optional_lesson_states_the_minutes_that_it_takes() {
+    let wrong =
+        wrong_minutes(library().iter().filter(|card| course::route().all(|other| other.id != card.id)));
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+#[test]
+fn the_first_chapter_and_either_protocol_take_at_most_an_hour() {
+    for protocol in ["raft", "paxos"] {
+        let cards = || course::route().filter(|card| ["agree", protocol].contains(&card.chapter));
+        assert!(cards().map(|card| card.minutes).sum::<u32>() <= 60, "{protocol}");
+        if FULL {
+            assert!(cards().map(estimated_minutes).sum::<f64>() <= 60.0, "{protocol}");
+        }
+    }
+}
+
+#[test]
+fn the_manual_states_the_minutes_of_each_part() {
+    let manual = include_str!("../../../docs/learning.md");
+    for (chapter, row) in [("agree", "Why nodes must agree"), ("raft", "Raft"), ("paxos", "Paxos")] {
+        let minutes: u32 =
+            course::route().filter(|card| card.chapter == chapter).map(|card| card.minutes).sum();
+        assert!(manual.contains(&format!("| {row} | {minutes} |")), "{row} takes {minutes} minutes");
+    }
+}
