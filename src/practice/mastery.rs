@@ -1,6 +1,6 @@
 //! What a learner has mastered for each rule. Plain data, which is saved.
 
-use super::questions::{PracticeRule, traps};
+use super::questions::traps;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

@@ -3,8 +3,6 @@
 //! Each protocol has a ladder of questions in the order of the course, and a wrong answer ends its ladder. A known
 //! lesson implies those before it, so the first one of a ladder takes the most right answers: a guess must not be enough.
 
-use super::round::AskedCase;
-
 /// A kind of case to ask about.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Rung {
@@ -39,6 +37,9 @@ const PAXOS: &[Rung] = &[
     rung("takeover", "unreported-slot", Some("paxos-multi")),
 ];
 
+/// The trap of a question that was answered, and whether the answer was right.
+pub(super) type Answer = (&'static str, bool);
+
 const LADDERS: [&[Rung]; 2] = [RAFT, PAXOS];
 
 /// The number of questions if every answer is right.
@@ -46,23 +47,23 @@ pub(crate) const MAX_QUESTIONS: usize = RAFT.len() + PAXOS.len();
 
 impl Rung {
     /// Whether the answer was right, if there is one.
-    fn result(&self, asked: &[AskedCase]) -> Option<bool> {
-        asked.iter().find(|case| case.trap == self.trap)?.right
+    fn result(&self, answers: &[Answer]) -> Option<bool> {
+        answers.iter().find(|(trap, _)| *trap == self.trap).map(|(_, is_right)| *is_right)
     }
 }
 
 /// The questions of the test, given the answers so far: each ladder up to its first wrong answer.
-pub(super) fn questions(asked: &[AskedCase]) -> Vec<Rung> {
+pub(super) fn questions(answers: &[Answer]) -> Vec<Rung> {
     let mut questions = Vec::new();
     for ladder in LADDERS {
-        let wrong = ladder.iter().position(|rung| rung.result(asked) == Some(false));
+        let wrong = ladder.iter().position(|rung| rung.result(answers) == Some(false));
         questions.extend(&ladder[..wrong.map_or(ladder.len(), |index| index + 1)]);
     }
     questions
 }
 
 /// The ids of the lessons that the answers show to be known, without their prerequisites.
-pub(crate) fn known_lessons(asked: &[AskedCase]) -> Vec<&'static str> {
-    let passed = questions(asked).into_iter().filter(|rung| rung.result(asked) == Some(true));
+pub(super) fn known_lessons(answers: &[Answer]) -> Vec<&'static str> {
+    let passed = questions(answers).into_iter().filter(|rung| rung.result(answers) == Some(true));
     passed.filter_map(|rung| rung.lesson).collect()
 }

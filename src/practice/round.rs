@@ -195,7 +195,12 @@ impl PracticeRound {
 
     /// The number of questions. In the placement test, a wrong answer lowers it.
     pub(crate) fn length(&self) -> usize {
-        if self.plan.is_placement { placement::questions(self.asked()).len() } else { CASES }
+        if self.plan.is_placement { placement::questions(&self.plan.answers()).len() } else { CASES }
+    }
+
+    /// The ids of the lessons that the placement test has shown to be known.
+    pub(crate) fn known_lessons(&self) -> Vec<&'static str> {
+        placement::known_lessons(&self.plan.answers())
     }
 
     /// Whether the round's last question has been answered.
@@ -240,8 +245,12 @@ impl RoundPlan {
         }
     }
 
+    fn answers(&self) -> Vec<placement::Answer> {
+        self.asked.iter().filter_map(|asked| Some((asked.trap, asked.right?))).collect()
+    }
+
     async fn next_of_placement(&mut self) -> Result<Question, Diagnostic> {
-        let rung = placement::questions(&self.asked).get(self.asked.len()).copied();
+        let rung = placement::questions(&self.answers()).get(self.asked.len()).copied();
         let rung = rung.ok_or_else(|| Diagnostic::plain("practice.trouble.nothing"))?;
 
         // The random runs of one draw may have no such case.

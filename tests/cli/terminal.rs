@@ -268,7 +268,7 @@ fn resizing_does_not_answer_an_open_question() {
     for (size, text) in [
         ((200, 60), "2  It detects"),
         ((80, 24), "2  It detects"),
-        ((40, 12), "2 of 7"),
+        ((40, 12), "2 of 5"),
         ((10, 3), "least 40"),
         ((1, 1), ""),
         ((0, 0), ""),

@@ -5,6 +5,8 @@ pub const WRITTEN: &[&str] = &[
     "event",
     "health",
     "refusal",
+    "way",
+    "placement",
     "error",
     "show",
     "role",

@@ -15,8 +15,8 @@ use crate::lesson::runner::Runner;
 use crate::model::Diagnostic;
 use std::sync::Arc;
 
-/// The picture of a lesson on a small phone. No supported screen has less room for it.
-const PHONE_PICTURE: Area = Area { column: 0, row: 0, columns: 43, rows: 17 };
+/// The picture of a lesson on a phone of 360 by 640 pixels.
+const PHONE_PICTURE: Area = Area { column: 0, row: 0, columns: 46, rows: 16 };
 
 /// A part of the screen that a text can name.
 #[derive(Clone, Copy)]

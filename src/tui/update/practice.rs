@@ -6,7 +6,7 @@ use crate::lesson::course::Next;
 use crate::model::{Diagnostic, Event, UiText};
 use crate::practice::{
     Aftermath, CASES, Case, Consequence, MasteryByRule, NightShift, Round, Rule, SABOTAGE_CASES, Sabotage,
-    all_rules, placement,
+    all_rules,
 };
 use crate::search::background::{beside, run_or_spawn};
 use crate::session::Session;
@@ -236,7 +236,7 @@ fn end(state: &mut State) {
 /// Marks the lessons that the test showed to be known, unless they were begun, and finds the first one to take.
 fn mark_known_lessons(state: &mut State) {
     let Some(round) = state.screens.practice().and_then(|practice| practice.round()) else { return };
-    for lesson in placement::known_lessons(round.asked()) {
+    for lesson in round.known_lessons() {
         let text = store(state).change(lesson, |record| record.known |= record.task.is_none());
         state.notice = text.or(state.notice.take());
     }
