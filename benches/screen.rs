@@ -193,13 +193,43 @@ fn frames() {
     }
 }
 
+/// A run with 1,000 entries, in which the leader is cut off and 20 requests have no reply.
+fn long_run() -> String {
+    let mut script = String::from("cluster raft nodes=5\nfire n1 election\nsettle\n");
+    for number in 1..=1000 {
+        script += &format!("request n1 x={number}\nsettle\n");
+    }
+    script += "cut n1,n2 | n3,n4,n5\n";
+    for number in 1..=20 {
+        script += &format!("request n1 y={number}\n");
+    }
+    script
+}
+
 fn keys() {
     let folder = tempfile::tempdir().unwrap();
-    let mut ours = Program::start(&synod_command(folder.path(), &["lab", "raft", "--nodes", "5"]), SIZE);
+    let script = folder.path().join("long.synod");
+    std::fs::write(&script, long_run()).unwrap();
+
+    key_to_screen(
+        "a key to the screen, 120x40",
+        &synod_command(folder.path(), &["lab", "raft", "--nodes", "5"]),
+    );
+    key_to_screen(
+        "the same with 1,000 entries and 20 unanswered requests",
+        &synod_command(folder.path(), &["lab", script.to_str().unwrap()]),
+    );
+}
+
+/// The time until `space` has an effect on the screen.
+fn key_to_screen(what: &str, command: &CommandBuilder) {
+    let mut ours = Program::start(command, SIZE);
     let mut theirs = Program::start(&bare_command(), SIZE);
     ours.rest(STARTUP);
     theirs.rest(REST);
-    let (mut our_times, mut their_times) = (Vec::new(), Vec::new());
+
+    let mut our_times = Vec::new();
+    let mut their_times = Vec::new();
     for _ in 0..15 {
         our_times.push(answer(&mut ours, b" "));
         their_times.push(answer(&mut theirs, b" "));
@@ -207,38 +237,43 @@ fn keys() {
     }
     ours.end();
     theirs.end();
-    let (ours, theirs) = (milliseconds(median(our_times)), milliseconds(median(their_times)));
-    row(
-        "a key to the screen, 120x40",
-        &format!("{ours:.2} ms"),
-        "",
-        &format!("{:.2} × a bare ratatui program ({theirs:.2} ms)", ours / theirs),
-    );
+
+    let ours = milliseconds(median(our_times));
+    let theirs = milliseconds(median(their_times));
+    let yardstick = format!("{:.2} × a bare ratatui program ({theirs:.2} ms)", ours / theirs);
+    row(what, &format!("{ours:.2} ms"), "5 × bare", &yardstick);
 }
 
-/// The cost of drawing during automatic playback: per event, and between two events.
+/// The frames of automatic playback, and the processor time that they take.
 fn motion() {
+    // Every frame begins with the sequence for a synchronized update. A frame without changes is not written.
+    const FRAME_START: &str = "\x1b[?2026h";
+    const PLAYED: Duration = Duration::from_secs(20);
+
     let folder = tempfile::tempdir().unwrap();
     let mut program = Program::start(&synod_command(folder.path(), &["lab", "raft", "--nodes", "5"]), SIZE);
     program.rest(STARTUP);
+    let process = program.child.process_id().unwrap();
+    let used_before = used(process);
+
     program.press(b"p");
-    let (start, mut sizes) = (Instant::now(), Vec::new());
-    while start.elapsed() < Duration::from_secs(6) {
-        let Ok(mut bytes) = program.output.recv_timeout(Duration::from_secs(1)) else { continue };
-        // Output without a pause belongs to one frame.
-        while let Ok(more) = program.output.recv_timeout(Duration::from_millis(20)) {
-            bytes.extend(more);
-        }
-        sizes.push(bytes.len());
+    let start = Instant::now();
+    let mut output = Vec::new();
+    while let Some(left) = PLAYED.checked_sub(start.elapsed()) {
+        output.extend(program.output.recv_timeout(left).unwrap_or_default());
     }
-    let seconds = start.elapsed().as_secs_f64();
+    let share = (used(process) - used_before).as_secs_f64() / PLAYED.as_secs_f64();
     program.end();
+
+    let mut sizes: Vec<usize> =
+        String::from_utf8_lossy(&output).split(FRAME_START).skip(1).map(str::len).collect();
     sizes.sort_unstable();
+    let rate = sizes.len() as f64 / PLAYED.as_secs_f64();
     row(
-        "frames during automatic playback, 120x40",
-        &format!("{:.1} a second, median {} bytes", sizes.len() as f64 / seconds, sizes[sizes.len() / 2]),
-        "10 a second, 2,000 bytes",
-        &format!("largest {} bytes", sizes[sizes.len() - 1]),
+        "automatic playback, 120x40",
+        &format!("{rate:.1} frames a second, {:.1} % of a core", share * 100.0),
+        "15 frames, 5 %",
+        &format!("median {} bytes a frame, largest {}", sizes[sizes.len() / 2], sizes[sizes.len() - 1]),
     );
 }
 

@@ -6,7 +6,7 @@
 use super::{Animation, Show, overview};
 use crate::history::{History, MomentId};
 use crate::model::labels::ACCOUNT;
-use crate::model::overview::{Grid, NodeTable, Overview, Round, RoundState, StateCell, StateColumn};
+use crate::model::overview::{Grid, NodeRow, NodeTable, Overview, Round, RoundState, StateCell, StateColumn};
 use crate::model::{Datum, Facts, Field, NodeFacts, PictureSlot, UiText};
 
 pub(crate) mod layout;
@@ -98,9 +98,22 @@ impl Parts {
         table.columns = self.columns(table, facts);
         self.select_grid(table, facts);
         for row in &mut table.rows {
-            (row.caption, row.summary, row.remark) = (None, None, Vec::new());
+            self.simplify_row(row);
         }
         overview
+    }
+
+    /// Leaves a card its shape. The table next to it has the values, and the page says what a stale leader is.
+    fn simplify_row(&self, row: &mut NodeRow) {
+        row.caption = None;
+        row.summary = None;
+        row.remark.clear();
+        if self.hides_verdicts {
+            row.meter = None;
+            row.stale_role = None;
+        } else if row.stale_role.is_some() {
+            row.stale_role = Some(row.role.clone());
+        }
     }
 
     /// Whether the tracker shows a round. Without commits or ballots, it shows only elections and transactions.

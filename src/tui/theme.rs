@@ -145,6 +145,11 @@ impl Theme {
         Style::new().fg(self.colors.good)
     }
 
+    /// A red tag, for something that is cut or lost.
+    pub fn alert(self) -> Style {
+        if self.has_backgrounds() { self.on(self.colors.lost).bold() } else { self.strong }
+    }
+
     /// The style of good news, bad news, something pending, or anything else in the background.
     pub fn tone(self, tone: Tone) -> Style {
         match tone {
@@ -357,6 +362,33 @@ const PLAIN: BorderSet = border::Set {
     horizontal_bottom: "-",
 };
 
+const PLAIN_DASHED: BorderSet = border::Set {
+    vertical_left: ":",
+    vertical_right: ":",
+    horizontal_top: ".",
+    horizontal_bottom: ".",
+    ..PLAIN
+};
+
+const PLAIN_DOUBLE: BorderSet = border::Set {
+    top_left: "#",
+    top_right: "#",
+    bottom_left: "#",
+    bottom_right: "#",
+    vertical_left: "#",
+    vertical_right: "#",
+    horizontal_top: "#",
+    horizontal_bottom: "#",
+};
+
+const DASHED: BorderSet = border::Set {
+    vertical_left: "╎",
+    vertical_right: "╎",
+    horizontal_top: "╌",
+    horizontal_bottom: "╌",
+    ..border::ROUNDED
+};
+
 glyphs! {
     leader: Symbol = "●", "@"; // or a proposer that has fixed its value
     candidate: Symbol = "◐", "?"; // or a proposer that collects promises
@@ -371,6 +403,8 @@ glyphs! {
     pointer: Symbol = "◂", "<"; // from a remark to its row
     to_self: Symbol = "↺", "@"; // a message to its own sender
     gauge: (Symbol, Symbol) = ("━", "╌"), ("=", "-"); // the remaining and the elapsed time of a timer
+    half_gauge: Symbol = "╸", "="; // half a cell of remaining time
+    moving: Symbol = "●", "*"; // a message on its way
     held: Symbol = "‖", "="; // a message that is held
     cut: Symbol = "╳", "X"; // a link
     cause: (Symbol, Symbol) = ("∵", "∴"), ("<", ">"); // the causes and the effects of an event
@@ -389,6 +423,8 @@ glyphs! {
     dot: Symbol = "·", "|"; // between facts of a status line
     nothing: Symbol = "–", "-";
     border: BorderSet = border::ROUNDED, PLAIN;
+    dashed: BorderSet = DASHED, PLAIN_DASHED; // a node that is down
+    double: BorderSet = border::DOUBLE, PLAIN_DOUBLE; // a node that knows the decision
     is_unicode: bool = true, false; // whether links may have dots smaller than a cell
 }
 

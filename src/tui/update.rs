@@ -214,9 +214,12 @@ fn perform_on_screen(state: &mut State, command: UiCommand) {
 
 /// Advances by the elapsed real time. Returns true if the screen must be redrawn.
 pub fn tick(state: &mut State, time: Duration) -> bool {
-    let (catalog, is_covered) = (state.catalog(), !matches!(state.screens.top(), Screen::Lab(_)));
+    let catalog = state.catalog();
+    let is_covered = !matches!(state.screens.top(), Screen::Lab(_));
+    let reduced_motion = state.reduced_motion;
     match state.screens.full_mut() {
         Some(Screen::Lab(lab)) => {
+            lab.clock.is_still = reduced_motion;
             // An overlay pauses the simulation, but not searches.
             let passed = if is_covered { lab.poll_background(time) } else { lab.tick(time) };
             lab.run_pending(catalog);

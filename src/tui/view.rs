@@ -18,6 +18,7 @@ mod home;
 pub mod lab;
 mod lab_footer;
 mod lesson;
+mod map;
 pub(crate) mod menu;
 pub mod node_table;
 pub mod paint;

@@ -22,8 +22,12 @@ use crate::model::{NodeId, NodeSet};
 const TRACKER_COLUMNS: u16 = 94;
 /// The width below which a table is split rather than scrolled.
 const NARROW: u16 = 70;
-/// The minimum and maximum width of a map beside the table.
-const SIDE_MAP_COLUMNS: (u16, u16) = (38, 56);
+/// The least and the greatest width of a map beside the table, with its margins.
+const MIN_SIDE_MAP_COLUMNS: u16 = 38;
+const MAX_SIDE_MAP_COLUMNS: u16 = 56;
+/// The height of a map that takes priority over empty rows of the tracker.
+const AMPLE_MAP_ROWS: u16 = 9;
+const MAX_TRACKER_ROWS: u16 = 2;
 /// The width that a map beside the table must leave for it.
 const MIN_TABLE_COLUMNS: u16 = 42;
 const MAX_MAP_ROWS: u16 = 15;
@@ -58,6 +62,8 @@ pub(crate) struct BoardLayout {
     pub tracker: Area,
     /// The nodes as cards. With a table, this is the map, which has no seats if there is no room for it.
     pub placement: Placement,
+    /// Whether the nodes are on a map although there is no table, because the large cards do not fit.
+    pub has_small_cards: bool,
     /// The line about partitions and messages that stands in for the map.
     pub network: Area,
     pub legend: Area,
@@ -122,7 +128,9 @@ impl<'a> BoardSizes<'a> {
                 + max(&|it| it.table.columns.iter().filter(counts).map(|it| column_width(it, catalog)).sum())
         };
         BoardSizes {
-            tracker_rows: max(&begun).max(diagrams.iter().map(campaigns).max().unwrap_or(0) as u16).min(2),
+            tracker_rows: max(&begun)
+                .max(diagrams.iter().map(campaigns).max().unwrap_or(0) as u16)
+                .min(MAX_TRACKER_ROWS),
             has_totals: overviews.iter().any(|overview| overview.table.grid.totals.is_some()),
             state_width: state_width(&|_| true),
             essential_width: state_width(&|column| !["role", "commit"].contains(&column.id)),
@@ -158,104 +166,208 @@ impl<'a> BoardSizes<'a> {
     pub fn layout(&self, area: Area) -> BoardLayout {
         let nodes = self.nodes.iter().copied().collect();
         let layout = BoardLayout { area, nodes, row_height: 1, ..BoardLayout::default() };
-        if self.has_table && usize::from(area.rows) >= self.nodes.len() {
-            self.with_table(layout)
-        } else {
-            self.with_cards(layout)
+        if !self.has_table || area.rows < self.count() {
+            return self.with_cards(layout);
         }
+        self.with_map_beside(layout.clone()).unwrap_or_else(|| self.with_map_above(layout))
+    }
+
+    fn count(&self) -> u16 {
+        self.nodes.len() as u16
+    }
+
+    fn has_clients(&self) -> bool {
+        self.diagrams.iter().any(|diagram| !diagram.clients.is_empty())
+    }
+
+    fn min_map_rows(&self) -> u16 {
+        if self.count() < 3 { 3 } else { self.count().max(4) + 1 }
     }
 
     /// Cards, below the tracker if that leaves them their form.
     fn with_cards(&self, layout: BoardLayout) -> BoardLayout {
         let area = layout.area;
-        let below = |rows: u16| Placement::new(rows_from(area, rows), &self.diagrams, self.catalog);
-        let alone = below(0);
+        let alone = Placement::new(area, &self.diagrams, self.catalog);
+        if alone.form != Form::Ring
+            && alone.entry == 0
+            && let Some(small) = self.with_small_cards(layout.clone())
+        {
+            return small;
+        }
+
         let wanted = if self.has_table { 0 } else { self.tracker_rows };
-        let choices = [(wanted, 1), (wanted, 0), (1, 0)].into_iter().filter(|_| wanted > 0);
-        let found = choices.map(|(rows, gap)| (rows, below(rows + gap))).find(|(_, placement)| {
-            placement.form == alone.form
-                && placement.form != Form::Chips
-                && placement.clients.len() == alone.clients.len()
-        });
-        let (rows, placement) = found.unwrap_or((0, alone));
-        let tracker = Area { rows, ..centered(area, TRACKER_COLUMNS) };
-        BoardLayout { tracker, placement, is_complete: rows == wanted, ..layout }
+        if wanted > 0 {
+            for (rows, gap) in [(wanted, 1), (wanted, 0), (1, 0)] {
+                let placement = Placement::new(rows_from(area, rows + gap), &self.diagrams, self.catalog);
+                let keeps_form = placement.form == alone.form && placement.form != Form::Chips;
+                if keeps_form && placement.clients.len() == alone.clients.len() {
+                    let tracker = Area { rows, ..centered(area, TRACKER_COLUMNS) };
+                    return BoardLayout { tracker, placement, is_complete: rows == wanted, ..layout };
+                }
+            }
+        }
+        BoardLayout { placement: alone, is_complete: wanted == 0, ..layout }
     }
 
-    fn with_table(&self, mut layout: BoardLayout) -> BoardLayout {
-        let (area, count) = (layout.area, self.nodes.len() as u16);
+    /// The lab's cards on a narrow screen, if they have room for all that the large cards would say.
+    fn with_small_cards(&self, mut layout: BoardLayout) -> Option<BoardLayout> {
+        if self.has_table || layout.area.columns >= NARROW {
+            return None;
+        }
+        let cards = self.diagrams.iter().flat_map(|diagram| &diagram.cards);
+        let longest = cards.map(|card| width(&card.facts(self.catalog).join(" "))).max().unwrap_or(0) as u16;
+
+        let mut rest = layout.area;
+        layout.tracker = cut_top(&mut rest, self.tracker_rows.min(1));
+        let map_rows = rest.rows.saturating_sub(self.has_clients().into());
+        let map = cut_top(&mut rest, map_rows);
+        layout.clients = rest;
+        layout.placement = self.seat(map);
+        layout.has_small_cards = true;
+        layout.is_complete = layout.tracker.rows == self.tracker_rows;
+
+        let (_, seat) = layout.placement.seats.first()?;
+        if seat.rows < 3 || seat.columns < longest + 3 {
+            return None;
+        }
+        Some(layout)
+    }
+
+    /// The map left of the table, on a board that is wide and low. The map's place depends only on the area, so it is
+    /// the same in every task.
+    fn with_map_beside(&self, mut layout: BoardLayout) -> Option<BoardLayout> {
+        let area = layout.area;
+        let count = self.count();
+        let usual_width = (area.columns * 3 / 8).clamp(MIN_SIDE_MAP_COLUMNS, MAX_SIDE_MAP_COLUMNS);
+        let left_by_table = area.columns.saturating_sub(MIN_TABLE_COLUMNS.max(self.table_width()));
+        let map_width = usual_width.min(left_by_table);
+        let is_low = area.rows < 3 * count + 13;
+        if map_width < MIN_SIDE_MAP_COLUMNS || !is_low {
+            return None;
+        }
+
+        // The legend, the headings and the nodes.
+        let table_rows = 2 + count + u16::from(self.has_totals);
+        let clients = u16::from(self.has_clients());
+        let beside_rows = (table_rows + clients).max(self.min_map_rows());
+        let mut free = Rows(area.rows.checked_sub(beside_rows + self.tracker_rows)?);
+        // Rows for the tracker are kept even if this task has none, unless the map needs them.
+        let for_map = AMPLE_MAP_ROWS.saturating_sub(beside_rows);
+        let tracker = self.tracker_rows + free.take_leaving(MAX_TRACKER_ROWS - self.tracker_rows, for_map);
+        let gap = free.take_leaving(tracker.min(1), for_map + 2);
+
+        let mut rest = area;
+        layout.tracker = cut_top(&mut rest, tracker);
+        cut_top(&mut rest, gap);
+        let map_rows = rest.rows.min(MAX_MAP_ROWS);
+        let map = Area { column: rest.column + 1, columns: map_width - 3, rows: map_rows, ..rest };
+
+        let mut free = Rows(rest.rows - table_rows - clients);
+        let taller = self.take_taller_rows(&mut free, 0, &mut layout);
+        let mut rest = Area { column: rest.column + map_width, columns: rest.columns - map_width, ..rest };
+        layout.legend = cut_top(&mut rest, 1);
+        layout.table = cut_top(&mut rest, table_rows - 1 + taller);
+        cut_top(&mut rest, free.take(clients));
+        layout.clients = cut_top(&mut rest, clients);
+        layout.has_headings = true;
+        layout.is_complete = true;
+        Some(self.finish(layout, map))
+    }
+
+    /// The map above the table, or a line about the network if there is no room for it.
+    fn with_map_above(&self, mut layout: BoardLayout) -> BoardLayout {
+        let area = layout.area;
+        let count = self.count();
+        let is_cramped = area.columns < NARROW && self.table_width() > area.columns && self.grid_columns > 0;
+
+        // Rows are handed out in the order of their importance.
         let mut free = Rows(area.rows - count);
         let headings = free.take(1);
-        let is_cramped = area.columns < NARROW && self.table_width() > area.columns && self.grid_columns > 0;
         let states = free.take(if is_cramped { count + 1 } else { 0 });
-        let has_clients = self.diagrams.iter().any(|diagram| !diagram.clients.is_empty());
-        let clients = free.take(has_clients.into());
-        let (mut tracker, mut network) = (free.take(self.tracker_rows.min(1)), free.take(1));
-        let (totals, legend) = (free.take(self.has_totals.into()), free.take(1));
+        let clients = free.take(self.has_clients().into());
+        let mut tracker = free.take(self.tracker_rows.min(1));
+        let mut network = free.take(1);
+        let totals = free.take(self.has_totals.into());
+        let legend = free.take(1);
         tracker += free.take(self.tracker_rows.saturating_sub(1));
+        layout.has_headings = headings > 0;
         layout.is_complete = legend > 0 && tracker == self.tracker_rows;
 
-        let low = if count < 3 { 3 } else { count.max(4) + 1 };
-        let side = area
-            .columns
-            .saturating_sub(MIN_TABLE_COLUMNS.max(self.table_width() + 2))
-            .min(SIDE_MAP_COLUMNS.1);
-        let is_beside = side >= SIDE_MAP_COLUMNS.0 && free.0 < low + count + 6 && count + free.0 + 3 >= low;
-        let has_map = layout.is_complete && (is_beside || free.0 + network >= low);
-        if has_map {
+        let min_map = self.min_map_rows();
+        let mut map = 0;
+        if layout.is_complete && free.0 + network >= min_map {
             free.0 += std::mem::take(&mut network);
+            map = free.take(min_map);
+            // Cards with a shape take priority over gaps and taller rows.
+            let shaped_rows = 3 * (count / 2 + 1) - 1;
+            map += free.take(shaped_rows.saturating_sub(min_map));
         }
-        let mut map = free.take(if has_map && !is_beside { low } else { 0 });
-        let above = free.take(tracker.min(1));
-        let gap = free.take(u16::from(map + network > 0));
-        // Taller rows, but not before the map has room for its labels.
-        let spare = if map > 0 { 1 } else { 0 };
-        let mut taller = free.take_leaving(count + 1, spare);
-        taller += free.take_leaving(if taller > 0 { count - 1 } else { 0 }, 3 * spare);
-        layout.row_height = 1 + u16::from(taller > 0) + u16::from(taller > count + 1);
-        let table = headings + count + taller + totals;
-        let apart = free.take_leaving(clients, 2 * spare);
-        map += free.take(spare * free.0.min(table.clamp(low + 2, MAX_MAP_ROWS.max(low + 2)) - low));
+        let gap_above = free.take(tracker.min(1));
+        let gap_below = free.take(u16::from(map + network > 0));
+        let for_labels = u16::from(map > 0);
+        let table = headings + count + totals + self.take_taller_rows(&mut free, for_labels, &mut layout);
+        let gap_before_clients = free.take_leaving(clients, 2 * for_labels);
+        if map > 0 {
+            let wanted = table.clamp(min_map + 2, MAX_MAP_ROWS.max(min_map + 2));
+            map += free.take(free.0.min(wanted.saturating_sub(map)));
+        }
 
-        let wide = if layout.row_height > 1 { self.grid_columns * (WIDE_TILE + 1) } else { 0 };
-        let columns = (self.state_width + self.grid_width.max(wide) + 2).max(TRACKER_COLUMNS);
-        let beside = if has_map && is_beside { side } else { 0 };
-        let whole = centered(area, columns + beside);
-        let mut row = area.row + free.0 / 2;
-        let mut next = |rows: u16, gap: u16, left: u16| {
-            row += rows + gap;
-            Area { column: whole.column + left, row: row - rows - gap, columns: whole.columns - left, rows }
-        };
-        layout.tracker = next(tracker, above, 0);
-        let (mut map, network) = (next(map, 0, 0), next(network, gap, 0));
-        (layout.network, layout.legend) = (network, next(legend, 0, beside));
-        (layout.states, layout.table) = (next(states, 0, beside), next(table, apart, beside));
-        layout.clients = next(clients, 0, beside);
-        if beside > 0 {
-            let rows = (layout.clients.row + clients - layout.legend.row).max(low);
-            let row = layout.legend.row.min(area.row + area.rows - rows);
-            map = Area { column: whole.column + 1, row, columns: beside - 3, rows };
-        }
-        layout.has_headings = headings > 0;
+        let wide_grid = if layout.row_height > 1 { self.grid_columns * (WIDE_TILE + 1) } else { 0 };
+        let columns = (self.state_width + self.grid_width.max(wide_grid) + 2).max(TRACKER_COLUMNS);
+        let mut rest = rows_from(centered(area, columns), free.0 / 2);
+        layout.tracker = cut_top(&mut rest, tracker);
+        cut_top(&mut rest, gap_above);
+        let map = cut_top(&mut rest, map);
+        layout.network = cut_top(&mut rest, network);
+        cut_top(&mut rest, gap_below);
+        layout.legend = cut_top(&mut rest, legend);
+        layout.states = cut_top(&mut rest, states);
+        layout.table = cut_top(&mut rest, table);
+        cut_top(&mut rest, gap_before_clients);
+        layout.clients = cut_top(&mut rest, clients);
         self.finish(layout, map)
     }
 
-    /// Seats the nodes on the map, and divides the table's width.
-    fn finish(&self, mut layout: BoardLayout, map: Area) -> BoardLayout {
+    /// Makes the rows of the table taller if that leaves some rows `spare`. Returns the rows that it takes.
+    fn take_taller_rows(&self, free: &mut Rows, spare: u16, layout: &mut BoardLayout) -> u16 {
+        let for_double = free.take_leaving(self.count() + 1, spare);
+        if for_double == 0 {
+            return 0;
+        }
+        let for_triple = free.take_leaving(self.count() - 1, 3 * spare);
+        layout.row_height = if for_triple > 0 { 3 } else { 2 };
+        for_double + for_triple
+    }
+
+    /// Seats the nodes on a map. It has no seats if they do not fit.
+    fn seat(&self, map: Area) -> Placement {
         let seats = map::lesson_seats(map, self.nodes.len(), self.caption_width).unwrap_or_default();
         let form = if seats.is_empty() { Form::Rows } else { Form::Ring };
         let mut seats: Vec<(NodeId, Area)> = self.nodes.iter().copied().zip(seats).collect();
         seats.sort_by_key(|(node, _)| node.index());
-        layout.placement = Placement { area: map, form, seats, ..Placement::default() };
+        Placement { area: map, form, seats, ..Placement::default() }
+    }
+
+    /// Seats the nodes on the map, and divides the table's width.
+    fn finish(&self, mut layout: BoardLayout, map: Area) -> BoardLayout {
+        layout.placement = self.seat(map);
+
         let room = layout.table.columns.saturating_sub(self.state_width);
         layout.grid_width = self.grid_width.min(room.max(layout.table.columns * 11 / 20));
         if layout.row_height > 1 && self.grid_width + self.grid_columns <= room {
-            let share = (room - self.grid_width) / self.grid_columns.max(1);
-            layout.tile_width =
-                (self.grid_width / self.grid_columns.max(1) + share).saturating_sub(2).min(WIDE_TILE);
+            let grid_columns = self.grid_columns.max(1);
+            let share = (room - self.grid_width) / grid_columns;
+            layout.tile_width = (self.grid_width / grid_columns + share).saturating_sub(2).min(WIDE_TILE);
         }
         layout
     }
+}
+
+/// Cuts rows off the top of an area.
+fn cut_top(area: &mut Area, rows: u16) -> Area {
+    let top = Area { rows: rows.min(area.rows), ..*area };
+    *area = rows_from(*area, rows);
+    top
 }
 
 fn rows_from(area: Area, first: u16) -> Area {

@@ -1,6 +1,6 @@
 //! The table of nodes: a row for each node, columns for its state, and a grid of log entries or ballots.
 
-use super::Tone;
+use super::{Count, Tone};
 use crate::model::text::clip;
 use crate::model::{Activity, Datum, Facts, Field, NodeFacts, NodeId, NodeSet, Timer, UiText};
 
@@ -45,6 +45,12 @@ pub struct NodeRow {
     pub(crate) summary: Option<UiText>,
     /// The candidate or proposer whose color the node has, if several compete.
     pub(crate) backs: Option<Contender>,
+    /// The votes that the node collects. The key of the count names them.
+    pub(crate) meter: Option<Count>,
+    /// What the node's card calls it, if it acts as a leader although a later one has taken over.
+    pub(crate) stale_role: Option<UiText>,
+    /// Whether the node counts majorities among other nodes than all those of the table.
+    pub(crate) has_other_members: bool,
 }
 
 /// A candidate or proposer, with the term or round of its messages.
@@ -184,8 +190,27 @@ impl NodeRow {
 
     /// Creates a row that says nothing about a running node.
     pub(crate) fn named(id: NodeId) -> NodeRow {
-        let (role, remark) = (UiText::default(), Vec::new());
-        NodeRow { id, up: true, role, caption: None, hue: None, remark, summary: None, backs: None }
+        NodeRow {
+            id,
+            up: true,
+            role: UiText::default(),
+            caption: None,
+            hue: None,
+            remark: Vec::new(),
+            summary: None,
+            backs: None,
+            meter: None,
+            stale_role: None,
+            has_other_members: false,
+        }
+    }
+
+    /// Calls a leader stale if another one leads a later term or view.
+    pub(crate) fn mark_if_stale(&mut self, node: &NodeFacts, facts: &Facts, role: &'static str) {
+        let is_superseded = facts.newest_leader().is_some_and(|leader| leader.epoch > node.epoch);
+        if node.status.doing == Activity::Leads && is_superseded {
+            self.stale_role = Some(if node.paused { self.role.clone() } else { role.into() });
+        }
     }
 }
 
@@ -321,6 +346,12 @@ impl NodeTable {
             columns,
             grid,
         }
+    }
+
+    /// The column with the nodes' timers.
+    #[cfg(feature = "screen")]
+    pub(crate) fn timers(&self) -> Option<&StateColumn> {
+        self.columns.iter().find(|column| column.id == "timeout")
     }
 
     /// Marks the cells and tiles that differ from those of the table before the last step.

@@ -123,7 +123,7 @@ fn table(source: &Source<'_>, in_play: Option<u64>) -> NodeTable {
             false => ("table.chosen".into(), Tone::Good),
         });
     }
-    let rows: Vec<NodeRow> = facts.nodes.iter().map(row).collect();
+    let rows: Vec<NodeRow> = facts.nodes.iter().map(|node| row(node, facts)).collect();
     let mut role = StateColumn::role(facts);
     role.cells.iter_mut().zip(&rows).for_each(|(cell, row)| cell.text = row.role.clone());
     let columns = vec![
@@ -138,24 +138,43 @@ fn table(source: &Source<'_>, in_play: Option<u64>) -> NodeTable {
 }
 
 /// A node's row. An acceptor's card has the last slot that it accepted in the ballot that it has promised.
-fn row(node: &NodeFacts) -> NodeRow {
-    let (state, ballot) = (node.of::<MultiPaxos>(), promised(node));
-    let last = state.disk.accepted.last_key_value();
-    let caption = match last
-        .filter(|(_, (accepted, _))| Some(*accepted) == ballot && state.proposer.is_none())
-    {
-        Some((_, (_, value))) => Some(UiText::plain("table.caption-accepted").with("value", label(value))),
-        None => ballot.map(|it| UiText::plain("table.caption-promised").with("ballot", it)),
+fn row(node: &NodeFacts, facts: &Facts) -> NodeRow {
+    let state = node.of::<MultiPaxos>();
+    let ballot = promised(node);
+    let caption = match (ballot, state.disk.accepted.last_key_value()) {
+        (Some(ballot), Some((_, (accepted, value)))) if *accepted == ballot => {
+            UiText::plain("table.caption-accepted").with("value", label(value))
+        }
+        (Some(ballot), _) => UiText::plain("table.caption-promised").with("ballot", ballot),
+        (None, _) => UiText::plain("map.no-promise"),
     };
-    let mut row = NodeRow::new(node, caption);
+    let mut row = NodeRow::new(node, Some(caption));
     if !node.up || node.paused {
         return row;
     }
-    let own = state.proposer.as_ref().map(|proposer| proposer.ballot);
-    (row.hue, row.backs) = (own.map(Ballot::hue), own.or(ballot).map(|it| (it.proposer, it.round)));
-    match own {
-        Some(own) => row.caption = Some(UiText::plain("table.ballot").with("ballot", own)),
-        None => (row.role, row.summary) = ("table.acceptor".into(), row.caption.clone()),
+
+    let Some(proposer) = &state.proposer else {
+        row.role = "table.acceptor".into();
+        row.backs = ballot.map(|ballot| (ballot.proposer, ballot.round));
+        if ballot.is_some() {
+            row.summary = row.caption.clone();
+        }
+        return row;
+    };
+
+    let own = proposer.ballot;
+    row.hue = Some(own.hue());
+    row.backs = Some((own.proposer, own.round));
+    if !proposer.leads {
+        row.caption = Some(UiText::plain("table.value").with("value", own));
+        row.meter = Some(Count::of_cluster("tally.promises", proposer.promises.len(), facts));
+        return row;
+    }
+
+    row.caption = Some(UiText::plain("table.ballot").with("ballot", own));
+    let mut proposers = facts.nodes.iter().filter_map(|other| other.of::<MultiPaxos>().proposer.as_ref());
+    if proposers.any(|other| other.leads && other.ballot > own) {
+        row.stale_role = Some("map.stale-leader".into());
     }
     row
 }

@@ -72,8 +72,6 @@ fn table(source: &Source<'_>, primary: Option<&Passive>) -> NodeTable {
             });
         }
     }
-    let row =
-        |node: &NodeFacts| NodeRow::new(node, Some(UiText::plain("status.view").with("view", node.epoch)));
     let columns = vec![
         StateColumn::role(facts),
         StateColumn::of_field(&VIEW, 1, facts).colored(facts, |node| node.epoch),
@@ -82,7 +80,13 @@ fn table(source: &Source<'_>, primary: Option<&Passive>) -> NodeTable {
         StateColumn::of_field(&STORE, 2, facts).at_least(8),
     ];
     let keys = ["table.writes", "table.legend-writes", "table.brief-writes"];
-    NodeTable::of_log(keys, facts.nodes.iter().map(row).collect(), columns, grid)
+    NodeTable::of_log(keys, facts.nodes.iter().map(|node| row(node, facts)).collect(), columns, grid)
+}
+
+fn row(node: &NodeFacts, facts: &Facts) -> NodeRow {
+    let mut row = NodeRow::new(node, Some(UiText::plain("status.view").with("view", node.epoch)));
+    row.mark_if_stale(node, facts, "map.stale-primary");
+    row
 }
 
 /// What a step changed at a node.

@@ -69,6 +69,21 @@ fn round(number: u64, facts: &Facts) -> Round {
     }
 }
 
+/// A participant's row has its balance, and the coordinator's the votes on its newest open transaction.
+fn row(node: &NodeFacts) -> NodeRow {
+    let server = node.of::<Server>();
+    if !server.coordinates() {
+        let balance = UiText::plain("table.caption-balance").with("value", server.disk.balance);
+        return NodeRow::new(node, Some(balance));
+    }
+
+    let mut row = NodeRow::new(node, None);
+    if let Some(open) = server.open.values().next_back() {
+        row.meter = Some(Count::new("tally.transaction", open.yes.len(), open.participants.len()));
+    }
+    row
+}
+
 /// The catalog keys for the state of a transaction at a node: in the table, and as a headline.
 fn keys(node: &Server, number: u64) -> Option<(&'static str, &'static str, Tone)> {
     Some(match node.state_name(number)? {
@@ -96,11 +111,6 @@ fn table(source: &Source<'_>) -> NodeTable {
     };
     let last = |node: &NodeFacts| node.of::<Server>().disk.fates.keys().next_back().copied();
     let len = facts.nodes.iter().filter_map(last).max().unwrap_or(0);
-    let row = |node: &NodeFacts| {
-        let server = node.of::<Server>();
-        let caption = UiText::plain("table.caption-balance").with("value", server.disk.balance);
-        NodeRow::new(node, (!server.coordinates()).then_some(caption))
-    };
     let lock = |node: &NodeFacts| match node.read(LOCK.whole()) {
         Datum::Text(change) => StateCell::new(labels::command(&change)),
         other => StateCell::new(other),

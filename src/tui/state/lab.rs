@@ -24,6 +24,7 @@ use std::time::Duration;
 
 pub mod algorithm;
 mod guidance;
+pub mod motion;
 pub mod next_events;
 pub mod phases;
 pub mod sequence;
@@ -44,6 +45,8 @@ pub struct Clock {
     pub speed: isize,           // levels above the usual speed of playback
     pub since_event: Duration,  // real time since the last event of the schedule
     pub since_redraw: Duration, // real time since the progress of a search was last shown
+    pub motion: motion::Motion, // what moves on the map until the next event
+    pub is_still: bool,         // whether motion is off
 }
 
 #[derive(Debug, Default)]

@@ -1,19 +1,20 @@
 //! Draws the board of a lesson with the lab's widgets: the round tracker, the map and the node table.
 
 use super::cluster_diagram::{self, Scene};
+use super::frame::SIDES;
+use super::map::{self, Flight, MapScene};
 use super::node_table::{TableAreas, TableView};
 use super::{Painter, cut, to_rect, tracker, width};
 use crate::diagram::Diagram;
 use crate::diagram::board::layout::BoardLayout;
 use crate::diagram::contents::ShownMessage;
-use crate::model::Activity;
-use crate::model::overview::Overview;
+use crate::i18n::MessageCatalog;
+use crate::model::overview::{Count, NodeTable, Overview};
 use crate::model::text::join;
+use crate::model::{Activity, UiText};
 use crate::tui::state::UiCommand;
-use ratatui::layout::{Margin, Rect};
+use ratatui::layout::Rect;
 use ratatui::style::Style;
-
-const SIDES: Margin = Margin::new(1, 0);
 
 pub(crate) fn draw(painter: &mut Painter<'_>, layout: &BoardLayout, scene: Scene<'_>, overview: &Overview) {
     draw_state(painter, layout, &scene, overview);
@@ -30,8 +31,8 @@ pub(crate) fn draw_state(
     tracker::draw(painter, to_rect(layout.tracker).inner(SIDES), &overview.rounds);
     if layout.table.rows > 0 {
         draw_table(painter, layout, scene, overview);
-        draw_line(painter, to_rect(layout.clients), &clients(painter, scene.diagram));
     }
+    draw_line(painter, to_rect(layout.clients), &clients(painter, scene.diagram));
 }
 
 /// Draws the cards or the map with the messages, after [`draw_state`].
@@ -41,20 +42,57 @@ pub(crate) fn draw_network(
     scene: Scene<'_>,
     overview: &Overview,
 ) {
-    if layout.table.rows == 0 {
+    if layout.has_small_cards {
+        let table = with_card_texts(&overview.table, scene.diagram, painter.catalog);
+        draw_map(painter, layout, &scene, &table);
+    } else if layout.table.rows == 0 {
         cluster_diagram::draw(painter, &layout.placement, &scene);
-        return;
+    } else if layout.placement.seats.is_empty() {
+        draw_line(painter, to_rect(layout.network), &network(painter, &scene));
+    } else {
+        draw_map(painter, layout, &scene, &overview.table);
     }
-    draw_line(painter, to_rect(layout.network), &network(painter, &scene));
-    if !layout.placement.seats.is_empty() {
-        let captions =
-            cluster_diagram::captions(painter, &layout.placement, scene.diagram, &overview.table.rows);
-        cluster_diagram::draw(
-            painter,
-            &layout.placement,
-            &Scene { captions: &captions, labels_on_links: true, ..scene },
-        );
+}
+
+fn draw_map(painter: &mut Painter<'_>, layout: &BoardLayout, scene: &Scene<'_>, table: &NodeTable) {
+    let map_scene = MapScene {
+        diagram: scene.diagram,
+        table,
+        messages: flights(scene),
+        selected_node: scene.node,
+        selected_message: scene.message,
+        elapsed_ms: 0.0,
+        has_captions: layout.has_small_cards,
+    };
+    map::draw(painter, layout.placement.area, &layout.placement.seats, &map_scene);
+}
+
+/// A table whose rows say what the large cards would, for a map that stands in for them.
+fn with_card_texts(table: &NodeTable, diagram: &Diagram, catalog: &MessageCatalog) -> NodeTable {
+    let literal = |text: String| UiText::plain("table.value").with("value", text);
+    let mut table = table.clone();
+    for row in &mut table.rows {
+        let Some(card) = diagram.card(row.id) else { continue };
+        row.role = literal(card.role_text(catalog));
+        row.caption = Some(literal(card.facts(catalog).join(" ")));
+        row.meter = card.tally.map(|tally| Count::new(tally.word, tally.yes, tally.needed));
     }
+    table
+}
+
+/// The messages that move, those that wait, and those that stay visible after an animation.
+fn flights<'a>(scene: &Scene<'a>) -> Vec<Flight<'a>> {
+    let mut flights = Vec::new();
+    for (moved, progress) in &scene.flying {
+        flights.push(Flight { message: &moved.note, progress: Some(*progress), is_lost: moved.lost });
+    }
+    for message in scene.diagram.notes.iter().filter(|message| !scene.is_flying(message)) {
+        flights.push(Flight::at_rest(message));
+    }
+    for moved in &scene.past_messages {
+        flights.push(Flight { is_lost: moved.lost, ..Flight::at_rest(&moved.note) });
+    }
+    flights
 }
 
 /// Draws the name of one of two runs in the row above its board.

@@ -1,4 +1,4 @@
-//! Draws a cluster diagram (nodes, links, messages, partitions and clients) or the chart of a measurement.
+//! Draws a cluster with large cards (nodes, links, messages, partitions and clients), or the chart of a measurement.
 //!
 //! Leaders and committed entries have saturated colors. A bar marks a majority or the commit index. White
 //! marks the selection. Red marks loss or error and always comes with a symbol.
@@ -16,18 +16,11 @@ use crate::tui::{state::UiCommand, theme::Theme};
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
 
-mod captions;
 mod cards;
 mod links;
-mod messages;
-
-pub use captions::captions;
 
 const INDENT: u16 = 3; // columns before a bar
 const MAX_BAR_ROWS: u16 = 3; // rows
-/// The bits by which the canvas knows walls and the dots of messages. Links have the lower ones.
-const WALL: u64 = 1 << 63;
-const DOT: u64 = 1 << 62;
 
 #[derive(Clone)]
 pub struct Scene<'a> {
@@ -37,25 +30,17 @@ pub struct Scene<'a> {
     pub recent_changes: Vec<(NodeId, u64)>, // new leaders and crashed nodes, and how many milliseconds ago
     pub node: Option<NodeId>,               // the selected node, if the task needs one
     pub message: Option<u64>,               // the selected message
-    /// Two lines for each card. If there are any, the cards show only these, and messages are labeled where
-    /// there is room.
-    pub captions: &'a [[String; 2]],
-    /// Whether a label that has no room beside its link may interrupt it.
-    pub labels_on_links: bool,
 }
 
 impl<'a> Scene<'a> {
     pub fn of_diagram(diagram: &'a Diagram) -> Scene<'a> {
-        let (flying, passed, news) = (Vec::new(), Vec::new(), Vec::new());
         Scene {
             diagram,
-            flying,
-            past_messages: passed,
-            recent_changes: news,
+            flying: Vec::new(),
+            past_messages: Vec::new(),
+            recent_changes: Vec::new(),
             node: None,
             message: None,
-            captions: &[],
-            labels_on_links: false,
         }
     }
 
@@ -73,7 +58,7 @@ impl<'a> Scene<'a> {
         self.flying.is_empty() && self.past_messages.is_empty() && self.recent_changes.is_empty()
     }
 
-    fn is_flying(&self, message: &ShownMessage) -> bool {
+    pub(super) fn is_flying(&self, message: &ShownMessage) -> bool {
         self.flying.iter().any(|(moved, _)| moved.note.id == message.id)
     }
 }
@@ -87,11 +72,10 @@ struct DiagramPainter<'a> {
     partitions: Vec<(NodeSet, Option<links::Wall>)>,
     labels: Vec<(Position, String, Style)>, // texts over the diagram
     occupied: Vec<Area>,                    // areas with text
-    labeled: Vec<(u64, Area)>,              // the messages that have a label
 }
 
-/// Draws a scene. Returns the labels of messages, by message number.
-pub fn draw(painter: &mut Painter<'_>, placement: &Placement, scene: &Scene<'_>) -> Vec<(u64, Area)> {
+/// Draws a scene.
+pub fn draw(painter: &mut Painter<'_>, placement: &Placement, scene: &Scene<'_>) {
     let area = to_rect(placement.area).intersection(painter.buffer.area);
     let (theme, catalog) = (painter.theme, painter.catalog);
     let taken =
@@ -105,7 +89,6 @@ pub fn draw(painter: &mut Painter<'_>, placement: &Placement, scene: &Scene<'_>)
         partitions: links::partitions(placement, scene.diagram),
         labels: Vec::new(),
         occupied: taken,
-        labeled: Vec::new(),
     };
     diagram_painter.draw_all();
     diagram_painter.canvas.render(painter.buffer);
@@ -115,18 +98,14 @@ pub fn draw(painter: &mut Painter<'_>, placement: &Placement, scene: &Scene<'_>)
     for (node, seat) in &placement.seats {
         painter.click(to_rect(*seat), Some(UiCommand::SelectNode(*node)));
     }
-    diagram_painter.labeled
 }
 
 impl DiagramPainter<'_> {
     fn draw_all(&mut self) {
-        if !self.scene.captions.is_empty() {
-            return self.draw_captioned();
-        }
         let is_ring = self.placement.form == Form::Ring;
         if is_ring {
             self.groups();
-            self.links(true);
+            self.links();
             self.walls();
             self.waiting_messages();
             self.moving_messages();
@@ -156,10 +135,9 @@ impl DiagramPainter<'_> {
         self.label(at, format!(" {word} "), style);
     }
 
-    /// Adds a tag at the first free position along a link, starting at the fraction `from`. Returns false if there
-    /// is no room.
-    fn tag_along(&mut self, link: (NodeId, NodeId), from: f32, word: &str, style: Style) -> bool {
-        let Some(line) = self.line(link.0, link.1) else { return false };
+    /// Adds a tag at the first free position along a link, starting at the fraction `from`.
+    fn tag_along(&mut self, link: (NodeId, NodeId), from: f32, word: &str, style: Style) {
+        let Some(line) = self.line(link.0, link.1) else { return };
         let (area, columns) = (self.placement.area, width(word) as u16 + 2);
         let area_at = |step: i32| {
             let at = line.at((from + step as f32 * 0.02).min(1.0));
@@ -167,14 +145,9 @@ impl DiagramPainter<'_> {
             let column = column.min((area.column + area.columns).saturating_sub(columns));
             Area { column, row: at.1 as u16 / 2, columns, rows: 1 }
         };
-        let spot = (0..40).map(area_at).find(|part| self.is_clear(part, link_bit(link)));
-        spot.map(|part| self.tag((part.column, part.row), word, style)).is_some()
-    }
-
-    /// Whether an area is free, and on a map with captions also has no lines but these.
-    fn is_clear(&self, part: &Area, own: u64) -> bool {
-        (self.scene.captions.is_empty() || self.canvas.owners(to_rect(*part)) & !own == 0)
-            && self.is_free(part)
+        if let Some(spot) = (0..40).map(area_at).find(|part| self.is_free(part)) {
+            self.tag((spot.column, spot.row), word, style);
+        }
     }
 
     fn is_free(&self, part: &Area) -> bool {
@@ -189,12 +162,6 @@ impl DiagramPainter<'_> {
         let (right, down) = line.direction();
         self.theme.arrow(right, down)
     }
-}
-
-/// The bit by which the canvas knows a link, in either direction.
-fn link_bit((one, other): (NodeId, NodeId)) -> u64 {
-    let (low, high) = (one.index().min(other.index()), one.index().max(other.index()));
-    1 << (high * (high + 1) / 2 + low)
 }
 
 /// The distance of a point from an area; negative inside.

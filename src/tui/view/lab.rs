@@ -102,13 +102,20 @@ pub fn draw_covered_notice(painter: &mut Painter<'_>, window: Rect, hint: Rect, 
 fn draw_cluster(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     let mut inner = area;
     if has_frames(painter.buffer.area) {
-        inner = painter.pane(area, cx.catalog.get("map.title"), &[]);
+        let timers = cx.lab.overview.table.timers();
+        let running = timers.filter(|column| column.cells.iter().any(|cell| cell.gauge.is_some()));
+        let mut legend = Vec::new();
+        if let Some(column) = running {
+            let bar = cx.theme.glyphs.gauge.0.repeat(3);
+            legend.push(format!("{bar} {}", cx.catalog.format(&column.heading)));
+        }
+        inner = painter.pane(area, cx.catalog.get("map.title"), &legend);
     }
     draw_map(painter, inner.inner(SIDES), cx);
 }
 
 fn draw_map(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
-    map::draw(painter, area, &cx.lab.diagram, &cx.lab.overview.table.rows, Some(cx.lab));
+    map::draw(painter, area, &cx.lab.diagram, &cx.lab.overview.table, Some(cx.lab));
 }
 
 /// Draws the table, below its legend if there is a row for that. With the focus, it shows its entries in full.

@@ -148,7 +148,7 @@ impl TextRows {
 
 /// Whether a character is sure to take exactly one cell: ASCII, and the arrows, lines and marks that are drawn most.
 fn is_one_cell(ch: char) -> bool {
-    matches!(ch, ' '..='~' | '·' | '–' | '“' | '”' | '•' | '…' | '←'..='↙' | '─'..='◐' | '✓' | '✗')
+    matches!(ch, ' '..='~' | '·' | '–' | '“' | '”' | '•' | '…' | '←'..='↙' | '─'..='◐' | '⊗' | '✓' | '✗')
 }
 
 /// A text in one style, wrapped to this width.

@@ -50,21 +50,18 @@ impl Segment {
 struct CanvasCell {
     pixels: [Color; 2],
     mark: Option<(char, Style)>,
-    owners: u64,
 }
 
 pub struct Canvas {
     area: Rect,
     theme: Theme,
     dots: Vec<CanvasCell>,
-    /// A bit for the thing that is being drawn, or 0. Each cell remembers what was drawn in it, so that labels can avoid it.
-    pub owner: u64,
 }
 
 impl Canvas {
     pub fn new(area: Rect, theme: Theme) -> Canvas {
-        let empty = CanvasCell { pixels: [theme.colors.background; 2], mark: None, owners: 0 };
-        Canvas { area, theme, owner: 0, dots: vec![empty; area.area() as usize] }
+        let empty = CanvasCell { pixels: [theme.colors.background; 2], mark: None };
+        Canvas { area, theme, dots: vec![empty; area.area() as usize] }
     }
 
     fn dot(&mut self, x: i32, y: i32) -> Option<&mut CanvasCell> {
@@ -79,7 +76,6 @@ impl Canvas {
         if !self.theme.has_pixels() {
             return;
         }
-        let owner = self.owner;
         for y in from.1.floor() as i32..to.1.ceil() as i32 {
             for x in from.0.floor() as i32..to.0.ceil() as i32 {
                 let Some(dot) = self.dot(x, y) else { continue };
@@ -87,7 +83,6 @@ impl Canvas {
                 if share > 0.0 {
                     let pixel = &mut dot.pixels[y.rem_euclid(2) as usize];
                     *pixel = mix(*pixel, color, share);
-                    dot.owners |= owner;
                 }
             }
         }
@@ -102,31 +97,17 @@ impl Canvas {
     }
 
     pub fn mark(&mut self, (x, y): Point, ch: &str, style: Style) {
-        let owner = self.owner;
         if let Some(dot) = self.dot(x.floor() as i32, y.floor() as i32) {
             dot.mark = ch.chars().next().map(|ch| (ch, style));
-            dot.owners |= owner;
         }
     }
 
-    /// Everything that was drawn in a part of one row.
-    pub fn owners(&self, part: Rect) -> u64 {
-        let part = part.intersection(self.area);
-        if part.is_empty() {
-            return 0;
-        }
-        let first = usize::from(part.y - self.area.y) * usize::from(self.area.width)
-            + usize::from(part.x - self.area.x);
-        self.dots[first..][..part.width.into()].iter().fold(0, |all, dot| all | dot.owners)
-    }
-
-    /// A line of characters. A flat one has them in every other column, unless it is `solid`.
-    pub fn draw_dotted(&mut self, line: Segment, (mark, style): (&str, Style), solid: bool) {
-        let (owner, (across, down)) = (self.owner, line.direction());
-        let is_sparse = !solid && across.abs() > down.abs();
+    /// A line of characters. A flat one has them in every other column.
+    fn draw_dotted(&mut self, line: Segment, (mark, style): (&str, Style)) {
+        let (across, down) = line.direction();
+        let is_sparse = across.abs() > down.abs();
         for at in line.cells() {
             let Some(dot) = self.dot(at.x.into(), i32::from(at.y) * 2) else { continue };
-            dot.owners |= owner;
             if !is_sparse || at.x % 2 == 0 {
                 dot.mark = mark.chars().next().map(|ch| (ch, style));
             }
@@ -137,7 +118,7 @@ impl Canvas {
     pub fn draw_line(&mut self, line: Segment, width: f32, color: Color, mark: (&str, Style)) {
         let (Segment { start: from, end: to }, way) = (line, line.direction());
         if !self.theme.has_pixels() {
-            return self.draw_dotted(line, mark, false);
+            return self.draw_dotted(line, mark);
         }
         let (length, reach) = ((way.0 * way.0 + way.1 * way.1).max(0.01), width + 1.0);
         let min = (from.0.min(to.0) - reach, from.1.min(to.1) - reach);

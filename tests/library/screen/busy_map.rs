@@ -1,10 +1,11 @@
-//! The map of a busy cluster: no label covers anything, and rivals can be told apart.
+//! The lab's map: the shapes of cards, lines and their labels, partitions, and motion.
 
 use crate::common::random::Numbers;
 use crate::common::tier::by_tier;
-use crate::screen::harness::{App, app, drawn, lab, rows, screen, session};
+use crate::screen::harness::{App, app, drawn, lab, press, rows, screen, session};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Position, Rect};
+use std::time::Duration;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::model::{MessageId, NodeId};
@@ -53,21 +54,42 @@ impl Map {
         self.cards.iter().find(|(id, _)| *id == node).unwrap().1
     }
 
-    /// The cells on the straight line between the middles of two cards, in steps of one column or one row.
-    fn link(&self, from: NodeId, to: NodeId) -> Vec<Position> {
-        let middle = |card: Rect| {
-            (f32::from(card.x + card.width / 2) + 0.5, f32::from(2 * card.y + card.height) + 0.5)
-        };
-        let (start, end) = (middle(self.card(from)), middle(self.card(to)));
-        let steps = (end.0 - start.0).abs().max((end.1 - start.1).abs() / 2.0).ceil().max(1.0);
-        let cell = |part: f32| {
-            Position::new(
-                (start.0 + (end.0 - start.0) * part) as u16,
-                (start.1 + (end.1 - start.1) * part) as u16 / 2,
-            )
-        };
-        (0..=steps as u16).map(|step| cell(f32::from(step) / steps)).collect()
+    /// The cells on the straight line between the middles of two cards. A cell has two dots across and four down.
+    fn link(&self, one: NodeId, other: NodeId) -> Vec<Position> {
+        let mut ends = [one, other].map(|node| {
+            let card = self.card(node);
+            (card.x + card.right(), 2 * (card.y + card.bottom()))
+        });
+        ends.sort_unstable();
+        let [(left, start_y), (right, end_y)] = ends;
+        let steps = (right - left).max(start_y.abs_diff(end_y)).max(1);
+
+        let mut cells = Vec::new();
+        for step in 0..=steps {
+            let share = f32::from(step) / f32::from(steps);
+            let x = f32::from(left) + f32::from(right - left) * share;
+            let y = f32::from(start_y) + (f32::from(end_y) - f32::from(start_y)) * share;
+            cells.push(Position::new(x.round() as u16 / 2, y.round() as u16 / 4));
+        }
+        cells
     }
+
+    fn whole(&self) -> String {
+        self.text(self.area)
+    }
+
+    /// The text of the card of n1, n2 and so on.
+    fn card_text(&self, number: usize) -> String {
+        self.text(self.cards[number - 1].1)
+    }
+
+    fn has_lines(&self) -> bool {
+        self.whole().contains(is_braille)
+    }
+}
+
+fn is_braille(ch: char) -> bool {
+    ('\u{2801}'..='\u{28ff}').contains(&ch)
 }
 
 /// A random run in which messages pile up. Returns it once 40 are in flight, or after a limit.
@@ -111,21 +133,34 @@ fn check_labels(app: &App, map: &Map, case: &str) -> usize {
         assert_eq!(map.labels, [], "{case}: a map without room for every node has labels\n{seen}");
         return 0;
     }
-    let moving = lab.facts.messages.iter().filter(|flight| lab.arrives(flight));
-    let links: Vec<Position> = moving.flat_map(|it| map.link(it.letter.from(), it.letter.to())).collect();
     for (index, (id, label)) in map.labels.iter().enumerate() {
         let widened = Rect { x: label.x - 1, width: label.width + 2, ..*label };
         let mut others = map.cards.iter().map(|it| it.1).chain(map.labels[..index].iter().map(|it| it.1));
         assert_eq!(label.intersection(map.area), *label, "{case}: {id} leaves the map\n{seen}");
         assert!(others.all(|other| !other.intersects(widened)), "{case}: {id} touches a text\n{seen}");
-        assert!(links.iter().all(|at| !label.contains(*at)), "{case}: {id} covers a link\n{seen}");
         let message = lab.diagram.notes.iter().find(|message| message.id == id.0).unwrap();
         let word = app.catalog().format(&message.word);
         let name = word.split(['(', '[', ':', '：']).next().unwrap().trim();
         let text = map.text(*label);
         assert!(text.contains(name) || text == id.to_string(), "{case}: {id} is covered\n{seen}");
+
+        // The selected message must have a label, wherever that has room.
+        if lab.current_event() == Some(Target::Message(*id)) {
+            continue;
+        }
+        let covers = |from, to| map.link(from, to).iter().any(|cell| label.contains(*cell));
+        let ends = [message.from, message.to];
+        assert!(ends[0] == ends[1] || covers(ends[0], ends[1]), "{case}: {id} is off its line\n{seen}");
+        for other in lab.diagram.notes.iter().filter(|other| other.arrives) {
+            let is_own = ends.contains(&other.from) && ends.contains(&other.to);
+            assert!(is_own || !covers(other.from, other.to), "{case}: {id} covers a line\n{seen}");
+        }
     }
-    for (node, card) in &map.cards {
+    for (index, (node, card)) in map.cards.iter().enumerate() {
+        let margin = u16::from(card.height > 1);
+        let around = Rect::new(card.x - 1, card.y - margin, card.width + 2, card.height + 2 * margin);
+        let touches = map.cards[..index].iter().any(|(_, other)| other.intersects(around));
+        assert!(!touches, "{case}: {node} touches a card\n{seen}");
         assert!(map.text(card.inner(Margin::new(1, 0))).contains(&node.to_string()), "{case}\n{seen}");
     }
     map.labels.len()
@@ -168,22 +203,163 @@ fn opened(lines: &[&str]) -> App {
     app
 }
 
-#[test]
-fn each_message_is_a_dot_while_its_link_has_room() {
-    let mut app =
-        opened(&["cluster raft nodes=5", "fire n1 election", "settle", "request n1 a", "request n1 b"]);
-    let map = map(&mut app, (120, 36));
-    assert_eq!(map.text(map.area).matches('•').count(), 8, "{}", map.text(map.area));
+const LED: [&str; 3] = ["cluster raft nodes=5", "fire n1 election", "settle"];
+const SIZES: [(u16, u16); 4] = [(160, 45), (120, 36), (100, 30), (80, 24)];
+
+fn led(lines: &[&str]) -> App {
+    opened(&[&LED[..], lines].concat())
 }
 
 #[test]
-fn a_large_cluster_shows_only_the_links_in_use() {
-    let mut app = opened(&["cluster raft nodes=9", "fire n1 election", "settle"]);
-    let idle = map(&mut app, (120, 36));
-    assert!(!idle.text(idle.area).contains('·'), "{}", idle.text(idle.area));
-    let mut app = opened(&["cluster raft nodes=9", "fire n1 election"]);
-    let busy = map(&mut app, (120, 36));
-    assert!(busy.text(busy.area).contains('·') && !busy.text(busy.area).contains('▀'));
+fn a_line_is_drawn_only_while_a_message_travels_on_it() {
+    for size in SIZES {
+        assert!(!map(&mut led(&[]), size).has_lines());
+
+        let map = map(&mut led(&["request n1 a", "drop n1>n2", "drop n1>n3", "drop n1>n5"]), size);
+        let link = map.link(map.cards[0].0, map.cards[3].0);
+        let dotted = map.area.positions().filter(|at| map.buffer[*at].symbol().contains(is_braille));
+        let dotted: Vec<Position> = dotted.collect();
+        assert!(!dotted.is_empty() && dotted.iter().all(|at| link.contains(at)), "{}", map.whole());
+    }
+}
+
+#[test]
+fn a_label_counts_the_messages_behind_it() {
+    let map = map(&mut led(&["request n1 a", "request n1 b"]), (160, 45));
+    assert_eq!(map.whole().matches(" +1 ").count(), 4, "{}", map.whole());
+}
+
+#[test]
+fn each_state_has_its_own_shape_without_color_and_in_ascii() {
+    let raft = ["isolate n1", "fire n2 election", "settle", "crash n3", "fire n4 election"];
+    let paxos = ["cluster paxos nodes=3", "isolate n3", "request n1 X", "settle"];
+    for is_ascii in [false, true] {
+        let mut shapes = Vec::new();
+        for (mut app, numbers) in [(led(&raft), vec![1, 2, 3, 5]), (opened(&paxos), vec![2])] {
+            app.theme = Theme::new(ThemeName::Dark, Depth::None, is_ascii);
+            let map = map(&mut app, (120, 36));
+            for number in numbers {
+                let card = map.cards[number - 1].1;
+                let side = &map.buffer[(card.x, card.y + 1)];
+                let shape = (side.symbol().to_string(), side.modifier);
+                assert!(!shapes.contains(&shape), "n{number}\n{}", map.whole());
+                shapes.push(shape);
+            }
+        }
+    }
+}
+
+#[test]
+fn a_candidate_or_proposer_shows_the_votes_that_it_has_and_needs() {
+    for (cluster, start, name) in [
+        ("cluster raft nodes=5", "fire n1 election", "votes"),
+        ("cluster paxos nodes=5", "request n1 X", "promises"),
+        ("cluster multi-paxos nodes=5", "request n1 X", "promises"),
+    ] {
+        // A candidate has its own vote, but a proposer has to ask itself.
+        let meter = if name == "votes" { "■■□" } else { "■□□" };
+        let mut app = opened(&[cluster, start, "deliver n1>n2", "deliver n2>n1"]);
+        assert!(map(&mut app, (120, 36)).card_text(1).contains(&format!("{name} {meter}")), "{cluster}");
+        assert!(map(&mut app, (80, 24)).card_text(1).contains(meter), "{cluster}");
+    }
+}
+
+#[test]
+fn the_lower_edge_of_a_follower_is_its_timer() {
+    for size in SIZES {
+        let before = map(&mut led(&["crash n1"]), size);
+        let after = map(&mut led(&["crash n1", "run 100ms"]), size);
+        for number in 2..=5 {
+            let [long, short] = [&before, &after].map(|map| map.card_text(number).matches('━').count());
+            assert!(long > short, "{}\n{}", before.whole(), after.whole());
+        }
+    }
+}
+
+#[test]
+fn only_a_leader_of_an_earlier_term_is_stale() {
+    let mut app = led(&["isolate n1", "fire n2 election", "settle"]);
+    let seen = map(&mut app, (120, 36));
+    assert!(seen.card_text(1).contains("stale leader") && !seen.card_text(2).contains("stale"));
+
+    let mut app = led(&["break vote-for-all", "fire n2 election", "fire n3 election", "settle"]);
+    assert_eq!(lab(&app).facts.leaders().count(), 2);
+    assert!(!map(&mut app, (120, 36)).whole().contains("stale"));
+}
+
+#[test]
+fn a_partition_of_neighbors_is_a_line_with_the_sizes_of_its_sides() {
+    for nodes in [3, 5, 7] {
+        for first in 0..nodes {
+            let names: Vec<String> =
+                (0..nodes).map(|index| format!("n{}", (first + index) % nodes + 1)).collect();
+            let (few, many) = names.split_at(nodes / 2);
+            let cut = format!("cut {} | {}", few.join(","), many.join(","));
+            let mut app = opened(&[&format!("cluster raft nodes={nodes}"), &cut]);
+
+            let large = map(&mut app, (120, 36));
+            let minority = format!("minority: {} of {nodes}", few.len());
+            let majority = format!("majority: {} of {nodes}", many.len());
+            for text in ["partition", &minority, &majority] {
+                assert!(large.whole().contains(text), "{cut}: {text}\n{}", large.whole());
+            }
+            assert!(large.has_lines() && map(&mut app, (80, 24)).has_lines(), "{cut}");
+        }
+    }
+}
+
+#[test]
+fn groups_that_no_line_separates_have_letters() {
+    for size in SIZES {
+        let map = map(&mut led(&["cut n1,n3 | n2,n4,n5"]), size);
+        let letters = (1..=5).map(|number| map.card_text(number).lines().next().unwrap().chars().last());
+        assert_eq!(letters.flatten().collect::<String>(), "ABABB", "{}", map.whole());
+        assert!(!map.has_lines());
+    }
+}
+
+#[test]
+fn a_side_is_not_called_a_majority_once_the_members_have_changed() {
+    let mut app = led(&["remove n5", "settle", "remove n4", "settle", "cut n1,n2 | n3,n4,n5"]);
+    let seen = map(&mut app, (120, 36)).whole();
+    assert!(seen.contains("partition") && !seen.contains("ority"), "{seen}");
+}
+
+#[test]
+fn a_cut_link_is_marked_with_its_direction() {
+    let seen = map(&mut led(&["cut n5>n2"]), (120, 36)).whole();
+    assert!(seen.contains("⊗ cut →"), "{seen}");
+}
+
+/// Plays for three seconds. Returns the number of events, and of frames in which the map has changed.
+fn play(app: &mut App) -> (u64, usize) {
+    let first_step = lab(app).facts.step;
+    press(app, "p");
+    let mut played = Duration::ZERO;
+    let mut frames = Vec::new();
+    while played < Duration::from_secs(3) {
+        let time = app.wake_in().unwrap();
+        played += time;
+        if app.pass(time) {
+            frames.push(map(app, (120, 36)).whole());
+        }
+    }
+    frames.dedup();
+    (lab(app).facts.step - first_step, frames.len())
+}
+
+#[test]
+fn messages_glide_during_playback_unless_motion_is_off() {
+    let mut app = led(&["request n1 a"]);
+    let (_, frames) = play(&mut app);
+    assert!(frames >= 3 * 15, "{frames}");
+    press(&mut app, "p");
+    assert_eq!(app.wake_in(), None);
+
+    let mut still = led(&["request n1 a"]);
+    still.reduced_motion = true;
+    let (events, frames) = play(&mut still);
+    assert!(events > 0 && frames as u64 <= events, "{frames} frames for {events} events");
 }
 
 #[test]
@@ -198,7 +374,14 @@ fn rivals_and_their_supporters_differ_in_color_and_in_words() {
         let mut app = opened(&[&[cluster][..], &lines].concat());
         for size in [(120, 36), (80, 24)] {
             let map = map(&mut app, size);
-            let color = |index: usize| map.buffer[(map.cards[index].1.x + 1, map.cards[index].1.y)].bg;
+            // The color is that of the caption, which is in the second row.
+            let color = |index: usize| {
+                let card = map.cards[index].1;
+                let row = (card.x + 1..card.right()).map(|x| &map.buffer[(x, card.y + 1)]);
+                row.filter(|cell| cell.symbol().contains(|ch: char| ch.is_alphanumeric() || ch == '□'))
+                    .map(|cell| cell.fg)
+                    .next()
+            };
             assert!(color(0) != color(rival) && color(4) != color(2), "{cluster} {size:?}");
             let [one, other] = [4, 2].map(|index| map.text(map.cards[index].1));
             assert!(

@@ -246,7 +246,9 @@ fn the_map_names_each_node_once() {
     let seen = screen(&mut app, (160, 45));
     let rows = seen.lines().skip(map.y.into()).take(map.height.into());
     let text: String = rows.flat_map(|row| row.chars().take(map.right().into())).collect();
-    assert!(text.contains("n1 leader") && (1..=5).all(|node| text.matches(&format!("n{node}")).count() == 1));
+    assert!(
+        text.contains("n1 ● leader") && (1..=5).all(|node| text.matches(&format!("n{node}")).count() == 1)
+    );
 }
 
 #[test]

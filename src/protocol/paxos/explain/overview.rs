@@ -226,50 +226,83 @@ fn state_columns(facts: &Facts) -> Vec<StateColumn> {
 }
 
 fn row(node: &NodeFacts, facts: &Facts) -> NodeRow {
-    let (paxos, proposer) = (node.of::<Paxos>(), active_proposer(node));
-    let accepted = paxos.disk.accepted.as_ref();
-    let accepted = accepted.map(|(_, value)| UiText::plain("table.caption-accepted").with("value", value));
-    let promise = paxos.disk.promised.map(|it| UiText::plain("table.caption-promised").with("ballot", it));
-    let caption = match (&paxos.decided, proposer) {
-        (Some(value), _) => Some(UiText::plain("table.caption-decided").with("value", value)),
-        (None, Some(Proposer { ballot, .. })) => {
-            let voters = ballots(&facts.ledger).voters(*ballot);
-            let is_preempted = blockers(*ballot, voters, facts, promised).is_some();
-            let key = if is_preempted { "table.caption-preempted" } else { "table.ballot" };
-            Some(UiText::plain(key).with("ballot", *ballot))
-        }
-        (None, None) => accepted.or(promise),
-    };
-    let mut row = NodeRow::new(node, caption);
+    let paxos = node.of::<Paxos>();
+    let mut row = NodeRow::new(node, Some(acceptor_caption(paxos)));
     if !node.up || node.paused {
         row.remark = vec![row.role.clone()];
         return row;
     }
-    row.role = UiText::plain(if proposer.is_some() { "table.proposer" } else { "table.acceptor" });
-    row.hue = proposer.map(|proposer| proposer.ballot.hue());
+
+    row.remark = pending_reply(node, facts);
+    if let Some(proposer) = active_proposer(node) {
+        describe_proposer(&mut row, paxos, proposer, facts);
+        return row;
+    }
+
+    row.role = "table.acceptor".into();
+    // The card has the color of the ballot that it names.
+    let named = paxos.disk.accepted.as_ref().map(|(ballot, _)| *ballot).or(paxos.disk.promised);
+    row.hue = named.map(Ballot::hue);
+    row.backs = named.map(|ballot| (ballot.proposer, ballot.round));
+
     // A promise tells rivals apart, but says less than the role if there are none.
-    let is_notable = paxos.decided.is_some()
-        || paxos.disk.accepted.is_some()
-        || facts.nodes.iter().filter_map(active_proposer).count() > 1;
-    row.summary = row.caption.clone().filter(|_| proposer.is_none() && is_notable);
-    row.backs = proposer.map(|it| it.ballot).or(paxos.disk.promised).map(|it| (it.proposer, it.round));
-    let is_reply = |message: &dyn AnyEnvelope| message.from() == node.id && message.to() != node.id;
-    let in_flight = facts.messages.iter().map(|flight| &*flight.letter).filter(|it| is_reply(*it));
-    let answered = in_flight.filter_map(|it| ballot_of(it).filter(|ballot| ballot.proposer == it.to())).min();
-    if let Some(ballot) = answered {
-        // The remark follows the newest ballot's column, so it names any other.
-        let newest = facts
-            .nodes
-            .iter()
-            .filter_map(active_proposer)
-            .map(|it| it.ballot)
-            .chain(paxos.disk.promised)
-            .max();
-        let forms = ["table.earlier-reply", "table.earlier-reply-short"]
-            .map(|key| UiText::plain(key).with("ballot", ballot));
-        row.remark = if newest > Some(ballot) { forms.into() } else { vec!["table.reply-in-flight".into()] };
+    let has_rivals = facts.nodes.iter().filter_map(active_proposer).count() > 1;
+    if paxos.decided.is_some() || paxos.disk.accepted.is_some() || (has_rivals && named.is_some()) {
+        row.summary = row.caption.clone();
     }
     row
+}
+
+/// The most that a node has done as an acceptor or learner.
+fn acceptor_caption(paxos: &Paxos) -> UiText {
+    if let Some(value) = &paxos.decided {
+        UiText::plain("table.caption-decided").with("value", value)
+    } else if let Some((ballot, value)) = &paxos.disk.accepted {
+        UiText::plain("map.accepted-in").with("value", value).with("ballot", *ballot)
+    } else if let Some(ballot) = paxos.disk.promised {
+        UiText::plain("table.caption-promised").with("ballot", ballot)
+    } else {
+        UiText::plain("map.no-promise")
+    }
+}
+
+/// Gives a proposer's row its ballot or value, and the same count as its round has.
+fn describe_proposer(row: &mut NodeRow, paxos: &Paxos, proposer: &Proposer, facts: &Facts) {
+    let ballot = proposer.ballot;
+    row.role = "table.proposer".into();
+    row.hue = Some(ballot.hue());
+    row.backs = Some((ballot.proposer, ballot.round));
+    if paxos.decided.is_some() {
+        return;
+    }
+
+    let voters = ballots(&facts.ledger).voters(ballot);
+    if blockers(ballot, voters, facts, promised).is_some() {
+        row.caption = Some(UiText::plain("table.caption-preempted").with("ballot", ballot));
+        row.stale_role = Some(row.role.clone());
+    } else if proposer.phase == Phase::Prepare {
+        row.caption = Some(UiText::plain("table.value").with("value", ballot));
+        row.meter = Some(Count::of_cluster("tally.promises", paxos.promises.len(), facts));
+    } else {
+        row.caption = Some(UiText::plain("table.value").with("value", Tile::label(Some(&proposer.value))));
+        row.meter = Some(Count::of_cluster("tally.accepted", voters.len(), facts));
+    }
+}
+
+/// The remark on an acceptor whose reply to a proposer is in flight, from its longest form to its shortest.
+fn pending_reply(node: &NodeFacts, facts: &Facts) -> Vec<UiText> {
+    let in_flight = facts.messages.iter().map(|flight| &*flight.letter);
+    let sent = in_flight.filter(|message| message.from() == node.id && message.to() != node.id);
+    let answered = sent.filter_map(|message| ballot_of(message).filter(|it| it.proposer == message.to()));
+    let Some(ballot) = answered.min() else { return Vec::new() };
+
+    // The remark follows the newest ballot's column, so it names any other.
+    let running = facts.nodes.iter().filter_map(active_proposer).map(|proposer| proposer.ballot);
+    if running.chain(promised(node)).max() <= Some(ballot) {
+        return vec!["table.reply-in-flight".into()];
+    }
+    let keys = ["table.earlier-reply", "table.earlier-reply-short"];
+    keys.map(|key| UiText::plain(key).with("ballot", ballot)).into()
 }
 
 /// The news that a value is chosen, if it was not before.

@@ -126,21 +126,47 @@ fn leader_rounds(leader: &Raft, facts: &Facts) -> Vec<Round> {
     }]
 }
 
-/// A node's row. While several candidates compete in its term, it says whom the node supports.
+/// A node's row. During an election, it says whom the node supports.
 fn row(node: &NodeFacts, facts: &Facts) -> NodeRow {
+    let raft = node.of::<Raft>();
     let mut row = NodeRow::new(node, Some(UiText::plain("status.term").with("term", node.epoch)));
-    let competes = |other: &&NodeFacts| {
-        other.up && other.epoch == node.epoch && other.of::<Raft>().role != Role::Follower
-    };
-    if !node.up || facts.nodes.iter().filter(competes).count() < 2 {
+    row.mark_if_stale(node, facts, "map.stale-leader");
+    let everyone: NodeSet = facts.nodes.iter().map(|node| node.id).collect();
+    row.has_other_members = configurations(raft) != [everyone];
+    if !node.up {
         return row;
     }
-    let raft = node.of::<Raft>();
-    row.backs = raft.leader.or(raft.disk.voted_for).map(|candidate| (candidate, node.epoch));
-    row.hue = row.backs.is_none().then_some(0);
-    if let Some(vote) = raft.disk.voted_for.filter(|_| raft.role == Role::Follower && !node.paused) {
-        row.summary = Some(UiText::plain("table.caption-voted").with("node", vote));
-        row.caption = row.summary.clone();
+
+    if raft.is_prevoting() {
+        row.meter =
+            Some(Count::majorities("tally.prevotes", raft.extensions.prevotes, &configurations(raft)));
+    } else if raft.role == Role::Candidate {
+        row.meter = Some(Count::majorities("tally.votes", raft.votes_granted, &configurations(raft)));
+    }
+
+    let same_term = facts.nodes.iter().filter(|other| other.up && other.epoch == node.epoch);
+    let roles = same_term.map(|other| other.of::<Raft>().role);
+    let contenders: Vec<Role> = roles.filter(|role| *role != Role::Follower).collect();
+    let has_rivals = contenders.len() > 1;
+    if has_rivals {
+        row.backs = raft.leader.or(raft.disk.voted_for).map(|candidate| (candidate, node.epoch));
+        if row.backs.is_none() {
+            row.hue = Some(0);
+        }
+    }
+
+    let is_voter = raft.role == Role::Follower && !node.paused;
+    if is_voter && (has_rivals || contenders.contains(&Role::Candidate)) {
+        let caption = match raft.disk.voted_for {
+            Some(vote) => UiText::plain("map.term-voted").with("node", vote),
+            None => UiText::plain("map.term-no-vote"),
+        };
+        row.caption = Some(caption.with("term", node.epoch));
+        if let Some(vote) = raft.disk.voted_for
+            && has_rivals
+        {
+            row.summary = Some(UiText::plain("table.caption-voted").with("node", vote));
+        }
     }
     row
 }

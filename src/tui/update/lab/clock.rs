@@ -4,6 +4,7 @@
 use crate::model::{NodeId, UiText};
 use crate::sim::Step;
 use crate::sim::script::ScriptCommand;
+use crate::tui::state::lab::motion::Motion;
 use crate::tui::state::lab::next_events::{self, MAX_EVENTS};
 use crate::tui::state::lab::{Lab, Notice};
 use crate::why::health;
@@ -14,6 +15,7 @@ use std::time::Duration;
 const INTERVALS_MS: [u64; 7] = [2000, 1000, 500, 250, 125, 50, 25];
 const USUAL_SPEED: usize = 3; // an index into `INTERVALS_MS`
 const FRAME: Duration = Duration::from_millis(100); // time between two frames of work in progress
+const MOTION_FRAME: Duration = Duration::from_millis(50); // time between two frames while messages glide
 const SLICE_PAUSE: Duration = Duration::from_millis(1); // pause for keys between two slices of a command
 const SEARCH_POLL: Duration = Duration::from_millis(20); // time between two checks of a search
 /// The most time that playback catches up on after the program was paused.
@@ -42,9 +44,14 @@ impl Lab {
     }
 
     pub fn wake_in(&self) -> Option<Duration> {
-        let event =
-            self.clock.playing.then(|| self.interval().saturating_sub(self.clock.since_event).max(FRAME));
-        [event, self.next_poll_in()].into_iter().flatten().min()
+        let poll = self.next_poll_in();
+        if !self.clock.playing {
+            return poll;
+        }
+
+        let until_event = self.interval().saturating_sub(self.clock.since_event);
+        let frame = if self.clock.is_still { until_event.max(FRAME) } else { MOTION_FRAME };
+        Some(poll.map_or(frame, |poll| poll.min(frame)))
     }
 
     /// The time until the next slice of a command or the next poll of a search.
@@ -60,10 +67,15 @@ impl Lab {
                 (self.clock.since_event + time).min(MAX_CATCH_UP.max(2 * self.interval()));
             while self.clock.playing && self.clock.since_event >= self.interval() {
                 self.clock.since_event -= self.interval();
+                self.clock.motion.finish();
                 // Time stops when a guarantee is violated.
                 self.clock.playing =
                     self.advance().is_some_and(|step| step.broke.is_empty()) && !self.is_idle();
                 self.refresh();
+                is_new = true;
+            }
+            if self.clock.playing && !self.clock.is_still {
+                self.move_to(self.clock.since_event.div_duration_f32(self.interval()));
                 is_new = true;
             }
         }
@@ -86,6 +98,7 @@ impl Lab {
 
     pub fn toggle_play(&mut self) {
         self.clock.playing = !self.clock.playing;
+        self.clock.motion = Motion::default();
         if self.clock.playing {
             self.wake_idle_cluster();
         }

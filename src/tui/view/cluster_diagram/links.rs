@@ -1,6 +1,6 @@
 //! Draws everything between the nodes: links, partitions (as walls), quorums, messages and clients.
 
-use super::{DiagramPainter, WALL, link_bit, signed_distance};
+use super::{DiagramPainter, signed_distance};
 use crate::diagram::Diagram;
 use crate::diagram::animation::AnimatedMessage;
 use crate::diagram::areas::Area;
@@ -10,12 +10,11 @@ use crate::model::text::grouped;
 use crate::model::{NodeId, NodeSet};
 use crate::tui::view::pixels::Segment;
 use crate::tui::view::{cut, to_rect, width};
-use ratatui::style::{Color, Style};
+use ratatui::style::Color;
 
 const LABEL_POSITION: f32 = 0.26; // the position of a text along its message's path
 const SELECTED_LABEL_POSITION: f32 = 0.45; // the same for the selected message
 const MIN_WALL_GAP: f32 = 2.0; // minimum pixels between nodes for a wall
-const SMALL_WALL: f32 = 0.55; // the scale of a wall's thickness and teeth on a small map
 const MAX_CUT_MARKS: usize = 6; // marks for one partition; more would hide the nodes
 const PERSON: &str = concat!("..###..", "..###..", ".......", ".#####.", "#######"); // seven pixels wide
 
@@ -39,37 +38,24 @@ pub(super) fn partitions(placement: &Placement, diagram: &Diagram) -> Vec<(NodeS
 impl DiagramPainter<'_> {
     /// Links. Those of a candidate or leader have its color, and the others are idle. Links across a wall are
     /// missing.
-    pub(super) fn links(&mut self, with_idle: bool) {
-        let (theme, diagram) = (self.theme, self.scene.diagram);
-        let heads = |card: &Card| card.up && (card.is_leader() || card.tally.is_some());
-        for (index, first) in diagram.cards.iter().enumerate().filter(|(_, card)| card.up) {
-            for other in diagram.cards[index + 1..].iter().filter(|card| card.up) {
-                let is_lit = first.hue == other.hue && first.hue > 0 && (heads(first) || heads(other));
+    pub(super) fn links(&mut self) {
+        let theme = self.theme;
+        let diagram = self.scene.diagram;
+        let running: Vec<&Card> = diagram.cards.iter().filter(|card| card.up).collect();
+        for (index, first) in running.iter().enumerate() {
+            for other in &running[index + 1..] {
                 let hears =
                     diagram.rooms.iter().any(|room| room.contains(first.id) && room.contains(other.id));
-                if hears && (is_lit || with_idle) {
-                    self.link(
-                        (first.id, other.id),
-                        1.0,
-                        theme.pale(if is_lit { first.hue } else { 0 }),
-                        theme.faint,
-                    );
+                let Some(line) = self.line(first.id, other.id) else { continue };
+                if !hears {
+                    continue;
                 }
+
+                let has_head = [first, other].iter().any(|card| card.is_leader() || card.tally.is_some());
+                let hue = if first.hue == other.hue && has_head { first.hue } else { 0 };
+                self.canvas.draw_line(line, 1.0, theme.pale(hue), (theme.glyphs.wait, theme.faint));
             }
         }
-    }
-
-    /// Draws this share of a link, in a color or else dotted in a style. A bold one has more dots.
-    pub(super) fn link(&mut self, (from, to): (NodeId, NodeId), share: f32, color: Color, style: Style) {
-        let Some(line) = self.line(from, to) else { return };
-        let (line, mark) = (Segment { end: line.at(share), ..line }, (self.theme.glyphs.wait, style));
-        self.canvas.owner = link_bit((from, to));
-        if self.has_thin_links() {
-            self.canvas.draw_dotted(line, mark, style == self.theme.strong);
-        } else {
-            self.canvas.draw_line(line, 1.0, color, mark);
-        }
-        self.canvas.owner = 0;
     }
 
     /// Shades each quorum as an area. A node in two quorums lies in both.
@@ -105,83 +91,68 @@ impl DiagramPainter<'_> {
 
     /// A zigzag with a text. Without a wall, the shortest cut links have a mark, near the smaller group.
     pub(super) fn walls(&mut self) {
-        let (placement, scene) = (self.placement, self.scene);
-        let (mut walls, mut cuts) = (Vec::new(), Vec::new());
-        for (room, wall) in self.partitions.clone() {
-            if let Some(wall) = wall {
-                walls.push(self.zigzag(wall));
-                continue;
+        let theme = self.theme;
+        let mut walls = Vec::new();
+        let mut cuts = Vec::new();
+        for (group, wall) in self.partitions.clone() {
+            match wall {
+                Some(wall) => walls.push(self.zigzag(wall)),
+                None => cuts.extend(self.cut_links(group)),
             }
-            let is_up = |node: &NodeId| scene.diagram.card(*node).is_some_and(|card| card.up);
-            let nodes = placement.seats.iter().map(|(node, _)| *node);
-            let others: Vec<NodeId> = nodes.filter(|node| !room.contains(*node)).collect();
-            let is_small = room.len() <= others.len();
-            let pairs = room.iter().flat_map(|from| others.iter().map(move |to| (from, *to)));
-            let pairs = pairs.filter(|(from, to)| is_up(from) && is_up(to));
-            let mut links: Vec<_> =
-                pairs.map(|(from, to)| if is_small { (from, to) } else { (to, from) }).collect();
-            let length = |(from, to): &(NodeId, NodeId)| {
-                self.line(*from, *to).map_or(0.0, |line| line.direction().0.hypot(line.direction().1))
-            };
-            if links.len() > MAX_CUT_MARKS || self.is_small_map() {
-                links.sort_by(|one, other| length(one).total_cmp(&length(other)));
-            }
-            if self.is_small_map() {
-                // One mark for each node of the smaller group.
-                links = grouped(links.into_iter().map(|link| (link.0, link)))
-                    .into_iter()
-                    .map(|(_, all)| all[0])
-                    .collect();
-            }
-            cuts.extend(links.into_iter().take(MAX_CUT_MARKS));
         }
-        // A map with captions draws few links, and a mark must not float in the air.
-        let (theme, has_lines) = (self.theme, !scene.captions.is_empty() && !self.is_small_map());
-        for link in cuts.iter().filter(|_| has_lines) {
-            self.link(*link, 1.0, theme.pale(0), theme.faint);
-        }
+
         let word = format!("{} {}", theme.glyphs.down, self.catalog.get("diagram.cut"));
         let columns = width(&word) as u16 + 2;
-        let tag =
-            |at: &(u16, u16)| Area { column: at.0.saturating_sub(columns / 2), row: at.1, columns, rows: 1 };
         for cells in walls {
-            if let Some(part) = cells.iter().map(tag).find(|part| self.is_clear(part, WALL)) {
-                self.tag((part.column, part.row), &word, theme.on(theme.colors.lost));
+            let mut tags = cells.into_iter().map(|(column, row)| Area {
+                column: column.saturating_sub(columns / 2),
+                row,
+                columns,
+                rows: 1,
+            });
+            if let Some(tag) = tags.find(|tag| self.is_free(tag)) {
+                self.tag((tag.column, tag.row), &word, theme.on(theme.colors.lost));
             }
         }
         for link in cuts {
-            self.mark_link(link, 0.3, [theme.glyphs.down; 2], theme.on(theme.colors.lost));
+            self.tag_along(link, 0.3, theme.glyphs.down, theme.on(theme.colors.lost));
         }
     }
 
-    /// Puts a text on a link, or only its sign where the text would cover another link.
-    fn mark_link(&mut self, link: (NodeId, NodeId), from: f32, [text, sign]: [&str; 2], style: Style) {
-        if self.tag_along(link, from, text, style) || self.scene.captions.is_empty() {
-            return;
+    /// The shortest links between a group and the other running nodes, each from the smaller side.
+    fn cut_links(&self, group: NodeSet) -> Vec<(NodeId, NodeId)> {
+        let nodes = self.placement.seats.iter().map(|(node, _)| *node);
+        let others: Vec<NodeId> = nodes.filter(|node| !group.contains(*node)).collect();
+        let is_smaller = group.len() <= others.len();
+        let is_up = |node: NodeId| self.scene.diagram.card(node).is_some_and(|card| card.up);
+
+        let mut links = Vec::new();
+        for member in group.iter().filter(|node| is_up(*node)) {
+            for other in others.iter().copied().filter(|node| is_up(*node)) {
+                links.push(if is_smaller { (member, other) } else { (other, member) });
+            }
         }
-        let cell = |at: ratatui::layout::Position| Area { column: at.x, row: at.y, columns: 1, rows: 1 };
-        let cells = self.line(link.0, link.1).into_iter().flat_map(Segment::cells).map(cell);
-        let mut free: Vec<Area> = cells.filter(|cell| self.is_free(cell)).collect();
-        let first = (free.len() as f32 * from) as usize;
-        free.rotate_left(first);
-        if let Some(cell) = free.iter().find(|cell| self.is_clear(cell, link_bit(link))).or(free.first()) {
-            self.occupied.push(*cell);
-            self.label((cell.column, cell.row), sign, style);
+        if links.len() > MAX_CUT_MARKS {
+            links.sort_by(|one, other| self.length(*one).total_cmp(&self.length(*other)));
+            links.truncate(MAX_CUT_MARKS);
         }
+        links
+    }
+
+    fn length(&self, (from, to): (NodeId, NodeId)) -> f32 {
+        let (across, down) = self.line(from, to).map_or((0.0, 0.0), Segment::direction);
+        across.hypot(down)
     }
 
     /// Draws a wall, and returns its cells.
     fn zigzag(&mut self, wall: Wall) -> Vec<(u16, u16)> {
-        self.canvas.owner = WALL;
         let (theme, area, (across, down)) = (self.theme, self.placement.area, wall.0);
-        let size = if self.is_small_map() { SMALL_WALL } else { 1.0 };
-        let tooth = |(x, y): Point| {
-            ((((x * down - y * across) / 10.0).rem_euclid(1.0) - 0.5).abs() * 6.0 - 1.5) * size
-        };
+        let tooth =
+            |(x, y): Point| (((x * down - y * across) / 10.0).rem_euclid(1.0) - 0.5).abs() * 6.0 - 1.5;
         let is_client =
             |at: Point| self.placement.clients.iter().any(|client| signed_distance(*client, at) < 0.0);
         self.canvas.shade(area.corners(), theme.colors.lost, |at| {
-            f32::from((wall_distance(wall, at) + tooth(at)).abs() < size && !is_client(at))
+            f32::from((wall_distance(wall, at) + tooth(at)).abs() < 1.0 && !is_client(at))
         });
         let middle = |(column, row): (u16, u16)| (f32::from(column) + 0.5, f32::from(row) * 2.0 + 1.0);
         let cells = to_rect(area).positions().map(|at| (at.x, at.y));
@@ -192,7 +163,6 @@ impl DiagramPainter<'_> {
                 self.canvas.mark(middle(*at), signs[usize::from(at.1 % 2)], theme.bad);
             }
         }
-        self.canvas.owner = 0;
         on
     }
 
@@ -210,7 +180,7 @@ impl DiagramPainter<'_> {
                 if !is_both {
                     text = format!("{text} {}", self.arrow(line));
                 }
-                self.mark_link((*from, *to), 0.5, [&text, sign], theme.on(background));
+                self.tag_along((*from, *to), 0.5, &text, theme.on(background));
             }
         }
     }

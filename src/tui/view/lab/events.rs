@@ -6,74 +6,103 @@ use crate::diagram::contents::ShownMessage;
 use crate::model::overview::{Tile, Tone};
 use crate::model::{AnyInFlight, Datum, Event, UiText, labels};
 use crate::session::describe;
+use crate::tui::state::Lab;
 use crate::tui::state::pane::{Pane, Target};
 use crate::tui::view::{Context, Painter, cut, width};
 use crate::why::health;
 use ratatui::layout::Rect;
+use ratatui::style::Style;
 
 /// The columns that a row needs besides its text and its remark.
 const REMARK_MARGIN: usize = 2;
 
-/// Draws the messages by due time. A timer is listed only while it is next or selected.
-pub fn draw_in_flight(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
-    let (theme, catalog, lab) = (cx.theme, cx.catalog, cx.lab);
+/// The messages by due time. A timer is listed only while it is next or selected.
+pub fn listed_events(lab: &Lab) -> Vec<Target> {
     let current = lab.current_event();
     let mut targets = lab.pending_events();
     targets.retain(|target| matches!(target, Target::Message(_)) || Some(*target) == current);
-    let title = catalog.get("pane.next");
+    targets
+}
+
+/// A row of the list of messages.
+struct EventRow {
+    text: String,
+    style: Style,
+    /// What is said at the right, if it fits.
+    remark: String,
+    remark_style: Style,
+}
+
+pub fn draw_in_flight(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
+    let lab = cx.lab;
+    let title = cx.catalog.get("pane.next");
     let list = painter.pane(area, title, &[]);
-    let room = usize::from(list.height);
-    let selected = targets.iter().position(|target| Some(*target) == current);
-    let first = selected.map_or(0, |index| (index + 2).min(targets.len()).saturating_sub(room).min(index));
-    let note = match targets.len().saturating_sub(room) {
-        _ if lab.facts.messages.is_empty() => UiText::plain("lab.none-in-flight"),
-        0 => UiText::plain("lab.in-flight-keys"),
-        hidden => UiText::plain("lab.in-flight-more").with("count", hidden),
-    };
-    painter.pane_keys(area, title, &catalog.format(&note));
     record_click(painter, area, Pane::Next, None);
     record_pane(painter, area, Pane::Next, 0);
-    for (target, row) in targets.iter().skip(first).zip(list.rows()) {
-        let flight = if let Target::Message(id) = target { lab.in_flight(*id) } else { None };
-        let text = flight.map_or_else(|| timer_text(cx, *target), |flight| message_text(cx, flight));
-        let problem = flight.and_then(|flight| problem(cx, flight));
-        let style = if problem.is_some() { theme.dim } else { theme.text };
-        let remark = match (problem, flight) {
-            (Some(problem), _) => {
-                let room = usize::from(row.width).saturating_sub(width(&text) + REMARK_MARGIN);
-                let is_long = width(&catalog.format(&problem)) > room;
-                Some((catalog.format_as(&problem, is_long), theme.bad.not_bold()))
-            }
-            (None, Some(flight)) => Some((flight.letter.id().to_string(), theme.dim)),
-            (None, None) => None,
-        };
-        draw_row(painter, row, Some(*target) == current, (&text, style), remark);
-        record_click(painter, row, Pane::Next, Some(*target));
+
+    let targets = listed_events(lab);
+    let room = usize::from(list.height);
+    let hidden = targets.len().saturating_sub(room);
+    let keys = if lab.facts.messages.is_empty() {
+        UiText::plain("lab.none-in-flight")
+    } else if hidden > 0 {
+        UiText::plain("lab.in-flight-more").with("count", hidden)
+    } else {
+        UiText::plain("lab.in-flight-keys")
+    };
+    painter.pane_keys(area, title, &cx.catalog.format(&keys));
+
+    // The row after the selected one is visible too, if there is room.
+    let current = lab.current_event();
+    let selected = targets.iter().position(|target| Some(*target) == current).unwrap_or(0);
+    let first = (selected + 2).min(targets.len()).saturating_sub(room).min(selected);
+    for (target, line) in targets[first..].iter().zip(list.rows()) {
+        draw_row(painter, line, Some(*target) == current, &event_row(cx, *target, line.width));
+        record_click(painter, line, Pane::Next, Some(*target));
     }
-    if let Some(event) = lab.ready_event().filter(|_| targets.is_empty()) {
-        draw_row(painter, Rect { height: 1, ..list }, true, (&ready_text(cx, &event), theme.text), None);
+
+    // With nothing pending, show what `space` would do next.
+    if targets.is_empty()
+        && let Some(event) = lab.ready_event()
+    {
+        draw_row(painter, Rect { height: 1, ..list }, true, &plain_row(cx, ready_text(cx, &event)));
     }
 }
 
-/// Draws a row of the list, with a remark at the right if it fits.
-fn draw_row(
-    painter: &mut Painter<'_>,
-    row: Rect,
-    is_selected: bool,
-    (text, style): (&str, ratatui::style::Style),
-    remark: Option<(String, ratatui::style::Style)>,
-) {
-    let (theme, room) = (painter.theme, usize::from(row.width) - 1);
+fn plain_row(cx: Context<'_>, text: String) -> EventRow {
+    EventRow { text, style: cx.theme.text, remark: String::new(), remark_style: cx.theme.dim }
+}
+
+fn event_row(cx: Context<'_>, target: Target, columns: u16) -> EventRow {
+    let flight = if let Target::Message(id) = target { cx.lab.in_flight(id) } else { None };
+    let Some(flight) = flight else { return plain_row(cx, timer_text(cx, target)) };
+    let row = plain_row(cx, message_text(cx, flight));
+    let Some(problem) = problem(cx, flight) else {
+        return EventRow { remark: flight.letter.id().to_string(), ..row };
+    };
+
+    let room = usize::from(columns).saturating_sub(REMARK_MARGIN);
+    let is_long = width(&row.text) + width(&cx.catalog.format(&problem)) > room;
+    let remark = cx.catalog.format_as(&problem, is_long);
+    // That a message cannot arrive matters more than the end of its contents.
+    let text = cut(&row.text, room.saturating_sub(width(&remark)), cx.theme.glyphs.more);
+    EventRow { text, style: cx.theme.dim, remark, remark_style: cx.theme.bad.not_bold() }
+}
+
+fn draw_row(painter: &mut Painter<'_>, line: Rect, is_selected: bool, row: &EventRow) {
+    let theme = painter.theme;
+    let columns = usize::from(line.width);
     if is_selected {
-        painter.clear(row, theme.background.patch(theme.selected));
-        painter.put(row, (row.x, row.y), theme.glyphs.selected, theme.text);
+        painter.clear(line, theme.background.patch(theme.selected));
+        painter.put(line, (line.x, line.y), theme.glyphs.selected, theme.text);
     }
-    painter.put(row, (row.x + 1, row.y), &cut(text, room, theme.glyphs.more), style);
-    if let Some((remark, style)) =
-        remark.filter(|(remark, _)| width(text) + width(remark) + REMARK_MARGIN <= room + 1)
-    {
-        let margin = u16::from(width(text) + width(&remark) + REMARK_MARGIN <= room);
-        painter.put(row, (row.right() - margin - width(&remark) as u16, row.y), &remark, style);
+    painter.put(line, (line.x + 1, line.y), &cut(&row.text, columns - 1, theme.glyphs.more), row.style);
+
+    let needed = width(&row.text) + width(&row.remark) + REMARK_MARGIN;
+    if needed <= columns {
+        let margin = u16::from(needed < columns);
+        let x = line.right() - margin - width(&row.remark) as u16;
+        painter.put(line, (x, line.y), &row.remark, row.remark_style);
     }
 }
 
@@ -106,12 +135,16 @@ pub fn message_text(cx: Context<'_>, flight: &AnyInFlight) -> String {
 pub fn problem(cx: Context<'_>, flight: &AnyInFlight) -> Option<UiText> {
     let (from, to) = (flight.letter.from(), flight.letter.to());
     let receiver = cx.lab.facts.node(to)?;
-    let key = match () {
-        () if flight.held => "lab.delayed",
-        () if !receiver.up => "lab.receiver-down",
-        () if cx.lab.facts.is_cut(from, to) => "lab.link-down",
-        () if receiver.paused => "lab.receiver-paused",
-        () => return None,
+    let key = if flight.held {
+        "lab.delayed"
+    } else if !receiver.up {
+        "lab.receiver-down"
+    } else if cx.lab.facts.is_cut(from, to) {
+        "lab.link-down"
+    } else if receiver.paused {
+        "lab.receiver-paused"
+    } else {
+        return None;
     };
     Some(UiText::plain(key).with("node", to))
 }

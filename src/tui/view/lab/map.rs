@@ -1,37 +1,50 @@
 //! The map of the lab.
 
 use super::record_click;
-use crate::diagram::placement::Placement;
-use crate::diagram::{Diagram, map};
+use crate::diagram::{Diagram, map as seats};
 use crate::model::MessageId;
-use crate::model::overview::NodeRow;
+use crate::model::overview::NodeTable;
 use crate::tui::state::Lab;
+use crate::tui::state::lab::motion::Motion;
 use crate::tui::state::pane::{Pane, Target};
-use crate::tui::view::cluster_diagram::{self, Scene};
+use crate::tui::view::map::{self, Flight, MapScene};
 use crate::tui::view::{Painter, to_area, to_rect};
 use ratatui::layout::Rect;
 
-/// Draws a map. With a lab, it marks the selection and records clicks.
-pub fn draw(painter: &mut Painter<'_>, area: Rect, diagram: &Diagram, rows: &[NodeRow], lab: Option<&Lab>) {
-    let caption = map::caption_width(rows, painter.catalog);
-    let Some(seats) = map::lab_seats(to_area(area), rows.len(), caption) else { return };
-    let message = match lab.and_then(Lab::current_event) {
-        Some(Target::Message(id)) => Some(id.0),
+/// Draws a map. With a lab, it marks the selection, shows the motion of a playback and records clicks.
+pub fn draw(painter: &mut Painter<'_>, area: Rect, diagram: &Diagram, table: &NodeTable, lab: Option<&Lab>) {
+    let caption = seats::caption_width(&table.rows, painter.catalog);
+    let Some(seats) = seats::lab_seats(to_area(area), table.rows.len(), caption) else { return };
+    let seats: Vec<_> = table.rows.iter().map(|row| row.id).zip(seats).collect();
+
+    let motion = lab.and_then(Lab::motion);
+    let messages = diagram.notes.iter().map(|message| Flight {
+        progress: motion.and_then(|motion| motion.progress(MessageId(message.id))),
+        ..Flight::at_rest(message)
+    });
+    // A highlight that jumps with every event would distract from the motion.
+    let selected_message = match lab.and_then(Lab::current_event) {
+        Some(Target::Message(id)) if motion.is_none() => Some(id.0),
         _ => None,
     };
-    let seats = rows.iter().map(|row| row.id).zip(seats).collect();
-    let placement = Placement { area: to_area(area), seats, ..Placement::default() };
-    let captions = cluster_diagram::captions(painter, &placement, diagram, rows);
-    let scene =
-        Scene { node: lab.map(|lab| lab.node), message, captions: &captions, ..Scene::of_diagram(diagram) };
-    let labels = cluster_diagram::draw(painter, &placement, &scene);
-    for (message, label) in labels.into_iter().filter(|_| lab.is_some()) {
-        record_click(painter, to_rect(label), Pane::Next, Some(Target::Message(MessageId(message))));
+    let scene = MapScene {
+        diagram,
+        table,
+        messages: messages.collect(),
+        selected_node: lab.map(|lab| lab.node),
+        selected_message,
+        elapsed_ms: motion.map_or(0.0, Motion::elapsed_ms),
+        has_captions: true,
+    };
+    let labels = map::draw(painter, to_area(area), &seats, &scene);
+
+    if lab.is_none() {
+        return painter.click(area, None);
     }
-    for (node, seat) in &placement.seats {
-        match lab {
-            Some(_) => record_click(painter, to_rect(*seat), Pane::Next, Some(Target::Node(*node))),
-            None => painter.click(to_rect(*seat), None),
-        }
+    for label in labels {
+        record_click(painter, label.area, Pane::Next, Some(Target::Message(MessageId(label.message))));
+    }
+    for (node, seat) in seats {
+        record_click(painter, to_rect(seat), Pane::Next, Some(Target::Node(node)));
     }
 }

@@ -23,11 +23,14 @@ use ratatui::layout::Rect;
 /// The columns for the selection mark and the cause mark, and those between two columns of the table.
 const GUTTER: usize = 2;
 const GAP: usize = 2;
-/// The usual width of the step numbers and the labels. Wider ones take their room from the results.
+/// The usual width of the step numbers. Wider ones take their room from the results.
 const NUMBER_WIDTH: usize = 4;
-const LABEL_WIDTH: (usize, usize) = (22, 34);
-/// The lanes narrow until the results have the second width. With less than the first, the results are left out.
-const RESULT_WIDTH: (usize, usize) = (30, 64);
+const MIN_LABEL_WIDTH: usize = 22;
+const MAX_LABEL_WIDTH: usize = 34;
+/// With less room than this, the results are left out.
+const MIN_RESULT_WIDTH: usize = 30;
+/// The greatest distance between two lanes.
+const MAX_PITCH: usize = 24;
 /// The least height that has room for the legend.
 const LEGEND_HEIGHT: u16 = 9;
 /// The greatest distance in steps over which causes and effects are marked.
@@ -43,22 +46,33 @@ struct Columns {
 }
 
 impl Columns {
+    /// The texts get fixed shares of the width, and the lanes spread over the rest. They do not depend on the rows, so
+    /// they stay in place during a run.
     fn fit(room: usize, nodes: usize, rows: &[Row]) -> Columns {
         // The last lane is followed by the rest of its name.
-        let drawing = |lanes: Lanes| lanes.width() + 1 + GAP;
-        let spare = |lanes| room.saturating_sub(GUTTER + NUMBER_WIDTH + GAP + drawing(lanes) + LABEL_WIDTH.0);
+        let margins = GUTTER + NUMBER_WIDTH + GAP + 1 + GAP;
+        let label_width = (room / 5).clamp(MIN_LABEL_WIDTH, MAX_LABEL_WIDTH);
+        let mut for_lanes = room.saturating_sub(margins + label_width);
+
         let narrowest = Lanes { count: nodes, pitch: Lanes::MIN_PITCH };
-        let has_results = spare(narrowest) >= GAP + RESULT_WIDTH.0;
-        let wanted = if has_results { GAP + RESULT_WIDTH.1 } else { LABEL_WIDTH.1 - LABEL_WIDTH.0 };
-        let mut choices =
-            (Lanes::MIN_PITCH..=Lanes::roomy(nodes).pitch).map(|pitch| Lanes { pitch, ..narrowest });
-        let lanes = choices.rfind(|lanes| spare(*lanes) >= wanted).unwrap_or(narrowest);
-        let numbers = rows.iter().map(|row| width(&row.number())).fold(NUMBER_WIDTH, usize::max);
-        let labels = rows.iter().map(|row| width(&row.label)).fold(LABEL_WIDTH.0, usize::max);
-        let labels = labels.min(LABEL_WIDTH.1).min(LABEL_WIDTH.0 + spare(lanes) / 5);
-        let first_lane = GUTTER + numbers + GAP;
-        let label = first_lane + drawing(lanes);
-        Columns { lanes, first_lane, label, result: has_results.then_some(label + labels + GAP) }
+        let has_results = for_lanes >= narrowest.width() + GAP + MIN_RESULT_WIDTH;
+        let kept = if has_results {
+            GAP + MIN_RESULT_WIDTH.max(room * 3 / 8)
+        } else {
+            MAX_LABEL_WIDTH - label_width
+        };
+        for_lanes = for_lanes.saturating_sub(kept);
+        let pitch = for_lanes.saturating_sub(1) / nodes.saturating_sub(1).max(1);
+        let lanes = Lanes { count: nodes, pitch: pitch.clamp(Lanes::MIN_PITCH, MAX_PITCH) };
+
+        let number_width = rows.iter().map(|row| width(&row.number())).fold(NUMBER_WIDTH, usize::max);
+        let first_lane = GUTTER + number_width + GAP;
+        let label = first_lane + lanes.width() + 1 + GAP;
+        // A long label may take a little from the results.
+        let longest_label = rows.iter().map(|row| width(&row.label)).max().unwrap_or(0);
+        let label_width = longest_label.clamp(label_width, label_width + room / 20);
+        let result = if has_results { Some(label + label_width + GAP) } else { None };
+        Columns { lanes, first_lane, label, result }
     }
 }
 
@@ -68,40 +82,53 @@ struct Window {
     /// What a click on each row selects.
     targets: Vec<Option<Target>>,
     selected: Option<Target>,
-    /// The number of rows above and below.
-    hidden: (usize, usize),
+    hidden_above: usize,
+    hidden_below: usize,
 }
 
 impl Window {
-    /// The end of the run, with up to a third of the room for pending events, unless the selection is elsewhere.
     fn of(cx: Context<'_>, room: usize) -> Window {
-        let (lab, current) = (cx.lab, cx.lab.current_event());
-        let mut pending = lab.pending_events();
-        pending.retain(|target| matches!(target, Target::Message(_)) || Some(*target) == current);
-        let ready = lab.ready_event().filter(|_| pending.is_empty());
-        let (past, coming) = (lab.row_count(), pending.len() + usize::from(ready.is_some()));
+        let lab = cx.lab;
+        let current = lab.current_event();
+        let pending = events::listed_events(lab);
+        // With nothing pending, show what `space` would do next.
+        let ready = if pending.is_empty() { lab.ready_event() } else { None };
+        let past = lab.row_count();
+        let coming = pending.len() + usize::from(ready.is_some());
+
+        let chosen_row = lab.marked_step().and_then(|step| lab.row_of(step));
+        let chosen_event = pending.iter().position(|target| Some(*target) == lab.selected_event);
+        // The end of the run is visible, with up to a third of the room for pending events, unless the selection is
+        // elsewhere.
         let mut first = (past + coming.min(room.div_ceil(3))).saturating_sub(room);
-        let chosen = lab.marked_step().and_then(|step| lab.row_of(step));
-        if let Some(row) = chosen {
+        if let Some(row) = chosen_row {
             first = first.min(row.saturating_sub(room / 2));
-        } else if let Some(index) = pending.iter().position(|target| Some(*target) == lab.selected_event) {
+        } else if let Some(index) = chosen_event {
             first = first.max((past + index + 1).saturating_sub(room));
         }
-        let mut rows = lab.rows(first..first + room, cx.catalog);
+
         let timeline = Timeline::of(lab.session.history());
-        let target = |row: &Row| timeline.id(row.steps?.last).map(Target::Moment);
-        let mut targets: Vec<_> = rows.iter().map(target).collect();
+        let mut rows = lab.rows(first..first + room, cx.catalog);
+        let mut targets: Vec<_> =
+            rows.iter().map(|row| timeline.id(row.steps?.last).map(Target::Moment)).collect();
         for target in pending.iter().skip(first.saturating_sub(past)).take(room - rows.len()) {
             rows.push(pending_row(cx, *target));
             targets.push(Some(*target));
         }
-        if let Some(event) = ready.filter(|_| rows.len() < room) {
+        if let Some(event) = ready
+            && rows.len() < room
+        {
             let mark = Mark::Node(event.node().unwrap_or_default(), NodeEvent::of(&event));
             rows.push(Row::pending(mark, events::ready_text(cx, &event), &lab.facts));
             targets.push(None);
         }
-        let selected = chosen.map_or(current, |row| lab.step_of_row(row).map(Target::Moment));
-        Window { hidden: (first, past + coming - first - rows.len()), rows, targets, selected }
+
+        let selected = match chosen_row {
+            Some(row) => lab.step_of_row(row).map(Target::Moment),
+            None => current,
+        };
+        let hidden_below = past + coming - first - rows.len();
+        Window { rows, targets, selected, hidden_above: first, hidden_below }
     }
 }
 
@@ -141,7 +168,9 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
         record_click(painter, line, Pane::Next, *target);
     }
     let (up, down) = cx.theme.glyphs.scroll;
-    for (count, arrow, y) in [(window.hidden.0, up, area.y), (window.hidden.1, down, area.bottom() - 1)] {
+    for (count, arrow, y) in
+        [(window.hidden_above, up, area.y), (window.hidden_below, down, area.bottom() - 1)]
+    {
         let text = format!(" {arrow}{count}");
         if count > 0 && usize::from(area.width) >= columns.label + width(&text) {
             painter.write((area.right() - width(&text) as u16, y), &text, area.width, cx.theme.dim);

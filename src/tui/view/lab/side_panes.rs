@@ -114,7 +114,7 @@ fn comparison(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>, rows: &mut
         painter,
         Rect { height: high - 1, ..area },
         &map_diagram(&facts),
-        &overview::of(&facts).table.rows,
+        &overview::of(&facts).table,
         None,
     );
     rows.all.splice(0..0, std::iter::repeat_n((None, Line::default()), high.into()));

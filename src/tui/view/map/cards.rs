@@ -1,0 +1,298 @@
+//! The cards of a map. Their shape shows a node's state, so that it can be seen without colors.
+//!
+//! ```text
+//! ╭ n2 follower ───────╮   ╭ n4 ◐ candidate ────╮   ╭ n1 ⊗ crashed ╌╌╌╌╌╌╮   ╔ n3 ✓ acceptor ═════╗
+//! │ term 2             │   │ term 2, votes ■■□  │   ╎ term 1             ╎   ║ decided X          ║
+//! ╰━━━━━━━━━━━━━───────╯   ╰━━━━━━━─────────────╯   ╰╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╯   ╚════════════════════╝
+//! ```
+//! The lower edge is the node's timer. A leader is filled, and a stale one dimmed. A card of two rows has its caption in
+//! the lower edge, and a card of one row only its sides.
+
+use super::{Map, Seat};
+use crate::diagram::contents::Card;
+use crate::model::overview::{Count, NodeRow};
+use crate::model::text::join;
+use crate::model::{Activity, UiText};
+use crate::tui::theme::Theme;
+use crate::tui::view::{cut, width};
+use ratatui::layout::Rect;
+use ratatui::style::Style;
+use ratatui::symbols::border;
+use ratatui::widgets::{Block, Widget};
+
+/// The share of a timer below which it is about to fire.
+const NEARLY_OUT: f32 = 0.25;
+/// The width of the letter of a partition's group.
+const LETTER_WIDTH: u16 = 3;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Shape {
+    Outline,
+    /// A candidate or proposer that collects votes.
+    Asking,
+    Filled,
+    Dimmed,
+    Dashed,
+    /// A node that knows the decision.
+    Double,
+}
+
+/// The lines and colors of a card.
+struct Look {
+    /// `None` for a filled card.
+    border: Option<border::Set<'static>>,
+    edge: Style,
+    title: Style,
+    caption: Style,
+}
+
+/// A node as its card shows it.
+struct Node<'a> {
+    card: &'a Card,
+    row: &'a NodeRow,
+    shape: Shape,
+    is_selected: bool,
+    /// The share of its timer that is left.
+    timer: Option<f32>,
+}
+
+fn activity(card: &Card) -> Activity {
+    card.status.map_or(Activity::Rests, |status| status.doing)
+}
+
+fn shape(card: &Card, row: &NodeRow) -> Shape {
+    match activity(card) {
+        _ if !card.up => Shape::Dashed,
+        Activity::Leads if row.stale_role.is_some() => Shape::Dimmed,
+        Activity::Leads => Shape::Filled,
+        Activity::Asks => Shape::Asking,
+        Activity::Knows => Shape::Double,
+        _ => Shape::Outline,
+    }
+}
+
+fn look(node: &Node<'_>, theme: Theme) -> Look {
+    let hue = node.card.hue;
+    let colored = theme.term_text(hue);
+    let outlined =
+        |border, edge: Style, title: Style, caption| Look { border: Some(border), edge, title, caption };
+    let filled = |style: Style| Look { border: None, edge: style, title: style.bold(), caption: style };
+
+    match node.shape {
+        Shape::Outline if node.is_selected => {
+            outlined(theme.glyphs.border, theme.text, theme.strong, colored)
+        }
+        Shape::Outline => outlined(theme.glyphs.border, theme.faint, theme.strong, colored),
+        Shape::Asking => outlined(theme.glyphs.border, colored, colored.bold(), colored),
+        Shape::Dashed => outlined(theme.glyphs.dashed, theme.faint, theme.bad.not_bold(), theme.dim),
+        Shape::Double => outlined(theme.glyphs.double, theme.good(), theme.strong, theme.good()),
+        Shape::Filled if theme.has_backgrounds() => filled(theme.on(theme.hue(hue))),
+        Shape::Dimmed if theme.has_backgrounds() => filled(theme.on(theme.pale(hue))),
+        Shape::Filled => filled(theme.text.reversed()),
+        Shape::Dimmed => Look { title: theme.text.reversed().dim(), ..filled(theme.text.reversed().dim()) },
+    }
+}
+
+/// A style for text on an edge. Where there are no shades, the cells of an edge are dim.
+fn over_edge(style: Style) -> Style {
+    Style::new().not_dim().patch(style)
+}
+
+/// The first text that fits, or else the last one, cut.
+fn first_fitting(texts: &[String], columns: u16, theme: Theme) -> String {
+    let columns = usize::from(columns);
+    let fitting = texts.iter().find(|text| width(text) <= columns).or(texts.last());
+    fitting.map_or(String::new(), |text| cut(text, columns, theme.glyphs.more))
+}
+
+impl<'a> Map<'a, '_> {
+    pub(super) fn draw_card(&mut self, seat: Seat) {
+        let Some(node) = self.node(seat) else { return };
+        let theme = self.painter.theme;
+        let look = look(&node, theme);
+        let area = seat.area.intersection(self.area);
+        if area.width < LETTER_WIDTH + 2 || area.is_empty() {
+            return;
+        }
+
+        self.draw_body(area, &look);
+        if let Some(share) = node.timer.filter(|_| area.height > 1) {
+            self.draw_timer(area, &node, &look, share);
+        }
+
+        let letter = self.partition.as_ref().and_then(|partition| partition.letter(seat.node));
+        let title_row = if area.height > 2 && !self.scene.has_captions { area.y + 1 } else { area.y };
+        let title_area = Rect { y: title_row, height: 1, ..area };
+        match letter {
+            Some(letter) => {
+                // A narrow card has room only for the letter itself.
+                let text = if area.width > 3 * LETTER_WIDTH { format!(" {letter} ") } else { letter.into() };
+                let tag_width = text.len() as u16;
+                self.draw_title(Rect { width: area.width - tag_width + 1, ..title_area }, area, &node, &look);
+                self.painter.write((area.right() - tag_width, area.y), &text, tag_width, theme.alert());
+            }
+            None => self.draw_title(title_area, area, &node, &look),
+        }
+
+        if area.height > 2 && self.scene.has_captions {
+            self.draw_caption(area, &node, &look);
+        } else if area.height > 1 {
+            self.draw_edge_caption(area, &node, &look);
+        }
+    }
+
+    fn node(&self, seat: Seat) -> Option<Node<'a>> {
+        let scene = self.scene;
+        let card = scene.diagram.card(seat.node)?;
+        let row = scene.table.rows.iter().find(|row| row.id == seat.node)?;
+        let gauge = scene.table.timers().and_then(|column| column.cells.get(seat.node.index())?.gauge);
+        let timer = gauge.map(|(left, longest)| (left as f32 - scene.elapsed_ms) / longest.max(1) as f32);
+        let is_selected = scene.selected_node == Some(seat.node);
+        Some(Node { card, row, shape: shape(card, row), is_selected, timer })
+    }
+
+    fn draw_body(&mut self, area: Rect, look: &Look) {
+        let theme = self.painter.theme;
+        let Some(border) = look.border else {
+            return self.painter.clear(area, theme.background.patch(look.edge));
+        };
+
+        if area.height > 1 {
+            self.painter.clear(area, theme.background);
+            Block::bordered().border_set(border).border_style(look.edge).render(area, self.painter.buffer);
+            return;
+        }
+        self.painter.clear(area, theme.raised);
+        let is_round = border == theme.glyphs.border;
+        let (left, right) = if is_round { ("(", ")") } else { (border.vertical_left, border.vertical_right) };
+        self.painter.write((area.x, area.y), left, 1, look.edge);
+        self.painter.write((area.right() - 1, area.y), right, 1, look.edge);
+    }
+
+    fn draw_timer(&mut self, area: Rect, node: &Node<'_>, look: &Look, share: f32) {
+        let theme = self.painter.theme;
+        let room = area.width - 2;
+        let halves = (share.clamp(0.0, 1.0) * f32::from(2 * room)).ceil() as usize;
+        let (whole, _) = theme.glyphs.gauge;
+        let bar = whole.repeat(halves / 2) + &theme.glyphs.half_gauge.repeat(halves % 2);
+
+        let style = if look.border.is_none() {
+            look.edge
+        } else if share < NEARLY_OUT {
+            theme.warn.not_dim()
+        } else {
+            theme.term_text(node.card.hue).not_dim()
+        };
+        self.painter.write((area.x + 1, area.bottom() - 1), &bar, room, style);
+    }
+
+    /// Writes the name and the role between the ends of a row, with a blank on each side if there is room.
+    fn draw_title(&mut self, row: Rect, card: Rect, node: &Node<'_>, look: &Look) {
+        let theme = self.painter.theme;
+        let room = row.width - 2;
+        let title = first_fitting(&self.titles(node, card.height == 1), room, theme);
+        let spare = room - width(&title) as u16;
+        let start = row.x + 1 + spare.min(1);
+
+        let style = over_edge(look.title);
+        let before = if node.is_selected { theme.glyphs.selected } else { " " };
+        if spare > 0 || node.is_selected {
+            self.painter.write((start - 1, row.y), before, 1, style);
+        }
+        let end = self.painter.write((start, row.y), &title, room, style);
+        if spare > 1 {
+            self.painter.write((end, row.y), " ", 1, style);
+        }
+    }
+
+    /// The name with the role, from the longest form to the shortest. In a single row, a meter or a summary says more.
+    fn titles(&self, node: &Node<'_>, is_only_row: bool) -> Vec<String> {
+        let catalog = self.painter.catalog;
+        let card = node.card;
+        let name = card.id.to_string();
+        let is_stale = node.shape == Shape::Dimmed;
+        let symbol = self.painter.theme.glyphs.role(card.up, card.paused, activity(card));
+        let with_symbol = match symbol {
+            Some(symbol) if !is_stale || card.paused => format!("{name} {symbol}"),
+            _ => name.clone(),
+        };
+
+        let mut titles = Vec::new();
+        if is_only_row {
+            titles
+                .extend(node.row.meter.iter().map(|meter| format!("{with_symbol} {}", self.segments(meter))));
+            let summaries = node.row.summary.iter().flat_map(|summary| self.both_forms(summary));
+            titles.extend(summaries.map(|summary| format!("{name} {summary}")));
+        }
+        let role = node.row.stale_role.as_ref().filter(|_| is_stale).unwrap_or(&node.row.role);
+        titles.push(format!("{with_symbol} {}", catalog.format(role)));
+        titles.extend(self.both_forms(role).map(|role| format!("{name} {role}")));
+        titles.push(with_symbol);
+        titles
+    }
+
+    fn both_forms(&self, text: &UiText) -> [String; 2] {
+        [false, true].map(|is_short| self.painter.catalog.format_as(text, is_short))
+    }
+
+    /// The caption with the meter, from the longest form to the shortest.
+    fn captions(&self, node: &Node<'_>) -> Vec<String> {
+        let catalog = self.painter.catalog;
+        let forms = node.row.caption.iter().flat_map(|caption| self.both_forms(caption));
+        let captions = forms.filter(|caption| !caption.is_empty());
+        let Some(meter) = &node.row.meter else { return captions.collect() };
+
+        let segments = self.segments(meter);
+        let named = format!("{} {segments}", catalog.get(meter.key));
+        let mut texts: Vec<String> = captions.map(|it| format!("{it}{}{named}", catalog.comma())).collect();
+        texts.extend([named, segments]);
+        texts
+    }
+
+    /// Writes the line inside a card. If the caption and the meter do not fit there, the meter takes a free lower edge.
+    fn draw_caption(&mut self, area: Rect, node: &Node<'_>, look: &Look) {
+        let room = area.width - 3;
+        let mut texts = self.captions(node);
+        if let Some(caption) = &node.row.caption
+            && node.row.meter.is_some()
+            && node.timer.is_none()
+            && width(&texts[0]) > room.into()
+        {
+            texts = self.both_forms(caption).to_vec();
+            self.draw_edge_caption(area, node, look);
+        }
+
+        let text = first_fitting(&texts, room, self.painter.theme);
+        self.painter.put(area, (area.x + 2, area.y + 1), &text, look.caption);
+    }
+
+    /// Writes the meter or the caption into the lower edge. A timer leaves room only for what tells rivals apart.
+    fn draw_edge_caption(&mut self, area: Rect, node: &Node<'_>, look: &Look) {
+        let texts = match (&node.row.meter, &node.row.summary) {
+            (Some(meter), _) if node.timer.is_some() => vec![self.segments(meter)],
+            (None, Some(summary)) => self.both_forms(summary).to_vec(),
+            (None, None) if node.timer.is_some() => return,
+            _ => self.captions(node),
+        };
+        let room = area.width - 2;
+        let text = first_fitting(&texts, room, self.painter.theme);
+        if text.is_empty() {
+            return;
+        }
+
+        let text = if width(&text) + 2 <= room.into() { format!(" {text} ") } else { text };
+        // The timer runs down toward the left, so its last part stays visible.
+        let x = if node.timer.is_some() { area.right() - 1 - width(&text) as u16 } else { area.x + 1 };
+        self.painter.write((x, area.bottom() - 1), &text, room, over_edge(look.caption));
+    }
+
+    /// A segment for each vote that is needed, filled if the node has it. A joint configuration needs two sets.
+    fn segments(&self, meter: &Count) -> String {
+        let (full, empty) = self.painter.theme.glyphs.segments;
+        let sets = meter.parts.iter().map(|quorum| {
+            let have = quorum.have.min(quorum.needed);
+            full.repeat(have) + &empty.repeat(quorum.needed - have)
+        });
+        join(sets, "+")
+    }
+}

@@ -1,0 +1,148 @@
+//! Thin lines of Braille dots, of which a cell has two across and four down. In ASCII, a line has a character for each
+//! cell.
+//!
+//! Each cell remembers whose lines pass through it, so that a label can keep off the lines of others.
+
+use crate::model::NodeId;
+use crate::tui::view::Painter;
+use ratatui::layout::{Position, Rect};
+use ratatui::style::Style;
+
+const DOTS_ACROSS: u16 = 2;
+const DOTS_DOWN: u16 = 4;
+/// The Braille pattern without dots, and the bit of each dot by its row and column.
+const BLANK: u32 = 0x2800;
+const BITS: [[u8; 2]; 4] = [[0x01, 0x08], [0x02, 0x10], [0x04, 0x20], [0x40, 0x80]];
+
+/// A position on the screen, in dots. They are as far apart across as down.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Dot {
+    pub x: u16,
+    pub y: u16,
+}
+
+impl Dot {
+    pub fn corner_of(cell: Position) -> Dot {
+        Dot { x: cell.x * DOTS_ACROSS, y: cell.y * DOTS_DOWN }
+    }
+
+    pub fn middle_of(area: Rect) -> Dot {
+        Dot { x: (area.x + area.right()) * DOTS_ACROSS / 2, y: (area.y + area.bottom()) * DOTS_DOWN / 2 }
+    }
+
+    pub fn cell(self) -> Position {
+        Position::new(self.x / DOTS_ACROSS, self.y / DOTS_DOWN)
+    }
+}
+
+/// The dots of a straight line. They are the same in both directions.
+pub fn between(start: Dot, end: Dot) -> Vec<Dot> {
+    if end < start {
+        let mut dots = between(end, start);
+        dots.reverse();
+        return dots;
+    }
+
+    let steps = start.x.abs_diff(end.x).max(start.y.abs_diff(end.y)).max(1);
+    let mut dots = Vec::with_capacity(usize::from(steps) + 1);
+    for step in 0..=steps {
+        let share = f32::from(step) / f32::from(steps);
+        dots.push(Dot { x: blend(start.x, end.x, share), y: blend(start.y, end.y, share) });
+    }
+    dots
+}
+
+fn blend(from: u16, to: u16, share: f32) -> u16 {
+    (f32::from(from) + (f32::from(to) - f32::from(from)) * share).round() as u16
+}
+
+/// A set of lines: links between two nodes, and the partition.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Owners(u64);
+
+impl Owners {
+    pub const NONE: Owners = Owners(0);
+    pub const ALL: Owners = Owners(u64::MAX);
+    pub const PARTITION: Owners = Owners(1 << 63);
+
+    /// The link between two nodes, in either direction.
+    pub fn link(one: NodeId, other: NodeId) -> Owners {
+        let low = one.index().min(other.index());
+        let high = one.index().max(other.index());
+        Owners(1 << (high * (high + 1) / 2 + low))
+    }
+
+    pub fn includes(self, others: Owners) -> bool {
+        others.0 & !self.0 == 0
+    }
+}
+
+/// How a line is drawn.
+#[derive(Clone, Copy, Debug)]
+pub struct Stroke {
+    pub owner: Owners,
+    pub style: Style,
+    /// Whether most dots are left out, which looks faint without colors too.
+    pub is_sparse: bool,
+    pub ascii: char,
+}
+
+#[derive(Clone, Copy, Default)]
+struct LineCell {
+    dots: u8,
+    owners: Owners,
+    /// The last stroke that has a dot here.
+    stroke: Option<Stroke>,
+}
+
+/// The lines in an area.
+pub struct Lines {
+    area: Rect,
+    cells: Vec<LineCell>,
+}
+
+impl Lines {
+    pub fn new(area: Rect) -> Lines {
+        Lines { area, cells: vec![LineCell::default(); area.area() as usize] }
+    }
+
+    fn index_of(&self, cell: Position) -> usize {
+        usize::from(cell.y - self.area.y) * usize::from(self.area.width) + usize::from(cell.x - self.area.x)
+    }
+
+    pub fn draw(&mut self, dots: &[Dot], stroke: Stroke) {
+        for (step, dot) in dots.iter().enumerate() {
+            if !self.area.contains(dot.cell()) {
+                continue;
+            }
+            let index = self.index_of(dot.cell());
+            let cell = &mut self.cells[index];
+            cell.owners.0 |= stroke.owner.0;
+            if !stroke.is_sparse || step % 4 == 0 {
+                cell.dots |= BITS[usize::from(dot.y % DOTS_DOWN)][usize::from(dot.x % DOTS_ACROSS)];
+                cell.stroke = Some(stroke);
+            }
+        }
+    }
+
+    /// The lines that pass through a part of one row.
+    pub fn owners(&self, part: Rect) -> Owners {
+        let part = part.intersection(self.area);
+        if part.is_empty() {
+            return Owners::NONE;
+        }
+        let cells = &self.cells[self.index_of(part.as_position())..][..part.width.into()];
+        Owners(cells.iter().fold(0, |all, cell| all | cell.owners.0))
+    }
+
+    /// Writes the lines over an empty area.
+    pub fn render(&self, painter: &mut Painter<'_>) {
+        painter.clear(self.area, painter.theme.background);
+        for (cell, at) in self.cells.iter().zip(self.area.positions()) {
+            let Some(stroke) = cell.stroke else { continue };
+            let braille = char::from_u32(BLANK + u32::from(cell.dots)).unwrap_or(stroke.ascii);
+            let symbol = if painter.theme.glyphs.is_unicode { braille } else { stroke.ascii };
+            painter.buffer[at].set_char(symbol).set_style(stroke.style);
+        }
+    }
+}

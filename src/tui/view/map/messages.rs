@@ -1,0 +1,276 @@
+//! The messages on a map: a line for each link in use, and on it the label of its first message.
+//!
+//! A message that cannot arrive is faint, and its line ends at the partition. Where a label has no room, an arrow on the
+//! line shows the direction. While messages move, each is a dot, and its label follows it.
+
+use super::lines::{Dot, Owners, Stroke};
+use super::{Flight, Map, MessageLabel, cells_around};
+use crate::model::text::grouped;
+use crate::model::{MessageId, NodeId};
+use crate::tui::view::width;
+use ratatui::layout::{Position, Rect};
+use ratatui::style::Style;
+
+/// The width of the smallest map on which labels include the contents of messages.
+const DETAILED_WIDTH: u16 = 48;
+/// The height of the smallest map on which equal messages each get a label. More nodes need more.
+const ROOMY_ROWS: usize = 11;
+/// Where a label rests on its line: in the middle, or nearer to its sender if messages travel both ways.
+const MIDDLE: f32 = 0.5;
+const NEAR_SENDER: f32 = 0.3;
+
+/// The messages from one node to another.
+pub struct Link<'a> {
+    from: NodeId,
+    to: NodeId,
+    /// The messages. The first one is labeled.
+    flights: Vec<Flight<'a>>,
+    /// The way that they can travel.
+    path: Vec<Dot>,
+    is_selected: bool,
+}
+
+impl Link<'_> {
+    fn first(&self) -> &Flight<'_> {
+        &self.flights[0]
+    }
+
+    fn is_faint(&self) -> bool {
+        self.flights.iter().all(|flight| !flight.message.arrives || flight.is_lost)
+    }
+
+    fn owner(&self) -> Owners {
+        Owners::link(self.from, self.to)
+    }
+}
+
+impl<'a> Map<'a, '_> {
+    /// The links with messages, the most important first.
+    pub(super) fn links_in_use(&self) -> Vec<Link<'a>> {
+        let selected = self.scene.selected_message;
+        let mut flights = self.scene.messages.clone();
+        flights.retain(|flight| self.seat(flight.message.from).is_some());
+        flights.sort_by_key(|flight| {
+            (Some(flight.message.id) != selected, flight.progress.is_none(), !flight.message.arrives)
+        });
+
+        let by_link = grouped(flights.into_iter().map(|it| ((it.message.from, it.message.to), it)));
+        let mut links = Vec::new();
+        for ((from, to), flights) in by_link {
+            let is_selected = Some(flights[0].message.id) == selected;
+            let mut link = Link { from, to, flights, path: self.path(from, to), is_selected };
+            if link.is_faint() {
+                link.path.truncate(self.reach(&link));
+            }
+            links.push(link);
+        }
+        links
+    }
+
+    /// The number of dots that messages travel if they do not arrive.
+    fn reach(&self, link: &Link<'_>) -> usize {
+        let rooms = &self.scene.diagram.rooms;
+        let is_across = !rooms.iter().any(|group| group.contains(link.from) && group.contains(link.to));
+        let is_receiver_up = self.scene.diagram.card(link.to).is_some_and(|card| card.up);
+        if is_across {
+            let crossing = self.partition.as_ref().and_then(|it| it.crossing(&link.path, link.from));
+            crossing.unwrap_or(link.path.len() / 2)
+        } else if link.first().is_lost && is_receiver_up {
+            link.path.len() * 2 / 3
+        } else {
+            link.path.len()
+        }
+    }
+
+    pub(super) fn draw_message_lines(&mut self, links: &[Link<'_>]) {
+        let theme = self.painter.theme;
+        // Where lines cross, the last one gives the cell its color.
+        for link in links.iter().rev() {
+            let is_sparse = link.is_faint();
+            let style = if is_sparse { theme.faint } else { theme.term_text(link.first().message.hue) };
+            self.lines.draw(&link.path, Stroke { owner: link.owner(), style, is_sparse, ascii: '.' });
+        }
+    }
+
+    /// The arrow that points from one card to another.
+    pub(super) fn arrow(&self, from: NodeId, to: NodeId) -> &'static str {
+        let theme = self.painter.theme;
+        if from == to {
+            return theme.glyphs.to_self;
+        }
+        let start = self.middle(from);
+        let end = self.middle(to);
+        theme.arrow(f32::from(end.x) - f32::from(start.x), f32::from(end.y) - f32::from(start.y))
+    }
+
+    fn middle(&self, node: NodeId) -> Dot {
+        Dot::middle_of(self.seat(node).unwrap_or_default())
+    }
+
+    /// Labels the selected message. It may cover other lines, and if its own has no room, it goes nearby.
+    pub(super) fn label_selected_message(&mut self, links: &[Link<'_>]) -> Vec<MessageLabel> {
+        let Some(link) = links.iter().find(|link| link.is_selected) else { return Vec::new() };
+        let cells = self.label_cells(link, links);
+        let forms = self.forms(link);
+        for may_cover in [link.owner(), Owners::ALL] {
+            for text in &forms {
+                if let Some(spot) = self.spot_on(&cells, text, may_cover) {
+                    return vec![self.put_message(link, spot, text)];
+                }
+            }
+        }
+
+        // Away from its line, a label names the link. The last resort is the number that the list shows.
+        let message = link.first().message;
+        let word = self.painter.catalog.format(&message.word);
+        let route = format!("{}{}{}", link.from, self.painter.theme.glyphs.arrow, link.to);
+        let near = cells.first().copied().unwrap_or(self.middle(link.from).cell());
+        for text in
+            [format!(" {route} {} ", name(&word)), name(&word).into(), MessageId(message.id).to_string()]
+        {
+            let clear_spot = self.spot_near(near, &text, |spot| self.lines.owners(spot) == Owners::NONE);
+            if let Some(spot) = clear_spot.or_else(|| self.spot_near(near, &text, |_| true)) {
+                return vec![self.put_message(link, spot, &text)];
+            }
+        }
+        Vec::new()
+    }
+
+    /// Labels the first message of each other link if there is room, and marks the moving ones.
+    pub(super) fn label_other_messages(&mut self, links: &[Link<'_>]) -> Vec<MessageLabel> {
+        let is_small = usize::from(self.area.height) < ROOMY_ROWS.max(self.seats.len() + 4);
+        let is_animated = links.iter().any(|link| link.first().progress.is_some());
+        let mut labels = Vec::new();
+        let mut labeled_words: Vec<_> =
+            links.iter().filter(|link| link.is_selected).map(|link| &link.first().message.word).collect();
+        let mut unlabeled = Vec::new();
+
+        for link in links.iter().filter(|link| !link.is_selected) {
+            let flight = link.first();
+            let cells = self.label_cells(link, links);
+            let is_minor =
+                labeled_words.contains(&&flight.message.word) || (link.is_faint() && !flight.is_lost);
+            let stands_still = flight.progress.is_none();
+            let is_skipped =
+                (is_minor && (is_small || link.from == link.to)) || (is_animated && stands_still);
+            let forms = if is_skipped { Vec::new() } else { self.forms(link) };
+
+            let placed =
+                forms.iter().find_map(|text| Some((self.spot_on(&cells, text, link.owner())?, text)));
+            if let Some((spot, text)) = placed {
+                labels.push(self.put_message(link, spot, text));
+                labeled_words.push(&flight.message.word);
+            } else if stands_still || link.from == link.to {
+                unlabeled.push((link, cells));
+            }
+        }
+
+        for (link, cells) in unlabeled {
+            self.mark(link, &cells, self.arrow(link.from, link.to));
+        }
+        for link in links {
+            self.mark_moving(link);
+        }
+        labels
+    }
+
+    /// The cells for the label of a link, the best first. A message to its own sender is next to the card.
+    fn label_cells(&self, link: &Link<'_>, links: &[Link<'_>]) -> Vec<Position> {
+        if link.from == link.to {
+            return self.cells_at_card(link.from);
+        }
+        let has_replies = links.iter().any(|other| other.from == link.to && other.to == link.from);
+        let at_rest = if has_replies { NEAR_SENDER } else { MIDDLE };
+        cells_around(&link.path, link.first().progress.unwrap_or(at_rest))
+    }
+
+    /// The cells above and below a card. The side that faces away from the other cards comes first.
+    fn cells_at_card(&self, node: NodeId) -> Vec<Position> {
+        let card = self.seat(node).unwrap_or_default();
+        let mut rows = vec![card.bottom()];
+        rows.extend(card.y.checked_sub(1));
+        if self.middle(node).y <= Dot::middle_of(self.area).y {
+            rows.reverse();
+        }
+
+        let mut columns: Vec<u16> = (card.x..card.right()).collect();
+        columns.sort_by_key(|x| x.abs_diff(card.x + card.width / 2));
+        rows.iter().flat_map(|y| columns.iter().map(|x| Position::new(*x, *y))).collect()
+    }
+
+    /// The texts for the label of a link, from the longest to the shortest.
+    fn forms(&self, link: &Link<'_>) -> Vec<String> {
+        let flight = link.first();
+        let word = self.painter.catalog.format(&flight.message.word);
+        let sign =
+            if flight.is_lost { self.painter.theme.glyphs.down } else { self.arrow(link.from, link.to) };
+        let is_leftward = self.middle(link.to).x < self.middle(link.from).x;
+        let more = match link.flights.len() - 1 {
+            0 => String::new(),
+            others => format!(" +{others}"),
+        };
+        let label = |text: &str| {
+            if is_leftward { format!("{sign} {text}{more}") } else { format!("{text}{more} {sign}") }
+        };
+
+        let mut forms = Vec::new();
+        // A long label would hide its line.
+        let is_brief = width(&word) <= usize::from(self.area.width) / 3;
+        if self.area.width >= DETAILED_WIDTH && is_brief && name(&word) != word {
+            forms.push(format!(" {} ", label(&word)));
+        }
+        forms.push(format!(" {} ", label(name(&word))));
+        forms.push(label(name(&word)));
+        forms
+    }
+
+    fn put_message(&mut self, link: &Link<'_>, spot: Rect, text: &str) -> MessageLabel {
+        let theme = self.painter.theme;
+        let style =
+            if link.is_selected { theme.highlight } else { self.ink(link.first()).bg(theme.colors.raised) };
+        self.put_label(spot, text, style);
+        MessageLabel { message: link.first().message.id, area: spot }
+    }
+
+    fn ink(&self, flight: &Flight<'_>) -> Style {
+        let theme = self.painter.theme;
+        if flight.is_lost {
+            theme.bad.not_bold()
+        } else if flight.message.arrives {
+            theme.term_text(flight.message.hue)
+        } else {
+            theme.dim
+        }
+    }
+
+    /// Puts a sign into the first of these cells that has no text.
+    fn mark(&mut self, link: &Link<'_>, cells: &[Position], sign: &str) {
+        let flight = link.first();
+        let sign = if flight.is_lost { self.painter.theme.glyphs.down } else { sign };
+        if let Some(cell) = cells.iter().find(|cell| self.is_uncovered(**cell)) {
+            self.put_label(Rect::new(cell.x, cell.y, 1, 1), sign, self.ink(flight).bold());
+        }
+    }
+
+    /// Draws a dot for each moving message, unless its label is there.
+    fn mark_moving(&mut self, link: &Link<'_>) {
+        let Some(last) = link.path.len().checked_sub(1) else { return };
+        for flight in &link.flights {
+            let Some(progress) = flight.progress else { continue };
+            let cell = link.path[(last as f32 * progress.clamp(0.0, 1.0)).round() as usize].cell();
+            if self.is_uncovered(cell) {
+                let style = self.ink(flight).bold();
+                self.painter.write(cell, self.painter.theme.glyphs.moving, 1, style);
+            }
+        }
+    }
+
+    fn is_uncovered(&self, cell: Position) -> bool {
+        self.area.contains(cell) && self.occupied.iter().all(|taken| !taken.contains(cell))
+    }
+}
+
+/// A message's name without its contents.
+fn name(word: &str) -> &str {
+    word.split(['(', '[', ':', '：']).next().unwrap_or_default().trim_end()
+}

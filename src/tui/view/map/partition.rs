@@ -1,0 +1,291 @@
+//! Faults of the network: the line of a partition with the sizes of its sides, and links that are cut or slow.
+//!
+//! Nodes never move. The line is straight if one fits between the cards, and otherwise keeps the same distance from the
+//! cards on both sides. If the members of a group are not neighbors on the ring, the cards have letters instead.
+
+use super::lines::{Dot, Lines, Owners, Stroke};
+use super::{Map, Seat, cells_around};
+use crate::diagram::placement::Placement;
+use crate::model::{NodeId, NodeSet, UiText};
+use crate::tui::view::to_area;
+use ratatui::layout::{Position, Rect};
+use ratatui::style::Style;
+use std::cmp::Ordering;
+
+/// The room that a straight line needs between the groups, in columns.
+const MIN_GAP: f32 = 1.5;
+
+pub struct Partition {
+    groups: Vec<NodeSet>,
+    border: Border,
+}
+
+enum Border {
+    /// The second group is beyond `offset` in the direction (`across`, `down`). The unit is the dot.
+    Straight { across: f32, down: f32, offset: f32 },
+    /// Each dot belongs to the group of the nearest card.
+    Nearest(Vec<GroupedCard>),
+    /// No line can separate the groups.
+    Letters,
+}
+
+struct GroupedCard {
+    group: usize,
+    first: Dot,
+    last: Dot,
+}
+
+impl GroupedCard {
+    fn squared_distance(&self, dot: Dot) -> u32 {
+        let across = u32::from(dot.x.abs_diff(dot.x.clamp(self.first.x, self.last.x)));
+        let down = u32::from(dot.y.abs_diff(dot.y.clamp(self.first.y, self.last.y)));
+        across * across + down * down
+    }
+}
+
+impl Partition {
+    /// The partition into these groups; `None` if there is only one.
+    pub(super) fn of(groups: &[NodeSet], seats: &[Seat]) -> Option<Partition> {
+        if groups.len() < 2 {
+            return None;
+        }
+        let mut partition = Partition { groups: groups.to_vec(), border: Border::Letters };
+        if let Some(straight) = straight_border(groups, seats) {
+            partition.border = straight;
+        } else if partition.groups_are_neighbors(seats) {
+            let cards = seats.iter().map(|seat| partition.grouped_card(seat)).collect();
+            partition.border = Border::Nearest(cards);
+        }
+        Some(partition)
+    }
+
+    fn group_of(&self, node: NodeId) -> usize {
+        self.groups.iter().position(|group| group.contains(node)).unwrap_or(0)
+    }
+
+    fn grouped_card(&self, seat: &Seat) -> GroupedCard {
+        let end = Dot::corner_of(Position::new(seat.area.right(), seat.area.bottom()));
+        GroupedCard {
+            group: self.group_of(seat.node),
+            first: Dot::corner_of(seat.area.as_position()),
+            last: Dot { x: end.x - 1, y: end.y - 1 },
+        }
+    }
+
+    /// Whether each group is one stretch of the ring.
+    fn groups_are_neighbors(&self, seats: &[Seat]) -> bool {
+        let whole = seats.iter().map(|seat| seat.area).reduce(Rect::union).unwrap_or_default();
+        let center = Dot::middle_of(whole);
+        let angle = |seat: &Seat| {
+            let middle = Dot::middle_of(seat.area);
+            (f32::from(middle.y) - f32::from(center.y)).atan2(f32::from(middle.x) - f32::from(center.x))
+        };
+        let mut ring = seats.to_vec();
+        ring.sort_by(|one, other| angle(one).total_cmp(&angle(other)));
+
+        let neighbors = ring.iter().zip(ring.iter().cycle().skip(1));
+        let changes = neighbors.filter(|(one, next)| self.group_of(one.node) != self.group_of(next.node));
+        changes.count() == self.groups.len()
+    }
+
+    /// The group on whose side of the line a dot is; `None` without a line.
+    fn side_of(&self, dot: Dot) -> Option<usize> {
+        match &self.border {
+            Border::Straight { across, down, offset } => {
+                Some(usize::from(f32::from(dot.x) * across + f32::from(dot.y) * down > *offset))
+            }
+            Border::Nearest(cards) => {
+                cards.iter().min_by_key(|card| card.squared_distance(dot)).map(|card| card.group)
+            }
+            Border::Letters => None,
+        }
+    }
+
+    /// The number of dots of a path before it crosses the line; `None` if it does not.
+    pub(super) fn crossing(&self, path: &[Dot], sender: NodeId) -> Option<usize> {
+        let own_group = self.group_of(sender);
+        path.iter().position(|dot| self.side_of(*dot).is_some_and(|side| side != own_group))
+    }
+
+    /// The letter of a node's group, if no line separates the groups.
+    pub(super) fn letter(&self, node: NodeId) -> Option<char> {
+        match self.border {
+            Border::Letters => Some(letter_of(self.group_of(node))),
+            _ => None,
+        }
+    }
+
+    /// The dots whose neighbor to the right or below is on another side.
+    fn line(&self, area: Rect) -> Vec<Dot> {
+        let first = Dot::corner_of(area.as_position());
+        let end = Dot::corner_of(Position::new(area.right(), area.bottom()));
+        let sides_in = |y: u16| -> Vec<_> { (first.x..=end.x).map(|x| self.side_of(Dot { x, y })).collect() };
+
+        let mut dots = Vec::new();
+        let mut row = sides_in(first.y);
+        for y in first.y..end.y {
+            let next_row = sides_in(y + 1);
+            for (index, x) in (first.x..end.x).enumerate() {
+                if row[index] != row[index + 1] || row[index] != next_row[index] {
+                    dots.push(Dot { x, y });
+                }
+            }
+            row = next_row;
+        }
+        dots
+    }
+}
+
+fn straight_border(groups: &[NodeSet], seats: &[Seat]) -> Option<Border> {
+    let [_, second] = groups else { return None };
+    let seats = seats.iter().map(|seat| (seat.node, to_area(seat.area))).collect();
+    let (gap, (across, down), offset) = Placement { seats, ..Placement::default() }.gap(*second);
+    if gap < MIN_GAP {
+        return None;
+    }
+    // A column is two dots wide, and the line takes the dots just before the border.
+    Some(Border::Straight { across, down, offset: 2.0 * offset })
+}
+
+fn letter_of(group: usize) -> char {
+    char::from(b'A' + group as u8)
+}
+
+/// A link that is cut or slow, in one direction or in both.
+struct FaultyLink {
+    from: NodeId,
+    to: NodeId,
+    is_one_way: bool,
+    is_cut: bool,
+}
+
+impl Map<'_, '_> {
+    pub(super) fn draw_partition(&mut self) {
+        let Some(partition) = &self.partition else { return };
+        let style = self.painter.theme.bad.not_bold();
+        let stroke = Stroke { owner: Owners::PARTITION, style, is_sparse: false, ascii: '#' };
+        self.lines.draw(&partition.line(self.area), stroke);
+    }
+
+    /// Names the line, and says how large each side is.
+    pub(super) fn label_partition(&mut self) {
+        let Some(partition) = self.partition.take() else { return };
+        let every_link = self.every_link();
+        for group in 0..partition.groups.len() {
+            self.label_side(&partition, group, &every_link);
+        }
+
+        let theme = self.painter.theme;
+        let text = format!(" {} ", self.painter.catalog.get("map.partition"));
+        let center = Dot::middle_of(self.area).cell();
+        let is_on_line = |spot: &Rect| {
+            let middle = Rect { x: spot.x + spot.width / 2, width: 1, ..*spot };
+            self.lines.owners(middle) == Owners::PARTITION && self.lines.owners(*spot) == Owners::PARTITION
+        };
+        let quiet_spot = self
+            .spot_near(center, &text, |spot| is_on_line(&spot) && every_link.owners(spot) == Owners::NONE);
+        if let Some(spot) = quiet_spot.or_else(|| self.spot_near(center, &text, |spot| is_on_line(&spot))) {
+            self.put_label(spot, &text, theme.alert());
+        }
+        self.partition = Some(partition);
+    }
+
+    /// The lines that a message could travel on. A label that keeps off them need not move when messages come and go.
+    fn every_link(&self) -> Lines {
+        let mut lines = Lines::new(self.area);
+        for (index, one) in self.seats.iter().enumerate() {
+            for other in &self.seats[..index] {
+                let owner = Owners::link(one.node, other.node);
+                let stroke = Stroke { owner, style: Style::new(), is_sparse: false, ascii: ' ' };
+                lines.draw(&self.path(one.node, other.node), stroke);
+            }
+        }
+        lines
+    }
+
+    fn label_side(&mut self, partition: &Partition, group: usize, every_link: &Lines) {
+        let members = partition.groups[group];
+        let Some(size) = self.size_text(members) else { return };
+        let cards = members.iter().filter_map(|node| self.seat(node));
+        let center = Dot::middle_of(cards.reduce(Rect::union).unwrap_or(self.area)).cell();
+        let prefix = match partition.border {
+            Border::Letters => format!("{} = ", letter_of(group)),
+            _ => String::new(),
+        };
+
+        for is_short in [false, true] {
+            let text = format!("{prefix}{}", self.painter.catalog.format_as(&size, is_short));
+            let is_clear = |spot: Rect| {
+                let is_inside = partition.side_of(Dot::middle_of(spot)).is_none_or(|side| side == group);
+                is_inside && self.lines.owners(spot) == Owners::NONE
+            };
+            let quiet_spot = self
+                .spot_near(center, &text, |spot| every_link.owners(spot) == Owners::NONE && is_clear(spot));
+            if let Some(spot) = quiet_spot.or_else(|| self.spot_near(center, &text, is_clear)) {
+                return self.put_label(spot, &text, self.painter.theme.dim);
+            }
+        }
+    }
+
+    /// "minority: 2 of 5". There is no such text if majorities are not counted among the nodes on the map.
+    fn size_text(&self, group: NodeSet) -> Option<UiText> {
+        let rows = &self.scene.table.rows;
+        if rows.len() != self.seats.len() || rows.iter().any(|row| row.has_other_members) {
+            return None;
+        }
+        let key = match (2 * group.len()).cmp(&rows.len()) {
+            Ordering::Less => "map.minority",
+            Ordering::Equal => "map.half",
+            Ordering::Greater => "map.majority",
+        };
+        Some(UiText::plain(key).with("count", group.len()).with("all", rows.len()))
+    }
+
+    fn faulty_links(&self) -> Vec<FaultyLink> {
+        let diagram = self.scene.diagram;
+        let mut faulty = Vec::new();
+        for (links, is_cut) in [(&diagram.cuts, true), (&diagram.slow, false)] {
+            for &(from, to) in links {
+                let is_one_way = !links.contains(&(to, from));
+                if from < to || (is_one_way && from != to) {
+                    faulty.push(FaultyLink { from, to, is_one_way, is_cut });
+                }
+            }
+        }
+        faulty
+    }
+
+    /// Draws the links that get a mark, so that the mark does not float in the air.
+    pub(super) fn draw_faulty_links(&mut self) {
+        for link in self.faulty_links() {
+            let style = self.painter.theme.faint;
+            let stroke =
+                Stroke { owner: Owners::link(link.from, link.to), style, is_sparse: true, ascii: '.' };
+            self.lines.draw(&self.path(link.from, link.to), stroke);
+        }
+    }
+
+    pub(super) fn label_faulty_links(&mut self) {
+        let theme = self.painter.theme;
+        for link in self.faulty_links() {
+            let (sign, key, style) = if link.is_cut {
+                (theme.glyphs.down, "diagram.cut", theme.alert())
+            } else {
+                (theme.glyphs.held, "diagram.slow", theme.on(theme.colors.card))
+            };
+            let word = self.painter.catalog.get(key);
+            let arrow = if link.is_one_way { self.arrow(link.from, link.to) } else { "" };
+            let whole = format!(" {} ", [sign, word, arrow].join(" ").trim_end());
+            let brief = format!("{sign}{arrow}");
+
+            let own = Owners::link(link.from, link.to);
+            let cells = cells_around(&self.path(link.from, link.to), 0.5);
+            for (text, may_cover) in [(&whole, own), (&brief, own), (&brief, Owners::ALL)] {
+                if let Some(spot) = self.spot_on(&cells, text, may_cover) {
+                    self.put_label(spot, text, style);
+                    break;
+                }
+            }
+        }
+    }
+}
