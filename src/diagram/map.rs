@@ -14,9 +14,9 @@ const SYMBOL_CARD: u16 = 6;
 const LAB_WIDTHS: [u16; 4] = [26, 22, 20, 18];
 const LESSON_WIDTHS: [u16; 1] = [18];
 /// The exponents of a round ring, and of squarer ones whose top and bottom cards are further apart.
-const SHAPES: [f32; 4] = [1.0, 0.7, 0.45, 0.25];
+const SHAPES: [f32; 5] = [1.0, 0.7, 0.5, 0.35, 0.25];
 /// The room between two cards in one row that a label needs, that an arrow needs, and the least room.
-const LABEL_GAP: u16 = 14;
+const LABEL_GAP: u16 = 18;
 const ARROW_GAP: u16 = 5;
 const MIN_GAP: u16 = 2;
 /// The room between the leftmost and the rightmost card that the largest cards must leave for labels.
@@ -57,8 +57,13 @@ fn seats(area: Area, count: usize, caption: u16, tall_widths: &[u16]) -> Option<
     for columns in tall_widths {
         sizes.push(CardSize { columns: padded.max(*columns), rows: 3, gap: LABEL_GAP });
     }
+    sizes.push(CardSize { columns: padded + 2, rows: 3, gap: ARROW_GAP });
     for rows in [3, 2, 1] {
-        sizes.push(CardSize { columns: padded + 2, rows, gap: LABEL_GAP });
+        if rows == 2 {
+            // This leaves room for the symbol of the role.
+            sizes.push(CardSize { columns: padded + 2, rows, gap: LABEL_GAP });
+        }
+        sizes.push(CardSize { columns: padded, rows, gap: LABEL_GAP });
         sizes.push(CardSize { columns: padded, rows, gap: ARROW_GAP });
         sizes.push(CardSize { columns: framed, rows, gap: ARROW_GAP });
     }

@@ -403,7 +403,7 @@ glyphs! {
     pointer: Symbol = "◂", "<"; // from a remark to its row
     to_self: Symbol = "↺", "@"; // a message to its own sender
     gauge: (Symbol, Symbol) = ("━", "╌"), ("=", "-"); // the remaining and the elapsed time of a timer
-    half_gauge: Symbol = "╸", "="; // half a cell of remaining time
+    half_gauge: Symbol = "╾", "="; // half a cell of remaining time
     moving: Symbol = "●", "*"; // a message on its way
     held: Symbol = "‖", "="; // a message that is held
     cut: Symbol = "╳", "X"; // a link

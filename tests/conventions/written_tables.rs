@@ -23,6 +23,7 @@ pub const WRITTEN: &[&str] = &[
     "lesson",
     "learn",
     "meter",
+    "map",
     "check",
     "search",
     "links",

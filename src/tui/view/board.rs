@@ -63,6 +63,7 @@ fn draw_map(painter: &mut Painter<'_>, layout: &BoardLayout, scene: &Scene<'_>, 
         selected_message: scene.message,
         elapsed_ms: 0.0,
         has_captions: layout.has_small_cards,
+        has_contents: true,
     };
     map::draw(painter, layout.placement.area, &layout.placement.seats, &map_scene);
 }

@@ -35,6 +35,8 @@ pub struct MapScene<'a> {
     pub elapsed_ms: f32,
     /// Whether the cards have a line for their captions. Otherwise the name is in the middle.
     pub has_captions: bool,
+    /// Whether all labels include the contents of their messages. Otherwise only the selected one does.
+    pub has_contents: bool,
 }
 
 /// A message on the map.
@@ -136,22 +138,25 @@ impl Map<'_, '_> {
         self.area.intersection(spot) == spot && self.occupied.iter().all(|taken| !taken.intersects(widened))
     }
 
+    /// Whether a text there would have no card or label right above or below it.
+    fn is_roomy(&self, spot: Rect) -> bool {
+        let top = spot.y.saturating_sub(1);
+        let heightened = Rect { y: top, height: spot.bottom() + 1 - top, ..spot };
+        self.occupied.iter().all(|taken| !taken.intersects(heightened))
+    }
+
     /// A free place on a line, as near as possible to the first of its cells. It covers only lines of `may_cover`.
     fn spot_on(&self, cells: &[Position], text: &str, may_cover: Owners) -> Option<Rect> {
         let columns = width(text) as u16;
+        let is_clear = |spot: &Rect| self.is_free(*spot) && may_cover.includes(self.lines.owners(*spot));
+
         // A centered label is best. One that is pushed aside still has the line under one of its ends.
-        let offsets = [columns / 2, columns / 4, columns * 3 / 4, 0, columns.saturating_sub(1)];
-        for offsets in [&offsets[..3], &offsets[3..]] {
-            for cell in cells {
-                for offset in offsets {
-                    let spot = Rect::new(cell.x.saturating_sub(*offset), cell.y, columns, 1);
-                    if self.is_free(spot) && may_cover.includes(self.lines.owners(spot)) {
-                        return Some(spot);
-                    }
-                }
-            }
-        }
-        None
+        let centered = [columns / 2, columns / 4, columns * 3 / 4];
+        let at_ends = [0, columns.saturating_sub(1)];
+        spots(cells, columns, &centered)
+            .find(|spot| self.is_roomy(*spot) && is_clear(spot))
+            .or_else(|| spots(cells, columns, &centered).find(is_clear))
+            .or_else(|| spots(cells, columns, &at_ends).find(is_clear))
     }
 
     /// The free place that is closest to a cell, among those that are allowed.
@@ -177,6 +182,13 @@ impl Map<'_, '_> {
         self.painter.write(spot.as_position(), text, spot.width, style);
         self.occupied.push(spot);
     }
+}
+
+/// The places of a label that begins one of these offsets left of one of these cells.
+fn spots(cells: &[Position], columns: u16, offsets: &[u16]) -> impl Iterator<Item = Rect> {
+    cells.iter().flat_map(move |cell| {
+        offsets.iter().map(move |offset| Rect::new(cell.x.saturating_sub(*offset), cell.y, columns, 1))
+    })
 }
 
 /// The cells of a line, beginning with those nearest to this share of its length.

@@ -263,7 +263,7 @@ impl<'a> TableView<'a> {
             let essential: usize = all.iter().filter(|it| !gives_way(it)).map(|placed| placed.width).sum();
             let whole = grid::whole_width(self, painter, total, room - essential);
             is_brief = whole.is_none();
-            let entries = (usize::from(total) / COLUMNS_PER_ENTRY).min(self.table.grid.columns.len());
+            let entries = usize::from(total).div_ceil(COLUMNS_PER_ENTRY).min(self.table.grid.columns.len());
             // One more column is for the mark that the grid continues.
             let needed = whole.unwrap_or_else(|| entries * grid::brief_width(self) + 1);
             all.sort_by_key(gives_way);

@@ -1,7 +1,7 @@
 //! Keeps the fates of the latest requests, and the table's marks of doomed entries, in step with the run.
 
-use crate::model::UiText;
-use crate::model::overview::NodeTable;
+use crate::model::overview::{NodeTable, Round, RoundState};
+use crate::model::{Datum, UiText};
 use crate::search::exact::fate::Fates;
 use crate::session::clients::attempts;
 use crate::tui::state::lab::Lab;
@@ -15,6 +15,7 @@ impl Lab {
         let fates = self.session.fates(&self.facts);
         self.requests = attempts::latest(&self.facts, &fates, RECENT_ATTEMPTS);
         mark_doomed_entries(&mut self.overview.table, &fates);
+        stop_doomed_rounds(&mut self.overview.rounds, &fates);
     }
 }
 
@@ -27,6 +28,18 @@ fn mark_doomed_entries(table: &mut NodeTable, fates: &Fates<'_>) {
             if let Some(tile) = &mut column.tiles[row.id.index()] {
                 tile.is_doomed = true;
             }
+        }
+    }
+}
+
+/// A stale leader goes on replicating a doomed entry, but the tracker must not say that one more copy would do.
+fn stop_doomed_rounds(rounds: &mut [Round], fates: &Fates<'_>) {
+    for round in rounds.iter_mut().filter(|round| round.title.key.starts_with("tracker.entry")) {
+        let Some(first) = round.node.and_then(|node| fates.doomed_from(node)) else { continue };
+        let index = round.title.values.iter().find(|(name, _)| *name == "index");
+        let is_doomed = matches!(index, Some((_, Datum::Number(index))) if *index >= first);
+        if is_doomed && round.state == RoundState::Running {
+            *round = round.clone().stuck("fate.never-commits".into());
         }
     }
 }

@@ -42,7 +42,7 @@ const MAP_ROWS: u16 = 5;
 /// The minimum height of the sequence diagram. With less, it also replaces the table.
 const SEQUENCE_ROWS: u16 = 9;
 /// The rows between the explanation and the table that take priority over blank lines.
-const AMPLE_ROWS: u16 = 15;
+const AMPLE_ROWS: u16 = 16;
 /// The minimum height at which the timeline is always shown.
 const TIMELINE_HEIGHT: u16 = 42;
 
@@ -129,7 +129,7 @@ impl Heights {
             // In flight keeps its title and one row.
             timeline += free.take_keeping(more_branches, 2 + border);
             // The timeline's legend.
-            timeline += free.take_keeping(1, AMPLE_ROWS - 2);
+            timeline += free.take_keeping(1, AMPLE_ROWS - 3);
         }
         let gap = free.take_keeping(1, AMPLE_ROWS);
 

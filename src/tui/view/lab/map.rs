@@ -11,6 +11,9 @@ use crate::tui::view::map::{self, Flight, MapScene};
 use crate::tui::view::{Painter, to_area, to_rect};
 use ratatui::layout::Rect;
 
+/// The width of the smallest map on which the contents of messages leave their lines visible. The list always has them.
+const CONTENTS_WIDTH: u16 = 90;
+
 /// Draws a map. With a lab, it marks the selection, shows the motion of a playback and records clicks.
 pub fn draw(painter: &mut Painter<'_>, area: Rect, diagram: &Diagram, table: &NodeTable, lab: Option<&Lab>) {
     let caption = seats::caption_width(&table.rows, painter.catalog);
@@ -35,6 +38,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, diagram: &Diagram, table: &No
         selected_message,
         elapsed_ms: motion.map_or(0.0, Motion::elapsed_ms),
         has_captions: true,
+        has_contents: area.width >= CONTENTS_WIDTH,
     };
     let labels = map::draw(painter, to_area(area), &seats, &scene);
 

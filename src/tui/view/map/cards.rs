@@ -174,7 +174,9 @@ impl<'a> Map<'a, '_> {
         let room = area.width - 2;
         let halves = (share.clamp(0.0, 1.0) * f32::from(2 * room)).ceil() as usize;
         let (whole, _) = theme.glyphs.gauge;
-        let bar = whole.repeat(halves / 2) + &theme.glyphs.half_gauge.repeat(halves % 2);
+        // Half a cell of the bar goes on as the edge, which a filled card lacks.
+        let half = if look.border.is_some() { theme.glyphs.half_gauge } else { whole };
+        let bar = whole.repeat(halves / 2) + &half.repeat(halves % 2);
 
         let style = if look.border.is_none() {
             look.edge

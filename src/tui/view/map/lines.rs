@@ -82,7 +82,7 @@ impl Owners {
 pub struct Stroke {
     pub owner: Owners,
     pub style: Style,
-    /// Whether most dots are left out, which looks faint without colors too.
+    /// Whether every other dot is left out, which looks faint without colors too.
     pub is_sparse: bool,
     pub ascii: char,
 }
@@ -118,7 +118,7 @@ impl Lines {
             let index = self.index_of(dot.cell());
             let cell = &mut self.cells[index];
             cell.owners.0 |= stroke.owner.0;
-            if !stroke.is_sparse || step % 4 == 0 {
+            if !stroke.is_sparse || step % 2 == 0 {
                 cell.dots |= BITS[usize::from(dot.y % DOTS_DOWN)][usize::from(dot.x % DOTS_ACROSS)];
                 cell.stroke = Some(stroke);
             }

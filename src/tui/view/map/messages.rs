@@ -64,6 +64,7 @@ impl<'a> Map<'a, '_> {
             }
             links.push(link);
         }
+        links.sort_by_key(|link| (!link.is_selected, link.is_faint(), link.from == link.to));
         links
     }
 
@@ -120,47 +121,44 @@ impl<'a> Map<'a, '_> {
             }
         }
 
-        // Away from its line, a label names the link. The last resort is the number that the list shows.
+        // Away from its line, a label names the link.
         let message = link.first().message;
         let word = self.painter.catalog.format(&message.word);
-        let route = format!("{}{}{}", link.from, self.painter.theme.glyphs.arrow, link.to);
+        let routed = format!(" {}{}{} {} ", link.from, self.painter.theme.glyphs.arrow, link.to, name(&word));
         let near = cells.first().copied().unwrap_or(self.middle(link.from).cell());
-        for text in
-            [format!(" {route} {} ", name(&word)), name(&word).into(), MessageId(message.id).to_string()]
-        {
-            let clear_spot = self.spot_near(near, &text, |spot| self.lines.owners(spot) == Owners::NONE);
-            if let Some(spot) = clear_spot.or_else(|| self.spot_near(near, &text, |_| true)) {
-                return vec![self.put_message(link, spot, &text)];
-            }
+        if let Some(spot) = self.spot_near(near, &routed, |spot| self.lines.owners(spot) == Owners::NONE) {
+            return vec![self.put_message(link, spot, &routed)];
         }
-        Vec::new()
+
+        // The last resort is the number that the list shows.
+        let number = MessageId(message.id).to_string();
+        let on_line = self.spot_on(&cells, &number, Owners::ALL);
+        match on_line.or_else(|| self.spot_near(near, &number, |_| true)) {
+            Some(spot) => vec![self.put_message(link, spot, &number)],
+            None => Vec::new(),
+        }
     }
 
     /// Labels the first message of each other link if there is room, and marks the moving ones.
     pub(super) fn label_other_messages(&mut self, links: &[Link<'_>]) -> Vec<MessageLabel> {
-        let is_small = usize::from(self.area.height) < ROOMY_ROWS.max(self.seats.len() + 4);
         let is_animated = links.iter().any(|link| link.first().progress.is_some());
         let mut labels = Vec::new();
-        let mut labeled_words: Vec<_> =
-            links.iter().filter(|link| link.is_selected).map(|link| &link.first().message.word).collect();
         let mut unlabeled = Vec::new();
+        let selected = links.iter().filter(|link| link.is_selected);
+        let mut labeled_words: Vec<_> = selected.map(|link| &link.first().message.word).collect();
 
         for link in links.iter().filter(|link| !link.is_selected) {
             let flight = link.first();
             let cells = self.label_cells(link, links);
-            let is_minor =
-                labeled_words.contains(&&flight.message.word) || (link.is_faint() && !flight.is_lost);
+            let is_repeated = labeled_words.contains(&&flight.message.word);
             let stands_still = flight.progress.is_none();
-            let is_skipped =
-                (is_minor && (is_small || link.from == link.to)) || (is_animated && stands_still);
-            let forms = if is_skipped { Vec::new() } else { self.forms(link) };
 
-            let placed =
-                forms.iter().find_map(|text| Some((self.spot_on(&cells, text, link.owner())?, text)));
-            if let Some((spot, text)) = placed {
-                labels.push(self.put_message(link, spot, text));
+            if !(is_animated && stands_still)
+                && let Some(label) = self.try_label(link, &cells, is_repeated)
+            {
+                labels.push(label);
                 labeled_words.push(&flight.message.word);
-            } else if stands_still || link.from == link.to {
+            } else if flight.is_lost || (!link.is_faint() && (stands_still || link.from == link.to)) {
                 unlabeled.push((link, cells));
             }
         }
@@ -172,6 +170,24 @@ impl<'a> Map<'a, '_> {
             self.mark_moving(link);
         }
         labels
+    }
+
+    /// Labels a link if that does not crowd the map. A label that says little needs more room than others.
+    fn try_label(&mut self, link: &Link<'_>, cells: &[Position], is_repeated: bool) -> Option<MessageLabel> {
+        let is_small = usize::from(self.area.height) < ROOMY_ROWS.max(self.seats.len() + 4);
+        let is_hopeless = link.is_faint() && !link.first().is_lost;
+        if (is_repeated || is_hopeless) && (is_small || link.from == link.to) {
+            return None;
+        }
+
+        for text in self.forms(link) {
+            if let Some(spot) = self.spot_on(cells, &text, link.owner())
+                && (!is_hopeless || self.is_roomy(spot))
+            {
+                return Some(self.put_message(link, spot, &text));
+            }
+        }
+        None
     }
 
     /// The cells for the label of a link, the best first. A message to its own sender is next to the card.
@@ -216,7 +232,8 @@ impl<'a> Map<'a, '_> {
         let mut forms = Vec::new();
         // A long label would hide its line.
         let is_brief = width(&word) <= usize::from(self.area.width) / 3;
-        if self.area.width >= DETAILED_WIDTH && is_brief && name(&word) != word {
+        let wants_contents = (self.scene.has_contents || link.is_selected) && !link.is_faint();
+        if wants_contents && self.area.width >= DETAILED_WIDTH && is_brief && name(&word) != word {
             forms.push(format!(" {} ", label(&word)));
         }
         forms.push(format!(" {} ", label(name(&word))));

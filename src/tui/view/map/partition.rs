@@ -143,7 +143,7 @@ fn straight_border(groups: &[NodeSet], seats: &[Seat]) -> Option<Border> {
     if gap < MIN_GAP {
         return None;
     }
-    // A column is two dots wide, and the line takes the dots just before the border.
+    // A column is two dots wide.
     Some(Border::Straight { across, down, offset: 2.0 * offset })
 }
 
@@ -163,7 +163,7 @@ impl Map<'_, '_> {
     pub(super) fn draw_partition(&mut self) {
         let Some(partition) = &self.partition else { return };
         let style = self.painter.theme.bad.not_bold();
-        let stroke = Stroke { owner: Owners::PARTITION, style, is_sparse: false, ascii: '#' };
+        let stroke = Stroke { owner: Owners::PARTITION, style, is_sparse: false, ascii: 'x' };
         self.lines.draw(&partition.line(self.area), stroke);
     }
 
@@ -219,8 +219,16 @@ impl Map<'_, '_> {
                 let is_inside = partition.side_of(Dot::middle_of(spot)).is_none_or(|side| side == group);
                 is_inside && self.lines.owners(spot) == Owners::NONE
             };
-            let quiet_spot = self
-                .spot_near(center, &text, |spot| every_link.owners(spot) == Owners::NONE && is_clear(spot));
+            let is_quiet = |spot: Rect| {
+                let rows_around = [spot.y.saturating_sub(1), spot.y + 1].map(|y| Rect { y, ..spot });
+                let is_off_line =
+                    rows_around.iter().all(|row| !self.lines.owners(*row).includes(Owners::PARTITION));
+                self.is_roomy(spot)
+                    && every_link.owners(spot) == Owners::NONE
+                    && is_off_line
+                    && is_clear(spot)
+            };
+            let quiet_spot = self.spot_near(center, &text, is_quiet);
             if let Some(spot) = quiet_spot.or_else(|| self.spot_near(center, &text, is_clear)) {
                 return self.put_label(spot, &text, self.painter.theme.dim);
             }

@@ -3,7 +3,7 @@
 
 use super::{DOOMED_MARK, NARROW, TableAreas, TableView, totals};
 use crate::i18n::text_layout::{cut, pad, width};
-use crate::model::overview::{Brief, GridColumn, NodeRow, Tile};
+use crate::model::overview::{Brief, Grid, GridColumn, NodeRow, Tile};
 use crate::tui::view::Painter;
 use ratatui::layout::Rect;
 use ratatui::style::{Color, Style};
@@ -109,7 +109,7 @@ pub(super) fn draw(
         painter.put(top, (x.min(area.right()) - 1, area.y), theme.glyphs.more, theme.strong);
     }
     if view.remarks {
-        draw_remarks(painter, (area, x), rows);
+        draw_remarks(painter, grid, Rect { x, width: area.right().saturating_sub(x), ..area }, rows);
     }
     areas
 }
@@ -134,14 +134,17 @@ fn draw_repair_marks(
     }
 }
 
-fn draw_remarks(painter: &mut Painter<'_>, (area, x): (Rect, u16), rows: &[(&NodeRow, Rect)]) {
+/// Writes the longest remark that fits after each row. One on a doomed entry is red.
+fn draw_remarks(painter: &mut Painter<'_>, grid: &Grid, area: Rect, rows: &[(&NodeRow, Rect)]) {
     let theme = painter.theme;
+    let room = usize::from(area.width.saturating_sub(2));
     for (row, line) in rows {
-        let room = usize::from(area.right().saturating_sub(x + 2));
         let mut forms = row.remark.iter().map(|form| painter.catalog.format(form));
-        if let Some(remark) = forms.find(|form| width(form) <= room) {
-            painter.put(*line, (x, line.y), &format!("{} {remark}", theme.glyphs.pointer), theme.dim);
-        }
+        let Some(remark) = forms.find(|form| width(form) <= room) else { continue };
+
+        let mut tiles = grid.columns.iter().filter_map(|column| column.tiles[row.id.index()].as_ref());
+        let style = if tiles.any(|tile| tile.is_doomed) { theme.bad.not_bold() } else { theme.dim };
+        painter.put(*line, (area.x, line.y), &format!("{} {remark}", theme.glyphs.pointer), style);
     }
 }
 
