@@ -383,10 +383,10 @@ fn rivals_and_their_supporters_differ_in_color_and_in_words() {
         let mut app = opened(&[&[cluster][..], &lines].concat());
         for size in [(120, 36), (80, 24)] {
             let map = map(&mut app, size);
-            // The color is that of the caption, which is in the second row.
+            // The color is that of the caption, which a small card has in its title.
             let color = |index: usize| {
                 let card = map.cards[index].1;
-                let row = (card.x + 1..card.right()).map(|x| &map.buffer[(x, card.y + 1)]);
+                let row = (card.x + 1..card.right()).map(|x| &map.buffer[(x, card.y + card.height / 2)]);
                 row.filter(|cell| cell.symbol().contains(|ch: char| ch.is_alphanumeric() || ch == '□'))
                     .map(|cell| cell.fg)
                     .next()

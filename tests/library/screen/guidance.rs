@@ -117,7 +117,7 @@ fn following_the_hints_makes_two_proposers_compete() {
 #[test]
 fn a_long_notice_leaves_the_map_whole() {
     let shown = screen(&mut home_lab("raft", "→→→x\rc\r→→"), SMALL);
-    assert!(["is stalled", "n1 leader", "In flight"].iter().all(|part| shown.contains(part)), "{shown}");
+    assert!(["is stalled", "n1 ● leader", "In flight"].iter().all(|part| shown.contains(part)), "{shown}");
 }
 
 #[test]

@@ -301,7 +301,7 @@ fn the_lab_shows_the_nodes_of_a_lesson() {
     let mut app = App(state);
     let nodes = app.screens.lesson().unwrap().runner.facts().nodes.clone();
     press(&mut app, "\t");
-    let seen = screen(&mut app, WIDE);
+    let seen = screen(&mut app, WIDE).replace("● ", "");
     for node in nodes {
         assert!(seen.contains(&format!("{} {}", node.id, app.catalog().get(node.status.word))), "{seen}");
     }

@@ -85,7 +85,11 @@ fn an_earlier_row_shows_its_causes_and_can_be_explained_and_visited() {
 fn with_less_room_the_lanes_narrow_and_then_the_results_and_the_table_go() {
     let lines = |nodes| [format!("cluster raft nodes={nodes}"), "fire n1 election".into(), "step 2".into()];
     let cluster = |nodes| open("raft", &lines(nodes).each_ref().map(String::as_str), Language::En);
-    assert!(screen(&mut cluster(5), (160, 45)).contains("n1    n2    n3"));
+    for (size, pitch) in [((160, 45), 13), ((120, 36), 9)] {
+        let names = format!("{:pitch$}{:pitch$}n3", "n1", "n2");
+        let seen = screen(&mut cluster(5), size);
+        assert!(seen.contains(&names), "{seen}");
+    }
     let seen = screen(&mut cluster(5), NARROW);
     assert!(seen.contains("n1 n2 n3 n4 n5") && seen.contains("result") && seen.contains("role"), "{seen}");
     let mut app = cluster(9);

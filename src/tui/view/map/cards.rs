@@ -109,8 +109,12 @@ impl<'a> Map<'a, '_> {
     pub(super) fn draw_card(&mut self, seat: Seat) {
         let Some(node) = self.node(seat) else { return };
         let theme = self.painter.theme;
-        let look = look(&node, theme);
         let area = seat.area.intersection(self.area);
+        let mut look = look(&node, theme);
+        if area.height == 1 && node.shape == Shape::Outline {
+            // The title is all that can have the color of the node's term.
+            look.title = look.caption.bold();
+        }
         if area.width < LETTER_WIDTH + 2 || area.is_empty() {
             return;
         }
