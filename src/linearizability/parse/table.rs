@@ -34,9 +34,14 @@ impl Header {
         DELIMITERS.map(Some).into_iter().chain([None]).find_map(|delimiter| {
             let cells = cells(line, delimiter).ok()?;
             let headings: Vec<&str> = cells.iter().map(|cell| &*cell.word).collect();
-            let columns = columns::of_headings(&headings);
+            let mut columns = columns::of_headings(&headings);
             if !REQUIRED.iter().all(|column| columns.contains(&Some(*column))) {
                 return None;
+            }
+
+            // If no heading names an argument, the cells after the last heading begin with the key.
+            if columns.iter().flatten().all(|column| *column < Column::Key) {
+                columns.push(Some(Column::Key));
             }
             Some(Header { delimiter, columns, headings: headings.into_iter().map(String::from).collect() })
         })
