@@ -30,10 +30,8 @@ struct Export {
     requests: usize,
 }
 
-/// A trace that is not compact repeats the whole log in each step, so it cannot be linear.
-const EXPORTS: [Export; 8] = [
+const EXPORTS: [Export; 7] = [
     Export { command: "play", requests: 1_000 },
-    Export { command: "play --compact --trace trace.jsonl", requests: 1_000 },
     Export { command: "diagram", requests: 1_000 },
     Export { command: "diagram --format svg", requests: 1_000 },
     Export { command: "diagram --format mermaid", requests: 1_000 },
@@ -43,6 +41,9 @@ const EXPORTS: [Export; 8] = [
     // Only the short run has them here.
     Export { command: "page", requests: 40 },
 ];
+
+/// A trace has a node's whole state in each step. Only a Raft log has a compact form, so only that can be linear.
+const RAFT_TRACE: Export = Export { command: "play --compact --trace trace.jsonl", requests: 1_000 };
 
 struct Cost {
     seconds: f64,
@@ -58,12 +59,17 @@ impl fmt::Display for Cost {
 
 fn main() {
     let filter = std::env::args().skip(1).find(|argument| !argument.starts_with('-')).unwrap_or_default();
+    let protocols: Vec<&str> = PROTOCOLS.iter().map(|entry| entry.profile.name).collect();
+
     for export in EXPORTS.iter().filter(|export| export.command.contains(&filter)) {
-        print_table(export);
+        print_table(export, &protocols);
+    }
+    if RAFT_TRACE.command.contains(&filter) {
+        print_table(&RAFT_TRACE, &["raft"]);
     }
 }
 
-fn print_table(export: &Export) {
+fn print_table(export: &Export, protocols: &[&str]) {
     let few = export.requests;
     let many = SCALE * few;
     println!("\n`synod {}`\n", export.command);
@@ -71,7 +77,7 @@ fn print_table(export: &Export) {
         "| Protocol | {few} requests | {many} requests | Time ratio | Memory ratio |\n|---|---|---|---|---|"
     );
 
-    for protocol in PROTOCOLS.iter().map(|entry| entry.profile.name) {
+    for protocol in protocols {
         let short = fastest(export.command, &script(protocol, few));
         let long = fastest(export.command, &script(protocol, many));
         let time = ratio(long.seconds / short.seconds);

@@ -73,10 +73,13 @@ fn of_request(text: &str, facts: &Facts) -> u64 {
     let oldest = 0..count.min(SEARCHED_AT_EACH_END);
     let newest = count.saturating_sub(SEARCHED_AT_EACH_END).max(oldest.end)..count;
 
-    let has_text = |command: &str| command == text || super::show::command(command) == text;
-    let mut numbers = oldest.chain(newest);
-    let found = numbers.find(|number| facts.clients.get(*number).is_some_and(|it| has_text(&it.command)));
-    found.map_or(0, |number| number + 1)
+    let numbers = oldest.chain(newest);
+    let mut commands = numbers.filter_map(|number| Some((number, &*facts.clients.get(number)?.command)));
+
+    // Abbreviating a command is slow, and most texts are whole commands.
+    let whole = commands.clone().find(|(_, command)| *command == text);
+    let found = whole.or_else(|| commands.find(|(_, command)| super::show::command(command) == text));
+    found.map_or(0, |(number, _)| number + 1)
 }
 
 old_names!(diagram::hue);
