@@ -135,8 +135,30 @@ pub fn names() -> impl Iterator<Item = &'static str> {
     PROTOCOLS.iter().map(|entry| entry.profile.name)
 }
 
+/// Rewrites the error for an unknown bug or option if another protocol has one of that name.
+pub(crate) fn name_owner(error: Diagnostic) -> Diagnostic {
+    let value =
+        |name: &str| error.what.values.iter().find(|(known, _)| *known == name).map(|(_, it)| it.to_string());
+    let (Some(word), Some(asked)) = (value("word"), value("protocol")) else { return error };
+
+    let mut profiles = PROTOCOLS.iter().map(|entry| entry.profile);
+    let (key, owner) = match &*error.what.key {
+        "error.bug" => ("error.bug-elsewhere", profiles.find(|profile| profile.bug(&word).is_some())),
+        "error.option" => (
+            "error.option-elsewhere",
+            profiles.find(|profile| profile.choices.iter().any(|it| it.name == word)),
+        ),
+        _ => return error,
+    };
+    let Some(owner) = owner else { return error };
+
+    let asked = titled(&asked).map_or(asked, |entry| shown_name(entry.profile.name).into());
+    let elsewhere = Diagnostic::word(key, &word).with("name", shown_name(owner.name)).with("protocol", asked);
+    Diagnostic { column: error.column, ..elsewhere }
+}
+
 /// The keys of the `cluster` command.
-const KEYS: [&str; 7] = ["nodes", "seed", "bug", "option", "latency", "trace", "format"];
+pub(crate) const KEYS: [&str; 7] = ["nodes", "seed", "bug", "option", "latency", "trace", "format"];
 
 /// Loads a recorded run by name. It may consist of several files.
 type TraceLoader = fn(&str) -> Result<Recording, Diagnostic>;
@@ -259,7 +281,7 @@ impl Setup {
             }
             "bug" | "break" => {
                 for name in value.split(',') {
-                    let bug = parse::injected_bug(self.profile(), name)?;
+                    let bug = parse::injected_bug(self.profile(), name).map_err(name_owner)?;
                     if !self.broken.contains(&bug) {
                         self.broken.push(bug);
                     }
@@ -270,7 +292,10 @@ impl Setup {
                 let options = self.profile().choices;
                 let option = options.iter().find(|option| option.name == name).ok_or_else(|| {
                     let names = options.iter().map(|option| option.name);
-                    Diagnostic::unknown("error.option", name, names).with("protocol", self.profile().name)
+                    name_owner(
+                        Diagnostic::unknown("error.option", name, names)
+                            .with("protocol", self.profile().name),
+                    )
                 })?;
                 // The first nodes can be given as a list or as a count: `members=n1,n2,n3` equals
                 // `members=3`.
@@ -290,6 +315,9 @@ impl Setup {
             "trace" => {
                 let loader = TRACE_LOADER.get().ok_or_else(unknown)?;
                 *self = Setup::of_recording(Arc::new(loader(value)?))?;
+            }
+            _ if self.profile().choices.iter().any(|option| option.name == key) => {
+                return Err(Diagnostic { nearest: Some(format!("option={key}={value}")), ..unknown() });
             }
             _ => return Err(unknown()),
         }

@@ -6,7 +6,7 @@
 use crate::i18n::{Language, MessageCatalog};
 use crate::judge::verdict;
 use crate::lesson::library;
-use crate::storage::settings::{FIELD, Settings};
+use crate::storage::settings::Settings;
 use clap::error::ErrorKind;
 use clap::{CommandFactory, FromArgMatches};
 use std::ffi::OsString;
@@ -18,7 +18,7 @@ mod catalog_dir;
 mod check;
 mod diagram;
 mod external_server;
-mod help_topics;
+mod help;
 mod judge;
 mod lab;
 mod learn;
@@ -26,6 +26,7 @@ mod learn_plain;
 mod linearizable;
 mod lists;
 mod measure;
+mod mistakes;
 mod page;
 mod play;
 mod practice;
@@ -60,9 +61,11 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
     let language = language(arguments.lang, &settings);
     let catalog = language.with_detail(with_detail.unwrap_or(writes)).catalog();
     report_settings(&mut settings, catalog);
-    let done = dispatch(&arguments, &matches, settings, catalog);
+
+    let done =
+        mistakes::check_files(&arguments).and_then(|()| dispatch(&arguments, &matches, settings, catalog));
     external_server::kill_all();
-    done.unwrap_or_else(|failure| failure.end(catalog))
+    done.unwrap_or_else(|failure| mistakes::advise(failure, &given, catalog).end(catalog))
 }
 
 fn dispatch(
@@ -111,8 +114,8 @@ fn dispatch(
             clap_complete::generate(*shell, &mut usage::command(catalog), "synod", &mut text);
             report::print(text)
         }
-        Some(CliCommand::Help { about }) => help_topics::help(about.as_deref(), catalog),
-        Some(CliCommand::Man) => report::print(help_topics::manual(catalog)),
+        Some(CliCommand::Help { about }) => help::help(about, catalog),
+        Some(CliCommand::Man) => report::print(help::man::manual(catalog)),
     }
 }
 
@@ -162,21 +165,17 @@ fn is_dumb() -> bool {
 
 /// Prints the requested help or version, or an error in at most two lines.
 fn usage(error: &clap::Error, arguments: &[OsString]) -> ExitCode {
-    // Not all arguments are valid, but `--lang` and `--words` may be among them.
+    // Not all arguments are valid, but `--lang` may be among them.
     let named = |flag| usage::value_of(arguments, flag);
     let folder = named("--state-dir").or_else(|| std::env::var_os("SYNOD_STATE_DIR"));
     let asked = named("--lang").and_then(|code| library::language(&code.to_string_lossy()));
     let settings = Settings::read(folder.map(PathBuf::from));
-    let with_detail = named("--words").map(|level| level == FIELD).or_else(|| settings.detail_level());
-    let catalog = language(asked, &settings).with_detail(with_detail.unwrap_or(false)).catalog();
+    let catalog = language(asked, &settings).catalog();
+
     let text = match error.kind() {
         ErrorKind::DisplayVersion => report::print(error.to_string()),
-        ErrorKind::DisplayHelp => {
-            let program = usage::command(catalog).after_help(help_topics::more(catalog));
-            let help = program.try_get_matches_from(arguments).err();
-            report::print(help.map_or(String::new(), |help| help.to_string()))
-        }
-        _ => Err(usage::usage_error(error, catalog)),
+        ErrorKind::DisplayHelp => help::help(&mistakes::command_words(arguments), catalog),
+        _ => Err(mistakes::advise(usage::usage_error(error), arguments, catalog)),
     };
     text.unwrap_or_else(|failure| failure.end(catalog))
 }

@@ -27,6 +27,7 @@ mod given;
 pub mod incidents;
 pub(crate) mod migrate;
 pub mod multi_step;
+mod other_kinds;
 pub mod outlook;
 pub(crate) mod phase;
 mod runs;
@@ -198,9 +199,10 @@ impl Session {
     /// Parses a command. Returns `None` for a blank line or a comment.
     pub fn parse(&self, line: &str) -> Result<Option<ScriptCommand>, Diagnostic> {
         let _names = NodeNamesGuard::new(self.own_names());
-        parse::leniently(line, |line| {
+        let parsed = parse::leniently(line, |line| {
             parse::parse_exactly(&self.resolve_leader(&self.expand_shorthand(line)?)?, &self.grammar())
-        })
+        });
+        parsed.map_err(|error| self.look_elsewhere(line, error))
     }
 
     /// Replaces `leader` with the leader's name, padded so that later columns stay the same.

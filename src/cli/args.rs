@@ -146,8 +146,8 @@ pub enum CliCommand {
     },
     Man,
     Help {
-        #[arg(value_name = "TOPIC")]
-        about: Option<String>,
+        #[arg(value_name = "WORD")]
+        about: Vec<String>,
     },
 }
 
@@ -237,7 +237,7 @@ pub struct MeasureArguments {
 #[command(args = bounds())]
 pub struct SearchArguments {
     pub protocol: Option<String>,
-    #[arg(long, value_name = "EXPR", required_unless_present = "dead_end")]
+    #[arg(long, value_name = "EXPR")]
     pub until: Option<String>,
     #[arg(long, conflicts_with = "until")]
     pub dead_end: bool,

@@ -5,10 +5,11 @@ use super::check::lessons_in;
 use super::report::{self, CommandResult, Failure};
 use super::{is_dumb, lab, learn_plain};
 use crate::catalog::{self, Setup};
-use crate::i18n::MessageCatalog;
+use crate::i18n::{Language, MessageCatalog};
 use crate::lesson::file::Fault;
 use crate::lesson::library::{self, library};
 use crate::lesson::{Lesson, Runner, template};
+use crate::model::text::join;
 use crate::model::{Diagnostic, UiText};
 use crate::progress::record::Progress;
 use crate::session::Stop;
@@ -17,6 +18,9 @@ use crate::storage::settings::Settings;
 use crate::tui::update;
 use std::path::Path;
 use std::sync::Arc;
+
+/// The most lessons that an error lists.
+const MAX_MATCHES: usize = 5;
 
 pub fn learn(
     learn: &LearnArguments,
@@ -71,7 +75,21 @@ fn find(named: Option<&str>, settings: &Settings) -> Result<(Arc<Lesson>, Option
     if Path::new(named).is_dir() && !library().iter().any(|card| card.id == named) {
         return chapter(Path::new(named), settings);
     }
+    if !named.ends_with(".toml") && !Path::new(named).exists() {
+        crate::lesson::lesson(named).map_err(|error| with_matches(error, named))?;
+    }
     self::named(named)
+}
+
+/// Lists the lessons that a search finds, unless the unknown ID is only misspelled.
+fn with_matches(error: Diagnostic, query: &str) -> Diagnostic {
+    let found = library::find(query, Language::En);
+    if error.nearest.is_some() || found.is_empty() {
+        return error;
+    }
+
+    let ids = found.iter().take(MAX_MATCHES).map(|card| card.id.as_str());
+    Diagnostic::word("usage.lesson-matches", query).with("right", join(ids, ", "))
 }
 
 /// A folder of lessons as a chapter. It starts with the first unfinished one.

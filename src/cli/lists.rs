@@ -31,7 +31,7 @@ fn print_all(as_json: bool, text: String, json: Vec<Value>) -> CommandResult {
 pub fn rules(arguments: &ListArguments, catalog: &MessageCatalog) -> CommandResult {
     let (mut text, mut all) = (String::new(), Vec::new());
     for profile in profiles(arguments)? {
-        text += &format!("{}\n", profile.name);
+        text += &format!("{}\n", catalog::shown_name(profile.name));
         for rule in profile.rules {
             let about = catalog.get(&format!("about.{}.{}", profile.name, rule.name)).to_string();
             text += &format!("  {:<22} {about} [{}]\n", rule.name, rule.cite);
@@ -53,7 +53,7 @@ fn describe_bug(
     catalog: &MessageCatalog,
 ) -> Value {
     let about = catalog.get(&format!("bug.{}.about", bug.name)).to_string();
-    *text += &format!("    --break {:<16} {about}\n", bug.name);
+    *text += &format!("    --bug {:<18} {about}\n", bug.name);
     let kinds: Vec<&str> = bug.kinds.iter().map(|kind| kind.line).collect();
     for kind in &kinds {
         *text += &format!("      {}\n", catalog.fill("word.only-with", &[("kind", (*kind).into())]));
@@ -71,7 +71,7 @@ fn describe_bug(
         };
         let name = guarantee.map_or(String::new(), |id| catalog.get(&format!("guarantee.{id}.name")).into());
         let notice = UiText::plain(key).with("count", u64::from(events)).with("guarantee", name);
-        *text += &format!("      {}\n", catalog.format(&notice.with("command", command.clone())));
+        *text += &format!("      {}\n", catalog.format(&notice.with("command", shown_command(&command))));
         shortest.push(
             json!({"guarantee": guarantee, "until": row.until(), "events": events, "command": command}),
         );
@@ -79,6 +79,21 @@ fn describe_bug(
     json!({
         "name": bug.name, "about": about, "kinds": kinds, "sources": bug.sources, "shortest": shortest,
     })
+}
+
+/// A command from the JSON output, with the flag that the help uses.
+fn shown_command(command: &str) -> String {
+    command.replace(" --break ", " --bug ")
+}
+
+/// A fact's name. A node's field has the screen's word first, and its name in traces after it.
+fn fact_heading(of: &str, name: &'static str) -> String {
+    let shown = fact_table::shown_field(name);
+    match of {
+        "cluster" if name == "n1" => String::from("n1 … n9"),
+        "node" if shown != name => format!("{shown} ({name})"),
+        _ => name.into(),
+    }
 }
 
 /// A type in the reader's language. Field names and quoted texts are not translated.
@@ -114,13 +129,13 @@ pub fn facts(arguments: &ListArguments, catalog: &MessageCatalog) -> CommandResu
             ("message", fact_table::message(profile).collect()),
         ];
         for (of, fields) in groups {
-            text.push_str(&format!("{} {of}\n", profile.name));
+            text.push_str(&format!("{} {of}\n", catalog::shown_name(profile.name)));
             for field in fields {
                 let meaning = catalog.get(&format!("fact.{of}.{}", field.name)).to_string();
-                let name = if of == "cluster" && field.name == "n1" { "n1 … n9" } else { field.name };
+                let name = fact_heading(of, field.name);
                 let kind = kind(field.kind, catalog);
                 let blanks = " ".repeat(34_usize.saturating_sub(width(&kind)));
-                text.push_str(&format!("  {name:<16} {kind}{blanks} {meaning}\n"));
+                text.push_str(&format!("  {name:<27} {kind}{blanks} {meaning}\n"));
                 all.push(json!({
                     "protocol": profile.name, "of": of, "name": field.name, "type": field.kind, "meaning": meaning,
                 }));

@@ -6,6 +6,7 @@ use super::{external_server, play};
 use crate::i18n::MessageCatalog;
 use crate::model::{Diagnostic, text::number};
 use crate::search::{self, Search, SearchRequest, Verdict};
+use crate::session::complete::ANY_VIOLATION;
 use crate::sim::Simulation;
 use clap::ArgMatches;
 use std::process::ExitCode;
@@ -57,7 +58,12 @@ fn request(
 ) -> Result<SearchRequest, Failure> {
     let bounds = search::parse::every().into_iter().filter_map(|name| Some((name, given(matches, name)?)));
     let written: Vec<(&str, &str)> = bounds.collect();
-    let mut tries = match &arguments.until {
+
+    let until = match &arguments.until {
+        None if !arguments.dead_end => Some(String::from(ANY_VIOLATION)),
+        until => until.clone(),
+    };
+    let mut tries = match &until {
         Some(until) if written.is_empty() => search::tries(from, until),
         Some(_) => vec![search::default_bounds_from(from)],
         None => vec![search::dead_end_bounds_from(from)],
@@ -65,7 +71,7 @@ fn request(
     for (name, value) in written {
         search::put(&mut tries[0], name, value, from.profile(), from.config().nodes)?;
     }
-    Ok(SearchRequest { until: arguments.until.clone(), tries })
+    Ok(SearchRequest { until, tries })
 }
 
 fn given<'a>(matches: &'a ArgMatches, name: &str) -> Option<&'a str> {

@@ -3,7 +3,6 @@
 use super::args::{Arguments, ExpectedRange};
 use super::report::Failure;
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::width;
 use crate::model::lookalike::{as_option, fold};
 use crate::model::{Diagnostic, text::join};
 use crate::search::parse;
@@ -11,7 +10,8 @@ use clap::builder::Resettable;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Arg, Command, CommandFactory};
 use std::error::Error;
-use std::ffi::{OsStr, OsString};
+use std::ffi::OsString;
+use std::fmt::Display;
 use std::num::IntErrorKind;
 use std::path::Path;
 
@@ -30,48 +30,56 @@ fn add_description(command: Command, catalog: &'static MessageCatalog) -> Comman
     command.about(short).long_about(long).mut_subcommands(|command| add_description(command, catalog))
 }
 
-/// Placeholders that clap adds by itself, with their translations.
-const PLACEHOLDERS: [(&str, &str); 3] =
-    [("[OPTIONS]", "usage.any-option"), ("[COMMAND]", "usage.any-command"), ("<COMMAND>", "usage.a-command")];
-
-fn localize(mut command: Command, catalog: &'static MessageCatalog) -> Command {
-    let (name, heading) = (command.get_name().to_string(), catalog.get("usage.usage"));
-    let usage = command.render_usage().to_string().replacen("Usage: ", "", 1);
-    let usage = PLACEHOLDERS.iter().fold(usage, |usage, (place, key)| usage.replace(place, catalog.get(key)));
-    let usage = join(usage.lines().map(str::trim), &format!("\n{}", " ".repeat(width(heading) + 1)));
+fn localize(command: Command, catalog: &'static MessageCatalog) -> Command {
+    let name = command.get_name().to_string();
     command
-        .override_usage(usage)
-        .help_template(format!("{{about-with-newline}}\n{heading} {{usage}}\n\n{{all-args}}{{after-help}}"))
-        .subcommand_help_heading(catalog.get("usage.commands"))
         .mut_args(|argument| localize_argument(argument, &name, catalog))
         .mut_subcommands(|command| localize(command, catalog))
 }
 
+/// Sets the help of an argument: its purpose, followed by its default, its values, its variable and its aliases.
 fn localize_argument(argument: Arg, command: &str, catalog: &'static MessageCatalog) -> Arg {
     let id = argument.get_id().as_str().replace('_', "-");
-    let is_bound = command == "search" && parse::every().contains(&&*id);
-    let key = if is_bound { format!("complete.bound-{id}") } else { format!("argument.{id}-{command}") };
-    let list = |key, name, values: Vec<String>| {
-        (!values.is_empty()).then(|| catalog.fill(key, &[(name, values.join(", ").into())]))
+    let key = if command == "search" && parse::every().contains(&&*id) {
+        format!("complete.bound-{id}")
+    } else if id == "words" {
+        String::from("argument.detail")
+    } else {
+        format!("argument.{id}-{command}")
     };
-    let text = |text: &OsStr| text.to_string_lossy().into_owned();
-    let takes = argument.get_action().takes_values();
-    let default = argument.get_default_values().iter().filter(|_| takes).map(|value| text(value)).collect();
-    let values = argument.get_possible_values().iter().map(|value| value.get_name().into()).collect();
-    let more = [
-        list("usage.default", "word", default),
-        list("usage.values", "right", values),
-        list("usage.variable", "word", argument.get_env().map(text).into_iter().collect()),
-    ];
-    let message = join([catalog.get(&key).to_string()].into_iter().chain(more.into_iter().flatten()), " ");
-    let is_shared = command != "synod" && (argument.is_global_set() || id == "help");
-    let heading = match () {
-        () if argument.is_positional() => "usage.arguments",
-        () if is_shared => "usage.all",
-        () => "usage.options",
-    };
-    let argument = argument.long_help(Resettable::Reset).help(message).help_heading(catalog.get(heading));
+    let mut help = vec![catalog.get(&key).to_string()];
+
+    // A switch has a default and values too, but they are not worth showing.
+    if argument.get_action().takes_values() && !argument.is_require_equals_set() {
+        let defaults = argument.get_default_values().iter().map(|value| value.to_string_lossy());
+        help.extend(note("usage.default", join(defaults, ", "), catalog));
+        let values = argument.get_possible_values();
+        help.extend(note("usage.values", join(values.iter().map(|value| value.get_name()), ", "), catalog));
+    }
+    let variable = argument.get_env().unwrap_or_default().to_string_lossy();
+    help.extend(note("usage.variable", variable.into(), catalog));
+
+    let aliases = argument.get_visible_aliases().unwrap_or_default();
+    let help = with_aliases(help.join(" "), aliases.iter().map(|alias| format!("--{alias}")), catalog);
+    let argument = argument.long_help(Resettable::Reset).help(help);
     argument.hide_default_value(true).hide_possible_values(true).hide_env(true)
+}
+
+/// A note in brackets, unless there is nothing to list.
+fn note(key: &str, list: String, catalog: &MessageCatalog) -> Option<String> {
+    if list.is_empty() { None } else { Some(catalog.fill(key, &[("word", list.into())])) }
+}
+
+/// The help of a command or an option, followed by its other names.
+pub fn with_aliases(
+    help: String,
+    aliases: impl Iterator<Item = impl Display>,
+    catalog: &MessageCatalog,
+) -> String {
+    match note("usage.alias", join(aliases, ", "), catalog) {
+        Some(note) => format!("{help} {note}"),
+        None => help,
+    }
 }
 
 /// Rewrites an argument into the option, command or number that it looks like. The name of a file stays as it is.
@@ -99,8 +107,8 @@ pub fn value_of(arguments: &[OsString], flag: &str) -> Option<OsString> {
         .or_else(|| arguments.next().cloned())
 }
 
-/// An error in the arguments, with a suggestion or a reference to the help.
-pub fn usage_error(error: &clap::Error, catalog: &MessageCatalog) -> Failure {
+/// Translates an error in the arguments. [`super::mistakes`] adds what to do about it.
+pub fn usage_error(error: &clap::Error) -> Failure {
     if let Some(key) = removed(error) {
         return Diagnostic::plain(key).into();
     }
@@ -125,7 +133,8 @@ pub fn usage_error(error: &clap::Error, catalog: &MessageCatalog) -> Failure {
         ErrorKind::ValueValidation => invalid_number(error, &value).with("name", flag),
         ErrorKind::InvalidValue => {
             let right = text(ContextKind::ValidValue);
-            Diagnostic::word("usage.value", &value).with("name", flag).with("all", right)
+            let invalid = Diagnostic::word("usage.value", &value).with("name", flag);
+            invalid.nearest(&value, right.split(", ")).with("all", right.clone())
         }
         ErrorKind::TooManyValues => Diagnostic::word("usage.more", &value),
         ErrorKind::ArgumentConflict if name.starts_with(&prior) => {
@@ -138,11 +147,7 @@ pub fn usage_error(error: &clap::Error, catalog: &MessageCatalog) -> Failure {
         ErrorKind::InvalidUtf8 => Diagnostic::plain("usage.utf8"),
         _ => Diagnostic::plain("usage.other"),
     };
-    let near = [ContextKind::SuggestedArg, ContextKind::SuggestedValue, ContextKind::SuggestedSubcommand];
-    let near = near.map(text).into_iter().find(|near| !near.is_empty());
-    let is_vague = near.is_none() && diagnostic.what.values.iter().all(|(name, _)| *name != "all");
-    let health = if is_vague { catalog.get("error.see-help").into() } else { String::new() };
-    Failure { health, ..Diagnostic { nearest: near, ..diagnostic }.into() }
+    diagnostic.into()
 }
 
 /// Explains why the value of a numeric option was rejected.

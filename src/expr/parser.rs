@@ -357,9 +357,30 @@ impl<'t> Parser<'t> {
             return Ok(Operation::Fact { of_twin, name, values: Vec::new() });
         }
         if name.strip_prefix('n').and_then(text::number).is_none() {
-            return Err(unknown(name, names(cluster())).at(token.at));
+            return Err(self.unknown_fact(name, names(cluster())).at(token.at));
         }
         Err(error_at(token, "error.node").with("last", NodeId::all(self.nodes).next_back()))
+    }
+
+    /// The error for a name that is no fact of the cluster. It may be a string, a function or a node's field.
+    fn unknown_fact(&self, name: &str, facts: Vec<&str>) -> Diagnostic {
+        let before = self.position.checked_sub(2).map_or("", |index| self.tokens[index].text);
+        let is_role = fact_table::node(self.profile).any(|field| field.kind.contains(&format!("'{name}'")));
+        let is_guarantee = self.profile.guarantees.iter().any(|guarantee| guarantee.id == name);
+        if is_guarantee || is_role && ["==", "!="].contains(&before) {
+            return Diagnostic::word("error.fact-or-text", name);
+        }
+        if self.word() == "(" && text::nearest(name, facts.iter().copied()).is_none() {
+            return Diagnostic::word("error.function", name);
+        }
+
+        let error = unknown(name, facts);
+        match fact_table::field_named(name, &names(fact_table::node(self.profile))) {
+            Some(_) if error.nearest.is_none() => {
+                Diagnostic { nearest: Some(format!("n1.{name}")), ..Diagnostic::word("error.fact", name) }
+            }
+            _ => error,
+        }
     }
 
     /// Parses a comma-separated list up to the closing bracket.
@@ -412,14 +433,24 @@ pub(super) fn names(fields: impl Iterator<Item = FactName>) -> Vec<&'static str>
     fields.map(|field| field.name).collect()
 }
 
+/// An error about a token. For a logical operator of other languages, it suggests the word.
 fn error_at(token: Token<'_>, key: &'static str) -> Diagnostic {
-    Diagnostic::word(key, token.text).at(token.at)
+    let operator = match token.text {
+        "&" => Some("and"),
+        "|" if key == "error.filter" => Some("or"),
+        "!" => Some("not"),
+        _ => None,
+    };
+    Diagnostic { nearest: operator.map(String::from), ..Diagnostic::word(key, token.text).at(token.at) }
 }
 
 /// The token, if it is one of the known words.
 fn one_of(known: &[&'static str], token: Token<'_>, key: &'static str) -> Result<&'static str, Diagnostic> {
     let found = known.iter().find(|known| **known == token.text).copied();
-    found.ok_or_else(|| error_at(token, key).nearest(token.text, known.iter().copied()))
+    found.ok_or_else(|| {
+        let error = error_at(token, key);
+        if error.nearest.is_some() { error } else { error.nearest_or_all(token.text, known) }
+    })
 }
 
 /// Checks a field, if the possible ones are known, and returns the name under which it is stored.

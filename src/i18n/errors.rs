@@ -8,7 +8,7 @@ use std::error::Error;
 use std::fmt;
 
 impl MessageCatalog {
-    /// Translates an error, followed by its suggestion and its list of valid words if it has them.
+    /// Translates an error, followed by its suggestion, its list of valid words and the right syntax if it has them.
     pub(crate) fn diagnostic(&self, error: &Diagnostic) -> String {
         let mut text = self.format(&error.what);
         if let Some(nearest) = &error.nearest {
@@ -16,6 +16,9 @@ impl MessageCatalog {
         }
         if let Some((_, all)) = error.what.values.iter().find(|(name, _)| *name == "all") {
             text.push_str(&self.fill("error.can-be", &[("right", all.clone())]));
+        }
+        if let Some((_, syntax)) = error.what.values.iter().find(|(name, _)| *name == "syntax") {
+            text.push_str(&self.fill("error.syntax", &[("right", syntax.clone())]));
         }
         plain(&text).into_owned()
     }

@@ -1,7 +1,8 @@
 //! The subject index: technical terms in every language, and the lesson that teaches each.
 
+use crate::model::text::nearest;
 use serde::Deserialize;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 /// The terms that a lesson teaches, or terms for features that synod lacks, with the closest lesson.
@@ -35,9 +36,19 @@ enum MatchQuality {
     Exact,
     Prefix,
     HasWord,
+    /// The term has the words of the query, in another order or form.
+    SameWords,
     /// The term is part of a longer query.
     InQuery,
+    /// The query is the term with a typing error.
+    Misspelled,
 }
+
+/// Words of a question that say nothing about its subject.
+const FILLERS: &str =
+    "a an the is are of in on to do does what why how when can i my with and for about if happen";
+/// How many letters two forms of a word share, as `replicate` and `replication` do.
+const STEM_LETTERS: usize = 6;
 
 /// The lessons that teach a term, best match first.
 pub(crate) fn named(query: &str) -> Vec<Match> {
@@ -50,39 +61,81 @@ pub(crate) fn named(query: &str) -> Vec<Match> {
     });
     let mut all: Vec<Match> = all.collect();
     all.sort_by_key(|found| found.rank);
+
+    // A word that is in the index is not a misspelling of another one.
+    if all.first().is_some_and(|best| best.rank.0 != MatchQuality::Misspelled) {
+        all.retain(|found| found.rank.0 != MatchQuality::Misspelled);
+    }
     all
+}
+
+/// The words of a query that name its subject.
+pub(crate) fn subject_words(query: &str) -> Vec<String> {
+    let query = normalize(query);
+    let words = query.split_whitespace().filter(|word| !FILLERS.split(' ').any(|filler| filler == *word));
+    words.map(String::from).collect()
 }
 
 /// The term that matches the query, if it names a feature that synod lacks.
 pub(crate) fn absent(query: &str) -> Option<&'static str> {
     let first = named(query).into_iter().next()?;
-    (first.absent && first.rank.0 != MatchQuality::HasWord).then_some(first.name)
+    (first.absent && ![MatchQuality::HasWord, MatchQuality::Misspelled].contains(&first.rank.0))
+        .then_some(first.name)
 }
 
-/// Normalizes a term: lowercase, with spaces for hyphens and underscores, and without a plural s.
+/// Normalizes a term: lowercase, with spaces for hyphens and before a number, with digits for small numbers, and without
+/// a plural s or a question mark.
 fn normalize(text: &str) -> String {
-    let text = text.to_lowercase().replace(['-', '_'], " ");
-    let words = text.split_whitespace().map(|word| match word.strip_suffix('s') {
-        Some(one) if one.len() > 3 && !one.ends_with(['s', 'o', 'u', 'i']) => one,
+    let mut spaced = String::new();
+    for ch in text.to_lowercase().replace(['-', '_', '?', '？'], " ").chars() {
+        if ch.is_ascii_digit() && spaced.ends_with(|last: char| last.is_ascii_alphabetic()) {
+            spaced.push(' ');
+        }
+        spaced.push(ch);
+    }
+
+    let words = spaced.split_whitespace().map(|word| match (word, word.strip_suffix('s')) {
+        ("two", _) => "2",
+        ("three", _) => "3",
+        ("four", _) => "4",
+        (_, Some(one)) if one.len() > 3 && !one.ends_with(['s', 'o', 'u', 'i']) => one,
         _ => word,
     });
     words.collect::<Vec<_>>().join(" ")
 }
 
+/// How well a normalized query matches a normalized name, and a number that is lower for the better of two such matches.
 fn match_quality(query: &str, name: &str) -> Option<(MatchQuality, usize)> {
-    let (shorter, longer) = (name.len(), usize::MAX - name.len());
-    let contains = |text: &str, part: &str| match part.is_ascii() {
-        true => format!(" {text} ").contains(&format!(" {part} ")),
-        false => text.contains(part),
-    };
-    match () {
-        () if query.is_empty() => None,
-        () if name == query => Some((MatchQuality::Exact, 0)),
-        () if name.starts_with(query) => Some((MatchQuality::Prefix, shorter)),
-        () if format!(" {name}").contains(&format!(" {query}")) => Some((MatchQuality::HasWord, shorter)),
-        () if !query.is_ascii() && name.contains(query) => Some((MatchQuality::HasWord, shorter)),
-        // If the query contains several terms, the longest is the most specific.
-        () if contains(query, name) => Some((MatchQuality::InQuery, longer)),
-        () => None,
+    if query.is_empty() {
+        return None;
     }
+
+    if name == query {
+        Some((MatchQuality::Exact, 0))
+    } else if name.starts_with(query) {
+        Some((MatchQuality::Prefix, name.len()))
+    } else if format!(" {name}").contains(&format!(" {query}")) || !query.is_ascii() && name.contains(query) {
+        Some((MatchQuality::HasWord, name.len()))
+    } else if has_same_words(query, name) {
+        Some((MatchQuality::SameWords, name.len()))
+    } else if contains_term(query, name) {
+        // If the query contains several terms, the longest is the most specific.
+        Some((MatchQuality::InQuery, usize::MAX - name.len()))
+    } else if query.len() > 4 && query.is_ascii() && nearest(query, [name]).is_some() {
+        Some((MatchQuality::Misspelled, name.len()))
+    } else {
+        None
+    }
+}
+
+/// Chinese has no spaces between its words.
+fn contains_term(query: &str, term: &str) -> bool {
+    if term.is_ascii() { format!(" {query} ").contains(&format!(" {term} ")) } else { query.contains(term) }
+}
+
+fn has_same_words(query: &str, name: &str) -> bool {
+    let stems = |text: &str| -> BTreeSet<String> {
+        subject_words(text).iter().map(|word| word.chars().take(STEM_LETTERS).collect()).collect()
+    };
+    query.is_ascii() && name.is_ascii() && !stems(query).is_empty() && stems(query) == stems(name)
 }

@@ -7,6 +7,7 @@ use super::{course, from_script, index};
 use crate::i18n::Language;
 use crate::model::{Diagnostic, text::distinct};
 use crate::session::incidents::incidents;
+use std::cmp::Reverse;
 use std::sync::{Arc, OnceLock};
 
 pub use super::cards::{LessonCard, files, library};
@@ -81,20 +82,29 @@ pub fn has(query: &str, language: Language) -> impl Fn(&str) -> bool + use<> {
 }
 
 /// Searches the library. Lessons that teach the term come first, then those that match in the title or id, then those
-/// that match anywhere.
+/// that match anywhere, the ones that use the words most often first.
 pub fn find(query: &str, language: Language) -> Vec<&'static LessonCard> {
-    let has = has(query, language);
-    let in_title = |card: &&LessonCard| has(card.title(language)) || has(card.id.as_str());
-    let in_text = |card: &&LessonCard| std::str::from_utf8(card.file).is_ok_and(&has);
-    let (first, rest): (Vec<&LessonCard>, Vec<&LessonCard>) =
-        library().iter().partition(|card| in_title(card));
-    let taught = |lesson: &str| library().iter().find(|card| card.id == lesson);
-    let named = index::named(query).into_iter().filter_map(|found| taught(found.lesson));
-    let mut all: Vec<&'static LessonCard> = Vec::new();
-    for card in named.chain(first).chain(rest.into_iter().filter(in_text)) {
-        all.extend(all.iter().all(|known| known.id != card.id).then_some(card));
+    let taught = index::named(query).into_iter();
+    let taught = taught.filter_map(|found| library().iter().find(|card| card.id == found.lesson));
+
+    let subject = index::subject_words(query);
+    let matches = has(&if subject.is_empty() { query.into() } else { subject.join(" ") }, language);
+    let in_title = library().iter().filter(|card| matches(card.title(language)) || matches(&card.id));
+
+    let text_of = |card: &LessonCard| std::str::from_utf8(card.file).unwrap_or_default();
+    let mut in_text: Vec<&LessonCard> = library().iter().filter(|card| matches(text_of(card))).collect();
+    in_text.sort_by_cached_key(|card| {
+        let text = text_of(card).to_lowercase();
+        Reverse(subject.iter().map(|word| text.matches(word.as_str()).count()).min())
+    });
+
+    let mut found: Vec<&'static LessonCard> = Vec::new();
+    for card in taught.chain(in_title).chain(in_text) {
+        if found.iter().all(|known| known.id != card.id) {
+            found.push(card);
+        }
     }
-    all
+    found
 }
 
 impl Lesson {

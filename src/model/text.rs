@@ -124,16 +124,36 @@ pub fn clip(text: &str, max: usize) -> Cow<'_, str> {
     if kept.len() < text.len() { Cow::Owned(format!("{kept}…")) } else { Cow::Borrowed(text) }
 }
 
-/// Returns the candidate that is most similar to the input, if it is close enough to be a likely typo.
+/// Returns the candidate that is most similar to the input, if it is close enough to be a likely typo, or else the only
+/// one that the input abbreviates.
 pub fn nearest<'a>(input: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
-    let input = input.to_lowercase();
-    let limit = (input.chars().count() / 3).max(1) + usize::from(input.chars().count() > 3);
-    candidates
-        .into_iter()
-        .map(|word| (distance(&input, &word.to_lowercase()), word))
+    const MIN_ABBREVIATION: usize = 3;
+
+    // Capitals and the signs between the words of a name make no difference.
+    let normalize = |word: &str| word.to_lowercase().replace(['_', ' '], "-");
+    let input = normalize(input);
+    let length = input.chars().count();
+    let limit = match length {
+        0..=5 => 1,
+        6..=11 => 2,
+        _ => 3,
+    };
+
+    let candidates: Vec<&str> = distinct(candidates);
+    let typo = candidates
+        .iter()
+        .map(|word| (distance(&input, &normalize(word)), *word))
         .filter(|(distance, word)| *distance <= limit && *distance < word.chars().count().max(2))
-        .min_by_key(|(distance, _)| *distance)
-        .map(|(_, word)| word)
+        .min_by_key(|(distance, _)| *distance);
+    if let Some((_, word)) = typo {
+        return Some(word);
+    }
+
+    let mut completions = candidates.into_iter().filter(|word| normalize(word).starts_with(&input));
+    match (completions.next(), completions.next()) {
+        (Some(only), None) if length >= MIN_ABBREVIATION => Some(only),
+        _ => None,
+    }
 }
 
 /// Returns the edit distance, including transpositions, between the first 64 characters of two words.

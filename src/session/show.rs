@@ -18,7 +18,7 @@ mod names;
 mod reference;
 mod why;
 
-pub(crate) use names::shown_view;
+pub(crate) use names::{shown_view, view_named};
 #[cfg(feature = "terminal")]
 pub(crate) use reference::verb_purpose;
 
@@ -135,6 +135,7 @@ impl Session {
         let name = view.text.replace(' ', "-");
         match name.parse().ok().and_then(|node| facts.node(node)) {
             Some(node) => Ok(lines([node_line(node, &facts.config, catalog)])),
+            None if name.starts_with("safety") => Err(Diagnostic::plain("error.verdicts").at(view.column)),
             None => Err(Diagnostic::unknown("error.pane", &name, VIEW_NAMES.map(shown_view)).at(view.column)),
         }
     }

@@ -1,25 +1,133 @@
 //! Help, lists and errors of the command line in the user's language.
 
 use crate::commands::Place;
-use crate::common::program::finish;
+use crate::common::program::{assert_in_order, finish};
+use crate::common::tier::in_parallel;
+use std::collections::BTreeSet;
 use synod::i18n::Language;
+use synod::i18n::text_layout::width;
 
-/// All help pages in a language, the main one first.
+/// The commands that `synod --help` lists, with or without their purpose.
+pub fn commands(place: &Place) -> Vec<String> {
+    let help = place.synod(&["--help"]).good();
+    let described =
+        help.lines().filter_map(|line| line.strip_prefix("  ")?.split_once("  ")).map(|(name, _)| name);
+    let more = help.split("\n\n").find_map(|paragraph| paragraph.strip_prefix("More: ")).unwrap();
+    described.chain(more.split(',').map(str::trim)).map(String::from).collect()
+}
+
+/// The words after `synod help` that name a command.
+fn page_names(place: &Place) -> Vec<String> {
+    [commands(place), ["progress import", "progress reset", "help"].map(String::from).into()].concat()
+}
+
+/// Splits a line as a shell would, without its redirection.
+pub fn arguments(line: &str) -> Vec<String> {
+    let mut words = Vec::new();
+    for (index, part) in line.split('"').enumerate() {
+        if index % 2 == 1 {
+            words.push(part.to_string());
+        } else {
+            words.extend(part.split_whitespace().take_while(|word| *word != ">").map(String::from));
+        }
+    }
+    words
+}
+
+/// A folder with the files that the examples mention.
+pub fn readers_folder() -> Place {
+    let place = Place::new();
+    let progress = include_str!("../fixtures/v0.2.0/progress.toml");
+    place.write("run.synod", "cluster raft\ntimeout n1\nsettle\nwrite n1 x=1\nsettle\n");
+    place.write("history.txt", "A 0 1 write x 1\n");
+    place.write("progress.toml", progress);
+    std::fs::create_dir(place.path("class")).unwrap();
+    place.write("class/student.toml", progress);
+
+    place.synod(&["play", "run.synod", "--trace", "run.jsonl"]).good();
+    place.synod(&["write", "python", "--solved"]).good();
+    place.synod(&["new-lesson", "my-lesson"]).good();
+    assert_eq!(place.synod(&["progress", "import", "progress.toml"]).code, Some(0));
+    place
+}
+
+/// All help pages in a language.
 fn help(place: &Place, language: &str) -> Vec<String> {
-    let page = |arguments: &[&str]| {
+    let names = [page_names(place), vec![String::new(), String::from("settings")]].concat();
+    in_parallel(names, |name| {
         let mut command = place.bare();
-        command.args(arguments).args(["--lang", language]);
+        command.arg("help").args(name.split_whitespace()).args(["--lang", language]);
         finish(command, "").good()
-    };
-    let program = page(&["--help"]);
-    let commands = program.lines().filter_map(|line| line.strip_prefix("  ")?.split_once("  "));
-    let commands =
-        commands.map(|(name, _)| name.trim()).filter(|name| !name.is_empty() && !name.starts_with('-'));
-    let mut pages: Vec<String> = commands.map(|name| page(&[name, "--help"])).collect();
-    pages.extend(["reset", "take"].map(|command| page(&["progress", command, "--help"])));
-    pages.push(program.clone());
-    assert!(pages.len() > 17, "{program}");
-    pages
+    })
+}
+
+#[test]
+fn the_main_help_fits_on_one_screen_and_lists_every_command() {
+    let place = Place::new();
+    for language in Language::codes() {
+        let mut command = place.bare();
+        command.args(["--help", "--lang", language]);
+        let help = finish(command, "").good();
+        assert!(help.lines().count() <= 30 && help.lines().all(|line| width(line) <= 80), "{help}");
+    }
+
+    let manual = place.synod(&["man"]).good().replace("\\-", "-");
+    let (about_commands, _) = manual.split_once(".SH TOPICS").unwrap();
+    let all: BTreeSet<&str> = about_commands.lines().filter_map(|line| line.strip_prefix(".SS ")).collect();
+    let listed = commands(&place);
+    assert_eq!(listed.iter().map(String::as_str).chain(["help"]).collect::<BTreeSet<_>>(), all);
+}
+
+#[test]
+fn a_commands_help_has_its_own_options_and_the_global_ones_that_affect_it() {
+    let place = Place::new();
+    let help = place.synod(&["diagram", "run.synod", "--help"]).good();
+    assert_in_order(
+        &help,
+        &["Usage: synod diagram [PROTOCOL] [SCRIPT]", "-o, --output FILE", "[alias: --break]", "--ascii"],
+    );
+    assert!(!help.contains("--mouse") && help.lines().all(|line| width(line) <= 80), "{help}");
+    assert_eq!(place.synod(&["help", "diagram"]).good(), help);
+}
+
+#[test]
+fn help_answers_for_script_commands_bugs_and_protocols() {
+    let place = Place::new();
+    for (word, part) in [
+        ("kill", "(alias: crash)"),
+        ("crash", "kill leader"),
+        ("bugs", "forget-vote"),
+        ("own-value", "synod what-if paxos --bug own-value"),
+        ("2pc", "synod lab two-phase-commit"),
+        ("programs", "`what-if`"),
+    ] {
+        let help = place.synod(&["help", word]).good();
+        assert!(help.contains(part), "{word}: {help}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn every_command_has_examples_that_run() {
+    let needs_terminal = Language::En.catalog().get("error.terminal");
+    in_parallel(page_names(&Place::new()), |name| {
+        let place = readers_folder();
+        let help = place.synod(&[vec!["help"], name.split(' ').collect()].concat()).good();
+        let examples: Vec<&str> = help.split_once("Examples:\n").unwrap().1.lines().collect();
+        assert!((2..=3).contains(&examples.len()), "{help}");
+
+        for example in examples {
+            let mut command = place.bare();
+            command.args(arguments(example).iter().skip(1));
+            let done = finish(command, "");
+            // An interactive command gets as far as it can without a user, and finding a bug is a verdict.
+            let is_verdict = done.code == Some(1) && name == "what-if" && example.contains("--bug");
+            assert!(
+                done.code == Some(0) || is_verdict || done.err.contains(needs_terminal),
+                "{example}: {done:?}"
+            );
+        }
+    });
 }
 
 #[test]
@@ -29,10 +137,12 @@ fn help_is_complete_in_every_language() {
     for words in Language::all().map(Language::catalog) {
         let pages = help(&place, words.language.code());
         let all = pages.concat();
+        let without_spaces = |text: &str| text.split_whitespace().collect::<String>();
+        let unwrapped = without_spaces(&all);
         for (key, text) in
             words.all().filter(|(key, _)| key.starts_with("argument.") || key.starts_with("command."))
         {
-            let said = text.split("\n\n").all(|part| all.contains(part));
+            let said = text.split("\n\n").all(|part| unwrapped.contains(&without_spaces(part)));
             assert!(said, "{key} in {} is said nowhere", words.language.code());
         }
         // A missing translation would appear as its key.
@@ -54,9 +164,12 @@ fn argument_errors_are_reported_in_the_users_language() {
     for (arguments, said) in [
         (&["palay"][..], "未知命令 `palay`。是不是想写 `play`？"),
         (&["--theme", "pink"], "`--theme` 的值不能是 `pink`。可用的值：dark、light、contrast、mono。"),
-        (&["measure", "raft"], "缺少必需的参数：--value <EXPR>。\n  更多信息请参见 `synod --help`。"),
-        (&["lab", "--theme"], "`--theme` 需要一个值。\n  更多信息请参见 `synod --help`。"),
-        (&["learn", "--plain", "--plain"], "`--plain` 只能指定一次。\n  更多信息请参见 `synod --help`。"),
+        (
+            &["measure", "raft"],
+            "缺少必需的参数：--value <EXPR>。\n  例如：synod measure run.synod --value time",
+        ),
+        (&["lab", "--theme"], "`--theme` 需要一个值。\n  例如：synod lab paxos"),
+        (&["learn", "--plain", "--plain"], "`--plain` 只能指定一次。\n  例如：synod learn raft-election"),
         (&["--lang", "en", "measure", "--json", "--csv"], "`--json` cannot be used with `--csv`."),
     ] {
         let mut command = place.bare();

@@ -27,6 +27,7 @@ mod lessons_by_keys;
 mod linearizable;
 mod manual;
 mod measure;
+mod mistakes;
 mod moved_tasks;
 mod page;
 mod practice;

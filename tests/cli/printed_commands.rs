@@ -16,14 +16,6 @@ fn synod(folder: &Path, arguments: &[&str]) -> ProcessOutput {
     run(&folder.join("state"), folder, "en", arguments, "")
 }
 
-/// The names of the subcommands, from the program's help.
-fn subcommands(folder: &Path) -> Vec<String> {
-    let help = synod(folder, &["--help"]).out;
-    let lines =
-        help.lines().skip_while(|line| *line != "Commands:").skip(1).take_while(|line| !line.is_empty());
-    lines.filter_map(|line| line.split_whitespace().next()).map(String::from).collect()
-}
-
 /// The commands in a text. One in backticks may have any second word; in other places, that must be a subcommand, and
 /// the command must not follow a word.
 fn commands_in(text: &str, subcommands: &[String]) -> Vec<String> {
@@ -45,11 +37,10 @@ fn commands_in(text: &str, subcommands: &[String]) -> Vec<String> {
     text.match_indices("synod ").filter_map(command).collect()
 }
 
-/// Everything that the program may print about its own commands.
-fn printed_texts(folder: &Path, subcommands: &[String]) -> Vec<String> {
+/// Everything that the program may print about its own commands, except the examples that `help` runs.
+fn printed_texts(folder: &Path) -> Vec<String> {
     let lists = [&["lessons"][..], &["rules"], &["facts"], &["progress"], &["page", "--revise"]];
     let mut texts: Vec<String> = lists.iter().map(|arguments| synod(folder, arguments).out).collect();
-    texts.extend(subcommands.iter().map(|name| synod(folder, &["help", name]).out));
     // The catalogs have the hints, the errors, the help topics and the endings of lessons.
     for catalog in Language::all().map(|language| language.with_detail(true).catalog()) {
         texts.extend(catalog.all().map(|(_, text)| text.into()));
@@ -83,7 +74,8 @@ fn arguments(command: &str) -> Vec<String> {
             ("what-if", "protocol") => "raft",
             (_, "DIR") => "traces",
             (_, "ID") => "another",
-            (_, "<TOPIC>") => "traces",
+            ("help", "WORD" | "name") => "traces",
+            ("help", "NAME") => "forget-vote",
             (_, "COMMAND" | "command") => SERVER,
             (_, word) => word,
         }
@@ -91,6 +83,7 @@ fn arguments(command: &str) -> Vec<String> {
     };
     let mut arguments: Vec<String> = words.iter().map(fill).collect();
     match words[..] {
+        ["COMMAND" | "name"] => arguments = vec!["--help".into()],
         // A subcommand that needs an argument is also mentioned without one.
         [
             "check" | "play" | "judge" | "try" | "write" | "trace-lines" | "linearizable" | "search"
@@ -145,9 +138,9 @@ fn commands_are_found_in_every_form_in_which_they_are_printed() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn every_printed_command_runs() {
     let folder = tempfile::tempdir().unwrap();
-    let (folder, subcommands) = (folder.path(), subcommands(folder.path()));
+    let (folder, subcommands) = (folder.path(), crate::help::commands(&crate::commands::Place::new()));
     prepare(folder);
-    let texts = printed_texts(folder, &subcommands);
+    let texts = printed_texts(folder);
     let commands: BTreeSet<String> = texts.iter().flat_map(|text| commands_in(text, &subcommands)).collect();
     assert!(commands.len() > 100 && commands.contains("synod practice raft"), "{commands:#?}");
     let needs_terminal = Language::En.catalog().get("error.terminal");

@@ -11,7 +11,7 @@ pub(crate) use self::hints::verb_named;
 pub(crate) use self::names::{forms_of, shown_verb, stored_verb, verb_aliases, verb_names};
 pub(crate) use self::tidy::{leniently, verb as first_word};
 
-use self::hints::unknown;
+use self::hints::{node_meant, unknown, with_syntax};
 use self::time::{MAX_MS, at, parse_time_range, run};
 use super::{Address, ClusterCommand, MemberChange, Placed, ScriptCommand, Verb};
 use crate::model::lookalike::{fold_char, is_invisible};
@@ -261,8 +261,8 @@ impl Grammar {
             return Ok(Some(ScriptCommand::Reset));
         }
         let Some(verb) = words.next() else { return Ok(None) };
-        let line = line(self, verb, &mut words)?;
-        words.end()?;
+        let line = line(self, verb, &mut words).map_err(|error| with_syntax(error, verb))?;
+        words.end().map_err(|error| with_syntax(error, verb))?;
         Ok(Some(line))
     }
 
@@ -476,7 +476,8 @@ impl Grammar {
 pub fn node(name: &str, nodes: u8) -> Result<NodeId, Diagnostic> {
     name.parse::<NodeId>().ok().filter(|node| node.number() <= nodes).ok_or_else(|| {
         let last = NodeId::all(nodes).next_back();
-        Diagnostic::word("error.node", name).with("last", last)
+        let error = Diagnostic::word("error.node", name).with("last", last);
+        Diagnostic { nearest: node_meant(name, nodes), ..error }
     })
 }
 

@@ -8,7 +8,6 @@ use serde_json::Value;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::{Language, MessageCatalog};
 use synod::model::Profile;
-use synod::sim::script::FORMS;
 use synod::tui::state::keys::help_lines;
 
 const START: &str = "<!-- generated: ";
@@ -20,8 +19,21 @@ fn english() -> &'static MessageCatalog {
 
 fn text(key: String) -> String {
     assert!(english().has(&key) || english().get(&key) != key, "{key}");
-    let mut chars = english().get(&key).chars();
+    capitalized(english().get(&key))
+}
+
+fn capitalized(text: &str) -> String {
+    let mut chars = text.chars();
     chars.next().into_iter().flat_map(char::to_uppercase).chain(chars).collect()
+}
+
+/// The name that the help uses for a protocol.
+fn shown(protocol: &str) -> &str {
+    match protocol {
+        "passive" => "primary-backup",
+        "active" => "active-replication",
+        name => name,
+    }
 }
 
 fn code(text: &str) -> String {
@@ -39,23 +51,29 @@ fn table<const N: usize>(headings: [&str; N], rows: impl IntoIterator<Item = [St
     format!("\n{}|{}\n{body}", line(headings.map(String::from)), "---|".repeat(N))
 }
 
-fn subcommands() -> String {
-    let help = Place::new().synod(&["--help"]).good();
-    let lines =
-        help.lines().skip_while(|line| *line != "Commands:").skip(1).take_while(|line| !line.is_empty());
-    let rows = lines.map(|line| line.trim().split_once(' ').unwrap());
-    table(
-        ["Command", "Purpose"],
-        rows.map(|(name, about)| [code(&format!("synod {name}")), about.trim().into()]),
-    )
+/// The script commands as `help` prints them: the syntax, and under it the purpose with the aliases.
+fn script_commands() -> String {
+    let help = Place::new().fed(&["play", "raft"], "help\n").good();
+    let lines: Vec<&str> = help.lines().collect();
+    table(["Command", "Effect"], lines.chunks(2).map(|pair| [code(pair[0]), capitalized(pair[1].trim())]))
+}
+
+/// The name of a node's field as `synod facts` prints it: the screen's word, and then its alias.
+fn field_heading(name: &str, listing: &str) -> String {
+    let with_alias = listing.lines().find_map(|line| line.trim().split_once(&format!(" ({name}) ")));
+    match with_alias {
+        Some((shown, _)) if !shown.contains(' ') => format!("`{shown}` (`{name}`)"),
+        _ => code(name),
+    }
 }
 
 /// The facts about the cluster, or about a node. Those that only some protocols have are marked.
 fn facts(of: &str) -> String {
     let all: Vec<Value> = serde_json::from_str(&Place::new().synod(&["facts", "--json"]).good()).unwrap();
+    let listing = Place::new().synod(&["facts"]).good();
     let mut rows: Vec<(&Value, Vec<&str>)> = Vec::new();
     for fact in all.iter().filter(|fact| fact["of"] == of) {
-        let protocol = fact["protocol"].as_str().unwrap();
+        let protocol = shown(fact["protocol"].as_str().unwrap());
         match rows.iter_mut().find(|(known, _)| known["name"] == fact["name"]) {
             Some((_, protocols)) => protocols.push(protocol),
             None => rows.push((fact, vec![protocol])),
@@ -63,7 +81,11 @@ fn facts(of: &str) -> String {
     }
     let row = |(fact, protocols): (&Value, Vec<&str>)| {
         let protocols = if protocols.len() == PROTOCOLS.len() { "all".into() } else { protocols.join(", ") };
-        [code(fact["name"].as_str().unwrap()), fact["meaning"].as_str().unwrap().into(), protocols]
+        [
+            field_heading(fact["name"].as_str().unwrap(), &listing),
+            fact["meaning"].as_str().unwrap().into(),
+            protocols,
+        ]
     };
     table(["Fact", "Value", "Protocols"], rows.into_iter().map(row))
 }
@@ -77,27 +99,18 @@ fn protocol(profile: &'static Profile) -> String {
             text(format!("option.{}", option.name)),
         ]
     });
-    let guarantees =
-        profile.guarantees.iter().map(|it| [code(it.id), text(format!("guarantee.{}.name", it.id))]);
-    let bugs = profile.bugs().map(|bug| [code(bug.name), text(format!("bug.{}.about", bug.name))]);
-    let tables = [
-        table(["Option", "Values", "Default", "Meaning"], options),
-        table(["Guarantee", "Name"], guarantees),
-        table(["Injected bug", "Effect"], bugs),
-    ];
-    format!("\n### `{}`\n{}", profile.name, tables.concat())
+    let bugs = profile.bugs().map(|bug| [code(bug.name), text(format!("bug.{}.title", bug.name))]);
+    let tables =
+        [table(["Option", "Values", "Default", "Meaning"], options), table(["Injected bug", "Effect"], bugs)];
+    format!("\n### `{}`\n{}", shown(profile.name), tables.concat())
 }
 
 fn generate(name: &str) -> String {
     match name {
-        "subcommands" => subcommands(),
         "lab keys" => {
             table(["Key", "Action"], help_lines().map(|line| [code(line.label), text(line.description)]))
         }
-        "script commands" => table(
-            ["Command", "Effect"],
-            FORMS.iter().map(|(verb, form)| [code(form), text(format!("line.{verb}"))]),
-        ),
+        "script commands" => script_commands(),
         "permitted deviations" => {
             let items = synod::conformance::permitted_deviations().iter().map(|key| text(key.to_string()));
             items.map(|item| format!("\n- {item}")).chain(["\n".into()]).collect()
@@ -130,5 +143,5 @@ fn generated_tables_are_current() {
             );
         }
     }
-    assert!(count >= 6, "{count}");
+    assert!(count >= 5, "{count}");
 }

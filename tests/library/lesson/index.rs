@@ -102,6 +102,13 @@ const TAUGHT: &[(&str, &str)] = &[
     ("joint consensus", "raft-joint-consensus"),
     ("what is a quorum", "quorum"),
     ("什么是脑裂", "one-decides"),
+    ("backoff", "paxos-duel"),
+    ("serializable", "nearest-copy"),
+    ("2-node cluster", "paxos-four-nodes"),
+    ("no leader", "raft-split-vote"),
+    ("figure8", "raft-figure-8"),
+    ("how are logs repaired?", "raft-log-repair"),
+    ("snapshto", "raft-snapshot"),
 ];
 
 /// Topics that synod does not cover, and the closest lesson.

@@ -1,11 +1,12 @@
-//! Suggests a verb for an unknown word.
+//! Hints for a command that does not parse: the verb or the node that was meant, or the syntax.
 //!
 //! Running the wrong command does more harm than getting no hint, so only a listed synonym, a single typing error or an
 //! unambiguous abbreviation gets one. `commit` is close to `compact`, and `demote` to `remove`, but they mean something else.
 
-use super::names::{shown_verb, shown_verbs, stored_verb};
+use super::names::{forms_of, shown_verb, shown_verbs, stored_verb};
 use super::{NAMES, SYNONYMS, VERBS, Word, wrong};
-use crate::model::Diagnostic;
+use crate::model::text::{join, number};
+use crate::model::{Diagnostic, NodeId};
 
 /// The shortest abbreviation that gets a hint.
 const MIN_PREFIX: usize = 3;
@@ -22,6 +23,33 @@ pub(super) fn unknown(verb: Word<'_>) -> Diagnostic {
         Some(meant) => Diagnostic { nearest: Some(meant.into()), ..error },
         None => error.all(&shown_verbs()),
     }
+}
+
+/// The errors that say what is wrong with a word, but not what the command should look like.
+const SHAPE_ERRORS: [&str; 6] =
+    ["error.missing", "error.too-much", "error.node", "error.route", "error.number", "error.count"];
+
+/// Adds the verb's syntax to an error in the shape of its arguments.
+pub(super) fn with_syntax(error: Diagnostic, verb: Word<'_>) -> Diagnostic {
+    // A node beyond the cluster's size is in the right place.
+    let is_node = error.what.key == "error.node"
+        && error.what.values.iter().any(|(name, word)| {
+            *name == "word" && word.to_string().strip_prefix('n').and_then(number).is_some()
+        });
+    if !SHAPE_ERRORS.contains(&&*error.what.key) || error.nearest.is_some() || is_node {
+        return error;
+    }
+
+    let forms = forms_of(stored_verb(verb.text).unwrap_or_default());
+    error.with("syntax", join(forms.map(|form| format!("`{form}`")), ", "))
+}
+
+/// The node that a name such as `2`, `S2` or `node2` stands for.
+pub(super) fn node_meant(name: &str, nodes: u8) -> Option<String> {
+    let digits = name.trim_start_matches(|ch: char| ch.is_ascii_alphabetic()).trim_start_matches([' ', '-']);
+    let position = usize::try_from(number(digits)?).ok()?.checked_sub(1)?;
+    let is_message = name.starts_with('m');
+    if is_message { None } else { NodeId::all(nodes).nth(position).map(|node| node.to_string()) }
 }
 
 fn meant(word: &str) -> Option<&'static str> {

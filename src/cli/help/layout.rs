@@ -1,0 +1,95 @@
+//! Lays out help texts for the width of the terminal.
+
+use crate::i18n::text_layout::{width, wrap};
+use std::io::IsTerminal;
+
+/// The width of help that does not go to a terminal.
+const DEFAULT_COLUMNS: usize = 80;
+/// Longer lines are hard to read.
+const MAX_COLUMNS: usize = 110;
+const MIN_COLUMNS: usize = 40;
+/// The share of a line that the terms may take. A longer term has its meaning on the next line.
+const MAX_TERM_PERCENT: usize = 40;
+const INDENT: &str = "  ";
+
+pub enum HelpItem {
+    /// Paragraphs. Lines that begin with spaces are not wrapped.
+    Text(String),
+    /// A term and its meaning.
+    Row(String, String),
+}
+
+impl HelpItem {
+    pub fn text(text: impl Into<String>) -> HelpItem {
+        HelpItem::Text(text.into())
+    }
+
+    pub fn row(term: impl Into<String>, meaning: impl Into<String>) -> HelpItem {
+        HelpItem::Row(term.into(), meaning.into())
+    }
+}
+
+/// The items as plain text, with the meanings of all rows in one column.
+pub fn plain_text(items: &[HelpItem]) -> String {
+    let columns = columns();
+    let term_widths = items.iter().filter_map(|item| match item {
+        HelpItem::Row(term, _) => Some(width(term)),
+        HelpItem::Text(_) => None,
+    });
+    let term_width =
+        term_widths.filter(|width| *width <= columns * MAX_TERM_PERCENT / 100).max().unwrap_or(0);
+
+    let lines = items.iter().flat_map(|item| match item {
+        HelpItem::Text(text) => paragraphs(text, columns),
+        HelpItem::Row(term, meaning) => row(term, meaning, term_width, columns),
+    });
+    lines.map(|line| line + "\n").collect()
+}
+
+fn columns() -> usize {
+    let size = if std::io::stdout().is_terminal() { crossterm::terminal::size().ok() } else { None };
+    match size {
+        Some((columns @ 1.., _)) => usize::from(columns).clamp(MIN_COLUMNS, MAX_COLUMNS),
+        _ => DEFAULT_COLUMNS,
+    }
+}
+
+fn row(term: &str, meaning: &str, term_width: usize, columns: usize) -> Vec<String> {
+    let margin = INDENT.len() + term_width + INDENT.len();
+    let mut meaning = wrap(meaning, columns - margin).into_iter();
+
+    let first = match term_width.checked_sub(width(term)) {
+        Some(gap) => format!("{INDENT}{term}{:gap$}{INDENT}{}", "", meaning.next().unwrap_or_default()),
+        None => format!("{INDENT}{term}"),
+    };
+    let rest = meaning.map(|line| format!("{:margin$}{line}", ""));
+    std::iter::once(first).chain(rest).collect()
+}
+
+/// Wraps each paragraph anew, because the catalog breaks its lines for the editor.
+fn paragraphs(text: &str, columns: usize) -> Vec<String> {
+    let is_prose = |line: &str| !line.is_empty() && !line.starts_with(' ');
+    let source: Vec<&str> = text.split('\n').collect();
+
+    let mut lines = Vec::new();
+    for block in source.chunk_by(|line, next| is_prose(line) && is_prose(next)) {
+        if is_prose(block[0]) {
+            lines.extend(wrap(&join_lines(block), columns));
+        } else {
+            lines.push(block[0].to_string());
+        }
+    }
+    lines
+}
+
+fn join_lines(lines: &[&str]) -> String {
+    let mut joined = String::new();
+    for line in lines {
+        // Chinese has no spaces between words.
+        if joined.ends_with(|ch: char| ch.is_ascii()) {
+            joined.push(' ');
+        }
+        joined.push_str(line);
+    }
+    joined
+}

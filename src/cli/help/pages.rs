@@ -1,0 +1,214 @@
+//! What the help says about each command besides its texts: its group, its usage, its global options and examples.
+
+/// The help page of a command.
+pub struct Page {
+    /// The words after `synod`.
+    pub name: &'static str,
+    /// The catalog key of its heading in `synod --help`.
+    pub group: &'static str,
+    /// Its arguments, as the usage line shows them.
+    pub usage: &'static str,
+    /// The global options that affect it. `--lang` affects every command.
+    pub globals: &'static [&'static str],
+    /// Each is what follows `synod NAME`. A test runs them.
+    pub examples: &'static [&'static str],
+}
+
+const LEARN: &str = "usage.group-learn";
+const EXPERIMENT: &str = "usage.group-experiment";
+const TEST: &str = "usage.group-test";
+/// The group that lists only the names of its commands.
+pub const MORE: &str = "usage.group-more";
+/// The groups that list each command with its purpose.
+pub const GROUPS: [&str; 3] = [LEARN, EXPERIMENT, TEST];
+const UNLISTED: &str = "";
+
+const SCREEN: &[&str] = &["detail", "theme", "no-color", "ascii", "no-motion", "mouse", "state-dir"];
+
+/// All pages, in the order of `synod --help`.
+pub static PAGES: &[Page] = &[
+    Page {
+        name: "learn",
+        group: LEARN,
+        usage: "[LESSON]",
+        globals: SCREEN,
+        examples: &["", "raft-election", "quorum --plain"],
+    },
+    Page {
+        name: "lessons",
+        group: LEARN,
+        usage: "[WORD]...",
+        globals: &["state-dir"],
+        examples: &["", "split brain"],
+    },
+    Page {
+        name: "practice",
+        group: LEARN,
+        usage: "[TOPIC]...",
+        globals: SCREEN,
+        examples: &["paxos", "votes,commit", "raft --sheet 3 -o exam.html"],
+    },
+    Page {
+        name: "progress",
+        group: LEARN,
+        usage: "[PATH]...",
+        globals: &["state-dir"],
+        examples: &["", "import progress.toml", "class --csv"],
+    },
+    Page {
+        name: "progress import",
+        group: UNLISTED,
+        usage: "FILE",
+        globals: &["state-dir"],
+        examples: &["progress.toml", "class/student.toml"],
+    },
+    Page {
+        name: "progress reset",
+        group: UNLISTED,
+        usage: "[LESSON]",
+        globals: &["state-dir"],
+        examples: &["kill-a-leader", ""],
+    },
+    Page {
+        name: "lab",
+        group: EXPERIMENT,
+        usage: "[PROTOCOL] [SCRIPT]",
+        globals: SCREEN,
+        examples: &["paxos", "raft --nodes 5 --bug forget-vote", "run.synod"],
+    },
+    Page {
+        name: "what-if",
+        group: EXPERIMENT,
+        usage: "[PROTOCOL]",
+        globals: &["detail", "ascii"],
+        examples: &["raft --bug forget-vote --steps 20000", "raft --server \"python3 raft.py\" --steps 1000"],
+    },
+    Page {
+        name: "play",
+        group: EXPERIMENT,
+        usage: "[PROTOCOL] [SCRIPT]",
+        globals: &["detail"],
+        examples: &["run.synod", "run.synod --nodes 5 --detail", "run.synod --trace run.jsonl"],
+    },
+    Page {
+        name: "search",
+        group: EXPERIMENT,
+        usage: "[PROTOCOL]",
+        globals: &[],
+        examples: &[
+            "raft --bug forget-vote",
+            "raft --until \"leaders|length == 2\"",
+            "--from run.synod --dead-end",
+        ],
+    },
+    Page {
+        name: "diagram",
+        group: EXPERIMENT,
+        usage: "[PROTOCOL] [SCRIPT]",
+        globals: &["ascii"],
+        examples: &["run.synod", "run.synod --steps 1..5 -o run.svg", "run.synod --logs"],
+    },
+    Page {
+        name: "write",
+        group: TEST,
+        usage: "LANGUAGE [PROTOCOL]",
+        globals: &[],
+        examples: &["python paxos", "go raft --solved"],
+    },
+    Page {
+        name: "try",
+        group: TEST,
+        usage: "\"COMMAND\" [PROTOCOL]",
+        globals: SCREEN,
+        examples: &["\"python3 raft.py\"", "\"python3 raft.py\" --once --steps 1000"],
+    },
+    Page {
+        name: "judge",
+        group: TEST,
+        usage: "FILE...",
+        globals: &["detail"],
+        examples: &["run.jsonl", "run.jsonl --allow commit-own-term --json"],
+    },
+    Page {
+        name: "linearizable",
+        group: TEST,
+        usage: "FILE",
+        globals: &["ascii"],
+        examples: &["history.txt", "history.txt --initial 0 --seconds 60"],
+    },
+    Page {
+        name: "page",
+        group: MORE,
+        usage: "FILE...",
+        globals: &["detail", "theme"],
+        examples: &["run.synod -o run.html", "quorum --handout -o handout.html"],
+    },
+    Page {
+        name: "check",
+        group: MORE,
+        usage: "[PATH]...",
+        globals: &["no-color"],
+        examples: &["my-lesson.toml", "my-lesson.toml --draft"],
+    },
+    Page {
+        name: "new-lesson",
+        group: MORE,
+        usage: "ID",
+        globals: &[],
+        examples: &["my-election", "my-ballots --protocol paxos"],
+    },
+    Page {
+        name: "measure",
+        group: MORE,
+        usage: "[PROTOCOL] [SCRIPT] --value EXPR",
+        globals: &["ascii"],
+        examples: &["run.synod --value time --runs 100", "run.synod --value sent --vary nodes=3,5 --runs 20"],
+    },
+    Page {
+        name: "rules",
+        group: MORE,
+        usage: "[PROTOCOL]",
+        globals: &[],
+        examples: &["raft", "paxos --json"],
+    },
+    Page {
+        name: "facts",
+        group: MORE,
+        usage: "[PROTOCOL]",
+        globals: &[],
+        examples: &["raft", "paxos --json"],
+    },
+    Page {
+        name: "trace-lines",
+        group: MORE,
+        usage: "TARGET",
+        globals: &[],
+        examples: &["go > trace.go", "python > trace.py"],
+    },
+    Page {
+        name: "completions",
+        group: MORE,
+        usage: "SHELL",
+        globals: &[],
+        examples: &["bash > synod.bash", "zsh > _synod"],
+    },
+    Page {
+        name: "man",
+        group: MORE,
+        usage: "",
+        globals: &[],
+        examples: &["> synod.1", "--lang zh > synod.zh.1"],
+    },
+    Page { name: "help", group: UNLISTED, usage: "[WORD]", globals: &[], examples: &["lab", "kill", "bugs"] },
+];
+
+impl Page {
+    pub fn find(name: &str) -> Option<&'static Page> {
+        PAGES.iter().find(|page| page.name == name)
+    }
+
+    /// Its command with these arguments.
+    pub fn command_line(&self, arguments: &str) -> String {
+        format!("synod {} {arguments}", self.name).trim_end().into()
+    }
+}
