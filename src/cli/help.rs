@@ -28,6 +28,8 @@ pub fn help(words: &[String], catalog: &'static MessageCatalog) -> CommandResult
         command_page(page, command, catalog)
     } else if let Some(items) = topics::find(&name, catalog) {
         items
+    } else if let Some((page, command)) = find_command(&program, &words[..1]) {
+        command_page(page, command, catalog)
     } else {
         let known = topics::names().chain(PAGES.iter().map(|page| page.name));
         let error = Diagnostic::word("error.topic", &name).with("right", join(topics::names(), ", "));

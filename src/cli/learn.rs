@@ -9,7 +9,7 @@ use crate::i18n::{Language, MessageCatalog};
 use crate::lesson::file::Fault;
 use crate::lesson::library::{self, library};
 use crate::lesson::{Lesson, Runner, template};
-use crate::model::text::join;
+use crate::model::text::{join, number};
 use crate::model::{Diagnostic, UiText};
 use crate::progress::record::Progress;
 use crate::session::Stop;
@@ -84,7 +84,7 @@ fn find(named: Option<&str>, settings: &Settings) -> Result<(Arc<Lesson>, Option
 /// Lists the lessons that a search finds, unless the unknown ID is only misspelled.
 fn with_matches(error: Diagnostic, query: &str) -> Diagnostic {
     let found = library::find(query, Language::En);
-    if error.nearest.is_some() || found.is_empty() {
+    if error.nearest.is_some() || found.is_empty() || number(query).is_some() {
         return error;
     }
 

@@ -7,8 +7,8 @@ use super::args::{Arguments, CliCommand};
 use super::help::pages::Page;
 use super::report::Failure;
 use crate::i18n::MessageCatalog;
+use crate::model::Diagnostic;
 use crate::model::text::{join, nearest};
-use crate::model::{Datum, Diagnostic};
 use crate::session::Stop;
 use clap::Command;
 use kind::{Kind, file_kind};
@@ -52,6 +52,7 @@ pub fn check_files(arguments: &Arguments) -> Result<(), Failure> {
         Some(CliCommand::Diagram(own)) if own.format.is_none() => {
             return own.output.as_deref().map_or(Ok(()), check_diagram_format);
         }
+        Some(CliCommand::Try(own)) if !own.json => return check_server_command(&own.command),
         _ => return Ok(()),
     };
 
@@ -63,6 +64,19 @@ pub fn check_files(arguments: &Arguments) -> Result<(), Failure> {
         // Among several files, each gets its own verdict.
         _ => Ok(()),
     }
+}
+
+/// Refuses a bare source file or protocol as the command of a server, unless the shell would find a program of that name.
+fn check_server_command(command: &str) -> Result<(), Failure> {
+    let is_bare = cfg!(unix) && !command.contains([' ', '/']);
+    let is_other_name = kind::is_source_file(command) || crate::catalog::protocol(command).is_ok();
+    let path = std::env::var_os("PATH").unwrap_or_default();
+
+    if is_bare && is_other_name && !std::env::split_paths(&path).any(|folder| folder.join(command).is_file())
+    {
+        return Err(Diagnostic::word("usage.no-server", command).into());
+    }
+    Ok(())
 }
 
 fn check_diagram_format(output: &Path) -> Result<(), Failure> {
@@ -87,7 +101,7 @@ fn wrong_file(file: &str, kind: Kind, command: &str) -> Diagnostic {
 }
 
 /// Adds a second line to a failure: the command that was meant, or else where to read about the typed one.
-pub fn advise(mut failure: Failure, arguments: &[OsString], catalog: &MessageCatalog) -> Failure {
+pub fn advise(mut failure: Failure, arguments: &[OsString], catalog: &'static MessageCatalog) -> Failure {
     let Stop::Trouble(error) = &mut failure.stop else { return failure };
     if !failure.health.is_empty() {
         return failure;
@@ -95,7 +109,9 @@ pub fn advise(mut failure: Failure, arguments: &[OsString], catalog: &MessageCat
 
     let program = grammar();
     let line = Line::split(arguments, &program);
-    let Some(meant) = repair::repair(&line, &program, catalog.language) else {
+    let typed: Vec<String> = arguments.iter().skip(1).map(|word| word.to_string_lossy().into()).collect();
+    let meant = repair::rephrase(&typed).or_else(|| repair::repair(&line, &program, catalog.language));
+    let Some(meant) = meant else {
         suggest_spelling(error, &line, &program);
         failure.health = usage_advice(error, &line, &program, catalog).unwrap_or_default();
         return failure;
@@ -126,8 +142,7 @@ fn misplaced_file(line: &Line) -> Option<Diagnostic> {
 /// Suggests the command or option that is spelled nearly like an unknown one. Clap's own suggestions can be far off.
 fn suggest_spelling(error: &mut Diagnostic, line: &Line, program: &Command) {
     let command = line.command.as_ref().and_then(|name| program.find_subcommand(name)).unwrap_or(program);
-    let Some((_, word)) = error.what.values.iter().find(|(name, _)| *name == "word") else { return };
-    let word = word.to_string();
+    let Some(word) = argument(error, "word") else { return };
 
     if error.what.key == "usage.command" {
         error.nearest = nearest(&word, command.get_subcommands().map(Command::get_name)).map(String::from);
@@ -138,30 +153,59 @@ fn suggest_spelling(error: &mut Diagnostic, line: &Line, program: &Command) {
     }
 }
 
-/// The second line of an error in the arguments that has no correction of its own.
+/// The second line of an error that has no correction of its own.
 fn usage_advice(
     error: &Diagnostic,
     line: &Line,
     program: &Command,
-    catalog: &MessageCatalog,
+    catalog: &'static MessageCatalog,
 ) -> Option<String> {
-    let lists_values = error.what.values.iter().any(|(name, _)| *name == "all");
-    let is_explained = error.nearest.is_some() || lists_values || error.what.key.starts_with("usage.is-");
-    if !error.what.key.starts_with("usage.") || is_explained {
+    let key = &*error.what.key;
+    let page = line.command.as_deref().and_then(Page::find);
+
+    // A word without a dot or a slash was probably not meant as a file.
+    if key == "error.read"
+        && let Some(word) = argument(error, "file")
+        && !word.contains(['.', '/'])
+    {
+        let takes_protocol = repair::flag_for(page?.name, Kind::Protocol).is_some();
+        if takes_protocol && line.words == [word] {
+            let protocols = join(crate::catalog::shown_names(), ", ");
+            return Some(catalog.fill("usage.protocols", &[("right", protocols.into())]));
+        }
+        return example(page?, catalog);
+    }
+
+    let is_explained =
+        error.nearest.is_some() || argument(error, "all").is_some() || key.starts_with("usage.is-");
+    if !key.starts_with("usage.") || is_explained {
         return None;
     }
-    let Some(page) = line.command.as_deref().and_then(Page::find) else {
-        return Some(catalog.get("error.see-help").into());
-    };
+    let Some(page) = page else { return Some(catalog.get("error.see-help").into()) };
 
     let command = program.find_subcommand(page.name)?;
-    let name = ("name", Datum::from(page.name.to_string()));
     if line.options.iter().any(|option| find_option(command, &option.flag).is_none()) {
-        let own = command.get_arguments().filter(|argument| !argument.is_global_set());
+        let own = command.get_arguments().filter(|it| !it.is_global_set() && it.get_id() != "help");
         let flags = own.filter_map(|argument| Some(format!("--{}", argument.get_long()?)));
-        return Some(catalog.fill("usage.its-options", &[name, ("right", join(flags, ", ").into())]));
+        let values = [("name", page.name.to_string().into()), ("right", join(flags, ", ").into())];
+        return Some(catalog.fill("usage.its-options", &values));
     }
 
+    // An error about one option gets that option's help.
+    let missing = argument(error, "right").filter(|missing| !missing.contains('<'));
+    let Some(flag) = argument(error, "name").or(missing) else { return example(page, catalog) };
+    let described = super::usage::command(catalog);
+    let option = find_option(described.find_subcommand(page.name)?, &flag)?;
+    Some(format!("{flag}: {}", option.get_help()?))
+}
+
+fn example(page: &Page, catalog: &MessageCatalog) -> Option<String> {
     let example = page.examples.iter().find(|example| !example.is_empty())?;
-    Some(catalog.fill("usage.example", &[name, ("command", page.command_line(example).into())]))
+    let values = [("name", page.name.to_string().into()), ("command", page.command_line(example).into())];
+    Some(catalog.fill("usage.example", &values))
+}
+
+/// An argument of an error's message.
+fn argument(error: &Diagnostic, name: &str) -> Option<String> {
+    error.what.values.iter().find(|(known, _)| *known == name).map(|(_, value)| value.to_string())
 }

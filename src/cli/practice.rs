@@ -95,10 +95,11 @@ fn resolved(file: &Path) -> PathBuf {
 fn about(topics: &[&str], with_clusters: bool) -> Result<Vec<Rule>, Diagnostic> {
     let mut chosen = Vec::new();
     for topic in if topics.is_empty() { &[DEFAULT_PROTOCOL] } else { topics } {
+        let protocol = crate::catalog::protocol(topic).map_or(*topic, |entry| entry.profile.name);
         let is_meant = |it: &Rule| {
             let is_cluster = rule(it.name).is_none();
             it.name == *topic
-                || it.protocol == *topic && (with_clusters || !is_cluster)
+                || it.protocol == protocol && (with_clusters || !is_cluster)
                 || *topic == CLUSTERS && is_cluster
         };
         let meant: Vec<Rule> = all_rules("").filter(is_meant).collect();

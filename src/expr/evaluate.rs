@@ -117,6 +117,7 @@ impl<'a> Evaluation<'a> {
         let found = match value {
             Value::Node(node) => node.field(name),
             Value::Message(flight) => flight.field(name),
+            Value::List(_) if name == "length" => return Err(Diagnostic::plain("error.length")),
             _ => return Ok(value.field(name)),
         };
         if let Some(datum) = found {

@@ -370,7 +370,8 @@ impl<'t> Parser<'t> {
         if is_guarantee || is_role && ["==", "!="].contains(&before) {
             return Diagnostic::word("error.fact-or-text", name);
         }
-        if self.word() == "(" && text::nearest(name, facts.iter().copied()).is_none() {
+        let functions = fact_table::cluster(self.profile).filter(|fact| fact.kind.starts_with('('));
+        if self.word() == "(" && text::nearest(name, names(functions)).is_none() {
             return Diagnostic::word("error.function", name);
         }
 

@@ -46,7 +46,7 @@ enum MatchQuality {
 
 /// Words of a question that say nothing about its subject.
 const FILLERS: &str =
-    "a an the is are of in on to do does what why how when can i my with and for about if happen";
+    "a an the is are of in on to do does what why how when can i my with from and for about if happen";
 /// How many letters two forms of a word share, as `replicate` and `replication` do.
 const STEM_LETTERS: usize = 6;
 
@@ -71,7 +71,7 @@ pub(crate) fn named(query: &str) -> Vec<Match> {
 
 /// The words of a query that name its subject.
 pub(crate) fn subject_words(query: &str) -> Vec<String> {
-    let query = normalize(query);
+    let query = query.to_lowercase().replace(['?', '？'], " ");
     let words = query.split_whitespace().filter(|word| !FILLERS.split(' ').any(|filler| filler == *word));
     words.map(String::from).collect()
 }
@@ -135,7 +135,10 @@ fn contains_term(query: &str, term: &str) -> bool {
 
 fn has_same_words(query: &str, name: &str) -> bool {
     let stems = |text: &str| -> BTreeSet<String> {
-        subject_words(text).iter().map(|word| word.chars().take(STEM_LETTERS).collect()).collect()
+        subject_words(text)
+            .iter()
+            .map(|word| word.trim_end_matches('s').chars().take(STEM_LETTERS).collect())
+            .collect()
     };
     query.is_ascii() && name.is_ascii() && !stems(query).is_empty() && stems(query) == stems(name)
 }

@@ -168,8 +168,8 @@ fn argument_errors_are_reported_in_the_users_language() {
             &["measure", "raft"],
             "缺少必需的参数：--value <EXPR>。\n  例如：synod measure run.synod --value time",
         ),
-        (&["lab", "--theme"], "`--theme` 需要一个值。\n  例如：synod lab paxos"),
-        (&["learn", "--plain", "--plain"], "`--plain` 只能指定一次。\n  例如：synod learn raft-election"),
+        (&["lab", "--theme"], "`--theme` 需要一个值。\n  --theme: 设置配色主题"),
+        (&["learn", "--plain", "--plain"], "`--plain` 只能指定一次。\n  --plain: 使用纯文本交互"),
         (&["--lang", "en", "measure", "--json", "--csv"], "`--json` cannot be used with `--csv`."),
     ] {
         let mut command = place.bare();
@@ -197,7 +197,7 @@ fn an_invalid_number_is_reported_with_its_option_and_the_valid_range() {
         ("practice --json --count 0", "`--count` must be at least 1, not 0."),
         ("practice --seed -1", "`--seed` must be at least 0, not -1."),
         ("practice --seed 18446744073709551616", "`--seed` must be between 0 and 18446744073709551615,"),
-        ("try program --states many", "`--states` must be a whole number, not `many`."),
+        ("try program --steps many", "`--steps` must be a whole number, not `many`."),
         ("practice --sheet 101 --lang zh", "`--sheet` 必须在 1 到 100 之间，不能是 101。"),
     ] {
         let mut command = place.bare();

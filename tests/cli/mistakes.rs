@@ -65,6 +65,12 @@ const REPAIRS: &[(&str, &str)] = &[
     ("learn run.synod", "play run.synod"),
     ("new-lesson mine paxos", "new-lesson mine --protocol paxos"),
     ("help quorum", "learn quorum"),
+    ("lab multi paxos", "lab multi-paxos"),
+    ("what if raft", "what-if raft"),
+    ("progress --reset", "progress reset"),
+    ("learn --list", "lessons"),
+    ("diagram run.synod --svg", "diagram run.synod --format svg"),
+    ("try raft.py", "try \"python3 raft.py\""),
 ];
 
 /// What is typed after `synod`, and a part of the error.
@@ -79,6 +85,8 @@ const HINTS: &[(&str, &str)] = &[
     ("check run.jsonl", "`run.jsonl` is a trace, which `synod check` does not read."),
     ("learn raft", "Matching lessons: raft-"),
     ("measure run.synod", "For example: synod measure run.synod --value time"),
+    ("lab zab", "one of these protocols: paxos, raft,"),
+    ("lab --bug", "--bug: Inject a bug"),
     ("judge", "For example: synod judge run.jsonl"),
 ];
 
@@ -93,6 +101,8 @@ const SCRIPT_HINTS: &[(&str, &str)] = &[
     ("x=1", "Did you mean `write n1 x=1`?"),
     ("deliver n1 n2", "deliver n1>n2"),
     ("partition n1 n2,n3", "partition n1 | n2,n3"),
+    ("partition n1", "`partition n1 | n2,n3`"),
+    ("expect n1.log.length == 0", "`leaders|length`"),
     ("logs", "Did you mean `show logs`?"),
     ("why n2", "Did you mean `show why n2`?"),
     ("paxos", "Did you mean `cluster paxos`?"),
@@ -149,6 +159,7 @@ fn a_line_whose_words_fit_gets_no_other_command() {
         "lab 2pc",
         "lab raft --json",
         "progress damaged.toml",
+        "practice raft 10",
         "xyzzy",
     ] {
         let said = error(&place, line);

@@ -1,6 +1,7 @@
 //! Splits a command line that may be invalid into its command, its options and its other words.
 
 use super::kind::{self, is_source_file};
+use crate::catalog;
 use crate::cli::args::Arguments;
 use clap::{Arg, Command, CommandFactory};
 use std::ffi::OsString;
@@ -13,7 +14,7 @@ pub struct Line {
     pub options: Vec<TypedOption>,
     /// The words that are neither the command nor part of an option.
     pub words: Vec<String>,
-    /// Whether it would parse differently as it is written here: the command was not first, or quotes were missing.
+    /// Whether it would parse differently as it is written here: the command was not first, or words were joined.
     pub is_rearranged: bool,
 }
 
@@ -47,7 +48,7 @@ impl Line {
     pub fn split(arguments: &[OsString], program: &Command) -> Line {
         let typed: Vec<String> =
             arguments.iter().skip(1).map(|it| it.to_string_lossy().into_owned()).collect();
-        let quoted = quote_servers(&typed);
+        let quoted = join_names(quote_servers(&typed), program);
         let mut line = Line {
             command: None,
             options: Vec::new(),
@@ -118,6 +119,22 @@ fn quote_servers(typed: &[String]) -> Vec<String> {
         let mut command = words.split_off(interpreter);
         command.push(word.clone());
         words.push(command.join(" "));
+    }
+    words
+}
+
+/// Joins the words of a name that was typed with spaces for its hyphens: `what if`, `two phase commit`.
+fn join_names(mut words: Vec<String>, program: &Command) -> Vec<String> {
+    for count in [3, 2] {
+        let is_name = |parts: &[String]| {
+            let name = parts.join("-");
+            let is_listed = catalog::shown_names().any(|protocol| protocol == name);
+            is_listed || program.find_subcommand(&name).is_some()
+        };
+        if let Some(start) = words.windows(count).position(is_name) {
+            let name = words[start..start + count].join("-");
+            words.splice(start..start + count, [name]);
+        }
     }
     words
 }

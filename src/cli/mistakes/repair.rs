@@ -10,9 +10,9 @@ use crate::cli::help::topics;
 use crate::i18n::Language;
 use crate::lesson::library;
 use crate::model::Profile;
-use crate::model::text::{join, nearest};
+use crate::model::text::{join, nearest, number};
 use crate::sim::parse::stored_verb;
-use clap::Command;
+use clap::{Arg, Command};
 use std::path::Path;
 
 /// The flag of a kind that a command takes as a plain argument.
@@ -58,7 +58,7 @@ const FALLBACKS: [&str; 11] = [
 ];
 
 /// Words that people type for a command.
-const COMMAND_SYNONYMS: [(&str, &str); 13] = [
+const COMMAND_SYNONYMS: [(&str, &str); 14] = [
     ("lab", "start open simulate sim demo tui interactive sandbox cluster"),
     ("play", "run replay exec execute"),
     ("learn", "lesson tutorial course study"),
@@ -71,16 +71,24 @@ const COMMAND_SYNONYMS: [(&str, &str); 13] = [
     ("write", "template init generate scaffold new"),
     ("try", "test grade"),
     ("judge", "verify validate"),
+    ("linearizable", "linearize linearizability lincheck"),
     ("page", "export html slides"),
 ];
 
-/// Words that stand for a whole command line, to which the other words are appended.
-const PHRASES: [(&str, &str); 5] = [
+/// The beginnings of lines that stand for another one, to which the other words are appended. Dashes are ignored.
+const PHRASES: [(&str, &str); 12] = [
     ("version", "--version"),
+    ("v", "--version"),
     ("resume", "lab --last"),
     ("continue", "lab --last"),
     ("import", "progress import"),
     ("reset", "progress reset"),
+    ("progress reset", "progress reset"),
+    ("progress clear", "progress reset"),
+    ("progress show", "progress"),
+    ("learn list", "lessons"),
+    ("learn next", "learn"),
+    ("lessons search", "lessons"),
 ];
 
 /// Words that people type for an option.
@@ -111,8 +119,8 @@ pub fn repair(line: &Line, program: &Command, language: Language) -> Option<Stri
     let mut words = line.words.clone();
     let commands = match &line.command {
         Some(command) => commands_after(command, line, program, language),
-        None => match phrase(&words) {
-            Some(phrase) => return Some(phrase),
+        None => match help_word(&words) {
+            Some(word) => return Some(format!("help {word}")),
             None => commands_for(&mut words),
         },
     };
@@ -133,20 +141,26 @@ pub fn repair(line: &Line, program: &Command, language: Language) -> Option<Stri
     None
 }
 
-/// The line that its first word stands for, if that is no command's synonym.
-fn phrase(words: &[String]) -> Option<String> {
-    let first = words.first()?.to_lowercase();
-    if let Some((_, phrase)) = PHRASES.into_iter().find(|(word, _)| *word == first) {
-        let rest = words[1..].iter().map(|word| quoted(word));
-        return Some(join(std::iter::once(phrase.to_string()).chain(rest), " "));
+/// The line that the beginning of this one stands for, if that is a different one.
+pub fn rephrase(typed: &[String]) -> Option<String> {
+    let bare: Vec<String> = typed.iter().map(|word| word.trim_start_matches('-').to_lowercase()).collect();
+    let (length, meant) = PHRASES.into_iter().find_map(|(phrase, meant)| {
+        let length = phrase.split(' ').count();
+        if bare.get(..length)?.join(" ") == phrase { Some((length, meant)) } else { None }
+    })?;
+    if typed[..length].join(" ") == meant {
+        return None;
     }
 
+    let rest = typed[length..].iter().map(|word| quoted(word));
+    Some(join(std::iter::once(meant.to_string()).chain(rest), " "))
+}
+
+/// The first word, if it is a help topic or a script command and no command's synonym.
+fn help_word(words: &[String]) -> Option<String> {
+    let first = words.first()?.to_lowercase();
     let has_help = topics::named(&first).is_some() || stored_verb(&first).is_some();
-    if has_help && meant_by(&first, &COMMAND_SYNONYMS).is_empty() {
-        Some(format!("help {first}"))
-    } else {
-        None
-    }
+    if has_help && meant_by(&first, &COMMAND_SYNONYMS).is_empty() { Some(first) } else { None }
 }
 
 fn names_script(words: &[String]) -> bool {
@@ -176,8 +190,15 @@ fn commands_after<'a>(typed: &'a str, line: &Line, program: &'a Command, languag
 
     let without_options = Line { options: Vec::new(), ..line.clone() };
     if !line.words.is_empty() && Draft::of(command, &without_options, &line.words, language).is_none() {
+        // A number may mean anything to the typed command, so it is no reason to try another.
+        if line.words.iter().any(|word| number(word).is_some()) {
+            return commands;
+        }
         if names_script(&line.words) {
             commands.push("play");
+        } else if typed == "try" {
+            // Without a server to test, the first step is to write one.
+            commands.push("write");
         }
         commands.extend(FALLBACKS);
         return commands;
@@ -258,7 +279,14 @@ impl<'a> Draft<'a> {
         let spellings = std::iter::once(format!("--{name}"));
         let mut flags = spellings.chain(meant_by(&name, &OPTION_SYNONYMS).into_iter().map(String::from));
         let Some(flag) = flags.find(|flag| self.has_option(flag)) else {
-            // The flag may be a name by itself, as in `--raft`, `--forget-vote` or `--prevote=on`.
+            // The flag may be another option's value, as in `--svg` or `--light`.
+            let has_value = |other: &&Arg| other.get_possible_values().iter().any(|it| it.get_name() == name);
+            if let Some(long) = self.command.get_arguments().filter(has_value).find_map(Arg::get_long) {
+                self.options.push(TypedOption::new(&format!("--{long}"), name.clone()));
+                return Some(());
+            }
+
+            // Or it may be a name by itself, as in `--raft`, `--forget-vote` or `--prevote=on`.
             let word = option.value.map_or(name.clone(), |value| format!("{name}={value}"));
             return self.add_word(&word, false);
         };
@@ -286,7 +314,8 @@ impl<'a> Draft<'a> {
     /// Replaces words that describe a lesson with the best match.
     fn find_lesson(&mut self, language: Language) {
         let mut kinds = self.loose.iter().filter_map(|word| Known::of(word)).map(|known| known.kind);
-        let names_file = kinds.any(|kind| (Kind::LessonFile..=Kind::Output).contains(&kind));
+        let names_file =
+            kinds.any(|kind| (Kind::LessonFile..=Kind::Output).contains(&kind) || kind == Kind::Number);
         // A slip in a lesson's ID gets the spelling instead.
         let ids = library::library().iter().map(|card| card.id.as_str());
         let names_lesson = nearest(&self.loose.join(" "), ids).is_some()
@@ -359,6 +388,12 @@ impl<'a> Draft<'a> {
             self.choose_protocol();
         }
         if self.name() == "try" && !self.has_argument(Kind::Server) {
+            return None;
+        }
+
+        // Only a page combines a script with other files.
+        let files = self.arguments.iter().filter(|known| [Kind::Script, Kind::Trace].contains(&known.kind));
+        if files.count() > 1 && self.has_argument(Kind::Script) && self.name() != "page" {
             return None;
         }
 

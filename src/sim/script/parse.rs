@@ -431,8 +431,10 @@ impl Grammar {
             groups.push(group);
             column += list.chars().count() + 1;
         }
-        if let Some(missing) = NodeId::all(self.nodes).find(|node| !seen.contains(*node)) {
-            let what = UiText::plain("error.no-group").with("node", missing).with("groups", text);
+
+        let missing: NodeSet = NodeId::all(self.nodes).filter(|node| !seen.contains(*node)).collect();
+        if !missing.is_empty() {
+            let what = UiText::plain("error.no-group").with("node", missing.to_string()).with("groups", text);
             return Err(Diagnostic::new(what).at(start));
         }
         Ok(Event::Partition(Groups(groups)).into())
