@@ -176,8 +176,7 @@ fn usage_advice(
         return example(page?, catalog);
     }
 
-    let is_explained =
-        error.nearest.is_some() || argument(error, "all").is_some() || key.starts_with("usage.is-");
+    let is_explained = error.nearest.is_some() || argument(error, "all").is_some() || key.contains(".is-");
     if !key.starts_with("usage.") || is_explained {
         return None;
     }

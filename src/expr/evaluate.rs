@@ -117,7 +117,9 @@ impl<'a> Evaluation<'a> {
         let found = match value {
             Value::Node(node) => node.field(name),
             Value::Message(flight) => flight.field(name),
-            Value::List(_) if name == "length" => return Err(Diagnostic::plain("error.length")),
+            Value::List(_) | Value::Entries(_) if name == "length" => {
+                return Err(Diagnostic::plain("error.length"));
+            }
             _ => return Ok(value.field(name)),
         };
         if let Some(datum) = found {

@@ -475,7 +475,11 @@ pub(super) fn unknown_field(name: &str, known: &[&'static str]) -> Diagnostic {
             shown.push(field);
         }
     }
-    unknown(name, shown)
+
+    // The slip may be in the name that traces use.
+    let error = unknown(name, shown);
+    let by_stored_name = unknown(name, known.to_vec());
+    if error.nearest.is_none() && by_stored_name.nearest.is_some() { by_stored_name } else { error }
 }
 
 fn unknown(name: &str, known: Vec<&str>) -> Diagnostic {

@@ -39,7 +39,7 @@ pub fn readers_folder() -> Place {
     let place = Place::new();
     let progress = include_str!("../fixtures/v0.2.0/progress.toml");
     place.write("run.synod", "cluster raft\ntimeout n1\nsettle\nwrite n1 x=1\nsettle\n");
-    place.write("history.txt", "A 0 1 write x 1\n");
+    place.write("operations.txt", "A 0 1 write x 1\n");
     place.write("progress.toml", progress);
     std::fs::create_dir(place.path("class")).unwrap();
     place.write("class/student.toml", progress);

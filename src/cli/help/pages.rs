@@ -46,7 +46,7 @@ pub static PAGES: &[Page] = &[
         group: LEARN,
         usage: "[TOPIC]...",
         globals: SCREEN,
-        examples: &["paxos", "votes,commit", "raft --sheet 3 -o exam.html"],
+        examples: &["", "votes,commit", "raft --sheet 3 -o exam.html"],
     },
     Page {
         name: "progress",
@@ -74,7 +74,7 @@ pub static PAGES: &[Page] = &[
         group: EXPERIMENT,
         usage: "[PROTOCOL] [SCRIPT]",
         globals: SCREEN,
-        examples: &["paxos", "raft --nodes 5 --bug forget-vote", "run.synod"],
+        examples: &["paxos --nodes 5", "raft --bug forget-vote", "run.synod"],
     },
     Page {
         name: "what-if",
@@ -134,7 +134,7 @@ pub static PAGES: &[Page] = &[
         group: TEST,
         usage: "FILE",
         globals: &["ascii"],
-        examples: &["history.txt", "history.txt --initial 0 --seconds 60"],
+        examples: &["operations.txt", "operations.txt --initial 0 --seconds 60"],
     },
     Page {
         name: "page",
@@ -164,20 +164,8 @@ pub static PAGES: &[Page] = &[
         globals: &["ascii"],
         examples: &["run.synod --value time --runs 100", "run.synod --value sent --vary nodes=3,5 --runs 20"],
     },
-    Page {
-        name: "rules",
-        group: MORE,
-        usage: "[PROTOCOL]",
-        globals: &[],
-        examples: &["raft", "paxos --json"],
-    },
-    Page {
-        name: "facts",
-        group: MORE,
-        usage: "[PROTOCOL]",
-        globals: &[],
-        examples: &["raft", "paxos --json"],
-    },
+    Page { name: "rules", group: MORE, usage: "[PROTOCOL]", globals: &[], examples: &["", "paxos --json"] },
+    Page { name: "facts", group: MORE, usage: "[PROTOCOL]", globals: &[], examples: &["", "paxos --json"] },
     Page {
         name: "trace-lines",
         group: MORE,
