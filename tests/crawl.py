@@ -224,7 +224,7 @@ def home_by_thumb(reader: Reader) -> None:
     thumb = Thumb(reader)
     thumb.tap("language")
     assert reader.browser.run("document.documentElement.lang") == "zh"
-    thumb.tap("continue-0")
+    thumb.tap(r"continue-\d+")
     first = thumb.now["page"]
     thumb.touch((PHONE[0] / 2, PHONE[1] / 4))
     assert thumb.now["screen"] == "lesson" and thumb.now["page"] != first
@@ -335,7 +335,7 @@ def mouse(reader: Reader) -> None:
     reader.click("c write")
     reader.click("esc cancel")
     reader.click("c write")
-    reader.click("enter run")
+    reader.click("enter send")
     reader.has_address(r"request n\d \S+$")
 
 
@@ -402,7 +402,7 @@ def search(reader: Reader) -> None:
     reader.hears("Found")
     reader.open("#lab=cluster+paxos+nodes=3+format=4+break=own-value")
     reader.browser.press("a")
-    reader.hears("watch the violation")
+    reader.hears("Unsafe: another run")
 
 
 def trace(reader: Reader) -> None:

@@ -10,7 +10,7 @@ use crate::model::config::RunFormat;
 use crate::model::text::join;
 use crate::model::{Datum, Diagnostic, Event, Facts, MAX_NODES, NodeFacts, NodeId, NodeSet, UiText};
 use crate::sim::cluster::InitialFields;
-use crate::sim::script::{ClusterCommand, MemberChange};
+use crate::sim::script::{ClusterCommand, MemberChange, ScriptCommand};
 
 /// The maximum number of runs besides the current one.
 const MAX_OTHER_RUNS: usize = 50;
@@ -134,7 +134,11 @@ impl Session {
             setup.check_supports_external()?;
         }
         let mut again = Session::new(setup)?;
-        for line in self.lines() {
+        for mut line in self.lines() {
+            // A partition lists every node. The new one took no part in it, so it is in a group of its own.
+            if let ScriptCommand::Event(Event::Partition(groups)) = &mut line {
+                groups.0.push(NodeSet::from_iter([node]));
+            }
             again.run(line, &mut |_| {})?;
         }
         let Session { setup, history, waited, .. } = again;

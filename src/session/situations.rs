@@ -38,6 +38,10 @@ static SITUATIONS: [Situation; 9] = [
     situation!("coordinator-crash", false),
 ];
 
+pub(crate) fn all() -> impl Iterator<Item = &'static Situation> {
+    SITUATIONS.iter()
+}
+
 /// The situations that a protocol's lab offers: those of every lab, and then its own.
 pub(crate) fn offered(protocol: &str) -> impl Iterator<Item = &'static Situation> {
     SITUATIONS.iter().filter(move |it| it.is_classic || it.protocol() == protocol)

@@ -69,7 +69,7 @@ impl Overlay {
             Overlay::Menu(menu) => menu.touch_panel(catalog),
             Overlay::Links(links) => links.touch_panel(lab, catalog),
             Overlay::Form(form) => form.touch_panel(catalog),
-            Overlay::Prompt(prompt) => prompt.touch_panel(lab, catalog),
+            Overlay::Prompt(prompt) => prompt.touch_panel(catalog),
         };
         let close = Item::button("close", catalog.get("keys.close"), [UiCommand::Close]);
         let others = panel.controls.pop().unwrap_or_default();
@@ -80,10 +80,10 @@ impl Overlay {
     /// Replaces the text that is being typed.
     pub fn set_input(&mut self, input: TextInput, lab: &Lab) {
         match self {
-            Overlay::Menu(menu) if menu.input.is_some() => (menu.input, menu.selected) = (Some(input), 0),
+            Overlay::Menu(menu) => menu.set_input(input),
             Overlay::Form(form) => form.set_input(input),
             Overlay::Prompt(prompt) => prompt.set_input(input, &lab.session),
-            Overlay::Menu(_) | Overlay::Links(_) => {}
+            Overlay::Links(_) => {}
         }
     }
 

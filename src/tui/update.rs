@@ -1,11 +1,10 @@
 //! Updates the state in response to keys, the mouse and time.
 
 use super::state::action::LinkChoice;
-use super::state::home::{ARTICLE, HomeItem, LABS};
+use super::state::home::{HomeItem, PRACTICE};
 use super::state::lab::Notice;
-use super::state::{Action, Flow, Home, Screen, State, UiCommand, binding};
+use super::state::{Action, Flow, Home, Lab, Screen, State, UiCommand, binding};
 use crate::i18n::Language;
-use crate::lesson::{course, library};
 use crate::model::UiText;
 use crate::progress::record::Progress;
 use crate::progress::status::rules_of_lesson;
@@ -292,63 +291,65 @@ fn store(state: &mut State) -> &mut ProgressStore {
     })
 }
 
-/// Goes from the lab to the home screen, and selects the row that opened it, or else the one that resumes it.
-fn leave_lab(state: &mut State) {
-    let before = std::mem::take(&mut state.home);
-    // A lab from the command line has no home screen behind it, and so no statuses.
-    let was_shown = !before.statuses.is_empty();
-    let opener = before.items(state.language).get(before.selected).copied().filter(|_| was_shown);
-    show_home(state);
-    match opener {
-        Some(item @ (HomeItem::FeaturedLab(entry) | HomeItem::Lab(entry))) => {
-            let is_featured = matches!(item, HomeItem::FeaturedLab(_));
-            // A lab that a search found is selected in the list of all labs.
-            state.home.open = if is_featured { before.open } else { Some(LABS) };
-            state.home.show_all = before.show_all;
-            home::select(state, |it| match (it, is_featured) {
-                (HomeItem::FeaturedLab(known), true) | (HomeItem::Lab(known), false) => {
-                    known.profile.name == entry.profile.name
-                }
-                _ => false,
-            });
-        }
-        _ => {
-            state.home.open = Some(LABS);
-            home::select(state, |item| matches!(item, HomeItem::PreviousLab));
-        }
+/// Goes from the lab to the home screen. If the lab has a run, the item that resumes it is selected.
+fn leave_lab(state: &mut State, lab: Option<Box<Lab>>) {
+    // A lab in which nothing has happened does not replace the last one.
+    let has_run =
+        lab.as_ref().is_some_and(|lab| lab.commands.journal.is_used() || !lab.session.history().is_empty());
+    if has_run {
+        state.previous_lab = lab;
     }
+
+    let before = std::mem::take(&mut state.home);
+    show_home(state);
+    if has_run {
+        home::select(state, |item| matches!(item, HomeItem::PreviousLab));
+    } else {
+        return_to_list(state, &before);
+    }
+}
+
+/// Shows the list from which a screen was opened, with the same selection. Returns false if that was the main list.
+fn return_to_list(state: &mut State, before: &Home) -> bool {
+    // A screen from the command line has no list behind it, and so no statuses.
+    if before.statuses.is_empty() || before.filter.is_some() || before.course_page().is_some() {
+        return false;
+    }
+    state.home.open = before.open;
+    state.home.rules_of = before.rules_of;
+    let last = state.home.items(state.language).len().saturating_sub(1);
+    state.home.selected = before.selected.min(last);
+    before.open.is_some()
 }
 
 /// Goes from practice to the home screen, with practice selected.
 fn leave_practice(state: &mut State) {
     state.screens.close_practice();
     show_home(state);
-    home::select(state, |item| matches!(item, HomeItem::Practice));
+    home::select(state, |item| matches!(item, HomeItem::Section(PRACTICE)));
 }
 
 pub fn show_home(state: &mut State) {
     let has_previous_lab = state.previous_lab.is_some() || journal::last(&state.settings).is_some();
     let today = state.today;
     state.home = Home { has_previous_lab, needs_animation: true, ..Home::of(store(state).progress(), today) };
+
+    // A learner who comes back most likely wants to go on with the course.
+    if !state.home.is_new() {
+        select_course(state);
+    }
 }
 
+fn select_course(state: &mut State) {
+    home::select(state, |item| !matches!(item, HomeItem::PreviousLab));
+}
+
+/// Goes from a lesson to the list that it was opened from, or else to the course.
 fn go_home(state: &mut State) {
-    let (left, before) = (state.screens.close_lesson(), std::mem::take(&mut state.home));
+    state.screens.close_lesson();
+    let before = std::mem::take(&mut state.home);
     show_home(state);
-    if before.open == Some(ARTICLE) {
-        state.home = Home {
-            selected: before.selected,
-            open: before.open,
-            show_all: true,
-            ..std::mem::take(&mut state.home)
-        };
-    } else if let Some(screen) = left {
-        let lesson = screen.runner.lesson();
-        let is_it = |item: &HomeItem| matches!(item, HomeItem::Continue(card) | HomeItem::Lesson(card) if card.id == *lesson.id.get_ref());
-        if !state.home.items(state.language).first().is_some_and(is_it) {
-            let card = library().iter().find(|card| card.id == *lesson.id.get_ref());
-            state.home.open = Some(card.map_or(lesson.chapter, course::section));
-        }
-        home::select(state, is_it);
+    if !return_to_list(state, &before) {
+        select_course(state);
     }
 }

@@ -128,7 +128,7 @@ fn ground(terminal: &Terminal) -> Color {
 fn a_key_goes_through_all_themes_and_the_last_one_is_remembered() {
     let state = folder();
     let mut terminal = Terminal::home(state.path(), &["--lang", "en"], &[]);
-    terminal.see("Lessons");
+    terminal.see("Practice");
     let dark = ground(&terminal);
     assert_ne!(dark, Color::Default);
     terminal.get("M", "Light theme");

@@ -60,8 +60,8 @@ fn damaged_progress_is_renamed_and_reported() {
 fn the_language_chosen_is_remembered() {
     let state = folder();
     let mut terminal = Terminal::home(state.path(), &[], &[("LANG", "en_US.UTF-8")]);
-    terminal.see("Lessons");
-    terminal.get("L", "全部课程");
+    terminal.see("Practice");
+    terminal.get("L", "练习");
     terminal.quit();
     let settings = std::fs::read_to_string(state.path().join("state/settings.toml")).unwrap();
     assert_eq!(settings, "lang = \"zh\"\n");

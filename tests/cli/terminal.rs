@@ -41,11 +41,11 @@ fn a_learner_moves_a_cluster_by_keys() {
     terminal.see("step 6");
     terminal.get(LEFT, "step 5");
     terminal.get(LEFT, "step 4");
-    terminal.get("1k", "You started the branch");
+    terminal.get("1k", "branch-2");
     // The first press closes the timeline.
     terminal.press(ESCAPE);
     terminal.miss("branch-2");
-    terminal.get(ESCAPE, "Resume your last lab");
+    terminal.get(ESCAPE, "Resume your run");
     terminal.quit();
 }
 
@@ -56,10 +56,7 @@ fn the_home_screen_resumes_the_last_lab() {
     terminal.get("1k", "n1 crashes");
     terminal.quit();
     let mut terminal = Terminal::home(state.path(), &["--lang", "en"], &[]);
-    terminal.see("All labs");
-    terminal.press(&DOWN.repeat(7));
-    terminal.get(ENTER, "Resume your last lab");
-    terminal.press(DOWN);
+    terminal.see("Resume your run");
     terminal.get(ENTER, "seed 9");
     terminal.see("step 1");
     terminal.quit();
@@ -232,7 +229,7 @@ fn resizing_to_any_size_loses_nothing() {
     let state = folder();
     let mut terminal = Terminal::lab(state.path(), &["raft"]);
     terminal.get("  3", "step 2");
-    through_all_sizes(&mut terminal, ["all guarantees hold", "In flight", "n1", "In flight"]);
+    through_all_sizes(&mut terminal, ["no violation", "In flight", "n1", "In flight"]);
     terminal.get("k", "n3 crashes");
     terminal.see("step 3");
     terminal.quit();

@@ -38,12 +38,12 @@ fn q_quits_and_escape_goes_home_first() {
     let state = folder();
     for mut terminal in places(state.path()) {
         assert!(terminal.is_raw());
-        if terminal.text().contains("all guarantees hold") {
+        if terminal.text().contains("no violation") {
             // In the lab, the first press closes the timeline.
             terminal.press(ESCAPE);
             terminal.miss(" main ");
         }
-        terminal.get(ESCAPE, "All labs");
+        terminal.get(ESCAPE, "Raft lab");
         terminal.quit();
     }
     for mut terminal in places(state.path()) {

@@ -20,6 +20,10 @@ pub fn keys() -> Vec<String> {
         keys.extend(plurals.filter(|key| Language::En.catalog().has(key)));
     }
     let catalog = Language::En.catalog();
+    let guarantees =
+        PROTOCOLS.iter().flat_map(|entry| entry.profile.guarantees).map(|guarantee| guarantee.id);
+    let harms = guarantees.chain(["linearizability"]).map(|id| format!("algorithm.harm-{id}"));
+    keys.extend(harms.filter(|key| catalog.has(key)).chain(["algorithm.harm".into()]));
     let results =
         catalog.all().filter_map(|(key, _)| Some(format!("result.{}-short", key.strip_prefix("rule.")?)));
     keys.extend(results.filter(|key| catalog.has(key)));

@@ -10,8 +10,11 @@ use crate::tui::state::lab::Lab;
 use crate::tui::state::touch::{Item, Look, Panel};
 use crate::tui::terminal::{KeyCode, KeyEvent};
 
+mod bugs;
 mod items;
 mod network;
+mod palette;
+mod questions;
 
 pub(super) const DIGITS: [&str; 9] = ["1", "2", "3", "4", "5", "6", "7", "8", "9"];
 
@@ -36,45 +39,28 @@ fn item(label: UiText, action: Action) -> MenuItem {
     }
 }
 
-impl MenuItem {
-    /// Ranks the item against the typed words: 0 is best, and `None` means that a word is missing. Searches
-    /// every language.
-    fn match_rank(&self, typed: &[String]) -> Option<usize> {
-        let texts = |language: Language| {
-            let catalog = language.catalog();
-            let about =
-                self.description.iter().map(|about| catalog.format(about).to_lowercase()).collect::<String>();
-            (catalog.format(&self.label).to_lowercase(), about)
-        };
-        let all = Language::all().flat_map(|language| [language, language.with_detail(true)]);
-        let texts: Vec<(String, String)> = all.map(texts).collect();
-        let distance = |word: &String| {
-            let begins = |label: &str| label.split([' ', '>', ',', '-']).any(|part| part.starts_with(word));
-            match () {
-                () if self.key == *word || texts.iter().any(|(label, _)| begins(label)) => Some(0),
-                () if texts.iter().any(|(label, _)| label.contains(word)) => Some(1),
-                () => texts.iter().any(|(_, about)| about.contains(word)).then_some(3),
-            }
-        };
-        typed.iter().map(distance).sum()
-    }
-}
-
 #[derive(Debug)]
 pub struct Menu {
     pub kind: MenuKind,
     pub items: Vec<MenuItem>,
     pub selected: usize,          // an index into the visible items
     pub input: Option<TextInput>, // what is searched for, if the menu has a filter
+    /// The items that match what was typed, the best match first.
+    found: Vec<MenuItem>,
+    /// The language in which lessons are searched, if the menu offers them.
+    lesson_language: Option<Language>,
 }
 
 impl Menu {
-    pub fn new(kind: MenuKind, lab: &Lab) -> Menu {
+    pub fn new(kind: MenuKind, lab: &Lab, language: Language) -> Menu {
         let mut items = items::items(kind, lab);
-        let input = matches!(kind, MenuKind::Palette | MenuKind::FindBug).then(TextInput::default);
-        for (item, digit) in items.iter_mut().zip(DIGITS).filter(|_| input.is_none()) {
-            item.key = digit;
+        let has_filter = matches!(kind, MenuKind::Palette | MenuKind::FindBug | MenuKind::FindQuestion);
+        if !has_filter {
+            for (item, digit) in items.iter_mut().zip(DIGITS).filter(|(item, _)| item.key.is_empty()) {
+                item.key = digit;
+            }
         }
+
         let selected = match kind {
             MenuKind::Compare => items.iter().position(|item| item.checked),
             MenuKind::Protocol => {
@@ -82,7 +68,17 @@ impl Menu {
             }
             _ => None,
         };
-        Menu { kind, items, selected: selected.unwrap_or(0), input }
+        let offers_lessons = kind == MenuKind::Palette && lab.task.is_none();
+        let mut menu = Menu {
+            kind,
+            items,
+            selected: selected.unwrap_or(0),
+            input: has_filter.then(TextInput::default),
+            found: Vec::new(),
+            lesson_language: offers_lessons.then_some(language),
+        };
+        menu.filter();
+        menu
     }
 
     pub(crate) fn title(&self) -> &'static str {
@@ -91,23 +87,37 @@ impl Menu {
             MenuKind::View => "menu.view",
             MenuKind::NewRun => "menu.new-run",
             MenuKind::Network => "network.title",
+            MenuKind::BreakRule => "algorithm.menu-break",
             MenuKind::FindBug => "algorithm.menu-find",
             MenuKind::LineBugs => "algorithm.menu-line",
             MenuKind::Leader => "menu.leaders",
             MenuKind::Compare => "menu.beside",
-            MenuKind::Why => "menu.why",
+            MenuKind::Why | MenuKind::FindQuestion => "menu.why",
             MenuKind::Protocol => "menu.protocols",
         }
     }
 
     /// All items, or those that match what was typed, the best match first.
     pub fn visible_items(&self) -> Vec<&MenuItem> {
-        let Some(input) = &self.input else { return self.items.iter().collect() };
-        let typed: Vec<String> = input.text().to_lowercase().split_whitespace().map(String::from).collect();
-        let fits = |(index, item): (usize, &MenuItem)| Some((item.disabled, item.match_rank(&typed)?, index));
-        let mut found: Vec<_> = self.items.iter().enumerate().filter_map(fits).collect();
-        found.sort_unstable();
-        found.into_iter().map(|(.., index)| &self.items[index]).collect()
+        let items = if self.input.is_some() { &self.found } else { &self.items };
+        items.iter().collect()
+    }
+
+    /// Searches again after the typed text has changed.
+    fn filter(&mut self) {
+        let Some(input) = &self.input else { return };
+        let query = input.text();
+        let lessons = self.lesson_language.map(|language| palette::lessons(&query, language));
+        self.found = palette::matching(&self.items, lessons.unwrap_or_default(), &query);
+        self.selected = 0;
+    }
+
+    /// Replaces the typed text, if the menu has a filter.
+    pub fn set_input(&mut self, input: TextInput) {
+        if self.input.is_some() {
+            self.input = Some(input);
+            self.filter();
+        }
     }
 
     pub fn screen_reader_lines(&self, catalog: &MessageCatalog) -> Vec<String> {
@@ -121,9 +131,9 @@ impl Menu {
 
     pub fn binding(&self, lab: &Lab, code: KeyCode) -> Option<Binding> {
         match code {
-            KeyCode::Char(digit @ '1'..='9') if self.input.is_none() => {
-                let index = usize::from(digit as u8 - b'1');
-                bind("keys.pick", UiCommand::Choose(index)).filter(|_| index < self.items.len())
+            KeyCode::Char(key @ ('1'..='9' | '/')) if self.input.is_none() => {
+                let index = self.items.iter().position(|item| item.key.chars().eq([key]))?;
+                bind("keys.pick", UiCommand::Choose(index))
             }
             // The letters of the link matrix open it, and act there.
             KeyCode::Char('a' | 'o' | 'g' | 'h' | 'x') if self.kind == MenuKind::Network => {
@@ -137,7 +147,8 @@ impl Menu {
             KeyCode::Up => bind("keys.choose", UiCommand::MoveSelection(-1)),
             KeyCode::Down => bind("keys.choose", UiCommand::MoveSelection(1)),
             KeyCode::Enter => {
-                let breaks = matches!(self.kind, MenuKind::FindBug | MenuKind::LineBugs);
+                let breaks =
+                    matches!(self.kind, MenuKind::BreakRule | MenuKind::FindBug | MenuKind::LineBugs);
                 bind(if breaks { "keys.break-it" } else { "keys.confirm" }, UiCommand::Open)
             }
             _ => None,
@@ -148,14 +159,16 @@ impl Menu {
     pub fn handle_typing(&mut self, key: KeyEvent) -> bool {
         let types = self.input.as_mut().is_some_and(|input| input.handle_filter_key(key));
         if types {
-            self.selected = 0;
+            self.filter();
         }
         types
     }
 
     pub fn paste(&mut self, text: &str) {
-        self.input.iter_mut().for_each(|input| input.insert(text));
-        self.selected = 0;
+        if let Some(input) = &mut self.input {
+            input.insert(text);
+            self.filter();
+        }
     }
 
     /// Moves the selection or returns the selected item's command. `clicked` is the previous click: a second

@@ -4,12 +4,13 @@
 use super::Place;
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{cut, pad, width};
-use crate::model::Diagnostic;
+use crate::model::{Diagnostic, NodeId, UiText};
 use crate::session::complete::{ANY_VIOLATION, Completion, Suggestion, complete, complete_search};
 use crate::session::{Session, describe};
 use crate::tui::input::TextInput;
 use crate::tui::state::action::UiCommand;
 use crate::tui::state::lab::Lab;
+use crate::tui::state::lab::requests::Recipient;
 use crate::tui::state::touch::{Item, Look, Panel, Picture, capitalized};
 use crate::tui::terminal::{KeyCode, KeyEvent};
 use crate::tui::view::paint::{Painter, wrapped_lines};
@@ -31,6 +32,43 @@ pub struct Prompt {
     completion: Completion,
     selected: Option<usize>, // the selected suggestion
     error: Option<Diagnostic>,
+    request: Option<RequestRoute>,
+}
+
+/// Where the request that is being typed goes.
+#[derive(Clone, Copy, Debug)]
+struct RequestRoute {
+    offered: Recipient,
+    is_unable_up: bool, // whether the selected node could at least receive it
+    insists: bool,
+}
+
+impl RequestRoute {
+    fn node(self) -> NodeId {
+        match self.offered.unable {
+            Some(selected) if self.insists => selected,
+            _ => self.offered.node,
+        }
+    }
+
+    /// The node that the user can choose instead.
+    fn alternative(self) -> Option<NodeId> {
+        let selected = self.offered.unable.filter(|node| self.is_unable_up && *node != self.offered.node)?;
+        Some(if self.insists { self.offered.node } else { selected })
+    }
+
+    /// Why the request does not simply go to the selected node.
+    fn note(self) -> Option<UiText> {
+        let selected = self.offered.unable?;
+        let key = if !self.is_unable_up {
+            "prompt.node-down"
+        } else if self.node() == selected {
+            "prompt.will-reject"
+        } else {
+            "prompt.would-reject"
+        };
+        Some(UiText::plain(key).with("node", selected).with("other", self.offered.node))
+    }
 }
 
 impl Prompt {
@@ -45,9 +83,36 @@ impl Prompt {
             completion: Completion::default(),
             selected: None,
             error: None,
+            request: None,
         };
         prompt.complete(session);
         prompt
+    }
+
+    /// Creates the prompt for a client's request.
+    pub fn request(lab: &Lab) -> Prompt {
+        let route =
+            RequestRoute { offered: lab.recipient(), is_unable_up: lab.is_selected_up(), insists: false };
+        let prompt = Prompt::new(request_prefix(route.node()), &lab.next_value(), 0, &lab.session);
+        Prompt { request: Some(route), ..prompt }
+    }
+
+    /// Switches a request between the node that serves it and the selected one, which would reject it.
+    pub fn switch_recipient(&mut self) {
+        if let Some(route) = &mut self.request
+            && route.alternative().is_some()
+        {
+            route.insists = !route.insists;
+            self.prefix = request_prefix(route.node());
+        }
+    }
+
+    fn note(&self) -> Option<UiText> {
+        self.request?.note()
+    }
+
+    fn alternative(&self) -> Option<NodeId> {
+        self.request?.alternative()
     }
 
     fn is_command(&self) -> bool {
@@ -86,6 +151,7 @@ impl Prompt {
         self.error = None;
         match key.code {
             KeyCode::Enter => return Some(self.take_text(session)),
+            KeyCode::Tab | KeyCode::BackTab if self.request.is_some() => self.switch_recipient(),
             KeyCode::Tab if self.is_search() && self.input.text().is_empty() => self.suggest(0, session),
             KeyCode::Tab => self.suggest(1, session),
             KeyCode::BackTab => self.suggest(-1, session),
@@ -184,7 +250,8 @@ impl Prompt {
         let selected = selected.map(|choice| format!("{}: {}", choice.text, catalog.format(&choice.about)));
         let wrong = self.error.as_ref().map(|error| describe::diagnostic(error, catalog));
         let typed = format!("{}{}", self.prefix, self.input.text());
-        [Some(typed), selected, wrong].into_iter().flatten().collect()
+        let note = self.note().map(|note| catalog.format(&note));
+        [note, Some(typed), selected, wrong].into_iter().flatten().collect()
     }
 
     pub fn set_input(&mut self, input: TextInput, session: &Session) {
@@ -193,21 +260,27 @@ impl Prompt {
     }
 
     /// The prompt on a touch screen: a text field, a button for each suggestion, and one that submits.
-    pub fn touch_panel(&self, lab: &Lab, catalog: &MessageCatalog) -> Panel {
-        let (title, submit) = match () {
-            () if self.is_command() => (capitalized(catalog.get("keys.line")), "browser.run"),
-            () if self.is_search() => (capitalized(catalog.get("keys.search")), "keys.search"),
-            () => (catalog.fill("browser.request", &[("node", lab.node.into())]), "browser.send"),
+    pub fn touch_panel(&self, catalog: &MessageCatalog) -> Panel {
+        let mut panel = Panel { input: Some(self.input.text()), ..Panel::default() };
+        let submit = if let Some(route) = self.request {
+            panel.title = catalog.fill("browser.request", &[("node", route.node().into())]);
+            panel.picture = Picture::Half;
+            panel.add(route.note().map(|note| Item::text(Look::Warning, catalog.format(&note))));
+            panel.add(route.alternative().map(|other| {
+                let label = catalog.fill("browser.send-to", &[("node", other.into())]);
+                Item::button("other-node", &label, [UiCommand::MoveSelection(1)])
+            }));
+            panel.add([Item::text(Look::Dim, catalog.get("browser.request-about"))]);
+            "browser.send"
+        } else if self.is_search() {
+            panel.title = capitalized(catalog.get("keys.search"));
+            "keys.search"
+        } else {
+            panel.title = capitalized(catalog.get("keys.line"));
+            "browser.run"
         };
-        let is_request = !self.is_command() && !self.is_search();
-        let mut panel = Panel {
-            title,
-            picture: if is_request { Picture::Half } else { Picture::Hidden },
-            input: Some(self.input.text()),
-            controls: vec![vec![Item::main(catalog.get(submit), [UiCommand::Open])]],
-            ..Panel::default()
-        };
-        panel.add(is_request.then(|| Item::text(Look::Dim, catalog.get("browser.request-about"))));
+        panel.controls = vec![vec![Item::main(catalog.get(submit), [UiCommand::Open])]];
+
         panel.add(
             self.error.as_ref().map(|error| Item::text(Look::Wrong, describe::diagnostic(error, catalog))),
         );
@@ -257,11 +330,8 @@ impl Prompt {
         if self.input.is_placeholder() && skipped == 0 {
             painter.put(area, (width(&self.prefix) as u16, last), &self.input.text(), theme.selected);
         }
-        let hint = theme.spell_arrows(painter.catalog.get(match self.completion.choices[..] {
-            _ if self.offers_questions() => "prompt.hint-search",
-            [] => "prompt.hint",
-            _ => "prompt.hint-tab",
-        }));
+        let keys = painter.catalog.format(&self.keys());
+        let hint = theme.spell_arrows(&keys);
         let start = area.right().saturating_sub(width(&hint) as u16 + 1);
         if start > end + 1 {
             // The last two keys of each hint submit and cancel.
@@ -275,9 +345,27 @@ impl Prompt {
         painter.hit_map.cursor = Some(((column - skipped) as u16, last));
     }
 
+    /// The keys that are named at the right.
+    fn keys(&self) -> UiText {
+        if let Some(other) = self.alternative() {
+            UiText::plain("prompt.hint-other").with("node", other)
+        } else if self.request.is_some() {
+            "prompt.hint-send".into()
+        } else if self.offers_questions() {
+            "prompt.hint-search".into()
+        } else if self.completion.choices.is_empty() {
+            "prompt.hint".into()
+        } else {
+            "prompt.hint-tab".into()
+        }
+    }
+
     /// The rows above the prompt: an error, the pasted lines, or the suggestions.
     fn lines_above(&self, painter: &Painter<'_>, room: Size) -> Vec<Line<'static>> {
         let (theme, columns) = (painter.theme, usize::from(room.width));
+        if let Some(note) = self.note() {
+            return wrapped_lines(&painter.catalog.format(&note), columns, theme.warn);
+        }
         let mut above = match &self.error {
             Some(error) => {
                 let text = format!("{} {}", theme.glyphs.no, describe::diagnostic(error, painter.catalog));
@@ -329,4 +417,8 @@ impl Prompt {
         }
         lines
     }
+}
+
+fn request_prefix(node: NodeId) -> String {
+    format!("request {node} ")
 }

@@ -1,7 +1,7 @@
 //! Everything that a key or a click can do, as values. [`update`](crate::tui::update) performs them.
 
 use super::pane::{Pane, Target};
-use crate::model::{NodeId, UiText};
+use crate::model::{InjectedBug, NodeId, UiText};
 use crate::session::OtherRun;
 use crate::session::situations::Situation;
 use crate::sim::script::ScriptCommand;
@@ -52,11 +52,16 @@ pub enum Action {
     PreviousPhase,
     Undo,         // go back to before the last action
     Speed(isize), // play faster or slower, by this many levels
+    ToggleWrites, // whether a client keeps writing during playback
+    StartOver,
     Situation(&'static Situation),
-    RunToChange,                  // run to the next important change
-    Play,                         // run event by event, or stop
-    MoveSelection(isize),         // select the next or previous item in the focused pane, or scroll it
-    Select(Pane, Option<Target>), // select something in a pane, and focus it
+    Lesson(&'static str),            // leave the lab for the lesson with this id
+    Request,                         // ask what a client should send
+    ToggleBug(&'static InjectedBug), // inject or undo it, and show its line
+    RunToChange,                     // run to the next important change
+    Play,                            // run event by event, or stop
+    MoveSelection(isize),            // select the next or previous item in the focused pane, or scroll it
+    Select(Pane, Option<Target>),    // select something in a pane, and focus it
     NextPane,
     TogglePane(Pane), // open or close a pane
     ToggleTimeline,
@@ -88,12 +93,14 @@ pub enum MenuKind {
     View,
     NewRun,
     Network,
-    FindBug,  // search all bugs by name or description
-    LineBugs, // inject a bug into the selected line of the pseudocode
-    Leader,   // choose the leader that a node names when its timer fires
+    BreakRule, // the most instructive bugs
+    FindBug,   // search all bugs by name or description
+    LineBugs,  // inject a bug into the selected line of the pseudocode
+    Leader,    // choose the leader that a node names when its timer fires
     Compare,
     Why,
-    Protocol, // the protocol of a new run
+    FindQuestion, // search all questions
+    Protocol,     // the protocol of a new run
 }
 
 /// A choice in the link matrix. Nodes are zero-based indexes.

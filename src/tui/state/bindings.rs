@@ -110,9 +110,7 @@ fn in_home(state: &State, code: KeyCode) -> Option<Binding> {
         KeyCode::Char('/') => bind("keys.find", UiCommand::Find),
         KeyCode::Char('O') if IN_BROWSER => bind("browser.open", UiCommand::ChooseFile),
         KeyCode::Char('S') if IN_BROWSER => bind("browser.take-along", UiCommand::ExportProgress),
-        KeyCode::Esc if home.filter.is_some() || home.open.is_some() || home.show_all => {
-            bind("keys.close", UiCommand::Close)
-        }
+        KeyCode::Esc if home.filter.is_some() || home.open.is_some() => bind("keys.close", UiCommand::Close),
         _ => None,
     }
 }

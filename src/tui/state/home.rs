@@ -1,5 +1,4 @@
-//! The home screen: the next lesson, the labs, chapters, practice, exam preparation, outages, and a search
-//! filter.
+//! The home screen: a short list, the sections that replace it, and a search filter.
 
 use crate::catalog::{self, ProtocolEntry};
 use crate::i18n::Language;
@@ -20,23 +19,22 @@ const FEATURED_LABS: [&str; 2] = ["paxos", "raft"];
 
 #[derive(Clone, Copy, Debug)]
 pub enum HomeItem {
+    PreviousLab,
     Continue(&'static LessonCard), // the next lesson, or the one to continue
-    Section(&'static str),         // opens a chapter, or `labs`, `incidents` or `article`
+    FeaturedLab(&'static ProtocolEntry), // a lab in the main list
+    BreakRule,
+    Section(&'static str), // opens a chapter, or another of the sections below
     Lesson(&'static LessonCard),
-    Part(&'static LessonCard),           // a part of the course, by its first lesson
-    Optional,                            // opens the optional chapters
-    All,                                 // opens all chapters
-    PreviousLab,                         // the previous lab
-    Judge,                               // the lesson that leads to `synod judge`
-    Practice,                            // opens the rules to practice
-    Round(&'static str),                 // practises a protocol
-    Rules(&'static str),                 // opens the rules of a protocol
-    Rule(Rule),                          // practises a rule
-    Write,                               // how to write a server
-    NightShift,                          // a night shift
-    Saboteur,                            // cases in which one looks for the harmful answer
-    Test,                                // a test of what the learner already knows
-    FeaturedLab(&'static ProtocolEntry), // a lab in the top-level list
+    Part(&'static LessonCard), // a part of the course, by its first lesson
+    Optional,                  // opens the optional chapters
+    Judge,                     // the lesson that leads to `synod judge`
+    Round(&'static str),       // practices a protocol
+    Rules(&'static str),       // opens the rules of a protocol
+    Rule(Rule),                // practices a rule
+    Write,                     // how to write a server
+    NightShift,
+    Saboteur, // cases in which one looks for the harmful answer
+    Test,     // a test of what the learner already knows
     Lab(&'static ProtocolEntry),
     Incident(&'static str),
     Statement(&'static Statement),
@@ -47,11 +45,11 @@ impl HomeItem {
     /// A name for the kind of item, which is the same in every language.
     pub fn kind(self) -> &'static str {
         match self {
+            HomeItem::PreviousLab => "resume",
             HomeItem::Continue(_) | HomeItem::Part(_) => "continue",
+            HomeItem::BreakRule => "break",
             HomeItem::Section(name) => name,
             HomeItem::Lesson(_) | HomeItem::Incident(_) => "lesson",
-            HomeItem::All => "lessons",
-            HomeItem::Practice => "practice",
             HomeItem::Round(_) => "round",
             HomeItem::FeaturedLab(entry) | HomeItem::Lab(entry) => entry.profile.name,
             _ => "item",
@@ -62,11 +60,10 @@ impl HomeItem {
 #[derive(Debug, Default)]
 pub struct Home {
     pub selected: usize,
-    pub scroll: usize, // rows scrolled, if not everything fits
-    pub open: Option<&'static str>,
+    pub scroll: usize,                  // rows scrolled, if not everything fits
+    pub open: Option<&'static str>,     // the section that replaces the main list
     pub rules_of: Option<&'static str>, // the protocol whose rules replace the practice menu
-    pub show_all: bool,
-    pub has_previous_lab: bool, // whether a lab was left
+    pub has_previous_lab: bool,         // whether a lab was left
     pub filter: Option<TextInput>,
     pub statuses: Vec<LessonStatus>, // in the order of the library
     /// The next lesson, the index of its present task, and the number of its tasks.
@@ -81,6 +78,8 @@ pub struct Home {
 
 /// Sections other than the chapters.
 pub const PRACTICE: &str = "practice";
+pub const MORE: &str = "more";
+pub const LESSONS: &str = "lessons";
 pub const LABS: &str = "labs";
 pub const INCIDENTS: &str = "incidents";
 pub const ARTICLE: &str = "article";
@@ -89,9 +88,19 @@ pub const JUDGE: &str = "judge-a-raft";
 /// The short track and the review of model answers.
 pub const SHORT: &str = "short";
 pub const REVIEW: &str = "revise";
-/// The pages of the course that replace the list: the choice between its parts, and its end.
+/// The pages of the course: the choice between its parts, and its end.
 pub const CHOICE: &str = "choice";
 pub const CLOSING: &str = "closing";
+
+/// The section that lists this one, or `None` for the main list.
+pub fn parent(section: &str) -> Option<&'static str> {
+    match section {
+        PRACTICE | MORE | CHOICE | CLOSING => None,
+        LESSONS | SHORT | INCIDENTS | LABS | ARTICLE => Some(MORE),
+        REVIEW => Some(SHORT),
+        _chapter => Some(LESSONS),
+    }
+}
 
 impl Home {
     /// Builds the home screen from the learner's progress.
@@ -144,74 +153,80 @@ impl Home {
         self.open.filter(|name| [CHOICE, CLOSING].contains(name) && self.filter.is_none())
     }
 
-    /// The lesson to continue, and the page of the course that comes next, if any.
-    fn course_items(&self) -> Vec<HomeItem> {
-        let page = match self.course.next() {
+    /// The page of the course that comes next, if any.
+    fn next_course_page(&self) -> Option<HomeItem> {
+        match self.course.next() {
             Next::Lesson(_) => None,
             Next::Choice => Some(HomeItem::Section(CHOICE)),
             Next::Closing => Some(HomeItem::Section(CLOSING)),
-        };
-        self.next.iter().map(|(card, ..)| HomeItem::Continue(card)).chain(page).collect()
+        }
     }
 
     pub fn items(&self, language: Language) -> Vec<HomeItem> {
         if let Some(filter) = &self.filter {
             return found_items(&filter.text(), language);
         }
-        if self.open == Some(ARTICLE) {
-            return statements().iter().map(HomeItem::Statement).collect();
-        }
-        if self.open == Some(REVIEW) {
-            return tracks::answers().iter().map(|answer| HomeItem::Answer(answer.card)).collect();
-        }
-        let featured = FEATURED_LABS.into_iter().filter_map(|name| catalog::protocol(name).ok());
-        let featured = featured.map(HomeItem::FeaturedLab);
-        match self.open {
-            Some(CHOICE) => return course::choices().map(HomeItem::Part).collect(),
-            Some(CLOSING) => return featured.chain([HomeItem::Practice, HomeItem::Optional]).collect(),
-            _ => {}
-        }
         if let Some(protocol) = self.rules_of {
-            return [HomeItem::Rules(protocol)]
-                .into_iter()
-                .chain(all_rules(protocol).map(HomeItem::Rule))
-                .collect();
+            return all_rules(protocol).map(HomeItem::Rule).collect();
         }
-        let mut items = self.course_items();
-        let is_open = |name: &str| self.open == Some(name);
-        items.extend(featured.chain([HomeItem::All]));
-        if self.show_all {
-            for section in course::sections() {
-                items.push(HomeItem::Section(section));
-                items.extend(course::lessons_of(section).filter(|_| is_open(section)).map(HomeItem::Lesson));
+
+        match self.open {
+            None => self.main_items(),
+            Some(MORE) => self.more_items(),
+            Some(PRACTICE) => practice_items(),
+            Some(LESSONS) => course::sections().iter().copied().map(HomeItem::Section).collect(),
+            Some(SHORT) => exam_items(),
+            Some(INCIDENTS) => outages().map(HomeItem::Incident).collect(),
+            Some(LABS) => catalog::PROTOCOLS.iter().map(HomeItem::Lab).collect(),
+            Some(ARTICLE) => statements().iter().map(HomeItem::Statement).collect(),
+            Some(REVIEW) => tracks::answers().iter().map(|answer| HomeItem::Answer(answer.card)).collect(),
+            Some(CHOICE) => course::choices().map(HomeItem::Part).collect(),
+            Some(CLOSING) => {
+                featured_labs().chain([HomeItem::Section(PRACTICE), HomeItem::Optional]).collect()
             }
-            items.extend([HomeItem::Test, HomeItem::Section(ARTICLE)]);
+            Some(chapter) => course::lessons_of(chapter).map(HomeItem::Lesson).collect(),
         }
-        items.push(HomeItem::Practice);
-        if is_open(PRACTICE) {
-            items.extend(practice_items());
+    }
+
+    /// At most seven items.
+    fn main_items(&self) -> Vec<HomeItem> {
+        let mut items = Vec::new();
+        if self.has_previous_lab {
+            items.push(HomeItem::PreviousLab);
         }
-        items.push(HomeItem::Section(SHORT));
-        if is_open(SHORT) {
-            items.extend(tracks::short().map(|step| match step {
-                TrackStep::Lesson(card) => HomeItem::Lesson(card),
-                TrackStep::Practice(protocol) => HomeItem::Round(protocol),
-            }));
-            items.push(HomeItem::Section(REVIEW));
-        }
-        items.push(HomeItem::Section(INCIDENTS));
-        items.extend(outages().filter(|_| is_open(INCIDENTS)).map(HomeItem::Incident));
-        items.push(HomeItem::Section(LABS));
-        if is_open(LABS) {
-            items.extend(self.has_previous_lab.then_some(HomeItem::PreviousLab));
-            items.extend(catalog::PROTOCOLS.iter().map(HomeItem::Lab).chain([HomeItem::Judge]));
-        }
-        // Suggested after practice. A web page has no command line for it.
-        let is_sure = |rule: Rule| self.rule_status(rule.name) == LessonStatus::Finished;
-        let writes = cfg!(feature = "terminal") && rules(catalog::DEFAULT_PROTOCOL).all(is_sure);
-        items.extend(writes.then_some(HomeItem::Write));
+        let lesson = self.next.map(|(card, ..)| HomeItem::Continue(card));
+        items.extend(lesson.or_else(|| self.next_course_page()));
+        items.extend(featured_labs());
+        items.extend([HomeItem::BreakRule, HomeItem::Section(PRACTICE), HomeItem::Section(MORE)]);
         items
     }
+
+    fn more_items(&self) -> Vec<HomeItem> {
+        let mut items: Vec<HomeItem> = [LESSONS, SHORT, INCIDENTS, LABS].map(HomeItem::Section).into();
+        items.extend([HomeItem::Test, HomeItem::Section(ARTICLE), HomeItem::Judge]);
+        // A web page has no command line.
+        if cfg!(feature = "terminal") {
+            items.push(HomeItem::Write);
+        }
+        // An unfinished lesson has taken this page's place in the main list.
+        if self.next.is_some() {
+            items.extend(self.next_course_page());
+        }
+        items
+    }
+}
+
+fn featured_labs() -> impl Iterator<Item = HomeItem> {
+    FEATURED_LABS.into_iter().filter_map(|name| catalog::protocol(name).ok()).map(HomeItem::FeaturedLab)
+}
+
+/// The track that prepares for an exam, and the review of its answers.
+fn exam_items() -> Vec<HomeItem> {
+    let steps = tracks::short().map(|step| match step {
+        TrackStep::Lesson(card) => HomeItem::Lesson(card),
+        TrackStep::Practice(protocol) => HomeItem::Round(protocol),
+    });
+    steps.chain([HomeItem::Section(REVIEW)]).collect()
 }
 
 fn outages() -> impl Iterator<Item = &'static str> {
@@ -234,8 +249,8 @@ fn found_items(query: &str, language: Language) -> Vec<HomeItem> {
     // Lessons that teach it come first, then `synod judge`, then the lesson that leads to it.
     let leads_there = |item: &HomeItem| matches!(item, HomeItem::Lesson(card) if card.id == JUDGE);
     let index = found.iter().position(leads_there).unwrap_or(found.len()).min(1);
-    if let Some(judge) = judges.then_some(HomeItem::Judge) {
-        found.insert(index, judge);
+    if judges {
+        found.insert(index, HomeItem::Judge);
     }
     found
 }

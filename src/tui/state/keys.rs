@@ -226,6 +226,8 @@ pub fn action_label(lab: &Lab, name: &'static str) -> UiText {
             lab.listing().selected_action().map_or("keys.change-line", |(label, _)| label).into()
         }
         "time-out" => "keys.time-out-of".into(),
+        "writes" if lab.clock.is_writing_off => "keys.writes-on".into(),
+        "watch" if lab.is_watching() => "keys.go-on".into(),
         "up" | "down" => "keys.choose".into(),
         _ => format!("keys.{name}"),
     };

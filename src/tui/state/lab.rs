@@ -27,6 +27,7 @@ mod guidance;
 pub mod motion;
 pub mod next_events;
 pub mod phases;
+pub mod requests;
 pub mod sequence;
 pub mod tree;
 pub mod what_if;
@@ -42,8 +43,10 @@ pub enum Notice {
 #[derive(Debug, Default)]
 pub struct Clock {
     pub playing: bool,
-    pub speed: isize,           // levels above the usual speed of playback
-    pub since_event: Duration,  // real time since the last event of the schedule
+    pub has_played: bool, // whether this run was ever played, so that it now counts as paused
+    pub is_writing_off: bool, // whether playback goes on without automatic writes
+    pub speed: isize,     // levels above the usual speed of playback
+    pub since_event: Duration, // real time since the last event of the schedule
     pub since_redraw: Duration, // real time since the progress of a search was last shown
     pub motion: motion::Motion, // what moves on the map until the next event
     pub is_still: bool,         // whether motion is off
@@ -61,7 +64,8 @@ pub struct CommandQueue {
 #[derive(Debug)]
 pub struct CommandStart {
     pub line: String,
-    pub branch: String,
+    pub start: usize,         // the start of the session
+    pub branches: usize,      // their number
     pub saved: SavedPosition, // the position up to which the run is stored
 }
 
@@ -224,6 +228,8 @@ pub struct Lab {
     pub search_task: Option<SearchTask>,
     pub outlook_pane: OutlookPane,
     pub verdicts: Option<what_if::Verdicts>,
+    pub(crate) watched: Option<what_if::WatchedRun>,
+    pub is_covered: bool, // whether a menu, a prompt or the help has the keys
     pub notice: Option<Notice>,
     pub pending_action: Option<Action>, // an overlay requested by a command
     /// The subject of the run, shown on top instead of the state of the cluster.
@@ -255,6 +261,8 @@ impl Lab {
             phases: phases::Phases::default(),
             search_task: None,
             verdicts: None,
+            watched: None,
+            is_covered: false,
             outlook_pane: OutlookPane::default(),
             notice: None,
             pending_action: None,

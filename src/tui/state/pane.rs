@@ -101,7 +101,11 @@ impl Panes {
 
     /// The panes that the tab key visits.
     pub fn open(&self) -> Vec<Pane> {
-        let right = self.side.map_or(vec![Pane::Next, Pane::Now], |side| vec![side]);
-        right.into_iter().chain([Pane::Servers]).chain(self.timeline.then_some(Pane::Time)).collect()
+        let mut panes = self.side.map_or(vec![Pane::Next, Pane::Now], |side| vec![side]);
+        panes.push(Pane::Servers);
+        if self.timeline {
+            panes.push(Pane::Time);
+        }
+        panes
     }
 }

@@ -146,6 +146,14 @@ impl Screens {
         if screen.level() > Level::Home {
             self.0.push(screen);
         }
+        self.tell_lab_if_covered();
+    }
+
+    fn tell_lab_if_covered(&mut self) {
+        let is_covered = self.top().level() > Level::Lab;
+        if let Some(lab) = self.lab_mut() {
+            lab.is_covered = is_covered;
+        }
     }
 
     pub fn open_overlay(&mut self, overlay: Overlay) {
@@ -155,7 +163,9 @@ impl Screens {
     /// Removes the screen on a level and everything above it.
     fn close(&mut self, level: Level) -> Option<Screen> {
         let index = self.stack().iter().position(|screen| screen.level() == level)?;
-        self.0.drain(index..).next()
+        let closed = self.0.drain(index..).next();
+        self.tell_lab_if_covered();
+        closed
     }
 
     /// Returns whether the help was open.

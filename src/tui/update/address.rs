@@ -8,7 +8,7 @@ use crate::model::Diagnostic;
 use crate::practice::rules;
 use crate::session::Session;
 use crate::session::migrate::migrate;
-use crate::tui::state::home::{ARTICLE, HomeItem, PRACTICE, REVIEW};
+use crate::tui::state::home::{ARTICLE, PRACTICE, REVIEW};
 use crate::tui::state::lab::Notice;
 use crate::tui::state::{Lab, Screen, State, UiCommand};
 
@@ -89,11 +89,8 @@ fn open_from_home(state: &mut State, address: &str) -> Result<(), Diagnostic> {
     let round = address.strip_prefix(ROUND_PREFIX).map(|protocol| rules(protocol).collect::<Vec<_>>());
     match (address, round, SCREENS.into_iter().find(|section| *section == address)) {
         (_, Some(rules), _) if !rules.is_empty() => practice::open(state, rules, false),
-        (PRACTICE, ..) | (_, Some(_), _) => {
-            state.home.open = Some(PRACTICE);
-            home::select(state, |item| matches!(item, HomeItem::Round(_)));
-        }
-        (.., Some(section)) => (state.home.open, state.home.selected) = (Some(section), 0),
+        (PRACTICE, ..) | (_, Some(_), _) => home::open_section(&mut state.home, PRACTICE),
+        (.., Some(section)) => home::open_section(&mut state.home, section),
         (FIND, ..) => home::perform(state, &UiCommand::Find),
         (LAST_LAB, ..) => lab::resume(state),
         ("" | FILE, ..) => {}
@@ -111,13 +108,12 @@ pub(super) fn close(state: &mut State) {
     } else if state.screens.practice().is_some() {
         leave_practice(state);
     } else if lab.is_some() {
-        state.previous_lab = lab.filter(|lab| lab.commands.journal.is_used());
-        leave_lab(state);
-    } else {
-        // A search may be open over a list.
-        while !of(state).is_empty() {
-            home::perform(state, &UiCommand::Close);
-        }
+        leave_lab(state, lab);
+    }
+
+    // A search may be open over a list.
+    while !of(state).is_empty() {
+        home::perform(state, &UiCommand::Close);
     }
 }
 

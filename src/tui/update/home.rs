@@ -9,7 +9,7 @@ use crate::model::UiText;
 use crate::practice::all_rules;
 use crate::session::Session;
 use crate::tui::input::TextInput;
-use crate::tui::state::home::{HomeItem, JUDGE, NODES, PRACTICE, REVIEW, SHORT};
+use crate::tui::state::home::{HomeItem, JUDGE, LESSONS, NODES, SHORT, parent};
 use crate::tui::state::lesson::Playback;
 use crate::tui::state::{Flow, Home, State, UiCommand};
 use crate::tui::terminal::IN_BROWSER;
@@ -80,8 +80,12 @@ pub fn perform(state: &mut State, command: &UiCommand) {
     let items = state.home.items(state.language);
     let again = UiCommand::SelectIndex(state.home.selected);
     if *command == UiCommand::Open || *command == again {
-        return open(state, items.get(state.home.selected).copied());
+        if let Some(item) = items.get(state.home.selected) {
+            open(state, *item);
+        }
+        return;
     }
+
     let home = &mut state.home;
     let top = std::mem::take(&mut home.scroll);
     match command {
@@ -92,79 +96,67 @@ pub fn perform(state: &mut State, command: &UiCommand) {
             home.selected = home.selected.saturating_add_signed(*by).min(items.len().saturating_sub(1));
         }
         UiCommand::SelectIndex(index) => home.selected = *index,
-        UiCommand::Find => (home.filter, home.selected) = (Some(TextInput::default()), 0),
-        UiCommand::Close if home.filter.is_some() => (home.filter, home.selected) = (None, 0),
-        UiCommand::Close => match (home.rules_of, home.open) {
-            (Some(protocol), _) => toggle_rules(state, protocol),
-            (None, Some(part)) => toggle_section(state, part),
-            (None, None) => {
-                home.show_all = false;
-                select(state, |item| matches!(item, HomeItem::All));
-            }
-        },
+        UiCommand::Find => {
+            home.filter = Some(TextInput::default());
+            home.selected = 0;
+        }
+        UiCommand::Close => close(state),
         _ => {}
     }
 }
 
-fn open(state: &mut State, item: Option<HomeItem>) {
+fn open(state: &mut State, item: HomeItem) {
     let home = &mut state.home;
     match item {
-        Some(HomeItem::Lesson(card)) if home.open == Some(SHORT) && home.filter.is_none() => {
+        HomeItem::Lesson(card) if home.open == Some(SHORT) && home.filter.is_none() => {
             open_lesson(state, &card.id);
             lesson::follow_track(state);
         }
-        Some(
-            HomeItem::Continue(card) | HomeItem::Part(card) | HomeItem::Lesson(card) | HomeItem::Answer(card),
-        ) => open_lesson(state, &card.id),
-        Some(HomeItem::Statement(statement)) => statement.lesson.iter().for_each(|id| open_lesson(state, id)),
-        Some(HomeItem::Section(part)) => toggle_section(state, part),
-        Some(HomeItem::All) => {
-            home.show_all = !home.show_all;
-            home.open = None;
+        HomeItem::Continue(card) | HomeItem::Part(card) | HomeItem::Lesson(card) | HomeItem::Answer(card) => {
+            open_lesson(state, &card.id);
         }
-        Some(HomeItem::Optional) => {
-            (home.show_all, home.open) = (true, None);
-            let first = course::sections().get(course::parts().len()).copied();
-            select(state, |item| matches!(item, HomeItem::Section(name) if Some(*name) == first));
+        HomeItem::Statement(statement) => statement.lesson.iter().for_each(|id| open_lesson(state, id)),
+        HomeItem::Incident(name) => open_lesson(state, name),
+        HomeItem::Section(section) => open_section(home, section),
+        HomeItem::Optional => {
+            open_section(home, LESSONS);
+            home.selected = course::parts().len();
         }
-        Some(HomeItem::Judge) if IN_BROWSER => state.flow = Flow::ChooseFile,
-        Some(HomeItem::Judge) => open_lesson(state, JUDGE),
-        Some(HomeItem::Write) => state.notice = Some(UiText::plain("home.write-how")),
-        Some(HomeItem::PreviousLab) => lab::resume(state),
-        Some(HomeItem::Practice) => {
-            toggle_section(state, PRACTICE);
-            if state.home.open == Some(PRACTICE) {
-                select(state, |item| matches!(item, HomeItem::Round(_)));
-            }
+        HomeItem::Judge if IN_BROWSER => state.flow = Flow::ChooseFile,
+        HomeItem::Judge => open_lesson(state, JUDGE),
+        HomeItem::Write => state.notice = Some(UiText::plain("home.write-how")),
+        HomeItem::PreviousLab => lab::resume(state),
+        HomeItem::BreakRule => lab::open_to_break_a_rule(state),
+        HomeItem::FeaturedLab(entry) | HomeItem::Lab(entry) => lab::open(state, entry),
+        HomeItem::Round(protocol) => practice::open(state, all_rules(protocol).collect(), false),
+        HomeItem::Rules(protocol) => {
+            home.rules_of = Some(protocol);
+            home.selected = 0;
         }
-        Some(HomeItem::Round(protocol)) => practice::open(state, all_rules(protocol).collect(), false),
-        Some(HomeItem::Rules(protocol)) => toggle_rules(state, protocol),
-        Some(HomeItem::Rule(rule)) => practice::open(state, vec![rule], false),
-        Some(HomeItem::NightShift) => practice::open_night(state),
-        Some(HomeItem::Saboteur) => practice::open_sabotage(state),
-        Some(HomeItem::Test) => practice::open(state, Vec::new(), true),
-        Some(HomeItem::FeaturedLab(entry) | HomeItem::Lab(entry)) => lab::open(state, entry),
-        Some(HomeItem::Incident(name)) => open_lesson(state, name),
-        None => {}
+        HomeItem::Rule(rule) => practice::open(state, vec![rule], false),
+        HomeItem::NightShift => practice::open_night(state),
+        HomeItem::Saboteur => practice::open_sabotage(state),
+        HomeItem::Test => practice::open(state, Vec::new(), true),
     }
 }
 
-/// Opens the items below a heading, or closes them.
-fn toggle_section(state: &mut State, part: &'static str) {
-    // The review is listed under exam preparation, so closing it returns there.
-    let parent = (part == REVIEW).then_some(SHORT);
-    state.home.open = if state.home.open == Some(part) { parent } else { Some(part) };
-    select(state, |item| match item {
-        HomeItem::Practice => part == PRACTICE,
-        HomeItem::Section(known) => *known == part,
-        _ => false,
-    });
+pub(super) fn open_section(home: &mut Home, section: &'static str) {
+    home.open = Some(section);
+    home.selected = 0;
+    home.scroll = 0;
 }
 
-/// Replaces the list with the rules of a protocol, or returns to it.
-fn toggle_rules(state: &mut State, protocol: &'static str) {
-    state.home.rules_of = state.home.rules_of.xor(Some(protocol));
-    select(state, |item| matches!(item, HomeItem::Rules(known) if *known == protocol));
+/// Goes up one level, and selects the item that leads back down.
+fn close(state: &mut State) {
+    let home = &mut state.home;
+    if home.filter.take().is_some() {
+        home.selected = 0;
+    } else if let Some(protocol) = home.rules_of.take() {
+        select(state, |item| matches!(item, HomeItem::Rules(known) if *known == protocol));
+    } else if let Some(section) = home.open {
+        home.open = parent(section);
+        select(state, |item| matches!(item, HomeItem::Section(known) if *known == section));
+    }
 }
 
 pub fn select(state: &mut State, is_meant: impl Fn(&HomeItem) -> bool) {

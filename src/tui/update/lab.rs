@@ -3,10 +3,11 @@
 //! During the learner's turn, the lab continues the lesson's run and its events count toward the task.
 //! Otherwise it works on a copy, and the lesson resumes where it was.
 
-use crate::catalog::{ProtocolEntry, Setup};
-use crate::i18n::MessageCatalog;
+use super::address;
+use crate::catalog::{self, ProtocolEntry, Setup};
+use crate::i18n::Language;
 use crate::lesson::runner::Page;
-use crate::model::{MessageId, UiText};
+use crate::model::{Diagnostic, MessageId, UiText};
 use crate::session::Session;
 use crate::sim::script::Verb;
 use crate::sim::script::resolve::on_message;
@@ -32,37 +33,46 @@ mod verdicts;
 
 /// The seed of the labs on the home screen. With it, the first Raft election has one candidate, n1.
 const HOME_SEED: u64 = 4;
+const FIRST_ELECTION: [&str; 2] = ["run until leaders|length == 1", "settle"];
+/// The width from which the algorithm opens beside the cluster, and not over it.
+const SIDE_BY_SIDE_COLUMNS: u16 = 100;
 
 pub fn perform(state: &mut State, action: Action) {
+    let language = state.language;
     let catalog = state.catalog();
-    let State { screens, hit_map, flow, settings, .. } = state;
+    let State { screens, hit_map, flow, size, .. } = state;
     let Some(lab) = screens.lab_mut() else { return };
-    let (text, origin) = (lab.notice.take(), lab.origin());
+    let last_notice = lab.notice.take();
+    let origin = lab.origin();
+
     match action {
         Action::Menu(_)
         | Action::Links
         | Action::Link(_)
         | Action::Prompt(..)
+        | Action::Request
         | Action::Logs
-        | Action::Form(_) => {
-            perform_in_overlay(screens, action, catalog);
-        }
+        | Action::Form(_) => perform_in_overlay(screens, action, language),
         Action::InMatrix(action) => {
-            perform_in_overlay(screens, Action::Links, catalog);
+            perform_in_overlay(screens, Action::Links, language);
             return perform(state, *action);
         }
+        Action::Lesson(id) => return address::open(state, id),
         Action::NextPhase => lab.play_phase(catalog),
         Action::PreviousPhase => lab.back_one_phase(),
         Action::Undo => lab.undo(),
         Action::Speed(by) => lab.change_speed(by),
+        Action::ToggleWrites => lab.toggle_writes(),
+        Action::StartOver => lab.start_over(),
         Action::Situation(situation) => lab.open_situation(situation),
+        Action::ToggleBug(bug) => lab.toggle_bug(bug),
         Action::Run(line) => {
             lab.run(line);
             if let Some(Overlay::Links(links)) = screens.overlay_mut() {
                 links.close_groups();
             }
         }
-        Action::Copy => match lab.copy(text) {
+        Action::Copy => match lab.copy(last_notice) {
             Ok(sequence) => *flow = Flow::Copy(sequence),
             Err(why) => lab.refuse(why),
         },
@@ -70,18 +80,28 @@ pub fn perform(state: &mut State, action: Action) {
         Action::Refuse(why) => lab.refuse(why),
         Action::ToggleTimeline => {
             lab.toggle_timeline();
-            settings.remember_timeline(lab.panes.timeline);
+            remember_timeline(state);
         }
         Action::Trigger(target) => trigger(lab, target),
         Action::RunToChange => lab.run_to_change(),
         Action::Play => lab.toggle_play(),
-        Action::Watch => lab.watch(),
+        Action::Watch => lab.watch(size.0 >= SIDE_BY_SIDE_COLUMNS),
         other => perform_in_panes(lab, other, hit_map),
     }
+
     if let Some(lab) = state.screens.lab_mut() {
         lab.remember_leap(origin);
     }
     after_action(state);
+}
+
+/// Stores whether the timeline is open, and reports settings that cannot be written.
+fn remember_timeline(state: &mut State) {
+    let Some(lab) = state.screens.lab_mut() else { return };
+    state.settings.remember_timeline(lab.panes.timeline);
+    if let Some(warning) = state.settings.take_warning() {
+        lab.notice = Some(Notice::Info(warning));
+    }
 }
 
 /// Performs an action that selects, opens or explains something.
@@ -114,6 +134,8 @@ fn perform_in_panes(lab: &mut Lab, action: Action, hit_map: &HitMap) {
         Action::Compare(other) => lab.compare(other),
         other => debug_assert!(false, "nothing performs {other:?}"),
     }
+    // What `enter` does, which a hint may name, depends on the focus.
+    lab.hint = lab.suggestion();
 }
 
 /// Delivers a message or fires a timer, and selects the next event.
@@ -133,12 +155,14 @@ fn trigger(lab: &mut Lab, target: Target) {
     lab.run(on_message(Verb::Deliver, id, &lab.facts.messages));
     // After a selected message, the next one is selected, and not the first.
     let due = lab.pending_events();
-    lab.selected_event =
-        lab.selected_event.or_else(|| beside.into_iter().find(|target| due.contains(target)));
+    if lab.selected_event.is_none() {
+        lab.selected_event =
+            beside.into_iter().find(|target| due.contains(target) && !lab.is_blocked(*target));
+    }
 }
 
 /// Opens a window over the lab, or passes a choice on to it.
-fn perform_in_overlay(screens: &mut Screens, action: Action, catalog: &'static MessageCatalog) {
+fn perform_in_overlay(screens: &mut Screens, action: Action, language: Language) {
     match (&action, screens.lab_and_overlay()) {
         (Action::Link(choice), Some((lab, Overlay::Links(links)))) => {
             return links.choose(*choice, lab.facts.nodes.len());
@@ -146,7 +170,7 @@ fn perform_in_overlay(screens: &mut Screens, action: Action, catalog: &'static M
         (Action::Form(choice), Some((lab, Overlay::Form(form)))) => {
             let Some(lines) = form.choose(*choice, &lab.session) else { return };
             lab.commands.pending = lines.lines().map(String::from).collect();
-            lab.run_pending(catalog);
+            lab.run_pending(language.catalog());
             // On errors, the form stays open and shows them.
             if !matches!(lab.notice, Some(Notice::Stopped(_))) {
                 screens.close_overlay();
@@ -157,11 +181,12 @@ fn perform_in_overlay(screens: &mut Screens, action: Action, catalog: &'static M
     }
     let Some(lab) = screens.lab() else { return };
     let overlay = match action {
-        Action::Menu(kind) => Overlay::Menu(Menu::new(kind, lab)),
+        Action::Menu(kind) => Overlay::Menu(Menu::new(kind, lab, language)),
         Action::Links => Overlay::Links(Links::new(lab.node.index())),
         Action::Prompt(before, text) => {
             Overlay::Prompt(Prompt::new(before, &text, lab.commands.history.len(), &lab.session))
         }
+        Action::Request => Overlay::Prompt(Prompt::request(lab)),
         Action::Logs => Overlay::Form(LogForm::new(lab)),
         _ => return,
     };
@@ -193,7 +218,7 @@ pub fn close(state: &mut State) {
     let had_timeline = lab.panes.timeline;
     if was_covered || printed || lab.close() {
         if had_timeline && !lab.panes.timeline {
-            state.settings.remember_timeline(false);
+            remember_timeline(state);
         }
         return;
     }
@@ -202,11 +227,7 @@ pub fn close(state: &mut State) {
         return;
     }
     let Some(screen) = state.screens.lesson_mut() else {
-        // A lab without any event does not replace the last one.
-        if lab.as_ref().is_some_and(|lab| lab.commands.journal.is_used()) {
-            state.previous_lab = lab;
-        }
-        return super::leave_lab(state);
+        return super::leave_lab(state, lab);
     };
     if let Some(lab) = lab.filter(|_| screen.page() == Page::Turn) {
         screen.runner.take_over(lab.session);
@@ -259,13 +280,29 @@ fn restore_timeline(state: &mut State) {
     }
 }
 
-pub fn open(state: &mut State, entry: &'static ProtocolEntry) {
+fn home_session(entry: &'static ProtocolEntry) -> Result<Session, Diagnostic> {
     let mut setup = Setup::new(entry);
-    (setup.config.nodes, setup.config.seed) = (NODES, HOME_SEED);
-    match Session::new(setup) {
+    setup.config.nodes = NODES;
+    setup.config.seed = HOME_SEED;
+    Session::new(setup)
+}
+
+pub fn open(state: &mut State, entry: &'static ProtocolEntry) {
+    match home_session(entry) {
         Ok(session) => open_session(state, session, None),
         Err(error) => state.notice = Some(error.what),
     }
+}
+
+/// Opens the Raft lab with a leader, and the choice of a rule to break.
+pub fn open_to_break_a_rule(state: &mut State) {
+    let mut session = match catalog::protocol(catalog::DEFAULT_PROTOCOL).and_then(home_session) {
+        Ok(session) => session,
+        Err(error) => return state.notice = Some(error.what),
+    };
+    let stop = FIRST_ELECTION.iter().find_map(|line| session.read(line, &mut |_| {}).err());
+    open_session(state, session, stop.map(Notice::Stopped));
+    perform(state, Action::Menu(MenuKind::BreakRule));
 }
 
 /// Opens a lab whose commands are journaled, with an optional notice.

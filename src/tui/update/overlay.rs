@@ -56,6 +56,10 @@ pub fn paste(state: &mut State, text: &str) {
 pub fn choose(state: &mut State, command: &UiCommand) {
     if let Some((lab, Overlay::Prompt(prompt))) = state.screens.lab_and_overlay() {
         let submits = match command {
+            UiCommand::MoveSelection(_) => {
+                prompt.switch_recipient();
+                false
+            }
             UiCommand::SelectIndex(index) => prompt.choose(*index, &lab.session),
             other => *other == UiCommand::Open,
         };

@@ -66,7 +66,7 @@ fn the_handler_of_the_last_step_is_open_and_the_lines_that_ran_are_marked() {
 
 #[test]
 fn a_bug_is_chosen_by_line_reads_as_a_diff_and_is_undone_there() {
-    let mut app = open("raft", &[], "b\r");
+    let mut app = open("raft", &[], "ab\r");
     assert!(row(&mut app, "Compare logs by length only").starts_with("2 "));
     assert!(screen(&mut app, NORMAL).contains("(length-only)"));
     press(&mut app, "↓\r");
@@ -130,10 +130,10 @@ fn all_of_the_pseudocode_has_an_ascii_form() {
 }
 
 #[test]
-fn an_injected_bug_shows_both_verdicts_and_g_plays_the_violation() {
+fn an_injected_bug_shows_its_verdict_and_g_plays_the_violation() {
     let mut app = open("raft", ELECTED, "b/vote-for-all\r");
-    wait_for(&mut app, "g watch the violation");
-    assert!(row(&mut app, "Safety  ").contains("violated") && !row(&mut app, "Progress").is_empty());
+    wait_for(&mut app, "Unsafe: another run");
+    app.size = NORMAL;
     press(&mut app, "g");
     assert!(lab(&app).clock.playing && lab(&app).panes.side == Some(Pane::Algorithm));
     press(&mut app, "p");
@@ -165,7 +165,7 @@ fn the_search_stops_with_its_pane_or_at_its_time_limit_and_then_the_lab_is_idle(
 fn the_first_search_uses_the_verdicts_and_a_typed_one_the_model_checker() {
     let mut app = open("paxos", &["break own-value"], "/\r");
     assert_eq!(lab(&app).panes.side, Some(Pane::Verdicts));
-    wait_for(&mut app, "enter watch the violation");
+    wait_for(&mut app, "Unsafe: another run");
     press(&mut app, "\rp");
     play_to_the_end(&mut app);
     assert!(lab(&app).facts.ledger.violations.iter().any(|violation| violation.guarantee == "agreement"));

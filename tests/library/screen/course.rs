@@ -89,7 +89,6 @@ fn the_closing_page_fits_and_leads_to_the_optional_chapters() {
         let seen = text(&mut state);
         let optional = if language == Language::En { "Optional: " } else { "选学：" };
         assert_eq!(seen.matches(optional).count(), 7, "{seen}");
-        assert_eq!(state.home.open, None, "the chapters start folded");
     }
 }
 
@@ -98,9 +97,11 @@ fn the_practice_menu_and_the_rules_of_a_protocol_fit() {
     for language in Language::all() {
         let mut state = after(&[], language);
         let more = format!("↓ {}", language.catalog().get("home.more"));
-        for (keys, last) in
-            [("↓↓↓↓\r", "home.labs"), ("↓↓↓↓↓↓\r", "practice.rule.histories"), ("\u{1b}", "home.labs")]
-        {
+        for (keys, last) in [
+            ("↓↓↓↓\r", "saboteur.title"),
+            ("↓↓↓↓↓↓\r", "practice.rule.histories"),
+            ("\u{1b}", "saboteur.title"),
+        ] {
             press(&mut state, keys);
             let seen = text(&mut state);
             assert!(seen.contains(language.catalog().get(last)) && !seen.contains(&more), "{seen}");
@@ -111,10 +112,10 @@ fn the_practice_menu_and_the_rules_of_a_protocol_fit() {
 #[test]
 fn the_outages_begin_in_production_and_each_says_what_it_needs() {
     let mut state = after(&[], Language::En);
-    press(&mut state, "↓↓↓↓↓↓\r");
+    super::home::open(&mut state, &["more", "incidents"]);
     let listed = state.home.items(Language::En).iter().filter(|item| item.kind() == "lesson").count();
     assert_eq!(listed, synod::session::incidents::incidents().count());
-    press(&mut state, "↓\r");
+    press(&mut state, "\r");
     let seen = text(&mut state);
     assert!(seen.contains("GitHub") && seen.contains("This happened in production. It builds on"), "{seen}");
     for name in synod::session::incidents::incidents() {

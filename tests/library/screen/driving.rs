@@ -228,7 +228,7 @@ fn a_log_repair_stops_at_each_rejection_retry_and_deletion() {
 #[test]
 fn two_keys_find_a_violation() {
     let mut app = home_lab("raft", "N2:break lead-at-once\r/\r");
-    super::algorithm::wait_for(&mut app, "watch the violation");
+    super::algorithm::wait_for(&mut app, "Unsafe: another run");
     press(&mut app, "\rp");
     while lab(&app).session.history().has_future() {
         press(&mut app, "→");

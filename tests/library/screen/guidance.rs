@@ -61,14 +61,18 @@ fn the_phase_key_sends_only_the_request_that_opens_a_run() {
         let opens_itself = entry.profile.name == "raft";
         let requests = |app: &App| lab(app).facts.clients.newest().count();
         assert_eq!(requests(&app), usize::from(!opens_itself), "{}", entry.profile.name);
-        assert_shows(&mut app, "Nothing more will happen by itself.");
+        let beats = lab(&app).facts.nodes.iter().flat_map(|node| &node.timers).any(|(timer, _)| timer.beats);
+        assert_shows(
+            &mut app,
+            if beats { "Only heartbeats will follow." } else { "Nothing more will happen" },
+        );
         if entry.profile.name != "paxos" {
             assert_shows(&mut app, "Press c to send n1 a request.");
             press(&mut app, "c\r→→→→→→→");
             assert_eq!(requests(&app), 1 + usize::from(!opens_itself));
         }
     }
-    assert_shows(&mut home_lab("raft", "→→→3→"), "Press 1, then c, to send n1 a request.");
+    assert_shows(&mut home_lab("raft", "→→→3→"), "Press c to send n1 a request.");
 }
 
 #[test]
@@ -77,9 +81,9 @@ fn following_the_hints_shows_a_write_stall_in_the_minority_and_get_replaced() {
     for (keys, text) in [
         ("x\r", "Leader n1 is in the minority. Press c to try a write there, or x to heal."),
         ("c\r", "n1's client is waiting."),
-        ("→→", "It is cut off from n2, n3 and n4, so its client must wait. Press → to go on, or x to heal."),
+        ("→→", "It is cut off from n3, n4 and n5, so its client must wait. Press → to go on, or x to heal."),
         ("→→→x\r→", "n1 has an entry that the leader lacks. Press c"),
-        ("c\r→", "n1 and n5 delete their logs from index 1 onward"),
+        ("c\r→", "n1 and n2 delete their logs from index 1 onward"),
     ] {
         press(&mut app, keys);
         assert_shows(&mut app, text);
@@ -149,7 +153,7 @@ fn a_situation_opens_with_one_instruction() {
 #[test]
 fn at_eighty_columns_the_hints_fit_and_the_first_page_of_the_help_has_the_other_keys() {
     assert_shows(&mut home_lab("raft", ""), "esc to leave");
-    assert_shows(&mut home_lab("raft", "→"), "w to ask why, s for a diagram");
+    assert_shows(&mut home_lab("raft", "→"), "w asks why, p plays");
     let help = screen(&mut home_lab("raft", "?"), SMALL);
     assert!(["│ esc ", "│ w ", "│ s ", "│ c "].iter().all(|key| help.contains(key)), "{help}");
     for (protocol, keys) in [("raft", "→→→x\rc\r→→→→→x\r→3→c\r→→"), ("paxos", "→→→→→→"), ("raft", "N6→→→→→→")]

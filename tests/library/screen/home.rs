@@ -2,7 +2,26 @@
 
 use crate::screen::lesson::{NORMAL, home, press, screen};
 use synod::i18n::Language;
-use synod::tui::state::home::{REVIEW, SHORT};
+use synod::lesson::library::library;
+use synod::tui::state::State;
+use synod::tui::state::home::{ARTICLE, HomeItem, MORE, REVIEW, SHORT};
+use synod::tui::view::screen_reader_lines;
+
+const SMALL: (u16, u16) = (80, 24);
+const ESC: &str = "\u{1b}";
+
+fn kinds(state: &State) -> Vec<&'static str> {
+    state.home.items(state.language).into_iter().map(HomeItem::kind).collect()
+}
+
+/// Opens the first item of each of these kinds, one after the other.
+pub fn open(state: &mut State, path: &[&str]) {
+    for kind in path {
+        let index = kinds(state).iter().position(|known| known == kind);
+        state.home.selected = index.unwrap_or_else(|| panic!("no {kind} in {:?}", kinds(state)));
+        press(state, "\r");
+    }
+}
 
 #[test]
 fn a_first_start_lists_the_entries_in_order() {
@@ -15,11 +34,9 @@ fn a_first_start_lists_the_entries_in_order() {
         "Prepare, Promise, Propose, Decide",
         "Raft lab",
         "elections, replication, crashes",
-        "Lessons",
+        "Break a rule",
         "Practice",
-        "Exam and interview preparation",
-        "Outages and bugs",
-        "All labs",
+        "More",
     ] {
         rest = rest.split_once(text).unwrap_or_else(|| panic!("{text}\n{seen}")).1;
     }
@@ -34,7 +51,7 @@ fn the_paxos_and_raft_labs_open_with_one_enter_from_a_first_start() {
             press(&mut state, keys);
             assert_eq!(state.screens.lab().unwrap().session.facts().profile.name, protocol);
             let opener = state.home.selected;
-            press(&mut state, "\u{1b}");
+            press(&mut state, ESC);
             assert!(state.screens.lab().is_none());
             assert_eq!((state.home.open, state.home.selected), (None, opener));
         }
@@ -42,17 +59,70 @@ fn the_paxos_and_raft_labs_open_with_one_enter_from_a_first_start() {
 }
 
 #[test]
-#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn exam_preparation_leads_to_the_review_and_back() {
+fn a_run_that_was_left_is_the_first_of_seven_items() {
     let mut state = home(Language::En);
-    state.size = NORMAL;
-    press(&mut state, "↓↓↓↓↓\r");
-    assert_eq!(state.home.open, Some(SHORT));
-    // Only the outages and the other labs follow the review.
-    let review = state.home.items(Language::En).len() - 3;
-    state.home.selected = review;
-    press(&mut state, "\r");
-    assert_eq!(state.home.open, Some(REVIEW));
-    press(&mut state, "\u{1b}");
-    assert_eq!((state.home.open, state.home.selected), (Some(SHORT), review));
+    open(&mut state, &["more", "labs", "passive"]);
+    press(&mut state, "  ");
+    press(&mut state, &ESC.repeat(3));
+    assert_eq!(kinds(&state), ["resume", "continue", "paxos", "raft", "break", "practice", "more"]);
+
+    // A lab in which nothing happens does not replace it.
+    open(&mut state, &["raft"]);
+    press(&mut state, ESC);
+    open(&mut state, &["resume"]);
+    let facts = &state.screens.lab().unwrap().facts;
+    assert_eq!((facts.profile.name, facts.step), ("passive", 2));
+}
+
+/// Checks the open list and every list below it. Returns the number of titles.
+fn assert_titles_are_whole(state: &mut State) -> usize {
+    let items = state.home.items(state.language);
+    let mut checked = items.len();
+    for (index, item) in items.into_iter().enumerate() {
+        state.home.selected = index;
+        let title = screen_reader_lines(state).remove(usize::from(state.home.open.is_some()));
+        for size in [SMALL, NORMAL] {
+            let seen = screen(state, size).join("\n");
+            assert!(seen.contains(&title), "{title}\n{seen}");
+        }
+
+        // The tutorial's claims and the review are pages of text.
+        let is_list = matches!(item, HomeItem::Section(name) if ![ARTICLE, REVIEW].contains(&name));
+        if is_list || matches!(item, HomeItem::Rules(_)) {
+            press(state, "\r");
+            checked += assert_titles_are_whole(state);
+            press(state, ESC);
+            assert_eq!(state.home.selected, index, "{title}");
+        }
+    }
+    checked
+}
+
+#[test]
+fn no_title_is_cut_off() {
+    for language in Language::all() {
+        assert!(assert_titles_are_whole(&mut home(language)) > library().len());
+
+        let mut state = home(language);
+        state.home.statuses[0] = synod::progress::status::LessonStatus::Begun;
+        for card in library() {
+            state.home.next = Some((card, 0, 0));
+            let seen = screen(&mut state, SMALL).join("\n");
+            assert!(seen.contains(card.title(language)), "{seen}");
+        }
+    }
+}
+
+#[test]
+fn a_lesson_returns_to_the_list_that_it_was_opened_from() {
+    let mut state = State { reduced_motion: true, ..home(Language::En) };
+    open(&mut state, &["more", "short", "lesson"]);
+    press(&mut state, ESC);
+    assert!(state.is_home() && state.home.open == Some(SHORT));
+
+    open(&mut state, &[REVIEW]);
+    for section in [Some(SHORT), Some(MORE), None] {
+        press(&mut state, ESC);
+        assert_eq!(state.home.open, section);
+    }
 }

@@ -78,7 +78,8 @@ fn did(name: &str, before: &Observed, app: &App) -> bool {
         "why" => asks(app, MenuKind::Why) || lab(app).selected_step().is_some() && now.focus == Pane::Now,
         "view" => asks(app, MenuKind::View),
         "algorithm" => (now.focus == Pane::Algorithm) != (before.focus == Pane::Algorithm),
-        "break" => now.focus == Pane::Algorithm && !lab(app).listing().bugs_of_selected_line().is_empty(),
+        "break" if before.focus == Pane::Algorithm => !lab(app).listing().bugs_of_selected_line().is_empty(),
+        "break" => asks(app, MenuKind::BreakRule),
         "change-line" => asks(app, MenuKind::LineBugs),
         "find-bug" => asks(app, MenuKind::FindBug),
         "palette" => asks(app, MenuKind::Palette),
@@ -114,14 +115,14 @@ const SCENES: [Scene; 14] = [
     ("the leader is down", || raft("1k")),
     ("a bug fails", || {
         let mut app = raft("b/vote-for-all\r");
-        wait_for(&mut app, "g watch");
+        wait_for(&mut app, "Unsafe: another run");
         app
     }),
     ("the past", || raft("←←")),
     ("why", || raft("\t")),
     ("a way of why", || raft("\t↓")),
     ("the whole run", || raft("s↑↑")),
-    ("the algorithm", || raft("b")),
+    ("the algorithm", || raft("ab")),
     ("another run beside", || raft("T\r")),
     ("the servers", || raft("\t\t")),
     ("what can still happen", || {

@@ -338,7 +338,7 @@ fn a_click_selects_and_a_second_one_opens() {
         click(&mut app, size, "n4  follower");
         assert_eq!(lab(&app).node.to_string(), "n4");
         let mut app = led(&[]);
-        click(&mut app, size, "all guarantees hold");
+        click(&mut app, size, "no violation");
         assert_eq!(lab(&app).panes.side, Some(Pane::Guarantees));
         for (x, y) in (0..size.0).step_by(7).flat_map(|x| (0..size.1).map(move |y| (x, y))) {
             let kind = MouseEventKind::Down(MouseButton::Left);

@@ -62,7 +62,7 @@ fn the_raft_screen_shows_votes_commits_and_the_phase() {
     assert_shows(&mut opened(RAFT, Language::En), &english);
     assert!(screen(&mut opened(RAFT, Language::En), (120, 36)).contains("Leader n5 appends y=7 at index 3 "));
     let chinese =
-        ["任期 2 · Leader n5", "n4 Follower 2 n5", "commitIndex", "已提交 已提交", "复制：", "c 请求"];
+        ["任期 2 · Leader n5", "n4 Follower 2 n5", "commitIndex", "已提交 已提交", "复制：", "c 写入"];
     assert_shows(&mut opened(RAFT, Language::Zh), &chinese);
 }
 

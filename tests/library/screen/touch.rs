@@ -136,7 +136,7 @@ fn a_bug_is_injected_by_line_and_its_violation_is_played() {
     }
     tap(&mut state, &["watch", "play"]);
     assert!(state.screens.lab().unwrap().session.history().has_future());
-    tap(&mut state, &["line-vote-one-vote"]);
+    tap(&mut state, &["more", "algorithm", "line-vote-one-vote"]);
     assert!(state.screens.lab().unwrap().facts.broken.is_empty());
 }
 

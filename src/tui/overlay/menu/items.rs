@@ -1,48 +1,41 @@
 //! The items of each menu.
 
-use super::{DIGITS, MenuItem, item, network};
+use super::{MenuItem, bugs, item, network, palette, questions};
 use crate::catalog::{PROTOCOLS, ProtocolEntry, Setup};
-use crate::model::{Event, InjectedBug, UiText};
-use crate::session::complete::{self, Suggestion};
+use crate::model::{Event, UiText};
 use crate::session::show::{PrintedView, VIEWS};
 use crate::session::situations::Situation;
 use crate::session::{Comparison, OtherRun, situations};
-use crate::sim::parse;
 use crate::sim::script::{ClusterCommand, ScriptCommand};
 use crate::tui::state::action::{Action, MenuKind, UiCommand};
-use crate::tui::state::keys::{self, KeyAction, ROWS};
+use crate::tui::state::keys::{self, KeyAction};
 use crate::tui::state::lab::Lab;
-use crate::tui::state::pane::{Pane, Target};
-use crate::tui::terminal::IN_BROWSER;
-use crate::why::{NonEvent, Past, Subject, suggestions};
-
-/// In runs longer than this, the menu does not filter out questions about events that did happen.
-const MAX_CHECKED_STEPS: usize = 2_000;
+use crate::tui::state::pane::Pane;
 
 pub fn items(kind: MenuKind, lab: &Lab) -> Vec<MenuItem> {
     match kind {
-        MenuKind::Palette => palette_items(lab),
+        MenuKind::Palette => palette::items(lab),
         MenuKind::View => views(lab),
         MenuKind::NewRun => new_runs(lab),
         MenuKind::Network => network::items(lab),
-        MenuKind::FindBug => lab.facts.profile.bugs().map(|bug| bug_item(bug, lab)).collect(),
-        MenuKind::LineBugs => {
-            lab.listing().bugs_of_selected_line().into_iter().map(|bug| bug_item(bug, lab)).collect()
-        }
+        MenuKind::BreakRule => bugs::instructive(lab),
+        MenuKind::FindBug => bugs::all(lab),
+        MenuKind::LineBugs => bugs::of_selected_line(lab),
         MenuKind::Leader => leaders(lab),
         MenuKind::Compare => comparisons(lab),
-        MenuKind::Why => questions(lab),
+        MenuKind::Why => questions::offered(lab),
+        MenuKind::FindQuestion => questions::all(lab),
         MenuKind::Protocol => protocols(),
     }
 }
 
 /// A label that is the same in every language.
-fn literal(text: impl Into<String>) -> UiText {
+pub fn literal(text: impl Into<String>) -> UiText {
     UiText::plain("menu.name").with("name", text.into())
 }
 
 /// The item for a row of the table of actions. It is disabled if the action is impossible now.
-fn row_item(lab: &Lab, row: &KeyAction) -> MenuItem {
+pub fn row_item(lab: &Lab, row: &KeyAction) -> MenuItem {
     let command = row.command(lab);
     MenuItem {
         key: "",
@@ -51,48 +44,6 @@ fn row_item(lab: &Lab, row: &KeyAction) -> MenuItem {
         label: keys::action_label(lab, row.name),
         description: vec![UiText::plain(format!("help.{}", row.name))],
         command: command.unwrap_or_else(|why| UiCommand::Action(Action::Refuse(why))),
-    }
-}
-
-/// Every lab action and script command, including those that are currently disabled.
-fn palette_items(lab: &Lab) -> Vec<MenuItem> {
-    let mut items: Vec<MenuItem> = Vec::new();
-    for row in ROWS.iter().filter(|row| !["palette", "node", "close"].contains(&row.name)) {
-        // Of the rows that share a key, only the one that the key stands for now is listed.
-        let meant = row.label().and_then(|label| keys::resolve(lab, keys::key(label).0));
-        if meant.is_none_or(|(name, _)| name == row.name) {
-            items.push(MenuItem { key: row.label().unwrap_or_default(), ..row_item(lab, row) });
-        }
-    }
-    for (node, key) in lab.facts.nodes.iter().zip(DIGITS) {
-        let point = Action::Select(lab.panes.focus, Some(Target::Node(node.id)));
-        let label = UiText::plain("palette.node").with("node", node.id);
-        items.push(MenuItem { key, description: vec!["help.node".into()], ..item(label, point) });
-    }
-    items.retain(|item| !(IN_BROWSER && item.command == UiCommand::Quit));
-
-    let lines = complete::lines(&lab.session).into_iter().filter(|choice| is_allowed(lab, choice));
-    items.extend(lines.map(command_item));
-    items
-}
-
-/// Whether the open lesson allows a command.
-fn is_allowed(lab: &Lab, choice: &Suggestion) -> bool {
-    // Complete an unfinished command with a number so that it parses.
-    let whole = format!("{}{}", choice.text, if choice.more { " 1" } else { "" });
-    let line = parse::parse(&whole, &lab.session.grammar()).ok().flatten();
-    line.is_none_or(|line| lab.forbidden(&line).is_none())
-}
-
-fn command_item(choice: Suggestion) -> MenuItem {
-    let (more, action) = match choice.more {
-        true => (" …", Action::Prompt(":".into(), format!("{} ", choice.text))),
-        false => ("", Action::RunText(choice.text.clone())),
-    };
-    MenuItem {
-        key: ":",
-        description: vec![choice.about],
-        ..item(literal(format!("{}{more}", choice.text)), action)
     }
 }
 
@@ -148,10 +99,12 @@ pub fn other_protocol(lab: &Lab) -> &'static str {
     names.find(|name| *name != lab.facts.profile.name).unwrap_or(lab.facts.profile.name)
 }
 
-fn situation_item(lab: &Lab, situation: &'static Situation) -> MenuItem {
+pub fn situation_item(lab: &Lab, situation: &'static Situation) -> MenuItem {
     let place = match situation.protocol() {
-        own if own == lab.facts.profile.name => format!("protocol.{own}"),
-        other => format!("menu.switches-to-{other}"),
+        other if other != lab.facts.profile.name && situation.is_classic => {
+            format!("menu.switches-to-{other}")
+        }
+        protocol => format!("protocol.{protocol}"),
     };
     let label = UiText::plain(format!("situation.{}", situation.name)).with("kind", place);
     let description = vec![UiText::plain(format!("situation.{}-about", situation.name))];
@@ -171,18 +124,6 @@ fn protocols() -> Vec<MenuItem> {
         MenuItem { description: vec![about], ..item(label, Action::Run(ScriptCommand::Cluster(line))) }
     };
     PROTOCOLS.iter().map(entry_item).collect()
-}
-
-/// An item that toggles an injected bug and lists the real systems that had it.
-fn bug_item(bug: &'static InjectedBug, lab: &Lab) -> MenuItem {
-    let on = lab.facts.broken.contains(&bug);
-    let event = if on { Event::Mend(bug) } else { Event::Break(bug) };
-    let mut about = vec![UiText::plain(format!("bug.{}.about", bug.name))];
-    let seen = || UiText::plain("menu.seen-in").with("sources", bug.sources.join("; "));
-    about.extend((!bug.sources.is_empty()).then(seen));
-    let title = format!("bug.{}.title", bug.name);
-    let label = UiText::plain("algorithm.bug").with("kind", title).with("name", String::from(bug.name));
-    MenuItem { checked: on, description: about, ..item(label, Action::Run(event.into())) }
 }
 
 /// The nodes that the selected node may name as leader when its timer fires. Only an injected bug offers this
@@ -237,38 +178,4 @@ fn comparisons(lab: &Lab) -> Vec<MenuItem> {
     let [alone, about] = ["menu.alone", "menu.alone-about"].map(UiText::plain);
     found.extend(beside.map(|_| MenuItem { description: vec![about], ..item(alone, Action::Compare(None)) }));
     found
-}
-
-/// The questions, the most relevant first: violations, a recent log repair, what is stuck, what was achieved, and
-/// then the details.
-fn questions(lab: &Lab) -> Vec<MenuItem> {
-    let (facts, history) = (&lab.facts, lab.session.history());
-    let mut stuck = suggestions::suggested_questions(facts, history);
-    let mut others = suggestions::other_non_events(facts, lab.node);
-    others.retain(|(text, _)| stuck.iter().all(|(suggested, _)| suggested != text));
-    // Questions about something that did happen are left out. In a long run, the check would take too long.
-    let mut past = Past::new(history);
-    let mut has_happened = |question: &NonEvent| {
-        let answer = question.answer(&mut past, facts);
-        answer.says.first().is_some_and(|text| text.key.contains(".did-"))
-    };
-    for questions in [&mut stuck, &mut others].into_iter().filter(|_| history.len() < MAX_CHECKED_STEPS) {
-        questions.retain(|(_, parts)| !parts.iter().any(&mut has_happened));
-    }
-    let why = |(subject, text): (Subject, UiText)| item(text.clone(), Action::Why(subject, text));
-    let why_not =
-        |(text, parts): (UiText, Vec<NonEvent>)| item(text.clone(), Action::SuggestedQuestion(text, parts));
-    let message = lab.selected_message().map(|flight| &*flight.letter);
-    let mut items: Vec<MenuItem> = suggestions::violations(facts).into_iter().map(why).collect();
-    let (new_repairs, old_repairs) = suggestions::repairs(&mut past, facts);
-    items.extend(new_repairs.into_iter().map(why));
-    items.extend(stuck.into_iter().map(why_not));
-    items.extend(suggestions::results(facts, history).into_iter().chain(old_repairs).map(why));
-    items.extend(others.into_iter().map(why_not));
-    for detail in suggestions::details(facts, lab.node, message).into_iter().map(why) {
-        if items.iter().all(|item| item.label != detail.label) {
-            items.push(detail);
-        }
-    }
-    items
 }

@@ -6,6 +6,7 @@ use crate::sim::script::ScriptCommand;
 use crate::tui::overlay::links::isolate;
 use crate::tui::state::action::{Action, LinkChoice};
 use crate::tui::state::lab::Lab;
+use std::cmp::Reverse;
 
 pub fn items(lab: &Lab) -> Vec<MenuItem> {
     let heal = (!lab.is_network_whole()).then(|| {
@@ -57,26 +58,52 @@ fn driver(lab: &Lab) -> (NodeId, &'static str) {
 
 /// Two partitions into a minority and a majority of the voters, with the driver on either side.
 fn partitions(lab: &Lab) -> Vec<MenuItem> {
-    let (all, (node, role)): (NodeSet, _) = (lab.facts.config.all().collect(), driver(lab));
+    let all: NodeSet = lab.facts.config.all().collect();
     let voters = lab.session.members().unwrap_or(all);
-    let minority = voters.len().saturating_sub(1) / 2;
-    if minority == 0 {
+    let size = voters.len().saturating_sub(1) / 2;
+    if size == 0 {
         return Vec::new();
     }
-    // Nodes that are up come first, so that a majority can work.
-    let mut others: Vec<NodeId> = voters.iter().filter(|other| *other != node).collect();
-    others.sort_by_key(|other| lab.facts.down().contains(*other));
-    let companions = minority - usize::from(voters.contains(node));
-    let side = |(key, small): (&'static str, NodeSet)| {
-        let large: NodeSet = all.iter().filter(|other| !small.contains(*other)).collect();
-        let about = UiText::plain("network.sides").with("minority", small).with("majority", large);
+
+    // Nodes that are down go into the minority, so that the majority can work.
+    let (node, role) = driver(lab);
+    let mut arcs = arcs(lab, node, voters, size);
+    arcs.sort_by_key(|arc| Reverse(arc.among(lab.facts.down()).len()));
+    let with_driver = arcs.iter().find(|arc| arc.contains(node));
+    let without_driver = arcs.iter().find(|arc| !arc.contains(node));
+
+    let mut items = Vec::new();
+    for (key, minority) in [("network.minority", with_driver), ("network.majority", without_driver)] {
+        let Some(&minority) = minority else { continue };
+        let majority: NodeSet = all.iter().filter(|other| !minority.contains(*other)).collect();
+        let about = UiText::plain("network.sides").with("minority", minority).with("majority", majority);
         let label = UiText::plain(key).with("kind", String::from(role)).with("node", node);
-        command_item(lab, label, about, Event::Partition(Groups(vec![small, large])).into())
-    };
-    let last = |count: usize| others.iter().rev().take(count).copied();
-    let sides = [
-        ("network.minority", last(companions).chain([node]).collect()),
-        ("network.majority", last(minority).collect()),
-    ];
-    sides.map(side).into()
+        items.push(command_item(
+            lab,
+            label,
+            about,
+            Event::Partition(Groups(vec![minority, majority])).into(),
+        ));
+    }
+    items
+}
+
+/// The groups of neighbors on the ring that have this many voters, so that one line separates each from the rest. The
+/// first begins at `first`, and each further one a node earlier.
+fn arcs(lab: &Lab, first: NodeId, voters: NodeSet, size: usize) -> Vec<NodeSet> {
+    let mut ring: Vec<NodeId> = lab.facts.config.all().collect();
+    ring.rotate_left(first.index());
+
+    let mut arcs = Vec::new();
+    for _ in 0..ring.len() {
+        let mut arc = NodeSet::default();
+        for node in &ring {
+            if arc.among(voters).len() < size {
+                arc.insert(*node);
+            }
+        }
+        arcs.push(arc);
+        ring.rotate_right(1);
+    }
+    arcs
 }

@@ -4,7 +4,7 @@ use crate::model::{AdminCommand, Event, NodeId, UiText};
 use crate::search::outlook::ProspectStatus;
 use crate::sim::script::resolve::on_message;
 use crate::sim::script::{ClusterCommand, MemberChange, ScriptCommand, Verb};
-use crate::tui::state::action::{Action, MenuKind};
+use crate::tui::state::action::{Action, CodeChoice, MenuKind};
 use crate::tui::state::lab::Lab;
 use crate::tui::state::pane::{Pane, Target};
 
@@ -41,6 +41,9 @@ pub fn step(lab: &Lab) -> Possible {
     }
     if lab.session.history().has_future() {
         return run(lab, ScriptCommand::Forward(1));
+    }
+    if let Some(overtaking) = lab.overtaking_message() {
+        return trigger(lab, overtaking);
     }
     if lab.session.present().next().is_some() {
         return run(lab, ScriptCommand::Step(1));
@@ -148,8 +151,13 @@ pub fn restart(lab: &Lab) -> Possible {
 }
 
 pub fn request(lab: &Lab) -> Possible {
-    run_if_up(lab, Event::Request(lab.node, lab.next_value().as_str().into()))?;
-    Ok(Action::Prompt(format!("request {} ", lab.node), lab.next_value()))
+    let recipient = lab.recipient();
+    if lab.facts.down().contains(recipient.node) {
+        let key = if lab.task.is_some() { "refusal.down" } else { "notice.no-server" };
+        return Err(UiText::plain(key).with("node", recipient.node));
+    }
+    run(lab, lab.request_to(recipient.node))?;
+    Ok(Action::Request)
 }
 
 pub fn run_admin_command(lab: &Lab, node: NodeId, order: AdminCommand) -> Possible {
@@ -162,8 +170,22 @@ pub fn transfer(lab: &Lab) -> Possible {
     run_admin_command(lab, leader, AdminCommand::Transfer(lab.node))
 }
 
-/// Plays the failing run behind the verdicts that are shown.
+/// Offers the most instructive bugs. In the algorithm, and in a lesson's task, goes to a line that a bug can change.
+pub fn break_rule(lab: &Lab) -> Possible {
+    let action = if lab.panes.side == Some(Pane::Algorithm) || lab.task.is_some() {
+        Action::Code(CodeChoice::NextChangeable)
+    } else {
+        Action::Menu(MenuKind::BreakRule)
+    };
+    allowed(lab.has_bugs(), action, "algorithm.no-bugs")
+}
+
+/// Plays the failing run behind the verdicts that are shown, or continues it.
 pub fn watch(lab: &Lab) -> Possible {
+    if lab.is_watching() {
+        let has_more = lab.session.history().has_future();
+        return allowed(has_more, Action::Watch, "algorithm.watched");
+    }
     allowed(lab.failing_run().is_some(), Action::Watch, "algorithm.nothing-to-watch")
 }
 
@@ -189,6 +211,12 @@ pub fn deliver(lab: &Lab) -> Possible {
     }
     if let Some(timer @ Target::Timer(..)) = lab.selected_event {
         return trigger(lab, timer);
+    }
+
+    // In the past, `space` would replay what the user did next. `enter` lets the cluster go on without that.
+    let can_deliver = lab.facts.messages.iter().any(|flight| lab.arrives(flight));
+    if lab.selected_event.is_none() && !can_deliver && lab.can_skip_recorded_action() {
+        return run(lab, ScriptCommand::Step(1));
     }
 
     // A held message can be released. One that cannot arrive is skipped.

@@ -1,15 +1,15 @@
 //! The table of the lab's actions.
 
 use super::actions::{
-    add_node, allowed, change_line, change_members, deliver, drop_sent, find_bug, given_logs, go_there, hold,
-    if_past, if_scheduled, on_selected_message, play_found, request, resize_cluster, restart, run,
-    run_admin_command, run_if_up, select_node, step, time_out, transfer, walk, watch,
+    add_node, allowed, break_rule, change_line, change_members, deliver, drop_sent, find_bug, given_logs,
+    go_there, hold, if_past, if_scheduled, on_selected_message, play_found, request, resize_cluster, restart,
+    run, run_admin_command, run_if_up, select_node, step, time_out, transfer, walk, watch,
 };
 use super::footer::Place::{self, Extra, Hidden, Main};
 use super::{DIGITS, Effect, Group, KeyAction};
 use crate::model::{AdminCommand, Event, UiText};
 use crate::sim::script::{MemberChange, ScriptCommand, Verb};
-use crate::tui::state::action::{Action, CodeChoice, MenuKind, UiCommand};
+use crate::tui::state::action::{Action, MenuKind, UiCommand};
 use crate::tui::state::lab::Lab;
 use crate::tui::state::pane::Pane;
 
@@ -75,7 +75,7 @@ pub static ROWS: &[KeyAction] = &[
         .worded(|lab, _| if lab.is_network_whole() { "keys.links" } else { "footer.heal" })
         .in_lessons("cut"),
     // Bugs and searches.
-    row("break", |_| Ok(Action::Code(CodeChoice::NextChangeable)))
+    row("break", break_rule)
         .key("b", Group::Experiment)
         .footer(|lab| Main(9).only_if(lab.has_bugs() && lab.task.is_none()))
         .worded(|_, is_wide| if is_wide { "keys.break" } else { "footer.break" }),
@@ -102,7 +102,7 @@ pub static ROWS: &[KeyAction] = &[
     anywhere("close", &UiCommand::Close)
         .key("esc", Group::Run)
         .footer(|lab| if lab.has_open_pane() || lab.task.is_some() { Main(5) } else { Extra(13) }),
-    row("line", |_| Ok(Action::Prompt(":".into(), String::new()))).key(":", Group::Program),
+    row("line", |_| Ok(Action::Prompt(":".into(), String::new()))).key(":", Group::Run),
     row("palette", |_| Ok(Action::Menu(MenuKind::Palette))).key("ctrl-p", Group::Program),
     anywhere("language", &UiCommand::Language).key("L", Group::Program),
     anywhere("words", &UiCommand::ToggleDetail).key("F", Group::Program),
@@ -110,7 +110,8 @@ pub static ROWS: &[KeyAction] = &[
     anywhere("quit", &UiCommand::Quit).key("q", Group::Program),
     // Without a key.
     anywhere("theme", &UiCommand::Theme),
-    row("start-over", |lab| run(lab, ScriptCommand::Reset)),
+    row("writes", |lab| allowed(lab.takes_automatic_writes(), Action::ToggleWrites, "notice.no-writes")),
+    row("start-over", |lab| run(lab, ScriptCommand::Reset).map(|_| Action::StartOver)),
     row("three", |lab| resize_cluster(lab, "3")),
     row("five", |lab| resize_cluster(lab, "5")),
     row("protocol", |lab| resize_cluster(lab, "3").map(|_| Action::Menu(MenuKind::Protocol))),

@@ -1,17 +1,35 @@
 //! What the lab offers when nothing is pending, and what it suggests trying next.
 
 use super::Lab;
+use super::what_if::WatchedRun;
 use crate::history::timeline::{Landmark, Timeline};
+use crate::model::overview::RoundState;
 use crate::model::{Answer, Datum, Event, Log, NodeFacts, NodeId, UiText};
+use crate::tui::state::pane::Pane;
 
 /// The number of requests that are searched for a waiting client.
 const RECENT_REQUESTS: usize = 8;
 /// The number of steps for which a log repair counts as recent.
 const RECENT_STEPS: usize = 40;
+/// The number of recorded steps that are searched for something that the user did.
+const REPLAY_HORIZON: usize = 400;
 
 /// A text about a node and the key that selects it.
 fn about(key: &'static str, node: NodeId) -> UiText {
     UiText::plain(key).with("node", node).with("number", u64::from(node.number()))
+}
+
+/// What replaying an event does, unless the cluster causes such events by itself.
+fn replayed_action(event: &Event) -> Option<&'static str> {
+    Some(match event {
+        Event::Deliver(_) | Event::Drop(_) | Event::Fire(..) | Event::Turn(_) => return None,
+        Event::Crash(_) => "hint.replays-crash",
+        Event::Restart(_) => "hint.replays-restart",
+        Event::Request(..) | Event::Read(..) | Event::Again(..) => "hint.replays-request",
+        Event::Partition(_) | Event::Cut(_) => "hint.replays-cut",
+        Event::Heal(_) => "hint.replays-heal",
+        _ => "hint.replays-other",
+    })
 }
 
 impl Lab {
@@ -27,16 +45,19 @@ impl Lab {
         self.idle_event()
     }
 
-    /// The event that gives an idle cluster something to do.
+    /// The event that gives an idle cluster something to do. The selected node is preferred.
     fn idle_event(&self) -> Option<Event> {
-        let nodes = || self.facts.node(self.node).into_iter().chain(&self.facts.nodes);
-        let runs = |node: &&NodeFacts| node.up && !node.paused;
-        let request = |node: &NodeFacts| Event::Request(node.id, self.next_value().as_str().into());
-        let willing = nodes().filter(runs).find(|node| !(node.profile.refuses)(node));
-        let revive =
-            |node: &NodeFacts| if node.up { Event::Resume(node.id) } else { Event::Restart(node.id) };
-        let stopped = || nodes().find(|node| !runs(node)).map(revive);
-        willing.map(request).or_else(stopped).or_else(|| nodes().next().map(request))
+        let request = self.request_to(self.recipient().node);
+        if self.is_served(&request) {
+            return Some(request);
+        }
+
+        let mut nodes = self.facts.node(self.node).into_iter().chain(&self.facts.nodes);
+        Some(match nodes.find(|node| !node.up || node.paused) {
+            Some(node) if node.up => Event::Resume(node.id),
+            Some(node) => Event::Restart(node.id),
+            None => request,
+        })
     }
 
     /// The request that `→` sends unasked: the first one of a run that cannot begin without it. The screen announces it.
@@ -44,29 +65,48 @@ impl Lab {
         let setup = self.session.setup();
         let is_new = self.session.history().cursor() == 0 && setup.plants.is_empty();
         let is_due = self.facts.clients.is_empty() && (is_new || self.ready_event().is_some());
-        self.idle_event().filter(|event| is_due && setup.recording.is_none() && self.is_served(event))
+        if !is_due || setup.recording.is_some() {
+            return None;
+        }
+        self.idle_event().filter(|event| self.is_served(event))
     }
 
     /// Whether an event is a request that its node would not reject.
     fn is_served(&self, event: &Event) -> bool {
-        let serves = |node: &NodeFacts| !(node.profile.refuses)(node);
-        matches!(event, Event::Request(node, _) if self.facts.node(*node).is_some_and(serves))
+        let Event::Request(node, _) = event else { return false };
+        self.facts.node(*node).is_some_and(|node| node.up && !node.paused && !(node.profile.refuses)(node))
     }
 
-    /// What to do when nothing more will happen by itself.
+    /// What to do when waiting would change nothing.
     pub(crate) fn idle_advice(&self) -> UiText {
-        match self.idle_event().filter(|_| self.session.setup().recording.is_none()) {
+        let event = if self.session.setup().recording.is_some() { None } else { self.idle_event() };
+        let advice = match event {
             Some(ref request @ Event::Request(node, _)) if self.is_served(request) => {
-                self.about_selected(node, ["phase.idle", "phase.idle-select"])
+                about("phase.idle", node)
             }
             Some(Event::Restart(node)) => about("phase.idle-restart", node),
             _ => "phase.over".into(),
-        }
+        };
+
+        let mut timers = self.facts.nodes.iter().filter(|node| node.up).flat_map(|node| &node.timers);
+        let outlook = if timers.any(|(timer, _)| timer.beats) {
+            "phase.only-heartbeats"
+        } else if self.session.present().next().is_some() {
+            "phase.no-change"
+        } else {
+            "phase.nothing-more"
+        };
+        advice.with("kind", String::from(outlook))
     }
 
-    /// The first text if the node is selected, and otherwise the second.
-    fn about_selected(&self, node: NodeId, keys: [&'static str; 2]) -> UiText {
-        about(keys[usize::from(self.node != node)], node)
+    /// A hint about a node. If the node is not selected, `otherwise` first names its digit.
+    fn about_selected(&self, node: NodeId, if_selected: &'static str, otherwise: &'static str) -> UiText {
+        about(if self.node == node { if_selected } else { otherwise }, node)
+    }
+
+    /// Like [`about_selected`](Self::about_selected), for a request. That may reach a node which is not selected.
+    fn about_recipient(&self, node: NodeId, if_offered: &'static str, otherwise: &'static str) -> UiText {
+        about(if self.recipient().node == node { if_offered } else { otherwise }, node)
     }
 
     /// Whether one of the latest requests went to this node and has no answer.
@@ -85,65 +125,183 @@ impl Lab {
         if self.task.is_some() || self.session.setup().recording.is_some() {
             return None;
         }
+        if self.clock.playing {
+            return Some(self.playing_hint());
+        }
+        if let Some(hint) =
+            self.conclusion().or_else(|| self.watched_run().map(|run| self.watching_hint(run)))
+        {
+            return Some(hint);
+        }
+
         let history = self.session.history();
-        let general = |key| UiText::plain(key).with("digits", format!("1-{}", self.facts.nodes.len()));
-        Some(match self.conclusion() {
-            Some(conclusion) => conclusion,
-            // The introduction already says to press `→`.
-            None if self.introduction().is_some() => general("hint.start"),
-            None if history.has_future() => general("hint.step"),
-            None if history.cursor() == 0 => general("hint.start"),
-            None => self.next_experiment().unwrap_or_else(|| general("hint.step")),
-        })
+        // An introduction already says to press `→`.
+        if self.introduction().is_some() || history.is_empty() {
+            return Some(self.with_digits("hint.start"));
+        }
+        if history.has_future() {
+            return Some(self.replay_hint());
+        }
+        let hint = self.left_messages_hint().or_else(|| self.new_branch_hint());
+        Some(hint.or_else(|| self.next_experiment()).unwrap_or_else(|| self.with_digits("hint.step")))
+    }
+
+    fn with_digits(&self, key: &'static str) -> UiText {
+        UiText::plain(key).with("digits", format!("1-{}", self.facts.nodes.len()))
+    }
+
+    fn playing_hint(&self) -> UiText {
+        if self.session.history().has_future() {
+            return "hint.playing-recorded".into();
+        }
+        match self.facts.down().iter().next() {
+            Some(node) => self.about_selected(node, "hint.playing-restart", "hint.playing-select-restart"),
+            None => self.with_digits("hint.playing").with("node", self.node),
+        }
+    }
+
+    fn watching_hint(&self, run: &WatchedRun) -> UiText {
+        let step = self.facts.step;
+        if step < run.last_step() {
+            let key = if Some(step) == run.bug_step { "hint.bug-acts" } else { "hint.watch-on" };
+            return UiText::plain(key).with("step", step);
+        }
+
+        let cause = match run.bug_step {
+            Some(bug_step) if bug_step == step => "hint.harm-here",
+            Some(_) => "hint.harm-earlier",
+            None => "hint.harm-end",
+        };
+        let key = if run.earlier_run.is_some() { "hint.watched-return" } else { "hint.watched" };
+        let hint = UiText::plain(key).with("kind", String::from(cause)).with("step", run.bug_step);
+        hint.with("name", run.earlier_run.clone())
+    }
+
+    /// Whether the next recorded step is something that the user did, and the cluster could go on without it.
+    pub(crate) fn can_skip_recorded_action(&self) -> bool {
+        self.recorded_events().next().and_then(replayed_action).is_some()
+            && self.session.present().next().is_some()
+    }
+
+    /// Says what `→` will replay, and how to do something else.
+    fn replay_hint(&self) -> UiText {
+        let mut ahead = self.recorded_events().take(REPLAY_HORIZON).enumerate();
+        let found = ahead.find_map(|(distance, event)| Some((distance, event, replayed_action(event)?)));
+        let is_in_situation = self.phases.situation.as_ref().is_some_and(|it| self.moment < it.end);
+
+        let Some((distance, event, action)) = found else {
+            return if is_in_situation { self.with_digits("hint.step") } else { "hint.replay".into() };
+        };
+        let key = match distance {
+            0 if self.can_skip_recorded_action() && self.panes.focus == Pane::Next => "hint.replay-or-skip",
+            0 => "hint.replay-next",
+            // A situation does not give away what comes later.
+            _ if is_in_situation => return self.with_digits("hint.step"),
+            _ => "hint.replay-later",
+        };
+        UiText::plain(key).with("kind", String::from(action)).with("node", event.node())
+    }
+
+    /// A crash does not take back what the node has sent.
+    fn left_messages_hint(&self) -> Option<UiText> {
+        let Event::Crash(node) = self.session.history().last()?.event else { return None };
+        let count = self.left_in_flight(node).count();
+        if count == 0 {
+            return None;
+        }
+        Some(self.about_selected(node, "hint.left", "hint.select-left").with("count", count))
+    }
+
+    fn new_branch_hint(&self) -> Option<UiText> {
+        let history = self.session.history();
+        let branch = history.branch();
+        let is_first_step = history.moment(self.moment)?.parent == branch.from;
+        if history.branch_index() == 0 || !is_first_step {
+            return None;
+        }
+        let hint = UiText::plain("hint.branch").with("name", branch.name.clone());
+        Some(hint.with("other", history.branches()[self.earlier_branch()?].name.clone()))
+    }
+
+    /// The index of the branch that the current one split off from. For the first branch, the newest one.
+    pub(crate) fn earlier_branch(&self) -> Option<usize> {
+        let history = self.session.history();
+        match history.branch_index() {
+            0 => Some(history.branches().len() - 1).filter(|newest| *newest > 0),
+            _ => Some(history.branch_of(history.branch().from)),
+        }
     }
 
     /// The experiments lead through a request, the crash of a leader, its replacement and a partition.
     fn next_experiment(&self) -> Option<UiText> {
         let facts = &self.facts;
         if facts.lost_majority().is_some() {
-            return Some(
-                facts.down().iter().next().map_or("hint.heal".into(), |node| about("hint.no-majority", node)),
-            );
+            return match facts.down().iter().next() {
+                Some(node) => Some(about("hint.no-majority", node)),
+                None if self.is_network_whole() => None,
+                None => Some("hint.heal".into()),
+            };
         }
         if facts.cuts.iter().any(|cut| !cut.is_empty()) {
             return Some(self.partition_experiment());
         }
-        let is_waiting =
-            facts.clients.newest().next().is_some_and(|(_, it)| matches!(it.answer, Answer::Nothing));
-        if !facts.has_leaders() {
-            return match self.ready_event() {
-                Some(_) if self.opening_request().is_some() => None,
-                Some(ref request @ Event::Request(node, _)) if self.is_served(request) => {
-                    Some(self.about_selected(node, ["hint.idle", "hint.idle-select"]))
-                }
-                Some(Event::Request(..)) => Some("hint.finished".into()),
-                Some(Event::Restart(node)) => Some(about("hint.idle-restart", node)),
-                Some(_) => None,
-                None => self
-                    .rival()
-                    .map(|node| self.about_selected(node, ["hint.compete", "hint.select-compete"])),
-            };
+        if facts.has_leaders() { self.leader_experiment() } else { self.leaderless_experiment() }
+    }
+
+    fn leaderless_experiment(&self) -> Option<UiText> {
+        match self.ready_event() {
+            Some(_) if self.opening_request().is_some() => None,
+            Some(ref request @ Event::Request(node, _)) if self.is_served(request) => {
+                Some(about("hint.idle", node))
+            }
+            Some(Event::Request(..)) => Some("hint.finished".into()),
+            Some(Event::Restart(node)) => Some(about("hint.idle-restart", node)),
+            Some(_) => None,
+            None => Some(self.about_selected(self.rival()?, "hint.compete", "hint.select-compete")),
         }
-        let (leaderships, down) =
-            (facts.clients.service.leaderships().take(3).count(), facts.down().iter().next());
-        let selected = |leader: NodeId, keys: [&'static str; 2]| self.about_selected(leader, keys);
+    }
+
+    fn leader_experiment(&self) -> Option<UiText> {
+        let facts = &self.facts;
         if let Some((leader, follower)) = self.surplus_entry() {
-            return Some(selected(leader, ["hint.surplus", "hint.select-surplus"]).with("other", follower));
+            let hint = self.about_recipient(leader, "hint.surplus", "hint.select-surplus");
+            return Some(hint.with("other", follower));
         }
-        match (facts.newest_leader().map(|leader| leader.id), leaderships, down) {
-            (None, 1, _) => Some("hint.election".into()),
-            (Some(leader), 1, None) if facts.clients.is_empty() => {
-                Some(selected(leader, ["hint.request", "hint.select-request"]))
-            }
-            (Some(leader), 1, None) if !is_waiting => {
-                Some(selected(leader, ["hint.kill", "hint.select-kill"]))
-            }
-            (Some(_), 2, Some(node)) if !is_waiting => Some(about("hint.restart", node)),
-            (Some(_), 2.., None) if !is_waiting && self.has_just_repaired() => Some("hint.repaired".into()),
-            (Some(_), 2, None) if !is_waiting => Some("hint.partition".into()),
-            (Some(_), 3.., None) if !is_waiting => Some("hint.situations".into()),
-            _ => None,
+
+        let leaderships = facts.clients.service.leaderships().take(3).count();
+        let Some(leader) = facts.newest_leader().map(|leader| leader.id) else {
+            // Where any node takes a request, the request starts the election.
+            return match self.server() {
+                _ if leaderships == 0 => None,
+                None => Some("hint.election".into()),
+                Some(_) if self.ready_event().is_some() => Some(about("hint.idle", self.recipient().node)),
+                Some(_) => None,
+            };
+        };
+        if self.is_busy(leader) {
+            return None;
         }
+
+        Some(match (leaderships, facts.down().iter().next()) {
+            (1, None) if facts.clients.is_empty() => {
+                self.about_recipient(leader, "hint.request", "hint.select-request")
+            }
+            (1, None) => self.about_selected(leader, "hint.kill", "hint.select-kill"),
+            (2, Some(node)) => about("hint.restart", node),
+            (2.., None) if self.has_just_repaired() => "hint.repaired".into(),
+            (2, None) => "hint.partition".into(),
+            (3.., None) => "hint.situations".into(),
+            _ => return None,
+        })
+    }
+
+    /// Whether the leader is in the middle of a write or a log repair, which is worth watching to its end.
+    fn is_busy(&self, leader: NodeId) -> bool {
+        let newest = self.facts.clients.newest().next();
+        let is_waiting = newest.is_some_and(|(_, request)| matches!(request.answer, Answer::Nothing));
+        let mut rounds = self.overview.rounds.iter();
+        let is_running = rounds.any(|round| round.node == Some(leader) && round.state == RoundState::Running);
+        is_waiting || is_running && self.has_traffic(leader)
     }
 
     /// Whether one of the last steps replaced an entry.
@@ -155,27 +313,39 @@ impl Lab {
 
     /// A node that could compete for the single value, right after the first request.
     fn rival(&self) -> Option<NodeId> {
-        let is_due = self.facts.profile.purpose.one && self.facts.step == 1;
-        let (_, request) = self.facts.clients.newest().next().filter(|_| is_due)?;
+        if !self.facts.profile.purpose.one || self.facts.step != 1 {
+            return None;
+        }
+        let (_, request) = self.facts.clients.newest().next()?;
         std::iter::once(self.node).chain(self.facts.config.all()).find(|node| *node != request.node)
     }
 
-    /// In a partition, the experiment is a write to a leader in the minority.
+    /// In a partition, the experiments are a write to a leader in the minority, and then one to the other side.
     fn partition_experiment(&self) -> UiText {
         let facts = &self.facts;
-        let voters = |node: &NodeFacts| match node.field("members") {
-            Some(Datum::Nodes(members)) => members,
-            _ => facts.config.all().collect(),
-        };
-        let is_stranded = |node: &&NodeFacts| {
-            let has_majority = facts.connected_to(node.id).among(voters(node)).len() > voters(node).len() / 2;
-            node.up && !node.paused && node.joint().is_none() && !has_majority
-        };
-        match facts.leaders().filter(|_| facts.has_leaders()).find(is_stranded) {
-            Some(leader) if self.has_waiting_client(leader.id) => about("hint.minority-waits", leader.id),
-            Some(leader) => self.about_selected(leader.id, ["hint.minority", "hint.select-minority"]),
-            None => "hint.cut".into(),
+        let stranded = facts.leaders().find(|leader| facts.has_leaders() && self.is_stranded(leader));
+        let Some(stranded) = stranded.map(|leader| leader.id) else { return "hint.cut".into() };
+        if !self.has_waiting_client(stranded) {
+            return self.about_recipient(stranded, "hint.minority", "hint.select-minority");
         }
+
+        let last_asked = facts.clients.newest().next().map(|(_, request)| request.node);
+        match facts.newest_leader().filter(|leader| leader.id != stranded) {
+            Some(leader) if last_asked == Some(stranded) => {
+                self.about_recipient(leader.id, "hint.majority", "hint.select-majority")
+            }
+            _ => about("hint.minority-waits", stranded),
+        }
+    }
+
+    /// Whether a running node cannot reach a majority of the voters.
+    fn is_stranded(&self, node: &NodeFacts) -> bool {
+        let voters = match node.field("members") {
+            Some(Datum::Nodes(members)) => members,
+            _ => self.facts.config.all().collect(),
+        };
+        let has_majority = self.facts.connected_to(node.id).among(voters).len() > voters.len() / 2;
+        node.up && !node.paused && node.joint().is_none() && !has_majority
     }
 
     /// The leader, and a follower in its term whose log continues the leader's. Only a new entry removes the rest.
@@ -185,8 +355,9 @@ impl Lab {
         let Datum::Entries(entries) = leader.read(leader.profile.log?.whole()) else { return None };
         let own = entries.log();
         let continues = |log: Log| log.last_index() > own.last_index() && log.common(own) == own.last_index();
-        let has_surplus =
-            |node: &&NodeFacts| node.up && node.epoch == leader.epoch && node.log().is_some_and(continues);
-        Some((leader.id, self.facts.nodes.iter().find(has_surplus)?.id))
+
+        let mut followers = self.facts.nodes.iter().filter(|node| node.up && node.epoch == leader.epoch);
+        let follower = followers.find(|node| node.log().is_some_and(continues))?;
+        Some((leader.id, follower.id))
     }
 }

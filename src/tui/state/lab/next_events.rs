@@ -26,27 +26,54 @@ impl Lab {
 
     /// The selected event, or by default the next one; `None` if nothing is pending.
     pub fn current_event(&self) -> Option<Target> {
-        let event = |event: &Event| match event {
+        if self.selected_event.is_some() {
+            return self.selected_event;
+        }
+        // After going back, the known future comes first.
+        let next = match self.recorded_events().next() {
+            Some(event) => self.target_of(event),
+            None => self.overtaking_message().or_else(|| self.target_of(&self.session.present().next()?.0)),
+        };
+        next.or_else(|| self.first_arriving()).or_else(|| self.pending_events().first().copied())
+    }
+
+    fn target_of(&self, event: &Event) -> Option<Target> {
+        match event {
             Event::Fire(node, timer, _) => {
                 let index = self.facts.node(*node)?.timers.iter().position(|(known, _)| known == timer)?;
                 Some(Target::Timer(*node, index))
             }
             _ => event.message().map(Target::Message),
-        };
-        let history = self.session.history();
-        // After going back, the known future comes first.
-        let known = Timeline::of(history).moment(history.depth(history.cursor()) + 1);
-        let next = || match known {
-            Some(moment) => event(&moment.event),
-            None => event(&self.session.present().next()?.0),
-        };
-        self.selected_event.or_else(next).or_else(|| self.pending_events().first().copied())
+        }
+    }
+
+    /// The events of this branch after the current step.
+    pub(super) fn recorded_events(&self) -> impl Iterator<Item = &Event> {
+        let timeline = Timeline::of(self.session.history());
+        (timeline.here() + 1..).map_while(move |number| Some(&timeline.moment(number)?.event))
+    }
+
+    fn first_arriving(&self) -> Option<Target> {
+        let arriving = self.facts.messages.iter().filter(|flight| self.arrives(flight));
+        arriving.min_by_key(|flight| flight.due).map(|flight| Target::Message(flight.letter.id()))
+    }
+
+    /// If the message that is due next cannot arrive, the first one that can.
+    pub(crate) fn overtaking_message(&self) -> Option<Target> {
+        let (next, _) = self.session.present().next()?;
+        if self.is_blocked(self.target_of(&next)?) { self.first_arriving() } else { None }
+    }
+
+    /// Whether this is a message whose link or receiver is down.
+    pub(crate) fn is_blocked(&self, target: Target) -> bool {
+        let Target::Message(id) = target else { return false };
+        self.in_flight(id).is_some_and(|flight| !self.facts.arrives(flight.letter.from(), flight.letter.to()))
     }
 
     /// The messages around the selected one, the later ones first; empty if the user has selected none.
     pub fn adjacent_messages(&self) -> Vec<Target> {
-        let due: Vec<Target> =
-            self.pending_events().into_iter().filter(|target| matches!(target, Target::Message(_))).collect();
+        let mut due = self.pending_events();
+        due.retain(|target| matches!(target, Target::Message(_)));
         let Some(index) = due.iter().position(|target| Some(*target) == self.selected_event) else {
             return Vec::new();
         };

@@ -31,6 +31,18 @@ pub fn rows(history: &History) -> Vec<BranchRow> {
     rows
 }
 
+/// The indexes of the `room` rows to show: those around the current branch, and among them the `earlier` branch.
+pub fn visible_rows(rows: &[BranchRow], current: usize, earlier: Option<usize>, room: usize) -> Vec<usize> {
+    let here = rows.iter().position(|row| row.branch == current).unwrap_or(0);
+    let earlier = rows.iter().position(|row| Some(row.branch) == earlier);
+
+    let mut shown: Vec<usize> = (0..rows.len()).collect();
+    shown.sort_by_key(|index| (*index != here, Some(*index) != earlier, index.abs_diff(here)));
+    shown.truncate(room);
+    shown.sort_unstable();
+    shown
+}
+
 /// The branch `by` rows below the current one.
 pub fn neighbor(history: &History, by: isize) -> Option<usize> {
     let rows = rows(history);

@@ -18,7 +18,40 @@ pub struct Verdicts {
     pub(crate) search: Option<Background<Report>>,
 }
 
+/// A failing run that the lab has opened to show it.
+#[derive(Debug)]
+pub(crate) struct WatchedRun {
+    pub finding: Arc<Finding>,
+    /// The step in which the bug acted, if one did.
+    pub bug_step: Option<u64>,
+    /// The name of the run that was left for it, unless that was empty.
+    pub earlier_run: Option<String>,
+}
+
+impl WatchedRun {
+    pub fn last_step(&self) -> u64 {
+        self.finding.events.len() as u64
+    }
+
+    /// Whether playback pauses after this step.
+    pub fn stops_at(&self, step: u64) -> bool {
+        Some(step) == self.bug_step || step == self.last_step()
+    }
+}
+
 impl Lab {
+    /// The failing run, while the current step is a part of it.
+    pub(crate) fn watched_run(&self) -> Option<&WatchedRun> {
+        let watched = self.watched.as_ref()?;
+        // Its moments are the first ones of the history, so each is numbered like its step.
+        let is_inside = self.session.history().cursor() as u64 <= watched.last_step();
+        if is_inside && self.session.history().branch_index() == 0 { Some(watched) } else { None }
+    }
+
+    pub(crate) fn is_watching(&self) -> bool {
+        self.watched_run().is_some()
+    }
+
     /// Fails if verdicts would give away a secret, leave a lesson's task, or describe something other than this run.
     pub fn check_verdicts_apply(&self) -> Result<(), UiText> {
         let is_special =
@@ -29,7 +62,7 @@ impl Lab {
     /// Whether the open pane shows verdicts.
     pub fn shows_verdicts(&self) -> bool {
         let is_wanted = match self.panes.side {
-            Some(Pane::Algorithm) => !self.facts.broken.is_empty(),
+            Some(Pane::Algorithm) => !self.facts.broken.is_empty() && !self.is_watching(),
             side => side == Some(Pane::Verdicts),
         };
         is_wanted && self.check_verdicts_apply().is_ok()
@@ -44,7 +77,10 @@ impl Lab {
 
     /// The verdicts, if they are shown and are about the protocol as it is now.
     pub(crate) fn current_verdicts(&self) -> Option<&Verdicts> {
-        let known = self.verdicts.as_ref().filter(|_| self.shows_verdicts())?;
+        if !self.shows_verdicts() {
+            return None;
+        }
+        let known = self.verdicts.as_ref()?;
         // The search chooses its own cluster sizes.
         let mut config = known.subject.config;
         config.nodes = self.facts.config.nodes;

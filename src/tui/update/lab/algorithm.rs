@@ -22,6 +22,16 @@ impl Lab {
         }
     }
 
+    /// Injects a bug or undoes it, and shows its line.
+    pub(super) fn toggle_bug(&mut self, bug: &'static InjectedBug) {
+        let event = if self.facts.broken.contains(&bug) { Event::Mend(bug) } else { Event::Break(bug) };
+        self.pause();
+        self.run(event.into());
+        if !matches!(self.notice, Some(Notice::Stopped(_))) {
+            self.focus(Pane::Algorithm);
+        }
+    }
+
     pub fn move_in_code(&mut self, by: isize) {
         let listing = self.listing();
         let rows = listing.rows();

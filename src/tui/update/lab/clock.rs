@@ -68,10 +68,7 @@ impl Lab {
             while self.clock.playing && self.clock.since_event >= self.interval() {
                 self.clock.since_event -= self.interval();
                 self.clock.motion.finish();
-                // Time stops when a guarantee is violated.
-                self.clock.playing =
-                    self.advance().is_some_and(|step| step.broke.is_empty()) && !self.is_idle();
-                self.refresh();
+                self.play_event();
                 is_new = true;
             }
             if self.clock.playing && !self.clock.is_still {
@@ -80,6 +77,24 @@ impl Lab {
             }
         }
         is_new
+    }
+
+    /// Plays one event, and pauses if there is a reason to look at it or nothing is left to do.
+    fn play_event(&mut self) {
+        let step = match self.automatic_write() {
+            Some(write) => self.take_step(write.into()),
+            None => self.advance(),
+        };
+        self.refresh();
+
+        let is_stop = match (step, self.watched_run()) {
+            (None, _) => true,
+            (Some(step), Some(watched)) => watched.stops_at(step.number),
+            (Some(step), None) => !step.broke.is_empty(),
+        };
+        if is_stop || self.is_idle() && self.automatic_write().is_none() {
+            self.pause();
+        }
     }
 
     /// Continues a running command or polls the searches. Returns true if there is progress to draw.
@@ -97,14 +112,29 @@ impl Lab {
     }
 
     pub fn toggle_play(&mut self) {
-        self.clock.playing = !self.clock.playing;
-        self.clock.motion = Motion::default();
         if self.clock.playing {
-            self.wake_idle_cluster();
+            return self.pause();
         }
+        self.clock.playing = true;
+        self.clock.has_played = true;
+        self.clock.motion = Motion::default();
+        self.wake_idle_cluster();
         self.refresh();
         // The first event happens immediately, as an answer to the key.
         self.clock.since_event = self.interval();
+    }
+
+    pub(super) fn pause(&mut self) {
+        if std::mem::take(&mut self.clock.playing) {
+            self.clock.motion = Motion::default();
+            self.refresh();
+        }
+    }
+
+    pub(super) fn toggle_writes(&mut self) {
+        self.clock.is_writing_off = !self.clock.is_writing_off;
+        let key = if self.clock.is_writing_off { "notice.writes-off" } else { "notice.writes-on" };
+        self.notice = Some(Notice::Info(key.into()));
     }
 
     fn is_idle(&self) -> bool {
@@ -119,8 +149,14 @@ impl Lab {
     /// Goes to the next event, which may already exist. Returns `None` with a message if there is none.
     fn advance(&mut self) -> Option<Arc<Step>> {
         let known = self.session.history().has_future();
-        let done = self.run_silently(if known { ScriptCommand::Forward(1) } else { ScriptCommand::Step(1) });
-        done.map_err(|stop| self.refuse(stop)).ok()?;
+        self.take_step(if known { ScriptCommand::Forward(1) } else { ScriptCommand::Step(1) })
+    }
+
+    fn take_step(&mut self, command: ScriptCommand) -> Option<Arc<Step>> {
+        if let Err(stop) = self.run_silently(command) {
+            self.refuse(stop);
+            return None;
+        }
         self.session.history().last().cloned()
     }
 

@@ -1,7 +1,9 @@
 //! Runs script commands from keys and the prompt, journals them and reports the result. A long command runs
 //! in time slices, and any key interrupts it.
 
+use crate::catalog::Setup;
 use crate::i18n::MessageCatalog;
+use crate::model::config::RunFormat;
 use crate::model::{Diagnostic, UiText};
 use crate::session::export::SavedPosition;
 use crate::session::multi_step::MultiStepCommand;
@@ -12,7 +14,8 @@ use crate::storage::save;
 use crate::tui::state::lab::{CommandStart, Lab, Notice};
 use crate::tui::state::pane::Pane;
 use crate::tui::state::{Action, MenuKind};
-use crate::tui::terminal::{clipboard_sequence, until};
+use crate::tui::terminal::{IN_BROWSER, clipboard_sequence, until};
+use std::path::Path;
 use std::time::Duration;
 
 /// The first slice is longer, so that short commands finish without a progress notice.
@@ -77,7 +80,17 @@ impl Lab {
 
     /// Runs a command, journals it and shows a notice.
     fn perform(&mut self, command: ScriptCommand, line: String, catalog: Option<&MessageCatalog>) {
-        let mut before = CommandStart { line, branch: self.branch(), saved: self.session.saved_position() };
+        let mut before = CommandStart {
+            line,
+            start: self.session.starts(),
+            branches: self.session.history().branches().len(),
+            saved: self.session.saved_position(),
+        };
+        // Playback would undo at once what going back does.
+        if matches!(command, ScriptCommand::Back(_) | ScriptCommand::Goto(_)) {
+            self.pause();
+        }
+
         let done = match (self.forbidden(&command), command, catalog) {
             (Some(refusal), ..) => Err(refusal.into()),
             (None, ScriptCommand::Save { file, replaces }, Some(catalog)) => {
@@ -104,9 +117,35 @@ impl Lab {
     fn save(&self, file: String, replaces: bool, catalog: &MessageCatalog) -> Result<UiText, Diagnostic> {
         let copy = if replaces { save::back_up(&file)? } else { None };
         save::run(&self.session, &file, replaces, catalog)?;
+
         let text = UiText::plain(if copy.is_some() { "notice.saved-copy" } else { "notice.saved" });
         let copy = copy.map_or(String::new(), |copy| copy.display().to_string());
+        let text = text.with("kind", String::from(how_to_open(&file))).with("name", as_argument(&file));
         Ok(text.with("file", file).with("copy", copy))
+    }
+
+    /// Begins the run again. Unlike `reset`, which stored scripts use, this leaves an older format behind.
+    pub(super) fn start_over(&mut self) {
+        let mut setup = self.session.setup().clone();
+        if setup.config.format == RunFormat::CURRENT || setup.recording.is_some() {
+            return self.run(ScriptCommand::Reset);
+        }
+
+        setup.config.format = RunFormat::CURRENT;
+        if let Err(error) = self.begin_run(setup) {
+            self.refuse(error);
+        }
+        self.refresh();
+    }
+
+    /// Begins and journals a run with this setup.
+    pub(super) fn begin_run(&mut self, setup: Setup) -> Result<(), Diagnostic> {
+        self.session.begin(setup.clone())?;
+        self.commands.journal.line(&setup.versioned_line());
+        for (node, fields) in setup.plants {
+            self.commands.journal.line(&ScriptCommand::Plant(node, fields).to_string());
+        }
+        Ok(())
     }
 
     fn finish(
@@ -146,13 +185,11 @@ impl Lab {
             Err(stop) => self.refuse(stop),
         }
         self.refresh();
-        let now = self.branch();
-        if now != before.branch && self.notice.is_none() && !matches!(verb, "branch" | "switch" | "goto") {
-            let from = self.session.history().branch().from;
-            let message =
-                UiText::plain("notice.branch").with("name", now).with("other", before.branch.clone());
-            let message = message.with("moment", from);
-            self.notice = Some(Notice::Info(message));
+
+        // The timeline shows the new branch beside the one that was left.
+        let is_same_run = before.start == self.session.starts();
+        if is_same_run && self.session.history().branches().len() > before.branches && self.task.is_none() {
+            self.panes.timeline = true;
         }
     }
 
@@ -205,6 +242,25 @@ impl Lab {
         self.notice = Some(Notice::Info(UiText::plain(what)));
         Ok(sequence)
     }
+}
+
+/// The catalog key of the sentence that says how to open a saved file.
+fn how_to_open(file: &str) -> &'static str {
+    let extension = Path::new(file).extension().unwrap_or_default();
+    if extension.eq_ignore_ascii_case("svg") {
+        "notice.open-picture"
+    } else if IN_BROWSER {
+        "notice.open-in-page"
+    } else if extension == "toml" {
+        "notice.open-lesson"
+    } else {
+        "notice.open-run"
+    }
+}
+
+/// A file name as one word of a command line.
+fn as_argument(file: &str) -> String {
+    if file.contains(char::is_whitespace) { format!("\"{file}\"") } else { file.into() }
 }
 
 fn progress_notice(key: &'static str, line: &MultiStepCommand, before: &CommandStart) -> Notice {

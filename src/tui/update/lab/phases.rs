@@ -3,7 +3,7 @@
 use crate::history::MomentId;
 use crate::i18n::MessageCatalog;
 use crate::model::overview::{Round, RoundState};
-use crate::model::{AnyInFlight, NodeId, NodeSet, UiText};
+use crate::model::{NodeId, NodeSet, UiText};
 use crate::protocol::news::newly_chosen;
 use crate::session::Stop;
 use crate::session::phase::{Plan, is_open};
@@ -74,11 +74,7 @@ impl Lab {
         };
         let current = rounds.iter().enumerate().rev().filter(is_current);
         let mut driven = current.filter_map(|(_, round)| Some((round.node?, round)));
-        let has_traffic = |node: NodeId| {
-            let involves = |flight: &AnyInFlight| [flight.letter.from(), flight.letter.to()].contains(&node);
-            self.facts.messages.iter().any(|flight| involves(flight) && self.arrives(flight))
-        };
-        let (node, round) = driven.find(|(node, _)| matters(*node) && !has_traffic(*node))?;
+        let (node, round) = driven.find(|(node, _)| matters(*node) && !self.has_traffic(*node))?;
         Some(self.describe_stall(node, round, catalog))
     }
 

@@ -25,13 +25,24 @@ impl Lab {
         self.explanation = Explanation::of(self.session.history(), self.clock.playing || self.is_running());
         self.panes.scrolled[Pane::Now as usize] = 0;
         (self.previews_node, self.phases.is_stepping) = (false, false);
-        // Keys apply to the leader until another node is selected.
-        if let Some(leader) = self.facts.newest_leader().filter(|_| !self.node_pinned) {
-            self.node = leader.id;
-        }
-        self.selected_event = self.selected_event.filter(|target| self.pending_events().contains(target));
+        self.update_selection();
         self.hint = self.suggestion();
         self.update_sequence(None);
+    }
+
+    fn update_selection(&mut self) {
+        // Keys apply to the leader until another node is selected. A node that was just killed keeps them, so that a
+        // second `k` drops its messages and does not kill another node.
+        let is_kept = self.node_pinned || self.left_in_flight(self.node).next().is_some();
+        if !is_kept && let Some(leader) = self.facts.newest_leader() {
+            self.node = leader.id;
+        }
+
+        if let Some(target) = self.selected_event
+            && (self.is_blocked(target) || !self.pending_events().contains(&target))
+        {
+            self.selected_event = None;
+        }
     }
 
     /// Updates what is derived from the facts and the past. After a single step forward, `shown` spares a replay:
@@ -70,11 +81,19 @@ impl Lab {
     /// Resets the selection and the results of the previous run.
     fn reset_for_new_run(&mut self) {
         self.start = self.session.starts();
-        (self.search_task, self.selected_event) = (None, None);
-        (self.outlook_pane, self.phases, self.sequence) = Default::default();
-        self.clock = Clock { speed: self.clock.speed, ..Clock::default() };
-        (self.node_pinned, self.algorithm) = Default::default();
-        (self.panes.heading, self.panes.scrolled[Pane::Servers as usize]) = (0, 0);
+        self.search_task = None;
+        self.selected_event = None;
+        self.watched = None;
+        self.outlook_pane = Default::default();
+        self.phases = Default::default();
+        self.sequence = Default::default();
+        self.algorithm = Default::default();
+
+        let Clock { speed, is_writing_off, .. } = self.clock;
+        self.clock = Clock { speed, is_writing_off, ..Clock::default() };
+        self.panes.heading = 0;
+        self.panes.scrolled[Pane::Servers as usize] = 0;
+        self.node_pinned = false;
         self.node = NodeId::default();
         self.focus(Pane::Next);
     }

@@ -57,10 +57,14 @@ impl Lab {
         if !self.is_anything_open() {
             return false;
         }
-        if self.search_task.take().is_some()
-            || std::mem::take(&mut self.clock.playing)
-            || self.close_sequence()
-        {
+        if self.search_task.take().is_some() {
+            return true;
+        }
+        if self.clock.playing {
+            self.pause();
+            return true;
+        }
+        if self.close_sequence() {
             return true;
         }
         if !self.has_open_pane() && !self.panes.sequence {
@@ -162,7 +166,8 @@ impl Lab {
                 self.hint = self.suggestion();
                 // If the hint asked for this node, its second half matters more than the effect of a crash.
                 let asks_for_node = |hint: &UiText| hint.values.contains(&("node", node.into()));
-                self.previews_node = earlier == self.hint || !earlier.as_ref().is_some_and(asks_for_node);
+                let was_asked_for = earlier != self.hint && earlier.as_ref().is_some_and(asks_for_node);
+                self.previews_node = !was_asked_for && !self.clock.playing;
             }
             Some(Target::Message(_) | Target::Timer(..)) => {
                 self.select_step(None);

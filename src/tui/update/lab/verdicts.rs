@@ -5,7 +5,7 @@ use crate::search::{self, Background};
 use crate::session::Stop;
 use crate::sim::script::ScriptCommand;
 use crate::sim::threads::slice;
-use crate::tui::state::lab::what_if::Verdicts;
+use crate::tui::state::lab::what_if::{Verdicts, WatchedRun};
 use crate::tui::state::lab::{Lab, Notice};
 use crate::tui::state::pane::Pane;
 use crate::what_if::{Budget, Finding, Report, WhatIf};
@@ -31,13 +31,22 @@ impl Lab {
         if self.current_verdicts().is_none() {
             // A finished search is kept for when its pane opens again.
             self.verdicts.take_if(|verdicts| verdicts.search.is_some());
-            self.shows_verdicts().then(|| self.start_verdicts())?;
+            if !self.shows_verdicts() {
+                return None;
+            }
+            self.start_verdicts();
         }
         let verdicts = self.verdicts.as_mut()?;
         let Some(search) = &verdicts.search else { return Some(true) };
         let (report, is_over) = search.poll();
-        (verdicts.report, verdicts.elapsed) = (report, verdicts.elapsed + time);
-        Some(verdicts.search.take_if(|_| is_over || verdicts.elapsed > TIME_LIMIT).is_some())
+        verdicts.report = report;
+        verdicts.elapsed += time;
+
+        let ends = is_over || verdicts.elapsed > TIME_LIMIT;
+        if ends {
+            verdicts.search = None;
+        }
+        Some(ends)
     }
 
     fn start_verdicts(&mut self) {
@@ -56,30 +65,48 @@ impl Lab {
         self.verdicts = Some(Verdicts { subject, report, elapsed: Duration::ZERO, search });
     }
 
-    /// Begins a new run with the failing one as its future, and starts to play it.
-    pub fn watch(&mut self) {
+    /// Begins a new run with the failing one as its future and plays it, or plays on after a stop. The algorithm stays
+    /// open only if it leaves room for the cluster.
+    pub fn watch(&mut self, has_room_for_code: bool) {
+        if self.is_watching() {
+            return self.toggle_play();
+        }
         let Some(finding) = self.failing_run().cloned() else { return };
-        let shows_code = self.panes.side == Some(Pane::Algorithm);
+        let shows_code = has_room_for_code && self.panes.side == Some(Pane::Algorithm);
+        let left = self.session.run_name();
+
         let recorded = self.record_finding(&finding);
         self.refresh();
-        if let Err(stop) = recorded {
-            return self.refuse(stop);
-        }
+        let bug_step = match recorded {
+            Ok(bug_step) => bug_step,
+            Err(stop) => return self.refuse(stop),
+        };
+
+        let text = UiText::plain("algorithm.watching").with("nodes", u64::from(finding.setup.config.nodes));
+        self.notice = Some(Notice::Info(text.with("count", finding.events.len())));
+        let earlier_run = Some(left).filter(|left| *left != self.session.run_name());
+        self.watched = Some(WatchedRun { finding, bug_step, earlier_run });
         if shows_code {
             self.focus(Pane::Algorithm);
         }
         self.toggle_play();
-        let text = UiText::plain("algorithm.watching").with("nodes", u64::from(finding.setup.config.nodes));
-        self.notice = Some(Notice::Info(text.with("count", finding.events.len())));
     }
 
-    fn record_finding(&mut self, finding: &Finding) -> Result<(), Stop> {
-        self.session.begin(finding.setup.clone())?;
-        self.commands.journal.line(&finding.setup.versioned_line());
-        let lines = search::lines(self.session.present(), &finding.events);
-        lines
-            .into_iter()
-            .chain([ScriptCommand::Goto(0)])
-            .try_for_each(|line| self.run_silently(line).map(drop))
+    /// Records the run and goes back to its start. Returns the step in which the bug acted.
+    fn record_finding(&mut self, finding: &Finding) -> Result<Option<u64>, Stop> {
+        self.begin_run(finding.setup.clone())?;
+
+        let mut bug_step = None;
+        for line in search::lines(self.session.present(), &finding.events) {
+            self.run_silently(line)?;
+            let last = self.session.history().last();
+            if let Some(step) = last.filter(|step| step.reasons.iter().any(|reason| reason.broken.is_some()))
+            {
+                bug_step = Some(step.number);
+            }
+        }
+
+        self.run_silently(ScriptCommand::Goto(0))?;
+        Ok(bug_step)
     }
 }

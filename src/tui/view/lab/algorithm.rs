@@ -7,10 +7,9 @@
 //!   − if my (last term, length) is higher: deny
 //! ✗ + if my log is longer: deny            length-only
 //!   ✓ votedFor ← candidate; persist                 n1  ±
-//! Safety    violated: Leader Completeness
-//! Progress  never stuck in 1,000 runs (not a proof)
+//! Unsafe: another run elects a leader that lacks a committed entry. g shows it.
 //! ✓ ran in this step  ✗ the bug acted  ± can be changed
-//! g watch the violation (14 steps)  enter undo the bug
+//! enter undo the bug
 //! ```
 
 use super::{record_click, record_pane, verdicts, with_keys};
@@ -43,10 +42,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
         painter.put(area, (column, area.y), &step, theme.accent);
     }
 
-    let mut bottom = status_lines(cx, columns, false);
-    if height < AMPLE_CODE_ROWS + bottom.len() + 2 {
-        bottom = status_lines(cx, columns, true);
-    }
+    let mut bottom = status_lines(cx, columns);
     bottom.push(key_line(&listing, cx, columns));
     if height > AMPLE_CODE_ROWS + bottom.len() {
         bottom.insert(bottom.len() - 1, legend(&listing, cx, columns));
@@ -69,8 +65,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
 pub fn screen_reader_lines(cx: Context<'_>, columns: usize) -> Vec<String> {
     let listing = cx.lab.listing();
     let code = code_lines(&listing, cx, columns).into_iter().map(|(_, line)| line);
-    let lines =
-        [title_line(&listing, cx, columns)].into_iter().chain(code).chain(status_lines(cx, columns, false));
+    let lines = [title_line(&listing, cx, columns)].into_iter().chain(code).chain(status_lines(cx, columns));
     let lines = lines.chain([legend(&listing, cx, columns), key_line(&listing, cx, columns)]);
     lines.map(|line| line.to_string().split_whitespace().collect::<Vec<_>>().join(" ")).collect()
 }
@@ -182,11 +177,9 @@ fn spell(text: &str, theme: Theme) -> String {
 }
 
 /// The verdicts on the injected bugs.
-fn status_lines(cx: Context<'_>, columns: usize, brief: bool) -> Vec<Line<'static>> {
+fn status_lines(cx: Context<'_>, columns: usize) -> Vec<Line<'static>> {
     let mut rows = TextRows::new(columns);
-    if cx.lab.shows_verdicts() {
-        verdicts::add_rows(cx, brief, &mut rows);
-    }
+    verdicts::add_rows(cx, &mut rows);
     entries::caveats(cx).for_each(|text| rows.paragraph(&text, cx.theme.warn));
     rows.into_lines()
 }
@@ -208,7 +201,6 @@ fn key_line(listing: &Listing<'_>, cx: Context<'_>, columns: usize) -> Line<'sta
     let item = |key: &str, label: &str| format!("`{key}` {}", cx.catalog.get(label));
     let has_bugs = cx.lab.facts.profile.bugs().next().is_some();
     let items = [
-        verdicts::watch_label(cx).map(|label| format!("`g` {label}")),
         listing.selected_action().ok().map(|(label, _)| item("enter", label)),
         Some(item("↑↓", "algorithm.select")),
         has_bugs.then(|| item("/", "keys.find-bug")),

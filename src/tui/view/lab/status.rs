@@ -1,5 +1,6 @@
 //! The status line, and the row for notices and hints.
 
+use super::timeline::MAX_NAME_WIDTH;
 use super::{events, timeline_legend};
 use crate::model::{NodeSet, ProtocolOption, UiText, text::join};
 use crate::session::{Stop, describe};
@@ -26,88 +27,158 @@ const MINOR_FACTS: [&str; 8] = [
     "status.coordinator",
 ];
 
-/// Draws the protocol and the main facts at the left, and the guarantees and the step at the right.
+/// How much the status line has given up in order to fit. Each step includes the earlier ones.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Squeeze {
+    Nothing,
+    NoSetup,
+    ShortFacts,
+    ShortVerdict,
+    NoProtocol,
+    NoStep,
+    /// Leaves out this many [`MINOR_FACTS`].
+    NoFacts(usize),
+    /// The footer says so too.
+    NoPlayback,
+    /// The timeline names it too.
+    NoBranch,
+}
+
+impl Squeeze {
+    fn all() -> impl Iterator<Item = Squeeze> {
+        use Squeeze::{
+            NoBranch, NoFacts, NoPlayback, NoProtocol, NoSetup, NoStep, Nothing, ShortFacts, ShortVerdict,
+        };
+        let facts = (1..=MINOR_FACTS.len()).map(NoFacts);
+        [Nothing, NoSetup, ShortFacts, ShortVerdict, NoProtocol, NoStep]
+            .into_iter()
+            .chain(facts)
+            .chain([NoPlayback, NoBranch])
+    }
+
+    fn omitted_facts(self) -> &'static [&'static str] {
+        match self {
+            Squeeze::NoFacts(count) => &MINOR_FACTS[..count],
+            Squeeze::NoPlayback | Squeeze::NoBranch => &MINOR_FACTS,
+            _ => &[],
+        }
+    }
+}
+
+/// The texts of the status line, from left to right. None is empty.
+struct StatusLine {
+    left: Vec<(String, Style)>,
+    right: Vec<(String, Style)>,
+}
+
+impl StatusLine {
+    fn new(cx: Context<'_>, squeeze: Squeeze) -> StatusLine {
+        let Context { theme, catalog, lab } = cx;
+        let is_short = squeeze >= Squeeze::ShortVerdict;
+
+        let mut left = Vec::new();
+        if squeeze < Squeeze::NoProtocol {
+            let key = format!("protocol.{}", lab.facts.profile.name);
+            let name = if catalog.has(&key) { catalog.get(&key) } else { lab.facts.profile.name };
+            left.push((name.into(), theme.strong));
+        }
+        left.push((summary(cx, squeeze), theme.text));
+
+        let mut right = Vec::new();
+        if squeeze < Squeeze::NoSetup {
+            right.push((setup(cx), theme.dim));
+        }
+        right.push((injected_bugs(cx, is_short), theme.warn));
+        let is_safe = lab.facts.ledger.violations.is_empty();
+        right.push((verdict(cx, is_short), if is_safe { theme.good() } else { theme.bad }));
+        if squeeze < Squeeze::NoPlayback && lab.clock.has_played {
+            let key = if lab.clock.playing { "status.playing" } else { "status.paused" };
+            right.push((catalog.get(key).into(), theme.accent));
+        }
+        if squeeze < Squeeze::NoBranch && lab.session.history().branches().len() > 1 {
+            right.push((cut(&lab.branch(), MAX_NAME_WIDTH, theme.glyphs.more).to_string(), theme.strong));
+        }
+        if squeeze < Squeeze::NoStep {
+            right.push((catalog.fill("status.step", &[("step", lab.facts.step.into())]), theme.dim));
+        }
+
+        left.retain(|(text, _)| !text.is_empty());
+        right.retain(|(text, _)| !text.is_empty());
+        StatusLine { left, right }
+    }
+
+    fn width(&self) -> usize {
+        let texts = self.left.iter().chain(&self.right);
+        texts.map(|(text, _)| width(text) + GAP).sum::<usize>() - GAP
+    }
+}
+
+/// Draws the protocol and the main facts at the left, and the guarantees, the branch and the step at the right.
 pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
-    let (theme, catalog, facts) = (cx.theme, cx.catalog, &cx.lab.facts);
-    let protocol = format!("protocol.{}", facts.profile.name);
-    let protocol = if catalog.has(&protocol) { catalog.get(&protocol) } else { facts.profile.name };
-    let step = catalog.fill("status.step", &[("step", facts.step.into())]);
-    let is_safe = facts.ledger.violations.is_empty();
-    let row = |(short_summary, short_verdict, dropped): (bool, bool, usize)| {
-        // The step goes first, then the protocol, and then the minor facts.
-        let (verdict, bugs) = (verdict(cx, short_verdict), injected_bugs(cx, short_verdict));
-        let name = if dropped > 1 { "" } else { protocol };
-        let step = if dropped > 0 { "" } else { step.as_str() };
-        let texts =
-            [name.into(), summary(cx, short_summary, dropped.saturating_sub(2)), bugs, verdict, step.into()];
-        let needed: usize = texts.iter().filter(|text| !text.is_empty()).map(|text| width(text) + GAP).sum();
-        let spare = (usize::from(area.width) + GAP).checked_sub(needed);
-        // The room of an omitted fact is not for the seed.
-        (texts, spare.map(|spare| if dropped > 2 { 0 } else { spare }))
-    };
-    let most = 2 + MINOR_FACTS.len();
-    let forms =
-        [(false, false, 0), (true, false, 0)].into_iter().chain((0..=most).map(|it| (true, true, it)));
-    let fitting = forms.map(row).find(|(_, spare)| spare.is_some());
-    let ([name, summary, bugs, verdict, step], spare) = fitting.unwrap_or_else(|| row((true, true, most)));
-    let setup = Some(setup(cx)).filter(|setup| spare.is_some_and(|spare| width(setup) + GAP <= spare));
+    let more = cx.theme.glyphs.more;
+    let mut forms = Squeeze::all().map(|squeeze| StatusLine::new(cx, squeeze));
+    let fitting = forms.find(|line| line.width() <= area.width.into());
+    let line = fitting.unwrap_or_else(|| StatusLine::new(cx, Squeeze::NoBranch));
+
     let mut end = area.right();
-    let verdict_style = if is_safe { theme.good() } else { theme.bad };
-    let right = [
-        (step, theme.dim),
-        (verdict, verdict_style),
-        (bugs, theme.warn),
-        (setup.unwrap_or_default(), theme.dim),
-    ];
-    for (text, style) in right.into_iter().filter(|(text, _)| !text.is_empty()) {
-        let text = cut(&text, usize::from(end - area.x), theme.glyphs.more);
+    for (text, style) in line.right.iter().rev() {
+        let text = cut(text, usize::from(end - area.x), more);
         end -= width(&text) as u16;
-        painter.put(area, (end, area.y), &text, style);
+        painter.put(area, (end, area.y), &text, *style);
         end = end.saturating_sub(GAP as u16).max(area.x);
     }
     let toggle = UiCommand::Action(Action::TogglePane(Pane::Guarantees));
     painter.click(Rect { x: end, width: area.right() - end, ..area }, Some(toggle));
-    let x = painter.put(area, (area.x, area.y), &name, theme.strong)
-        + if name.is_empty() { 0 } else { GAP as u16 };
-    painter.put(
-        area,
-        (x, area.y),
-        &cut(&summary, end.saturating_sub(x).into(), theme.glyphs.more),
-        theme.text,
-    );
+
+    let mut x = area.x;
+    for (text, style) in &line.left {
+        let text = cut(text, end.saturating_sub(x).into(), more);
+        x = painter.put(area, (x, area.y), &text, *style) + GAP as u16;
+    }
 }
 
-/// The main facts of the cluster, or the subject of the run if it has one. Leaves out this many [`MINOR_FACTS`].
-fn summary(cx: Context<'_>, short: bool, omitted: usize) -> String {
-    let (catalog, facts) = (cx.catalog, &cx.lab.facts);
-    if !cx.lab.title.is_empty() {
-        return describe::sentences(cx.lab.title.iter().map(|text| catalog.format(text)));
+/// The main facts of the cluster, or the subject of the run if it has one.
+fn summary(cx: Context<'_>, squeeze: Squeeze) -> String {
+    let Context { catalog, lab, .. } = cx;
+    if !lab.title.is_empty() {
+        return describe::sentences(lab.title.iter().map(|text| catalog.format(text)));
     }
-    let (all, up) = (facts.nodes.len(), facts.nodes.len() - facts.down().len());
-    let up = UiText::plain("status.up").with("count", up).with("all", all);
-    let is_cut = facts.cuts.iter().any(|cut| !cut.is_empty());
-    let network = match cx.lab.diagram.cut_off() {
-        cut_off if cut_off.is_empty() => UiText::plain("status.links-down"),
-        cut_off => {
-            let names = |nodes: &NodeSet| join(nodes.iter(), ",");
-            let groups = join(cx.lab.diagram.rooms.iter().map(names), " | ");
-            UiText::plain("status.partitioned").with("groups", groups).with("names", names(&cut_off))
-        }
-    };
-    let unsaved = cx.lab.commands.journal.is_behind().then(|| UiText::plain("kept.not-saved"));
-    let qualified = |part: &UiText| crate::why::given::qualify(part.clone(), cx.lab.session.history());
-    let parts = unsaved.into_iter().chain(cx.lab.overview.summary.iter().map(qualified));
-    let parts = parts.chain([up]).chain(is_cut.then_some(network));
-    let parts = parts.filter(|part| !MINOR_FACTS[..omitted].contains(&&*part.key));
-    join(parts.map(|part| catalog.format_as(&part, short)), &format!(" {} ", cx.theme.glyphs.dot))
+
+    let mut parts = Vec::new();
+    if lab.commands.journal.is_behind() {
+        parts.push(UiText::plain("kept.not-saved"));
+    }
+    let history = lab.session.history();
+    parts.extend(lab.overview.summary.iter().map(|part| crate::why::given::qualify(part.clone(), history)));
+    let all = lab.facts.nodes.len();
+    parts.push(UiText::plain("status.up").with("count", all - lab.facts.down().len()).with("all", all));
+    if lab.facts.cuts.iter().any(|cut| !cut.is_empty()) {
+        parts.push(network(cx));
+    }
+
+    parts.retain(|part| !squeeze.omitted_facts().contains(&&*part.key));
+    let texts = parts.iter().map(|part| catalog.format_as(part, squeeze >= Squeeze::ShortFacts));
+    join(texts, &format!(" {} ", cx.theme.glyphs.dot))
+}
+
+/// The state of a network with cut links.
+fn network(cx: Context<'_>) -> UiText {
+    let cut_off = cx.lab.diagram.cut_off();
+    if cut_off.is_empty() {
+        return UiText::plain("status.links-down");
+    }
+    let names = |nodes: &NodeSet| join(nodes.iter(), ",");
+    let groups = join(cx.lab.diagram.rooms.iter().map(names), " | ");
+    UiText::plain("status.partitioned").with("groups", groups).with("names", names(&cut_off))
 }
 
 /// Whether the guarantees hold, or the name of the first violated one.
 pub fn verdict(cx: Context<'_>, short: bool) -> String {
     let (catalog, glyphs) = (cx.catalog, cx.theme.glyphs);
     let [first, others @ ..] = &cx.lab.facts.ledger.violations[..] else {
-        return catalog
-            .format_as(&UiText::plain("status.safe").with("mark", String::from(glyphs.yes)), short);
+        // Beside the verdict on a bug, which is about other runs, it matters that this one is about this run.
+        let key = if cx.lab.facts.broken.is_empty() { "status.safe" } else { "status.safe-here" };
+        return catalog.format_as(&UiText::plain(key).with("mark", String::from(glyphs.yes)), short);
     };
     let name = UiText::plain("status.violated").with("kind", format!("guarantee.{}.name", first.guarantee));
     let more = if others.is_empty() { String::new() } else { format!(" +{}", others.len()) };
@@ -159,8 +230,11 @@ pub fn notice(cx: Context<'_>) -> Option<(String, Style)> {
 
 /// What the focused pane shows, the effect of the selection, the evidence of a violation, or what to try next.
 pub fn hint(cx: Context<'_>, short: bool) -> Option<(String, Style)> {
-    let suggestion = || Some((cx.catalog.format_as(cx.lab.hint.as_ref()?, short), cx.theme.dim));
-    remark(cx, short).or_else(suggestion)
+    // The keys that a hint names do something else in a menu.
+    if cx.lab.is_covered {
+        return None;
+    }
+    remark(cx, short).or_else(|| Some((cx.catalog.format_as(cx.lab.hint.as_ref()?, short), cx.theme.dim)))
 }
 
 /// A hint that takes priority over the suggestion of what to try next.
@@ -177,9 +251,16 @@ pub fn remark(cx: Context<'_>, short: bool) -> Option<(String, Style)> {
         Pane::Time => Some(timeline_legend::text(cx, short)),
         _ => events::preview(cx),
     };
-    let violation =
-        lab.facts.ledger.violations.first().map(|first| (describe::broken(first, catalog), theme.bad));
-    about.map(|text| (text, theme.text)).or(violation)
+    if let Some(about) = about {
+        return Some((about, theme.text));
+    }
+
+    // In a failing run that is being shown, the hint says which step did the harm.
+    if lab.is_watching() {
+        return None;
+    }
+    let violation = lab.facts.ledger.violations.first()?;
+    Some((describe::broken(violation, catalog), theme.bad))
 }
 
 /// The rows of the notice on this screen.

@@ -10,76 +10,121 @@ use crate::history::MomentId;
 use crate::history::timeline::Landmark;
 use crate::model::Event;
 use crate::sim::script::ScriptCommand;
-use crate::tui::state::lab::tree::{self, Window};
+use crate::tui::state::lab::tree::{self, BranchRow, Window};
 use crate::tui::state::pane::{Pane, Target};
 use crate::tui::state::{Action, UiCommand};
-use crate::tui::view::{Context, Painter, cut, width};
+use crate::tui::view::{Context, Painter, below, cut, width};
 use ratatui::{layout::Rect, style::Style};
 
-const MAX_NAME_WIDTH: usize = 18; // maximum columns of a branch's name
+pub const MAX_NAME_WIDTH: usize = 18; // maximum columns of a branch's name
+/// The columns that the steps keep before the command that returns to a branch is shown.
+const MIN_STEP_COLUMNS: usize = 24;
+
+/// Where the branches and their steps are drawn.
+struct Grid {
+    rows: Vec<BranchRow>,
+    window: Window,
+    left: u16,  // the column of the first step
+    right: u16, // the column after the last one
+}
+
+impl Grid {
+    fn column(&self, depth: u64) -> u16 {
+        self.left + self.window.column(depth) as u16
+    }
+}
 
 pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
-    let (history, theme, glyphs) = (cx.lab.session.history(), cx.theme, cx.theme.glyphs);
-    // Other runs are below the branches of this one.
-    let others: Vec<(String, usize)> = cx.lab.session.other_runs().collect();
-    let room = area.height.saturating_sub(others.len() as u16).max(1);
-    for ((name, last), row) in
-        others.iter().zip(Rect { y: area.y + room, height: area.height - room, ..area }.rows())
-    {
-        let values = [("name", name.clone().into()), ("count", (*last).into())];
-        painter.put(row, (row.x + 1, row.y), &cx.catalog.fill("pane.other-run", &values), theme.dim);
-        painter.click(row, Some(UiCommand::Action(Action::Run(ScriptCommand::Switch(name.clone())))));
-    }
-    let area = Rect { height: room, ..area };
-    let (rows, room) = (tree::rows(history), usize::from(room));
-    let here = rows.iter().position(|row| row.branch == history.branch_index()).unwrap_or(0);
-    let first = here.saturating_sub(room / 2).min(rows.len().saturating_sub(room));
-    let names = history.branches().iter().map(|branch| width(&branch.name)).max().unwrap_or(0);
-    let name = names.min(MAX_NAME_WIDTH).min(usize::from(area.width) / 4) + 3;
+    let history = cx.lab.session.history();
+    let rows = tree::rows(history);
+
+    // Other runs get the rows that the branches leave.
+    let room = rows.len().min(area.height.into());
+    draw_other_runs(painter, below(area, room as u16), cx);
+
+    let longest = history.branches().iter().map(|branch| width(&branch.name)).max().unwrap_or(0);
+    let names = longest.min(MAX_NAME_WIDTH).min(usize::from(area.width) / 4);
+    let mut columns = usize::from(area.width) - names - 4;
+    let way_back = cx.lab.earlier_branch().map(|branch| {
+        let name = history.branches()[branch].name.clone();
+        (branch, cx.catalog.fill("pane.way-back", &[("name", name.into())]))
+    });
+    let way_back = way_back.filter(|(_, text)| width(text) + MIN_STEP_COLUMNS < columns);
+    columns -= way_back.as_ref().map_or(0, |(_, text)| width(text) + 1);
+
     let deepest = rows.iter().map(|row| row.tip).max().unwrap_or(0);
-    let columns = (usize::from(area.width) - name - 1) as u64;
-    let window = Window::new(deepest, history.depth(history.cursor()), columns);
-    let column = |depth: u64| area.x + (name + window.column(depth)) as u16;
-    for ((index, row), line) in rows.iter().enumerate().skip(first).zip(area.rows()) {
-        let y = line.y;
-        let mark = match cx.lab.panes.focus {
-            Pane::Time if index == here => glyphs.selected,
-            _ if index == first && first > 0 => glyphs.scroll.0,
-            _ if index + 1 == first + room && index + 1 < rows.len() => glyphs.scroll.1,
-            _ => " ",
+    let window = Window::new(deepest, history.depth(history.cursor()), columns as u64);
+    let left = area.x + names as u16 + 3;
+    let grid = Grid { rows, window, left, right: left + columns as u16 };
+
+    let shown = tree::visible_rows(&grid.rows, history.branch_index(), cx.lab.earlier_branch(), room);
+    for (position, (&index, line)) in shown.iter().zip(area.rows()).enumerate() {
+        let branch = grid.rows[index].branch;
+        let is_current = branch == history.branch_index();
+        let mark = if is_current && cx.lab.panes.focus == Pane::Time {
+            cx.theme.glyphs.selected
+        } else if position == 0 && index > 0 {
+            cx.theme.glyphs.scroll.0
+        } else if position + 1 == room && index + 1 < grid.rows.len() {
+            cx.theme.glyphs.scroll.1
+        } else {
+            " "
         };
-        let text = format!("{mark}{}", cut(&history.branches()[row.branch].name, name - 3, glyphs.more));
-        painter.put(line, (area.x, y), &text, if index == here { theme.strong } else { theme.dim });
-        let named = Rect { width: name as u16, ..line };
-        record_click(painter, named, Pane::Time, Some(Target::Branch(row.branch)));
-        // Lines that lead down to branches further below.
-        let passes = |other: &&tree::BranchRow| other.parent.is_some_and(|parent| parent < index);
-        for other in rows[index + 1..].iter().filter(passes).filter(|other| window.contains(other.fork)) {
-            painter.put(line, (column(other.fork), y), glyphs.pass, theme.faint);
+        let name = format!("{mark}{}", cut(&history.branches()[branch].name, names, cx.theme.glyphs.more));
+        painter.put(line, (line.x, line.y), &name, if is_current { cx.theme.strong } else { cx.theme.dim });
+        record_click(painter, line, Pane::Time, Some(Target::Branch(branch)));
+
+        draw_steps(painter, line, &grid, index, cx);
+        if let Some((_, text)) = way_back.as_ref().filter(|(earlier, _)| *earlier == branch) {
+            painter.put(line, (grid.right + 1, line.y), text, cx.theme.dim);
         }
-        for depth in window.first.max(row.fork)..=window.last.min(row.tip) {
-            if row.parent.is_some() && depth == row.fork {
-                painter.put(line, (column(depth), y), glyphs.fork, theme.dim);
-                continue;
-            }
-            let moment = if depth == 0 { Some(0) } else { history.own_moment(row.branch, depth) };
-            let (sign, style) = moment_glyph(cx, moment.unwrap_or(0));
-            painter.put(line, (column(depth), y), sign, style);
-            if let Some(id) = moment {
-                let part = Rect::new(column(depth), y, window.spacing as u16, 1);
-                record_click(painter, part, Pane::Time, Some(Target::Moment(id)));
-            }
+    }
+}
+
+fn draw_other_runs(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
+    for ((name, steps), row) in cx.lab.session.other_runs().zip(area.rows()) {
+        let values = [("name", name.clone().into()), ("count", steps.into())];
+        painter.put(row, (row.x + 1, row.y), &cx.catalog.fill("pane.other-run", &values), cx.theme.dim);
+        painter.click(row, Some(UiCommand::Action(Action::Run(ScriptCommand::Switch(name)))));
+    }
+}
+
+/// Draws the steps of the branch in the grid's row with this index.
+fn draw_steps(painter: &mut Painter<'_>, line: Rect, grid: &Grid, index: usize, cx: Context<'_>) {
+    let Context { theme, lab, .. } = cx;
+    let row = &grid.rows[index];
+    let window = grid.window;
+
+    // Lines that lead down to branches further below.
+    for other in &grid.rows[index + 1..] {
+        if other.parent.is_some_and(|parent| parent < index) && window.contains(other.fork) {
+            painter.put(line, (grid.column(other.fork), line.y), theme.glyphs.pass, theme.faint);
         }
-        // Show how many steps are out of view.
-        let (before, after) = window.hidden_counts(row);
-        if before > 0 {
-            let text = format!("{before}{}", glyphs.more);
-            painter.put(line, (column(window.first), y), &text, theme.dim);
+    }
+
+    for depth in window.first.max(row.fork)..=window.last.min(row.tip) {
+        let column = grid.column(depth);
+        if row.parent.is_some() && depth == row.fork {
+            painter.put(line, (column, line.y), theme.glyphs.fork, theme.dim);
+            continue;
         }
-        if after > 0 {
-            let text = format!("{}{after}", glyphs.more);
-            painter.put(line, (line.right() - width(&text) as u16, y), &text, theme.dim);
+        let moment = if depth == 0 { Some(0) } else { lab.session.history().own_moment(row.branch, depth) };
+        let (sign, style) = moment_glyph(cx, moment.unwrap_or(0));
+        painter.put(line, (column, line.y), sign, style);
+        if let Some(id) = moment {
+            let cell = Rect::new(column, line.y, window.spacing as u16, 1);
+            record_click(painter, cell, Pane::Time, Some(Target::Moment(id)));
         }
+    }
+
+    // How many steps are out of view.
+    let (before, after) = window.hidden_counts(row);
+    if before > 0 {
+        painter.put(line, (grid.left, line.y), &format!("{before}{}", theme.glyphs.more), theme.dim);
+    }
+    if after > 0 {
+        let text = format!("{}{after}", theme.glyphs.more);
+        painter.put(line, (grid.right + 1 - width(&text) as u16, line.y), &text, theme.dim);
     }
 }
 
@@ -89,8 +134,13 @@ fn moment_glyph(cx: Context<'_>, id: MomentId) -> (&'static str, Style) {
     let moment = history.moment(id);
     let broke = moment.is_some_and(|moment| !moment.mark.broke.is_empty());
     let style = if broke { theme.bad } else { theme.strong };
-    let special = (id == history.cursor()).then_some(theme.glyphs.here).or(broke.then_some(theme.glyphs.no));
-    if let Some(glyph) = special.or_else(|| landmark(cx, id)) {
+    if id == history.cursor() {
+        return (theme.glyphs.here, style);
+    }
+    if broke {
+        return (theme.glyphs.no, style);
+    }
+    if let Some(glyph) = landmark(cx, id) {
         return (glyph, style);
     }
     match moment.map(|moment| &moment.event) {

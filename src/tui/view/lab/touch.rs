@@ -6,6 +6,7 @@ use super::{
     verdicts,
 };
 use crate::i18n::MessageCatalog;
+use crate::sim::script::ScriptCommand;
 use crate::tui::state::bindings::screen_binding;
 use crate::tui::state::keys;
 use crate::tui::state::lab::{Notice, SearchTask};
@@ -19,8 +20,19 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
 /// The actions that are listed under More.
-const OTHER_ACTIONS: [&str; 10] =
-    ["view", "algorithm", "change", "faster", "slower", "break", "search", "line", "copy", "palette"];
+const OTHER_ACTIONS: [&str; 11] = [
+    "break",
+    "view",
+    "algorithm",
+    "change",
+    "faster",
+    "slower",
+    "writes",
+    "search",
+    "line",
+    "copy",
+    "palette",
+];
 /// The sequence diagram replaces the table unless the picture has this many rows more than twice the table's.
 const SEQUENCE_ROWS: u16 = 9;
 const TIMELINE_ROWS: u16 = 3;
@@ -233,6 +245,7 @@ fn add_step(panel: &mut Panel, cx: Context<'_>) {
         let look = if style == cx.theme.bad { Look::Wrong } else { Look::Hint };
         with_buttons(look, text.split('`').zip([false, true].into_iter().cycle()), catalog)
     }));
+    add_offers(panel, cx);
     panel.add((!lab.facts.messages.is_empty()).then(|| Item::text(Look::Heading, catalog.get("pane.next"))));
     let current = lab.current_event();
     for target in lab.pending_events() {
@@ -257,6 +270,26 @@ fn add_step(panel: &mut Panel, cx: Context<'_>) {
     }
     let legend = TableView::new(&lab.overview.table).legend(false, cx.theme, catalog);
     panel.add((!legend.is_empty()).then(|| Item::text(Look::Dim, legend)));
+}
+
+/// The buttons for what a hint offers by a key or a command that has no button of its own.
+fn add_offers(panel: &mut Panel, cx: Context<'_>) {
+    let Context { lab, catalog, .. } = cx;
+    if let Some(drop) = command(lab, "drop-sent") {
+        panel.add([Item::button("drop-sent", catalog.get("keys.drop-sent"), [drop])]);
+    }
+    if lab.can_skip_recorded_action() && lab.selected_event.is_none() {
+        panel.add([Item::button("skip", catalog.get("browser.go-on-without"), command(lab, "enter"))]);
+    }
+
+    let earlier_branch =
+        lab.earlier_branch().map(|index| lab.session.history().branches()[index].name.clone());
+    let earlier_run = lab.watched_run().and_then(|watched| watched.earlier_run.clone());
+    if let Some(name) = earlier_run.or(earlier_branch) {
+        let label = catalog.fill("browser.switch-to", &[("name", name.clone().into())]);
+        let switch = UiCommand::Action(Action::Run(ScriptCommand::Switch(name)));
+        panel.add([Item::button("switch", &label, [switch])]);
+    }
 }
 
 /// The rows of a pane as text. Those that can be selected become buttons.

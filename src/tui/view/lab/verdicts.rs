@@ -4,74 +4,97 @@ use super::with_keys;
 use crate::model::text::join;
 use crate::session::what_if;
 use crate::tui::view::{Context, TextRows, pad, width};
-use crate::what_if::{Failure, Finding, Verdict};
-use ratatui::style::Style;
+use crate::what_if::{Finding, Verdict};
 
-/// One of the two verdicts as text.
+/// A verdict as text. A failure is a sentence of its own, without a label.
 pub struct Row {
-    pub label: &'static str,
+    pub label: Option<&'static str>,
     pub text: String,
     pub has_failed: bool,
 }
 
-/// Both verdicts, or the error that ended the search. A `brief` failure has only its kind.
-pub fn rows(cx: Context<'_>, brief: bool) -> Vec<Row> {
-    let (known, catalog, none) = (cx.lab.current_verdicts(), cx.catalog, Verdict::default());
+/// The verdicts, or the error that ended the search. A failure says in so many words that it is about another run.
+pub fn rows(cx: Context<'_>) -> Vec<Row> {
+    let catalog = cx.catalog;
+    if let Some(watched) = cx.lab.watched_run().filter(|_| !cx.lab.shows_verdicts()) {
+        let text = failure("algorithm.this-run", &watched.finding, cx);
+        return vec![Row { label: None, text, has_failed: true }];
+    }
+    if !cx.lab.shows_verdicts() {
+        return Vec::new();
+    }
+
+    let known = cx.lab.current_verdicts();
     if let Some(error) = known.and_then(|known| known.report.error.as_ref()) {
-        return vec![Row {
-            label: catalog.get("algorithm.error"),
-            text: catalog.format(error),
-            has_failed: true,
-        }];
+        let label = Some(catalog.get("algorithm.error"));
+        return vec![Row { label, text: catalog.format(error), has_failed: true }];
     }
-    let is_searching = known.is_none_or(|known| known.search.is_some());
-    let [safety, progress] = known.map_or([&none; 2], |known| [&known.report.safety, &known.report.progress]);
-    let row = |label: &'static str, verdict: &Verdict, whole: String| {
-        let text = match &verdict.finding {
-            Some(finding) if brief => kind_of(finding, cx),
-            None if is_searching && !verdict.is_final => {
-                catalog.fill("algorithm.searching", &what_if::counts(verdict))
-            }
-            _ => whole,
-        };
-        Row { label: catalog.get(label), text, has_failed: verdict.finding.is_some() }
-    };
-    vec![
-        row("what-if.safety", safety, what_if::safety(safety, catalog)),
-        row("what-if.progress", progress, what_if::progress(progress, catalog)),
-    ]
+
+    let unstarted = Verdict::default();
+    let safety = known.map_or(&unstarted, |known| &known.report.safety);
+    let progress = known.map_or(&unstarted, |known| &known.report.progress);
+    let mut rows = vec![row("what-if.safety", safety, what_if::safety(safety, catalog), cx)];
+    // Beside a violation, only a second failure is news.
+    if safety.finding.is_none() || progress.finding.is_some() {
+        rows.push(row("what-if.progress", progress, what_if::progress(progress, catalog), cx));
+    }
+    rows
 }
 
-fn kind_of(finding: &Finding, cx: Context<'_>) -> String {
-    let violated = |name: &str| {
-        cx.catalog.fill("algorithm.violated", &[("name", String::from(cx.catalog.get(name)).into())])
-    };
-    let text = match &finding.failure {
-        Failure::Violation(violation) => violated(&format!("guarantee.{}.name", violation.guarantee)),
-        Failure::NotLinearizable(_) => violated("what-if.linearizability"),
-        Failure::Stuck { .. } => cx.catalog.get("algorithm.stuck").into(),
-    };
-    if finding.is_baseline {
-        cx.catalog.fill("algorithm.baseline", &[("verdict", text.into())])
+/// `summary` is the text for a search that has ended without a failure.
+fn row(label: &'static str, verdict: &Verdict, summary: String, cx: Context<'_>) -> Row {
+    if let Some(finding) = &verdict.finding {
+        return Row { label: None, text: failure("algorithm.another-run", finding, cx), has_failed: true };
+    }
+    let is_searching = !verdict.is_final && cx.lab.current_verdicts().is_none_or(|it| it.search.is_some());
+    let text = if is_searching {
+        cx.catalog.fill("algorithm.searching", &what_if::counts(verdict))
     } else {
-        text
-    }
+        summary
+    };
+    Row { label: Some(cx.catalog.get(label)), text, has_failed: false }
 }
 
-/// Adds both verdicts, with their labels in a column.
-pub fn add_rows(cx: Context<'_>, brief: bool, lines: &mut TextRows) {
-    let rows = rows(cx, brief);
-    let labels = rows.iter().map(|row| width(row.label) + 2).max().unwrap_or(0);
+/// A failure in plain words. `run` is the catalog key of the words for the run that has it.
+fn failure(run: &'static str, finding: &Finding, cx: Context<'_>) -> String {
+    let catalog = cx.catalog;
+    let run = String::from(catalog.get(run));
+    let text = match finding.failure.guarantee() {
+        // A guarantee without words of its own falls back to `algorithm.harm`, which names it.
+        Some(guarantee) => {
+            let name = catalog.get(&format!("guarantee.{guarantee}.name")).to_string();
+            let harm = catalog.fill(&format!("algorithm.harm-{guarantee}"), &[("name", name.into())]);
+            catalog.fill("algorithm.unsafe", &[("run", run.into()), ("harm", harm.into())])
+        }
+        None => catalog.fill("algorithm.stuck", &[("run", run.into())]),
+    };
+    if finding.is_baseline { catalog.fill("algorithm.baseline", &[("verdict", text.into())]) } else { text }
+}
+
+/// Adds the verdicts, with their labels in a column.
+pub fn add_rows(cx: Context<'_>, lines: &mut TextRows) {
+    let rows = rows(cx);
+    let labels = rows.iter().filter_map(|row| row.label).map(|label| width(label) + 2).max().unwrap_or(0);
+    let mut offers_run = cx.lab.failing_run().is_some();
+
     for row in rows {
-        let style: Style = if row.has_failed { cx.theme.bad } else { cx.theme.text };
-        lines.hanging(&pad(row.label, labels, ""), &row.text, style);
+        let style = if row.has_failed { cx.theme.bad } else { cx.theme.text };
+        match row.label {
+            Some(label) => lines.hanging(&pad(label, labels, ""), &row.text, style),
+            // The key plays the first failure.
+            None if std::mem::take(&mut offers_run) => {
+                let text = cx.catalog.fill("algorithm.shows-it", &[("verdict", row.text.into())]);
+                lines.spans(&with_keys(&text, style, cx.theme));
+            }
+            None => lines.paragraph(&row.text, style),
+        }
     }
 }
 
 /// What playing the failing run shows, with its length, if there is one.
 pub fn watch_label(cx: Context<'_>) -> Option<String> {
     let finding = cx.lab.failing_run()?;
-    let is_stuck = matches!(finding.failure, Failure::Stuck { .. });
+    let is_stuck = finding.failure.guarantee().is_none();
     let key = if is_stuck { "algorithm.watch-stuck" } else { "algorithm.watch-violation" };
     Some(cx.catalog.fill(key, &[("count", finding.events.len().into())]))
 }
@@ -82,9 +105,10 @@ pub fn pane(cx: Context<'_>, lines: &mut TextRows) {
     if let Err(why) = lab.check_verdicts_apply() {
         return lines.paragraph(&catalog.format(&why), theme.text);
     }
-    add_rows(cx, false, lines);
-    if let Some(label) = watch_label(cx) {
-        lines.spans(&with_keys(&format!("`enter` {label}"), theme.strong, theme));
+    add_rows(cx, lines);
+    if let Some(finding) = lab.failing_run() {
+        let values = [("verdict", what_if::failure(finding, catalog).into())];
+        lines.paragraph(&catalog.fill("algorithm.in-that-run", &values), theme.text);
     }
     for text in notes(cx) {
         lines.paragraph(&text, theme.dim);
@@ -95,9 +119,10 @@ pub fn pane(cx: Context<'_>, lines: &mut TextRows) {
 pub fn notes(cx: Context<'_>) -> Vec<String> {
     let (lab, catalog) = (cx.lab, cx.catalog);
     let is_unchanged = lab.facts.broken.is_empty() && lab.session.setup().program.is_none();
-    let is_futile = is_unchanged && lab.facts.profile.bugs().next().is_some() && lab.failing_run().is_none();
-    let mut notes: Vec<String> =
-        is_futile.then(|| catalog.get("algorithm.no-bug-yet").into()).into_iter().collect();
+    let mut notes: Vec<String> = Vec::new();
+    if is_unchanged && lab.has_bugs() && lab.failing_run().is_none() {
+        notes.push(catalog.get("algorithm.no-bug-yet").into());
+    }
     if let Some(report) = lab.current_verdicts().map(|known| &known.report).filter(|it| it.error.is_none()) {
         let untried = join(report.untried.iter().map(|text| catalog.format(text)), &catalog.comma());
         let values = [("sizes", join(&report.sizes, ", ").into()), ("untried", untried.into())];

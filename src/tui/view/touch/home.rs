@@ -36,7 +36,12 @@ pub fn panel(state: &State) -> Panel {
             panel.add(course::text(state).into_iter().filter_map(|item| text::of_sheet(item, catalog)));
             add_items(&mut panel, state);
         }
-        (None, _) => {
+        (None, Some(section)) => {
+            panel.title = home::path(state).unwrap_or_default();
+            panel.page = format!("home/{section}/{:?}", home.rules_of);
+            add_items(&mut panel, state);
+        }
+        (None, None) => {
             panel.picture = Picture::Small;
             panel.add([Item::text(Look::Strong, course::headline(state))]);
             add_items(&mut panel, state);
@@ -50,7 +55,8 @@ pub fn panel(state: &State) -> Panel {
 }
 
 fn add_items(panel: &mut Panel, state: &State) {
-    let (lines, items) = (home::lines(state, true), state.home.items(state.language));
+    let lines = home::lines(state);
+    let items = state.home.items(state.language);
     let legend = home::status_legend(state);
     panel.add(lines.is_empty().then(|| Item::text(Look::Dim, state.catalog().get("home.none"))));
     panel.add(lines.into_iter().zip(items).enumerate().map(|(index, (line, item))| {
@@ -63,7 +69,6 @@ fn add_items(panel: &mut Panel, state: &State) {
         Item {
             aside: line.detail,
             note,
-            indent: line.inset / 3,
             selected: index == state.home.selected,
             ..Item::choice(name, line.text.trim(), select.into_iter().chain([UiCommand::Open]))
         }

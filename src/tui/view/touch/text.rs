@@ -10,10 +10,9 @@ use crate::tui::state::touch::{Item, Look, capitalized};
 use crate::tui::theme::{Theme, UNICODE};
 
 /// Messages that name keys in plain words, and their replacements.
-const REWORDED: [(&str, &str); 18] = [
+const REWORDED: &[(&str, &str)] = &[
     ("hint.start", "browser.start"),
     ("phase.idle", "browser.idle-request"),
-    ("phase.idle-select", "browser.idle-request"),
     ("phase.idle-restart", "browser.idle-restart"),
     ("phase.stalled-cut", "browser.stalled-cut"),
     ("phase.stalled-client", "browser.stalled-client"),
@@ -25,7 +24,12 @@ const REWORDED: [(&str, &str); 18] = [
     ("notice.words", "browser.words"),
     ("notice.running", "browser.running"),
     ("notice.found", "browser.found"),
-    ("notice.branch", "browser.branch"),
+    ("hint.branch", "browser.branch"),
+    ("hint.left", "browser.left"),
+    ("hint.select-left", "browser.left"),
+    ("hint.replay-or-skip", "hint.replay-next"),
+    ("hint.watched-return", "hint.watched"),
+    ("hint.step", "browser.step"),
     ("pane.about-next", "browser.about-next"),
     ("pane.about-now", "browser.about-now"),
     ("round.lab-keys", "browser.lab-keys"),
@@ -52,8 +56,14 @@ const BUTTONS: [(&str, &str); 17] = [
     ("←", "keys.back"),
 ];
 /// The buttons that have other labels in the lab.
-const LAB_BUTTONS: [(&str, &str); 4] =
-    [("s", "sequence.title"), ("space", "keys.step"), ("→", "keys.phase"), ("N", "footer.new-run")];
+const LAB_BUTTONS: [(&str, &str); 6] = [
+    ("s", "sequence.title"),
+    ("space", "keys.step"),
+    ("→", "keys.phase"),
+    ("N", "footer.new-run"),
+    ("g", "keys.play"),
+    ("b", "browser.to-break"),
+];
 
 pub fn reworded(text: &UiText, catalog: &MessageCatalog) -> String {
     let other = REWORDED.iter().find(|(key, _)| text.key == *key);

@@ -34,13 +34,21 @@ pub fn add_to(panel: &mut Panel, cx: Context<'_>) {
 
 /// The verdicts, if the open pane shows them, and a button that plays the failing run.
 pub fn add_verdicts(panel: &mut Panel, cx: Context<'_>) {
-    for row in verdicts::rows(cx, false).into_iter().filter(|_| cx.lab.shows_verdicts()) {
+    for row in verdicts::rows(cx) {
         let look = if row.has_failed { Look::Wrong } else { Look::Plain };
-        let values = [("label", String::from(row.label).into()), ("verdict", row.text.into())];
-        panel.add([Item::text(look, cx.catalog.fill("algorithm.labeled", &values))]);
+        let text = match row.label {
+            Some(label) => {
+                let values = [("label", String::from(label).into()), ("verdict", row.text.into())];
+                cx.catalog.fill("algorithm.labeled", &values)
+            }
+            None => row.text,
+        };
+        panel.add([Item::text(look, text)]);
     }
-    let watch = |label: String| Item::button("watch", &label, [UiCommand::Action(Action::Watch)]);
-    panel.add(verdicts::watch_label(cx).map(watch));
+
+    // The pane would hide the cluster, so it closes.
+    let commands = [Action::Watch, Action::TogglePane(Pane::Next)].map(UiCommand::Action);
+    panel.add(verdicts::watch_label(cx).map(|label| Item::button("watch", &label, commands)));
 }
 
 /// A button if a tap does something, and otherwise a text.

@@ -1,0 +1,162 @@
+//! The palette, which finds anything by name, and the ranking that every menu with a filter uses.
+
+use super::items::{literal, row_item, situation_item};
+use super::{DIGITS, MenuItem, item, questions};
+use crate::i18n::Language;
+use crate::lesson::library;
+use crate::model::UiText;
+use crate::session::complete::{self, Suggestion};
+use crate::session::situations;
+use crate::sim::parse;
+use crate::sim::script::ScriptCommand;
+use crate::tui::state::action::{Action, UiCommand};
+use crate::tui::state::keys::{self, ROWS};
+use crate::tui::state::lab::Lab;
+use crate::tui::state::pane::Target;
+use crate::tui::terminal::IN_BROWSER;
+
+const MAX_LESSONS: usize = 3;
+/// A finished word of at most this many bytes, such as `no`, matches only a whole word.
+const SHORT_WORD: usize = 2;
+
+/// Every action, including those that are disabled now, and every question, situation and script command.
+pub fn items(lab: &Lab) -> Vec<MenuItem> {
+    let mut items: Vec<MenuItem> = Vec::new();
+    for row in ROWS.iter().filter(|row| !["palette", "node", "close"].contains(&row.name)) {
+        // Of the rows that share a key, only the one that the key stands for now is listed.
+        let meant = row.label().and_then(|label| keys::resolve(lab, keys::key(label).0));
+        if meant.is_none_or(|(name, _)| name == row.name) {
+            items.push(MenuItem { key: row.label().unwrap_or_default(), ..row_item(lab, row) });
+        }
+    }
+    for (node, key) in lab.facts.nodes.iter().zip(DIGITS) {
+        let point = Action::Select(lab.panes.focus, Some(Target::Node(node.id)));
+        let label = UiText::plain("palette.node").with("node", node.id);
+        items.push(MenuItem { key, description: vec!["help.node".into()], ..item(label, point) });
+    }
+    items.retain(|item| !(IN_BROWSER && item.command == UiCommand::Quit));
+
+    items.extend(questions::all(lab));
+    if lab.forbidden(&ScriptCommand::Reset).is_none() {
+        items.extend(situations::all().map(|situation| situation_item(lab, situation)));
+    }
+
+    let lines = complete::lines(&lab.session).into_iter().filter(|choice| is_allowed(lab, choice));
+    items.extend(lines.map(command_item));
+    items
+}
+
+/// Whether the open lesson allows a command.
+fn is_allowed(lab: &Lab, choice: &Suggestion) -> bool {
+    // Complete an unfinished command with a number so that it parses.
+    let whole = format!("{}{}", choice.text, if choice.more { " 1" } else { "" });
+    let line = parse::parse(&whole, &lab.session.grammar()).ok().flatten();
+    line.is_none_or(|line| lab.forbidden(&line).is_none())
+}
+
+fn command_item(choice: Suggestion) -> MenuItem {
+    let (more, action) = match choice.more {
+        true => (" …", Action::Prompt(":".into(), format!("{} ", choice.text))),
+        false => ("", Action::RunText(choice.text.clone())),
+    };
+    MenuItem {
+        key: ":",
+        description: vec![choice.about],
+        ..item(literal(format!("{}{more}", choice.text)), action)
+    }
+}
+
+/// The lessons that teach what was typed, the best first.
+pub fn lessons(query: &str, language: Language) -> Vec<MenuItem> {
+    if query.trim().is_empty() {
+        return Vec::new();
+    }
+    let cards = library::find(query, language).into_iter().take(MAX_LESSONS);
+    let items = cards.map(|card| {
+        let label = UiText::plain("palette.lesson").with("title", card.title(language).to_string());
+        MenuItem { description: vec!["palette.lesson-about".into()], ..item(label, Action::Lesson(&card.id)) }
+    });
+    items.collect()
+}
+
+/// How well an item matches, the best first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Rank {
+    /// The label has the typed words next to each other.
+    Phrase,
+    /// Each word was found somewhere. The number grows with the distance of the places from the label.
+    Words(usize),
+    Lesson,
+    /// A command that injects a bug, whose name was not typed in full. Choosing it by accident would change the run.
+    Bug,
+    Disabled(usize),
+}
+
+/// The items and lessons that match a query, the best match first.
+pub fn matching(items: &[MenuItem], lessons: Vec<MenuItem>, query: &str) -> Vec<MenuItem> {
+    let query = query.to_lowercase();
+    let words: Vec<&str> = query.split_whitespace().collect();
+
+    let mut found: Vec<(Rank, MenuItem)> =
+        items.iter().filter_map(|item| Some((rank(item, &words)?, item.clone()))).collect();
+    found.extend(lessons.into_iter().map(|lesson| (Rank::Lesson, lesson)));
+    found.sort_by_key(|(rank, _)| *rank);
+    found.into_iter().map(|(_, item)| item).collect()
+}
+
+/// `None` means that a word is missing. Searches every language.
+fn rank(item: &MenuItem, words: &[&str]) -> Option<Rank> {
+    let mut labels = Vec::new();
+    let mut descriptions = Vec::new();
+    if !words.is_empty() {
+        for language in Language::all().flat_map(|language| [language, language.with_detail(true)]) {
+            let catalog = language.catalog();
+            labels.push(catalog.format(&item.label).to_lowercase());
+            descriptions.extend(item.description.iter().map(|about| catalog.format(about).to_lowercase()));
+        }
+    }
+    let bug = injected_bug(item);
+    if bug.is_some() {
+        descriptions.clear();
+    }
+
+    let mut distance = 0;
+    for (index, word) in words.iter().enumerate() {
+        let must_be_whole = word.len() <= SHORT_WORD && index + 1 < words.len();
+        distance += if item.key == *word || labels.iter().any(|label| has_word(label, word, must_be_whole)) {
+            0
+        } else if !must_be_whole && labels.iter().any(|label| label.contains(word)) {
+            1
+        } else if descriptions.iter().any(|about| has_part(about, word, must_be_whole)) {
+            3
+        } else {
+            return None;
+        };
+    }
+
+    Some(if item.disabled {
+        Rank::Disabled(distance)
+    } else if bug.is_some_and(|name| !words.join("-").contains(name)) {
+        Rank::Bug
+    } else if words.len() > 1 && labels.iter().any(|label| label.contains(&words.join(" "))) {
+        Rank::Phrase
+    } else {
+        Rank::Words(distance)
+    })
+}
+
+/// Whether one of a text's words is this one, or begins with it.
+fn has_word(text: &str, word: &str, must_be_whole: bool) -> bool {
+    let mut parts = text.split([' ', '>', ',', '-', '?', '.', ':']);
+    parts.any(|part| if must_be_whole { part == word } else { part.starts_with(word) })
+}
+
+fn has_part(text: &str, word: &str, must_be_whole: bool) -> bool {
+    if must_be_whole { has_word(text, word, true) } else { text.contains(word) }
+}
+
+/// The name of the bug that a command injects.
+fn injected_bug(item: &MenuItem) -> Option<&str> {
+    let UiCommand::Action(Action::RunText(line)) = &item.command else { return None };
+    line.strip_prefix("break ").or_else(|| line.strip_prefix("bug "))
+}

@@ -1,0 +1,219 @@
+//! The words of each item of the home screen, for the terminal and the touch screen.
+
+use crate::lesson::course::{lessons_of, route, section_title};
+use crate::lesson::library::{LessonCard, library};
+use crate::lesson::tracks;
+use crate::practice::placement::MAX_QUESTIONS;
+use crate::practice::{CASES, all_rules};
+use crate::progress::status::LessonStatus;
+use crate::tui::state::State;
+use crate::tui::state::home::{
+    ARTICLE, CHOICE, CLOSING, HomeItem, INCIDENTS, LABS, LESSONS, MORE, PRACTICE, REVIEW, SHORT, parent,
+};
+use crate::tui::terminal::IN_BROWSER;
+use crate::tui::view::course;
+
+#[derive(Default)]
+pub struct HomeLine {
+    pub text: String,
+    pub detail: String,           // at the right
+    pub description: Vec<String>, // a few sentences, shown for the selected item
+}
+
+impl HomeLine {
+    fn new(text: impl Into<String>) -> HomeLine {
+        HomeLine { text: text.into(), ..HomeLine::default() }
+    }
+
+    fn detail(self, detail: impl Into<String>) -> HomeLine {
+        HomeLine { detail: detail.into(), ..self }
+    }
+
+    fn about(mut self, paragraph: impl Into<String>) -> HomeLine {
+        self.description.push(paragraph.into());
+        self
+    }
+}
+
+/// A line for each item of the open list.
+pub fn lines(state: &State) -> Vec<HomeLine> {
+    state.home.items(state.language).into_iter().map(|item| line(item, state)).collect()
+}
+
+/// The way from the main list to the open one, such as "More › All lessons".
+pub fn path(state: &State) -> Option<String> {
+    let sections = std::iter::successors(Some(state.home.open?), |section| parent(section));
+    let mut titles: Vec<String> = sections.map(|section| section_line(section, state).text).collect();
+    titles.reverse();
+    titles.extend(state.home.rules_of.map(|protocol| with_protocol("home.rules", protocol, state)));
+    Some(titles.join(if state.theme.glyphs.is_unicode { " › " } else { " > " }))
+}
+
+fn line(item: HomeItem, state: &State) -> HomeLine {
+    let catalog = state.catalog();
+    let titled = |title: &str, about: &str| HomeLine::new(catalog.get(title)).about(catalog.get(about));
+    match item {
+        HomeItem::PreviousLab => resume_line(state),
+        HomeItem::Continue(_) if state.home.is_new() => {
+            titled("home.begin", "course.about").detail(course::length(route(), catalog))
+        }
+        HomeItem::Continue(card) => {
+            let title = card.title(catalog.language).to_string();
+            let text = catalog.fill("home.go-on", &[("title", title.into())]);
+            let detail = task_position(state).unwrap_or_else(|| minutes(card, state));
+            HomeLine { text, detail, description: objective(card, state) }
+        }
+        HomeItem::Lesson(card) => {
+            let status = status_glyph(state.home.lesson_status(card), state);
+            let detail = format!("{status}  {}", minutes(card, state));
+            HomeLine { text: card.heading(catalog.language), detail, description: objective(card, state) }
+        }
+        HomeItem::Part(card) => {
+            let protocol = catalog.get(&format!("chapter.{}", card.chapter)).to_string();
+            let text = catalog.fill("course.part-first", &[("protocol", protocol.into())]);
+            HomeLine::new(text).detail(course::length(lessons_of(card.chapter), catalog))
+        }
+        HomeItem::Optional => {
+            let lessons = counted("home.lessons", library().len() - route().count(), state);
+            HomeLine::new(catalog.get("course.optional-chapters")).detail(lessons)
+        }
+        HomeItem::FeaturedLab(entry) => {
+            let name = entry.profile.name;
+            lab_line(name, state).detail(catalog.get(&format!("home.{name}-topics")))
+        }
+        HomeItem::Lab(entry) => lab_line(entry.profile.name, state),
+        HomeItem::BreakRule => {
+            titled("home.break", "home.about-break").detail(catalog.get("home.break-topics"))
+        }
+        HomeItem::Incident(name) => {
+            let preface = tracks::outage(name).map(|outage| outage.preface(catalog));
+            let line = HomeLine::new(catalog.get(&format!("incident.{name}")));
+            HomeLine { description: Vec::from_iter(preface), ..line }
+        }
+        HomeItem::Judge if IN_BROWSER => {
+            titled("home.judge", "browser.about-judge").detail(catalog.get("browser.judge"))
+        }
+        HomeItem::Judge => titled("home.judge", "home.about-judge").detail("synod judge"),
+        HomeItem::Write => titled("home.write", "home.about-write").detail("synod write"),
+        HomeItem::Round(protocol) => round_line(protocol, state),
+        HomeItem::NightShift => titled("night.title", "night.about"),
+        HomeItem::Saboteur => titled("saboteur.title", "saboteur.about"),
+        HomeItem::Rules(protocol) => {
+            HomeLine::new(with_protocol("home.rules", protocol, state)).about(catalog.get("home.about-rules"))
+        }
+        HomeItem::Rule(rule) => HomeLine::new(catalog.get(&format!("practice.rule.{}", rule.name)))
+            .detail(status_glyph(state.home.rule_status(rule.name), state))
+            .about(status_legend(state)),
+        HomeItem::Test => {
+            titled("home.test", "home.about-test").detail(counted("home.questions", MAX_QUESTIONS, state))
+        }
+        HomeItem::Answer(card) => HomeLine::new(card.heading(catalog.language)),
+        HomeItem::Statement(_) => section_line(ARTICLE, state),
+        HomeItem::Section(section) => section_line(section, state),
+    }
+}
+
+fn section_line(section: &'static str, state: &State) -> HomeLine {
+    let catalog = state.catalog();
+    let titled = |title: &str, about: &str| HomeLine::new(catalog.get(title)).about(catalog.get(about));
+    match section {
+        CHOICE => titled("course.to-choice", "course.choose"),
+        CLOSING => HomeLine::new(catalog.get("course.to-closing")),
+        PRACTICE if state.home.reviews_due > 0 => titled("home.practice", "home.about-practice")
+            .detail(counted("home.waits", state.home.reviews_due, state)),
+        PRACTICE => titled("home.practice", "home.about-practice"),
+        MORE => titled("home.others", "home.about-others").detail(catalog.get("home.others-topics")),
+        LESSONS => {
+            titled("home.all", "home.about-all").detail(counted("home.lessons", library().len(), state))
+        }
+        SHORT => titled("exam.short", "exam.about-short"),
+        REVIEW => titled("exam.revise", "exam.about-revise"),
+        LABS => titled("home.labs", "home.about-labs"),
+        INCIDENTS => titled("home.incidents", "home.about-incidents"),
+        ARTICLE => titled("home.article", "home.about-article").detail(catalog.get("home.article-about")),
+        chapter => {
+            let statuses = state.home.section_statuses(chapter);
+            let marks: String = statuses.into_iter().map(|status| status_glyph(status, state)).collect();
+            HomeLine::new(section_title(chapter, catalog)).detail(marks).about(status_legend(state))
+        }
+    }
+}
+
+fn resume_line(state: &State) -> HomeLine {
+    let catalog = state.catalog();
+    let line = HomeLine::new(catalog.get("home.kept")).about(catalog.get("home.about-kept"));
+    // A run from an earlier start of the program is not read until it is opened.
+    let Some(lab) = &state.previous_lab else { return line };
+
+    let protocol = catalog.get(&format!("protocol.{}", lab.facts.profile.name)).to_string();
+    line.detail(
+        catalog.fill("home.kept-at", &[("protocol", protocol.into()), ("step", lab.facts.step.into())]),
+    )
+}
+
+fn lab_line(protocol: &str, state: &State) -> HomeLine {
+    let about = format!("home.about-{protocol}");
+    HomeLine::new(with_protocol("home.lab", protocol, state)).about(state.catalog().get(&about))
+}
+
+fn round_line(protocol: &'static str, state: &State) -> HomeLine {
+    let catalog = state.catalog();
+    let rules: Vec<_> = all_rules(protocol).collect();
+    let paused = state.paused_practice.as_ref().filter(|paused| paused.is_about(&rules));
+    let detail = match paused.and_then(|paused| paused.round()) {
+        Some(round) => {
+            catalog.fill("story.place", &[("task", round.message().into()), ("tasks", CASES.into())])
+        }
+        None => catalog.get("home.round-takes").into(),
+    };
+    HomeLine::new(with_protocol("home.round", protocol, state))
+        .detail(detail)
+        .about(catalog.get("home.about-round"))
+}
+
+fn with_protocol(key: &str, protocol: &str, state: &State) -> String {
+    let catalog = state.catalog();
+    let name = catalog.get(&format!("protocol.{protocol}")).to_string();
+    catalog.fill(key, &[("protocol", name.into())])
+}
+
+fn counted(key: &str, count: usize, state: &State) -> String {
+    state.catalog().fill(key, &[("count", count.into())])
+}
+
+fn minutes(card: &LessonCard, state: &State) -> String {
+    counted("learn.minutes", card.minutes as usize, state)
+}
+
+/// What a lesson teaches, unless that would give away its secret.
+fn objective(card: &LessonCard, state: &State) -> Vec<String> {
+    if card.is_secret() && state.home.lesson_status(card) != LessonStatus::Finished {
+        return Vec::new();
+    }
+    let catalog = state.catalog();
+    vec![catalog.get("home.objective").into(), card.objective(catalog.language).into()]
+}
+
+/// The position in the next lesson, if it was begun.
+fn task_position(state: &State) -> Option<String> {
+    let (_, task, tasks) = state.home.next.filter(|(_, task, _)| *task > 0)?;
+    let values = [("task", (task + 1).into()), ("tasks", tasks.into())];
+    Some(state.catalog().fill("story.place", &values))
+}
+
+pub fn status_legend(state: &State) -> String {
+    let statuses = [LessonStatus::New, LessonStatus::Begun, LessonStatus::Known, LessonStatus::Finished];
+    let signs = statuses.map(|status| String::from(status_glyph(status, state)).into());
+    let values: Vec<_> = ["new", "begun", "known", "learnt"].into_iter().zip(signs).collect();
+    state.catalog().fill("home.marks", &values)
+}
+
+fn status_glyph(status: LessonStatus, state: &State) -> &'static str {
+    let glyphs = state.theme.glyphs;
+    match status {
+        LessonStatus::New => glyphs.follower,
+        LessonStatus::Begun => glyphs.candidate,
+        LessonStatus::Known => glyphs.yes,
+        LessonStatus::Finished => glyphs.leader,
+    }
+}

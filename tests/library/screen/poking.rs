@@ -1,0 +1,364 @@
+//! Killing and driving: requests, playback, branches, the palette, saved runs, and breaking a rule.
+
+use crate::common::in_own_process;
+use crate::common::random::Numbers;
+use crate::common::tier::{by_tier, sample};
+use crate::screen::algorithm::wait_for;
+use crate::screen::driving::{home_lab, labels};
+use crate::screen::harness::{App, lab, press, screen};
+use crate::screen::touch::{open, panel, tap};
+use std::time::Duration;
+use synod::catalog::PROTOCOLS;
+use synod::i18n::Language;
+use synod::model::{Answer, Event, NodeId};
+use synod::session::Session;
+use synod::tui::overlay::Overlay;
+use synod::tui::state::touch::Picture;
+use synod::tui::state::{Action, UiCommand, keys};
+use synod::tui::update;
+
+const SMALL: (u16, u16) = (80, 24);
+const NORMAL: (u16, u16) = (120, 36);
+
+fn node(number: u8) -> NodeId {
+    NodeId::new(number).unwrap()
+}
+
+fn last_event(app: &App) -> Event {
+    lab(app).session.history().last().unwrap().event.clone()
+}
+
+fn words(app: &mut App, size: (u16, u16)) -> String {
+    screen(app, size).split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+/// Lets the time of this many steps pass.
+fn play(app: &mut App, steps: usize) {
+    for _ in 0..steps {
+        app.pass(Duration::from_millis(250));
+    }
+}
+
+fn confirmed(app: &App) -> usize {
+    lab(app).facts.clients.newest().filter(|(_, request)| matches!(request.answer, Answer::Told(_))).count()
+}
+
+#[test]
+fn a_second_k_leaves_a_proposal_with_one_acceptor() {
+    let mut app = home_lab("paxos", "→→→ kk→→");
+    assert!(lab(&app).facts.messages.is_empty());
+    press(&mut app, ":expect nodes|rejectattr('accepted_value', 'none')|list|length == 1\r");
+    assert!(screen(&mut app, NORMAL).contains("True:"));
+
+    let mut state = open("lab=cluster raft nodes=5\nfire n1 election", Language::En);
+    tap(&mut state, &["crash", "drop-sent"]);
+    assert!(state.screens.lab().unwrap().facts.messages.is_empty());
+}
+
+#[test]
+fn a_request_goes_to_the_leader_unless_the_user_insists() {
+    for (protocol, keys) in [("raft", "→→→"), ("passive", ""), ("two-phase-commit", "")] {
+        let mut app = home_lab(protocol, &format!("{keys}3c"));
+        assert!(screen(&mut app, SMALL).contains("n3 would reject a request now, so this one goes to n1."));
+        press(&mut app, "\r");
+        assert!(matches!(last_event(&app), Event::Request(to, _) if to == node(1)), "{protocol}");
+        press(&mut app, "c\t\r");
+        assert!(matches!(last_event(&app), Event::Request(to, _) if to == node(3)), "{protocol}");
+
+        press(&mut app, "kc\t");
+        assert!(screen(&mut app, SMALL).contains("n3 is down, so this request goes to n1."));
+    }
+    assert!(words(&mut home_lab("raft", "→→→kc"), SMALL).contains("no other node would take a request"));
+
+    let mut state = open("lab=cluster raft nodes=3\nfire n1 election\nsettle", Language::En);
+    tap(&mut state, &["node-2", "request", "other-node", "next"]);
+    assert!(state.screens.lab().unwrap().session.script().ends_with("request n2 x=1\n"));
+}
+
+#[test]
+fn writes_keep_arriving_while_the_run_plays() {
+    for entry in PROTOCOLS {
+        let mut app = home_lab(entry.profile.name, "p");
+        play(&mut app, 70);
+        let takes_one = entry.profile.purpose.one;
+        assert_eq!(lab(&app).clock.playing, !takes_one, "{}", entry.profile.name);
+        assert!(
+            if takes_one { confirmed(&app) == 1 } else { confirmed(&app) >= 3 },
+            "{}",
+            entry.profile.name
+        );
+        assert!(screen(&mut app, SMALL).contains(if takes_one { "paused" } else { "playing" }));
+    }
+}
+
+#[test]
+fn the_logs_move_while_nodes_are_killed_restarted_and_cut_off() {
+    for protocol in ["raft", "multi-paxos"] {
+        let mut app = home_lab(protocol, "p");
+        for keys in ["", "k", "1r", "x2", "x\r"] {
+            let before = confirmed(&app);
+            press(&mut app, keys);
+            play(&mut app, 70);
+            assert!(confirmed(&app) > before, "{protocol} after {keys:?}");
+        }
+        assert!(lab(&app).facts.ledger.violations.is_empty());
+    }
+}
+
+#[test]
+fn automatic_writes_can_be_turned_off_and_never_enter_a_replay() {
+    let mut app = home_lab("raft", "→→→");
+    app.act("writes");
+    press(&mut app, "p");
+    play(&mut app, 30);
+    assert!(lab(&app).facts.clients.is_empty());
+
+    app.act("writes");
+    press(&mut app, ":back 20\r");
+    assert!(!lab(&app).clock.playing, "going back pauses");
+    press(&mut app, "p");
+    play(&mut app, 30);
+    assert!(!lab(&app).facts.clients.is_empty() && lab(&app).session.history().branches().len() == 1);
+}
+
+#[test]
+fn a_new_branch_is_named_and_shown_beside_the_one_that_was_left() {
+    for size in [SMALL, NORMAL] {
+        let mut app = home_lab("raft", "→→→k←c\r→→←←t");
+        let shown = screen(&mut app, size);
+        assert!(shown.lines().next().unwrap().contains("branch-3"), "{shown}");
+        let has_row =
+            |name: &str| shown.lines().any(|row| row.chars().skip(1).collect::<String>().starts_with(name));
+        assert!(has_row("branch-2") && has_row("branch-3") && shown.contains(":switch branch-2"), "{shown}");
+    }
+
+    let mut state = open("lab=cluster raft nodes=3\nfire n1 election", Language::En);
+    tap(&mut state, &["crash", "back", "skip", "switch"]);
+    assert_eq!(state.screens.lab().unwrap().facts.down().len(), 1);
+}
+
+#[test]
+fn a_message_that_cannot_arrive_is_not_selected_while_another_can() {
+    for victim in ["2", "3", "4", "5"] {
+        let mut app = home_lab("raft", &format!("→{victim}k"));
+        for _ in 0..6 {
+            let selected = lab(&app).selected_message().unwrap().clone();
+            assert!(lab(&app).arrives(&selected));
+            press(&mut app, " ");
+            assert_eq!(last_event(&app), Event::Deliver(selected.letter.id()));
+        }
+    }
+}
+
+#[test]
+fn the_ready_made_partitions_keep_neighbors_together() {
+    for nodes in 3..=9_u8 {
+        for keys in ["x1", "x2", "3x1", "3x2", "2k3x1"] {
+            let app = home_lab("raft", &format!(":cluster nodes={nodes}\r{keys}"));
+            let is_border = |number: &u8| lab(&app).facts.is_cut(node(*number), node(number % nodes + 1));
+            assert_eq!((1..=nodes).filter(is_border).count(), 2, "{nodes} nodes, {keys}");
+        }
+    }
+}
+
+fn first_found(protocol: &str, keys: &str, query: &str) -> (App, String) {
+    let mut app = home_lab(protocol, keys);
+    let _ = app.key(keys::key("ctrl-p").0);
+    app.paste(query);
+    let Some(Overlay::Menu(menu)) = app.screens.overlay() else { panic!("the palette is not open") };
+    let first = menu.visible_items().first().map(|item| app.catalog().format(&item.label));
+    (app, first.unwrap_or_else(|| panic!("nothing matches {query}")))
+}
+
+#[test]
+fn the_palette_finds_questions_situations_and_lessons_before_bugs() {
+    for (query, start) in [
+        ("no leader", "Why is there no leader?"),
+        ("figure 8", "Figure 8"),
+        ("split brain", "Split brain"),
+        ("quorum", "Lesson: "),
+        ("random-leader", "break random-leader"),
+        ("forget vote", "break forget-vote"),
+    ] {
+        let (_, first) = first_found("raft", "", query);
+        assert!(first.starts_with(start), "{query}: {first}");
+    }
+    for query in ["no leader", "leader", "vote", "commit", "forget", "log", "term", "majority"] {
+        let (mut app, first) = first_found("raft", "→→→", query);
+        press(&mut app, "\r");
+        assert!(app.screens.lab().is_none_or(|lab| lab.facts.broken.is_empty()), "{query}: {first}");
+    }
+
+    let (mut app, _) = first_found("raft", "→→→", "quorum");
+    press(&mut app, "\r");
+    assert!(app.screens.lesson().is_some() && app.previous_lab.is_some());
+}
+
+/// Saves the run, opens the file, and compares the two.
+fn assert_replays(app: &mut App, typed: &str) {
+    update::perform(app, UiCommand::Action(Action::RunText("save! run.synod".into())));
+    assert!(words(app, NORMAL).contains("Open it with `synod lab run.synod`"), "{typed}");
+
+    let script = std::fs::read_to_string("run.synod").unwrap();
+    let (opened, stop) = Session::from_script(&script).unwrap();
+    assert!(stop.is_none(), "{typed:?}: {}\n{script}", stop.unwrap());
+    let session = &lab(app).session;
+    assert_eq!(opened.present().fingerprint(), session.present().fingerprint(), "{typed:?}\n{script}");
+    assert_eq!(opened.history().cursor(), session.history().cursor(), "{typed:?}\n{script}");
+    assert_eq!(opened.history().branch().name, session.history().branch().name, "{typed:?}\n{script}");
+    assert_eq!(opened.script(), script, "{typed:?}");
+}
+
+#[test]
+fn every_run_that_is_saved_after_random_keys_replays() {
+    const KEYS: [&str; 32] = [
+        "→",
+        "→",
+        "→→→",
+        "→→",
+        " ",
+        "  ",
+        "←",
+        "←←←",
+        "n",
+        "k",
+        "kk",
+        "r",
+        "c\r",
+        "c\t\r",
+        "t",
+        "1",
+        "2",
+        "4",
+        "d",
+        "↓\r",
+        "x1",
+        "x2",
+        "x3",
+        "xx",
+        "xh",
+        "b1",
+        "N1",
+        "N2",
+        "N6",
+        ":switch main\r",
+        ":switch run-1\r",
+        ":branch mine\r",
+    ];
+    const ACTIONS: [&str; 10] =
+        ["add", "add", "promote", "remove", "hold", "duplicate", "compact", "transfer", "first", "play"];
+
+    in_own_process(|| {
+        let mut app = home_lab("raft", "x\r");
+        app.act("add");
+        assert_replays(&mut app, "a partition, and then a new node");
+
+        let mut random = Numbers(11);
+        // Every other run is Raft, which has the most actions.
+        let protocols = PROTOCOLS.iter().flat_map(|entry| [entry.profile.name, "raft"]);
+        for protocol in protocols.cycle().take(by_tier(12, 600)) {
+            let mut app = home_lab(protocol, "");
+            let mut typed = format!("{protocol}:");
+            for _ in 0..by_tier(12, 40) {
+                if random.below(4) == 0 {
+                    let name = random.one_of(&ACTIONS);
+                    typed += &format!(" <{name}>");
+                    if let Ok(command) = keys::by_name(name).unwrap().command(lab(&app)) {
+                        update::perform(&mut app, command);
+                    }
+                } else {
+                    let keys = random.one_of(&KEYS);
+                    typed += &format!("|{keys}");
+                    press(&mut app, keys);
+                }
+                app.screens.close_overlay();
+                play(&mut app, 2);
+            }
+            assert_replays(&mut app, &typed);
+        }
+    });
+}
+
+#[test]
+fn starting_over_leaves_an_older_format_behind() {
+    let mut state = open("lab=cluster raft nodes=3 format=3\nfire n1 election", Language::En);
+    tap(&mut state, &["new-run", "option-0"]);
+    let script = state.screens.lab().unwrap().session.script();
+    assert!(
+        script.starts_with("cluster raft") && !script.lines().last().unwrap().contains("format=3"),
+        "{script}"
+    );
+}
+
+/// Plays until the run pauses.
+fn play_on(app: &mut App) {
+    press(app, "g");
+    while lab(app).clock.playing {
+        play(app, 1);
+    }
+}
+
+#[test]
+fn four_keys_break_a_rule_and_show_the_step_that_does_the_harm() {
+    let mut app = App(open("", Language::En));
+    super::home::open(&mut app, &["break"]);
+    assert!(lab(&app).facts.newest_leader().is_some());
+    assert!((8..=10).contains(&labels(&app).len()), "{:?}", labels(&app));
+
+    press(&mut app, "\r");
+    wait_for(&mut app, "Unsafe: another run elects two leaders");
+    assert!(screen(&mut app, NORMAL).lines().next().unwrap().contains("this run"));
+
+    play_on(&mut app);
+    let acted = lab(&app).session.history().last().unwrap().clone();
+    assert!(acted.reasons.iter().any(|reason| reason.broken.is_some()));
+    assert!(screen(&mut app, SMALL).contains(&format!("The bug acts here, in step {}", acted.number)));
+
+    play_on(&mut app);
+    assert!(lab(&app).facts.ledger.violations.iter().any(|it| it.guarantee == "election_safety"));
+    let shown = words(&mut app, NORMAL);
+    assert!(shown.contains(&format!("The bug acted in step {}", acted.number)), "{shown}");
+    assert!(!shown.contains("another run") && !shown.contains("stale"), "{shown}");
+    press(&mut app, ":switch run-1\r");
+    assert!(lab(&app).facts.ledger.violations.is_empty());
+}
+
+#[test]
+fn every_instructive_bug_leads_to_a_violation() {
+    for entry in PROTOCOLS.iter().filter(|entry| entry.profile.bugs().next().is_some()) {
+        let bugs = labels(&home_lab(entry.profile.name, "b")).len() - 2;
+        assert!((1..=8).contains(&bugs), "{}", entry.profile.name);
+        for digit in sample(1..=bugs, 1) {
+            let mut app = home_lab(entry.profile.name, &format!("b{digit}"));
+            wait_for(&mut app, "Unsafe: another run");
+            play_on(&mut app);
+            if lab(&app).session.history().has_future() {
+                play_on(&mut app);
+            }
+            assert!(!lab(&app).session.history().has_future(), "two stops at most");
+            assert!(!lab(&app).facts.ledger.violations.is_empty(), "{} {digit}", entry.profile.name);
+        }
+    }
+}
+
+#[test]
+fn the_menu_of_a_line_quotes_the_line() {
+    let mut app = home_lab("raft", "ab\r");
+    assert!(
+        words(&mut app, (160, 45)).contains("“if my (last term, length) is"),
+        "{}",
+        screen(&mut app, (160, 45))
+    );
+}
+
+#[test]
+fn on_a_phone_the_failing_run_plays_with_the_cluster_in_view() {
+    let mut state = open("lab=cluster raft nodes=3", Language::En);
+    tap(&mut state, &["more", "break", "option-0"]);
+    while panel(&state).button("watch").is_none() {
+        std::thread::sleep(Duration::from_millis(20));
+        update::tick(&mut state, Duration::ZERO);
+    }
+    tap(&mut state, &["watch"]);
+    assert!(state.screens.lab().unwrap().clock.playing && panel(&state).picture == Picture::Tall);
+}
