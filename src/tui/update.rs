@@ -294,8 +294,12 @@ fn store(state: &mut State) -> &mut ProgressStore {
 /// Goes from the lab to the home screen. If the lab has a run, the item that resumes it is selected.
 fn leave_lab(state: &mut State, lab: Option<Box<Lab>>) {
     // A lab in which nothing has happened does not replace the last one.
-    let has_run =
-        lab.as_ref().is_some_and(|lab| lab.commands.journal.is_used() || !lab.session.history().is_empty());
+    let has_run = lab.as_ref().is_some_and(|lab| {
+        let session = &lab.session;
+        !session.history().is_empty()
+            || !session.setup().plants.is_empty()
+            || session.other_runs().count() > 0
+    });
     if has_run {
         state.previous_lab = lab;
     }

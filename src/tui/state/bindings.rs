@@ -174,6 +174,8 @@ fn in_practice(state: &State, practice: &Practice, code: KeyCode) -> Option<Bind
             false if practice.is_over() => {
                 let next = if matches!(practice.mode, PracticeMode::Night(_)) {
                     "keys.next-night"
+                } else if practice.is_test {
+                    "keys.go-on"
                 } else {
                     "keys.next-round"
                 };

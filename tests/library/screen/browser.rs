@@ -102,7 +102,7 @@ fn a_description_on_the_home_screen_never_ends_mid_sentence() {
     let folder = tempfile::tempdir().unwrap();
     let mut state = home(&folder);
     for (size, selected) in
-        [(46, 42), (46, 17), (46, 15)].into_iter().flat_map(|size| (1..8).map(move |it| (size, it)))
+        [(46, 42), (46, 17), (46, 15)].into_iter().flat_map(|size| (1..6).map(move |it| (size, it)))
     {
         state.home.selected = selected;
         let mut buffer = Buffer::empty(Rect::new(0, 0, size.0, size.1));

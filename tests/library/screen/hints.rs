@@ -55,7 +55,7 @@ fn check_promise(name: &str, hint: &UiText, app: &mut App) {
     let before = lab(app).facts.clone();
     let branches = lab(app).session.history().branches().len();
     match name {
-        "idle" | "request" | "surplus" | "minority" | "majority" | "compete" => {
+        "idle" | "successor" | "request" | "surplus" | "minority" | "majority" | "compete" => {
             send_request(app, node_of(hint))
         }
         "kill" | "playing" => {
@@ -120,7 +120,7 @@ fn each_hint_appears_at_its_moment_and_its_key_does_what_it_says() {
         ("raft", "→→→c\r→→3", "select-kill"),
         ("raft", "→→→c\r k", "left"),
         ("raft", "→→→c\r k3", "select-left"),
-        ("raft", "→→→k", "election"),
+        ("raft", "→→→kk", "election"),
         ("raft", "→→→k→→→", "restart"),
         ("raft", "→→→k←", "replay-or-skip"),
         ("raft", "→→→k←←", "replay-later"),
@@ -135,7 +135,8 @@ fn each_hint_appears_at_its_moment_and_its_key_does_what_it_says() {
         ("raft", "→→→pk", "playing-restart"),
         ("raft", "→→→←←p", "playing-recorded"),
         ("paxos", "→", "select-compete"),
-        ("paxos", "→→→ kk→", "idle"),
+        ("paxos", "→→→ kk", "successor"),
+        ("active", "→→→", "idle"),
         ("paxos", "→→→→→→", "finished"),
         ("paxos", "→→→→→→k←", "replay-next"),
     ] {
@@ -190,14 +191,13 @@ fn no_hint_is_shown_under_a_menu() {
 
 #[test]
 fn a_log_repair_is_not_interrupted_by_another_experiment() {
-    // n2 is down, and the second leader repairs the log of n1.
-    let mut app = home_lab("raft", "→→→c\r→→c\rkk→→→c\r→→c\r→→2k1r");
+    // The first leader is down, and the second one repairs the log of n5.
+    let mut app = home_lab("raft", "→→→5k1c\r→→c\r→→kk:run until leaders|length == 1\r:settle\r5r");
     let mut repairing = 0;
     for _ in 0..8 {
         press(&mut app, "→");
         let lab = lab(&app);
-        let is_behind = lab.facts.nodes[0].log() != lab.facts.newest_leader().unwrap().log();
-        if is_behind {
+        if lab.facts.nodes[4].log() != lab.facts.newest_leader().unwrap().log() {
             repairing += 1;
             assert_eq!(lab.hint.as_ref().unwrap().key, "hint.step");
         }

@@ -262,12 +262,11 @@ fn a_refusal_of_an_older_term_names_the_stale_term() {
 }
 
 #[test]
-fn a_new_branch_is_announced_with_its_fork() {
+fn a_new_branch_is_announced_with_the_way_back() {
     let mut app = led(&["request n1 x", "step 2"]);
-    let here = lab(&app).session.history().cursor();
     press(&mut app, "←←3k");
     let seen = screen(&mut app, WIDE);
-    assert!(seen.contains(&format!("after step {}.", here - 2)), "{seen}");
+    assert!(seen.contains("This is a new branch, branch-2. Type :switch main"), "{seen}");
     press(&mut app, "T\r");
     assert!(column(&app).contains("Compare runs"), "{}", column(&app));
     press(&mut app, "\u{1b}\t\t\t↑");

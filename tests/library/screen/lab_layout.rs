@@ -21,8 +21,8 @@ fn fresh(lines: &[&str]) -> App {
 #[test]
 fn the_timeline_opens_and_closes_from_the_menu() {
     let mut app = fresh(&["request n1 x"]);
-    press(&mut app, "←kv3");
-    assert!(screen(&mut app, WIDE).lines().any(|row| row.starts_with(" branch-2")));
+    press(&mut app, "v3");
+    assert!(screen(&mut app, WIDE).lines().any(|row| row.starts_with(" main")));
     press(&mut app, "v3");
     assert!(!lab(&app).panes.timeline);
 }

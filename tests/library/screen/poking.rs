@@ -177,8 +177,8 @@ fn the_palette_finds_questions_situations_and_lessons_before_bugs() {
         ("figure 8", "Figure 8"),
         ("split brain", "Split brain"),
         ("quorum", "Lesson: "),
-        ("random-leader", "break random-leader"),
-        ("forget vote", "break forget-vote"),
+        ("random-leader", "inject random-leader"),
+        ("forget vote", "inject forget-vote"),
     ] {
         let (_, first) = first_found("raft", "", query);
         assert!(first.starts_with(start), "{query}: {first}");

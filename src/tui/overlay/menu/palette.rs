@@ -97,8 +97,17 @@ pub fn matching(items: &[MenuItem], lessons: Vec<MenuItem>, query: &str) -> Vec<
     let query = query.to_lowercase();
     let words: Vec<&str> = query.split_whitespace().collect();
 
-    let mut found: Vec<(Rank, MenuItem)> =
-        items.iter().filter_map(|item| Some((rank(item, &words)?, item.clone()))).collect();
+    // A command is also found by the other names of its verb.
+    let mut as_command = words.clone();
+    if let Some(verb) = words.first().and_then(|word| parse::stored_verb(word)) {
+        as_command[0] = parse::shown_verb(verb);
+    }
+
+    let mut found: Vec<(Rank, MenuItem)> = Vec::new();
+    for item in items {
+        let by_alias = if item.key == ":" && as_command != words { rank(item, &as_command) } else { None };
+        found.extend(by_alias.or_else(|| rank(item, &words)).map(|rank| (rank, item.clone())));
+    }
     found.extend(lessons.into_iter().map(|lesson| (Rank::Lesson, lesson)));
     found.sort_by_key(|(rank, _)| *rank);
     found.into_iter().map(|(_, item)| item).collect()
@@ -158,5 +167,6 @@ fn has_part(text: &str, word: &str, must_be_whole: bool) -> bool {
 /// The name of the bug that a command injects.
 fn injected_bug(item: &MenuItem) -> Option<&str> {
     let UiCommand::Action(Action::RunText(line)) = &item.command else { return None };
-    line.strip_prefix("break ").or_else(|| line.strip_prefix("bug "))
+    let (verb, name) = line.split_once(' ')?;
+    if parse::stored_verb(verb) == Some("break") { Some(name) } else { None }
 }

@@ -136,7 +136,7 @@ pub fn run_if_up(lab: &Lab, event: Event) -> Possible {
 
 /// Drops what the selected node sent before it went down.
 pub fn drop_sent(lab: &Lab) -> Possible {
-    let drops: Vec<Event> = lab.left_in_flight(lab.node).map(Event::Drop).collect();
+    let drops: Vec<Event> = lab.left_in_flight(lab.node).into_iter().map(Event::Drop).collect();
     if drops.is_empty() {
         return Err(UiText::plain("notice.none-left").with("node", lab.node));
     }

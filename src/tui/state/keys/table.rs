@@ -64,7 +64,7 @@ pub static ROWS: &[KeyAction] = &[
     row("down", |_| Ok(Action::MoveSelection(1))).key("↓", Group::Network).listed_as("↑↓", "lab.keys-select"),
     row("up", |_| Ok(Action::MoveSelection(-1))).also_key("↑"),
     row("play-found", play_found).also_key("enter").footer(|lab| if_possible(play_found(lab))),
-    row("change-line", change_line).also_key("enter").footer(|lab| if_possible(change_line(lab))),
+    row("change-line", change_line).also_key("enter").footer(|_| Extra(0)),
     row("walk", walk).also_key("enter").footer(|lab| if_possible(walk(lab))),
     row("go-there", go_there).also_key("enter").footer(|lab| if_possible(go_there(lab))),
     row("enter", deliver).key("enter", Group::Network).listed_as("enter", "lab.keys-enter"),
@@ -79,7 +79,7 @@ pub static ROWS: &[KeyAction] = &[
         .key("b", Group::Experiment)
         .footer(|lab| Main(9).only_if(lab.has_bugs() && lab.task.is_none()))
         .worded(|_, is_wide| if is_wide { "keys.break" } else { "footer.break" }),
-    row("watch", watch).key("g", Group::Experiment).footer(|lab| if_possible(watch(lab))),
+    row("watch", watch).key("g", Group::Experiment).footer(|_| Extra(0)),
     row("find-bug", find_bug).also_key("/"),
     row("search", |_| Ok(Action::Prompt("/".into(), String::new()))).key("/", Group::Experiment),
     row("next-pane", |_| Ok(Action::NextPane)).key("tab", Group::Experiment),

@@ -4,7 +4,7 @@ use super::Lab;
 use super::what_if::WatchedRun;
 use crate::history::timeline::{Landmark, Timeline};
 use crate::model::overview::RoundState;
-use crate::model::{Answer, Datum, Event, Log, NodeFacts, NodeId, UiText};
+use crate::model::{Activity, Answer, Datum, Event, Log, NodeFacts, NodeId, UiText};
 use crate::tui::state::pane::Pane;
 
 /// The number of requests that are searched for a waiting client.
@@ -205,7 +205,7 @@ impl Lab {
     /// A crash does not take back what the node has sent.
     fn left_messages_hint(&self) -> Option<UiText> {
         let Event::Crash(node) = self.session.history().last()?.event else { return None };
-        let count = self.left_in_flight(node).count();
+        let count = self.left_in_flight(node).len();
         if count == 0 {
             return None;
         }
@@ -249,6 +249,9 @@ impl Lab {
     }
 
     fn leaderless_experiment(&self) -> Option<UiText> {
+        if let Some(successor) = self.successor() {
+            return Some(about("hint.successor", successor));
+        }
         match self.ready_event() {
             Some(_) if self.opening_request().is_some() => None,
             Some(ref request @ Event::Request(node, _)) if self.is_served(request) => {
@@ -309,6 +312,19 @@ impl Lab {
         let timeline = Timeline::of(self.session.history());
         let mut recent = (1..=timeline.here()).rev().take(RECENT_STEPS).filter_map(|it| timeline.mark(it));
         recent.any(|mark| mark.touch.landmark() == Some(Landmark::Overwritten))
+    }
+
+    /// A node that could propose the single value, because the last proposer is down and no node knows a decision.
+    pub(crate) fn successor(&self) -> Option<NodeId> {
+        let facts = &self.facts;
+        let (_, request) = facts.clients.newest().next()?;
+        let is_abandoned = facts.down().contains(request.node)
+            && facts.nodes.iter().all(|node| matches!(node.status.doing, Activity::Down | Activity::Rests));
+        if facts.profile.purpose.one && is_abandoned {
+            self.server().map(|_| self.recipient().node)
+        } else {
+            None
+        }
     }
 
     /// A node that could compete for the single value, right after the first request.

@@ -80,12 +80,14 @@ impl Lab {
         due[index + 1..].iter().chain(due[..index].iter().rev()).copied().collect()
     }
 
-    /// The messages that a node sent before it went down, and that can still arrive.
-    pub(crate) fn left_in_flight(&self, node: NodeId) -> impl Iterator<Item = MessageId> {
-        let is_down = self.facts.down().contains(node);
-        let sent = self.facts.messages.iter().filter(move |flight| is_down && flight.letter.from() == node);
-        let left = sent.filter(move |flight| self.facts.arrives(node, flight.letter.to()));
-        left.map(|flight| flight.letter.id())
+    /// The messages that a node sent before it went down, as long as one of them can still arrive.
+    pub(crate) fn left_in_flight(&self, node: NodeId) -> Vec<MessageId> {
+        let sent = self.facts.messages.iter().map(|flight| &flight.letter).filter(|it| it.from() == node);
+        let can_arrive = sent.clone().any(|message| self.facts.arrives(node, message.to()));
+        if !self.facts.down().contains(node) || !can_arrive {
+            return Vec::new();
+        }
+        sent.map(|message| message.id()).collect()
     }
 
     pub fn in_flight(&self, id: MessageId) -> Option<&AnyInFlight> {

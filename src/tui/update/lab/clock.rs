@@ -93,6 +93,8 @@ impl Lab {
             (Some(step), None) => !step.broke.is_empty(),
         };
         if is_stop || self.is_idle() && self.automatic_write().is_none() {
+            // An old answer to a key would cover the hint, which says why playback has stopped.
+            self.notice.take_if(|notice| matches!(notice, Notice::Info(_)));
             self.pause();
         }
     }

@@ -64,6 +64,10 @@ impl Lab {
     /// What is missing in the newest round of one of these nodes, if no message can advance it. The caller adds
     /// the advice for a partition, as the argument `kind`.
     fn stalled_round(&self, matters: impl Fn(NodeId) -> bool, catalog: &MessageCatalog) -> Option<UiText> {
+        // The hint says who can take over.
+        if self.successor().is_some() && self.facts.lost_majority().is_none() {
+            return None;
+        }
         let rounds = &self.overview.rounds;
         // An older ballot stays preempted forever, which is no news once a later one has succeeded.
         let is_settled = rounds.last().is_some_and(|round| round.state == RoundState::Done);

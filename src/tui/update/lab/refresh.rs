@@ -33,7 +33,7 @@ impl Lab {
     fn update_selection(&mut self) {
         // Keys apply to the leader until another node is selected. A node that was just killed keeps them, so that a
         // second `k` drops its messages and does not kill another node.
-        let is_kept = self.node_pinned || self.left_in_flight(self.node).next().is_some();
+        let is_kept = self.node_pinned || !self.left_in_flight(self.node).is_empty();
         if !is_kept && let Some(leader) = self.facts.newest_leader() {
             self.node = leader.id;
         }

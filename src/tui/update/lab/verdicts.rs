@@ -9,6 +9,7 @@ use crate::tui::state::lab::what_if::{Verdicts, WatchedRun};
 use crate::tui::state::lab::{Lab, Notice};
 use crate::tui::state::pane::Pane;
 use crate::what_if::{Budget, Finding, Report, WhatIf};
+use crate::why::Past;
 use std::time::Duration;
 
 /// After this time, the verdicts report the runs that were checked so far.
@@ -96,15 +97,22 @@ impl Lab {
     fn record_finding(&mut self, finding: &Finding) -> Result<Option<u64>, Stop> {
         self.begin_run(finding.setup.clone())?;
 
-        let mut bug_step = None;
+        let mut last_act = None;
         for line in search::lines(self.session.present(), &finding.events) {
             self.run_silently(line)?;
             let last = self.session.history().last();
             if let Some(step) = last.filter(|step| step.reasons.iter().any(|reason| reason.broken.is_some()))
             {
-                bug_step = Some(step.number);
+                last_act = Some(step.number);
             }
         }
+
+        // A run that gets stuck has no violation whose causes could be followed.
+        let history = self.session.history();
+        let bug_step = match history.last().and_then(|step| step.broke.first()) {
+            Some(violation) => Past::new(history).culprit(violation).map(|culprit| culprit.step),
+            None => last_act,
+        };
 
         self.run_silently(ScriptCommand::Goto(0))?;
         Ok(bug_step)
