@@ -300,6 +300,18 @@ def lab_by_thumb(reader: Reader) -> None:
     assert thumb.now["screen"] == "home"
 
 
+def break_a_rule_by_thumb(reader: Reader) -> None:
+    """From the home screen to a run with two leaders, which plays with the cluster in view."""
+    thumb = Thumb(reader)
+    thumb.tap(r"break-\d+")
+    thumb.tap("option-0")
+    thumb.tap("watch")
+    reader.reads("The bug acts here")
+    thumb.tap("play")
+    reader.reads("The bug acted in step")
+    assert reader.place("n3 ")
+
+
 def zoom(reader: Reader) -> None:
     """Two fingers enlarge the picture, and its layout stays."""
     Thumb(reader, RUN)
@@ -431,7 +443,7 @@ def progress(reader: Reader) -> None:
 
 
 TESTS: list[Callable[[Reader], None]] = [
-    home_by_thumb, lab_by_thumb, practice_by_thumb, back_button, zoom,
+    home_by_thumb, lab_by_thumb, break_a_rule_by_thumb, practice_by_thumb, back_button, zoom,
     keyboard, mouse, links, address_limit, missing_features, search, trace, progress,
 ]
 
