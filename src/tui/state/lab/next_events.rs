@@ -9,18 +9,33 @@ use crate::tui::state::pane::Target;
 
 pub const MAX_EVENTS: u64 = 300; // events that are searched for a change
 
+/// The position of a pending event in the list.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Order {
+    is_held: bool,
+    is_stuck: bool,
+    due: u64,
+}
+
 impl Lab {
-    /// Messages and timers, the next ones first. Held messages come last.
+    /// Messages and timers, the next ones first. Messages that are held or cannot arrive come last.
     pub fn pending_events(&self) -> Vec<Target> {
         let mut all = Vec::new();
         for flight in &self.facts.messages {
-            all.push(((flight.held, flight.due, false), Target::Message(flight.letter.id())));
+            let order = Order { is_held: flight.held, is_stuck: !self.arrives(flight), due: flight.due };
+            all.push((order, Target::Message(flight.letter.id())));
         }
         for node in self.facts.nodes.iter().filter(|node| node.up) {
-            let timers = node.timers.iter().enumerate();
-            all.extend(timers.map(|(index, (_, due))| ((false, *due, true), Target::Timer(node.id, index))));
+            for (index, (_, due)) in node.timers.iter().enumerate() {
+                all.push((
+                    Order { is_held: false, is_stuck: false, due: *due },
+                    Target::Timer(node.id, index),
+                ));
+            }
         }
-        all.sort_by_key(|(when, _)| *when);
+
+        // The sort is stable, so a message comes before a timer that is due at the same time.
+        all.sort_by_key(|(order, _)| *order);
         all.into_iter().map(|(_, target)| target).collect()
     }
 
