@@ -8,8 +8,40 @@
 //! | `{{ count }}` | the argument `count` |
 //! | `{{ count | vote | votes }}` | `vote` if the argument is 1 or a list of one item, otherwise `votes` |
 //! | `{{ names | and }}` | a list with a conjunction before its last item: `n1, n2 and n4` |
+//! | `{{ from | whose }}` | such a list in the English possessive: `n1's and n2's` |
 //! | `{{ quorum - count }}` | the difference of two numbers, at least 0 |
 //! | `{+ (term {{ term }})+}` | text that appears only at the detailed level, `--words field` |
+//!
+//! # Wordings
+//!
+//! Everything that is said about a rule, an injected bug or an event stands together, as the parts of one *wording*:
+//! `grant-vote.outcome`, `grant-vote.cause` and so on. The wording's own key gives the first three as one text.
+//!
+//! | Part | Content |
+//! |---|---|
+//! | `outcome` | What happened, as a clause without a full stop. If it lists `node` or `from`, nodes that did the same share it. |
+//! | `cause` | Why, as a sentence. It must hold even if the node has a bug or has lost its disk. |
+//! | `consequence` | What follows, as a sentence |
+//! | `brief` | Replaces the outcome where no cause follows it |
+//! | `short` | Replaces the outcome in the history and in narrow diagrams |
+//! | `several` | Replaces the cause for nodes whose causes differ |
+//! | `refused` | Why a candidate did not get this node's vote |
+//! | `about` | The rule in general, for `synod rules` |
+//! | any other | A particular case, which `src/account/` names by its full key |
+//!
+//! # Suffixes
+//!
+//! Other entries may have variants. A key that is missing falls back to the key without its last suffix.
+//!
+//! | Suffix | Use |
+//! |---|---|
+//! | `-short` | Where the text does not fit |
+//! | `-raft`, `-paxos`, … | In that protocol only |
+//! | `-joint` | During a change of members by joint consensus |
+//! | `-given`, `-stored` | In answers, for a value that `given` has set, or that a node holds without having acted |
+//! | `-yes`, `-no`, `-later` | A message's label, by its outcome, and if a later term caused the rejection |
+//! | `-whole`, `-indefinite` | A message's label inside a sentence, and that form with an indefinite article |
+//! | `-detail` | What the list of messages in flight adds to a label |
 
 mod catalog;
 mod errors;
@@ -17,6 +49,7 @@ mod language;
 mod phrases;
 mod template;
 pub mod text_layout;
+mod wording;
 
 pub use catalog::MessageCatalog;
 pub use language::Language;

@@ -28,6 +28,7 @@
 //! - [`history`]: the tree of states; [`trace`]: a run as JSON; [`mod@search`]: the shortest run to a condition
 //! - [`why`]: causes and effects of an event, and why something did not happen
 //! - [`pseudocode`]: each protocol as pseudocode, and the lines that a step ran
+//! - `account`: what a step did and why, as every view tells it
 //! - [`session`]: the whole simulator without a screen
 //! - [`measure`]: the distribution of a value over many runs
 //! - [`diagram`]: the diagram of a state, and the animation between two
@@ -66,6 +67,7 @@
 #[macro_use]
 mod old_names;
 
+pub(crate) mod account;
 pub mod catalog;
 #[cfg(feature = "terminal")]
 pub mod cli;

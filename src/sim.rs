@@ -87,6 +87,9 @@ pub trait Simulation: explore::Explorable + Debug + Send + Sync {
     fn clients(&self) -> &Arc<Clients>;
 }
 
+/// The key of [`Step::lost`] if the receiver was down.
+pub(crate) const RECEIVER_DOWN: &str = "event.lost-down";
+
 /// The reason why an event is impossible.
 pub type Refusal = UiText;
 

@@ -33,7 +33,7 @@ pub fn rules(arguments: &ListArguments, catalog: &MessageCatalog) -> CommandResu
     for profile in profiles(arguments)? {
         text += &format!("{}\n", catalog::shown_name(profile.name));
         for rule in profile.rules {
-            let about = catalog.get(&format!("about.{}.{}", profile.name, rule.name)).to_string();
+            let about = catalog.get(&format!("rule.{}.{}.about", profile.name, rule.name)).to_string();
             text += &format!("  {:<22} {about} [{}]\n", rule.name, rule.cite);
             let bugs = rule.breakages.iter().map(|it| describe_bug(it, profile, &mut text, catalog));
             let bugs: Vec<Value> = bugs.collect();

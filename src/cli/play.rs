@@ -3,6 +3,7 @@
 use super::args::{ClusterArguments, PlayArguments};
 use super::external_server::{self, ServerPrograms};
 use super::report::{self, CommandResult, Failure, Output};
+use crate::account::{Account, AccountReader};
 use crate::catalog::{self, Recording, Setup};
 use crate::i18n::MessageCatalog;
 use crate::judge::{input, verdict};
@@ -344,20 +345,25 @@ impl ScriptPlayer {
         session: &mut Session,
         happen: impl FnOnce(&mut Session, Listener<'_>) -> Result<T, Stop>,
     ) -> Result<T, Stop> {
-        let (profile, catalog, quiet) = (session.setup().profile(), self.words, self.quiet);
-        let (mut text, mut moment) = (Vec::new(), session.history().len());
+        let first = session.history().len() + 1;
+        let mut steps = Vec::new();
         let outcome = happen(session, &mut |step| {
-            moment += 1;
-            if !quiet {
-                text.push((moment, describe::line(moment, step, profile, catalog)));
+            if !self.quiet {
+                steps.push(step.clone());
             }
         });
-        let mut news = session.take_differences().into_iter().peekable();
-        for (moment, sentence) in text {
-            self.out.line(sentence);
-            while let Some(news) = news.next_if(|news| news.moment <= moment) {
-                self.out
-                    .line(format_args!("{INDENT}{}", compare::text::describe_differences(&news, catalog)));
+
+        let mut differences = session.take_differences().into_iter().peekable();
+        let mut reader = AccountReader::new(session.history());
+        for (moment, step) in (first..).zip(steps) {
+            // An external program is not asked to take each step twice.
+            let replayed = if session.present().has_program() { None } else { reader.read(moment) };
+            let account = replayed.unwrap_or_else(|| Account::of(&step));
+            self.out.line(describe::account_line(moment, &account, self.words));
+
+            while let Some(new) = differences.next_if(|new| new.moment <= moment) {
+                let text = compare::text::describe_differences(&new, self.words);
+                self.out.line(format_args!("{INDENT}{text}"));
             }
         }
         outcome

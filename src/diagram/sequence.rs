@@ -3,8 +3,9 @@
 //! [`outline`] decides which steps share a row, and [`Row::of`] describes a row with the texts of [`label`] and
 //! [`result`]. The lab draws the rows that are visible. [`text`], [`svg`] and [`mermaid`] write a whole [`Sequence`].
 
+use crate::account::{AccountReader, Form};
+use crate::history::History;
 use crate::history::timeline::Timeline;
-use crate::history::{History, HistoryReader};
 use crate::i18n::MessageCatalog;
 use crate::model::overview::Tone;
 use crate::model::{Activity, AnyEnvelope, AnyInFlight, Event, Facts, MessageId, NodeId, NodeSet, UiText};
@@ -124,28 +125,12 @@ impl Sequence {
 /// Replays the steps that rows describe. Rows that are read in order need no jump.
 pub(crate) struct RowReader<'a> {
     history: &'a History,
-    /// The cluster, and the step after which it stands.
-    position: Option<(HistoryReader, u64)>,
+    accounts: AccountReader<'a>,
 }
 
 impl<'a> RowReader<'a> {
     pub fn new(history: &'a History) -> RowReader<'a> {
-        RowReader { history, position: None }
-    }
-
-    /// A step with its result in words, in full and in short.
-    fn read(&mut self, number: u64, catalog: &MessageCatalog) -> Option<(Step, [String; 2], Tone)> {
-        let timeline = Timeline::of(self.history);
-        let mut reader = match self.position.take() {
-            Some((reader, at)) if at + 1 == number => reader,
-            _ => HistoryReader::new(self.history, timeline.id(number - 1)?),
-        };
-        let before = reader.sim().ledger().clone();
-        let step = reader.read(self.history, timeline.id(number)?)?;
-        let (text, tone) = result::of(&step, &before, reader.sim(), false, catalog);
-        let (short, _) = result::of(&step, &before, reader.sim(), true, catalog);
-        self.position = Some((reader, number));
-        Some((step, [text, short], tone))
+        RowReader { history, accounts: AccountReader::new(history) }
     }
 }
 
@@ -173,23 +158,18 @@ impl Row {
                 tone: Tone::Neutral,
             });
         }
-        let (step, [mut result, short], tone) = reader.read(span.last, catalog)?;
-        let short_result = Some(short).filter(|short| *short != result);
-        let mark = mark(&step, span.first < span.last, down);
+        let account = reader.accounts.read(timeline.id(span.last)?)?;
+        let step = &account.step;
+        let size = reader.history.present().config().nodes;
+        let mut result = result::of(&account, size, Form::Brief, catalog);
+        let short_result = Some(result::of(&account, size, Form::Short, catalog)).filter(|it| *it != result);
+        let tone = result::tone(&account);
+        let mark = mark(step, span.first < span.last, down);
         if let Mark::Message(Arrow { fate: Fate::Late, from, .. }) = mark {
             result = catalog.format(&UiText::plain("sequence.late").with("from", from).with("text", result));
         }
         let hue = step.letter.as_ref().or(step.sent.first()).map_or(0, |message| label::hue(&**message));
-        Some(Row {
-            steps,
-            mark,
-            down,
-            hue,
-            label: label::of_step(&step, catalog),
-            result,
-            short_result,
-            tone,
-        })
+        Some(Row { steps, mark, down, hue, label: label::of_step(step, catalog), result, short_result, tone })
     }
 
     pub fn in_flight(flight: &AnyInFlight, facts: &Facts, catalog: &MessageCatalog) -> Row {

@@ -2,6 +2,7 @@
 
 use super::Language;
 use super::template::{self, Format};
+use super::wording::{self, Entry, Source};
 use crate::model::labels::{self, ACCOUNT, READ};
 use crate::model::rule::EXPECTED;
 use crate::model::text::number;
@@ -12,7 +13,8 @@ use std::sync::OnceLock;
 /// Arguments with these names are lists joined by `, `, which is replaced by the separator of the language.
 const LIST_ARGUMENTS: [&str; 4] = ["names", "right", "sent", "list"];
 /// Sections that describe a run. They show commands as diagrams do: `+20` for `balance+=20`.
-const RUN_SECTIONS: [&str; 10] = [
+const RUN_SECTIONS: [&str; 11] = [
+    "account.",
     "rule.",
     "result.",
     "bug.",
@@ -42,24 +44,11 @@ pub struct MessageCatalog {
 #[derive(Debug, Default)]
 struct Section {
     sources: Vec<&'static str>,
-    entries: OnceLock<BTreeMap<String, String>>,
-}
-
-impl Section {
-    fn entries(&self, detailed: bool) -> &BTreeMap<String, String> {
-        self.entries.get_or_init(|| {
-            let parse = |source: &&str| match toml::from_str::<BTreeMap<String, String>>(source) {
-                Ok(entries) => entries,
-                Err(error) => panic!("a test parses every catalog: {error}"),
-            };
-            let entries = self.sources.iter().flat_map(parse);
-            entries.map(|(name, text)| (name, template::at_level(text.trim_end(), detailed))).collect()
-        })
-    }
+    entries: OnceLock<BTreeMap<String, Entry>>,
 }
 
 /// The sections of a file, each from its `[name]` to the next.
-fn split_sections(source: &'static str) -> Vec<(&'static str, &'static str)> {
+pub(super) fn split_sections(source: &'static str) -> Vec<(&'static str, &'static str)> {
     let header = |line: &'static str| {
         let name = line.strip_prefix('[')?.trim_end().strip_suffix(']')?;
         name.starts_with(|ch: char| ch.is_ascii_lowercase()).then_some(name)
@@ -80,7 +69,7 @@ fn split_sections(source: &'static str) -> Vec<(&'static str, &'static str)> {
 #[cfg(feature = "terminal")]
 pub(crate) fn check_source(source: &'static str) -> Result<(), String> {
     split_sections(source).into_iter().try_for_each(|(name, section)| {
-        let parsed = toml::from_str::<BTreeMap<String, String>>(section);
+        let parsed = toml::from_str::<BTreeMap<String, Source>>(section);
         parsed.map(drop).map_err(|error| format!("[{name}]: {}", error.message()))
     })
 }
@@ -99,14 +88,34 @@ impl MessageCatalog {
         MessageCatalog { language, sections }
     }
 
+    /// The entries of a section.
+    fn entries<'a>(&'a self, section: &'a Section) -> &'a BTreeMap<String, Entry> {
+        section.entries.get_or_init(|| {
+            let parse = |source: &&str| match toml::from_str::<BTreeMap<String, Source>>(source) {
+                Ok(entries) => entries,
+                Err(error) => panic!("a test parses every catalog: {error}"),
+            };
+            let detailed = self.language.is_detailed();
+            let sources = section.sources.iter().flat_map(parse);
+            sources.map(|(name, source)| (name, Entry::new(source, detailed, || self.full_stop()))).collect()
+        })
+    }
+
     /// The entry with exactly this key. `multi-paxos` falls back to the entries of `paxos`.
-    fn find(&self, key: &str) -> Option<&str> {
+    fn entry(&self, key: &str) -> Option<&Entry> {
         let (section, name) = key.rsplit_once('.')?;
-        let detailed = self.language.is_detailed();
-        let find =
-            |section: &str| self.sections.get(section)?.entries(detailed).get(name).map(String::as_str);
+        let find = |section: &str| self.entries(self.sections.get(section)?).get(name);
         find(section)
             .or_else(|| section.split_once(".multi-").and_then(|(head, tail)| find(&[head, tail].join("."))))
+    }
+
+    /// The text of the entry, or of the part of a wording, that has exactly this key.
+    fn find(&self, key: &str) -> Option<&str> {
+        if let Some(entry) = self.entry(key) {
+            return Some(&entry.text);
+        }
+        let (wording, part) = key.rsplit_once('.')?;
+        self.entry(wording)?.parts.get(part).map(String::as_str)
     }
 
     /// The entry with this key, or the key itself. A missing variant such as `name-raft` falls back to `name`.
@@ -129,12 +138,41 @@ impl MessageCatalog {
         self.find(key).is_some()
     }
 
-    /// Every key with its entry.
+    /// Every key with its entry. The parts of a wording that are not empty at this level of detail follow it.
     pub fn all(&self) -> impl Iterator<Item = (String, &str)> {
-        self.sections.iter().flat_map(|(section_name, section)| {
-            let entries = section.entries(self.language.is_detailed()).iter();
-            entries.map(move |(name, text)| (format!("{section_name}.{name}"), text.as_str()))
-        })
+        let mut all = Vec::new();
+        for (section_name, section) in &self.sections {
+            for (name, entry) in self.entries(section) {
+                let key = format!("{section_name}.{name}");
+                all.push((key.clone(), entry.text.as_str()));
+
+                let parts = entry.parts.iter().filter(|(_, text)| !text.is_empty());
+                all.extend(parts.map(|(part, text)| (format!("{key}.{part}"), text.as_str())));
+            }
+        }
+        all.into_iter()
+    }
+
+    /// Whether an entry prints this argument as a list.
+    pub(crate) fn lists(&self, key: &str, argument: &str) -> bool {
+        let mut placeholders = template::placeholders(self.find(key).unwrap_or_default());
+        placeholders.any(|(name, format)| name == argument && matches!(format, Format::And | Format::Whose))
+    }
+
+    /// Whether an entry has a singular and a plural form for this argument.
+    pub(crate) fn inflects(&self, key: &str, argument: &str) -> bool {
+        let mut placeholders = template::placeholders(self.find(key).unwrap_or_default());
+        placeholders.any(|(name, format)| name == argument && matches!(format, Format::Plural { .. }))
+    }
+
+    /// The sign that ends a sentence.
+    pub(crate) fn full_stop(&self) -> &str {
+        self.find("list.full-stop").unwrap_or(".")
+    }
+
+    /// Joins sentences to a paragraph.
+    pub(crate) fn join_sentences(&self, sentences: impl Iterator<Item = String>) -> String {
+        wording::join_sentences(sentences, self.full_stop())
     }
 
     /// Formats a text. The program's fixed words among the arguments are translated; other values are not.
@@ -156,12 +194,13 @@ impl MessageCatalog {
         }
     }
 
-    /// Formats the first sentence of a text, without its period. A period in an argument does not end it.
-    pub(crate) fn first_sentence(&self, text: &UiText) -> String {
-        let Some(entry) = self.nearest(&text.key) else { return self.format(text) };
-        let end = [". ", "。"].iter().filter_map(|period| entry.find(period)).min();
-        let sentence = end.map_or(entry.trim_end_matches('.'), |end| &entry[..end]);
-        self.fill_entry(&text.key, sentence, &text.values)
+    /// Formats what follows the subject of a text, if its entry begins with that argument as a word of its own.
+    pub(crate) fn format_after(&self, subject: &str, text: &UiText) -> Option<String> {
+        let entry = self.find(&text.key)?.strip_prefix("{{")?;
+        let (first, rest) = template::split_at_pair(entry, '}')?;
+        let rest = rest.strip_prefix(' ').filter(|rest| !rest.starts_with('的'))?;
+        let is_subject = template::placeholder(first).0 == subject;
+        is_subject.then(|| self.fill_entry(&text.key, rest, &text.values))
     }
 
     fn fill_entry(&self, key: &str, mut rest: &str, values: &[(&'static str, Datum)]) -> String {
@@ -177,6 +216,9 @@ impl MessageCatalog {
                 }
                 (Some((_, value)), Format::Plural { one, other }) => {
                     String::from(if is_one(name, value) { one } else { other })
+                }
+                (Some((_, value)), Format::Whose) => {
+                    self.with_conjunction(&format!("{}'s", value.to_string().replace(", ", "'s, ")))
                 }
                 (Some((_, value)), format @ (Format::And | Format::Value)) => {
                     let phrase = describes_run.then(|| self.phrase(key, (name, value), values)).flatten();
@@ -258,6 +300,11 @@ impl MessageCatalog {
         if reason.says != EXPECTED {
             return text;
         }
+        self.expected(protocol, text)
+    }
+
+    /// Says that a correct node of this protocol would have acted as a text describes.
+    pub(crate) fn expected(&self, protocol: &str, text: String) -> String {
         self.fill(&format!("event.expected-{protocol}"), &[("said", text.into())])
     }
 }

@@ -9,8 +9,7 @@ const SLOT_VALUES: [&str; 7] = ["value", "decided", "command", "wish", "one", "t
 /// The roles that take the definite article.
 const SOLE_ROLES: [&str; 3] = ["leader", "primary", "coordinator"];
 /// The sections whose sentences quote a node's state as evidence.
-const EVIDENCE: [&str; 6] =
-    ["rule.", "bug.", "guarantee.", "outlook.", "why.restart-without-promise", "why-not."];
+const EVIDENCE: [&str; 5] = ["rule.", "bug.", "guarantee.", "outlook.", "why-not."];
 
 /// Whether an argument is a log entry with its term, or a proposal with its ballot.
 fn is_entry(key: &str, name: &str) -> bool {

@@ -7,6 +7,8 @@ pub(super) enum Format<'a> {
     Value,
     /// A list with a conjunction before its last item.
     And,
+    /// Such a list with each item in the English possessive.
+    Whose,
     /// The value minus the argument with this name, or 0 if that is larger.
     Minus(&'a str),
     /// One of two words, depending on whether the value counts as one.
@@ -29,10 +31,16 @@ pub(super) fn placeholder(text: &str) -> (&str, Format<'_>) {
     match (parts.next(), parts.next()) {
         (Some(one), Some(other)) => (name, Format::Plural { one, other }),
         (Some("and"), None) => (name, Format::And),
+        (Some("whose"), None) => (name, Format::Whose),
         _ => {
             name.split_once(" - ").map_or((name, Format::Value), |(name, other)| (name, Format::Minus(other)))
         }
     }
+}
+
+/// The arguments of an entry, with their formats.
+pub(super) fn placeholders(entry: &str) -> impl Iterator<Item = (&str, Format<'_>)> {
+    entry.split("{{").skip(1).filter_map(|rest| split_at_pair(rest, '}')).map(|(text, _)| placeholder(text))
 }
 
 /// Keeps or removes the parts of an entry between `{+` and `+}`.

@@ -12,10 +12,19 @@ pub(super) const THIRD: &str = "qq";
 
 /// The catalog of the third language: every English entry in brackets.
 pub(super) fn third_language_sources() -> Vec<&'static str> {
-    let bracketed = |source: &str| {
-        let mut sections: Table = source.parse().unwrap();
-        sections.iter_mut().for_each(|(_, value)| bracket(value));
-        &*toml::to_string(&sections).unwrap().leak()
+    let bracketed = |source: &'static str| {
+        let mut text = String::new();
+        for (name, section) in super::catalog::split_sections(source) {
+            text += &format!("[{name}]\n");
+            for (key, mut value) in section.parse::<Table>().unwrap() {
+                // Clauses get the full stop after their brackets.
+                if key != "full-stop" {
+                    bracket(&mut value);
+                }
+                text += &format!("\"{key}\" = {value}\n");
+            }
+        }
+        &*text.leak()
     };
     language::sources("en").into_iter().map(bracketed).collect()
 }

@@ -99,7 +99,7 @@ pub fn change(text: &str) -> UiText {
 }
 
 /// Describes `n2-=30 n3+=30` as a transfer; `None` for other commands.
-fn transfer(text: &str) -> Option<UiText> {
+pub(crate) fn transfer(text: &str) -> Option<UiText> {
     let (mut senders, mut receivers) = ((NodeSet::default(), 0_u64), (NodeSet::default(), 0_u64));
     for word in normalize_command(text).split_whitespace() {
         let (name, sign, count) = split(word)?;

@@ -157,7 +157,7 @@ impl Protocol for MultiPaxos {
         let reason = out.because(&paxos::rules::RESTART).had("promised", disk.promised, &PROMISED);
         reason.had("accepted", Accepted(&disk.accepted), &SLOTS).had("round", disk.highest_round, &ROUND);
         if disk.promised.is_none() {
-            reason.with_text("why.restart-without-promise");
+            reason.with_text("rule.paxos.restart-unpromised");
         }
         let accepted = Arc::new(SlotMap::from(&*disk.accepted));
         let disk = OpenDisk { promised: disk.promised, accepted, highest_round: disk.highest_round };

@@ -211,6 +211,16 @@ impl Server {
         self.id == coordinator::ID
     }
 
+    /// The transaction in which it is in doubt.
+    pub(crate) fn prepared(&self) -> Option<u64> {
+        self.disk.prepared().map(|(number, _)| number)
+    }
+
+    /// The newest transaction for which it is collecting votes.
+    pub(crate) fn newest_open(&self) -> Option<u64> {
+        self.open.keys().next_back().copied()
+    }
+
     fn persist_state(&mut self, number: u64, state: TransactionState, out: &mut Out) {
         self.disk.set(number, state);
         self.persist(out);
@@ -232,7 +242,7 @@ impl Server {
         let reason = out.because(&rules::ONCE).with("transaction", number);
         reason.has("answer", self.state_name(number), &TRANSACTIONS);
         if !self.disk.fates.contains_key(&number) {
-            reason.with_text("why.unknown-transaction");
+            reason.with_text("rule.two-phase-commit.once-unknown");
         }
     }
 

@@ -1,86 +1,21 @@
-//! Describes events in sentences, for pipes, screen readers and the why pane.
+//! Text for pipes and screen readers. The sentences about steps come from their accounts.
 
+use crate::account::{Account, event};
 use crate::history::MomentId;
 use crate::i18n::MessageCatalog;
-use crate::model::store::is_unsupported_update;
-use crate::model::text::{grouped, join};
-use crate::model::{
-    AdminCommand, AnyEnvelope, Datum, Diagnostic, Event, Link, NodeFacts, NodeSet, Profile, Rule, UiText,
-    Violation, labels,
-};
+use crate::model::text::join;
+use crate::model::{AnyEnvelope, Datum, Diagnostic, Event, Profile, Rule, Violation};
 use crate::session::{FailedExpectation, Stop};
 use crate::sim::Step;
-use crate::why::past::about_message;
-use std::iter::once;
-use std::sync::Arc;
 
 /// Describes an event without its reasons.
 pub fn event(step: &Step, catalog: &MessageCatalog) -> String {
-    let lost = step.lost.as_ref().map_or(String::new(), |lost| catalog.format(lost));
-    let store = |after: &NodeFacts| after.profile.node_facts().any(|field| field.name == "store");
-    let has_store = step.change.as_ref().is_some_and(|(_, after)| store(after));
-    let is_strange =
-        matches!(&step.event, Event::Request(_, command) if has_store && is_unsupported_update(command));
-    let strange = if is_strange { catalog.get("event.strange") } else { "" };
-    event_sentence(&step.event, step.letter.as_deref(), catalog) + &lost + strange
+    event::describe(step, catalog)
 }
 
 /// An event as a sentence, with its message.
 pub fn event_sentence(event: &Event, message: Option<&dyn AnyEnvelope>, catalog: &MessageCatalog) -> String {
-    let line = event.to_string();
-    let key = format!("event.{}", line.split(' ').next().unwrap_or_default());
-    let plain = UiText::plain(key).with("node", event.node());
-    let linked = |[one, both]: [&'static str; 2], link: &Link| {
-        UiText::plain(if link.both { both } else { one }).with("from", link.from).with("to", link.to)
-    };
-    let text = match event {
-        Event::Fire(_, timer, _) => plain.with("timer", timer.name),
-        Event::Request(_, command) if labels::configuration(command).is_some() => {
-            UiText { key: "event.request-members".into(), ..plain.with("command", command.clone()) }
-        }
-        Event::Request(_, command) => plain.with("command", command.clone()),
-        Event::Read(_, key, mode) => plain.with("key", key.clone()).with("mode", *mode),
-        Event::Again(number, _) => plain.with("number", *number),
-        Event::Restore(_, backup) => plain.with("moment", backup.moment),
-        Event::Order(_, AdminCommand::Transfer(to)) => plain.with("other", *to),
-        Event::Order(_, AdminCommand::Force(members)) => plain.with("members", *members),
-        Event::Cut(link) => linked(["event.cut", "event.cut-both"], link),
-        Event::Partition(groups) => UiText::plain("event.partition").with("groups", groups.to_string()),
-        Event::Heal(Some(link)) => linked(["event.heal-link", "event.heal-link-both"], link),
-        Event::Slow(ends, Some(span)) => plain.with("ends", ends.to_string()).with("time", span.to_string()),
-        Event::Slow(ends, None) => UiText::plain("event.slow-no-more").with("ends", ends.to_string()),
-        Event::Timeouts(_, Some(span)) => plain.with("time", span.to_string()),
-        Event::Timeouts(node, None) => UiText::plain("event.timeouts-usual").with("node", *node),
-        Event::Break(bug) | Event::Mend(bug) => plain.with("name", String::from(bug.name)),
-        Event::Deliver(_) => {
-            with_article(UiText { values: message.map_or(plain.values, sentence_values), ..plain }, catalog)
-        }
-        _ => UiText { values: message.map_or(plain.values, sentence_values), ..plain },
-    };
-    catalog.format(&text)
-}
-
-/// The values that describe a message in a full sentence, where some labels have a longer form.
-pub(crate) fn sentence_values(message: &dyn AnyEnvelope) -> Vec<(&'static str, Datum)> {
-    let named = |(name, value): (&'static str, Datum)| match &value {
-        Datum::Text(key) if name == "kind" && key.starts_with("message.") => {
-            (name, format!("{key}-whole").into())
-        }
-        _ => (name, value),
-    };
-    let all = message.field("entries").map(|entries| ("all", entries));
-    about_message(message).values.into_iter().map(named).chain(all).collect()
-}
-
-/// Gives a message's label an indefinite article if it is a common noun, as in "a heartbeat".
-fn with_article(mut text: UiText, catalog: &MessageCatalog) -> UiText {
-    for (_, value) in text.values.iter_mut().filter(|(name, _)| *name == "kind") {
-        let key = format!("{value}-indefinite");
-        if catalog.has(&key) {
-            *value = key.into();
-        }
-    }
-    text
+    catalog.format(&event::text(event, message, catalog))
 }
 
 /// Joins phrases with "and".
@@ -91,14 +26,24 @@ pub fn together(text: impl Iterator<Item = String>, catalog: &MessageCatalog) ->
 }
 
 /// One line with everything about an event: moment, time, event, reasons, sent messages and violations.
-pub fn line(moment: MomentId, step: &Step, profile: &Profile, catalog: &MessageCatalog) -> String {
-    let reasons = step.reasons.iter().map(|reason| {
-        let text = catalog.reason(profile.name, reason);
-        if reason.is_secret() { text } else { format!("{text} [{}]", reason.rule.cite) }
-    });
-    let broke = step.broke.iter().map(|violation| broken(violation, catalog));
-    let all = once(event(step, catalog)).chain(reasons).chain(sent(step, catalog)).chain(broke);
-    format!("{moment:>4} {:>6} ms  {}", step.time, sentences(all))
+pub fn line(moment: MomentId, step: &Step, _profile: &Profile, catalog: &MessageCatalog) -> String {
+    account_line(moment, &Account::of(step), catalog)
+}
+
+/// Like [`line`], for an account that may draw on the rest of the run.
+pub(crate) fn account_line(moment: MomentId, account: &Account, catalog: &MessageCatalog) -> String {
+    let step = &account.step;
+    let mut all = Vec::from_iter(account.event_in_full(catalog));
+    for (text, rule) in account.in_full(catalog) {
+        all.push(match rule {
+            Some(rule) => format!("{text} [{}]", rule.cite),
+            None => text,
+        });
+    }
+    all.extend(account.sent(catalog));
+    all.extend(step.broke.iter().map(|violation| broken(violation, catalog)));
+
+    format!("{moment:>4} {:>6} ms  {}", step.time, sentences(all.into_iter()))
 }
 
 /// The source of a rule. The detailed level adds the name that `show rules` lists.
@@ -113,6 +58,8 @@ pub fn sentences(all: impl Iterator<Item = String>) -> String {
 }
 
 /// The length in bytes of the main clause, which comes before the reason or the values.
+///
+/// synod itself does not use this, because its catalog has the parts of a sentence apart.
 pub fn point(text: &str) -> usize {
     let ends = [":", "：", ". ", "。", " (", "（"];
     ends.iter().filter_map(|end| text.find(end)).min().unwrap_or(text.len())
@@ -120,23 +67,12 @@ pub fn point(text: &str) -> usize {
 
 /// The messages that a node sends in an event, each once, with its receivers.
 pub fn sent(step: &Step, catalog: &MessageCatalog) -> Option<String> {
-    let message = |envelope: &Arc<dyn AnyEnvelope>| {
-        let text = UiText { key: "event.sent".into(), values: sentence_values(&**envelope) };
-        (catalog.format(&with_article(text, catalog)), envelope.to())
-    };
-    let sent = grouped(step.sent.iter().map(message)).into_iter().map(|(message, nodes)| {
-        let names: NodeSet = nodes.into_iter().collect();
-        catalog.fill("event.sent-to", &[("what", message.into()), ("names", names.into())])
-    });
-    let sent = join(sent, &catalog.comma());
-    // Not a list argument: the commas inside a label must stay as they are.
-    (!sent.is_empty())
-        .then(|| catalog.fill("event.sends", &[("node", step.node.into()), ("messages", sent.into())]))
+    event::sent(step, catalog)
 }
 
 /// Describes a safety violation and its evidence.
 pub fn broken(violation: &Violation, catalog: &MessageCatalog) -> String {
-    let name = catalog.get(&format!("guarantee.{}.name", violation.guarantee)).to_string();
+    let name = catalog.get(&event::guarantee(violation)).to_string();
     let witness = catalog.format(&violation.text());
     catalog.fill("event.broken", &[("guarantee", name.into()), ("witness", witness.into())])
 }

@@ -5,12 +5,12 @@
 //! wait for a later phase, and timers wait until nothing is in flight.
 
 use super::Session;
+use crate::account::Account;
 use crate::catalog;
 use crate::history::timeline::{ChangedFields, Timeline};
 use crate::model::overview::{Round, RoundState, Source};
 use crate::model::{AnyEnvelope, AnyInFlight, Event, Facts, MessageId, UiText};
 use crate::sim::{Simulation, Step};
-use crate::why::suggestions::refuses;
 use std::cell::LazyCell;
 use std::iter::successors;
 use std::sync::Arc;
@@ -85,15 +85,6 @@ fn is_arrival(event: &Event) -> bool {
 /// The messages that will arrive or be lost without the user's help, the oldest first.
 fn in_transit(facts: &Facts) -> impl Iterator<Item = &AnyInFlight> {
     facts.messages.iter().filter(|flight| !flight.held && !facts.paused().contains(flight.letter.to()))
-}
-
-/// Whether a step changed something that the history lists, or sent or delivered a rejection.
-fn has_news(step: &Step) -> bool {
-    let delivered = step.letter.iter().filter(|_| matches!(step.event, Event::Deliver(_)));
-    !step.is_correct()
-        || !step.told.is_empty()
-        || delivered.chain(&step.sent).any(|message| refuses(&**message))
-        || step.change.as_ref().is_some_and(|(before, after)| !catalog::headlines(before, after).is_empty())
 }
 
 /// Whether a step sent a message or changed its node.
@@ -222,6 +213,6 @@ impl<'a> Planner<'a> {
             (Event::Drop(_), Some(message)) => is_in_round(&**message),
             _ => true,
         };
-        phase.iter().any(has_news) || phase.iter().any(matters)
+        phase.iter().any(|step| Account::of(step).is_news()) || phase.iter().any(matters)
     }
 }

@@ -56,21 +56,21 @@ fn a_paxos_run_reads_like_a_textbook() {
     let expected = "
  step  n1        n2        n3   message                    result
     1  ◆         │         │    client request X           n1 starts ballot 1.n1
-    2  ↺         │         │    Prepare(1.n1)              n1 promises
-    3  ●────────▶│         │    Prepare(1.n1)              n2 promises
+    2  ↺         │         │    Prepare(1.n1)              n1 promises ballot 1.n1
+    3  ●────────▶│         │    Prepare(1.n1)              n2 promises ballot 1.n1
     4  ●───────────────✗   │    Prepare(1.n1)              dropped on its way to n3
     5  ↺         │         │    Promise(1.n1)              n1 has 1 promise and needs 1 more
-    6  │◀────────●         │    Promise(1.n1)              a majority promised: n1 proposes X
+    6  │◀────────●         │    Promise(1.n1)              n1 proposes X
     7  ●────────▶│         │    Propose(1.n1, X)           n2 accepts X (1 of 3)
     8  ✗         │         │    Propose(1.n1, X)           dropped on its way to n1
     9  ●╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌   │    Propose(1.n1, X)           delayed on its way to n3
    10  ⊗         │         │                               n1 crashes
    11  ┆         │         ◆    client request Y           n3 starts ballot 1.n3
-   12  ┆         │         ↺    Prepare(1.n3)              n3 promises
-   13  ┆         │◀────────●    Prepare(1.n3)              n2 promises, and reports X from 1.n1
+   12  ┆         │         ↺    Prepare(1.n3)              n3 promises ballot 1.n3
+   13  ┆         │◀────────●    Prepare(1.n3)              n2 promises ballot 1.n3 and reports X from 1.n1
    14  ┆         │         ↺    Promise(1.n3)              n3 has 1 promise and needs 1 more
-   15  ┆         ●────────▶│    Promise(1.n3, accepted X)  a majority promised: n3 must propose X (it wanted Y)
-16–17  ┆╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌▶│    Propose(1.n1, X)           arrives late from n1; n3 rejects it, having promised 1.n3
+   15  ┆         ●────────▶│    Promise(1.n3, accepted X)  n3 must propose X instead of Y
+16–17  ┆╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌▶│    Propose(1.n1, X)           arrives late from n1; n3 rejects X, having promised 1.n3
    18  ┆         │◀────────●    Propose(1.n3, X)           n2 accepts X (1 of 3)
    19  ┆         │         ↺    Propose(1.n3, X)           n3 accepts X (2 of 3): X is chosen, though no node knows yet
 ";
@@ -106,11 +106,14 @@ fn every_step_of_every_protocol_is_in_exactly_one_row() {
 #[test]
 fn idle_heartbeats_are_folded_but_a_log_repair_is_not() {
     let text = diagram(&format!("{REPAIR}run 500ms\n"), &[]);
-    let repair =
-        ["n2 rejects it: it has no entry 3", "lowers n2's nextIndex", "its entry 2 is from term 2, not 3"];
+    let repair = [
+        "n2 rejects n1's AppendEntries, having no entry 3",
+        "lowers n2's nextIndex",
+        "entry 2 is from term 2, not 3",
+    ];
     assert_in_order(
         &text,
-        &[&repair[..], &["n2 deletes entry 2, appends entries 2–3", "nothing changes"]].concat(),
+        &[&repair[..], &["n2 replaces its log from index 2 on with n1's", "nothing changes"]].concat(),
     );
     assert_eq!(text.matches("nothing changes").count(), 1, "{text}");
     // A follower that comes back behind rejects a heartbeat, which changes no state.

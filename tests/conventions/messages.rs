@@ -25,6 +25,9 @@ const RECORDED_TEXTS: &str = "term vote role log deletes commit beyond match nex
     sender-other-entry sender-not-candidate sender-old-term sends-to-itself reply-term leader-commit-falls counts-votes \
     entry-term entry-missing entry-extra not-persisted";
 
+/// The parts of a wording that no source file names. `src/i18n.rs` describes them.
+const PARTS: [&str; 8] = ["outcome", "cause", "consequence", "brief", "short", "several", "refused", "about"];
+
 fn languages() -> Vec<&'static MessageCatalog> {
     Language::all().map(Language::catalog).collect()
 }
@@ -250,7 +253,7 @@ fn made_keys() -> Vec<String> {
         keys.extend(profile.timers.iter().map(|timer| format!("word.{timer}")));
         for rule in profile.rules {
             keys.push(format!("rule.{}.{}", profile.name, rule.name));
-            keys.push(format!("about.{}.{}", profile.name, rule.name));
+            keys.push(format!("rule.{}.{}.about", profile.name, rule.name));
             for bug in rule.breakages {
                 let parts = ["title", "about", "explanation"].iter().chain(bug.also);
                 keys.extend(parts.map(|part| format!("bug.{}.{part}", bug.name)));
@@ -273,10 +276,6 @@ fn made_keys() -> Vec<String> {
     );
     keys.extend(["home.paxos-topics", "home.raft-topics"].map(String::from));
     keys.extend(pseudocode_keys());
-    // Some explanations have a shorter form for sequence diagrams.
-    let explained =
-        languages()[0].all().filter_map(|(key, _)| Some(format!("result.{}", key.strip_prefix("rule.")?)));
-    keys.extend(explained.filter(|key| languages()[0].has(key)));
     keys.extend(search_keys());
     keys.extend(own_keys());
     keys.extend(lesson_keys());
@@ -399,7 +398,10 @@ fn every_key_that_the_program_uses_has_a_sentence() {
 
 #[test]
 fn every_sentence_is_used() {
-    let used: BTreeSet<String> = made_keys().into_iter().chain(written_keys()).collect();
+    let mut used: BTreeSet<String> = made_keys().into_iter().chain(written_keys()).collect();
+    let wordings: Vec<String> =
+        used.iter().filter_map(|key| Some(key.strip_suffix(".outcome")?.into())).collect();
+    used.extend(wordings);
     let all = languages()[0].all().map(|(key, _)| key);
     // Help keys use the names of commands and arguments, which another test checks. Practice and the grader have their
     // own tables.
@@ -410,14 +412,20 @@ fn every_sentence_is_used() {
         let label = key.strip_suffix("-whole").or_else(|| key.strip_suffix("-whole-indefinite"));
         label.filter(|_| key.starts_with("message.")).map_or(key.clone(), String::from)
     });
-    let left: Vec<String> = all.filter(|key| !is_other(key) && !used.contains(key)).collect();
+    // The usual parts of a wording are used wherever the wording is.
+    let is_part = |key: &String| {
+        key.rsplit_once('.').is_some_and(|(wording, part)| PARTS.contains(&part) && used.contains(wording))
+    };
+    let left: Vec<String> =
+        all.filter(|key| !is_other(key) && !used.contains(key) && !is_part(key)).collect();
     assert!(left.is_empty(), "nothing uses {left:?}");
 }
 
 #[test]
 fn every_sentence_of_a_rule_shows_a_value() {
     for words in languages() {
-        for (key, sentence) in words.all().filter(|(key, _)| key.starts_with("rule.")) {
+        let is_whole = |key: &str| key.starts_with("rule.") && key.split('.').count() == 3;
+        for (key, sentence) in words.all().filter(|(key, _)| is_whole(key)) {
             assert!(!values(sentence).is_empty(), "{key} shows no value");
         }
     }

@@ -15,6 +15,7 @@ const LAYERS: &[&[&str]] = &[
     &["what_if"],
     &["history", "trace", "search"],
     &["why", "pseudocode"],
+    &["account"],
     &["session"],
     &["measure"],
     &["diagram"],
@@ -311,8 +312,9 @@ fn no_todo_is_left() {
 
 /// Files above the protocols that may name one: the list of all protocols, the featured labs, the chapters of lessons, the questions
 /// of practice and for programs, and the exact outlook, which reasons about Raft and Paxos and runs their clusters. What-if knows how
-/// the nodes of each protocol come to lead, and when a request is complete.
-const MAY_NAME: [&str; 7] = [
+/// the nodes of each protocol come to lead, and when a request is complete. The narrators know the rules of each protocol.
+const MAY_NAME: [&str; 8] = [
+    "src/account/narrator",
     "src/what_if/",
     "src/search/exact",
     "src/catalog.rs",

@@ -3,6 +3,7 @@
 /// Tables whose keys all appear in the source code.
 pub const WRITTEN: &[&str] = &[
     "event",
+    "account",
     "health",
     "refusal",
     "way",

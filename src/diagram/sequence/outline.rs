@@ -3,9 +3,10 @@
 //! A step has a row of its own, with two exceptions: a delayed message that is released and at once delivered, and
 //! consecutive steps of heartbeats that change nothing.
 
-use crate::history::timeline::{ChangedFields, Timeline};
+use crate::account::is_idle;
+use crate::history::timeline::Timeline;
 use crate::history::{History, MomentId};
-use crate::model::{AnyEnvelope, Datum, Event};
+use crate::model::Event;
 use std::ops::RangeInclusive;
 
 /// The step numbers of a row, inclusive.
@@ -81,32 +82,4 @@ fn continues(timeline: &Timeline<'_>, row: Span, step: u64) -> bool {
         (Some(Event::Release(released)), Some(Event::Deliver(delivered))) => released == delivered,
         _ => is_idle(timeline, step) && is_idle(timeline, row.first),
     }
-}
-
-/// Whether a step is part of a round of heartbeats and changes nothing. A rejection counts as a change, and so does a
-/// message that the user drops.
-fn is_idle(timeline: &Timeline<'_>, step: u64) -> bool {
-    let Some(moment) = timeline.moment(step) else { return false };
-    if moment.mark.touch != ChangedFields::default() || !moment.mark.broke.is_empty() {
-        return false;
-    }
-    let sender = |step| timeline.mark(step)?.route.map(|route| route.sent);
-    let is_beat = |step: &u64| {
-        timeline.moment(*step).is_some_and(|it| matches!(it.event, Event::Fire(_, timer, _) if timer.beats))
-    };
-    let is_routine = match moment.event {
-        Event::Fire(..) => true,
-        Event::Deliver(_) => moment.mark.sent.iter().all(|reply| !is_rejection(&**reply)),
-        Event::Drop(_) => moment.scheduled,
-        _ => false,
-    };
-    // The timer itself, a heartbeat, or the reply to one.
-    let mut causes = std::iter::successors(Some(step), |step| sender(*step)).take(3);
-    is_routine
-        && causes.any(|step| is_beat(&step))
-        && timeline.message(step).is_none_or(|message| !is_rejection(&**message))
-}
-
-fn is_rejection(message: &dyn AnyEnvelope) -> bool {
-    message.field(message.kind().tells) == Some(Datum::Flag(false))
 }

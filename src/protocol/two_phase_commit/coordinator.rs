@@ -29,6 +29,11 @@ impl OpenTransaction {
         self.yes == self.participants
     }
 
+    /// The participants that have not voted yes.
+    fn missing(&self) -> NodeSet {
+        self.participants.iter().filter(|node| !self.yes.contains(*node)).collect()
+    }
+
     /// The record of its commit. Only a coordinator that may resend the decision needs the participants in it.
     pub(super) fn commit_record(&self, config: &Config) -> TransactionState {
         if config.is(&RESEND, "on") {
@@ -166,9 +171,10 @@ impl Server {
         };
         let reason = out.because(&rules::ABORT).with("transaction", number).with("answer", "abort");
         reason.with("yes", open.yes).looked_at(YES.nodes(open.yes)).with("nodes", open.participants);
-        if let Some(voter) = no {
-            reason.with("voter", voter).with_text("why.abort-after-no");
-        }
+        match no {
+            Some(voter) => reason.with("voter", voter).with_text("rule.two-phase-commit.abort-after-no"),
+            None => reason.with("missing", open.missing()),
+        };
         out.settle(number, None);
         let recipients = open.participants.iter().filter(|node| Some(*node) != no);
         recipients.for_each(|node| self.send(node, number, MessageBody::Abort, out));
@@ -203,9 +209,10 @@ impl Server {
 
     /// A participant that has voted yes asks for the outcome, and is told if there is one.
     pub(super) fn handle_inquire(&mut self, from: NodeId, number: u64, out: &mut Out) {
-        if let Some(OpenTransaction { participants, yes, .. }) = self.open.get(&number) {
+        if let Some(open) = self.open.get(&number) {
             let reason = out.because(&rules::YES_MISSING).with("transaction", number);
-            reason.has("yes", *yes, YES.nodes(*yes)).with("nodes", *participants);
+            reason.has("yes", open.yes, YES.nodes(open.yes)).with("nodes", open.participants);
+            reason.with("missing", open.missing());
             return;
         }
         let commits = self.disk.has_committed(number);

@@ -8,7 +8,7 @@ pub static KINDS: &[&MessageKind] = &[&PREPARE, &YES, &NO, &COMMIT, &ABORT, &DON
 
 pub(super) static PREPARE: MessageKind = MessageKind::new("prepare");
 pub(super) static YES: MessageKind = MessageKind::new("yes");
-pub(super) static NO: MessageKind = MessageKind::new("no");
+pub(crate) static NO: MessageKind = MessageKind::new("no");
 pub(super) static COMMIT: MessageKind = MessageKind::new("commit");
 pub(super) static ABORT: MessageKind = MessageKind::new("abort");
 static DONE: MessageKind = MessageKind::new("done");

@@ -39,7 +39,7 @@ impl<P: Protocol> Cluster<P> {
 
     /// The reason to report when an undeliverable message is dropped.
     pub(super) fn drop_reason(&self, from: NodeId, to: NodeId) -> Option<UiText> {
-        let key = if self.is_up(to) { "event.lost-cut" } else { "event.lost-down" };
+        let key = if self.is_up(to) { "event.lost-cut" } else { crate::sim::RECEIVER_DOWN };
         self.delivery_blocker(from, to).map(|delivery_blocker| UiText { key: key.into(), ..delivery_blocker })
     }
 

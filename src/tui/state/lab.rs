@@ -25,6 +25,7 @@ use std::time::Duration;
 pub mod algorithm;
 mod guidance;
 pub mod motion;
+mod narration;
 pub mod next_events;
 pub mod phases;
 pub mod requests;
@@ -209,11 +210,12 @@ pub struct Lab {
     pub overview: Overview,               // the round tracker and the node table
     pub(crate) requests: Vec<AttemptRow>, // the latest attempts of clients, oldest first
     pub diagram: Diagram,                 // the map
-    pub recap: Recap,                     // the History list
-    pub hint: Option<UiText>,             // what to try next
-    pub unused_value: String,             // the first client command that was not used before on this path
-    pub node: NodeId,                     // the selected node
-    pub node_pinned: bool,                // whether the user has selected it
+    pub(crate) narration: narration::Narration,
+    pub recap: Recap,         // the History list
+    pub hint: Option<UiText>, // what to try next
+    pub unused_value: String, // the first client command that was not used before on this path
+    pub node: NodeId,         // the selected node
+    pub node_pinned: bool,    // whether the user has selected it
     /// Whether a node was selected last. If so, the effect of crashing it is previewed.
     pub previews_node: bool,
     /// The selected message or timer; `None` for the next scheduled one.
@@ -248,6 +250,7 @@ impl Lab {
             overview: Overview::default(),
             requests: Vec::new(),
             diagram: map_diagram(&facts),
+            narration: narration::Narration::default(),
             recap: Recap::default(),
             hint: None,
             unused_value: String::new(),

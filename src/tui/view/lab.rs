@@ -224,7 +224,7 @@ pub fn screen_reader_lines(cx: Context<'_>) -> Vec<String> {
         Pane::Now => {
             explanation::full(cx, usize::MAX).into_iter().map(|(_, line)| line.to_string()).collect()
         }
-        _ => explanation::sentences(cx).into_iter().map(text).collect(),
+        _ => vec![text(explanation::sentences(cx).concat()).trim_end().into()],
     };
     lines.extend(sequence::selected_text(cx));
     let rounds = tracker::lines(&cx.lab.overview.rounds, SCREEN_READER_SIZE.0.into(), cx.theme, cx.catalog);

@@ -95,11 +95,11 @@ fn a_repair_shows_in_the_table_the_tracker_and_the_history() {
     lines.extend(["deliver n1>n2", "deliver n2>n1", "drop n1>n3 vote"]);
     let back_up = ["deliver n3>n1", "deliver n1>n3"];
     let steps: [(&[&str], &[&str]); 5] = [
-        (&back_up[1..], &["index 6", "n3 rejects: no entry 6", "1 1 2! 2! 3! ✗ ▸"]),
+        (&back_up[1..], &["index 6", "n3 rejects n1: no entry 6", "1 1 2! 2! 3! ✗ ▸"]),
         (&back_up[..1], &["Retry", "n1 lowers n3's nextIndex to 6", "1 1 2! 2! 3!▸✗"]),
-        (&back_up[1..], &["n3 rejects: entry 5 is not term 4", "1 1 2! 2! 3✗▸"]),
-        (&back_up.repeat(3), &["[Copy", "n3 deletes entries from index 3 on", "1 1 4 4 4 4"]),
-        (&back_up[..1], &["index 6 ✓", "n3 confirms index 6"]),
+        (&back_up[1..], &["n3 rejects n1: entry 5 differs", "1 1 2! 2! 3✗▸"]),
+        (&back_up.repeat(3), &["[Copy", "n3 replaces its log from index 3 on", "1 1 4 4 4 4"]),
+        (&back_up[..1], &["index 6 ✓", "n1 cannot commit entry 6 yet"]),
     ];
     for (commands, texts) in steps {
         lines.extend(commands);

@@ -50,10 +50,13 @@ fn paxos_decides_in_five_phases_and_every_node_knows_after_the_sixth() {
         ("n1 starts ballot 1.n1", "n1.promised is none"),
         ("n1, n2, n3, n4 and n5 promise to reject ballots below 1.n1", "n1.promises == []"),
         ("n1 proposes its own value, X", "n1.accepted_value is none"),
-        ("X is now chosen. n1, n2, n3, n4 and n5 have accepted it", "chosen == ['X'] and n1.decided is none"),
+        (
+            "X is now chosen. A majority (n1, n2, n3, n4 and n5) has accepted it",
+            "chosen == ['X'] and n1.decided is none",
+        ),
         ("n1 learns that X is chosen", "n1.decided == 'X' and n2.decided is none"),
         (
-            "n2, n3, n4 and n5 learn from n1 that X is chosen",
+            "n2, n3, n4 and n5 decide on X. n1 has announced that X is chosen",
             "nodes|selectattr('decided', 'none')|list == []",
         ),
     ] {
@@ -212,11 +215,11 @@ fn a_log_repair_stops_at_each_rejection_retry_and_deletion() {
             assert!(!lab(&app).session.history().has_future());
         }
         for expected_text in [
-            "n3 rejects the AppendEntries",
-            "n1 lowers n3's nextIndex from 4 to 3",
-            "n3 rejects the AppendEntries",
-            "n1 lowers n3's nextIndex from 3 to 2",
-            "n3 deletes its log from index 2 onward and copies the leader's entries",
+            "n3 rejects n1's AppendEntries",
+            "n1 lowers n3's nextIndex to 3",
+            "n3 rejects n1's AppendEntries",
+            "n1 lowers n3's nextIndex to 2",
+            "n3 replaces its log from index 2 on with n1's",
         ] {
             press(&mut app, "→");
             let shown = screen(&mut app, SMALL);

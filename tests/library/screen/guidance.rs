@@ -83,7 +83,7 @@ fn following_the_hints_shows_a_write_stall_in_the_minority_and_get_replaced() {
         ("c\r", "n1's client is waiting."),
         ("→→", "It is cut off from n3, n4 and n5, so its client must wait. Press → to go on, or x to heal."),
         ("→→→x\r→", "n1 has an entry that the leader lacks. Press c"),
-        ("c\r→", "n1 and n2 delete their logs from index 1 onward"),
+        ("c\r→", "n1 and n2 replace x=1 with x=2 at index 1"),
     ] {
         press(&mut app, keys);
         assert_shows(&mut app, text);
@@ -127,7 +127,7 @@ fn a_long_notice_leaves_the_map_whole() {
 #[test]
 fn an_entry_that_an_earlier_leader_committed_is_not_in_doubt() {
     let mut app = home_lab("raft", "→→→c\r→→x\rc\r→→→→→x\r→→");
-    assert_shows(&mut app, "Entry 1 is already committed, but n4 does not know that.");
+    assert_shows(&mut app, "An earlier leader has already committed it, but n4 does not know that.");
     // The verdict on entry 1 ends before the column of the doomed entry 2.
     let shown = screen(&mut app, SMALL);
     let row = |part: &str| shown.lines().find(|row| row.contains(part)).unwrap();
@@ -175,10 +175,11 @@ fn at_eighty_columns_the_hints_fit_and_the_first_page_of_the_help_has_the_other_
 fn a_label_names_the_entry_that_repairs_a_log() {
     let mut app = home_lab("raft", "N6→→→→");
     assert_shows(&mut app, "n1 → n3 AppendEntries [y=2,z=3]");
+    press(&mut app, "\t");
     assert!(screen_reader_lines(&app).join(" ").contains("n1 sends AppendEntries [y=2,z=3] to n3."));
-    let mut app = home_lab("raft", "→→→c\rc\rc\rc\r");
+    let mut app = home_lab("raft", "→→→c\rc\rc\rc\r\t");
     assert!(screen_reader_lines(&app).join(" ").contains("AppendEntries [x=1,…,x=4]"));
-    press(&mut app, "N6→→→→→a");
+    let mut app = home_lab("raft", "N6→→→→→a");
     assert!(words(&mut app, (160, 45)).contains("y=2,z=3 at indexes 2–3"), "{}", screen(&mut app, (160, 45)));
 }
 
@@ -200,11 +201,11 @@ fn a_log_repair_can_be_asked_about_and_the_answers_cite_only_the_paper() {
     assert_eq!(labels(&app)[..5], first);
     press(&mut app, "\u{1b}");
     let answers = [
-        "n3's entry 2 was from term 2, not 3",
-        "from 3 to 2",
-        "its entry at index 2 is from term 2, while the leader's is from term 3",
-        "from 4 to 3",
-        "It has no entry at index 3",
+        "Its entry at index 2 is from term 2 and conflicts with n1's, which is from term 3",
+        "nextIndex to 2",
+        "its entry at index 2 is from term 2, while n1's is from term 3",
+        "nextIndex to 3",
+        "it has no entry at index 3",
     ];
     for (question, part) in first.into_iter().zip(answers) {
         let answer = ask(&mut app, question);
@@ -252,36 +253,32 @@ fn nodes_that_act_alike_share_the_sentences_of_a_phase() {
         (
             "paxos",
             "5k1→→",
-            "n1, n2, n3 and n4 promise to reject ballots below 1.n1. None of them has accepted a value yet.",
+            "n1, n2, n3 and n4 promise to reject ballots below 1.n1. They have no accepted value to report.",
         ),
-        ("paxos", "5k1→→", "n1's Prepare(1.n1) did not reach n5."),
-        (
-            "paxos",
-            "5k1→→→",
-            "n1 proposes its own value, X. It has enough promises for ballot 1.n1, and none of them reports",
-        ),
-        ("paxos", "5k1→→→", "n1 received Promise(1.n1) from n1, n2, n3 and n4."),
+        ("paxos", "5k1→→", "n1's Prepare(1.n1) does not reach n5, which is down."),
+        ("paxos", "5k1→→→", "n1 proposes its own value, X. The promises of n"),
+        ("paxos", "5k1→→→", "are a majority and report no value."),
         ("paxos", paxos_after_crash, "They also report that they accepted X in ballot 1.n1."),
         (
             "paxos",
             "N8→→→→",
-            "n1, n2 and n3 reject X. Ballot 1.n1 is lower than 1.n3, which they have already promised.",
+            "n1, n2 and n3 reject X in ballot 1.n1. They have already promised a higher ballot, 1.n3.",
         ),
-        ("raft", "→→", "n2, n3, n4 and n5 vote for n1. They had not yet voted in term 1"),
-        ("raft", "→→→c\r→", "n2, n3, n4 and n5 append a new entry at index 1. Their consistency checks pass"),
-        (
-            "raft",
-            "N7→→→→→→→→",
-            "n2 and n3 delete their logs from index 2 onward and copy the leader's entry 2.",
-        ),
-        ("raft", "→→→c\r→→→", "n2, n3, n4 and n5 advance their commitIndex to 1."),
+        ("raft", "→→", "n2, n3, n4 and n5 vote for n1. They have no other vote on record for term 1"),
+        ("raft", "→→→c\r→", "n2, n3, n4 and n5 append x=1 at index 1. n1 sent its log from the beginning"),
+        ("raft", "N7→→→→→→→→", "n2 and n3 replace "),
+        ("raft", "→→→c\r→→→", "n2, n3, n4 and n5 commit up to index 1."),
         (
             "multi-paxos",
             "→→",
-            "n1, n2, n3, n4 and n5 promise to reject ballots below 1.n1. Each promise covers every slot",
+            "n1, n2, n3, n4 and n5 promise to reject ballots below 1.n1. The promise covers every slot, and they have no",
         ),
-        ("passive", "→→", "n2, n3, n4 and n5 replace their state with version 1 from view 1."),
-        ("active", "→→", "n1, n2, n3, n4 and n5 apply x=1 as soon as it arrives."),
+        ("passive", "→→", "n2, n3, n4 and n5 copy version 1 from n1."),
+        (
+            "active",
+            "→→",
+            "n1, n2, n3, n4 and n5 apply x=1. A replica applies each command as soon as it arrives.",
+        ),
         ("two-phase-commit", "→→", "n2 and n3 vote Yes on transaction 1."),
     ] {
         let heard = screen_reader_lines(&home_lab(protocol, keys)).join(" ");

@@ -162,14 +162,14 @@ fn a_hint_explains_how_to_select_another_node() {
 }
 
 #[test]
-fn a_deletion_is_reported_before_the_entry_that_replaces_it() {
+fn a_deletion_is_reported_with_the_entry_that_replaces_it() {
     let mut app = typed(&["cluster nodes=5", "given n1 1,2; n2 1,2; n3 1,2; n4 1; n5 1,3"]);
     press(&mut app, "5tt");
     for _ in 0..200 {
         press(&mut app, " ");
         let seen = column(&app);
-        if let Some(deletion) = seen.find("deletes entries from index 2 on") {
-            return assert!(seen[deletion..].contains(" at index 2"), "{seen}");
+        if let Some(replacement) = seen.find(" replaces ") {
+            return assert!(seen[replacement..].contains("index 2"), "{seen}");
         }
     }
     panic!("nothing was overwritten");

@@ -53,14 +53,12 @@ fn the_raft_screen_shows_votes_commits_and_the_phase() {
         "needs 1 more",
         "Replicate: has 2",
         "n5 → n4 AppendEntries [y=7]",
-        "n1 appends y=7 at index 3 ",
-        "n1 confirms index 3",
-        "n2 appends y=7 at index 3 ",
+        "n1 and n2 append y=7 at index 3 ",
         "k kill",
         "c write",
     ];
     assert_shows(&mut opened(RAFT, Language::En), &english);
-    assert!(screen(&mut opened(RAFT, Language::En), (120, 36)).contains("Leader n5 appends y=7 at index 3 "));
+    assert!(screen(&mut opened(RAFT, Language::En), (120, 36)).contains("n5 appends y=7 at index 3 "));
     let chinese =
         ["任期 2 · Leader n5", "n4 Follower 2 n5", "commitIndex", "已提交 已提交", "复制：", "c 写入"];
     assert_shows(&mut opened(RAFT, Language::Zh), &chinese);
@@ -122,8 +120,7 @@ fn the_explanation_names_everything_that_a_step_changed() {
     let seen = screen(&mut opened(&script, Language::En), (120, 36));
     let explanation =
         seen.split("In flight").next().unwrap().split_whitespace().collect::<Vec<_>>().join(" ");
-    let positions =
-        ["n1 deletes its log", "and copies the leader's", "n1 steps down"].map(|part| explanation.find(part));
+    let positions = ["n1 replaces x=1", "with x=2", "n1 steps down"].map(|part| explanation.find(part));
     assert!(positions[0].is_some() && positions.is_sorted(), "{seen}");
 }
 

@@ -64,7 +64,7 @@ fn an_earlier_row_shows_its_causes_and_can_be_explained_and_visited() {
     let mut app = proposed();
     press(&mut app, "↑");
     let seen = screen(&mut app, WIDE);
-    assert!(seen.contains("Step 6, Promise(1.n1): a majority promised"), "{seen}");
+    assert!(seen.contains("Step 6, Promise(1.n1): n1 proposes X"), "{seen}");
     assert!(line_with(&seen, "n2 promises").contains('∵') && !line_with(&seen, "n3 promises").contains('∵'));
     press(&mut app, "d");
     assert_eq!(lab(&app).facts.step, 6, "no message is selected");
@@ -150,5 +150,5 @@ fn save_writes_the_diagram_to_an_svg_file() {
     let file = folder.path().join("run.svg");
     app.screens.lab_mut().unwrap().run_text(format!("save {}", file.display()), Language::En.catalog());
     let svg = std::fs::read_to_string(file).unwrap();
-    assert!(svg.starts_with("<svg xmlns=") && svg.contains(">a majority promised: n1 proposes X<"), "{svg}");
+    assert!(svg.starts_with("<svg xmlns=") && svg.contains(">n1 proposes X<"), "{svg}");
 }

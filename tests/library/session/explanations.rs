@@ -118,7 +118,11 @@ fn the_health_summary_uses_the_roles_of_its_protocol() {
 fn an_abort_names_the_participant_that_voted_no_and_its_reason() {
     let mut session =
         play("two-phase-commit nodes=3; request n1 n3-=101 n2+=101; deliver n1>n3; deliver n3>n1; settle");
-    shows(&mut session, "clients", &["why.abort-after-no", "voter=n3", "too-little node=n3"]);
+    shows(
+        &mut session,
+        "clients",
+        &["rule.two-phase-commit.abort-after-no", "voter=n3", "too-little node=n3"],
+    );
     shows(&mut session, "why decision n1", &["did-abort node=n1 transaction=1 moment=3"]);
     shows(&mut session, "why answer 1", &["request-rejected number=1 node=n1 moment=3"]);
     shows(&mut session, "why-not outcome n2 2", &["no-transaction"]);
@@ -128,7 +132,7 @@ fn an_abort_names_the_participant_that_voted_no_and_its_reason() {
 fn an_abort_that_overtakes_its_prepare_is_for_an_unknown_transaction() {
     let mut session =
         play("two-phase-commit nodes=3; request n1 n2-=5 n3+=5; fire n1 patience; deliver n1>n2 abort");
-    shows(&mut session, "why", &["why.unknown-transaction node=n2"]);
+    shows(&mut session, "why", &["rule.two-phase-commit.once-unknown node=n2"]);
 }
 
 #[test]

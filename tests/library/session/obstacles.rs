@@ -80,7 +80,8 @@ fn an_uncommitted_change_is_not_the_configuration_of_the_cluster() {
 fn configurations_are_described_in_words() {
     let events = printed("raft option=joint=on", "fire n1 election; settle; remove n3; settle", "");
     let parts = [
-        "asks n1 for a change of the members to n1 and n2",
+        "n1 is asked to remove n3",
+        "a change of the members to n1 and n2",
         "first commit an entry from its own term",
         "[no-op]",
     ];
@@ -91,7 +92,7 @@ fn configurations_are_described_in_words() {
 fn a_learner_is_no_part_of_a_majority() {
     let cluster = "raft nodes=2 option=members=1 option=check_quorum=on";
     let events = printed(cluster, "fire n1 election; members n1,n2:learner; run 70ms", "");
-    assert_explains(&events, &["still reach a majority: n1."], "majority: n1 and n2");
+    assert_explains(&events, &["a majority has responded recently: n1."], "recently: n1 and n2");
 }
 
 #[test]

@@ -13,7 +13,7 @@ impl Paxos {
         reason.had("accepted", format_proposal(self.disk.accepted.as_ref()), &ACCEPTED);
         reason.had("round", self.disk.highest_round, &ROUND);
         if self.disk.promised.is_none() {
-            reason.with_text("why.restart-without-promise");
+            reason.with_text("rule.paxos.restart-unpromised");
         }
     }
 

@@ -40,13 +40,6 @@ pub fn ballots(history: &SafetyHistory) -> &Ballots {
     history.of()
 }
 
-/// If a step with this ballot added an acceptance, the number of nodes that have accepted that proposal so far.
-pub(crate) fn acceptances(ballot: Ballot, before: &SafetyHistory, after: &SafetyHistory) -> Option<usize> {
-    let known = ballots(before).accepted.get(ballot.key());
-    let is_new = |proposal: &&_| known.is_none_or(|known| !known.contains(proposal));
-    ballots(after).accepted.get(ballot.key())?.iter().find(is_new).map(|(_, voters)| voters.len())
-}
-
 pub(crate) fn record(history: &mut SafetyHistory, change: &Change<'_>) {
     let (before, after) = change.of::<Paxos>();
     if let Some(proposer) = after.proposer.as_ref().filter(|proposer| proposer.phase == Phase::Propose)

@@ -129,6 +129,9 @@ impl Raft {
         out: &'a mut Out,
     ) -> &'a mut Reason {
         let reason = out.because(&rules::FOLLOW_COMMIT).with("leader_commit", request.leader_commit);
+        if request.leader_commit > request.entries.last_index() {
+            reason.with_text("rule.raft.follow-commit-limited");
+        }
         reason.with("last_new", request.entries.last_index())
     }
 

@@ -1,5 +1,6 @@
 //! What the lab remembers about phases that were played, and about the prepared situation.
 
+use crate::account::Explanation;
 use crate::history::MomentId;
 use crate::model::UiText;
 use crate::sim::Step;
@@ -10,7 +11,7 @@ use std::collections::BTreeMap;
 pub struct PlayedPhase {
     pub from: MomentId, // where the key was pressed; heartbeats may lie between that and the phase
     pub steps: Vec<Step>, // the steps of the phase
-    pub result: Option<UiText>, // what the phase achieved that none of its nodes knows
+    pub(crate) explanation: Option<Explanation>,
 }
 
 /// The prepared situation that this run shows.

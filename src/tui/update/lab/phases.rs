@@ -1,10 +1,10 @@
 //! Moves through a run phase by phase, says what a stalled round is missing, and opens prepared situations.
 
+use crate::account::Explanation;
 use crate::history::MomentId;
 use crate::i18n::MessageCatalog;
 use crate::model::overview::{Round, RoundState};
 use crate::model::{NodeId, NodeSet, UiText};
-use crate::protocol::news::newly_chosen;
 use crate::session::Stop;
 use crate::session::phase::{Plan, is_open};
 use crate::session::situations::Situation;
@@ -16,7 +16,8 @@ use crate::tui::state::lab::{Lab, Notice};
 impl Lab {
     /// Plays the next phase that a learner would notice. If there is none, says why.
     pub fn play_phase(&mut self, catalog: &MessageCatalog) {
-        let (from, before, mut plan) = (self.moment, self.facts.clone(), self.session.plan_phase());
+        let from = self.moment;
+        let mut plan = self.session.plan_phase();
         let (played, was_stepping) = (self.apply_plan(&plan), self.phases.is_stepping);
         (self.clock.playing, self.selected_event) = (false, None);
         self.refresh();
@@ -31,8 +32,8 @@ impl Lab {
                 .map(|text| Notice::Info(text.with("kind", "phase.wait-or-heal")));
         }
         if self.moment != from {
-            let result = newly_chosen(&before, &self.facts);
-            self.phases.played.insert(self.moment, PlayedPhase { from, steps, result });
+            let explanation = Explanation::of_last_steps(self.session.history(), steps.len());
+            self.phases.played.insert(self.moment, PlayedPhase { from, steps, explanation });
         }
         self.phases.is_stepping = was_stepping || self.moment != from;
     }

@@ -48,6 +48,7 @@ impl Lab {
     /// Updates what is derived from the facts and the past. After a single step forward, `shown` spares a replay:
     /// it has the facts that were shown until now.
     pub(crate) fn follow_history(&mut self, shown: Option<Arc<Facts>>) {
+        self.update_narration(shown.as_deref());
         let history = self.session.history();
         let parent = history.moment(history.cursor()).map(|moment| moment.parent);
         match shown.zip(history.last()).filter(|_| parent == Some(self.moment)) {

@@ -1,122 +1,81 @@
-//! Explains the last step: in two lines above the map, and in full, with its causes and effects, in a pane.
+//! Shows the account of the last step: its explanation above the map, and all of it, with its causes and effects, in a
+//! pane.
 
 use super::with_keys;
+use crate::account::{Account, Statement, Weight};
+use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::wrap_looks;
-use crate::model::{Event, Reason, rule::EXPECTED};
-use crate::protocol::news::newly_chosen;
 use crate::session::describe;
 use crate::sim::Step;
 use crate::tui::state::lab::{Related, Relation};
 use crate::tui::state::pane::{Pane, Target};
 use crate::tui::view::{Context, Painter, TextRow, TextRows};
 use ratatui::{layout::Rect, style::Style};
-
-mod phase;
-mod statement;
-
-use statement::{OWN_TERM, Statement, statements};
+use std::borrow::Cow;
 
 type Spans = Vec<(String, Style)>;
 
-/// Draws as many of the last step's reasons as fit, or at the start what to press.
+/// Draws as many sentences of the explanation as fit, or at the start what to press.
 pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
-    let (columns, rows) = (usize::from(area.width), usize::from(area.height));
-    let sentences = sentences(cx);
+    let columns = usize::from(area.width);
+    let rows = usize::from(area.height);
+
+    let mut sentences = sentences(cx);
     let mut lines = wrap_looks(&sentences.concat(), columns);
-    if lines.len() > rows {
-        lines = wrap_looks(&fitting(&sentences, |spans| wrap_looks(spans, columns).len() <= rows), columns);
+    while lines.len() > rows && sentences.len() > 2 {
+        sentences.pop();
+        lines = wrap_looks(&sentences.concat(), columns);
     }
+
     for (line, row) in lines.iter().zip(area.rows()) {
-        let end = line
-            .iter()
-            .fold(row.x, |x, (text, style)| painter.write((x, row.y), text, row.right() - x, *style));
+        let mut x = row.x;
+        for (text, style) in line {
+            x = painter.write((x, row.y), text, row.right() - x, *style);
+        }
+
         if row.bottom() == area.bottom() && lines.len() > rows {
-            let more = cx.theme.glyphs.more;
-            let x = end.min(row.right() - 2);
+            let x = x.min(row.right() - 2);
             painter.clear(Rect { x, width: row.right() - x, ..row }, cx.theme.background);
-            painter.put(row, (x, row.y), more, cx.theme.dim);
+            painter.put(row, (x, row.y), cx.theme.glyphs.more, cx.theme.dim);
         }
     }
     super::record_click(painter, area, Pane::Now, None);
 }
 
-/// The first reason, then what else happened, and then why, as far as the text fits.
-fn fitting(reasons: &[Spans], fits: impl Fn(&Spans) -> bool) -> Spans {
-    let mut shown: Vec<Spans> = reasons.iter().take(1).cloned().collect();
-    for reason in reasons.iter().skip(1) {
-        shown.push(first_sentence(reason));
-        if !fits(&shown.concat()) {
-            shown.pop();
-            break;
-        }
-    }
-    for (index, reason) in reasons.iter().enumerate().take(shown.len()).skip(1) {
-        let short = std::mem::replace(&mut shown[index], reason.clone());
-        if !fits(&shown.concat()) {
-            shown[index] = short;
-        }
-    }
-    shown.concat()
-}
-
-fn first_sentence(spans: &Spans) -> Spans {
-    let mut first = Vec::new();
-    for (text, style) in spans {
-        let end = [". ", "。"].iter().filter_map(|mark| Some(text.find(mark)? + mark.len())).min();
-        first.push((text[..end.unwrap_or(text.len())].into(), *style));
-        if end.is_some() {
-            break;
-        }
-    }
-    first
-}
-
-/// The sentences about the last step, the most important first.
+/// The sentences of the explanation, the outcome first.
 pub fn sentences(cx: Context<'_>) -> Vec<Spans> {
-    let (theme, catalog) = (cx.theme, cx.catalog);
-    let with_point = |text: &str, style: Style| {
-        let (result, why) = text.split_at(describe::point(text));
-        [vec![(result.into(), style)], with_keys(&spaced(why), theme.text, theme)].concat()
-    };
-    if let Some(text) = cx.lab.introduction() {
-        return vec![with_point(&catalog.format(&text), theme.strong)];
+    let Context { theme, catalog, lab, .. } = cx;
+    if let Some(text) = lab.introduction() {
+        return vec![with_keys(&catalog.format(&text), theme.text, theme)];
     }
-    if let Some(phase) = cx.lab.explained_phase() {
-        let sentences = phase::sentences(phase, cx.lab, catalog).into_iter();
-        let first = |is_bug| if is_bug { theme.bad } else { theme.strong };
-        let style = |index, is_bug| if index == 0 { first(is_bug) } else { theme.text };
-        return sentences
-            .enumerate()
-            .map(|(index, (text, is_bug))| with_point(&text, style(index, is_bug)))
-            .collect();
-    }
-    let Some(step) = cx.lab.session.history().last() else {
-        return vec![with_point(&start(cx), theme.strong)];
+    let Some(explanation) = lab.shown_explanation() else {
+        return vec![with_keys(&start(cx), theme.text, theme)];
     };
-    let protocol = cx.lab.facts.profile.name;
-    let sentence = |(index, statement): (usize, &Statement<'_>)| {
-        let text = statement.text(protocol, catalog);
-        let first = if statement.reason.broken.is_some() { theme.bad } else { theme.strong };
-        with_point(&text, if index == 0 { first } else { theme.text })
-    };
-    let mut all: Vec<Spans> =
-        statements(main_reasons(step), protocol, Some(cx.lab)).iter().enumerate().map(sentence).collect();
-    if all.is_empty() {
-        all.push(with_point(&describe::event(step, catalog), theme.strong));
+
+    let mut all = Vec::new();
+    for sentence in &explanation.sentences {
+        let style = if all.is_empty() { outcome_style(sentence.weight, cx) } else { theme.text };
+        let text = sentence.render(catalog);
+        if !text.is_empty() {
+            all.push(vec![(spaced(&text, catalog), style)]);
+        }
     }
-    all.splice(..0, chosen(cx).map(|text| with_point(&text, theme.good().bold())));
-    all.extend(describe::sent(step, catalog).map(|sent| vec![(spaced(&sent), theme.dim)]));
+
+    // The detailed level also says what the step sent.
+    if catalog.language.is_detailed() && lab.explained_phase().is_none() {
+        let sent = lab.narration.last_step.as_ref().and_then(|account| account.sent(catalog));
+        all.extend(sent.map(|sent| vec![(sent, theme.dim)]));
+    }
     all
 }
 
-/// The news that the last step made a value chosen, which is no node's reason.
-fn chosen(cx: Context<'_>) -> Option<String> {
-    Some(cx.catalog.format(&newly_chosen(cx.lab.facts_before.as_ref()?, &cx.lab.facts)?))
+fn outcome_style(weight: Weight, cx: Context<'_>) -> Style {
+    if weight == Weight::Bug { cx.theme.bad } else { cx.theme.strong }
 }
 
 /// A sentence with the space that follows it, which Chinese does without.
-fn spaced(text: &str) -> String {
-    if text.ends_with('。') { text.into() } else { format!("{text} ") }
+fn spaced(text: &str, catalog: &MessageCatalog) -> String {
+    if catalog.full_stop().is_ascii() { format!("{text} ") } else { text.into() }
 }
 
 /// What to press before the first step.
@@ -129,72 +88,51 @@ fn start(cx: Context<'_>) -> String {
     cx.catalog.fill(key, &[("node", next.into())])
 }
 
-/// The reasons of a step that are worth a sentence, the most important first.
-fn main_reasons(step: &Step) -> Vec<&Reason> {
-    let mut reasons = reasons(step);
-    reasons.retain(|reason| reason.broken.is_some() || !is_redundant(reason, step));
-    reasons
-}
-
-/// Whether another reason of the step already says enough.
-fn is_redundant(reason: &Reason, step: &Step) -> bool {
-    step.reasons.iter().any(|other| reason.rule.beside.iter().any(|rule| rule.name == other.rule.name))
-}
-
-/// The reasons of a step, the most important first.
-fn reasons(step: &Step) -> Vec<&Reason> {
-    // That an older entry still waits is not the result of a request.
-    let is_aside = |reason: &Reason| {
-        matches!(step.event, Event::Request(..)) && reason.rule.name == OWN_TERM && reason.broken.is_none()
-    };
-    let is_reported =
-        |reason: &&Reason| reason.says != EXPECTED && !is_redundant(reason, step) && !is_aside(reason);
-    let log = step.change.as_ref().and_then(|(_, after)| after.profile.log);
-    let is_loss = |reason: &&Reason| reason.looks.iter().any(|it| it.before && Some(it.part.field) == log);
-    // Deleted entries matter most, and otherwise the last reason does. The others stay in the order of events.
-    let mut reasons: Vec<_> = step.reasons.iter().collect();
-    if let Some(index) = reasons.iter().position(is_loss).or_else(|| reasons.iter().rposition(is_reported)) {
-        reasons[..=index].rotate_right(1);
+/// The whole account of a step: each thing that its node did with the source of the rule, the main one in bold.
+fn account_spans(account: &Account, cx: Context<'_>) -> Spans {
+    let Context { theme, catalog, .. } = cx;
+    let mut spans = Spans::new();
+    for violation in &account.step.broke {
+        spans.push((spaced(&describe::broken(violation, catalog), catalog), theme.bad));
     }
-    reasons
-}
 
-/// The explanation of a step: its result in bold, then the reasoning and its source.
-fn explanation_spans(step: &Step, cx: Context<'_>) -> Spans {
-    let (theme, catalog, protocol) = (cx.theme, cx.catalog, cx.lab.facts.profile.name);
-    let broke =
-        step.broke.iter().map(|broken| (format!("{} ", describe::broken(broken, catalog)), theme.bad));
-    let mut spans: Spans = broke.collect();
-    let all = statements(reasons(step), protocol, Some(cx.lab).filter(|lab| step.number == lab.facts.step));
-    for (index, statement) in all.iter().enumerate() {
-        let (text, reason) = (statement.text(protocol, catalog), statement.reason);
-        let (result, why) = text.split_at(if index == 0 { describe::point(&text) } else { 0 });
-        spans.push((result.into(), if reason.broken.is_some() { theme.bad } else { theme.strong }));
-        spans.push((spaced(why), theme.text));
-        // Sentences from one section share a citation. Scripts know a rule by its name, which is a detail.
-        let source = match all.get(index + 1) {
-            _ if reason.is_secret() => continue,
-            _ if catalog.language.is_detailed() => {
-                format!("{} {} {}", reason.rule.cite, theme.glyphs.dot, reason.rule.name)
-            }
-            Some(next) if next.reason.rule.cite == reason.rule.cite && !next.reason.is_secret() => continue,
-            _ => reason.rule.cite.into(),
-        };
-        spans.push((spaced(&catalog.fill("pane.citation", &[("source", source.into())])), theme.dim));
+    let chosen = account.chosen.iter().map(|chosen| &chosen.statement);
+    let statements: Vec<&Statement> = account.actions.iter().chain(chosen).collect();
+    for (index, statement) in statements.iter().enumerate() {
+        let is_main = std::ptr::eq(*statement, account.main());
+        for (position, text) in statement.sentences(catalog).iter().enumerate() {
+            let style =
+                if is_main && position == 0 { outcome_style(statement.weight, cx) } else { theme.text };
+            spans.push((spaced(text, catalog), style));
+        }
+
+        if let Some(source) = source(statement, statements.get(index + 1).copied(), cx) {
+            let citation = catalog.fill("pane.citation", &[("source", source.into())]);
+            spans.push((format!("{citation} "), theme.dim));
+        }
     }
-    if step.reasons.is_empty() {
-        spans.push((format!("{} ", describe::event(step, catalog)), theme.strong));
+
+    if statements.is_empty() {
+        spans.push((spaced(&describe::event(&account.step, catalog), catalog), theme.strong));
     }
-    spans.extend(describe::sent(step, catalog).map(|sent| (sent, theme.dim)));
+    spans.extend(account.sent(catalog).map(|sent| (sent, theme.dim)));
     spans
 }
 
-/// The main reason of a step, or its event.
-pub fn result(step: &Step, cx: Context<'_>) -> String {
-    match reasons(step).first() {
-        Some(reason) => cx.catalog.reason(cx.lab.facts.profile.name, reason),
-        None => describe::event(step, cx.catalog),
+/// The source of a statement's rule. Neighbors from one section share it, unless the rules' names are shown too.
+fn source(statement: &Statement, next: Option<&Statement>, cx: Context<'_>) -> Option<String> {
+    let rule = statement.rule?;
+    if cx.catalog.language.is_detailed() {
+        return Some(format!("{} {} {}", rule.cite, cx.theme.glyphs.dot, rule.name));
     }
+
+    let is_shared = next.and_then(|next| next.rule).is_some_and(|next| next.cite == rule.cite);
+    if is_shared { None } else { Some(rule.cite.into()) }
+}
+
+/// What a step that has not happened yet would do, in one sentence.
+pub fn result(step: &Step, cx: Context<'_>) -> String {
+    Account::of(step).summary(cx.catalog)
 }
 
 /// The title of the pane with the full explanation.
@@ -207,7 +145,8 @@ pub fn title(cx: Context<'_>) -> String {
         return title.into();
     }
     let time = shown.step.as_ref().map_or(cx.lab.facts.time, |step| step.time);
-    let values = [("moment", shown.moment.unwrap_or_default().into()), ("time", time.into())];
+    let number = shown.step.as_ref().map_or(0, |step| step.number);
+    let values = [("moment", number.into()), ("time", time.into())];
     format!("{title}   {}", catalog.fill("show.here", &values))
 }
 
@@ -220,18 +159,20 @@ pub fn full(cx: Context<'_>, columns: usize) -> Vec<TextRow> {
     match &shown.step {
         Some(step) => {
             if !shown.answer.is_empty() {
-                let moment = shown.moment.unwrap_or_default();
                 rows.paragraph(
-                    &catalog.fill("pane.evidence-step", &[("moment", moment.into())]),
+                    &catalog.fill("pane.evidence-step", &[("moment", step.number.into())]),
                     theme.accent,
                 );
             }
-            if let Some(text) = chosen(cx).filter(|_| shown.moment == Some(cx.lab.moment)) {
-                rows.paragraph(&text, theme.good().bold());
-            }
-            rows.spans(&explanation_spans(step, cx));
-            if !step.reasons.is_empty() {
-                rows.paragraph(&describe::event(step, catalog), theme.dim);
+            let account = match &cx.lab.narration.last_step {
+                Some(last) if shown.moment == Some(cx.lab.moment) => Cow::Borrowed(last),
+                _ => Cow::Owned(Account::of(step)),
+            };
+            rows.spans(&account_spans(&account, cx));
+            if !account.actions.is_empty()
+                && let Some(event) = account.event_in_full(catalog)
+            {
+                rows.paragraph(&event, theme.dim);
             }
         }
         None if shown.question.is_some() => {}
@@ -268,6 +209,6 @@ fn related(cx: Context<'_>, link: &Related, style: Style, rows: &mut TextRows) {
         None => describe::together(link.what.iter().map(|text| catalog.format(text)), catalog),
     };
     let moment =
-        if link.moment == 0 { catalog.get("pane.timeline-start").into() } else { link.moment.to_string() };
+        if link.number == 0 { catalog.get("pane.timeline-start").into() } else { link.number.to_string() };
     rows.hanging(&format!("{arrow} {moment} "), &what, style);
 }

@@ -1,0 +1,204 @@
+//! The one account of what a step did, from which every view takes its words.
+//!
+//! An [`Account`] lists what happened in a step as [`Statement`]s, each with its outcome, its cause and its [`Weight`].
+//! The history, the sequence diagram, `synod play` and exported pages render those. An [`Explanation`] picks at most
+//! three sentences from the accounts of a step or a phase.
+//!
+//! A rule's own wording is true whenever a node applies the rule, even after it has lost its disk. Each protocol has a
+//! [`Narrator`], which weighs its rules and replaces general wordings with the case at hand. What the step alone does
+//! not show, such as a vote that was forgotten, it looks up in a [`Scene`].
+
+use crate::catalog;
+use crate::i18n::MessageCatalog;
+use crate::model::{Command, Event, NodeId, NodeSet, Rule, UiText};
+use crate::protocol::news::is_rejection;
+use crate::sim::Step;
+use narrator::Narrator;
+
+pub(crate) mod event;
+mod explanation;
+mod idle;
+mod narrator;
+mod scene;
+mod sentence;
+mod statement;
+
+pub(crate) use explanation::Explanation;
+pub(crate) use idle::is_idle;
+pub(crate) use scene::{AccountReader, Scene};
+pub(crate) use sentence::Sentence;
+pub(crate) use statement::{Form, Statement, Weight};
+
+/// What happened in one step.
+#[derive(Clone, Debug)]
+pub(crate) struct Account {
+    pub step: Step,
+    /// The event itself.
+    pub event: Statement,
+    /// What the node did, in order.
+    pub actions: Vec<Statement>,
+    /// In Paxos, the number of acceptors that the proposal has, if this step added one.
+    pub acceptances: Option<usize>,
+    /// The value that this step made chosen. No rule says so, because the last acceptor does not know it.
+    pub chosen: Option<Chosen>,
+    /// The commands that were acknowledged to clients, unless an action already says so.
+    pub replies: Vec<Command>,
+    /// Whether an action already names all messages that were sent, and their receivers.
+    names_sent_messages: bool,
+}
+
+/// A value that a majority has just accepted.
+#[derive(Clone, Debug)]
+pub(crate) struct Chosen {
+    pub statement: Statement,
+    /// Whether any node has decided on it.
+    pub is_known: bool,
+}
+
+impl Account {
+    /// The account of a step, as far as the step alone shows it.
+    pub fn of(step: &Step) -> Account {
+        let mut account = Account {
+            step: step.clone(),
+            event: event::statement(step),
+            actions: Vec::new(),
+            acceptances: None,
+            chosen: None,
+            replies: step.told.iter().map(|(command, _)| command.clone()).collect(),
+            names_sent_messages: false,
+        };
+        let Some((before, after)) = &step.change else { return account };
+        let narrator = Narrator::of(after.profile);
+
+        for reason in &step.reasons {
+            let mut action = Statement::of_reason(reason, after.profile.name, narrator.weight(reason.rule));
+            let mut covering = step.reasons.iter().map(|other| other.rule.name);
+            let is_covered = covering.any(|name| reason.rule.beside.iter().any(|rule| rule.name == name));
+            action.is_minor |= is_covered && !action.is_bug;
+            account.actions.push(action);
+        }
+        (narrator.refine)(&mut account);
+
+        // A recorded node may change without giving a reason.
+        if step.reasons.is_empty() && before.up && after.up {
+            account.actions =
+                catalog::headlines(before, after).into_iter().map(Statement::of_change).collect();
+        }
+        account
+    }
+
+    /// The account of the step that has led to a scene.
+    pub fn in_scene(step: &Step, scene: &Scene<'_>) -> Account {
+        let mut account = Account::of(step);
+        (Narrator::of(scene.cluster.profile()).place)(&mut account, scene);
+        event::place_restart(&mut account, scene);
+        account
+    }
+
+    /// The actions that are worth a clause of their own.
+    pub fn main_actions(&self) -> impl Iterator<Item = &Statement> {
+        self.actions.iter().filter(|action| !action.is_minor)
+    }
+
+    /// The actions, after the event if they do not imply it.
+    pub fn statements(&self) -> Vec<&Statement> {
+        let mut all: Vec<&Statement> = self.main_actions().collect();
+        if all.is_empty() || matches!(self.step.event, Event::Crash(_)) {
+            all.insert(0, &self.event);
+        }
+        all
+    }
+
+    /// The statement that matters most, and the earliest of those that matter equally.
+    pub fn main(&self) -> &Statement {
+        self.statements().into_iter().rev().max_by_key(|statement| statement.weight).unwrap_or(&self.event)
+    }
+
+    /// What the step did, in one sentence.
+    pub fn summary(&self, catalog: &MessageCatalog) -> String {
+        self.main().outcome(Form::Brief).render(catalog)
+    }
+
+    /// The event with its message, unless an action says the same.
+    pub fn event_in_full(&self, catalog: &MessageCatalog) -> Option<String> {
+        let is_told =
+            matches!(self.step.event, Event::Restart(_)) && self.actions.iter().any(|it| !it.is_bug);
+        if is_told { None } else { Some(event::describe(&self.step, catalog)) }
+    }
+
+    /// Whether a learner would notice the step, whatever its event was.
+    pub fn is_news(&self) -> bool {
+        let step = &self.step;
+        let is_delivered = matches!(step.event, Event::Deliver(_));
+        let receives_rejection = is_delivered && step.letter.as_deref().is_some_and(is_rejection);
+        let has_changed = step.change.as_ref().is_some_and(|(before, after)| !before.has_same_state(after));
+        let least = if has_changed { Weight::Tally } else { Weight::Change };
+
+        !step.is_correct()
+            || !step.told.is_empty()
+            || receives_rejection
+            || self.main_actions().any(|action| action.weight >= least)
+    }
+
+    /// The lines of the history, in order.
+    pub fn history(&self) -> Vec<Sentence> {
+        let mut statements = self.statements();
+        if event::is_request(&self.step.event) && !self.actions.is_empty() {
+            statements.insert(0, &self.event);
+        }
+        statements.retain(|statement| statement.weight >= Weight::Change);
+        let mut lines: Vec<Sentence> = statements.iter().map(|it| it.outcome(Form::Short)).collect();
+
+        for command in &self.replies {
+            let text = UiText::plain("account.replies.short").with("command", command);
+            lines.push(Sentence::clause_of(text.with("node", self.step.node), Weight::Success));
+        }
+        for violation in &self.step.broke {
+            let text = UiText::plain("account.violates.short").with("kind", event::guarantee(violation));
+            lines.push(Sentence::clause_of(text, Weight::Bug));
+        }
+        lines
+    }
+
+    /// The sentences of every action, also of the minor ones, with the rule that each follows.
+    pub fn in_full(&self, catalog: &MessageCatalog) -> Vec<(String, Option<&'static Rule>)> {
+        let chosen = self.chosen.iter().map(|chosen| &chosen.statement);
+        let statements = self.actions.iter().chain(chosen);
+        statements.map(|it| (catalog.join_sentences(it.sentences(catalog).into_iter()), it.rule)).collect()
+    }
+
+    /// The messages that the node sent, unless an action names them.
+    pub fn sent(&self, catalog: &MessageCatalog) -> Option<String> {
+        if self.names_sent_messages { None } else { event::sent(&self.step, catalog) }
+    }
+
+    /// Whether the node correctly applied this rule.
+    fn follows(&self, rule: &Rule) -> bool {
+        self.actions.iter().any(|action| action.follows(rule))
+    }
+
+    /// The action in which the node correctly applied this rule, in the rule's usual wording.
+    fn action(&mut self, rule: &Rule) -> Option<&mut Statement> {
+        self.actions.iter_mut().find(|action| action.is_usual(rule))
+    }
+
+    /// Changes the weight of each action that follows one of these rules.
+    fn reweigh(&mut self, rules: &[&Rule], weight: Weight) {
+        self.actions.iter_mut().filter(|it| it.follows_any(rules)).for_each(|action| action.weight = weight);
+    }
+
+    /// Leaves the actions that follow these rules to the full account.
+    fn pass_over(&mut self, rules: &[&Rule]) {
+        self.actions.iter_mut().filter(|it| it.follows_any(rules)).for_each(|action| action.is_minor = true);
+    }
+
+    /// The node's state before and after the step, as its protocol's own type.
+    fn states<P: 'static>(step: &Step) -> Option<(&P, &P)> {
+        step.change.as_ref().map(|(before, after)| (before.of(), after.of()))
+    }
+}
+
+/// The nodes of a set that pass a test.
+fn those(nodes: NodeSet, test: impl Fn(NodeId) -> bool) -> NodeSet {
+    nodes.iter().filter(|node| test(*node)).collect()
+}

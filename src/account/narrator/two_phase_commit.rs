@@ -1,0 +1,46 @@
+//! The steps of two-phase commit: which rules matter most, and what survives a crash.
+
+use super::Narrator;
+use crate::account::{Account, Scene, Weight};
+use crate::protocol::two_phase_commit::Server;
+use crate::protocol::two_phase_commit::rules::*;
+
+pub(super) static NARRATOR: Narrator = Narrator {
+    weights: &[
+        (Weight::Loss, &[&ABORT, &UNDO]),
+        (Weight::Success, &[&COMMIT, &DO]),
+        (Weight::Surprise, &[&NOT_COORDINATOR, &NO_TRANSACTION, &LOCKED, &TOO_LITTLE, &PRESUME_ABORT]),
+        (Weight::Tally, &[&YES_MISSING, &DONE]),
+        (Weight::Ignored, &[&ONCE]),
+    ],
+    refine,
+    place,
+    ..Narrator::PLAIN
+};
+
+fn refine(account: &mut Account) {
+    let prepared = Account::states::<Server>(&account.step).and_then(|(_, after)| after.prepared());
+    if let Some(transaction) = prepared
+        && let Some(restart) = account.action(&RESTART)
+    {
+        restart.with("transaction", transaction).because("rule.two-phase-commit.restart.in-doubt");
+    }
+}
+
+fn place(account: &mut Account, scene: &Scene<'_>) {
+    if let Some(vote) = account.action(&YES) {
+        match scene.has_bug(&FORGET_YES) {
+            Some(true) => vote.so("rule.two-phase-commit.yes.volatile"),
+            Some(false) => vote.so("rule.two-phase-commit.yes.persisted"),
+            None => vote,
+        };
+    }
+
+    // A coordinator that crashed in the middle of a transaction will never commit it.
+    if let Some(restart) = account.action(&RESTART) {
+        let before = scene.before_crash(restart.node());
+        if let Some(transaction) = before.and_then(|node| node.of::<Server>().newest_open()) {
+            restart.with("transaction", transaction).because("rule.two-phase-commit.restart.undecided");
+        }
+    }
+}

@@ -1,0 +1,161 @@
+//! What surrounds a step: the cluster after it, and the path that led there.
+
+use super::Account;
+use crate::history::timeline::Timeline;
+use crate::history::{History, HistoryReader, Moment, MomentId};
+use crate::model::{AdminCommand, AnyEnvelope, Event, InjectedBug, NodeFacts, NodeId, SafetyHistory};
+use crate::sim::{Simulation, Step};
+use std::iter::successors;
+
+/// The surroundings of a step.
+#[derive(Clone, Copy)]
+pub(crate) struct Scene<'a> {
+    pub history: &'a History,
+    /// The moment that the step led to.
+    pub moment: MomentId,
+    /// The safety history before the step.
+    pub earlier: &'a SafetyHistory,
+    /// The cluster after the step.
+    pub cluster: &'a dyn Simulation,
+}
+
+/// How a node lost something that it should have kept.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Loss {
+    /// An injected bug did not persist it.
+    InCrash,
+    /// Its disk was wiped or restored.
+    WithDisk,
+    Otherwise,
+}
+
+impl<'a> Scene<'a> {
+    pub(super) fn event(&self) -> Option<&'a Event> {
+        self.history.moment(self.moment).map(|moment| &moment.event)
+    }
+
+    /// The moments before this one, the latest first.
+    pub(super) fn past(&self) -> impl Iterator<Item = (MomentId, &'a Moment)> + use<'a> {
+        let history = self.history;
+        let parent = move |id: &MomentId| history.moment(*id).map(|moment| moment.parent);
+        successors(Some(self.moment), parent).skip(1).filter_map(move |id| Some((id, history.moment(id)?)))
+    }
+
+    /// The moments since a node last sent a matching message, the latest first.
+    pub(super) fn since_sent(
+        &self,
+        node: NodeId,
+        matches: impl Fn(&dyn AnyEnvelope) -> bool,
+    ) -> Vec<(MomentId, &'a Moment)> {
+        let sends = |moment: &Moment| moment.mark.sent.iter().any(|it| it.from() == node && matches(&**it));
+        self.past().take_while(|(_, moment)| !sends(moment)).collect()
+    }
+
+    /// The messages that a node has received since it last sent a matching one, up to and including this step.
+    pub(super) fn received_since(
+        &self,
+        node: NodeId,
+        matches: impl Fn(&dyn AnyEnvelope) -> bool,
+    ) -> Vec<&'a dyn AnyEnvelope> {
+        let earlier = self.since_sent(node, matches).into_iter().rev().map(|(_, moment)| moment);
+        let timeline = Timeline::of(self.history);
+        let moments = earlier.chain(self.history.moment(self.moment));
+        let deliveries = moments.filter(|moment| matches!(moment.event, Event::Deliver(_)));
+        let messages = deliveries.filter_map(|moment| timeline.message(moment.step));
+        messages.filter(|message| message.to() == node).map(|message| &**message).collect()
+    }
+
+    /// Replays the step that led to a moment.
+    pub(super) fn replay(&self, moment: MomentId) -> Option<Step> {
+        self.history.replay(moment).1.pop().map(|(_, step)| step)
+    }
+
+    /// Replays the step that sent a message.
+    pub(super) fn sending_of(&self, message: &dyn AnyEnvelope) -> Option<Step> {
+        self.replay(Timeline::of(self.history).id(message.step())?)
+    }
+
+    /// A node's state just before its latest crash.
+    pub(super) fn before_crash(&self, node: NodeId) -> Option<NodeFacts> {
+        let (crash, _) = self.past().find(|(_, moment)| moment.event == Event::Crash(node))?;
+        self.replay(crash)?.change.map(|(before, _)| before)
+    }
+
+    /// How a node has lost what it once put into a matching message.
+    pub(super) fn loss_since(&self, node: NodeId, matches: impl Fn(&dyn AnyEnvelope) -> bool) -> Loss {
+        let has_bug = |step: Step| step.reasons.iter().any(|reason| reason.broken.is_some());
+        for (id, moment) in self.since_sent(node, matches).into_iter().rev() {
+            match moment.event {
+                _ if moment.event.node() != Some(node) => {}
+                Event::Wipe(_) | Event::Restore(..) => return Loss::WithDisk,
+                Event::Crash(_) if self.replay(id).is_some_and(has_bug) => return Loss::InCrash,
+                _ => {}
+            }
+        }
+        Loss::Otherwise
+    }
+
+    /// Whether a bug is injected, or `None` if that is secret.
+    pub(super) fn has_bug(&self, bug: &InjectedBug) -> Option<bool> {
+        if self.cluster.config().secret { None } else { Some(self.cluster.facts().broken.contains(&bug)) }
+    }
+
+    /// Whether the protocol's guarantees can be relied on: every node has followed the rules and kept its disk.
+    pub(super) fn is_faultless(&self) -> bool {
+        let is_fault = |event: &Event| {
+            matches!(
+                event,
+                Event::Wipe(_)
+                    | Event::Restore(..)
+                    | Event::Mend(_)
+                    | Event::Order(_, AdminCommand::Force(_))
+            )
+        };
+        let facts = self.cluster.facts();
+
+        !facts.config.secret
+            && facts.broken.is_empty()
+            && facts.ledger.violations.is_empty()
+            && !self.cluster.has_program()
+            && !self.past().any(|(_, moment)| is_fault(&moment.event))
+    }
+}
+
+/// Replays the steps of a history for their accounts. Steps that are read in order need no jump.
+pub(crate) struct AccountReader<'a> {
+    history: &'a History,
+    position: Option<Position>,
+}
+
+struct Position {
+    reader: HistoryReader,
+    moment: MomentId,
+    /// The safety history before the step to that moment.
+    earlier: SafetyHistory,
+}
+
+impl<'a> AccountReader<'a> {
+    pub fn new(history: &'a History) -> AccountReader<'a> {
+        AccountReader { history, position: None }
+    }
+
+    /// The account of the step that led to a moment.
+    pub fn read(&mut self, moment: MomentId) -> Option<Account> {
+        let parent = self.history.moment(moment)?.parent;
+        let mut reader = match self.position.take() {
+            Some(position) if position.moment == parent => position.reader,
+            _ => HistoryReader::new(self.history, parent),
+        };
+
+        let earlier = reader.sim().ledger().clone();
+        let step = reader.read(self.history, moment)?;
+        self.position = Some(Position { reader, moment, earlier });
+        Some(Account::in_scene(&step, &self.scene()?))
+    }
+
+    /// The surroundings of the step that was read last.
+    pub fn scene(&self) -> Option<Scene<'_>> {
+        let Position { reader, moment, earlier } = self.position.as_ref()?;
+        Some(Scene { history: self.history, moment: *moment, earlier, cluster: reader.sim() })
+    }
+}

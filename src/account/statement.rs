@@ -1,0 +1,277 @@
+//! One thing that happened in a step: its outcome, its cause, its consequence, and how much it matters.
+
+use super::Sentence;
+use super::sentence::{self, reference};
+use crate::i18n::MessageCatalog;
+use crate::model::overview::{Headline, Tone};
+use crate::model::rule::{EXPECTED, RECORDED, SUSPECTED};
+use crate::model::{Datum, NodeId, NodeSet, Reason, Rule, UiText};
+
+/// How much something matters to a learner, from least to most.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Weight {
+    /// A message that makes no difference.
+    Ignored,
+    /// Bookkeeping, such as a count of votes. What the node does next replaces it, and the history leaves it out.
+    Tally,
+    Change,
+    /// A refusal, or anything else that stands in the way or comes unexpectedly.
+    Surprise,
+    Success,
+    /// A node, a link, an office or data is lost.
+    Loss,
+    /// A rule is broken.
+    Bug,
+}
+
+/// The length at which an outcome is told.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Form {
+    /// The cause follows as a sentence.
+    Full,
+    /// It stands alone, so that a refusal includes its reason.
+    Brief,
+    /// It must fit into a narrow column.
+    Short,
+}
+
+/// Where a cause or a consequence comes from.
+#[derive(Clone, Debug)]
+pub(super) enum Detail {
+    /// The wording's part of that name, if it has one.
+    Usual,
+    /// The entry with this key, which gets the statement's values.
+    Case(&'static str),
+    /// A sentence about something else.
+    Other(Sentence),
+    Omitted,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Statement {
+    /// The catalog key of the wording, and its arguments.
+    pub(super) wording: UiText,
+    pub weight: Weight,
+    /// The rule that the node applied or broke, unless that is secret.
+    pub rule: Option<&'static Rule>,
+    /// Whether an injected bug acted.
+    pub is_bug: bool,
+    /// Whether only the full account mentions it.
+    pub is_minor: bool,
+    source: Source,
+    /// The key of an outcome that replaces the wording's own at every length.
+    outcome: Option<&'static str>,
+    pub(super) cause: Detail,
+    pub(super) consequence: Detail,
+    /// Whether it stands for several steps.
+    is_shared: bool,
+    /// Whether its nodes had different reasons, so that the brief form would be wrong for some.
+    has_mixed_reasons: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Source {
+    /// A rule was followed, and has its usual wording.
+    Rule,
+    /// A rule was followed, and the node has named a special case.
+    SpecialCase,
+    /// What a correct node of this protocol would have done in place of a recorded one.
+    Expected(&'static str),
+    Other,
+}
+
+impl Statement {
+    pub(super) fn new(wording: UiText, weight: Weight) -> Statement {
+        Statement {
+            wording,
+            weight,
+            rule: None,
+            is_bug: false,
+            is_minor: false,
+            source: Source::Other,
+            outcome: None,
+            cause: Detail::Usual,
+            consequence: Detail::Usual,
+            is_shared: false,
+            has_mixed_reasons: false,
+        }
+    }
+
+    pub(super) fn of_reason(reason: &Reason, protocol: &'static str, weight: Weight) -> Statement {
+        let mut statement = Statement::new(reason.text(protocol), weight);
+        if reason.is_secret() {
+            return Statement { weight: Weight::Bug, ..statement };
+        }
+
+        statement.rule = Some(reason.rule);
+        if reason.says == EXPECTED {
+            statement.source = Source::Expected(protocol);
+            statement.is_minor = true;
+        } else if let Some(bug) = reason.broken {
+            statement.weight = Weight::Bug;
+            statement.is_bug = ![&RECORDED, &SUSPECTED].contains(&bug);
+        } else {
+            statement.source = if reason.says.is_empty() { Source::Rule } else { Source::SpecialCase };
+        }
+        statement
+    }
+
+    /// A change of a node's state for which no rule is known.
+    pub(super) fn of_change(change: Headline) -> Statement {
+        let weight = match change.tone {
+            Tone::Good => Weight::Success,
+            Tone::Bad => Weight::Loss,
+            _ => Weight::Change,
+        };
+        Statement::new(change.text.with("names", change.nodes), weight)
+    }
+
+    /// What happened.
+    pub fn outcome(&self, form: Form) -> Sentence {
+        let parts: &[&str] = match form {
+            Form::Full => &["outcome"],
+            Form::Brief if self.has_mixed_reasons => &["outcome"],
+            Form::Brief => &["brief", "outcome"],
+            Form::Short => &["short", "outcome"],
+        };
+        let key = self.outcome.map(String::from).or_else(|| parts.iter().find_map(|part| self.key_of(part)));
+
+        // A wording without parts consists of whole sentences.
+        let is_clause = key.is_some();
+        let sentence = self.sentence(key.unwrap_or_else(|| self.wording.key.to_string()));
+        Sentence { is_clause, addition: self.is_bug.then_some("account.bug"), ..sentence }
+    }
+
+    /// Why it happened.
+    pub fn cause(&self) -> Option<Sentence> {
+        self.detail(&self.cause, "cause")
+    }
+
+    /// What follows from it.
+    pub fn consequence(&self) -> Option<Sentence> {
+        self.detail(&self.consequence, "consequence")
+    }
+
+    /// The outcome, the cause and the consequence, as far as the catalog's level of detail shows them.
+    pub fn sentences(&self, catalog: &MessageCatalog) -> Vec<String> {
+        // The consequence of a bug's wording names the rule that it breaks, so the outcome needs no mark.
+        let mut outcome = Sentence { addition: None, ..self.outcome(Form::Full) }.render(catalog);
+        if let Source::Expected(protocol) = self.source {
+            outcome = catalog.expected(protocol, outcome);
+        }
+
+        let details = [self.cause(), self.consequence()].into_iter().flatten().map(|it| it.render(catalog));
+        std::iter::once(outcome).chain(details).filter(|text| !text.is_empty()).collect()
+    }
+
+    fn detail(&self, detail: &Detail, part: &str) -> Option<Sentence> {
+        match detail {
+            Detail::Usual => self.part(part),
+            Detail::Case(key) => Some(self.sentence(*key)),
+            Detail::Other(sentence) => Some(sentence.clone()),
+            Detail::Omitted => None,
+        }
+    }
+
+    /// The sentence of this name in the wording, if there is one.
+    pub(super) fn part(&self, part: &str) -> Option<Sentence> {
+        Some(self.sentence(self.key_of(part)?))
+    }
+
+    fn key_of(&self, part: &str) -> Option<String> {
+        Some(format!("{}.{part}", self.wording.key)).filter(|key| reference().has(key))
+    }
+
+    /// The entry with this key, filled with the statement's values.
+    pub(super) fn sentence(&self, key: impl Into<std::borrow::Cow<'static, str>>) -> Sentence {
+        let text = UiText { key: key.into(), values: self.wording.values.clone() };
+        Sentence { weight: self.weight, is_shared: self.is_shared, ..Sentence::complete(text) }
+    }
+
+    /// Makes this statement speak of the other one's nodes too, if they did the same.
+    pub(super) fn absorb(&mut self, other: &Statement) -> bool {
+        let shared = self.outcome(Form::Full).shared_subject(&other.outcome(Form::Full));
+        let Some((subject, nodes)) = shared else { return false };
+        let agree = |one: Option<Sentence>, two: Option<Sentence>| match (one, two) {
+            (Some(one), Some(two)) => one.about(subject, nodes).says_the_same(&two.about(subject, nodes)),
+            (one, two) => one.is_none() && two.is_none(),
+        };
+
+        // Like outcomes with unlike causes stay apart, unless the wording has a cause that covers them all.
+        let several = if self.wording.key == other.wording.key { self.part("several") } else { None };
+        let has_same_cause = agree(self.cause(), other.cause());
+        if self.weight != other.weight || (!has_same_cause && several.is_none()) {
+            return false;
+        }
+
+        if !agree(self.consequence(), other.consequence()) {
+            self.consequence = Detail::Omitted;
+        }
+        let is_singular = self.cause().is_some_and(|cause| !reference().inflects(&cause.text.key, subject));
+        if let Some(several) = several
+            && (!has_same_cause || is_singular)
+        {
+            self.cause = Detail::Other(several.about(subject, nodes));
+        }
+        if !agree(Some(self.outcome(Form::Brief)), Some(other.outcome(Form::Brief))) {
+            self.has_mixed_reasons = true;
+        }
+        self.with(subject, nodes).is_shared = true;
+        true
+    }
+
+    pub(super) fn follows(&self, rule: &Rule) -> bool {
+        let is_followed = matches!(self.source, Source::Rule | Source::SpecialCase);
+        is_followed && self.rule.is_some_and(|own| std::ptr::eq(own, rule))
+    }
+
+    pub(super) fn follows_any(&self, rules: &[&Rule]) -> bool {
+        rules.iter().any(|rule| self.follows(rule))
+    }
+
+    /// Whether it follows this rule, and has the rule's usual wording.
+    pub(super) fn is_usual(&self, rule: &Rule) -> bool {
+        self.source == Source::Rule && self.follows(rule)
+    }
+
+    pub fn value(&self, name: &str) -> &Datum {
+        sentence::value(&self.wording.values, name)
+    }
+
+    /// The argument with this name, or 0 if that is not a number.
+    pub(super) fn number(&self, name: &str) -> u64 {
+        if let Datum::Number(number) = self.value(name) { *number } else { 0 }
+    }
+
+    pub(super) fn nodes(&self, name: &str) -> NodeSet {
+        sentence::nodes(&self.wording.values, name)
+    }
+
+    /// The node that acted, or the first of them.
+    pub(super) fn node(&self) -> NodeId {
+        self.nodes("node").iter().next().unwrap_or_default()
+    }
+
+    pub(super) fn with(&mut self, name: &'static str, value: impl Into<Datum>) -> &mut Statement {
+        sentence::set(&mut self.wording.values, name, value.into());
+        self
+    }
+
+    /// Replaces the outcome with the clause that has this key.
+    pub(super) fn told_as(&mut self, key: &'static str) -> &mut Statement {
+        self.outcome = Some(key);
+        self
+    }
+
+    /// Replaces the cause with the sentence that has this key.
+    pub(super) fn because(&mut self, key: &'static str) -> &mut Statement {
+        self.cause = Detail::Case(key);
+        self
+    }
+
+    /// Replaces the consequence with the sentence that has this key.
+    pub(super) fn so(&mut self, key: &'static str) -> &mut Statement {
+        self.consequence = Detail::Case(key);
+        self
+    }
+}
