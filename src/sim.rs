@@ -81,6 +81,11 @@ pub trait Simulation: explore::Explorable + Debug + Send + Sync {
     /// Announces the next event of a sandbox, so that an external program can work on it in the meantime.
     #[doc(hidden)]
     fn prefetch(&self, _event: &Event) {}
+    /// Returns whether an external program has said that it handles this node's restarts.
+    #[doc(hidden)]
+    fn has_restart_handler(&self, _node: NodeId) -> bool {
+        false
+    }
     /// Returns the safety history.
     fn ledger(&self) -> &SafetyHistory;
     /// Returns the client requests and replies.

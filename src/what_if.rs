@@ -8,6 +8,7 @@
 //!   reach a new kind of state, and most runs branch from one of those.
 //! - [`safety`] looks for a violated guarantee. [`progress`] ends a run with an outage, and then gives the cluster every
 //!   chance to complete a request ([`recovery`]).
+//! - [`harm`] and [`transfers`] say what counts as a violation.
 //! - [`shrink`] removes the events that a failure does not need, and [`finding`] replays the rest on an ordinary cluster.
 //!
 //! All of this is written as `async` functions that pause before every step ([`tasks`]). No runtime is involved:
@@ -17,14 +18,17 @@
 use crate::catalog::Setup;
 use crate::model::{Diagnostic, UiText, Violation};
 use plan::Variant;
-use run::Run;
+use run::{Context, Run};
 use std::fmt;
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tasks::Task;
 
 mod corpus;
 mod episode;
+mod failure;
 mod finding;
+mod harm;
 mod plan;
 mod progress;
 mod recovery;
@@ -32,14 +36,19 @@ mod run;
 mod safety;
 mod shrink;
 mod tasks;
+mod transfers;
 mod way_out;
 
-pub(crate) use finding::{Failure, Finding};
-pub(crate) use recovery::Obstacle;
+pub(crate) use failure::{Failure, Obstacle};
+pub(crate) use finding::Finding;
+pub(crate) use plan::has_retries;
 pub(crate) use way_out::way_out;
 
 /// The default number of steps in the search for a violation.
 pub(crate) const DEFAULT_STEPS: u64 = 500_000;
+/// The same in the last level of `synod try`, which needs fewer because it also checks every step.
+#[cfg(feature = "terminal")]
+pub(crate) const DEFAULT_CHECKED_STEPS: u64 = 150_000;
 /// The number of runs that end with an outage, unless the budget is small.
 const TRIALS: u64 = 1_000;
 /// About how many steps such a run takes.
@@ -57,11 +66,15 @@ pub(crate) struct Budget {
     pub steps: u64,
     /// The only cluster size to try, or `None` for several.
     pub nodes: Option<u8>,
+    /// Whether clients retry even without serial numbers.
+    pub retries: bool,
+    /// Whether a run fails as soon as an external server breaks a rule, even if no harm follows.
+    pub checks_steps: bool,
 }
 
 impl Default for Budget {
     fn default() -> Budget {
-        Budget { seed: 1, steps: DEFAULT_STEPS, nodes: None }
+        Budget { seed: 1, steps: DEFAULT_STEPS, nodes: None, retries: false, checks_steps: false }
     }
 }
 
@@ -95,6 +108,10 @@ pub(crate) struct Report {
     pub sizes: Vec<u8>,
     /// What no run does.
     pub untried: Vec<UiText>,
+    /// Whether there is an injected bug or an external server.
+    pub has_change: bool,
+    /// Whether there is an external server that leaves restarts to synod.
+    pub lacks_restart_handler: bool,
     /// Why the search had to stop: an external server gave no valid response. The value `request` is its input.
     pub error: Option<UiText>,
 }
@@ -115,7 +132,7 @@ struct Shared {
     report: Mutex<Report>,
     /// A violation that the test of progress came across, with the index of its variant.
     stray: Mutex<Option<(usize, Run)>>,
-    error: Arc<OnceLock<UiText>>,
+    context: Arc<Context>,
 }
 
 impl Shared {
@@ -140,11 +157,21 @@ impl WhatIf {
     /// Prepares the search for a setup's protocol, options, injected bugs and external server. Runs start from empty
     /// disks, whatever initial state the setup has.
     pub(crate) fn new(setup: &Setup, budget: Budget) -> Result<WhatIf, Diagnostic> {
-        let error = Arc::default();
-        let variants = plan::variants(setup, budget.nodes, &error)?;
-        let (sizes, untried) = (plan::sizes(&variants), plan::untried(&variants));
-        let report = Mutex::new(Report { sizes, untried, ..Report::default() });
-        let shared = Arc::new(Shared { budget, variants, report, stray: Mutex::default(), error });
+        let context = Arc::new(Context {
+            checks_steps: budget.checks_steps,
+            has_retries: budget.retries || has_retries(setup, &[]),
+            server: setup.program.clone(),
+            ..Context::default()
+        });
+        let variants = plan::variants(setup, budget.nodes, &context)?;
+
+        let report = Mutex::new(Report {
+            sizes: plan::sizes(&variants),
+            untried: plan::untried(&variants),
+            has_change: variants.iter().any(|variant| variant.unchanged.is_some()),
+            ..Report::default()
+        });
+        let shared = Arc::new(Shared { budget, variants, report, stray: Mutex::default(), context });
         let tasks: [Task<()>; 2] =
             [Box::pin(safety::search(shared.clone())), Box::pin(progress::search(shared.clone()))];
         Ok(WhatIf { shared, tasks: tasks.map(Some), clock: 0 })
@@ -168,12 +195,25 @@ impl WhatIf {
     }
 
     fn is_over(&self) -> bool {
-        self.shared.error.get().is_some() || self.tasks.iter().all(Option::is_none)
+        self.shared.context.error.get().is_some() || self.tasks.iter().all(Option::is_none)
     }
 
     /// What is known so far.
     pub(crate) fn report(&self) -> Report {
-        Report { error: self.shared.error.get().cloned(), ..self.shared.report().clone() }
+        let context = &self.shared.context;
+        let mut report = self.shared.report().clone();
+        report.error = context.error.get().cloned();
+
+        if context.has_responded.load(Ordering::Relaxed) {
+            report.lacks_restart_handler = !context.handles_restart.load(Ordering::Relaxed);
+        } else if context.server.is_some() {
+            // The runs that have begun are all still waiting for the server's first response.
+            for verdict in [&mut report.safety, &mut report.progress] {
+                verdict.runs = 0;
+                verdict.steps = 0;
+            }
+        }
+        report
     }
 }
 

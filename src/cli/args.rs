@@ -353,7 +353,7 @@ pub struct TryArguments {
     #[arg(long)]
     pub json: bool,
     #[arg(long = "steps", visible_alias = "states", value_name = "N")]
-    #[arg(default_value_t = crate::what_if::DEFAULT_STEPS)]
+    #[arg(default_value_t = crate::what_if::DEFAULT_CHECKED_STEPS)]
     #[arg(allow_negative_numbers = true, value_parser = number_in(0..=u64::MAX))]
     pub states: u64,
     #[arg(long, value_name = "SEED", allow_negative_numbers = true, value_parser = number_in(0..=u64::MAX))]

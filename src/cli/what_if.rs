@@ -7,7 +7,7 @@ use crate::catalog::Setup;
 use crate::i18n::MessageCatalog;
 use crate::session::{Session, what_if};
 use crate::storage::files::AtomicFile;
-use crate::what_if::{Budget, Report, WhatIf};
+use crate::what_if::{Budget, Report, WhatIf, has_retries};
 use signal_hook::consts::SIGINT;
 use std::process::ExitCode;
 use std::sync::Arc;
@@ -34,7 +34,10 @@ pub fn run(arguments: &WhatIfArguments, ascii: bool, catalog: &'static MessageCa
     let setup = session.setup();
     let file = arguments.output.as_deref().map(AtomicFile::open).transpose()?;
     let nodes = arguments.cluster.nodes.as_ref().map(|_| setup.config.nodes);
-    let mut search = WhatIf::new(setup, Budget { seed: setup.config.seed, steps: arguments.steps, nodes })?;
+    let retries = has_retries(setup, &arguments.cluster.options);
+    let budget =
+        Budget { seed: setup.config.seed, steps: arguments.steps, nodes, retries, checks_steps: false };
+    let mut search = WhatIf::new(setup, budget)?;
     let mut printer = (!arguments.json).then(|| Printer::new(arguments, ascii, catalog));
     let (start, mut progress_line) = (Instant::now(), ProgressLine::begin());
     let is_late = || arguments.seconds.is_some_and(|seconds| start.elapsed() >= Duration::from_secs(seconds));

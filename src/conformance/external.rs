@@ -6,7 +6,7 @@
 
 use super::spec::{Input, Observed, Step};
 use crate::model::{Datum, Log, Reason};
-use crate::protocol::external::{self, ExternalServer};
+use crate::protocol::external::{self, ExternalServer, ParsedResponse, RestartHandler};
 use crate::protocol::raft::fields::{COMMIT, LOG, MATCH, NEXT, ROLE, TERM, VOTE, VOTES};
 use crate::protocol::raft::message::Message;
 use crate::protocol::raft::{Disk, Out, Raft, Role};
@@ -30,10 +30,15 @@ pub(crate) static RAFT_SERVER: ExternalServer<Raft> = ExternalServer {
         let fields = [&ROLE, &TERM, &VOTE, &LOG, &COMMIT, &VOTES, &NEXT, &MATCH];
         Datum::Record(fields.map(|field| (field.name, field.whole().read(raft))).into())
     },
+    disk_fields: &["current_term", "voted_for", "log"],
     standardize: spelling::standardize,
     includes_request_number: false,
     read: |request, response| Ok(Box::new(Response::read(request, response)?)),
-    read_standard: |text, before, nodes| Some(Box::new(standard::read(text, before, nodes)?)),
+    read_standard: |text, before, stimulus, nodes| {
+        let response = standard::read(text, before, Cause::of(stimulus), nodes)?;
+        let restart_handler = if response.handles_restart { Some(RestartHandler::default()) } else { None };
+        Some(ParsedResponse { step: Box::new(response), sent: Vec::new(), restart_handler })
+    },
 };
 
 impl Response {
@@ -44,6 +49,8 @@ impl Response {
             (_, Cause::Command(command)) => Input::Command(command),
             (_, Cause::ElectionTimeout) => Input::ElectionTimeout,
             (_, Cause::Other) => Input::Timeout,
+            // A server may restore more than the paper does. Whether that is safe shows in the steps that follow.
+            (_, Cause::Restart) => return None,
         };
         let (has_hints, disk) = (self.has_hints, self.disk.as_ref());
         let observed =
@@ -57,8 +64,7 @@ impl Response {
 
 impl RecordedRun<Raft> for Response {
     fn correct(&self, (_, received): (u64, Option<&Message>), before: &Raft, node: &mut Raft, out: &mut Out) {
-        // Nobody reads the reasons in a sandbox.
-        let wrong = if out.explains { self.check(before, received, out) } else { None };
+        let wrong = self.check(before, received, out);
         let mut own = Out::new(out.node, None, out.world);
         // Apply the entries that the server reports as committed, and reply to their clients.
         (node.applied, node.store) = (before.applied.clone(), before.store.clone());

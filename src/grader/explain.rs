@@ -55,6 +55,7 @@ pub(super) fn handler(request: &Value) -> String {
     match (request["message"]["type"].as_str(), request["timer"].as_str()) {
         (Some(kind), _) => format!("on_{kind}"),
         (_, Some(timer)) => format!("on_{timer}_timeout"),
+        _ if request["kind"] == "restart" => "on_restart".into(),
         _ => "on_client_request".into(),
     }
 }

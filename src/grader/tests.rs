@@ -77,7 +77,8 @@ fn doing_nothing_fails_each_level() {
 
 /// How a cluster of this program fails within this many steps.
 fn cluster_failure(protocol: &str, program: Arc<dyn Program>, steps: u64) -> Option<String> {
-    let report = cluster::test(protocol, program, Budget { steps, ..Budget::default() }, |_| true).unwrap();
+    let budget = Budget { steps, checks_steps: true, ..Budget::default() };
+    let report = cluster::test(protocol, program, budget, |_| true).unwrap();
     let failure = cluster::failure(&report).map(|finding| format!("{:?}", finding.failure));
     failure.or(report.error.map(|error| format!("{error:?}")))
 }

@@ -3,14 +3,18 @@
 //! A request is a JSON object with the node's state and its input, named as in the trace format. The response holds the
 //! new state and the sent messages. The built-in protocol takes the same step, and each protocol's adapter decides which
 //! differences are allowed. Fields that a program adds to a message are delivered with that message.
+//!
+//! A program that says `"handles_restart": true` in its responses is also asked when its node restarts. The state in that
+//! request is a new node's, with the fields of the program's last `disk`. Any other program restarts as the protocol does.
 
-use super::{Effect, Effects, Message, Protocol};
+use super::{Effect, Effects, Input, Message, Protocol};
 use crate::model::rule::{EXPECTED, RECORDED};
 use crate::model::{
     Ballot, Datum, Diagnostic, Event, MessageId, NodeId, NodeSet, Reason, Rule, SafetyHistory,
 };
 use serde_json::{Map, Value};
 use std::fmt::Debug;
+use std::sync::Arc;
 
 /// Larger numbers in an answer are errors: no term or log gets that far.
 pub(crate) const MAX_NUMBER: u64 = 1_000_000;
@@ -72,11 +76,31 @@ pub struct KnownPast<'a, P: Protocol> {
     pub ledger: &'a SafetyHistory,
 }
 
+/// What a program is asked to handle.
+#[derive(Clone, Debug)]
+pub(crate) enum Stimulus<P: Protocol> {
+    Input(Input<P>),
+    Restart,
+}
+
+/// What is kept for a program that handles restarts.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(crate) struct RestartHandler {
+    /// The fields of its `disk` that the protocol's own disk does not hold exactly, as a JSON object. `None` if the
+    /// protocol's disk holds everything, as it does after a step that the program left to the protocol.
+    pub(crate) other_fields: Option<Arc<str>>,
+}
+
+/// Whether a response announces a restart handler.
+pub(crate) fn handles_restart(answer: &Value) -> bool {
+    answer["handles_restart"] == true
+}
+
 /// Parses an answer, given its request.
 type ReadAnswer<P> = fn(&Value, &Value) -> Result<Box<dyn RecordedRun<P>>, Diagnostic>;
 
-/// Parses an answer in the standard form, given the node before the step and all nodes.
-type ReadStandardAnswer<P> = fn(&str, &P, NodeSet) -> Option<Box<dyn RecordedRun<P>>>;
+/// Parses an answer in the standard form, given the node before the step, what it handles, and all nodes.
+type ReadStandardAnswer<P> = fn(&str, &P, &Stimulus<P>, NodeSet) -> Option<ParsedResponse<P>>;
 
 /// The interface between a protocol and a program.
 #[derive(Debug)]
@@ -84,6 +108,8 @@ type ReadStandardAnswer<P> = fn(&str, &P, NodeSet) -> Option<Box<dyn RecordedRun
 pub struct ExternalServer<P: Protocol> {
     /// The state of a node in a question.
     pub(crate) state: fn(&P) -> Datum,
+    /// The fields of that state which the protocol's own disk holds exactly as a program has persisted them.
+    pub(crate) disk_fields: &'static [&'static str],
     /// Whether questions contain the number of a request.
     pub(crate) includes_request_number: bool,
     /// Rewrites an answer to a question into the standard form, before anything else reads it.
@@ -100,6 +126,7 @@ pub(crate) struct ParsedResponse<P: Protocol> {
     /// The messages as the program wrote them, in the order in which the step sends them. The list may be empty if
     /// none of them has extra fields.
     pub(crate) sent: Vec<Value>,
+    pub(crate) restart_handler: Option<RestartHandler>,
 }
 
 impl<P: Protocol> ExternalServer<P> {
@@ -117,7 +144,36 @@ impl<P: Protocol> ExternalServer<P> {
         let Some(mut answer) = self.complete(question, text)? else { return Ok(None) };
         let step = (self.read)(question, &answer)?;
         let sent = answer["sent"].as_array_mut().map(std::mem::take).unwrap_or_default();
-        Ok(Some(ParsedResponse { step, sent }))
+        Ok(Some(ParsedResponse { step, sent, restart_handler: self.restart_handler(answer) }))
+    }
+
+    fn restart_handler(&self, mut answer: Value) -> Option<RestartHandler> {
+        if !handles_restart(&answer) {
+            return None;
+        }
+        let Value::Object(mut disk) = answer["disk"].take() else { return Some(RestartHandler::default()) };
+
+        disk.retain(|name, _| !self.disk_fields.contains(&name.as_str()));
+        Some(RestartHandler { other_fields: Some(Value::Object(disk).to_string().into()) })
+    }
+
+    /// The state for a restart handler. `booted` is the node as the protocol restarts it, and `new` one with an empty disk.
+    pub(crate) fn state_at_restart(&self, handler: &RestartHandler, booted: &P, new: &P) -> Value {
+        let mut booted = self.state_of(booted);
+        let Some(other_fields) = &handler.other_fields else { return booted };
+
+        let mut state = self.state_of(new);
+        for name in self.disk_fields {
+            state[name] = booted[name].take();
+        }
+        for (name, value) in serde_json::from_str::<Map<String, Value>>(other_fields).unwrap_or_default() {
+            // Some languages write an empty list or map as null.
+            let is_collection = state[&name].is_array() || state[&name].is_object();
+            if !(value.is_null() && is_collection) {
+                state[name] = value;
+            }
+        }
+        state
     }
 
     /// An answer in the standard form, with the whole state and its messages in order.
@@ -217,10 +273,34 @@ pub(crate) fn state_differs<P: Protocol>(
     expected: &P,
     out: &Effects<P>,
 ) -> Option<Reason> {
+    wrong_field(differing_field(names, actual, expected)?, actual, expected, out)
+}
+
+/// The first of these fields of the JSON state in which two nodes differ.
+pub(crate) fn differing_field<P: Protocol>(
+    names: &[&'static str],
+    one: &P,
+    other: &P,
+) -> Option<&'static str> {
+    if one == other {
+        return None;
+    }
+
     let server = P::WRITTEN?;
-    let [actual, expected] = [actual, expected].map(|node| server.state_of(node));
-    let name = *names.iter().find(|name| actual[name] != expected[name])?;
-    let [actual, expected] = [actual, expected].map(|state| Datum::from(state[name].to_string()));
+    let [one, other] = [one, other].map(|node| server.state_of(node));
+    names.iter().copied().find(|name| one[name] != other[name])
+}
+
+/// Says that a field of the JSON state is wrong, and quotes both values.
+pub(crate) fn wrong_field<P: Protocol>(
+    name: &str,
+    actual: &P,
+    expected: &P,
+    out: &Effects<P>,
+) -> Option<Reason> {
+    let server = P::WRITTEN?;
+    let [actual, expected] =
+        [actual, expected].map(|node| Datum::from(server.state_of(node)[name].to_string()));
     let values = [("name", String::from(name).into()), ("actual", actual), ("expected", expected)];
     Some(violation(out.node, main_rule(out), "try.step.field", &values))
 }

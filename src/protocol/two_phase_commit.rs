@@ -127,6 +127,8 @@ pub struct Server {
     stale_disk: Option<OpenDisk>,
     /// Coordinator: undecided transactions, by number.
     open: BTreeMap<u64, OpenTransaction>,
+    /// The states that an external program gives to transactions, where they do not follow from the fields above.
+    own_words: BTreeMap<u64, &'static str>,
 }
 
 type Out = Effects<Server>;
@@ -142,7 +144,8 @@ impl Protocol for Server {
     const WRITTEN: Option<&'static ExternalServer<Server>> = Some(&external::EXTERNAL_SERVER);
 
     fn boot(id: NodeId, disk: Disk, out: &mut Out) -> Server {
-        let server = Server { id, disk: OpenDisk::new(&disk), stale_disk: None, open: BTreeMap::new() };
+        let disk = OpenDisk::new(&disk);
+        let server = Server { id, disk, stale_disk: None, open: BTreeMap::new(), own_words: BTreeMap::new() };
         if server.disk.prepared().is_some() {
             out.arm(&INQUIRE);
         }
@@ -156,6 +159,7 @@ impl Protocol for Server {
     }
 
     fn step(&mut self, input: Input<Server>, out: &mut Out) {
+        self.own_words.clear();
         if bugs::intercept(self, &input, out) {
             return;
         }
@@ -248,6 +252,9 @@ impl Server {
 
     /// The state of a transaction as a single word.
     fn state_name(&self, number: u64) -> Option<&'static str> {
+        if let Some(word) = self.own_words.get(&number) {
+            return Some(word);
+        }
         Some(match self.disk.fates.get(&number)? {
             TransactionState::Begun if self.open.contains_key(&number) => "open",
             TransactionState::Begun | TransactionState::Abort => "abort",

@@ -39,16 +39,14 @@ pub(crate) fn progress(verdict: &Verdict, catalog: &MessageCatalog) -> String {
 
 /// What a run shows.
 pub(crate) fn failure(finding: &Finding, catalog: &MessageCatalog) -> String {
-    let violated = |text: &UiText, name: &str| {
-        let values =
-            [("what", catalog.format(text).into()), ("name", String::from(catalog.get(name)).into())];
-        catalog.fill("what-if.violated", &values)
+    let violated = |text: &UiText| {
+        let name = finding.failure.name().map(|name| catalog.format(&name));
+        catalog.fill("what-if.violated", &[("what", catalog.format(text).into()), ("name", name.into())])
     };
     let text = match &finding.failure {
-        Failure::Violation(violation) => {
-            violated(&violation.text(), &format!("guarantee.{}.name", violation.guarantee))
-        }
-        Failure::NotLinearizable(history) => violated(&clients::verdict(history), "what-if.linearizability"),
+        Failure::Violation(harm) => violated(&harm.text),
+        Failure::NotLinearizable(history) => violated(&clients::verdict(history)),
+        Failure::WrongStep => catalog.fill("try.wrong-step", &[("step", finding.events.len().into())]),
         Failure::Stuck { obstacle, down, .. } => {
             let key = if down.is_empty() { "what-if.stuck-all-up" } else { "what-if.stuck" };
             let what = catalog.format(&describe(*obstacle));
@@ -66,6 +64,7 @@ fn describe(obstacle: Obstacle) -> UiText {
         Obstacle::JointForever(leader) => UiText::plain("what-if.joint-forever").with("node", leader),
         Obstacle::NoDecision => UiText::plain("what-if.no-decision"),
         Obstacle::InDoubt(nodes) => UiText::plain("what-if.in-doubt").with("nodes", nodes),
+        Obstacle::NeedlessAbort => UiText::plain("what-if.needless-abort"),
     }
 }
 

@@ -77,8 +77,17 @@ impl<P: Protocol> Cluster<P> {
             let node = Arc::new(P::boot(id, disk.clone(), &mut out));
             let (disk, timers) =
                 (if P::DISK_OF.is_some() { Default::default() } else { disk }, Default::default());
-            let mut slot =
-                Slot { id, up: true, node, disk, timers, timeout_range: None, paused: None, depth: 0 };
+            let mut slot = Slot {
+                id,
+                up: true,
+                node,
+                disk,
+                restart_handler: None,
+                timers,
+                timeout_range: None,
+                paused: None,
+                depth: 0,
+            };
             out.all.iter().for_each(|effect| slot.arm(effect, &config, 0));
             Arc::new(slot)
         };
@@ -438,6 +447,7 @@ impl<P: Protocol> Simulation for Cluster<P> {
         let mut hasher = SipHasher13::new();
         for slot in &self.nodes {
             (slot.up, slot.paused.is_some(), &slot.node, &slot.disk).hash(&mut hasher);
+            slot.restart_handler.iter().for_each(|handler| handler.hash(&mut hasher));
             slot.timers.map(|(due, _)| due.is_some()).hash(&mut hasher);
         }
         let message = |flight: &InFlight<P::Message>| {
@@ -465,6 +475,10 @@ impl<P: Protocol> Simulation for Cluster<P> {
 
     fn prefetch(&self, event: &Event) {
         self.ask_ahead(event);
+    }
+
+    fn has_restart_handler(&self, id: NodeId) -> bool {
+        self.nodes[id.index()].restart_handler.is_some()
     }
 
     fn ledger(&self) -> &SafetyHistory {

@@ -75,7 +75,7 @@ impl Corpus {
     }
 }
 
-/// The nodes whose logs lack a committed entry, or that do not hold the chosen value.
+/// The nodes whose logs lack a committed entry, or that do not hold the decided or chosen value.
 pub fn lacks_committed(run: &Run) -> NodeSet {
     let history = run.sim.ledger();
     let lacks = |node: &&NodeFacts| match run.family {
@@ -85,7 +85,8 @@ pub fn lacks_committed(run: &Run) -> NodeSet {
         }
         Family::Paxos => {
             let accepted = node.of::<Paxos>().accepted().map(|(_, value)| value);
-            ballots(history).chosen.first().is_some_and(|chosen| accepted != Some(chosen))
+            let settled = ballots(history).decided.first().or(ballots(history).chosen.first());
+            settled.is_some_and(|value| accepted != Some(value))
         }
         _ => false,
     };
@@ -205,6 +206,7 @@ fn shape(run: &Run, warnings: u8) -> u64 {
     nodes.sort_unstable();
     let committed = match run.family {
         Family::Raft => terms(run.sim.ledger()).committed.last_index(),
+        Family::Paxos => ballots(run.sim.ledger()).decided.len() as u64,
         _ => 0,
     };
     let mut hasher = SipHasher13::new();

@@ -6,6 +6,7 @@
 //! arrive late or again, and nodes crash.
 
 use super::corpus::{knowledge, lacks_committed};
+use super::harm::INCREMENT;
 use super::plan::Features;
 use super::run::{Family, Run, Sent};
 use crate::model::{Activity, AdminCommand, Command, Event, NodeId, NodeSet};
@@ -18,6 +19,11 @@ const MAX_ROUNDS: usize = 8;
 const MAX_ATTEMPTS: usize = 3;
 /// The number of messages that count as recent.
 const RECENT: usize = 8;
+/// The chance in percent that a client sends the same command as an earlier one.
+const EQUAL_COMMANDS: usize = 8;
+/// The amounts of transfers. An account covers three of the first, one of the second and none of the third, and no sum
+/// of them empties it.
+const AMOUNTS: [usize; 3] = [30, 60, 200];
 
 /// Plays one episode, with random choices that depend only on the seed.
 pub async fn play(run: &mut Run, features: Features, seed: u64) {
@@ -209,7 +215,7 @@ impl Episode<'_> {
         let (stops_at_commit, replies) = (self.rng.chance(50), self.commits());
         for peer in peers.iter().cycle().take(turns) {
             self.talk(leader, *peer, since).await;
-            if stops_at_commit && self.commits() > replies || self.run.is_violated {
+            if stops_at_commit && self.commits() > replies || self.run.is_violated() {
                 break;
             }
             if self.run.family != Family::Paxos && self.run.leads(leader) && self.rng.chance(15) {
@@ -360,9 +366,16 @@ impl Episode<'_> {
 
     /// A client or the administrator turns to a node.
     async fn serve(&mut self, node: NodeId) {
-        let Features { snapshots, members, reads, transfers } = self.features;
+        let Features { snapshots, members, reads, transfers, retries } = self.features;
         let weight = |is_used: bool, weight: usize| if is_used { weight } else { 0 };
-        let weights = [10, weight(reads, 6), weight(snapshots, 6), weight(members, 14), weight(transfers, 2)];
+        let weights = [
+            10,
+            weight(reads, 6),
+            weight(snapshots, 6),
+            weight(members, 14),
+            weight(transfers, 2),
+            weight(retries, 6),
+        ];
         let event = match self.rng.weighted(&weights) {
             0 => return self.write(node).await,
             1 => Event::Read(node, "x".into(), if self.rng.chance(80) { "index" } else { "log" }),
@@ -371,27 +384,53 @@ impl Episode<'_> {
                 Event::Order(node, AdminCommand::Compact)
             }
             3 => Event::Request(node, self.new_members(node)),
-            _ => Event::Order(node, AdminCommand::Transfer(self.any_node(self.run.all()))),
+            4 => Event::Order(node, AdminCommand::Transfer(self.any_node(self.run.all()))),
+            _ => return self.retry(node).await,
         };
         self.run.apply(event).await;
     }
 
     async fn write(&mut self, node: NodeId) {
-        let (history, count) = (self.run.sim.ledger(), self.run.sim.clients().len() as usize);
-        let command = match self.run.family {
-            // An increment shows in a read if it is applied twice.
-            _ if self.features.reads => "x+=1".into(),
-            Family::TwoPhaseCommit => self.run.transfer(if self.rng.chance(75) { 30 } else { 200 }),
-            Family::Paxos => paxos_value(count),
-            // The same entry in the same place has the same command in all runs, so that steps can be cached.
-            _ => {
-                let last = self.run.node(node).log().map_or(0, |log| log.last_index());
-                let values = (10 * self.run.node(node).epoch + last + 1..).step_by(100);
-                let mut commands = values.map(|value| Command::from(format!("x={value}")));
-                commands.find(|command| !history.was_requested(command)).unwrap_or_default()
-            }
+        let command = if self.features.reads || self.features.retries {
+            INCREMENT.into()
+        } else if self.run.family == Family::TwoPhaseCommit {
+            self.run.transfer(AMOUNTS[self.rng.weighted(&[45, 30, 25])])
+        } else {
+            self.equal_command().unwrap_or_else(|| self.new_command(node))
         };
         self.run.apply(Event::Request(node, command)).await;
+    }
+
+    /// Now and then, the command of an earlier client.
+    fn equal_command(&mut self) -> Option<Command> {
+        if !self.rng.chance(EQUAL_COMMANDS) {
+            return None;
+        }
+
+        let mut requested = self.run.sim.ledger().requested();
+        requested.retain(|command| !command.starts_with("members="));
+        self.rng.pick(&requested).cloned()
+    }
+
+    fn new_command(&self, node: NodeId) -> Command {
+        if self.run.family == Family::Paxos {
+            return paxos_value(self.run.sim.clients().len() as usize);
+        }
+
+        // The same entry in the same place has the same command in all runs, so that steps can be cached.
+        let last = self.run.node(node).log().map_or(0, |log| log.last_index());
+        let values = (10 * self.run.node(node).epoch + last + 1..).step_by(100);
+        let mut commands = values.map(|value| Command::from(format!("x={value}")));
+        commands.find(|command| !self.run.sim.ledger().was_requested(command)).unwrap_or_default()
+    }
+
+    /// A client that has no reply sends its request again.
+    async fn retry(&mut self, node: NodeId) {
+        let unanswered = self.run.sim.clients().newest().filter(|(_, request)| request.reply().is_none());
+        let numbers: Vec<u64> = unanswered.map(|(index, _)| index + 1).collect();
+        if let Some(number) = self.rng.pick(&numbers) {
+            self.run.apply(Event::Again(*number, node)).await;
+        }
     }
 
     /// A command that adds or removes one voter, or several, or adds learners.

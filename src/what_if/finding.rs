@@ -1,12 +1,12 @@
 //! Turns a failing run of a sandbox into one that an ordinary cluster replays, and checks that it does.
 
 use super::Shared;
+use super::failure::Failure;
 use super::plan::Variant;
-use super::recovery::{self, Obstacle, Outcome};
+use super::recovery::{self, Outcome};
 use super::run::Run;
 use crate::catalog::Setup;
-use crate::model::{Clients, Event, NodeSet, Violation};
-use std::sync::Arc;
+use crate::model::Event;
 
 /// A run that shows a failure.
 #[derive(Clone, Debug)]
@@ -21,39 +21,8 @@ pub(crate) struct Finding {
     pub is_baseline: bool,
 }
 
-#[derive(Clone, Debug)]
-pub(crate) enum Failure {
-    /// The last event violates a guarantee.
-    Violation(Violation),
-    /// After the last event, the replies that clients have received are not linearizable.
-    NotLinearizable(Arc<Clients>),
-    /// No request completes, although a majority is up and connected.
-    Stuck {
-        obstacle: Obstacle,
-        /// The nodes that stay down.
-        down: NodeSet,
-        /// The number of events that lead to the outage. The others are the attempt to recover.
-        prefix: usize,
-    },
-}
-
-impl Failure {
-    /// The id of the violated guarantee.
-    pub(crate) fn guarantee(&self) -> Option<&'static str> {
-        match self {
-            Failure::Violation(violation) => Some(violation.guarantee),
-            Failure::NotLinearizable(_) => Some("linearizability"),
-            Failure::Stuck { .. } => None,
-        }
-    }
-}
-
 pub fn of_violation(shared: &Shared, variant: &Variant, run: &Run) -> Option<Finding> {
-    let failure = match run.violation() {
-        Some(violation) => Failure::Violation(violation.clone()),
-        None => Failure::NotLinearizable(run.sim.clients().clone()),
-    };
-    confirmed(shared, variant, run, with_duplicates(&run.events), failure)
+    confirmed(shared, variant, run, with_duplicates(&run.events), run.violation.clone()?)
 }
 
 /// The finding for a run after which a recovery is stuck.
@@ -101,7 +70,7 @@ fn confirmed(
         && sim.ledger().violations.len() == run.sim.ledger().violations.len();
     if !is_same {
         let failure = variant.setup.program.as_ref().and_then(|program| program.failure());
-        shared.error.get_or_init(|| failure.unwrap_or_else(|| "what-if.not-repeatable".into()));
+        shared.context.error.get_or_init(|| failure.unwrap_or_else(|| "what-if.not-repeatable".into()));
         return None;
     }
     Some(Finding { setup: variant.setup.clone(), events, failure, is_baseline: false })

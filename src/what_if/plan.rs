@@ -1,12 +1,13 @@
 //! The clusters to try. Runs take snapshots, change members or read only if the options or the injected bugs involve
 //! that, because every extra kind of event makes each other failure rarer.
 
-use super::run::{Family, Run, is_helper};
+use super::harm::is_helper;
+use super::run::{Context, Family, Run};
 use crate::catalog::Setup;
 use crate::model::text::distinct;
 use crate::model::{BugEffect, Diagnostic, InjectedBug, MAX_NODES, Profile, UiText};
 use crate::protocol::raft::{CHECK_QUORUM, JOINT, LEASE, SERIALS, SIZE};
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 /// The cluster sizes, each with its weight. Some failures need five nodes, and a wrong majority needs an even number.
 const SIZES: [(u8, usize); 3] = [(3, 6), (5, 3), (4, 1)];
@@ -20,6 +21,7 @@ pub struct Features {
     pub members: bool,
     pub reads: bool,
     pub transfers: bool,
+    pub retries: bool,
 }
 
 /// One cluster in which runs are generated.
@@ -45,18 +47,18 @@ struct Theme {
 pub fn variants(
     setup: &Setup,
     nodes: Option<u8>,
-    error: &Arc<OnceLock<UiText>>,
+    context: &Arc<Context>,
 ) -> Result<Vec<Variant>, Diagnostic> {
     let mut given = setup.clone();
     (given.plants, given.latency, given.recording, given.config.secret) = (Vec::new(), None, None, false);
     let mut variants = Vec::new();
-    for (index, theme) in themes(&given)?.into_iter().enumerate() {
+    for (index, theme) in themes(&given, context.has_retries)?.into_iter().enumerate() {
         for (setup, weight) in sized(&theme, nodes)? {
             let unchanged = Setup::clone(&setup).without_change();
             let unchanged = unchanged.map(|setup| setup.start()).transpose()?;
             variants.push(Variant {
-                start: Run::new(&*setup.start()?, error),
-                unchanged: unchanged.map(|start| Run::new(&*start, error)),
+                start: Run::new(&*setup.start()?, context),
+                unchanged: unchanged.map(|start| Run::new(&*start, context)),
                 features: theme.features,
                 weight: weight * theme.weight,
                 has_extra_options: index > 0,
@@ -75,8 +77,14 @@ impl Setup {
     }
 }
 
+/// Whether clients retry. They do if the user has thought of it, because without serial numbers a retry is always unsafe.
+pub fn has_retries(setup: &Setup, options: &[String]) -> bool {
+    let is_named = options.iter().any(|option| option.split('=').next() == Some(SERIALS.name));
+    Family::of(setup.profile()) == Family::Raft && (is_named || setup.config.is(&SERIALS, "on"))
+}
+
 /// The setup as it was given, and then those in which its bugs can have an effect.
-fn themes(given: &Setup) -> Result<Vec<Theme>, Diagnostic> {
+fn themes(given: &Setup, retries: bool) -> Result<Vec<Theme>, Diagnostic> {
     let (profile, config) = (given.profile(), given.config);
     let is_raft = Family::of(profile) == Family::Raft;
     let is_on = |option| is_raft && config.is(option, "on");
@@ -89,6 +97,7 @@ fn themes(given: &Setup) -> Result<Vec<Theme>, Diagnostic> {
         members: is_on(&JOINT) || is_raft && config.number(&SIZE).is_some(),
         reads: in_row("read") || [&LEASE, &SERIALS, &CHECK_QUORUM].into_iter().any(is_on),
         transfers: in_row("transfer"),
+        retries,
     };
     let mut themes = vec![Theme { setup: given.clone(), features, weight: 1 }];
     if given.program.is_some() {
@@ -175,7 +184,7 @@ pub fn untried(variants: &[Variant]) -> Vec<UiText> {
         ("what-if.untried-timers", !profile.timers.is_empty()),
         ("what-if.untried-links", true),
         ("what-if.untried-disks", true),
-        ("what-if.untried-retries", true),
+        ("what-if.untried-retries", lacks(|features| features.retries)),
         ("what-if.untried-reads", lacks_reads && !profile.reads.is_empty()),
         ("what-if.untried-lease-reads", !lacks_reads && is_raft && first.setup.config.is(&LEASE, "on")),
         ("what-if.untried-snapshots", is_raft && lacks(|features| features.snapshots)),

@@ -45,7 +45,7 @@ pub async fn search(shared: Arc<Shared>) {
         }
         let Some(Trial { variant, prefix, outage, end, outcome }) = lanes.step().await else { continue };
         shared.report().progress.steps = lanes.steps;
-        if !prefix.is_violated {
+        if !prefix.is_violated() {
             corpora[variant].offer(&prefix, &mut rng);
         }
         if outcome == Outcome::Undecided {
@@ -53,7 +53,7 @@ pub async fn search(shared: Arc<Shared>) {
         } else {
             shared.report().progress.runs += 1;
         }
-        if end.is_violated {
+        if end.is_violated() {
             shared.stray().get_or_insert((variant, end));
         } else if matches!(outcome, Outcome::Stuck(_)) && report(&shared, variant, outage).await {
             break;

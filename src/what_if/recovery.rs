@@ -2,6 +2,7 @@
 //! times out at a time. A correct protocol always succeeds under this schedule, if a majority is up and connected.
 
 use super::episode::paxos_value;
+use super::failure::Obstacle;
 use super::run::{Family, Run};
 use crate::model::{Activity, Command, Datum, Event, NodeId, NodeSet};
 
@@ -18,23 +19,6 @@ const SPARE_ROUNDS: u64 = 10;
 /// The key that the requests of a recovery write.
 const KEY: &str = "y";
 
-/// Why no request completes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Obstacle {
-    /// No election produces a leader that all nodes follow.
-    NoLeader,
-    /// This leader does not commit the request, or does not confirm it.
-    NoCommit(NodeId),
-    /// The request is committed or a value is decided, but these nodes never learn it.
-    LeftBehind(NodeSet),
-    /// This leader stays in a joint configuration.
-    JointForever(NodeId),
-    /// No proposal is decided.
-    NoDecision,
-    /// These nodes never learn the outcome of a transaction.
-    InDoubt(NodeSet),
-}
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
     Completed,
@@ -46,14 +30,14 @@ pub enum Outcome {
 /// Loses the messages in flight, and tries to complete a request on all nodes that are up.
 pub async fn after_outage(run: &mut Run) -> Outcome {
     let up = run.up();
-    if run.is_violated || !has_quorum(run, up) {
+    if run.is_violated() || !has_quorum(run, up) {
         return Outcome::Undecided;
     }
     run.lose_all_but(0);
     let outcome = recover(run, up).await;
     // A membership change that was under way may have left no majority up.
     let is_excused = outcome != Outcome::Completed && !has_quorum(run, up);
-    if run.is_violated || is_excused { Outcome::Undecided } else { outcome }
+    if run.is_violated() || is_excused { Outcome::Undecided } else { outcome }
 }
 
 /// Tries to complete a request on a group of connected nodes.
@@ -193,7 +177,7 @@ impl Recovery<'_> {
         let mut turns = rotation.repeat(ROTATIONS).into_iter();
         // The leader that has the last request, with its term, and the rounds of heartbeats since then.
         let (mut asked, mut rounds) = (None, 0);
-        while !self.run.is_violated && self.requests.len() <= rotation.len() * ROTATIONS {
+        while !self.run.is_violated() && self.requests.len() <= rotation.len() * ROTATIONS {
             let before = self.run.nodes.clone();
             let heard = self.heartbeats().await;
             let leader = self.run.newest_leader(self.group);
@@ -262,7 +246,7 @@ impl Recovery<'_> {
         }
     }
 
-    /// Finishes the open transactions, and then a new one. An abort finishes a transaction too.
+    /// Finishes the open transactions, and then a new one. While a participant is down, an abort finishes it too.
     async fn with_coordinator(&mut self) -> Outcome {
         let coordinator = self.run.newest_leader(self.group);
         if let Some(obstacle) = self.finish_transactions().await {
@@ -276,7 +260,16 @@ impl Recovery<'_> {
         if self.run.messages.len() == sent && self.run.all().len() > 1 {
             return Outcome::Stuck(Obstacle::NoDecision);
         }
-        self.finish_transactions().await.map_or(Outcome::Completed, Outcome::Stuck)
+        if let Some(obstacle) = self.finish_transactions().await {
+            return Outcome::Stuck(obstacle);
+        }
+
+        // Always aborting is safe, but useless. No account was locked, and none of the usual transfers empties one.
+        let had_no_obstacle = self.group == self.run.all() && self.group.len() > 1;
+        if had_no_obstacle && !self.is_confirmed() {
+            return Outcome::Stuck(Obstacle::NeedlessAbort);
+        }
+        Outcome::Completed
     }
 
     async fn finish_transactions(&mut self) -> Option<Obstacle> {

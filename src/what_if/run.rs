@@ -1,29 +1,49 @@
 //! A run in a sandbox: its events, the state after them, and every message that was ever sent.
 
+use super::failure::{Failure, Harm};
+use super::harm::{self, is_helper};
 use super::tasks::pause;
+use super::transfers::Transfers;
+use crate::model::rule::RECORDED;
 use crate::model::{
     Activity, AnyEnvelope, Command, Event, Log, MessageId, MessageKind, NodeFacts, NodeId, NodeSet, Profile,
-    Timer, UiText, Violation,
+    Program, Timer, UiText,
 };
 use crate::protocol::raft::Raft;
-use crate::sim::Simulation;
 use crate::sim::cluster::PROGRAM_ERRORS;
+use crate::sim::{Simulation, Step};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
-/// Invariants that the papers use in their proofs, but that no client can observe. All other guarantees decide the
-/// verdict.
-const HELPER_INVARIANTS: [&str; 7] = [
-    "leader_append_only",
-    "log_matching",
-    "one_vote_per_term",
-    "terms_never_fall",
-    "commits_never_fall",
-    "one_value_per_ballot",
-    "promises_never_fall",
-];
+/// What all runs of a search share.
+#[derive(Debug, Default)]
+pub struct Context {
+    /// Whether a run fails as soon as an external server breaks a rule.
+    pub checks_steps: bool,
+    pub has_retries: bool,
+    pub server: Option<Arc<dyn Program>>,
+    /// The first error of that server in any run.
+    pub error: OnceLock<UiText>,
+    /// Whether it has given a valid response, and whether one has announced a restart handler.
+    pub has_responded: AtomicBool,
+    pub handles_restart: AtomicBool,
+}
 
-pub fn is_helper(guarantee: &str) -> bool {
-    HELPER_INVARIANTS.contains(&guarantee)
+impl Context {
+    /// Notes what a step shows about the external server.
+    fn observe(&self, step: &Step, sim: &dyn Simulation) {
+        let Some((server, node)) = self.server.as_ref().zip(step.node) else { return };
+        if let Some(reason) = step.reasons.first().filter(|reason| reason.says.starts_with(PROGRAM_ERRORS)) {
+            self.error.get_or_init(|| reason.text(sim.profile().name));
+            return;
+        }
+
+        let asks_server = matches!(step.event, Event::Deliver(_) | Event::Fire(..) | Event::Request(..));
+        if asks_server && server.runs(node) {
+            self.has_responded.store(true, Ordering::Relaxed);
+            self.handles_restart.fetch_or(sim.has_restart_handler(node), Ordering::Relaxed);
+        }
+    }
 }
 
 /// The protocols differ in how a node comes to lead, and in what it means that a request is complete.
@@ -76,10 +96,11 @@ pub struct Run {
     pub messages: Vec<Sent>,
     /// In Raft: each log that a follower has acknowledged after changing it, with the leader that it told.
     acknowledged: Vec<(NodeId, Log)>,
-    /// Whether a guarantee is violated. The run then takes no more steps.
-    pub is_violated: bool,
-    /// The first error of an external server in any run.
-    error: Arc<OnceLock<UiText>>,
+    /// In two-phase commit, if the run began at the start of the cluster.
+    transfers: Option<Transfers>,
+    /// What the last event has violated. The run then takes no more steps.
+    pub violation: Option<Failure>,
+    context: Arc<Context>,
 }
 
 impl Clone for Run {
@@ -90,7 +111,9 @@ impl Clone for Run {
             events: self.events.clone(),
             messages: self.messages.clone(),
             acknowledged: self.acknowledged.clone(),
-            error: self.error.clone(),
+            transfers: self.transfers.clone(),
+            violation: self.violation.clone(),
+            context: self.context.clone(),
             ..*self
         }
     }
@@ -98,49 +121,96 @@ impl Clone for Run {
 
 impl Run {
     /// Starts a run in this state. Its messages in flight can arrive, unless they are held.
-    pub fn new(from: &dyn Simulation, error: &Arc<OnceLock<UiText>>) -> Run {
+    pub fn new(from: &dyn Simulation, context: &Arc<Context>) -> Run {
         let flights = from.flights().into_iter().filter(|flight| !flight.held);
         let mut messages: Vec<Sent> = flights.map(|flight| sent(&*flight.letter, 0)).collect();
         messages.dedup_by_key(|message| message.id);
+
+        let family = Family::of(from.profile());
+        let nodes: Vec<NodeFacts> = from.config().all().map(|node| from.node(node)).collect();
+        let sees_all_transfers = family == Family::TwoPhaseCommit && from.step() == 0;
+        let transfers = if sees_all_transfers { Some(Transfers::new(&nodes)) } else { None };
+
         Run {
             sim: from.sandbox(),
-            family: Family::of(from.profile()),
-            nodes: from.config().all().map(|node| from.node(node)).collect(),
+            family,
+            nodes,
             events: Vec::new(),
             messages,
             acknowledged: Vec::new(),
-            is_violated: false,
-            error: error.clone(),
+            transfers,
+            violation: None,
+            context: context.clone(),
         }
+    }
+
+    pub fn is_violated(&self) -> bool {
+        self.violation.is_some()
     }
 
     /// Applies an event if it is possible. Returns whether it was.
     pub async fn apply(&mut self, event: Event) -> bool {
-        if self.is_violated || self.sim.check(&event).is_err() {
+        if self.is_violated() || self.sim.check(&event).is_err() {
             return false;
         }
+
         self.sim.prefetch(&event);
         pause().await;
         let Ok(step) = self.sim.apply(&event, self.sim.time()) else { return false };
-        if let Some(reason) = step.reasons.first().filter(|reason| reason.says.starts_with(PROGRAM_ERRORS)) {
-            self.error.get_or_init(|| reason.text(self.sim.profile().name));
-        }
+        self.context.observe(&step, &*self.sim);
+
         let cause = self.events.len();
         self.events.push(event);
         self.messages.extend(step.sent.iter().map(|envelope| sent(&**envelope, cause)));
-        if let Some((before, after)) = step.change {
-            if let (Family::Raft, Some(request)) = (self.family, &step.letter) {
-                let [old, new] = [&before, &after].map(|node| &node.of::<Raft>().disk.log);
-                if old != new && step.sent.iter().map(|reply| reply.to()).eq([request.from()]) {
-                    self.acknowledged.push((request.from(), new.clone()));
-                }
-            }
-            let index = after.id.index();
-            self.nodes[index] = after;
+        if let Some((_, after)) = &step.change {
+            self.nodes[after.id.index()] = after.clone();
         }
-        self.is_violated = step.broke.iter().any(|violation| !is_helper(violation.guarantee))
-            || self.sim.clients().contradiction().is_some();
+        if self.family == Family::Raft {
+            self.record_acknowledgment(&step);
+        }
+
+        self.violation = self.judge(&step);
         true
+    }
+
+    fn record_acknowledgment(&mut self, step: &Step) {
+        let Some(((before, after), request)) = step.change.as_ref().zip(step.letter.as_ref()) else { return };
+        let log = &after.of::<Raft>().disk.log;
+        let only_replies = step.sent.iter().map(|reply| reply.to()).eq([request.from()]);
+        if *log != before.of::<Raft>().disk.log && only_replies {
+            self.acknowledged.push((request.from(), log.clone()));
+        }
+    }
+
+    /// What the last step has violated.
+    fn judge(&mut self, step: &Step) -> Option<Failure> {
+        if let Some(harm) = self.harm(step) {
+            return Some(Failure::Violation(harm));
+        }
+        if self.sim.clients().contradiction().is_some() {
+            return Some(Failure::NotLinearizable(self.sim.clients().clone()));
+        }
+
+        let breaks_rule = step.reasons.first().is_some_and(|reason| reason.broken == Some(&RECORDED));
+        if breaks_rule && self.context.checks_steps {
+            return Some(Failure::WrongStep);
+        }
+        None
+    }
+
+    fn harm(&mut self, step: &Step) -> Option<Harm> {
+        let history = self.sim.ledger();
+        let clients = self.sim.clients();
+        let in_outcome = match self.family {
+            Family::Paxos => harm::of_decision(history),
+            Family::MultiPaxos => harm::of_slots(history),
+            Family::TwoPhaseCommit => self.transfers.as_mut()?.judge(step, &self.nodes, clients),
+            Family::Raft if self.context.has_retries => harm::of_retries(self.node(step.node?), clients),
+            _ => None,
+        };
+
+        let violation = step.broke.iter().find(|violation| !is_helper(violation.guarantee));
+        in_outcome.or(violation.map(Harm::from))
     }
 
     /// Delivers the message with this index, perhaps not for the first time.
@@ -212,11 +282,6 @@ impl Run {
     pub fn transfer(&self, amount: usize) -> Command {
         let change = |node: NodeId| format!("{node}{}={amount}", if node.number() == 2 { '-' } else { '+' });
         self.all().iter().skip(1).map(change).collect::<Vec<_>>().join(" ").into()
-    }
-
-    /// The first violated guarantee that decides the verdict.
-    pub fn violation(&self) -> Option<&Violation> {
-        self.sim.ledger().violations.iter().find(|violation| !is_helper(violation.guarantee))
     }
 }
 

@@ -2,7 +2,8 @@
 
 use super::corpus::{Corpus, MAX_EVENTS};
 use super::finding::{self, Finding};
-use super::run::{Run, is_helper};
+use super::harm::is_helper;
+use super::run::Run;
 use super::shrink::{self, Goal};
 use super::tasks::{Lanes, pause};
 use super::{Shared, episode};
@@ -118,7 +119,7 @@ impl<'a> Explorer<'a> {
             let stray = || shared.stray().take_if(|(variant, _)| weights[*variant] > 0);
             let Some((variant, run)) = ended.or_else(stray) else { continue };
             self.note_helper_violations(&run);
-            if !run.is_violated {
+            if !run.is_violated() {
                 self.corpora[variant].offer(&run, &mut self.rng);
                 if run.events.len() < MAX_EVENTS && self.rng.chance(55) {
                     self.extend(variant, run);

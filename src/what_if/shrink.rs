@@ -76,7 +76,7 @@ async fn replay(start: &Run, moves: &[Numbered], substitutes: bool) -> Run {
 
 async fn fails(run: &Run, goal: Goal) -> bool {
     match goal {
-        Goal::Violation => run.is_violated,
+        Goal::Violation => run.is_violated(),
         Goal::Stuck => matches!(recovery::after_outage(&mut run.clone()).await, Outcome::Stuck(_)),
     }
 }
@@ -192,20 +192,38 @@ impl Shrinker<'_> {
         }
     }
 
-    /// Gives the requests that remain the values 1, 2, 3 or X, Y, Z.
+    /// Gives the requests that remain the values 1, 2, 3 or X, Y, Z. Equal ones stay equal only if the failure needs it.
     async fn renumber_requests(&mut self) {
-        let mut moves = moves(&self.run);
-        let commands = moves.iter_mut().filter_map(|(_, next)| match next {
-            Move::Other(Event::Request(_, command)) => Some(command),
-            _ => None,
-        });
-        let is_paxos = self.run.family == Family::Paxos;
-        for (number, command) in commands.filter(|command| is_paxos || command.starts_with("x=")).enumerate()
-        {
-            *command = if is_paxos { paxos_value(number) } else { format!("x={}", number + 1).into() };
+        for keeps_equal in [false, true] {
+            let moves = renumbered(&self.run, keeps_equal);
+            if self.attempt(self.variant, &moves, false).await {
+                return;
+            }
         }
-        self.attempt(self.variant, &moves, false).await;
     }
+}
+
+fn renumbered(run: &Run, keeps_equal: bool) -> Vec<Numbered> {
+    let is_paxos = run.family == Family::Paxos;
+    let mut moves = moves(run);
+    let mut originals = Vec::new();
+
+    for (_, next) in &mut moves {
+        let Move::Other(Event::Request(_, command)) = next else { continue };
+        if !is_paxos && !command.starts_with("x=") {
+            continue;
+        }
+
+        let number = match originals.iter().position(|original| original == command) {
+            Some(earlier) if keeps_equal => earlier,
+            _ => {
+                originals.push(command.clone());
+                originals.len() - 1
+            }
+        };
+        *command = if is_paxos { paxos_value(number) } else { format!("x={}", number + 1).into() };
+    }
+    moves
 }
 
 /// A move in a cluster of only the kept nodes, or `None` if it involves another one.
@@ -226,6 +244,7 @@ fn rename(next: &Move, kept: NodeSet, smaller: &Run) -> Option<Move> {
         }
         Event::Request(_, command) => Event::Request(node, command.clone()),
         Event::Read(_, key, mode) => Event::Read(node, key.clone(), mode),
+        Event::Again(number, _) => Event::Again(*number, node),
         Event::Crash(_) => Event::Crash(node),
         Event::Restart(_) => Event::Restart(node),
         Event::Order(_, AdminCommand::Transfer(to)) => Event::Order(node, AdminCommand::Transfer(name(*to)?)),

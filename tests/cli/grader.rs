@@ -421,8 +421,7 @@ fn a_search_with_a_server_widens_its_bounds() {
     if !has("python3") {
         return;
     }
-    let (command, _folder) =
-        changed_solution("paxos", "{\"promised\": state[\"promised\"],", "{\"promised\": None,");
+    let (command, _folder) = changed_solution("paxos", "{\"promised\": state[\"promised\"],", "{");
     let done = synod(&["search", "paxos", "--server", &command, "--until", "violated|length > 0"], "").0;
     assert_eq!(done.code, Some(0), "{}", done.out);
     assert_in_order(&done.out, &["crash n", "Found a run"]);

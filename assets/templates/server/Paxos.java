@@ -1,4 +1,4 @@
-// Your Paxos server. synod simulates the network, timers, crashes and clients.
+// Your Paxos server. synod simulates the network, timers, crashes and clients. This file needs Java 17 or later.
 //
 // Start with onPrepare, and test it with: synod try "java Paxos.java"
 // Each handler receives the node's whole state, updates it, and returns a list of messages to send. For example:
@@ -27,12 +27,12 @@ class Paxos {
 
     /** The state of a node. A field without a value is null. */
     static class State {
-        // The acceptor's state, which survives a crash.
+        // The acceptor
         Ballot promised; // the highest ballot promised or accepted
         Ballot accepted_ballot;
         String accepted_value;
-        // The proposer's state, which is lost in a crash, except for highest_round.
-        long highest_round; // the highest round seen or used; a new ballot needs a higher one
+        // The proposer and learner
+        long highest_round; // a new ballot needs a higher round; synod raises this to any round received or promised
         Proposer proposer;
         List<String> promises; // the acceptors that promised the current ballot
         Ballot reported_ballot; // the highest-numbered proposal in their promises
@@ -62,12 +62,29 @@ class Paxos {
         return Comparator.nullsFirst(order).compare(one, other) < 0;
     }
 
+    /** Return the state that survives a crash. It is saved before any message is sent. */
+    static Map<String, Object> persistent(State state) {
+        var disk = new TreeMap<String, Object>();
+        disk.put("promised", state.promised);
+        disk.put("accepted_ballot", state.accepted_ballot);
+        disk.put("accepted_value", state.accepted_value);
+        disk.put("highest_round", state.highest_round);
+        return disk;
+    }
+
+    /** The node restarts after a crash. Its state is that of a new node, except for the fields that persistent returned. */
+    static List<Message> onRestart(String me, List<String> nodes, State state) {
+        return List.of();
+    }
+
     // The handlers begin here.
 
+    /** A proposer asks for a promise. Reply with promise, unless a higher ballot was promised. */
     static List<Message> onPrepare(String me, List<String> nodes, State state, Message message) {
         return List.of();
     }
 
+    /** A proposer proposes a value. Reply with accepted, unless a higher ballot was promised. */
     static List<Message> onAccept(String me, List<String> nodes, State state, Message message) {
         return List.of();
     }
@@ -85,10 +102,12 @@ class Paxos {
         return null;
     }
 
+    /** An acceptor has promised a ballot. With a majority, propose a value. */
     static List<Message> onPromise(String me, List<String> nodes, State state, Message message) {
         return null;
     }
 
+    /** An acceptor has accepted a proposal. With a majority, its value is chosen. */
     static List<Message> onAccepted(String me, List<String> nodes, State state, Message message) {
         return null;
     }
@@ -98,6 +117,7 @@ class Paxos {
         return null;
     }
 
+    /** An acceptor has promised a higher ballot. */
     static List<Message> onNack(String me, List<String> nodes, State state, Message message) {
         return null;
     }
@@ -118,6 +138,7 @@ class Paxos {
             var asked = (Question) Json.read(new Json(line).next(), Question.class);
             var name = asked.message != null ? asked.message.type : asked.timer != null ? asked.timer + "_timeout" : asked.kind;
             var sent = switch (name) {
+                case "restart" -> onRestart(asked.me, asked.nodes, asked.state);
                 case "prepare" -> onPrepare(asked.me, asked.nodes, asked.state, asked.message);
                 case "accept" -> onAccept(asked.me, asked.nodes, asked.state, asked.message);
                 case "client_request" -> onClientRequest(asked.me, asked.nodes, asked.state, asked.command);
@@ -128,7 +149,7 @@ class Paxos {
                 case "nack" -> onNack(asked.me, asked.nodes, asked.state, asked.message);
                 default -> null;
             };
-            out.println(sent == null ? "null" : "{\"state\":" + Json.write(asked.state) + ",\"sent\":" + Json.write(sent) + "}");
+            out.println(sent == null ? "null" : Json.response(asked.state, sent, persistent(asked.state)));
         }
     }
 }

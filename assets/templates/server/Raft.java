@@ -1,4 +1,4 @@
-// Your Raft server. synod simulates the network, timers, crashes and clients.
+// Your Raft server. synod simulates the network, timers, crashes and clients. This file needs Java 17 or later.
 //
 // Start with onRequestVote, and test it with: synod try "java Raft.java"
 // The handlers follow Figure 2 of the Raft paper. Each call receives the node's whole state, so keep nothing between calls.
@@ -25,11 +25,11 @@ class Raft {
 
     /** The state of a node. */
     static class State {
-        // Persistent state: these three fields survive a crash.
+        // Persistent state
         long current_term; // initially 0
         String voted_for; // the vote in the current term, or null
         List<Entry> log;
-        // Volatile state: after a crash, the node restarts as a follower with a commit index of 0.
+        // Volatile state: a new node is a follower with a commit index of 0.
         String role; // "follower", "candidate" or "leader"
         long commit_index;
         List<String> votes_granted; // on a candidate: the nodes that voted for it, including itself
@@ -57,32 +57,53 @@ class Raft {
         return message;
     }
 
+    /** Return the state that survives a crash. It is saved before any message is sent. */
+    static Map<String, Object> persistent(State state) {
+        var disk = new TreeMap<String, Object>();
+        disk.put("current_term", state.current_term);
+        disk.put("voted_for", state.voted_for);
+        disk.put("log", state.log);
+        return disk;
+    }
+
+    /** The node restarts after a crash. Its state is that of a new node, except for the fields that persistent returned. */
+    static List<Message> onRestart(String me, List<String> nodes, State state) {
+        return List.of();
+    }
+
     // The handlers begin here.
 
+    /** A candidate asks for this node's vote. Reply with request_vote_response. */
     static List<Message> onRequestVote(String me, List<String> nodes, State state, Message message) {
         return List.of();
     }
 
+    /** A leader sends entries, or none as a heartbeat. Reply with append_entries_response. */
     static List<Message> onAppendEntries(String me, List<String> nodes, State state, Message message) {
         return List.of();
     }
 
+    /** No leader was heard in time. Start an election. */
     static List<Message> onElectionTimeout(String me, List<String> nodes, State state) {
         return List.of();
     }
 
+    /** A node grants or refuses its vote. Become leader with a majority. */
     static List<Message> onRequestVoteResponse(String me, List<String> nodes, State state, Message message) {
         return List.of();
     }
 
+    /** This node is the leader. Send append_entries to every other node. */
     static List<Message> onHeartbeatTimeout(String me, List<String> nodes, State state) {
         return List.of();
     }
 
+    /** A client sends a command. A leader appends it to its log and replicates it. */
     static List<Message> onClientRequest(String me, List<String> nodes, State state, String command) {
         return List.of();
     }
 
+    /** A follower accepts or rejects entries. Update its indexes, and commit what you can. */
     static List<Message> onAppendEntriesResponse(String me, List<String> nodes, State state, Message message) {
         return List.of();
     }
@@ -103,6 +124,7 @@ class Raft {
             var asked = (Question) Json.read(new Json(line).next(), Question.class);
             var name = asked.message != null ? asked.message.type : asked.timer != null ? asked.timer : asked.kind;
             var sent = switch (name) {
+                case "restart" -> onRestart(asked.me, asked.nodes, asked.state);
                 case "request_vote" -> onRequestVote(asked.me, asked.nodes, asked.state, asked.message);
                 case "request_vote_response" -> onRequestVoteResponse(asked.me, asked.nodes, asked.state, asked.message);
                 case "append_entries" -> onAppendEntries(asked.me, asked.nodes, asked.state, asked.message);
@@ -111,7 +133,7 @@ class Raft {
                 case "heartbeat" -> onHeartbeatTimeout(asked.me, asked.nodes, asked.state);
                 default -> onClientRequest(asked.me, asked.nodes, asked.state, asked.command);
             };
-            out.println("{\"state\":" + Json.write(asked.state) + ",\"sent\":" + Json.write(sent) + "}");
+            out.println(Json.response(asked.state, sent, persistent(asked.state)));
         }
     }
 }

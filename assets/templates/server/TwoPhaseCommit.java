@@ -1,4 +1,4 @@
-// Your two-phase commit server. synod simulates the network, timers, crashes and clients.
+// Your two-phase commit server. synod simulates the network, timers, crashes and clients. This file needs Java 17 or later.
 //
 // Start with onPrepare, and test it with: synod try "java TwoPhaseCommit.java"
 // Each handler receives the node's whole state, updates it, and returns a list of messages to send. For example:
@@ -21,7 +21,7 @@ class TwoPhaseCommit {
 
     record Open(List<String> participants, List<String> yes) {}
 
-    /** The state of a node. Only the open transactions are lost in a crash. */
+    /** The state of a node. */
     static class State {
         // The balance must never be negative.
         long balance;
@@ -29,7 +29,7 @@ class TwoPhaseCommit {
         Prepared prepared;
         // The status of each transaction: "yes", "no", "commit" or "abort". For the coordinator: "open", "commit" or "abort".
         Map<Long, String> transactions;
-        // On the coordinator: the undecided transactions. A crash aborts them.
+        // On the coordinator: the undecided transactions.
         Map<Long, Open> open;
     }
 
@@ -53,16 +53,39 @@ class TwoPhaseCommit {
         return Long.parseLong(text.split("=")[1]) * (text.contains("-=") ? -1 : 1);
     }
 
+    /** Return the state that survives a crash. It is saved before any message is sent. */
+    static Map<String, Object> persistent(String me, State state) {
+        if (me.equals("n1")) {
+            // With presumed abort, the coordinator needs to remember only its commits.
+            var commits = new TreeMap<>(state.transactions);
+            commits.values().removeIf(status -> !status.equals("commit"));
+            return Map.of("transactions", commits);
+        }
+        var disk = new TreeMap<String, Object>();
+        disk.put("balance", state.balance);
+        disk.put("prepared", state.prepared);
+        disk.put("transactions", state.transactions);
+        return disk;
+    }
+
+    /** The node restarts after a crash. Its state is that of a new node, except for the fields that persistent returned. */
+    static List<Message> onRestart(String me, List<String> nodes, State state) {
+        return List.of();
+    }
+
     // The handlers begin here.
 
+    /** The coordinator asks for a vote on a change. Reply with yes or no. */
     static List<Message> onPrepare(String me, List<String> nodes, State state, Message message) {
         return List.of();
     }
 
+    /** The transaction has committed. Apply the change. */
     static List<Message> onCommit(String me, List<String> nodes, State state, Message message) {
         return List.of();
     }
 
+    /** The transaction was aborted. Discard the change. */
     static List<Message> onAbort(String me, List<String> nodes, State state, Message message) {
         return List.of();
     }
@@ -80,14 +103,17 @@ class TwoPhaseCommit {
         return null;
     }
 
+    /** A participant votes yes. Commit once all have. */
     static List<Message> onYes(String me, List<String> nodes, State state, Message message) {
         return null;
     }
 
+    /** A participant votes no, which aborts the transaction. */
     static List<Message> onNo(String me, List<String> nodes, State state, Message message) {
         return null;
     }
 
+    /** A participant in doubt asks for the outcome. */
     static List<Message> onInquire(String me, List<String> nodes, State state, Message message) {
         return null;
     }
@@ -97,6 +123,7 @@ class TwoPhaseCommit {
         return null;
     }
 
+    /** A participant acknowledges a commit. */
     static List<Message> onDone(String me, List<String> nodes, State state, Message message) {
         return null;
     }
@@ -118,6 +145,7 @@ class TwoPhaseCommit {
             var asked = (Question) Json.read(new Json(line).next(), Question.class);
             var name = asked.message != null ? asked.message.type : asked.timer != null ? asked.timer + "_timeout" : asked.kind;
             var sent = switch (name) {
+                case "restart" -> onRestart(asked.me, asked.nodes, asked.state);
                 case "prepare" -> onPrepare(asked.me, asked.nodes, asked.state, asked.message);
                 case "commit" -> onCommit(asked.me, asked.nodes, asked.state, asked.message);
                 case "abort" -> onAbort(asked.me, asked.nodes, asked.state, asked.message);
@@ -130,7 +158,7 @@ class TwoPhaseCommit {
                 case "done" -> onDone(asked.me, asked.nodes, asked.state, asked.message);
                 default -> null;
             };
-            out.println(sent == null ? "null" : "{\"state\":" + Json.write(asked.state) + ",\"sent\":" + Json.write(sent) + "}");
+            out.println(sent == null ? "null" : Json.response(asked.state, sent, persistent(asked.me, asked.state)));
         }
     }
 }

@@ -73,6 +73,10 @@ class Json {
         return made;
     }
 
+    static String response(Object state, Object sent, Object disk) throws Exception {
+        return "{\"state\":" + write(state) + ",\"sent\":" + write(sent) + ",\"disk\":" + write(disk) + ",\"handles_restart\":true}";
+    }
+
     static String write(Object value) throws Exception {
         if (value == null || value instanceof Number || value instanceof Boolean) return String.valueOf(value);
         if (value instanceof String text) return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';

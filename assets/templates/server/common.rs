@@ -1,3 +1,12 @@
+/// The names of the fields that survive a crash, each with its value as JSON.
+type Disk = Vec<(&'static str, String)>;
+
+fn respond(state: &State, sent: &Vec<Message>, disk: &Disk) {
+    let fields: Vec<String> = disk.iter().map(|(name, value)| format!("\"{}\":{}", name, value)).collect();
+    let disk = format!("\"disk\":{{{}}},\"handles_restart\":true", fields.join(","));
+    println!("{{\"state\":{},\"sent\":{},{}}}", state.write(), sent.write(), disk);
+}
+
 /// A minimal JSON implementation, because a single file cannot depend on crates.
 enum Value {
     Null,
@@ -22,21 +31,19 @@ impl Value {
         while text.next_if(|sign| sign.is_whitespace() || matches!(sign, ',' | ':')).is_some() {}
         match text.next().unwrap() {
             '"' => {
-                let mut read = String::new();
+                // Requests are ASCII. Any other character is escaped as one or two UTF-16 units.
+                let mut units = Vec::new();
                 loop {
-                    match text.next().unwrap() {
-                        '"' => return Value::Text(read),
+                    units.push(match text.next().unwrap() {
+                        '"' => return Value::Text(String::from_utf16_lossy(&units)),
                         '\\' => match text.next().unwrap() {
-                            'n' => read.push('\n'),
-                            't' => read.push('\t'),
-                            'u' => {
-                                let code: String = text.by_ref().take(4).collect();
-                                read.extend(char::from_u32(u32::from_str_radix(&code, 16).unwrap()));
-                            }
-                            sign => read.push(sign),
+                            'n' => '\n' as u16,
+                            't' => '\t' as u16,
+                            'u' => u16::from_str_radix(&text.by_ref().take(4).collect::<String>(), 16).unwrap(),
+                            sign => sign as u16,
                         },
-                        sign => read.push(sign),
-                    }
+                        sign => sign as u16,
+                    });
                 }
             }
             '[' => Value::List(Value::until(text, ']')),

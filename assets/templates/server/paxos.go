@@ -1,4 +1,4 @@
-// Your Paxos server. synod simulates the network, timers, crashes and clients.
+// Your Paxos server. synod simulates the network, timers, crashes and clients. This file needs Go 1.18 or later.
 //
 // Start with onPrepare, and test it with: synod try "go run paxos.go"
 // Each handler receives the node's whole state, updates it, and returns a list of messages to send. For example:
@@ -42,12 +42,12 @@ type Proposer struct {
 
 // State is the state of a node.
 type State struct {
-	// The acceptor's state, which survives a crash.
+	// The acceptor
 	Promised       Ballot  `json:"promised"` // the highest ballot promised or accepted
 	AcceptedBallot Ballot  `json:"accepted_ballot"`
 	AcceptedValue  *string `json:"accepted_value"`
-	// The proposer's state, which is lost in a crash, except for HighestRound.
-	HighestRound   int       `json:"highest_round"` // the highest round seen or used; a new ballot needs a higher one
+	// The proposer and learner
+	HighestRound   int       `json:"highest_round"` // a new ballot needs a higher round; synod raises this to any round received or promised
 	Proposer       *Proposer `json:"proposer"`
 	Promises       []string  `json:"promises"`        // the acceptors that promised the current ballot
 	ReportedBallot Ballot    `json:"reported_ballot"` // the highest-numbered proposal in their promises
@@ -68,12 +68,29 @@ type Message struct {
 	Promised       Ballot  `json:"promised"`
 }
 
+// Return the state that survives a crash. It is saved before any message is sent.
+func persistent(state *State) map[string]any {
+	return map[string]any{
+		"promised":        state.Promised,
+		"accepted_ballot": state.AcceptedBallot,
+		"accepted_value":  state.AcceptedValue,
+		"highest_round":   state.HighestRound,
+	}
+}
+
+// The node restarts after a crash. Its state is that of a new node, except for the fields that persistent returned.
+func onRestart(me string, nodes []string, state *State) []Message {
+	return nil
+}
+
 // The handlers begin here.
 
+// A proposer asks for a promise. Reply with promise, unless a higher ballot was promised.
 func onPrepare(me string, nodes []string, state *State, message Message) []Message {
 	return nil
 }
 
+// A proposer proposes a value. Reply with accepted, unless a higher ballot was promised.
 func onAccept(me string, nodes []string, state *State, message Message) []Message {
 	return nil
 }
@@ -91,10 +108,12 @@ func onRetryTimeout(me string, nodes []string, state *State) []Message {
 	return leftToSynod
 }
 
+// An acceptor has promised a ballot. With a majority, propose a value.
 func onPromise(me string, nodes []string, state *State, message Message) []Message {
 	return leftToSynod
 }
 
+// An acceptor has accepted a proposal. With a majority, its value is chosen.
 func onAccepted(me string, nodes []string, state *State, message Message) []Message {
 	return leftToSynod
 }
@@ -104,6 +123,7 @@ func onDecide(me string, nodes []string, state *State, message Message) []Messag
 	return leftToSynod
 }
 
+// An acceptor has promised a higher ballot.
 func onNack(me string, nodes []string, state *State, message Message) []Message {
 	return leftToSynod
 }
@@ -130,6 +150,8 @@ func main() {
 			sent = onPrepare(asked.Me, asked.Nodes, &asked.State, asked.Message)
 		case "deliveraccept":
 			sent = onAccept(asked.Me, asked.Nodes, &asked.State, asked.Message)
+		case "restart":
+			sent = onRestart(asked.Me, asked.Nodes, &asked.State)
 		case "client_request":
 			sent = onClientRequest(asked.Me, asked.Nodes, &asked.State, asked.Command)
 		case "timeoutretry":
@@ -143,7 +165,8 @@ func main() {
 		case "delivernack":
 			sent = onNack(asked.Me, asked.Nodes, &asked.State, asked.Message)
 		}
-		answer, err := json.Marshal(map[string]any{"state": asked.State, "sent": sent})
+		disk := persistent(&asked.State)
+		answer, err := json.Marshal(map[string]any{"state": asked.State, "sent": sent, "disk": disk, "handles_restart": true})
 		if err != nil {
 			panic(err)
 		}

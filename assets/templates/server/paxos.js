@@ -1,4 +1,4 @@
-// Your Paxos server. synod simulates the network, timers, crashes and clients.
+// Your Paxos server. synod simulates the network, timers, crashes and clients. This file needs Node.js 18 or later.
 //
 // Start with onPrepare, and test it with: synod try "node paxos.js"
 // Each handler receives the node's whole state, updates it, and returns a list of messages to send. For example:
@@ -22,12 +22,12 @@
  * @property {string} wish  the value that the client requested
  */
 /**
- * The state of a node. An acceptor needs only the first three fields. The first four survive a crash.
+ * The state of a node. An acceptor needs only the first three fields.
  * @typedef {object} State
  * @property {Ballot | null} promised  the highest ballot promised or accepted
  * @property {Ballot | null} accepted_ballot
  * @property {string | null} accepted_value
- * @property {number} highest_round  the highest round seen or used; a new ballot needs a higher one
+ * @property {number} highest_round  a new ballot needs a higher round; synod raises this to any round received or promised
  * @property {Proposer | null} proposer
  * @property {string[]} promises  the acceptors that promised the current ballot
  * @property {Ballot | null} reported_ballot  the highest-numbered proposal in their promises
@@ -45,13 +45,32 @@ function compare(one, other) {
   return (one?.round ?? 0) - (other?.round ?? 0) || (one?.proposer ?? "").localeCompare(other?.proposer ?? "");
 }
 
+// Return the state that survives a crash. It is saved before any message is sent.
+/** @type {(state: State) => Partial<State>} */
+function persistent(state) {
+  return {
+    promised: state.promised,
+    accepted_ballot: state.accepted_ballot,
+    accepted_value: state.accepted_value,
+    highest_round: state.highest_round,
+  };
+}
+
+// The node restarts after a crash. Its state is that of a new node, except for the fields that persistent returned.
+/** @type {(me: string, nodes: string[], state: State) => Message[]} */
+function onRestart(me, nodes, state) {
+  return [];
+}
+
 // The handlers begin here.
 
+// A proposer asks for a promise. Reply with promise, unless a higher ballot was promised.
 /** @type {(me: string, nodes: string[], state: State, message: Message) => Message[]} */
 function onPrepare(me, nodes, state, message) {
   return [];
 }
 
+// A proposer proposes a value. Reply with accepted, unless a higher ballot was promised.
 /** @type {(me: string, nodes: string[], state: State, message: Message) => Message[]} */
 function onAccept(me, nodes, state, message) {
   return [];
@@ -72,11 +91,13 @@ function onRetryTimeout(me, nodes, state) {
   return null;
 }
 
+// An acceptor has promised a ballot. With a majority, propose a value.
 /** @type {(me: string, nodes: string[], state: State, message: Message) => Message[] | null} */
 function onPromise(me, nodes, state, message) {
   return null;
 }
 
+// An acceptor has accepted a proposal. With a majority, its value is chosen.
 /** @type {(me: string, nodes: string[], state: State, message: Message) => Message[] | null} */
 function onAccepted(me, nodes, state, message) {
   return null;
@@ -88,6 +109,7 @@ function onDecide(me, nodes, state, message) {
   return null;
 }
 
+// An acceptor has promised a higher ballot.
 /** @type {(me: string, nodes: string[], state: State, message: Message) => Message[] | null} */
 function onNack(me, nodes, state, message) {
   return null;
@@ -99,6 +121,7 @@ const functions = {
   prepare: onPrepare,
   accept: onAccept,
   client_request: onClientRequest,
+  restart: onRestart,
   retry_timeout: onRetryTimeout,
   promise: onPromise,
   accepted: onAccepted,
@@ -110,5 +133,6 @@ require("node:readline").createInterface({ input: process.stdin }).on("line", (l
   const { me, nodes, state, kind, timer, message, command } = JSON.parse(line);
   const name = kind === "deliver" ? message.type : kind === "timeout" ? `${timer}_timeout` : kind;
   const sent = functions[name](me, nodes, state, message ?? command);
-  process.stdout.write(`${JSON.stringify(sent === null ? null : { state, sent })}\n`);
+  const answer = { state, sent, disk: persistent(state), handles_restart: true };
+  process.stdout.write(`${JSON.stringify(sent === null ? null : answer)}\n`);
 });

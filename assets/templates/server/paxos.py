@@ -1,4 +1,4 @@
-"""Your Paxos server. synod simulates the network, timers, crashes and clients.
+"""Your Paxos server. synod simulates the network, timers, crashes and clients. This file needs Python 3.9 or later.
 
 Start with on_prepare, and test it with: synod try "python3 paxos.py"
 Each handler receives the node's whole state, updates it, and returns a list of messages to send. For example:
@@ -13,6 +13,8 @@ Every message has "type", "from" and "ballot". The other fields depend on its ty
 
 synod shows your debug output when a test fails: print("here")
 """
+from __future__ import annotations
+
 import json
 import sys
 from typing import Any, TypedDict
@@ -33,12 +35,12 @@ class Proposer(TypedDict):
 
 
 class State(TypedDict):
-    # The acceptor. These fields survive a crash.
+    # The acceptor
     promised: Ballot | None  # the highest ballot promised or accepted
     accepted_ballot: Ballot | None
     accepted_value: str | None
-    # The proposer and learner. Only highest_round survives a crash.
-    highest_round: int  # the highest round seen or used; a new ballot needs a higher one
+    # The proposer and learner
+    highest_round: int  # a new ballot needs a higher round; synod raises this to any round received or promised
     proposer: Proposer | None
     promises: list[str]  # the acceptors that promised the current ballot
     reported_ballot: Ballot | None  # the highest-numbered proposal in their promises
@@ -52,14 +54,27 @@ def number(ballot: Ballot | None) -> tuple[int, str]:
     return (ballot["round"], ballot["proposer"]) if ballot else (0, "")
 
 
+def persistent(state: State) -> dict[str, Any]:
+    """Return the state that survives a crash. It is saved before any message is sent."""
+    return {"promised": state["promised"], "accepted_ballot": state["accepted_ballot"],
+            "accepted_value": state["accepted_value"], "highest_round": state["highest_round"]}
+
+
+def on_restart(me: str, nodes: list[str], state: State) -> list[Message]:
+    """The node restarts after a crash. Its state is that of a new node, except for the fields that persistent returned."""
+    return []
+
+
 # The handlers begin here.
 
 
 def on_prepare(me: str, nodes: list[str], state: State, message: Message) -> list[Message]:
+    """A proposer asks for a promise. Reply with promise, unless a higher ballot was promised."""
     return []
 
 
 def on_accept(me: str, nodes: list[str], state: State, message: Message) -> list[Message]:
+    """A proposer proposes a value. Reply with accepted, unless a higher ballot was promised."""
     return []
 
 
@@ -75,13 +90,19 @@ for line in sys.stdin:
     asked = json.loads(line)
     about = [asked["me"], asked["nodes"], asked["state"]]
     if asked["kind"] == "deliver":
-        name, about = "on_" + asked["message"]["type"], about + [asked["message"]]
+        name = "on_" + asked["message"]["type"]
+        about.append(asked["message"])
     elif asked["kind"] == "timeout":
         name = "on_" + asked["timer"] + "_timeout"
+    elif asked["kind"] == "restart":
+        name = "on_restart"
     else:
-        name, about = "on_client_request", about + [asked["command"]]
-    # A null response leaves the step to synod.
-    answer = {"sent": globals()[name](*about), "state": asked["state"]} if name in globals() else None
-    if answer and "persistent" in globals():  # optional: returns the state that survives a crash
+        name = "on_client_request"
+        about.append(asked["command"])
+    if name not in globals():
+        print("null", file=responses, flush=True)  # leaves the step to synod
+        continue
+    answer = {"sent": globals()[name](*about), "state": asked["state"], "handles_restart": "on_restart" in globals()}
+    if "persistent" in globals():
         answer["disk"] = globals()["persistent"](asked["state"])
     print(json.dumps(answer), file=responses, flush=True)

@@ -1,4 +1,4 @@
-//! Your Paxos server. synod simulates the network, timers, crashes and clients.
+//! Your Paxos server. synod simulates the network, timers, crashes and clients. This file needs Rust 1.80 or later.
 //!
 //! Start with on_prepare, and test it with: synod try "rustc -O paxos.rs && ./paxos"
 //! Each handler receives the node's whole state, updates it, and returns a list of messages to send. For example:
@@ -32,12 +32,12 @@ struct Proposer {
 /// The state of a node.
 #[derive(Clone, Debug, Default)]
 struct State {
-    // The acceptor's state, which survives a crash.
+    // The acceptor
     promised: Option<Ballot>, // the highest ballot promised or accepted
     accepted_ballot: Option<Ballot>,
     accepted_value: Option<String>,
-    // The proposer's state, which is lost in a crash, except for highest_round.
-    highest_round: u64, // the highest round seen or used; a new ballot needs a higher one
+    // The proposer and learner
+    highest_round: u64, // a new ballot needs a higher round; synod raises this to any round received or promised
     proposer: Option<Proposer>,
     promises: Vec<String>,           // the acceptors that promised the current ballot
     reported_ballot: Option<Ballot>, // the highest-numbered proposal in their promises
@@ -59,12 +59,29 @@ struct Message {
     promised: Option<Ballot>,
 }
 
+/// Return the state that survives a crash. It is saved before any message is sent.
+fn persistent(state: &State) -> Disk {
+    vec![
+        ("promised", state.promised.write()),
+        ("accepted_ballot", state.accepted_ballot.write()),
+        ("accepted_value", state.accepted_value.write()),
+        ("highest_round", state.highest_round.write()),
+    ]
+}
+
+/// The node restarts after a crash. Its state is that of a new node, except for the fields that persistent returned.
+fn on_restart(me: &str, nodes: &[String], state: &mut State) -> Vec<Message> {
+    Vec::new()
+}
+
 // The handlers begin here.
 
+/// A proposer asks for a promise. Reply with promise, unless a higher ballot was promised.
 fn on_prepare(me: &str, nodes: &[String], state: &mut State, message: &Message) -> Vec<Message> {
     Vec::new()
 }
 
+/// A proposer proposes a value. Reply with accepted, unless a higher ballot was promised.
 fn on_accept(me: &str, nodes: &[String], state: &mut State, message: &Message) -> Vec<Message> {
     Vec::new()
 }
@@ -82,10 +99,12 @@ fn on_retry_timeout(me: &str, nodes: &[String], state: &mut State) -> Vec<Messag
     left_to_synod()
 }
 
+/// An acceptor has promised a ballot. With a majority, propose a value.
 fn on_promise(me: &str, nodes: &[String], state: &mut State, message: &Message) -> Vec<Message> {
     left_to_synod()
 }
 
+/// An acceptor has accepted a proposal. With a majority, its value is chosen.
 fn on_accepted(me: &str, nodes: &[String], state: &mut State, message: &Message) -> Vec<Message> {
     left_to_synod()
 }
@@ -95,6 +114,7 @@ fn on_decide(me: &str, nodes: &[String], state: &mut State, message: &Message) -
     left_to_synod()
 }
 
+/// An acceptor has promised a higher ballot.
 fn on_nack(me: &str, nodes: &[String], state: &mut State, message: &Message) -> Vec<Message> {
     left_to_synod()
 }
@@ -110,6 +130,7 @@ fn main() {
         let sent = match (kind.as_str(), timer.as_str(), message.kind.as_str()) {
             (.., "prepare") => on_prepare(&me, &nodes, &mut state, &message),
             (.., "accept") => on_accept(&me, &nodes, &mut state, &message),
+            ("restart", ..) => on_restart(&me, &nodes, &mut state),
             ("client_request", ..) => on_client_request(&me, &nodes, &mut state, &command),
             ("timeout", "retry", _) => on_retry_timeout(&me, &nodes, &mut state),
             (.., "promise") => on_promise(&me, &nodes, &mut state, &message),
@@ -120,7 +141,7 @@ fn main() {
         };
         match &sent[..] {
             [only] if only.kind == "left to synod" => println!("null"),
-            _ => println!("{{\"state\":{},\"sent\":{}}}", state.write(), sent.write()),
+            _ => respond(&state, &sent, &persistent(&state)),
         }
     }
 }

@@ -1,4 +1,4 @@
-// Your Raft server. synod simulates the network, timers, crashes and clients.
+// Your Raft server. synod simulates the network, timers, crashes and clients. This file needs Go 1.18 or later.
 //
 // Start with onRequestVote, and test it with: synod try "go run raft.go"
 // The handlers follow Figure 2 of the Raft paper. Each call receives the node's whole state, so keep nothing between calls.
@@ -32,11 +32,11 @@ type Entry struct {
 
 // State is the state of a node.
 type State struct {
-	// Persistent state: these three fields survive a crash.
+	// Persistent state
 	CurrentTerm int     `json:"current_term"` // initially 0
 	VotedFor    *string `json:"voted_for"`    // the vote in the current term
 	Log         []Entry `json:"log"`
-	// Volatile state: after a crash, the node restarts as a follower with a commit index of 0.
+	// Volatile state: a new node is a follower with a commit index of 0.
 	Role         string         `json:"role"` // "follower", "candidate" or "leader"
 	CommitIndex  int            `json:"commit_index"`
 	VotesGranted []string       `json:"votes_granted"` // on a candidate: the nodes that voted for it, including itself
@@ -61,32 +61,53 @@ type Message struct {
 	MatchIndex   int     `json:"match_index"`
 }
 
+// Return the state that survives a crash. It is saved before any message is sent.
+func persistent(state *State) map[string]any {
+	return map[string]any{
+		"current_term": state.CurrentTerm,
+		"voted_for":    state.VotedFor,
+		"log":          state.Log,
+	}
+}
+
+// The node restarts after a crash. Its state is that of a new node, except for the fields that persistent returned.
+func onRestart(me string, nodes []string, state *State) []Message {
+	return nil
+}
+
 // The handlers begin here.
 
+// A candidate asks for this node's vote. Reply with request_vote_response.
 func onRequestVote(me string, nodes []string, state *State, message Message) []Message {
 	return nil
 }
 
+// A leader sends entries, or none as a heartbeat. Reply with append_entries_response.
 func onAppendEntries(me string, nodes []string, state *State, message Message) []Message {
 	return nil
 }
 
+// No leader was heard in time. Start an election.
 func onElectionTimeout(me string, nodes []string, state *State) []Message {
 	return nil
 }
 
+// A node grants or refuses its vote. Become leader with a majority.
 func onRequestVoteResponse(me string, nodes []string, state *State, message Message) []Message {
 	return nil
 }
 
+// This node is the leader. Send append_entries to every other node.
 func onHeartbeatTimeout(me string, nodes []string, state *State) []Message {
 	return nil
 }
 
+// A client sends a command. A leader appends it to its log and replicates it.
 func onClientRequest(me string, nodes []string, state *State, command string) []Message {
 	return nil
 }
 
+// A follower accepts or rejects entries. Update its indexes, and commit what you can.
 func onAppendEntriesResponse(me string, nodes []string, state *State, message Message) []Message {
 	return nil
 }
@@ -124,10 +145,13 @@ func main() {
 			sent = onElectionTimeout(asked.Me, asked.Nodes, &asked.State)
 		case "timeoutheartbeat":
 			sent = onHeartbeatTimeout(asked.Me, asked.Nodes, &asked.State)
+		case "restart":
+			sent = onRestart(asked.Me, asked.Nodes, &asked.State)
 		case "client_request":
 			sent = onClientRequest(asked.Me, asked.Nodes, &asked.State, asked.Command)
 		}
-		answer, err := json.Marshal(map[string]any{"state": asked.State, "sent": sent})
+		disk := persistent(&asked.State)
+		answer, err := json.Marshal(map[string]any{"state": asked.State, "sent": sent, "disk": disk, "handles_restart": true})
 		if err != nil {
 			panic(err)
 		}

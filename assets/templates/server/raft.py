@@ -1,4 +1,4 @@
-"""Your Raft server. synod simulates the network, timers, crashes and clients.
+"""Your Raft server. synod simulates the network, timers, crashes and clients. This file needs Python 3.9 or later.
 
 Start with on_request_vote, and test it with: synod try "python3 raft.py"
 The handlers follow Figure 2 of the Raft paper. Each call receives the node's whole state, so keep nothing between calls.
@@ -14,6 +14,8 @@ Each handler updates the state and returns a list of messages, which have "to" i
 
 synod runs the timers and delivers any fields that you add to a message. It shows debug output when a test fails: print("here")
 """
+from __future__ import annotations
+
 import json
 import sys
 from typing import Any, TypedDict
@@ -28,11 +30,11 @@ class Entry(TypedDict):
 
 
 class State(TypedDict):
-    # Persistent state: these three fields survive a crash.
+    # Persistent state
     current_term: int  # initially 0
     voted_for: str | None  # the vote in the current term
     log: list[Entry]
-    # Volatile state: after a crash, the node restarts as a follower with a commit index of 0.
+    # Volatile state: a new node is a follower with a commit index of 0.
     role: str  # "follower", "candidate" or "leader"
     commit_index: int
     votes_granted: list[str]  # on a candidate: the nodes that voted for it, including itself
@@ -40,34 +42,51 @@ class State(TypedDict):
     match_index: dict[str, int]
 
 
+def persistent(state: State) -> dict[str, Any]:
+    """Return the state that survives a crash. It is saved before any message is sent."""
+    return {"current_term": state["current_term"], "voted_for": state["voted_for"], "log": state["log"]}
+
+
+def on_restart(me: str, nodes: list[str], state: State) -> list[Message]:
+    """The node restarts after a crash. Its state is that of a new node, except for the fields that persistent returned."""
+    return []
+
+
 # The handlers begin here.
 
 
 def on_request_vote(me: str, nodes: list[str], state: State, message: Message) -> list[Message]:
+    """A candidate asks for this node's vote. Reply with request_vote_response."""
     return []
 
 
 def on_append_entries(me: str, nodes: list[str], state: State, message: Message) -> list[Message]:
+    """A leader sends entries, or none as a heartbeat. Reply with append_entries_response."""
     return []
 
 
 def on_election_timeout(me: str, nodes: list[str], state: State) -> list[Message]:
+    """No leader was heard in time. Start an election."""
     return []
 
 
 def on_request_vote_response(me: str, nodes: list[str], state: State, message: Message) -> list[Message]:
+    """A node grants or refuses its vote. Become leader with a majority."""
     return []
 
 
 def on_heartbeat_timeout(me: str, nodes: list[str], state: State) -> list[Message]:
+    """This node is the leader. Send append_entries to every other node."""
     return []
 
 
 def on_client_request(me: str, nodes: list[str], state: State, command: str) -> list[Message]:
+    """A client sends a command. A leader appends it to its log and replicates it."""
     return []
 
 
 def on_append_entries_response(me: str, nodes: list[str], state: State, message: Message) -> list[Message]:
+    """A follower accepts or rejects entries. Update its indexes, and commit what you can."""
     return []
 
 
@@ -75,14 +94,18 @@ def on_append_entries_response(me: str, nodes: list[str], state: State, message:
 responses, sys.stdout = sys.stdout, sys.stderr  # keeps debug prints apart from responses
 for line in sys.stdin:
     asked = json.loads(line)
-    about = (asked["me"], asked["nodes"], asked["state"])
-    if asked["kind"] == "client_request":
-        sent = on_client_request(*about, asked["command"])
+    about = [asked["me"], asked["nodes"], asked["state"]]
+    if asked["kind"] == "deliver":
+        name = "on_" + asked["message"]["type"]
+        about.append(asked["message"])
     elif asked["kind"] == "timeout":
-        sent = on_heartbeat_timeout(*about) if asked["timer"] == "heartbeat" else on_election_timeout(*about)
+        name = "on_" + asked["timer"] + "_timeout"
+    elif asked["kind"] == "restart":
+        name = "on_restart"
     else:
-        sent = globals()["on_" + asked["message"]["type"]](*about, asked["message"])
-    answer = {"state": asked["state"], "sent": sent}
-    if "persistent" in globals():  # optional: returns the state that survives a crash
+        name = "on_client_request"
+        about.append(asked["command"])
+    answer = {"sent": globals()[name](*about), "state": asked["state"], "handles_restart": "on_restart" in globals()}
+    if "persistent" in globals():
         answer["disk"] = globals()["persistent"](asked["state"])
     print(json.dumps(answer), file=responses, flush=True)

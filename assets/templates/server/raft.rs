@@ -1,4 +1,4 @@
-//! Your Raft server. synod simulates the network, timers, crashes and clients.
+//! Your Raft server. synod simulates the network, timers, crashes and clients. This file needs Rust 1.80 or later.
 //!
 //! Start with on_request_vote, and test it with: synod try "rustc -O raft.rs && ./raft"
 //! The handlers follow Figure 2 of the Raft paper. Each call receives the node's whole state, so keep nothing between calls.
@@ -27,11 +27,11 @@ struct Entry {
 /// The state of a node.
 #[derive(Clone, Debug, Default)]
 struct State {
-    // Persistent state: these three fields survive a crash.
+    // Persistent state
     current_term: u64,         // initially 0
     voted_for: Option<String>, // the vote in the current term
     log: Vec<Entry>,
-    // Volatile state: after a crash, the node restarts as a follower with a commit index of 0.
+    // Volatile state: a new node is a follower with a commit index of 0.
     role: String, // "follower", "candidate" or "leader"
     commit_index: u64,
     votes_granted: Vec<String>,        // on a candidate: the nodes that voted for it, including itself
@@ -57,20 +57,38 @@ struct Message {
     match_index: u64,
 }
 
+/// Return the state that survives a crash. It is saved before any message is sent.
+fn persistent(state: &State) -> Disk {
+    vec![
+        ("current_term", state.current_term.write()),
+        ("voted_for", state.voted_for.write()),
+        ("log", state.log.write()),
+    ]
+}
+
+/// The node restarts after a crash. Its state is that of a new node, except for the fields that persistent returned.
+fn on_restart(me: &str, nodes: &[String], state: &mut State) -> Vec<Message> {
+    Vec::new()
+}
+
 // The handlers begin here.
 
+/// A candidate asks for this node's vote. Reply with request_vote_response.
 fn on_request_vote(me: &str, nodes: &[String], state: &mut State, message: &Message) -> Vec<Message> {
     Vec::new()
 }
 
+/// A leader sends entries, or none as a heartbeat. Reply with append_entries_response.
 fn on_append_entries(me: &str, nodes: &[String], state: &mut State, message: &Message) -> Vec<Message> {
     Vec::new()
 }
 
+/// No leader was heard in time. Start an election.
 fn on_election_timeout(me: &str, nodes: &[String], state: &mut State) -> Vec<Message> {
     Vec::new()
 }
 
+/// A node grants or refuses its vote. Become leader with a majority.
 fn on_request_vote_response(
     me: &str,
     nodes: &[String],
@@ -80,14 +98,17 @@ fn on_request_vote_response(
     Vec::new()
 }
 
+/// This node is the leader. Send append_entries to every other node.
 fn on_heartbeat_timeout(me: &str, nodes: &[String], state: &mut State) -> Vec<Message> {
     Vec::new()
 }
 
+/// A client sends a command. A leader appends it to its log and replicates it.
 fn on_client_request(me: &str, nodes: &[String], state: &mut State, command: &str) -> Vec<Message> {
     Vec::new()
 }
 
+/// A follower accepts or rejects entries. Update its indexes, and commit what you can.
 fn on_append_entries_response(
     me: &str,
     nodes: &[String],
@@ -108,13 +129,14 @@ fn main() {
         let sent = match (kind.as_str(), timer.as_str(), message.kind.as_str()) {
             ("timeout", "heartbeat", _) => on_heartbeat_timeout(&me, &nodes, &mut state),
             ("timeout", ..) => on_election_timeout(&me, &nodes, &mut state),
+            ("restart", ..) => on_restart(&me, &nodes, &mut state),
             ("client_request", ..) => on_client_request(&me, &nodes, &mut state, &command),
             (.., "request_vote") => on_request_vote(&me, &nodes, &mut state, &message),
             (.., "request_vote_response") => on_request_vote_response(&me, &nodes, &mut state, &message),
             (.., "append_entries") => on_append_entries(&me, &nodes, &mut state, &message),
             _ => on_append_entries_response(&me, &nodes, &mut state, &message),
         };
-        println!("{{\"state\":{},\"sent\":{}}}", state.write(), sent.write());
+        respond(&state, &sent, &persistent(&state));
     }
 }
 

@@ -1,4 +1,4 @@
-// Your two-phase commit server. synod simulates the network, timers, crashes and clients.
+// Your two-phase commit server. synod simulates the network, timers, crashes and clients. This file needs Go 1.18 or later.
 //
 // Start with onPrepare, and test it with: synod try "go run two_phase_commit.go"
 // Each handler receives the node's whole state, updates it, and returns a list of messages to send. For example:
@@ -36,7 +36,7 @@ type Open struct {
 	Yes          []string `json:"yes"`
 }
 
-// State is the state of a node. Only the open transactions are lost in a crash.
+// State is the state of a node.
 type State struct {
 	// The balance must never be negative.
 	Balance int `json:"balance"`
@@ -44,7 +44,7 @@ type State struct {
 	Prepared *Prepared `json:"prepared"`
 	// The status of each transaction: "yes", "no", "commit" or "abort". For the coordinator: "open", "commit" or "abort".
 	Transactions map[int]string `json:"transactions"`
-	// On the coordinator: the undecided transactions. A crash aborts them.
+	// On the coordinator: the undecided transactions.
 	Open map[int]*Open `json:"open"`
 }
 
@@ -66,16 +66,43 @@ func change(text string) int {
 	return by
 }
 
+// Return the state that survives a crash. It is saved before any message is sent.
+func persistent(me string, state *State) map[string]any {
+	if me == "n1" {
+		// With presumed abort, the coordinator needs to remember only its commits.
+		commits := map[int]string{}
+		for number, status := range state.Transactions {
+			if status == "commit" {
+				commits[number] = status
+			}
+		}
+		return map[string]any{"transactions": commits}
+	}
+	return map[string]any{
+		"balance":      state.Balance,
+		"prepared":     state.Prepared,
+		"transactions": state.Transactions,
+	}
+}
+
+// The node restarts after a crash. Its state is that of a new node, except for the fields that persistent returned.
+func onRestart(me string, nodes []string, state *State) []Message {
+	return nil
+}
+
 // The handlers begin here.
 
+// The coordinator asks for a vote on a change. Reply with yes or no.
 func onPrepare(me string, nodes []string, state *State, message Message) []Message {
 	return nil
 }
 
+// The transaction has committed. Apply the change.
 func onCommit(me string, nodes []string, state *State, message Message) []Message {
 	return nil
 }
 
+// The transaction was aborted. Discard the change.
 func onAbort(me string, nodes []string, state *State, message Message) []Message {
 	return nil
 }
@@ -93,14 +120,17 @@ func onClientRequest(me string, nodes []string, state *State, command string, nu
 	return leftToSynod
 }
 
+// A participant votes yes. Commit once all have.
 func onYes(me string, nodes []string, state *State, message Message) []Message {
 	return leftToSynod
 }
 
+// A participant votes no, which aborts the transaction.
 func onNo(me string, nodes []string, state *State, message Message) []Message {
 	return leftToSynod
 }
 
+// A participant in doubt asks for the outcome.
 func onInquire(me string, nodes []string, state *State, message Message) []Message {
 	return leftToSynod
 }
@@ -110,6 +140,7 @@ func onPatienceTimeout(me string, nodes []string, state *State) []Message {
 	return leftToSynod
 }
 
+// A participant acknowledges a commit.
 func onDone(me string, nodes []string, state *State, message Message) []Message {
 	return leftToSynod
 }
@@ -141,6 +172,8 @@ func main() {
 			sent = onAbort(asked.Me, asked.Nodes, &asked.State, asked.Message)
 		case "timeoutinquire":
 			sent = onInquireTimeout(asked.Me, asked.Nodes, &asked.State)
+		case "restart":
+			sent = onRestart(asked.Me, asked.Nodes, &asked.State)
 		case "client_request":
 			sent = onClientRequest(asked.Me, asked.Nodes, &asked.State, asked.Command, asked.Number)
 		case "deliveryes":
@@ -154,7 +187,8 @@ func main() {
 		case "deliverdone":
 			sent = onDone(asked.Me, asked.Nodes, &asked.State, asked.Message)
 		}
-		answer, err := json.Marshal(map[string]any{"state": asked.State, "sent": sent})
+		disk := persistent(asked.Me, &asked.State)
+		answer, err := json.Marshal(map[string]any{"state": asked.State, "sent": sent, "disk": disk, "handles_restart": true})
 		if err != nil {
 			panic(err)
 		}

@@ -1,4 +1,4 @@
-// Your two-phase commit server. synod simulates the network, timers, crashes and clients.
+// Your two-phase commit server. synod simulates the network, timers, crashes and clients. This file needs Node.js 18 or later.
 //
 // Start with onPrepare, and test it with: synod try "node two_phase_commit.js"
 // Each handler receives the node's whole state, updates it, and returns a list of messages to send. For example:
@@ -17,13 +17,13 @@
 /** @typedef {{ transaction: number, change: number }} Prepared */
 /** @typedef {{ participants: string[], yes: string[] }} Open */
 /**
- * The state of a node. A participant has the first three fields, and the coordinator the last two. Only `open` is lost in a crash.
+ * The state of a node. A participant has the first three fields, and the coordinator the last two.
  * @typedef {object} State
  * @property {number} balance  must never be negative
  * @property {Prepared | null} prepared  the transaction in doubt, which locks the account
  * @property {Record<string, string>} transactions  the status of each transaction: "yes", "no", "commit" or "abort"; for the coordinator
  *   "open", "commit" or "abort"
- * @property {Record<string, Open>} open  the undecided transactions; a crash aborts them
+ * @property {Record<string, Open>} open  the undecided transactions
  */
 /** @typedef {Record<string, any>} Message */
 
@@ -35,18 +35,37 @@ function change(text) {
   return Number(text.split("=")[1]) * (text.includes("-=") ? -1 : 1);
 }
 
+// Return the state that survives a crash. It is saved before any message is sent.
+/** @type {(me: string, state: State) => Partial<State>} */
+function persistent(me, state) {
+  if (me === "n1") {
+    // With presumed abort, the coordinator needs to remember only its commits.
+    return { transactions: Object.fromEntries(Object.entries(state.transactions).filter(([, status]) => status === "commit")) };
+  }
+  return { balance: state.balance, prepared: state.prepared, transactions: state.transactions };
+}
+
+// The node restarts after a crash. Its state is that of a new node, except for the fields that persistent returned.
+/** @type {(me: string, nodes: string[], state: State) => Message[]} */
+function onRestart(me, nodes, state) {
+  return [];
+}
+
 // The handlers begin here.
 
+// The coordinator asks for a vote on a change. Reply with yes or no.
 /** @type {(me: string, nodes: string[], state: State, message: Message) => Message[]} */
 function onPrepare(me, nodes, state, message) {
   return [];
 }
 
+// The transaction has committed. Apply the change.
 /** @type {(me: string, nodes: string[], state: State, message: Message) => Message[]} */
 function onCommit(me, nodes, state, message) {
   return [];
 }
 
+// The transaction was aborted. Discard the change.
 /** @type {(me: string, nodes: string[], state: State, message: Message) => Message[]} */
 function onAbort(me, nodes, state, message) {
   return [];
@@ -67,16 +86,19 @@ function onClientRequest(me, nodes, state, command, number) {
   return null;
 }
 
+// A participant votes yes. Commit once all have.
 /** @type {(me: string, nodes: string[], state: State, message: Message) => Message[] | null} */
 function onYes(me, nodes, state, message) {
   return null;
 }
 
+// A participant votes no, which aborts the transaction.
 /** @type {(me: string, nodes: string[], state: State, message: Message) => Message[] | null} */
 function onNo(me, nodes, state, message) {
   return null;
 }
 
+// A participant in doubt asks for the outcome.
 /** @type {(me: string, nodes: string[], state: State, message: Message) => Message[] | null} */
 function onInquire(me, nodes, state, message) {
   return null;
@@ -88,6 +110,7 @@ function onPatienceTimeout(me, nodes, state) {
   return null;
 }
 
+// A participant acknowledges a commit.
 /** @type {(me: string, nodes: string[], state: State, message: Message) => Message[] | null} */
 function onDone(me, nodes, state, message) {
   return null;
@@ -101,6 +124,7 @@ const functions = {
   abort: onAbort,
   inquire_timeout: onInquireTimeout,
   client_request: onClientRequest,
+  restart: onRestart,
   yes: onYes,
   no: onNo,
   inquire: onInquire,
@@ -112,5 +136,6 @@ require("node:readline").createInterface({ input: process.stdin }).on("line", (l
   const { me, nodes, state, kind, timer, message, command, number } = JSON.parse(line);
   const name = kind === "deliver" ? message.type : kind === "timeout" ? `${timer}_timeout` : kind;
   const sent = functions[name](me, nodes, state, message ?? command, number);
-  process.stdout.write(`${JSON.stringify(sent === null ? null : { state, sent })}\n`);
+  const answer = { state, sent, disk: persistent(me, state), handles_restart: true };
+  process.stdout.write(`${JSON.stringify(sent === null ? null : answer)}\n`);
 });

@@ -1,4 +1,4 @@
-//! Your two-phase commit server. synod simulates the network, timers, crashes and clients.
+//! Your two-phase commit server. synod simulates the network, timers, crashes and clients. This file needs Rust 1.80 or later.
 //!
 //! Start with on_prepare, and test it with: synod try "rustc -O two_phase_commit.rs && ./two_phase_commit"
 //! Each handler receives the node's whole state, updates it, and returns a list of messages to send. For example:
@@ -29,7 +29,7 @@ struct Open {
     yes: Vec<String>,
 }
 
-/// The state of a node. Only the open transactions are lost in a crash.
+/// The state of a node.
 #[derive(Clone, Debug, Default)]
 struct State {
     /// The balance must never be negative.
@@ -38,7 +38,7 @@ struct State {
     prepared: Option<Prepared>,
     /// The status of each transaction: "yes", "no", "commit" or "abort". For the coordinator: "open", "commit" or "abort".
     transactions: BTreeMap<u64, String>,
-    /// On the coordinator: the undecided transactions. A crash aborts them.
+    /// On the coordinator: the undecided transactions.
     open: BTreeMap<u64, Open>,
 }
 
@@ -62,16 +62,39 @@ fn change(text: &str) -> i64 {
     }
 }
 
+/// Return the state that survives a crash. It is saved before any message is sent.
+fn persistent(me: &str, state: &State) -> Disk {
+    if me == "n1" {
+        // With presumed abort, the coordinator needs to remember only its commits.
+        let mut commits = state.transactions.clone();
+        commits.retain(|_, status| status == "commit");
+        return vec![("transactions", commits.write())];
+    }
+    vec![
+        ("balance", state.balance.write()),
+        ("prepared", state.prepared.write()),
+        ("transactions", state.transactions.write()),
+    ]
+}
+
+/// The node restarts after a crash. Its state is that of a new node, except for the fields that persistent returned.
+fn on_restart(me: &str, nodes: &[String], state: &mut State) -> Vec<Message> {
+    Vec::new()
+}
+
 // The handlers begin here.
 
+/// The coordinator asks for a vote on a change. Reply with yes or no.
 fn on_prepare(me: &str, nodes: &[String], state: &mut State, message: &Message) -> Vec<Message> {
     Vec::new()
 }
 
+/// The transaction has committed. Apply the change.
 fn on_commit(me: &str, nodes: &[String], state: &mut State, message: &Message) -> Vec<Message> {
     Vec::new()
 }
 
+/// The transaction was aborted. Discard the change.
 fn on_abort(me: &str, nodes: &[String], state: &mut State, message: &Message) -> Vec<Message> {
     Vec::new()
 }
@@ -95,14 +118,17 @@ fn on_client_request(
     left_to_synod()
 }
 
+/// A participant votes yes. Commit once all have.
 fn on_yes(me: &str, nodes: &[String], state: &mut State, message: &Message) -> Vec<Message> {
     left_to_synod()
 }
 
+/// A participant votes no, which aborts the transaction.
 fn on_no(me: &str, nodes: &[String], state: &mut State, message: &Message) -> Vec<Message> {
     left_to_synod()
 }
 
+/// A participant in doubt asks for the outcome.
 fn on_inquire(me: &str, nodes: &[String], state: &mut State, message: &Message) -> Vec<Message> {
     left_to_synod()
 }
@@ -112,6 +138,7 @@ fn on_patience_timeout(me: &str, nodes: &[String], state: &mut State) -> Vec<Mes
     left_to_synod()
 }
 
+/// A participant acknowledges a commit.
 fn on_done(me: &str, nodes: &[String], state: &mut State, message: &Message) -> Vec<Message> {
     left_to_synod()
 }
@@ -129,6 +156,7 @@ fn main() {
             (.., "commit") => on_commit(&me, &nodes, &mut state, &message),
             (.., "abort") => on_abort(&me, &nodes, &mut state, &message),
             ("timeout", "inquire", _) => on_inquire_timeout(&me, &nodes, &mut state),
+            ("restart", ..) => on_restart(&me, &nodes, &mut state),
             ("client_request", ..) => on_client_request(&me, &nodes, &mut state, &command, number),
             (.., "yes") => on_yes(&me, &nodes, &mut state, &message),
             (.., "no") => on_no(&me, &nodes, &mut state, &message),
@@ -139,7 +167,7 @@ fn main() {
         };
         match &sent[..] {
             [only] if only.kind == "left to synod" => println!("null"),
-            _ => println!("{{\"state\":{},\"sent\":{}}}", state.write(), sent.write()),
+            _ => respond(&state, &sent, &persistent(&me, &state)),
         }
     }
 }

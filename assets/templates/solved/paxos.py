@@ -2,11 +2,6 @@ def is_majority(count: int, nodes: list[str]) -> bool:
     return 2 * count > len(nodes)
 
 
-def persistent(state: State) -> dict[str, Any]:
-    """Return the acceptor's state that survives a crash. It is saved before any message is sent."""
-    return {"promised": state["promised"], "accepted_ballot": state["accepted_ballot"], "accepted_value": state["accepted_value"]}
-
-
 def nack(state: State, message: Message) -> list[Message]:
     return [{"type": "nack", "to": message["from"], "ballot": message["ballot"], "promised": state["promised"]}]
 

@@ -7,11 +7,6 @@ def term_at(state: State, index: int) -> int:
     return state["log"][index - 1]["term"] if 0 < index <= len(state["log"]) else 0
 
 
-def persistent(state: State) -> dict[str, Any]:
-    """Return the state that survives a crash. It is saved before any message is sent."""
-    return {"current_term": state["current_term"], "voted_for": state["voted_for"], "log": state["log"]}
-
-
 def become_follower(state: State) -> None:
     state.update({"role": "follower", "votes_granted": [], "next_index": {}, "match_index": {}})
 

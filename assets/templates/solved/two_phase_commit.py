@@ -89,5 +89,5 @@ def on_inquire(me: str, nodes: list[str], state: State, message: Message) -> lis
 
 
 def on_done(me: str, nodes: list[str], state: State, message: Message) -> list[Message]:
-    """The coordinator keeps every outcome, so it needs no acknowledgment."""
+    """The coordinator keeps every commit, so it needs no acknowledgment."""
     return []

@@ -6,7 +6,7 @@ use crate::cli::args::TryArguments;
 use crate::cli::external_server::{self, ProgramLanguage, ServerPrograms};
 use crate::cli::report::{Failure, ProgressLine};
 use crate::cli::what_if::diagram;
-use crate::grader::cases::{self, FailedCase, TestCase};
+use crate::grader::cases::{self, FailedCase, TestCase, is_failure, violation};
 use crate::grader::cluster::{self, PartialServer};
 use crate::grader::explain;
 use crate::grader::levels::TestSuite;
@@ -124,14 +124,22 @@ impl Grader<'_> {
             );
         }
         let outcome = if result.wrong.is_none() { Outcome::Passed } else { Outcome::Failed };
-        let count =
-            self.catalog.fill("try.count", &[("right", result.right.into()), ("count", result.count.into())]);
+        // A level ends at the first request without a valid response, so its other cases were not tried.
+        let has_stopped =
+            result.wrong.as_ref().and_then(|failed| violation(&failed.step)).is_some_and(is_failure);
+        let count = if has_stopped {
+            String::new()
+        } else {
+            self.catalog.fill("try.count", &[("right", result.right.into()), ("count", result.count.into())])
+        };
         let fields = [("right", result.right.into()), ("cases", result.count.into())];
         results.level((name, &title), outcome, &count, &fields);
     }
 
     fn skip_remaining(&self, results: &mut Results) {
-        for level in results.count()..=self.suite.levels.len() {
+        let remaining = results.count()..self.suite.levels.len() + 1;
+        results.note(&self.catalog.fill("try.not-run", &[("count", remaining.len().into())]));
+        for level in remaining {
             let (name, title) = self.heading(level);
             results.level((name, &title), Outcome::NotRun, "", &[]);
         }
@@ -140,11 +148,21 @@ impl Grader<'_> {
     /// Explains a wrong step, and shows what the server prints while it handles that request.
     fn explain_step(&self, request: &str, step: &Step, results: &mut Results) -> Result<(), Failure> {
         let profile = catalog::protocol(self.suite.protocol)?.profile;
-        for text in explain::step(request, step, &|name| self.spell(name), profile, self.catalog) {
+        let printed = external_server::debug_output(&self.arguments.command, request);
+        let has_printed = !printed.trim().is_empty();
+
+        // The error of a server that has exited is part of its output, so it is shown only there.
+        let mut step = step.clone();
+        if has_printed
+            && let Some(reason) = step.reasons.iter_mut().find(|reason| reason.says == "written.ended")
+        {
+            reason.says = "written.ended-see-output";
+        }
+        for text in explain::step(request, &step, &|name| self.spell(name), profile, self.catalog) {
             results.paragraph(&text);
         }
-        let printed = external_server::debug_output(&self.arguments.command, request);
-        if !printed.trim().is_empty() {
+
+        if has_printed {
             results.paragraph(self.catalog.get("try.errors"));
             let lines: Vec<&str> = printed.lines().collect();
             for line in &lines[lines.len().saturating_sub(MAX_PRINTED_LINES)..] {
@@ -154,10 +172,9 @@ impl Grader<'_> {
         Ok(())
     }
 
-    /// Runs a cluster of this program for at most this many steps, with a progress line.
-    fn search(&self, program: Arc<dyn Program>, steps: u64) -> Result<Report, Failure> {
+    /// Runs a cluster of this program, with a progress line.
+    fn search(&self, program: Arc<dyn Program>, budget: Budget) -> Result<Report, Failure> {
         let mut progress_line = ProgressLine::begin();
-        let budget = Budget { seed: self.seed(), steps, nodes: None };
         let report = cluster::test(self.suite.protocol, program, budget, |report| {
             if progress_line.is_visible() {
                 progress_line.update(&self.catalog.fill("try.searching", &what_if::counts(&report.safety)));
@@ -172,7 +189,10 @@ impl Grader<'_> {
         program: &Arc<dyn Program>,
         results: &mut Results,
     ) -> Result<Option<TestFailure>, Failure> {
-        let (catalog, report) = (self.catalog, self.search(program.clone(), self.arguments.states)?);
+        let catalog = self.catalog;
+        let steps = self.arguments.states;
+        let budget = Budget { seed: self.seed(), steps, checks_steps: true, ..Budget::default() };
+        let report = self.search(program.clone(), budget)?;
         if external_server::is_cancelled() {
             return Ok(Some(TestFailure::Nothing));
         }
@@ -220,8 +240,13 @@ impl Grader<'_> {
     }
 
     fn verdict(&self, finding: &Finding) -> String {
-        let key = if finding.failure.guarantee().is_some() { "try.safety" } else { "try.progress" };
-        self.catalog.fill(key, &[("verdict", what_if::failure(finding, self.catalog).into())])
+        let text = what_if::failure(finding, self.catalog);
+        let key = match finding.failure {
+            engine::Failure::WrongStep => return text,
+            engine::Failure::Stuck { .. } => "try.progress",
+            engine::Failure::Violation(_) | engine::Failure::NotLinearizable(_) => "try.safety",
+        };
+        self.catalog.fill(key, &[("verdict", text.into())])
     }
 
     /// Draws a failing run, and explains its first wrong step, or else how it ends.
@@ -232,7 +257,9 @@ impl Grader<'_> {
             results.line(line);
         }
         if let Some((request, step)) = cluster::first_wrong_step(finding)? {
-            results.paragraph(&self.catalog.fill("try.wrong-step", &[("step", step.number.into())]));
+            if !matches!(finding.failure, engine::Failure::WrongStep) {
+                results.paragraph(&self.catalog.fill("try.wrong-step", &[("step", step.number.into())]));
+            }
             return self.explain_step(&request, &step, results);
         }
         results.paragraph(self.catalog.get("try.final-state"));
@@ -253,7 +280,9 @@ impl Grader<'_> {
         };
         let start = || start_server(&self.arguments.command);
         let tested = PartialServer::new(start(), self.cases[..=level].iter().flatten());
-        let report = self.search(Arc::new(tested), self.arguments.states.min(CONSEQUENCE_STEPS))?;
+        let steps = self.arguments.states.min(CONSEQUENCE_STEPS);
+        let report =
+            self.search(Arc::new(tested), Budget { seed: self.seed(), steps, ..Budget::default() })?;
         if external_server::is_cancelled() {
             return Ok(None);
         }

@@ -67,12 +67,19 @@ impl Results {
         fields: &[(&str, Value)],
     ) {
         let (number, (sign, result)) = (self.count() + 1, outcome.forms());
-        self.print(format!("  {sign} {number:2} {title}   {note}").trim_end());
+        if outcome != Outcome::NotRun {
+            self.print(format!("  {sign} {number:2} {title}   {note}").trim_end());
+        }
         let mut level = json!({"level": number, "name": name, "title": title, "result": result});
         for (name, value) in fields {
             level[name] = value.clone();
         }
         self.levels.push(level);
+    }
+
+    /// Adds a line to the list of levels, in the text only.
+    pub fn note(&mut self, text: &str) {
+        self.print(&format!("       {text}"));
     }
 
     pub fn paragraph(&mut self, text: &str) {

@@ -2,10 +2,11 @@
 
 use crate::conformance::RecordedState;
 use crate::model::{Diagnostic, Entry, Log, NodeId, PerNode};
-use crate::protocol::external::{AnswerFields, is_blank};
+use crate::protocol::Input;
+use crate::protocol::external::{AnswerFields, Stimulus, handles_restart, is_blank};
 use crate::protocol::raft::message::{AppendEntries, AppendEntriesReply, Message, RequestVote};
-use crate::protocol::raft::{ELECTION, Role};
-use serde_json::Value;
+use crate::protocol::raft::{ELECTION, Raft, Role};
+use serde_json::{Map, Value, json};
 
 /// The message types of Figure 2. The others belong to extensions, which external servers do not implement.
 const MESSAGE_TYPES: [&str; 4] =
@@ -16,7 +17,19 @@ const MESSAGE_TYPES: [&str; 4] =
 pub(super) enum Cause {
     ElectionTimeout,
     Command(String),
+    Restart,
     Other,
+}
+
+impl Cause {
+    pub fn of(stimulus: &Stimulus<Raft>) -> Cause {
+        match stimulus {
+            Stimulus::Input(Input::Request(command, _)) => Cause::Command(command.to_string()),
+            Stimulus::Input(Input::Timeout(timer, _)) if **timer == ELECTION => Cause::ElectionTimeout,
+            Stimulus::Input(_) => Cause::Other,
+            Stimulus::Restart => Cause::Restart,
+        }
+    }
 }
 
 /// One step of an external server.
@@ -29,6 +42,7 @@ pub(super) struct Response {
     pub sent: Vec<(NodeId, Message)>,
     /// Whether the received message is an AppendEntries reply with more information than Figure 2 gives it.
     pub has_hints: bool,
+    pub handles_restart: bool,
 }
 
 impl Response {
@@ -41,19 +55,15 @@ impl Response {
                 matched.set(peer, matched.get(peer));
             }
         }
-        let disk = response["disk"].as_object().map(|persisted| {
-            let mut all = persisted.clone();
-            let before = request["state"].as_object().into_iter().flatten();
-            let missing = before.filter(|(name, _)| !persisted.contains_key(*name));
-            all.extend(missing.map(|(name, value)| (name.clone(), value.clone())));
-            read_state(&AnswerFields(&Value::Object(all)), me)
-        });
+        let disk = response["disk"].as_object().map(|persisted| whole_disk(persisted, request, response));
+        let disk = disk.map(|disk| read_state(&AnswerFields(&disk), me));
         let sent = response["sent"].as_array().into_iter().flatten();
         let sent =
             sent.map(|sent| read_message(&AnswerFields(sent), &state.log)).collect::<Result<_, _>>()?;
         let cause = match request["command"].as_str() {
             Some(command) => Cause::Command(command.into()),
             None if request["timer"] == ELECTION.name => Cause::ElectionTimeout,
+            None if request["kind"] == "restart" => Cause::Restart,
             None => Cause::Other,
         };
         Ok(Response {
@@ -62,8 +72,23 @@ impl Response {
             disk: disk.transpose()?,
             sent,
             has_hints: has_hints(&request["message"]),
+            handles_restart: handles_restart(response),
         })
     }
+}
+
+/// Completes a server's `disk`. A field that is left out is lost in a crash if the server handles restarts, and otherwise
+/// keeps the value that it had before this step.
+fn whole_disk(persisted: &Map<String, Value>, request: &Value, response: &Value) -> Value {
+    let mut disk = if handles_restart(response) {
+        json!({"role": "follower", "current_term": 0, "commit_index": 0})
+    } else {
+        request["state"].clone()
+    };
+    for (name, value) in persisted {
+        disk[name] = value.clone();
+    }
+    disk
 }
 
 fn has_hints(message: &Value) -> bool {

@@ -31,6 +31,8 @@ struct Answer<'a> {
     state: State<'a>,
     sent: Vec<Sent<'a>>,
     disk: Option<Disk<'a>>,
+    #[serde(default)]
+    handles_restart: bool,
 }
 
 #[derive(Deserialize)]
@@ -97,9 +99,9 @@ fn present<'de, D: serde::Deserializer<'de>, T: Deserialize<'de>>(field: D) -> R
     T::deserialize(field).map(Some)
 }
 
-/// The response has no cause and no hints, which only the explanation of a step needs.
-pub(super) fn read(text: &str, before: &Raft, nodes: NodeSet) -> Option<Response> {
-    let Answer { state, mut sent, disk } = serde_json::from_str(text).ok()?;
+/// Reads the response to a request whose message has no extra fields.
+pub(super) fn read(text: &str, before: &Raft, cause: Cause, nodes: NodeSet) -> Option<Response> {
+    let Answer { state, mut sent, disk, handles_restart } = serde_json::from_str(text).ok()?;
     let role =
         [Role::Follower, Role::Candidate, Role::Leader].into_iter().find(|it| it.name() == state.role)?;
     let [next, mut matched] =
@@ -127,7 +129,7 @@ pub(super) fn read(text: &str, before: &Raft, nodes: NodeSet) -> Option<Response
     };
     sent.sort_by_key(|message| message.to);
     let sent = sent.into_iter().map(|sent| message(sent, &state.log, nodes)).collect::<Option<_>>()?;
-    Some(Response { cause: Cause::Other, state, disk, sent, has_hints: false })
+    Some(Response { cause, state, disk, sent, has_hints: false, handles_restart })
 }
 
 fn per_peer(numbers: &BTreeMap<&str, Number>, me: NodeId) -> Option<Box<PerNode>> {

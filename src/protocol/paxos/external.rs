@@ -27,10 +27,11 @@ pub static EXTERNAL_SERVER: ExternalServer<Paxos> = ExternalServer {
             ("acceptances", voters.into()),
         ])
     },
+    disk_fields: &["promised", "accepted_ballot", "accepted_value"],
     standardize: |_, _| {},
     includes_request_number: false,
     read: |request, answer| Ok(Box::new(ExternalStep::read(request, answer)?)),
-    read_standard: |_, _, _| None,
+    read_standard: |_, _, _, _| None,
 };
 
 impl Paxos {
@@ -54,7 +55,7 @@ struct ExternalStep {
     promised: Option<Ballot>,
     accepted: Option<Proposal>,
     decided: Option<String>,
-    highest_round: u64,
+    highest_round: RoundChange,
     proposer: Option<Proposer>,
     promises: NodeSet,
     reported: Option<Proposal>,
@@ -62,6 +63,34 @@ struct ExternalStep {
     /// The state that the program persisted, if it reports that separately.
     disk: Option<Disk>,
     sent: Vec<(NodeId, Message)>,
+    is_restart: bool,
+}
+
+/// What a program has done with `highest_round`. The value in a request includes the rounds of other nodes, which this
+/// node has not used.
+#[derive(Clone, Copy, Debug)]
+enum RoundChange {
+    Unchanged,
+    Raised(u64),
+    Lowered(u64),
+}
+
+/// Reads the `disk` of a response. Unless the program handles restarts, synod persists the round for it.
+fn read_disk(answer: &Value, round_in_state: u64) -> Result<Option<Disk>, Diagnostic> {
+    if answer["disk"].is_null() {
+        return Ok(None);
+    }
+
+    let disk = AnswerFields(&answer["disk"]);
+    let highest_round = if !external::handles_restart(answer) {
+        round_in_state
+    } else if disk.0["highest_round"].is_null() {
+        0
+    } else {
+        disk.number("highest_round")?
+    };
+    let accepted = proposal(&disk, "accepted_ballot", "accepted_value")?;
+    Ok(Some(Disk { promised: disk.ballot("promised")?, accepted, highest_round }))
 }
 
 fn proposal(
@@ -87,32 +116,29 @@ impl ExternalStep {
             _ if answer["state"]["proposer"].is_null() => None,
             _ => return Err(state.wrong("proposer")),
         };
-        let highest_round = state.number("highest_round")?;
-        let disk = match &answer["disk"] {
-            Value::Null => None,
-            disk => {
-                let disk = AnswerFields(disk);
-                let accepted = proposal(&disk, "accepted_ballot", "accepted_value")?;
-                Some(Disk { promised: disk.ballot("promised")?, accepted, highest_round })
-            }
+        let round = state.number("highest_round")?;
+        let old_round = request["state"]["highest_round"].as_u64().unwrap_or(0);
+        let highest_round = if round == old_round {
+            RoundChange::Unchanged
+        } else if round < old_round && external::handles_restart(answer) {
+            RoundChange::Lowered(round)
+        } else {
+            RoundChange::Raised(round)
         };
+
         let sent = answer["sent"].as_array().into_iter().flatten();
         Ok(ExternalStep {
             request: request["command"].as_str().map(Into::into),
             promised: state.ballot("promised")?,
             accepted: proposal(&state, "accepted_ballot", "accepted_value")?,
             decided: state.text("decided")?,
-            // A round of another node is not one that this node has used.
-            highest_round: if state.0["highest_round"] == request["state"]["highest_round"] {
-                0
-            } else {
-                highest_round
-            },
+            highest_round,
             proposer,
             promises: state.nodes("promises")?,
             reported: proposal(&state, "reported_ballot", "reported_value")?,
             acceptances: state.nodes("acceptances")?,
-            disk,
+            disk: read_disk(answer, round)?,
+            is_restart: request["kind"] == "restart",
             sent: sent.map(|sent| parse_message(&AnswerFields(sent))).collect::<Result<_, _>>()?,
         })
     }
@@ -142,7 +168,14 @@ impl RecordedRun<Paxos> for ExternalStep {
         out: &mut Out,
     ) {
         let expected = node.clone();
-        let highest_round = before.disk.highest_round.max(self.highest_round);
+        let highest_round = match self.highest_round {
+            RoundChange::Unchanged => before.disk.highest_round,
+            RoundChange::Raised(round) => before.disk.highest_round.max(round),
+            RoundChange::Lowered(round) => {
+                node.seen_round = received.map_or(0, Message::highest_round);
+                round
+            }
+        };
         node.disk = Disk { promised: self.promised, accepted: self.accepted.clone(), highest_round };
         node.decided = self.decided.as_deref().map(Into::into);
         (node.proposer, node.promises, node.reported) =
@@ -153,7 +186,8 @@ impl RecordedRun<Paxos> for ExternalStep {
             .map(|proposal| (proposal, self.acceptances))
             .into_iter()
             .collect();
-        let mismatch = self.check(before, expected, node, received, out);
+        // A program may restore more than the paper does. Whether that is safe shows in the steps that follow.
+        let mismatch = if self.is_restart { None } else { self.check(before, expected, node, received, out) };
         let active_ballot = |paxos: &Paxos| {
             let active = paxos.proposer.as_ref().filter(|proposer| proposer.phase != Phase::Done);
             active.map(|proposer| proposer.ballot)

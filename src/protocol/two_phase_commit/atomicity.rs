@@ -29,6 +29,18 @@ impl Record for Outcomes {
     }
 }
 
+impl Server {
+    /// The balance of a participant's account.
+    pub(crate) fn balance(&self) -> i64 {
+        self.disk.balance
+    }
+
+    /// Its record of a transaction.
+    pub(crate) fn state_of(&self, number: u64) -> Option<TransactionState> {
+        self.disk.fates.get(&number).copied()
+    }
+}
+
 pub(super) fn record(history: &mut SafetyHistory, change: &Change<'_>) {
     let (before, after) = change.of::<Server>();
     for (number, open) in after.open.iter().filter(|(number, _)| !before.open.contains_key(number)) {

@@ -45,7 +45,7 @@ impl OpenTransaction {
 }
 
 /// Parses `n2-=30 n3+=30`; `None` if it is no transaction between participants of this cluster.
-fn changes(text: &str, nodes: u8) -> Option<BTreeMap<NodeId, i64>> {
+pub(crate) fn changes(text: &str, nodes: u8) -> Option<BTreeMap<NodeId, i64>> {
     let mut changes: BTreeMap<NodeId, i64> = BTreeMap::new();
     for word in normalize_command(text).split_whitespace() {
         let (before, amount) = word.split_once('=')?;

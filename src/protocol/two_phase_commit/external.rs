@@ -7,13 +7,14 @@ use crate::model::{Datum, Diagnostic, NodeId, NodeSet, Reason, text::number};
 use crate::protocol::external::{self, AnswerFields, ExternalServer};
 use crate::protocol::{Effect, RecordedRun};
 use serde_json::Value;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// The JSON interface for an external coordinator or participant.
 pub static EXTERNAL_SERVER: ExternalServer<Server> = ExternalServer {
     state: |server| {
-        let fates = server.disk.fates.keys().map(|number| (*number, server.state_name(*number).into()));
+        let numbers: BTreeSet<&u64> = server.disk.fates.keys().chain(server.own_words.keys()).collect();
+        let fates = numbers.into_iter().map(|number| (*number, server.state_name(*number).into()));
         let transactions = ("transactions", Datum::Slots(fates.collect()));
         if !server.coordinates() {
             let prepared = server.disk.prepared().map(|(number, change)| {
@@ -28,21 +29,43 @@ pub static EXTERNAL_SERVER: ExternalServer<Server> = ExternalServer {
         });
         Datum::Record(vec![("open", Datum::Slots(open.collect())), transactions])
     },
+    disk_fields: &[],
     standardize: |_, _| {},
     includes_request_number: true,
     read: |request, answer| Ok(Box::new(ExternalStep::read(request, answer)?)),
-    read_standard: |_, _, _| None,
+    read_standard: |_, _, _, _| None,
 };
 
 /// The response of a program: the new state and the sent messages.
 #[derive(Debug)]
 struct ExternalStep {
     disk: Disk,
+    /// The state of each transaction, as the program wrote it.
+    words: BTreeMap<u64, &'static str>,
     /// The participants of each open transaction, and those that have voted yes.
     open: BTreeMap<u64, [NodeSet; 2]>,
     /// The state that the program persisted, if it reports that separately.
     persisted: Option<Disk>,
     sent: Vec<(NodeId, Message)>,
+    handles_restart: bool,
+    is_restart: bool,
+}
+
+fn words(state: &Value) -> BTreeMap<u64, &'static str> {
+    let transactions = state["transactions"].as_object().into_iter().flatten();
+    let known = transactions.filter_map(|(name, value)| {
+        let word = ["open", "yes", "no", "commit", "abort"].into_iter().find(|word| value == word)?;
+        Some((number(name)?, word))
+    });
+    known.collect()
+}
+
+/// Reads the `disk` of a response. A balance that is not on it starts afresh.
+fn persisted(answer: &Value, coordinates: bool) -> Result<Option<Disk>, Diagnostic> {
+    let Value::Object(fields) = &answer["disk"] else { return Ok(None) };
+    let mut fields = fields.clone();
+    fields.entry("balance").or_insert(Disk::default().balance.into());
+    disk(&AnswerFields(&fields.into()), coordinates).map(Some)
 }
 
 fn disk(state: &AnswerFields<'_>, coordinates: bool) -> Result<Disk, Diagnostic> {
@@ -77,12 +100,14 @@ impl ExternalStep {
             let known = [fields.nodes("participants")?, fields.nodes("yes")?];
             open.insert(number(name).ok_or_else(|| state.wrong("open"))?, known);
         }
-        let persisted = Some(&answer["disk"]).filter(|disk| disk.is_object());
         let sent = answer["sent"].as_array().into_iter().flatten();
         Ok(ExternalStep {
             disk: disk(&state, coordinates)?,
+            words: words(state.0),
             open,
-            persisted: persisted.map(|persisted| disk(&AnswerFields(persisted), coordinates)).transpose()?,
+            persisted: persisted(answer, coordinates)?,
+            handles_restart: external::handles_restart(answer),
+            is_restart: request["kind"] == "restart",
             sent: sent.map(|sent| parse_message(&AnswerFields(sent))).collect::<Result<_, _>>()?,
         })
     }
@@ -130,18 +155,23 @@ impl RecordedRun<Server> for ExternalStep {
             (*number, OpenTransaction { command, participants: *participants, yes: *yes, since })
         };
         node.open = self.open.iter().map(opened).collect();
-        let mismatch = self.check(before, &expected, node, received, out);
+        // A program may restore more than the protocol does. Whether that is safe shows in the steps that follow.
+        let mismatch =
+            if self.is_restart { None } else { self.check(before, &expected, node, received, out) };
+        // Other programs rely on synod to abort the transactions that are no longer open.
+        if self.handles_restart {
+            node.own_words = self.own_words(node);
+        }
         out.all.retain(|effect| match effect {
             Effect::Because(_) => true,
             Effect::Take(ticket) => node.disk.fates.contains_key(&ticket.index),
             _ => false,
         });
         for (number, open) in before.open.iter().filter(|(number, _)| !node.open.contains_key(number)) {
-            match node.disk.fates.get(number) {
-                Some(TransactionState::Commit) => {
-                    out.reply(ticket(*number), commit_result(open.command.clone(), *number))
-                }
-                _ => out.settle(*number, None),
+            if self.commits(*number) {
+                out.reply(ticket(*number), commit_result(open.command.clone(), *number));
+            } else {
+                out.settle(*number, None);
             }
         }
         let has_timed_out = received.is_none() && expected.open.len() < before.open.len();
@@ -166,6 +196,24 @@ impl RecordedRun<Server> for ExternalStep {
 }
 
 impl ExternalStep {
+    /// The states of transactions that the program words otherwise than this node would.
+    fn own_words(&self, node: &Server) -> BTreeMap<u64, &'static str> {
+        let mut words = self.words.clone();
+        words.retain(|number, word| node.state_name(*number) != Some(word));
+        words
+    }
+
+    /// Whether the coordinator commits a transaction that it closes. With presumed commit, it may keep no record.
+    fn commits(&self, number: u64) -> bool {
+        match self.disk.fates.get(&number) {
+            Some(state) => *state == TransactionState::Commit,
+            None => self
+                .sent
+                .iter()
+                .any(|(_, sent)| sent.transaction == number && sent.says == MessageBody::Commit),
+        }
+    }
+
     /// Returns why the step is wrong, if it is.
     ///
     /// With presumed abort, a participant may remember or forget a transaction that will not commit. A reply is optional
@@ -193,8 +241,14 @@ impl ExternalStep {
             }
         };
         let fields = ["balance", "prepared", "transactions", "open"];
-        external::state_differs(&fields, &actual.without_aborts(), &expected.without_aborts(), out)
-            .or_else(|| external::missing_message(is_required, &self.sent, out))
+        if let Some(name) =
+            external::differing_field(&fields, &actual.without_aborts(), &expected.without_aborts())
+        {
+            let as_returned = Server { own_words: self.own_words(actual), ..actual.clone() };
+            return external::wrong_field(name, &as_returned, expected, out);
+        }
+
+        external::missing_message(is_required, &self.sent, out)
             .or_else(|| external::unjustified_message(|message| actual.justifies(message), &self.sent, out))
     }
 }

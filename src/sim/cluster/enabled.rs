@@ -69,6 +69,13 @@ impl<P: Protocol> Cluster<P> {
             Event::Order(node, _) if self.is_external(*node) => {
                 Err(UiText::plain("written.no-orders").with("node", *node))
             }
+            // A program that numbers its transactions by request may have forgotten the first attempt.
+            Event::Again(_, node)
+                if self.has_restart_handler(*node)
+                    && self.adapter.is_some_and(|it| it.includes_request_number) =>
+            {
+                Err(UiText::plain("written.no-retries").with("node", *node))
+            }
             Event::Again(number, _) => self.check_retry(*number),
             // Try the command on a copy of the node.
             Event::Order(node, command) => {

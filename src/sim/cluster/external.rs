@@ -4,11 +4,12 @@
 use super::Cluster;
 use crate::model::{BugSet, Datum, Diagnostic, NodeId, NodeSet};
 use crate::protocol::departures::BuiltInStep;
-use crate::protocol::external::{self, ExternalServer, ParsedResponse};
+use crate::protocol::external::{self, ExternalServer, ParsedResponse, Stimulus};
 use crate::protocol::{Effect, Effects, Input, Message, Protocol, World};
 use crate::sim::network::Envelope;
 use serde_json::{Map, Value, json};
 use std::borrow::Cow;
+use std::fmt::Write;
 use std::sync::Arc;
 
 impl<P: Protocol> Cluster<P> {
@@ -17,45 +18,69 @@ impl<P: Protocol> Cluster<P> {
         Cluster { adapter, ..self }
     }
 
+    /// Lets the program that runs a node take a step, or else the protocol.
     pub(super) fn handle(
         &mut self,
         id: NodeId,
         cause: Option<&Envelope<P::Message>>,
-        input: Input<P>,
+        stimulus: Stimulus<P>,
     ) -> Effects<P> {
-        let Some(response) = self.response(id, cause, &input) else {
-            return self.run_node(id, cause, |node, out| node.step(input, out));
+        let Some(response) = self.response(id, cause, &stimulus) else {
+            self.rely_on_own_disk(id);
+            return match stimulus {
+                Stimulus::Input(input) => self.run_node(id, cause, |node, out| node.step(input, out)),
+                Stimulus::Restart => self.boot_again(id, self.world()).1,
+            };
         };
+
         // Compare the response with the correct protocol, even if bugs are injected.
         let world = World { broken: BugSet::default(), ..self.world() };
-        let mut out = Effects::new(id, cause.map(|envelope| envelope.from), world);
-        let timer = if let Input::Timeout(timer, _) = input { Some(timer) } else { None };
+        let before = self.nodes[id.index()].node.clone();
         let explains = self.sandbox.is_none();
-        out.explains = explains;
-        let adapter = self.adapter;
-        let node = Arc::make_mut(&mut self.slot(id).node);
-        let before = node.clone();
-        node.step(input, &mut out);
-        match response {
-            Ok(ParsedResponse { step, sent }) => {
-                let built_in = explains.then(|| BuiltInStep::new(node, &out));
-                step.correct((1, cause.map(|envelope| &envelope.body)), &before, node, &mut out);
-                if let Some((built_in, server)) = built_in.zip(adapter) {
-                    built_in.explain_departure(server, node, &mut out);
-                }
-                let messages = external::sent_by(&out).zip(&sent);
-                self.network.attach_to_next(messages.map(|((_, message), sent)| extra_fields(sent, message)));
+        let (mut node, mut out) = match &stimulus {
+            Stimulus::Restart => self.boot_again(id, world),
+            Stimulus::Input(input) => {
+                let mut node = P::clone(&before);
+                let mut out =
+                    Effects { explains, ..Effects::new(id, cause.map(|envelope| envelope.from), world) };
+                node.step(input.clone(), &mut out);
+                (node, out)
             }
+        };
+
+        let ParsedResponse { step, sent, restart_handler } = match response {
+            Ok(response) => response,
             Err(error) => {
-                *node = before;
-                out.all.retain(|effect| matches!(effect, Effect::Because(_)));
-                if let Some(timer) = timer {
-                    out.arm(timer);
-                }
-                fail(error, &mut out);
+                fail(error, &stimulus, &mut out);
+                return out;
             }
+        };
+        let built_in = if explains { Some(BuiltInStep::new(&node, &out)) } else { None };
+        step.correct((1, cause.map(|envelope| &envelope.body)), &before, &mut node, &mut out);
+        if let Some((built_in, server)) = built_in.zip(self.adapter) {
+            built_in.explain_departure(server, &node, &mut out);
         }
+
+        let messages = external::sent_by(&out).zip(&sent);
+        self.network.attach_to_next(messages.map(|((_, message), sent)| extra_fields(sent, message)));
+        let slot = self.slot(id);
+        slot.node = Arc::new(node);
+        slot.restart_handler = restart_handler;
         out
+    }
+
+    /// The node that the protocol would start from a node's disk, and its first effects.
+    fn boot_again(&self, id: NodeId, world: World) -> (P, Effects<P>) {
+        let mut out = Effects::new(id, None, world);
+        let node = P::boot(id, self.nodes[id.index()].read_disk(), &mut out);
+        (node, out)
+    }
+
+    /// Drops what a program has said about a node's disk, because something else has written to it since.
+    pub(super) fn rely_on_own_disk(&mut self, id: NodeId) {
+        if self.nodes[id.index()].restart_handler.is_some() {
+            self.slot(id).restart_handler = Some(Default::default());
+        }
     }
 
     /// Asks the program that runs a node. Returns `None` if there is none, or if it leaves the step to the protocol.
@@ -63,42 +88,65 @@ impl<P: Protocol> Cluster<P> {
         &self,
         id: NodeId,
         cause: Option<&Envelope<P::Message>>,
-        input: &Input<P>,
+        stimulus: &Stimulus<P>,
     ) -> Option<Result<ParsedResponse<P>, Diagnostic>> {
-        let (program, server) = (self.program.as_ref()?, self.adapter?);
-        let request = self.take_announced(id, cause, input).or_else(|| self.question(id, cause, input))?;
+        let program = self.program.as_ref()?;
+        let server = self.adapter?;
+        let request =
+            self.take_announced(id, cause, stimulus).or_else(|| self.question(id, cause, stimulus))?;
         let answer = match program.answer(id, &request) {
             Ok(answer) => answer,
             Err(why) => return Some(Err(Diagnostic::new(why))),
         };
-        let (node, all) = (&self.nodes[id.index()].node, NodeSet::full(self.config.nodes));
-        if self.sandbox.is_some()
-            && let Some(step) = (server.read_standard)(&answer, node, all)
-        {
-            return Some(Ok(ParsedResponse { step, sent: Vec::new() }));
+
+        // The faster reader does not see the request, and so would miss the fields that were added to its message.
+        let has_extra_fields =
+            cause.is_some_and(|envelope| self.network.extra_fields.contains_key(&envelope.id));
+        if self.sandbox.is_some() && !has_extra_fields {
+            let node = &self.nodes[id.index()].node;
+            let all = NodeSet::full(self.config.nodes);
+            if let Some(response) = (server.read_standard)(&answer, node, stimulus, all) {
+                return Some(Ok(response));
+            }
         }
         server.answer(&serde_json::from_str(&request).ok()?, &answer).transpose()
     }
 
-    /// The request for this input, if a program runs the node.
+    /// The request for a step, if a program runs the node.
     pub(super) fn question(
         &self,
         id: NodeId,
         cause: Option<&Envelope<P::Message>>,
-        input: &Input<P>,
+        stimulus: &Stimulus<P>,
     ) -> Option<String> {
         let program = self.program.as_ref().filter(|program| program.runs(id))?;
-        let request = self.program_input(id, self.adapter?, input);
-        let text = serde_json::to_string(&request).ok()?;
+        let server = self.adapter?;
+        let Stimulus::Input(input) = stimulus else { return self.restart_question(id, server) };
+
+        let request = self.program_input(id, server, input);
+        let text = ascii_only(serde_json::to_string(&request).ok()?);
         let extra = cause.and_then(|envelope| {
             self.network.extra_fields.get(&envelope.id).cloned().or_else(|| program.added_fields(&text))
         });
         let Some(extra) = extra else { return Some(text) };
+
         let mut request = json!(request);
         for (name, value) in serde_json::from_str::<Map<String, Value>>(&extra).unwrap_or_default() {
             request["message"][name] = value;
         }
-        Some(request.to_string())
+        Some(ascii_only(request.to_string()))
+    }
+
+    /// The request for a restart, if the node's program has a handler for it.
+    fn restart_question(&self, id: NodeId, server: &ExternalServer<P>) -> Option<String> {
+        let slot = &self.nodes[id.index()];
+        let handler = slot.restart_handler.as_ref()?;
+        let new = P::boot(id, P::Durable::default(), &mut Effects::new(id, None, self.world()));
+        let state = server.state_at_restart(handler, &slot.node, &new);
+
+        let nodes: Vec<&str> = self.config.all().map(NodeId::name).collect();
+        let request = json!({"me": id.name(), "nodes": nodes, "state": state, "kind": "restart"});
+        Some(ascii_only(request.to_string()))
     }
 
     /// Builds the program's input: the node, its state and the event.
@@ -125,6 +173,22 @@ impl<P: Protocol> Cluster<P> {
     }
 }
 
+/// Escapes all other characters in a JSON text, because a program may read its input in any encoding.
+fn ascii_only(json: String) -> String {
+    if json.is_ascii() {
+        return json;
+    }
+
+    let mut escaped = String::new();
+    for unit in json.encode_utf16() {
+        match char::from_u32(unit.into()).filter(char::is_ascii) {
+            Some(letter) => escaped.push(letter),
+            None => write!(escaped, "\\u{unit:04x}").expect("writing to a string does not fail"),
+        }
+    }
+    escaped
+}
+
 /// The fields that a program added to a message, as a JSON object.
 fn extra_fields(sent: &Value, message: &impl Message) -> Option<Arc<str>> {
     let standard = message.fields();
@@ -133,7 +197,15 @@ fn extra_fields(sent: &Value, message: &impl Message) -> Option<Arc<str>> {
 }
 
 /// Reports that a program gave no valid response. The node does nothing in this step.
-fn fail<P: Protocol>(error: Diagnostic, out: &mut Effects<P>) {
+fn fail<P: Protocol>(error: Diagnostic, stimulus: &Stimulus<P>, out: &mut Effects<P>) {
+    // A node that restarts still needs its timers.
+    if let Stimulus::Input(input) = stimulus {
+        out.all.retain(|effect| matches!(effect, Effect::Because(_)));
+        if let Input::Timeout(timer, _) = input {
+            out.arm(timer);
+        }
+    }
+
     let key = match error.what.key {
         Cow::Borrowed(key) => key,
         Cow::Owned(_) => "written.no-answer",

@@ -2,6 +2,7 @@
 
 use super::Cluster;
 use crate::model::{Config, Diagnostic, NodeFacts, NodeId, TimeRange, Timer};
+use crate::protocol::external::{RestartHandler, Stimulus};
 use crate::protocol::{self, Effect, Effects, PlantError, Protocol, World};
 use crate::sim::{Step, schedule};
 use std::sync::Arc;
@@ -15,6 +16,8 @@ pub(in crate::sim) struct Slot<P: Protocol> {
     pub up: bool,
     pub node: Arc<P>,
     pub disk: P::Durable,
+    /// Set once an external program has said that it handles this node's restarts.
+    pub restart_handler: Option<RestartHandler>,
     /// For each timer, its deadline and how often it has been armed.
     pub timers: [(Option<u64>, u64); Timer::MOST],
     /// An override for the range of this node's timeouts.
@@ -62,6 +65,9 @@ impl<P: Protocol> Cluster<P> {
             let slot = self.slot(id);
             slot.disk = slot.read_disk();
             P::forget(&mut slot.disk, &mut out);
+            if !out.all.is_empty() {
+                self.rely_on_own_disk(id);
+            }
             self.apply_effects(None, out, step);
         }
     }
@@ -83,6 +89,7 @@ impl<P: Protocol> Cluster<P> {
 
     pub(super) fn replace_disk(&mut self, id: NodeId, disk: P::Durable) {
         self.slot(id).disk = disk;
+        self.rely_on_own_disk(id);
         self.boot(id);
     }
 
@@ -112,7 +119,11 @@ impl<P: Protocol> Cluster<P> {
     pub(super) fn restart(&mut self, id: NodeId, step: &mut Step) {
         self.forget(id, step);
         self.slot(id).up = true;
-        let out = self.boot(id);
+
+        let mut out = self.boot(id);
+        if self.is_external(id) && self.nodes[id.index()].restart_handler.is_some() {
+            out = self.take_step(id, None, Stimulus::Restart);
+        }
         self.apply_effects(None, out, step);
     }
 

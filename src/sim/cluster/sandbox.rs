@@ -5,6 +5,7 @@
 
 use super::Cluster;
 use crate::model::{Event, NodeId};
+use crate::protocol::external::{RestartHandler, Stimulus};
 use crate::protocol::{Effect, Effects, Input, Protocol};
 use crate::sim::network::Envelope;
 use siphasher::sip128::{Hasher128, SipHasher13};
@@ -22,6 +23,7 @@ pub(crate) const PROGRAM_ERRORS: &str = "written.";
 #[derive(Debug)]
 struct CachedStep<P: Protocol> {
     node: Arc<P>,
+    restart_handler: Option<RestartHandler>,
     effects: Box<[Effect<P>]>,
     /// The fields that the program added to each message.
     extra_fields: Box<[Option<Arc<str>>]>,
@@ -79,13 +81,15 @@ impl<P: Protocol> Cluster<P> {
     }
 
     /// Hashes everything on which a program's step depends. The time does not advance in a sandbox.
-    fn step_key(&self, id: NodeId, cause: Option<&Envelope<P::Message>>, input: &Input<P>) -> u128 {
+    fn step_key(&self, id: NodeId, cause: Option<&Envelope<P::Message>>, stimulus: &Stimulus<P>) -> u128 {
+        let slot = &self.nodes[id.index()];
         let mut hasher = SipHasher13::new();
-        (id, &self.nodes[id.index()].node).hash(&mut hasher);
-        match input {
-            Input::Receive { from, message } => (0_u8, from, message).hash(&mut hasher),
-            Input::Timeout(timer, choice) => (1_u8, timer.place, choice).hash(&mut hasher),
-            Input::Request(command, number) => (2_u8, command, number).hash(&mut hasher),
+        (id, &slot.node, slot.restart_handler.is_some()).hash(&mut hasher);
+        match stimulus {
+            Stimulus::Input(Input::Receive { from, message }) => (0_u8, from, message).hash(&mut hasher),
+            Stimulus::Input(Input::Timeout(timer, choice)) => (1_u8, timer.place, choice).hash(&mut hasher),
+            Stimulus::Input(Input::Request(command, number)) => (2_u8, command, number).hash(&mut hasher),
+            Stimulus::Restart => (3_u8, &slot.restart_handler).hash(&mut hasher),
         }
         cause.and_then(|envelope| self.network.extra_fields.get(&envelope.id)).hash(&mut hasher);
         hasher.finish128().as_u128()
@@ -98,70 +102,93 @@ impl<P: Protocol> Cluster<P> {
         cause: Option<&Envelope<P::Message>>,
         input: Input<P>,
     ) -> Effects<P> {
-        let Some(cache) = self.cache_for(id).cloned() else { return self.handle(id, cause, input) };
-        let key = self.step_key(id, cause, &input);
+        self.take_step(id, cause, Stimulus::Input(input))
+    }
+
+    /// The same for an input or a restart.
+    pub(super) fn take_step(
+        &mut self,
+        id: NodeId,
+        cause: Option<&Envelope<P::Message>>,
+        stimulus: Stimulus<P>,
+    ) -> Effects<P> {
+        let Some(cache) = self.cache_for(id).cloned() else { return self.handle(id, cause, stimulus) };
+        let key = self.step_key(id, cause, &stimulus);
         if let Some(step) = cache.get(key) {
-            self.slot(id).node = step.node.clone();
+            let slot = self.slot(id);
+            slot.node = step.node.clone();
+            slot.restart_handler = step.restart_handler.clone();
             self.network.attach_to_next(step.extra_fields.iter().cloned());
             let out = Effects::new(id, cause.map(|envelope| envelope.from), self.world());
             return Effects { all: step.effects.to_vec(), ..out };
         }
+
         let before = self.nodes[id.index()].node.clone();
-        let mut out = self.handle(id, cause, input.clone());
+        let mut out = self.handle(id, cause, stimulus.clone());
         if let Some(Effect::Because(reason)) = out.all.first_mut()
             && reason.says.starts_with(PROGRAM_ERRORS)
         {
             // The node is unchanged, so this is the request that failed.
-            if let Some(request) = self.question(id, cause, &input) {
+            if let Some(request) = self.question(id, cause, &stimulus) {
                 reason.with("request", request);
             }
             return out;
         }
+
+        // To save memory, equal states are shared, and only a broken rule is kept of the reasons.
         if self.nodes[id.index()].node == before {
             self.slot(id).node = before;
         }
-        out.all.retain(|effect| !matches!(effect, Effect::Because(_)));
-        let node = self.nodes[id.index()].node.clone();
-        let extra_fields = self.network.attached_to_next().into();
-        cache.insert(key, CachedStep { node, effects: out.all.as_slice().into(), extra_fields });
+        out.all.retain(|effect| !matches!(effect, Effect::Because(reason) if reason.broken.is_none()));
+
+        let slot = &self.nodes[id.index()];
+        let step = CachedStep {
+            node: slot.node.clone(),
+            restart_handler: slot.restart_handler.clone(),
+            effects: out.all.as_slice().into(),
+            extra_fields: self.network.attached_to_next().into(),
+        };
+        cache.insert(key, step);
         out
     }
 
     /// Sends an external program the request for an event, unless its step is cached.
     pub(super) fn ask_ahead(&self, event: &Event) {
         let Some(program) = &self.program else { return };
-        let (id, cause, input) = match event {
+        let (id, cause, stimulus) = match event {
             Event::Deliver(message) => {
                 let Some(index) = self.network.find(*message, false) else { return };
                 let envelope = &*self.network.in_flight[index].envelope;
                 let input = Input::Receive { from: envelope.from, message: envelope.body.clone() };
-                (envelope.to, Some(envelope), input)
+                (envelope.to, Some(envelope), Stimulus::Input(input))
             }
-            Event::Fire(id, timer, choice) => (*id, None, Input::Timeout(timer, *choice)),
+            Event::Fire(id, timer, choice) => (*id, None, Stimulus::Input(Input::Timeout(timer, *choice))),
             Event::Request(id, command) => {
-                (*id, None, Input::Request(command.clone(), self.clients.len() + 1))
+                (*id, None, Stimulus::Input(Input::Request(command.clone(), self.clients.len() + 1)))
             }
+            Event::Restart(id) => (*id, None, Stimulus::Restart),
             _ => return,
         };
+
         let Some(cache) = self.cache_for(id) else { return };
-        let key = self.step_key(id, cause, &input);
+        let key = self.step_key(id, cause, &stimulus);
         let is_announced = cache.steps().announced.contains_key(&key);
         if !is_announced
             && cache.get(key).is_none()
-            && let Some(request) = self.question(id, cause, &input)
+            && let Some(request) = self.question(id, cause, &stimulus)
         {
             program.prefetch(id, &request);
             cache.steps().announced.insert(key, request);
         }
     }
 
-    /// The request for an input, if it was sent ahead and so need not be built again.
+    /// The request for a step, if it was sent ahead and so need not be built again.
     pub(super) fn take_announced(
         &self,
         id: NodeId,
         cause: Option<&Envelope<P::Message>>,
-        input: &Input<P>,
+        stimulus: &Stimulus<P>,
     ) -> Option<String> {
-        self.cache_for(id)?.steps().announced.remove(&self.step_key(id, cause, input))
+        self.cache_for(id)?.steps().announced.remove(&self.step_key(id, cause, stimulus))
     }
 }

@@ -66,7 +66,9 @@ pub fn stripped<P: Protocol>(slot: &Slot<P>, reads: Reads) -> (Slot<P>, u128) {
 
 fn slot_digest<P: Protocol>(slot: &Slot<P>, names: NodeRenaming) -> u128 {
     let armed = slot.timers.map(|(due, _)| due.is_some());
-    hashed((slot.id, slot.up, slot.paused.is_some(), &slot.node, &slot.disk, armed, slot.depth), names)
+    let digest =
+        hashed((slot.id, slot.up, slot.paused.is_some(), &slot.node, &slot.disk, armed, slot.depth), names);
+    slot.restart_handler.as_ref().map_or(digest, |handler| digest ^ hashed(handler, NodeRenaming::OWN))
 }
 
 fn envelope_digest<M: Message>(

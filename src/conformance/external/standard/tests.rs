@@ -1,6 +1,6 @@
 //! The fast reader agrees with the general one, on standard responses and on every small change to them.
 
-use super::super::{RAFT_SERVER, Response};
+use super::super::{Cause, RAFT_SERVER, Response};
 use crate::model::{Entry, NodeId, NodeSet};
 use crate::protocol::Message;
 use crate::protocol::external::extra_fields;
@@ -25,6 +25,7 @@ fn standard_response() -> Value {
             {"type": "append_entries_response", "to": "n3", "term": 2, "success": false},
         ],
         "disk": {"current_term": 1, "voted_for": "n2", "log": log},
+        "handles_restart": true,
     })
 }
 
@@ -60,7 +61,7 @@ fn both_readers_agree() {
     }
     before.disk.voted_for = NodeId::new(3);
     let request = json!({"me": "n1", "nodes": ["n1", "n2", "n3"], "state": RAFT_SERVER.state_of(&before)});
-    let read = |response: &Value| super::read(&response.to_string(), &before, NodeSet::full(3));
+    let read = |response: &Value| super::read(&response.to_string(), &before, Cause::Other, NodeSet::full(3));
     assert!(read(&standard_response()).is_some());
     let mut compared = 0;
     for response in changed(&standard_response()) {
@@ -69,8 +70,8 @@ fn both_readers_agree() {
         let slow = Response::read(&request, &general).unwrap();
         let disk = |it: &Response| it.disk.as_ref().map(|disk| (disk.term, disk.vote, disk.log.clone()));
         assert_eq!(
-            (&fast.state, &fast.sent, disk(&fast)),
-            (&slow.state, &slow.sent, disk(&slow)),
+            (&fast.state, &fast.sent, disk(&fast), fast.handles_restart),
+            (&slow.state, &slow.sent, disk(&slow), slow.handles_restart),
             "{response}"
         );
         for (json, (_, message)) in general["sent"].as_array().unwrap().iter().zip(&slow.sent) {

@@ -1,0 +1,77 @@
+//! The ways in which a run can fail.
+
+use crate::model::{Clients, NodeId, NodeSet, UiText, Violation};
+use std::sync::Arc;
+
+#[derive(Clone, Debug)]
+pub(crate) enum Failure {
+    /// The last event does harm.
+    Violation(Harm),
+    /// After the last event, the replies that clients have received are not linearizable.
+    NotLinearizable(Arc<Clients>),
+    /// In the last event, an external server breaks a rule of the protocol. Only `synod try` looks for this.
+    WrongStep,
+    /// No request completes, although a majority is up and connected.
+    Stuck {
+        obstacle: Obstacle,
+        /// The nodes that stay down.
+        down: NodeSet,
+        /// The number of events that lead to the outage. The others are the attempt to recover.
+        prefix: usize,
+    },
+}
+
+impl Failure {
+    /// The id of the violated guarantee.
+    pub(crate) fn guarantee(&self) -> Option<&'static str> {
+        match self {
+            Failure::Violation(harm) => Some(harm.guarantee),
+            Failure::NotLinearizable(_) => Some("linearizability"),
+            Failure::WrongStep | Failure::Stuck { .. } => None,
+        }
+    }
+
+    /// The name of the violated guarantee.
+    pub(crate) fn name(&self) -> Option<UiText> {
+        // The simulator checks all but three of them, and has names for those that it checks.
+        Some(match self.guarantee()? {
+            "linearizability" => UiText::plain("what-if.linearizability"),
+            "balances" => UiText::plain("what-if.balances"),
+            "at_most_once" => UiText::plain("what-if.at-most-once"),
+            id => UiText::plain(format!("guarantee.{id}.name")),
+        })
+    }
+}
+
+/// An outcome that no correct variant of a protocol has.
+#[derive(Clone, Debug)]
+pub(crate) struct Harm {
+    /// The id of the violated guarantee.
+    pub guarantee: &'static str,
+    pub text: UiText,
+}
+
+impl From<&Violation> for Harm {
+    fn from(violation: &Violation) -> Harm {
+        Harm { guarantee: violation.guarantee, text: violation.text() }
+    }
+}
+
+/// Why no request completes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Obstacle {
+    /// No election produces a leader that all nodes follow.
+    NoLeader,
+    /// This leader does not commit the request, or does not confirm it.
+    NoCommit(NodeId),
+    /// The request is committed or a value is decided, but these nodes never learn it.
+    LeftBehind(NodeSet),
+    /// This leader stays in a joint configuration.
+    JointForever(NodeId),
+    /// No proposal is decided.
+    NoDecision,
+    /// These nodes never learn the outcome of a transaction.
+    InDoubt(NodeSet),
+    /// A transaction is aborted although nothing stands in its way.
+    NeedlessAbort,
+}
