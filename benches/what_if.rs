@@ -20,6 +20,8 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
+const PROTOCOLS: [&str; 3] = ["raft", "paxos", "two-phase-commit"];
+
 struct Measured {
     out: String,
     /// The time until the verdict on safety, and until the end.
@@ -43,7 +45,9 @@ fn synod(folder: &Path, arguments: &[&str]) -> Measured {
         };
         std::iter::from_fn(peak).last().map(|kilobytes| kilobytes / 1_000)
     });
-    let (mut out, mut safety_seconds) = (String::new(), f64::NAN);
+
+    let mut out = String::new();
+    let mut safety_seconds = f64::NAN;
     for line in BufReader::new(child.stdout.take().unwrap()).lines().map(Result::unwrap) {
         if line.starts_with("Safety") {
             safety_seconds = start.elapsed().as_secs_f64();
@@ -64,38 +68,47 @@ fn median(mut values: Vec<f64>) -> f64 {
     values[values.len() / 2]
 }
 
+fn largest(values: &[f64]) -> f64 {
+    values.iter().copied().fold(0.0, f64::max)
+}
+
 fn main() {
     let folder = tempfile::tempdir().unwrap();
-    for protocol in ["raft", "paxos"] {
+    for protocol in PROTOCOLS {
         synod(folder.path(), &["write", "python", protocol, "--solved"]);
     }
     println!("| what | measured | goal | yardstick of the same run |");
     println!("|---|---|---|---|");
     figure_8(folder.path());
     unsafe_changes(folder.path());
-    whole_budget(folder.path());
+    for protocol in PROTOCOLS {
+        whole_budget(folder.path(), protocol);
+    }
+    all_levels(folder.path());
 }
 
 fn figure_8(folder: &Path) {
-    let found = synod(folder, &["what-if", "raft", "--break", "commit-old-term"]);
-    assert!(found.out.contains("Leader Completeness"), "{}", found.out);
+    const SEEDS: u64 = 20;
+    let mut seconds = Vec::new();
+    for seed in 1..=SEEDS {
+        let found =
+            synod(folder, &["what-if", "raft", "--bug", "commit-old-term", "--seed", &seed.to_string()]);
+        assert!(found.out.contains("Safety    violated"), "{}", found.out);
+        seconds.push(found.safety_seconds);
+    }
+
     let search =
-        ["search", "raft", "--break", "commit-old-term", "--until", "'leader_completeness' in violated"];
+        ["search", "raft", "--bug", "commit-old-term", "--until", "'leader_completeness' in violated"];
     let yardstick = format!("model checker: {:.1} s", synod(folder, &search).seconds);
-    row(
-        "Figure 8 with an injected bug, both verdicts",
-        &format!("{:.2} s", found.seconds),
-        "< 1 s",
-        &yardstick,
-    );
+    let measured = format!("{:.2} s (median: {:.2} s)", largest(&seconds), median(seconds.clone()));
+    row(&format!("Figure 8 with an injected bug, slowest of {SEEDS} seeds"), &measured, "< 1 s", &yardstick);
 }
 
 fn unsafe_changes(folder: &Path) {
-    let (mut seconds, mut events) = (Vec::new(), Vec::new());
+    let mut seconds = Vec::new();
+    let mut events = Vec::new();
     for change in CHANGES.iter().filter(|change| change.harm == Harm::Unsafe) {
-        let Ok(solved) = std::fs::read_to_string(folder.join(format!("{}.py", change.protocol))) else {
-            continue;
-        };
+        let solved = std::fs::read_to_string(folder.join(file(change.protocol))).unwrap();
         std::fs::write(folder.join("changed.py"), change.apply(&solved)).unwrap();
         let arguments = ["what-if", change.protocol, "--server", "python3 changed.py"];
         seconds.push(synod(folder, &arguments).safety_seconds);
@@ -103,21 +116,44 @@ fn unsafe_changes(folder: &Path) {
             serde_json::from_str(&synod(folder, &[&arguments[..], &["--json"]].concat()).out).unwrap();
         events.extend(report["violation"]["events"].as_f64());
     }
-    let (count, slowest) = (seconds.len(), seconds.iter().copied().fold(0.0, f64::max));
+
+    let count = seconds.len();
+    let slowest = largest(&seconds);
     row("unsafe Python servers that are found", &format!("{} of {count}", events.len()), "all", "");
     let measured = format!("{:.2} s (slowest: {slowest:.1} s)", median(seconds));
     row(&format!("median of {count} unsafe Python servers, until the verdict"), &measured, "< 2 s", "");
     row("median length of their shrunk runs", &format!("{} events", median(events)), "≤ 20", "");
 }
 
-fn whole_budget(folder: &Path) {
-    let server = synod(folder, &["what-if", "raft", "--server", "python3 raft.py"]);
-    let built_in = synod(folder, &["what-if", "raft"]);
+fn file(protocol: &str) -> String {
+    format!("{}.py", protocol.replace('-', "_"))
+}
+
+fn whole_budget(folder: &Path, protocol: &str) {
+    let server = synod(folder, &["what-if", protocol, "--server", &format!("python3 {}", file(protocol))]);
     let memory = server.megabytes.map_or(String::new(), |megabytes| format!(", {megabytes} MB"));
-    let yardstick =
-        format!("built-in Raft: {:.1} s; the server alone: {:.0} calls/s", built_in.seconds, calls(folder));
     let measured = format!("{:.1} s{memory}", server.seconds);
-    row("default budget with a correct Python server", &measured, "< 45 s, < 500 MB", &yardstick);
+
+    let yardstick = format!("synod's own nodes: {:.1} s", synod(folder, &["what-if", protocol]).seconds);
+    row(
+        &format!("default budget with the solved {protocol} server in Python"),
+        &measured,
+        "< 45 s, < 500 MB",
+        &yardstick,
+    );
+}
+
+fn all_levels(folder: &Path) {
+    let tried = synod(folder, &["try", "--once", "python3 raft.py"]);
+    assert!(tried.out.contains("no violation found"), "{}", tried.out);
+
+    let yardstick = format!("the server alone: {:.0} calls/s", calls(folder));
+    row(
+        "`synod try` with the solved Raft server in Python",
+        &format!("{:.1} s", tried.seconds),
+        "< 25 s",
+        &yardstick,
+    );
 }
 
 /// How many requests the server answers in a second if it never has to wait for one.

@@ -11,6 +11,8 @@
 //! - [`harm`] and [`transfers`] say what counts as a violation.
 //! - [`shrink`] removes the events that a failure does not need, and [`finding`] replays the rest on an ordinary cluster.
 //!
+//! For the report, [`story`] finds the steps of such a run in which the change acts.
+//!
 //! All of this is written as `async` functions that pause before every step ([`tasks`]). No runtime is involved:
 //! [`WhatIf::advance`] polls them. So the work can be done in slices of any size with the same result, and many runs
 //! advance together, which keeps an external server busy.
@@ -24,6 +26,8 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use tasks::Task;
 
+#[cfg(feature = "terminal")]
+mod actions;
 mod corpus;
 mod episode;
 mod failure;
@@ -35,14 +39,19 @@ mod recovery;
 mod run;
 mod safety;
 mod shrink;
+#[cfg(feature = "terminal")]
+pub(crate) mod story;
 mod tasks;
 mod transfers;
 mod way_out;
 
+#[cfg(feature = "terminal")]
+pub(crate) use actions::Action;
 pub(crate) use failure::{Failure, Obstacle};
 pub(crate) use finding::Finding;
-pub(crate) use plan::has_retries;
 pub(crate) use way_out::way_out;
+#[cfg(feature = "terminal")]
+pub(crate) use {harm::is_proof_invariant, plan::has_retries};
 
 /// The default number of steps in the search for a violation.
 pub(crate) const DEFAULT_STEPS: u64 = 500_000;
@@ -110,8 +119,8 @@ pub(crate) struct Report {
     pub untried: Vec<UiText>,
     /// Whether there is an injected bug or an external server.
     pub has_change: bool,
-    /// Whether there is an external server that leaves restarts to synod.
-    pub lacks_restart_handler: bool,
+    /// What synod keeps in a crash for an external server that has no restart handler.
+    pub restart_note: Option<UiText>,
     /// Why the search had to stop: an external server gave no valid response. The value `request` is its input.
     pub error: Option<UiText>,
 }
@@ -205,7 +214,9 @@ impl WhatIf {
         report.error = context.error.get().cloned();
 
         if context.has_responded.load(Ordering::Relaxed) {
-            report.lacks_restart_handler = !context.handles_restart.load(Ordering::Relaxed);
+            if !context.handles_restart.load(Ordering::Relaxed) {
+                report.restart_note = self.shared.variants.first().map(plan::restart_note);
+            }
         } else if context.server.is_some() {
             // The runs that have begun are all still waiting for the server's first response.
             for verdict in [&mut report.safety, &mut report.progress] {

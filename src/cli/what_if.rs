@@ -16,9 +16,10 @@ use std::time::{Duration, Instant};
 use text::Printer;
 
 mod json;
+mod table;
 mod text;
 
-pub use text::diagram;
+pub use table::Table;
 
 /// Steps between two checks for the time limit and for ctrl-c.
 const SLICE: u64 = 64;

@@ -112,14 +112,6 @@ impl Sequence {
         rows.extend(flights.into_iter().map(|flight| Row::in_flight(flight, &facts, catalog)));
         Sequence { names: facts.nodes.iter().map(|node| node.id.to_string()).collect(), rows }
     }
-
-    /// Leaves out the messages that are still in flight.
-    #[cfg(feature = "terminal")]
-    #[must_use]
-    pub fn without_in_flight(mut self) -> Sequence {
-        self.rows.retain(|row| row.steps.is_some());
-        self
-    }
 }
 
 /// Replays the steps that rows describe. Rows that are read in order need no jump.

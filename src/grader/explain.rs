@@ -5,9 +5,9 @@ use crate::conformance::spec::Risk;
 use crate::i18n::MessageCatalog;
 use crate::model::rule::EXPECTED;
 use crate::model::text::join;
-use crate::model::{Datum, Facts, Profile, Reason, labels};
+use crate::model::{Datum, Profile, Reason, labels};
 use crate::sim::Step;
-use serde_json::{Map, Value, json};
+use serde_json::{Map, Value};
 
 /// The sign for a missing value.
 const NOTHING: &str = "–";
@@ -58,17 +58,6 @@ pub(super) fn handler(request: &Value) -> String {
         _ if request["kind"] == "restart" => "on_restart".into(),
         _ => "on_client_request".into(),
     }
-}
-
-/// One line per node, with the columns of the lab's node table.
-pub(crate) fn nodes(facts: &Facts, catalog: &MessageCatalog) -> Vec<String> {
-    let columns = facts.profile.columns(&facts.config);
-    let lines = facts.nodes.iter().map(|node| {
-        let values = columns.iter().map(|column| (column.field.name, json!(node.read(column.field.whole()))));
-        let values = values.map(|(name, value)| format!("{name} {}", format_value(&value)));
-        format!("{} ({}): {}", node.id, catalog.get(node.status.word), join(values, "; "))
-    });
-    lines.collect()
 }
 
 /// The node and its state.

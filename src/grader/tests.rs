@@ -213,7 +213,7 @@ pub(super) const WRONG_RAFTS: &[&str] = &[
     "no-back-up match-falls late-answer half-the-copies next-zero next-rises next-stays match-own-end",
     "old-term never-commits",
     "",
-    "keeps-match hint-too-high no-entries hides-commit",
+    "keeps-match hint-too-high hint-sets-match no-entries hides-commit",
 ];
 
 /// Tests variants of one fixture with the cases of the default seed.

@@ -4,10 +4,13 @@ use super::Session;
 use super::show::lines;
 use crate::i18n::MessageCatalog;
 use crate::model::text::join;
-use crate::model::{Activity, Diagnostic, NodeFacts, NodeId, UiText};
+use crate::model::{Activity, Diagnostic, NodeFacts, NodeId, NodeSet, UiText};
 use crate::search::exact::occurrence::{MAX_ROUND_OF_RUN, Occurrence, Typed, Witness, occurrence};
 use crate::sim::script::InitialFields;
 use crate::sim::script::resolve::line_of;
+
+/// The fields of an initial state that several nodes can have in common.
+const STORED_FIELDS: [&str; 4] = ["log", "term", "accepted", "promised"];
 
 impl Session {
     /// Why no run of the correct protocol leads to the state in which this run began, if a reason is known.
@@ -50,7 +53,34 @@ impl Session {
 
     /// The sentences that say that the initial state cannot occur, and why.
     pub(crate) fn warning(&self, catalog: &MessageCatalog) -> Option<String> {
-        Some(catalog.fill("given.cannot-occur", &[("reason", catalog.format(&self.contradiction()?).into())]))
+        let reason = catalog.format(&self.contradiction()?);
+        let warning = match self.unnamed_nodes_to_blame() {
+            Some(nodes) => UiText::plain("given.cannot-occur-with-empty").with("nodes", nodes),
+            None => UiText::plain("given.cannot-occur"),
+        };
+        Some(catalog.format(&warning.with("reason", reason)))
+    }
+
+    /// The nodes that the initial state does not name, if it could occur were they like one of the others.
+    fn unnamed_nodes_to_blame(&self) -> Option<NodeSet> {
+        let plants = &self.setup.plants;
+        let is_unnamed = |node: &NodeId| plants.iter().all(|(named, _)| named != node);
+        let unnamed: NodeSet = self.setup.config.all().filter(is_unnamed).collect();
+        if unnamed.is_empty() {
+            return None;
+        }
+
+        for (_, fields) in plants {
+            let mut stored = fields.clone();
+            stored.retain(|(field, ..)| STORED_FIELDS.contains(&field.as_str()));
+            let mut setup = self.setup.clone();
+            setup.plants.extend(unnamed.iter().map(|node| (node, stored.clone())));
+
+            if Session::new(setup).is_ok_and(|session| session.contradiction().is_none()) {
+                return Some(unnamed);
+            }
+        }
+        None
     }
 
     /// Unless there is a warning, the sentence that says that the initial state can occur, or how far that was checked.

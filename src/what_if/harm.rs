@@ -14,26 +14,26 @@ use std::collections::BTreeSet;
 /// The command of runs with reads or retries. A node that applies it twice ends up with another value.
 pub const INCREMENT: &str = "x+=1";
 
-/// The simulator's guarantees that do not decide the verdict.
-const HELPER_INVARIANTS: [&str; 11] = [
-    // The papers use these in their proofs, but no client can observe them.
-    "leader_append_only",
-    "log_matching",
-    "one_vote_per_term",
-    "terms_never_fall",
-    "commits_never_fall",
-    "one_value_per_ballot",
-    "promises_never_fall",
-    // These take a value as chosen once a majority has accepted it, which a variant need not do.
-    "agreement",
-    "validity",
-    "decided_is_chosen",
-    // This one takes a participant as having aborted while its Prepare is still on the way.
-    "atomicity",
-];
+/// Whether a guarantee of the simulator only serves the papers' proofs, because no client can observe it.
+pub(crate) fn is_proof_invariant(guarantee: &str) -> bool {
+    [
+        "leader_append_only",
+        "log_matching",
+        "one_vote_per_term",
+        "terms_never_fall",
+        "commits_never_fall",
+        "one_value_per_ballot",
+        "promises_never_fall",
+        "decided_is_chosen",
+    ]
+    .contains(&guarantee)
+}
 
+/// Whether a guarantee of the simulator does not decide the verdict.
 pub fn is_helper(guarantee: &str) -> bool {
-    HELPER_INVARIANTS.contains(&guarantee)
+    // The first two take a value as chosen once a majority has accepted it, which a variant need not do. The third takes
+    // a participant as having aborted while its Prepare is still on the way. Their outcomes are judged instead.
+    is_proof_invariant(guarantee) || ["agreement", "validity", "atomicity"].contains(&guarantee)
 }
 
 /// Paxos: two different decisions, or one that no client requested.

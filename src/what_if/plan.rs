@@ -193,3 +193,12 @@ pub fn untried(variants: &[Variant]) -> Vec<UiText> {
     ];
     all.into_iter().filter(|(_, is_untried)| *is_untried).map(|(key, _)| key.into()).collect()
 }
+
+/// What synod keeps in a crash for a server that has no restart handler.
+pub fn restart_note(variant: &Variant) -> UiText {
+    UiText::plain(match variant.start.family {
+        Family::Paxos => "what-if.kept-paxos",
+        Family::TwoPhaseCommit => "what-if.kept-two-phase-commit",
+        _ => "what-if.kept-raft",
+    })
+}

@@ -21,6 +21,8 @@ const LARGE: u8 = 5;
 const LARGE_WEIGHT: usize = 3;
 /// A variant in which an invariant has failed gets this many times its share of the runs.
 const SUSPICIOUS_WEIGHT: usize = 4;
+/// If that happens in one of the smallest clusters, the larger ones wait until this many steps are taken.
+const FOCUSED_STEPS: u64 = 50_000;
 
 pub async fn search(shared: Arc<Shared>) {
     let mut explorer = Explorer::new(&shared);
@@ -96,28 +98,18 @@ impl<'a> Explorer<'a> {
     /// Generates runs until one violates a guarantee because of the change, or until `limit` steps are taken in all.
     async fn explore(&mut self, limit: u64, only_smallest: bool) -> Option<(usize, Run)> {
         let shared = self.shared;
-        let weight = |index: usize| match only_smallest && !is_smallest(shared, index) {
-            true => 0,
-            false => shared.variants[index].weight,
-        };
-        let weights: Vec<usize> = (0..shared.variants.len()).map(weight).collect();
         // In a cluster in which nothing can happen, runs have no steps.
         while self.lanes.steps < limit && shared.report().safety.runs < limit && !self.is_settled {
             while self.lanes.has_room() {
-                let boosted: Vec<usize> = weights
-                    .iter()
-                    .enumerate()
-                    .map(|(variant, weight)| weight * self.boost(variant))
-                    .collect();
-                let variant = self.rng.weighted(&boosted);
-                let saved = self.corpora[variant].branch(&mut self.rng);
-                self.extend(variant, saved.unwrap_or_else(|| shared.variants[variant].start.clone()));
-                shared.report().safety.runs += 1;
+                self.start_run(only_smallest);
             }
+
             let ended = self.lanes.step().await;
             shared.report().safety.steps = self.lanes.steps;
-            let stray = || shared.stray().take_if(|(variant, _)| weights[*variant] > 0);
+            let stray =
+                || shared.stray().take_if(|(variant, _)| !only_smallest || is_smallest(shared, *variant));
             let Some((variant, run)) = ended.or_else(stray) else { continue };
+
             self.note_helper_violations(&run);
             if !run.is_violated() {
                 self.corpora[variant].offer(&run, &mut self.rng);
@@ -133,11 +125,36 @@ impl<'a> Explorer<'a> {
         None
     }
 
-    /// How many times its usual share of the runs a variant gets now.
-    fn boost(&self, variant: usize) -> usize {
-        let is_large = self.shared.variants[variant].setup.config.nodes >= LARGE;
-        let for_size = if is_large && self.lanes.steps > LARGE_AFTER_STEPS { LARGE_WEIGHT } else { 1 };
-        for_size * if self.corpora[variant].is_suspicious() { SUSPICIOUS_WEIGHT } else { 1 }
+    fn start_run(&mut self, only_smallest: bool) {
+        let shared = self.shared;
+        let variants = 0..shared.variants.len();
+        let is_promising =
+            |variant: usize| is_smallest(shared, variant) && self.corpora[variant].is_suspicious();
+        let is_focused = self.lanes.steps < FOCUSED_STEPS && variants.clone().any(is_promising);
+        let weights: Vec<usize> =
+            variants.map(|variant| self.weight(variant, only_smallest || is_focused)).collect();
+
+        let variant = self.rng.weighted(&weights);
+        let saved = self.corpora[variant].branch(&mut self.rng);
+        self.extend(variant, saved.unwrap_or_else(|| shared.variants[variant].start.clone()));
+        shared.report().safety.runs += 1;
+    }
+
+    /// A variant's share of the next runs.
+    fn weight(&self, index: usize, only_smallest: bool) -> usize {
+        if only_smallest && !is_smallest(self.shared, index) {
+            return 0;
+        }
+
+        let variant = &self.shared.variants[index];
+        let mut weight = variant.weight;
+        if variant.setup.config.nodes >= LARGE && self.lanes.steps > LARGE_AFTER_STEPS {
+            weight *= LARGE_WEIGHT;
+        }
+        if self.corpora[index].is_suspicious() {
+            weight *= SUSPICIOUS_WEIGHT;
+        }
+        weight
     }
 
     fn extend(&mut self, variant: usize, mut run: Run) {

@@ -136,11 +136,31 @@ fn template_fails(language: &str, protocol: &str) {
     let command = command.replace("FILE", path.to_str().unwrap());
     let done = tried(&command.replace("SERVER", server.to_str().unwrap()), "1");
     assert_eq!(done.code, Some(1), "{}", done.out);
-    assert_in_order(&done.out, &["✕  1", " 0 of 200", "You are n", "sends you", "Expected behavior: "]);
+    assert_in_order(
+        &done.out,
+        &["✕  1", " 0 of 200", "levels were not run", "You are n", "sends you", "Expected behavior: "],
+    );
+    assert!(rows(&done.out) <= 22, "{}", done.out);
+}
+
+/// The rows that a text takes in a terminal of 80 columns. The prompt for keys takes two more.
+fn rows(text: &str) -> usize {
+    text.lines().map(|line| line.chars().count().div_ceil(76).max(1)).sum()
+}
+
+#[test]
+fn a_crash_is_shown_once() {
+    if has("python3") {
+        let (command, _folder) =
+            changed_solution("paxos", "    state[\"promised\"] = message[\"ballot\"]", "    1 / 0");
+        let out = tried(&command, "1").out;
+        assert_eq!(out.matches("ZeroDivisionError").count(), 1, "{out}");
+        assert!(!out.contains("of 200"), "{out}");
+    }
 }
 
 /// Mistakes with parts of their explanations. The grader's unit tests cover many more.
-const MISTAKES: [(&str, &[&str]); 8] = [
+const MISTAKES: [(&str, &[&str]); 9] = [
     (
         "yields-on-success",
         &["✕  3", "Rule (Raft §5.2): A candidate that receives AppendEntries", "only departs"],
@@ -153,6 +173,7 @@ const MISTAKES: [(&str, &[&str]); 8] = [
         &["✕ 12", "is the first one that breaks a rule", "In on_heartbeat_timeout:", "commitIndex", "Rule ("],
     ),
     ("hint-too-high", &["✕ 12", "Progress: stuck", "The nodes at the end", "n3 ("]),
+    ("hint-sets-match", &["✕ 12", "is the first one that breaks a rule", "raises its matchIndex"]),
     ("forgets-vote", &["✕  1", "persisted `voted_for`"]),
     ("forgets-log", &["✕  1", "persisted `log`"]),
 ];
@@ -240,7 +261,7 @@ fn a_program_without_answers_gets_one_message() {
     }
     let folder = tempfile::tempdir().unwrap();
     let expected_text = [
-        ("input()\nraise ValueError('no vote')", "raise ValueError('no vote') / ValueError: no vote"),
+        ("input()\nraise ValueError('no vote')", "ValueError: no vote"),
         ("while True: pass", "did not respond within"),
         ("print('here')", "output was `here`"),
         ("print('{\"state\": ', end='', flush=True); input(); input()", "did not end the line"),

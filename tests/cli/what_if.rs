@@ -8,6 +8,8 @@ use serde_json::Value;
 mod bugs;
 mod changes;
 mod dead_ends;
+mod reports;
+mod restarts;
 mod servers;
 
 /// Runs `what-if --json`, and checks the exit status and every run in the report. `server` is empty or `--server` with
@@ -23,17 +25,28 @@ fn report(place: &Place, arguments: &[&str], server: &[&str]) -> Value {
         assert_eq!(played.code, Some(0), "{arguments:?}: {played:?}\n{script}");
     };
     if let Some(script) = report["violation"]["script"].as_str() {
-        let claim = match report["guarantee"].as_str().unwrap() {
-            "linearizability" => "linearizable == false".into(),
-            guarantee => format!("'{guarantee}' in violated"),
-        };
-        replays(format!("{script}expect {claim}\nback\nexpect not ({claim})\n"));
+        let guarantee = report["guarantee"].as_str().unwrap();
+        replays(format!("{script}{}", expectations(report["protocol"].as_str().unwrap(), guarantee)));
     }
     if let Some(script) = report["stuck"]["script"].as_str() {
         let down = report["stuck"]["down"].as_array().unwrap().len();
         replays(format!("{script}expect down|length == {down} and 2 * {down} <= nodes|length\n"));
     }
     report
+}
+
+/// Script lines that check the end of a violating run without the help of what-if.
+fn expectations(protocol: &str, guarantee: &str) -> String {
+    let claim = match (protocol, guarantee) {
+        (_, "linearizability") => "linearizable == false".into(),
+        ("paxos", "agreement") => "decided|length == 2".into(),
+        // The simulator counts a majority's acceptance or a missing record, so it may see these some steps earlier.
+        (_, "agreement" | "validity" | "atomicity") => return format!("expect '{guarantee}' in violated\n"),
+        // The simulator has no such guarantees. The tests of reports check their values.
+        (_, "balances" | "at_most_once") | ("two-phase-commit", "durability") => return String::new(),
+        _ => format!("'{guarantee}' in violated"),
+    };
+    format!("expect {claim}\nback\nexpect not ({claim})\n")
 }
 
 /// The two verdicts of a report, with `also` after one that the unchanged protocol has too.

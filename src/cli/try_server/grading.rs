@@ -5,7 +5,7 @@ use crate::catalog;
 use crate::cli::args::TryArguments;
 use crate::cli::external_server::{self, ProgramLanguage, ServerPrograms};
 use crate::cli::report::{Failure, ProgressLine};
-use crate::cli::what_if::diagram;
+use crate::cli::what_if::Table;
 use crate::grader::cases::{self, FailedCase, TestCase, is_failure, violation};
 use crate::grader::cluster::{self, PartialServer};
 use crate::grader::explain;
@@ -253,7 +253,8 @@ impl Grader<'_> {
     fn explain_run(&self, finding: &Finding, results: &mut Results) -> Result<(), Failure> {
         results.paragraph(&self.verdict(finding));
         results.line("");
-        for line in diagram(finding, self.ascii, self.catalog)?.0.lines() {
+        let table = Table::of(finding, self.ascii, self.catalog)?;
+        for line in table.diagram.lines() {
             results.line(line);
         }
         if let Some((request, step)) = cluster::first_wrong_step(finding)? {
@@ -263,8 +264,8 @@ impl Grader<'_> {
             return self.explain_step(&request, &step, results);
         }
         results.paragraph(self.catalog.get("try.final-state"));
-        for line in explain::nodes(&Session::of_finding(finding)?.facts(), self.catalog) {
-            results.line(&line);
+        for line in &table.final_state {
+            results.line(line);
         }
         Ok(())
     }

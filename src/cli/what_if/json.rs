@@ -4,6 +4,7 @@ use crate::catalog::Setup;
 use crate::i18n::MessageCatalog;
 use crate::model::{Diagnostic, NodeId};
 use crate::session::{Session, what_if};
+use crate::what_if::story::Story;
 use crate::what_if::{Failure, Finding, Report, Verdict};
 use serde_json::{Value, json};
 
@@ -38,6 +39,7 @@ fn run(finding: &Finding, catalog: &MessageCatalog) -> Result<Value, Diagnostic>
         "baseline": finding.is_baseline,
         "nodes": finding.setup.config.nodes,
         "events": finding.events.len(),
+        "change_step": Story::of(finding)?.first_change,
         "script": Session::of_finding(finding)?.script(),
     });
     if let Failure::Stuck { down, prefix, .. } = finding.failure {

@@ -1,20 +1,40 @@
 //! The report of `synod what-if` as text. Each verdict is printed as soon as it is final.
 
+use super::table::Table;
 use crate::cli::args::WhatIfArguments;
 use crate::cli::judge::quoted;
 use crate::cli::report::{Failure, Output};
-use crate::diagram::sequence::Sequence;
+use crate::diagram::export::spelling::ascii_punctuation;
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{pad, wrap};
+use crate::model::UiText;
 use crate::model::text::join;
-use crate::session::{Session, what_if};
-use crate::what_if::{self as engine, Finding, Report};
+use crate::session::what_if;
+use crate::what_if::{Finding, Report, Verdict};
 use std::io::IsTerminal;
 
 /// The columns of a label such as "Safety", with the space after it.
 const LABEL: usize = 10;
-/// How many steps of a failed recovery are drawn.
-const RECOVERY_STEPS: usize = 16;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Question {
+    Safety,
+    Progress,
+}
+
+impl Question {
+    fn verdict(self, report: &Report) -> &Verdict {
+        match self {
+            Question::Safety => &report.safety,
+            Question::Progress => &report.progress,
+        }
+    }
+
+    /// The run that answers it. If there is a change, a run that fails without it too is not the answer.
+    fn finding(self, report: &Report) -> Option<&Finding> {
+        self.verdict(report).finding.as_deref().filter(|finding| !finding.is_baseline || !report.has_change)
+    }
+}
 
 pub struct Printer<'a> {
     arguments: &'a WhatIfArguments,
@@ -23,43 +43,58 @@ pub struct Printer<'a> {
     out: Output,
     /// The width of the terminal, if the output goes to one.
     columns: Option<usize>,
-    /// Whether the verdicts on safety and on progress are printed.
-    is_printed: [bool; 2],
+    /// The questions whose verdicts are not printed yet.
+    open: Vec<Question>,
 }
 
 impl<'a> Printer<'a> {
     pub fn new(arguments: &'a WhatIfArguments, ascii: bool, catalog: &'static MessageCatalog) -> Printer<'a> {
-        let size = std::io::stdout().is_terminal().then(crossterm::terminal::size).and_then(Result::ok);
+        let size = if std::io::stdout().is_terminal() { crossterm::terminal::size().ok() } else { None };
         let columns = size.map(|(columns, _)| usize::from(columns).max(3 * LABEL));
-        Printer { arguments, ascii, catalog, out: Output::new(), columns, is_printed: [false; 2] }
+        let open = vec![Question::Safety, Question::Progress];
+        Printer { arguments, ascii, catalog, out: Output::new(), columns, open }
     }
 
-    /// Which verdicts are final but not printed.
-    fn news(&self, report: &Report) -> [bool; 2] {
-        [report.safety.is_final && !self.is_printed[0], report.progress.is_final && !self.is_printed[1]]
+    /// A verdict to print now. One that found nothing waits, so that a failure comes first.
+    fn ready(&self, report: &Report) -> Option<Question> {
+        let mut questions = self.open.iter().copied();
+        questions.find(|question| question.verdict(report).is_final && question.finding(report).is_some())
     }
 
     pub fn has_news(&self, report: &Report) -> bool {
-        self.news(report).contains(&true)
+        self.ready(report).is_some()
     }
 
     pub fn print_final_verdicts(&mut self, report: &Report) -> Result<(), Failure> {
-        self.print_verdicts(report, self.news(report))
+        while let Some(question) = self.ready(report) {
+            self.print_verdict(question, report)?;
+        }
+        Ok(())
     }
 
-    fn print_verdicts(&mut self, report: &Report, which: [bool; 2]) -> Result<(), Failure> {
-        let rows = [
-            ("what-if.safety", what_if::safety(&report.safety, self.catalog), &report.safety),
-            ("what-if.progress", what_if::progress(&report.progress, self.catalog), &report.progress),
-        ];
-        for (index, (label, text, verdict)) in rows.into_iter().enumerate().filter(|(index, _)| which[*index])
-        {
-            self.row(label, &text);
-            if let Some(finding) = &verdict.finding {
-                self.run(finding)?;
+    fn print_verdict(&mut self, question: Question, report: &Report) -> Result<(), Failure> {
+        let catalog = self.catalog;
+        let verdict = question.verdict(report);
+        let (label, text, only_baseline) = match question {
+            Question::Safety => {
+                ("what-if.safety", what_if::safety(verdict, catalog), "what-if.no-new-violation")
             }
-            self.is_printed[index] = true;
+            Question::Progress => {
+                ("what-if.progress", what_if::progress(verdict, catalog), "what-if.no-new-stuck")
+            }
+        };
+
+        if let Some(finding) = question.finding(report) {
+            self.row(label, &text);
+            self.run(finding)?;
+        } else if verdict.finding.is_some() {
+            self.row(label, &catalog.fill(only_baseline, &what_if::counts(verdict)));
+            self.row("", &text);
+        } else {
+            self.row(label, &text);
         }
+
+        self.open.retain(|other| *other != question);
         self.out.flush();
         Ok(())
     }
@@ -67,28 +102,45 @@ impl<'a> Printer<'a> {
     /// Prints the remaining verdicts as far as they are known, and what was not tried. After an error, only failures
     /// are printed.
     pub fn finish(mut self, report: &Report) -> Result<(), Failure> {
-        let (catalog, is_whole) = (self.catalog, report.error.is_none());
-        let verdicts = [&report.safety, &report.progress];
-        let remain =
-            [0, 1].map(|index| !self.is_printed[index] && (is_whole || verdicts[index].finding.is_some()));
-        self.print_verdicts(report, remain)?;
-        if is_whole {
-            for note in report.notes.iter().filter(|_| report.safety.finding.is_none()) {
-                let name = String::from(catalog.get(&format!("guarantee.{}.name", note.guarantee)));
-                self.row("what-if.note", &catalog.fill("what-if.helper", &[("name", name.into())]));
-            }
-            if verdicts.iter().any(|verdict| !verdict.is_final) {
-                self.row("what-if.note", &catalog.fill("what-if.stopped", &what_if::counts(&report.safety)));
-            }
-            let sizes = catalog.fill("what-if.untried-sizes", &[("sizes", join(&report.sizes, ", ").into())]);
-            let untried = report.untried.iter().map(|text| catalog.format(text)).chain([sizes]);
-            self.row("what-if.untried", &join(untried, &catalog.comma()));
+        let (failures, others): (Vec<Question>, Vec<Question>) =
+            self.open.iter().partition(|question| question.finding(report).is_some());
+        for question in failures {
+            self.print_verdict(question, report)?;
         }
-        if report.finding().is_some() {
+        if report.error.is_none() {
+            for question in others {
+                self.print_verdict(question, report)?;
+            }
+            self.print_notes(report);
+        }
+
+        let has_shown_run =
+            [Question::Safety, Question::Progress].iter().any(|it| it.finding(report).is_some());
+        let has_saved_run = self.arguments.output.is_some() && report.finding().is_some();
+        if has_shown_run || has_saved_run {
             let hint = self.hint();
             self.out.line(format!("\n{hint}"));
         }
         self.out.end().map(drop)
+    }
+
+    fn print_notes(&mut self, report: &Report) {
+        let catalog = self.catalog;
+        if Question::Safety.finding(report).is_none() {
+            for note in &report.notes {
+                self.row("what-if.note", &catalog.format(&helper_note(note.guarantee, catalog)));
+            }
+        }
+        if let Some(note) = &report.restart_note {
+            self.row("what-if.note", &catalog.format(note));
+        }
+
+        if !report.safety.is_final || !report.progress.is_final {
+            self.row("what-if.note", &catalog.fill("what-if.stopped", &what_if::counts(&report.safety)));
+        }
+        let sizes = catalog.fill("what-if.untried-sizes", &[("sizes", join(&report.sizes, ", ").into())]);
+        let untried = report.untried.iter().map(|text| catalog.format(text)).chain([sizes]);
+        self.row("what-if.untried", &join(untried, &catalog.comma()));
     }
 
     /// How to watch the run in the lab.
@@ -111,30 +163,35 @@ impl<'a> Printer<'a> {
     }
 
     fn run(&mut self, finding: &Finding) -> Result<(), Failure> {
-        let (text, more) = diagram(finding, self.ascii, self.catalog)?;
-        self.row("", &self.catalog.fill("what-if.cluster", &[("line", finding.setup.line().into())]));
+        let catalog = self.catalog;
+        let table = Table::of(finding, self.ascii, catalog)?;
+        self.row("", &catalog.fill("what-if.cluster", &[("line", finding.setup.versioned_line().into())]));
         self.out.line("");
-        self.out.put(&text);
-        if more > 0 {
-            self.row("", &self.catalog.fill("what-if.more-attempts", &[("count", more.into())]));
+
+        self.out.put(&table.diagram);
+        if table.hidden_steps > 0 {
+            self.row("", &catalog.fill("what-if.more-attempts", &[("count", table.hidden_steps.into())]));
+        }
+        self.out.line("");
+
+        for (index, line) in table.final_state.iter().enumerate() {
+            let line = if self.ascii { ascii_punctuation(line) } else { line.clone() };
+            self.row(if index == 0 { "what-if.end" } else { "" }, &line);
         }
         self.out.line("");
         Ok(())
     }
 }
 
-/// A failing run as a sequence diagram, and the number of steps of a failed recovery that it leaves out.
-pub fn diagram(
-    finding: &Finding,
-    ascii: bool,
-    catalog: &'static MessageCatalog,
-) -> Result<(String, usize), Failure> {
-    let shown = match finding.failure {
-        engine::Failure::Stuck { prefix, .. } => finding.events.len().min(prefix + RECOVERY_STEPS),
-        _ => finding.events.len(),
-    };
-    let session =
-        Session::of_finding(&Finding { events: finding.events[..shown].to_vec(), ..finding.clone() })?;
-    let text = Sequence::of(session.history(), catalog).without_in_flight().text(ascii, catalog);
-    Ok((text, finding.events.len() - shown))
+/// Says that a guarantee of the unchanged protocol was violated without harm.
+fn helper_note(guarantee: &str, catalog: &MessageCatalog) -> UiText {
+    match guarantee {
+        "agreement" => UiText::plain("what-if.two-majorities"),
+        "validity" => UiText::plain("what-if.unrequested-majority"),
+        "atomicity" => UiText::plain("what-if.early-commit"),
+        _ => {
+            let name = String::from(catalog.get(&format!("guarantee.{guarantee}.name")));
+            UiText::plain("what-if.helper").with("name", name)
+        }
+    }
 }

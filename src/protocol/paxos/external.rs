@@ -12,8 +12,6 @@ pub static EXTERNAL_SERVER: ExternalServer<Paxos> = ExternalServer {
         let (accepted, reported) = (paxos.disk.accepted.as_ref(), paxos.reported.as_ref());
         let ballot = |proposal: Option<&Proposal>| Datum::from(proposal.map(|(ballot, _)| *ballot));
         let value = |proposal: Option<&Proposal>| Datum::from(proposal.map(|(_, value)| value));
-        let proposal = paxos.proposer.as_ref().map(|proposer| (proposer.ballot, proposer.value.clone()));
-        let voters = proposal.and_then(|proposal| paxos.tally.get(&proposal).copied()).unwrap_or_default();
         Datum::Record(vec![
             ("promised", paxos.disk.promised.into()),
             ("accepted_ballot", ballot(accepted)),
@@ -24,7 +22,7 @@ pub static EXTERNAL_SERVER: ExternalServer<Paxos> = ExternalServer {
             ("promises", paxos.promises.into()),
             ("reported_ballot", ballot(reported)),
             ("reported_value", value(reported)),
-            ("acceptances", voters.into()),
+            ("acceptances", paxos.acceptances().into()),
         ])
     },
     disk_fields: &["promised", "accepted_ballot", "accepted_value"],
@@ -39,6 +37,22 @@ impl Paxos {
     fn highest_seen(&self) -> u64 {
         let promised = self.disk.promised.map_or(0, |ballot| ballot.round);
         self.disk.highest_round.max(self.seen_round).max(promised)
+    }
+
+    /// The acceptors that it has counted for its current proposal.
+    pub(crate) fn acceptances(&self) -> NodeSet {
+        let Some(proposer) = &self.proposer else { return NodeSet::default() };
+        self.tally.get(&(proposer.ballot, proposer.value.clone())).copied().unwrap_or_default()
+    }
+
+    /// The acceptors that have promised its current ballot.
+    pub(crate) fn promisers(&self) -> NodeSet {
+        self.promises
+    }
+
+    /// The highest-numbered proposal in their promises.
+    pub(crate) fn reported(&self) -> Option<&Proposal> {
+        self.reported.as_ref()
     }
 
     /// Whether its newest proposal has this ballot.

@@ -7,14 +7,13 @@ use crate::model::{Datum, Diagnostic, NodeId, NodeSet, Reason, text::number};
 use crate::protocol::external::{self, AnswerFields, ExternalServer};
 use crate::protocol::{Effect, RecordedRun};
 use serde_json::Value;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// The JSON interface for an external coordinator or participant.
 pub static EXTERNAL_SERVER: ExternalServer<Server> = ExternalServer {
     state: |server| {
-        let numbers: BTreeSet<&u64> = server.disk.fates.keys().chain(server.own_words.keys()).collect();
-        let fates = numbers.into_iter().map(|number| (*number, server.state_name(*number).into()));
+        let fates = server.words().into_iter().map(|(number, word)| (number, word.into()));
         let transactions = ("transactions", Datum::Slots(fates.collect()));
         if !server.coordinates() {
             let prepared = server.disk.prepared().map(|(number, change)| {
@@ -254,6 +253,22 @@ impl ExternalStep {
 }
 
 impl Server {
+    /// The state of each transaction as a single word.
+    pub(crate) fn words(&self) -> BTreeMap<u64, &'static str> {
+        let numbers = self.disk.fates.keys().chain(self.own_words.keys());
+        numbers.filter_map(|number| Some((*number, self.state_name(*number)?))).collect()
+    }
+
+    /// The transaction for which a participant has locked its account.
+    pub(crate) fn lock(&self) -> Option<u64> {
+        self.disk.prepared().map(|(number, _)| number)
+    }
+
+    /// The yes votes that the coordinator has counted for an open transaction.
+    pub(crate) fn yes_votes(&self, number: u64) -> NodeSet {
+        self.open.get(&number).map(|open| open.yes).unwrap_or_default()
+    }
+
     /// This node without a participant's records of transactions that will not commit.
     fn without_aborts(&self) -> Server {
         let mut disk = self.disk.to_disk();

@@ -51,7 +51,7 @@ const VERDICTS: &[(&str, Expected, &str)] = &[
         adopt-nothing own-value",
     ),
     ("two-phase-commit", Violated, "forget-yes commit-early tell-before-write abort-alone"),
-    ("two-phase-commit", Stuck, "yes-always"),
+    ("two-phase-commit", Both, "yes-always"),
 ];
 
 fn cases() -> impl Iterator<Item = (&'static str, &'static str, Expected)> {

@@ -54,6 +54,23 @@ const ACCEPT_CHECK: &str =
     "was promised.\"\"\"\n    if number(message[\"ballot\"]) < number(state[\"promised\"])";
 const PROMISE: &str = r#"    state["promised"] = message["ballot"]"#;
 
+const CONFLICT: &str = r#"term_at(state, entry["index"]) != entry["term"]"#;
+const LOG_ON_DISK: &str = r#""log": state["log"]}"#;
+/// The end of the restart handler's comment.
+const RESTART: &str = r#"returned.""""#;
+const PHASE_1_QUORUM: &str = r#"not is_majority(len(state["promises"]), nodes)"#;
+const PHASE_2_QUORUM: &str = r#"not is_majority(len(state["acceptances"]), nodes)"#;
+const PRESUMES_COMMIT: (&str, &str) = (r#"]), "abort")"#, r#"]), "commit")"#);
+const ALL_RECORDS_ON_DISK: (&str, &str) = (r#" if status == "commit"}"#, "}");
+const APPLIES: &str =
+    "        if outcome == \"commit\":\n            state[\"balance\"] += prepared[\"change\"]";
+
+/// The change with this name.
+#[allow(dead_code, reason = "the benchmark goes through all of them")]
+pub fn named(name: &str) -> &'static Change {
+    CHANGES.iter().find(|change| change.name == name).unwrap()
+}
+
 pub const CHANGES: &[Change] = &[
     raft("commit-any-term", Unsafe, &[(OWN_TERM, "")]),
     raft("reply-of-earlier-term", Unsafe, &[(REPLY_TERM, r#"!= "leader""#)]),
@@ -115,6 +132,23 @@ pub const CHANGES: &[Change] = &[
         Unsafe,
         &[(WINS, "    del state[\"log\"][state[\"commit_index\"]:]\n    state[\"role\"] = \"leader\"")],
     ),
+    raft(
+        "conflict-by-command",
+        Unsafe,
+        &[(CONFLICT, r#"log[entry["index"] - 1]["command"] != entry["command"]"#)],
+    ),
+    raft("vote-left-off-disk", Unsafe, &[(r#""voted_for": state["voted_for"], "#, "")]),
+    raft("restart-clears-vote", Unsafe, &[(RESTART, "returned.\"\"\"\n    state[\"voted_for\"] = None")]),
+    raft(
+        "commit-index-on-disk",
+        Nothing,
+        &[(LOG_ON_DISK, r#""log": state["log"], "commit_index": state["commit_index"]}"#)],
+    ),
+    raft(
+        "restart-in-next-term",
+        Nothing,
+        &[(RESTART, "returned.\"\"\"\n    observe_term(state, state[\"current_term\"] + 1)")],
+    ),
     raft("commit-on-all", Stuck, &[("is_majority(copies, nodes)", "copies == len(nodes)")]),
     raft(
         "commit-loop-stops",
@@ -173,6 +207,26 @@ pub const CHANGES: &[Change] = &[
             "    state[\"accepted_ballot\"] = state[\"accepted_ballot\"] and state[\"promised\"]\n    state[\"promised\"] = message[\"ballot\"]",
         )],
     ),
+    paxos("round-in-memory", Unsafe, &[(r#", "highest_round": state["highest_round"]}"#, "}")]),
+    paxos("restart-resets-round", Unsafe, &[(RESTART, "returned.\"\"\"\n    state[\"highest_round\"] = 0")]),
+    paxos(
+        "confirm-same-value-in-any-ballot",
+        Unsafe,
+        &[(
+            ACCEPT_CHECK,
+            r#""""
+    if number(message["ballot"]) < number(state["promised"]) and message["value"] == state["accepted_value"]:
+        return [{"type": "accepted", "to": message["from"], "ballot": message["ballot"], "value": message["value"]}]
+    if number(message["ballot"]) < number(state["promised"])"#,
+        )],
+    ),
+    // In Flexible Paxos, a quorum of phase 1 only has to intersect those of phase 2.
+    paxos("half-decides", Nothing, &[(PHASE_2_QUORUM, r#"2 * len(state["acceptances"]) < len(nodes)"#)]),
+    paxos(
+        "one-promises-and-all-accept",
+        Stuck,
+        &[(PHASE_1_QUORUM, "False"), (PHASE_2_QUORUM, r#"len(state["acceptances"]) < len(nodes)"#)],
+    ),
     paxos(
         "accept-one-value",
         Stuck,
@@ -197,6 +251,38 @@ pub const CHANGES: &[Change] = &[
             r#"status = "commit""#,
         )],
     ),
+    two_phase("presumed-commit", Unsafe, &[PRESUMES_COMMIT]),
+    two_phase("abort-applies", Unsafe, &[(r#"if outcome == "commit":"#, "if True:")]),
+    two_phase("overdraft", Unsafe, &[(r#" and state["balance"] + amount >= 0"#, "")]),
+    two_phase("balance-in-memory", Unsafe, &[(r#""balance": state["balance"], "#, "")]),
+    two_phase("commit-in-memory", Unsafe, &[(r#"if status == "commit"}"#, "if False}")]),
+    two_phase(
+        "presumed-commit-with-begin-records",
+        Nothing,
+        &[
+            PRESUMES_COMMIT,
+            ALL_RECORDS_ON_DISK,
+            (
+                RESTART,
+                r#"returned."""
+    for number, status in state["transactions"].items():
+        state["transactions"][number] = "abort" if status == "open" else status"#,
+            ),
+        ],
+    ),
+    two_phase(
+        "apply-early-and-undo",
+        Nothing,
+        &[
+            (
+                APPLIES,
+                "        if outcome == \"abort\":\n            state[\"balance\"] -= prepared[\"change\"]",
+            ),
+            ("        if can_apply:\n", "        if can_apply:\n            state[\"balance\"] += amount\n"),
+        ],
+    ),
+    two_phase("open-after-restart", Stuck, &[ALL_RECORDS_ON_DISK]),
+    two_phase("always-no", Stuck, &[("can_apply = not", "can_apply = False and not")]),
     two_phase(
         "inquiries-ignored",
         Stuck,

@@ -8,12 +8,12 @@ use crate::common::tier::{by_tier, in_parallel};
 use std::process::Command;
 use std::time::{Duration, Instant};
 
-fn has_python() -> bool {
+pub fn has_python() -> bool {
     Command::new("python3").arg("--version").output().is_ok()
 }
 
 /// A folder with a changed copy of the solved server, as `server.py`.
-fn with_server(change: &Change) -> Place {
+pub fn with_server(change: &Change) -> Place {
     let place = Place::new();
     place.synod(&["write", "python", change.protocol, "--solved"]).good();
     let solved = place.read(&format!("{}.py", change.protocol.replace('-', "_")));
@@ -21,7 +21,7 @@ fn with_server(change: &Change) -> Place {
     place
 }
 
-const SERVER: [&str; 2] = ["--server", "python3 server.py"];
+pub const SERVER: [&str; 2] = ["--server", "python3 server.py"];
 
 fn check(change: &Change) {
     // The search for a violation ends when it finds one, so only the others need a smaller budget.
@@ -38,7 +38,10 @@ fn check(change: &Change) {
 
 #[test]
 fn a_changed_server_gets_the_right_verdict() {
-    let is_quick = |change: &&Change| ["commit-on-all", "one-entry-per-request"].contains(&change.name);
+    let is_quick = |change: &&Change| {
+        ["commit-on-all", "one-entry-per-request", "half-decides", "overdraft", "always-no"]
+            .contains(&change.name)
+    };
     let is_tested = |change: &&Change| by_tier(is_quick(change), true);
     in_parallel(CHANGES.iter().filter(is_tested).filter(|_| has_python()), check);
 }
@@ -138,4 +141,26 @@ fn ctrl_c_reports_what_is_known() {
         output.out
     );
     assert_no_server_is_left(&place);
+}
+
+#[test]
+#[cfg(unix)]
+fn nothing_counts_as_checked_before_the_first_response() {
+    if !has_python() {
+        return;
+    }
+    let place = Place::new();
+    place.write("server.py", "import time\nopen('started', 'w')\ntime.sleep(600)");
+    // With `&&`, the first response may take 90 seconds.
+    let arguments = ["--lang", "en", "what-if", "--server", "true && python3 server.py"];
+    let child = place.bare().args(arguments).spawn().unwrap();
+
+    let start = Instant::now();
+    while !place.path("started").exists() && start.elapsed() < Duration::from_secs(60) {
+        std::thread::sleep(Duration::from_millis(20));
+    }
+    Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap();
+
+    let output = ProcessOutput::of(child.wait_with_output().unwrap());
+    assert!(output.out.starts_with("Safety    not checked\nProgress  not checked"), "{output:?}");
 }
