@@ -47,8 +47,12 @@ impl ServerPrograms {
     /// Reads commands: `python3 raft.py` for all servers, `n2=python3 raft.py` for one. Programs are started on their
     /// first request.
     pub fn new(commands: &[String]) -> Result<ServerPrograms, Diagnostic> {
-        let (all, own, failed) = (None, BTreeMap::new(), Mutex::default());
-        let mut programs = ServerPrograms { all, own, failed, max_failures: MAX_FAILURES };
+        let mut programs = ServerPrograms {
+            all: None,
+            own: BTreeMap::new(),
+            failed: Mutex::default(),
+            max_failures: MAX_FAILURES,
+        };
         for text in commands {
             let own =
                 text.split_once('=').and_then(|(name, command)| Some((name.trim().parse().ok()?, command)));
@@ -56,6 +60,7 @@ impl ServerPrograms {
             if command.is_empty() {
                 return Err(Diagnostic::word("written.no-command", text));
             }
+
             let program = CachedServer::new(command);
             match own {
                 Some((node, _)) => drop(programs.own.insert(node, program)),
@@ -99,6 +104,7 @@ impl Program for ServerPrograms {
         if let Some(answer) = cache() {
             return answer;
         }
+
         let mut connection = locked(&program.connection);
         // Another thread may have asked in the meantime.
         if let Some(answer) = cache() {
@@ -108,6 +114,7 @@ impl Program for ServerPrograms {
         {
             return Err(why.clone());
         }
+
         let announced = connection.take(key);
         let is_cached = announced.is_none();
         let answer = announced.unwrap_or_else(|| connection.ask(request));

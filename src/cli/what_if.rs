@@ -31,20 +31,67 @@ pub fn run(arguments: &WhatIfArguments, ascii: bool, catalog: &'static MessageCa
     // If this fails, ctrl-c ends the program as usual.
     let _ = signal_hook::flag::register(SIGINT, interrupted.clone());
     external_server::kill_on_signal(|signal| signal == SIGINT);
+
     let (session, _) = play::play_silently(Some(&arguments.protocol), &arguments.cluster, None)?;
     let setup = session.setup();
     let file = arguments.output.as_deref().map(AtomicFile::open).transpose()?;
-    let nodes = arguments.cluster.nodes.as_ref().map(|_| setup.config.nodes);
-    let retries = has_retries(setup, &arguments.cluster.options);
-    let budget =
-        Budget { seed: setup.config.seed, steps: arguments.steps, nodes, retries, checks_steps: false };
+    let mut printer = if arguments.json { None } else { Some(Printer::new(arguments, ascii, catalog)) };
+
+    let mut report = search(arguments, setup, &interrupted, printer.as_mut(), catalog)?;
+    let is_interrupted = interrupted.load(Ordering::Relaxed);
+    if is_interrupted {
+        // Ctrl-c also stops the server, which is not its fault.
+        report.error = None;
+    } else if report.error.is_none() {
+        report.error = setup.program.as_ref().and_then(|program| program.failure());
+    }
+    let error = server_error(&report, setup, &arguments.cluster.servers, catalog);
+
+    if let Some((file, finding)) = file.zip(report.finding()) {
+        file.write(&Session::of_finding(finding)?.script(), true)?;
+    }
+    let has_found = report.finding().is_some();
+    if let Some(printer) = printer {
+        printer.finish(&report)?;
+    } else if error.is_none() || has_found {
+        let mut out = Output::new();
+        out.json(&json::of(&report, setup, catalog)?.to_string());
+        out.end()?;
+    }
+
+    match error {
+        Some(error) => Err(error),
+        None if has_found => Ok(ExitCode::FAILURE),
+        None if is_interrupted => Ok(ExitCode::from(INTERRUPTED)),
+        None => Ok(ExitCode::SUCCESS),
+    }
+}
+
+/// Searches until the budget or the time is used up, or ctrl-c is pressed. A failure is printed as soon as it is final.
+fn search(
+    arguments: &WhatIfArguments,
+    setup: &Setup,
+    interrupted: &AtomicBool,
+    mut printer: Option<&mut Printer<'_>>,
+    catalog: &MessageCatalog,
+) -> Result<Report, Failure> {
+    let budget = Budget {
+        seed: setup.config.seed,
+        steps: arguments.steps,
+        nodes: arguments.cluster.nodes.as_ref().map(|_| setup.config.nodes),
+        retries: has_retries(setup, &arguments.cluster.options),
+        checks_steps: false,
+    };
     let mut search = WhatIf::new(setup, budget)?;
-    let mut printer = (!arguments.json).then(|| Printer::new(arguments, ascii, catalog));
-    let (start, mut progress_line) = (Instant::now(), ProgressLine::begin());
-    let is_late = || arguments.seconds.is_some_and(|seconds| start.elapsed() >= Duration::from_secs(seconds));
-    while !search.advance(SLICE) && !interrupted.load(Ordering::Relaxed) && !is_late() {
+    let time_limit = arguments.seconds.map_or(Duration::MAX, Duration::from_secs);
+    let start = Instant::now();
+    let mut progress_line = ProgressLine::begin();
+
+    while !search.advance(SLICE) && !interrupted.load(Ordering::Relaxed) && start.elapsed() < time_limit {
         let report = search.report();
-        if let Some(printer) = printer.as_mut().filter(|printer| printer.has_news(&report)) {
+        if let Some(printer) = &mut printer
+            && printer.has_news(&report)
+        {
             // The old line erases itself.
             progress_line = ProgressLine::begin();
             printer.print_final_verdicts(&report)?;
@@ -53,32 +100,7 @@ pub fn run(arguments: &WhatIfArguments, ascii: bool, catalog: &'static MessageCa
             progress_line.update(&catalog.fill("what-if.searching", &what_if::counts(&report.safety)));
         }
     }
-    drop(progress_line);
-    let (mut report, is_interrupted) = (search.report(), interrupted.load(Ordering::Relaxed));
-    // Ctrl-c also stops the server, which is not its fault.
-    let failure = || setup.program.as_ref()?.failure();
-    report.error = if is_interrupted { None } else { report.error.take().or_else(failure) };
-    let error = server_error(&report, setup, &arguments.cluster.servers, catalog);
-    let script =
-        report.finding().map(|finding| Session::of_finding(finding)).transpose()?.map(|run| run.script());
-    if let Some((file, script)) = file.zip(script.as_ref()) {
-        file.write(script, true)?;
-    }
-    match printer {
-        Some(printer) => printer.finish(&report)?,
-        None if error.is_some() && script.is_none() => {}
-        None => {
-            let mut out = Output::new();
-            out.json(&json::of(&report, setup, catalog)?.to_string());
-            out.end()?;
-        }
-    }
-    match (error, script) {
-        (Some(error), _) => Err(error),
-        (None, Some(_)) => Ok(ExitCode::FAILURE),
-        (None, None) if is_interrupted => Ok(ExitCode::from(INTERRUPTED)),
-        (None, None) => Ok(ExitCode::SUCCESS),
-    }
+    Ok(search.report())
 }
 
 fn server_error(

@@ -28,6 +28,7 @@ pub fn write(language: &str, protocol: &str, solved: bool, catalog: &MessageCata
         .iter()
         .find(|known| known.name == language)
         .ok_or_else(|| Diagnostic::unknown("write.language", language, known()))?;
+
     let file = language.file(protocol);
     let text = TEMPLATES.get_file(&file).and_then(|file| file.contents_utf8()).ok_or_else(|| {
         let has = |name: &&str| TEMPLATES.contains(language.file(name));
@@ -38,15 +39,15 @@ pub fn write(language: &str, protocol: &str, solved: bool, catalog: &MessageCata
             .with("command", language.command(protocol))
             .into());
     }
-    let solution = SOLUTIONS.get_file(&file).and_then(|file| file.contents_utf8()).filter(|_| solved);
-    let text = match solution {
-        Some(handlers) => {
+
+    let text = match SOLUTIONS.get_file(&file).and_then(|file| file.contents_utf8()) {
+        Some(handlers) if solved => {
             let command = language.command(protocol);
             let first_step =
                 format!("Change a rule, and see what fails: synod what-if {protocol} --server \"{command}\"");
             with_handlers(text, handlers, &first_step)
         }
-        None => language.adapt(text, protocol),
+        _ => language.adapt(text, protocol),
     };
     let common = TEMPLATES.get_file(format!("common.{}", language.ending));
     let text = match common.and_then(|common| common.contents_utf8()) {
@@ -54,6 +55,7 @@ pub fn write(language: &str, protocol: &str, solved: bool, catalog: &MessageCata
         None => text,
     };
     AtomicFile::open(Path::new(&file))?.write(&text, false)?;
+
     let key = if solved { "write.solved".into() } else { format!("write.{protocol}") };
     let message = UiText::plain(key).with("file", file).with("protocol", protocol);
     let message = message.with("command", language.command(protocol));

@@ -52,10 +52,16 @@ impl Response {
             // A server may restore more than the paper does. Whether that is safe shows in the steps that follow.
             (_, Cause::Restart) => return None,
         };
-        let (has_hints, disk) = (self.has_hints, self.disk.as_ref());
-        let observed =
-            Observed { has_commands: true, has_replies: true, has_hints, disk, ..Observed::default() };
-        let (config, members) = (&out.world.config, &before.extensions.members);
+        let observed = Observed {
+            has_commands: true,
+            has_replies: true,
+            has_hints: self.has_hints,
+            disk: self.disk.as_ref(),
+            ..Observed::default()
+        };
+
+        let config = &out.world.config;
+        let members = &before.extensions.members;
         let step = Step { before, input, after: &self.state, sent: &self.sent, config, members, observed };
         let breach = step.breach().or_else(|| step.omission())?;
         Some(breach.reason(before.id, external::followed(out)))
@@ -65,11 +71,16 @@ impl Response {
 impl RecordedRun<Raft> for Response {
     fn correct(&self, (_, received): (u64, Option<&Message>), before: &Raft, node: &mut Raft, out: &mut Out) {
         let wrong = self.check(before, received, out);
-        let mut own = Out::new(out.node, None, out.world);
+
         // Apply the entries that the server reports as committed, and reply to their clients.
-        (node.applied, node.store) = (before.applied.clone(), before.store.clone());
-        (node.extensions.served, node.commit_index) = (before.extensions.served.clone(), before.commit_index);
+        node.applied = before.applied.clone();
+        node.store = before.store.clone();
+        node.extensions.served = before.extensions.served.clone();
+        node.commit_index = before.commit_index;
+        let mut own = Out::new(out.node, None, out.world);
         node.become_recorded(&self.state, &mut own);
+
+        // Of the effects of synod's own step, keep the reasons, the timers and what still holds for the clients.
         out.all.retain(|effect| match effect {
             Effect::Take(ticket) => {
                 let wrote = |log: &Log| log.term_at(ticket.index) == Some(ticket.epoch);
@@ -80,6 +91,7 @@ impl RecordedRun<Raft> for Response {
             _ => true,
         });
         out.all.extend(own.all.into_iter().filter(|effect| !matches!(effect, Effect::Persist(_))));
+
         let persisted = self.disk.as_ref().unwrap_or(&self.state);
         out.persist(&Disk {
             current_term: persisted.term,

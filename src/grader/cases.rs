@@ -86,12 +86,18 @@ pub(crate) fn generate(
     is_cancelled: fn() -> bool,
 ) -> Result<Vec<TestCase>, Diagnostic> {
     let mut found = LevelCases::from_script(suite, level)?;
-    let (mut known, mut newest) = (0, 0);
+    let mut last_fruitful_run = 0;
+
     for run in 0..MAX_RANDOM_RUNS {
         let from = CaseSource::Random(seed.wrapping_mul(1_000_003).wrapping_add(run));
+        let known = found.count;
         from.walk(suite.protocol, &mut |it| found.observe(it, from))?;
-        (known, newest) = if found.count > known { (found.count, run) } else { (known, newest) };
-        if is_cancelled() || run > MIN_RANDOM_RUNS && (known >= CASES || run - newest > MAX_FRUITLESS_RUNS) {
+        if found.count > known {
+            last_fruitful_run = run;
+        }
+
+        let has_enough = found.count >= CASES || run - last_fruitful_run > MAX_FRUITLESS_RUNS;
+        if is_cancelled() || run > MIN_RANDOM_RUNS && has_enough {
             break;
         }
     }
@@ -132,11 +138,12 @@ impl LevelCases {
             Arc::new(Situation { before: it.before.fork(), event: it.step.event.clone(), cause })
         };
         let cause = it.step.letter.as_ref().and_then(|message| self.senders.get(&message.id())).cloned();
-        let situation = (!it.step.sent.is_empty()).then(|| capture(it, cause.clone()));
+        let situation = if it.step.sent.is_empty() { None } else { Some(capture(it, cause.clone())) };
         self.senders.extend(it.step.sent.iter().filter_map(|sent| Some((sent.id(), situation.clone()?))));
         if !(self.level.has)(it) {
             return;
         }
+
         let rules = it.step.reasons.iter().map(|reason| reason.rule.name);
         let does = it.step.change.as_ref().map_or("", |(before, _)| before.status.word);
         let about = it.traps.iter().map(|(_, trap)| *trap).chain(rules).chain([does]);
@@ -146,6 +153,7 @@ impl LevelCases {
         if members.len() >= max || self.count >= 2 * CASES && members.len() >= MIN_GROUP_SIZE {
             return;
         }
+
         let situation = situation.unwrap_or_else(|| capture(it, cause));
         let Some((request, counts)) = situation.request() else { return };
         if self.seen.insert(request.clone()) {
@@ -157,12 +165,15 @@ impl LevelCases {
     /// Takes random cases from each group in turn, then all scripted cases.
     pub(super) fn cases(self) -> Vec<TestCase> {
         let is_scripted = |case: &TestCase| matches!(case.from.0, CaseSource::Scripted(_));
-        let (mut cases, mut groups, mut always) = (Vec::new(), Vec::new(), Vec::new());
+        let mut groups = Vec::new();
+        let mut always = Vec::new();
         for group in self.groups.into_values() {
             let (from_script, random): (Vec<_>, Vec<_>) = group.into_iter().partition(is_scripted);
             always.extend(from_script);
             groups.push(random.into_iter());
         }
+
+        let mut cases = Vec::new();
         let count = |counts| always.iter().filter(|case| case.counts == counts).count();
         let mut left = [IDLE_CASES.saturating_sub(count(false)), CASES.saturating_sub(count(true))];
         while !groups.is_empty() {

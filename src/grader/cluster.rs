@@ -49,7 +49,9 @@ pub(crate) fn first_wrong_step(finding: &Finding) -> Result<Option<(String, Arc<
     let mut setup = finding.setup.clone();
     let recorder = Arc::new(RecordingProgram::new(setup.program.take()));
     setup.program = Some(recorder.clone());
-    let (mut session, mut wrong) = (Session::new(setup)?, None);
+    let mut session = Session::new(setup)?;
+
+    let mut wrong = None;
     for event in &finding.events {
         let acted = session.act(event, &mut |step| wrong = violation(step).map(|_| step.clone()));
         acted.map_err(Diagnostic::new)?;

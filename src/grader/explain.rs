@@ -32,9 +32,12 @@ pub(crate) fn step(
     if is_failure(reason) {
         // The shell command that repeats the request.
         let has_case = reason.values.iter().any(|(name, _)| *name == "case");
-        lines.extend(has_case.then(|| catalog.fill("written.case", &reason.values)));
+        if has_case {
+            lines.push(catalog.fill("written.case", &reason.values));
+        }
         return lines;
     }
+
     let (rule, risk) = match reason.value("requirement") {
         Datum::Nothing => (format!("card.{}.{}", profile.name, reason.rule.row), None),
         requirement => (requirement.to_string(), Some(catalog.fill(Risk::of(reason).key(), &[]))),
@@ -44,9 +47,12 @@ pub(crate) fn step(
         catalog.fill("try.rule", &[("rule", rule.into()), ("cite", String::from(reason.rule.cite).into())]),
     );
     lines.extend(risk);
+
     let expected = step.reasons.iter().filter(|reason| reason.says == EXPECTED);
     let why = join(expected.map(|reason: &Reason| catalog.format(&reason.text(profile.name))), " ");
-    lines.extend((!why.is_empty()).then(|| catalog.fill("try.right", &[("why", why.into())])));
+    if !why.is_empty() {
+        lines.push(catalog.fill("try.right", &[("why", why.into())]));
+    }
     lines
 }
 
@@ -103,7 +109,8 @@ fn describe_input(request: &Value, catalog: &MessageCatalog) -> String {
 /// A value in short form: entries of a log as `t1 +10`, a ballot as `1.n2`.
 fn format_value(value: &Value) -> String {
     let entry = |value: &Value| {
-        let (term, command) = (value.get("term")?, value.get("command")?.as_str().unwrap_or(NOTHING));
+        let term = value.get("term")?;
+        let command = value.get("command")?.as_str().unwrap_or(NOTHING);
         Some(format!("t{term} {}", labels::command(command)))
     };
     // A ballot: a number and a node.

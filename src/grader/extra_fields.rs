@@ -29,7 +29,9 @@ pub(super) fn message_type(request: &Value) -> &str {
 /// The extra fields for the message that arrives in `situation`, whose request is `request`. Returns `None` if the
 /// server does not send such a message in the step that caused it.
 pub(super) fn of(situation: &Situation, request: &Value, subject: &Subject<'_>) -> Option<ExtraFields> {
-    let (cause, message) = (situation.cause.as_ref()?, &request["message"]);
+    let cause = situation.cause.as_ref()?;
+    let message = &request["message"];
+
     let mut input: Value = serde_json::from_str(&cause.request()?.0).ok()?;
     let inherited = of(cause, &input, subject);
     if inherited.is_none() && subject.adds_fields_to(message_type(&input)) {
@@ -39,11 +41,13 @@ pub(super) fn of(situation: &Situation, request: &Value, subject: &Subject<'_>) 
     for (name, value) in inherited.into_iter().flat_map(|inherited| inherited.fields) {
         input["message"][name] = value;
     }
+
     let sender = input["me"].as_str()?.parse().ok()?;
     let response = subject.program().answer(sender, &input.to_string()).ok()?;
     let response: Value = serde_json::from_str(&response).ok()?;
     let is_counterpart = |sent: &&Value| sent["type"] == message["type"] && sent["to"] == request["me"];
     let sent = response["sent"].as_array()?.iter().find(is_counterpart)?;
+
     let fields = extra_fields(sent, |name| message.get(name).is_some());
     let is_same = message.as_object()?.iter().all(|(name, value)| {
         name == "from"

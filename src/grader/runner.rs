@@ -59,7 +59,10 @@ pub(crate) fn run(suite: &TestSuite, cases: &[TestCase], subject: &mut Subject<'
 fn run_once(suite: &TestSuite, cases: &[TestCase], subject: &mut Subject<'_>) -> LevelResult {
     let mut result =
         LevelResult { count: cases.iter().filter(|case| case.counts).count(), ..Default::default() };
-    let (mut spurious, mut size, mut delegated) = (0, usize::MAX, None);
+    let mut spurious = 0;
+    let mut smallest = usize::MAX;
+    let mut delegated = None;
+
     for (index, case) in cases.iter().enumerate() {
         let Some(added) = added_fields(case, subject) else {
             result.count -= usize::from(case.counts);
@@ -72,31 +75,36 @@ fn run_once(suite: &TestSuite, cases: &[TestCase], subject: &mut Subject<'_>) ->
             delegated = delegated.or(Some(FailedCase { index, request, step, added }));
             continue;
         }
-        let expected = case.expected_step().filter(|_| violation(&step).is_none());
-        if let Some(reason) =
-            expected.and_then(|expected| (suite.check_postponed)(&mut *sim, &step, &expected))
+
+        if violation(&step).is_none()
+            && let Some(expected) = case.expected_step()
+            && let Some(reason) = (suite.check_postponed)(&mut *sim, &step, &expected)
         {
             step.reasons.iter_mut().for_each(|reason| reason.says = EXPECTED);
             step.reasons.insert(0, reason);
         }
+
         let Some(has_failed) = violation(&step).map(is_failure) else {
             result.right += usize::from(case.counts);
             continue;
         };
         spurious += usize::from(!case.counts);
-        if has_failed || case.request.len() < size {
-            size = case.request.len();
+        if has_failed || case.request.len() < smallest {
+            smallest = case.request.len();
             result.wrong = Some(FailedCase { index, request, step, added });
         }
         if has_failed || subject.program.failure().is_some() {
             break;
         }
     }
+
     // Acting where nothing must be done is also wrong.
     result.right = result.right.saturating_sub(spurious);
     if delegated.is_some() && result.wrong.is_none() {
         result.is_unimplemented = result.right == 0;
-        result.wrong = delegated.filter(|_| !result.is_unimplemented);
+        if !result.is_unimplemented {
+            result.wrong = delegated;
+        }
     }
     result
 }

@@ -190,6 +190,7 @@ impl<P: Protocol> ExternalServer<P> {
         if let Some(number) = too_large(&answer) {
             return Err(Diagnostic::plain("written.number").with("number", number));
         }
+
         // Missing fields keep their old value.
         let mut state = match answer["state"].take() {
             Value::Object(changed) => changed,
@@ -205,6 +206,7 @@ impl<P: Protocol> ExternalServer<P> {
             }
         }
         answer["state"] = state.into();
+
         match &answer["sent"] {
             Value::Null => answer["sent"] = Value::Array(Vec::new()),
             Value::Array(sent) => sent.iter().try_for_each(|sent| check_message::<P>(question, sent))?,
@@ -256,7 +258,9 @@ fn check_message<P: Protocol>(question: &Value, sent: &Value) -> Result<(), Diag
         Value::String(text) => text.clone(),
         other => other.to_string(),
     };
-    let (kind, to) = (text("type"), text("to"));
+    let kind = text("type");
+    let to = text("to");
+
     if !kinds.clone().any(|known| known == kind) {
         return Err(Diagnostic::unknown("written.type", &kind, kinds));
     }
@@ -320,11 +324,13 @@ pub(crate) fn missing_message<P: Protocol>(
         message.fields().into_iter().find_map(|(name, expected)| {
             let actual =
                 found.iter().find(|(known, _)| *known == name).map_or(Datum::Nothing, |it| it.1.clone());
-            let is_different = actual != expected;
-            is_different
-                .then(|| [("name", String::from(name).into()), ("actual", actual), ("expected", expected)])
+            if actual == expected {
+                return None;
+            }
+            Some([("name", String::from(name).into()), ("actual", actual), ("expected", expected)])
         })
     });
+
     let key = if differing.is_some() { "try.step.message-field" } else { "try.step.message-missing" };
     let mut reason = violation(out.node, main_rule(out), key, &address(to, message));
     reason.values.extend(differing.into_iter().flatten());

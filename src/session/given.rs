@@ -28,7 +28,10 @@ impl Session {
 
     /// Whether the state in which this run began can occur. `None` if no state was given.
     fn occurrence(&self) -> Option<&Occurrence> {
-        (!self.setup.plants.is_empty()).then(|| self.occurrence.get_or_init(|| self.check_occurrence()))
+        if self.setup.plants.is_empty() {
+            return None;
+        }
+        Some(self.occurrence.get_or_init(|| self.check_occurrence()))
     }
 
     fn check_occurrence(&self) -> Occurrence {
@@ -42,13 +45,14 @@ impl Session {
             fields().flat_map(|(_, (_, value, _))| value.split(',')).filter_map(|it| it.split(':').next());
         let has_plain_ballots = ballots.all(|ballot| !ballot.contains('.') || ballot.contains(".."));
         let found = occurrence(&facts, Typed { promised, has_plain_ballots });
+
         // Completing the votes assumes that every node is a member.
         let may_lack_votes =
             matches!(found, Occurrence::Unknown(_)) && facts.quorum() == facts.config.quorum().into();
-        may_lack_votes
-            .then(|| self.setup.clone().complete().err())
-            .flatten()
-            .map_or(found, Occurrence::Impossible)
+        if may_lack_votes && let Err(reason) = self.setup.clone().complete() {
+            return Occurrence::Impossible(reason);
+        }
+        found
     }
 
     /// The sentences that say that the initial state cannot occur, and why.
@@ -103,7 +107,7 @@ impl Session {
     /// The sentence that offers a run to the initial state, while that is the current one.
     pub(crate) fn origin_hint(&self) -> Option<UiText> {
         let is_offered = self.present().step() == 0 && matches!(self.occurrence()?, Occurrence::Possible(_));
-        is_offered.then(|| UiText::plain("given.see-run"))
+        if is_offered { Some(UiText::plain("given.see-run")) } else { None }
     }
 
     /// Prints `show given`: the verdict as a comment, then a script that reaches the state, if one is known.
@@ -121,8 +125,12 @@ impl Session {
 
     fn script_to(&self, witness: &Witness) -> Option<Vec<String>> {
         let mut setup = self.setup.clone();
-        (setup.plants, setup.broken, setup.program) = (Vec::new(), Vec::new(), None);
-        let (mut sim, mut script) = (setup.start().ok()?, vec![setup.line()]);
+        setup.plants.clear();
+        setup.broken.clear();
+        setup.program = None;
+
+        let mut sim = setup.start().ok()?;
+        let mut script = vec![setup.line()];
         for event in witness.events(&*sim)? {
             script.push(line_of(&event, &*sim).to_string());
             sim.apply(&event, 0).ok()?;
@@ -133,7 +141,10 @@ impl Session {
     /// The note for a script whose `given` named more nodes than the cluster had.
     pub(crate) fn note_on_size(&self, before: u8) -> Option<UiText> {
         let nodes = self.setup.config.nodes;
-        (nodes > before).then(|| UiText::plain("given.new-cluster").with("count", u64::from(nodes)))
+        if nodes <= before {
+            return None;
+        }
+        Some(UiText::plain("given.new-cluster").with("count", u64::from(nodes)))
     }
 
     /// Refuses a `given` that names a node outside the cluster. Only scripts may do that, and get a new cluster.

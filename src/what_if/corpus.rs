@@ -5,7 +5,7 @@
 //! protocol has failed are kept apart and preferred, because a violation is then usually near.
 
 use super::run::{Family, Run};
-use crate::model::{Activity, Datum, Entry, NodeFacts, NodeId, NodeSet};
+use crate::model::{Activity, Datum, NodeFacts, NodeId, NodeSet};
 use crate::protocol::multi_paxos::MultiPaxos;
 use crate::protocol::paxos::{Paxos, ballots};
 use crate::protocol::raft::{Raft, terms};
@@ -47,6 +47,7 @@ impl Corpus {
         if run.events.len() > MAX_EVENTS || !self.shapes.insert(shape(run, warnings)) {
             return;
         }
+
         let list = if warnings == 0 { &mut self.ordinary } else { &mut self.suspicious };
         if list.len() >= CAPACITY {
             let rivals = [(); 3].map(|()| rng.below(list.len()));
@@ -68,6 +69,7 @@ impl Corpus {
         if list.is_empty() || !is_suspicious && rng.chance(15) {
             return None;
         }
+
         let rivals = [(); 5].map(|()| rng.below(list.len()));
         let best = rivals.into_iter().min_by_key(|index| list[*index].cost())?;
         list[best].branches += 1;
@@ -77,8 +79,12 @@ impl Corpus {
 
 /// The nodes whose logs lack a committed entry, or that do not hold the decided or chosen value.
 pub fn lacks_committed(run: &Run) -> NodeSet {
+    run.nodes.iter().filter(|node| is_behind(run, node)).map(|node| node.id).collect()
+}
+
+fn is_behind(run: &Run, node: &NodeFacts) -> bool {
     let history = run.sim.ledger();
-    let lacks = |node: &&NodeFacts| match run.family {
+    match run.family {
         Family::Raft => {
             let committed = &terms(history).committed;
             committed.common(&node.of::<Raft>().disk.log) < committed.last_index()
@@ -89,121 +95,158 @@ pub fn lacks_committed(run: &Run) -> NodeSet {
             settled.is_some_and(|value| accepted != Some(value))
         }
         _ => false,
-    };
-    run.nodes.iter().filter(lacks).map(|node| node.id).collect()
+    }
 }
 
 /// How much a node knows: the highest term or ballot in its log or accepted values, and their number.
 pub fn knowledge(run: &Run, node: NodeId) -> (u64, usize) {
     let values = values(run, run.node(node));
-    (values.iter().map(|(epoch, _)| *epoch).max().unwrap_or(0), values.len())
+    let newest = values.iter().map(|value| value.epoch).max().unwrap_or(0);
+    (newest, values.len())
 }
 
 fn variety(run: &Run) -> usize {
-    let all = run.nodes.iter().flat_map(|node| items(run, node).into_iter().enumerate());
-    let item = |(index, (epoch, _))| (if run.family == Family::Raft { index } else { 0 }, epoch);
-    all.map(item).collect::<BTreeSet<_>>().len()
+    let mut different = BTreeSet::new();
+    for node in &run.nodes {
+        for (index, item) in items(run, node).into_iter().enumerate() {
+            // Only in Raft does the position of an item matter.
+            let position = if run.family == Family::Raft { index } else { 0 };
+            different.insert((position, item.epoch));
+        }
+    }
+    different.len()
 }
 
 /// One bit for each invariant of the unchanged protocol that does not hold.
 fn warnings(run: &Run) -> u8 {
-    let rafts = || run.all().iter().filter_map(|node| run.raft(node));
-    let is_electable = |candidate: &Raft| {
-        let request = candidate.vote_request(0);
-        let voters = rafts().filter(|voter| !voter.is_ahead_of(&request)).map(|voter| voter.id);
-        candidate.can_campaign() && candidate.extensions.members.is_quorum(voters.collect())
-    };
-    // A leader counts a copy that the follower does not have.
-    let overestimates = |leader: &Raft| {
-        rafts().any(|follower| {
-            follower.term() <= leader.term()
-                && leader.match_index.get(follower.id) > leader.disk.log.common(&follower.disk.log)
-        })
-    };
-    let has_falling_terms = |raft: &Raft| {
-        let log = &raft.disk.log;
-        (1..log.last_index()).any(|index| log.term_at(index) > log.term_at(index + 1))
-    };
-    // In some majority, the highest accepted ballot is this node's.
-    let is_adoptable = |node: NodeId| {
-        let ballot = |node: NodeId| run.node(node).of::<Paxos>().accepted().map(|(ballot, _)| *ballot);
-        run.all()
-            .iter()
-            .filter(|other| ballot(*other) <= ballot(node))
-            .collect::<NodeSet>()
-            .is_majority_of(run.all())
-    };
-    let can_win = |node: NodeId| run.raft(node).map_or_else(|| is_adoptable(node), is_electable);
     let all = [
         !run.sim.ledger().violations.is_empty(),
-        lacks_committed(run).iter().any(can_win),
-        rafts().filter(|raft| run.leads(raft.id)).any(overestimates),
-        rafts().any(has_falling_terms),
+        lacks_committed(run).iter().any(|node| can_win(run, node)),
+        rafts(run).any(|raft| run.leads(raft.id) && overestimates(run, raft)),
+        rafts(run).any(has_falling_terms),
     ];
     all.into_iter().fold(0, |bits, is_set| bits << 1 | u8::from(is_set))
 }
 
+fn rafts(run: &Run) -> impl Iterator<Item = &Raft> {
+    run.all().iter().filter_map(|node| run.raft(node))
+}
+
+/// Whether a node can be elected, or in Paxos has the highest accepted ballot of some majority.
+fn can_win(run: &Run, node: NodeId) -> bool {
+    if let Some(candidate) = run.raft(node) {
+        let request = candidate.vote_request(0);
+        let voters = rafts(run).filter(|voter| !voter.is_ahead_of(&request)).map(|voter| voter.id);
+        return candidate.can_campaign() && candidate.extensions.members.is_quorum(voters.collect());
+    }
+
+    let ballot = |node: NodeId| run.node(node).of::<Paxos>().accepted().map(|(ballot, _)| *ballot);
+    let not_newer: NodeSet = run.all().iter().filter(|other| ballot(*other) <= ballot(node)).collect();
+    not_newer.is_majority_of(run.all())
+}
+
+/// Whether a leader counts a copy that a follower does not have.
+fn overestimates(run: &Run, leader: &Raft) -> bool {
+    let mut followers = rafts(run).filter(|follower| follower.term() <= leader.term());
+    followers.any(|follower| leader.match_index.get(follower.id) > leader.disk.log.common(&follower.disk.log))
+}
+
+fn has_falling_terms(raft: &Raft) -> bool {
+    let log = &raft.disk.log;
+    (1..log.last_index()).any(|index| log.term_at(index) > log.term_at(index + 1))
+}
+
+/// An entry, an accepted value or a promise.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Item {
+    /// Its term or ballot.
+    epoch: u64,
+    /// A small number for its other properties.
+    traits: u64,
+}
+
 /// What a node stores: its [`values`], and in Paxos its promise.
-fn items(run: &Run, node: &NodeFacts) -> Vec<(u64, u64)> {
+fn items(run: &Run, node: &NodeFacts) -> Vec<Item> {
     let mut items = values(run, node);
     if matches!(run.family, Family::Paxos | Family::MultiPaxos) {
-        items.push(match node.field("promised") {
-            Some(Datum::Ballot(ballot)) => (ballot.key(), 0),
-            _ => (0, 0),
-        });
+        let epoch = if let Some(Datum::Ballot(ballot)) = node.field("promised") { ballot.key() } else { 0 };
+        items.push(Item { epoch, traits: 0 });
     }
     items
 }
 
-/// A node's entries or accepted values. Each has a term or ballot, and a small number for its other properties.
-fn values(run: &Run, node: &NodeFacts) -> Vec<(u64, u64)> {
+/// A node's entries or accepted values.
+fn values(run: &Run, node: &NodeFacts) -> Vec<Item> {
     match run.family {
         Family::Raft => raft_items(node.of()),
-        Family::Paxos => {
-            let requested = run.sim.ledger().requested();
-            let accepted = node.of::<Paxos>().accepted().map(|(ballot, value)| {
-                let same =
-                    |other: &&NodeFacts| other.of::<Paxos>().accepted().is_some_and(|it| it.1 == *value);
-                let is_chosen = ballots(run.sim.ledger()).chosen.contains(value);
-                let copies = if requested.len() > 1 { run.nodes.iter().filter(same).count() } else { 0 };
-                (ballot.key(), 2 * copies as u64 + u64::from(is_chosen))
-            });
-            accepted.into_iter().collect()
-        }
+        Family::Paxos => paxos_item(run, node.of()).into_iter().collect(),
         Family::MultiPaxos => {
             let slots = node.of::<MultiPaxos>().accepted().iter();
-            slots.map(|(slot, (ballot, _))| (ballot.key(), *slot)).collect()
+            slots.map(|(slot, (ballot, _))| Item { epoch: ballot.key(), traits: *slot }).collect()
         }
         _ => {
             let mut hasher = SipHasher13::new();
-            let stored = node.profile.fields.iter().filter(|field| field.is_on_disk());
-            stored.for_each(|field| node.read(field.whole()).to_string().hash(&mut hasher));
-            vec![(0, hasher.finish())]
+            for field in node.profile.fields.iter().filter(|field| field.is_on_disk()) {
+                node.read(field.whole()).to_string().hash(&mut hasher);
+            }
+            vec![Item { epoch: 0, traits: hasher.finish() }]
         }
     }
 }
 
-fn raft_items(raft: &Raft) -> Vec<(u64, u64)> {
+fn raft_items(raft: &Raft) -> Vec<Item> {
     let members = &raft.extensions.members;
-    let item = |(index, entry): (u64, Entry)| {
+    let mut items = Vec::new();
+    for (index, entry) in raft.disk.log.entries() {
         let voters = if index == members.index { members.voters.len() as u64 } else { 0 };
-        (entry.term, 2 * voters + u64::from(index <= raft.disk.snapshot_index()))
-    };
-    raft.disk.log.entries().into_iter().map(item).collect()
+        let is_compacted = index <= raft.disk.snapshot_index();
+        items.push(Item { epoch: entry.term, traits: 2 * voters + u64::from(is_compacted) });
+    }
+    items
+}
+
+fn paxos_item(run: &Run, paxos: &Paxos) -> Option<Item> {
+    let (ballot, value) = paxos.accepted()?;
+    let history = run.sim.ledger();
+    let is_chosen = ballots(history).chosen.contains(value);
+
+    // The number of copies tells values apart, if there are several.
+    let accepted = run.nodes.iter().filter_map(|node| node.of::<Paxos>().accepted());
+    let copies = accepted.filter(|(_, other)| other == value).count() as u64;
+    let copies = if history.requested().len() > 1 { copies } else { 0 };
+
+    Some(Item { epoch: ballot.key(), traits: 2 * copies + u64::from(is_chosen) })
+}
+
+/// A node without its name, in which each term or ballot is replaced by its rank.
+#[derive(PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct NodeShape {
+    is_newest_leader: bool,
+    knows_decision: bool,
+    is_misled: bool,
+    items: Vec<Item>,
 }
 
 fn shape(run: &Run, warnings: u8) -> u64 {
-    let all: Vec<Vec<(u64, u64)>> = run.nodes.iter().map(|node| items(run, node)).collect();
-    let epochs: BTreeSet<u64> = all.iter().flatten().map(|(epoch, _)| *epoch).collect();
-    let rank = |(epoch, rest): &(u64, u64)| (epochs.range(..epoch).count() as u64, *rest);
-    let newest = run.newest_leader(run.all());
+    let all: Vec<Vec<Item>> = run.nodes.iter().map(|node| items(run, node)).collect();
+    let epochs: BTreeSet<u64> = all.iter().flatten().map(|item| item.epoch).collect();
+    let newest_leader = run.newest_leader(run.all());
     let misled = run.with_false_acknowledgments();
-    let role =
-        |id: NodeId| (newest == Some(id), run.node(id).status.doing == Activity::Knows, misled.contains(id));
-    let described =
-        run.all().iter().zip(&all).map(|(id, items)| (role(id), items.iter().map(rank).collect()));
-    let mut nodes: Vec<(_, Vec<_>)> = described.collect();
+
+    let mut nodes = Vec::new();
+    for (node, mut items) in run.nodes.iter().zip(all) {
+        for item in &mut items {
+            item.epoch = epochs.range(..item.epoch).count() as u64;
+        }
+        nodes.push(NodeShape {
+            is_newest_leader: newest_leader == Some(node.id),
+            knows_decision: node.status.doing == Activity::Knows,
+            is_misled: misled.contains(node.id),
+            items,
+        });
+    }
     nodes.sort_unstable();
+
     let committed = match run.family {
         Family::Raft => terms(run.sim.ledger()).committed.last_index(),
         Family::Paxos => ballots(run.sim.ledger()).decided.len() as u64,

@@ -29,11 +29,15 @@ const AMOUNTS: [usize; 3] = [30, 60, 200];
 pub async fn play(run: &mut Run, features: Features, seed: u64) {
     let mut rng = Rng::new(seed);
     let mut rate = |percents: &[usize]| percents[rng.below(percents.len())];
-    let (strays, crashes, losses) = (rate(&[0, 0, 6, 20]), rate(&[0, 0, 0, 4, 15]), rate(&[0, 10, 35]));
+    let strays = rate(&[0, 0, 6, 20]);
+    let crashes = rate(&[0, 0, 0, 4, 15]);
+    let losses = rate(&[0, 10, 35]);
     let repeats = rate(&[0, 0, 5, 45]);
     let mut episode = Episode { run, rng, features, strays, crashes, losses, repeats };
+
     let leaders: Vec<NodeId> = episode.run.all().iter().filter(|node| episode.run.leads(*node)).collect();
     let has_elections = !matches!(episode.run.family, Family::TwoPhaseCommit | Family::Leaderless);
+    // A new leadership, an old one, uniformly random events, and a late broadcast.
     let weights = if has_elections { [64, 20, 8, 8] } else { [0, 45, 45, 10] };
     match (episode.rng.weighted(&weights), episode.rng.pick(&leaders)) {
         (1, Some(leader)) => episode.resume(*leader).await,
@@ -87,6 +91,7 @@ impl Episode<'_> {
         let misled = self.run.with_false_acknowledgments();
         let among = if !misled.is_empty() && self.rng.chance(50) { misled } else { among };
         let node = self.any_node(among);
+
         if let Some((since, voters)) = self.campaign(node).await {
             // In a partition, the nodes that a leader reaches are those that elected it.
             let peers = if self.rng.chance(40) { voters } else { self.peers(node) };
@@ -121,6 +126,7 @@ impl Episode<'_> {
             let since = self.run.messages.len();
             self.start_campaign(node).await;
             self.disturb(node, node).await;
+
             let peers = self.voters(node);
             // With PreVote, each voter is asked twice.
             for peer in peers.iter().chain(&peers) {
@@ -140,12 +146,11 @@ impl Episode<'_> {
                     }
                 }
             }
+
             if self.run.leads(node) {
-                let last = self.messages(since, |message| message.from == node).last().copied();
-                let cause = last.map(|last| self.run.messages[last].cause);
-                let first = self.messages(since, |message| Some(message.cause) == cause).first().copied();
-                return Some((first.unwrap_or(since), peers));
+                return Some((self.start_of_last_broadcast(node, since).unwrap_or(since), peers));
             }
+
             // A voter that still hears from a leader may refuse until its own timer fires.
             if self.rng.chance(10) {
                 let other = self.any_node(self.run.all());
@@ -153,6 +158,13 @@ impl Episode<'_> {
             }
         }
         None
+    }
+
+    /// The index of the first message that a node sent in the last step in which it sent any.
+    fn start_of_last_broadcast(&self, node: NodeId, since: usize) -> Option<usize> {
+        let last = *self.messages(since, |message| message.from == node).last()?;
+        let cause = self.run.messages[last].cause;
+        self.messages(since, |message| message.cause == cause).first().copied()
     }
 
     /// The order in which a candidate asks its peers. Those that know least often come first: safety rests on the one
@@ -189,7 +201,7 @@ impl Episode<'_> {
     async fn time_out(&mut self, node: NodeId) -> bool {
         let Some(timer) = self.run.timeout(node) else { return false };
         let choices = self.run.sim.choices(timer);
-        let choice = (!choices.is_empty()).then(|| self.any_node(choices));
+        let choice = if choices.is_empty() { None } else { Some(self.any_node(choices)) };
         self.run.apply(Event::Fire(node, timer, choice)).await
     }
 
@@ -203,25 +215,30 @@ impl Episode<'_> {
         for _ in 0..writes {
             self.serve(leader).await;
         }
+
         let is_misled = self.run.with_false_acknowledgments().contains(leader);
         if self.rng.chance(self.strays + if is_misled { 80 } else { 20 }) {
             self.replay_old_messages(leader).await;
         }
+
         let turns = match self.rng.weighted(&[20, 55, 25]) {
             0 => 0,
             1 => 1 + self.rng.below(peers.len().max(1)),
             _ => 1 + self.rng.below(3 * peers.len().max(1)),
         };
-        let (stops_at_commit, replies) = (self.rng.chance(50), self.commits());
+
+        let stops_at_commit = self.rng.chance(50);
+        let commits_before = self.commits();
         for peer in peers.iter().cycle().take(turns) {
             self.talk(leader, *peer, since).await;
-            if stops_at_commit && self.commits() > replies || self.run.is_violated() {
+            if stops_at_commit && self.commits() > commits_before || self.run.is_violated() {
                 break;
             }
             if self.run.family != Family::Paxos && self.run.leads(leader) && self.rng.chance(15) {
                 self.serve(leader).await;
             }
         }
+
         if self.rng.chance(10) {
             self.crash(leader).await;
         }
@@ -239,9 +256,12 @@ impl Episode<'_> {
     /// One or more round trips between a leader and another node.
     async fn talk(&mut self, leader: NodeId, peer: NodeId, mut since: usize) {
         let is_quiet = self.in_flight((leader, peer), since).is_none();
-        if let Some(timer) = self.run.heartbeat(leader).filter(|_| is_quiet || self.rng.chance(10)) {
+        if let Some(timer) = self.run.heartbeat(leader)
+            && (is_quiet || self.rng.chance(10))
+        {
             self.run.fire(leader, timer).await;
         }
+
         let rounds = if self.rng.chance(70) { MAX_ROUNDS } else { 1 + self.rng.below(3) };
         for _ in 0..rounds {
             let Some(request) = self.in_flight((leader, peer), since) else { return };
@@ -256,13 +276,15 @@ impl Episode<'_> {
 
     /// Delivers a message and, unless it is lost, the reply.
     async fn round_trip(&mut self, request: usize) {
-        let (Sent { from, to, .. }, since) = (self.run.messages[request], self.run.messages.len());
+        let Sent { from, to, .. } = self.run.messages[request];
+        let since = self.run.messages.len();
         if !self.run.node(to).up && self.rng.chance(60) {
             self.run.apply(Event::Restart(to)).await;
         }
         if !self.run.deliver(request).await {
             return;
         }
+
         let replies = self.messages(since, |message| message.to == from);
         self.disturb(from, to).await;
         if !self.rng.chance(self.losses) {
@@ -350,15 +372,9 @@ impl Episode<'_> {
                         self.run.fire(node, timer).await;
                     }
                 }
-                3 => {
-                    self.serve(
-                        self.run
-                            .newest_leader(self.run.all())
-                            .filter(|_| self.run.family != Family::Paxos)
-                            .unwrap_or(node),
-                    )
-                    .await
-                }
+                // Any Paxos node takes requests.
+                3 if self.run.family == Family::Paxos => self.serve(node).await,
+                3 => self.serve(self.run.newest_leader(self.run.all()).unwrap_or(node)).await,
                 _ => self.crash(node).await,
             }
         }

@@ -27,12 +27,15 @@ pub fn of_violation(shared: &Shared, variant: &Variant, run: &Run) -> Option<Fin
 
 /// The finding for a run after which a recovery is stuck.
 pub async fn of_stuck_run(shared: &Shared, variant: &Variant, mut run: Run) -> Option<Finding> {
-    let (up, length) = (run.up(), run.events.len());
+    let up = run.up();
+    let length = run.events.len();
+
     // Messages to a node that is down are lost anyway.
     let lost =
         run.messages.iter().filter(|it| up.contains(it.to) && !run.events.contains(&Event::Deliver(it.id)));
     let drops: Vec<Event> = lost.map(|message| Event::Drop(message.id)).collect();
     let Outcome::Stuck(obstacle) = recovery::after_outage(&mut run).await else { return None };
+
     let mut events = with_duplicates(&run.events[..length]);
     events.extend(drops);
     let down = run.all().iter().filter(|node| !up.contains(*node)).collect();
@@ -68,6 +71,7 @@ fn confirmed(
     let is_same = events.iter().all(|event| sim.apply(event, 0).is_ok())
         && run.nodes.iter().all(|node| node.has_same_state(&sim.node(node.id)))
         && sim.ledger().violations.len() == run.sim.ledger().violations.len();
+
     if !is_same {
         let failure = variant.setup.program.as_ref().and_then(|program| program.failure());
         shared.context.error.get_or_init(|| failure.unwrap_or_else(|| "what-if.not-repeatable".into()));

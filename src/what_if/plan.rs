@@ -50,7 +50,11 @@ pub fn variants(
     context: &Arc<Context>,
 ) -> Result<Vec<Variant>, Diagnostic> {
     let mut given = setup.clone();
-    (given.plants, given.latency, given.recording, given.config.secret) = (Vec::new(), None, None, false);
+    given.plants.clear();
+    given.latency = None;
+    given.recording = None;
+    given.config.secret = false;
+
     let mut variants = Vec::new();
     for (index, theme) in themes(&given, context.has_retries)?.into_iter().enumerate() {
         for (setup, weight) in sized(&theme, nodes)? {
@@ -72,8 +76,13 @@ pub fn variants(
 impl Setup {
     /// This setup without its injected bugs and external server, or `None` if it has neither.
     fn without_change(mut self) -> Option<Setup> {
-        let (bugs, program) = (std::mem::take(&mut self.broken), self.program.take());
-        (!bugs.is_empty() || program.is_some()).then_some(self)
+        if self.broken.is_empty() && self.program.is_none() {
+            return None;
+        }
+
+        self.broken.clear();
+        self.program = None;
+        Some(self)
     }
 }
 
@@ -85,49 +94,66 @@ pub fn has_retries(setup: &Setup, options: &[String]) -> bool {
 
 /// The setup as it was given, and then those in which its bugs can have an effect.
 fn themes(given: &Setup, retries: bool) -> Result<Vec<Theme>, Diagnostic> {
-    let (profile, config) = (given.profile(), given.config);
-    let is_raft = Family::of(profile) == Family::Raft;
-    let is_on = |option| is_raft && config.is(option, "on");
-    let in_row = |row: &str| {
-        let mut rules = profile.rules.iter().filter(|rule| rule.row == row);
-        is_raft && rules.any(|rule| rule.breakages.iter().any(|bug| given.broken.contains(bug)))
-    };
-    let features = Features {
-        snapshots: in_row("snapshot"),
-        members: is_on(&JOINT) || is_raft && config.number(&SIZE).is_some(),
-        reads: in_row("read") || [&LEASE, &SERIALS, &CHECK_QUORUM].into_iter().any(is_on),
-        transfers: in_row("transfer"),
-        retries,
-    };
+    let is_raft = Family::of(given.profile()) == Family::Raft;
+    let features = if is_raft { raft_features(given, retries) } else { Features::default() };
     let mut themes = vec![Theme { setup: given.clone(), features, weight: 1 }];
     if given.program.is_some() {
         return Ok(themes);
     }
-    let mut needed = Theme { setup: given.clone(), features, weight: 4 };
-    needed.features.members |= in_row("members") || in_row("joint");
-    let options = given.broken.iter().flat_map(|bug| needed_options(profile, bug));
-    for option in options.chain(in_row("joint").then_some("joint=on")) {
-        let name = option.split('=').next().unwrap_or_default();
-        let is_unset =
-            profile.choices.iter().any(|known| known.name == name && config.is(known, known.usual));
-        if name == SIZE.name {
-            needed.features.members = true;
-        } else if is_unset {
-            needed.setup.set("option", option)?;
+
+    let needed = needed_by_bugs(given, features, is_raft)?;
+    if needed.features != features || needed.setup.config != given.config {
+        themes.push(needed);
+    } else if is_raft && given.broken.iter().any(|bug| has_no_known_harm(given.profile(), bug)) {
+        let more = Features { snapshots: true, reads: true, transfers: true, ..features };
+        for features in [more, Features { members: true, ..more }] {
+            themes.push(Theme { setup: given.clone(), features, weight: 1 });
         }
     }
-    if needed.features != features || needed.setup.config != config {
-        themes.push(needed);
-    } else if is_raft && given.broken.iter().any(|bug| has_no_known_harm(profile, bug)) {
-        let features = Features { snapshots: true, reads: true, transfers: true, ..features };
-        themes.push(Theme { setup: given.clone(), features, weight: 1 });
-        themes.push(Theme {
-            setup: given.clone(),
-            features: Features { members: true, ..features },
-            weight: 1,
-        });
-    }
     Ok(themes)
+}
+
+/// The kinds of events that the options and the injected bugs involve.
+fn raft_features(given: &Setup, retries: bool) -> Features {
+    let config = given.config;
+    let affects_reads = [&LEASE, &SERIALS, &CHECK_QUORUM].into_iter().any(|option| config.is(option, "on"));
+    Features {
+        snapshots: has_bug_in_row(given, "snapshot"),
+        members: config.is(&JOINT, "on") || config.number(&SIZE).is_some(),
+        reads: has_bug_in_row(given, "read") || affects_reads,
+        transfers: has_bug_in_row(given, "transfer"),
+        retries,
+    }
+}
+
+/// Whether an injected bug breaks a rule in this row of the rule card.
+fn has_bug_in_row(setup: &Setup, row: &str) -> bool {
+    let mut rules = setup.profile().rules.iter().filter(|rule| rule.row == row);
+    rules.any(|rule| rule.breakages.iter().any(|bug| setup.broken.contains(bug)))
+}
+
+/// The setup with the options and events without which its bugs have no effect.
+fn needed_by_bugs(given: &Setup, features: Features, is_raft: bool) -> Result<Theme, Diagnostic> {
+    let profile = given.profile();
+    let mut theme = Theme { setup: given.clone(), features, weight: 4 };
+    let mut options: Vec<&str> = given.broken.iter().flat_map(|bug| needed_options(profile, bug)).collect();
+    if is_raft && has_bug_in_row(given, "joint") {
+        theme.features.members = true;
+        options.push("joint=on");
+    }
+    theme.features.members |= is_raft && has_bug_in_row(given, "members");
+
+    for option in options {
+        let name = option.split('=').next().unwrap_or_default();
+        let is_unset =
+            profile.choices.iter().any(|known| known.name == name && given.config.is(known, known.usual));
+        if name == SIZE.name {
+            theme.features.members = true;
+        } else if is_unset {
+            theme.setup.set("option", option)?;
+        }
+    }
+    Ok(theme)
 }
 
 /// The options with which the rule table says that a bug violates a guarantee.
@@ -153,6 +179,7 @@ fn sized(theme: &Theme, nodes: Option<u8>) -> Result<Vec<(Setup, usize)>, Diagno
         let sizes = nodes.map_or(SIZES.to_vec(), |nodes| vec![(nodes, 10)]);
         return Ok(sizes.into_iter().map(|(nodes, weight)| (with_nodes(nodes), weight)).collect());
     }
+
     let members = theme.setup.config.number(&SIZE).map(|members| members.min(MAX_NODES.into()) as u8);
     let pairs = match (nodes, members) {
         (Some(nodes), Some(members)) => vec![(nodes, members)],
@@ -160,12 +187,14 @@ fn sized(theme: &Theme, nodes: Option<u8>) -> Result<Vec<(Setup, usize)>, Diagno
         (None, Some(members)) => (0..3).map(|more| ((members + more).clamp(3, MAX_NODES), members)).collect(),
         (None, None) => MEMBERSHIPS.to_vec(),
     };
-    let with_members = |(nodes, members): (u8, u8)| {
+
+    let mut setups = Vec::new();
+    for (nodes, members) in distinct(pairs) {
         let mut setup = with_nodes(nodes);
         setup.set("option", &format!("{}={members}", SIZE.name))?;
-        Ok((setup, 2))
-    };
-    distinct(pairs).into_iter().map(with_members).collect()
+        setups.push((setup, 2));
+    }
+    Ok(setups)
 }
 
 pub fn sizes(variants: &[Variant]) -> Vec<u8> {
@@ -177,9 +206,11 @@ pub fn sizes(variants: &[Variant]) -> Vec<u8> {
 /// What no run in these variants does.
 pub fn untried(variants: &[Variant]) -> Vec<UiText> {
     let Some(first) = variants.first() else { return Vec::new() };
-    let (profile, is_raft) = (first.setup.profile(), first.start.family == Family::Raft);
+    let profile = first.setup.profile();
+    let is_raft = first.start.family == Family::Raft;
     let lacks = |has: fn(&Features) -> bool| !variants.iter().any(|variant| has(&variant.features));
     let lacks_reads = lacks(|features| features.reads);
+
     let all = [
         ("what-if.untried-timers", !profile.timers.is_empty()),
         ("what-if.untried-links", true),

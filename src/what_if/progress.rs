@@ -31,11 +31,15 @@ struct Trial {
 }
 
 pub async fn search(shared: Arc<Shared>) {
-    let (variants, trials) = (&shared.variants, shared.budget.trials());
+    let variants = &shared.variants;
+    let trials = shared.budget.trials();
     let weights: Vec<usize> = variants.iter().map(|variant| variant.weight).collect();
     let mut corpora: Vec<Corpus> = variants.iter().map(|_| Corpus::default()).collect();
-    let (mut rng, mut lanes) = (Rng::new(!shared.budget.seed), Lanes::new());
-    let (mut started, mut wanted) = (0, trials);
+    let mut rng = Rng::new(!shared.budget.seed);
+    let mut lanes = Lanes::new();
+    let mut started = 0;
+    let mut wanted = trials;
+
     while started < wanted || !lanes.is_empty() {
         while lanes.has_room() && started < wanted {
             let variant = rng.weighted(&weights);
@@ -43,6 +47,7 @@ pub async fn search(shared: Arc<Shared>) {
             lanes.add(trial(variant, run, variants[variant].features, rng.number()));
             started += 1;
         }
+
         let Some(Trial { variant, prefix, outage, end, outcome }) = lanes.step().await else { continue };
         shared.report().progress.steps = lanes.steps;
         if !prefix.is_violated() {
@@ -53,6 +58,7 @@ pub async fn search(shared: Arc<Shared>) {
         } else {
             shared.report().progress.runs += 1;
         }
+
         if end.is_violated() {
             shared.stray().get_or_insert((variant, end));
         } else if matches!(outcome, Outcome::Stuck(_)) && report(&shared, variant, outage).await {
@@ -68,8 +74,10 @@ async fn trial(variant: usize, mut run: Run, features: Features, seed: u64) -> T
         episode::play(&mut run, features, rng.number()).await;
     }
     let prefix = run.clone();
+
     begin_outage(&mut run, &mut rng).await;
     let outage = run.clone();
+
     let outcome = recovery::after_outage(&mut run).await;
     Trial { variant, prefix, outage, end: run, outcome }
 }
@@ -88,6 +96,7 @@ async fn begin_outage(run: &mut Run, rng: &mut Rng) {
     for node in run.all().iter() {
         run.apply(if up.contains(node) { Event::Restart(node) } else { Event::Crash(node) }).await;
     }
+
     // An outage often makes all nodes time out together, which a recovery never does.
     if rng.chance(30) {
         for node in up.iter() {
@@ -109,6 +118,7 @@ async fn report(shared: &Shared, variant: usize, run: Run) -> bool {
     if is_baseline && (shared.report().progress.finding.is_some() || variants[variant].has_extra_options) {
         return false;
     }
+
     let (variant, run) = shrink::shrink(variants, variant, run, Goal::Stuck, is_baseline).await;
     if let Some(finding) = finding::of_stuck_run(shared, &variants[variant], run).await {
         shared.report().progress.finding = Some(Arc::new(Finding { is_baseline, ..finding }));

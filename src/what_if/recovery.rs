@@ -68,11 +68,15 @@ pub fn has_quorum(run: &Run, nodes: NodeSet) -> bool {
 /// Delivers all messages in flight, and their replies, in order. Returns the nodes that heard from a leader whose term
 /// is not behind their own.
 pub async fn settle(run: &mut Run) -> NodeSet {
-    let (mut heard, mut deliveries, mut index) = (NodeSet::default(), 0, 0);
+    let mut heard = NodeSet::default();
+    let mut deliveries = 0;
+    let mut index = 0;
+
     while let Some(&message) = run.messages.get(index) {
         let is_due = message.is_fresh && message.idle < MAX_IDLE && deliveries < MAX_DELIVERIES;
         if is_due {
-            let (before, replies) = (run.node(message.to).clone(), run.messages.len());
+            let before = run.node(message.to).clone();
+            let replies = run.messages.len();
             if run.deliver(index).await {
                 deliveries += 1;
                 if run.messages.len() > replies && before.has_same_state(run.node(message.to)) {
@@ -172,23 +176,34 @@ impl Recovery<'_> {
         settle(self.run).await
     }
 
+    /// The nodes that would time out after a round of heartbeats that reached the `heard` ones.
+    fn restless(&self, leader: Option<NodeId>, heard: NodeSet) -> NodeSet {
+        // A removed node that keeps timing out is a known weakness of Raft, so it is kept quiet.
+        let waiting = match leader {
+            Some(leader) => {
+                self.members(leader).iter().filter(|node| *node == leader || !heard.contains(*node)).collect()
+            }
+            None => self.group,
+        };
+        waiting.iter().filter(|node| self.run.timeout(*node).is_some()).collect()
+    }
+
+    /// Elects a leader, and lets it complete a request.
     async fn with_leader(&mut self) -> Outcome {
         let rotation = self.group.iter().flat_map(|node| [node; TIMEOUTS_PER_TURN]).collect::<Vec<_>>();
         let mut turns = rotation.repeat(ROTATIONS).into_iter();
         // The leader that has the last request, with its term, and the rounds of heartbeats since then.
-        let (mut asked, mut rounds) = (None, 0);
+        let mut asked = None;
+        let mut rounds = 0;
+
         while !self.run.is_violated() && self.requests.len() <= rotation.len() * ROTATIONS {
             let before = self.run.nodes.clone();
             let heard = self.heartbeats().await;
             let leader = self.run.newest_leader(self.group);
             let obstacle = leader.map_or(Some(Obstacle::NoLeader), |leader| self.obstacle(leader));
             let Some(obstacle) = obstacle else { return Outcome::Completed };
-            // A removed node that keeps timing out is a known weakness of Raft, so it is kept quiet.
-            let restless = leader.map_or(self.group, |leader| {
-                self.members(leader).iter().filter(|node| *node == leader || !heard.contains(*node)).collect()
-            });
-            let restless: NodeSet =
-                restless.iter().filter(|node| self.run.timeout(*node).is_some()).collect();
+
+            let restless = self.restless(leader, heard);
             if !restless.is_empty() {
                 let Some(node) = turns.find(|node| restless.contains(*node)) else {
                     return Outcome::Stuck(Obstacle::NoLeader);
@@ -197,12 +212,16 @@ impl Recovery<'_> {
                 asked = None;
                 continue;
             }
+
             let Some(leader) = leader else { return Outcome::Stuck(obstacle) };
-            if asked.replace((leader, self.run.node(leader).epoch)) != asked {
+            let leadership = Some((leader, self.run.node(leader).epoch));
+            if asked != leadership {
+                asked = leadership;
                 self.request(leader).await;
                 rounds = 0;
                 continue;
             }
+
             rounds += 1;
             let longest = self.run.nodes.iter().filter_map(|node| Some(node.log()?.last_index())).max();
             let is_unchanged = before.iter().zip(&self.run.nodes).all(|(old, new)| old.has_same_state(new));
@@ -213,32 +232,39 @@ impl Recovery<'_> {
         Outcome::Undecided
     }
 
+    /// The nodes of the group that have applied none of the requests.
+    fn behind(&self) -> NodeSet {
+        self.group.iter().filter(|node| !self.has_applied(*node)).collect()
+    }
+
+    fn is_complete(&self) -> bool {
+        self.behind().is_empty() && (self.run.family == Family::Paxos || self.is_confirmed())
+    }
+
     /// Each node in turn proposes, and retries until it can have passed the highest round.
     async fn with_proposers(&mut self) -> Outcome {
         let is_single = self.run.family == Family::Paxos;
-        let behind = |recovery: &Self| -> NodeSet {
-            recovery.group.iter().filter(|node| !recovery.has_applied(*node)).collect()
-        };
-        let is_complete =
-            |recovery: &Self| behind(recovery).is_empty() && (is_single || recovery.is_confirmed());
         let rotation: Vec<NodeId> = self.group.iter().collect();
+
         for node in rotation.repeat(2) {
             let highest = self.run.messages.iter().map(|message| message.epoch).max().unwrap_or(0);
             let highest = self.run.nodes.iter().map(|node| node.epoch).fold(highest, u64::max);
             let retries = highest.saturating_sub(self.run.node(node).epoch) + TIMEOUTS_PER_TURN as u64;
+
             if !is_single || !self.has_applied(node) && self.run.timeout(node).is_none() {
                 self.request(node).await;
             }
             for _ in 0..retries {
-                if is_complete(self) || !self.time_out(node).await {
+                if self.is_complete() || !self.time_out(node).await {
                     break;
                 }
             }
-            if is_complete(self) {
+            if self.is_complete() {
                 return Outcome::Completed;
             }
         }
-        match behind(self) {
+
+        match self.behind() {
             // A protocol that this module does not know may have neither a store nor a decision.
             _ if self.run.family == Family::Leaderless && self.is_confirmed() => Outcome::Undecided,
             nodes if nodes.is_empty() || nodes == self.group => Outcome::Stuck(Obstacle::NoDecision),
@@ -252,6 +278,7 @@ impl Recovery<'_> {
         if let Some(obstacle) = self.finish_transactions().await {
             return Outcome::Stuck(obstacle);
         }
+
         // Without the coordinator there are no requests, so nothing waits.
         let Some(coordinator) = coordinator else { return Outcome::Undecided };
         let sent = self.run.messages.len();
@@ -272,24 +299,30 @@ impl Recovery<'_> {
         Outcome::Completed
     }
 
+    /// Lets every node time out until no transaction is unfinished. Returns what remains otherwise.
     async fn finish_transactions(&mut self) -> Option<Obstacle> {
-        let mut obstacle = None;
-        for round in 0..=TIMEOUTS_PER_TURN as u64 + self.run.sim.clients().len() {
-            for node in self.group.iter().filter(|_| round > 0) {
+        for _ in 0..TIMEOUTS_PER_TURN as u64 + self.run.sim.clients().len() {
+            if self.unfinished().is_none() {
+                break;
+            }
+            for node in self.group.iter() {
                 self.time_out(node).await;
             }
-            let in_doubt: NodeSet = self
-                .group
-                .iter()
-                .filter(|node| self.run.node(*node).status.doing == Activity::Asks)
-                .collect();
-            let is_open = |node: &NodeId| matches!(self.run.node(*node).field("open"), Some(Datum::List(open)) if !open.is_empty());
-            obstacle = match self.group.iter().find(is_open) {
-                Some(_) => Some(Obstacle::NoDecision),
-                None if in_doubt.is_empty() => return None,
-                None => Some(Obstacle::InDoubt(in_doubt)),
-            };
         }
-        obstacle
+        self.unfinished()
+    }
+
+    fn unfinished(&self) -> Option<Obstacle> {
+        let nodes = self.group.iter().map(|node| self.run.node(node));
+        let mut in_doubt = NodeSet::default();
+        for node in nodes {
+            if node.field("open").is_some_and(|open| open.length() > 0) {
+                return Some(Obstacle::NoDecision);
+            }
+            if node.status.doing == Activity::Asks {
+                in_doubt.insert(node.id);
+            }
+        }
+        if in_doubt.is_empty() { None } else { Some(Obstacle::InDoubt(in_doubt)) }
     }
 }

@@ -35,6 +35,7 @@ pub async fn search(shared: Arc<Shared>) {
     while found.is_none() && !explorer.is_settled && !shared.report().progress.is_final {
         pause().await;
     }
+
     let stray = shared.stray().take();
     if let Some((variant, run)) = found.or(stray) {
         let variant = shrunk(&shared, variant, run).await;
@@ -158,7 +159,8 @@ impl<'a> Explorer<'a> {
     }
 
     fn extend(&mut self, variant: usize, mut run: Run) {
-        let (features, seed) = (self.shared.variants[variant].features, self.rng.number());
+        let features = self.shared.variants[variant].features;
+        let seed = self.rng.number();
         self.lanes.add(async move {
             episode::play(&mut run, features, seed).await;
             (variant, run)

@@ -69,7 +69,9 @@ async fn replay(start: &Run, moves: &[Numbered], substitutes: bool) -> Run {
                 }
             }
         };
-        origins.extend(is_applied.then_some(*origin));
+        if is_applied {
+            origins.push(*origin);
+        }
     }
     run
 }
@@ -129,7 +131,8 @@ impl Shrinker<'_> {
         let is_kept = fails(&run, self.goal).await
             && (self.is_baseline || !fails_unchanged(cluster, &run, self.goal).await);
         if is_kept {
-            (self.variant, self.run) = (variant, run);
+            self.variant = variant;
+            self.run = run;
         }
         is_kept
     }
@@ -168,24 +171,23 @@ impl Shrinker<'_> {
 
     /// Tries the run in each smaller cluster, with each choice of the nodes that remain.
     async fn remove_nodes(&mut self) {
-        let (variants, current) = (self.variants, &self.variants[self.variant]);
-        let is_smaller = |other: &Variant| {
-            let mut config = other.setup.config;
-            let is_smaller = std::mem::replace(&mut config.nodes, current.setup.config.nodes) < config.nodes;
-            is_smaller && config == current.setup.config && other.features == current.features
-        };
+        let variants = self.variants;
+        let current = &variants[self.variant];
         // Lists of members are not renamed.
         if current.features.members {
             return;
         }
-        let (all, moves) = (self.run.all(), moves(&self.run));
-        for index in (0..variants.len()).filter(|index| is_smaller(&variants[*index])) {
-            let size = u32::from(variants[index].setup.config.nodes);
+
+        let all = self.run.all();
+        let moves = moves(&self.run);
+        for (index, smaller) in variants.iter().enumerate().filter(|(_, other)| is_smaller(other, current)) {
+            let size = u32::from(smaller.setup.config.nodes);
             for bits in (0_u32..1 << all.len()).filter(|bits| bits.count_ones() == size) {
                 let kept: NodeSet = all.iter().filter(|node| bits >> node.index() & 1 == 1).collect();
-                let renamed =
-                    |(origin, next): &Numbered| Some((*origin, rename(next, kept, &variants[index].start)?));
-                if self.attempt(index, &moves.iter().filter_map(renamed).collect::<Vec<_>>(), true).await {
+                let renamed = moves
+                    .iter()
+                    .filter_map(|(origin, next)| Some((*origin, rename(next, kept, &smaller.start)?)));
+                if self.attempt(index, &renamed.collect::<Vec<_>>(), true).await {
                     return;
                 }
             }
@@ -201,6 +203,15 @@ impl Shrinker<'_> {
             }
         }
     }
+}
+
+/// Whether a variant differs from another only in having fewer nodes.
+fn is_smaller(variant: &Variant, other: &Variant) -> bool {
+    let mut resized = variant.setup.config;
+    resized.nodes = other.setup.config.nodes;
+    variant.setup.config.nodes < resized.nodes
+        && resized == other.setup.config
+        && variant.features == other.features
 }
 
 fn renumbered(run: &Run, keeps_equal: bool) -> Vec<Numbered> {

@@ -129,7 +129,8 @@ struct ServerOutput {
 impl ServerOutput {
     /// Removes complete lines from the unread output until one of them ends with a response, and returns that response.
     fn take_response(&mut self) -> Option<String> {
-        let (mut read, mut response) = (0, None);
+        let mut read = 0;
+        let mut response = None;
         for line in self.out.split_inclusive(|byte| *byte == b'\n').take_while(|line| line.ends_with(b"\n")) {
             read += line.len();
             let line = String::from_utf8_lossy(line);
@@ -197,12 +198,14 @@ impl ServerProcess {
         // Python would otherwise iterate over sets in a different order in each run.
         shell.env("PYTHONHASHSEED", std::env::var_os("PYTHONHASHSEED").unwrap_or_else(|| "0".into()));
         shell.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+
         // The lock makes a signal wait until the new process is in the list.
         let mut groups = locked(&GROUPS);
         let mut child =
             shell.spawn().map_err(|error| files::io_error("written.start", command, &error).what)?;
         groups.push(child.id());
         drop(groups);
+
         let output = Arc::<(Mutex<ServerOutput>, Condvar)>::default();
         let (requests, asked) = channel::<Vec<u8>>();
         if let (Some(mut stdin), Some(out), Some(errors)) =
@@ -213,6 +216,7 @@ impl ServerProcess {
             listen(out, output.clone(), 0);
             listen(errors, output.clone(), 1);
         }
+
         let compiles = COMPILERS.iter().any(|word| command.contains(word));
         Ok(ServerProcess {
             child,
@@ -266,7 +270,8 @@ impl ServerProcess {
         let begun = Instant::now();
         loop {
             if let Some(response) = output.take_response() {
-                (self.timeout, self.has_answered) = (RESPONSE_TIMEOUT, true);
+                self.timeout = RESPONSE_TIMEOUT;
+                self.has_answered = true;
                 self.unanswered = self.unanswered.saturating_sub(1);
                 return Ok(response.into());
             }
@@ -283,6 +288,7 @@ impl ServerProcess {
             output =
                 condvar.wait_timeout(output, left.min(EXIT_GRACE)).unwrap_or_else(|held| held.into_inner()).0;
         }
+
         let last_printed =
             String::from_utf8_lossy(&output.printed).lines().last().map(|line| shown(line.as_bytes()));
         let no_response = last_printed.map(|line| UiText::plain("written.no-json").with("line", line));
@@ -294,6 +300,7 @@ impl ServerProcess {
             let seconds = self.timeout.as_secs();
             return Err(UiText::plain(key).with("seconds", seconds).with("line", shown(&output.out)));
         }
+
         let is_open = |output: &mut ServerOutput| !output.ended[1];
         let last = condvar.wait_timeout_while(output, EXIT_GRACE, is_open);
         let output = last.unwrap_or_else(|held| held.into_inner()).0;

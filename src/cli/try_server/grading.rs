@@ -59,7 +59,8 @@ impl Grader<'_> {
 
     /// Tests all levels up to the first that fails, and prints the results.
     pub fn run_tests(&mut self) -> Result<Option<TestFailure>, Failure> {
-        let (protocol, seed) = (self.suite.protocol, self.seed());
+        let protocol = self.suite.protocol;
+        let seed = self.seed();
         let values = [("protocol", protocol.into()), ("seed", seed.to_string().into())];
         let mut results = Results::begin(self.arguments.json, &self.catalog.fill("try.head", &values));
         let failure = self.test_levels(&mut results)?;
@@ -68,13 +69,19 @@ impl Grader<'_> {
     }
 
     fn test_levels(&mut self, results: &mut Results) -> Result<Option<TestFailure>, Failure> {
-        let (arguments, catalog) = (self.arguments, self.catalog);
+        let arguments = self.arguments;
+        let catalog = self.catalog;
         let start = || start_server(&arguments.command);
-        let (mut subject, mut is_unimplemented) = (Subject::new(&start), true);
+        let mut subject = Subject::new(&start);
+        let mut is_unimplemented = true;
+
         for level in 0..self.suite.levels.len() {
             if level == self.cases.len() {
                 let cases = cases::generate(self.suite, level, self.seed(), external_server::is_cancelled)?;
-                self.cases.extend((!external_server::is_cancelled()).then_some(cases));
+                // The cases of a cancelled pass are incomplete.
+                if !external_server::is_cancelled() {
+                    self.cases.push(cases);
+                }
             }
             let Some(cases) = self.cases.get(level) else { return Ok(Some(TestFailure::Nothing)) };
             let result = runner::run(self.suite, cases, &mut subject);
@@ -86,6 +93,7 @@ impl Grader<'_> {
                 results.paragraph(&catalog.format(&why));
                 return Ok(Some(TestFailure::Nothing));
             }
+
             self.add_level(&result, results);
             is_unimplemented &= result.is_unimplemented;
             if let Some(failed) = result.wrong {
@@ -96,6 +104,7 @@ impl Grader<'_> {
                 return Ok(Some(TestFailure::Case(level, Box::new(failed))));
             }
         }
+
         if is_unimplemented {
             self.skip_remaining(results);
             results
@@ -196,7 +205,9 @@ impl Grader<'_> {
         if external_server::is_cancelled() {
             return Ok(Some(TestFailure::Nothing));
         }
-        let (failure, (name, title)) = (cluster::failure(&report), self.heading(results.count()));
+
+        let failure = cluster::failure(&report);
+        let (name, title) = self.heading(results.count());
         let outcome =
             if failure.is_none() && report.error.is_none() { Outcome::Passed } else { Outcome::Failed };
         let fields = [
@@ -206,6 +217,7 @@ impl Grader<'_> {
             ("progress_runs", report.progress.runs.into()),
         ];
         results.level((name, &title), outcome, "", &fields);
+
         if let Some(finding) = failure {
             self.explain_run(finding, results)?;
             return Ok(Some(TestFailure::Cluster(finding.clone())));
@@ -220,6 +232,7 @@ impl Grader<'_> {
             }
             return Ok(Some(TestFailure::Nothing));
         }
+
         for text in self.verdicts(&report) {
             results.paragraph(&text);
         }

@@ -66,7 +66,8 @@ impl Results {
         note: &str,
         fields: &[(&str, Value)],
     ) {
-        let (number, (sign, result)) = (self.count() + 1, outcome.forms());
+        let number = self.count() + 1;
+        let (sign, result) = outcome.forms();
         if outcome != Outcome::NotRun {
             self.print(format!("  {sign} {number:2} {title}   {note}").trim_end());
         }
@@ -106,7 +107,7 @@ impl Results {
 
 /// An indented paragraph after an empty line. Lines to type are not wrapped.
 pub fn paragraph(text: &str) -> String {
-    let size = std::io::stdout().is_terminal().then(crossterm::terminal::size).and_then(Result::ok);
+    let size = if std::io::stdout().is_terminal() { crossterm::terminal::size().ok() } else { None };
     let columns = size.map_or(COLUMNS, |(columns, _)| usize::from(columns));
     let is_typed = text.contains("echo '") || text.contains("echo {");
     let lines = if is_typed { vec![text.into()] } else { wrap(text, columns.max(40) - 4) };

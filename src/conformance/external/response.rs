@@ -146,7 +146,9 @@ fn extend(mut log: Log, fields: &AnswerFields<'_>, name: &'static str) -> Result
         if !entry.is_object() {
             return Err(fields.wrong(name));
         }
-        let (entry, position) = (AnswerFields(entry), log.last_index() + 1);
+
+        let entry = AnswerFields(entry);
+        let position = log.last_index() + 1;
         if let Some(index) = entry.0["index"].as_u64().filter(|index| *index != position) {
             let error = Diagnostic::plain("written.entry-index").with("name", String::from(name));
             return Err(error.with("actual", index).with("expected", position));

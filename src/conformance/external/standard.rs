@@ -181,13 +181,17 @@ fn message(mut sent: Sent<'_>, log: &Log, nodes: NodeSet) -> Option<(NodeId, Mes
             })
         }
         "append_entries_response" => {
-            let (success, match_index) = (sent.success.take()?, sent.match_index.take().map_or(0, |it| it.0));
+            let success = sent.success.take()?;
+            let match_index = sent.match_index.take().map_or(0, |it| it.0);
             // In a rejection, an index is a hint that has to be delivered with the message.
-            (success || match_index == 0).then_some(())?;
+            if !success && match_index > 0 {
+                return None;
+            }
             Message::AppendReply(AppendEntriesReply { term, success, match_index, round: 0 })
         }
         _ => return None,
     };
+
     // So do the fields of other types.
     let numbers = [
         sent.last_log_index,

@@ -27,7 +27,10 @@ fn asks_every_acceptor_in_time(sim: &mut dyn Simulation, step: &Step, _: &Step) 
     let receivers = |step: &Step| -> NodeSet {
         step.sent.iter().filter(|sent| sent.kind().trace == "prepare").map(|sent| sent.to()).collect()
     };
-    let (node, mut asked, config) = (step.node?, receivers(step), *sim.config());
+    let node = step.node?;
+    let config = *sim.config();
+
+    let mut asked = receivers(step);
     for _ in 0..config.nodes {
         if asked.is_empty() || asked == NodeSet::full(config.nodes) {
             return None;

@@ -55,12 +55,14 @@ pub(super) static SUITE: TestSuite = TestSuite {
 
 /// The specification lets a node lead or commit late, but it must do so by its next timeout.
 fn catches_up_by_next_timeout(sim: &mut dyn Simulation, step: &Step, expected: &Step) -> Option<Reason> {
-    let ((before, after), (_, expected)) = (step.change.as_ref()?, expected.change.as_ref()?);
+    let (before, after) = step.change.as_ref()?;
+    let (_, expected) = expected.change.as_ref()?;
     let [before, after, expected] = [before, after, expected].map(NodeFacts::of::<Raft>);
     let mut fire = |timer| {
-        let has_fired = sim.apply(&Event::Fire(after.id, timer, None), sim.time()).is_ok();
-        has_fired.then(|| sim.node(after.id).of::<Raft>().clone())
+        sim.apply(&Event::Fire(after.id, timer, None), sim.time()).ok()?;
+        Some(sim.node(after.id).of::<Raft>().clone())
     };
+
     let breach = match (after.role, expected.role) {
         (Role::Candidate, Role::Leader) if fire(&ELECTION)?.role != Role::Leader => {
             Breach::new(&MAJORITY, "try.step.never-leads").with("votes", after.votes_granted)

@@ -30,7 +30,8 @@ fn executed(change: &Change<'_>) -> Vec<(u64, Entry)> {
 
 /// Same order: of two nodes, the i-th commands executed are equal.
 fn same_order(change: &Change<'_>, history: &SafetyHistory) -> Option<Witness> {
-    let (known, node) = (history.of::<Record>(), change.after.id);
+    let known = history.of::<Record>();
+    let node = change.after.id;
     executed(change).iter().find_map(|(index, entry)| known.conflict(*index, &entry.command, node))
 }
 

@@ -25,8 +25,10 @@ pub static ALL: &[&Guarantee] = &[
     &Guarantee::new("decided_is_chosen", "Paxos Made Simple §2.1, §3", |change, history| {
         check_changed_slots(change, history, |slot, ballots| {
             let (_, value) = change.after.of::<MultiPaxos>().decided.get(&slot)?;
-            let witness = || vec![("node", change.after.id.into()), ("value", value.clone().into())];
-            (!ballots.chosen.contains(value)).then(witness)
+            if ballots.chosen.contains(value) {
+                return None;
+            }
+            Some(vec![("node", change.after.id.into()), ("value", value.clone().into())])
         })
     }),
     &Guarantee {
@@ -86,7 +88,9 @@ pub(super) fn all(history: &SafetyHistory, of: fn(&Ballots<SlotValue>) -> &BTree
 pub(super) fn record(history: &mut SafetyHistory, change: &Change<'_>) {
     let [accepted, decided] = changed_slots(change);
     for (slot, (ballot, value)) in accepted {
-        if let Some(command) = value.command.as_ref().filter(|_| change.event.is_none()) {
+        if change.event.is_none()
+            && let Some(command) = &value.command
+        {
             history.record_request(command);
         }
         history.edit::<Record>().0.entry(slot).accept(ballot, &value, change);
@@ -94,7 +98,9 @@ pub(super) fn record(history: &mut SafetyHistory, change: &Change<'_>) {
     for (slot, (_, value)) in decided {
         let ballots = history.edit::<Record>().0.entry(slot);
         // The acceptances behind an initial decision may have been overwritten.
-        ballots.chosen.extend(change.event.is_none().then(|| value.clone()));
+        if change.event.is_none() {
+            ballots.chosen.insert(value.clone());
+        }
         ballots.decided.insert(value);
     }
     for (slot, value) in executed(change) {

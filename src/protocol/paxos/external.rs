@@ -9,7 +9,8 @@ use serde_json::Value;
 /// The JSON interface for an external Paxos node.
 pub static EXTERNAL_SERVER: ExternalServer<Paxos> = ExternalServer {
     state: |paxos| {
-        let (accepted, reported) = (paxos.disk.accepted.as_ref(), paxos.reported.as_ref());
+        let accepted = paxos.accepted();
+        let reported = paxos.reported();
         let ballot = |proposal: Option<&Proposal>| Datum::from(proposal.map(|(ballot, _)| *ballot));
         let value = |proposal: Option<&Proposal>| Datum::from(proposal.map(|(_, value)| value));
         Datum::Record(vec![
@@ -192,16 +193,20 @@ impl RecordedRun<Paxos> for ExternalStep {
         };
         node.disk = Disk { promised: self.promised, accepted: self.accepted.clone(), highest_round };
         node.decided = self.decided.as_deref().map(Into::into);
-        (node.proposer, node.promises, node.reported) =
-            (self.proposer.clone(), self.promises, self.reported.clone());
-        let proposal = self.proposer.as_ref().map(|proposer| (proposer.ballot, proposer.value.clone()));
-        node.tally = proposal
-            .filter(|_| !self.acceptances.is_empty())
-            .map(|proposal| (proposal, self.acceptances))
-            .into_iter()
-            .collect();
+        node.proposer = self.proposer.clone();
+        node.promises = self.promises;
+        node.reported = self.reported.clone();
+        node.tally.clear();
+        if let Some(proposer) = &self.proposer
+            && !self.acceptances.is_empty()
+        {
+            node.tally.insert((proposer.ballot, proposer.value.clone()), self.acceptances);
+        }
+
         // A program may restore more than the paper does. Whether that is safe shows in the steps that follow.
         let mismatch = if self.is_restart { None } else { self.check(before, expected, node, received, out) };
+
+        // The timer and the client follow from the state that the program returned.
         let active_ballot = |paxos: &Paxos| {
             let active = paxos.proposer.as_ref().filter(|proposer| proposer.phase != Phase::Done);
             active.map(|proposer| proposer.ballot)
@@ -217,11 +222,13 @@ impl RecordedRun<Paxos> for ExternalStep {
             None => out.disarm(&RETRY),
             Some(_) => {}
         }
-        if let Some(value) =
-            node.decided.clone().filter(|_| before.decided.is_none() && node.proposer.is_some())
+        if before.decided.is_none()
+            && node.proposer.is_some()
+            && let Some(value) = node.decided.clone()
         {
             out.reply(Ticket::default(), CommandResult { command: value, place: None, held: Datum::Nothing });
         }
+
         out.persist(self.disk.as_ref().unwrap_or(&node.disk));
         self.sent.iter().for_each(|(to, message)| out.send(*to, message.clone()));
         if let Some(mismatch) = mismatch {
@@ -257,6 +264,7 @@ impl ExternalStep {
         if may_ignore {
             expected = before.clone();
         }
+
         adopt_choices(before, &mut expected, actual, (received, self.request.as_ref()), out);
         if let Some(reason) =
             external::state_differs(&required_state_fields(&expected), actual, &expected, out)
@@ -267,6 +275,7 @@ impl ExternalStep {
         if expected.disk.highest_round > actual.highest_seen() {
             return external::state_differs(&["highest_round"], actual, &expected, out);
         }
+
         let is_required = |to: NodeId, message: &Message| match message {
             _ if may_ignore => false,
             Message::Refuse(..) => false,
@@ -286,7 +295,11 @@ impl ExternalStep {
 
     /// An acceptor persists its promise and its accepted proposal before it replies (§2.5).
     fn unpersisted(&self, actual: &Paxos, out: &Out) -> Option<Reason> {
-        let disk = self.disk.as_ref().filter(|_| !self.sent.is_empty())?;
+        if self.sent.is_empty() {
+            return None;
+        }
+
+        let disk = self.disk.as_ref()?;
         let name = match (disk.promised == actual.disk.promised, disk.accepted == actual.disk.accepted) {
             (false, _) => "promised",
             (_, false) => "accepted_ballot",

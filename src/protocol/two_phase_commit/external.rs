@@ -92,7 +92,9 @@ fn disk(state: &AnswerFields<'_>, coordinates: bool) -> Result<Disk, Diagnostic>
 
 impl ExternalStep {
     fn read(request: &Value, answer: &Value) -> Result<ExternalStep, Diagnostic> {
-        let (state, coordinates) = (AnswerFields(&answer["state"]), request["state"]["open"].is_object());
+        let state = AnswerFields(&answer["state"]);
+        let coordinates = request["state"]["open"].is_object();
+
         let mut open = BTreeMap::new();
         for (name, transaction) in state.0["open"].as_object().into_iter().flatten() {
             let fields = AnswerFields(transaction);
@@ -154,6 +156,7 @@ impl RecordedRun<Server> for ExternalStep {
             (*number, OpenTransaction { command, participants: *participants, yes: *yes, since })
         };
         node.open = self.open.iter().map(opened).collect();
+
         // A program may restore more than the protocol does. Whether that is safe shows in the steps that follow.
         let mismatch =
             if self.is_restart { None } else { self.check(before, &expected, node, received, out) };
@@ -161,6 +164,7 @@ impl RecordedRun<Server> for ExternalStep {
         if self.handles_restart {
             node.own_words = self.own_words(node);
         }
+
         out.all.retain(|effect| match effect {
             Effect::Because(_) => true,
             Effect::Take(ticket) => node.disk.fates.contains_key(&ticket.index),
@@ -173,19 +177,20 @@ impl RecordedRun<Server> for ExternalStep {
                 out.settle(*number, None);
             }
         }
+
+        // The coordinator's timer keeps running until it fires or no transaction is open.
         let has_timed_out = received.is_none() && expected.open.len() < before.open.len();
-        let runs = |server: &Server| [!server.open.is_empty(), server.disk.prepared().is_some()];
-        for (timer, [was, is]) in
-            [&PATIENCE, &INQUIRE].into_iter().zip([0, 1].map(|at| [before, node].map(|it| runs(it)[at])))
-        {
-            match (was, is) {
-                (_, false) => out.disarm(timer),
-                (false, true) => out.arm(timer),
-                // The timer continues, or is started again after it has run out.
-                (true, true) if timer == &INQUIRE || has_timed_out => out.arm(timer),
-                (true, true) => {}
-            }
+        if node.open.is_empty() {
+            out.disarm(&PATIENCE);
+        } else if before.open.is_empty() || has_timed_out {
+            out.arm(&PATIENCE);
         }
+        if node.lock().is_some() {
+            out.arm(&INQUIRE);
+        } else {
+            out.disarm(&INQUIRE);
+        }
+
         out.persist(self.persisted.as_ref().unwrap_or(&self.disk));
         self.sent.iter().for_each(|(to, message)| out.send(*to, message.clone()));
         if let Some(mismatch) = mismatch {

@@ -18,15 +18,7 @@ pub static ALL: &[&Guarantee] = &[
     })
     .against(elections),
     // A leader never overwrites or deletes entries in its log; it only appends.
-    &Guarantee::new("leader_append_only", "Raft §5.3, Figure 3", |change, _| {
-        let (before, after) = change.of::<Raft>();
-        let (term, index) = (after.term(), before.disk.log.common(&after.disk.log) + 1);
-        let still_leader =
-            [before, after].iter().all(|raft| raft.role == Role::Leader && raft.term() == term);
-        let lost = before.disk.log.entry(index).filter(|_| still_leader)?.to_string().into();
-        let node = change.after.id.into();
-        Some(vec![("node", node), ("term", term.into()), ("index", index.into()), ("entry", lost)])
-    }),
+    &Guarantee::new("leader_append_only", "Raft §5.3, Figure 3", leader_only_appends),
     &Guarantee::new("log_matching", "Raft §5.3, Figure 3", logs_match)
         .against(|broken| broken.wrote("other", LOG.index(broken.number("index")))),
     &Guarantee::new("leader_completeness", "Raft §5.4, Figure 3", |it, past| {
@@ -34,24 +26,16 @@ pub static ALL: &[&Guarantee] = &[
     })
     .against(|broken| applied(broken, "entry")),
     // No two servers ever apply different entries at the same index.
-    &Guarantee::new("state_machine_safety", "Raft §5.4.3, Figure 3", |change, history| {
-        let (before, after) = change.of::<Raft>();
-        if after.applied == before.applied {
-            return None;
-        }
-        let (own, first, node) = (&after.applied, &terms(history).applied, change.after.id);
-        let index = own.common(first) + 1;
-        let [own, first] = [own.entry(index)?, first.entry(index)?].map(|entry| entry.to_string().into());
-        Some(vec![("node", node.into()), ("index", index.into()), ("own", own), ("first", first)])
-    })
-    .against(|broken| applied(broken, "first")),
+    &Guarantee::new("state_machine_safety", "Raft §5.4.3, Figure 3", same_entries_applied)
+        .against(|broken| applied(broken, "first")),
     &Guarantee::new("durability", "Raft §2, §5.3, §5.4", |it, past| {
         check_leader_logs(it, past, lost_acknowledged).or_else(|| gone(it, past))
     })
     .against(|broken| applied(broken, "entry")),
     // A server votes for at most one candidate in a term, also across crashes.
     &Guarantee::new("one_vote_per_term", "Raft §5.2", |change, history| {
-        let (node, term) = (change.after.id, change.of::<Raft>().1.term());
+        let node = change.after.id;
+        let term = change.after.of::<Raft>().term();
         let votes = terms(history).votes.get(key(term, node)).filter(|votes| votes.len() > 1)?;
         Some(vec![("node", node.into()), ("term", term.into()), ("candidates", (*votes).into())])
     })
@@ -64,20 +48,55 @@ pub static ALL: &[&Guarantee] = &[
     &Guarantee::new(
         "commits_never_fall",
         "Raft, Figure 2: commitIndex increases monotonically",
-        |change, _| {
-            let (before, after) = change.of::<Raft>();
-            let unchanged = before.disk.log == after.disk.log && before.commit_index <= after.commit_index;
-            if unchanged || !change.before.up || !change.after.up {
-                return None;
-            }
-            // Deleted entries are no longer committed here, even if others now have their indexes.
-            let (known, left) = (before.applied.last_index(), before.applied.common(&after.disk.log));
-            let still = if left < known { left.min(after.commit_index) } else { after.commit_index };
-            change.decrease(before.commit_index, still)
-        },
+        commits_stay,
     )
     .against(|broken| broken.wrote("node", COMMIT.whole())),
 ];
+
+fn leader_only_appends(change: &Change<'_>, _: &SafetyHistory) -> Option<Witness> {
+    let (before, after) = change.of::<Raft>();
+    let term = after.term();
+    let stays_leader = [before, after].iter().all(|raft| raft.role == Role::Leader && raft.term() == term);
+    if !stays_leader {
+        return None;
+    }
+
+    let index = before.disk.log.common(&after.disk.log) + 1;
+    let lost = before.disk.log.entry(index)?.to_string().into();
+    Some(vec![
+        ("node", change.after.id.into()),
+        ("term", term.into()),
+        ("index", index.into()),
+        ("entry", lost),
+    ])
+}
+
+fn same_entries_applied(change: &Change<'_>, history: &SafetyHistory) -> Option<Witness> {
+    let (before, after) = change.of::<Raft>();
+    if after.applied == before.applied {
+        return None;
+    }
+
+    let applied_first = &terms(history).applied;
+    let index = after.applied.common(applied_first) + 1;
+    let own = after.applied.entry(index)?.to_string().into();
+    let first = applied_first.entry(index)?.to_string().into();
+    Some(vec![("node", change.after.id.into()), ("index", index.into()), ("own", own), ("first", first)])
+}
+
+fn commits_stay(change: &Change<'_>, _: &SafetyHistory) -> Option<Witness> {
+    let (before, after) = change.of::<Raft>();
+    let unchanged = before.disk.log == after.disk.log && before.commit_index <= after.commit_index;
+    if unchanged || !change.before.up || !change.after.up {
+        return None;
+    }
+
+    // Deleted entries are no longer committed here, even if others now have their indexes.
+    let kept = before.applied.common(&after.disk.log);
+    let has_deleted = kept < before.applied.last_index();
+    let committed = if has_deleted { kept.min(after.commit_index) } else { after.commit_index };
+    change.decrease(before.commit_index, committed)
+}
 
 fn elections(broken: &Violation) -> Vec<Earlier> {
     let term = broken.number("term");
@@ -103,10 +122,17 @@ fn logs_match(change: &Change<'_>, _: &SafetyHistory) -> Option<Witness> {
         let last = log.last_index().min(theirs.last_index());
         let same_term = |index: &u64| log.term_at(*index) == theirs.term_at(*index);
         let index = (unchanged + 1..=last).rev().find(same_term)?;
-        let (node, term) = (change.after.id.into(), log.term_at(index).into());
-        (log.digest_at(index) != theirs.digest_at(index)).then(|| {
-            vec![("node", node), ("other", other.id.into()), ("index", index.into()), ("term", term)]
-        })
+        if log.digest_at(index) == theirs.digest_at(index) {
+            return None;
+        }
+
+        let term = log.term_at(index).into();
+        Some(vec![
+            ("node", change.after.id.into()),
+            ("other", other.id.into()),
+            ("index", index.into()),
+            ("term", term),
+        ])
     })
 }
 
@@ -121,6 +147,7 @@ fn check_leader_logs(change: &Change<'_>, history: &SafetyHistory, lost: Lost) -
         let who = [("node", node.id.into()), ("term", leader.term().into())];
         Some(who.into_iter().chain(lost(leader, history, from)?).collect())
     };
+
     let still_leader = before.role == Role::Leader && before.term() == after.term();
     let appends = || before.disk.log.common(&after.disk.log) == before.last_index();
     if after.role == Role::Leader && !(still_leader && appends()) {
@@ -159,6 +186,7 @@ fn gone(change: &Change<'_>, history: &SafetyHistory) -> Option<Witness> {
     if after.role != Role::Leader || (before.role, before.term()) == (Role::Leader, term) {
         return None;
     }
+
     let mut nodes = None;
     let is_retained = |index: u64, entry: &Entry| {
         let nodes: &Vec<NodeFacts> = nodes
@@ -174,7 +202,8 @@ fn gone(change: &Change<'_>, history: &SafetyHistory) -> Option<Witness> {
 
 /// The event that first applied the entry named in the witness.
 fn applied(broken: &Violation, entry: &str) -> Vec<Earlier> {
-    let (index, entry) = (broken.number("index"), broken.value(entry).to_string());
+    let index = broken.number("index");
+    let entry = broken.value(entry).to_string();
     let is = move |log: &Log| log.entry(index).is_some_and(|there| there.to_string() == entry);
     vec![Earlier::since(move |history| is(&terms(history).applied) || is(&terms(history).committed))]
 }
