@@ -38,6 +38,8 @@ pub struct Corpus {
     shapes: BTreeSet<u64>,
     ordinary: Vec<Saved>,
     suspicious: Vec<Saved>,
+    /// Those in which a node that lacks a committed entry or the decided value can come to lead.
+    dangerous: Vec<Saved>,
 }
 
 impl Corpus {
@@ -48,7 +50,13 @@ impl Corpus {
             return;
         }
 
-        let list = if warnings == 0 { &mut self.ordinary } else { &mut self.suspicious };
+        let list = if warnings.can_lose_commit {
+            &mut self.dangerous
+        } else if warnings == Warnings::default() {
+            &mut self.ordinary
+        } else {
+            &mut self.suspicious
+        };
         if list.len() >= CAPACITY {
             let rivals = [(); 3].map(|()| rng.below(list.len()));
             let worst = rivals.into_iter().max_by_key(|index| list[*index].cost()).unwrap_or(0);
@@ -59,16 +67,20 @@ impl Corpus {
 
     /// Whether an invariant has failed in some run.
     pub fn is_suspicious(&self) -> bool {
-        !self.suspicious.is_empty()
+        !self.suspicious.is_empty() || !self.dangerous.is_empty()
     }
 
     /// A copy of a saved run, or `None` if the next run should start from the beginning.
     pub fn branch(&mut self, rng: &mut Rng) -> Option<Run> {
-        let is_suspicious = !self.suspicious.is_empty() && rng.chance(40);
-        let list = if is_suspicious { &mut self.suspicious } else { &mut self.ordinary };
-        if list.is_empty() || !is_suspicious && rng.chance(15) {
+        let list = if !self.dangerous.is_empty() && rng.chance(30) {
+            &mut self.dangerous
+        } else if !self.suspicious.is_empty() && rng.chance(40) {
+            &mut self.suspicious
+        } else if !self.ordinary.is_empty() && !rng.chance(15) {
+            &mut self.ordinary
+        } else {
             return None;
-        }
+        };
 
         let rivals = [(); 5].map(|()| rng.below(list.len()));
         let best = rivals.into_iter().min_by_key(|index| list[*index].cost())?;
@@ -117,15 +129,22 @@ fn variety(run: &Run) -> usize {
     different.len()
 }
 
-/// One bit for each invariant of the unchanged protocol that does not hold.
-fn warnings(run: &Run) -> u8 {
-    let all = [
-        !run.sim.ledger().violations.is_empty(),
-        lacks_committed(run).iter().any(|node| can_win(run, node)),
-        rafts(run).any(|raft| run.leads(raft.id) && overestimates(run, raft)),
-        rafts(run).any(has_falling_terms),
-    ];
-    all.into_iter().fold(0, |bits, is_set| bits << 1 | u8::from(is_set))
+/// The invariants of the unchanged protocol that do not hold.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
+struct Warnings {
+    has_violated_helper: bool,
+    can_lose_commit: bool,
+    overestimates: bool,
+    has_falling_terms: bool,
+}
+
+fn warnings(run: &Run) -> Warnings {
+    Warnings {
+        has_violated_helper: !run.sim.ledger().violations.is_empty(),
+        can_lose_commit: lacks_committed(run).iter().any(|node| can_win(run, node)),
+        overestimates: rafts(run).any(|raft| run.leads(raft.id) && overestimates(run, raft)),
+        has_falling_terms: rafts(run).any(has_falling_terms),
+    }
 }
 
 fn rafts(run: &Run) -> impl Iterator<Item = &Raft> {
@@ -224,10 +243,12 @@ struct NodeShape {
     is_newest_leader: bool,
     knows_decision: bool,
     is_misled: bool,
+    /// In Paxos: whether it still waits for the acceptances of a proposal.
+    is_proposing: bool,
     items: Vec<Item>,
 }
 
-fn shape(run: &Run, warnings: u8) -> u64 {
+fn shape(run: &Run, warnings: Warnings) -> u64 {
     let all: Vec<Vec<Item>> = run.nodes.iter().map(|node| items(run, node)).collect();
     let epochs: BTreeSet<u64> = all.iter().flatten().map(|item| item.epoch).collect();
     let newest_leader = run.newest_leader(run.all());
@@ -242,6 +263,7 @@ fn shape(run: &Run, warnings: u8) -> u64 {
             is_newest_leader: newest_leader == Some(node.id),
             knows_decision: node.status.doing == Activity::Knows,
             is_misled: misled.contains(node.id),
+            is_proposing: run.family == Family::Paxos && run.leads(node.id),
             items,
         });
     }

@@ -101,7 +101,9 @@ impl Episode<'_> {
 
     /// A leader that was cut off gets another turn.
     async fn resume(&mut self, leader: NodeId) {
-        let since = if self.rng.chance(50) { 0 } else { self.run.messages.len() };
+        // A Paxos proposer sends nothing new, so only its old messages can arrive.
+        let since =
+            if self.run.family == Family::Paxos || self.rng.chance(50) { 0 } else { self.run.messages.len() };
         let peers = self.peers(leader);
         self.reign(leader, &peers, since).await;
     }
@@ -210,6 +212,8 @@ impl Episode<'_> {
         let writes = match self.run.family {
             Family::Paxos => 0,
             Family::MultiPaxos => self.rng.weighted(&[75, 25]),
+            // Entries of earlier terms are the hardest to commit safely, and a new one would commit them along.
+            Family::Raft if self.has_inherited_entries(leader) && self.rng.chance(40) => 0,
             _ => self.rng.weighted(&[30, 48, 22]),
         };
         for _ in 0..writes {
@@ -242,6 +246,12 @@ impl Episode<'_> {
         if self.rng.chance(10) {
             self.crash(leader).await;
         }
+    }
+
+    /// Whether a leader's log ends with an entry of an earlier term that is not committed.
+    fn has_inherited_entries(&self, leader: NodeId) -> bool {
+        let Some(raft) = self.run.raft(leader) else { return false };
+        raft.disk.log.last_term() < raft.term() && raft.last_index() > self.commits()
     }
 
     /// A number that grows whenever something is committed.

@@ -10,13 +10,13 @@ use super::{Shared, episode};
 use crate::sim::rng::Rng;
 use std::sync::Arc;
 
-/// The first steps go to the smallest clusters, in which most failures show.
-const SMALL_STEPS: u64 = 5_000;
+/// The first steps go to the smallest clusters, in which most failures show, but at most half of all steps.
+const SMALL_STEPS: u64 = 20_000;
 /// After a violation in a larger cluster, the smallest ones get this many more steps.
-const SECOND_CHANCE_STEPS: u64 = 15_000;
+const SECOND_CHANCE_STEPS: u64 = 25_000;
 /// After this many steps, a failure in a small cluster has usually been found. Clusters with at least `LARGE` nodes
 /// then get `LARGE_WEIGHT` times their share of the runs.
-const LARGE_AFTER_STEPS: u64 = 30_000;
+const LARGE_AFTER_STEPS: u64 = 50_000;
 const LARGE: u8 = 5;
 const LARGE_WEIGHT: usize = 3;
 /// A variant in which an invariant has failed gets this many times its share of the runs.
@@ -27,7 +27,7 @@ const FOCUSED_STEPS: u64 = 50_000;
 pub async fn search(shared: Arc<Shared>) {
     let mut explorer = Explorer::new(&shared);
     let budget = shared.budget.steps;
-    let mut found = explorer.explore(budget.min(SMALL_STEPS), true).await;
+    let mut found = explorer.explore(SMALL_STEPS.min(budget.div_ceil(2)), true).await;
     if found.is_none() {
         found = explorer.explore(budget, false).await;
     }
