@@ -62,7 +62,7 @@ fn failure(run: &'static str, finding: &Finding, cx: Context<'_>) -> String {
     let text = match finding.failure.guarantee() {
         // A guarantee without words of its own falls back to `algorithm.harm`, which names it.
         Some(guarantee) => {
-            let name = catalog.get(&format!("guarantee.{guarantee}.name")).to_string();
+            let name = finding.failure.name().map(|name| catalog.format(&name));
             let harm = catalog.fill(&format!("algorithm.harm-{guarantee}"), &[("name", name.into())]);
             catalog.fill("algorithm.unsafe", &[("run", run.into()), ("harm", harm.into())])
         }
