@@ -6,8 +6,8 @@
 //! backward, using the [`ChangedFields`](crate::history::timeline::ChangedFields) stored with each moment.
 //!
 //! `why` asks about a [`Subject`], and `why-not` asks about a [`NonEvent`]. The answer is an event, or the
-//! facts that prevented one. Each protocol defines its own questions. No outcome is assumed, so injected bugs
-//! are explained in the same way as correct rules.
+//! facts that prevented one, and it begins with what matters most. Each protocol defines its own questions. No outcome
+//! is assumed, so injected bugs are explained in the same way as correct rules. `question` picks what the lab offers.
 //!
 //! A statement about the past names its step, and a prediction comes from running the real nodes on a copy of the
 //! cluster, as does the remedy that `why-not` names. A property test tries to refute both kinds in random runs.
@@ -15,12 +15,20 @@
 //! The scheduler's choices and the durations of timers are not explained.
 
 mod client;
+mod command;
 pub(crate) mod culprit;
+mod deed;
 pub(crate) mod given;
 pub mod health;
+mod merge;
+mod messages;
 pub mod non_event;
+mod obstacle;
 pub mod past;
+#[doc(hidden)]
+pub mod question;
 mod remedy;
+mod state;
 pub mod subject;
 pub mod suggestions;
 mod trial;
@@ -126,44 +134,60 @@ impl Place {
             Place::Link(from, to) => UiText::plain("why.link").with("from", from).with("to", to),
             Place::Rule(bug) => UiText::plain("why.rule").with("name", String::from(bug.name)),
             Place::Up(node) => UiText::plain("why.up").with("node", node),
-            Place::Of(node, part) => {
-                let value = match node_facts.map_or(Datum::Nothing, |facts| value_of(facts, part)) {
-                    log @ Datum::Entries(_) => log.last_index().into(),
-                    value => value,
-                };
-                if node_facts.is_some_and(|facts| is_compacted(facts, part)) {
-                    let key =
-                        if suffix.is_empty() { "why.log-at-snapshot" } else { "why.log-at-snapshot-is" };
-                    return UiText { key: key.into(), ..about(node, part, "").with("value", value) };
-                }
-                // The proposer of Multi-Paxos has a phase and a ballot, but no single value.
-                if let (Datum::Record(parts), "-is") = (&value, suffix)
-                    && let [("phase", phase), ("ballot", ballot)] = &parts[..]
-                {
-                    let key =
-                        if *phase == "lead".into() { "why.proposer-leads" } else { "why.proposer-prepares" };
-                    return UiText::plain(key).with("node", node).with("ballot", ballot.clone());
-                }
-                // A proposer of Paxos has proposed nothing before it has its promises.
-                if let Some(status) = node_facts.map(|facts| facts.status)
-                    && (status.doing, suffix) == (Activity::Asks, "-is")
-                    && let key = format!("why.{}-prepares", part.field.word)
-                    && Language::default().catalog().has(&key)
-                {
-                    let ballot = Ballot { round: status.epoch, proposer: node };
-                    return UiText::plain(key).with("node", node).with("ballot", ballot);
-                }
-                let suffix = match (suffix, part.of) {
-                    _ if ![NOTHING, ""].contains(&value.to_string().as_str()) => suffix,
-                    ("" | "-start", Selector::Index(_)) => "-gone",
-                    ("-start", Selector::All) => "-none",
-                    ("-is", Selector::All | Selector::Index(_)) => "-cleared",
-                    _ => suffix,
-                };
-                about(node, part, suffix).with("value", value)
-            }
+            Place::Of(node, part) => field_sentence(node, part, suffix, node_facts),
         }
     }
+}
+
+/// A sentence about a part of a node's state. Without the node's facts, it has no value.
+fn field_sentence(node: NodeId, part: FieldPart, suffix: &str, facts: Option<&NodeFacts>) -> UiText {
+    let value = match facts.map_or(Datum::Nothing, |facts| value_of(facts, part)) {
+        log @ Datum::Entries(_) => log.last_index().into(),
+        value => value,
+    };
+    if facts.is_some_and(|facts| is_compacted(facts, part)) {
+        let key = if suffix.is_empty() { "why.log-at-snapshot" } else { "why.log-at-snapshot-is" };
+        return UiText { key: key.into(), ..about(node, part, "").with("value", value) };
+    }
+    if suffix == "-is"
+        && let Some(sentence) = facts.and_then(|facts| proposer_phase(facts, part.field, &value))
+    {
+        return sentence;
+    }
+
+    let is_empty = [NOTHING, ""].contains(&value.to_string().as_str());
+    let suffix = match (suffix, part.of) {
+        ("" | "-start", Selector::Index(_)) if is_empty => "-gone",
+        ("-start", Selector::All) if is_empty => "-none",
+        ("-is", Selector::All | Selector::Index(_)) if is_empty => "-cleared",
+        _ => suffix,
+    };
+    about(node, part, suffix).with("value", value)
+}
+
+/// For a proposer that has no single proposal: its phase and ballot.
+fn proposer_phase(node: &NodeFacts, field: &Field, value: &Datum) -> Option<UiText> {
+    if field.word != "proposer" {
+        return None;
+    }
+    let sentence = |key: &'static str| UiText::plain(key).with("node", node.id);
+
+    // The proposer of Multi-Paxos has a value for each slot.
+    if let Datum::Record(parts) = value
+        && let [("phase", phase), ("ballot", ballot)] = &parts[..]
+    {
+        let key = if *phase == "lead".into() { "why.proposer-leads" } else { "why.proposer-prepares" };
+        return Some(sentence(key).with("ballot", ballot.clone()));
+    }
+
+    // A proposer of Paxos has proposed nothing before it has its promises.
+    if node.status.doing != Activity::Asks {
+        return None;
+    }
+    Some(
+        sentence("why.proposer-prepares")
+            .with("ballot", Ballot { round: node.status.epoch, proposer: node.id }),
+    )
 }
 
 /// Whether a field holds a role that a node takes on, and does not have while it is down.

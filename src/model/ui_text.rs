@@ -30,6 +30,12 @@ impl UiText {
         vec![self, short]
     }
 
+    /// Returns the argument with this name, or [`Datum::Nothing`].
+    pub(crate) fn value(&self, name: &str) -> Datum {
+        let found = self.values.iter().find(|(known, _)| *known == name);
+        found.map_or(Datum::Nothing, |(_, value)| value.clone())
+    }
+
     /// Adds an argument.
     pub fn with(mut self, name: &'static str, value: impl Into<Datum>) -> UiText {
         self.values.push((name, value.into()));

@@ -112,7 +112,7 @@ pub enum Obstacle {
     Because(&'static WhyNot, Vec<Datum>),
     /// The first of these alternatives that applies.
     First(Vec<Vec<Obstacle>>),
-    /// What became of the second node's matching requests to the first.
+    /// What became of the second node's matching requests to the first, if it has sent any.
     Requests(&'static Grant, NodeId, NodeId, MessageTest),
     /// The obstacles that follow from a node's elections on a copy of the cluster.
     Election(NodeId, TrialStart, fn(&Facts, &TrialElection) -> Vec<Obstacle>),
@@ -125,8 +125,21 @@ pub enum Obstacle {
     LostDisk(NodeId),
     /// The receiver's response to the newest matching message, but only if that was delivered.
     Answered(&'static Grant, MessageTest),
-    /// The end of a node's leadership that left this request, numbered from 0, without a response.
+    /// The event that left a node's request, numbered from 0, without a response, if there was one.
     Abandoned(NodeId, u64),
+    /// Like [`Obstacle::Trial`], for a goal that can also be lost. A loss is reported at this place in the answer.
+    Race {
+        /// The node that gets the client's request if there is no leader.
+        contact: NodeId,
+        /// What the question asks for.
+        goal: Goal,
+        /// What puts the goal out of reach.
+        loss: Goal,
+    },
+    /// An explanation that holds only if every node has followed the protocol and kept its disk.
+    IfCorrect(UiText),
+    /// Why a node acted as it did in an earlier event.
+    Deed(Earlier),
 }
 
 /// Says what has happened, if a step has answered the question. It gets the node that took the step.

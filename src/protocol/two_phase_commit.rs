@@ -43,6 +43,7 @@ pub mod fields;
 pub mod liveness;
 pub mod message;
 mod open_disk;
+mod outcome;
 mod overview;
 pub mod participant;
 pub mod rules;

@@ -60,15 +60,16 @@ pub fn dead_end_bounds(profile: &'static Profile) -> Bounds {
 /// Like [`dead_end_bounds`], for a given state. If work is pending, clients may send as many requests as in the
 /// outlook, because a leader may need a new command to commit earlier ones.
 pub fn dead_end_bounds_from(from: &dyn Simulation) -> Bounds {
-    let (profile, facts) = (from.profile(), from.facts());
+    let profile = from.profile();
+    let facts = from.facts();
     let is_open = |prospect: &Prospect| prospect.wanted && !(prospect.is_so)(&facts);
     let is_pending = !facts.messages.is_empty() && (profile.purpose.prospects)(&facts).iter().any(is_open);
+
     let bounds = dead_end_bounds(profile);
-    let more = within(bounds, profile.purpose.outlook, profile).requests;
-    Bounds {
-        requests: if is_pending || has_pending_request(from) { more } else { bounds.requests },
-        ..bounds
+    if !is_pending && !has_pending_request(from) {
+        return bounds;
     }
+    Bounds { requests: within(bounds, profile.purpose.outlook, profile).requests, ..bounds }
 }
 
 impl Search {
@@ -77,7 +78,7 @@ impl Search {
         let facts = from.facts();
         let search = Search::new(from, &(from.profile().purpose.gets_on)(&facts), bounds, threads)?;
         let has_progress = search.goal.holds(&facts)?;
-        let lost = facts.lost_majority().filter(|_| !has_progress);
+        let lost = if has_progress { None } else { facts.lost_majority() };
         Ok(Search { dead_end: true, lost, ..search })
     }
 
@@ -87,12 +88,14 @@ impl Search {
         bounds: &Bounds,
         threads: usize,
     ) -> Result<Search, Diagnostic> {
-        let (facts, profile) = (from.facts(), from.profile());
+        let profile = from.profile();
+        let facts = from.facts();
         let goal = CompiledExpr::new(&(profile.purpose.gets_on)(&facts), profile, facts.config.nodes)?;
         let is_default = *bounds == Bounds { states: bounds.states, ..dead_end_bounds_from(from) };
         if !is_default || goal.holds(&facts)? || facts.lost_majority().is_some() {
             return Search::dead_end(from, bounds, threads);
         }
+
         if let Some(events) = what_if::way_out(from, |facts| goal.holds(facts).is_ok_and(|holds| holds)) {
             let states = bounds.states.unwrap_or(u64::MAX).min(MAX_STATES_AFTER_RECOVERY);
             let brief = Search::dead_end(from, &Bounds { states: Some(states), ..*bounds }, threads)?;
@@ -102,10 +105,12 @@ impl Search {
                 ..brief
             });
         }
+
         let mut bounds = *bounds;
         // The cluster is not merely idle, so the search has to show that no request helps.
         if !has_pending_request(from) {
-            (bounds.asked, bounds.requests) = (NodeSet::full(MAX_NODES), bounds.requests.max(Some(1)));
+            bounds.asked = NodeSet::full(MAX_NODES);
+            bounds.requests = bounds.requests.max(Some(1));
         }
         Ok(Search { recovery: Recovery::Failed, ..Search::dead_end(from, &bounds, threads)? })
     }
@@ -113,39 +118,60 @@ impl Search {
     /// The events of a successful recovery, once the search has ended without a run of its own.
     pub(super) fn recovered(&self) -> Option<&[Event]> {
         let Recovery::Succeeded(events) = &self.recovery else { return None };
-        self.exploration.progress().end.filter(|end| *end != SearchEnd::Found).map(|_| &events[..])
+        match self.exploration.progress().end? {
+            SearchEnd::Found => None,
+            _ => Some(events),
+        }
     }
 
     /// The result of a dead-end check. For any other search, it says only whether a run was found.
     pub fn verdict(&self) -> Verdict {
         let from = &*self.from;
         let outage = Outage::of(&from.facts());
-        if let Some(outage) = outage.filter(|_| self.lost.is_some()) {
+        let is_pending = has_pending_request(from);
+        if let Some(outage) = outage
+            && self.lost.is_some()
+        {
             // The majority returns when the outage ends.
-            return if has_pending_request(from) { Verdict::Stuck(outage) } else { Verdict::Closed(outage) };
+            return if is_pending { Verdict::Stuck(outage) } else { Verdict::Closed(outage) };
         }
-        match (self.found(), self.progress().end) {
-            (Some(events), _) => Verdict::Alive(events),
-            (None, Some(SearchEnd::Exhausted)) if self.dead_end && has_pending_request(from) => {
-                let requests = self.bounds().requests.unwrap_or(0);
-                let outage = outage.filter(|_| !self.is_dead(&*outage::over(from), requests));
-                outage.map_or(Verdict::Dead, Verdict::Stuck)
+        if let Some(events) = self.found() {
+            return Verdict::Alive(events);
+        }
+        if !self.dead_end || self.progress().end != Some(SearchEnd::Exhausted) {
+            return Verdict::Unknown;
+        }
+
+        // No run makes progress. An outage is to blame only if things are different without it.
+        let lives_after_outage = |requests| !self.is_dead(&*outage::over(from), requests);
+        if is_pending {
+            match outage {
+                Some(outage) if lives_after_outage(self.bounds().requests.unwrap_or(0)) => {
+                    Verdict::Stuck(outage)
+                }
+                _ => Verdict::Dead,
             }
-            (None, Some(SearchEnd::Exhausted)) if self.recovery == Recovery::Failed => {
-                let outage = outage.filter(|_| !self.is_dead(&*outage::over(from), 1));
-                outage.map_or(Verdict::Dead, Verdict::Closed)
+        } else if self.recovery == Recovery::Failed {
+            match outage {
+                Some(outage) if lives_after_outage(1) => Verdict::Closed(outage),
+                _ => Verdict::Dead,
             }
-            (None, Some(SearchEnd::Exhausted)) if self.dead_end => {
-                outage.filter(|_| self.is_dead(from, 1)).map_or(Verdict::Idle, Verdict::Closed)
+        } else {
+            match outage {
+                Some(outage) if self.is_dead(from, 1) => Verdict::Closed(outage),
+                _ => Verdict::Idle,
             }
-            _ => Verdict::Unknown,
         }
     }
 
     /// Whether no run from a state makes progress within the same bounds, given this many more requests.
     fn is_dead(&self, from: &dyn Simulation, requests: u64) -> bool {
-        let (states, asked) = (Some(MAX_STATES), NodeSet::full(MAX_NODES));
-        let bounds = Bounds { states, asked, requests: Some(requests), ..*self.bounds() };
+        let bounds = Bounds {
+            states: Some(MAX_STATES),
+            asked: NodeSet::full(MAX_NODES),
+            requests: Some(requests),
+            ..*self.bounds()
+        };
         let ended =
             Search::dead_end(from, &bounds, self.threads).and_then(|mut search| search.advance(u64::MAX));
         ended.is_ok_and(|progress| progress.end == Some(SearchEnd::Exhausted))

@@ -11,8 +11,10 @@
 
 use super::outage::{self, Outage};
 use super::{
-    Background, Bounds, Event, Exploration, Reads, SearchEnd, SearchGoal, Targets, dead_end_bounds, epoch,
+    Background, Bounds, Event, Exploration, Reads, SearchEnd, SearchGoal, SearchProgress, Targets,
+    dead_end_bounds, epoch,
 };
+use crate::history::History;
 use crate::model::{Diagnostic, Facts};
 use crate::sim::Simulation;
 use crate::sim::threads::slice;
@@ -71,17 +73,20 @@ pub fn outlook_bounds(from: &dyn Simulation) -> Bounds {
     Bounds { height: bounds.height.map(|more| epoch(from) + more), ..bounds }
 }
 
-/// The outcomes to check: those of the protocol, plus a safety violation if a bug is injected or the protocol
-/// is unsafe by design.
-fn prospects(facts: &Facts) -> Vec<Prospect> {
-    let mut prospects = (facts.profile.purpose.prospects)(facts);
-    prospects.truncate(Targets::MOST - 1);
+/// The outcomes to check: those of the protocol, plus a safety violation if a bug is injected, a disk was lost, or the
+/// protocol is unsafe by design.
+fn prospects(facts: &Facts, has_lost_disk: bool) -> Vec<Prospect> {
     let profile = facts.profile;
-    let can_fail = !profile.guarantees.is_empty() && profile.bugs().next().is_none();
-    if can_fail || !facts.broken.is_empty() {
-        let breaks = |facts: &Facts| !facts.ledger.violations.is_empty();
-        let broken = Prospect::new(BROKEN, String::new(), Vec::new(), breaks);
-        prospects.push(Prospect { wanted: false, ..broken });
+    let mut prospects = (profile.purpose.prospects)(facts);
+    prospects.truncate(Targets::MOST - 1);
+
+    let is_unsafe_by_design = !profile.guarantees.is_empty() && profile.bugs().next().is_none();
+    if is_unsafe_by_design || has_lost_disk || !facts.broken.is_empty() {
+        let is_violated = |facts: &Facts| !facts.ledger.violations.is_empty();
+        prospects.push(Prospect {
+            wanted: false,
+            ..Prospect::new(BROKEN, String::new(), Vec::new(), is_violated)
+        });
     }
     prospects
 }
@@ -124,57 +129,86 @@ pub struct OutlookSearch {
 impl OutlookSearch {
     /// Starts a search from a state.
     pub fn new(from: &dyn Simulation, bounds: Bounds, threads: usize) -> OutlookSearch {
+        OutlookSearch::start(from, bounds, threads, false)
+    }
+
+    /// Starts a search from the current moment of a run, within the usual bounds.
+    pub(crate) fn of(history: &History, threads: usize) -> OutlookSearch {
+        let mut moments = history.moments_to(history.cursor());
+        let has_lost_disk = moments.any(|moment| matches!(moment.event, Event::Wipe(_) | Event::Restore(..)));
+        OutlookSearch::start(history.present(), outlook_bounds(history.present()), threads, has_lost_disk)
+    }
+
+    fn start(from: &dyn Simulation, bounds: Bounds, threads: usize, has_lost_disk: bool) -> OutlookSearch {
         let facts = from.facts();
-        let prospects = Arc::new(prospects(&facts));
-        let now = satisfied(&prospects, &facts);
-        let status = |index| if now.has(index) { ProspectStatus::Now } else { ProspectStatus::Open };
+        let prospects = Arc::new(prospects(&facts, has_lost_disk));
+        let reached = satisfied(&prospects, &facts);
+        let status = |index| if reached.has(index) { ProspectStatus::Now } else { ProspectStatus::Open };
+        let standings: Vec<ProspectStatus> = (0..prospects.len()).map(status).collect();
+
+        // Without a majority, only harm can happen during the outage. If none is in question, that search is skipped.
         let lost_majority = facts.lost_majority().is_some();
-        let is_open = |(index, prospect): (usize, &Prospect)| !now.has(index) && !prospect.wanted;
-        let skips_outage = lost_majority && !prospects.iter().enumerate().any(is_open);
-        let begin = if skips_outage { outage::over(from) } else { from.fork() };
-        let exploration = begin.explore(&bounds, prospects.clone(), threads);
+        let is_harm_open = prospects.iter().enumerate().any(|(index, it)| !it.wanted && !reached.has(index));
+        let skips_outage = lost_majority && !is_harm_open;
+        let start = if skips_outage { outage::over(from) } else { from.fork() };
+        let exploration = start.explore(&bounds, prospects.clone(), threads);
+
         let outlook = Outlook {
             from: from.fork().into(),
             bounds,
             outage: Outage::of(&facts),
-            standings: (0..prospects.len()).map(status).collect(),
+            standings,
             ways: vec![Vec::new(); prospects.len()],
             prospects,
             states: 0,
         };
-        OutlookSearch { outlook, threads, lost_majority, exploration, before: skips_outage.then_some(0) }
+        let before = if skips_outage { Some(0) } else { None };
+        OutlookSearch { outlook, threads, lost_majority, exploration, before }
     }
 
     /// Explores about this many more states. Returns false when the search is done.
     pub fn advance(&mut self, states: u64) -> bool {
         // This goal never fails to evaluate.
         let Ok(progress) = self.exploration.advance(states) else { return false };
-        let is_last = self.before.is_some() || self.outlook.outage.is_none();
-        let lost = if is_last { ProspectStatus::Blocked } else { ProspectStatus::Open };
         self.outlook.states = self.before.unwrap_or(0) + progress.states;
         for index in 0..self.outlook.prospects.len() {
-            let status = match progress.end {
-                _ if self.outlook.standings[index] != ProspectStatus::Open => continue,
-                _ if progress.found.has(index) && self.before.is_some() => ProspectStatus::Waits,
-                _ if progress.found.has(index) => {
-                    self.outlook.ways[index] = self.exploration.found(index).unwrap_or_default();
-                    ProspectStatus::Can(self.outlook.ways[index].len() as u64)
-                }
-                Some(SearchEnd::Exhausted) if is_last => ProspectStatus::Cannot,
-                None | Some(SearchEnd::Exhausted | SearchEnd::Found) => ProspectStatus::Open,
-                Some(_) if self.lost_majority && self.outlook.prospects[index].wanted => lost,
-                // Not all runs of the greatest length were seen.
-                Some(_) => ProspectStatus::NotSoon(progress.depth.saturating_sub(1)),
-            };
-            self.outlook.standings[index] = status;
+            if self.outlook.standings[index] == ProspectStatus::Open {
+                self.outlook.standings[index] = self.status(index, &progress);
+            }
         }
+
+        // What is still open when the first pass ends is tried again without the outage.
         let is_open = self.outlook.standings.contains(&ProspectStatus::Open);
         if progress.end.is_some() && is_open {
-            let (after, wanted) = (outage::over(&*self.outlook.from), self.outlook.prospects.clone());
-            self.exploration = after.explore(&self.outlook.bounds, wanted, self.threads);
+            let repaired = outage::over(&*self.outlook.from);
+            self.exploration =
+                repaired.explore(&self.outlook.bounds, self.outlook.prospects.clone(), self.threads);
             self.before = Some(progress.states);
         }
         is_open
+    }
+
+    /// The status of an outcome that was still open. A run that reaches it is stored.
+    fn status(&mut self, index: usize, progress: &SearchProgress) -> ProspectStatus {
+        let is_after_outage = self.before.is_some();
+        if progress.found.has(index) && is_after_outage {
+            return ProspectStatus::Waits;
+        }
+        if progress.found.has(index) {
+            self.outlook.ways[index] = self.exploration.found(index).unwrap_or_default();
+            return ProspectStatus::Can(self.outlook.ways[index].len() as u64);
+        }
+
+        let is_last_pass = is_after_outage || self.outlook.outage.is_none();
+        let needs_lost_majority = self.lost_majority && self.outlook.prospects[index].wanted;
+        match progress.end {
+            Some(SearchEnd::Exhausted) if is_last_pass => ProspectStatus::Cannot,
+            None | Some(SearchEnd::Exhausted | SearchEnd::Found) => ProspectStatus::Open,
+            Some(_) if needs_lost_majority && is_last_pass => ProspectStatus::Blocked,
+            Some(_) if needs_lost_majority => ProspectStatus::Open,
+            // Not all runs of the greatest length were seen.
+            Some(_) => ProspectStatus::NotSoon(progress.depth.saturating_sub(1)),
+        }
     }
 
     /// Continues the search in the background.

@@ -139,7 +139,7 @@ impl Report {
                 values.push(("outage", outage.describe(catalog).into()));
                 // Only a lost majority is a proof. A search covers no more than its bounds.
                 if self.lost.is_none() {
-                    return catalog.fill("search.no-progress", &values);
+                    return catalog.fill(&format!("search.no-progress-{}", self.profile.name), &values);
                 }
                 if matches!(self.verdict, Verdict::Stuck(_)) { "stuck" } else { "closed" }
             }

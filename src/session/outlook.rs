@@ -4,7 +4,7 @@ use super::{Session, show};
 use crate::i18n::MessageCatalog;
 use crate::model::UiText;
 use crate::search::exact::{ExactOutlook, Inexact};
-use crate::search::outlook::{Outlook, OutlookSearch, ProspectStatus, outlook_bounds};
+use crate::search::outlook::{Outlook, OutlookSearch, ProspectStatus};
 use crate::search::parse::{describe_bounds, describe_coverage};
 
 pub(crate) mod verdicts;
@@ -33,16 +33,23 @@ pub fn summary(outlook: &Outlook) -> Option<UiText> {
     if outlook.prospects.is_empty() {
         return Some(UiText::plain(format!("outlook.empty-{}", profile.name)));
     }
-    let all = outlook.prospects.iter().zip(&outlook.standings);
-    let wanted: Vec<_> = all.filter(|(prospect, _)| profile.purpose.one && prospect.wanted).collect();
-    let can: Vec<_> = wanted.iter().filter(|(_, status)| matches!(status, ProspectStatus::Can(_))).collect();
-    let cannot = wanted.iter().filter(|(_, status)| **status == ProspectStatus::Cannot).count();
-    match can[..] {
-        _ if cannot == 0 => None,
-        [(prospect, _)] if cannot + 1 == wanted.len() => {
-            Some(UiText { key: "outlook.inevitable".into(), values: prospect.values.clone() })
+    if !profile.purpose.one {
+        return None;
+    }
+
+    // The values that the search has not ruled out.
+    let mut wanted: Vec<_> =
+        outlook.prospects.iter().zip(&outlook.standings).filter(|(it, _)| it.wanted).collect();
+    let count = wanted.len();
+    wanted.retain(|(_, status)| **status != ProspectStatus::Cannot);
+    if wanted.len() == count {
+        return None;
+    }
+    match wanted[..] {
+        [] => Some(UiText::plain("outlook.none")),
+        [(only, ProspectStatus::Can(_))] => {
+            Some(UiText { key: "outlook.inevitable".into(), values: only.values.clone() })
         }
-        [] if cannot == wanted.len() => Some(UiText::plain("outlook.none")),
         _ => None,
     }
 }
@@ -96,18 +103,13 @@ impl Session {
         all.extend(verdicts::omitted(&outlook).map(|text| catalog.format(&text)));
         all.extend(rows.map(|(start, reason)| start + &reason));
         all.push(catalog.format(&verdicts::footnote(&outlook)));
-        all.extend(
-            self.facts()
-                .lost_majority()
-                .into_iter()
-                .chain(self.origin_hint())
-                .map(|text| catalog.format(&text)),
-        );
+        let notes = [self.facts().lost_majority(), self.origin_hint()];
+        all.extend(notes.iter().flatten().map(|text| catalog.format(text)));
         show::lines(all)
     }
 
     fn bounded_outlook(&self, why: Inexact, catalog: &MessageCatalog) -> String {
-        let mut search = OutlookSearch::new(self.present(), outlook_bounds(self.present()), 1);
+        let mut search = OutlookSearch::of(self.history(), 1);
         while search.advance(u64::MAX) {}
         let outlook = &search.outlook;
         let mut all = Vec::from_iter(self.warning(catalog));

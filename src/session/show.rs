@@ -8,11 +8,11 @@ use crate::model::{
     Activity, Answer, Column, Config, Datum, Diagnostic, Facts, Field, Guarantee, NOTHING, NodeFacts, NodeId,
     Request, Rule, Storage, Timer, UiText, labels,
 };
-use crate::search::{self, Bounds, Search, SearchEnd};
 use crate::sim::parse::CommandWords;
 use crate::sim::script::Placed;
 use crate::why::{given, health};
 
+mod dead_end;
 mod leaders;
 mod names;
 mod reference;
@@ -102,8 +102,6 @@ pub const VIEW_NAMES: [&str; VIEWS.len()] = {
     names
 };
 
-const MAX_STATES: u64 = 200_000; // for `dead-end`: about a second
-
 pub(super) fn lines(all: impl IntoIterator<Item = String>) -> String {
     all.into_iter().map(|line| line + "\n").collect()
 }
@@ -155,27 +153,6 @@ impl Session {
             all.push(catalog.fill("event.slow", &values));
         }
         lines(all)
-    }
-
-    /// Says whether anything can still be chosen or committed. If so, gives an example run; if not, the
-    /// extent of the search and the pending requests.
-    fn dead_end(&self, catalog: &MessageCatalog) -> Result<String, Diagnostic> {
-        let facts = self.facts();
-        let bounds = Bounds { states: Some(MAX_STATES), ..search::dead_end_bounds_from(self.present()) };
-        let mut search = Search::dead_end_after_recovery(self.present(), &bounds, 1)?;
-        let is_alive = search.advance(u64::MAX)?.end == Some(SearchEnd::Found);
-        let report = search.report();
-        let mut all = vec![report.answer(catalog)];
-        all.extend(report.lines.iter().map(|line| format!("  {line}")));
-        if !is_alive {
-            let waits = |request: &&Request| {
-                request.reply().is_none() && !(facts.profile.purpose.done)(request, &facts.ledger)
-            };
-            let requests = self.history().clients().newest().rev().map(|(_, request)| request);
-            all.push(report.tries(catalog));
-            all.extend(requests.filter(waits).map(|request| request_line(request, &facts, catalog)));
-        }
-        Ok(lines(all))
     }
 
     fn timeline(&self, catalog: &MessageCatalog) -> String {

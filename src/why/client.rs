@@ -1,82 +1,151 @@
 //! Explains the answer to a client request: the event that gave it, or why there is none.
 
-use super::past::MessageFate;
-use super::subject::Inquiry;
-use super::{Findings, NonEvent, Past, suggestions};
-use crate::model::{Answer, Datum, Diagnostic, Reason, Request, UiText};
+use super::subject::{Inquiry, chosen_values};
+use super::{Findings, NonEvent, Past};
+use crate::model::{Answer, Datum, Diagnostic, Event, Facts, Reason, Request, UiText};
+use crate::sim::Simulation;
 
 impl Inquiry<'_, '_> {
     /// Explains the answer to the request with this number, from 1.
     pub(super) fn about_answer(&mut self, number: u64) -> Result<Findings, Diagnostic> {
-        let facts = self.facts;
-        let missing =
-            || Diagnostic::plain("why.no-request").with("number", number).with("count", facts.clients.len());
-        let request = number.checked_sub(1).and_then(|index| facts.clients.get(index)).ok_or_else(missing)?;
-        let text = |key: &'static str| UiText::plain(key).with("number", number).with("node", request.node);
+        let clients = &self.facts.clients;
+        let Some(request) = number.checked_sub(1).and_then(|index| clients.get(index)) else {
+            return Err(Diagnostic::plain("why.no-request")
+                .with("number", number)
+                .with("count", clients.len()));
+        };
+        let sentence =
+            |key: &'static str| UiText::plain(key).with("number", number).with("node", request.node);
+
         Ok(match &request.answer {
-            Answer::Told(reply) => self.past.tells(text("why.request-answered"), reply.when.step),
-            Answer::Unknown => {
-                let end = self.past.abandonment(number - 1, request.asked.step);
-                Findings::new(text("why.request-abandoned")).shown(end).shown(request.asked.step)
-            }
-            Answer::Refused(reason) => {
-                let is_same = |other: &Reason| reason.as_ref().is_some_and(|it| it.values == other.values);
-                let found = self.past.first_reason(request, is_same);
-                self.past.tells(text("why.request-rejected"), found.map_or(request.asked.step, |(at, _)| at))
+            Answer::Told(reply) => self.past.tells(sentence("why.request-answered"), reply.when.step),
+            Answer::Unknown => self.abandoned(number - 1).unwrap_or_default().shown(request.asked.step),
+            Answer::Refused(refusal) => {
+                let is_refusal =
+                    |reason: &Reason| refusal.as_ref().is_some_and(|it| it.values == reason.values);
+                let step =
+                    self.past.first_reason(request, is_refusal).map_or(request.asked.step, |(step, _)| step);
+                let cause = self.past.because(step).unwrap_or_default();
+                cause.with(self.past.tells(sentence("why.request-rejected"), step))
             }
             Answer::Nothing => {
-                let open = NonEvent::open(facts, None);
-                let questions =
-                    suggestions::waiting(request, facts, &open).filter(|_| request.mode.is_none());
-                let questions = questions.into_iter().flat_map(|(_, questions)| questions);
-                let answers = questions.map(|question| question.answer(self.past, facts));
-                let answer = answers.reduce(Findings::with).unwrap_or_else(|| self.undelivered(request));
-                Findings::new(text("why.request-pending")).with(answer).shown(request.asked.step)
+                let mut answer = match awaited(request, self.facts) {
+                    Some(awaited) => awaited.answer(self.past, self.facts),
+                    None => self.undelivered(request),
+                };
+                if answer.says.is_empty() {
+                    answer.says.push(sentence("why.request-pending"));
+                }
+                answer.shown(request.asked.step)
             }
         })
     }
 
-    /// For a request that no question of the protocol covers: the messages that it caused and that have not arrived, and
-    /// whether its node is paused.
+    /// For a request that no question of the protocol covers: why its node made it wait, the messages that it caused and
+    /// that have not arrived, and whether its node is paused.
     fn undelivered(&mut self, request: &Request) -> Findings {
-        let sent = self.past.trail.mark(request.asked.step).into_iter().flat_map(|step| &step.sent);
-        let own = sent.clone().filter(|message| message.to() == request.node);
+        let Some(step) = self.past.trail.mark(request.asked.step) else { return Findings::default() };
         // A node that sends a request to itself answers when that copy arrives.
-        let needed: Vec<_> = if own.clone().next().is_some() { own.collect() } else { sent.collect() };
-        let fates =
-            needed.into_iter().map(|message| MessageFate::of(message.id(), request.asked.step, self.past));
-        let answers = fates.filter(|fate| !fate.arrived()).map(|fate| fate.answer(self.past));
-        answers.fold(Findings::default(), Findings::with).with(self.stopped(request.node).unwrap_or_default())
+        let sends_to_itself = step.sent.iter().any(|message| message.to() == request.node);
+        let needed = step.sent.iter().filter(|message| !sends_to_itself || message.to() == request.node);
+
+        let mut answer = if !sends_to_itself {
+            self.past.because(request.asked.step).unwrap_or_default()
+        } else if request.mode.is_none() {
+            Findings::new(UiText::plain("why.own-copy").with("node", request.node))
+        } else {
+            Findings::default()
+        };
+        for message in needed {
+            answer = answer.with(self.missing(&|other| other.id() == message.id()).unwrap_or_default());
+        }
+        answer.with(self.stopped(request.node).unwrap_or_default())
     }
+
+    /// Why the request with this index, from 0, will get no answer. Returns `None` unless that is so.
+    pub(super) fn abandoned(&mut self, index: u64) -> Option<Findings> {
+        let request =
+            self.facts.clients.get(index).filter(|request| matches!(request.answer, Answer::Unknown))?;
+        let number = self.past.abandonment(index, request.asked.step);
+        let sentence = |key: &'static str| {
+            UiText::plain(key)
+                .with("node", request.node)
+                .with("number", index + 1)
+                .with("command", &request.command)
+        };
+
+        if self.past.trail.moment(number)?.event == Event::Crash(request.node) {
+            return Some(self.past.tells(sentence("why-not.abandoned-crash"), number));
+        }
+        let cause = self.past.because(number).unwrap_or_default();
+        Some(self.past.tells(sentence("why.request-abandoned"), number).with(cause))
+    }
+}
+
+/// What has to happen before a pending write is answered: that its entry is committed, its value chosen or learned, its
+/// version acknowledged, or its transaction decided.
+pub(super) fn awaited(request: &Request, facts: &Facts) -> Option<NonEvent> {
+    if request.mode.is_some() {
+        return None;
+    }
+    let node = Datum::from(request.node);
+
+    if let Some(chosen) = chosen_values(facts.profile) {
+        // Paxos answers a client with the chosen value, whichever that is.
+        let waits_to_learn = facts.profile.purpose.one && chosen(&facts.ledger).length() > 0;
+        if waits_to_learn {
+            return NonEvent::named("decide", vec![node], facts);
+        }
+        return NonEvent::named("choose", vec![(&request.command).into()], facts);
+    }
+
+    // A queued change of the members has no entry.
+    if request.ticket.index == 0 {
+        return None;
+    }
+    let arguments = vec![node, request.ticket.index.into()];
+    ["commit", "acknowledge", "outcome"]
+        .iter()
+        .find_map(|word| NonEvent::named(word, arguments.clone(), facts))
+}
+
+/// Whether the cluster has rejected its newest request.
+pub(super) fn is_newest_rejected(sim: &dyn Simulation) -> bool {
+    sim.clients().newest().next().is_some_and(|(_, request)| matches!(request.answer, Answer::Refused(_)))
 }
 
 impl Past<'_> {
     /// The step in which a request that is abandoned now lost its chance of an answer, such as a crash.
     fn abandonment(&self, index: u64, asked: u64) -> u64 {
-        let is_abandoned = |number| {
-            let clients = self.history.replay(self.id(number)).0.facts().clients;
-            clients.get(index).is_some_and(|request| matches!(request.answer, Answer::Unknown))
-        };
-        let (mut first, mut known) = (asked, self.here());
-        while first < known {
-            let middle = first.midpoint(known);
-            (first, known) = if is_abandoned(middle) { (first, middle) } else { (middle + 1, known) };
-        }
-        known
+        self.first_step_where(asked..=self.here(), |sim| {
+            sim.clients().get(index).is_some_and(|request| matches!(request.answer, Answer::Unknown))
+        })
     }
 
     /// The first matching reason since a request was made, with its step number.
-    fn first_reason(&mut self, request: &Request, is: impl Fn(&Reason) -> bool) -> Option<(u64, Reason)> {
-        (request.asked.step..=self.here())
-            .find_map(|number| Some((number, self.step(number)?.reasons.iter().find(|it| is(it))?.clone())))
+    fn first_reason(
+        &mut self,
+        request: &Request,
+        is_wanted: impl Fn(&Reason) -> bool,
+    ) -> Option<(u64, Reason)> {
+        (request.asked.step..=self.here()).find_map(|number| {
+            let step = self.step(number)?;
+            let reason = step.reasons.iter().find(|reason| is_wanted(reason))?;
+            Some((number, reason.clone()))
+        })
     }
 
     /// If a transaction was aborted because a participant voted no: the reason that this participant gave.
     pub(crate) fn reason_for_no(&mut self, request: &Request) -> Option<Reason> {
         let Answer::Refused(Some(abort)) = &request.answer else { return None };
-        let voter = Some(abort.value("voter")).filter(Datum::is_truthy)?;
-        let is_vote =
-            |it: &Reason| it.value("node") == voter && it.value("transaction") == abort.value("transaction");
+        let voter = abort.value("voter");
+        if !voter.is_truthy() {
+            return None;
+        }
+
+        let is_vote = |vote: &Reason| {
+            vote.value("node") == voter && vote.value("transaction") == abort.value("transaction")
+        };
         self.first_reason(request, is_vote).map(|(_, reason)| reason)
     }
 }

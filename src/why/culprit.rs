@@ -4,7 +4,7 @@
 //! including those of the earlier events that it contradicts.
 
 use super::Past;
-use crate::model::rule::{RECORDED, SUSPECTED};
+use super::deed::injected_bug;
 use crate::model::{InjectedBug, Reason, Violation};
 
 /// How many causes of an event are searched.
@@ -51,8 +51,7 @@ impl Past<'_> {
 
     fn bug_in(&mut self, number: u64) -> Option<Culprit> {
         self.step(number)?.reasons.iter().find_map(|reason| {
-            let bug = reason.broken.filter(|bug| ![&RECORDED, &SUSPECTED].contains(bug))?;
-            Some(Culprit { bug, step: number, reason: reason.clone() })
+            Some(Culprit { bug: injected_bug(reason)?, step: number, reason: reason.clone() })
         })
     }
 }

@@ -7,7 +7,7 @@
 use super::trial;
 use crate::i18n::MessageCatalog;
 use crate::model::why_not::TrialStart;
-use crate::model::{Answer, AnyInFlight, Ballot, Datum, Facts, NodeFacts, NodeId, NodeSet, Reading, UiText};
+use crate::model::{Answer, Ballot, Datum, Facts, NodeFacts, NodeId, NodeSet, Reading, UiText};
 use crate::sim::Simulation;
 
 /// The health summary on one line.
@@ -29,41 +29,63 @@ pub fn of(sim: &dyn Simulation) -> Vec<UiText> {
 /// The same at a time after the last event.
 pub(crate) fn at(sim: &dyn Simulation, time: u64) -> Vec<UiText> {
     let facts = Facts { time, ..sim.facts() };
-    let lost = facts.lost_majority();
-    let concluded = (facts.profile.conclusions)(&facts);
-    if !concluded.is_empty() {
-        let forms = concluded.into_iter().filter_map(|conclusion| conclusion.forms.into_iter().next());
-        return forms.chain(lost).collect();
+    let lost_majority = facts.lost_majority();
+
+    let conclusions = (facts.profile.conclusions)(&facts);
+    if !conclusions.is_empty() {
+        let longest_forms =
+            conclusions.into_iter().filter_map(|conclusion| conclusion.forms.into_iter().next());
+        return longest_forms.chain(lost_majority).collect();
     }
     if let Some(parts) = transactions(&facts) {
         return parts;
     }
+
     let leader = facts.newest_leader().filter(|leader| leader.up);
-    let mut parts: Vec<UiText> = leader.map(|leader| leads(leader, &facts)).into_iter().collect();
-    if let Some(leader) = leader.filter(|_| facts.clients.service.state.works) {
+    let mut parts = Vec::from_iter(leader.map(|leader| leads(leader, &facts)));
+    if let Some(leader) = leader
+        && facts.clients.service.state.works
+    {
         let others = facts.leaders().filter(|other| other.up && other.id != leader.id);
         parts.extend(others.map(|other| about_role("health.still-leads", &facts).with("node", other.id)));
         return parts;
     }
-    let campaigners = facts.nodes.iter().filter(|node| trial::campaigns(sim, node.id));
-    let next = campaigners.filter_map(|node| Some((trial::timer(node)?.1, node.id))).min();
-    if leader.is_none() && (next.is_some() || lost.is_some()) {
-        let since = facts.clients.service.leaderships().filter_map(|lead| lead.until).max();
-        let key = if since.is_some() { "health.nobody" } else { "health.nobody-yet" };
-        parts.push(about_role(key, &facts).with("time", facts.time - since.unwrap_or(0)));
+
+    let next_timeout = next_timeout(sim, &facts);
+    if leader.is_none() && (next_timeout.is_some() || lost_majority.is_some()) {
+        parts.push(vacancy(&facts));
     }
     parts.extend(connectivity(&facts));
-    if lost.is_some() {
+    if lost_majority.is_some() {
         parts.push(UiText::plain("health.no-majority"));
-    } else if let Some((due, node)) = next {
+    } else if let Some(Timeout { due, node }) = next_timeout {
         if facts.profile.vote().is_some() {
             parts.extend(elections(sim, node));
         }
-        parts.push(
-            UiText::plain("health.next-try").with("node", node).with("time", due.saturating_sub(facts.time)),
-        );
+        parts
+            .push(UiText::plain("health.next-try").with("node", node).with("time", due.saturating_sub(time)));
     }
     parts
+}
+
+/// A node's election timer. The one that is due first is the least.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Timeout {
+    due: u64,
+    node: NodeId,
+}
+
+/// The next timeout that starts an election.
+fn next_timeout(sim: &dyn Simulation, facts: &Facts) -> Option<Timeout> {
+    let campaigners = facts.nodes.iter().filter(|node| trial::campaigns(sim, node.id));
+    campaigners.filter_map(|node| trial::timer(node).map(|(_, due)| Timeout { due, node: node.id })).min()
+}
+
+/// Says that there is no leader, and for how long.
+fn vacancy(facts: &Facts) -> UiText {
+    let since = facts.clients.service.leaderships().filter_map(|lead| lead.until).max();
+    let key = if since.is_some() { "health.nobody" } else { "health.nobody-yet" };
+    about_role(key, facts).with("time", facts.time - since.unwrap_or(0))
 }
 
 /// A text that names the leading role as the protocol does.
@@ -74,26 +96,33 @@ fn about_role(key: &'static str, facts: &Facts) -> UiText {
 
 /// The largest number of nodes that one node can exchange messages with, unless that is all of them.
 fn connectivity(facts: &Facts) -> Option<UiText> {
-    let (all, most) =
-        (facts.nodes.len(), facts.config.all().map(|node| facts.connected_to(node).len()).max()?);
-    (most < all).then(|| UiText::plain("health.room").with("count", most).with("of", all))
+    let all = facts.nodes.len();
+    let most = facts.config.all().map(|node| facts.connected_to(node).len()).max()?;
+    if most == all {
+        return None;
+    }
+    Some(UiText::plain("health.room").with("count", most).with("of", all))
 }
 
 /// The nodes that can win an election, and who would deny the `next` candidate if it is not among them.
 fn elections(sim: &dyn Simulation, next: NodeId) -> Vec<UiText> {
     let trials: Vec<_> = sim.config().all().map(|node| trial::run(sim, node, TrialStart::Now)).collect();
     let mut winners: NodeSet = trials.iter().filter(|it| it.last.won.is_some()).map(|it| it.node).collect();
+
     let mut key = "health.can-win";
     if winners.is_empty() {
         // Nodes that recently heard from a leader may deny votes for a while.
-        let wins_later = |node: &NodeId| trial::after_timeouts(sim, *node).last.won.is_some();
-        (key, winners) = ("health.can-win-later", sim.config().all().filter(wins_later).collect());
+        key = "health.can-win-later";
+        winners =
+            sim.config().all().filter(|node| trial::after_timeouts(sim, *node).last.won.is_some()).collect();
     }
-    let mut parts = vec![if winners.is_empty() {
-        "health.nobody-now".into()
+    let verdict = if winners.is_empty() {
+        UiText::plain("health.nobody-now")
     } else {
         UiText::plain(key).with("names", winners)
-    }];
+    };
+
+    let mut parts = vec![verdict];
     let deniers: NodeSet = trials[next.index()].first.denials.iter().map(|(voter, _)| *voter).collect();
     if !winners.contains(next) && !deniers.is_empty() {
         parts.push(UiText::plain("health.denied").with("names", deniers).with("node", next));
@@ -106,11 +135,15 @@ fn transactions(facts: &Facts) -> Option<Vec<UiText>> {
     let fact = facts.profile.facts.iter().find(|fact| fact.name.name == "in_doubt")?;
     let Reading::Value(read) = fact.read else { return None };
     let coordinator = facts.nodes.iter().find(|node| node.field("role") == Some("coordinator".into()))?;
+
     let key = if coordinator.up { "health.coordinator" } else { "health.coordinator-down" };
-    let in_doubt = Some(read(facts)).filter(|nodes| nodes.length() > 0);
-    let in_doubt = in_doubt.map(|nodes| UiText::plain("health.in-doubt").with("names", nodes));
-    let first = UiText::plain(key).with("node", coordinator.id);
-    Some([Some(first), in_doubt, connectivity(facts)].into_iter().flatten().collect())
+    let mut parts = vec![UiText::plain(key).with("node", coordinator.id)];
+    let in_doubt = read(facts);
+    if in_doubt.length() > 0 {
+        parts.push(UiText::plain("health.in-doubt").with("names", in_doubt));
+    }
+    parts.extend(connectivity(facts));
+    Some(parts)
 }
 
 /// What an idle cluster is waiting for.
@@ -149,36 +182,43 @@ fn is_ahead(node: &NodeFacts, leader: &NodeFacts) -> bool {
 
 /// Names the leader and counts the reachable members that follow it.
 fn leads(leader: &NodeFacts, facts: &Facts) -> UiText {
+    let sentence = |key| about_role(key, facts).with("node", leader.id);
+    if leader.paused {
+        return sentence("health.leads-paused");
+    }
+
     let voters = match leader.field("members") {
         Some(Datum::Nodes(members)) => members,
         _ => facts.config.all().collect(),
     };
-    if leader.paused {
-        return about_role("health.leads-paused", facts).with("node", leader.id);
-    }
     let ahead: NodeSet = facts.nodes.iter().filter(|it| is_ahead(it, leader)).map(|it| it.id).collect();
-    if 2 * (voters.len() - ahead.among(voters).len()) <= voters.len() {
-        return about_role("health.superseded", facts).with("node", leader.id).with("names", ahead);
+    let loyal = voters.len() - ahead.among(voters).len();
+    if 2 * loyal <= voters.len() {
+        return sentence("health.superseded").with("names", ahead);
     }
-    let hears = |other: &NodeId| {
-        let known = facts.profile.follows.zip(facts.node(*other));
-        let has_heard = known.is_none_or(|(field, other)| other.read(field.whole()) == leader.id.into());
-        (*other == leader.id || has_heard && !ahead.contains(*other))
-            && facts.connected_to(leader.id).contains(*other)
+
+    let connected = facts.connected_to(leader.id).among(voters);
+    let is_with_leader =
+        |voter: &NodeId| *voter == leader.id || !ahead.contains(*voter) && follows(*voter, leader.id, facts);
+    let in_contact = connected.iter().filter(is_with_leader).count();
+    let key = if in_contact > 1 || voters.len() <= 1 {
+        "health.leads"
+    } else if has_message_on_its_way(leader.id, facts) {
+        "health.leads-new"
+    } else {
+        "health.leads-alone"
     };
-    let reachable = voters.iter().filter(hears).count();
-    let is_alone = reachable < 2 && voters.len() > 1;
-    let is_in_flight = |in_flight: &AnyInFlight| {
-        in_flight.letter.from() == leader.id
-            && !in_flight.held
-            && facts.arrives(leader.id, in_flight.letter.to())
-    };
-    let key = match is_alone {
-        true if facts.messages.iter().any(is_in_flight) => "health.leads-new",
-        true => "health.leads-alone",
-        false => "health.leads",
-    };
-    about_role(key, facts).with("node", leader.id).with("count", reachable).with("of", voters.len())
+    sentence(key).with("count", in_contact).with("of", voters.len())
+}
+
+/// Whether a node has heard from a leader. Where nodes do not record that, it is assumed.
+fn follows(node: NodeId, leader: NodeId, facts: &Facts) -> bool {
+    facts.profile.follows.is_none() || facts.node(node).is_none_or(|node| node.known_leader() == Some(leader))
+}
+
+fn has_message_on_its_way(sender: NodeId, facts: &Facts) -> bool {
+    let mut own = facts.messages.iter().filter(|in_flight| in_flight.letter.from() == sender);
+    own.any(|in_flight| !in_flight.held && facts.arrives(sender, in_flight.letter.to()))
 }
 
 old_names!(why::health);

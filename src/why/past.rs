@@ -1,19 +1,21 @@
-//! Walks backward through a run to find the event that wrote a value, its causes and effects, and the fate of
-//! a message.
+//! Walks backward through a run to find the event that wrote a value, and its causes and effects.
 
+use super::deed::injected_bug;
 use super::{Findings, Place, is_compacted, is_role, value_of};
 use crate::catalog::{PROTOCOLS, with_empty_disks};
 use crate::history::timeline::Timeline;
 use crate::history::{History, MomentId};
 use crate::i18n::Language;
-use crate::model::rule::{RECORDED, SUSPECTED};
 use crate::model::{
-    Activity, AnyEnvelope, Datum, Earlier, Event, Field, FieldPart, MessageId, NodeId, Profile, Reason, Rule,
-    SafetyHistory, Selector, UiText, Verb, labels,
+    Activity, AdminCommand, AnyEnvelope, Datum, Earlier, Event, Field, FieldPart, NodeId, Profile, Reason,
+    Rule, SafetyHistory, Selector, UiText, labels,
 };
 use crate::sim::{Simulation, Step};
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 use std::sync::Arc;
+
+pub use super::messages::{MessageFate, sent};
 
 /// How many later events are searched for effects.
 const MAX_EFFECT_DISTANCE: u64 = 256;
@@ -39,8 +41,10 @@ pub struct CausalLink {
 /// counts.
 pub fn concerns(reason: &Reason, passed_on: Option<&[CausalLink]>) -> bool {
     let Some(links) = passed_on else { return true };
-    let is_of = |link: &CausalLink, field: &'static Field| matches!(link.place, Some(Place::Of(_, part)) if part == field.whole());
-    reason.rule.only.iter().all(|field| links.iter().any(|link| is_of(link, field)))
+    let was_passed_on = |field: &'static Field| {
+        links.iter().any(|link| matches!(link.place, Some(Place::Of(_, part)) if part == field.whole()))
+    };
+    reason.rule.only.iter().all(|field| was_passed_on(field))
 }
 
 /// A view of the current branch for causal queries, with a cache of replayed steps.
@@ -84,17 +88,36 @@ impl<'a> Past<'a> {
     /// An answer with one sentence and its supporting event.
     pub fn tells(&self, mut text: UiText, number: u64) -> Findings {
         // A node did not vote, promise or commit in a step that only changed its disk, or in the initial state.
-        let variant = match self.trail.moment(number).map(|moment| &moment.event) {
-            _ if number == 0 => Some(format!("{}-given", text.key)),
-            Some(Event::Restore(..) | Event::Crash(_) | Event::Restart(_)) => {
-                Some(format!("{}-stored", text.key))
-            }
-            _ => None,
+        let variants: &[&str] = match self.trail.moment(number).map(|moment| &moment.event) {
+            None => &["given"],
+            Some(Event::Crash(_)) => &["crash", "stored"],
+            Some(Event::Restore(..) | Event::Restart(_)) => &["stored"],
+            Some(_) => &[],
         };
-        if let Some(key) = variant.filter(|key| Language::default().catalog().has(key)) {
+        let mut keys = variants.iter().map(|variant| format!("{}-{variant}", text.key));
+        if let Some(key) = keys.find(|key| Language::default().catalog().has(key)) {
             text.key = key.into();
         }
         Findings::new(text.with("moment", number)).shown(number)
+    }
+
+    /// Whether every node has followed the protocol and kept its disk, so that the protocol's guarantees apply.
+    pub(super) fn is_correct(&self) -> bool {
+        let start = self.start.facts();
+        if start.config.secret || !start.broken.is_empty() || self.present().has_program() {
+            return false;
+        }
+        let is_irregular = |event: &Event| {
+            matches!(
+                event,
+                Event::Break(_)
+                    | Event::Wipe(_)
+                    | Event::Restore(..)
+                    | Event::Order(_, AdminCommand::Force(_))
+            )
+        };
+        let mut moments = self.history.moments_to(self.history.cursor());
+        self.present().ledger().violations.is_empty() && !moments.any(|moment| is_irregular(&moment.event))
     }
 
     /// The step with this number, replayed if necessary; `None` for the start.
@@ -116,26 +139,33 @@ impl<'a> Past<'a> {
     /// Whether the event with this step number wrote a location.
     pub fn wrote(&mut self, number: u64, place: Place) -> bool {
         let profile = self.present().profile();
-        let may = self.trail.moment(number).is_some_and(|moment| place.may_be_written(moment, profile));
+        if !self.trail.moment(number).is_some_and(|moment| place.may_be_written(moment, profile)) {
+            return false;
+        }
+
         match place {
             // Only a replay shows which part of a field was written.
-            Place::Of(_, part) if may && part.of != Selector::All => self.step(number).is_some_and(|step| {
-                let change = step.change.as_ref();
-                change.is_some_and(|(before, after)| {
-                    if is_compacted(before, part) || is_compacted(after, part) {
-                        return value_of(before, part) != value_of(after, part);
-                    }
-                    part.differs(&*before.kept, &*after.kept)
-                })
-            }),
+            Place::Of(_, part) if part.of != Selector::All => {
+                let Some(step) = self.step(number) else { return false };
+                let Some((before, after)) = &step.change else { return false };
+                if is_compacted(before, part) || is_compacted(after, part) {
+                    return value_of(before, part) != value_of(after, part);
+                }
+                part.differs(&*before.kept, &*after.kept)
+            }
             // A partition names every link, but changes only some.
-            Place::Link(from, to) if may => {
-                let is_cut =
-                    |number| Some(self.history.replay(self.trail.id(number)?).0.facts().is_cut(from, to));
+            Place::Link(from, to) => {
+                let is_cut = |number| self.cluster_after(number).facts().is_cut(from, to);
                 is_cut(number - 1) != is_cut(number)
             }
-            _ => may,
+            _ => true,
         }
+    }
+
+    /// The cluster after a step of this branch, by replay.
+    pub(super) fn cluster_after(&self, number: u64) -> Box<dyn Simulation> {
+        let (cluster, _) = self.history.replay(self.id(number));
+        cluster
     }
 
     /// The last event in `since..before` that wrote a location.
@@ -147,9 +177,14 @@ impl<'a> Past<'a> {
     pub(super) fn since(&mut self, place: Place, before: u64) -> Option<u64> {
         let changed = self.last_change(place, before);
         let Place::Of(node, part) = place else { return changed };
-        let restarts =
-            |number: &u64| self.trail.moment(*number).is_some_and(|it| it.event == Event::Restart(node));
-        is_role(part.field).then(|| (changed.unwrap_or(0)..before).rev().find(restarts)).flatten().or(changed)
+        if !is_role(part.field) {
+            return changed;
+        }
+
+        let is_restart = |number: &u64| {
+            self.trail.moment(*number).is_some_and(|moment| moment.event == Event::Restart(node))
+        };
+        (changed.unwrap_or(0)..before).rev().find(is_restart).or(changed)
     }
 
     /// The last event that changed a value. A later one may have written it again, such as a proposal in another phase.
@@ -181,10 +216,13 @@ impl<'a> Past<'a> {
                 let since = self.writer(Place::Of(*node, *since), before, 1).unwrap_or(1);
                 (since..before).rev().find(|number| self.followed(*number, *node, rules))
             }
-            Earlier::Since(is) => self.first(before.checked_sub(1)?, is),
-            Earlier::Became(node, part, is) => (1..before).rev().find(|number| {
-                let step = self.wrote(*number, Place::Of(*node, *part)).then(|| self.step(*number)).flatten();
-                step.is_some_and(|step| step.change.as_ref().is_some_and(|(old, new)| !is(old) && is(new)))
+            Earlier::Since(holds) => self.first_holding(before.checked_sub(1)?, holds),
+            Earlier::Became(node, part, holds) => (1..before).rev().find(|number| {
+                if !self.wrote(*number, Place::Of(*node, *part)) {
+                    return false;
+                }
+                let Some(step) = self.step(*number) else { return false };
+                step.change.as_ref().is_some_and(|(old, new)| !holds(old) && holds(new))
             }),
         }
     }
@@ -213,14 +251,29 @@ impl<'a> Past<'a> {
     }
 
     /// The first event after which a condition about the whole history holds. Such a condition stays true.
-    fn first(&self, last: u64, is: &dyn Fn(&SafetyHistory) -> bool) -> Option<u64> {
-        let holds = |number| self.trail.id(number).is_some_and(|id| is(self.history.replay(id).0.ledger()));
-        let (mut first, mut known) = (0, holds(last).then_some(last)?);
-        while first < known {
-            let middle = first.midpoint(known);
-            (first, known) = if holds(middle) { (first, middle) } else { (middle + 1, known) };
+    fn first_holding(&self, last: u64, holds: &dyn Fn(&SafetyHistory) -> bool) -> Option<u64> {
+        if !holds(self.cluster_after(last).ledger()) {
+            return None;
         }
-        Some(known)
+        Some(self.first_step_where(0..=last, |cluster| holds(cluster.ledger())))
+    }
+
+    /// Finds by bisection the first step after which a condition holds. It must hold from there to the last step.
+    pub(super) fn first_step_where(
+        &self,
+        steps: RangeInclusive<u64>,
+        holds: impl Fn(&dyn Simulation) -> bool,
+    ) -> u64 {
+        let (mut first, mut last) = steps.into_inner();
+        while first < last {
+            let middle = first.midpoint(last);
+            if holds(&*self.cluster_after(middle)) {
+                last = middle;
+            } else {
+                first = middle + 1;
+            }
+        }
+        last
     }
 
     /// Whether a value comes from the initial setup: a planted disk or an injected bug.
@@ -238,33 +291,39 @@ impl<'a> Past<'a> {
     /// The direct causes of an event, no earlier than `since`: its message, then the values that the relevant
     /// rules read.
     fn links(&mut self, number: u64, since: u64, passed_on: Option<&[CausalLink]>) -> Vec<CausalLink> {
+        let Some(moment) = self.trail.moment(number) else { return Vec::new() };
+        let Some(step) = self.step(number) else { return Vec::new() };
         let mut links = Vec::new();
-        let (Some(moment), Some(step)) = (self.trail.moment(number), self.step(number)) else { return links };
-        let mut link = |cause: u64, place: Option<Place>, what: UiText| {
-            let link = CausalLink { cause, effect: number, what, place };
-            if cause >= since && !links.contains(&link) {
-                links.push(link);
-            }
-        };
-        let route = moment.mark.route.filter(|route| route.sent < number);
-        if let Some((message, route)) = step.letter.as_ref().zip(route) {
-            link(route.sent, None, about_message(&**message));
+
+        let route = moment.mark.route;
+        if let (Some(message), Some(route)) = (&step.letter, route)
+            && (since..number).contains(&route.sent)
+        {
+            let what = about_message(&**message);
+            links.push(CausalLink { cause: route.sent, effect: number, what, place: None });
         }
-        let barrier = moment.mark.route.filter(|_| step.lost.is_some()).map(|route| {
+
+        let mut reads = reads(&step, passed_on);
+        if let Some(route) = route
+            && step.lost.is_some()
+        {
             // A paused node loses nothing, so the receiver was down or the link was cut.
             let is_down = self.trail.activities(number)[route.to.index()] == Activity::Down;
-            (if is_down { Place::Up(route.to) } else { Place::Link(route.from, route.to) }, true)
-        });
+            let place = if is_down { Place::Up(route.to) } else { Place::Link(route.from, route.to) };
+            reads.insert(0, Read { place, is_old_value: true });
+        }
+
         let before = step.change.as_ref().map(|(before, _)| before);
-        for (place, old) in barrier.into_iter().chain(looks(&step, passed_on)) {
-            if !old && self.wrote(number, place) {
+        for Read { place, is_old_value } in reads {
+            if !is_old_value && self.wrote(number, place) {
                 continue;
             }
-            match self.writer(place, number, since) {
-                Some(cause) => link(cause, Some(place), place.text(before)),
-                None if since == 0 && self.planted(place) => link(0, Some(place), place.text(before)),
-                None => {}
-            }
+            let cause = match self.writer(place, number, since) {
+                Some(cause) => cause,
+                None if since == 0 && self.planted(place) => 0,
+                None => continue,
+            };
+            links.push(CausalLink { cause, effect: number, what: place.text(before), place: Some(place) });
         }
         links
     }
@@ -304,41 +363,51 @@ impl<'a> Past<'a> {
     }
 }
 
-/// The places that the node of an event read, each with whether it saw the value from before the event; then
-/// the entries that it sent.
-fn looks(step: &Step, passed_on: Option<&[CausalLink]>) -> Vec<(Place, bool)> {
-    let mut places: Vec<(Place, bool)> = Vec::new();
-    let Some(node) = step.node else { return places };
-    let mut look = |place: Place, before: bool| {
-        if !places.iter().any(|(known, _)| *known == place) {
-            places.push((place, before));
-        }
-    };
+/// A place that an event depended on.
+struct Read {
+    place: Place,
+    /// Whether the event saw the value from before it.
+    is_old_value: bool,
+}
+
+/// The places that the node of an event read, and then the entries that it sent. Each place appears once.
+fn reads(step: &Step, passed_on: Option<&[CausalLink]>) -> Vec<Read> {
+    let Some(node) = step.node else { return Vec::new() };
+
+    let mut reads = Vec::new();
     for reason in step.reasons.iter().filter(|reason| concerns(reason, passed_on)) {
-        reason.looks.iter().for_each(|it| look(Place::Of(node, it.part), it.before));
-        let broken = reason.broken.filter(|bug| ![&RECORDED, &SUSPECTED].contains(bug));
-        if let Some(bug) = broken {
-            look(Place::Rule(bug), true);
+        let fields = reason.looks.iter();
+        reads
+            .extend(fields.map(|look| Read { place: Place::Of(node, look.part), is_old_value: look.before }));
+        reads.extend(injected_bug(reason).map(|bug| Read { place: Place::Rule(bug), is_old_value: true }));
+    }
+    let follows_a_message = passed_on.is_none_or(|links| links.iter().any(|link| link.place.is_none()));
+    if follows_a_message {
+        reads.extend(sent_entries(step).into_iter().map(|place| Read { place, is_old_value: false }));
+    }
+
+    let mut distinct: Vec<Read> = Vec::new();
+    for read in reads {
+        if distinct.iter().all(|known| known.place != read.place) {
+            distinct.push(read);
         }
     }
-    if passed_on.is_none_or(|links| links.iter().any(|link| link.place.is_none())) {
-        for place in sent_entries(step) {
-            look(place, false);
-        }
-    }
-    places
+    distinct
 }
 
 /// The newest entries of each sent message, as places in the sender's log.
 fn sent_entries(step: &Step) -> Vec<Place> {
-    let log = step.change.as_ref().and_then(|(_, after)| Some((after.id, after.profile.log?)));
-    let Some((node, log)) = log else { return Vec::new() };
-    let runs = step.sent.iter().flat_map(|message| message.fields()).filter_map(|(_, value)| match value {
-        Datum::Entries(entries) => Some(entries),
-        _ => None,
-    });
-    let indexes = runs.flat_map(|run| (run.after() + 1..=run.last_index()).rev().take(MAX_TRACED_ENTRIES));
-    indexes.map(|index| Place::Of(node, log.index(index))).collect()
+    let Some((_, sender)) = &step.change else { return Vec::new() };
+    let Some(log) = sender.profile.log else { return Vec::new() };
+
+    let mut places = Vec::new();
+    for (_, value) in step.sent.iter().flat_map(|message| message.fields()) {
+        if let Datum::Entries(entries) = value {
+            let newest = (entries.after() + 1..=entries.last_index()).rev().take(MAX_TRACED_ENTRIES);
+            places.extend(newest.map(|index| Place::Of(sender.id, log.index(index))));
+        }
+    }
+    places
 }
 
 /// Refers to a message by its sender, label, receiver and number.
@@ -356,79 +425,6 @@ pub fn about_message(message: &dyn AnyEnvelope) -> UiText {
         .with("message", message.id().to_string());
     link.values.extend(label.values);
     link
-}
-
-/// The newest matching message on the path, with the event that sent it.
-pub fn sent(past: &Past<'_>, is: impl Fn(&dyn AnyEnvelope) -> bool) -> Option<(u64, Arc<dyn AnyEnvelope>)> {
-    (1..=past.here()).rev().find_map(|number| {
-        let sent = &past.trail.mark(number)?.sent;
-        sent.iter().rev().find(|message| is(&***message)).map(|message| (number, message.clone()))
-    })
-}
-
-/// What happened to a message.
-#[derive(Clone, Copy, Debug)]
-pub struct MessageFate {
-    /// The message.
-    pub id: MessageId,
-    /// The step number of the event that sent the message.
-    pub sent: u64,
-    /// The step number of the event that delivered, dropped or held the message.
-    pub ended: Option<u64>,
-    key: &'static str,
-}
-
-impl MessageFate {
-    /// Follows a message from its sending to the current moment. A duplicated message has arrived once any copy has,
-    /// and is lost only if all copies are.
-    pub fn of(id: MessageId, sent: u64, past: &Past<'_>) -> MessageFate {
-        let fate = |key, ended| MessageFate { id, sent, ended, key };
-        let (mut copies, mut held) = (1, None);
-        for number in sent..=past.here() {
-            let done = past.trail.moment(number).and_then(|moment| moment.event.on_message());
-            match done.filter(|(_, other)| *other == id).map(|(verb, _)| verb) {
-                Some(Verb::Deliver) => return fate("why.arrived", Some(number)),
-                Some(Verb::Drop) if copies == 1 => return fate("why.lost", Some(number)),
-                Some(Verb::Drop) => copies -= 1,
-                Some(Verb::Duplicate) => copies += 1,
-                Some(Verb::Hold) => held = Some(number),
-                Some(Verb::Release) | None => {}
-            }
-        }
-        let flights = past.present().flights().into_iter().filter(|flight| flight.letter.id() == id);
-        match flights.map(|flight| flight.held).min() {
-            Some(false) => fate("why.flies", None),
-            Some(true) => fate("why.held", held),
-            // A recorded run has no event for a message that never arrives.
-            None => fate("why.undelivered", None),
-        }
-    }
-
-    /// The fate of the newest message that matches a predicate.
-    pub fn of_newest(past: &Past<'_>, is: impl Fn(&dyn AnyEnvelope) -> bool) -> Option<MessageFate> {
-        sent(past, is).map(|(at, message)| MessageFate::of(message.id(), at, past))
-    }
-
-    /// Whether the message was delivered.
-    pub fn arrived(&self) -> bool {
-        self.key == "why.arrived"
-    }
-
-    /// The event to show for the message: the one that ended its flight, otherwise the one that sent it.
-    pub fn shown(&self) -> u64 {
-        self.ended.unwrap_or(self.sent)
-    }
-
-    /// Describes the fate, with its event as evidence.
-    pub fn answer(&self, past: &Past<'_>) -> Findings {
-        let sent = past.trail.mark(self.sent).into_iter().flat_map(|summary| &summary.sent);
-        let ends = sent.filter(|message| message.id() == self.id).map(|it| (it.from(), it.to())).next();
-        let text = UiText::plain(self.key).with("message", self.id.to_string());
-        past.tells(
-            text.with("from", ends.map(|ends| ends.0)).with("to", ends.map(|ends| ends.1)),
-            self.shown(),
-        )
-    }
 }
 
 old_names!(why::past);

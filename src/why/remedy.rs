@@ -1,11 +1,12 @@
 //! Finds the obstacle by trying: what does it take for something to happen?
 //!
-//! A copy of the cluster runs on its schedule. If that is not enough, another runs after the outage has ended, and then
+//! A copy of the cluster runs on its schedule. If that is not enough, another runs after the outage has ended. Then each
 //! gets a client's request as well. Nodes resend what was lost when their timers fire. The answer names the first of
-//! these that helps, so that a message that was once dropped is not blamed for what would fail anyway.
+//! these that helps, so that a message that was once dropped is not blamed for what would fail anyway. A trial also
+//! ends when the goal is lost for good, or when a guarantee is violated.
 
 use crate::model::why_not::Goal;
-use crate::model::{Activity, Event, Facts, NodeId, UiText};
+use crate::model::{Activity, Datum, Event, Facts, NodeId, UiText, Violation};
 use crate::search::outage;
 use crate::sim::Simulation;
 
@@ -13,66 +14,138 @@ use crate::sim::Simulation;
 const STAGE_MS: u64 = 1000;
 const MAX_STAGE_EVENTS: usize = 2000;
 
+/// What a trial run is looking for.
+pub(super) struct Aim<'a> {
+    /// The node that gets the extra request if there is no leader.
+    pub(super) contact: NodeId,
+    pub(super) goal: &'a Goal,
+    /// What puts the goal out of reach.
+    pub(super) loss: Option<&'a Goal>,
+}
+
+/// The sentences that report a trial run.
+pub(super) enum Report {
+    /// What reaches the goal, or that nothing did.
+    Remedy(UiText),
+    Loss(UiText),
+    Violation(Vec<UiText>),
+}
+
+/// What a trial has been given besides time.
+#[derive(Clone, Copy)]
+enum Help {
+    Nothing,
+    Repair,
+    Request,
+    RepairAndRequest,
+}
+
+enum Ending {
+    Reached(UiText),
+    Lost(UiText),
+    Violated(Violation),
+}
+
+/// Runs the stages of a trial until one of them has a result.
+pub(super) fn find(from: &dyn Simulation, facts: &Facts, aim: &Aim<'_>) -> Report {
+    let start = || Trial { sim: from.fork(), now: facts.time, aim };
+    let mut as_it_is = start();
+    if let Some(ending) = as_it_is.stage(&[]) {
+        return report(ending, Help::Nothing, aim.contact);
+    }
+    let mut trials = vec![(as_it_is, Help::Request)];
+
+    let repairs = outage::ending(facts);
+    if !repairs.is_empty() {
+        let mut repaired = start();
+        if let Some(ending) = repaired.stage(&repairs) {
+            return report(ending, Help::Repair, aim.contact);
+        }
+        trials.push((repaired, Help::RepairAndRequest));
+    }
+
+    let command = (facts.profile.wish)(facts.clients.len() as usize + 1);
+    let mut contact = aim.contact;
+    for (mut trial, help) in trials {
+        contact = trial.leader().unwrap_or(aim.contact);
+        let request = Event::Request(contact, command.clone().into());
+        if trial.sim.check(&request).is_ok()
+            && let Some(ending) = trial.stage(&[request])
+        {
+            return report(ending, help, contact);
+        }
+    }
+    Report::Remedy(UiText::plain("why-not.tried-all").with("contact", contact))
+}
+
+fn report(ending: Ending, help: Help, contact: NodeId) -> Report {
+    let (remedy, way) = match help {
+        Help::Nothing => ("why-not.tried-waiting", "why-not.way-waiting"),
+        Help::Repair => ("why-not.tried-repair", "why-not.way-repair"),
+        Help::Request => ("why-not.tried-request", "why-not.way-request"),
+        Help::RepairAndRequest => ("why-not.tried-repair-and-request", "why-not.way-repair-and-request"),
+    };
+    let sentence = |key: &'static str, result: UiText| {
+        let text = UiText { key: key.into(), values: result.values };
+        text.with("kind", result.key.into_owned()).with("way", Datum::Word(way)).with("contact", contact)
+    };
+
+    match ending {
+        Ending::Reached(result) => Report::Remedy(sentence(remedy, result)),
+        Ending::Lost(result) => Report::Loss(sentence("why-not.trial-loses", result)),
+        Ending::Violated(violation) => {
+            let guarantee = UiText::plain(format!("guarantee.{}.name", violation.guarantee));
+            Report::Violation(vec![sentence("why-not.trial-violates", guarantee), violation.text()])
+        }
+    }
+}
+
 /// A copy of the cluster with its own clock.
 struct Trial<'a> {
     sim: Box<dyn Simulation>,
     now: u64,
-    goal: &'a Goal,
+    aim: &'a Aim<'a>,
 }
 
 impl Trial<'_> {
-    /// Applies an event. Returns what has happened if that reached the goal.
-    fn apply(&mut self, event: &Event, time: u64) -> Option<UiText> {
-        self.now = self.now.max(time);
-        let (_, after) = self.sim.apply(event, self.now).ok()?.change?;
-        (self.goal)(&after, self.sim.ledger())
-    }
-
     /// Applies some events at once, and follows the schedule for one stage.
-    fn stage(&mut self, first: &[Event]) -> Option<UiText> {
+    fn stage(&mut self, first: &[Event]) -> Option<Ending> {
         let end = self.now + STAGE_MS;
-        if let Some(result) = first.iter().find_map(|event| self.apply(event, self.now)) {
-            return Some(result);
+        for event in first {
+            if let Some(ending) = self.apply(event, self.now) {
+                return Some(ending);
+            }
         }
+
         for _ in 0..MAX_STAGE_EVENTS {
-            let Some((event, time)) = self.sim.next().filter(|(_, time)| *time <= end) else { break };
-            if let Some(result) = self.apply(&event, time) {
-                return Some(result);
+            let (event, time) = self.sim.next().filter(|(_, time)| *time <= end)?;
+            if let Some(ending) = self.apply(&event, time) {
+                return Some(ending);
             }
         }
         None
     }
 
-    /// The newest leader, or else the given node.
-    fn contact(&self, node: NodeId) -> NodeId {
-        let nodes = self.sim.config().all().map(|id| self.sim.node(id));
-        let leaders = nodes.filter(|it| it.status.doing == Activity::Leads && it.profile.log.is_some());
-        leaders.max_by_key(|it| it.epoch).map_or(node, |leader| leader.id)
-    }
-}
-
-/// The sentence that says what reaches the goal.
-pub(super) fn find(from: &dyn Simulation, facts: &Facts, node: NodeId, goal: &Goal) -> UiText {
-    let start = || Trial { sim: from.fork(), now: facts.time, goal };
-    let sentence = |key: &'static str, result: UiText| {
-        UiText { key: key.into(), values: result.values }.with("kind", result.key.into_owned())
-    };
-    let (mut trial, repairs) = (start(), outage::ending(facts));
-    if let Some(result) = trial.stage(&[]) {
-        return sentence("why-not.tried-waiting", result);
-    }
-    if !repairs.is_empty() {
-        trial = start();
-        if let Some(result) = trial.stage(&repairs) {
-            return sentence("why-not.tried-repair", result);
+    fn apply(&mut self, event: &Event, time: u64) -> Option<Ending> {
+        self.now = self.now.max(time);
+        let step = self.sim.apply(event, self.now).ok()?;
+        if let Some(violation) = step.broke.into_iter().next() {
+            return Some(Ending::Violated(violation));
         }
+
+        let (_, node) = step.change?;
+        let history = self.sim.ledger();
+        if let Some(result) = self.aim.loss.and_then(|loss| loss(&node, history)) {
+            return Some(Ending::Lost(result));
+        }
+        (self.aim.goal)(&node, history).map(Ending::Reached)
     }
-    let contact = trial.contact(node);
-    let request = Event::Request(contact, (facts.profile.wish)(facts.clients.len() as usize + 1).into());
-    let text = match (trial.stage(&[request]), repairs.is_empty()) {
-        (Some(result), true) => sentence("why-not.tried-request", result),
-        (Some(result), false) => sentence("why-not.tried-repair-and-request", result),
-        (None, _) => UiText::plain("why-not.tried-all"),
-    };
-    text.with("contact", contact)
+
+    /// The newest leader of a replicated log.
+    fn leader(&self) -> Option<NodeId> {
+        self.sim.profile().log?;
+        let nodes = self.sim.config().all().map(|id| self.sim.node(id));
+        let leaders = nodes.filter(|node| node.status.doing == Activity::Leads);
+        leaders.max_by_key(|leader| leader.epoch).map(|leader| leader.id)
+    }
 }

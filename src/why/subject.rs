@@ -1,30 +1,15 @@
 //! The subjects of *why* questions, their syntax, and the event that answers each.
 
 use super::past::{MessageFate, Past, about_message, sent};
-use super::{Findings, Place, about, given, is_role};
-use crate::expr::fact_table;
+use super::{Findings, given};
 use crate::history::MomentId;
+use crate::model::text::number;
 use crate::model::{
-    Datum, Diagnostic, Earlier, Facts, Field, FieldPart, MessageId, NodeId, Profile, Reading, SafetyHistory,
-    Selector, UiText, Verb, text::distinct, text::number,
+    Datum, Diagnostic, Earlier, Facts, FieldPart, MessageId, NodeId, Profile, Reading, SafetyHistory, UiText,
+    Verb,
 };
 use crate::sim::parse::{CommandWords, Grammar, Word, wrong};
 use crate::sim::script::{Address, ScriptCommand};
-
-/// The number of slots that an answer about a whole log lists.
-const MAX_SLOTS: usize = 5;
-/// The sentences about unused fields, which an answer about a whole node leaves out.
-const UNUSED: [&str; 9] = [
-    "why.field-none",
-    "why.heard-none",
-    "why.decision-none",
-    "why.store-none",
-    "why.balance-none",
-    "why.locked-none",
-    "why.open-none",
-    "why.yes-none",
-    "why.yes-cleared",
-];
 
 /// The subject of a `why` question.
 #[derive(Clone, Debug, PartialEq)]
@@ -72,48 +57,59 @@ impl Subject {
         grammar: &Grammar,
         past: &Past<'_>,
     ) -> Result<Subject, Diagnostic> {
-        let (mut all, profile) = (*words, grammar.profile);
+        let profile = grammar.profile;
+        let mut from_start = *words;
         let first = words.need("subject")?;
         if let Ok(node) = grammar.node(first) {
             return Ok(Subject::Node(node));
         }
-        let number_of = |id: &str| number(id).is_some();
-        if first.text.contains('>') || first.text.strip_prefix('m').is_some_and(number_of) {
-            let address = grammar.address(&mut all)?;
-            *words = all;
+
+        let is_message_number = first.text.strip_prefix('m').and_then(number).is_some();
+        if is_message_number || first.text.contains('>') {
+            let address = grammar.address(&mut from_start)?;
+            *words = from_start;
             return message(first, address, past);
         }
         if let Some(guarantee) = profile.guarantees.iter().find(|guarantee| guarantee.id == first.text) {
             return Ok(Subject::Guarantee(guarantee.id));
         }
-        if first.text == "answer" {
-            return Ok(Subject::Answer(index(words.need("number")?)?));
+
+        match (first.text, profile.log) {
+            ("answer", _) => Ok(Subject::Answer(index(words.need("number")?)?)),
+            ("chosen", _) if chosen_values(profile).is_some() => Ok(Subject::Chosen),
+            ("moment" | "step", _) => {
+                let word = words.need("number")?;
+                let number = number(word.text).ok_or_else(|| wrong("error.number", word))?;
+                // Answers number the steps along the branch. Any other number is the id of a moment.
+                let on_branch = if first.text == "step" { past.trail.id(number) } else { None };
+                Ok(Subject::Moment(on_branch.unwrap_or(usize::try_from(number).unwrap_or(usize::MAX))))
+            }
+            ("entry", Some(log)) => {
+                let node = grammar.need_node(words)?;
+                Ok(Subject::Part(node, log.index(index(words.need("number")?)?)))
+            }
+            _ => Subject::parse_field(first, words, grammar, past),
         }
-        if first.text == "chosen" && chosen_values(profile).is_some() {
-            return Ok(Subject::Chosen);
-        }
-        if matches!(first.text, "moment" | "step") {
-            let word = words.need("number")?;
-            let id = number(word.text).ok_or_else(|| wrong("error.number", word))?;
-            return Ok(Subject::Moment(usize::try_from(id).unwrap_or(usize::MAX)));
-        }
-        let log = profile.log.filter(|_| first.text == "entry");
-        let is_named = |field: &&Field| {
-            field.word == first.text || fact_table::field_named(first.text, &[field.name]).is_some()
-        };
-        let Some(field) = log.or_else(|| profile.questions().find(is_named)) else {
-            let unknown = Diagnostic::unknown("error.subject", first.text, Subject::words(profile));
-            return Err(unknown.at(first.column));
+    }
+
+    /// Parses a field and its node. A numeric field may be followed by a value that it has reached.
+    fn parse_field(
+        name: Word<'_>,
+        words: &mut CommandWords<'_>,
+        grammar: &Grammar,
+        past: &Past<'_>,
+    ) -> Result<Subject, Diagnostic> {
+        let Some(field) = grammar.profile.questions().find(|field| field.word == name.text) else {
+            let unknown = Diagnostic::unknown("error.subject", name.text, Subject::words(grammar.profile));
+            return Err(unknown.at(name.column));
         };
         let node = grammar.need_node(words)?;
-        if log.is_some() {
-            return Ok(Subject::Part(node, field.index(index(words.need("number")?)?)));
+
+        let is_numeric = matches!(past.present().node(node).read(field.whole()), Datum::Number(_));
+        if is_numeric && let Some(value) = words.next() {
+            return Ok(Subject::Reached(node, field.whole(), index(value)?));
         }
-        let counts = matches!(past.present().node(node).read(field.whole()), Datum::Number(_));
-        match if counts { words.next() } else { None } {
-            Some(word) => Ok(Subject::Reached(node, field.whole(), index(word)?)),
-            None => Ok(Subject::Part(node, field.whole())),
-        }
+        Ok(Subject::Part(node, field.whole()))
     }
 
     /// Answers the question. Fails if the subject does not exist in this run.
@@ -143,157 +139,72 @@ pub(super) struct Inquiry<'a, 'b> {
 }
 
 impl Inquiry<'_, '_> {
-    /// The last event that wrote a location. 0 is the start.
-    pub(super) fn writer(&mut self, place: Place) -> u64 {
-        self.past.writer(place, self.past.here() + 1, 1).unwrap_or(0)
-    }
-
-    /// The last event that wrote a value, and the value.
-    pub(super) fn about_place(&mut self, place: Place) -> Findings {
-        let number = self.past.since(place, self.past.here() + 1).unwrap_or(0);
-        let node = if let Place::Of(node, _) = place { self.facts.node(node) } else { None };
-        self.past.tells(place.sentence(if number == 0 { "-start" } else { "-is" }, node), number)
-    }
-
-    fn about_part(&mut self, node: NodeId, part: FieldPart) -> Result<Findings, Diagnostic> {
-        if let Some(answer) = self.about_decision(node, part) {
-            return Ok(answer);
-        }
-        if let Some(answer) = self.lost_memory(node, part.field) {
-            return Ok(answer);
-        }
-        let Selector::Index(index) = part.of else { return Ok(self.about_field(node, part.field)) };
-        let answer = self.about_place(Place::Of(node, part));
-        let last = self.facts.node(node).map_or(0, |node| node.read(part.field.whole()).last_index());
-        if answer.moments != [0] || index <= last {
-            return Ok(answer);
-        }
-        let what = UiText::plain("why.no-entry").with("node", node).with("index", index);
-        Err(Diagnostic::new(what.with("last", last)))
-    }
-
-    /// For a volatile field of a crashed node, whose initial value must not pass for its knowledge, and for its role.
-    fn lost_memory(&mut self, node: NodeId, field: &'static Field) -> Option<Findings> {
-        self.facts.node(node).filter(|node| !node.up && (!field.is_on_disk() || is_role(field)))?;
-        Some(self.stopped(node)?.and(UiText::plain("why.memory-lost").with("node", node)))
-    }
-
-    /// A whole field. One with a value for each slot gets a sentence for each of the last slots.
-    fn about_field(&mut self, node: NodeId, field: &'static Field) -> Findings {
-        let has_slots = self.facts.profile.message_fields.iter().any(|it| it.name == "slot");
-        let Some(facts) = self.facts.node(node) else { return Findings::default() };
-        let mut slots: Vec<u64> = match facts.read(field.whole()) {
-            Datum::Slots(slots) => slots.iter().map(|(slot, _)| *slot).collect(),
-            Datum::Commands(log) if has_slots => (1..=log.last_index()).collect(),
-            _ => return self.about_place(Place::Of(node, field.whole())),
-        };
-        slots.retain(|slot| facts.read(field.index(*slot)) != Datum::Nothing);
-        if slots.is_empty() {
-            return Findings::new(
-                UiText::plain(if field.is_on_disk() { "why.no-slot-accepted" } else { "why.no-slot-known" })
-                    .with("node", node),
-            );
-        }
-        let last = slots[slots.len().saturating_sub(MAX_SLOTS)..].iter();
-        last.fold(Findings::default(), |all, slot| {
-            all.with(self.about_place(Place::Of(node, field.index(*slot))))
-        })
-    }
-
-    /// A coordinator's decision on its newest transaction. The field holds only a commit, so the protocol is asked.
-    fn about_decision(&mut self, node: NodeId, part: FieldPart) -> Option<Findings> {
-        let mut known = self.facts.profile.why_not.iter().filter(|_| part.field.word == "decision");
-        let outcome = known.find(|known| known.word == "outcome")?;
-        Some(self.all((outcome.grounds)(self.facts, &[node.into()]))).filter(|answer| !answer.says.is_empty())
-    }
-
     /// The chosen values, and the event that chose the last of them.
     fn about_chosen(&mut self) -> Findings {
-        let read = chosen_values(self.facts.profile).unwrap_or(|_| Datum::Nothing);
+        let Some(read) = chosen_values(self.facts.profile) else { return Findings::default() };
         let chosen = read(&self.facts.ledger);
-        let value = |item: Datum| match item {
-            Datum::Record(parts) => parts.into_iter().next_back().map_or(Datum::Nothing, |(_, value)| value),
-            value => value,
-        };
-        let values: Vec<Datum> = chosen.items().into_iter().flatten().map(value).collect();
-        if values.is_empty() {
+        let choices = chosen.items().unwrap_or_default();
+        if choices.is_empty() {
             return Findings::new(given::qualify(UiText::plain("why-not.nothing-chosen"), self.past.history));
         }
-        let since = Earlier::since(move |history| read(history) == chosen);
-        let number = self.past.event(&since, self.past.here() + 1).unwrap_or(0);
-        self.past.tells(UiText::plain("why.chosen").with("values", values), number)
-    }
 
-    /// The event with which a number reached a value.
-    fn reached(&mut self, node: NodeId, part: FieldPart, least: u64) -> Result<Findings, Diagnostic> {
-        if let Some(answer) = self.lost_memory(node, part.field) {
-            return Ok(answer);
-        }
-        let value = self.facts.node(node).map(|node| node.read(part));
-        let is_reached = matches!(value, Some(Datum::Number(number)) if number >= least);
-        let text = |end| about(node, part, end).with("index", least).with("value", value.clone());
-        if !is_reached {
-            return Err(Diagnostic::new(text("-below")));
-        }
-        let number = self.past.event(&Earlier::Reached(node, part, least), self.past.here() + 1);
-        Ok(self.past.tells(text("-reached"), number.unwrap_or(0)))
-    }
+        let is_complete = Earlier::since(move |history| read(history) == chosen);
+        let number = self.past.event(&is_complete, self.past.here() + 1).unwrap_or(0);
+        let earlier =
+            read(self.past.cluster_after(number.saturating_sub(1)).ledger()).items().unwrap_or_default();
+        let last = choices.iter().find(|choice| !earlier.contains(choice)).unwrap_or(&choices[0]);
 
-    /// For a node that is down or paused: the event that stopped it.
-    pub(super) fn stopped(&mut self, node: NodeId) -> Option<Findings> {
-        let node = self.facts.node(node).filter(|node| !node.up || node.paused)?;
-        let number = self.writer(Place::Up(node.id));
-        let key = if node.up { "why-not.paused" } else { "why-not.down" };
-        Some(self.past.tells(UiText::plain(key).with("node", node.id), number))
-    }
-
-    /// The fields of a node, each with the event that wrote it, and the newest of these events.
-    fn about_node(&mut self, node: NodeId) -> Findings {
-        let (profile, mut answer) = (self.facts.profile, self.stopped(node).unwrap_or_default());
-        let fields =
-            if profile.told.is_empty() { profile.questions().collect() } else { profile.told.to_vec() };
-        for field in fields {
-            let part = self.about_decision(node, field.whole()).or_else(|| self.lost_memory(node, field));
-            let part = part.unwrap_or_else(|| self.about_field(node, field));
-            // A field that has never had a value belongs to another role.
-            if part.says.iter().any(|text| UNUSED.contains(&&*text.key)) {
-                continue;
-            }
-            answer.says.extend(part.says);
-            answer.moments.extend(part.moments);
+        let key = if choices.len() == 1 { "why-not.did-choose" } else { "why.chosen" };
+        let mut text =
+            UiText::plain(key).with("values", choices.iter().map(chosen_value).collect::<Vec<_>>());
+        match last {
+            Datum::Record(slot_and_value) => text.values.extend(slot_and_value.iter().cloned()),
+            value => text = text.with("value", value.clone()),
         }
-        answer.says = distinct(answer.says);
-        answer.moments.sort_unstable_by(|one, other| other.cmp(one));
-        answer.moments.dedup();
-        answer
+        self.past.tells(text, number)
     }
 
     /// The event that sent a message, and the fate of the message.
     fn about_message(&self, id: MessageId) -> Result<Findings, Diagnostic> {
-        let missing = || Diagnostic::plain("why.no-message").with("message", id.to_string());
-        let (at, message) = sent(self.past, |message| message.id() == id).ok_or_else(missing)?;
-        let mut text = about_message(&*message).with("moment", at).with("is", "");
-        text.key = "why.message-sent".into();
-        let mut answer = Findings::new(text);
-        answer.says.extend(MessageFate::of(id, at, self.past).answer(self.past).says);
-        Ok(answer.shown(at))
+        let Some((number, message)) = sent(self.past, |message| message.id() == id) else {
+            return Err(Diagnostic::plain("why.no-message").with("message", id.to_string()));
+        };
+        let sending = UiText { key: "why.message-sent".into(), ..about_message(&*message) };
+
+        let mut answer = Findings::new(sending.with("moment", number).with("is", "")).shown(number);
+        answer.says.extend(MessageFate::of(id, number, self.past).answer(self.past).says);
+        Ok(answer)
     }
 
-    /// The event that violated a guarantee, and the earlier event that it contradicts.
+    /// The injected bug or lost disk behind a violation, the violation, and the earlier event that it contradicts.
     fn about_guarantee(&mut self, id: &'static str) -> Result<Findings, Diagnostic> {
-        let known = self.facts.ledger.violations.iter().find(|violation| violation.guarantee == id);
-        let holds = || Diagnostic::plain("why.holds").with("guarantee", String::from(id));
-        let violation = known.ok_or_else(holds)?;
+        let Some(violation) = self.facts.ledger.violations.iter().find(|violation| violation.guarantee == id)
+        else {
+            return Err(Diagnostic::plain("why.holds").with("guarantee", String::from(id)));
+        };
 
-        let mut answer = Findings::default().shown(violation.step);
-        if let Some(culprit) = self.past.culprit(violation) {
-            let text = UiText::plain("why.bug-acted").with("name", String::from(culprit.bug.name));
-            let deed = culprit.reason.text(self.facts.profile.name);
-            answer = answer.with(self.past.tells(text, culprit.step)).and(deed);
-        }
+        let cause = match self.past.culprit(violation) {
+            Some(culprit) => {
+                let bug = UiText::plain("why.bug-acted").with("name", String::from(culprit.bug.name));
+                self.past.tells(bug, culprit.step).and(culprit.reason.text(self.facts.profile.name))
+            }
+            None => (1..=violation.step)
+                .rev()
+                .find_map(|number| self.past.disk_loss(number, None))
+                .unwrap_or_default(),
+        };
         let when = UiText::plain("why.broken-at").with("moment", violation.step);
-        let answer = answer.and(violation.text()).and(when);
+
+        let answer = Findings::default().shown(violation.step).with(cause).and(violation.text()).and(when);
         Ok(answer.with_evidence_from(self.past.contradicted(violation)))
+    }
+}
+
+/// The value of a choice, which in a log comes with its slot.
+fn chosen_value(choice: &Datum) -> Datum {
+    match choice {
+        Datum::Record(parts) => parts.last().map_or(Datum::Nothing, |(_, value)| value.clone()),
+        value => value.clone(),
     }
 }
 

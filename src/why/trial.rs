@@ -23,8 +23,10 @@ pub(super) fn run(from: &dyn Simulation, node: NodeId, start: TrialStart) -> Tri
 /// Like [`run`], and for a lost election also what changes once the others no longer wait for a leader.
 pub(super) fn with_later(from: &dyn Simulation, node: NodeId, start: TrialStart) -> TrialElection {
     let trial = run(from, node, start);
-    let is_open = start == TrialStart::Now && trial.last.won.is_none();
-    TrialElection { later: is_open.then(|| after_timeouts(from, node).last), ..trial }
+    if start == TrialStart::Recovered || trial.last.won.is_some() {
+        return trial;
+    }
+    TrialElection { later: Some(after_timeouts(from, node).last), ..trial }
 }
 
 /// Like [`run`], after the timers of the other nodes have fired, so that they no longer wait for a leader.
@@ -44,16 +46,21 @@ pub(super) fn campaigns(from: &dyn Simulation, node: NodeId) -> bool {
 
 /// The election timer of a node, and its due time.
 pub(super) fn timer(node: &NodeFacts) -> Option<(&'static Timer, u64)> {
-    let own = node.timers.iter().filter(|_| node.up && node.status.doing != Activity::Leads);
-    own.min_by_key(|(timer, _)| timer.beats).copied()
+    if !node.up || node.status.doing == Activity::Leads {
+        return None;
+    }
+    node.timers.iter().min_by_key(|(timer, _)| timer.beats).copied()
 }
 
 /// A copy in which all nodes run, all links work, and the leaders have restarted.
 fn recovered(from: &dyn Simulation) -> Box<dyn Simulation> {
-    let (facts, mut sim) = (from.facts(), from.fork());
-    let back = facts.down().iter().map(Event::Restart).chain(facts.paused().iter().map(Event::Resume));
-    let deposed = facts.leaders().flat_map(|leader| [Event::Crash(leader.id), Event::Restart(leader.id)]);
-    for event in back.chain(deposed).chain([Event::Heal(None)]) {
+    let facts = from.facts();
+    let restarts = facts.down().iter().map(Event::Restart);
+    let resumptions = facts.paused().iter().map(Event::Resume);
+    let deposals = facts.leaders().flat_map(|leader| [Event::Crash(leader.id), Event::Restart(leader.id)]);
+
+    let mut sim = from.fork();
+    for event in restarts.chain(resumptions).chain(deposals).chain([Event::Heal(None)]) {
         apply(&mut *sim, &event);
     }
     sim
@@ -66,10 +73,12 @@ fn elections(mut sim: Box<dyn Simulation>, node: NodeId) -> TrialElection {
 }
 
 fn election(sim: &mut dyn Simulation, node: NodeId) -> ElectionResult {
-    let (since, mut result) = (sim.step(), ElectionResult::default());
+    let since = sim.step();
+    let mut result = ElectionResult::default();
     if time_out(sim, node).is_none() {
         return result;
     }
+
     result.votes.insert(node);
     for _ in 0..MAX_DELIVERIES {
         if leads(sim, node) {

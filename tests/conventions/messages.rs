@@ -327,11 +327,14 @@ fn why_keys() -> Vec<String> {
     let actions =
         actions.into_iter().chain(["why-not.voted-itself", "why-not.did-commit", "why-not.did-refuse"]);
     keys.extend(actions.map(|key| format!("{key}-stored")));
-    let given = ["commit-known", "did-choose", "not-told", "slot-known", "did-apply", "voted-itself"];
+    let given =
+        ["commit-known", "did-choose", "not-told", "slot-known", "slot-untold", "did-apply", "voted-itself"];
     keys.extend(given.map(|name| format!("why-not.{name}-given")));
     keys.extend(["chosen", "commit-reached"].map(|name| format!("why.{name}-given")));
     keys.extend(["open", "yes", "no", "commit", "abort"].map(|state| format!("phrase.state-{state}")));
     keys.extend(["term", "view"].map(|epoch| format!("show.began-{epoch}")));
+    keys.extend(["crash", "stored"].map(|variant| format!("why-not.did-abort-{variant}")));
+    keys.extend(["question.stale", "why.unaware", "why-not.name", "search.no-progress"].map(String::from));
     // Practice shows it on the card of a sender.
     keys.push("field.ballot".into());
     for profile in PROTOCOLS.iter().map(|entry| entry.profile) {
@@ -343,11 +346,29 @@ fn why_keys() -> Vec<String> {
             said.chain([format!("field.{name}")])
         });
         keys.extend(own.filter(|key| words.has(key)));
+        keys.extend(optional_question_keys(profile).into_iter().filter(|key| words.has(key)));
         keys.extend(profile.why_not.iter().map(|known| format!("why-not.ask-{}", known.word)));
         let grants = profile.why_not.iter().filter(|known| known.blanks.contains(&QuestionArgument::From));
         keys.extend(grants.flat_map(|known| {
             ["did", "refused", "open", "never"].map(|part| format!("why-not.{part}-{}", known.word))
         }));
+    }
+    keys
+}
+
+/// The keys with which a protocol may ask about its rules, name its messages, or replace a general sentence.
+fn optional_question_keys(profile: &synod::model::Profile) -> Vec<String> {
+    let protocol = profile.name;
+    let replaced =
+        ["question.stale", "why.unaware", "why.client-waits", "why.client-unanswered", "search.no-progress"];
+    let mut keys = Vec::from(replaced.map(|key| format!("{key}-{protocol}")));
+    keys.extend(profile.kinds.iter().map(|kind| format!("why-not.name-{}", kind.line)));
+    for rule in profile.rules {
+        for case in ["", "-own", "-empty", "-longer", "-first", "-late", "-alone", "-prevote"] {
+            keys.extend(
+                ["asked", "because"].map(|part| format!("rule.{part}.{protocol}.{}{case}", rule.name)),
+            );
+        }
     }
     keys
 }

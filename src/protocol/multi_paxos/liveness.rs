@@ -14,8 +14,11 @@ pub use super::why_not::WHY_NOT;
 /// What counts as progress: a client's command is chosen in some slot.
 pub const PURPOSE: ProgressSpec = ProgressSpec {
     done: |request, history| {
-        let (command, reads) = (Some(request.command.clone()), request.mode.is_some());
-        let value = SlotValue { command, request: request.ticket.index, reads };
+        let value = SlotValue {
+            command: Some(request.command.clone()),
+            request: request.ticket.index,
+            reads: request.mode.is_some(),
+        };
         is_chosen(history, |chosen| *chosen == value)
     },
     parties,
@@ -43,9 +46,11 @@ fn parties(facts: &Facts) -> Vec<(NodeSet, NodeSet)> {
     }
     let mut accept = Vec::new();
     facts.ledger.of::<Record>().0.each(|slot, ballots| {
-        accept.extend(ballots.chosen.is_empty().then(|| ballots.may_accept(Some(slot), facts)));
+        if ballots.chosen.is_empty() {
+            accept.extend(ballots.may_accept(Some(slot), facts));
+        }
     });
-    paxos::liveness::parties(facts, accept.concat())
+    paxos::liveness::parties(facts, accept)
 }
 
 /// The votes that a proposer is waiting for: promises, or acceptances in its first open slot.
@@ -53,18 +58,20 @@ pub fn poll(node: &NodeFacts, facts: &Facts) -> Option<Poll> {
     let server = node.of::<MultiPaxos>();
     let proposer = server.proposer.as_ref()?;
     let ballot = proposer.ballot;
-    let (question, kinds, yes, slot) = if proposer.leads {
-        let (slot, (_, value)) = proposer.slots.iter().next()?;
-        let what = format!("{slot}, {ballot}:{}", Datum::from(value.clone()));
-        let question = UiText::plain("meter.accepted").with("what", what);
-        let heard = server.tally.get(&(*slot, ballot));
-        (question, [&PROPOSE, &ACCEPTED], heard.copied().unwrap_or_default(), Some(*slot))
-    } else {
-        let question = UiText::plain("meter.promises").with("what", ballot);
-        (question, [&PREPARE, &message::PROMISE], proposer.promises, None)
+    let poll = |question, kinds, yes, slot| {
+        Poll::new(node, question, facts, |acceptor| {
+            let promised = acceptor.of::<MultiPaxos>().disk.promised;
+            acceptor_answer(kinds, yes, acceptor.id, promised, ballot, slot, facts)
+        })
     };
-    Some(Poll::new(node, question, facts, |acceptor| {
-        let promised = acceptor.of::<MultiPaxos>().disk.promised;
-        acceptor_answer(kinds, yes, acceptor.id, promised, ballot, slot, facts)
-    }))
+    if !proposer.leads {
+        let question = UiText::plain("meter.promises").with("what", ballot);
+        return Some(poll(question, [&PREPARE, &message::PROMISE], proposer.promises, None));
+    }
+
+    let (slot, (_, value)) = proposer.slots.iter().next()?;
+    let proposal = format!("{slot}, {ballot}:{}", Datum::from(value.clone()));
+    let question = UiText::plain("meter.accepted").with("what", proposal);
+    let acceptors = server.tally.get(&(*slot, ballot)).copied().unwrap_or_default();
+    Some(poll(question, [&PROPOSE, &ACCEPTED], acceptors, Some(*slot)))
 }

@@ -3,68 +3,96 @@
 use super::fields::{APPLIED, DECIDED};
 use super::guarantees::{is_chosen, slots};
 use super::{MultiPaxos, SlotValue};
+use crate::model::QuestionArgument::{Index, Node, Value};
 use crate::model::{
-    AnyEnvelope, Ballot, Datum, Earlier, Facts, MessageKind, NodeFacts, NodeId, Obstacle, QuestionArgument,
+    AnyEnvelope, Ballot, Command, Datum, Earlier, Facts, MessageKind, NodeFacts, NodeId, Obstacle,
     SafetyHistory, UiText, WhyNot,
 };
 use crate::protocol::paxos::message::{ACCEPTED, DECIDE, PROPOSE};
-use crate::protocol::paxos::why_not::{too_few_acceptances, too_few_promises};
+use crate::protocol::paxos::why_not::Shortfall;
 
 /// The questions for `why-not`.
 pub static WHY_NOT: &[&WhyNot] = &[
-    &WhyNot::new(
-        "choose",
-        &[QuestionArgument::Value],
-        |facts| waiting(facts).map(|(_, value)| vec![value.clone().into()]).collect(),
-        choose,
-    ),
-    &WhyNot::new("apply", NODE_AND_SLOT, behind_gaps, apply),
-    &WhyNot::new("decide", NODE_AND_SLOT, |_| Vec::new(), decide),
+    &WhyNot::new("choose", &[Value], unchosen, choose),
+    &WhyNot::new("apply", &[Node, Index], behind_gaps, apply),
+    &WhyNot::new("decide", &[Node, Index], |_| Vec::new(), decide),
 ];
 
-const NODE_AND_SLOT: &[QuestionArgument] = &[QuestionArgument::Node, QuestionArgument::Index];
+/// The requests whose clients are waiting, each with its node.
+fn waiting(facts: &Facts) -> impl Iterator<Item = (NodeId, &SlotValue)> {
+    facts
+        .nodes
+        .iter()
+        .flat_map(|node| node.of::<MultiPaxos>().waiting.iter().map(move |value| (node.id, value)))
+}
+
+/// Whether a value reads as this command. Several requests may have the same text.
+fn reads_as(value: &SlotValue, command: &Command) -> bool {
+    Datum::from(value.clone()) == Datum::from(command)
+}
+
+/// The commands of waiting clients that are not chosen in any slot.
+fn unchosen(facts: &Facts) -> Vec<Vec<Datum>> {
+    let commands = waiting(facts).map(|(_, value)| Datum::from(value.clone()));
+    let open = commands
+        .filter(|command| !is_chosen(&facts.ledger, |chosen| Datum::from(chosen.clone()) == *command));
+    open.map(|command| vec![command]).collect()
+}
 
 /// When a command was chosen, or why not. If it was requested several times, a request that is still open comes first.
 fn choose(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
     let [Datum::Text(command)] = asked else { return Vec::new() };
-    let text = |key: &'static str| UiText::plain(key).with("value", command);
-    let wanted = Datum::from(command);
-    let is_asked = move |value: &SlotValue| Datum::from(value.clone()) == wanted;
-    let is_open = |value: &SlotValue| is_asked(value) && !is_chosen(&facts.ledger, |it| it == value);
-    let client = waiting(facts).find(|(_, value)| is_open(value)).map(|(node, _)| node);
-    if client.is_none() && is_chosen(&facts.ledger, &is_asked) {
-        // A client still waits if its node has not applied the command.
-        let unapplied = waiting(facts).find(|(_, value)| is_asked(value)).and_then(|(node, value)| {
-            let slot = slots(&facts.ledger).find(|slot, it| it.chosen.contains(value).then_some(slot))?;
-            Some(apply(facts, &[node.id.into(), slot.into()]))
-        });
-        let since = Earlier::since(move |history| is_chosen(history, &is_asked));
-        let chosen = Obstacle::At(text("why-not.did-choose"), since);
-        return [chosen].into_iter().chain(unapplied.into_iter().flatten()).collect();
+    let sentence = |key: &'static str| UiText::plain(key).with("value", command);
+    let is_open = |value: &SlotValue| reads_as(value, command) && !is_chosen(&facts.ledger, |it| it == value);
+    let request = waiting(facts).find(|(_, value)| is_open(value));
+    if request.is_none() && is_chosen(&facts.ledger, |value| reads_as(value, command)) {
+        return already_chosen(command, facts);
     }
+
+    let client = request.map(|(node, _)| node);
     let mut obstacles = Vec::new();
     for node in &facts.nodes {
         let Some(proposer) = &node.of::<MultiPaxos>().proposer else { continue };
         if proposer.leads {
-            let slots = proposer.slots.iter().filter(|(_, (_, value))| is_open(value));
-            obstacles.extend(slots.flat_map(|(slot, (ballot, value))| in_slot(*slot, *ballot, value, facts)));
-        } else if client.is_some_and(|client| client.id == node.id) {
-            obstacles.extend(too_few_promises(command, proposer.ballot, proposer.promises, facts));
+            let own = proposer.slots.iter().filter(|(_, (_, value))| is_open(value));
+            obstacles.extend(own.flat_map(|(slot, (ballot, value))| in_slot(*slot, *ballot, value, facts)));
+        } else if client == Some(node.id) {
+            let shortfall = Shortfall::of_promises(command, proposer.ballot, proposer.promises, facts);
+            obstacles.extend(shortfall.into_obstacles());
         }
     }
+
     if obstacles.is_empty() {
-        let idle = client.map(|node| text("why-not.not-proposing").with("node", node.id));
-        obstacles.push(Obstacle::Says(idle.unwrap_or_else(|| text("why-not.nobody-proposes"))));
+        obstacles.push(Obstacle::Says(match client {
+            Some(node) => sentence("why-not.not-proposing").with("node", node),
+            None => sentence("why-not.nobody-proposes"),
+        }));
         let wanted = Some(Datum::from(command));
         let proposes = move |it: &dyn AnyEnvelope| *it.kind() == PROPOSE && it.field("value") == wanted;
         obstacles.push(Obstacle::Sent(Box::new(proposes), abandoned));
     }
-    if let Some((node, value)) = waiting(facts).find(|(_, value)| is_open(value)) {
-        let (value, result) = (value.clone(), text("why-not.then-chosen"));
+
+    if let Some((node, value)) = request {
+        let value = value.clone();
+        let result = sentence("why-not.then-chosen");
         let goal = move |_: &NodeFacts, history: &SafetyHistory| {
-            is_chosen(history, |it| *it == value).then(|| result.clone())
+            is_chosen(history, |chosen| *chosen == value).then(|| result.clone())
         };
-        obstacles.push(Obstacle::Trial(node.id, Box::new(goal)));
+        obstacles.push(Obstacle::Trial(node, Box::new(goal)));
+    }
+    obstacles
+}
+
+/// A client still waits for a chosen command if its node has not applied it. Then that is the answer.
+fn already_chosen(command: &Command, facts: &Facts) -> Vec<Obstacle> {
+    let wanted = command.clone();
+    let since = Earlier::since(move |history| is_chosen(history, |value| reads_as(value, &wanted)));
+    let mut obstacles = vec![Obstacle::At(UiText::plain("why-not.did-choose").with("value", command), since)];
+
+    if let Some((node, value)) = waiting(facts).find(|(_, value)| reads_as(value, command))
+        && let Some(slot) = slots(&facts.ledger).find(|slot, it| it.chosen.contains(value).then_some(slot))
+    {
+        obstacles.extend(apply(facts, &[node.into(), slot.into()]));
     }
     obstacles
 }
@@ -73,41 +101,37 @@ fn choose(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
 fn in_slot(slot: u64, ballot: Ballot, value: &SlotValue, facts: &Facts) -> Vec<Obstacle> {
     let ballots = slots(&facts.ledger).get(slot).cloned().unwrap_or_default();
     let Some(other) = ballots.chosen.first() else {
-        return too_few_acceptances(&ballots, value, ballot, Some(slot), facts);
+        return Shortfall::of_acceptances(&ballots, value, ballot, Some(slot), facts)
+            .into_obstacles()
+            .collect();
     };
-    let text = UiText::plain("why-not.slot-taken").with("node", ballot.proposer).with("slot", slot);
+    let text = about("why-not.slot-taken", ballot.proposer, slot);
     vec![Obstacle::Says(text.with("value", value.clone()).with("other", other.clone()))]
-}
-
-fn waiting(facts: &Facts) -> impl Iterator<Item = (&NodeFacts, &SlotValue)> {
-    facts.nodes.iter().flat_map(|node| node.of::<MultiPaxos>().waiting.iter().map(move |value| (node, value)))
 }
 
 /// What became of the slot of a proposal that no leader pursues.
 fn abandoned(facts: &Facts, proposal: &dyn AnyEnvelope) -> Vec<Obstacle> {
     let Some(Datum::Number(slot)) = proposal.field("slot") else { return Vec::new() };
     let other = slots(&facts.ledger).get(slot).and_then(|ballots| ballots.chosen.first());
-    let text = UiText::plain(if other.is_some() { "why-not.slot-lost" } else { "why-not.slot-abandoned" });
-    let text = text.with("value", proposal.field("value")).with("slot", slot);
+    let key = if other.is_some() { "why-not.slot-lost" } else { "why-not.slot-abandoned" };
+    let text = UiText::plain(key).with("value", proposal.field("value")).with("slot", slot);
     vec![Obstacle::Says(text.with("other", other.cloned()))]
 }
 
 /// Why the newest proposal for a slot is not chosen.
 fn unaccepted(facts: &Facts, proposal: &dyn AnyEnvelope) -> Vec<Obstacle> {
-    let (Some(Datum::Number(slot)), Some(Datum::Ballot(ballot))) =
-        (proposal.field("slot"), proposal.field("ballot"))
-    else {
-        return Vec::new();
-    };
-    // The history knows only values that were accepted. For any other, its text is enough.
+    let Some(Datum::Number(slot)) = proposal.field("slot") else { return Vec::new() };
+    let Some(Datum::Ballot(ballot)) = proposal.field("ballot") else { return Vec::new() };
     let ballots = slots(&facts.ledger).get(slot).cloned().unwrap_or_default();
-    let value =
-        ballots.issued.get(ballot.key()).and_then(|values| values.first().cloned()).unwrap_or_else(|| {
-            let command =
-                if let Some(Datum::Text(command)) = proposal.field("value") { Some(command) } else { None };
-            SlotValue { command, ..SlotValue::default() }
-        });
-    too_few_acceptances(&ballots, &value, ballot, Some(slot), facts)
+
+    // The history knows only values that were accepted. For any other, its text is enough.
+    let accepted = ballots.issued.get(ballot.key()).and_then(|values| values.first());
+    let value = match (accepted, proposal.field("value")) {
+        (Some(value), _) => value.clone(),
+        (None, Some(Datum::Text(command))) => SlotValue { command: Some(command), ..SlotValue::default() },
+        (None, _) => SlotValue::default(),
+    };
+    Shortfall::of_acceptances(&ballots, &value, ballot, Some(slot), facts).into_obstacles().collect()
 }
 
 /// Each node that knows of a decision that it cannot apply, with the first such slot.
@@ -126,7 +150,7 @@ fn about(key: &'static str, node: NodeId, slot: u64) -> UiText {
 
 /// Tries whether a node reaches a state, if a client is waiting, or this slot or a later one is in use.
 fn trial(
-    result: UiText,
+    key: &'static str,
     node: NodeId,
     slot: u64,
     facts: &Facts,
@@ -137,7 +161,8 @@ fn trial(
         return None;
     }
     let goal = move |after: &NodeFacts, _: &SafetyHistory| {
-        (after.id == node && is_done(after.of(), slot)).then(|| result.clone().with("index", slot))
+        let is_reached = after.id == node && is_done(after.of(), slot);
+        is_reached.then(|| about(key, node, slot).with("index", slot))
     };
     Some(Obstacle::Trial(node, Box::new(goal)))
 }
@@ -150,13 +175,15 @@ fn apply(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
         let reached = Earlier::Reached(node, APPLIED.whole(), slot);
         return vec![Obstacle::At(about("why-not.did-apply", node, slot), reached)];
     }
-    let first = server.last_applied + 1;
-    let has_gap = first < slot && !facts.down().contains(node);
-    let gap = has_gap.then(|| Obstacle::Says(about("why-not.gap", node, first).with("index", slot)));
-    let trial = trial(about("why-not.then-applies", node, slot), node, slot, facts, |it, slot| {
-        it.last_applied >= slot
-    });
-    gap.into_iter().chain(undecided(node, first, facts)).chain(trial).collect()
+
+    let gap = server.last_applied + 1;
+    let mut obstacles = Vec::new();
+    if gap < slot && !facts.down().contains(node) {
+        obstacles.push(Obstacle::Says(about("why-not.gap", node, gap).with("index", slot)));
+    }
+    obstacles.extend(undecided(node, gap, facts));
+    obstacles.extend(trial("why-not.then-applies", node, slot, facts, |it, slot| it.last_applied >= slot));
+    obstacles
 }
 
 fn decide(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
@@ -166,9 +193,11 @@ fn decide(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
         let text = about("why-not.slot-known", node, slot).with("value", value.clone());
         return vec![Obstacle::At(text, Earlier::Wrote(node, DECIDED.index(slot)))];
     }
-    let knows = |server: &MultiPaxos, slot| server.decided.contains_key(&slot);
-    let trial = trial(about("why-not.then-decides", node, slot), node, slot, facts, knows);
-    undecided(node, slot, facts).into_iter().chain(trial).collect()
+
+    let mut obstacles = undecided(node, slot, facts);
+    obstacles
+        .extend(trial("why-not.then-decides", node, slot, facts, |it, slot| it.decided.contains_key(&slot)));
+    obstacles
 }
 
 /// Why a node does not know the value of a slot.
@@ -177,32 +206,28 @@ fn undecided(node: NodeId, slot: u64, facts: &Facts) -> Vec<Obstacle> {
     if facts.down().contains(node) {
         return vec![Obstacle::Says(sentence("why-not.decide-down")), Obstacle::Stopped(node)];
     }
-    let ballots = slots(&facts.ledger).get(slot).cloned().unwrap_or_default();
-    let Some(value) = ballots.chosen.first() else {
-        let proposes =
-            move |it: &dyn AnyEnvelope| *it.kind() == PROPOSE && it.field("slot") == Some(slot.into());
-        return vec![
-            Obstacle::Says(sentence("why-not.slot-open")),
-            Obstacle::Sent(Box::new(proposes), unaccepted),
-        ];
+    let is_about_slot = move |message: &dyn AnyEnvelope, kind: &MessageKind| {
+        message.kind() == kind && message.field("slot") == Some(slot.into())
     };
+
+    let ballots = slots(&facts.ledger).get(slot);
+    let Some(value) = ballots.and_then(|ballots| ballots.chosen.first()) else {
+        let proposal = Obstacle::Sent(Box::new(move |message| is_about_slot(message, &PROPOSE)), unaccepted);
+        return vec![Obstacle::Says(sentence("why-not.slot-open")), proposal];
+    };
+
     let chosen =
         Earlier::since(move |history| slots(history).get(slot).is_some_and(|it| !it.chosen.is_empty()));
     let newest = |kind: &'static MessageKind| {
-        let tells = move |it: &dyn AnyEnvelope| {
-            it.to() == node && it.kind() == kind && it.field("slot") == Some(slot.into())
-        };
-        vec![Obstacle::Message(Box::new(tells))]
+        Obstacle::Message(Box::new(move |message| message.to() == node && is_about_slot(message, kind)))
     };
-    let forgot = Obstacle::If(sentence("why-not.decide-forgot"), Earlier::Wrote(node, DECIDED.index(slot)));
-    let ways = vec![
-        vec![forgot],
-        newest(&DECIDE),
-        newest(&ACCEPTED),
-        vec![Obstacle::Says(sentence("why-not.slot-unsent"))],
-    ];
     vec![
         Obstacle::Names(sentence("why-not.slot-untold").with("value", value.clone()), chosen),
-        Obstacle::First(ways),
+        Obstacle::First(vec![
+            vec![Obstacle::If(sentence("why-not.decide-forgot"), Earlier::Wrote(node, DECIDED.index(slot)))],
+            vec![newest(&DECIDE)],
+            vec![newest(&ACCEPTED)],
+            vec![Obstacle::Says(sentence("why-not.slot-unsent"))],
+        ]),
     ]
 }

@@ -2,15 +2,12 @@
 
 use super::Passive;
 use super::message::{UPDATE, UPDATE_REPLY};
+use crate::model::QuestionArgument::{Index, Node};
 use crate::model::why_not::{MessageTest, route};
-use crate::model::{
-    Answer, Datum, Facts, NodeFacts, NodeSet, Obstacle, QuestionArgument, SafetyHistory, UiText, WhyNot,
-};
+use crate::model::{Datum, Facts, NodeFacts, NodeId, NodeSet, Obstacle, SafetyHistory, UiText, WhyNot};
 use crate::protocol::raft::poll::reaches;
-use std::iter::once;
 
-pub(super) static ALL: &[&WhyNot] =
-    &[&WhyNot::new("acknowledge", &[QuestionArgument::Node, QuestionArgument::Index], pending, acknowledges)];
+pub(super) static ALL: &[&WhyNot] = &[&WhyNot::new("acknowledge", &[Node, Index], pending, acknowledges)];
 
 impl Passive {
     fn is_pending(&self, write: u64) -> bool {
@@ -18,53 +15,70 @@ impl Passive {
     }
 }
 
+fn about(key: &'static str, node: NodeId, write: u64) -> UiText {
+    UiText::plain(key).with("node", node).with("index", write)
+}
+
 /// Each primary with each write whose client is waiting.
 fn pending(facts: &Facts) -> Vec<Vec<Datum>> {
-    let writes = |primary: &Passive| {
-        let node = primary.id;
-        (primary.acknowledged + 1..=primary.number()).map(move |write| vec![node.into(), write.into()])
-    };
-    facts.leaders().flat_map(|node| writes(node.of())).collect()
+    let mut open = Vec::new();
+    for primary in facts.leaders().map(NodeFacts::of::<Passive>) {
+        let writes = primary.acknowledged + 1..=primary.number();
+        open.extend(writes.map(|write| vec![primary.id.into(), write.into()]));
+    }
+    open
 }
 
 fn acknowledges(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
     let [Datum::Node(node), Datum::Number(write)] = *asked else { return Vec::new() };
     let Some(primary) = facts.node(node).map(NodeFacts::of::<Passive>) else { return Vec::new() };
-    let about = move |key: &'static str| UiText::plain(key).with("node", node).with("index", write);
     if !primary.is_pending(write) {
-        let request = facts.clients.newest().find(|(_, it)| (it.node, it.ticket.index) == (node, write));
-        let abandoned = request.filter(|(_, it)| matches!(it.answer, Answer::Unknown));
-        let cause = abandoned.map(|(number, _)| Obstacle::Abandoned(node, number));
-        return once(Obstacle::Says(about("why-not.not-pending")))
-            .chain(cause)
-            .chain([Obstacle::Stopped(node)])
-            .collect();
+        let request = facts.clients.newest().find(|(_, it)| it.node == node && it.ticket.index == write);
+        let mut obstacles = Vec::from_iter(request.map(|(index, _)| Obstacle::Abandoned(node, index)));
+        obstacles
+            .extend([Obstacle::Says(about("why-not.not-pending", node, write)), Obstacle::Stopped(node)]);
+        return obstacles;
     }
+
     let missing: NodeSet =
         facts.config.others(node).filter(|it| primary.backup_acks.get(*it) < write).collect();
-    let few = about("why-not.acks-missing").with("count", primary.required_acks(&facts.config));
-    let obstacles = missing.iter().filter_map(|backup| facts.node(backup));
-    let obstacles = obstacles.flat_map(|backup| unconfirmed(primary, backup.of(), write));
+    let count =
+        about("why-not.acks-missing", node, write).with("count", primary.required_acks(&facts.config));
+    let mut obstacles = vec![Obstacle::Says(count.with("nodes", missing)), trial(node, write)];
+    for backup in missing.iter().filter_map(|backup| facts.node(backup)) {
+        obstacles.push(unconfirmed(primary, backup.of(), write));
+    }
+    obstacles
+}
+
+/// Tries whether a primary acknowledges a write before it steps down.
+fn trial(node: NodeId, write: u64) -> Obstacle {
     let goal = move |after: &NodeFacts, _: &SafetyHistory| {
-        let primary = Some(after.of::<Passive>()).filter(|it| it.id == node && !it.is_pending(write))?;
-        Some(about(if primary.leads() { "why-not.then-acknowledges" } else { "why-not.then-steps-down" }))
+        let is_acknowledged = after.id == node && !after.of::<Passive>().is_pending(write);
+        is_acknowledged.then(|| about("why-not.then-acknowledges", node, write))
     };
-    let trial = Obstacle::Trial(node, Box::new(goal));
-    once(Obstacle::Says(few.with("nodes", missing))).chain(obstacles).chain([trial]).collect()
+    let loss = move |after: &NodeFacts, _: &SafetyHistory| {
+        let has_stepped_down = after.id == node && !after.of::<Passive>().leads();
+        has_stepped_down.then(|| about("why-not.then-steps-down", node, write))
+    };
+    Obstacle::Race { contact: node, goal: Box::new(goal), loss: Box::new(loss) }
 }
 
 /// Why a primary has no confirmation of a write from a backup.
-fn unconfirmed(primary: &Passive, backup: &Passive, write: u64) -> Vec<Obstacle> {
+fn unconfirmed(primary: &Passive, backup: &Passive, write: u64) -> Obstacle {
     let view = primary.disk.view;
+    if backup.disk.view > view {
+        let sentence = UiText::plain("why-not.later-view").with("node", primary.id).with("other", backup.id);
+        return Obstacle::Says(sentence.with("view", backup.disk.view));
+    }
+
     let covers = |kind, from, to| -> MessageTest {
-        let is_route = route(kind, from, to);
-        Box::new(move |it| is_route(it) && it.epoch() == view && reaches(it.field("number"), write))
+        let is_on_route = route(kind, from, to);
+        Box::new(move |it| is_on_route(it) && it.epoch() == view && reaches(it.field("number"), write))
     };
-    let later = UiText::plain("why-not.later-view").with("node", primary.id).with("other", backup.id);
-    let later = (backup.disk.view > view).then(|| Obstacle::Says(later.with("view", backup.disk.view)));
-    let fate = Obstacle::First(vec![
+    Obstacle::First(vec![
         vec![Obstacle::Missing(covers(&UPDATE_REPLY, backup.id, primary.id))],
         vec![Obstacle::Missing(covers(&UPDATE, primary.id, backup.id))],
-    ]);
-    later.into_iter().chain([fate, Obstacle::Apart(primary.id, backup.id)]).collect()
+        vec![Obstacle::Apart(primary.id, backup.id)],
+    ])
 }

@@ -1,14 +1,12 @@
-//! Liveness of two-phase commit: whether a transaction is open or in doubt, how the participants voted, and why a node
-//! does not know an outcome.
+//! Liveness of two-phase commit: whether a transaction is open or in doubt, and how the participants voted.
 
-use super::message::{ABORT, COMMIT, NO, PREPARE, YES};
-use super::{Outcomes, Server, TransactionState, coordinator, fields::TRANSACTIONS};
-use crate::model::why_not::route;
+use super::message::{PREPARE, YES};
+use super::outcome::OUTCOME;
+use super::{Outcomes, Server, TransactionState, coordinator};
 use crate::model::{
-    AnyEnvelope, AnyInFlight, Datum, Earlier, Facts, MessageKind, NodeFacts, NodeId, NodeSet, Obstacle, Poll,
-    PollAnswer, ProgressSpec, Prospect, Query, QuestionArgument, UiText, WhyNot,
+    AnyInFlight, Facts, NodeFacts, NodeSet, Poll, PollAnswer, ProgressSpec, Prospect, Query, UiText, WhyNot,
 };
-use std::iter::once;
+use std::collections::BTreeSet;
 
 /// How many of the newest transactions are listed as possible outcomes.
 const MAX_PROSPECTS: usize = 8;
@@ -31,37 +29,50 @@ pub fn transfer(number: usize) -> String {
     format!("n2-={0} n3+={0}", 29 + number)
 }
 
+/// For the newest transactions: that they commit. The participants may know one that the coordinator has forgotten.
 fn prospects(facts: &Facts) -> Vec<Prospect> {
-    let is_committed =
-        |number: u64| move |facts: &Facts| facts.nodes[0].of::<Server>().disk.has_committed(number);
-    let prospect = |number: &u64| {
-        let (status, names) = status(*number, facts);
-        let values = vec![
-            ("transaction", (*number).into()),
-            ("kind", String::from(status).into()),
-            ("names", names.into()),
-        ];
-        let committed = Prospect::new("carried", number.to_string(), values, is_committed(*number));
-        Prospect { reads_nodes: true, ..committed }
-    };
-    facts.nodes[0].of::<Server>().disk.fates.keys().rev().take(MAX_PROSPECTS).map(prospect).collect()
+    let records = facts.nodes.iter().map(|node| &node.of::<Server>().disk.fates);
+    let numbers: BTreeSet<u64> =
+        records.flat_map(|it| it.keys().rev().take(MAX_PROSPECTS).copied()).collect();
+    numbers.into_iter().rev().take(MAX_PROSPECTS).map(|number| prospect(number, facts)).collect()
 }
 
-/// How far a transaction has come, as a catalog key, and the participants that still hold a lock for it.
-fn status(number: u64, facts: &Facts) -> (&'static str, NodeSet) {
-    let state = |node: &NodeFacts| node.of::<Server>().state_name(number);
-    let in_doubt: NodeSet =
-        facts.nodes.iter().filter(|it| state(it) == Some("yes")).map(|it| it.id).collect();
-    let participants = facts.ledger.of::<Outcomes>().participants(number);
-    let is_unapplied = |node: &NodeId| facts.node(*node).and_then(state) != Some("commit");
-    let unapplied: NodeSet = participants.iter().filter(is_unapplied).collect();
-    match state(&facts.nodes[coordinator::ID.index()]) {
-        Some("commit") if unapplied.is_empty() => ("outlook.applied-everywhere", unapplied),
-        Some("commit") => ("outlook.not-applied", unapplied),
-        Some("open") => ("outlook.undecided", in_doubt),
-        _ if in_doubt.is_empty() => ("outlook.aborted-everywhere", in_doubt),
-        _ => ("outlook.aborted-in-doubt", in_doubt),
+fn prospect(number: u64, facts: &Facts) -> Prospect {
+    let status = status(number, facts);
+    let mut values = vec![("transaction", number.into()), ("kind", status.key.into_owned().into())];
+    values.extend(status.values);
+
+    let is_committed = move |facts: &Facts| !nodes_in_state("commit", number, facts).is_empty();
+    Prospect { reads_nodes: true, ..Prospect::new("carried", number.to_string(), values, is_committed) }
+}
+
+fn nodes_in_state(state: &str, number: u64, facts: &Facts) -> NodeSet {
+    let nodes = facts.nodes.iter().filter(|node| node.of::<Server>().state_name(number) == Some(state));
+    nodes.map(|node| node.id).collect()
+}
+
+/// How far a transaction has come.
+fn status(number: u64, facts: &Facts) -> UiText {
+    let committed = nodes_in_state("commit", number, facts);
+    if committed.contains(coordinator::ID) {
+        let participants = facts.ledger.of::<Outcomes>().participants(number);
+        let unapplied: NodeSet = participants.iter().filter(|node| !committed.contains(*node)).collect();
+        let key = if unapplied.is_empty() { "outlook.applied-everywhere" } else { "outlook.not-applied" };
+        return UiText::plain(key).with("names", unapplied);
     }
+
+    let in_doubt = nodes_in_state("yes", number, facts);
+    let (without_doubt, with_doubt) = if !committed.is_empty() {
+        ("outlook.commit-lost", "outlook.commit-lost-in-doubt")
+    } else if nodes_in_state("open", number, facts).contains(coordinator::ID) {
+        ("outlook.undecided", "outlook.undecided")
+    } else if facts.down().contains(coordinator::ID) {
+        ("outlook.down-everywhere", "outlook.down-in-doubt")
+    } else {
+        ("outlook.aborted-everywhere", "outlook.aborted-in-doubt")
+    };
+    let key = if in_doubt.is_empty() { without_doubt } else { with_doubt };
+    UiText::plain(key).with("names", in_doubt).with("committed", committed)
 }
 
 /// The votes on the coordinator's newest open transaction.
@@ -84,98 +95,3 @@ pub fn poll(node: &NodeFacts, facts: &Facts) -> Option<Poll> {
 
 /// The question for `why-not`: whether a node knows the outcome of a transaction.
 pub static ALL: &[&WhyNot] = &[&OUTCOME];
-
-static OUTCOME: WhyNot =
-    WhyNot::new("outcome", &[QuestionArgument::Node, QuestionArgument::Index], unknown, outcome);
-
-/// Pairs of a node and a transaction whose outcome it does not know.
-fn unknown(facts: &Facts) -> Vec<Vec<Datum>> {
-    let waits = |node: &NodeFacts| {
-        let server: &Server = node.of();
-        let prepared = server.disk.prepared().map(|(number, _)| number);
-        let numbers = prepared.into_iter().chain(server.open.keys().copied());
-        numbers.map(|number| vec![node.id.into(), number.into()]).collect::<Vec<_>>()
-    };
-    facts.nodes.iter().flat_map(waits).collect()
-}
-
-/// What a node knows about a transaction, and why it does not know the outcome. Without a number, this covers the
-/// transaction on which it is in doubt and its newest one.
-fn outcome(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
-    let [Datum::Node(node), ref rest @ ..] = *asked else { return Vec::new() };
-    let Some(server) = facts.node(node).map(NodeFacts::of::<Server>) else { return Vec::new() };
-    let [Datum::Number(number)] = *rest else {
-        let mut numbers = Vec::from_iter(server.disk.prepared().map(|(number, _)| number));
-        numbers.extend(server.disk.fates.keys().next_back());
-        numbers.dedup();
-        return numbers
-            .into_iter()
-            .flat_map(|number| outcome(facts, &[node.into(), number.into()]))
-            .collect();
-    };
-    let sentence = |key: &'static str| UiText::plain(key).with("node", node).with("transaction", number);
-    let result = sentence("why-not.then-outcome");
-    let knows = move |it: &NodeFacts| !matches!(it.of::<Server>().state_name(number), Some("open" | "yes"));
-    let trial = Obstacle::Trial(
-        coordinator::ID,
-        Box::new(move |after, _| (after.id == node && knows(after)).then(|| result.clone())),
-    );
-    if let Some(open) = server.open.get(&number) {
-        let missing: NodeSet = open.participants.iter().filter(|other| !open.yes.contains(*other)).collect();
-        let apart =
-            missing.iter().flat_map(|other| [missing_vote(other, number), Obstacle::Apart(node, other)]);
-        return once(Obstacle::Says(sentence("why-not.yes-missing").with("nodes", missing)))
-            .chain(apart)
-            .chain([trial])
-            .collect();
-    }
-    let key = match server.disk.fates.get(&number) {
-        None => {
-            let prepare = undelivered(&PREPARE, coordinator::ID, node, number);
-            return vec![
-                Obstacle::Says(sentence("why-not.no-transaction")),
-                Obstacle::LostDisk(node),
-                prepare,
-            ];
-        }
-        Some(TransactionState::Yes(_)) => {
-            return in_doubt(sentence("why-not.in-doubt"), node, number).into_iter().chain([trial]).collect();
-        }
-        Some(TransactionState::Commit | TransactionState::Committing(_)) => "why-not.did-commit",
-        Some(TransactionState::No) => "why-not.did-refuse",
-        Some(TransactionState::Begun | TransactionState::Abort) => "why-not.did-abort",
-    };
-    let state = server.state_name(number);
-    let is_so = move |node: &NodeFacts| node.of::<Server>().state_name(number) == state;
-    vec![Obstacle::At(sentence(key), Earlier::Became(node, TRANSACTIONS.whole(), Box::new(is_so)))]
-}
-
-/// What became of a participant's vote or, before that, of the request for it.
-fn missing_vote(participant: NodeId, number: u64) -> Obstacle {
-    let ways = [
-        (&YES, participant, coordinator::ID),
-        (&NO, participant, coordinator::ID),
-        (&PREPARE, coordinator::ID, participant),
-    ];
-    Obstacle::First(ways.map(|(kind, from, to)| vec![undelivered(kind, from, to, number)]).into())
-}
-
-/// The fate of the newest such message about a transaction, unless it arrived.
-fn undelivered(kind: &'static MessageKind, from: NodeId, to: NodeId, number: u64) -> Obstacle {
-    let is_route = route(kind, from, to);
-    Obstacle::Missing(Box::new(move |it| is_route(it) && it.field("transaction") == Some(number.into())))
-}
-
-/// What the coordinator has decided, and why a participant has not heard of it.
-fn in_doubt(sentence: UiText, node: NodeId, number: u64) -> Vec<Obstacle> {
-    let tells = move |envelope: &dyn AnyEnvelope| {
-        let is_decision = [COMMIT.line, ABORT.line].contains(&envelope.kind().line);
-        is_decision && envelope.to() == node && envelope.field("transaction") == Some(number.into())
-    };
-    vec![
-        Obstacle::Says(sentence.with("coordinator", coordinator::ID)),
-        Obstacle::Apart(node, coordinator::ID),
-        Obstacle::Because(&OUTCOME, vec![coordinator::ID.into(), number.into()]),
-        Obstacle::Message(Box::new(tells)),
-    ]
-}

@@ -11,41 +11,60 @@ const MAX_SETTLED: u64 = 20;
 /// The width of the verdict and the gap after it.
 const VERDICT_WIDTH: usize = 11;
 
-/// The findings that have a row of their own, and the last index or slot that is left out before them.
-fn split(outlook: &ExactOutlook) -> (u64, &[Finding]) {
-    let position = |finding: &Finding| match finding {
+/// The index or slot that a finding is about; 0 in single-decree Paxos.
+fn position(finding: &Finding) -> u64 {
+    match finding {
         Finding::Entry(entry) => entry.index,
         Finding::Value(value) => value.slot.unwrap_or(0),
+    }
+}
+
+/// The last index or slot of the settled start of a long log, which gets one row as a whole.
+fn last_omitted(outlook: &ExactOutlook) -> Option<u64> {
+    let findings = &outlook.findings;
+    let first_open = match findings.iter().find(|finding| finding.has_run()) {
+        Some(open) => position(open),
+        None => position(findings.last()?) + 1,
     };
-    let all = &outlook.findings;
-    let open = all.iter().find(|finding| finding.has_run()).map(position);
-    let first_open = open.unwrap_or_else(|| all.last().map_or(0, position) + 1);
-    let omitted = Some(first_open.saturating_sub(MAX_SETTLED + 1)).filter(|omitted| *omitted > 1);
-    omitted.map_or((0, all), |last| (last, &all[all.partition_point(|finding| position(finding) <= last)..]))
+    // Replacing a single row would save nothing.
+    first_open.checked_sub(MAX_SETTLED + 1).filter(|last| *last > 1)
 }
 
 /// The findings that have a row of their own.
 pub(crate) fn listed(outlook: &ExactOutlook) -> &[Finding] {
-    split(outlook).1
+    let findings = &outlook.findings;
+    let Some(last) = last_omitted(outlook) else { return findings };
+    &findings[findings.partition_point(|finding| position(finding) <= last)..]
 }
 
 /// The one row for the settled start of a long log.
 pub(crate) fn omitted(outlook: &ExactOutlook) -> Option<UiText> {
-    let is_raft = matches!(outlook.findings.first()?, Finding::Entry(_));
-    let key = if is_raft { "outlook.first-entries" } else { "outlook.first-slots" };
-    Some(split(outlook).0).filter(|last| *last > 0).map(|last| UiText::plain(key).with("last", last))
+    let key = match outlook.findings.first()? {
+        Finding::Entry(_) => "outlook.first-entries",
+        Finding::Value(_) => "outlook.first-slots",
+    };
+    Some(UiText::plain(key).with("last", last_omitted(outlook)?))
+}
+
+/// The parts of a row.
+struct Row {
+    subject: String,
+    /// The catalog key of the verdict.
+    verdict: &'static str,
+    reason: String,
 }
 
 /// The start of a row, which ends with the verdict, and the reason. The start is padded if a reason follows.
 pub(crate) fn row(finding: &Finding, catalog: &MessageCatalog) -> (String, String) {
-    let (subject, verdict, reason) = match finding {
+    let Row { subject, verdict, reason } = match finding {
         Finding::Entry(entry) => entry_row(entry, catalog),
         Finding::Value(value) => value_row(value, catalog),
     };
     let verdict = catalog.get(verdict);
-    let gap = if reason.is_empty() { 0 } else { VERDICT_WIDTH.saturating_sub(width(verdict)).max(2) };
     let start =
         catalog.fill("outlook.row", &[("subject", subject.into()), ("verdict", verdict.to_string().into())]);
+
+    let gap = if reason.is_empty() { 0 } else { VERDICT_WIDTH.saturating_sub(width(verdict)).max(2) };
     (start + &" ".repeat(gap), reason)
 }
 
@@ -58,14 +77,15 @@ pub(crate) fn footnote(outlook: &ExactOutlook) -> UiText {
     }
 }
 
-fn entry_row(entry: &EntryVerdict, catalog: &MessageCatalog) -> (String, &'static str, String) {
+fn entry_row(entry: &EntryVerdict, catalog: &MessageCatalog) -> Row {
     let subject =
         catalog.fill("outlook.entry", &[("index", entry.index.into()), ("term", entry.term.into())]);
-    match entry.verdict {
-        logs::Verdict::Safe => (subject, "outlook.safe", String::new()),
-        logs::Verdict::AtRisk => (subject, "outlook.at-risk", threat(entry, catalog)),
-        logs::Verdict::Doomed => (subject, "outlook.doomed", catalog.get("outlook.no-winner").into()),
-    }
+    let (verdict, reason) = match entry.verdict {
+        logs::Verdict::Safe => ("outlook.safe", String::new()),
+        logs::Verdict::AtRisk => ("outlook.at-risk", threat(entry, catalog)),
+        logs::Verdict::Doomed => ("outlook.doomed", catalog.get("outlook.no-winner").into()),
+    };
+    Row { subject, verdict, reason }
 }
 
 /// Who can overwrite an entry, and what must happen first.
@@ -101,7 +121,7 @@ fn named(value: &Value) -> Datum {
     value.clone().unwrap_or_else(|| NO_OP.into()).into()
 }
 
-fn value_row(found: &ValueVerdict, catalog: &MessageCatalog) -> (String, &'static str, String) {
+fn value_row(found: &ValueVerdict, catalog: &MessageCatalog) -> Row {
     let key = match (found.slot, &found.value) {
         (None, Some(_)) => "outlook.value",
         (None, None) => "outlook.new-value",
@@ -131,5 +151,5 @@ fn value_row(found: &ValueVerdict, catalog: &MessageCatalog) -> (String, &'stati
         Grounds::Outvoted if found.slot.is_some() => UiText::plain("outlook.outvoted-slot"),
         Grounds::Outvoted => UiText::plain("outlook.outvoted"),
     };
-    (catalog.format(&subject), verdict, catalog.format(&reason))
+    Row { subject: catalog.format(&subject), verdict, reason: catalog.format(&reason) }
 }

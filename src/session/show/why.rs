@@ -22,7 +22,9 @@ impl Session {
         if after_first.next().is_some_and(|word| word.text == "not") {
             return self.why_not(after_first, catalog);
         }
-        let (mut past, start) = (Past::new(self.history()), args.rest());
+
+        let mut past = Past::new(self.history());
+        let start = args.rest();
         let answer = if !start.text.is_empty() {
             let subject = Subject::read(args, &self.grammar(), &past)?;
             subject.answer(&mut past, &self.facts()).map_err(|error| error.at(start.column))?
@@ -31,7 +33,7 @@ impl Session {
         } else {
             return Ok(lines([catalog.get("show.start").into()]));
         };
-        Ok(Explainer { past, catalog }.answer(&answer))
+        Ok(Explainer { past, catalog }.answer(&answer.merged()))
     }
 
     pub(super) fn why_not(
@@ -41,7 +43,7 @@ impl Session {
     ) -> Result<String, Diagnostic> {
         let mut past = Past::new(self.history());
         let answer = NonEvent::read(args, &self.grammar())?.answer(&mut past, &self.facts());
-        Ok(Explainer { past, catalog }.answer(&answer))
+        Ok(Explainer { past, catalog }.answer(&answer.merged()))
     }
 }
 
@@ -54,55 +56,71 @@ impl Explainer<'_> {
     /// The sentences of an answer, its events, and the causes of the first of them.
     fn answer(&mut self, answer: &Findings) -> String {
         let mut all: Vec<String> = answer.says.iter().map(|text| self.catalog.format(text)).collect();
-        let numbers = || answer.moments.iter().copied().filter(|number| *number > 0);
-        all.extend(numbers().flat_map(|number| self.event(number)));
-        all.extend(numbers().take(1).flat_map(|number| self.causes_and_effects(number)));
+        let steps: Vec<u64> = answer.moments.iter().copied().filter(|number| *number > 0).collect();
+        for number in &steps {
+            all.extend(self.event(*number));
+        }
+        if let Some(main) = steps.first() {
+            all.extend(self.causes(*main));
+            all.extend(self.effects(*main));
+        }
         lines(all)
     }
 
     /// An event with the rules that it followed and their sources.
     fn event(&mut self, number: u64) -> Vec<String> {
         let Some(step) = self.past.step(number) else { return Vec::new() };
-        let (catalog, protocol) = (self.catalog, self.past.present().profile().name);
-        let reasons = step.reasons.iter().map(|reason| {
-            let text = catalog.reason(protocol, reason);
-            if reason.is_secret() {
-                return format!("  {text}");
-            }
-            let broken = reason.broken.map_or(String::new(), |bug| {
-                format!(" {}", catalog.fill("show.broken", &[("name", bug.name.into())]))
-            });
-            format!("  {text} {}{broken}", describe::citation(reason.rule, catalog))
-        });
-        let broke = step.broke.iter().map(|violation| format!("  {}", describe::broken(violation, catalog)));
-        let happened = format!("{number} {}", describe::event(&step, catalog));
-        once(happened).chain(reasons).chain(broke).collect()
+        let mut all = vec![format!("{number} {}", describe::event(&step, self.catalog))];
+        all.extend(step.reasons.iter().map(|reason| format!("  {}", self.reason_with_source(reason))));
+        all.extend(
+            step.broke.iter().map(|violation| format!("  {}", describe::broken(violation, self.catalog))),
+        );
+        all
     }
 
-    /// The causes of an event, the newest first, and its effects.
-    fn causes_and_effects(&mut self, number: u64) -> Vec<String> {
-        let (catalog, mut all) = (self.catalog, Vec::new());
-        let moment = [("moment", Datum::from(number))];
-        let (chain, more) = self.past.chain(number, MAX_CAUSES);
-        all.extend((!chain.is_empty()).then(|| catalog.fill("why.back", &moment)));
+    fn reason_with_source(&self, reason: &Reason) -> String {
+        let mut parts = vec![self.catalog.reason(self.past.present().profile().name, reason)];
+        if !reason.is_secret() {
+            parts.push(describe::citation(reason.rule, self.catalog));
+        }
+        if let Some(bug) = reason.broken {
+            parts.push(self.catalog.fill("show.broken", &[("name", bug.name.into())]));
+        }
+        parts.join(" ")
+    }
+
+    /// The causes of an event, the newest first.
+    fn causes(&mut self, number: u64) -> Vec<String> {
+        let (chain, omitted) = self.past.chain(number, MAX_CAUSES);
+        if chain.is_empty() {
+            return Vec::new();
+        }
+
+        let mut all = vec![self.catalog.fill("why.back", &[("moment", number.into())])];
         for (cause, links) in chain {
-            let values_text = self.given(&links);
-            all.push(self.line("why.line", cause, Some(&links), values_text));
+            let passed_on = self.given(&links);
+            all.push(self.line("why.line", cause, Some(&links), passed_on));
         }
-        if more > 0 {
-            all.push(format!("  {}", catalog.fill("why.more", &[("count", more.into())])));
+        if omitted > 0 {
+            all.push(format!("  {}", self.catalog.fill("why.more", &[("count", omitted.into())])));
         }
-        let effects = self.past.effects(number);
-        all.extend((!effects.is_empty()).then(|| catalog.fill("why.forth", &moment)));
-        let effects: Vec<&[CausalLink]> = effects.chunk_by(|one, other| one.effect == other.effect).collect();
-        for these in effects.iter().take(MAX_EFFECTS) {
-            let values_text =
-                describe::together(these.iter().map(|link| catalog.format(&link.what)), catalog);
-            all.push(self.line("why.effect", these[0].effect, None, values_text));
+        all
+    }
+
+    /// The first effects of an event, and how many follow.
+    fn effects(&mut self, number: u64) -> Vec<String> {
+        let catalog = self.catalog;
+        let links = self.past.effects(number);
+        let Some(last) = links.last() else { return Vec::new() };
+        let effects: Vec<&[CausalLink]> = links.chunk_by(|one, other| one.effect == other.effect).collect();
+
+        let mut all = vec![catalog.fill("why.forth", &[("moment", number.into())])];
+        for links in effects.iter().take(MAX_EFFECTS) {
+            let passed_on = describe::together(links.iter().map(|link| catalog.format(&link.what)), catalog);
+            all.push(self.line("why.effect", links[0].effect, None, passed_on));
         }
-        if let Some(last) = effects.get(MAX_EFFECTS..).and_then(<[_]>::last) {
-            let moment = last[0].effect.into();
-            let values = [("count", (effects.len() - MAX_EFFECTS).into()), ("moment", moment)];
+        if effects.len() > MAX_EFFECTS {
+            let values = [("count", (effects.len() - MAX_EFFECTS).into()), ("moment", last.effect.into())];
             all.push(format!("  {}", catalog.fill("why.more-effects", &values)));
         }
         all
@@ -145,22 +163,26 @@ fn main_reasons<'a>(
     step: &'a Step,
     passed_on: Option<&[CausalLink]>,
 ) -> impl Iterator<Item = &'a Reason> + use<'a> {
-    let follows = |rule: &&Rule| step.reasons.iter().any(|reason| reason.rule.name == rule.name);
-    let is_relevant =
-        |reason: &Reason| past::concerns(reason, passed_on) && !reason.rule.beside.iter().any(&follows);
-    let best = |subject: &[(&str, Datum)]| {
-        let relevant = step.reasons.iter().enumerate().filter(|(_, reason)| is_relevant(reason));
-        // Of equally good reasons, the last one is the result of the others.
-        relevant.max_by_key(|(_, reason)| agreement(reason, subject)).map(|(index, _)| index)
+    let mut main: Vec<usize> = match passed_on {
+        Some(links) => {
+            links.iter().filter_map(|link| best_reason(step, &subject_of(link, step), passed_on)).collect()
+        }
+        None => Vec::from_iter(best_reason(step, &[], None)),
     };
-    let mut chosen: Vec<usize> = match passed_on {
-        Some(links) => links.iter().filter_map(|link| best(&subject_of(link, step))).collect(),
-        None => best(&[]).into_iter().collect(),
-    };
-    if chosen.is_empty() {
-        chosen.extend(step.reasons.len().checked_sub(1));
+    if main.is_empty() {
+        main.extend(step.reasons.len().checked_sub(1));
     }
-    step.reasons.iter().enumerate().filter(move |(index, _)| chosen.contains(index)).map(|(_, reason)| reason)
+    step.reasons.iter().enumerate().filter(move |(index, _)| main.contains(index)).map(|(_, reason)| reason)
+}
+
+/// The index of the reason that fits a subject best. Of equally good reasons, the last one is the result of the others.
+fn best_reason(step: &Step, subject: &[(&str, Datum)], passed_on: Option<&[CausalLink]>) -> Option<usize> {
+    let was_followed = |rule: &&Rule| step.reasons.iter().any(|reason| reason.rule.name == rule.name);
+    let relevant = step.reasons.iter().enumerate().filter(|(_, reason)| {
+        let is_redundant = reason.rule.beside.iter().any(was_followed);
+        past::concerns(reason, passed_on) && !is_redundant
+    });
+    relevant.max_by_key(|(_, reason)| agreement(reason, subject)).map(|(index, _)| index)
 }
 
 /// What distinguishes a message or value from others of the same event, named as in the arguments of reasons.
@@ -176,14 +198,18 @@ fn subject_of(link: &CausalLink, step: &Step) -> Vec<(&'static str, Datum)> {
     if has_instance { message.fields() } else { vec![("peer", message.to().into())] }
 }
 
-/// How well a reason fits a subject: it must not be about another one, and should share many values with it.
-fn agreement(reason: &Reason, subject: &[(&str, Datum)]) -> (bool, usize) {
-    let differs = |(name, value): &(&str, Datum)| {
-        ["slot", "transaction", "peer"].contains(name)
-            && ![value, &Datum::Nothing].contains(&&reason.value(name))
-    };
-    (
-        !subject.iter().any(differs),
-        subject.iter().filter(|(name, value)| reason.value(name) == *value).count(),
-    )
+/// How well a reason fits a subject. The fields are in order of importance.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Agreement {
+    /// Whether it is not about another slot, transaction or peer.
+    is_on_topic: bool,
+    shared_values: usize,
+}
+
+fn agreement(reason: &Reason, subject: &[(&str, Datum)]) -> Agreement {
+    let mut identifiers = subject.iter().filter(|(name, _)| ["slot", "transaction", "peer"].contains(name));
+    let is_on_topic =
+        identifiers.all(|(name, value)| [value, &Datum::Nothing].contains(&&reason.value(name)));
+    let shared_values = subject.iter().filter(|(name, value)| reason.value(name) == *value).count();
+    Agreement { is_on_topic, shared_values }
 }

@@ -5,7 +5,7 @@ use crate::model::{InjectedBug, NodeId, UiText};
 use crate::session::OtherRun;
 use crate::session::situations::Situation;
 use crate::sim::script::ScriptCommand;
-use crate::why::{NonEvent, Subject};
+use crate::why::question::Question;
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum UiCommand {
@@ -82,8 +82,7 @@ pub enum Action {
     PlayProspect, // play the run to a prospect
     FollowLink,   // explain the event at the end of the selected link
     Explain,
-    Why(Subject, UiText),
-    SuggestedQuestion(UiText, Vec<NonEvent>), // answer a likely question
+    Ask(Question),
     Compare(Option<OtherRun>),
 }
 

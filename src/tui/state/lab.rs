@@ -50,7 +50,7 @@ pub struct Clock {
     pub since_event: Duration, // real time since the last event of the schedule
     pub since_redraw: Duration, // real time since the progress of a search was last shown
     pub motion: motion::Motion, // what moves on the map until the next event
-    pub is_still: bool,         // whether motion is off
+    pub is_still: bool,   // whether motion is off
 }
 
 #[derive(Debug, Default)]
@@ -150,10 +150,12 @@ impl Explained {
         Explained { moment: Some(past.id(number)), step: past.step(number), links, ..Explained::default() }
     }
 
+    /// An answer, with links to its evidence. An answer without sentences is the explanation of its step.
     pub fn answered(question: UiText, answer: Findings, past: &mut Past<'_>) -> Explained {
         let mut numbers = answer.moments.into_iter();
-        let explained = numbers.next().map(|number| Explained::of(number, past)).unwrap_or_default();
-        let shows = numbers.map(|number| Related {
+        let step = if answer.says.is_empty() { numbers.next() } else { None };
+        let explained = step.map(|number| Explained::of(number, past)).unwrap_or_default();
+        let shows = numbers.filter(|number| *number > 0).map(|number| Related {
             relation: Relation::Evidence,
             number,
             moment: past.id(number),

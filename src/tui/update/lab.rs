@@ -129,8 +129,7 @@ fn perform_in_panes(lab: &mut Lab, action: Action, hit_map: &HitMap) {
         Action::PlayProspect => lab.play_prospect(),
         Action::FollowLink => lab.follow_link(),
         Action::Explain => lab.explain(),
-        Action::Why(subject, name) => lab.ask_why(&subject, name),
-        Action::SuggestedQuestion(requested, questions) => lab.ask_why_not(requested, &questions),
+        Action::Ask(question) => lab.ask(question),
         Action::Compare(other) => lab.compare(other),
         other => debug_assert!(false, "nothing performs {other:?}"),
     }

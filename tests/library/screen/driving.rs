@@ -272,10 +272,10 @@ fn the_goals_take_as_few_taps() {
 fn every_question_is_a_question_and_the_most_relevant_comes_first() {
     for (protocol, keys, first) in [
         ("raft", "", "Why is there no leader?"),
-        ("raft", "→→→", "Why is n1 the leader?"),
+        ("raft", "→→→", "Why did n1 become the leader?"),
         ("raft", "→→→c\r", "Why is n1's client still waiting for x=1?"),
-        ("paxos", "→→→→→→", "Why is X chosen?"),
-        ("passive", "", "Why is n1 the primary?"),
+        ("paxos", "→→→→→→", "How did n1, n2, n3, n4 and n5 learn that X is chosen?"),
+        ("passive", "", "Since when has n1 been the primary?"),
     ] {
         assert_eq!(labels(&home_lab(protocol, &format!("{keys}w")))[0], first);
     }

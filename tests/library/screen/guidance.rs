@@ -89,7 +89,7 @@ fn following_the_hints_shows_a_write_stall_in_the_minority_and_get_replaced() {
         assert_shows(&mut app, text);
     }
     press(&mut app, "w");
-    assert!(labels(&app)[0].ends_with("delete its entry 1?"), "{:?}", labels(&app));
+    assert!(labels(&app)[0].ends_with("delete their entry 1?"), "{:?}", labels(&app));
 }
 
 #[test]
@@ -189,33 +189,23 @@ fn the_pseudocode_names_the_entry_that_was_appended() {
 }
 
 #[test]
-fn a_log_repair_can_be_asked_about_and_the_answers_cite_only_the_paper() {
-    let mut app = home_lab("raft", "N6→→→→→→w");
-    let first = [
-        "Why did n3 delete its entry 2?",
-        "Why did n1 lower n3's nextIndex to 2?",
-        "Why did n3 reject the AppendEntries at index 2?",
-        "Why did n1 lower n3's nextIndex to 3?",
-        "Why did n3 reject the AppendEntries at index 3?",
-    ];
-    assert_eq!(labels(&app)[..5], first);
-    press(&mut app, "\u{1b}");
-    let answers = [
-        "Its entry at index 2 is from term 2 and conflicts with n1's, which is from term 3",
-        "nextIndex to 2",
-        "its entry at index 2 is from term 2, while n1's is from term 3",
-        "nextIndex to 3",
-        "it has no entry at index 3",
-    ];
-    for (question, part) in first.into_iter().zip(answers) {
-        let answer = ask(&mut app, question);
-        assert!(answer.contains(part) && answer.matches("(Raft §5.3)").count() == 1, "{answer}");
+fn a_log_repair_can_be_asked_about_until_a_client_starts_something_new() {
+    let mut app = home_lab("raft", "N6→→→→→→");
+    let deletion = "Why did n3 delete its entry 2?";
+    assert!(ask(&mut app, deletion).contains("The deleted entry was from term 2"));
+
+    press(&mut app, "\u{1b}c\r→→→c\rw");
+    assert!(labels(&app)[0].contains("still waiting") && !labels(&app).iter().any(|it| it == deletion));
+    for (words, part) in [
+        ("delete", "The deleted entry was from term 2"),
+        ("reject appendentries index 2", "its entry 2 was from term 2, and n1's was from term 3"),
+        ("lower nextindex", "n1 went further back"),
+    ] {
+        press(&mut app, &format!("/{words}\r"));
+        let answer = screen_reader_lines(&app).join("\n");
+        assert!(answer.contains(part), "{answer}");
+        press(&mut app, "\u{1b}w");
     }
-    // A later question puts an old repair behind the present.
-    press(&mut app, "\u{1b}\u{1b}c\r→→→c\rw");
-    assert!(labels(&app)[0].contains("still waiting") && labels(&app).iter().any(|it| it == first[0]));
-    press(&mut app, "\u{1b}F");
-    assert!(ask(&mut app, first[0]).contains("(Raft §5.3 · delete-conflict)"));
 }
 
 #[test]

@@ -67,7 +67,7 @@ fn likely_questions_come_first() {
     };
     let refused = ["fire n2 election", "fire n3 election", "deliver n2>n4 vote", "deliver n3>n4 vote"];
     for (lines, asks) in [
-        (&refused[..], "Why has n4 not voted for n3"),
+        (&refused[..], "Why did n4 refuse to vote for n3"),
         (&["crash n1"], "Why is there no leader"),
         (&["cut n1 | n2,n3,n4,n5", "request n1 x"], "Why is n1's client still waiting"),
     ] {
@@ -93,7 +93,7 @@ fn likely_questions_come_first() {
     ];
     let mut app = app(session("paxos", &[], &lines), Language::En);
     press(&mut app, "w");
-    assert!(first(&app).starts_with("Why does n3 propose A and not B"), "{}", column(&app));
+    assert!(first(&app).starts_with("Why did n3 propose A and not B"), "{}", column(&app));
 }
 
 #[test]
@@ -182,7 +182,7 @@ fn questions_start_with_the_violation_and_assume_nothing_false() {
     press(&mut app, "w");
     let menu = column(&app);
     assert!(menu.contains("Choose a question 1  Why was “One vote per term” violated?"), "{menu}");
-    for place in 0..6 {
+    for place in 0..4 {
         press(&mut app, &format!("{}\r", "↓".repeat(place)));
         assert!(!column(&app).contains(" granted n"), "{}", column(&app));
         press(&mut app, "w");
@@ -198,9 +198,10 @@ fn the_logs_of_an_exam_paper_come_with_who_can_win() {
     press(&mut app, "w\r");
     let answer = column(&app);
     for expected_text in [
-        "n2 can win: with all nodes up, n2, n3 and n4 would",
-        "n4 cannot win: even with all nodes up, it would get 1 vote",
-        "n5 can win: with all nodes up, n2, n3, n4 and n5 would",
+        "Only n1, n2, n3 and n5 can.",
+        "n2 can win: with all nodes up, it would get the votes of n2, n3 and n4",
+        "n4 cannot win: even with all nodes up, it would get only 1 of the 3 votes",
+        "n5 can win: with all nodes up, it would get the votes of n2, n3, n4 and n5",
     ] {
         assert!(answer.contains(expected_text), "{answer}");
     }

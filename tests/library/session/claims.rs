@@ -2,7 +2,7 @@
 //!
 //! It asks every question in random states of every protocol. Sentences about the past and the present are compared
 //! with the trace ([`past`], [`slots`], [`answers`], [`losses`]), and predictions with continuations ([`future`], [`trials`],
-//! [`outlook`]). A sentence without a check fails the test, so a new kind of sentence needs a new check. [`views`] checks
+//! [`outlook`]). [`questions`] checks the premise of each question of the lab. A sentence without a check fails the test, so a new kind of sentence needs a new check. [`views`] checks
 //! what `show` prints, and that no sentence contains the signs of a table.
 
 use crate::common::random::Numbers;
@@ -17,8 +17,10 @@ mod answers;
 mod examples;
 mod future;
 mod losses;
+mod obstacles;
 mod outlook;
 mod past;
+mod questions;
 mod runs;
 mod slots;
 mod trials;
@@ -32,6 +34,8 @@ enum Question {
     Why(Subject),
     WhyNot(&'static str, Vec<Datum>),
     Health,
+    /// A question of the lab.
+    Offered,
 }
 
 /// One sentence of an answer.
@@ -95,7 +99,8 @@ fn why_questions(run: &Run) -> Vec<Subject> {
     let requests = (1..=facts.clients.len() + 1).map(Subject::Answer);
     let chosen = profile.facts.iter().any(|fact| fact.name.name == "chosen").then_some(Subject::Chosen);
     let nodes = facts.config.all().map(Subject::Node);
-    parts.chain(nodes).chain(messages).chain(requests).chain(chosen).collect()
+    let violations = facts.ledger.violations.iter().map(|violation| Subject::Guarantee(violation.guarantee));
+    parts.chain(nodes).chain(messages).chain(requests).chain(chosen).chain(violations).collect()
 }
 
 fn answers(run: &Run) -> Vec<(Question, Vec<UiText>)> {
@@ -112,28 +117,50 @@ fn answers(run: &Run) -> Vec<(Question, Vec<UiText>)> {
         all.push((Question::WhyNot(word, values), sentences));
     }
     for subject in why_questions(run) {
-        let mut sentences =
+        let sentences =
             subject.answer(&mut past, &facts).map_or_else(|error| vec![error.what], |answer| answer.says);
-        // For a pending request, the answer also includes the answers to the open `why-not` questions.
         let request =
             if let Subject::Answer(number) = subject { facts.clients.get(number - 1) } else { None };
+        if let Subject::Guarantee(id) = subject {
+            check_bug_is_named(run, id, &sentences);
+        }
+
+        // A pending write is explained by the `why-not` question about what it waits for.
+        let Some(request) = request.filter(|it| matches!(it.answer, Answer::Nothing)) else {
+            all.push((Question::Why(subject), sentences));
+            continue;
+        };
         // A read or a queued change of the members is explained by the step that took it.
-        let is_write = |it: &&Request| it.mode.is_none() && !it.command.starts_with("members=");
-        if request.filter(is_write).is_some_and(|it| matches!(it.answer, Answer::Nothing)) {
-            assert!(sentences.len() > 1, "no reason for {subject:?} after\n{}", run.session.script());
+        if request.mode.is_none() && !request.command.starts_with("members=") {
+            assert_ne!(sentences[0].key, "why.request-pending", "no reason after\n{}", run.session.script());
         }
-        let commit = facts.profile.why_not.iter().find(|known| known.word == "commit");
-        let own = commit.zip(request.filter(|it| it.ticket.index > 0));
-        let own = own.map(|(known, it)| NonEvent::Known(known, vec![it.node.into(), it.ticket.index.into()]));
-        for question in own.into_iter().chain(NonEvent::open(&facts, None)).filter(|_| request.is_some()) {
-            let theirs = question.answer(&mut past, &facts).says;
-            let NonEvent::Known(known, values) = question else { continue };
-            let borrowed = sentences.extract_if(.., |text| theirs.contains(text)).collect();
-            all.push((Question::WhyNot(known.word, values), borrowed));
-        }
-        all.push((Question::Why(subject), sentences));
+        let awaited = possibly_awaited(request, run)
+            .into_iter()
+            .find(|it| it.answer(&mut past, &facts).says == sentences);
+        all.push(match awaited {
+            Some(NonEvent::Known(known, values)) => (Question::WhyNot(known.word, values), sentences),
+            _ => (Question::Why(subject), sentences),
+        });
     }
     all
+}
+
+/// The protocol's questions, each about the node, the entry or the command of a request.
+fn possibly_awaited(request: &Request, run: &Run) -> Vec<NonEvent> {
+    let argument = |blank: &QuestionArgument| match blank {
+        QuestionArgument::Index => request.ticket.index.max(1).into(),
+        QuestionArgument::Value => (&request.command).into(),
+        _ => request.node.into(),
+    };
+    let known = run.now().profile.why_not.iter().filter(|known| !["lead", "win"].contains(&known.word));
+    known.map(|known| NonEvent::Known(known, known.blanks.iter().map(argument).collect())).collect()
+}
+
+/// If only an injected bug can explain a violation, the answer begins with it.
+fn check_bug_is_named(run: &Run, guarantee: &str, sentences: &[UiText]) {
+    if !run.now().broken.is_empty() && !run.is_given && !run.has_lost_disk() {
+        assert_eq!(sentences[0].key, "why.bug-acted", "why {guarantee}\n{}", run.session.script());
+    }
 }
 
 /// The keys that were checked, and the shortest counterexample for each refuted one.
@@ -156,7 +183,19 @@ impl Results {
 
     fn check(&mut self, run: &Run, random: &mut Numbers) {
         let mut seen = Vec::new();
-        for (question, sentences) in answers(run) {
+        let mut answers = answers(run);
+        for question in questions::listed(run) {
+            let text = &question.text;
+            let premise =
+                questions::premise_holds(&Claim { run, question: &Question::Offered, text }, &question);
+            self.record(&text.key, premise == Some(true) && questions::is_complete(text), || {
+                let wording = Language::En.catalog().format(text);
+                format!("premise {premise:?}: {wording}\n{}", run.session.script())
+            });
+            answers.push((Question::Offered, questions::own_sentences(run, &question)));
+        }
+
+        for (question, sentences) in answers {
             for (name, holds) in losses::check_answer(run, &sentences) {
                 self.record(name, holds, || format!("{question:?}: {sentences:?}\n{}", run.session.script()));
             }
@@ -174,15 +213,20 @@ impl Results {
                     views::is_prose(&sentence) && !text.key.starts_with("why.field"),
                     || format!("a sign in: {sentence}"),
                 );
-                let holds =
-                    answers::holds(&claim).or_else(|| slots::holds(&claim)).or_else(|| trials::holds(&claim));
-                let holds =
-                    holds.or_else(|| losses::holds(&claim)).or_else(|| past::holds(&claim)).or_else(|| {
-                        // A prediction does not depend on the question, so one attempt to refute it is enough.
-                        let is_known = seen.contains(text);
+                // A prediction does not depend on the question, so one attempt to refute it is enough.
+                let is_repeat = seen.contains(text);
+                let holds = questions::reason_holds(&claim)
+                    .or_else(|| obstacles::holds(&claim, random))
+                    .or_else(|| answers::holds(&claim))
+                    .or_else(|| slots::holds(&claim))
+                    .or_else(|| trials::holds(&claim))
+                    .or_else(|| losses::holds(&claim))
+                    .or_else(|| past::holds(&claim))
+                    .or_else(|| {
                         seen.push(text.clone());
-                        if is_known { Some(true) } else { future::holds(&claim, random) }
+                        if is_repeat { Some(true) } else { future::holds(&claim, random) }
                     });
+                let is_action = is_action && questions::is_complete(text);
                 self.record(&text.key, is_action && holds == Some(true), || {
                     let problem = if holds.is_some() { "false" } else { "no check" };
                     let asked = match &question {
@@ -228,7 +272,11 @@ fn explanations_of_raft_are_true() {
         "why-not.learner",
         "why-not.older-term",
         "why.log-at-snapshot-is",
-        "why-not.would-refuse",
+        "why-not.log-behind",
+        "why-not.doomed",
+        "why-not.stale-leader",
+        "why-not.trial-loses",
+        "why.bug-acted",
         "why-not.commit-known",
         "why-not.tried-repair",
         "why-not.tried-request",
@@ -267,7 +315,7 @@ fn explanations_of_paxos_are_true() {
     refute(
         "paxos",
         by_tier(12, 300),
-        &["why-not.did-promise", "why-not.did-choose", "why.chosen", "outlook.impossible"],
+        &["why-not.did-promise", "why-not.did-choose", "why-not.ask-propose", "outlook.impossible"],
     );
 }
 
@@ -284,7 +332,11 @@ fn explanations_of_multi_paxos_are_true() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn explanations_of_two_phase_commit_are_true() {
-    refute("two-phase-commit", by_tier(20, 300), &["why-not.did-abort", "why-not.no-transaction"]);
+    refute(
+        "two-phase-commit",
+        by_tier(20, 300),
+        &["why-not.did-abort", "why-not.did-abort-crash", "why-not.no-participant", "why-not.no-transaction"],
+    );
 }
 
 #[test]

@@ -90,7 +90,8 @@ fn a_predicted_denial_has_the_reason_of_the_real_node() {
 #[test]
 fn an_answer_to_an_earlier_heartbeat_is_not_reported_for_an_entry() {
     let mut session = play(&format!("{ELECTED}; crash n1,n3; request n2 k=1; run 120ms"));
-    let answer = shows(&mut session, "why-not commit n2 1", &["open-append node=n1", "why-not.down node=n3"]);
+    let answer =
+        shows(&mut session, "why-not commit n2 1", &["why-not.down node=n1", "why-not.down node=n3"]);
     assert!(!answer.contains("did-append"), "{answer}");
 }
 
@@ -98,7 +99,7 @@ fn an_answer_to_an_earlier_heartbeat_is_not_reported_for_an_entry() {
 fn answers_know_about_snapshots() {
     let mut session = play(&format!("{ELECTED}; crash n1; request n2 k=1; settle; compact n2; restart n1"));
     run(&mut session, "fire n2 heartbeat");
-    shows(&mut session, "why-not commit n1 1", &["needs-snapshot", "why.flies"]);
+    shows(&mut session, "why-not commit n1 1", &["needs-snapshot", "in-flight kind=why-not.name-snapshot"]);
     run(&mut session, "deliver n2>n1 snapshot");
     let arrival = format!("moment={}", session.history().cursor());
     let answer = shows(&mut session, "why entry n1 1", &["why.log-at-snapshot-is", "value=1:k=1"]);
@@ -118,12 +119,8 @@ fn the_health_summary_uses_the_roles_of_its_protocol() {
 fn an_abort_names_the_participant_that_voted_no_and_its_reason() {
     let mut session =
         play("two-phase-commit nodes=3; request n1 n3-=101 n2+=101; deliver n1>n3; deliver n3>n1; settle");
-    shows(
-        &mut session,
-        "clients",
-        &["rule.two-phase-commit.abort-after-no", "voter=n3", "too-little node=n3"],
-    );
-    shows(&mut session, "why decision n1", &["did-abort node=n1 transaction=1 moment=3"]);
+    shows(&mut session, "clients", &["rule.two-phase-commit.abort-after-no", "voter=n3", "too-little node=n3"]);
+    shows(&mut session, "why decision n1", &["because.two-phase-commit.abort node=n1", "moment=3"]);
     shows(&mut session, "why answer 1", &["request-rejected number=1 node=n1 moment=3"]);
     shows(&mut session, "why-not outcome n2 2", &["no-transaction"]);
 }
@@ -172,7 +169,11 @@ fn a_chain_of_causes_gives_the_rule_for_the_message_that_it_follows() {
 #[test]
 fn acceptances_with_another_ballot_are_mentioned() {
     let mut session = play("paxos nodes=3; plant n1 accepted=1.n1:tea; plant n2 accepted=2.n2:tea");
-    shows(&mut session, "why-not choose tea", &["few-known", "other-ballot value=tea ballot=1.n1 voters=n1"]);
+    shows(
+        &mut session,
+        "why-not choose tea",
+        &["few-known", "other-ballot value=tea ballot=1.n1 node=n1 voters=n1"],
+    );
 }
 
 #[test]

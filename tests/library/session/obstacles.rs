@@ -40,7 +40,7 @@ fn a_stale_log_matters_more_than_lost_requests() {
     let commands =
         "fire n1 election; settle; cut n3 | n1,n2; request n1 x=1; settle; fire n3 election; settle; heal";
     let answer = printed("raft", commands, "why-not lead n3");
-    assert_explains(&answer, &["n1 and n2 would not vote for it", "up-to-date", "was dropped"], "can win");
+    assert_explains(&answer, &["n1 and n2 have more up-to-date logs", "n3 is empty"], "was dropped");
 }
 
 #[test]
@@ -53,7 +53,7 @@ fn a_lease_is_a_temporary_obstacle() {
 fn a_commit_outlives_the_memory_of_its_leader() {
     let commands = format!("{COMMITTED}; crash n1");
     let parts =
-        ["Entry 1 was committed in step 13", "no longer the leader", "another request, n2 commits entry 1"];
+        ["Entry 1 was committed in step 13", "no longer the leader", "sends n2 another request, n2 commits"];
     assert_explains(&printed("raft", &commands, "why-not commit n2 1"), &parts, "only 0");
     assert_explains(
         &printed("raft", &commands, "why commit n1"),
@@ -157,7 +157,7 @@ fn a_committed_transaction_may_not_be_applied() {
 #[test]
 fn a_leadership_ends_when_the_leader_learns_of_its_successor() {
     let commands = "pause n1; fire n2 takeover; run 100ms; resume n1; settle";
-    let parts = ["until 100 ms. That was in step 10: n1 steps down", "View 2 had begun at 0 ms, in step 2"];
+    let parts = ["until it stepped down in step 10 (0 to 100 ms)", "n2 had begun view 2 in step 2, at 0 ms"];
     assert_explains(&printed("passive", commands, "leaders"), &parts, "crashes");
     let restarted = printed("passive", &format!("{commands}; crash n2; run 30ms; restart n2"), "why n2");
     assert_explains(
@@ -190,7 +190,7 @@ fn a_pending_write_names_the_backup_that_has_not_confirmed_it() {
     let answer = printed("passive", "crash n3; request n1 x=1; settle", "why answer 1");
     assert_explains(
         &answer,
-        &["no confirmation from n3", "n3 has been down", "n1 acknowledges write 1"],
+        &["lacks a confirmation from n3", "n3 has been down", "n1 acknowledges write 1"],
         "from n2",
     );
 }
@@ -198,5 +198,9 @@ fn a_pending_write_names_the_backup_that_has_not_confirmed_it() {
 #[test]
 fn an_abandoned_request_shows_the_event_that_ended_it() {
     let answer = printed("passive", "request n1 x=1; step 1; crash n1; run 40ms", "why answer 1");
-    assert_explains(&answer, &["stopped waiting.\n3 n1 crashes", "1 A client sends n1"], "not answered");
+    assert_explains(
+        &answer,
+        &["before it had answered its client.\n3 n1 crashes", "1 A client sends n1"],
+        "not answered",
+    );
 }

@@ -239,7 +239,7 @@ fn entries_of_an_older_term_wait_for_one_of_this_term() {
     let elects = ["fire n2 election", "deliver n2>n3 vote", "deliver n3>n2 vote-reply"];
     let session = run([&["cluster raft nodes=3"], &lines[..], &elects].concat());
     let says: Vec<_> = why_not(&session, "commit n2 1").says.into_iter().map(|says| says.key).collect();
-    assert_eq!(says, ["rule.raft.commit-own-term", "why-not.older-term", "why-not.tried-repair-and-request"]);
+    assert_eq!(says, ["why-not.older-term", "why-not.tried-request"]);
     // For a leader one can still ask who has not voted for it.
     let open = NonEvent::open(&session.facts(), None);
     let open: Vec<String> = open.iter().map(NonEvent::to_string).collect();
@@ -260,7 +260,7 @@ fn a_deposed_leader_leads_to_the_event_that_ended_it() {
         ["fire n1 election", "settle", "request n1 x=1", "run 100ms", "request n1 members=n2,n3", "run 1s"];
     let removed = run([cluster].into_iter().chain(removed));
     let leaders = shown(&removed, "leaders");
-    assert!(leaders.contains("rule.raft.leader-removed"), "{leaders}");
+    assert!(leaders.contains("rule.because.raft.leader-removed"), "{leaders}");
 }
 
 #[test]
@@ -299,9 +299,9 @@ fn a_proposal_is_as_old_as_its_value_and_names_its_origin() {
     ]);
     let open = NonEvent::open(&adopted.facts(), None);
     let asked = open.iter().find(|question| question.to_string() == "propose n3 Y").unwrap();
-    assert_eq!(Language::En.catalog().format(&asked.question_text()), "Why does n3 propose X and not Y?");
+    assert_eq!(Language::En.catalog().format(&asked.question_text()), "Why did n3 propose X and not Y?");
     let answer = why_not(&adopted, "propose n3 Y");
     let mut past = Past::new(adopted.history());
-    assert_eq!(answer.says[0].key, "why-not.must-propose");
+    assert_eq!(answer.says[0].key, "rule.because.paxos.adopt-highest");
     assert_eq!(rules(&mut past, answer.moments[0]), ["adopt-highest"]);
 }

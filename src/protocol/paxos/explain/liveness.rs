@@ -36,14 +36,17 @@ pub(crate) fn prospects(facts: &Facts, is_chosen: fn(&SafetyHistory, &Command) -
 const CHOSEN: &str = "chosen|length > 0";
 
 fn queries(facts: &Facts) -> Vec<Query> {
-    let open = ballots(&facts.ledger).chosen.is_empty();
-    let any = open.then(|| Query::new(CHOSEN, "complete.ask-chosen"));
-    let requested = facts.ledger.requested().into_iter().filter(|value| !value.contains('\''));
-    let one = requested.map(|value| {
-        Query::new(format!("'{value}' in chosen"), UiText::plain("complete.ask-value").with("value", value))
-    });
-    let all_decided = "nodes|selectattr('decided', 'none')|list|length == 0";
-    any.into_iter().chain(one).chain([Query::new(all_decided, "complete.ask-told")]).collect()
+    let mut queries = Vec::new();
+    if ballots(&facts.ledger).chosen.is_empty() {
+        queries.push(Query::new(CHOSEN, "complete.ask-chosen"));
+    }
+    // A value with a quote cannot be written in this expression.
+    for value in facts.ledger.requested().into_iter().filter(|value| !value.contains('\'')) {
+        let about = UiText::plain("complete.ask-value").with("value", &value);
+        queries.push(Query::new(format!("'{value}' in chosen"), about));
+    }
+    queries.push(Query::new("nodes|selectattr('decided', 'none')|list|length == 0", "complete.ask-told"));
+    queries
 }
 
 /// Each chosen value, with the lowest ballot at which a majority accepted it, and that majority. More than one is a

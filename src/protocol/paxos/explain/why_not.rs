@@ -2,83 +2,120 @@
 
 use super::fields::{DECIDED, HEARD, PROPOSAL};
 use super::grants::{ACCEPTS, PROMISES, open};
+use crate::model::QuestionArgument::{Node, Value};
 use crate::model::why_not::{refused, route};
 use crate::model::{
-    AnyEnvelope, Ballot, Command, Datum, Earlier, Facts, FieldPart, Grant, NodeFacts, NodeId, NodeSet,
-    Obstacle, QuestionArgument, SafetyHistory, Selector, UiText, WhyNot,
+    AnyEnvelope, Ballot, Command, Datum, Earlier, Facts, FieldPart, NodeFacts, NodeId, NodeSet, Obstacle,
+    QuestionArgument, SafetyHistory, Selector, UiText, WhyNot,
 };
-use crate::protocol::paxos::{Ballots, Paxos, Phase, Proposer, ballots, message};
+use crate::protocol::paxos::{Paxos, Phase, Proposer, ballots, message};
+use shortfall::acceptances_by_ballot;
 use std::collections::BTreeSet;
-use std::iter::once;
+
+mod shortfall;
+
+pub(crate) use shortfall::Shortfall;
 
 /// The questions that `why-not` can answer.
 pub static ALL: &[&WhyNot] = &[
     &CHOSEN,
-    &WhyNot::new("propose", &[QuestionArgument::Node, QuestionArgument::Value], adopted, proposes),
+    &WhyNot::new("propose", &[Node, Value], passed_over, proposes),
     &WhyNot::new(
         "promise",
         QuestionArgument::GRANT,
         |facts| open(&PROMISES, facts),
-        |_, it| refused(&PROMISES, it),
+        |_, asked| refused(&PROMISES, asked),
     ),
     &WhyNot::new(
         "accept",
         QuestionArgument::GRANT,
         |facts| open(&ACCEPTS, facts),
-        |_, it| refused(&ACCEPTS, it),
+        |_, asked| refused(&ACCEPTS, asked),
     ),
-    &WhyNot::new("decide", &[QuestionArgument::Node], undecided, decides),
+    &WhyNot::new("decide", &[Node], undecided, decides),
 ];
 
-static CHOSEN: WhyNot = WhyNot::new("choose", &[QuestionArgument::Value], unchosen, chosen);
+static CHOSEN: WhyNot = WhyNot::new("choose", &[Value], unchosen, chosen);
 
-fn paxos(node: &NodeFacts) -> &Paxos {
-    node.of()
+/// The nodes that have begun a ballot, each with its proposer.
+fn proposers(facts: &Facts) -> impl Iterator<Item = (&Paxos, &Proposer)> {
+    let nodes = facts.nodes.iter().map(NodeFacts::of::<Paxos>);
+    nodes.filter_map(|node| Some((node, node.proposer.as_ref()?)))
 }
 
-/// The active proposers, with their nodes.
-fn proposers(facts: &Facts) -> impl Iterator<Item = (&NodeFacts, &Proposer)> {
-    facts.nodes.iter().filter_map(|node| Some((node, paxos(node).proposer.as_ref()?)))
+/// Whether a proposer has sent its value. One that learns the decision in phase 1 is done without having done so.
+fn has_proposed(proposer: &Proposer, facts: &Facts) -> bool {
+    let issued = ballots(&facts.ledger).issued.get(proposer.ballot.key());
+    proposer.phase != Phase::Prepare && issued.is_some_and(|values| values.contains(&proposer.value))
+}
+
+/// A sentence about what a proposer did with a value.
+fn about_proposal(key: &'static str, proposer: &Proposer, value: &Command) -> UiText {
+    let text = UiText::plain(key).with("node", proposer.ballot.proposer).with("value", value);
+    text.with("ballot", proposer.ballot).with("other", &proposer.value)
+}
+
+/// The event in which a proposer picked its value.
+fn picked(proposer: &Proposer) -> Earlier {
+    Earlier::Wrote(proposer.ballot.proposer, PROPOSAL.whole())
 }
 
 /// The values of active proposers.
 fn unchosen(facts: &Facts) -> Vec<Vec<Datum>> {
     let chosen = &ballots(&facts.ledger).chosen;
-    let active = proposers(facts).filter(|(node, proposer)| node.up && proposer.phase != Phase::Done);
+    let active = proposers(facts).filter(|(_, proposer)| proposer.phase != Phase::Done);
     let values = active.flat_map(|(_, proposer)| [&proposer.wish, &proposer.value]);
     let open: BTreeSet<&Command> = values.filter(|value| !chosen.contains(*value)).collect();
     open.into_iter().map(|value| vec![value.into()]).collect()
 }
 
-/// Proposers with another value than their client's, each with both. The question names the proposed one.
-fn adopted(facts: &Facts) -> Vec<Vec<Datum>> {
-    let fixed = proposers(facts).filter(|(node, proposer)| {
-        node.up && proposer.phase != Phase::Prepare && proposer.wish != proposer.value
-    });
-    fixed
-        .map(|(node, proposer)| vec![node.id.into(), (&proposer.wish).into(), (&proposer.value).into()])
-        .collect()
+/// The acceptors that accepted a value in a ballot below this one.
+fn earlier_acceptors(value: &Command, ballot: Ballot, facts: &Facts) -> NodeSet {
+    let acceptances = acceptances_by_ballot(ballots(&facts.ledger), value);
+    let earlier = acceptances.into_iter().filter(|(other, _)| *other < ballot);
+    earlier.flat_map(|(_, voters)| voters.iter()).collect()
 }
 
-/// Why a node proposes another value: it had to adopt it.
+/// Each proposer with a value that it passed over and the value that it proposed. It may have passed over its client's
+/// value, or one that was accepted earlier.
+fn passed_over(facts: &Facts) -> Vec<Vec<Datum>> {
+    let mut open = Vec::new();
+    for (_, proposer) in proposers(facts).filter(|(_, proposer)| has_proposed(proposer, facts)) {
+        for value in facts.ledger.requested() {
+            let was_an_option =
+                value == proposer.wish || !earlier_acceptors(&value, proposer.ballot, facts).is_empty();
+            if was_an_option && value != proposer.value {
+                open.push(vec![proposer.ballot.proposer.into(), value.into(), (&proposer.value).into()]);
+            }
+        }
+    }
+    open
+}
+
+/// Why a node has proposed another value, or none.
 fn proposes(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle> {
     let [Datum::Node(node), Datum::Text(value), ..] = arguments else { return Vec::new() };
-    let fixed =
-        proposers(facts).find(|(other, proposer)| other.id == *node && proposer.phase != Phase::Prepare);
-    let key = match fixed {
-        Some((_, proposer)) if proposer.value == *value => "why-not.did-propose",
-        Some((_, proposer)) if proposer.wish == *value => "why-not.must-propose",
-        _ => {
-            let text = UiText::plain("why-not.no-proposal").with("node", *node).with("value", value);
-            return vec![Obstacle::Says(text), Obstacle::Because(&CHOSEN, vec![value.into()])];
-        }
+    let own = proposers(facts).find(|(_, proposer)| proposer.ballot.proposer == *node);
+    let Some((paxos, proposer)) = own.filter(|(_, proposer)| has_proposed(proposer, facts)) else {
+        let text = UiText::plain("why-not.no-proposal").with("node", *node).with("value", value);
+        return vec![Obstacle::Says(text), Obstacle::Because(&CHOSEN, vec![value.into()])];
     };
-    let proposer = fixed.map(|(_, proposer)| proposer);
-    let text = UiText::plain(key).with("node", *node).with("value", value);
-    let text = text
-        .with("ballot", proposer.map(|proposer| proposer.ballot))
-        .with("other", proposer.map(|proposer| &proposer.value));
-    vec![Obstacle::At(text, Earlier::Wrote(*node, PROPOSAL.whole()))]
+    if proposer.value == *value {
+        return vec![Obstacle::At(about_proposal("why-not.did-propose", proposer, value), picked(proposer))];
+    }
+
+    let mut obstacles = vec![Obstacle::First(vec![
+        vec![Obstacle::Deed(picked(proposer))],
+        vec![Obstacle::At(about_proposal("why-not.other-proposed", proposer, value), picked(proposer))],
+    ])];
+    let earlier = earlier_acceptors(value, proposer.ballot, facts);
+    let unheard: NodeSet = earlier.iter().filter(|acceptor| !paxos.promises.contains(*acceptor)).collect();
+    if !unheard.is_empty() {
+        obstacles.push(Obstacle::Says(
+            about_proposal("why-not.unreported", proposer, value).with("names", unheard),
+        ));
+    }
+    obstacles
 }
 
 /// The event that chose a value, or else announced it.
@@ -92,204 +129,182 @@ fn chosen_at(value: &Command) -> Earlier {
     Earlier::since(move |history| ballots(history).chosen.contains(&value))
 }
 
-/// Why a value is not chosen: no node proposes it, or too few have accepted it at one ballot.
+/// Why a value is not chosen: another one is, no node proposes it, or too few have accepted it in one ballot.
 fn chosen(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle> {
     let [Datum::Text(value)] = arguments else { return Vec::new() };
+    let sentence = |key: &'static str| UiText::plain(key).with("value", value);
+    let chosen = &ballots(&facts.ledger).chosen;
+    if chosen.contains(value) {
+        return vec![Obstacle::At(sentence("why-not.did-choose"), chosen_at(value))];
+    }
+
+    let Shortfall { count, rivals, messages } = shortfall(value, facts);
+    if let Some(other) = chosen.first() {
+        // This obstacle is final, so the fate of messages no longer matters.
+        let verdict = Obstacle::Says(sentence("why-not.other-chosen").with("other", other));
+        return [verdict].into_iter().chain(count).chain([Obstacle::Shows(chosen_at(other))]).collect();
+    }
+    count.into_iter().chain(rivals).chain(race(value, facts)).chain(messages).collect()
+}
+
+/// How far a value has come: in the ballot with the most acceptors, and in each later ballot of a proposer that wants it.
+fn shortfall(value: &Command, facts: &Facts) -> Shortfall {
     let ballots = ballots(&facts.ledger);
-    if ballots.chosen.contains(value) {
-        return vec![Obstacle::At(
-            UiText::plain("why-not.did-choose").with("value", value),
-            chosen_at(value),
-        )];
+    let best = ballots.best(Some(value)).map(|(ballot, ..)| ballot);
+    let mut attempts =
+        Vec::from_iter(best.map(|best| Shortfall::of_acceptances(ballots, value, best, None, facts)));
+    for (paxos, proposer) in proposers(facts) {
+        if Some(proposer.ballot) > best && (proposer.wish == *value || proposer.value == *value) {
+            attempts.push(attempt(paxos, proposer, value, facts));
+        }
     }
-    let mut obstacles = match ballots.best(Some(value)) {
-        Some((ballot, ..)) => too_few_acceptances(ballots, value, ballot, None, facts),
-        None => accepted_by_none(value, facts),
-    };
-    if let Some(other) = ballots.chosen.first() {
-        let text = UiText::plain("why-not.other-chosen").with("value", value).with("other", other);
-        // This obstacle is final, so it comes first.
-        obstacles.insert(0, Obstacle::Says(text));
-        obstacles.push(Obstacle::Shows(chosen_at(other)));
-    } else if let Some((node, _)) = proposers(facts).find(|(_, it)| it.wish == *value || it.value == *value) {
-        let value = value.clone();
-        let goal = move |_: &NodeFacts, history: &SafetyHistory| {
-            let first = self::ballots(history).chosen.first()?;
-            let key = if *first == value { "why-not.then-chosen" } else { "why-not.then-other-chosen" };
-            Some(UiText::plain(key).with("value", &value).with("other", first))
-        };
-        obstacles.push(Obstacle::Trial(node.id, Box::new(goal)));
+
+    // Only the newest attempt can still be helped.
+    let Some(mut newest) = attempts.pop() else { return unproposed(value, facts) };
+    // A ballot in phase 2 already mentions the acceptances of earlier ones.
+    let is_proposed_again = proposers(facts)
+        .any(|(_, it)| Some(it.ballot) > best && it.value == *value && has_proposed(it, facts));
+    if is_proposed_again && best.is_some() && attempts.len() == 1 {
+        return newest;
     }
-    obstacles
+    let earlier_counts = attempts.into_iter().flat_map(|attempt| attempt.count);
+    newest.count = earlier_counts.chain(newest.count).collect();
+    newest
 }
 
-/// Too few nodes have promised a ballot: which have not, and why.
-pub(crate) fn too_few_promises(
-    value: &Command,
-    ballot: Ballot,
-    promises: NodeSet,
-    facts: &Facts,
-) -> Vec<Obstacle> {
-    let text = UiText::plain("why-not.few-promises").with("value", value).with("ballot", ballot);
-    let text = text.with("node", ballot.proposer).with("promises", promises).with("count", promises.len());
-    let sentence = once(text.with("quorum", facts.config.quorum())).chain(facts.lost_majority());
-    sentence.map(Obstacle::Says).chain(missing(&PROMISES, promises, ballot, None, facts)).collect()
-}
+/// How far a proposer's current ballot has brought a value.
+fn attempt(paxos: &Paxos, proposer: &Proposer, value: &Command, facts: &Facts) -> Shortfall {
+    if proposer.phase == Phase::Prepare {
+        return Shortfall::of_promises(value, proposer.ballot, paxos.promises, facts);
+    }
 
-/// Too few nodes have accepted a value with one ballot: which have not and why, and which did with another ballot.
-pub(crate) fn too_few_acceptances<V: PartialEq + Clone + Into<Datum>>(
-    ballots: &Ballots<V>,
-    value: &V,
-    ballot: Ballot,
-    slot: Option<u64>,
-    facts: &Facts,
-) -> Vec<Obstacle> {
-    let text = |key: &'static str, ballot: Ballot, voters: NodeSet| {
-        let mut text =
-            UiText::plain(key).with("value", value.clone()).with("ballot", ballot).with("voters", voters);
-        text.values.extend(slot.map(|slot| ("slot", slot.into())));
-        text
-    };
-    let mut accepted = Vec::new();
-    ballots.accepted.each(|key, values| {
-        let voters = values.iter().find(|(known, _)| known == value).map(|(_, voters)| *voters);
-        accepted.extend(Ballot::of_key(key).zip(voters));
-    });
-    let voters =
-        accepted.iter().find(|(known, _)| *known == ballot).map_or(NodeSet::default(), |(_, it)| *it);
-    let first = if voters.is_empty() {
-        text("why-not.none-accepted", ballot, voters).with("node", ballot.proposer)
+    let count = if !has_proposed(proposer, facts) {
+        vec![Obstacle::Says(about_proposal("why-not.never-proposed", proposer, value))]
+    } else if proposer.value != *value {
+        let adoption = about_proposal("why-not.must-propose", proposer, value);
+        vec![Obstacle::At(adoption, picked(proposer))]
     } else {
-        text("why-not.few-accepted", ballot, voters)
-            .with("count", voters.len())
-            .with("quorum", facts.config.quorum())
+        return Shortfall::of_acceptances(ballots(&facts.ledger), value, proposer.ballot, None, facts);
     };
-    let others = accepted.into_iter().filter_map(|(other, nodes)| {
-        let nodes: NodeSet = nodes.iter().filter(|node| !voters.contains(*node)).collect();
-        (!nodes.is_empty()).then(|| text("why-not.other-ballot", other, nodes))
-    });
-    let sentence = once(first).chain(others).chain(facts.lost_majority());
-    let forgetful = facts
-        .nodes
-        .iter()
-        .filter(|node| voters.contains(node.id) && accepted_ballot(node, slot) < Some(ballot));
-    let losses = forgetful.map(|node| Obstacle::LostDisk(node.id));
-    sentence.map(Obstacle::Says).chain(losses).chain(missing(&ACCEPTS, voters, ballot, slot, facts)).collect()
+    Shortfall { count, ..Shortfall::default() }
 }
 
-/// The ballot of the proposal that an acceptor has stored, for one slot of a log.
-fn accepted_ballot(node: &NodeFacts, slot: Option<u64>) -> Option<Ballot> {
-    let ballot = |value: &Datum| if let Datum::Ballot(ballot) = value { Some(*ballot) } else { None };
-    let Some(slot) = slot else { return ballot(&node.field("accepted_ballot")?) };
-    let Datum::Slots(slots) = node.field("accepted")? else { return None };
-    let (_, Datum::Record(parts)) = slots.iter().find(|(own, _)| *own == slot)? else { return None };
-    parts.iter().find_map(|(_, part)| ballot(part))
+/// Nobody wants a value, perhaps because its proposer has crashed.
+fn unproposed(value: &Command, facts: &Facts) -> Shortfall {
+    let mut count = vec![Obstacle::Says(UiText::plain("why-not.nobody-proposes").with("value", value))];
+    if let Some((index, request)) = facts.clients.newest().find(|(_, request)| request.command == *value) {
+        count.push(Obstacle::Abandoned(request.node, index));
+    }
+    Shortfall { count, ..Shortfall::default() }
 }
 
-/// For each acceptor that has not agreed: what became of the requests with this ballot and slot, and of a lost promise.
-fn missing(
-    grant: &'static Grant,
-    agreed: NodeSet,
-    ballot: Ballot,
-    slot: Option<u64>,
-    facts: &Facts,
-) -> Vec<Obstacle> {
-    type Matcher = Box<dyn Fn(&dyn AnyEnvelope) -> bool>;
-    let about = move |kind, from, to| -> Matcher {
-        let is_route = route(kind, from, to);
-        Box::new(move |it| {
-            is_route(it)
-                && it.field("ballot") == Some(ballot.into())
-                && it.field("slot") == slot.map(Datum::from)
+/// Tries which value is chosen first, if this one has a proposer or an acceptor.
+fn race(value: &Command, facts: &Facts) -> Option<Obstacle> {
+    let mut wanting = proposers(facts).filter(|(_, it)| it.wish == *value || it.value == *value);
+    let contact = match wanting.next() {
+        Some((_, proposer)) => proposer.ballot.proposer,
+        None => ballots(&facts.ledger).best(Some(value))?.2.iter().next()?,
+    };
+
+    let outcome = |key: &'static str, is_wanted: bool| {
+        let value = value.clone();
+        Box::new(move |_: &NodeFacts, history: &SafetyHistory| {
+            let first = ballots(history).chosen.first().filter(|first| (**first == value) == is_wanted)?;
+            Some(UiText::plain(key).with("value", &value).with("other", first))
         })
     };
-    let (proposer, acceptors) = (ballot.proposer, facts.config.all().filter(|node| !agreed.contains(*node)));
-    let obstacles = |acceptor| {
-        let requests = Obstacle::Requests(grant, acceptor, proposer, about(grant.asks, proposer, acceptor));
-        [requests, Obstacle::Missing(about(grant.grants, acceptor, proposer))]
-    };
-    acceptors.flat_map(obstacles).collect()
+    let goal = outcome("why-not.then-chosen", true);
+    let loss = outcome("why-not.then-other-chosen", false);
+    Some(Obstacle::Race { contact, goal, loss })
 }
 
-/// No node has accepted it: none proposes it, or its proposer is still in phase 1, or has to propose another value.
-fn accepted_by_none(value: &Command, facts: &Facts) -> Vec<Obstacle> {
-    let candidates =
-        proposers(facts).filter(|(_, proposer)| proposer.wish == *value || proposer.value == *value);
-    let obstacles_for = |(node, proposer): (&NodeFacts, &Proposer)| {
-        if proposer.phase == Phase::Prepare {
-            return too_few_promises(value, proposer.ballot, paxos(node).promises, facts);
-        }
-        if proposer.value == *value {
-            return too_few_acceptances(ballots(&facts.ledger), value, proposer.ballot, None, facts);
-        }
-        let text = UiText::plain("why-not.must-propose").with("value", value).with("node", node.id);
-        let text = text.with("ballot", proposer.ballot).with("other", &proposer.value);
-        vec![Obstacle::At(text, Earlier::Wrote(node.id, PROPOSAL.whole()))]
-    };
-    let obstacles: Vec<Obstacle> = candidates.flat_map(obstacles_for).collect();
-    let nobody = Obstacle::Says(UiText::plain("why-not.nobody-proposes").with("value", value));
-    if obstacles.is_empty() { vec![nobody] } else { obstacles }
-}
-
+/// The running nodes that do not know of a chosen value.
 fn undecided(facts: &Facts) -> Vec<Vec<Datum>> {
-    let knows = |paxos: &Paxos| paxos.proposer.is_some() || paxos.decided.is_some();
-    let begun = facts.nodes.iter().map(paxos).any(knows) || !ballots(&facts.ledger).chosen.is_empty();
-    let open = facts.nodes.iter().filter(|node| begun && node.up && paxos(node).decided.is_none());
+    if ballots(&facts.ledger).chosen.is_empty() {
+        return Vec::new();
+    }
+    let open = facts.nodes.iter().filter(|node| node.up && node.of::<Paxos>().decided.is_none());
     open.map(|node| vec![node.id.into()]).collect()
 }
 
 fn decides(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle> {
     let [Datum::Node(node)] = *arguments else { return Vec::new() };
-    let Some(paxos) = facts.node(node).map(paxos) else { return Vec::new() };
-    let text = |key: &'static str| UiText::plain(key).with("node", node);
+    let Some(paxos) = facts.node(node).map(NodeFacts::of::<Paxos>) else { return Vec::new() };
+    let sentence = |key: &'static str| UiText::plain(key).with("node", node);
+    let last_change = Earlier::Wrote(node, DECIDED.whole());
     if let Some(decided) = &paxos.decided {
-        let text = text("why-not.did-decide").with("value", decided);
-        return vec![Obstacle::At(text, Earlier::Wrote(node, DECIDED.whole()))];
+        return vec![Obstacle::At(sentence("why-not.did-decide").with("value", decided), last_change)];
     }
     if facts.down().contains(node) {
-        return vec![Obstacle::Says(text("why-not.decide-down")), Obstacle::Stopped(node)];
+        return vec![Obstacle::Says(sentence("why-not.decide-down")), Obstacle::Stopped(node)];
     }
-    let trial = || {
-        let knows = move |after: &NodeFacts| after.id == node && after.of::<Paxos>().decided.is_some();
-        let result = text("why-not.then-decides");
-        Obstacle::Trial(node, Box::new(move |after, _| knows(after).then(|| result.clone())))
+
+    let learns = move |after: &NodeFacts, _: &SafetyHistory| {
+        let knows = after.id == node && after.of::<Paxos>().decided.is_some();
+        knows.then(|| UiText::plain("why-not.then-decides").with("node", node))
     };
+    let trial = Obstacle::Trial(node, Box::new(learns));
+
     let Some(value) = ballots(&facts.ledger).chosen.first() else {
-        // The value with the most acceptors at one ballot is the nearest to being chosen, or else a requested one.
-        let best = ballots(&facts.ledger).best(None).map(|(_, value, _)| value);
-        let nearest = best.or_else(|| proposers(facts).next().map(|(_, proposer)| proposer.wish.clone()));
-        let nearest = nearest.map(|value| Obstacle::Because(&CHOSEN, vec![value.into()]));
-        let trial = nearest.is_some().then(trial);
-        return once(Obstacle::Says(text("why-not.nothing-chosen"))).chain(nearest).chain(trial).collect();
+        let mut obstacles = vec![Obstacle::Says(sentence("why-not.nothing-chosen"))];
+        if let Some(nearest) = nearest_value(facts) {
+            obstacles.extend([Obstacle::Because(&CHOSEN, vec![nearest.into()]), trial]);
+        }
+        return obstacles;
     };
-    let not_told = Obstacle::Names(text("why-not.not-told").with("value", value), chosen_at(value));
-    let forgot = Obstacle::If(text("why-not.decide-forgot"), Earlier::Wrote(node, DECIDED.whole()));
-    let why = Obstacle::First(vec![vec![forgot], known_votes(node, value, facts).collect()]);
-    vec![not_told, why, Obstacle::Shows(chosen_at(value)), trial()]
+    let forgot = Obstacle::If(sentence("why-not.decide-forgot"), last_change);
+    vec![
+        Obstacle::Names(sentence("why-not.not-told").with("value", value), chosen_at(value)),
+        Obstacle::First(vec![vec![forgot], missing_news(node, value, facts)]),
+        Obstacle::Shows(chosen_at(value)),
+        trial,
+    ]
 }
 
-/// What a node has heard of a chosen value: the acceptances that it counted, and the newest message about it.
-fn known_votes(node: NodeId, value: &Command, facts: &Facts) -> impl Iterator<Item = Obstacle> {
-    let counted = ballots(&facts.ledger).best(Some(value)).map(|(ballot, _, voters)| {
-        let counts = |voter: &NodeId| {
-            let vote = FieldPart { field: &HEARD, of: Selector::NodeIn(*voter, ballot.key()) };
-            facts.node(node).is_some_and(|node| node.read(vote) == Datum::Flag(true))
-        };
-        let known: NodeSet = voters.iter().filter(counts).collect();
-        let text = UiText::plain("why-not.heard").with("node", node).with("ballot", ballot);
-        let text = text.with("voters", known).with("count", known.len());
-        Obstacle::Says(text.with("quorum", facts.config.quorum()))
-    });
-    let told = Datum::from(value);
-    let tells = move |envelope: &dyn AnyEnvelope| {
-        let kinds = [message::DECIDE.line, message::ACCEPTED.line];
-        envelope.to() == node
-            && kinds.contains(&envelope.kind().line)
-            && envelope.field("value").as_ref() == Some(&told)
+/// The value with the most acceptors in one ballot, or else one that a proposer wants.
+fn nearest_value(facts: &Facts) -> Option<Command> {
+    match ballots(&facts.ledger).best(None) {
+        Some((_, value, _)) => Some(value),
+        None => proposers(facts).next().map(|(_, proposer)| proposer.wish.clone()),
+    }
+}
+
+/// Why news of a chosen value has not reached a node. Its proposer counts acceptances, and tells the others.
+fn missing_news(node: NodeId, value: &Command, facts: &Facts) -> Vec<Obstacle> {
+    let Some((ballot, _, voters)) = ballots(&facts.ledger).best(Some(value)) else { return Vec::new() };
+    if node == ballot.proposer {
+        return missing_acceptances(ballot, voters, facts);
+    }
+
+    let announced = Some(Datum::from(value));
+    let tells = move |message: &dyn AnyEnvelope| {
+        *message.kind() == message::DECIDE && message.to() == node && message.field("value") == announced
     };
-    let ways = [
-        Obstacle::Message(Box::new(tells)),
-        Obstacle::Says(UiText::plain("why-not.nobody-tells").with("node", node).with("value", value)),
-    ];
-    counted.into_iter().chain([Obstacle::First(ways.map(|obstacle| vec![obstacle]).into())])
+    let untold = UiText::plain("why-not.nobody-tells").with("node", node).with("value", value);
+    vec![Obstacle::First(vec![
+        vec![Obstacle::Message(Box::new(tells))],
+        vec![Obstacle::Says(untold), Obstacle::Stopped(ballot.proposer)],
+    ])]
+}
+
+/// The acceptances of its ballot that a proposer has counted, and what became of the others.
+fn missing_acceptances(ballot: Ballot, voters: NodeSet, facts: &Facts) -> Vec<Obstacle> {
+    let Some(proposer) = facts.node(ballot.proposer) else { return Vec::new() };
+    let is_counted = |voter: &NodeId| {
+        let vote = FieldPart { field: &HEARD, of: Selector::NodeIn(*voter, ballot.key()) };
+        proposer.read(vote) == Datum::Flag(true)
+    };
+    let counted: NodeSet = voters.iter().filter(is_counted).collect();
+
+    let count = UiText::plain("why-not.heard").with("node", proposer.id).with("ballot", ballot);
+    let count =
+        count.with("voters", counted).with("count", counted.len()).with("quorum", facts.config.quorum());
+    let mut obstacles = vec![Obstacle::Says(count)];
+    for voter in voters.iter().filter(|voter| !counted.contains(*voter)) {
+        let is_on_route = route(&message::ACCEPTED, voter, proposer.id);
+        let is_vote =
+            move |it: &dyn AnyEnvelope| is_on_route(it) && it.field("ballot") == Some(ballot.into());
+        obstacles.push(Obstacle::Missing(Box::new(is_vote)));
+    }
+    obstacles
 }

@@ -32,19 +32,24 @@ pub const PURPOSE: ProgressSpec = ProgressSpec {
     once: |config| config.is(&SERIALS, "on"),
     parties: why_not::parties,
     prospects,
-    queries: |facts| {
-        let leads = facts.leaders().next().is_some();
-        let first = (!leads).then(|| Query::new("leaders|length > 0", "complete.ask-leader"));
-        let committed = Query::new(more(facts), "complete.ask-committed");
-        let two = Query::new("leaders|length > 1", "complete.ask-leaders");
-        first.into_iter().chain([committed, two]).collect()
-    },
+    queries,
     usual: &[("max-term", "3")],
     last_chances: &[("timeouts", "2"), ("heartbeats", "any")],
     outlook: OUTLOOK,
     ..ProgressSpec::PLAIN
 };
 
+fn queries(facts: &Facts) -> Vec<Query> {
+    let mut queries = Vec::new();
+    if facts.leaders().next().is_none() {
+        queries.push(Query::new("leaders|length > 0", "complete.ask-leader"));
+    }
+    queries.push(Query::new(more(facts), "complete.ask-committed"));
+    queries.push(Query::new("leaders|length > 1", "complete.ask-leaders"));
+    queries
+}
+
+/// The expression for "another entry is committed".
 fn more(facts: &Facts) -> String {
     format!("committed|length > {}", terms(&facts.ledger).committed.last_index())
 }
@@ -72,20 +77,24 @@ fn rafts(facts: &Facts) -> impl Iterator<Item = &Raft> {
 fn prospects(facts: &Facts) -> Vec<Prospect> {
     let safe = if is_safe(facts) { terms(&facts.ledger).committed.clone() } else { Log::default() };
     let shared = shared(facts);
-    let both = |(index, entry): (u64, Entry)| {
+
+    let mut prospects = Vec::new();
+    for (index, entry) in entries(facts) {
         let about = format!("{index}  {entry}");
         let values = vec![("index", index.into()), ("entry", entry.to_string().into())];
-        let same = entry.clone();
-        let committed = Prospect::new("committed", about.clone(), values.clone(), move |facts| {
-            terms(&facts.ledger).committed.entry(index) == Some(&same)
-        });
+
+        let wanted = entry.clone();
+        let is_committed = move |facts: &Facts| terms(&facts.ledger).committed.entry(index) == Some(&wanted);
+        prospects.push(Prospect::new("committed", about.clone(), values.clone(), is_committed));
+
         if [&safe, &shared].iter().any(|log| log.entry(index) == Some(&entry)) {
-            return [committed, Prospect::new("safe", about, values, |_| true)];
+            prospects.push(Prospect::new("safe", about, values, |_| true));
+        } else {
+            let lost = Prospect::new("lost", about, values, move |facts| is_lost(index, &entry, facts));
+            prospects.push(Prospect { wanted: false, reads_nodes: true, ..lost });
         }
-        let lost = Prospect::new("lost", about, values, move |facts| is_lost(index, &entry, facts));
-        [committed, Prospect { wanted: false, reads_nodes: true, ..lost }]
-    };
-    entries(facts).flat_map(both).collect()
+    }
+    prospects
 }
 
 /// Whether another entry is committed at its index, or no log has it any more. While a server is still in its term, it
@@ -103,38 +112,44 @@ fn is_lost(index: u64, entry: &Entry, facts: &Facts) -> bool {
 /// can still do harm.
 fn is_safe(facts: &Facts) -> bool {
     let committed = &terms(&facts.ledger).committed;
-    let (last, term) = (committed.last_index(), committed.last_term());
-    let has_it = |raft: &&Raft| raft.disk.log.common(committed) == last;
-    let (holders, others): (Vec<&Raft>, Vec<&Raft>) = rafts(facts).partition(has_it);
-    let ids: NodeSet = holders.iter().map(|raft| raft.id).collect();
-    let is_older = |other: &&Raft| holders.iter().all(|holder| holder.is_ahead_of(&other.vote_request(0)));
-    let helps = |flight: &AnyInFlight, other: &Raft| {
-        let envelope = &flight.letter;
-        envelope.to() == other.id && ids.contains(envelope.from()) && envelope.kind().line == VOTE_REPLY.line
+    if committed.last_index() == 0 || !facts.broken.is_empty() || facts.config.secret {
+        return false;
+    }
+
+    let has_all = |raft: &&Raft| raft.disk.log.common(committed) == committed.last_index();
+    let (holders, others): (Vec<&Raft>, Vec<&Raft>) = rafts(facts).partition(has_all);
+    let holder_ids: NodeSet = holders.iter().map(|raft| raft.id).collect();
+    let is_majority = rafts(facts).all(|raft| raft.extensions.members.is_quorum(holder_ids));
+
+    let is_harmless = |other: &&Raft| {
+        let is_refused = holders.iter().all(|holder| holder.is_ahead_of(&other.vote_request(0)));
+        let is_outdated = other.term() < committed.last_term();
+        is_refused && (is_outdated || !may_lead_its_term(other, holder_ids, facts))
     };
-    let may_lead = |other: &&Raft| match other.role {
+    is_majority && others.iter().all(is_harmless)
+}
+
+/// Whether a server leads, or may still win its current election with a vote that one of `voters` has already cast.
+fn may_lead_its_term(raft: &Raft, voters: NodeSet, facts: &Facts) -> bool {
+    let is_such_a_vote = |flight: &AnyInFlight| {
+        let reply = &flight.letter;
+        reply.to() == raft.id && voters.contains(reply.from()) && reply.kind().line == VOTE_REPLY.line
+    };
+    match raft.role {
         Role::Follower => false,
-        _ if other.term() < term => false,
         Role::Leader => true,
         Role::Candidate => {
-            !other.votes_granted.among(ids).is_empty()
-                || facts.messages.iter().any(|flight| helps(flight, other))
+            !raft.votes_granted.among(voters).is_empty() || facts.messages.iter().any(is_such_a_vote)
         }
-    };
-    let majority = |raft: &Raft| raft.extensions.members.is_quorum(ids);
-    last > 0
-        && facts.broken.is_empty()
-        && !facts.config.secret
-        && rafts(facts).all(majority)
-        && others.iter().all(|other| is_older(other) && !may_lead(other))
+    }
 }
 
 /// The entries that every server has, committed or not. Every future leader has them, so only a message of an earlier
 /// leader could replace one.
 fn shared(facts: &Facts) -> Log {
     let is_earlier = |flight: &AnyInFlight| {
-        let (envelope, sender) =
-            (&flight.letter, facts.node(flight.letter.from()).map(|node| node.of::<Raft>()));
+        let envelope = &flight.letter;
+        let sender = facts.node(envelope.from()).map(|node| node.of::<Raft>());
         let leads = sender.is_some_and(|raft| raft.role == Role::Leader && raft.term() == envelope.epoch());
         [APPEND.line, SNAPSHOT.line].contains(&envelope.kind().line) && !leads
     };

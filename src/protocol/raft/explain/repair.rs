@@ -4,7 +4,7 @@
 //! that were sent recently.
 
 use crate::model::overview::{Grid, GridColumn, Round, RoundState, Source};
-use crate::model::{AnyEnvelope, Datum, Facts, NodeId, NodeSet, PerNode, UiText};
+use crate::model::{AnyEnvelope, Datum, Facts, NodeId, NodeSet, UiText};
 use crate::protocol::raft::Raft;
 use crate::protocol::raft::message::APPEND_REPLY;
 
@@ -45,26 +45,30 @@ pub(super) fn previous_index(request: &dyn AnyEnvelope) -> Option<u64> {
 
 /// The leader's repairs. A finished one remains until the follower's next reply or the leader's next entry.
 pub(super) fn repairs(leader: &Raft, source: &Source<'_>) -> Vec<Repair> {
-    let (mut open, mut successes): (NodeSet, _) = (leader.peers().collect(), PerNode::default());
+    // The replies are read from the newest back, until each follower's state is known.
+    let mut undetermined: NodeSet = leader.peers().collect();
+    let mut has_passed = NodeSet::default();
+
     let mut found = Vec::new();
     for (position, reply) in source.sent.iter().enumerate().rev() {
         let follower = reply.from();
         let is_reply =
             reply.to() == leader.id && reply.epoch() == leader.term() && *reply.kind() == APPEND_REPLY;
-        if !is_reply || !open.contains(follower) || reply.refuses_old_term() {
+        if !is_reply || !undetermined.contains(follower) || reply.refuses_old_term() {
             continue;
         }
-        let is_rejection = is_mismatch(&**reply);
-        if is_rejection {
+
+        if is_mismatch(&**reply) {
             let request = source.sent[..position].iter().rfind(|it| Some(it.id()) == reply.reply_to());
-            let has_passed = successes.get(follower) > 0;
-            found.extend(request.and_then(|it| repair(leader, (&**it, &**reply), has_passed, source.facts)));
+            if let Some(failed) = request.and_then(|request| previous_index(&**request)) {
+                found.extend(repair(leader, &**reply, failed, has_passed.contains(follower), source.facts));
+            }
+            undetermined.remove(follower);
+        } else if !has_passed.insert(follower) {
+            // After two successes, an earlier repair is no longer news.
+            undetermined.remove(follower);
         }
-        successes.set(follower, successes.get(follower) + u64::from(!is_rejection));
-        if is_rejection || successes.get(follower) > 1 {
-            open.remove(follower);
-        }
-        if open.is_empty() {
+        if undetermined.is_empty() {
             break;
         }
     }
@@ -72,22 +76,27 @@ pub(super) fn repairs(leader: &Raft, source: &Source<'_>) -> Vec<Repair> {
     found
 }
 
-/// The repair that a follower's last rejection belongs to.
+/// The repair that a follower's last rejection belongs to. Its consistency check failed at the index `failed`.
 fn repair(
     leader: &Raft,
-    (request, rejection): (&dyn AnyEnvelope, &dyn AnyEnvelope),
+    rejection: &dyn AnyEnvelope,
+    failed: u64,
     has_passed: bool,
     facts: &Facts,
 ) -> Option<Repair> {
-    let (follower, failed) = (rejection.from(), previous_index(request)?);
-    let (next, matched) = (leader.next_index.get(follower), leader.match_index.get(follower));
-    let is_in_flight = facts.messages.iter().any(|flight| flight.letter.id() == rejection.id());
-    let phase = match has_passed {
-        true if matched == leader.last_index() => Phase::Confirmed(matched),
-        true if matched >= failed => return None,
-        true => Phase::Copied,
-        false if is_in_flight || next > failed => Phase::Rejected,
-        false => Phase::BackedUp,
+    let follower = rejection.from();
+    let next = leader.next_index.get(follower);
+    let matched = leader.match_index.get(follower);
+
+    let phase = if !has_passed {
+        let is_in_flight = facts.messages.iter().any(|flight| flight.letter.id() == rejection.id());
+        if is_in_flight || next > failed { Phase::Rejected } else { Phase::BackedUp }
+    } else if matched == leader.last_index() {
+        Phase::Confirmed(matched)
+    } else if matched < failed {
+        Phase::Copied
+    } else {
+        return None;
     };
     Some(Repair { follower, failed, next, phase })
 }

@@ -1,49 +1,35 @@
-//! The questions of the `w` menu.
+//! The items of the menus of questions.
 
 use super::{MenuItem, item};
 use crate::model::UiText;
-use crate::tui::state::action::Action;
+use crate::tui::state::action::{Action, MenuKind};
 use crate::tui::state::lab::Lab;
-use crate::why::{NonEvent, Past, Subject, suggestions};
+use crate::why::question::{self, Focus, Question};
 
-/// In runs longer than this, the menu does not filter out questions about events that did happen.
-const MAX_CHECKED_STEPS: usize = 2_000;
+/// The few questions that matter most now, and the way to all others.
+pub fn offered(lab: &Lab) -> Vec<MenuItem> {
+    let questions = question::offered(lab.session.history(), &lab.facts, focus(lab));
+    let mut items: Vec<MenuItem> = questions.into_iter().map(question_item).collect();
+
+    let search = item(UiText::plain("question.find"), Action::Menu(MenuKind::FindQuestion));
+    items.push(MenuItem { key: "/", ..search });
+    items
+}
 
 /// Every question that can be asked now.
 pub fn all(lab: &Lab) -> Vec<MenuItem> {
-    offered(lab)
+    question::all(lab.session.history(), &lab.facts, focus(lab)).into_iter().map(question_item).collect()
 }
 
-/// The questions, the most relevant first: violations, a recent log repair, what is stuck, what was achieved, and
-/// then the details.
-pub fn offered(lab: &Lab) -> Vec<MenuItem> {
-    let (facts, history) = (&lab.facts, lab.session.history());
-    let mut stuck = suggestions::suggested_questions(facts, history);
-    let mut others = suggestions::other_non_events(facts, lab.node);
-    others.retain(|(text, _)| stuck.iter().all(|(suggested, _)| suggested != text));
-    // Questions about something that did happen are left out. In a long run, the check would take too long.
-    let mut past = Past::new(history);
-    let mut has_happened = |question: &NonEvent| {
-        let answer = question.answer(&mut past, facts);
-        answer.says.first().is_some_and(|text| text.key.contains(".did-"))
-    };
-    for questions in [&mut stuck, &mut others].into_iter().filter(|_| history.len() < MAX_CHECKED_STEPS) {
-        questions.retain(|(_, parts)| !parts.iter().any(&mut has_happened));
+fn focus(lab: &Lab) -> Focus {
+    let phase_start = lab.explained_phase().and_then(|phase| phase.steps.first());
+    Focus {
+        first_step: phase_start.map_or(lab.facts.step, |step| step.number),
+        node: lab.node,
+        message: lab.selected_message().map(|in_flight| in_flight.letter.id()),
     }
-    let why = |(subject, text): (Subject, UiText)| item(text.clone(), Action::Why(subject, text));
-    let why_not =
-        |(text, parts): (UiText, Vec<NonEvent>)| item(text.clone(), Action::SuggestedQuestion(text, parts));
-    let message = lab.selected_message().map(|flight| &*flight.letter);
-    let mut items: Vec<MenuItem> = suggestions::violations(facts).into_iter().map(why).collect();
-    let (new_repairs, old_repairs) = suggestions::repairs(&mut past, facts);
-    items.extend(new_repairs.into_iter().map(why));
-    items.extend(stuck.into_iter().map(why_not));
-    items.extend(suggestions::results(facts, history).into_iter().chain(old_repairs).map(why));
-    items.extend(others.into_iter().map(why_not));
-    for detail in suggestions::details(facts, lab.node, message).into_iter().map(why) {
-        if items.iter().all(|item| item.label != detail.label) {
-            items.push(detail);
-        }
-    }
-    items
+}
+
+fn question_item(question: Question) -> MenuItem {
+    item(question.text.clone(), Action::Ask(question))
 }

@@ -4,7 +4,7 @@
 use crate::history::MomentId;
 use crate::model::{Diagnostic, UiText};
 use crate::search::exact::Finding;
-use crate::search::outlook::{OutlookSearch, outlook_bounds};
+use crate::search::outlook::OutlookSearch;
 use crate::search::{self, Search};
 use crate::session::{FOUND, Session, Stop};
 use crate::sim::script::ScriptCommand;
@@ -135,8 +135,7 @@ impl Lab {
             return Some(true);
         }
         if self.cached_outlook().is_none() {
-            let present = self.session.present();
-            let outlook_search = OutlookSearch::new(present, outlook_bounds(present), search::processors());
+            let outlook_search = OutlookSearch::of(self.session.history(), search::processors());
             let (outlook, search) = (outlook_search.outlook.clone(), outlook_search.in_background());
             self.outlook_pane.cached =
                 Some(CachedOutlook { origin: self.origin(), outlook, is_over: false, search });

@@ -7,7 +7,8 @@ use crate::tui::state::action::step_wrapping;
 use crate::tui::state::lab::{Explained, Explanation, Lab, Notice, tree};
 use crate::tui::state::pane::{Pane, Target};
 use crate::tui::state::{Action, HitMap, UiCommand};
-use crate::why::{Findings, NonEvent, Past, Place, Subject};
+use crate::why::question::Question;
+use crate::why::{Findings, Past, Place, Subject};
 
 const NOTCH: isize = 2; // lines for each notch of the mouse wheel
 
@@ -246,18 +247,16 @@ impl Lab {
         self.focus(Pane::Now);
     }
 
-    pub fn ask_why(&mut self, subject: &Subject, question: UiText) {
+    fn ask_why(&mut self, subject: &Subject, question: UiText) {
         match subject.answer(&mut Past::new(self.session.history()), &self.facts) {
             Ok(answer) => self.show_answer(question, answer),
             Err(error) => self.refuse(error.what),
         }
     }
 
-    pub fn ask_why_not(&mut self, requested: UiText, questions: &[NonEvent]) {
-        let mut past = Past::new(self.session.history());
-        let answers = questions.iter().map(|question| question.answer(&mut past, &self.facts));
-        let answer = answers.fold(Findings::default(), Findings::with);
-        self.show_answer(requested, answer);
+    pub fn ask(&mut self, question: Question) {
+        let answer = question.answer(&mut Past::new(self.session.history()), &self.facts);
+        self.show_answer(question.text, answer);
     }
 
     fn show_answer(&mut self, question: UiText, answer: Findings) {

@@ -1,11 +1,11 @@
 //! Checks the answers to `why answer` and `why chosen` against the trace.
 
 use super::{Claim, Question};
-use synod::model::{Answer, Datum, Facts, Reading};
+use synod::model::{Answer, Datum, Event, Facts, Reading};
 use synod::why::Subject;
 
 /// The chosen values, without their slots.
-fn chosen(facts: &Facts) -> Vec<Datum> {
+pub fn chosen(facts: &Facts) -> Vec<Datum> {
     let fact = facts.profile.facts.iter().find(|fact| fact.name.name == "chosen").unwrap();
     let Reading::Outcome(read) = fact.read else { panic!("`chosen` is an outcome") };
     let value = |item| if let Datum::Record(parts) = item { parts[1].1.clone() } else { item };
@@ -18,7 +18,20 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
     if key == "why.chosen" {
         let now = chosen(run.now());
         let is_listed = claim.value("values") == Datum::List(now.clone());
-        return Some(is_listed && run.exactly_since(claim.number("moment"), |facts| chosen(facts) == now));
+        let count = |facts: &Facts| chosen(facts).iter().filter(|it| **it == claim.value("value")).count();
+        let moment = claim.number("moment") as usize;
+        let is_last = moment == 0 || count(&run.states[moment - 1]) < count(run.now());
+        return Some(
+            is_listed && is_last && run.exactly_since(claim.number("moment"), |facts| chosen(facts) == now),
+        );
+    }
+    if key == "why.request-abandoned" || key == "why-not.abandoned-crash" {
+        let moment = claim.number("moment") as usize;
+        let request = |at: usize| run.states[at].clients.get(claim.number("number") - 1);
+        let is_crash = run.steps[moment - 1].event == Event::Crash(claim.node("node"));
+        let was_pending = request(moment - 1).is_none_or(|it| matches!(it.answer, Answer::Nothing));
+        let is_abandoned = matches!(request(moment)?.answer, Answer::Unknown);
+        return Some(was_pending && is_abandoned && is_crash == key.ends_with("crash"));
     }
     let Question::Why(Subject::Answer(number)) = claim.question else { return None };
     let is = |facts: &Facts, kind: fn(&Answer) -> bool| {
@@ -35,12 +48,6 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
         "why.request-answered" => happened(|answer| matches!(answer, Answer::Told(_))),
         "why.request-rejected" => happened(|answer| matches!(answer, Answer::Refused(_))),
         "why.request-pending" => is_at_node() && is(run.now(), |answer| matches!(answer, Answer::Nothing)),
-        "why.request-abandoned" => {
-            let was_told = |facts: &Facts| is(facts, |answer| matches!(answer, Answer::Told(_)));
-            is_at_node()
-                && is(run.now(), |answer| matches!(answer, Answer::Unknown))
-                && !run.states.iter().any(was_told)
-        }
         _ => return None,
     })
 }

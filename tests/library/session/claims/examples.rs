@@ -51,18 +51,14 @@ fn reads_that_disagree_about_concurrent_writes_are_not_stale() {
 #[test]
 fn a_value_that_is_chosen_again_keeps_its_first_step() {
     let commands = "request n1 red; settle; crash n2; restart n2; request n2 blue; settle";
-    assert_says(
-        &show("paxos nodes=3", commands, "why chosen"),
-        "It was first chosen in step 9.",
-        "recent choice",
-    );
+    assert_says(&show("paxos nodes=3", commands, "why chosen"), "red was chosen in step 9.", "recent choice");
 }
 
 #[test]
 fn answers_about_an_entry_say_which_one_and_how_it_is_applied() {
     let text = show("raft nodes=3", &format!("{LEADS}; request n1 x=1; settle"), "why-not apply n2 1");
-    assert_says(&text, "n2's is only 0", "below");
-    assert!(text.starts_with("Under Raft's rules, a node applies"), "{text}");
+    assert_says(&text, "n1 has not sent its new commitIndex to n2", "below");
+    assert!(text.contains("Under Raft's rules, a node applies"), "{text}");
     let deposed = format!(
         "{LEADS}; cut n1 | n2,n3; request n1 x=1; settle; fire n2 election; settle; request n2 x=2; settle; heal; fire n2 heartbeat; settle"
     );
@@ -90,7 +86,7 @@ fn answers_name_the_pause_the_crash_and_the_wipe() {
         "request n1 x=1; crash n1; restart n1; settle",
         "why-not acknowledge n1 1",
     );
-    assert_says(&text, "n1 crashed in step 2 and lost its pending requests", "stepped down");
+    assert_says(&text, "n1 crashed in step 2, before it had answered", "stepped down");
     let accepted =
         "request n1 red; deliver n1>n1; deliver n1>n2; deliver n1>n1; deliver n2>n1; deliver n1>n2 propose";
     let text = show("paxos nodes=3", &format!("{accepted}; crash n2; wipe n2"), "why-not choose red");
@@ -109,14 +105,14 @@ fn a_proposer_in_phase_one_has_no_proposal() {
 #[test]
 fn a_run_in_which_no_time_passes_has_no_durations() {
     let text = show("raft nodes=3", &format!("{LEADS}; crash n1"), "leaders");
-    assert_says(&text, "n1 was the leader of term 1 only briefly, at 0 ms.", "or 0 ms");
+    assert_says(&text, "n1 led term 1 from step 4 until it crashed in step 10.", " ms");
 }
 
 #[test]
 fn a_participant_names_its_missing_prepare_and_its_doubt() {
     let (cluster, request) = ("two-phase-commit nodes=3", "request n1 n2-=10 n3+=10");
     let text = show(cluster, &format!("{request}; hold n1>n2"), "why-not outcome n2 1");
-    assert_says(&text, "m1 from n1 to n2 has been delayed since step 2", "wiped");
+    assert_says(&text, "The Prepare from n1 to n2 is being delayed", "wiped");
     let text = show(cluster, &format!("{request}; deliver n1>n2; {request}; deliver n1>n2"), "why n2");
     assert_says(&text, "n2 voted Yes on transaction 1 and is in doubt", "transaction 2 and is in doubt");
     assert!(text.contains("n2 voted No on transaction 2"), "{text}");
@@ -128,4 +124,100 @@ fn a_client_waits_until_its_proposer_knows_that_the_value_is_chosen() {
     let commands = format!("{promised}; deliver n1>n2 propose; deliver n1>n3 propose");
     let text = show("paxos nodes=3", &commands, "why answer 1");
     assert_says(&text, "but n1 does not know that", "No value");
+}
+
+/// Asserts how an answer begins.
+#[track_caller]
+fn assert_opens(text: &str, opening: &str) {
+    assert!(text.starts_with(opening), "{text}");
+}
+
+const TRANSFER: &str = "request n1 n2-=30 n3+=30";
+const PREPARED: &str = "request n1 n2-=30 n3+=30; deliver n1>n2; deliver n1>n3";
+
+#[test]
+fn a_doomed_entry_is_not_a_matter_of_time() {
+    let replaced = "fire n2 election; settle; request n2 y=1; settle; heal";
+    let commands = format!("{LEADS}; isolate n1; request n1 x=1; settle; {replaced}");
+    for view in ["why-not commit n1 1", "why answer 1"] {
+        let text = show("raft nodes=3", &commands, view);
+        assert_opens(&text, "n1's entry 1 can never be committed, because another entry, y=1");
+        assert_says(&text, "n1 is a stale leader", "only takes time");
+    }
+
+    let text = show("two-phase-commit nodes=3", &format!("{TRANSFER}; drop n1>n3"), "why answer 1");
+    assert_says(&text, "n1 aborts transaction 1", "only takes time");
+}
+
+#[test]
+fn a_coordinator_that_crashes_has_decided_nothing() {
+    let commands = format!("{PREPARED}; crash n1");
+    let text = show("two-phase-commit nodes=3", &commands, "why-not outcome n2 1");
+    assert_opens(&text, "n1 crashed in step 4, before it had decided transaction 1.\nOnce n1 is back");
+    assert_says(&show("two-phase-commit nodes=3", &commands, "why n1"), "before it had decided", "aborted");
+    assert_says(&show("two-phase-commit nodes=3", &commands, "outlook"), "once it is back", "treats");
+}
+
+#[test]
+fn a_violation_in_the_trial_run_is_the_answer() {
+    let split = "deliver n2>n1; deliver n3>n1; deliver n1>n2; drop n1>n3; crash n1; wipe n1";
+    let commands = format!("{PREPARED}; {split}");
+    let text = show("two-phase-commit nodes=3", &commands, "why-not outcome n3 1");
+    assert!(text.lines().next().unwrap().contains("“Atomicity” is violated"), "{text}");
+    assert_says(
+        &show("two-phase-commit nodes=3", &commands, "outlook"),
+        "violates Atomicity",
+        "any transaction",
+    );
+}
+
+#[test]
+fn a_wish_in_phase_one_was_never_proposed() {
+    let commands = "request n1 red; request n2 blue; deliver n1>n1; deliver n2>n2; deliver n2>n3; settle";
+    let text = show("paxos nodes=3", commands, "why-not choose red");
+    assert_opens(&text, "Another value, blue, is already chosen.\nn1 wanted red, but did not propose it");
+    assert_says(
+        &show("paxos nodes=3", commands, "why proposer n1"),
+        "without proposing",
+        "proposal has been",
+    );
+}
+
+#[test]
+fn a_node_without_a_record_has_lost_it_or_takes_no_part() {
+    let text = show("two-phase-commit nodes=4", TRANSFER, "why-not outcome n4 1");
+    assert_opens(&text, "n4 is not part of transaction 1");
+    let commands = format!("{TRANSFER}; deliver n1>n3; crash n3; restart n3");
+    let text = show("two-phase-commit nodes=3 break=forget-yes", &commands, "why-not outcome n3 1");
+    assert_opens(&text, "n3 lost its record of transaction 1 in step 3.");
+    assert!(text.contains("because of the injected bug forget-yes"), "{text}");
+}
+
+#[test]
+fn a_blocked_participant_does_not_block_the_others() {
+    let text = show("two-phase-commit nodes=3", &format!("{PREPARED}; cut n3 | n1,n2"), "dead-end");
+    assert_says(&text, "n3 stays in doubt.\nn1 and n2 reach an outcome", "waiting");
+}
+
+#[test]
+fn a_follower_commits_no_further_than_a_message_checks() {
+    let given = "given n1 1,3,3 leader commit=3 next_index=n2:4,n3:1 match_index=n2:3;n2 1,3,3;n3 1,2,2";
+    let commands = format!("{given}; fire n1 heartbeat; deliver n1>n3");
+    let text = show("raft nodes=3 option=batch=1", &commands, "why-not commit n3 2");
+    assert_says(&text, "checks the log only up to index 1", "only takes time");
+}
+
+#[test]
+fn the_value_that_was_chosen_last_is_named() {
+    let overtaken =
+        "request n1 b=2; request n1 c=3; deliver n1>n1 propose #2; deliver n1>n2 propose #2; settle";
+    let text = show("multi-paxos nodes=3", &format!("request n1 a=1; settle; {overtaken}"), "why chosen");
+    assert_says(&text, "The last of them to be chosen was b=2, in step 21", "newest");
+}
+
+#[test]
+fn a_step_has_its_number_on_the_current_branch() {
+    let commands = format!("{LEADS}; back 9; fire n3 election; settle");
+    assert_opens(&show("raft nodes=3", &commands, "why role n3"), "n3 has been the leader since step 4.\n4 ");
+    assert_opens(&show("raft nodes=3", &commands, "why step 1"), "1 n3");
 }

@@ -9,8 +9,20 @@ use synod::model::{Activity, Datum, Event, Facts, NodeId, NodeSet, Reading};
 use synod::search::{self, Bounds, Search, Verdict};
 use synod::sim::{Simulation, Step};
 
-/// The sentences that may say "can", "cannot", "will" or "would". [`holds`] checks each of them.
-pub const PREDICTIONS: [&str; 16] = [
+/// The sentences that may say "can", "cannot", "will" or "would". [`holds`] and `obstacles` check them.
+pub const PREDICTIONS: [&str; 28] = [
+    "why.no-quorum",
+    "why.winners",
+    "why.winners-all",
+    "why.winners-none",
+    "why.chance-adopted",
+    "why.chance-open",
+    "why.chance-in-progress",
+    "why.chance-none",
+    "why-not.doomed",
+    "why-not.presumes-abort",
+    "why-not.would-reject",
+    "why-not.log-behind",
     "why-not.would-refuse",
     "why-not.wins-after-timeouts",
     "why-not.gap",
@@ -32,7 +44,7 @@ pub const PREDICTIONS: [&str; 16] = [
 /// Continuations that try to refute a negative claim.
 const REFUTATIONS: usize = by_tier(2, 6);
 /// Continuations that may be needed to confirm a positive claim.
-const CONFIRMATIONS: usize = 200;
+const CONFIRMATIONS: usize = by_tier(12, 200);
 const CONTINUATION_STEPS: usize = by_tier(60, 150);
 
 /// Whether no continuation refutes the prediction; `None` if the sentence is not a known prediction.
@@ -55,7 +67,7 @@ pub fn holds(claim: &Claim<'_>, random: &mut Numbers) -> Option<bool> {
             loses(&*sim, node(), other, random)
                 && (!facts.broken.is_empty() || loses(&*later, node(), other, random))
         }
-        "why-not.would-refuse" => {
+        "why-not.would-refuse" | "why-not.log-behind" => {
             let mut later = timed_out(&*recovered(sim), node());
             campaign(&mut *later, node(), random);
             never_wins_with_these_logs(sim, node(), random)
@@ -80,10 +92,7 @@ pub fn holds(claim: &Claim<'_>, random: &mut Numbers) -> Option<bool> {
         "health.can-win-later" => {
             is_raft && claim.nodes("names").iter().all(|it| can_win(&*timed_out(sim, it), it, 2, random))
         }
-        "why-not.can-win" | "why-not.can-win-joint" => {
-            let sim = recovered(sim);
-            can_win(&*timed_out(&*sim, node()), node(), 3, random) || can_win(&*sim, node(), 3, random)
-        }
+        "why-not.can-win" | "why-not.can-win-joint" => can_win_with_log(sim, node(), random),
         "why-not.cannot-win" | "why-not.cannot-win-joint" => never_wins_with_these_logs(sim, node(), random),
         "why-not.witness" | "why-not.learner" | "why-not.no-member" => {
             let steps = campaign(&mut *sim.fork(), node(), random);
@@ -137,6 +146,12 @@ fn can_win(from: &dyn Simulation, node: NodeId, elections: usize, random: &mut N
         let mut sim = from.fork();
         (0..elections).any(|_| !campaign(&mut *sim, node, random).is_empty() && leads(&*sim, node))
     })
+}
+
+/// Whether a node wins with its log once the outage has ended.
+pub fn can_win_with_log(from: &dyn Simulation, node: NodeId, random: &mut Numbers) -> bool {
+    let sim = recovered(from);
+    can_win(&*timed_out(&*sim, node), node, 3, random) || can_win(&*sim, node, 3, random)
 }
 
 /// Whether a node loses its next election in every order, and gets no vote from `deniers`.

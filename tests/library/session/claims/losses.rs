@@ -6,7 +6,7 @@ use super::{Claim, slots};
 use synod::model::{Answer, Datum, Event, Facts, NodeId, UiText};
 
 /// The sentences that say what a node did in a step.
-const ACTIONS: [&str; 7] = [
+const ACTIONS: [&str; 8] = [
     "why.vote-is",
     "why.promise-is",
     "why.accepted-at-is",
@@ -14,6 +14,7 @@ const ACTIONS: [&str; 7] = [
     "why-not.voted-itself",
     "why-not.did-commit",
     "why-not.did-refuse",
+    "why-not.did-abort",
 ];
 
 /// Whether a node did what a sentence says that it did, rather than finding it on its disk.
@@ -63,16 +64,10 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
             log("from").entries().into_iter().all(|(index, entry)| log("node").entry(index) == Some(&entry))
         }
         "why-not.no-proposal" => match get(now, node(), "proposer") {
-            Datum::Record(parts) => parts[0].1 == "prepare".into() || parts[2].1 != claim.value("value"),
+            Datum::Record(parts) => parts[0].1 != "propose".into() || parts[2].1 != claim.value("value"),
             _ => true,
         },
         "why-not.not-pending" => !is_pending(now, node(), claim.number("index")),
-        key @ ("why-not.abandoned-crash" | "why-not.abandoned-step-down") => {
-            let moment = claim.number("moment") as usize;
-            let answer = |at: usize| &run.states[at].clients.get(claim.number("number") - 1).unwrap().answer;
-            matches!((answer(moment - 1), answer(moment)), (Answer::Nothing, Answer::Unknown))
-                && (*event() == Event::Crash(node())) == key.ends_with("crash")
-        }
         "why-not.acks-missing" => {
             let has_acknowledged = |backup: NodeId| {
                 let delivered = run.steps.iter().rev().take_while(|step| step.event != Event::Crash(node()));
@@ -112,7 +107,7 @@ pub fn check_wipe_is_named(run: &Run, word: &str, values: &[Datum], sentences: &
     let Some(Datum::Node(node)) = values.first() else { return };
     let lacks = match word {
         "append" => values[0] != values[1] && !has("why-not.has-log"),
-        "outcome" => sentences[0].key == "why-not.no-transaction",
+        "outcome" => ["why-not.no-transaction", "why-not.record-lost"].contains(&&*sentences[0].key),
         _ => false,
     };
     if lacks && run.steps.iter().any(|step| step.event == Event::Wipe(*node)) {

@@ -109,20 +109,9 @@ fn message(claim: &Claim<'_>, key: &str) -> Option<bool> {
     Some(match key {
         "why.message-sent" => step().sent.iter().any(|it| it.id().to_string() == id),
         "why.arrived" => did("deliver"),
-        "why.lost" => did("drop") && !is_delivered(run, &id) && copies().count() == 0,
-        "why.held" => did("hold") && copies().count() > 0 && copies().all(|it| it.held),
-        "why.flies" => copies().any(|it| !it.held),
-        "why-not.unsent" => !run.sent().any(|it| {
-            let is_route = (it.from(), it.to()) == (claim.node("from"), claim.node("node"));
-            let is_append = it.kind().line == "append" && it.epoch() == run.node(it.from()).epoch;
-            let needed = match claim.question {
-                Question::WhyNot("commit", values) => number(values.get(1).cloned()),
-                _ => run.node(it.from()).log().map_or(0, |log| log.last_index()),
-            };
-            let is_about_entries = matches!(claim.question, Question::WhyNot("commit" | "append", _));
-            let last = it.field("entries").map_or(0, |entries| entries.last_index());
-            is_route && is_append && is_about_entries && last >= needed
-        }),
+        "why.lost" | "why-not.dropped" => did("drop") && !is_delivered(run, &id) && copies().count() == 0,
+        "why.held" | "why-not.delayed" => did("hold") && copies().count() > 0 && copies().all(|it| it.held),
+        "why.flies" | "why-not.in-flight" => copies().any(|it| !it.held),
         _ => return None,
     })
 }
@@ -175,8 +164,6 @@ fn elections(claim: &Claim<'_>, key: &str) -> Option<bool> {
     Some(match key.strip_prefix("why-not.")? {
         "did-lead" => since("role", "leader".into()) && in_term(),
         "voted-itself" => since("voted_for", claim.value("node")),
-        "follower-since" => since("role", "follower".into()),
-        "term-since" => in_term(),
         "commit-candidate" => since("role", "candidate".into()),
         "commit-alone" => since("leader", Datum::Nothing),
         "follows" => {
@@ -218,12 +205,6 @@ fn entries(claim: &Claim<'_>, key: &str) -> Option<bool> {
                 && is_short_of_quorum(claim, claim.nodes("holders"))
         }
         "why-not.commit-leader" => commit(run.now(), "leader") < index() && is_open() && leads(),
-        "why-not.commit-untold" => {
-            commit(run.now(), "leader") >= index()
-                && is_open()
-                && leads()
-                && commit(run.now(), "node") == claim.number("own")
-        }
         "why.entry-held" => {
             claim.value("value") == entry(run.now(), claim.node("node")).map(|it| it.to_string()).into()
         }
@@ -307,7 +288,7 @@ fn paxos(claim: &Claim<'_>, key: &str) -> Option<bool> {
             received.any(|it| (it.from(), it.to(), it.kind().line) == (voter, claim.node("node"), "accepted"))
         }),
         "nobody-tells" => !run.sent().any(|it| {
-            let is_news = ["decide", "accepted"].contains(&it.kind().line) && it.to() == claim.node("node");
+            let is_news = it.kind().line == "decide" && it.to() == claim.node("node");
             is_news && it.field("value") == Some(value.clone())
         }),
         _ => return None,
@@ -316,11 +297,7 @@ fn paxos(claim: &Claim<'_>, key: &str) -> Option<bool> {
 
 fn transactions(claim: &Claim<'_>, key: &str) -> Option<bool> {
     let state = |facts: &Facts| {
-        let prefix = format!("{}:", claim.number("transaction"));
-        let all = get(facts, claim.node("node"), "transactions").items().unwrap();
-        all.iter()
-            .find_map(|item| item.to_string().strip_prefix(&prefix).map(String::from))
-            .unwrap_or_default()
+        super::obstacles::transaction_state(facts, claim.node("node"), claim.number("transaction"))
     };
     let since = |name: &str| claim.run.exactly_since(claim.number("moment"), |facts| state(facts) == name);
     Some(match key.strip_prefix("why-not.")? {

@@ -88,8 +88,11 @@ impl Run {
 
     /// Whether the nodes follow the protocol, keep their disks, and have no past before the trace.
     pub fn is_correct(&self) -> bool {
-        let loses = |step: &Arc<Step>| matches!(step.event, Event::Wipe(_) | Event::Restore(..));
-        self.now().broken.is_empty() && !self.is_given && !self.steps.iter().any(loses)
+        self.now().broken.is_empty() && !self.is_given && !self.has_lost_disk()
+    }
+
+    pub fn has_lost_disk(&self) -> bool {
+        self.steps.iter().any(|step| matches!(step.event, Event::Wipe(_) | Event::Restore(..)))
     }
 
     pub fn now(&self) -> &Facts {

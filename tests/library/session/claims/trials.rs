@@ -1,12 +1,21 @@
-//! Checks the remedies that `why-not` names, by typing them into a copy of the session as a user would.
+//! Checks what `why-not` reports of its trial runs, by typing the same help into a copy of the session as a user would.
 
 use super::past::get;
 use super::runs::Run;
 use super::{Claim, Question, slots};
 use synod::catalog::{Setup, protocol};
-use synod::model::{Answer, Datum, Facts, NodeFacts, NodeId, Reading, UiText};
+use synod::model::{Answer, Datum, Facts, NodeFacts, NodeId, UiText};
 use synod::protocol::raft::terms;
 use synod::session::Session;
+use synod::sim::{Simulation, Step};
+
+/// What ends a trial.
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Ending {
+    Reached,
+    Lost,
+    Violated(&'static str),
+}
 
 /// A session in the same state.
 fn copy(run: &Run) -> Session {
@@ -25,101 +34,155 @@ fn repairs(facts: &Facts) -> Vec<String> {
     let held = facts.messages.iter().filter(|it| it.held).map(|it| format!("release {}", it.letter.id()));
     let down = facts.down().iter().map(|node| format!("restart {node}"));
     let paused = facts.paused().iter().map(|node| format!("resume {node}"));
-    held.chain(down)
-        .chain(paused)
-        .chain(facts.cuts.iter().any(|it| !it.is_empty()).then(|| "heal".into()))
-        .collect()
+    let mut commands: Vec<String> = held.chain(down).chain(paused).collect();
+    if facts.cuts.iter().any(|cut| !cut.is_empty()) {
+        commands.push("heal".into());
+    }
+    commands
 }
 
-/// Whether the subject of a question happens in a state, or can no longer happen in the way that was asked about.
-fn is_settled(word: &str, values: &[Datum], before: &Facts, after: &NodeFacts, chosen: &[Datum]) -> bool {
-    let entry = |node: &NodeFacts, index| node.log().and_then(|log| log.entry(index).cloned());
-    match (word, values) {
-        ("choose", [value]) => chosen.contains(value) || before.profile.name == "paxos" && !chosen.is_empty(),
-        (_, [Datum::Node(node), ..]) if *node != after.id => false,
-        ("commit", [_, Datum::Number(index)]) => {
-            let held = entry(before.node(after.id).unwrap(), *index);
-            after.is_final(*index) || held.is_some() && held != entry(after, *index)
-        }
-        ("decide", [_]) => after.field("decided") != Some(Datum::Nothing),
-        ("decide", [_, Datum::Number(slot)]) => after.is_final(*slot),
-        ("apply", [_, Datum::Number(slot)]) => (1..=*slot).all(|slot| after.is_final(slot)),
-        ("outcome", [_, number]) => {
-            let states = after.field("transactions").unwrap().items().unwrap();
-            ["commit", "abort", "no"].iter().any(|state| states.contains(&format!("{number}:{state}").into()))
-        }
-        other => panic!("no check for {other:?}"),
-    }
+/// A `why-not` question in a run.
+struct Asked<'a> {
+    run: &'a Run,
+    word: &'a str,
+    values: Vec<Datum>,
 }
 
-/// Whether the subject is settled after these commands, each group of which is followed by a second of waiting.
-fn happens(run: &Run, (word, values): (&str, &[Datum]), stages: &[Vec<String>]) -> bool {
-    let (mut session, mut changed) = (copy(run), Vec::new());
-    for line in stages.iter().flat_map(|lines| lines.iter().map(String::as_str).chain(["run 1000ms"])) {
-        // A message that was duplicated and delayed is released only once.
-        let _ = session
-            .read(line, &mut |step| changed.extend(step.change.iter().map(|(_, after)| after.clone())));
-    }
-    let facts = session.facts();
-    if let ("acknowledge", [Datum::Node(node), Datum::Number(write)]) = (word, values) {
-        return !super::losses::is_pending(&facts, *node, *write);
-    }
-    let chosen: Vec<Datum> =
-        match facts.profile.facts.iter().find(|it| it.name.name == "chosen").map(|it| &it.read) {
-            Some(Reading::Outcome(read)) if facts.profile.name == "paxos" => {
-                read(&facts.ledger).items().unwrap()
+impl Asked<'_> {
+    /// Whether a step has brought about what was asked for, or has ruled it out.
+    fn ending(&self, step: &Step, cluster: &dyn Simulation) -> Option<Ending> {
+        if let Some(violation) = step.broke.first() {
+            return Some(Ending::Violated(violation.guarantee));
+        }
+        let (_, node) = step.change.as_ref()?;
+        let (is_reached, is_lost) = match (self.word, &self.values[..]) {
+            ("choose", [value]) => {
+                let chosen = super::answers::chosen(&cluster.facts());
+                let times_before =
+                    super::answers::chosen(self.run.now()).iter().filter(|it| *it == value).count();
+                let is_chosen = chosen.iter().filter(|it| *it == value).count() > times_before;
+                (is_chosen, node.profile.name == "paxos" && !is_chosen && !chosen.is_empty())
             }
-            Some(_) => (1..100).flat_map(|slot| slots::chosen(&facts, slot)).collect(),
-            None => Vec::new(),
+            (_, [Datum::Node(asked), ..]) if *asked != node.id => return None,
+            ("commit", [_, Datum::Number(index)]) => {
+                let digest = |node: &NodeFacts| node.log().unwrap().digest_at(*index);
+                let held = digest(self.run.node(node.id));
+                (node.is_final(*index), held.is_some() && held != digest(node))
+            }
+            ("decide", [_]) => (node.field("decided") != Some(Datum::Nothing), false),
+            ("decide", [_, Datum::Number(slot)]) => (node.is_final(*slot), false),
+            ("apply", [_, Datum::Number(slot)]) => ((1..=*slot).all(|slot| node.is_final(slot)), false),
+            ("acknowledge", [_, Datum::Number(write)]) => {
+                let is_pending = super::losses::is_pending(&cluster.facts(), node.id, *write);
+                (!is_pending, node.field("role") != Some("primary".into()))
+            }
+            ("outcome", [_, number]) => {
+                let states = node.field("transactions").unwrap().items().unwrap();
+                let is_in = |state: &str| states.contains(&format!("{number}:{state}").into());
+                (is_in("commit"), is_in("abort"))
+            }
+            other => panic!("no check for {other:?}"),
         };
-    changed.iter().any(|after| is_settled(word, values, run.now(), after, &chosen))
+        if is_lost { Some(Ending::Lost) } else { is_reached.then_some(Ending::Reached) }
+    }
+
+    /// The first ending after these commands, each group of which is followed by a second of waiting.
+    fn after(&self, stages: &[Vec<String>]) -> Option<Ending> {
+        let mut session = copy(self.run);
+        let mut cluster = session.present().fork();
+        for line in stages.iter().flat_map(|lines| lines.iter().map(String::as_str).chain(["run 1000ms"])) {
+            let mut steps = Vec::new();
+            // A message that was duplicated and delayed is released only once.
+            let _ = session.read(line, &mut |step| steps.push(step.clone()));
+            for step in steps {
+                cluster.apply(&step.event, step.time).unwrap();
+                if let Some(ending) = self.ending(&step, &*cluster) {
+                    return Some(ending);
+                }
+            }
+        }
+        None
+    }
 }
 
-/// Whether the remedy works, and the milder ones do not; `None` if the sentence is of another kind.
+/// A chosen command of Multi-Paxos is stuck only if its client's node has not applied the slot.
+fn slot_to_apply(facts: &Facts, command: &Datum) -> Option<Vec<Datum>> {
+    let slot = (1..100).find(|slot| slots::chosen(facts, *slot).contains(command))?;
+    let mut requests = facts.clients.newest().map(|(_, request)| request);
+    let waiting =
+        requests.find(|it| matches!(it.answer, Answer::Nothing) && Datum::from(&it.command) == *command)?;
+    Some(vec![waiting.node.into(), slot.into()])
+}
+
+/// Whether the trial ends as reported, and not already with less help; `None` if the sentence is of another kind.
 pub fn holds(claim: &Claim<'_>) -> Option<bool> {
-    let (run, remedy) = (claim.run, claim.text.key.strip_prefix("why-not.tried-")?);
-    let Question::WhyNot(word, values) = claim.question else { return None };
-    // A chosen command is stuck only if its client's node has not applied the slot.
-    let mut pending =
-        run.now().clients.newest().map(|(_, it)| it).filter(|it| matches!(it.answer, Answer::Nothing));
-    let is_log = *word == "choose" && run.now().profile.name == "multi-paxos";
-    let applies = is_log.then(|| {
-        let slot = (1..100).find(|slot| slots::chosen(run.now(), *slot).contains(&values[0]))?;
-        Some([pending.find(|it| Datum::from(&it.command) == values[0])?.node.into(), slot.into()])
-    });
-    let applies: Option<[Datum; 2]> = applies.flatten();
-    let asked = applies.as_ref().map_or((*word, &values[..]), |values| ("apply", &values[..]));
-    let waits = || happens(run, asked, &[Vec::new()]);
-    let repaired = || happens(run, asked, &[repairs(run.now())]);
-    let requested = || {
-        let value = (run.now().profile.wish)(run.now().clients.len() as usize + 1);
-        happens(run, asked, &[repairs(run.now()), vec![format!("request {} {value}", claim.node("contact"))]])
+    let run = claim.run;
+    let expected = match &*claim.text.key {
+        "why-not.tried-all" => None,
+        "why-not.trial-loses" => Some(Ending::Lost),
+        "why-not.trial-violates" => {
+            let guarantees = run.now().profile.guarantees.iter();
+            let mut named =
+                guarantees.filter(|it| claim.value("kind") == format!("guarantee.{}.name", it.id).into());
+            Some(Ending::Violated(named.next().unwrap().id))
+        }
+        key if key.starts_with("why-not.tried-") => Some(Ending::Reached),
+        _ => return None,
     };
-    Some(match remedy {
-        "waiting" => waits(),
-        "repair" => !waits() && repaired(),
-        "request" | "repair-and-request" => !waits() && !repaired() && requested(),
-        _ => !waits() && !requested(),
-    })
+    let Question::WhyNot(word, values) = claim.question else { return None };
+    let is_about_applying = (run.now().profile.name, *word) == ("multi-paxos", "choose")
+        && claim.value("kind") != String::from("why-not.then-chosen").into();
+    let unapplied = if is_about_applying { slot_to_apply(run.now(), &values[0]) } else { None };
+    let asked = match unapplied {
+        Some(values) => Asked { run, word: "apply", values },
+        None => Asked { run, word, values: values.clone() },
+    };
+
+    let command = (run.now().profile.wish)(run.now().clients.len() as usize + 1);
+    let request = vec![format!("request {} {command}", claim.node("contact"))];
+    let waiting = vec![Vec::new()];
+    let repair = vec![repairs(run.now())];
+    let (stages, lesser) = match claim.value("way") {
+        Datum::Word("why-not.way-waiting") => (waiting, Vec::new()),
+        Datum::Word("why-not.way-repair") => (repair, vec![waiting]),
+        Datum::Word("why-not.way-request") => (vec![Vec::new(), request], vec![waiting, repair]),
+        _ => (vec![repairs(run.now()), request], vec![waiting, repair]),
+    };
+    Some(lesser.iter().all(|less| asked.after(less).is_none()) && asked.after(&stages) == expected)
 }
 
-/// An answer must not leave out an obstacle that outlasts the others, or a commit that the node has not heard of.
+/// An answer must not leave out an obstacle that outlasts the others, nor a commit that the node has not heard of. A
+/// violation in its trial run comes first of all.
 pub fn check_first_obstacle(run: &Run, word: &str, values: &[Datum], sentences: &[UiText]) {
-    let (facts, position) =
-        (run.now(), |key: &str| sentences.iter().position(|text| text.key.starts_with(key)));
+    let facts = run.now();
+    let position = |key: &str| sentences.iter().position(|text| text.key.starts_with(key));
     let context = || format!("why-not {word} {values:?}: {sentences:?}\n{}", run.session.script());
+    assert!(position("why-not.trial-violates").is_none_or(|at| at == 0), "{}", context());
+    assert_ne!(position("why-not.tried-"), Some(0), "{}", context());
+    // A violation takes two sentences.
+    let first = Some(if position("why-not.trial-violates").is_some() { 2 } else { 0 });
+
     match (word, values) {
         ("commit", [Datum::Node(node), Datum::Number(index)]) if !run.node(*node).is_final(*index) => {
-            let is_committed =
-                terms(&facts.ledger).committed.common(&run.node(*node).log().unwrap()) >= *index;
-            assert_eq!(position("why-not.commit-known") == Some(0), is_committed, "{}", context());
+            let committed = &terms(&facts.ledger).committed;
+            let log = run.node(*node).log().unwrap();
+            assert_eq!(
+                position("why-not.commit-known") == first,
+                committed.common(&log) >= *index,
+                "{}",
+                context()
+            );
+
+            let is_replaced =
+                committed.entry(*index).zip(log.entry(*index)).is_some_and(|(one, other)| one != other);
+            let rival = position("why-not.doomed").or(position("why-not.rival-committed"));
+            assert!(!is_replaced || rival == first, "{}", context());
         }
         ("lead", [Datum::Node(node)])
             if position("why-not.votes-missing").is_some() && is_behind_all(facts, *node) =>
         {
-            let refusal = position("why-not.would-refuse");
             assert!(
-                refusal.is_some_and(|at| position("why.lost").is_none_or(|lost| at < lost)),
+                position("why-not.log-behind").is_some() && position("why-not.dropped").is_none(),
                 "{}",
                 context()
             );

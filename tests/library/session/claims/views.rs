@@ -154,25 +154,29 @@ fn leaders(run: &Run) -> Checked {
     ("show leaders", text, holds)
 }
 
-/// The step that is named after the end of a leadership happened at that time, and ended that node's leadership.
+/// A node led from the first step that is named until the second, which ended its leadership in the way that is named.
 fn ends_of_leaderships(run: &Run) -> Vec<Checked> {
-    let check = |line: &str| {
-        let number =
-            line.split_once("That was in step ").and_then(|(_, rest)| rest.split(':').next()?.parse().ok());
-        let holds = number.and_then(|number| run.step(number)).is_some_and(|step| {
-            let (before, after) = step.change.as_ref().unwrap();
-            Some(step.time) == number_after(line, "until ").or_else(|| number_after(line, "briefly, at "))
-                && line.starts_with(&format!("{} was ", before.id))
-                && before.status.doing == Activity::Leads
-                && after.status != before.status
-        });
-        ("the end of a leadership", line.into(), holds)
+    let step_after = |line: &str, start: &str| {
+        let digits: String = line.split_once(start)?.1.chars().take_while(char::is_ascii_digit).collect();
+        digits.parse::<u64>().ok()
     };
-    show(run, "leaders")
-        .lines()
-        .filter(|line| line.contains(", until ") || line.contains("briefly, at "))
-        .map(check)
-        .collect()
+    let holds = |line: &str| {
+        let first = step_after(line, "from step ").unwrap_or(0);
+        let last = run.step(step_after(line, " in step ")?)?;
+        let (before, after) = last.change.as_ref()?;
+        let led = |step: u64| run.states[step as usize].node(before.id).unwrap().status == before.status;
+        Some(
+            line.starts_with(&format!("{} ", before.id))
+                && before.status.doing == Activity::Leads
+                && (first..last.number).all(led)
+                && (first == 0 || !led(first - 1))
+                && !led(last.number)
+                && line.contains("until it crashed") != after.up,
+        )
+    };
+    let text = show(run, "leaders");
+    let ended = text.lines().filter(|line| line.contains(" until it "));
+    ended.map(|line| ("the end of a leadership", line.into(), holds(line) == Some(true))).collect()
 }
 
 /// The members are those of the last committed configuration, and a node with a later one is said to have it uncommitted.
@@ -218,8 +222,15 @@ fn transactions(run: &Run) -> Vec<Checked> {
             "applied-everywhere" => those("commit").len() == 3 && those("yes").is_empty(),
             "not-applied" => those("commit").contains(first) && those("commit").len() < 3,
             "undecided" => those("open").contains(first),
-            "aborted-everywhere" => those("abort").contains(first) && those("yes").is_empty(),
-            _ => those("abort").contains(first) && value("names") == those("yes").into(),
+            name => {
+                let is_split = !those("commit").is_empty();
+                !those("commit").contains(first)
+                    && !those("open").contains(first)
+                    && name.starts_with("commit-lost") == is_split
+                    && (is_split || name.starts_with("down") == facts.down().contains(first))
+                    && name.ends_with("in-doubt") != those("yes").is_empty()
+                    && value("names") == those("yes").into()
+            }
         };
         ("the outcome of a transaction", status, holds)
     };

@@ -1,0 +1,149 @@
+//! Why a ballot has too few promises or acceptances, in Paxos and in one slot of Multi-Paxos.
+
+use crate::model::why_not::{MessageTest, route};
+use crate::model::{Ballot, Command, Datum, Facts, Grant, NodeFacts, NodeId, NodeSet, Obstacle, UiText};
+use crate::protocol::paxos::Ballots;
+use crate::protocol::paxos::explain::grants::{ACCEPTS, PROMISES};
+
+/// The obstacles of one ballot, by importance.
+#[derive(Default)]
+pub(crate) struct Shortfall {
+    /// How far the ballot has come.
+    pub(crate) count: Vec<Obstacle>,
+    /// The higher promises that stand in its way.
+    pub(crate) rivals: Vec<Obstacle>,
+    /// What became of its messages to the other acceptors.
+    pub(crate) messages: Vec<Obstacle>,
+}
+
+impl Shortfall {
+    pub(crate) fn into_obstacles(self) -> impl Iterator<Item = Obstacle> {
+        self.count.into_iter().chain(self.rivals).chain(self.messages)
+    }
+
+    /// Too few nodes have promised a ballot.
+    pub(crate) fn of_promises(
+        value: &Command,
+        ballot: Ballot,
+        promises: NodeSet,
+        facts: &Facts,
+    ) -> Shortfall {
+        let count = UiText::plain("why-not.few-promises")
+            .with("node", ballot.proposer)
+            .with("value", value)
+            .with("ballot", ballot)
+            .with("promises", promises)
+            .with("count", promises.len())
+            .with("quorum", facts.config.quorum());
+
+        let mut shortfall = Shortfall { count: vec![Obstacle::Says(count)], ..Shortfall::default() };
+        shortfall.add_missing(Round { grant: &PROMISES, ballot, slot: None }, promises, facts);
+        shortfall
+    }
+
+    /// Too few nodes have accepted a value with one ballot. Others may have accepted it with another.
+    pub(crate) fn of_acceptances<V: PartialEq + Clone + Into<Datum>>(
+        ballots: &Ballots<V>,
+        value: &V,
+        ballot: Ballot,
+        slot: Option<u64>,
+        facts: &Facts,
+    ) -> Shortfall {
+        let sentence = |key: &'static str, ballot: Ballot, voters: NodeSet| {
+            let mut text = UiText::plain(key).with("value", value.clone()).with("ballot", ballot);
+            text.values.extend(slot.map(|slot| ("slot", slot.into())));
+            let text = text.with("node", ballot.proposer).with("voters", voters).with("count", voters.len());
+            Obstacle::Says(text.with("quorum", facts.config.quorum()))
+        };
+        let acceptances = acceptances_by_ballot(ballots, value);
+        let own = acceptances.iter().find(|(other, _)| *other == ballot);
+        let voters = own.map(|(_, voters)| *voters).unwrap_or_default();
+
+        let key = if voters.is_empty() { "why-not.none-accepted" } else { "why-not.few-accepted" };
+        let mut shortfall = Shortfall { count: vec![sentence(key, ballot, voters)], ..Shortfall::default() };
+        for (other, nodes) in acceptances {
+            let additional: NodeSet = nodes.iter().filter(|node| !voters.contains(*node)).collect();
+            if !additional.is_empty() {
+                shortfall.count.push(sentence("why-not.other-ballot", other, additional));
+            }
+        }
+        for voter in facts.nodes.iter().filter(|node| voters.contains(node.id)) {
+            if stored_ballot(voter, slot) < Some(ballot) {
+                shortfall.count.push(Obstacle::LostDisk(voter.id));
+            }
+        }
+
+        shortfall.add_missing(Round { grant: &ACCEPTS, ballot, slot }, voters, facts);
+        shortfall
+    }
+
+    /// Adds the obstacle of each acceptor that has not agreed.
+    fn add_missing(&mut self, round: Round, agreed: NodeSet, facts: &Facts) {
+        let proposer = round.ballot.proposer;
+        for acceptor in facts.nodes.iter().filter(|node| !agreed.contains(node.id)) {
+            let lost_grant = vec![Obstacle::Missing(round.grants(acceptor.id))];
+            if let Some(Datum::Ballot(promised)) = acceptor.field("promised")
+                && promised > round.ballot
+            {
+                let sentence = UiText::plain("why-not.higher-promise").with("node", acceptor.id);
+                self.rivals
+                    .push(Obstacle::Says(sentence.with("promised", promised).with("ballot", round.ballot)));
+                continue;
+            }
+
+            let requests =
+                Obstacle::Requests(round.grant, acceptor.id, proposer, round.requests(acceptor.id));
+            let outage = Obstacle::Apart(proposer, acceptor.id);
+            self.messages.push(Obstacle::First(vec![lost_grant, vec![requests], vec![outage]]));
+        }
+        self.messages.push(Obstacle::Stopped(proposer));
+    }
+}
+
+/// One phase of a ballot.
+#[derive(Clone, Copy)]
+struct Round {
+    grant: &'static Grant,
+    ballot: Ballot,
+    slot: Option<u64>,
+}
+
+impl Round {
+    fn requests(self, acceptor: NodeId) -> MessageTest {
+        self.messages(Box::new(route(self.grant.asks, self.ballot.proposer, acceptor)))
+    }
+
+    fn grants(self, acceptor: NodeId) -> MessageTest {
+        self.messages(Box::new(route(self.grant.grants, acceptor, self.ballot.proposer)))
+    }
+
+    fn messages(self, is_on_route: MessageTest) -> MessageTest {
+        Box::new(move |message| {
+            is_on_route(message)
+                && message.field("ballot") == Some(self.ballot.into())
+                && message.field("slot") == self.slot.map(Datum::from)
+        })
+    }
+}
+
+/// The nodes that have accepted a value, for each ballot.
+pub(super) fn acceptances_by_ballot<V: PartialEq + Clone>(
+    ballots: &Ballots<V>,
+    value: &V,
+) -> Vec<(Ballot, NodeSet)> {
+    let mut acceptances = Vec::new();
+    ballots.accepted.each(|key, values| {
+        let voters = values.iter().find(|(known, _)| known == value).map(|(_, voters)| *voters);
+        acceptances.extend(Ballot::of_key(key).zip(voters));
+    });
+    acceptances
+}
+
+/// The ballot of the proposal that an acceptor has stored, for one slot of a log.
+fn stored_ballot(node: &NodeFacts, slot: Option<u64>) -> Option<Ballot> {
+    let ballot = |value: &Datum| if let Datum::Ballot(ballot) = value { Some(*ballot) } else { None };
+    let Some(slot) = slot else { return ballot(&node.field("accepted_ballot")?) };
+    let Datum::Slots(slots) = node.field("accepted")? else { return None };
+    let (_, Datum::Record(parts)) = slots.iter().find(|(own, _)| *own == slot)? else { return None };
+    parts.iter().find_map(|(_, part)| ballot(part))
+}

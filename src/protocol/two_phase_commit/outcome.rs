@@ -1,0 +1,190 @@
+//! The question for `why-not` in two-phase commit: what a node knows about the outcome of a transaction.
+//!
+//! The coordinator stores no aborts. So a transaction without a commit record may have been aborted, or its coordinator
+//! may have crashed first. Only the history tells these apart.
+
+use super::fields::TRANSACTIONS;
+use super::message::{ABORT, COMMIT, NO, PREPARE, YES};
+use super::{Outcomes, Server, TransactionState, coordinator};
+use crate::model::QuestionArgument::{Index, Node};
+use crate::model::why_not::{Goal, route};
+use crate::model::{
+    AnyEnvelope, Datum, Earlier, Facts, MessageKind, NodeFacts, NodeId, NodeSet, Obstacle, UiText, WhyNot,
+};
+
+pub(super) static OUTCOME: WhyNot = WhyNot::new("outcome", &[Node, Index], unknown, outcome);
+
+/// How many of a node's newest transactions an answer about the whole node covers.
+const MAX_TRANSACTIONS: usize = 3;
+
+/// Pairs of a running node and a transaction whose outcome it is waiting for.
+fn unknown(facts: &Facts) -> Vec<Vec<Datum>> {
+    let mut open = Vec::new();
+    for server in facts.nodes.iter().filter(|node| node.up).map(NodeFacts::of::<Server>) {
+        let prepared = server.disk.prepared().map(|(number, _)| number);
+        let numbers = prepared.into_iter().chain(server.open.keys().copied());
+        open.extend(numbers.map(|number| vec![server.id.into(), number.into()]));
+    }
+    open
+}
+
+/// Without a number, the answer covers the node's newest transactions, and the one on which it is in doubt.
+fn outcome(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
+    let [Datum::Node(node), ref rest @ ..] = *asked else { return Vec::new() };
+    let Some(server) = facts.node(node).map(NodeFacts::of::<Server>) else { return Vec::new() };
+    if let [Datum::Number(number)] = *rest {
+        return View { facts, server, number }.obstacles();
+    }
+
+    let mut numbers: Vec<u64> = server.disk.fates.keys().rev().take(MAX_TRANSACTIONS).copied().collect();
+    numbers.extend(server.disk.prepared().map(|(number, _)| number));
+    numbers.sort_unstable();
+    numbers.dedup();
+    numbers.into_iter().flat_map(|number| View { facts, server, number }.obstacles()).collect()
+}
+
+/// One node's view of one transaction.
+#[derive(Clone, Copy)]
+struct View<'a> {
+    facts: &'a Facts,
+    server: &'a Server,
+    number: u64,
+}
+
+impl View<'_> {
+    fn sentence(self, key: &'static str) -> UiText {
+        UiText::plain(key).with("node", self.server.id).with("transaction", self.number)
+    }
+
+    /// The last event after which the node's state of the transaction was as wanted.
+    fn became(self, is_wanted: impl Fn(Option<&str>) -> bool + 'static) -> Earlier {
+        let number = self.number;
+        let is_so = move |node: &NodeFacts| is_wanted(node.of::<Server>().state_name(number));
+        Earlier::Became(self.server.id, TRANSACTIONS.whole(), Box::new(is_so))
+    }
+
+    /// The event that gave the transaction its current state at the node.
+    fn last_change(self) -> Earlier {
+        let current = self.server.state_name(self.number);
+        self.became(move |state| state == current)
+    }
+
+    fn obstacles(self) -> Vec<Obstacle> {
+        let since = |key| Obstacle::At(self.sentence(key), self.last_change());
+        match self.server.disk.fates.get(&self.number) {
+            None => self.unrecorded(),
+            Some(TransactionState::Begun) if self.server.open.contains_key(&self.number) => self.undecided(),
+            Some(TransactionState::Begun) => self.uncommitted(),
+            Some(TransactionState::Yes(_)) => self.in_doubt(),
+            Some(TransactionState::Commit | TransactionState::Committing(_)) => {
+                vec![since("why-not.did-commit")]
+            }
+            Some(TransactionState::No) => {
+                vec![since("why-not.did-refuse"), Obstacle::Deed(self.last_change())]
+            }
+            Some(TransactionState::Abort) => {
+                vec![since("why-not.did-abort"), Obstacle::Deed(self.last_change())]
+            }
+        }
+    }
+
+    /// The node takes no part in the transaction, has lost its record, or has not heard of it.
+    fn unrecorded(self) -> Vec<Obstacle> {
+        let node = self.server.id;
+        let participants = self.facts.ledger.of::<Outcomes>().participants(self.number);
+        if !participants.is_empty() && !participants.contains(node) && !self.server.coordinates() {
+            return vec![Obstacle::Says(self.sentence("why-not.no-participant").with("names", participants))];
+        }
+
+        let lost = Obstacle::If(self.sentence("why-not.record-lost"), self.last_change());
+        let unheard = Obstacle::Says(self.sentence("why-not.no-transaction"));
+        vec![
+            Obstacle::First(vec![vec![lost], vec![unheard]]),
+            Obstacle::Deed(self.last_change()),
+            Obstacle::LostDisk(node),
+            self.undelivered(&PREPARE, coordinator::ID, node),
+        ]
+    }
+
+    /// The coordinator is still collecting votes.
+    fn undecided(self) -> Vec<Obstacle> {
+        let Some(open) = self.server.open.get(&self.number) else { return Vec::new() };
+        let missing: NodeSet = open.participants.iter().filter(|node| !open.yes.contains(*node)).collect();
+
+        let mut obstacles = vec![Obstacle::Says(self.sentence("why-not.yes-missing").with("nodes", missing))];
+        obstacles.push(self.trial());
+        for participant in missing.iter() {
+            obstacles.push(Obstacle::First(vec![
+                vec![self.undelivered(&YES, participant, coordinator::ID)],
+                vec![self.undelivered(&NO, participant, coordinator::ID)],
+                vec![self.undelivered(&PREPARE, coordinator::ID, participant)],
+                vec![Obstacle::Apart(coordinator::ID, participant)],
+            ]));
+        }
+        obstacles
+    }
+
+    /// The coordinator has begun the transaction, but has neither a commit record nor open votes.
+    fn uncommitted(self) -> Vec<Obstacle> {
+        let commit_lost = self.became(|state| state != Some("commit"));
+        let mut obstacles = vec![Obstacle::First(vec![
+            vec![Obstacle::If(self.sentence("why-not.commit-lost"), commit_lost)],
+            vec![Obstacle::Deed(self.last_change())],
+            vec![Obstacle::At(self.sentence("why-not.did-abort"), self.last_change())],
+        ])];
+        if self.facts.down().contains(self.server.id) {
+            obstacles.push(Obstacle::Says(self.sentence("why-not.presumes-abort")));
+        }
+        obstacles
+    }
+
+    /// What the coordinator has decided, and why the participant has not heard of it.
+    fn in_doubt(self) -> Vec<Obstacle> {
+        let View { facts, number, .. } = self;
+        let node = self.server.id;
+        let coordinator = View { server: facts.nodes[coordinator::ID.index()].of(), ..self };
+        let is_decision = move |message: &dyn AnyEnvelope| {
+            [COMMIT.line, ABORT.line].contains(&message.kind().line)
+                && message.to() == node
+                && message.field("transaction") == Some(number.into())
+        };
+
+        let mut obstacles = vec![Obstacle::Because(&OUTCOME, vec![coordinator::ID.into(), number.into()])];
+        obstacles.push(Obstacle::Missing(Box::new(is_decision)));
+        // The coordinator's own answer already says that it is down without a decision.
+        let is_explained =
+            facts.down().contains(coordinator::ID) && coordinator.server.state_name(number) == Some("abort");
+        if !is_explained {
+            obstacles.push(Obstacle::Apart(node, coordinator::ID));
+        }
+        obstacles.extend([Obstacle::Says(self.sentence("why-not.in-doubt")), self.trial()]);
+        obstacles
+    }
+
+    /// Tries whether the node commits or aborts.
+    fn trial(self) -> Obstacle {
+        let reaches = |state: &'static str, key| -> Goal {
+            let node = self.server.id;
+            let number = self.number;
+            let result = self.sentence(key);
+            Box::new(move |after, _| {
+                let is_reached = after.id == node && after.of::<Server>().state_name(number) == Some(state);
+                is_reached.then(|| result.clone())
+            })
+        };
+        Obstacle::Race {
+            contact: coordinator::ID,
+            goal: reaches("commit", "why-not.then-commits-transaction"),
+            loss: reaches("abort", "why-not.then-aborts"),
+        }
+    }
+
+    /// What holds up the newest such message about the transaction.
+    fn undelivered(self, kind: &'static MessageKind, from: NodeId, to: NodeId) -> Obstacle {
+        let is_on_route = route(kind, from, to);
+        let number = Datum::from(self.number);
+        Obstacle::Missing(Box::new(move |it| {
+            is_on_route(it) && it.field("transaction").as_ref() == Some(&number)
+        }))
+    }
+}

@@ -1,0 +1,68 @@
+//! Answers `why-not` for a command: why it is rejected now or, if it is possible, what it would do.
+
+use super::past::MessageFate;
+use super::subject::Inquiry;
+use super::{Findings, Place};
+use crate::model::{Event, MessageId, UiText};
+use crate::sim::Simulation;
+use crate::sim::script::{Address, ScriptCommand};
+
+impl Inquiry<'_, '_> {
+    pub(super) fn about_command(&mut self, line: &ScriptCommand) -> Findings {
+        let event = match self.past.history.event_of(line) {
+            None => return Findings::default(),
+            Some(Err(refusal)) => return Findings::new(refusal).with(self.fate_of_addressed(line)),
+            Some(Ok(event)) => event,
+        };
+
+        let sim = self.past.present();
+        let Err(refusal) = sim.check(&event) else { return dry_run(&event, sim) };
+        let node_blocked = self.blocking_place(&event).map(|place| self.writer(place));
+        let message_blocked = event.message().and_then(|id| self.blocking_step(id));
+        Findings::new(refusal).with_evidence_from(node_blocked).with_evidence_from(message_blocked)
+    }
+
+    /// The fate of the newest message that fits the address in a command.
+    fn fate_of_addressed(&self, line: &ScriptCommand) -> Findings {
+        let ScriptCommand::Message(_, address @ Address::Route { .. }) = line else {
+            return Findings::default();
+        };
+        let fate = MessageFate::of_newest(self.past, |message| address.fits(message));
+        fate.map(|fate| fate.answer(self.past)).unwrap_or_default()
+    }
+
+    /// The part of a node's state that makes an event impossible.
+    fn blocking_place(&self, event: &Event) -> Option<Place> {
+        let node = self.facts.node(event.node()?)?;
+        let runs = node.up && !node.paused;
+        match event {
+            // The role determines which timers run.
+            Event::Fire(..) if runs => Some(Place::Of(node.id, node.profile.office?.whole())),
+            Event::Request(..) | Event::Read(..) | Event::Again(..) | Event::Order(..) if runs => None,
+            _ => Some(Place::Up(node.id)),
+        }
+    }
+
+    /// The step since which a message in flight is stuck.
+    fn blocking_step(&mut self, id: MessageId) -> Option<u64> {
+        let message = &self.facts.messages.iter().find(|in_flight| in_flight.letter.id() == id)?.letter;
+        match self.cut_off(message.from(), message.to()) {
+            Some(outage) => outage.moments.first().copied(),
+            None => MessageFate::of(id, message.step(), self.past).ended,
+        }
+    }
+}
+
+/// Describes the effect of an event by applying it to a copy of the cluster.
+fn dry_run(event: &Event, sim: &dyn Simulation) -> Findings {
+    let mut copy = sim.fork();
+    let Ok(step) = copy.apply(event, sim.time()) else {
+        return Findings::new(UiText::plain("why-not.possible"));
+    };
+
+    let is_rejected = matches!(event, Event::Request(..)) && super::client::is_newest_rejected(&*copy);
+    let opening = if is_rejected { "why-not.would-reject" } else { "why-not.possible" };
+    let mut answer = Findings::new(UiText::plain(opening).with("node", event.node()));
+    answer.says.extend(step.reasons.iter().map(|reason| reason.text(sim.profile().name)));
+    answer
+}

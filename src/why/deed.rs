@@ -1,0 +1,143 @@
+//! What a node did in a step, as a question and its answer: "Why did n2 refuse to vote for n1?"
+//!
+//! A rule is worth a question if the catalog has one for it in `rule.asked.<protocol>`. The answer, in
+//! `rule.because.<protocol>`, is in the past tense and uses only the values that the node compared, so it stays true
+//! however the run continues. A step in which an injected bug acted is explained by that bug alone.
+
+use super::{Findings, Past};
+use crate::i18n::Language;
+use crate::model::rule::{RECORDED, SUSPECTED};
+use crate::model::{Ballot, Datum, InjectedBug, NodeSet, Reason, UiText};
+
+/// The rules that a learner is least likely to expect.
+const SURPRISES: [&str; 27] = [
+    // Raft
+    "one-vote",
+    "stale-vote",
+    "up-to-date",
+    "lease-holds",
+    "leads-itself",
+    "hears-leader",
+    "would-refuse",
+    "step-down",
+    "quorum-silent",
+    "stale-append",
+    "entry-missing",
+    "entry-differs",
+    "delete-conflict",
+    "back-up",
+    // Paxos and Multi-Paxos
+    "promise-reports",
+    "refuse-prepare",
+    "refuse-propose",
+    "adopt-highest",
+    "fill-hole",
+    "lead-ends",
+    // Primary-backup replication
+    "take-over",
+    "deposed",
+    "old-view",
+    // Two-phase commit
+    "locked",
+    "too-little",
+    "abort",
+    "presume-abort",
+];
+
+/// One thing that a node did.
+#[derive(Clone, Debug)]
+pub(crate) struct Deed {
+    /// The step number.
+    pub(crate) step: u64,
+    pub(crate) reason: Reason,
+    pub(crate) question: UiText,
+    pub(crate) answer: Vec<UiText>,
+}
+
+impl Deed {
+    fn of_rule(step: u64, reason: &Reason, protocol: &str) -> Option<Deed> {
+        let catalog = Language::default().catalog();
+        let rule = reason.rule.name;
+        if !catalog.has(&format!("rule.asked.{protocol}.{rule}")) {
+            return None;
+        }
+
+        // A special case may have its own wording. Without one, the catalog falls back to that of the rule.
+        let case = special_case(reason);
+        let text = |section: &str| {
+            let key = format!("rule.{section}.{protocol}.{rule}{case}");
+            UiText { key: key.into(), values: reason.values.clone() }
+        };
+        let answer = text("because").with("late", late_voters(reason)).with("moment", step);
+        Some(Deed { step, reason: reason.clone(), question: text("asked"), answer: vec![answer] })
+    }
+
+    fn of_bug(step: u64, reason: &Reason, protocol: &str) -> Option<Deed> {
+        let name = String::from(injected_bug(reason)?.name);
+        let question =
+            UiText::plain("question.bug").with("name", name.clone()).with("node", reason.value("node"));
+        let source = UiText::plain("why.bug-caused").with("name", name).with("moment", step);
+        Some(Deed { step, reason: reason.clone(), question, answer: vec![reason.text(protocol), source] })
+    }
+
+    pub(crate) fn is_surprise(&self) -> bool {
+        self.reason.broken.is_some() || SURPRISES.contains(&self.reason.rule.name)
+    }
+
+    /// Whether the node became leader or primary.
+    pub(crate) fn takes_office(&self) -> bool {
+        ["majority-of-votes", "lead", "take-over"].contains(&self.reason.rule.name)
+    }
+
+    /// The answer, with its step as evidence.
+    pub(crate) fn findings(self) -> Findings {
+        Findings { says: self.answer, moments: vec![self.step] }
+    }
+}
+
+impl Past<'_> {
+    /// What a node did in a step, in order.
+    pub(crate) fn deeds(&mut self, number: u64) -> Vec<Deed> {
+        let Some(step) = self.step(number) else { return Vec::new() };
+        let protocol = self.present().profile().name;
+
+        // Next to a broken rule, the usual reasons for the other rules may not hold.
+        let is_irregular = step.reasons.iter().any(|reason| reason.broken.is_some() || reason.is_secret());
+        let deed = if is_irregular { Deed::of_bug } else { Deed::of_rule };
+        step.reasons.iter().filter_map(|reason| deed(number, reason, protocol)).collect()
+    }
+
+    /// Why a step went as it did: the answer for its last surprise, or else for its last deed.
+    pub(crate) fn because(&mut self, number: u64) -> Option<Findings> {
+        self.deeds(number).into_iter().max_by_key(Deed::is_surprise).map(Deed::findings)
+    }
+}
+
+/// The bug that a node followed. A recorded node that breaks a rule has no injected bug.
+pub(super) fn injected_bug(reason: &Reason) -> Option<&'static InjectedBug> {
+    reason.broken.filter(|bug| ![&RECORDED, &SUSPECTED].contains(bug))
+}
+
+/// The suffix of the catalog key for the case of a rule that applied.
+fn special_case(reason: &Reason) -> &'static str {
+    let are_equal = |one: &str, other: &str| reason.value(one) == reason.value(other);
+    match reason.rule.name {
+        "one-vote" if are_equal("vote", "node") => "-own",
+        "up-to-date" if reason.value("last_index") == Datum::Number(0) => "-empty",
+        "up-to-date" if are_equal("own_term", "last_term") => "-longer",
+        "new-ballot" if matches!(reason.value("ballot"), Datum::Ballot(Ballot { round: 1, .. })) => "-first",
+        "adopt-highest" if are_equal("value", "wish") && reason.value("slot") == Datum::Nothing => "-own",
+        "election-timeout" if reason.value("from") != Datum::Nothing => "-prevote",
+        "abort" if reason.value("voter") == Datum::Nothing => "-late",
+        "tell" if reason.value("count") == Datum::Number(0) => "-alone",
+        _ => "",
+    }
+}
+
+/// The participants of a transaction whose Yes the coordinator did not have.
+fn late_voters(reason: &Reason) -> NodeSet {
+    let (Datum::Nodes(all), Datum::Nodes(yes)) = (reason.value("nodes"), reason.value("yes")) else {
+        return NodeSet::default();
+    };
+    all.iter().filter(|node| !yes.contains(*node)).collect()
+}

@@ -1,0 +1,81 @@
+//! Merges texts that say the same about different nodes: "n2 is down. n3 is down." becomes "n2 and n3 are down."
+//!
+//! A catalog entry allows this by printing a node as a list, as in `{{ node | and }} {{ node | is | are }} down`.
+
+use super::Findings;
+use crate::i18n::{Language, MessageCatalog};
+use crate::model::{Datum, NodeSet, UiText};
+
+/// The arguments that may grow from one node to several.
+const NODE_ARGUMENTS: [&str; 4] = ["node", "to", "from", "other"];
+
+impl Findings {
+    /// The answer as it is shown. A sentence that applies to several nodes appears once, where it first applied.
+    pub(crate) fn merged(self) -> Findings {
+        let mut says: Vec<UiText> = Vec::new();
+        for text in self.says {
+            if !says.iter_mut().any(|earlier| absorb(earlier, &text)) {
+                says.push(text);
+            }
+        }
+        Findings { says, ..self }
+    }
+}
+
+/// The catalog in which texts are compared. Its detailed level prints every argument that matters.
+fn catalog() -> &'static MessageCatalog {
+    Language::En.with_detail(true).catalog()
+}
+
+fn have_same_entry(one: &UiText, other: &UiText) -> bool {
+    catalog().get(&one.key) == catalog().get(&other.key)
+}
+
+/// Whether two texts differ at most in arguments that they do not print.
+pub(super) fn reads_the_same(one: &UiText, other: &UiText) -> bool {
+    have_same_entry(one, other) && catalog().format(one) == catalog().format(other)
+}
+
+/// Extends a text so that it also says what another says. Returns false if the two differ in more than one node.
+pub(super) fn absorb(text: &mut UiText, other: &UiText) -> bool {
+    if !have_same_entry(text, other) {
+        return false;
+    }
+    if reads_the_same(text, other) {
+        return true;
+    }
+
+    for name in NODE_ARGUMENTS {
+        if !is_printed_as_list(text, name) {
+            continue;
+        }
+        let both: NodeSet = nodes(text, name).iter().chain(nodes(other, name).iter()).collect();
+        let extended = with_nodes(text, name, both);
+        if reads_the_same(&extended, &with_nodes(other, name, both)) {
+            *text = extended;
+            return true;
+        }
+    }
+    false
+}
+
+/// Whether the entry of a text, or the phrase that it embeds, has room for several nodes in this argument.
+fn is_printed_as_list(text: &UiText, name: &str) -> bool {
+    let placeholder = format!("{{{{ {name} | and }}}}");
+    let phrase = text.value("kind").to_string();
+    catalog().get(&text.key).contains(&placeholder) || catalog().get(&phrase).contains(&placeholder)
+}
+
+fn nodes(text: &UiText, name: &str) -> NodeSet {
+    match text.value(name) {
+        Datum::Node(node) => [node].into_iter().collect(),
+        Datum::Nodes(nodes) => nodes,
+        _ => NodeSet::default(),
+    }
+}
+
+fn with_nodes(text: &UiText, name: &'static str, nodes: NodeSet) -> UiText {
+    let mut text = text.clone();
+    text.values.retain(|(known, _)| *known != name);
+    text.with(name, nodes)
+}

@@ -1,0 +1,133 @@
+//! Finds messages in the history, and follows them to their delivery or loss.
+
+use super::{Findings, Past};
+use crate::model::{AnyEnvelope, Event, MessageId, UiText, Verb};
+use std::sync::Arc;
+
+/// The newest matching message on the path, with the event that sent it.
+pub fn sent(past: &Past<'_>, is: impl Fn(&dyn AnyEnvelope) -> bool) -> Option<(u64, Arc<dyn AnyEnvelope>)> {
+    (1..=past.here()).rev().find_map(|number| {
+        let sent = &past.trail.mark(number)?.sent;
+        let message = sent.iter().rev().find(|message| is(&***message))?;
+        Some((number, message.clone()))
+    })
+}
+
+impl Past<'_> {
+    /// The steps that delivered such a message, the newest first.
+    pub(super) fn deliveries(
+        &self,
+        is_wanted: &dyn Fn(&dyn AnyEnvelope) -> bool,
+    ) -> impl Iterator<Item = u64> {
+        (1..=self.here()).rev().filter(move |number| {
+            let moment = self.trail.moment(*number);
+            moment.is_some_and(|moment| matches!(moment.event, Event::Deliver(_)))
+                && self.trail.message(*number).is_some_and(|message| is_wanted(&**message))
+        })
+    }
+
+    pub(super) fn last_delivery(&self, is_wanted: &dyn Fn(&dyn AnyEnvelope) -> bool) -> Option<u64> {
+        self.deliveries(is_wanted).next()
+    }
+}
+
+/// What happened to a message.
+#[derive(Clone, Copy, Debug)]
+pub struct MessageFate {
+    /// The message.
+    pub id: MessageId,
+    /// The step number of the event that sent the message.
+    pub sent: u64,
+    /// The step number of the event that delivered, dropped or held the message.
+    pub ended: Option<u64>,
+    state: State,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum State {
+    Arrived,
+    Dropped,
+    InFlight,
+    Delayed,
+    /// A recorded run has no event for a message that never arrives.
+    Unrecorded,
+}
+
+impl MessageFate {
+    /// Follows a message from its sending to the current moment. A duplicated message has arrived once any copy has,
+    /// and is lost only if all copies are.
+    pub fn of(id: MessageId, sent: u64, past: &Past<'_>) -> MessageFate {
+        let fate = |state, ended| MessageFate { id, sent, ended, state };
+        let mut copies = 1;
+        let mut held_in = None;
+        for number in sent..=past.here() {
+            let action = past.trail.moment(number).and_then(|moment| moment.event.on_message());
+            let Some((verb, _)) = action.filter(|(_, message)| *message == id) else { continue };
+            match verb {
+                Verb::Deliver => return fate(State::Arrived, Some(number)),
+                Verb::Drop if copies == 1 => return fate(State::Dropped, Some(number)),
+                Verb::Drop => copies -= 1,
+                Verb::Duplicate => copies += 1,
+                Verb::Hold => held_in = Some(number),
+                Verb::Release => {}
+            }
+        }
+
+        let mut in_flight = past.present().flights();
+        in_flight.retain(|copy| copy.letter.id() == id);
+        if in_flight.is_empty() {
+            fate(State::Unrecorded, None)
+        } else if in_flight.iter().all(|copy| copy.held) {
+            fate(State::Delayed, held_in)
+        } else {
+            fate(State::InFlight, None)
+        }
+    }
+
+    /// The fate of the newest message that matches a predicate.
+    pub fn of_newest(past: &Past<'_>, is: impl Fn(&dyn AnyEnvelope) -> bool) -> Option<MessageFate> {
+        sent(past, is).map(|(number, message)| MessageFate::of(message.id(), number, past))
+    }
+
+    /// Whether the message was delivered.
+    pub fn arrived(&self) -> bool {
+        self.state == State::Arrived
+    }
+
+    /// The event to show for the message: the one that ended its flight, otherwise the one that sent it.
+    pub fn shown(&self) -> u64 {
+        self.ended.unwrap_or(self.sent)
+    }
+
+    /// Describes the fate, with its event as evidence.
+    pub fn answer(&self, past: &Past<'_>) -> Findings {
+        let key = match self.state {
+            State::Arrived => "why.arrived",
+            State::Dropped => "why.lost",
+            State::InFlight => "why.flies",
+            State::Delayed => "why.held",
+            State::Unrecorded => "why.undelivered",
+        };
+        let mut sent = past.trail.mark(self.sent).into_iter().flat_map(|step| &step.sent);
+        let message = sent.find(|message| message.id() == self.id);
+
+        let text = UiText::plain(key).with("message", self.id.to_string());
+        let text = text.with("from", message.map(|it| it.from())).with("to", message.map(|it| it.to()));
+        past.tells(text, self.shown())
+    }
+
+    /// Describes the fate as an obstacle. That names the type of the message instead of its number, so that one sentence
+    /// can cover a broadcast.
+    pub(super) fn obstacle(&self, message: &dyn AnyEnvelope, past: &Past<'_>) -> Findings {
+        let key = match self.state {
+            State::Dropped => "why-not.dropped",
+            State::InFlight => "why-not.in-flight",
+            State::Delayed => "why-not.delayed",
+            State::Arrived | State::Unrecorded => return self.answer(past),
+        };
+        let text = UiText::plain(key).with("kind", format!("why-not.name-{}", message.kind().line));
+        let text =
+            text.with("message", self.id.to_string()).with("from", message.from()).with("to", message.to());
+        past.tells(text, self.shown())
+    }
+}

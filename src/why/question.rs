@@ -1,0 +1,204 @@
+//! The questions that the lab offers about the present state, and their answers.
+//!
+//! [`offered`] picks the few that matter most, and [`all`] lists the rest as well, for a search by words. A question is
+//! listed only while its premise is true. The same question about several nodes is listed once.
+
+use super::deed::Deed;
+use super::{Findings, NonEvent, Past, Subject, merge};
+use crate::history::History;
+use crate::model::{Facts, MessageId, NodeId, UiText};
+
+mod chosen;
+mod deeds;
+mod leaders;
+mod stuck;
+
+/// The number of questions that are offered.
+pub const MAX_OFFERED: usize = 5;
+/// How many questions of one kind are offered, so that other kinds have room.
+const MAX_OF_ONE_KIND: usize = 2;
+
+/// A question with a true premise.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Question {
+    /// The wording.
+    pub text: UiText,
+    /// The parts of the answer, in order.
+    pub parts: Vec<Part>,
+}
+
+/// A part of an answer. Those that take time are computed only when the question is asked.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Part {
+    /// A sentence that is already known.
+    Sentence(UiText),
+    /// Why a node did something in a step.
+    Deed {
+        /// The step number.
+        step: u64,
+        /// The sentences that give the reason.
+        answer: Vec<UiText>,
+    },
+    /// The answer to `why`.
+    Why(Subject),
+    /// The answer to `why-not`.
+    WhyNot(NonEvent),
+    /// Which nodes can win an election with their logs.
+    Winners,
+}
+
+/// What the user is looking at.
+#[derive(Clone, Copy, Debug)]
+pub struct Focus {
+    /// The first step that the explanation on the screen covers. It ends with the current step.
+    pub first_step: u64,
+    /// The selected node.
+    pub node: NodeId,
+    /// The selected message.
+    pub message: Option<MessageId>,
+}
+
+impl Question {
+    fn new(text: UiText, part: Part) -> Question {
+        Question { text, parts: vec![part] }
+    }
+
+    /// The answer as it is shown.
+    pub fn answer(&self, past: &mut Past<'_>, facts: &Facts) -> Findings {
+        let answers = self.parts.iter().map(|part| part.answer(past, facts));
+        answers.fold(Findings::default(), Findings::with).merged()
+    }
+}
+
+impl Part {
+    /// The sentences of this part, with their evidence.
+    pub fn answer(&self, past: &mut Past<'_>, facts: &Facts) -> Findings {
+        match self {
+            Part::Sentence(text) => Findings::new(text.clone()),
+            Part::Deed { step, answer } => Findings { says: answer.clone(), moments: vec![*step] },
+            Part::Why(subject) => {
+                subject.answer(past, facts).unwrap_or_else(|error| Findings::new(error.what))
+            }
+            Part::WhyNot(non_event) => non_event.answer(past, facts),
+            Part::Winners => leaders::winners(past, facts),
+        }
+    }
+}
+
+impl From<Deed> for Question {
+    fn from(deed: Deed) -> Question {
+        Question::new(deed.question, Part::Deed { step: deed.step, answer: deed.answer })
+    }
+}
+
+impl From<NonEvent> for Question {
+    fn from(non_event: NonEvent) -> Question {
+        Question::new(non_event.question_text(), Part::WhyNot(non_event))
+    }
+}
+
+/// The most relevant questions, at most [`MAX_OFFERED`].
+pub fn offered(history: &History, facts: &Facts, focus: Focus) -> Vec<Question> {
+    let mut questions = Survey::new(history, facts, focus).likely();
+    questions.truncate(MAX_OFFERED);
+    questions
+}
+
+/// Every question, the most relevant first.
+pub fn all(history: &History, facts: &Facts, focus: Focus) -> Vec<Question> {
+    let mut survey = Survey::new(history, facts, focus);
+    let mut questions = survey.likely();
+
+    let mut others = survey.violations();
+    others.extend(survey.about_clients());
+    others.extend(survey.open.iter().cloned().map(Question::from));
+    others.extend(survey.recent_deeds());
+    others.extend(survey.about_rival_values());
+    others.extend(survey.about_elections());
+    others.extend(survey.about_message());
+    for node in facts.config.all() {
+        others.extend(survey.about_state(node));
+        others.extend(survey.about_rejection(node));
+    }
+    extend(&mut questions, others);
+    questions
+}
+
+/// The state from which questions are collected.
+struct Survey<'a> {
+    past: Past<'a>,
+    facts: &'a Facts,
+    focus: Focus,
+    /// What has not happened, although a node is waiting for it.
+    open: Vec<NonEvent>,
+}
+
+impl<'a> Survey<'a> {
+    fn new(history: &'a History, facts: &'a Facts, focus: Focus) -> Survey<'a> {
+        let mut past = Past::new(history);
+        let open = stuck::open(&mut past, facts);
+        Survey { past, facts, focus, open }
+    }
+
+    /// The questions that a learner is likely to have, in order: what is on the screen, what is stuck, surprises, what
+    /// has been achieved, and the selected node.
+    fn likely(&mut self) -> Vec<Question> {
+        let kinds = [
+            self.violations(),
+            self.about_screen(),
+            Vec::from_iter(self.about_missing_leader()),
+            self.about_clients(),
+            self.about_doubt(),
+            self.about_stale_leaders(),
+            Vec::from_iter(self.about_old_entries()),
+            self.about_other_proposals(),
+            self.about_rival_values(),
+            self.about_surprises(),
+            Vec::from_iter(self.about_winners()),
+            Vec::from_iter(self.about_chosen()),
+            self.about_leader(),
+            self.about_lag(self.focus.node),
+            Vec::from_iter(self.about_state(self.focus.node).into_iter().next()),
+        ];
+
+        let mut questions = Vec::new();
+        for kind in kinds {
+            let end = questions.len() + MAX_OF_ONE_KIND;
+            extend(&mut questions, kind);
+            questions.truncate(end);
+        }
+        questions
+    }
+
+    fn violations(&self) -> Vec<Question> {
+        let guarantees = self.facts.ledger.violations.iter().map(|violation| violation.guarantee);
+        let ask = |guarantee: &'static str| {
+            let text =
+                UiText::plain("question.violation").with("kind", format!("guarantee.{guarantee}.name"));
+            Question::new(text, Part::Why(Subject::Guarantee(guarantee)))
+        };
+        guarantees.map(ask).collect()
+    }
+}
+
+/// Joins the questions that differ only in their node.
+fn grouped(questions: Vec<Question>) -> Vec<Question> {
+    let mut groups: Vec<Question> = Vec::new();
+    'questions: for question in questions {
+        for group in &mut groups {
+            if merge::absorb(&mut group.text, &question.text) {
+                let known = group.parts.clone();
+                group.parts.extend(question.parts.into_iter().filter(|part| !known.contains(part)));
+                continue 'questions;
+            }
+        }
+        groups.push(question);
+    }
+    groups
+}
+
+/// Appends questions. One that is already listed about other nodes joins that row.
+fn extend(questions: &mut Vec<Question>, more: Vec<Question>) {
+    questions.extend(more);
+    *questions = grouped(std::mem::take(questions));
+}

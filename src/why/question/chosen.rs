@@ -1,0 +1,85 @@
+//! Questions about the values of Paxos: which is chosen, which a proposer picked, and what becomes of the others.
+
+use super::{Part, Question, Survey};
+use crate::model::{Command, Datum, NodeSet, UiText};
+use crate::search::exact::{ExactOutlook, Finding, Grounds};
+use crate::why::subject::chosen_values;
+use crate::why::{NonEvent, Subject};
+
+impl Survey<'_> {
+    pub(super) fn about_chosen(&self) -> Option<Question> {
+        let facts = self.facts;
+        let values = chosen_values(facts.profile)?(&facts.ledger);
+        if values.length() == 0 {
+            return None;
+        }
+        let when = Part::Why(Subject::Chosen);
+        if !facts.profile.purpose.one {
+            return Some(Question::new(UiText::plain("question.chosen-slots"), when));
+        }
+
+        // Each conclusion of Paxos names a chosen value with its ballot and its majority.
+        let conclusions = (facts.profile.conclusions)(facts).into_iter();
+        let majorities = conclusions.filter_map(|conclusion| conclusion.forms.into_iter().next());
+        let mut parts: Vec<Part> = majorities
+            .map(|text| Part::Sentence(UiText { key: "why.majority-accepted".into(), ..text }))
+            .collect();
+        parts.push(when);
+        Some(Question { text: UiText::plain("question.chosen").with("values", values), parts })
+    }
+
+    /// Why a proposer proposed one value and not another.
+    pub(super) fn about_other_proposals(&self) -> Vec<Question> {
+        self.open_named("propose").cloned().map(Question::from).collect()
+    }
+
+    /// For each accepted value that has a rival or has lost its client: why it is not chosen, and whether it can be.
+    pub(super) fn about_rival_values(&self) -> Vec<Question> {
+        let facts = self.facts;
+        let Some(chosen) = chosen_values(facts.profile).and_then(|read| read(&facts.ledger).items()) else {
+            return Vec::new();
+        };
+
+        let mut questions = Vec::new();
+        for value in facts.ledger.requested() {
+            let datum = Datum::from(&value);
+            let has_accepted =
+                facts.nodes.iter().filter(|node| node.field("accepted_value").as_ref() == Some(&datum));
+            let acceptors: NodeSet = has_accepted.map(|node| node.id).collect();
+            let has_client = facts.clients.newest().any(|(_, it)| it.is_pending() && it.command == value);
+            let is_unopposed = has_client && facts.ledger.requested().len() == 1;
+            if acceptors.is_empty() || chosen.contains(&datum) || is_unopposed {
+                continue;
+            }
+
+            let text = UiText::plain("question.accepted-only").with("value", &value).with("names", acceptors);
+            let choose = NonEvent::named("choose", vec![datum], facts);
+            questions.extend(choose.map(|choose| Question::new(text, Part::WhyNot(choose))));
+            if chosen.is_empty() {
+                questions.extend(self.about_chances(&value));
+            }
+        }
+        questions
+    }
+
+    /// Whether a value can still be chosen, if the exact outlook applies to this run.
+    fn about_chances(&self, value: &Command) -> Option<Question> {
+        let history = self.past.history;
+        let events = history.moments_to(history.cursor()).map(|moment| &moment.event);
+        let outlook = ExactOutlook::of(history.present(), events).ok()?;
+        let grounds = outlook.findings.iter().find_map(|finding| match finding {
+            Finding::Value(found) if found.value == Some(Some(value.clone())) => Some(&found.grounds),
+            _ => None,
+        })?;
+
+        let answer = match grounds {
+            Grounds::Adopted(_, majority) => UiText::plain("why.chance-adopted").with("names", *majority),
+            Grounds::Open(majority) => UiText::plain("why.chance-open").with("names", *majority),
+            Grounds::InProgress => UiText::plain("why.chance-in-progress"),
+            Grounds::Outvoted => UiText::plain("why.chance-none"),
+            Grounds::Accepted(..) | Grounds::Marked | Grounds::OtherChosen(_) => return None,
+        };
+        let text = UiText::plain("question.chance").with("value", value);
+        Some(Question::new(text, Part::Sentence(answer.with("value", value))))
+    }
+}

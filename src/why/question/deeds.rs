@@ -1,0 +1,122 @@
+//! Questions about what nodes did: in the steps on the screen, recently, and to reach their current state.
+
+use super::{Part, Question, Survey};
+use crate::model::{Datum, NodeId, UiText};
+use crate::why::deed::Deed;
+use crate::why::merge::reads_the_same;
+use crate::why::past::about_message;
+use crate::why::{Place, Subject};
+
+/// A deed is recent for this many steps per node, which is two rounds of requests and replies.
+const RECENT_STEPS_PER_NODE: u64 = 4;
+/// How many steps are searched for deeds.
+const MAX_STEPS: u64 = 200;
+/// The rules with which a Paxos proposer picks its value, or ignores a promise because it has done so.
+const PICKS_VALUE: [&str; 3] = ["free-choice", "adopt-highest", "late-promise"];
+
+impl Survey<'_> {
+    /// The question about the explanation on the screen: its last surprise, a new leader, or else its last deed.
+    pub(super) fn about_screen(&mut self) -> Vec<Question> {
+        // Logs that are given as the initial state, as in an exam, usually come with this question.
+        if self.facts.step == 0 {
+            return Vec::from_iter(self.about_winners());
+        }
+
+        let deeds = self.deeds_since(self.focus.first_step);
+        let surprise = deeds.iter().find(|deed| deed.is_surprise());
+        let new_leader = deeds.iter().find(|deed| deed.takes_office());
+        let Some(main) = surprise.or(new_leader).or(deeds.first()) else {
+            return Vec::new();
+        };
+
+        // Between two values, the choice is the question.
+        let choices = self.about_other_proposals();
+        let own_choice =
+            choices.into_iter().find(|choice| choice.text.value("node") == main.reason.value("node"));
+        if main.reason.broken.is_none()
+            && PICKS_VALUE.contains(&main.reason.rule.name)
+            && let Some(choice) = own_choice
+        {
+            return vec![choice];
+        }
+
+        // Other nodes may have done the same in this phase. Their reasons follow in the order of time.
+        let main_part = Part::Deed { step: main.step, answer: main.answer.clone() };
+        let mut groups = super::grouped(deeds.into_iter().rev().map(Question::from).collect());
+        groups.retain(|group| group.parts.contains(&main_part));
+        groups
+    }
+
+    /// Recent refusals, deletions and the like, unless a client has since started something new.
+    pub(super) fn about_surprises(&mut self) -> Vec<Question> {
+        let recent = RECENT_STEPS_PER_NODE * self.facts.nodes.len() as u64;
+        let last_request = self.facts.clients.newest().next().map_or(0, |(_, request)| request.asked.step);
+        let first = (self.past.here() + 1).saturating_sub(recent).max(last_request);
+
+        let mut deeds = self.deeds_since(first.min(self.focus.first_step));
+        deeds.retain(Deed::is_surprise);
+        self.questions_for(deeds)
+    }
+
+    pub(super) fn recent_deeds(&mut self) -> Vec<Question> {
+        let deeds = self.deeds_since(0);
+        self.questions_for(deeds)
+    }
+
+    /// The deeds that gave a node's fields their current values, the newest first.
+    pub(super) fn about_state(&mut self, node: NodeId) -> Vec<Question> {
+        if self.facts.down().contains(node) {
+            return Vec::new();
+        }
+
+        let end = self.past.here() + 1;
+        let places = self.facts.profile.questions().map(|field| Place::Of(node, field.whole()));
+        let mut writers: Vec<u64> = places.filter_map(|place| self.past.since(place, end)).collect();
+        writers.sort_unstable();
+        writers.dedup();
+
+        let deeds = writers.into_iter().rev().filter_map(|number| self.past.deeds(number).pop()).collect();
+        self.questions_for(deeds)
+    }
+
+    /// Why the selected message was sent.
+    pub(super) fn about_message(&mut self) -> Option<Question> {
+        let id = self.focus.message?;
+        let message = &self.facts.messages.iter().find(|in_flight| in_flight.letter.id() == id)?.letter;
+        let text = UiText { key: "question.message".into(), ..about_message(&**message) };
+
+        let step = message.step();
+        let part = match self.past.because(step) {
+            Some(cause) => Part::Deed { step, answer: cause.says },
+            None => Part::Why(Subject::Moment(self.past.id(step))),
+        };
+        Some(Question::new(text, part))
+    }
+
+    /// The deeds from a step up to the present, the newest first.
+    fn deeds_since(&mut self, first: u64) -> Vec<Deed> {
+        let here = self.past.here();
+        let first = first.max(here.saturating_sub(MAX_STEPS));
+        let mut deeds: Vec<Deed> = (first..=here).flat_map(|number| self.past.deeds(number)).collect();
+        deeds.reverse();
+        deeds
+    }
+
+    /// The questions for deeds, which come newest first. If a node did the same thing twice, the newer deed is meant. A
+    /// proposer's choice between two values has a question of its own.
+    fn questions_for(&self, deeds: Vec<Deed>) -> Vec<Question> {
+        let choosers: Vec<Datum> =
+            self.about_other_proposals().iter().map(|choice| choice.text.value("node")).collect();
+
+        let mut questions: Vec<Question> = Vec::new();
+        for deed in deeds {
+            let is_choice =
+                PICKS_VALUE.contains(&deed.reason.rule.name) && choosers.contains(&deed.reason.value("node"));
+            let is_repeat = questions.iter().any(|newer| reads_the_same(&newer.text, &deed.question));
+            if !is_repeat && (!is_choice || deed.reason.broken.is_some()) {
+                questions.push(deed.into());
+            }
+        }
+        questions
+    }
+}

@@ -1,0 +1,167 @@
+//! Questions about leaders: why there is none, who can become one, and why a replaced one carries on.
+
+use super::{Part, Question, Survey};
+use crate::model::why_not::TrialStart;
+use crate::model::{Activity, AnyEnvelope, Datum, Facts, NodeFacts, NodeId, NodeSet, UiText};
+use crate::why::deed::Deed;
+use crate::why::subject::Inquiry;
+use crate::why::{Findings, NonEvent, Past, Place, Subject, trial};
+
+impl Survey<'_> {
+    /// Why there is no leader: a summary, and then what each candidate lacks. Without candidates, the answer continues
+    /// with the node whose timer expires first.
+    pub(super) fn about_missing_leader(&self) -> Option<Question> {
+        let facts = self.facts;
+        if !facts.has_leaders() || facts.newest_leader().is_some() {
+            return None;
+        }
+
+        let running = || facts.nodes.iter().filter(|node| node.up && !node.paused);
+        let candidates: NodeSet =
+            running().filter(|node| node.status.doing == Activity::Asks).map(|node| node.id).collect();
+        let next = running().min_by_key(|node| trial::timer(node).map_or(u64::MAX, |(_, due)| due));
+
+        let mut parts = Vec::new();
+        if let Some(outage) = facts.lost_majority() {
+            parts.extend([UiText::plain("why.no-quorum"), outage].map(Part::Sentence));
+        } else {
+            parts.extend(self.election_summary(candidates).map(Part::Sentence));
+            let asked: Vec<NodeId> = match next {
+                Some(next) if candidates.is_empty() => vec![next.id],
+                _ => candidates.iter().collect(),
+            };
+            let questions =
+                asked.into_iter().filter_map(|node| NonEvent::named("lead", vec![node.into()], facts));
+            parts.extend(questions.map(Part::WhyNot));
+        }
+        if parts.is_empty() {
+            return None;
+        }
+        Some(Question { text: UiText::plain("why.nobody-leads"), parts })
+    }
+
+    /// How far the election has come. One candidate needs no summary.
+    fn election_summary(&self, candidates: NodeSet) -> Option<UiText> {
+        match candidates.len() {
+            0 => {}
+            1 => return None,
+            _ => return Some(UiText::plain("why.rival-candidates").with("names", candidates)),
+        }
+
+        let facts = self.facts;
+        let newest_term = facts.nodes.iter().map(|node| node.epoch).max().unwrap_or(0);
+        let last = facts.clients.service.leaderships().last();
+        Some(match last {
+            Some(last) if last.term == newest_term && facts.down().contains(last.node) => {
+                UiText::plain("why.leader-down").with("node", last.node).with("term", last.term)
+            }
+            _ => UiText::plain("why.no-candidate"),
+        })
+    }
+
+    /// Leaders that have a successor and have heard nothing of it.
+    pub(super) fn about_stale_leaders(&mut self) -> Vec<Question> {
+        let facts = self.facts;
+        let newest = facts.leaders().max_by_key(|leader| leader.status.epoch);
+        // A proposer of single-decree Paxos is no leader.
+        let Some(newest) = newest.filter(|newest| !newest.profile.purpose.one) else { return Vec::new() };
+
+        let stale = facts.leaders().filter(|leader| leader.status.epoch < newest.status.epoch);
+        stale.filter_map(|leader| self.about_stale_leader(leader, newest.id)).collect()
+    }
+
+    fn about_stale_leader(&mut self, leader: &NodeFacts, successor: NodeId) -> Option<Question> {
+        let epoch = leader.status.epoch;
+        let is_news = |message: &dyn AnyEnvelope| message.to() == leader.id && message.epoch() > epoch;
+        if self.past.last_delivery(&is_news).is_some() {
+            return None;
+        }
+
+        let protocol = self.facts.profile.name;
+        let text = UiText::plain(format!("question.stale-{protocol}")).with("node", leader.id);
+        let unaware = UiText::plain(format!("why.unaware-{protocol}")).with("node", leader.id);
+        let mut sentences = vec![unaware.with("term", epoch).with("other", successor)];
+
+        let mut inquiry = Inquiry { past: &mut self.past, facts: self.facts };
+        sentences.extend(inquiry.cut_off(successor, leader.id).unwrap_or_default().says);
+        Some(Question { text, parts: sentences.into_iter().map(Part::Sentence).collect() })
+    }
+
+    /// How the newest leader came to lead.
+    pub(super) fn about_leader(&mut self) -> Vec<Question> {
+        let Some(leader) = self.facts.newest_leader() else { return Vec::new() };
+        let Some(role) = self.facts.profile.fields.iter().find(|field| field.word == "role") else {
+            return Vec::new();
+        };
+
+        let since = self.past.since(Place::Of(leader.id, role.whole()), self.past.here() + 1);
+        let deeds = since.map(|number| self.past.deeds(number)).unwrap_or_default();
+        if let Some(deed) = deeds.into_iter().find(Deed::takes_office) {
+            return vec![deed.into()];
+        }
+
+        // A role that came with the initial state is news only there.
+        if self.facts.step > 0 {
+            return Vec::new();
+        }
+        let text =
+            UiText::plain("question.office").with("node", leader.id).with("value", leader.read(role.whole()));
+        vec![Question::new(text, Part::Why(Subject::Part(leader.id, role.whole())))]
+    }
+
+    /// Who can win an election, if the logs differ and an election is in sight.
+    pub(super) fn about_winners(&self) -> Option<Question> {
+        let facts = self.facts;
+        let end = |node: &NodeFacts| node.log().map(|log| (log.last_term(), log.last_index()));
+        let logs_differ = facts.nodes.windows(2).any(|pair| end(&pair[0]) != end(&pair[1]));
+        let is_in_sight = facts.newest_leader().is_none() || !facts.down().is_empty() || facts.step == 0;
+        if !facts.has_leaders() || !logs_differ || !is_in_sight {
+            return None;
+        }
+        Some(Question::new(UiText::plain("why.who-can-win"), Part::Winners))
+    }
+
+    /// For each node that does not lead: why not, and whether it could.
+    pub(super) fn about_elections(&self) -> Vec<Question> {
+        if !self.facts.has_leaders() {
+            return Vec::new();
+        }
+
+        let mut questions = vec![Question::new(UiText::plain("why.who-can-win"), Part::Winners)];
+        for node in self.facts.nodes.iter().filter(|node| node.status.doing != Activity::Leads) {
+            let arguments = vec![Datum::from(node.id)];
+            questions.extend(NonEvent::named("lead", arguments.clone(), self.facts).map(Question::from));
+
+            let Some(mut win) = NonEvent::named("win", arguments, self.facts).map(Question::from) else {
+                continue;
+            };
+            if !can_win(&self.past, node.id) {
+                win.text = UiText::plain("question.cannot-win").with("node", node.id);
+            }
+            questions.push(win);
+        }
+        questions
+    }
+}
+
+fn can_win(past: &Past<'_>, node: NodeId) -> bool {
+    trial::run(past.present(), node, TrialStart::Recovered).last.won.is_some()
+}
+
+/// The nodes that can win, and then the votes that each node would get.
+pub(super) fn winners(past: &mut Past<'_>, facts: &Facts) -> Findings {
+    let winners: NodeSet = facts.config.all().filter(|node| can_win(past, *node)).collect();
+    let key = match winners.len() {
+        0 => "why.winners-none",
+        count if count == facts.nodes.len() => "why.winners-all",
+        _ => "why.winners",
+    };
+
+    let mut answer = Findings::new(UiText::plain(key).with("names", winners));
+    for node in facts.config.all() {
+        let Some(win) = NonEvent::named("win", vec![node.into()], facts) else { continue };
+        // The count of votes ends each answer. The reasons before it would repeat for every node.
+        answer.says.extend(win.answer(past, facts).says.pop());
+    }
+    answer
+}

@@ -1,0 +1,124 @@
+//! Questions about what has not happened: clients without an answer, participants in doubt, and nodes that lag behind.
+
+use super::{Part, Question, Survey};
+use crate::model::{Answer, Datum, Event, Facts, NodeId, Obstacle, UiText};
+use crate::why::client::is_newest_rejected;
+use crate::why::subject::Inquiry;
+use crate::why::{NonEvent, Past, Subject};
+
+/// How many of the newest requests are asked about.
+const MAX_REQUESTS: usize = 8;
+
+/// The protocol's open questions whose premise is true. A requester also waits for a grant that is still on its way, or
+/// lost, but then the other node has done its part.
+pub(super) fn open(past: &mut Past<'_>, facts: &Facts) -> Vec<NonEvent> {
+    let mut inquiry = Inquiry { past, facts };
+    let mut open = NonEvent::open(facts, None);
+    open.retain(|question| {
+        let NonEvent::Known(known, values) = question else { return true };
+        match (known.grounds)(facts, values).first() {
+            Some(Obstacle::Refused(grant, by, requester)) => !inquiry.has_granted(grant, *by, *requester),
+            _ => true,
+        }
+    });
+    open
+}
+
+impl Survey<'_> {
+    /// The open questions with this name.
+    pub(super) fn open_named(&self, word: &str) -> impl Iterator<Item = &NonEvent> {
+        self.open
+            .iter()
+            .filter(move |question| matches!(question, NonEvent::Known(known, _) if known.word == word))
+    }
+
+    /// Clients that are waiting, and those that were left without an answer. The latter are of interest until another
+    /// client has been answered.
+    pub(super) fn about_clients(&self) -> Vec<Question> {
+        let mut waiting = Vec::new();
+        let mut abandoned = Vec::new();
+        let mut has_moved_on = false;
+        for (index, request) in self.facts.clients.newest().take(MAX_REQUESTS) {
+            let is_read = request.mode.is_some();
+            let ask = |key: &'static str| {
+                let argument = if is_read { "key" } else { "command" };
+                let text =
+                    UiText::plain(format!("{key}-{}", self.facts.profile.name)).with("number", index + 1);
+                let text = text.with("node", request.node).with(argument, &request.command);
+                Question::new(text, Part::Why(Subject::Answer(index + 1)))
+            };
+            match request.answer {
+                Answer::Nothing if is_read => waiting.push(ask("why.reader-waits")),
+                Answer::Nothing => waiting.push(ask("why.client-waits")),
+                Answer::Unknown if !is_read && !has_moved_on => abandoned.push(ask("why.client-unanswered")),
+                Answer::Told(_) => has_moved_on = true,
+                Answer::Unknown | Answer::Refused(_) => {}
+            }
+        }
+        [waiting, abandoned].concat()
+    }
+
+    /// Participants that do not know the outcome of a transaction. The coordinator is covered by its client.
+    pub(super) fn about_doubt(&self) -> Vec<Question> {
+        let coordinator = self.facts.newest_leader().map(|node| Datum::from(node.id));
+        let questions = self.open_named("outcome").cloned().map(Question::from);
+        questions.filter(|question| Some(question.text.value("node")) != coordinator).collect()
+    }
+
+    /// A leader's newest entry that is on a majority, but is from an earlier term and not committed.
+    pub(super) fn about_old_entries(&self) -> Option<Question> {
+        let leader = self.facts.newest_leader()?;
+        let log = leader.log()?;
+        let Datum::Nodes(voters) = leader.field("members")? else { return None };
+
+        let is_on_majority = |index: u64| {
+            let logs = voters.iter().filter_map(|voter| self.facts.node(voter)?.log());
+            logs.filter(|other| other.common(&log) >= index).count() >= voters.majority()
+        };
+        let mut uncommitted = (1..=log.last_index()).rev().take_while(|index| !leader.is_final(*index));
+        let index = uncommitted.find(|index| is_on_majority(*index))?;
+        if log.term_at(index) == Some(leader.epoch) {
+            return None;
+        }
+
+        let text = UiText::plain("question.on-majority").with("node", leader.id).with("index", index);
+        let commit = NonEvent::named("commit", vec![leader.id.into(), index.into()], self.facts)?;
+        Some(Question::new(text, Part::WhyNot(commit)))
+    }
+
+    /// What a node is missing, joined with the other nodes that are missing the same. While a request is being replicated,
+    /// the question about its client covers that.
+    pub(super) fn about_lag(&self, node: NodeId) -> Vec<Question> {
+        let is_busy = self.facts.clients.newest().take(MAX_REQUESTS).any(|(_, request)| request.is_pending());
+        let words: &[&str] = if is_busy || self.about_old_entries().is_some() {
+            &["apply"]
+        } else {
+            &["append", "commit", "decide", "apply"]
+        };
+        let open = words.iter().flat_map(|word| self.open_named(word));
+        let mut questions = super::grouped(open.cloned().map(Question::from).collect());
+
+        // Those about the node come first.
+        questions.sort_by_key(|question| match question.text.value("node") {
+            Datum::Nodes(nodes) => !nodes.contains(node),
+            only => only != node.into(),
+        });
+        questions.truncate(1);
+        questions
+    }
+
+    /// Why a running node would reject a request, if it would.
+    pub(super) fn about_rejection(&self, node: NodeId) -> Option<Question> {
+        let command = (self.facts.profile.wish)(self.facts.clients.len() as usize + 1);
+        let request = Event::Request(node, command.into());
+
+        let mut copy = self.past.present().fork();
+        let time = copy.time();
+        let step = copy.apply(&request, time).ok()?;
+        if step.reasons.is_empty() || !is_newest_rejected(&*copy) {
+            return None;
+        }
+        let text = UiText::plain("question.request").with("node", node);
+        Some(Question::new(text, Part::WhyNot(NonEvent::Line(request.into()))))
+    }
+}

@@ -1,0 +1,218 @@
+//! Checks the sentences that name an obstacle, the cause of a violation, or the state of an election.
+
+use super::future::{self, Freedom};
+use super::past::get;
+use super::runs::Run;
+use super::{Claim, Question};
+use crate::common::random::Numbers;
+use synod::model::{Activity, AnyEnvelope, Datum, Event, Facts, NodeFacts, NodeId, NodeSet};
+use synod::protocol::raft::terms;
+use synod::why::Subject;
+
+/// Whether the sentence is true; `None` if it is of another kind.
+pub fn holds(claim: &Claim<'_>, random: &mut Numbers) -> Option<bool> {
+    let key = &*claim.text.key;
+    violation(claim, key)
+        .or_else(|| logs(claim, key, random))
+        .or_else(|| leaders(claim, key, random))
+        .or_else(|| ballots(claim, key))
+        .or_else(|| transactions(claim, key, random))
+}
+
+fn violation(claim: &Claim<'_>, key: &str) -> Option<bool> {
+    let step = || claim.run.step(claim.number("moment")).unwrap();
+    Some(match key {
+        "why.bug-acted" | "why.bug-caused" => {
+            let mut bugs = step().reasons.iter().filter_map(|reason| reason.broken);
+            bugs.any(|bug| claim.value("name") == String::from(bug.name).into())
+        }
+        "why.broken-at" => {
+            let Question::Why(Subject::Guarantee(id)) = claim.question else { return None };
+            // A given state may violate a guarantee from the start.
+            claim.number("moment") == 0 || step().broke.iter().any(|violation| violation.guarantee == *id)
+        }
+        // The checks of guarantees have their own tests.
+        _ if key.starts_with("guarantee.") => true,
+        _ => return None,
+    })
+}
+
+fn log_end(node: &NodeFacts) -> (u64, u64) {
+    let log = node.log().unwrap();
+    (log.last_term(), log.last_index())
+}
+
+fn logs(claim: &Claim<'_>, key: &str, random: &mut Numbers) -> Option<bool> {
+    let run = claim.run;
+    let own = || run.node(claim.node("node"));
+    let from_leader = || {
+        let route = (claim.node("leader"), claim.node("node"));
+        run.sent().filter(move |it| (it.from(), it.to()) == route && it.kind().line == "append")
+    };
+    let last_entry = |message: &dyn AnyEnvelope| message.field("entries").unwrap().last_index();
+    let has_rival = || {
+        let conflict = claim.number("conflict");
+        let committed = &terms(&run.now().ledger).committed;
+        conflict <= claim.number("index")
+            && committed.digest_at(conflict) != own().log().unwrap().digest_at(conflict)
+            && claim.value("entry") == committed.entry(conflict).map(ToString::to_string).into()
+    };
+
+    Some(match key.strip_prefix("why-not.")? {
+        "log-empty" => log_end(own()) == (0, 0),
+        "log-end" => log_end(own()) == (claim.number("term"), claim.number("index")),
+        "entry-unsent" => {
+            let term = run.node(claim.node("leader")).epoch;
+            !from_leader().any(|it| it.epoch() == term && last_entry(it) >= claim.number("index"))
+        }
+        "commit-capped" => from_leader().any(|it| {
+            it.field("leader_commit") == Some(claim.value("commit"))
+                && last_entry(it) == claim.number("index")
+        }),
+        "rival-committed" => has_rival(),
+        "doomed" => {
+            let index = claim.number("index");
+            let entry = own().log().unwrap().digest_at(index);
+            let stays_out = |facts: &Facts| Some(terms(&facts.ledger).committed.digest_at(index) != entry);
+            has_rival() && future::always(run.session.present(), Freedom::Everything, random, stays_out)
+        }
+        "stale-leader" => {
+            let is_ahead = |other| run.node(other).epoch > claim.number("term");
+            own().status.doing == Activity::Leads
+                && own().epoch == claim.number("term")
+                && !claim.nodes("names").is_empty()
+                && claim.nodes("names").iter().all(is_ahead)
+        }
+        _ => return None,
+    })
+}
+
+fn leaders(claim: &Claim<'_>, key: &str, random: &mut Numbers) -> Option<bool> {
+    let run = claim.run;
+    let facts = run.now();
+    let running = facts.nodes.iter().filter(|node| node.up && !node.paused);
+    let candidates: NodeSet =
+        running.filter(|it| it.status.doing == Activity::Asks).map(|it| it.id).collect();
+    let mut winners = || -> NodeSet {
+        facts
+            .config
+            .all()
+            .filter(|node| future::can_win_with_log(run.session.present(), *node, random))
+            .collect()
+    };
+
+    Some(match key.strip_prefix("why.")? {
+        "own-copy" => facts.profile.name == "active" && facts.clients.has_pending(claim.node("node")),
+        "no-quorum" => facts.lost_majority().is_some(),
+        "rival-candidates" => claim.nodes("names") == candidates,
+        "no-candidate" => candidates.is_empty(),
+        "leader-down" => {
+            let led = |facts: &Facts| {
+                facts.leaders().any(|it| (it.id, it.epoch) == (claim.node("node"), claim.number("term")))
+            };
+            candidates.is_empty() && facts.down().contains(claim.node("node")) && run.states.iter().any(led)
+        }
+        "winners" | "winners-all" | "winners-none" => claim.nodes("names") == winners(),
+        "unaware-raft" | "unaware-multi-paxos" | "unaware-passive" => {
+            let deliveries = run.steps.iter().filter(|step| matches!(step.event, Event::Deliver(_)));
+            let mut received = deliveries.filter_map(|step| step.letter.as_deref());
+            received.all(|it| it.to() != claim.node("node") || it.epoch() <= claim.number("term"))
+                && run.node(claim.node("other")).status.doing == Activity::Leads
+        }
+        _ => return None,
+    })
+}
+
+/// The values that were sent as proposals in the ballot of the claim.
+fn proposed(claim: &Claim<'_>) -> Vec<Datum> {
+    let proposals = claim.run.sent().filter(|it| it.kind().line == "propose");
+    let own = proposals.filter(|it| it.field("ballot") == Some(claim.value("ballot")));
+    own.filter_map(|it| it.field("value")).collect()
+}
+
+/// Whether a node has ever held a value as accepted.
+fn has_accepted(run: &Run, node: NodeId, value: &Datum) -> bool {
+    run.states.iter().any(|facts| get(facts, node, "accepted_value") == *value)
+}
+
+fn ballots(claim: &Claim<'_>, key: &str) -> Option<bool> {
+    let run = claim.run;
+    let value = claim.value("value");
+    // A node that has lost its disk may use a ballot twice.
+    let is_unproposed = || proposed(claim).is_empty() || !run.is_correct();
+
+    Some(match key {
+        "why-not.higher-promise" => {
+            let (Datum::Ballot(promised), Datum::Ballot(ballot)) =
+                (claim.value("promised"), claim.value("ballot"))
+            else {
+                return Some(false);
+            };
+            promised > ballot && get(run.now(), claim.node("node"), "promised") == promised.into()
+        }
+        "why-not.never-proposed" | "why.proposer-stopped" => is_unproposed(),
+        "why-not.other-proposed" => proposed(claim).contains(&claim.value("other")),
+        // If it was proposed, the sentence has further checks.
+        "why-not.none-accepted" | "why-not.did-propose" if !proposed(claim).contains(&value) => false,
+        "why-not.unreported" => claim.nodes("names").iter().all(|acceptor| {
+            let Datum::Nodes(counted) = get(run.now(), claim.node("node"), "promises") else { return false };
+            has_accepted(run, acceptor, &value) && !counted.contains(acceptor)
+        }),
+        "why.majority-accepted" => {
+            let voters = claim.nodes("voters");
+            voters.len() >= run.now().config.quorum() && voters.iter().all(|it| has_accepted(run, it, &value))
+        }
+        "why.chance-adopted" | "why.chance-open" | "why.chance-in-progress" | "why.chance-none" => {
+            // `outlook` tries to refute these verdicts.
+            let outlook = run.session.exact_outlook().unwrap();
+            let is_possible = outlook.findings.iter().any(|finding| {
+                let synod::search::exact::Finding::Value(found) = finding else { return false };
+                Datum::from(found.value.clone().flatten()) == value && finding.has_run()
+            });
+            is_possible != (key == "why.chance-none")
+        }
+        "why.earlier-slots" => run.now().nodes.iter().any(|node| node.log().unwrap().last_index() > 5),
+        _ => return None,
+    })
+}
+
+/// A node's state of a transaction, or an empty text.
+pub fn transaction_state(facts: &Facts, node: NodeId, transaction: u64) -> String {
+    let prefix = format!("{transaction}:");
+    let states = get(facts, node, "transactions").items().unwrap();
+    states
+        .iter()
+        .find_map(|state| state.to_string().strip_prefix(&prefix).map(String::from))
+        .unwrap_or_default()
+}
+
+fn transactions(claim: &Claim<'_>, key: &str, random: &mut Numbers) -> Option<bool> {
+    let run = claim.run;
+    let state = |facts: &Facts| transaction_state(facts, claim.node("node"), claim.number("transaction"));
+    let changed = || {
+        let step = claim.number("moment") as usize;
+        (state(&run.states[step - 1]), state(&run.states[step]))
+    };
+    let is_about = |message: &dyn AnyEnvelope, kind: &str| {
+        message.kind().line == kind && message.field("transaction") == Some(claim.value("transaction"))
+    };
+
+    Some(match key.strip_prefix("why-not.")? {
+        "did-abort-crash" => {
+            let event = &run.step(claim.number("moment")).unwrap().event;
+            *event == Event::Crash(claim.node("node")) && changed() == ("open".into(), "abort".into())
+        }
+        "commit-lost" => changed().0 == "commit" && state(run.now()) != "commit",
+        "record-lost" => !changed().0.is_empty() && changed().1.is_empty() && state(run.now()).is_empty(),
+        "no-participant" => {
+            let asked: NodeSet = run.sent().filter(|it| is_about(*it, "prepare")).map(|it| it.to()).collect();
+            asked == claim.nodes("names") && !asked.contains(claim.node("node"))
+        }
+        "presumes-abort" => {
+            let never_commits = |facts: &Facts| Some(state(facts) == "abort");
+            !run.node(claim.node("node")).up
+                && future::always(run.session.present(), Freedom::Everything, random, never_commits)
+        }
+        _ => return None,
+    })
+}
