@@ -4,7 +4,7 @@ use super::paxos::message::REFUSE;
 use super::two_phase_commit::message::NO;
 use crate::model::{AnyEnvelope, Datum};
 
-pub(crate) use super::raft::explain::{members::describe as members, repair::is_mismatch};
+pub(crate) use super::raft::explain::members::describe as members;
 
 /// Whether a message refuses what was asked: a vote, entries, a ballot or a transaction.
 pub(crate) fn is_rejection(message: &dyn AnyEnvelope) -> bool {

@@ -7,7 +7,7 @@
 use super::{Findings, Past};
 use crate::i18n::Language;
 use crate::model::rule::{RECORDED, SUSPECTED};
-use crate::model::{Ballot, Datum, InjectedBug, NodeSet, Reason, UiText};
+use crate::model::{Ballot, Datum, InjectedBug, Reason, UiText};
 
 /// The rules that a learner is least likely to expect.
 const SURPRISES: [&str; 27] = [
@@ -68,7 +68,7 @@ impl Deed {
             let key = format!("rule.{section}.{protocol}.{rule}{case}");
             UiText { key: key.into(), values: reason.values.clone() }
         };
-        let answer = text("because").with("late", late_voters(reason)).with("moment", step);
+        let answer = text("because").with("moment", step);
         Some(Deed { step, reason: reason.clone(), question: text("asked"), answer: vec![answer] })
     }
 
@@ -132,12 +132,4 @@ fn special_case(reason: &Reason) -> &'static str {
         "tell" if reason.value("count") == Datum::Number(0) => "-alone",
         _ => "",
     }
-}
-
-/// The participants of a transaction whose Yes the coordinator did not have.
-fn late_voters(reason: &Reason) -> NodeSet {
-    let (Datum::Nodes(all), Datum::Nodes(yes)) = (reason.value("nodes"), reason.value("yes")) else {
-        return NodeSet::default();
-    };
-    all.iter().filter(|node| !yes.contains(*node)).collect()
 }

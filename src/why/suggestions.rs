@@ -5,7 +5,7 @@ use super::client::awaited;
 use super::question::{self, Focus, Part};
 use super::subject::Subject;
 use crate::history::History;
-use crate::model::{AnyEnvelope, Datum, Facts, NodeId, UiText};
+use crate::model::{Facts, NodeId, UiText};
 
 /// The suggested questions, most likely first, each with the `why-not` questions that answer it.
 pub fn suggested_questions(facts: &Facts, history: &History) -> Vec<(UiText, Vec<NonEvent>)> {
@@ -34,12 +34,6 @@ fn non_events(part: Part, facts: &Facts) -> Vec<NonEvent> {
         }
         Part::Sentence(_) | Part::Deed { .. } | Part::Why(_) => Vec::new(),
     }
-}
-
-/// Whether a message rejects a request.
-pub(crate) fn refuses(message: &dyn AnyEnvelope) -> bool {
-    let is_false = |name: &str| message.field(name) == Some(Datum::Flag(false));
-    message.kind().line == "refuse" || is_false("vote_granted") || is_false("success")
 }
 
 old_names!(why::suggestions);

@@ -1,6 +1,7 @@
 //! Prints the answers to `why` and `why-not`: the answer, its event, and that event's causes and effects.
 
 use super::lines;
+use crate::account::Account;
 use crate::i18n::MessageCatalog;
 use crate::model::{Datum, Diagnostic, FieldPart, Reason, Rule, Selector, text::grouped};
 use crate::session::{Session, describe};
@@ -71,19 +72,22 @@ impl Explainer<'_> {
     fn event(&mut self, number: u64) -> Vec<String> {
         let Some(step) = self.past.step(number) else { return Vec::new() };
         let mut all = vec![format!("{number} {}", describe::event(&step, self.catalog))];
-        all.extend(step.reasons.iter().map(|reason| format!("  {}", self.reason_with_source(reason))));
+        for (text, rule) in Account::of(&step).in_full(self.catalog) {
+            all.push(format!("  {}", self.with_source(text, rule, &step)));
+        }
         all.extend(
             step.broke.iter().map(|violation| format!("  {}", describe::broken(violation, self.catalog))),
         );
         all
     }
 
-    fn reason_with_source(&self, reason: &Reason) -> String {
-        let mut parts = vec![self.catalog.reason(self.past.present().profile().name, reason)];
-        if !reason.is_secret() {
-            parts.push(describe::citation(reason.rule, self.catalog));
-        }
-        if let Some(bug) = reason.broken {
+    /// Adds to the text of an action the source of its rule, and the injected bug that broke the rule.
+    fn with_source(&self, text: String, rule: Option<&Rule>, step: &Step) -> String {
+        let Some(rule) = rule else { return text };
+        let mut parts = vec![text, describe::citation(rule, self.catalog)];
+
+        let mut reasons = step.reasons.iter().filter(|reason| reason.rule.name == rule.name);
+        if let Some(bug) = reasons.find_map(|reason| reason.broken) {
             parts.push(self.catalog.fill("show.broken", &[("name", bug.name.into())]));
         }
         parts.join(" ")

@@ -119,7 +119,11 @@ fn the_health_summary_uses_the_roles_of_its_protocol() {
 fn an_abort_names_the_participant_that_voted_no_and_its_reason() {
     let mut session =
         play("two-phase-commit nodes=3; request n1 n3-=101 n2+=101; deliver n1>n3; deliver n3>n1; settle");
-    shows(&mut session, "clients", &["rule.two-phase-commit.abort-after-no", "voter=n3", "too-little node=n3"]);
+    shows(
+        &mut session,
+        "clients",
+        &["rule.two-phase-commit.abort-after-no", "voter=n3", "too-little node=n3"],
+    );
     shows(&mut session, "why decision n1", &["because.two-phase-commit.abort node=n1", "moment=3"]);
     shows(&mut session, "why answer 1", &["request-rejected number=1 node=n1 moment=3"]);
     shows(&mut session, "why-not outcome n2 2", &["no-transaction"]);

@@ -32,7 +32,7 @@ enum Phase {
 }
 
 /// Whether a message reports a failed consistency check, rather than an old term.
-pub(crate) fn is_mismatch(message: &dyn AnyEnvelope) -> bool {
+fn is_mismatch(message: &dyn AnyEnvelope) -> bool {
     *message.kind() == APPEND_REPLY
         && !message.refuses_old_term()
         && message.field("success") == Some(Datum::Flag(false))

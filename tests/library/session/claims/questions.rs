@@ -321,9 +321,9 @@ pub fn reason_holds(claim: &Claim<'_>) -> Option<bool> {
         "abort-late" => {
             let is_late = |it: &dyn AnyEnvelope| {
                 it.field("transaction") == Some(claim.value("transaction"))
-                    && claim.nodes("late").contains(it.from())
+                    && claim.nodes("missing").contains(it.from())
             };
-            !claim.nodes("late").is_empty() && !received("yes").chain(received("no")).any(is_late)
+            !claim.nodes("missing").is_empty() && !received("yes").chain(received("no")).any(is_late)
         }
         _ => true,
     };
