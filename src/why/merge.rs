@@ -61,9 +61,8 @@ pub(super) fn absorb(text: &mut UiText, other: &UiText) -> bool {
 
 /// Whether the entry of a text, or the phrase that it embeds, has room for several nodes in this argument.
 fn is_printed_as_list(text: &UiText, name: &str) -> bool {
-    let placeholder = format!("{{{{ {name} | and }}}}");
     let phrase = text.value("kind").to_string();
-    catalog().get(&text.key).contains(&placeholder) || catalog().get(&phrase).contains(&placeholder)
+    catalog().lists(&text.key, name) || catalog().lists(&phrase, name)
 }
 
 fn nodes(text: &UiText, name: &str) -> NodeSet {
