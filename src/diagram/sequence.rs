@@ -17,7 +17,7 @@ pub(crate) mod label;
 pub(crate) mod lanes;
 pub(crate) mod mermaid;
 pub(crate) mod outline;
-mod result;
+pub(crate) mod result;
 pub(crate) mod svg;
 pub(crate) mod text;
 

@@ -1,8 +1,9 @@
 //! A failing run as a sequence diagram that marks the change, followed by the state of each node.
 
+use crate::account::{self, Account};
 use crate::cli::report::Failure;
 use crate::diagram::sequence::outline::{Outline, Span};
-use crate::diagram::sequence::{Mark, Row, RowReader, Sequence};
+use crate::diagram::sequence::{Mark, Row, RowReader, Sequence, result};
 use crate::history::timeline::Timeline;
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{pad, width};
@@ -108,7 +109,10 @@ impl Writer<'_> {
             row.result = self.server_step(scene, actions);
         } else if !scene.step.broke.is_empty() {
             // The usual row calls every guarantee of the unchanged protocol violated.
-            row.result = own_account(&scene.step, catalog);
+            let mut account = Account::of(&scene.step);
+            account.step.broke.clear();
+            let brief = catalog.language.with_detail(false).catalog();
+            row.result = result::of(&account, self.finding.setup.config.nodes, account::Form::Brief, brief);
         }
         row.result = self.marked(row.result, scene);
         Some(row)
@@ -190,11 +194,6 @@ impl Writer<'_> {
 enum Form {
     Present = 1,
     Infinitive = 2,
-}
-
-fn own_account(step: &crate::sim::Step, catalog: &MessageCatalog) -> String {
-    let protocol = step.change.as_ref().map_or("", |(node, _)| node.profile.name);
-    step.reasons.last().map(|reason| catalog.first_sentence(&reason.text(protocol))).unwrap_or_default()
 }
 
 fn final_state(nodes: &[NodeFacts], catalog: &MessageCatalog) -> Vec<String> {

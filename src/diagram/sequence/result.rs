@@ -13,7 +13,7 @@ use crate::model::{AnyInFlight, Event, Facts, NodeSet, UiText};
 const MAX_CLAUSES: usize = 5;
 
 /// The result of a step in a cluster of this size.
-pub(super) fn of(account: &Account, nodes: u8, form: Form, catalog: &MessageCatalog) -> String {
+pub(crate) fn of(account: &Account, nodes: u8, form: Form, catalog: &MessageCatalog) -> String {
     let mut text = on_message(account, catalog).unwrap_or_else(|| actions(account, form, catalog));
 
     if let Some(count) = account.acceptances {
