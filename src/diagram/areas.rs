@@ -1,5 +1,7 @@
-//! Screen areas. The lesson runner has its own layout; the layout of version 0.2 remains here for programs
-//! that use it.
+//! Screen areas.
+//!
+//! synod itself uses only [`Area`] and [`MIN_SCREEN_SIZE`]. The page layout is kept for compatibility with programs that
+//! use the library; the lesson runner has its own.
 
 use crate::i18n::text_layout::wrap;
 
@@ -23,7 +25,7 @@ pub struct Area {
     pub rows: u16,
 }
 
-/// The areas of a lesson page.
+/// The areas of a lesson page. Kept for compatibility.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PageAreas {
     /// The area of the diagram.

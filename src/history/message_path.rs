@@ -1,6 +1,8 @@
 //! Tracks messages through part of a run: where each was sent, delayed and duplicated, and how it ended.
 //!
 //! Only that part and a margin around it are read. Messages that were already in flight come from a keyframe.
+//!
+//! This module is kept for compatibility with programs that use the library. synod itself does not use it.
 
 use super::timeline::Timeline;
 use crate::model::{AnyEnvelope, AnyInFlight, Event, MessageId, Verb};
