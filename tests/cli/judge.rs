@@ -1,5 +1,6 @@
 //! Tests that `synod judge` finds the first wrong step of a recorded run, and no other.
 
+use crate::common::options::each_turned_on;
 use crate::common::program::{ProcessOutput, run};
 #[cfg(unix)]
 use crate::common::pty::{Terminal, folder};
@@ -126,8 +127,7 @@ pub fn setup(option: &str, broken: &[&'static InjectedBug]) -> Setup {
 #[test]
 fn correct_runs_are_judged_right() {
     let count = std::env::var("JUDGED_EVENTS").map_or(12_000, |count| count.parse().unwrap());
-    let options =
-        ["leader_noop=on", "leader_noop=off", "batch=1", "prevote=on", "check_quorum=on", "serials=on"];
+    let options = each_turned_on(&["leader_noop=off", "batch=1"], "raft", &["lease", "joint"]);
     for (seed, option) in (1..).zip(options.iter().cycle()).take((count / 2000).max(options.len())) {
         let setup = setup(option, &[]);
         let (events, _) = own(&setup, seed, by_tier(200, 2000));

@@ -10,6 +10,7 @@
 
 mod contracts;
 
+use crate::common::options::switches;
 use crate::common::tier::by_tier;
 use proptest::collection::vec;
 use proptest::prelude::*;
@@ -52,7 +53,7 @@ struct Contract {
     reads: &'static [&'static str],
     /// Whether a read is also at least as new as any earlier one.
     one_order: bool,
-    /// The choices for each option. A run takes one of each.
+    /// The choices for each option, besides Raft's on/off options. A run takes one of each.
     options: &'static [&'static [&'static str]],
     /// The injected bug.
     broken: Option<&'static str>,
@@ -63,11 +64,6 @@ const RAFT: Contract = Contract {
     reads: &["index", "log", "lease"],
     one_order: true,
     options: &[
-        &["leader_noop=on", "leader_noop=off"],
-        &["prevote=on", "prevote=off"],
-        &["check_quorum=on", "check_quorum=off"],
-        &["lease=on", "lease=off"],
-        &["serials=on", "serials=off"],
         &["members=3", "batch=1", "batch=3"],
         &["witnesses=off", "witnesses=1"],
     ],
@@ -107,7 +103,12 @@ impl Run {
         setup.set("nodes", if draw.is_multiple_of(2) { "3" } else { "5" }).unwrap();
         setup.set("seed", &(draw / 2).to_string()).unwrap();
         contract.broken.into_iter().for_each(|name| setup.set("break", name).unwrap());
-        for (place, choices) in contract.options.iter().enumerate() {
+        let switches = if contract.protocol == "raft" { switches("raft", &["joint"]) } else { Vec::new() };
+        for (place, name) in switches.iter().enumerate() {
+            let value = pick(&["on", "off"], draw >> (place + 1)).unwrap();
+            setup.set("option", &format!("{name}={value}")).unwrap();
+        }
+        for (place, choices) in (switches.len()..).zip(contract.options) {
             setup.set("option", pick(choices, draw >> (place + 1)).unwrap()).unwrap();
         }
         // A node that is unaware of its removal disrupts the others forever, unless it uses PreVote (§4.2.3, §9.6).

@@ -4,6 +4,7 @@
 //! nothing is ever chosen. The program's own guarantees check it, and an independent [`ReferenceChecker`] that sees only the
 //! changes of each node.
 
+use crate::common::options::each_turned_on;
 use crate::common::tier::{FULL, by_tier};
 use crate::protocol::reference_checker::ReferenceChecker;
 use proptest::collection::vec;
@@ -247,7 +248,9 @@ fn no_schedule_breaks_multi_paxos() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn no_schedule_breaks_raft() {
     for nodes in ["3", "5"] {
-        for option in ["leader_noop=on", "leader_noop=off", "prevote=on", "check_quorum=on", "lease=on"] {
+        // These two need retries and changes of members, which other tests have.
+        for option in &each_turned_on(&["leader_noop=off"], "raft", &["serials", "joint"]) {
+            let option = option.as_str();
             let both = ("option", if option == "check_quorum=on" { "prevote=on" } else { "batch=2" });
             holds(
                 "no_schedule_breaks_raft",
@@ -261,18 +264,11 @@ fn no_schedule_breaks_raft() {
 
 #[test]
 fn no_schedule_breaks_raft_while_members_change_and_logs_are_compacted() {
-    let settings = [
-        "leader_noop=on",
-        "prevote=on",
-        "lease=on",
-        "serials=on",
-        "check_quorum=on",
-        "batch=1",
-        "witnesses=1",
-    ];
+    // Joint consensus has its own tests.
+    let settings = each_turned_on(&["batch=1", "witnesses=1"], "raft", &["joint"]);
     let (name, mut events, mut rules) = ("no_schedule_breaks_raft_at_work", 0, 0);
     for (option, members) in settings.iter().zip(["members=3", "members=2", "members=5"].iter().cycle()) {
-        let settings = [("nodes", "5"), ("option", members), ("option", option)];
+        let settings = [("nodes", "5"), ("option", *members), ("option", option.as_str())];
         let (more, followed) = holds(name, "raft", &settings, &schedule_with_admin_commands());
         (events, rules) = (events + more, rules | followed);
     }
