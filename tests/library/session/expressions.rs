@@ -227,7 +227,7 @@ fn errors_have_their_position() {
         ("n1.current_term >", "error.value", 18, None),
         ("(1 + ) > 2", "error.value", 6, None),
         ("领 == 1", "error.fact", 1, None),
-        ("n1.up & n2.up", "error.expression", 7, None),
+        ("n1.up & n2.up", "error.expression", 7, Some("and")),
         ("leaders_of > 1", "error.call", 1, None),
         ("'Election Safety' in violated", "error.never", 2, Some("election_safety")),
         ("n1.up and n1.role != 'leder'", "error.never", 23, Some("leader")),
