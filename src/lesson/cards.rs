@@ -80,18 +80,8 @@ impl LessonCard {
     fn summary(&self) -> &toml::Table {
         self.summary.get_or_init(|| {
             let text = std::str::from_utf8(self.file).unwrap_or_default();
-            let table = |name: &str| -> Option<(String, toml::Value)> {
-                let table = match text.split_once(&format!("\n[{name}]\n")) {
-                    Some((_, table)) => table.split("\n[").next()?.parse::<toml::Table>().ok()?.into(),
-                    // If it is written in another way, such as `title.en = "…"`, the whole file must be parsed.
-                    None if text.contains(&format!("\n{name}")) => {
-                        text.parse::<toml::Table>().ok()?.remove(name)?
-                    }
-                    None => return None,
-                };
-                Some((name.into(), table))
-            };
-            ["title", "objective", "topic", "cluster", "goal"].into_iter().filter_map(table).collect()
+            let names = ["title", "objective", "topic", "cluster", "goal"].into_iter();
+            names.filter_map(|name| Some((name.into(), table_of(text, name)?))).collect()
         })
     }
 
@@ -114,6 +104,20 @@ impl LessonCard {
         let card: LessonCard = toml::from_str(head(file)?).ok()?;
         Some(LessonCard { file, ..card })
     }
+}
+
+/// One table of a lesson file. If possible, only its own lines are parsed.
+fn table_of(text: &str, name: &str) -> Option<toml::Value> {
+    if let Some((_, rest)) = text.split_once(&format!("\n[{name}]\n")) {
+        let lines = rest.split("\n[").next()?;
+        return Some(lines.parse::<toml::Table>().ok()?.into());
+    }
+
+    // It may be written in another way, such as `title.en = "…"`.
+    if !text.contains(&format!("\n{name}")) {
+        return None;
+    }
+    text.parse::<toml::Table>().ok()?.remove(name)
 }
 
 pub(super) fn head(file: &[u8]) -> Option<&str> {

@@ -67,9 +67,10 @@ pub fn read(bytes: &[u8], threads: usize) -> (Option<Arc<Lesson>>, Proof) {
 /// Checks a lesson. With 0 threads no search runs, so *always* and *never* claims and the minimality of the par are not
 /// checked.
 pub fn prove(lesson: &Arc<Lesson>, threads: usize) -> Proof {
-    let (literals, faults, searches) = (Literals::of(lesson), Vec::new(), Vec::new());
-    let mut checker = Checker { lesson, threads, literals, faults, searches };
+    let literals = Literals::of(lesson);
+    let mut checker = Checker { lesson, threads, literals, faults: Vec::new(), searches: Vec::new() };
     names(&mut checker);
+
     match Playthrough::play(lesson) {
         Ok((mut play, stopped)) => {
             checker.faults.extend(stopped);
@@ -84,6 +85,7 @@ pub fn prove(lesson: &Arc<Lesson>, threads: usize) -> Proof {
         }
         Err(fault) => checker.faults.push(fault),
     }
+
     let Checker { mut faults, searches, .. } = checker;
     // If parts of the file failed to parse, do not also report them as missing or unknown.
     let is_secondary =
@@ -147,30 +149,43 @@ fn names(checker: &mut Checker<'_>) {
             checker.report_inside(word, 0, error.with("right", format!("M{MISCONCEPTIONS:02}")));
         }
     }
-    for SpannedExpr { question: compiled, written } in expressions(lesson) {
-        let reveals_secret = lesson.setup.config.secret && compiled.names().contains("broken");
-        let errors = [
-            checker.literals.unknown(compiled),
-            (!depends_on_run(compiled)).then(|| Diagnostic::plain("check.asks-nothing")),
-            reveals_secret.then(|| Diagnostic::plain("check.secret-asked")),
-        ];
-        errors.into_iter().flatten().for_each(|error| checker.report_inside(written, 0, error));
+
+    for SpannedExpr { question, written } in expressions(lesson) {
+        if let Some(error) = checker.literals.unknown(question) {
+            checker.report_inside(written, 0, error);
+        }
+        if !depends_on_run(question) {
+            checker.report_inside(written, 0, Diagnostic::plain("check.asks-nothing"));
+        }
+        if lesson.setup.config.secret && question.names().contains("broken") {
+            checker.report_inside(written, 0, Diagnostic::plain("check.secret-asked"));
+        }
     }
 }
 
 /// All expressions of the lesson outside of texts.
-fn expressions(lesson: &Lesson) -> impl Iterator<Item = &SpannedExpr> {
-    let of_tasks = lesson.tasks.iter().flat_map(|task| {
-        let claims =
-            task.beats.iter().flat_map(|beat| &beat.claims).chain(&task.claims).map(|(_, expr)| expr);
-        let expect = task.expect.iter().filter(|_| task.goal.is_none());
-        claims.chain(expect).chain(task.options.iter().map(|option| &option.holds))
-    });
-    let of_tasks = of_tasks.chain(lesson.measures().map(|measure| &measure.value));
-    let of_goal = lesson.goal().into_iter().flat_map(|goal| std::iter::once(&goal.reach).chain(&goal.avoid));
-    let of_explores = lesson.explores.iter().filter_map(|explore| explore.sought.asked());
-    let of_exam = lesson.exam().into_iter().flat_map(|exam| &exam.answer).filter_map(|it| it.holds.as_ref());
-    of_tasks.chain(of_goal).chain(of_explores).chain(of_exam)
+fn expressions(lesson: &Lesson) -> Vec<&SpannedExpr> {
+    let mut all = Vec::new();
+    for task in &lesson.tasks {
+        let claims = task.beats.iter().flat_map(|beat| &beat.claims).chain(&task.claims);
+        all.extend(claims.map(|(_, expr)| expr));
+        // The conditions of a goal are parts of its `reach`.
+        if task.goal.is_none() {
+            all.extend(&task.expect);
+        }
+        all.extend(task.options.iter().map(|option| &option.holds));
+    }
+
+    all.extend(lesson.measures().map(|measure| &measure.value));
+    if let Some(goal) = lesson.goal() {
+        all.push(&goal.reach);
+        all.extend(&goal.avoid);
+    }
+    all.extend(lesson.explores.iter().filter_map(|explore| explore.sought.asked()));
+    if let Some(exam) = lesson.exam() {
+        all.extend(exam.answer.iter().filter_map(|sentence| sentence.holds.as_ref()));
+    }
+    all
 }
 
 old_names!(lesson::check);

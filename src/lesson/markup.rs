@@ -124,7 +124,7 @@ impl Block {
     pub(crate) fn table_row<'t>(cells: impl Iterator<Item = &'t str>, is_heading: bool) -> Block {
         let spans = cells.enumerate().flat_map(|(index, text)| {
             let style = Style { strong: is_heading || index == 0, ..Style::default() };
-            [Span { words: String::from("│ "), style: BEFORE_CELL }, Span { words: text.into(), style }]
+            [cell_separator(), Span { words: text.into(), style }]
         });
         Block { spans: spans.collect(), ..Block::default() }
     }
@@ -191,28 +191,26 @@ impl Text {
                 return Err(Diagnostic::word("lesson.statement", sign).at(column(source, byte)));
             }
         }
+
         let (gaps, markdown) = take_gaps(source, grammar, numbers)?;
-        let hidden = |ch| {
-            let index = CJK_PUNCTUATION.chars().position(|mark| mark == ch);
-            index.and_then(|index| char::from_u32(FIRST_PUNCTUATION + index as u32)).unwrap_or(ch)
-        };
-        let markdown: String = markdown.chars().map(hidden).collect();
+        let markdown: String = markdown.chars().map(hide_punctuation).collect();
+        let parser = Parser::new_ext(&markdown, Options::ENABLE_WIKILINKS | Options::ENABLE_TABLES);
         let mut builder = Builder::default();
-        for (event, at) in
-            Parser::new_ext(&markdown, Options::ENABLE_WIKILINKS | Options::ENABLE_TABLES).into_offset_iter()
-        {
+        for (event, at) in parser.into_offset_iter() {
             let start = at.start;
-            builder.event(event, at).map_err(|()| {
+            if builder.event(event, at).is_err() {
                 let word: String = source[start..].chars().take(20).take_while(|ch| *ch != '\n').collect();
-                Diagnostic::word("lesson.markup", &word).at(column(source, start))
-            })?;
+                return Err(Diagnostic::word("lesson.markup", &word).at(column(source, start)));
+            }
         }
-        let mut crowded = builder.blocks.iter().filter(|block| block.spans.len() > 1);
-        let is_timeline = |index: &usize| matches!(gaps[*index].insert, Insert::Timeline { .. });
-        if let Some(index) =
-            crowded.find_map(|block| block.spans.iter().filter_map(gap_index).find(is_timeline))
-        {
-            return Err(Diagnostic::plain("lesson.timeline-alone").at(column(source, gaps[index].at.start)));
+
+        // A timeline replaces its whole paragraph, so nothing else may be in it.
+        let shared =
+            builder.blocks.iter().filter(|block| block.spans.len() > 1).flat_map(|block| &block.spans);
+        for gap in shared.filter_map(gap_index).map(|index| &gaps[index]) {
+            if matches!(gap.insert, Insert::Timeline { .. }) {
+                return Err(Diagnostic::plain("lesson.timeline-alone").at(column(source, gap.at.start)));
+            }
         }
         Ok(Text { source: source.into(), gaps, blocks: builder.blocks, marks: builder.marks })
     }
@@ -248,45 +246,81 @@ impl Text {
         keys: Lookup<'_>,
         numbers: Lookup<'_>,
     ) -> Result<Vec<Block>, Diagnostic> {
-        let values = self.gaps.iter().map(|gap| match &gap.insert {
-            Insert::Value(expr) => Ok((expr.value(facts)?, false)),
-            // There is a digit for each node.
-            Insert::Key(name) => {
-                let key = keys(name).unwrap_or_else(|| name.clone());
-                Ok((key.replace('9', &facts.nodes.len().to_string()), true))
-            }
-            Insert::Number(name) => Ok((numbers(name).unwrap_or_else(|| name.clone()), false)),
-            Insert::Label(key) => Ok((keys(key).unwrap_or_else(|| key.clone()), false)),
-            Insert::Timeline { .. } => Ok((String::new(), false)),
-        });
-        let values: Vec<(String, bool)> = values.collect::<Result<_, Diagnostic>>()?;
-        let expand = |block: &Block| match timeline_in(block, &self.gaps) {
-            Some(with_order) => facts.clients.timeline(with_order).into_iter().map(timeline_row).collect(),
-            None => vec![block.clone()],
-        };
-        let mut blocks: Vec<Block> = self.blocks.iter().flat_map(expand).collect();
-        for span in blocks.iter_mut().flat_map(|block| &mut block.spans) {
-            if let Some(gap) = gap_index(span) {
-                let (words, is_key) = values[gap].clone();
-                (span.words, span.style.value, span.style.key) = (words, !is_key, is_key);
+        let mut values = Vec::new();
+        for gap in &self.gaps {
+            values.push(match &gap.insert {
+                Insert::Value(expr) => expr.value(facts)?,
+                // There is a digit for each node.
+                Insert::Key(name) => {
+                    keys(name).unwrap_or_else(|| name.clone()).replace('9', &facts.nodes.len().to_string())
+                }
+                Insert::Number(name) => numbers(name).unwrap_or_else(|| name.clone()),
+                Insert::Label(key) => keys(key).unwrap_or_else(|| key.clone()),
+                Insert::Timeline { .. } => String::new(),
+            });
+        }
+
+        let mut blocks = Vec::new();
+        for block in &self.blocks {
+            match timeline_in(block, &self.gaps) {
+                Some(with_order) => {
+                    blocks.extend(facts.clients.timeline(with_order).into_iter().map(timeline_row))
+                }
+                None => blocks.push(block.clone()),
             }
         }
-        blocks.iter_mut().for_each(|block| block.spans.retain(|span| !span.words.is_empty()));
+
+        for block in &mut blocks {
+            for span in &mut block.spans {
+                let Some(gap) = gap_index(span) else { continue };
+                span.words = values[gap].clone();
+                span.style.key = matches!(self.gaps[gap].insert, Insert::Key(_));
+                span.style.value = !span.style.key;
+            }
+            block.spans.retain(|span| !span.words.is_empty());
+        }
         Ok(blocks)
     }
 }
 
 /// Each block as one line without styles.
 pub fn plain(blocks: &[Block]) -> Vec<String> {
-    let line = |block: &Block| {
-        let concat = |spans: &[Span]| spans.iter().map(|span| span.words.as_str()).collect::<String>();
-        let cells = block.cells();
-        let words =
-            if cells.is_empty() { concat(&block.spans) } else { join(cells.into_iter().map(concat), " | ") };
-        let bullet = block.bullet.as_ref().map_or(String::new(), |bullet| format!("{bullet} "));
-        format!("{}{bullet}{words}", "  ".repeat(block.depth.saturating_sub(1)))
-    };
-    blocks.iter().map(line).collect()
+    blocks.iter().map(plain_line).collect()
+}
+
+fn plain_line(block: &Block) -> String {
+    let cells = block.cells();
+    let words =
+        if cells.is_empty() { concat(&block.spans) } else { join(cells.into_iter().map(concat), " | ") };
+    let indent = "  ".repeat(block.depth.saturating_sub(1));
+    match &block.bullet {
+        Some(bullet) => format!("{indent}{bullet} {words}"),
+        None => format!("{indent}{words}"),
+    }
+}
+
+fn concat(spans: &[Span]) -> String {
+    spans.iter().map(|span| span.words.as_str()).collect()
+}
+
+fn cell_separator() -> Span {
+    Span { words: String::from("│ "), style: BEFORE_CELL }
+}
+
+/// The private-use character that stands for Chinese punctuation during parsing. Other characters stay.
+fn hide_punctuation(ch: char) -> char {
+    let index = CJK_PUNCTUATION.chars().position(|mark| mark == ch);
+    index.and_then(|index| char::from_u32(FIRST_PUNCTUATION + index as u32)).unwrap_or(ch)
+}
+
+fn restore_punctuation(ch: char) -> char {
+    let index = u32::from(ch).wrapping_sub(FIRST_PUNCTUATION);
+    CJK_PUNCTUATION.chars().nth(index as usize).unwrap_or(ch)
+}
+
+/// Whether a character belongs to a script that has no spaces between words.
+fn is_wide(ch: char) -> bool {
+    ch >= '\u{2e80}' && !is_gap(ch)
 }
 
 /// If the block is a timeline placeholder, returns whether it asks for a valid order.
@@ -297,12 +331,9 @@ fn timeline_in(block: &Block, gaps: &[Gap]) -> Option<bool> {
 
 /// A table row with a label and a bar. Dots indent the bar, because spaces would not survive wrapping.
 fn timeline_row((label, bar): (String, String)) -> Block {
-    let separator = || Span { words: String::from("│ "), style: BEFORE_CELL };
+    let label = Span { words: label, ..Span::default() };
     let bar = Span { words: bar.replace(' ', "·"), style: Style { code: true, ..Style::default() } };
-    Block {
-        spans: vec![separator(), Span { words: label, ..Span::default() }, separator(), bar],
-        ..Block::default()
-    }
+    Block { spans: vec![cell_separator(), label, cell_separator(), bar], ..Block::default() }
 }
 
 /// The index of the placeholder that a span stands for.
@@ -321,29 +352,19 @@ fn column(text: &str, byte: usize) -> usize {
 
 /// Replaces each `{{ … }}` by one character and a filler of the same length.
 fn take_gaps(source: &str, grammar: Grammar, numbers: &[&str]) -> Result<(Vec<Gap>, String), Diagnostic> {
-    let (mut gaps, mut markdown, mut at) = (Vec::new(), String::new(), 0);
+    let mut gaps = Vec::new();
+    let mut markdown = String::new();
+    let mut at = 0;
     while let Some(open) = source[at..].find("{{").map(|open| at + open) {
-        let unclosed = || Diagnostic::word("lesson.braces", "{{").at(column(source, open));
-        let close = source[open..].find("}}").ok_or_else(unclosed)? + open;
-        let inside = &source[open + 2..close];
-        let expression = inside.trim();
-        let start = open + 2 + inside.len() - inside.trim_start().len();
-        let insert = match (call_argument("key", expression), call_argument("label", expression)) {
-            (Some(name), _) => Insert::Key(name.into()),
-            (_, Some(name)) => Insert::Label(format!("message.{}.{name}", grammar.profile.name)),
-            _ if expression == "timeline()" => Insert::Timeline { with_order: false },
-            _ if call_argument("timeline", expression) == Some("order") => {
-                Insert::Timeline { with_order: true }
-            }
-            _ if numbers.contains(&expression) => Insert::Number(expression.into()),
-            _ => {
-                let shift = |error: Diagnostic| {
-                    let within = error.column.unwrap_or(1) - 1;
-                    error.at(column(source, start) + within)
-                };
-                Insert::Value(CompiledExpr::new(expression, grammar.profile, grammar.nodes).map_err(shift)?)
-            }
+        let Some(close) = source[open..].find("}}").map(|close| open + close) else {
+            return Err(Diagnostic::word("lesson.braces", "{{").at(column(source, open)));
         };
+        let inside = source[open + 2..close].trim_start();
+        let insert = read_insert(inside.trim_end(), grammar, numbers).map_err(|error| {
+            let within = error.column.unwrap_or(1) - 1;
+            error.at(column(source, close - inside.len()) + within)
+        })?;
+
         markdown.push_str(&source[at..open]);
         markdown.extend(char::from_u32(FIRST_GAP + gaps.len() as u32));
         at = close + 2;
@@ -352,6 +373,24 @@ fn take_gaps(source: &str, grammar: Grammar, numbers: &[&str]) -> Result<(Vec<Ga
     }
     markdown.push_str(&source[at..]);
     Ok((gaps, markdown))
+}
+
+/// Parses the content of a placeholder.
+fn read_insert(content: &str, grammar: Grammar, numbers: &[&str]) -> Result<Insert, Diagnostic> {
+    if let Some(name) = call_argument("key", content) {
+        return Ok(Insert::Key(name.into()));
+    }
+    if let Some(name) = call_argument("label", content) {
+        return Ok(Insert::Label(format!("message.{}.{name}", grammar.profile.name)));
+    }
+    let with_order = call_argument("timeline", content) == Some("order");
+    if with_order || content == "timeline()" {
+        return Ok(Insert::Timeline { with_order });
+    }
+    if numbers.contains(&content) {
+        return Ok(Insert::Number(content.into()));
+    }
+    CompiledExpr::new(content, grammar.profile, grammar.nodes).map(Insert::Value)
 }
 
 /// The name in `key("…")` or `label("…")`.
@@ -401,11 +440,11 @@ impl Builder {
                 self.blocks.push(Block::default());
             }
             Tag::TableCell => {
-                let line = Span { words: String::from("│ "), style: BEFORE_CELL };
                 if let Some(row) = self.blocks.last_mut() {
-                    row.spans.push(line.clone());
+                    row.spans.push(cell_separator());
                 }
-                (self.open, self.pending_break) = (true, false);
+                self.open = true;
+                self.pending_break = false;
             }
             Tag::List(first) => self.lists.push(first),
             Tag::Item => {
@@ -434,37 +473,42 @@ impl Builder {
         match tag {
             TagEnd::Emphasis => self.style.emphasis = false,
             TagEnd::Strong | TagEnd::TableHead => self.style.strong = false,
-            TagEnd::Link => (self.source, self.style.claim) = (false, 0),
+            TagEnd::Link => {
+                self.source = false;
+                self.style.claim = 0;
+            }
             TagEnd::List(_) => drop(self.lists.pop()),
             _ => {}
         }
     }
 
     fn words(&mut self, words: &str) {
-        let mark =
-            |ch: char| CJK_PUNCTUATION.chars().nth(u32::from(ch).wrapping_sub(FIRST_PUNCTUATION) as usize);
-        let shown = words.chars().filter(|ch| *ch != FILL);
-        let words = &shown.map(|ch| mark(ch).unwrap_or(ch)).collect::<String>();
+        let words: String = words.chars().filter(|ch| *ch != FILL).map(restore_punctuation).collect();
         if !self.open {
-            let (depth, bullet) = (self.lists.len(), self.bullet.take());
-            self.blocks.push(Block { depth, bullet, ..Block::default() });
-            (self.open, self.pending_break) = (true, false);
+            self.blocks.push(Block {
+                depth: self.lists.len(),
+                bullet: self.bullet.take(),
+                ..Block::default()
+            });
+            self.open = true;
+            self.pending_break = false;
         }
-        let Some(block) = self.blocks.last_mut() else { return };
-        let spans = &mut block.spans;
+
+        let Some(Block { spans, .. }) = self.blocks.last_mut() else { return };
         if self.source {
             if let Some(last) = spans.last_mut() {
                 last.words.truncate(last.words.trim_end().len());
             }
             return;
         }
+
         if std::mem::take(&mut self.pending_break) {
-            let last = spans.last().and_then(|span| span.words.chars().next_back());
-            let wide = |ch: Option<char>| ch.is_some_and(|ch| ch >= '\u{2e80}' && !is_gap(ch));
-            if !wide(last) && !wide(words.chars().next()) {
+            let follows_wide = spans.last().is_some_and(|span| span.words.ends_with(is_wide));
+            if !follows_wide && !words.starts_with(is_wide) {
                 spans.push(Span { words: String::from(" "), style: self.style });
             }
         }
+
         // Each placeholder gets its own span.
         for ch in words.chars() {
             match spans.last_mut() {

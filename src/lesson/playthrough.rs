@@ -107,8 +107,7 @@ impl Playthrough {
         lesson: &Lesson,
         commands: impl IntoIterator<Item = &'a SpannedCommand>,
     ) -> Result<(Session, Attempt), Fault> {
-        let (Some(task), Some(played)) = (lesson.tasks.last(), self.scenes.get(lesson.tasks.len() - 1))
-        else {
+        let Some((task, played)) = lesson.tasks.last().zip(self.scenes.get(lesson.tasks.len() - 1)) else {
             return Err(Fault::new(1, Diagnostic::plain("lesson.empty")));
         };
         let mut run = self.run.past(played.begin.moment);
@@ -128,9 +127,19 @@ struct Player<'a> {
     lesson: &'a Lesson,
     play: Playthrough,
     twin: Option<Twin<'a>>,
-    /// The commands so far, for a twin that starts later: each with the states it created and the state after it.
-    done: Vec<(&'a SpannedCommand, Range<MomentId>, MomentId)>,
+    /// The commands so far, for a twin that starts later.
+    done: Vec<PlayedCommand<'a>>,
     measured: Vec<Arc<Measured>>,
+}
+
+/// A command, and what it did in the main run.
+#[derive(Clone)]
+struct PlayedCommand<'a> {
+    line: &'a SpannedCommand,
+    /// The states that it created.
+    created: Range<MomentId>,
+    /// The current state after it.
+    after: MomentId,
 }
 
 impl<'a> Player<'a> {
@@ -173,39 +182,42 @@ impl<'a> Player<'a> {
     /// Starts the task's twin, unless it is already running, and replays all commands so far in it. If the task begins
     /// with `goto`, that runs first, because the task's text describes the state it returns to.
     fn begin_twin(&mut self, spec: Option<&'a TwinSpec>, task: &'a Task) -> Result<(), Fault> {
-        let known = self.twin.as_ref().map(|twin| std::ptr::from_ref(twin.spec));
-        if known == spec.map(std::ptr::from_ref) {
+        let running = self.twin.as_ref().map(|twin| std::ptr::from_ref(twin.spec));
+        if running == spec.map(std::ptr::from_ref) {
             return Ok(());
         }
-        let twin = |spec: &'a TwinSpec| {
-            let run = Session::new(spec.setup.clone()).map_err(|error| Fault::new(1, error))?;
-            Ok(Twin { spec, run, moments: vec![0] })
+        let Some(spec) = spec else {
+            self.twin = None;
+            return Ok(());
         };
-        self.twin = spec.map(twin).transpose()?;
-        for (line, created, now) in self.done.clone() {
-            self.repeat_in_twin(line, created, now)?;
+
+        let run = Session::new(spec.setup.clone()).map_err(|error| Fault::new(1, error))?;
+        self.twin = Some(Twin { spec, run, moments: vec![0] });
+        for done in self.done.clone() {
+            self.repeat_in_twin(done)?;
         }
-        let first = task.beats.first().and_then(|beat| beat.lines.first());
-        let is_new = spec.is_some() && !task.text.is_empty();
-        let back = first.filter(|line| is_new && matches!(line.line, ScriptCommand::Goto(_)));
-        back.map_or(Ok(()), |line| self.line(line))
+
+        match task.beats.first().and_then(|beat| beat.lines.first()) {
+            Some(first) if !task.text.is_empty() && matches!(first.line, ScriptCommand::Goto(_)) => {
+                self.line(first)
+            }
+            _ => Ok(()),
+        }
     }
 
-    /// Repeats a command in the twin, given the states it created in the main run and the current state there.
-    fn repeat_in_twin(
-        &mut self,
-        line: &SpannedCommand,
-        created: Range<MomentId>,
-        now: MomentId,
-    ) -> Result<(), Fault> {
+    /// Repeats a command of the main run in the twin.
+    fn repeat_in_twin(&mut self, done: PlayedCommand<'a>) -> Result<(), Fault> {
+        let PlayedCommand { line, created, after } = done;
         let Some(twin) = &mut self.twin else { return Ok(()) };
-        let (before, first) = (twin.run.history().cursor(), twin.run.history().len() + 1);
+        let before = twin.run.history().cursor();
+        let first = twin.run.history().len() + 1;
         // Earlier states without a counterpart belong to another branch.
         twin.moments.resize(created.start, before);
+
         match &line.line {
             ScriptCommand::Event(Event::Break(_) | Event::Mend(_)) | ScriptCommand::Expect(_) => {}
             ScriptCommand::Back(_) | ScriptCommand::Goto(_) => {
-                let walked = twin.run.run(ScriptCommand::Goto(twin.moments[now] as u64), &mut |_| {});
+                let walked = twin.run.run(ScriptCommand::Goto(twin.moments[after] as u64), &mut |_| {});
                 debug_assert!(walked.is_ok(), "the twin has been there");
             }
             other => match self.play.budget.run(&mut twin.run, other) {
@@ -216,29 +228,37 @@ impl<'a> Player<'a> {
                 _ => {}
             },
         }
+
+        // The twin may have created fewer states than the main run, or none.
         let last = twin.run.history().len();
-        let there = |(_, own): (MomentId, MomentId)| if last < first { before } else { own.min(last) };
-        twin.moments.extend(created.zip(first..).map(there));
+        for own in (first..).take(created.len()) {
+            twin.moments.push(if last < first { before } else { own.min(last) });
+        }
         Ok(())
     }
 
     fn line(&mut self, line: &'a SpannedCommand) -> Result<(), Fault> {
         let first = self.play.run.history().len() + 1;
-        let done = match &line.line {
-            ScriptCommand::Plant(..)
-                if !self.done.iter().all(|(line, ..)| matches!(line.line, ScriptCommand::Plant(..))) =>
-            {
+        let result = match &line.line {
+            ScriptCommand::Plant(..) if self.has_started() => {
                 Err(Diagnostic::plain("error.plant-late").at(1).into())
             }
             // It may also read the facts of the twin.
             ScriptCommand::Expect(expression) => self.play.run.expect(expression, &self.stop().facts),
             other => self.play.budget.run(&mut self.play.run, other),
         };
-        done.map_err(|stop| self.lesson.file.stopped(&line.written, stop))?;
-        let (created, now) = (first..self.play.run.history().len() + 1, self.play.run.history().cursor());
-        self.repeat_in_twin(line, created.clone(), now)?;
-        self.done.push((line, created, now));
+        result.map_err(|stop| self.lesson.file.stopped(&line.written, stop))?;
+
+        let history = self.play.run.history();
+        let done = PlayedCommand { line, created: first..history.len() + 1, after: history.cursor() };
+        self.repeat_in_twin(done.clone())?;
+        self.done.push(done);
         Ok(())
+    }
+
+    /// Whether any command so far has done more than set the initial state.
+    fn has_started(&self) -> bool {
+        self.done.iter().any(|done| !matches!(done.line.line, ScriptCommand::Plant(..)))
     }
 }
 
@@ -301,8 +321,10 @@ impl Attempt {
         let path = if self.from > 0 && begins == 0 { &[] } else { &path[begins..] };
         if !path.starts_with(&self.path) {
             self.path.clear();
-            (self.reached, self.spoiled) = (None, false);
+            self.reached = None;
+            self.spoiled = false;
         }
+
         let avoid = task.goal.as_ref().and_then(|goal| goal.avoid.as_ref());
         for id in &path[self.path.len()..] {
             self.reader.read(history, *id);
@@ -329,17 +351,24 @@ struct Budget {
 impl Budget {
     /// Runs a command, and fails if it exceeds the budget.
     fn run(&mut self, session: &mut Session, line: &ScriptCommand) -> Result<(), session::Stop> {
-        let (known, left) = (session.history().len(), self.run.min(self.all));
-        let over = match session.start_multi_step(line)? {
+        let known = session.history().len();
+        let left = self.run.min(self.all);
+        let is_over = match session.start_multi_step(line)? {
             Some(mut long) => !session.continue_multi_step(&mut long, left + 1, &mut |_| {})?,
-            None => session.run(line.clone(), &mut |_| {}).map(|_| left == 0)?,
+            None => {
+                session.run(line.clone(), &mut |_| {})?;
+                left == 0
+            }
         };
+
         let created = session.history().len().saturating_sub(known) as u64;
-        if over || created > left {
+        if is_over || created > left {
             let (key, max) = if self.run <= self.all { RUN_LIMIT } else { LESSON_LIMIT };
             return Err(UiText::plain(key).with("most", max).into());
         }
-        (self.run, self.all) = (self.run - created, self.all - created);
+        self.run -= created;
+        self.all -= created;
+
         if session.present().in_flight() > MAX_IN_FLIGHT {
             return Err(UiText::plain("check.many-messages").with("most", MAX_IN_FLIGHT).into());
         }

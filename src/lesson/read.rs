@@ -62,6 +62,7 @@ fn read(bytes: &[u8], format: RunFormat) -> Result<(Option<Lesson>, Vec<Fault>),
         let file = LessonFile::new(String::from_utf8_lossy(&bytes).into());
         vec![file.fault(error.valid_up_to(), Diagnostic::plain("error.utf8"))]
     })?;
+
     let file = Arc::new(LessonFile::new(text.into()));
     let mut fields = Fields::read(&file)?;
     let mut cluster = fields.need_table("cluster");
@@ -69,15 +70,17 @@ fn read(bytes: &[u8], format: RunFormat) -> Result<(Option<Lesson>, Vec<Fault>),
     reader.setup.config.format = format;
     let lesson = reader.lesson(&mut fields, cluster);
     reader.end(fields);
+
     let LessonReader { unplayable, mut faults, broken, unknown, .. } = reader;
     if !broken.is_empty() {
         // A field may be missing because its name is misspelled, and the remaining errors may be side effects.
         return Err(unknown.into_iter().chain(broken).take(MAX_FAULTS).collect());
     }
+
     faults.extend(unknown);
     faults.sort_by_key(Fault::position);
     faults.truncate(MAX_FAULTS);
-    Ok((lesson.filter(|_| !unplayable), faults))
+    Ok((if unplayable { None } else { lesson }, faults))
 }
 
 /// Whether a word is a valid id: lowercase ASCII letters, digits and hyphens, and not a number.
@@ -118,8 +121,8 @@ struct LessonReader {
 impl LessonReader {
     /// Reads the protocol first, because commands and expressions cannot be parsed without it.
     fn new(file: Arc<LessonFile>, cluster: &mut Fields<'_>) -> Result<LessonReader, Fault> {
-        let (protocol, nodes): (Option<SpannedText>, Option<Spanned<u64>>) =
-            (cluster.need("protocol"), cluster.take("nodes"));
+        let protocol: Option<SpannedText> = cluster.need("protocol");
+        let nodes: Option<Spanned<u64>> = cluster.take("nodes");
         let entry = match &protocol {
             Some(name) => {
                 catalog::protocol(name.get_ref()).map_err(|error| file.fault_inside(name, 0, error))?
@@ -127,56 +130,69 @@ impl LessonReader {
             // The missing name is reported, and then there is no lesson.
             None => &catalog::PROTOCOLS[0],
         };
+
         let mut setup = Setup::new(entry);
         if let Some(nodes) = nodes {
             let set = setup.set("nodes", &nodes.get_ref().to_string());
             set.map_err(|error| file.fault(nodes.span().start, error))?;
         }
         setup.config.seed = cluster.take::<Option<u64>>("seed").unwrap_or(setup.config.seed);
-        let grammar = Grammar { profile: setup.profile(), nodes: setup.config.nodes };
-        let (languages, counts, unplayable) = (Vec::new(), BTreeMap::new(), false);
-        let [faults, broken, unknown] = [const { Vec::new() }; 3];
+
         Ok(LessonReader {
             file,
-            grammar,
+            grammar: Grammar { profile: setup.profile(), nodes: setup.config.nodes },
             setup,
-            languages,
-            counts,
+            languages: Vec::new(),
+            counts: BTreeMap::new(),
             timeouts: Vec::new(),
-            unplayable,
-            faults,
-            broken,
-            unknown,
+            unplayable: false,
+            faults: Vec::new(),
+            broken: Vec::new(),
+            unknown: Vec::new(),
         })
+    }
+
+    fn read_languages(&mut self, fields: &mut Fields<'_>) {
+        let codes: Vec<SpannedText> = fields.need("languages");
+        let known =
+            codes.iter().filter_map(|code| Language::of_lesson(code.get_ref())).chain(Language::all());
+        let known: Vec<_> = known.map(|language| (language.code(), language)).collect();
+        self.check_unique(codes.iter());
+        self.languages = codes.iter().filter_map(|code| self.one_of(code, &known)).collect();
     }
 
     fn lesson(&mut self, fields: &mut Fields<'_>, mut cluster: Fields<'_>) -> Option<Lesson> {
         let id = self.id(fields);
-        let languages: Vec<SpannedText> = fields.need("languages");
-        let known =
-            languages.iter().filter_map(|word| Language::of_lesson(word.get_ref())).chain(Language::all());
-        let known: Vec<_> = known.map(|language| (language.code(), language)).collect();
-        self.check_unique(languages.iter());
-        self.languages = languages.iter().filter_map(|word| self.one_of(word, &known)).collect();
+        self.read_languages(fields);
         let chapter = self.one_of(&fields.word("chapter"), &CHAPTERS.map(|chapter| (chapter, chapter)));
         let level = self.one_of(&fields.word("level"), &Level::ALL);
+
         self.cluster(&mut cluster);
-        let (start, mut show) = (self.lines(cluster.take("start")), self.show(cluster.take("show")));
-        let (twin, article) = (self.twin(&mut cluster), self.quote(&mut cluster));
+        let start = self.lines(cluster.take("start"));
+        let mut show = self.show(cluster.take("show"));
+        let twin = self.twin(&mut cluster);
+        let article = self.quote(&mut cluster);
         self.end(cluster);
+
         let sources = self.each(fields.tables("source"), LessonReader::source);
         self.check_unique(sources.iter().map(|source| &source.id));
+
         let tasks = self.within_limit(fields.tables("task"), TASKS);
         let mut tasks = self.each(tasks, LessonReader::task);
         self.check_unique(tasks.iter().map(|task| &task.id));
         self.check_unique(tasks.iter().flat_map(Task::measures).map(|measure| &measure.id));
-        let ids: Vec<&str> = tasks.iter().map(|task| task.id.get_ref().as_str()).collect();
+
+        let mut ids: Vec<&str> = tasks.iter().map(|task| task.id.get_ref().as_str()).collect();
         let explores = self.within_limit(fields.tables("explore"), EXPLORES);
         let explores = self.each(explores, |reader, explore| reader.explore(explore, &ids));
         let explores: Vec<Explore> = explores.into_iter().flatten().collect();
         self.check_unique(explores.iter().map(|explore| &explore.id));
-        let all: Vec<&str> = ids.into_iter().chain(fields.has_table("goal").then_some("goal")).collect();
-        let exam = self.each(fields.table("exam"), |reader, exam| reader.exam(exam, &all)).pop();
+
+        if fields.has_table("goal") {
+            ids.push("goal");
+        }
+        let exam = self.each(fields.table("exam"), |reader, exam| reader.exam(exam, &ids)).pop();
+
         let goal = self.each(fields.table("goal"), LessonReader::goal);
         // A lesson with an invalid goal cannot be played.
         self.unplayable |= goal.iter().any(Option::is_none);
@@ -184,11 +200,15 @@ impl LessonReader {
         if tasks.is_empty() && !self.unplayable {
             self.report(&id, UiText::plain("lesson.empty"));
         }
+
         // Colors have the same meaning on each page.
         let terms = show.terms || tasks.iter().flat_map(|task| &task.show).any(|show| show.terms);
-        let shows = tasks.iter_mut().flat_map(|task| &mut task.show).chain([&mut show]);
-        shows.for_each(|show| show.terms = terms);
-        let (topic, timeouts) = (self.texts(fields.take("topic")), std::mem::take(&mut self.timeouts));
+        for show in tasks.iter_mut().flat_map(|task| &mut task.show).chain([&mut show]) {
+            show.terms = terms;
+        }
+
+        let topic = self.texts(fields.take("topic"));
+        let timeouts = std::mem::take(&mut self.timeouts);
         self.file.late.set(LateFields { topic, exam, timeouts }).expect("a file is read once");
         Some(Lesson {
             title: self.one_line(fields.need("title"), &id),
@@ -221,12 +241,12 @@ impl LessonReader {
         tables: impl IntoIterator<Item = Fields<'a>>,
         mut read: impl FnMut(&mut LessonReader, &mut Fields<'a>) -> T,
     ) -> Vec<T> {
-        let one = |mut fields| {
-            let read = read(self, &mut fields);
+        let mut values = Vec::new();
+        for mut fields in tables {
+            values.push(read(self, &mut fields));
             self.end(fields);
-            read
-        };
-        tables.into_iter().map(one).collect()
+        }
+        values
     }
 
     fn end(&mut self, fields: Fields<'_>) {
@@ -256,11 +276,15 @@ impl LessonReader {
     /// Parses the names of what a diagram shows.
     fn show(&mut self, mut names: Vec<SpannedText>) -> Show {
         let Grammar { profile, nodes } = self.grammar;
+        // Each name is read alone first, so that an error points at it.
         names.retain(|name| {
             self.ok_or_recover(name, Show::read([name.get_ref().as_str()], profile, nodes)).is_some()
         });
-        let right = Show::read(names.iter().map(|name| name.get_ref().as_str()), profile, nodes);
-        right.ok().filter(|_| !names.is_empty()).unwrap_or_else(|| Show::default_for(profile, nodes))
+
+        match Show::read(names.iter().map(|name| name.get_ref().as_str()), profile, nodes) {
+            Ok(show) if !names.is_empty() => show,
+            _ => Show::default_for(profile, nodes),
+        }
     }
 
     fn lines(&mut self, words: Vec<SpannedText>) -> Vec<SpannedCommand> {
@@ -286,10 +310,11 @@ impl LessonReader {
     }
 
     fn expression(&mut self, spanned: SpannedText) -> Option<SpannedExpr> {
-        let Grammar { profile, nodes } = self.grammar;
-        let is_counted = self.count(EXPRESSIONS, 1, spanned.span().start);
-        let read = is_counted.then(|| CompiledExpr::new(spanned.get_ref(), profile, nodes))?;
-        Some(SpannedExpr { question: self.ok_or_recover(&spanned, read)?, written: spanned })
+        if !self.count(EXPRESSIONS, 1, spanned.span().start) {
+            return None;
+        }
+        let compiled = CompiledExpr::new(spanned.get_ref(), self.grammar.profile, self.grammar.nodes);
+        Some(SpannedExpr { question: self.ok_or_recover(&spanned, compiled)?, written: spanned })
     }
 
     /// Unwraps the result of parsing a string. An error is reported, but the lesson remains playable.
@@ -324,10 +349,12 @@ impl LessonReader {
     }
 
     fn prose(&mut self, spanned: SpannedText, numbers: &[&str]) -> Option<Prose> {
-        let text = spanned.get_ref();
-        let is_counted = self.count(EXPRESSIONS, text.matches("{{").count(), spanned.span().start);
-        let read = is_counted.then(|| Text::read(text, self.grammar, numbers))?;
-        Some(Prose { text: self.ok_or_recover(&spanned, read)?, written: spanned })
+        let source = spanned.get_ref();
+        if !self.count(EXPRESSIONS, source.matches("{{").count(), spanned.span().start) {
+            return None;
+        }
+        let text = Text::read(source, self.grammar, numbers);
+        Some(Prose { text: self.ok_or_recover(&spanned, text)?, written: spanned })
     }
 
     /// Parses a required text, which may use these search numbers. If it is missing, the error points at `owner`.

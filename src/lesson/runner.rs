@@ -110,15 +110,19 @@ impl Runner {
     /// Plays the lesson once, so that all errors are found at the start.
     pub fn new(lesson: Arc<Lesson>, language: Language) -> Result<Runner, Fault> {
         let (play, stopped) = Playthrough::play(&lesson)?;
-        stopped.map_or(Ok(()), Err)?;
+        if let Some(fault) = stopped {
+            return Err(fault);
+        }
+
         let measured = play.scenes.last().map_or(Vec::new(), |last| last.end().facts.measured.clone());
         let mut runner = Runner::with(lesson, language, play);
         if !measured.is_empty() {
             // Compute the measurements one at a time.
             let mut left = measured.into_iter();
             runner.background.push(Background::start((), move || {
-                let next = left.next().map(|one| _ = LazyLock::force(&one.spreads));
-                ((), next.is_some())
+                let Some(next) = left.next() else { return ((), false) };
+                LazyLock::force(&next.spreads);
+                ((), true)
             }));
         }
         Ok(runner)
@@ -126,24 +130,19 @@ impl Runner {
 
     /// Creates a runner from an existing, possibly incomplete playthrough.
     pub(super) fn with(lesson: Arc<Lesson>, language: Language, play: Playthrough) -> Runner {
-        let done = lesson.tasks.iter().map(|_| TaskProgress::default()).collect();
-        let (keys, page) = (markup::key as fn(&str) -> Option<String>, Page::Text);
-        let (record, proofs, background) = (LessonRecord::default(), BTreeMap::new(), Vec::new());
-        let (task, is_measuring_layout) = (0, false);
-        let next = library::after(lesson.id.get_ref()).map(Next::Lesson);
         let mut runner = Runner {
-            lesson,
             language,
-            keys,
-            next,
+            keys: markup::key,
+            next: library::after(lesson.id.get_ref()).map(Next::Lesson),
             play,
-            task,
-            page,
-            done,
-            record,
-            proofs,
-            background,
-            is_measuring_layout,
+            task: 0,
+            page: Page::Text,
+            done: lesson.tasks.iter().map(|_| TaskProgress::default()).collect(),
+            record: LessonRecord::default(),
+            proofs: BTreeMap::new(),
+            background: Vec::new(),
+            is_measuring_layout: false,
+            lesson,
         };
         runner.enter(0);
         runner
@@ -235,9 +234,10 @@ impl Runner {
         match self.page {
             Page::Film(beat) => Some(self.played().before(beat).facts.clone()),
             Page::Turn => {
-                let Turn { run, attempt } = self.turn()?;
-                let here = run.history().moment(run.history().cursor()).filter(|_| attempt.events() > 0)?;
-                Some(Arc::new(run.history().replay(here.parent).0.facts()))
+                let turn = self.turn().filter(|turn| turn.attempt.events() > 0)?;
+                let history = turn.run.history();
+                let here = history.moment(history.cursor())?;
+                Some(Arc::new(history.replay(here.parent).0.facts()))
             }
             _ => None,
         }
@@ -287,9 +287,12 @@ impl Runner {
     pub fn prove(&mut self, wait: bool) {
         let lesson = self.lesson.clone();
         for (index, explore) in lesson.explores.iter().enumerate() {
-            let is_new = !self.proofs.contains_key(&index) && self.names(explore);
-            let Some(from) = self.play.since(explore.from, &lesson).filter(|_| is_new) else { continue };
-            let from = self.play.run.history().replay(from.moment).0;
+            if self.proofs.contains_key(&index) || !self.names(explore) {
+                continue;
+            }
+            let Some(checkpoint) = self.play.since(explore.from, &lesson) else { continue };
+
+            let from = self.play.run.history().replay(checkpoint.moment).0;
             let (proof, mut has_more) = explore::in_steps(&lesson, index, &*from);
             self.proofs.insert(index, proof);
             if wait {
@@ -351,29 +354,42 @@ impl Runner {
     /// The pages of the current task, in order. An exercise includes its solution only if the learner asked for it.
     fn pages(&self) -> Vec<Page> {
         let task = self.task();
-        let first = match task.kind {
-            TaskKind::Act => Some(Page::Turn),
-            TaskKind::Read if task.text.is_empty() && !task.beats.is_empty() => None,
-            _ => Some(Page::Text),
-        };
-        let beats = if task.kind == TaskKind::Act && !self.progress().shown { 0 } else { task.beats.len() };
-        let last = (task.kind == TaskKind::Predict || !task.so.is_empty()).then_some(Page::Answer);
-        let exam = self.lesson.exam().filter(|_| self.task + 1 == self.lesson.tasks.len());
-        let last = last.into_iter().chain(exam.map(|_| Page::Exam));
-        first.into_iter().chain((0..beats).map(Page::Film)).chain(last).collect()
+        let mut pages = Vec::new();
+        match task.kind {
+            TaskKind::Act => pages.push(Page::Turn),
+            TaskKind::Read if task.text.is_empty() && !task.beats.is_empty() => {}
+            _ => pages.push(Page::Text),
+        }
+
+        if task.kind != TaskKind::Act || self.progress().shown {
+            pages.extend((0..task.beats.len()).map(Page::Film));
+        }
+        if task.kind == TaskKind::Predict || !task.so.is_empty() {
+            pages.push(Page::Answer);
+        }
+        if self.is_last_task() && self.lesson.exam().is_some() {
+            pages.push(Page::Exam);
+        }
+        pages
+    }
+
+    fn is_last_task(&self) -> bool {
+        self.task + 1 == self.lesson.tasks.len()
     }
 
     fn turn_page(&mut self) -> Result<(), UiText> {
         let pages = self.pages();
-        let here = pages.iter().position(|page| *page == self.page);
-        let here = here.ok_or_else(|| UiText::plain("lesson.last"))?;
+        let Some(here) = pages.iter().position(|page| *page == self.page) else {
+            return Err(UiText::plain("lesson.last"));
+        };
         if self.page == Page::Turn && !self.is_reached() {
             return Err(UiText::plain("lesson.your-turn"));
         }
+
         match pages.get(here + 1) {
             Some(next) => self.page = *next,
-            None if self.task + 1 < self.lesson.tasks.len() => self.enter(self.task + 1),
-            None => self.page = Page::End,
+            None if self.is_last_task() => self.page = Page::End,
+            None => self.enter(self.task + 1),
         }
         self.record.finished |= matches!(self.page, Page::Exam | Page::End);
         Ok(())
@@ -416,7 +432,11 @@ impl Runner {
     /// An id for the page's layout. The pages of a task share one; the exam question and its answer each have their
     /// own.
     pub(crate) fn scene(&self) -> usize {
-        self.task + if self.is_over() { 1 + usize::from(self.page == Page::End) } else { 0 }
+        match self.page {
+            Page::Exam if self.is_over() => self.task + 1,
+            Page::End if self.is_over() => self.task + 2,
+            _ => self.task,
+        }
     }
 
     /// The page of the current task that was read last.
@@ -448,20 +468,19 @@ impl Runner {
     /// Shows one more hint; after the last one, the solution as an animation. Returns false if there is nothing to
     /// show.
     pub fn hint(&mut self) -> bool {
-        if self.page == Page::Turn && self.has_hint() && !self.offers_best() {
-            let task = self.task().id.get_ref().clone();
-            let is_guided = self.is_guided();
-            let hints = self.record.hints.entry(task).or_default();
-            if is_guided {
-                // The count also selects the author's hint, so those for single moves count as one.
-                *hints = (*hints).max(1);
-                self.ask_for_next_move();
-            } else {
-                *hints += 1;
-            }
-            return true;
+        if self.page != Page::Turn || !self.has_hint() || self.offers_best() {
+            return self.show_solution();
         }
-        self.show_solution()
+
+        let seen = if self.is_guided() {
+            self.ask_for_next_move();
+            // The count also selects the author's hint, so those for single moves count as one.
+            self.hints().max(1)
+        } else {
+            self.hints() + 1
+        };
+        self.record.hints.insert(self.task().id.get_ref().clone(), seen);
+        true
     }
 
     /// The number of hints seen in this task.

@@ -129,68 +129,85 @@ const MIN_MESSAGES: usize = 8; // how many messages to list before empty rows ge
 
 /// Wraps a page into rows of this width. Messages come last, and only as many as fit in `room` rows are listed.
 pub fn lay_out(items: &[SheetItem], columns: usize, compactness: Compactness, room: usize) -> Vec<SheetRow> {
-    let is_visible = |item: &&SheetItem| match item.tone {
+    let visible = items.iter().filter(|item| is_visible(item, compactness));
+    let (messages, text): (Vec<_>, Vec<_>) = visible.partition(|item| matches!(item.tone, Tone::Message(_)));
+
+    // Messages have priority over empty rows.
+    let rows_above = |air| {
+        if messages.is_empty() {
+            0
+        } else {
+            rows(&text, columns, air).len() + usize::from(air < Compactness::None)
+        }
+    };
+    let mut tighter =
+        Compactness::ALL.into_iter().filter(|air| (compactness..=Compactness::None).contains(air));
+    let air = tighter.find(|air| room == 0 || rows_above(*air) + MIN_MESSAGES <= room);
+    let air = air.unwrap_or(compactness.max(Compactness::None));
+    if messages.is_empty() {
+        return rows(&text, columns, air);
+    }
+
+    // A long label takes several rows, so fewer messages may fit. The last one left is cut instead.
+    let selected = messages.iter().position(|item| item.tone == Tone::Message(true)).unwrap_or(0);
+    let mut listed = room.saturating_sub(rows_above(air)).clamp(1, messages.len());
+    let mut page = loop {
+        let first = (selected + 1).saturating_sub(listed);
+        let page = rows(&[&text[..], &messages[first..first + listed]].concat(), columns, air);
+        if listed == 1 || page.len() <= room {
+            break page;
+        }
+        listed -= 1;
+    };
+    if room > 0 {
+        page.truncate(room.max(rows_above(air) + 1));
+    }
+
+    if listed < messages.len()
+        && let Some(row) =
+            page.iter_mut().find(|row| row.tone == Tone::Message(true) && !row.spans.is_empty())
+    {
+        row.spans.push((format!("   {} / {}", selected + 1, messages.len()), Style::default()));
+    }
+    page
+}
+
+fn is_visible(item: &SheetItem, compactness: Compactness) -> bool {
+    match item.tone {
         Tone::Was => compactness < Compactness::Brief,
         Tone::Past => compactness < Compactness::Bare,
         _ => !item.blocks.is_empty(),
-    };
-    let is_message = |item: &&SheetItem| matches!(item.tone, Tone::Message(_));
-    let (messages, shown): (Vec<_>, Vec<_>) = items.iter().filter(is_visible).partition(is_message);
-    let taken = |compactness| match messages.is_empty() {
-        true => 0,
-        false => rows(&shown, columns, compactness).len() + usize::from(compactness < Compactness::None),
-    };
-    // Messages have priority over empty rows.
-    let mut tighter =
-        Compactness::ALL.into_iter().filter(|less| (compactness..=Compactness::None).contains(less));
-    let is_enough = |compactness: &Compactness| room == 0 || taken(*compactness) + MIN_MESSAGES <= room;
-    let compactness = tighter.find(is_enough).unwrap_or(compactness.max(Compactness::None));
-    let mut max = room.saturating_sub(taken(compactness)).clamp(1, messages.len().max(1));
-    let chosen = messages.iter().position(|item| item.tone == Tone::Message(true)).unwrap_or(0);
-    let with_messages = |max: usize| {
-        let window = messages.iter().skip((chosen + 1).saturating_sub(max)).take(max);
-        rows(&shown.iter().chain(window).copied().collect::<Vec<_>>(), columns, compactness)
-    };
-    let mut rows = with_messages(max);
-    // A long label takes several rows, so fewer messages may fit. The last one left is cut instead.
-    while max > 1 && rows.len() > room {
-        max -= 1;
-        rows = with_messages(max);
     }
-    if room > 0 && !messages.is_empty() {
-        rows.truncate(room.max(taken(compactness) + 1));
+}
+
+/// Whether an empty row separates two items.
+fn is_apart(before: Tone, tone: Tone, compactness: Compactness) -> bool {
+    let is_same = std::mem::discriminant(&before) == std::mem::discriminant(&tone);
+    let continues = is_same || before.is_block() && tone.is_block();
+    match compactness {
+        Compactness::Free => !continues || tone.is_block() || matches!(tone, Tone::Say | Tone::Tell),
+        Compactness::Some => !continues,
+        _ => false,
     }
-    let is_chosen = |row: &&mut SheetRow| row.tone == Tone::Message(true) && !row.spans.is_empty();
-    if let Some(row) = rows.iter_mut().find(is_chosen).filter(|_| max < messages.len()) {
-        row.spans.push((format!("   {} / {}", chosen + 1, messages.len()), Style::default()));
-    }
-    rows
 }
 
 fn rows(items: &[&SheetItem], columns: usize, compactness: Compactness) -> Vec<SheetRow> {
     let keys = items.iter().filter(|item| item.tone.is_block()).map(|item| width(&item.key));
-    let key = keys.max().unwrap_or(0);
+    let key_width = keys.max().unwrap_or(0);
+
     let mut rows: Vec<SheetRow> = Vec::new();
     for (index, item) in items.iter().enumerate() {
         let tone = item.tone;
-        let is_apart = index.checked_sub(1).map(|before| items[before].tone).is_some_and(|before| {
-            let is_same = std::mem::discriminant(&before) == std::mem::discriminant(&tone);
-            let continues = is_same || before.is_block() && tone.is_block();
-            match compactness {
-                Compactness::Free => !continues || tone.is_block() || matches!(tone, Tone::Say | Tone::Tell),
-                Compactness::Some => !continues,
-                _ => false,
-            }
-        });
-        if is_apart {
+        if index > 0 && is_apart(items[index - 1].tone, tone, compactness) {
             rows.push(SheetRow { tone, key: String::new(), inset: 0, spans: Vec::new(), click: Click::None });
         }
+
         let inset = match tone {
-            _ if tone.is_block() => key + 3,
+            Tone::Open(_) | Tone::Answer(_) | Tone::Right | Tone::Past => key_width + 3,
             Tone::Message(_) => width(&item.key) + 3,
             Tone::Keep => 3,
             Tone::Aim(_) | Tone::Hint => 2,
-            _ => 0,
+            Tone::Say | Tone::Tell | Tone::Was => 0,
         };
         push_item(&mut rows, item, columns.saturating_sub(usize::from(tone.is_block())), inset, compactness);
     }
@@ -204,42 +221,45 @@ fn push_item(
     inset: usize,
     compactness: Compactness,
 ) {
-    let item = &SheetItem {
-        blocks: timeline::stretched(&item.blocks, columns.saturating_sub(inset)),
-        ..item.clone()
-    };
-    let (tone, click, mut mark) = (item.tone, item.click, item.key.clone());
-    let Some(widths) = column_widths(&item.blocks, columns.saturating_sub(inset)) else {
-        let item = SheetItem { blocks: stacked(&item.blocks), ..item.clone() };
+    let room = columns.saturating_sub(inset);
+    let blocks = timeline::stretched(&item.blocks, room);
+    let Some(widths) = column_widths(&blocks, room) else {
+        let item = SheetItem { blocks: stacked(&blocks), ..item.clone() };
         return push_item(rows, &item, columns, inset, compactness);
     };
-    for (index, block) in item.blocks.iter().enumerate() {
-        let is_row = !block.cells().is_empty();
-        let is_next_row = is_row && index > 0 && !item.blocks[index - 1].cells().is_empty();
-        if index > 0 && block.bullet.is_none() && compactness < Compactness::None && !is_next_row {
+
+    let SheetItem { tone, click, .. } = *item;
+    let mut key = item.key.clone();
+    for (index, block) in blocks.iter().enumerate() {
+        let is_table_row = !block.cells().is_empty();
+        let continues_table = is_table_row && index > 0 && !blocks[index - 1].cells().is_empty();
+        if index > 0 && block.bullet.is_none() && compactness < Compactness::None && !continues_table {
             rows.push(SheetRow { tone, key: String::new(), inset, spans: Vec::new(), click });
         }
-        if is_row {
-            let lines = wrap_table_row(block, &widths).into_iter();
-            rows.extend(lines.map(|spans| SheetRow {
-                tone,
-                key: std::mem::take(&mut mark),
-                inset,
-                spans,
-                click,
-            }));
-            continue;
-        }
-        let mut lead = block.bullet.as_ref().map_or(String::new(), |bullet| format!("{bullet} "));
-        let spans: Vec<_> = block.spans.iter().map(|span| (span.words.clone(), span.style)).collect();
-        for mut spans in wrap_looks(&spans, columns.saturating_sub(inset + width(&lead))) {
-            if !lead.is_empty() {
-                spans.insert(0, (lead.clone(), Style::default()));
-                lead = " ".repeat(width(&lead));
-            }
-            rows.push(SheetRow { tone, key: std::mem::take(&mut mark), inset, spans, click });
+
+        let lines = if is_table_row { wrap_table_row(block, &widths) } else { wrap_paragraph(block, room) };
+        for spans in lines {
+            // Only the first row has the key.
+            rows.push(SheetRow { tone, key: std::mem::take(&mut key), inset, spans, click });
         }
     }
+}
+
+/// Wraps a paragraph, or a list item with its text indented past the bullet.
+fn wrap_paragraph(block: &Block, columns: usize) -> Vec<Vec<(String, Style)>> {
+    let Some(bullet) = &block.bullet else { return wrap_spans(&block.spans, columns) };
+    let indent = width(bullet) + 1;
+    let mut lines = wrap_spans(&block.spans, columns.saturating_sub(indent));
+    for (index, line) in lines.iter_mut().enumerate() {
+        let lead = if index == 0 { format!("{bullet} ") } else { " ".repeat(indent) };
+        line.insert(0, (lead, Style::default()));
+    }
+    lines
+}
+
+fn wrap_spans(spans: &[Span], columns: usize) -> Vec<Vec<(String, Style)>> {
+    let looks: Vec<_> = spans.iter().map(|span| (span.words.clone(), span.style)).collect();
+    wrap_looks(&looks, columns)
 }
 
 const GAP: usize = 2; // between two columns of a table
@@ -247,69 +267,78 @@ const GAP: usize = 2; // between two columns of a table
 /// The column widths of a table. If the contents do not fit, the widest columns shrink. `None` if that would break a
 /// word.
 fn column_widths(blocks: &[Block], room: usize) -> Option<Vec<usize>> {
-    // The width of each column, and that of its longest word. Chinese text can break between any two characters.
-    let mut columns: Vec<(usize, usize)> = Vec::new();
+    #[derive(Clone)]
+    struct Column {
+        width: usize,
+        longest_word: usize,
+    }
+
+    let mut columns: Vec<Column> = Vec::new();
     for cells in blocks.iter().map(Block::cells) {
-        columns.resize(columns.len().max(cells.len()), (1, 1));
-        for ((columns, min), cell) in columns.iter_mut().zip(cells) {
+        columns.resize(columns.len().max(cells.len()), Column { width: 1, longest_word: 1 });
+        for (column, cell) in columns.iter_mut().zip(cells) {
             let text: String = cell.iter().map(|span| span.words.as_str()).collect();
+            // Chinese text can break between any two characters.
             let words = text.split(|ch: char| ch == ' ' || ch >= '\u{2e80}').map(width);
-            (*columns, *min) = (width(&text).max(*columns), words.fold(*min, usize::max));
+            column.width = column.width.max(width(&text));
+            column.longest_word = words.fold(column.longest_word, usize::max);
         }
     }
+
     let room = room.saturating_sub(GAP * columns.len().saturating_sub(1));
-    while columns.iter().map(|(columns, _)| columns).sum::<usize>() > room {
-        columns.iter_mut().filter(|(columns, min)| columns > min).max_by_key(|(columns, _)| *columns)?.0 -= 1;
+    while columns.iter().map(|column| column.width).sum::<usize>() > room {
+        let shrinkable = columns.iter_mut().filter(|column| column.width > column.longest_word);
+        shrinkable.max_by_key(|column| column.width)?.width -= 1;
     }
-    Some(columns.into_iter().map(|(columns, _)| columns).collect())
+    Some(columns.into_iter().map(|column| column.width).collect())
 }
 
 /// Turns each table row into its first cell in bold, followed by a list of the other cells with their headings.
 fn stacked(blocks: &[Block]) -> Vec<Block> {
-    let bold = |spans: &[Span], strong: bool| -> Vec<Span> {
-        spans.iter().map(|span| Span { style: Style { strong, ..span.style }, ..span.clone() }).collect()
-    };
-    let (mut stacked, mut headings) = (Vec::new(), Vec::new());
+    let mut stacked = Vec::new();
+    let mut headings = Vec::new();
     for block in blocks {
         let cells = block.cells();
+        if cells.is_empty() {
+            stacked.push(block.clone());
+        }
         if cells.is_empty() || headings.is_empty() {
-            stacked.extend(cells.is_empty().then(|| block.clone()));
             headings = cells;
             continue;
         }
-        stacked.push(Block { spans: bold(cells[0], true), ..Block::default() });
-        stacked.extend(headings.iter().zip(cells).skip(1).map(|(heading, cell)| {
+
+        stacked.push(Block { spans: with_weight(cells[0], true), ..Block::default() });
+        for (heading, cell) in headings.iter().zip(cells).skip(1) {
             let colon = vec![Span { words: ": ".into(), ..Span::default() }];
-            Block {
-                depth: 1,
-                bullet: Some("-".into()),
-                spans: [bold(heading, false), colon, cell.into()].concat(),
-            }
-        }));
+            let spans = [with_weight(heading, false), colon, cell.into()].concat();
+            stacked.push(Block { depth: 1, bullet: Some("-".into()), spans });
+        }
     }
     stacked
 }
 
+fn with_weight(spans: &[Span], strong: bool) -> Vec<Span> {
+    spans.iter().map(|span| Span { style: Style { strong, ..span.style }, ..span.clone() }).collect()
+}
+
 /// Wraps a table row into screen rows.
 fn wrap_table_row(row: &Block, widths: &[usize]) -> Vec<Vec<(String, Style)>> {
-    let wrapped = |(cell, columns): (&[Span], &usize)| {
-        let spans: Vec<_> = cell.iter().map(|span| (span.words.clone(), span.style)).collect();
-        wrap_looks(&spans, *columns)
-    };
-    let cells: Vec<_> = row.cells().into_iter().zip(widths).map(wrapped).collect();
-    let lines = cells.iter().map(Vec::len).max().unwrap_or(0);
-    let line = |index: usize| {
-        let mut spans = Vec::new();
+    let cells = row.cells().into_iter().zip(widths);
+    let cells: Vec<_> = cells.map(|(cell, columns)| wrap_spans(cell, *columns)).collect();
+    let height = cells.iter().map(Vec::len).max().unwrap_or(0);
+
+    let mut lines = vec![Vec::new(); height];
+    for (index, line) in lines.iter_mut().enumerate() {
         for (cell, columns) in cells.iter().zip(widths) {
             let own = cell.get(index).cloned().unwrap_or_default();
             let used: usize = own.iter().map(|(words, _)| width(words)).sum();
-            spans.extend(own);
-            spans.push((" ".repeat(columns.saturating_sub(used) + GAP), Style::default()));
+            line.extend(own);
+            line.push((" ".repeat(columns.saturating_sub(used) + GAP), Style::default()));
         }
-        spans.pop();
-        spans
-    };
-    (0..lines).map(line).collect()
+        // The last cell needs no padding.
+        line.pop();
+    }
+    lines
 }
 
 old_names!(lesson::sheet);

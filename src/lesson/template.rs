@@ -38,23 +38,31 @@ pub fn of_run(session: &Session, name: &str, catalog: &MessageCatalog) -> String
     let plants =
         setup.plants.iter().map(|(node, fields)| ScriptCommand::Plant(*node, fields.clone()).to_string());
     let cluster = cluster(setup, &plants.collect::<Vec<_>>());
-    let (mut beats, mut pending): (Vec<Vec<String>>, Vec<String>) = Default::default();
+
+    let beats = beats(session).iter().map(|beat| list(beat)).collect();
+    let id = if is_id(name) { name } else { "my-lesson" };
+    fill(id, chapter_of(setup), &cluster, Some(beats), catalog)
+}
+
+/// The commands of a run, in beats. A delivery continues the beat before it.
+fn beats(session: &Session) -> Vec<Vec<String>> {
+    let mut beats: Vec<Vec<String>> = Vec::new();
+    let mut pending = Vec::new();
     for line in session.path_lines() {
+        let is_time = line.starts_with("at ");
+        let is_delivery = line.starts_with("deliver ");
         pending.push(line);
-        match pending.last() {
-            // An `at` command belongs with the next command.
-            Some(line) if line.starts_with("at ") => {}
-            Some(line) if line.starts_with("deliver ") && !beats.is_empty() => {
-                if let Some(beat) = beats.last_mut() {
-                    beat.append(&mut pending);
-                }
-            }
+        // An `at` command belongs with the next command.
+        if is_time {
+            continue;
+        }
+
+        match beats.last_mut() {
+            Some(beat) if is_delivery => beat.append(&mut pending),
             _ => beats.push(std::mem::take(&mut pending)),
         }
     }
-    let beats = beats.iter().map(|beat| list(beat)).collect();
-    let id = if is_id(name) { name } else { "my-lesson" };
-    fill(id, chapter_of(setup), &cluster, Some(beats), catalog)
+    beats
 }
 
 /// The chapter named after the protocol, or the first chapter.
@@ -70,12 +78,15 @@ fn fill(
     beats: Option<Vec<String>>,
     catalog: &MessageCatalog,
 ) -> String {
-    let (language, mut template) = (catalog.language, Environment::new());
+    let language = catalog.language;
+    let mut template = Environment::new();
     template.set_trim_blocks(true);
     template.add_function("text", move |name: &str| {
         language.catalog().get(&format!("skeleton.{name}")).to_string()
     });
-    let (lang, say) = (language.code(), quoted(catalog.get("skeleton.say")));
+
+    let lang = language.code();
+    let say = quoted(catalog.get("skeleton.say"));
     let values = context! { id, chapter, cluster, beats, lang, say, most_beats => MAX_BEATS };
     let text = template.render_str(FILE, values).expect("a test writes it");
     text.trim_end().to_string() + "\n"

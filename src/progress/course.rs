@@ -28,20 +28,27 @@ impl CourseProgress {
 
     /// The learner stays in the current part. After it come the first part, a part that was begun, and the others.
     pub fn next(&self) -> Next {
-        let first_of = |part: &str| self.remaining().find(|card| card.chapter == part);
-        let is_begun = |part: &&&str| {
-            self.lessons.iter().any(|(card, status)| card.chapter == **part && *status != LessonStatus::New)
-        };
         let parts = course::parts();
-        let mut preferred = self.part.iter().chain(parts.first()).chain(parts.iter().filter(is_begun));
-        if let Some(card) = preferred.find_map(|part| first_of(part)) {
+        let begun = parts.iter().filter(|part| self.is_begun(part));
+        let mut preferred = self.part.iter().chain(parts.first()).chain(begun);
+        if let Some(card) = preferred.find_map(|part| self.first_remaining(part)) {
             return Next::Lesson(card);
         }
-        match parts.iter().filter_map(|part| first_of(part)).collect::<Vec<_>>()[..] {
+
+        let starts: Vec<_> = parts.iter().filter_map(|part| self.first_remaining(part)).collect();
+        match starts[..] {
             [] => Next::Closing,
             [only] => Next::Lesson(only),
             _ => Next::Choice,
         }
+    }
+
+    fn first_remaining(&self, part: &str) -> Option<&'static LessonCard> {
+        self.remaining().find(|card| card.chapter == part)
+    }
+
+    fn is_begun(&self, part: &str) -> bool {
+        self.lessons.iter().any(|(card, status)| card.chapter == part && *status != LessonStatus::New)
     }
 }
 

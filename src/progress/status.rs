@@ -83,27 +83,31 @@ pub fn test() -> Vec<QuestionId> {
 impl Progress {
     /// The status of each lesson, in the order of the library.
     pub fn statuses(&self) -> Vec<LessonStatus> {
-        let status = |card: &LessonCard| match self.lessons.get(&card.id) {
-            Some(record) if record.finished => LessonStatus::Finished,
-            Some(record) if record.task.is_some() => LessonStatus::Begun,
-            Some(record) if record.known => LessonStatus::Known,
-            _ => LessonStatus::New,
-        };
-        let mut statuses: Vec<LessonStatus> = library().iter().map(status).collect();
-        // A known lesson implies its prerequisites, except those that already have a record (such as a wrong
-        // answer).
-        let mut known: Vec<bool> = statuses.iter().map(|status| *status == LessonStatus::Known).collect();
-        for (index, card) in library().iter().enumerate().rev() {
-            for (before, other) in library()[..index].iter().enumerate() {
-                known[before] |= known[index] && card.requires.contains(&other.id);
+        let mut statuses: Vec<LessonStatus> =
+            library().iter().map(|card| self.recorded_status(card)).collect();
+
+        // A known lesson implies its prerequisites, which all come before it.
+        let mut implied: Vec<&String> = Vec::new();
+        for (card, status) in library().iter().zip(&mut statuses).rev() {
+            if *status != LessonStatus::Known && !implied.contains(&&card.id) {
+                continue;
             }
-        }
-        for ((status, card), known) in statuses.iter_mut().zip(library()).zip(known) {
-            if known && *status == LessonStatus::New && !self.lessons.contains_key(&card.id) {
+            implied.extend(&card.requires);
+            // A record of its own, such as a wrong answer, takes precedence.
+            if !self.lessons.contains_key(&card.id) {
                 *status = LessonStatus::Known;
             }
         }
         statuses
+    }
+
+    fn recorded_status(&self, card: &LessonCard) -> LessonStatus {
+        match self.lessons.get(&card.id) {
+            Some(record) if record.finished => LessonStatus::Finished,
+            Some(record) if record.task.is_some() => LessonStatus::Begun,
+            Some(record) if record.known => LessonStatus::Known,
+            _ => LessonStatus::New,
+        }
     }
 
     /// The most recently opened lesson, if it is in progress.
@@ -143,13 +147,14 @@ impl Progress {
 
     /// The questions that the learner answered incorrectly.
     pub fn wrong(&self) -> Vec<QuestionId> {
-        let of = |card: &'static LessonCard| {
-            let answers = self.lessons.get(&card.id).into_iter().flat_map(|record| &record.answers);
+        let mut wrong = Vec::new();
+        for card in library() {
+            let Some(record) = self.lessons.get(&card.id) else { continue };
             // A revised lesson may have other questions.
-            let wrong = answers.filter(|(task, answer)| !answer.right && card.has(task));
-            wrong.map(move |(task, _)| (card, task.clone()))
-        };
-        library().iter().flat_map(of).collect()
+            let tasks = record.answers.iter().filter(|(task, answer)| !answer.right && card.has(task));
+            wrong.extend(tasks.map(|(task, _)| (card, task.clone())));
+        }
+        wrong
     }
 }
 

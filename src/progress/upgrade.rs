@@ -17,26 +17,37 @@ impl Progress {
         let revised: BTreeSet<&str> = course::moves().map(|((lesson, _), _)| lesson).collect();
         for lesson in revised {
             let Some(mut record) = self.lessons.remove(lesson) else { continue };
-            let mut rest = take_moved(lesson, &mut record);
+            let moved = take_moved(lesson, &mut record);
             if let Some(second) = course::second_half(lesson) {
-                let is_further = rest.task.is_some() && !record.finished;
-                if is_further && self.latest.as_deref() == Some(lesson) {
+                let is_in_second = moved.task.is_some() && !record.finished;
+                if is_in_second && self.latest.as_deref() == Some(lesson) {
                     self.latest = Some(second.into());
                 }
-                if !record.others.contains_key(SPLIT) {
-                    (rest.finished, rest.known) = (record.finished, record.known);
-                    rest.task = if record.finished { Some("end".into()) } else { rest.task };
-                }
-                record.finished |= is_further;
-                if rest != LessonRecord::default() {
-                    let own = self.lessons.remove(second).unwrap_or_default();
-                    self.lessons.insert(second.into(), merge_lesson(second, own, rest));
-                }
+                self.add_second_half(second, moved, &record);
+                record.finished |= is_in_second;
             }
             self.lessons.insert(lesson.into(), record);
         }
+
         self.mark_first_halves();
         self
+    }
+
+    /// Stores the results that moved to the second half of a lesson.
+    fn add_second_half(&mut self, second: &str, mut moved: LessonRecord, first: &LessonRecord) {
+        let covers_both = !first.others.contains_key(SPLIT);
+        if covers_both {
+            moved.finished = first.finished;
+            moved.known = first.known;
+            if first.finished {
+                moved.task = Some("end".into());
+            }
+        }
+
+        if moved != LessonRecord::default() {
+            let own = self.lessons.remove(second).unwrap_or_default();
+            self.lessons.insert(second.into(), merge_lesson(second, own, moved));
+        }
     }
 
     /// Marks the records of lessons that were split as covering only the first half.

@@ -20,20 +20,30 @@ pub struct Checked<'a> {
 
 /// The cross-reference errors of each file in `checked`. `others` holds the ids of the remaining known lessons.
 pub fn prove(checked: &[Checked<'_>], others: &[&str]) -> Vec<Vec<Fault>> {
-    let file = |(index, file): (usize, &Checked<'_>)| {
-        let Some(lesson) = file.lesson else { return Vec::new() };
-        let before = checked[..index].iter().find(|before| before.id == file.id).map(|before| before.name);
-        let taken = before.or(others.contains(&file.id).then_some("synod")).map(|owner| {
-            let error = Diagnostic::word("check.taken", file.id).with("file", String::from(owner));
-            lesson.file.fault_inside(&lesson.id, 0, error)
-        });
-        let required = lesson.requires.iter().filter_map(|required| {
-            let error = requires(required.get_ref(), file.id, checked, others)?;
-            Some(lesson.file.fault_inside(required, 0, error))
-        });
-        taken.into_iter().chain(required.take(MAX_REQUIRED)).collect()
+    (0..checked.len()).map(|index| faults_of(index, checked, others)).collect()
+}
+
+fn faults_of(index: usize, checked: &[Checked<'_>], others: &[&str]) -> Vec<Fault> {
+    let file = &checked[index];
+    let Some(lesson) = file.lesson else { return Vec::new() };
+    let mut faults = Vec::new();
+
+    let owner = match checked[..index].iter().find(|earlier| earlier.id == file.id) {
+        Some(earlier) => Some(earlier.name),
+        None if others.contains(&file.id) => Some("synod"),
+        None => None,
     };
-    checked.iter().enumerate().map(file).collect()
+    if let Some(owner) = owner {
+        let error = Diagnostic::word("check.taken", file.id).with("file", String::from(owner));
+        faults.push(lesson.file.fault_inside(&lesson.id, 0, error));
+    }
+
+    let required = lesson.requires.iter().filter_map(|required| {
+        let error = requires(required.get_ref(), file.id, checked, others)?;
+        Some(lesson.file.fault_inside(required, 0, error))
+    });
+    faults.extend(required.take(MAX_REQUIRED));
+    faults
 }
 
 /// The error in a prerequisite, if it is unknown or forms a cycle.
@@ -59,11 +69,14 @@ fn prerequisite_chain<'a>(
     if from == to {
         return Some(from.into());
     }
-    let file = checked.iter().find(|file| file.id == from).filter(|_| seen.insert(from))?;
-    let mut required = file.lesson?.requires.iter();
-    required
-        .find_map(|next| prerequisite_chain(next.get_ref(), to, checked, seen))
-        .map(|prerequisite_chain| format!("{from} → {prerequisite_chain}"))
+    if !seen.insert(from) {
+        return None;
+    }
+
+    let lesson = checked.iter().find(|file| file.id == from)?.lesson?;
+    let rest =
+        lesson.requires.iter().find_map(|next| prerequisite_chain(next.get_ref(), to, checked, seen))?;
+    Some(format!("{from} → {rest}"))
 }
 
 /// The probable id of an invalid file.

@@ -8,7 +8,7 @@
 use super::{Checker, OK, depends_on_run};
 use crate::expr::CompiledExpr;
 use crate::i18n::Language;
-use crate::lesson::format::{Claims, Lesson, Prose, Source, Translated};
+use crate::lesson::format::{Claims, Lesson, Prose, Source, Task, Translated};
 use crate::lesson::markup::{Insert, KEYS, Reference, Text, key};
 use crate::lesson::playthrough::{Checkpoint, PlayedTask, Playthrough};
 use crate::model::{Diagnostic, Facts, NOTHING, NodeId, UiText};
@@ -35,82 +35,113 @@ struct Passage<'a> {
     is_general: bool,
 }
 
+impl<'a> Passage<'a> {
+    /// A text that may name nodes without a claim.
+    fn prompt(texts: &'a Translated<Prose>, checkpoint: Option<&'a Checkpoint>) -> Passage<'a> {
+        let facts = checkpoint.map(|checkpoint| &checkpoint.facts);
+        Passage { texts: texts.all().collect(), facts, needs_proof: false, is_general: false }
+    }
+
+    fn statement(texts: &'a Translated<Prose>, checkpoint: Option<&'a Checkpoint>) -> Passage<'a> {
+        Passage { needs_proof: true, ..Passage::prompt(texts, checkpoint) }
+    }
+
+    fn general(texts: &'a Translated<Prose>) -> Passage<'a> {
+        Passage { is_general: true, ..Passage::prompt(texts, None) }
+    }
+}
+
 const NO_CLAIMS: &Claims = &Vec::new();
 
 pub(super) fn prove(checker: &mut Checker<'_>, play: &Playthrough) {
-    let mut sources = BTreeSet::new();
-    for (known, passages) in passages(checker.lesson, play) {
-        let mut used = BTreeSet::new();
+    let mut cited = BTreeSet::new();
+    for (claims, passages) in passages(checker.lesson, play) {
         for passage in &passages {
-            languages(checker, passage);
-            for (language, prose) in &passage.texts {
-                check_values(checker, prose, passage.facts);
-                secret(checker, prose);
-                for mark in &prose.text.marks {
-                    (if mark.is_source { &mut sources } else { &mut used }).insert(mark.id.as_str());
-                    check_reference(checker, prose, mark, known);
-                }
-                let unproved = checker.literals.unproved(&prose.text, *language, passage.needs_proof);
-                for (at, what) in unproved.into_iter().filter(|_| !passage.is_general) {
-                    checker.report_inside(&prose.written, at, Diagnostic::new(what));
-                }
-            }
-            for (id, expr) in known {
-                let is_referenced = passage.texts.iter().any(|(_, prose)| prose.text.claims(id.get_ref()));
-                let Some(facts) = passage.facts.filter(|_| is_referenced) else { continue };
-                if checker.holds(expr, facts) == Some(false) {
-                    let what = UiText::plain("check.claim-false").with("word", id.get_ref().clone());
-                    checker.report_expr(expr, facts, what);
-                }
-            }
+            check_passage(checker, passage, claims);
         }
-        for (id, _) in known.iter().filter(|(id, _)| !used.contains(id.get_ref().as_str())) {
-            checker
-                .report(&id.span(), UiText::plain("check.claim-unused").with("word", id.get_ref().clone()));
+
+        let texts = passages.iter().flat_map(|passage| &passage.texts);
+        let marks = texts.flat_map(|(_, prose)| &prose.text.marks);
+        let (sources, used): (Vec<&Reference>, Vec<&Reference>) = marks.partition(|mark| mark.is_source);
+        cited.extend(sources.into_iter().map(|mark| mark.id.clone()));
+        for (id, _) in claims.iter().filter(|(id, _)| used.iter().all(|mark| mark.id != *id.get_ref())) {
+            let what = UiText::plain("check.claim-unused").with("word", id.get_ref().clone());
+            checker.report(&id.span(), what);
         }
     }
+
     for Source { id, .. } in &checker.lesson.sources {
-        if !sources.contains(id.get_ref().as_str()) {
+        if !cited.contains(id.get_ref()) {
             checker.report_inside(id, 0, Diagnostic::word("check.source-unused", id.get_ref()));
+        }
+    }
+}
+
+fn check_passage(checker: &mut Checker<'_>, passage: &Passage<'_>, claims: &Claims) {
+    languages(checker, passage);
+    for (language, prose) in &passage.texts {
+        check_values(checker, prose, passage.facts);
+        secret(checker, prose);
+        for mark in &prose.text.marks {
+            check_reference(checker, prose, mark, claims);
+        }
+        if !passage.is_general {
+            for (at, what) in checker.literals.unproved(&prose.text, *language, passage.needs_proof) {
+                checker.report_inside(&prose.written, at, Diagnostic::new(what));
+            }
+        }
+    }
+
+    let Some(facts) = passage.facts else { return };
+    for (id, expr) in claims {
+        let is_referenced = passage.texts.iter().any(|(_, prose)| prose.text.claims(id.get_ref()));
+        if is_referenced && checker.holds(expr, facts) == Some(false) {
+            let what = UiText::plain("check.claim-false").with("word", id.get_ref().clone());
+            checker.report_expr(expr, facts, what);
         }
     }
 }
 
 /// Every text of the lesson, grouped by the claims that it may refer to.
 fn passages<'a>(lesson: &'a Lesson, play: &'a Playthrough) -> Vec<(&'a Claims, Vec<Passage<'a>>)> {
-    let one = |texts: &'a Translated<Prose>, checkpoint: Option<&'a Checkpoint>, needs_proof| Passage {
-        texts: texts.all().collect(),
-        facts: checkpoint.map(|checkpoint| &checkpoint.facts),
-        needs_proof,
-        is_general: false,
-    };
-    let begin = play.begin.as_ref();
-    let exam = lesson.exam().into_iter().flat_map(|exam| {
-        std::iter::once(&exam.question).chain(exam.answer.iter().map(|sentence| &sentence.text))
-    });
-    let topic = lesson.topic().filter(|topic| !topic.is_empty());
-    let general = exam.chain(topic).map(|texts| Passage { is_general: true, ..one(texts, None, false) });
-    let heads = [&lesson.title, &lesson.objective].map(|texts| one(texts, begin, false));
-    let mut all = vec![(NO_CLAIMS, heads.into_iter().chain(general).collect())];
+    let start = play.begin.as_ref();
+    let mut of_lesson =
+        vec![Passage::prompt(&lesson.title, start), Passage::prompt(&lesson.objective, start)];
+    if let Some(exam) = lesson.exam() {
+        of_lesson.push(Passage::general(&exam.question));
+        of_lesson.extend(exam.answer.iter().map(|sentence| Passage::general(&sentence.text)));
+    }
+    of_lesson.extend(lesson.topic().filter(|topic| !topic.is_empty()).map(Passage::general));
+    let mut all = vec![(NO_CLAIMS, of_lesson)];
+
     for (index, task) in lesson.tasks.iter().enumerate() {
         let played = play.scenes.get(index);
-        let begin = played.map(|played| &played.begin);
-        let end = played.filter(|played| played.beats.len() == task.beats.len()).map(PlayedTask::end);
-        let prompts = std::iter::once(&task.text).chain(task.options.iter().map(|option| &option.text));
-        let lists = by_position(&task.aims).chain(by_position(&task.hints));
-        let lists = lists.map(|texts| Passage { texts, ..one(&task.text, begin, false) });
-        let explanations = task.options.iter().map(|option| &option.why).chain([&task.so]);
-        let own = prompts.map(|texts| one(texts, begin, false)).chain(lists);
-        all.push((&task.claims, own.chain(explanations.map(|texts| one(texts, end, true))).collect()));
+        all.push((&task.claims, task_passages(task, played)));
         for (index, beat) in task.beats.iter().enumerate() {
             let end = played.and_then(|played| played.beats.get(index));
-            all.push((&beat.claims, vec![one(&beat.say, end, true)]));
+            all.push((&beat.claims, vec![Passage::statement(&beat.say, end)]));
         }
     }
-    let explores = lesson.explores.iter();
-    let explores = explores.map(|explore| one(&explore.text, play.since(explore.from, lesson), false));
-    all.extend(explores.map(|passage| (NO_CLAIMS, vec![passage])));
+
+    for explore in &lesson.explores {
+        all.push((NO_CLAIMS, vec![Passage::prompt(&explore.text, play.since(explore.from, lesson))]));
+    }
     all
+}
+
+/// The texts of a task, except for those of its beats.
+fn task_passages<'a>(task: &'a Task, played: Option<&'a PlayedTask>) -> Vec<Passage<'a>> {
+    let begin = played.map(|played| &played.begin);
+    let mut passages = vec![Passage::prompt(&task.text, begin)];
+    passages.extend(task.options.iter().map(|option| Passage::prompt(&option.text, begin)));
+    for texts in by_position(&task.aims).chain(by_position(&task.hints)) {
+        passages.push(Passage { texts, ..Passage::prompt(&task.text, begin) });
+    }
+
+    let end = played.filter(|played| played.beats.len() == task.beats.len()).map(PlayedTask::end);
+    passages.extend(task.options.iter().map(|option| Passage::statement(&option.why, end)));
+    passages.push(Passage::statement(&task.so, end));
+    passages
 }
 
 /// The first text in each language, the second one in each, and so on.
@@ -122,24 +153,29 @@ fn by_position(lists: &Translated<Vec<Prose>>) -> impl Iterator<Item = Vec<(Lang
 
 /// Checks that a text exists in every language, with the same claims, sources and values.
 fn languages(checker: &mut Checker<'_>, passage: &Passage<'_>) {
-    let Some(((first, original), others)) = passage.texts.split_first() else { return };
-    let is_in = |language: &Language| {
-        passage.texts.iter().any(|(known, prose)| known == language && !prose.text.is_empty())
-    };
-    for language in checker.lesson.languages.iter().filter(|language| !is_in(language)) {
-        let what = UiText::plain("check.no-language").with("language", language.code().to_string());
-        checker.report(&original.written.span(), what);
+    let Some(((first, original), translations)) = passage.texts.split_first() else { return };
+    for language in &checker.lesson.languages {
+        if !passage.texts.iter().any(|(known, prose)| known == language && !prose.text.is_empty()) {
+            let what = UiText::plain("check.no-language").with("language", language.code().to_string());
+            checker.report(&original.written.span(), what);
+        }
     }
-    for (language, prose) in others {
-        let both = [contents(original), contents(prose)];
-        for item in both.iter().flatten().collect::<BTreeSet<_>>() {
-            let [one, other] = [0, 1].map(|side| both[side].iter().filter(|known| *known == item).count());
-            if one != other {
-                let (less, text) = if one < other { (first, original) } else { (language, prose) };
-                let what = UiText::plain("check.other").with("word", item.clone());
-                let what = what.with("language", less.code().to_string()).with("most", one.max(other));
-                checker.report(&text.written.span(), what.with("count", one.min(other)));
+
+    let expected = contents(original);
+    for (language, prose) in translations {
+        let found = contents(prose);
+        for item in expected.iter().chain(&found).collect::<BTreeSet<_>>() {
+            let one = expected.iter().filter(|known| *known == item).count();
+            let other = found.iter().filter(|known| *known == item).count();
+            if one == other {
+                continue;
             }
+
+            // The error points at the text that has fewer.
+            let (lacking, text) = if one < other { (first, original) } else { (language, prose) };
+            let what = UiText::plain("check.other").with("word", item.clone());
+            let what = what.with("language", lacking.code().to_string()).with("most", one.max(other));
+            checker.report(&text.written.span(), what.with("count", one.min(other)));
         }
     }
 }
@@ -147,10 +183,10 @@ fn languages(checker: &mut Checker<'_>, passage: &Passage<'_>) {
 /// The parts of a text that must be the same in every language: claims, sources and values.
 fn contents(prose: &Prose) -> Vec<String> {
     let marks = prose.text.marks.iter().filter(|mark| mark.is_source || mark.id != OK);
-    let marks = marks.map(|mark| match mark.is_source {
-        true => format!("[[src:{}]]", mark.id),
-        false => format!("[[{}|…]]", mark.id),
+    let marks = marks.map(|mark| {
+        if mark.is_source { format!("[[src:{}]]", mark.id) } else { format!("[[{}|…]]", mark.id) }
     });
+
     let gaps = prose.text.gaps.iter().map(|gap| match &gap.insert {
         Insert::Key(name) => format!("key(\"{name}\")"),
         Insert::Number(name) => name.clone(),
@@ -203,9 +239,11 @@ fn labels() -> impl Iterator<Item = String> {
 /// Checks that a text does not reveal the secret injected bug.
 fn secret(checker: &mut Checker<'_>, prose: &Prose) {
     let setup = &checker.lesson.setup;
-    let Some(rule) = setup.broken.first().filter(|_| setup.config.secret) else { return };
-    if let Some(at) = prose.text.source().find(rule.name) {
-        checker.report_inside(&prose.written, at, Diagnostic::word("check.secret-told", rule.name));
+    if setup.config.secret
+        && let Some(bug) = setup.broken.first()
+        && let Some(at) = prose.text.source().find(bug.name)
+    {
+        checker.report_inside(&prose.written, at, Diagnostic::word("check.secret-told", bug.name));
     }
 }
 
@@ -266,47 +304,60 @@ impl Literals {
     ) -> Vec<(usize, UiText)> {
         let masked = mask(text);
         let mut found = Vec::new();
-        let typed = numbers(&masked).filter(|at| !self.numbers.contains(&masked[at.clone()]));
-        found.extend(typed.map(|at| (at.start, "check.number", masked[at].to_string())));
+        for at in numbers(&masked).filter(|at| !self.numbers.contains(&masked[at.clone()])) {
+            found.push((at.start, UiText::plain("check.number").with("word", masked[at].to_string())));
+        }
+
         let colors = COLORS.iter().filter(|(known, _)| *known == language).flat_map(|(_, names)| *names);
-        found.extend(
-            colors.filter_map(|name| Some((whole_word(&masked, name)?, "check.colour", name.to_string()))),
-        );
-        for sentence in sentences(&masked).filter(|_| needs_proof) {
-            let words = &masked[sentence.clone()];
-            let is_question = words.trim_end().ends_with(['?', '？']);
-            if let Some((at, node)) =
-                first_node(words).filter(|_| !is_question && !words.contains(REFERENCE_MASK))
-            {
-                found.push((sentence.start + at, "check.unproved", node.to_string()));
+        for name in colors {
+            if let Some(at) = whole_word(&masked, name) {
+                found.push((at, UiText::plain("check.colour").with("word", name.to_string())));
             }
         }
-        found.into_iter().map(|(at, key, word)| (at, UiText::plain(key).with("word", word))).collect()
+        if !needs_proof {
+            return found;
+        }
+
+        for sentence in sentences(&masked) {
+            let words = &masked[sentence.clone()];
+            if words.trim_end().ends_with(['?', '？']) || words.contains(REFERENCE_MASK) {
+                continue;
+            }
+            if let Some((at, node)) = first_node(words) {
+                found.push((
+                    sentence.start + at,
+                    UiText::plain("check.unproved").with("word", node.to_string()),
+                ));
+            }
+        }
+        found
     }
 }
 
 /// The text with references and values masked, keeping its length. The text inside a claim counts as one sentence.
 fn mask(text: &Text) -> String {
     let source = text.source();
-    let mut masks: Vec<(Range<usize>, char)> = Vec::new();
+    let mut bytes: Vec<u8> = source.bytes().collect();
     for mark in &text.marks {
         let Range { start, end } = mark.at;
-        let words =
-            source[start..end].find('|').filter(|_| !mark.is_source).map_or(end, |bar| start + bar + 1);
-        masks.push((start..words, REFERENCE_MASK));
-        if words < end {
-            let inside = &source[words..end - 2];
-            let stops = inside
-                .char_indices()
-                .filter(|(at, ch)| SENTENCE_ENDS.contains(ch) && at + ch.len_utf8() < inside.len());
-            masks.extend(stops.map(|(at, ch)| (words + at..words + at + ch.len_utf8(), MASK)));
-            masks.push((end - 2..end, MASK));
+        let bar = if mark.is_source { None } else { source[start..end].find('|') };
+        let words = bar.map_or(end, |bar| start + bar + 1);
+        bytes[start..words].fill(REFERENCE_MASK as u8);
+        if words == end {
+            continue;
         }
+
+        let inside = &source[words..end - "]]".len()];
+        for (at, stop) in inside.match_indices(SENTENCE_ENDS) {
+            if at + stop.len() < inside.len() {
+                bytes[words + at..][..stop.len()].fill(MASK as u8);
+            }
+        }
+        bytes[end - "]]".len()..end].fill(MASK as u8);
     }
-    masks.extend(text.gaps.iter().map(|gap| (gap.at.clone(), MASK)));
-    let mut bytes: Vec<u8> = source.bytes().collect();
-    for (range, ch) in masks {
-        bytes[range].fill(ch as u8);
+
+    for gap in &text.gaps {
+        bytes[gap.at.clone()].fill(MASK as u8);
     }
     String::from_utf8(bytes).unwrap_or_default()
 }

@@ -30,17 +30,20 @@ pub(super) fn prove(checker: &mut Checker<'_>, play: &Playthrough) {
         if task.kind != TaskKind::Read && task.so.is_empty() {
             checker.report(&task.id.span(), UiText::plain("check.no-so"));
         }
+
         // If the run ended early, the task has no result.
-        match task.kind {
-            _ if played.beats.len() < task.beats.len() => {}
-            TaskKind::Predict => check_prediction(checker, task, played),
-            TaskKind::Act => check_exercise(checker, task, played, play),
-            TaskKind::Read => {}
+        if played.beats.len() == task.beats.len() {
+            match task.kind {
+                TaskKind::Predict => check_prediction(checker, task, played),
+                TaskKind::Act => check_exercise(checker, task, played, play),
+                TaskKind::Read => {}
+            }
         }
         if task.goal.is_none() {
             check_unexplained_change(checker, index, task, played);
         }
     }
+
     if play.scenes.len() == checker.lesson.tasks.len() {
         article(checker, play);
     }
@@ -49,32 +52,39 @@ pub(super) fn prove(checker: &mut Checker<'_>, play: &Playthrough) {
 /// Exactly one option is true, and the others explain why they are not.
 fn check_prediction(checker: &mut Checker<'_>, task: &Task, played: &PlayedTask) {
     let facts = &played.end().facts;
-    let holds: Vec<Option<bool>> =
-        task.options.iter().map(|option| checker.holds(&option.holds, facts)).collect();
-    if holds.contains(&None) {
+    let mut right = Vec::new();
+    let mut wrong = Vec::new();
+    for option in &task.options {
+        match checker.holds(&option.holds, facts) {
+            Some(true) => right.push(option),
+            Some(false) => wrong.push(option),
+            None => {}
+        }
+    }
+    // An option that cannot be evaluated has been reported.
+    if right.len() + wrong.len() < task.options.len() {
         return;
     }
-    let options = task.options.iter().zip(holds);
-    let (right, wrong): (Vec<_>, Vec<_>) = options.partition(|(_, holds)| *holds == Some(true));
-    let names = |options: &[(&Choice, _)]| join(options.iter().map(|(option, _)| option.id.get_ref()), ", ");
+
     match right[..] {
-        [] => checker.report(&task.id.span(), UiText::plain("check.none-true").with("right", names(&wrong))),
-        [(one, _)] => {
+        [] => checker.report(&task.id.span(), UiText::plain("check.none-true").with("right", ids(&wrong))),
+        [one] => {
             if !one.why.is_empty() {
                 checker.report_inside(&one.id, 0, Diagnostic::word("check.why-true", one.id.get_ref()));
             }
-            for (option, _) in wrong.iter().filter(|(option, _)| option.why.is_empty()) {
+            for option in wrong.iter().filter(|option| option.why.is_empty()) {
                 checker.report_inside(&option.id, 0, Diagnostic::word("check.no-why", option.id.get_ref()));
             }
         }
-        [.., (last, _)] => {
-            checker.report_expr(
-                &last.holds,
-                facts,
-                UiText::plain("check.many-true").with("right", names(&right)),
-            );
+        [.., last] => {
+            let what = UiText::plain("check.many-true").with("right", ids(&right));
+            checker.report_expr(&last.holds, facts, what);
         }
     }
+}
+
+fn ids(options: &[&Choice]) -> String {
+    join(options.iter().map(|option| option.id.get_ref()), ", ")
 }
 
 /// Checks an exercise: its condition is false at the start, its solution reaches it, and merely delivering messages
@@ -84,18 +94,22 @@ fn check_exercise(checker: &mut Checker<'_>, task: &Task, played: &PlayedTask, p
     if task.aims.is_empty() {
         checker.report(&task.id.span(), UiText::plain("check.no-aim"));
     }
-    let done = task.expect.iter().all(|expr| expr.is_true(&played.begin.facts));
-    // A goal has more checks of its own.
-    if task.goal.is_none() && done {
-        return checker.report_expr(first, &played.begin.facts, UiText::plain("check.act-done"));
-    }
-    for expr in task.expect.iter().filter(|_| task.goal.is_none()) {
-        if checker.holds(expr, &played.end().facts) == Some(false) {
-            return checker.report_expr(expr, &played.end().facts, UiText::plain("check.expect-false"));
+
+    let starts_solved = task.expect.iter().all(|expr| expr.is_true(&played.begin.facts));
+    // A goal has checks of its own for these two mistakes.
+    if task.goal.is_none() {
+        if starts_solved {
+            return checker.report_expr(first, &played.begin.facts, UiText::plain("check.act-done"));
+        }
+        for expr in &task.expect {
+            if checker.holds(expr, &played.end().facts) == Some(false) {
+                return checker.report_expr(expr, &played.end().facts, UiText::plain("check.expect-false"));
+            }
         }
     }
-    let begin = || play.run.history().replay(played.begin.moment).0;
-    if !done && [false, true].into_iter().any(|newest| step_key_solves(task, begin(), newest)) {
+
+    let start = play.run.history().replay(played.begin.moment).0;
+    if !starts_solved && [false, true].into_iter().any(|newest| step_key_solves(task, start.fork(), newest)) {
         checker.report(&task.id.span(), UiText::plain("check.act-by-space"));
     }
 }
@@ -103,18 +117,21 @@ fn check_exercise(checker: &mut Checker<'_>, task: &Task, played: &PlayedTask, p
 /// Whether the step key alone solves the task by repeatedly delivering the oldest message. With `newest`, replies to
 /// the previous delivery go first, as they do on screen.
 fn step_key_solves(task: &Task, mut run: Box<dyn Simulation>, newest: bool) -> bool {
-    let mut caused: Vec<Arc<dyn AnyEnvelope>> = Vec::new();
+    let mut replies: Vec<Arc<dyn AnyEnvelope>> = Vec::new();
     for _ in 0..MAX_DELIVERED {
         let facts = Arc::new(run.facts());
         if task.expect.iter().all(|expr| expr.is_true(&facts)) {
             return true;
         }
-        let oldest = facts.messages.iter().filter(|flight| !flight.held).map(|flight| &flight.letter);
-        let next = caused.iter().filter(|_| newest).chain(oldest);
-        let mut next = next.filter(|message| facts.arrives(message.from(), message.to()));
-        let Some(event) = next.next().map(|message| Event::Deliver(message.id())) else { return false };
+
+        let in_flight = facts.messages.iter().filter(|flight| !flight.held).map(|flight| &flight.letter);
+        let next =
+            replies.iter().chain(in_flight).find(|message| facts.arrives(message.from(), message.to()));
+        let Some(event) = next.map(|message| Event::Deliver(message.id())) else { return false };
         let Ok(step) = run.apply(&event, run.time()) else { return false };
-        caused = step.sent;
+        if newest {
+            replies = step.sent;
+        }
     }
     false
 }
@@ -123,10 +140,13 @@ fn step_key_solves(task: &Task, mut run: Box<dyn Simulation>, newest: bool) -> b
 fn check_unexplained_change(checker: &mut Checker<'_>, index: usize, task: &Task, played: &PlayedTask) {
     let show = checker.lesson.show(index);
     for (index, (beat, checkpoint)) in task.beats.iter().zip(&played.beats).enumerate() {
-        let Some(line) = beat.lines.first().filter(|_| beat.say.is_empty()) else { continue };
-        let [old, new] =
-            [played.before(index), checkpoint].map(|checkpoint| Diagram::of(&checkpoint.facts, show));
-        if !new.same_state_as(&old) {
+        let Some(line) = beat.lines.first() else { continue };
+        if !beat.say.is_empty() {
+            continue;
+        }
+
+        let before = Diagram::of(&played.before(index).facts, show);
+        if !Diagram::of(&checkpoint.facts, show).same_state_as(&before) {
             checker.report(&line.written.span(), UiText::plain("check.silent"));
         }
     }
@@ -134,28 +154,24 @@ fn check_unexplained_change(checker: &mut Checker<'_>, index: usize, task: &Task
 
 /// Checks that the run executes a line of each executable excerpt. Otherwise nothing in it would ever be highlighted.
 fn article(checker: &mut Checker<'_>, play: &Playthrough) {
-    let history = play.run.history();
-    let runs = |excerpt: &Excerpt| {
-        let mut reader = HistoryReader::new(history, 0);
-        (1..=history.len()).any(|id| {
-            let step = reader.read(history, id);
-            step.is_some_and(|step| {
-                !excerpt.executed_lines(&step.reasons, &reader.sim().facts().broken).is_empty()
-            })
-        })
-    };
     let lesson = checker.lesson;
     let quotes = lesson.tasks.iter().filter_map(|task| task.article.as_ref()).chain(&lesson.article);
     let mut seen = BTreeSet::new();
     for quote in quotes.filter(|quote| seen.insert(quote.excerpt.name)) {
-        if quote.excerpt.can_run() && !runs(quote.excerpt) {
-            checker.report_inside(
-                &quote.written,
-                0,
-                Diagnostic::word("check.article-unmarked", quote.excerpt.name),
-            );
+        if quote.excerpt.can_run() && !is_executed(quote.excerpt, play) {
+            let error = Diagnostic::word("check.article-unmarked", quote.excerpt.name);
+            checker.report_inside(&quote.written, 0, error);
         }
     }
+}
+
+fn is_executed(excerpt: &Excerpt, play: &Playthrough) -> bool {
+    let history = play.run.history();
+    let mut reader = HistoryReader::new(history, 0);
+    (1..=history.len()).any(|id| {
+        let Some(step) = reader.read(history, id) else { return false };
+        !excerpt.executed_lines(&step.reasons, &reader.sim().facts().broken).is_empty()
+    })
 }
 
 /// Lays out every page that a learner can reach: it must fit on the smallest supported screen.
@@ -188,22 +204,27 @@ pub(super) fn pages(checker: &mut Checker<'_>, play: Playthrough) {
 /// Tests the goal, if the playthrough reached it.
 pub(super) fn goal(checker: &mut Checker<'_>, play: &mut Playthrough) {
     let lesson = checker.lesson;
-    let (Some(task), Some(goal)) = (lesson.tasks.last(), lesson.goal()) else { return };
+    let Some((task, goal)) = lesson.tasks.last().zip(lesson.goal()) else { return };
     let Some(played) = play.scenes.get(lesson.tasks.len() - 1) else { return };
+
     let facts = played.begin.facts.clone();
     for (expr, key) in [(Some(&goal.reach), "check.goal-done"), (goal.avoid.as_ref(), "check.avoid-done")] {
         if let Some(expr) = expr.filter(|expr| checker.holds(expr, &facts) == Some(true)) {
             return checker.report_expr(expr, &facts, UiText::plain(key));
         }
     }
-    let events = solution(checker, task, goal, play);
-    if let Some(events) = events.filter(|_| goal.par_proven && checker.threads > 0) {
+
+    if let Some(events) = solution(checker, task, goal, play)
+        && goal.par_proven
+        && checker.threads > 0
+    {
         shortest(checker, task, goal, play, events);
     }
+
     for commands in &goal.wrong {
         match play.try_solution(lesson, commands) {
             Ok((_, attempt)) => {
-                if let (Some(first), Some(events)) = (commands.first(), attempt.reached) {
+                if let Some((first, events)) = commands.first().zip(attempt.reached) {
                     let error = Diagnostic::plain("check.wrong-reaches").with("count", events);
                     checker.report_inside(&first.written, 0, error);
                 }
@@ -215,19 +236,26 @@ pub(super) fn goal(checker: &mut Checker<'_>, play: &mut Playthrough) {
 
 /// The number of events that the solution needs to reach the goal, if that equals the par.
 fn solution(checker: &mut Checker<'_>, task: &Task, goal: &Goal, play: &mut Playthrough) -> Option<u64> {
-    let tried = play.try_solution(checker.lesson, task.lines()).map_err(|fault| {
-        // Do not report a failing command twice.
-        if checker.faults.iter().all(|known| known.line != fault.line) {
-            checker.push(|_| fault);
+    let (run, attempt) = match play.try_solution(checker.lesson, task.lines()) {
+        Ok(tried) => tried,
+        Err(fault) => {
+            // Do not report a failing command twice.
+            if checker.faults.iter().all(|known| known.line != fault.line) {
+                checker.push(|_| fault);
+            }
+            return None;
         }
-    });
-    let (run, attempt) = tried.ok()?;
+    };
+
     let Some(events) = attempt.reached else {
-        let spoiled = goal.avoid.as_ref().filter(|_| attempt.spoiled);
-        let key = if spoiled.is_some() { "check.solution-spoiled" } else { "check.solution-fails" };
-        checker.report_expr(spoiled.unwrap_or(&goal.reach), &Arc::new(run.facts()), UiText::plain(key));
+        let (expr, key) = match &goal.avoid {
+            Some(avoid) if attempt.spoiled => (avoid, "check.solution-spoiled"),
+            _ => (&goal.reach, "check.solution-fails"),
+        };
+        checker.report_expr(expr, &Arc::new(run.facts()), UiText::plain(key));
         return None;
     };
+
     match &goal.par {
         Some(par) if *par.get_ref() == events => return Some(events),
         Some(par) => {
@@ -235,11 +263,8 @@ fn solution(checker: &mut Checker<'_>, task: &Task, goal: &Goal, play: &mut Play
             checker.report(&par.span(), what);
         }
         None => {
-            checker.report_inside(
-                &goal.reach.written,
-                0,
-                Diagnostic::plain("check.par-missing").with("count", events),
-            );
+            let error = Diagnostic::plain("check.par-missing").with("count", events);
+            checker.report_inside(&goal.reach.written, 0, error);
         }
     }
     None
@@ -247,7 +272,7 @@ fn solution(checker: &mut Checker<'_>, task: &Task, goal: &Goal, play: &mut Play
 
 /// Searches for a shorter solution. The search ignores the goal's `avoid` condition, so its result is a lower bound.
 fn shortest(checker: &mut Checker<'_>, task: &Task, goal: &Goal, play: &Playthrough, events: u64) {
-    let (Some(played), Some(par)) = (play.scenes.last(), &goal.par) else { return };
+    let Some((played, par)) = play.scenes.last().zip(goal.par.as_ref()) else { return };
     let from = play.run.history().replay(played.begin.moment).0;
     let bounds = bounds_for_solution(&*from, task, events);
     let search = Search::new(&*from, goal.reach.question.text(), &bounds, checker.threads);
@@ -255,21 +280,19 @@ fn shortest(checker: &mut Checker<'_>, task: &Task, goal: &Goal, play: &Playthro
         while search.advance(SLICE)?.end.is_none() {}
         Ok(search)
     });
-    let shortest = searched.ok().and_then(|search| Some((search.found()?.len() as u64, search)));
-    let what = match shortest {
-        Some((shortest, search)) if shortest == events => {
-            let (states, bounds) = (search.progress().states, search.bounds_as_options());
-            return checker.searches.push(CompletedSearch { id: None, states, bounds });
-        }
-        Some((shortest, _)) => {
-            UiText::plain("check.par-shorter").with("word", events).with("count", shortest)
-        }
-        None => {
-            let max = explore::MAX_STATES;
-            UiText::plain("check.par-proven").with("count", events).with("states", max)
-        }
+
+    let Some((found, search)) = searched.ok().and_then(|search| Some((search.found()?, search))) else {
+        let what =
+            UiText::plain("check.par-proven").with("count", events).with("states", explore::MAX_STATES);
+        return checker.report(&par.span(), what);
     };
-    checker.report(&par.span(), what);
+    if found.len() as u64 == events {
+        let states = search.progress().states;
+        checker.searches.push(CompletedSearch { id: None, states, bounds: search.bounds_as_options() });
+    } else {
+        let what = UiText::plain("check.par-shorter").with("word", events).with("count", found.len() as u64);
+        checker.report(&par.span(), what);
+    }
 }
 
 /// Bounds for runs of up to `events` events at message granularity. They allow as many requests as the solution (at the
@@ -302,8 +325,11 @@ pub(super) fn explores(checker: &mut Checker<'_>, play: &Playthrough) {
     let mut left = MAX_STATES;
     for explore in &checker.lesson.explores {
         check_search_text(checker, explore);
-        let checkpoint = play.since(explore.from, checker.lesson).filter(|_| checker.threads > 0);
-        let Some(checkpoint) = checkpoint else { continue };
+        if checker.threads == 0 {
+            continue;
+        }
+
+        let Some(checkpoint) = play.since(explore.from, checker.lesson) else { continue };
         let from = play.run.history().replay(checkpoint.moment).0;
         let word = explore.sought.asked().map_or(&explore.id, |expr| &expr.written);
         let (search, is_proved) = match run(explore, &*from, checker.threads, left) {
@@ -313,7 +339,9 @@ pub(super) fn explores(checker: &mut Checker<'_>, play: &Playthrough) {
                 continue;
             }
         };
-        let (states, bounds) = (search.progress().states, search.bounds_as_options());
+
+        let states = search.progress().states;
+        let bounds = search.bounds_as_options();
         left = left.saturating_sub(states);
         let key = match (is_proved, &explore.sought) {
             (Some(true), _) => {
@@ -326,6 +354,7 @@ pub(super) fn explores(checker: &mut Checker<'_>, play: &Playthrough) {
             (Some(false), SearchProperty::Always(_)) => "check.explore-always",
             (Some(false), SearchProperty::DeadEnd) => "check.explore-alive",
         };
+
         let lines = search.lines();
         let what = Diagnostic::plain(key).with("states", states).with("count", lines.len());
         let evidence = lines.iter().take(MAX_LINES).map(ScriptCommand::to_string).collect();
@@ -337,25 +366,27 @@ pub(super) fn explores(checker: &mut Checker<'_>, play: &Playthrough) {
 /// Checks that the text of a search states the number of states and at least one bound, and mentions no bound that is
 /// unlimited.
 fn check_search_text(checker: &mut Checker<'_>, explore: &Explore) {
-    let (mut has_states, mut has_bound) = (false, false);
+    let mut has_states = false;
+    let mut has_bound = false;
     for (_, prose) in explore.text.all() {
         for gap in &prose.text.gaps {
             let Insert::Number(name) = &gap.insert else { continue };
-            (has_states, has_bound) = (has_states || name == "states", has_bound || name != "states");
+            has_states |= name == "states";
+            has_bound |= name != "states";
             if name != "depth" && name != "states" && bound(&explore.bounds, name).is_none() {
-                checker.report_inside(
-                    &prose.written,
-                    gap.at.start,
-                    Diagnostic::word("check.explore-any", name),
-                );
+                let error = Diagnostic::word("check.explore-any", name);
+                checker.report_inside(&prose.written, gap.at.start, error);
             }
         }
     }
+
     // If the number is missing in only one language, another check reports it.
-    if let Some((_, first)) = explore.text.all().next().filter(|_| !(has_states && has_bound)) {
-        let bounded = |name: &&str| *name != "states" && bound(&explore.bounds, name).is_some();
-        let right: Vec<&str> = numbers(checker.lesson.setup.profile()).filter(bounded).collect();
-        let what = UiText::plain("check.explore-numbers").with("right", right.join(", "));
-        checker.report(&first.written.span(), what);
+    if has_states && has_bound {
+        return;
     }
+    let Some((_, first)) = explore.text.all().next() else { return };
+    let names = numbers(checker.lesson.setup.profile());
+    let bounded = names.filter(|name| *name != "states" && bound(&explore.bounds, name).is_some());
+    let what = UiText::plain("check.explore-numbers").with("right", join(bounded, ", "));
+    checker.report(&first.written.span(), what);
 }

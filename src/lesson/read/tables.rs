@@ -38,6 +38,7 @@ impl LessonReader {
             let set = self.setup.set("format", &format.get_ref().to_string());
             self.ok_or_report(format.span().start, set);
         }
+
         for name in cluster.take::<Vec<SpannedText>>("broken") {
             if let Err(error) = self.setup.set("break", name.get_ref()) {
                 self.report_fatal(|file| file.fault_inside(&name, 0, error));
@@ -47,6 +48,7 @@ impl LessonReader {
             let set = self.setup.set("option", &format!("{}={}", name.get_ref(), value.get_ref()));
             self.ok_or_report(name.span().start, set);
         }
+
         let secret: Option<Spanned<bool>> = cluster.take("secret");
         if let Some(secret) = secret.filter(|secret| *secret.get_ref()) {
             self.setup.config.secret = true;
@@ -58,8 +60,10 @@ impl LessonReader {
 
     /// Parses the twin: the same cluster with exactly the listed bugs, or a `cluster` command.
     pub(super) fn twin(&mut self, fields: &mut Fields<'_>) -> Option<TwinSpec> {
-        let (twin, sides): (Option<Spanned<Value>>, Lists) = (fields.take("twin"), fields.take("sides"));
+        let twin: Option<Spanned<Value>> = fields.take("twin");
+        let sides: Lists = fields.take("sides");
         let twin = twin?;
+
         let sides = self.lists(sides);
         if let Some((language, _)) = sides.all().find(|(_, sides)| sides.len() != 2) {
             let what = UiText::plain("lesson.sides").with("language", language.code().to_string());
@@ -82,8 +86,10 @@ impl LessonReader {
             setup.take(&line)?;
             return Ok(setup);
         }
+
         let mut setup = self.setup.clone();
-        (setup.broken, setup.config.secret) = (Vec::new(), false);
+        setup.broken.clear();
+        setup.config.secret = false;
         for name in twin.as_array().ok_or_else(wrong)? {
             setup.set("break", name.as_str().ok_or_else(wrong)?)?;
         }
@@ -116,6 +122,7 @@ impl LessonReader {
         if fields.take("timeouts") {
             self.timeouts.push(id.get_ref().clone());
         }
+
         let options = self.each(fields.tables("option"), LessonReader::choice);
         let answers = options.len();
         let mut task = Task {
@@ -130,6 +137,7 @@ impl LessonReader {
         self.check_unique(task.options.iter().map(|choice| &choice.id));
         let measures = self.each(fields.tables("measure"), LessonReader::measure);
         task.beats.extend(measures.into_iter().flatten());
+
         let wrong = match kind {
             Some(TaskKind::Predict) if !(2..=4).contains(&answers) => "lesson.options",
             Some(TaskKind::Read | TaskKind::Act) if answers > 0 => "lesson.only-predict",
@@ -142,7 +150,9 @@ impl LessonReader {
         if !wrong.is_empty() {
             self.report(&task.id, UiText::plain(wrong));
         }
-        if let Some(measure) = task.measures().next().filter(|_| kind == Some(TaskKind::Act)) {
+        if kind == Some(TaskKind::Act)
+            && let Some(measure) = task.measures().next()
+        {
             self.report(&measure.id, UiText::plain("lesson.measure-act"));
         }
         task
@@ -175,7 +185,8 @@ impl LessonReader {
     }
 
     fn beat(&mut self, beat: &mut Fields<'_>) -> Beat {
-        let (lines, say) = (self.lines(beat.need("do")), self.texts(beat.take("say")));
+        let lines = self.lines(beat.need("do"));
+        let say = self.texts(beat.take("say"));
         Beat { lines, say, claims: self.claims(beat), measure: None }
     }
 
@@ -183,13 +194,18 @@ impl LessonReader {
     fn measure(&mut self, measure: &mut Fields<'_>) -> Option<Beat> {
         let id = self.id(measure);
         self.count(MEASURES, 1, id.span().start);
-        let (lines, value) = (self.lines(measure.need("do")), self.expression(measure.word("value")));
-        let (say, claims) = (self.required_text(measure.take("say"), &id, &[]), self.claims(measure));
-        let (runs, vary): (Option<usize>, Vec<SpannedText>) = (measure.take("runs"), measure.take("vary"));
+        let lines = self.lines(measure.need("do"));
+        let value = self.expression(measure.word("value"));
+        let say = self.required_text(measure.take("say"), &id, &[]);
+        let claims = self.claims(measure);
+
+        let runs: Option<usize> = measure.take("runs");
+        let vary: Vec<SpannedText> = measure.take("vary");
         let varied: Vec<&str> = vary.iter().map(|word| word.get_ref().as_str()).collect();
         let plan = Plan::new(&self.setup, &varied, runs.unwrap_or(DEFAULT_RUNS));
         let plan = self.ok_or_report(vary.first().unwrap_or(&id).span().start, plan)?;
         let plan = Plan { most_events: MAX_MEASURED / plan.all() as u64, ..plan };
+
         let measure = Measure { id, plan, lines, value: value?, vary };
         Some(Beat { lines: Vec::new(), say, claims, measure: Some(measure) })
     }
@@ -201,9 +217,11 @@ impl LessonReader {
     }
 
     fn choice(&mut self, choice: &mut Fields<'_>) -> Option<Choice> {
-        let (id, holds) = (self.id(choice), self.expression(choice.word("holds")));
+        let id = self.id(choice);
+        let holds = self.expression(choice.word("holds"));
         let text = self.required_text(choice.need::<SpannedTexts>("text"), &id, &[]);
-        let (why, misconception) = (self.texts(choice.take("why")), choice.take("misconception"));
+        let why = self.texts(choice.take("why"));
+        let misconception = choice.take("misconception");
         Some(Choice { id, holds: holds?, text, why, misconception })
     }
 
@@ -213,6 +231,7 @@ impl LessonReader {
         let id = Spanned::new(spanned.span(), String::from("goal"));
         let text = self.required_text(goal.take("text"), &spanned, &[]);
         let mut task = self.common_fields(id, TaskKind::Act, text, goal);
+
         let solution: Vec<SpannedText> = goal.take("solution");
         if solution.is_empty() == task.beats.is_empty() {
             self.report(&spanned, UiText::plain("lesson.solution"));
@@ -220,16 +239,18 @@ impl LessonReader {
         if task.beats.is_empty() {
             task.beats.push(Beat { lines: self.lines(solution), ..Beat::default() });
         }
+
         let [avoid, from, kind] =
             ["avoid", "from", "par_kind"].map(|name| goal.take::<Option<SpannedText>>(name));
-        let (wrong, allow): (Vec<Vec<SpannedText>>, Vec<SpannedText>) =
-            (goal.take("wrong"), goal.take("allow"));
+        let wrong: Vec<Vec<SpannedText>> = goal.take("wrong");
+        let allow: Vec<SpannedText> = goal.take("allow");
         let reach = self.expression(spanned);
         let aims = goal.take("aim");
         let verbs: Vec<(&str, &str)> = VERBS
             .into_iter()
             .flat_map(|verb| verb_names(verb).iter().map(move |name| (*name, verb)))
             .collect();
+
         let rules = Goal {
             from: from.and_then(|word| self.one_of(&word, &Since::FIXED)).unwrap_or_default(),
             avoid: avoid.and_then(|word| self.expression(word)),
@@ -241,6 +262,7 @@ impl LessonReader {
             // If it is invalid, the number of its conditions is unknown.
             reach: reach?,
         };
+
         let conditions = rules.reach.question.condition_texts();
         task.aims = self.aims(aims, &conditions);
         let Grammar { profile, nodes } = self.grammar;
@@ -256,12 +278,14 @@ impl LessonReader {
         let after = tasks.iter().enumerate().map(|(index, task)| (*task, Since::After(index)));
         let known: Vec<_> = Since::FIXED.into_iter().chain(after).collect();
         let from = from.map_or(Some(Since::Start), |word| self.one_of(&word, &known));
+
         let is_dead_end = explore.take("dead_end");
         let profile = self.grammar.profile;
         let defaults =
             if is_dead_end { search::dead_end_bounds(profile) } else { search::default_bounds(profile) };
         let bounds = self.bounds(explore, Bounds { states: Some(MAX_STATES), ..defaults });
         let text = self.required_text(explore.take("text"), &id, &numbers(profile).collect::<Vec<_>>());
+
         let property = match (explore.take("never"), explore.take("always"), is_dead_end) {
             (Some(never), None, false) => self.expression(never).map(SearchProperty::Never),
             (None, Some(always), false) => self.always(always).map(SearchProperty::Always),

@@ -52,34 +52,42 @@ impl Runner {
 
     /// The displayed state of the lesson's run and, if there is one, of its twin.
     pub(crate) fn views(&self) -> Vec<RunView> {
-        let (facts, parts) = (self.facts(), self.parts());
+        let facts = self.facts();
+        let parts = self.parts();
         let (history, moment) = match self.displayed_turn() {
             Some(turn) => (turn.run.history(), turn.run.history().cursor()),
             None => (self.play.run.history(), self.checkpoint().moment),
         };
+
         // The twin's past is unknown, and both runs must be shown alike.
         let mut overview =
             if facts.twin.is_some() { parts.of(&facts) } else { parts.at(history, moment, &facts) };
-        if let Some(before) =
-            history.moment(moment).filter(|_| self.page == Page::Turn && self.page_event_count() > 0)
+        if self.page == Page::Turn
+            && self.page_event_count() > 0
+            && let Some(last_move) = history.moment(moment)
         {
-            let earlier = history.replay(before.parent).0.facts();
-            overview.table.mark_changes(&parts.at(history, before.parent, &earlier).table);
+            let earlier = history.replay(last_move.parent).0.facts();
+            overview.table.mark_changes(&parts.at(history, last_move.parent, &earlier).table);
         }
-        let twin = twin_parts(&parts, &facts).map(|(parts, twin)| RunView {
-            diagram: Diagram::of(twin, &parts.show),
-            overview: parts.of(twin),
-        });
-        std::iter::once(RunView { diagram: Diagram::of(&facts, &parts.show), overview }).chain(twin).collect()
+
+        let mut views = vec![RunView { diagram: Diagram::of(&facts, &parts.show), overview }];
+        if let Some((parts, twin)) = twin_parts(&parts, &facts) {
+            views.push(RunView { diagram: Diagram::of(twin, &parts.show), overview: parts.of(twin) });
+        }
+        views
     }
 
     /// The animation of the page, with an overview for its start and for each of its steps.
     pub(crate) fn animation(&self) -> Option<(Animation, Vec<Overview>)> {
+        let range = self.animated_part()?;
+        let parts = self.parts();
         let revealed = |facts: Facts| self.revealed_chars(&Arc::new(facts));
-        let (range, parts) = (self.animated_part()?, self.parts());
         let (animation, mut overviews) = parts.animate(range.history, (range.from, range.to), &revealed);
+
         // Time can pass after the last event, or without any, and the timers show it.
-        if let Some(last) = overviews.last_mut().filter(|_| parts.timeouts) {
+        if parts.timeouts
+            && let Some(last) = overviews.last_mut()
+        {
             *last = parts.at(range.history, range.to, &self.checkpoint().facts);
         }
         Some((animation, overviews))
@@ -106,15 +114,19 @@ impl Runner {
 
     /// For the lesson's run and its twin: whether it has a table, and its overviews in the current task.
     pub(crate) fn task_overviews(&self) -> Vec<(bool, Vec<Overview>)> {
-        let (parts, history) = (self.task_parts(), self.play.run.history());
-        let checkpoints = || std::iter::once(&self.played().begin).chain(&self.played().beats);
-        let own = checkpoints().map(|checkpoint| parts.at(history, checkpoint.moment, &checkpoint.facts));
+        let parts = self.task_parts();
+        let history = self.play.run.history();
+        let checkpoints = std::iter::once(&self.played().begin).chain(&self.played().beats);
+        let own =
+            checkpoints.clone().map(|checkpoint| parts.at(history, checkpoint.moment, &checkpoint.facts));
+        let mut runs = vec![(parts.has_table(), own.collect())];
+
         let twins: Vec<_> =
-            checkpoints().filter_map(|checkpoint| twin_parts(&parts, &checkpoint.facts)).collect();
-        let twin = twins.first().map(|(first, _)| {
-            (first.has_table(), twins.iter().map(|(parts, twin)| parts.of(twin)).collect())
-        });
-        std::iter::once((parts.has_table(), own.collect())).chain(twin).collect()
+            checkpoints.filter_map(|checkpoint| twin_parts(&parts, &checkpoint.facts)).collect();
+        if let Some((first, _)) = twins.first() {
+            runs.push((first.has_table(), twins.iter().map(|(parts, twin)| parts.of(twin)).collect()));
+        }
+        runs
     }
 }
 

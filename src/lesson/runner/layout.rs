@@ -1,6 +1,6 @@
 //! The layout of a task. All its pages share one diagram, so nothing jumps, and there is room for the longest text.
 
-use super::{Page, Runner};
+use super::{Page, ParagraphKind, Runner};
 use crate::diagram::areas::Area;
 use crate::diagram::board::layout::BoardLayout;
 use crate::diagram::placement::{Form, Placement};
@@ -64,108 +64,125 @@ impl PageLayout {
 impl Runner {
     /// The items of the current page, in display order.
     pub fn items(&self) -> Vec<SheetItem> {
-        let (task, mut items) = (self.task(), Vec::new());
-        let asks = task.kind == TaskKind::Predict || self.page == Page::Turn;
-        let text = self.fill(&task.text, self.begin());
-        let (lead, asked) = if asks { question(text) } else { (Vec::new(), text) };
-        match self.page {
-            Page::Exam => {
-                items.extend(self.exam().into_iter().map(|(tone, blocks)| SheetItem::new(tone, blocks)))
-            }
-            Page::End => return self.ending(),
+        let mut items = match self.page {
+            Page::Text | Page::Turn => self.open_items(),
             Page::Film(_) => {
-                let message = self.answered().unwrap_or_default();
-                items.extend([asked, message].map(|blocks| SheetItem::new(Tone::Was, blocks)));
+                let answer = self.answered().unwrap_or_default();
+                vec![SheetItem::new(Tone::Was, self.task_text().main), SheetItem::new(Tone::Was, answer)]
             }
-            Page::Answer => {
-                items.extend(asks.then(|| SheetItem::new(Tone::Say, asked)));
-                items.extend(self.marked_options());
-                let chosen = self
-                    .progress()
-                    .chosen
-                    .filter(|chosen| self.played().correct_option(task) != Some(*chosen));
-                let why =
-                    chosen.map(|option| self.fill(&task.options[option].why, &self.played().end().facts));
-                items.extend(why.map(|why| SheetItem::new(Tone::Tell, why)));
-                let tone = |part| if part == super::ParagraphKind::So { Tone::Keep } else { Tone::Tell };
-                items.extend(self.outcome().map(|(part, blocks)| SheetItem::new(tone(part), blocks)));
-            }
-            Page::Text | Page::Turn => match self.loss_notice() {
-                // The notice takes the rows of the instructions and the hint, which no longer apply.
-                Some(notice) => {
-                    items.extend(self.aim_items());
-                    items.push(SheetItem::new(Tone::Keep, notice));
-                }
-                None => {
-                    items.extend([SheetItem::new(Tone::Tell, lead), SheetItem::new(Tone::Say, asked)]);
-                    items.extend(self.open());
-                }
-            },
-        }
+            Page::Answer => self.answer_items(),
+            Page::Exam => self.exam_items(),
+            Page::End => return self.ending(),
+        };
         items.extend(self.proved().into_iter().map(|blocks| SheetItem::new(Tone::Tell, blocks)));
         items
     }
 
-    /// The possible answers, or the conditions to reach.
-    fn open(&self) -> Vec<SheetItem> {
-        let options = self.options().into_iter().enumerate().map(|(index, blocks)| {
-            let tone = Tone::Open(self.progress().chosen == Some(index));
-            SheetItem::new(tone, blocks).keyed((index + 1).to_string(), Click::Option(index))
-        });
-        if self.page != Page::Turn {
-            return options.collect();
+    /// The text of the task. Only a question or an exercise has an introduction.
+    fn task_text(&self) -> TaskText {
+        let blocks = self.fill(&self.task().text, self.begin());
+        if self.task().kind == TaskKind::Predict || self.page == Page::Turn {
+            TaskText::split(blocks)
+        } else {
+            TaskText { introduction: Vec::new(), main: blocks }
         }
-        let counted = self
-            .counted()
-            .map(|message| SheetItem::plain(Tone::Was, self.language.catalog().format(&message)));
-        let hint = self.newest_hint().map(|hint| SheetItem::new(Tone::Hint, hint).keyed("?", Click::None));
-        self.aim_items().chain(counted).chain(hint).collect()
+    }
+
+    fn exam_items(&self) -> Vec<SheetItem> {
+        self.exam().into_iter().map(|(tone, blocks)| SheetItem::new(tone, blocks)).collect()
+    }
+
+    /// The question with its marked options, why the learner's answer is wrong, and the conclusion.
+    fn answer_items(&self) -> Vec<SheetItem> {
+        let task = self.task();
+        let mut items = Vec::new();
+        if task.kind == TaskKind::Predict {
+            items.push(SheetItem::new(Tone::Say, self.task_text().main));
+        }
+        items
+            .extend(task.options.iter().enumerate().map(|(index, option)| self.marked_option(index, option)));
+
+        if let Some(chosen) = self.progress().chosen
+            && self.played().correct_option(task) != Some(chosen)
+        {
+            let why = self.fill(&task.options[chosen].why, &self.played().end().facts);
+            items.push(SheetItem::new(Tone::Tell, why));
+        }
+
+        for (part, blocks) in self.outcome() {
+            let tone = if part == ParagraphKind::So { Tone::Keep } else { Tone::Tell };
+            items.push(SheetItem::new(tone, blocks));
+        }
+        items
+    }
+
+    /// The task's text, with the possible answers or the conditions to reach.
+    fn open_items(&self) -> Vec<SheetItem> {
+        // The notice takes the rows of the instructions and the hint, which no longer apply.
+        if let Some(notice) = self.loss_notice() {
+            return self.aim_items().chain([SheetItem::new(Tone::Keep, notice)]).collect();
+        }
+
+        let TaskText { introduction, main } = self.task_text();
+        let mut items = vec![SheetItem::new(Tone::Tell, introduction), SheetItem::new(Tone::Say, main)];
+        for (index, blocks) in self.options().into_iter().enumerate() {
+            let tone = Tone::Open(self.progress().chosen == Some(index));
+            items.push(SheetItem::new(tone, blocks).keyed((index + 1).to_string(), Click::Option(index)));
+        }
+        if self.page != Page::Turn {
+            return items;
+        }
+
+        items.extend(self.aim_items());
+        if let Some(count) = self.counted() {
+            items.push(SheetItem::plain(Tone::Was, self.language.catalog().format(&count)));
+        }
+        if let Some(hint) = self.newest_hint() {
+            items.push(SheetItem::new(Tone::Hint, hint).keyed("?", Click::None));
+        }
+        items
     }
 
     fn aim_items(&self) -> impl Iterator<Item = SheetItem> {
         self.aims().into_iter().map(|(aim, met)| SheetItem::new(Tone::Aim(met), aim).keyed("-", Click::None))
     }
 
-    /// The options after the learner has answered, with the chosen and the correct one marked.
-    fn marked_options(&self) -> Vec<SheetItem> {
-        let catalog = self.language.catalog();
-        let (chosen, truth) = (self.progress().chosen, self.played().correct_option(self.task()));
-        let one = |(index, option): (usize, &Choice)| {
-            let (tone, key) = match (chosen == Some(index), truth == Some(index)) {
-                (true, right) => {
-                    (Tone::Answer(right), if right { "diagram.mine-right" } else { "diagram.mine" })
-                }
-                (false, true) => (Tone::Right, "diagram.right"),
-                _ => (Tone::Past, ""),
-            };
-            let mut blocks = self.fill(&option.text, self.begin());
-            if let Some(first) = blocks.first_mut().filter(|_| !key.is_empty()) {
-                let blank = if self.language.with_detail(false) == Language::Zh { "" } else { " " };
-                first
-                    .spans
-                    .insert(0, super::page_text::plain(&format!("{}{blank}", catalog.get(key).trim_end())));
-            }
-            SheetItem::new(tone, blocks).keyed((index + 1).to_string(), Click::None)
+    /// An option after the learner has answered. It is marked if it is the chosen or the correct one.
+    fn marked_option(&self, index: usize, option: &Choice) -> SheetItem {
+        let is_chosen = self.progress().chosen == Some(index);
+        let is_correct = self.played().correct_option(self.task()) == Some(index);
+        let (tone, label) = match (is_chosen, is_correct) {
+            (true, true) => (Tone::Answer(true), Some("diagram.mine-right")),
+            (true, false) => (Tone::Answer(false), Some("diagram.mine")),
+            (false, true) => (Tone::Right, Some("diagram.right")),
+            (false, false) => (Tone::Past, None),
         };
-        self.task().options.iter().enumerate().map(one).collect()
+
+        let mut blocks = self.fill(&option.text, self.begin());
+        if let Some((first, key)) = blocks.first_mut().zip(label) {
+            let blank = if self.language.with_detail(false) == Language::Zh { "" } else { " " };
+            let label = self.language.catalog().get(key).trim_end();
+            first.spans.insert(0, super::page_text::plain(&format!("{label}{blank}")));
+        }
+        SheetItem::new(tone, blocks).keyed((index + 1).to_string(), Click::None)
     }
 
     fn ending(&self) -> Vec<SheetItem> {
         let catalog = self.language.catalog();
-        let mut items: Vec<SheetItem> =
-            self.exam().into_iter().map(|(tone, blocks)| SheetItem::new(tone, blocks)).collect();
+        let mut items = self.exam_items();
         if items.is_empty() {
             items.push(SheetItem::plain(Tone::Was, catalog.get("story.end")));
             items.push(SheetItem::plain(Tone::Keep, self.objective()));
         }
+
         if let Some(next) = self.next {
             items.extend(self.open_question().map(|question| SheetItem::plain(Tone::Say, question)));
             let next = SheetItem::plain(Tone::Open(true), next.announcement(catalog));
             items.push(next.keyed("space", Click::Next));
         }
-        items.push(
-            SheetItem::plain(Tone::Open(false), catalog.get("diagram.enough")).keyed("esc", Click::Leave),
-        );
+
+        let leave = SheetItem::plain(Tone::Open(false), catalog.get("diagram.enough"));
+        items.push(leave.keyed("esc", Click::Leave));
         items
     }
 
@@ -173,7 +190,7 @@ impl Runner {
     pub fn before(&self) -> Vec<Block> {
         match self.page {
             Page::Film(0) if self.task().kind == TaskKind::Read => self.fill(&self.task().text, self.begin()),
-            Page::Film(0) => question(self.fill(&self.task().text, self.begin())).1,
+            Page::Film(0) => TaskText::split(self.fill(&self.task().text, self.begin())).main,
             Page::Film(beat) => self.beat(beat - 1),
             _ => Vec::new(),
         }
@@ -185,47 +202,55 @@ impl Runner {
         let Page::Film(beat) = self.page else { return usize::MAX };
         let beat = &self.task().beats[beat];
         let Some(prose) = beat.say.get(self.language) else { return usize::MAX };
-        // A claim may have several spans, and is evaluated once.
-        let mut last = (0, true);
-        let holds = |span: &&Span| {
-            let claim = span.style.claim;
-            if claim != last.0 {
-                let mark = usize::from(claim).checked_sub(1).and_then(|index| prose.text.marks.get(index));
-                let asked = mark.and_then(|mark| beat.claims.iter().find(|(id, _)| *id.get_ref() == mark.id));
-                last = (claim, asked.is_none_or(|(_, asked)| asked.is_true(facts)));
-            }
-            last.1
-        };
         let blocks = self.caption();
-        let spans = || blocks.iter().flat_map(|block| &block.spans);
-        let chars: Vec<char> = spans().flat_map(|span| span.words.chars()).collect();
-        let known: usize = spans().take_while(holds).map(|span| span.words.chars().count()).sum();
-        let ends = |end: &usize| {
-            // A closing quotation mark belongs to the sentence before it.
-            let closes = |index: usize| "”’".contains(chars[index]);
-            let last = chars[if closes(end - 1) { end.saturating_sub(2) } else { end - 1 }];
-            let is_end = ".!?".contains(last) && chars[*end].is_whitespace() || "。！？".contains(last);
-            is_end && !closes(*end)
-        };
-        if known == chars.len() { usize::MAX } else { (1..=known).rev().find(ends).unwrap_or(0) }
+        let spans: Vec<&Span> = blocks.iter().flat_map(|block| &block.spans).collect();
+
+        // A claim may have several spans, and is evaluated once.
+        let mut known = 0;
+        for claimed in spans.chunk_by(|one, next| one.style.claim == next.style.claim) {
+            let index = usize::from(claimed[0].style.claim).checked_sub(1);
+            let mark = index.and_then(|index| prose.text.marks.get(index));
+            let claim = mark.and_then(|mark| beat.claims.iter().find(|(id, _)| *id.get_ref() == mark.id));
+            if claim.is_some_and(|(_, claim)| !claim.is_true(facts)) {
+                break;
+            }
+            known += claimed.iter().map(|span| span.words.chars().count()).sum::<usize>();
+        }
+
+        let chars: Vec<char> = spans.iter().flat_map(|span| span.words.chars()).collect();
+        if known == chars.len() {
+            return usize::MAX;
+        }
+        (1..=known).rev().find(|end| ends_sentence(&chars, *end)).unwrap_or(0)
+    }
+
+    /// The pages that share the current layout.
+    fn pages_of_layout(&self) -> Vec<Page> {
+        if self.is_over() {
+            return vec![self.page];
+        }
+
+        let mut pages = vec![if self.task().kind == TaskKind::Act { Page::Turn } else { Page::Text }];
+        pages.extend((0..self.task().beats.len()).map(Page::Film));
+        pages.push(Page::Answer);
+        if self.is_last_task() && self.lesson.exam().is_none() {
+            pages.push(Page::End);
+        }
+        pages
     }
 
     /// Calls `visit` for each page of the current task, with each answer and each hint.
     fn each_page(&mut self, visit: &mut dyn FnMut(&Runner)) {
-        let (page, chosen, options) = (self.page, self.progress().chosen, self.task().options.len());
-        let (id, hints) = (self.task().id.get_ref().clone(), self.record.hints.clone());
-        let animations = (0..self.task().beats.len()).map(Page::Film);
-        let first = if self.task().kind == TaskKind::Act { Page::Turn } else { Page::Text };
-        let is_last = self.task + 1 == self.lesson.tasks.len() && self.lesson.exam().is_none();
-        let end = [Page::Answer].into_iter().chain(is_last.then_some(Page::End));
-        let pages: Vec<Page> = match self.is_over() {
-            true => vec![page],
-            false => std::iter::once(first).chain(animations).chain(end).collect(),
-        };
+        let current_page = self.page;
+        let chosen = self.progress().chosen;
+        let hints = self.record.hints.clone();
         // The layout must not depend on the learner's moves.
         let guidance = self.progress_mut().guidance.take();
         self.is_measuring_layout = true;
-        for page in pages {
+
+        let id = self.task().id.get_ref().clone();
+        let options = self.task().options.len();
+        for page in self.pages_of_layout() {
             self.page = page;
             let forms = match page {
                 Page::Answer => options.max(1),
@@ -233,13 +258,13 @@ impl Runner {
                 _ => 1,
             };
             for form in 0..forms {
-                self.progress_mut().chosen = (options > 0).then_some(form);
+                self.progress_mut().chosen = if options > 0 { Some(form) } else { None };
                 self.record.hints.insert(id.clone(), form);
                 visit(self);
             }
         }
 
-        self.page = page;
+        self.page = current_page;
         self.progress_mut().chosen = chosen;
         self.progress_mut().guidance = guidance;
         self.record.hints = hints;
@@ -249,25 +274,30 @@ impl Runner {
     /// All diagrams of the current task: one list for the main run, and a second if there is a twin.
     pub fn diagrams(&self) -> Vec<Vec<Diagram>> {
         let show = self.lesson.show(self.task);
-        let checkpoints = std::iter::once(&self.played().begin).chain(&self.played().beats);
-        let own = self.turn().map(super::Turn::facts);
-        let facts: Vec<Arc<Facts>> =
-            checkpoints.map(|checkpoint| checkpoint.facts.clone()).chain(own).collect();
-        let twins = facts.iter().filter_map(|facts| Some((facts, facts.twin.as_ref()?)));
-        let twin_diagrams: Vec<_> =
-            twins.map(|(facts, twin)| Diagram::of(twin, &show.beside(facts, twin))).collect();
-        let mut here: Vec<_> = facts.iter().map(|facts| Diagram::of(facts, show)).collect();
-        if !twin_diagrams.is_empty() {
-            return vec![here, twin_diagrams];
+        let played = self.played();
+        let checkpoints = std::iter::once(&played.begin).chain(&played.beats);
+        let mut states: Vec<Arc<Facts>> = checkpoints.map(|checkpoint| checkpoint.facts.clone()).collect();
+        states.extend(self.turn().map(super::Turn::facts));
+
+        let mut own: Vec<Diagram> = states.iter().map(|facts| Diagram::of(facts, show)).collect();
+        let mut of_twin = Vec::new();
+        for facts in &states {
+            of_twin.extend(facts.twin.as_ref().map(|twin| Diagram::of(twin, &show.beside(facts, twin))));
         }
+        if !of_twin.is_empty() {
+            return vec![own, of_twin];
+        }
+
         // Diagrams within animations need room, too.
-        let animations = self.played().beats.iter().enumerate().map(|(beat, end)| {
-            let begin = self.played().before(beat);
-            Animation::between(self.play.run.history(), begin.moment, end.moment, show)
-        });
-        let steps = animations.flat_map(|animation| animation.rounds).flat_map(|round| round.steps);
-        here.splice(1..1, steps.map(|step| step.picture));
-        vec![here]
+        let mut animated = Vec::new();
+        for (beat, end) in played.beats.iter().enumerate() {
+            let animation =
+                Animation::between(self.play.run.history(), played.before(beat).moment, end.moment, show);
+            let steps = animation.rounds.into_iter().flat_map(|round| round.steps);
+            animated.extend(steps.map(|step| step.picture));
+        }
+        own.splice(1..1, animated);
+        vec![own]
     }
 
     /// The layout of the current task on a screen of this size. `page_items` returns the items of a page.
@@ -285,7 +315,8 @@ impl Runner {
         (columns, rows): (u16, u16),
         page_items: &dyn Fn(&Runner) -> Vec<SheetItem>,
     ) -> TaskLayout {
-        let (mut pages, mut captions) = (Vec::new(), Vec::new());
+        let mut pages = Vec::new();
+        let mut captions = Vec::new();
         self.each_page(&mut |runner| {
             let caption = plain(&runner.caption()).join("\n");
             if caption.is_empty() || columns >= SIDE_BY_SIDE_COLUMNS {
@@ -293,41 +324,73 @@ impl Runner {
             }
             captions.push(caption);
         });
+
         let diagrams = self.diagrams();
-        let quote = self.lesson.quote(self.task);
-        let code = quote.map(|quote| quote.excerpt);
+        let code = self.lesson.quote(self.task).map(|quote| quote.excerpt);
         let boards = self.board_sizes(&diagrams);
         // Only logs that have entries need a row for each node.
-        let has_entries =
-            diagrams[0].iter().flat_map(|diagram| &diagram.cards).any(|card| !card.row.is_empty());
-        let min_rows = if has_entries { diagrams[0][0].cards.len() } else { 1 };
-        let room = LayoutInput { columns, rows, pages, captions, boards, min_rows, code };
+        let mut cards = diagrams[0].iter().flat_map(|diagram| &diagram.cards);
+        let min_rows = if cards.any(|card| !card.row.is_empty()) { diagrams[0][0].cards.len() } else { 1 };
+
+        let input = LayoutInput { columns, rows, pages, captions, boards, min_rows, code };
         if self.is_about_timeline() {
-            return room.text_only();
+            return input.text_only();
         }
-        room.side_by_side(self).unwrap_or_else(|| room.below(self))
+        input.side_by_side(self).unwrap_or_else(|| input.below(self))
     }
 
     /// The layout of the current task in an area without any text, which a touch screen shows elsewhere.
     pub(crate) fn diagram_layout(&self, area: Area) -> TaskLayout {
-        let (Area { columns, rows, .. }, none, diagrams) = (area, Area::default(), self.diagrams());
-        let code = self.lesson.quote(self.task).map(|quote| quote.excerpt);
-        let boards = self.board_sizes(&diagrams);
-        let room = LayoutInput { columns, rows, pages: vec![], captions: vec![], boards, min_rows: 1, code };
-        let (code, boards) = room.boards(area, self);
+        let diagrams = self.diagrams();
+        let input = LayoutInput {
+            columns: area.columns,
+            rows: area.rows,
+            pages: Vec::new(),
+            captions: Vec::new(),
+            boards: self.board_sizes(&diagrams),
+            min_rows: 1,
+            code: self.lesson.quote(self.task).map(|quote| quote.excerpt),
+        };
+        let (code, boards) = input.boards(area, self);
+
         let stages = boards.iter().map(|board| board.placement.clone()).collect();
+        let none = Area::default();
         let page =
             PageLayout { stages, area, code, words: none, film: none, air: Compactness::Free, surplus: 0 };
         TaskLayout { page, boards }
     }
 }
 
-/// A text in two parts: the introduction, and the question or the conditions.
-fn question(mut blocks: Vec<Block>) -> (Vec<Block>, Vec<Block>) {
-    let asks = |words: &str| words.trim_end().ends_with(['?', '？']);
-    match blocks.pop_if(|block| block.spans.last().is_some_and(|span| asks(&span.words))) {
-        Some(asked) => (blocks, vec![asked]),
-        None => (Vec::new(), blocks),
+/// The text of a task, in two parts.
+struct TaskText {
+    introduction: Vec<Block>,
+    /// The question, or the whole text if it does not end with one.
+    main: Vec<Block>,
+}
+
+impl TaskText {
+    fn split(mut blocks: Vec<Block>) -> TaskText {
+        let last_span = blocks.last().and_then(|block| block.spans.last());
+        if !last_span.is_some_and(|span| span.words.trim_end().ends_with(['?', '？'])) {
+            return TaskText { introduction: Vec::new(), main: blocks };
+        }
+        let main = blocks.split_off(blocks.len() - 1);
+        TaskText { introduction: blocks, main }
+    }
+}
+
+/// Whether a sentence ends before the character at `end`. A closing quotation mark belongs to the sentence before it.
+fn ends_sentence(chars: &[char], end: usize) -> bool {
+    const CLOSING_QUOTES: [char; 2] = ['”', '’'];
+    if CLOSING_QUOTES.contains(&chars[end]) {
+        return false;
+    }
+
+    let last = if CLOSING_QUOTES.contains(&chars[end - 1]) { end.saturating_sub(2) } else { end - 1 };
+    match chars[last] {
+        '.' | '!' | '?' => chars[end].is_whitespace(),
+        '。' | '！' | '？' => true,
+        _ => false,
     }
 }
 

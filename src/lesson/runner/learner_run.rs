@@ -33,14 +33,20 @@ impl Runner {
 
     /// The description of each condition, and whether it holds now.
     pub fn aims(&self) -> Vec<(Vec<Block>, bool)> {
-        let (task, facts) = (self.task(), self.facts());
+        let task = self.task();
+        let facts = self.facts();
         let aims = task.aims.get(self.language).into_iter().flatten().zip(&task.expect);
         aims.map(|(aim, expr)| (self.filled(aim, self.begin()), expr.is_true(&facts))).collect()
     }
 
+    /// The learner's run, if the page is their turn.
+    fn current_turn(&self) -> Option<&Turn> {
+        if self.page == Page::Turn { self.turn() } else { None }
+    }
+
     /// Runs a script command in the learner's run. Fails if it is not the learner's turn or the command is not allowed.
     pub fn act(&mut self, line: &str, listener: Listener<'_>) -> Result<(), Stop> {
-        let Some(turn) = self.turn().filter(|_| self.page == Page::Turn) else {
+        let Some(turn) = self.current_turn() else {
             return Err(UiText::plain("lesson.not-your-turn").into());
         };
         if let Some(line) = turn.run.parse(line)? {
@@ -62,10 +68,10 @@ impl Runner {
 
     /// Undoes the learner's last step. Returns false if there is none.
     pub fn undo(&mut self) -> bool {
-        let steps = self.turn().map_or(0, |turn| turn.attempt.events());
-        self.page == Page::Turn
-            && steps > 0
-            && self.change(|run| run.run(ScriptCommand::Back(1), &mut |_| {})).is_ok()
+        if self.current_turn().is_none_or(|turn| turn.attempt.events() == 0) {
+            return false;
+        }
+        self.change(|run| run.run(ScriptCommand::Back(1), &mut |_| {})).is_ok()
     }
 
     /// The goal, if its events are counted.
@@ -75,7 +81,8 @@ impl Runner {
 
     /// The number of events in this turn, and the best one so far, if they are counted.
     pub fn counted(&self) -> Option<UiText> {
-        let turn = self.turn().filter(|_| self.page == Page::Turn && self.golf().is_some())?;
+        self.golf()?;
+        let turn = self.current_turn()?;
         let key = if self.record.best.is_some() { "lesson.events-best" } else { "lesson.events" };
         Some(UiText::plain(key).with("count", turn.attempt.events()).with("best", self.record.best))
     }
@@ -122,9 +129,11 @@ impl Runner {
     }
 
     pub(super) fn note_best(&mut self) {
-        let turn = self.turn().filter(|_| self.task().goal.is_some());
-        let best = [self.record.best, turn.and_then(|turn| turn.attempt.reached)];
-        self.record.best = best.into_iter().flatten().min();
+        if self.task().goal.is_none() {
+            return;
+        }
+        let reached = self.turn().and_then(|turn| turn.attempt.reached);
+        self.record.best = self.record.best.into_iter().chain(reached).min();
     }
 
     /// Takes back a run that was [lent](Runner::lend), and checks the conditions.
@@ -145,20 +154,29 @@ impl Runner {
     /// options that no longer exist are ignored.
     pub fn resume(&mut self, record: &LessonRecord) {
         self.record.best = record.best;
-        let Some(id) = record.task.as_ref().filter(|_| !record.finished) else { return };
+        if record.finished {
+            return;
+        }
+        let Some(id) = &record.task else { return };
         let here = self.lesson.task(id).unwrap_or(self.done.len());
+
         for (index, (task, done)) in self.lesson.tasks.iter().zip(&mut self.done).enumerate() {
             let id = task.id.get_ref();
             if let Some(hints) = record.hints.get(id) {
                 self.record.hints.insert(id.clone(), *hints);
             }
+
             // Later questions are asked again: they may only have been answered in a test.
-            let Some(answer) = record.answers.get(id).filter(|_| index < here) else { continue };
-            done.chosen = task.options.iter().position(|option| *option.id.get_ref() == answer.option);
-            if done.chosen.is_some() {
-                self.record.answers.insert(id.clone(), answer.clone());
+            if index < here
+                && let Some(answer) = record.answers.get(id)
+            {
+                done.chosen = task.options.iter().position(|option| *option.id.get_ref() == answer.option);
+                if done.chosen.is_some() {
+                    self.record.answers.insert(id.clone(), answer.clone());
+                }
             }
         }
+
         if here < self.done.len() {
             self.go_to(here);
         }

@@ -46,14 +46,17 @@ impl Runner {
             let part = if self.page == Page::Exam { ParagraphKind::Text } else { ParagraphKind::So };
             return self.exam().into_iter().map(|(_, blocks)| Paragraph { part, blocks }).collect();
         }
-        let (task, mut parts) = (self.task(), Vec::new());
-        match self.answered() {
-            Some(answered) => parts.push((ParagraphKind::Answered, answered)),
-            None if task.kind != TaskKind::Act && self.page != Page::Answer || self.page == Page::Turn => {
-                parts.push((ParagraphKind::Text, self.fill(&task.text, self.begin())));
-            }
-            None => {}
+
+        let task = self.task();
+        let has_task_text =
+            self.page == Page::Turn || (task.kind != TaskKind::Act && self.page != Page::Answer);
+        let mut parts = Vec::new();
+        if let Some(answered) = self.answered() {
+            parts.push((ParagraphKind::Answered, answered));
+        } else if has_task_text {
+            parts.push((ParagraphKind::Text, self.fill(&task.text, self.begin())));
         }
+
         match self.page {
             Page::Exam | Page::End => return Vec::new(),
             Page::Film(last) => {
@@ -67,6 +70,7 @@ impl Runner {
             }
             Page::Text => {}
         }
+
         parts.extend(self.proved().into_iter().map(|blocks| (ParagraphKind::Proved, blocks)));
         parts.retain(|(_, blocks)| !blocks.is_empty());
         parts.into_iter().map(|(part, blocks)| Paragraph { part, blocks }).collect()
@@ -89,28 +93,33 @@ impl Runner {
 
     /// The result of the task: a note if the diagram is not from the learner's run, the comparison with the par, and
     /// the conclusion.
-    pub(super) fn outcome(&self) -> impl Iterator<Item = (ParagraphKind, Vec<Block>)> {
+    pub(super) fn outcome(&self) -> Vec<(ParagraphKind, Vec<Block>)> {
         let catalog = self.language.catalog();
-        let elsewhere = self.is_elsewhere().then(|| block(catalog.get("lesson.elsewhere")));
-        let result = self.result().map(|text| block(&catalog.format(&text)));
-        let so = self.fill(&self.task().so, &self.facts());
-        elsewhere
-            .into_iter()
-            .chain(result)
-            .map(|blocks| (ParagraphKind::Text, blocks))
-            .chain([(ParagraphKind::So, so)])
+        let mut parts = Vec::new();
+        if self.is_elsewhere() {
+            parts.push((ParagraphKind::Text, block(catalog.get("lesson.elsewhere"))));
+        }
+        if let Some(result) = self.result() {
+            parts.push((ParagraphKind::Text, block(&catalog.format(&result))));
+        }
+        parts.push((ParagraphKind::So, self.fill(&self.task().so, &self.facts())));
+        parts
     }
 
     /// The results of the page's searches. During layout, a placeholder stands in for missing numbers.
     pub(super) fn proved(&self) -> Vec<Vec<Block>> {
-        let parts = self.lesson.explores.iter().enumerate().filter_map(|(index, explore)| {
+        let mut results = Vec::new();
+        for (index, explore) in self.lesson.explores.iter().enumerate() {
             let proof = self.proofs.get(&index).and_then(|proof| proof.get());
-            let text =
-                explore.text.get(self.language).filter(|_| proof.is_some() || self.is_measuring_layout)?;
+            if !self.names(explore) || (proof.is_none() && !self.is_measuring_layout) {
+                continue;
+            }
+            let Some(prose) = explore.text.get(self.language) else { continue };
+
             let numbers = |name: &str| proof.map_or(Some("100000".into()), |known| known.get(name).cloned());
-            self.names(explore).then(|| text.text.fill(self.begin(), &self.written(), &numbers).ok())?
-        });
-        parts.collect()
+            results.extend(prose.text.fill(self.begin(), &self.written(), &numbers));
+        }
+        results
     }
 
     /// The texts of the page that make statements.
@@ -143,35 +152,38 @@ impl Runner {
 
     /// The possible answers; empty without a question.
     pub fn options(&self) -> Vec<Vec<Block>> {
-        let options = self.task().options.iter().filter(|_| self.page == Page::Text);
-        options.map(|option| self.fill(&option.text, self.begin())).collect()
+        if self.page != Page::Text {
+            return Vec::new();
+        }
+        self.task().options.iter().map(|option| self.fill(&option.text, self.begin())).collect()
     }
 
     /// The last explained event before the current task.
     pub fn previous_caption(&self) -> Vec<Block> {
         let Some(index) = self.task.checked_sub(1) else { return Vec::new() };
-        let (before, facts) = (&self.lesson.tasks[index], &self.play.scenes[index].end().facts);
-        let last = before.beats.last().filter(|_| before.kind == TaskKind::Read);
-        last.map_or(Vec::new(), |beat| self.fill(&beat.say, facts))
+        let previous = &self.lesson.tasks[index];
+        match previous.beats.last() {
+            Some(beat) if previous.kind == TaskKind::Read => {
+                self.fill(&beat.say, &self.play.scenes[index].end().facts)
+            }
+            _ => Vec::new(),
+        }
     }
 
     /// The exam question, or the answer on the page after it.
     pub(crate) fn exam(&self) -> Vec<(Tone, Vec<Block>)> {
         let Some(exam) = self.lesson.exam() else { return Vec::new() };
         let question = exam.question(self.language);
-        match self.page {
-            Page::Exam => {
-                let lead = block(self.language.catalog().get("exam.lead"));
-                vec![(Tone::Tell, lead), (Tone::Say, question)]
-            }
-            _ => {
-                let cite = exam.cite.iter().map(|cite| (Tone::Was, block(&format!("({cite})"))));
-                [(Tone::Tell, question), (Tone::Say, exam.answer(self.language))]
-                    .into_iter()
-                    .chain(cite)
-                    .collect()
-            }
+        if self.page == Page::Exam {
+            let lead = block(self.language.catalog().get("exam.lead"));
+            return vec![(Tone::Tell, lead), (Tone::Say, question)];
         }
+
+        let mut parts = vec![(Tone::Tell, question), (Tone::Say, exam.answer(self.language))];
+        if let Some(cite) = &exam.cite {
+            parts.push((Tone::Was, block(&format!("({cite})"))));
+        }
+        parts
     }
 
     /// The title of the lesson.
@@ -207,22 +219,23 @@ impl Runner {
 
     /// `You said: “…”`, with the values at the time of the question; at the end, the right answer.
     pub(super) fn answered(&self) -> Option<Vec<Block>> {
-        let (chosen, truth) = (self.progress().chosen, self.played().correct_option(self.task()));
-        match (self.page, chosen) {
+        let correct = self.played().correct_option(self.task());
+        match (self.page, self.progress().chosen) {
             (Page::Film(_), Some(chosen)) => self.quoted("lesson.you-said", chosen),
-            (Page::Answer, Some(chosen)) if truth == Some(chosen) => self.quoted("lesson.right", chosen),
+            (Page::Answer, Some(chosen)) if correct == Some(chosen) => self.quoted("lesson.right", chosen),
             (Page::Answer, Some(chosen)) => self.quoted("lesson.wrong", chosen),
-            (Page::Answer, None) => self.quoted("lesson.answer", truth?),
+            (Page::Answer, None) => self.quoted("lesson.answer", correct?),
             _ => None,
         }
     }
 
     /// Why an answer is wrong, and which one is right.
     fn why_not(&self, option: usize) -> Vec<Block> {
-        let (task, played) = (self.task(), self.played());
-        let mut why = self.fill(&task.options[option].why, &played.end().facts);
-        let right = played.correct_option(task).filter(|right| *right != option);
+        let task = self.task();
+        let mut why = self.fill(&task.options[option].why, &self.played().end().facts);
+        let right = self.played().correct_option(task).filter(|right| *right != option);
         let Some(answer) = right.and_then(|right| self.quoted("lesson.answer", right)) else { return why };
+
         let Some(last) = why.last_mut() else { return answer };
         last.spans.push(plain(" "));
         last.spans.extend(answer.into_iter().flat_map(|block| block.spans));
@@ -233,14 +246,18 @@ impl Runner {
     fn quoted(&self, key: &str, option: usize) -> Option<Vec<Block>> {
         let mut blocks = self.fill(&self.task().options[option].text, self.begin());
         let (mut before, mut after) = self.language.catalog().get(key).split_once("{{ words }}")?;
+
         let text: String = blocks.iter().flat_map(|block| &block.spans).map(|span| &*span.words).collect();
         if text.starts_with('“') && text.find('”') == text.rfind('”') && text.ends_with('”') {
             // A quotation needs no second pair of marks.
-            (before, after) = (before.trim_end_matches('“'), after.trim_start_matches('”'));
+            before = before.trim_end_matches('“');
+            after = after.trim_start_matches('”');
         } else {
-            let spans = blocks.iter_mut().flat_map(|block| &mut block.spans);
-            spans.for_each(|span| span.words = span.words.replace('“', "‘").replace('”', "’"));
+            for span in blocks.iter_mut().flat_map(|block| &mut block.spans) {
+                span.words = span.words.replace('“', "‘").replace('”', "’");
+            }
         }
+
         blocks.first_mut()?.spans.insert(0, plain(before));
         blocks.last_mut()?.spans.push(plain(after));
         Some(blocks)
@@ -264,10 +281,7 @@ impl Runner {
     /// Looks up key names, and message labels at the learner's chosen level of detail.
     fn written(&self) -> impl Fn(&str) -> Option<String> {
         let catalog = self.language.catalog();
-        move |name: &str| match catalog.has(name) {
-            true => Some(catalog.get(name).into()),
-            false => (self.keys)(name),
-        }
+        move |name: &str| if catalog.has(name) { Some(catalog.get(name).into()) } else { (self.keys)(name) }
     }
 }
 

@@ -8,16 +8,20 @@ use std::sync::Arc;
 impl Runner {
     /// One line for each node that has changed. With a twin, each run gets a heading.
     pub(crate) fn changes(&self, before: &Arc<Facts>) -> Vec<String> {
-        let (task, catalog, here) = (self.task, self.language.catalog(), self.facts());
-        let twin = self.lesson.twin_at(task).and_then(|twin| twin.sides.get(catalog.language));
-        let mut sides = twin.into_iter().flatten().map(|side| side.written.get_ref());
+        let catalog = self.language.catalog();
+        let here = self.facts();
+        let names = self.lesson.twin_at(self.task).and_then(|twin| twin.sides.get(catalog.language));
+        let twins = before.twin.as_ref().zip(here.twin.as_ref());
+
         let mut all = Vec::new();
-        for (before, now) in [(Some(before), Some(&here)), (before.twin.as_ref(), here.twin.as_ref())] {
-            let (Some(before), Some(there)) = (before, now) else { continue };
-            let show = self.lesson.show(task).beside(&here, there);
-            let [before, now] = [before, there].map(|facts| Diagram::of(facts, &show));
-            let lines = change::lines(&before, &now, catalog);
-            all.extend(sides.next().filter(|_| !lines.is_empty()).map(|side| format!("{side}:")));
+        for (side, (before, now)) in std::iter::once((before, &here)).chain(twins).enumerate() {
+            let show = self.lesson.show(self.task).beside(&here, now);
+            let lines = change::lines(&Diagram::of(before, &show), &Diagram::of(now, &show), catalog);
+            if !lines.is_empty()
+                && let Some(name) = names.and_then(|names| names.get(side))
+            {
+                all.push(format!("{}:", name.written.get_ref()));
+            }
             all.extend(lines);
         }
         all
@@ -25,19 +29,22 @@ impl Runner {
 
     /// The results of a measurement, one line per option.
     pub(crate) fn measured(&self) -> Vec<String> {
-        let (facts, catalog) = (self.facts(), self.language.catalog());
+        let facts = self.facts();
         let distributions = facts.chart.iter().flat_map(|chart| chart.spreads.iter());
-        let line = |distribution: &Distribution| {
-            let text = match distribution.ranks.map(|ranks| ranks.map(chart::number)) {
-                Some([_, median, p99, _]) if !distribution.is_flag => {
-                    UiText::plain("measure.plain").with("median", median).with("p99", p99)
-                }
-                _ => chart::bar_label(distribution),
-            };
-            let name = chart::name(distribution, catalog);
-            let colon = if name.is_empty() { "" } else { ": " };
-            format!("{name}{colon}{}", catalog.format(&text))
+        distributions.map(|distribution| self.distribution_line(distribution)).collect()
+    }
+
+    fn distribution_line(&self, distribution: &Distribution) -> String {
+        let catalog = self.language.catalog();
+        let text = match distribution.ranks.map(|ranks| ranks.map(chart::number)) {
+            Some([_, median, p99, _]) if !distribution.is_flag => {
+                UiText::plain("measure.plain").with("median", median).with("p99", p99)
+            }
+            _ => chart::bar_label(distribution),
         };
-        distributions.map(line).collect()
+
+        let name = chart::name(distribution, catalog);
+        let colon = if name.is_empty() { "" } else { ": " };
+        format!("{name}{colon}{}", catalog.format(&text))
     }
 }

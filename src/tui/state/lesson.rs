@@ -83,6 +83,10 @@ impl Playback {
         self.animation.at(self.time.as_millis() as u64)
     }
 
+    fn steps_done(&self) -> usize {
+        self.animation.steps_done(self.time.as_millis() as u64)
+    }
+
     pub fn is_over(&self) -> bool {
         self.time.as_millis() as u64 >= self.animation.ends()
     }
@@ -91,40 +95,38 @@ impl Playback {
 impl LessonScreen {
     /// The rounds and the table of the current animation frame, or of the page.
     pub fn shown_overview(&self) -> &Overview {
-        let step = |playback: &Playback| playback.animation.steps_done(playback.time.as_millis() as u64);
-        self.playback.as_ref().and_then(|it| self.animated_overviews.get(step(it))).unwrap_or(&self.overview)
+        let step = self.playback.as_ref().map(Playback::steps_done);
+        step.and_then(|step| self.animated_overviews.get(step)).unwrap_or(&self.overview)
     }
 
     /// The text from before the animation, for as long as the picture is the one that it describes.
     pub fn lingering_text(&self) -> &[Block] {
-        let is_unchanged =
-            |playback: &Playback| playback.animation.steps_done(playback.time.as_millis() as u64) == 0;
-        if !self.rewound && self.playback.as_ref().is_some_and(is_unchanged) {
-            &self.previous_text
-        } else {
-            &[]
-        }
+        let is_unchanged = self.playback.as_ref().is_some_and(|playback| playback.steps_done() == 0);
+        if is_unchanged && !self.rewound { &self.previous_text } else { &[] }
     }
 
     pub fn items(&self, catalog: &MessageCatalog) -> Vec<SheetItem> {
         if let Some(why) = &self.why {
             return why.items.clone();
         }
+
         let mut items = page_items(&self.runner);
         items.retain(|item| !matches!(item.tone, Tone::Message(_)));
-        if self.awaits_action() {
-            // Terms matter only if they differ.
-            let first = self.deliverable().next().map(|message| &message.from_term);
-            let differ = self.deliverable().any(|message| Some(&message.from_term) != first);
-            let selected = self.selected_message().map(|message| message.id);
-            items.extend(self.deliverable().map(|message| {
-                let mut text = message.description(catalog);
-                if let Some((word, value)) = message.from_term.as_ref().filter(|_| differ) {
-                    text.push_str(&format!("  {} {value}", catalog.get(&format!("field.{word}"))));
-                }
-                SheetItem::plain(Tone::Message(selected == Some(message.id)), text)
-                    .keyed("space", Click::Message(message.id))
-            }));
+        if !self.awaits_action() {
+            return items;
+        }
+
+        // Terms matter only if they differ.
+        let first = self.deliverable().next().map(|message| &message.from_term);
+        let terms_differ = self.deliverable().any(|message| Some(&message.from_term) != first);
+        let selected = self.selected_message().map(|message| message.id);
+        for message in self.deliverable() {
+            let mut text = message.description(catalog);
+            if terms_differ && let Some((word, value)) = &message.from_term {
+                text.push_str(&format!("  {} {value}", catalog.get(&format!("field.{word}"))));
+            }
+            let item = SheetItem::plain(Tone::Message(selected == Some(message.id)), text);
+            items.push(item.keyed("space", Click::Message(message.id)));
         }
         items
     }
@@ -187,21 +189,21 @@ impl LessonScreen {
         let facts = self.runner.facts();
         let own = facts.node(node)?;
         match verb {
-            "crash" => own.up.then(|| format!("crash {node}")),
-            "restart" => (!own.up).then(|| format!("restart {node}")),
-            "fire" => {
+            "crash" if own.up => Some(format!("crash {node}")),
+            "restart" if !own.up => Some(format!("restart {node}")),
+            "fire" if own.up => {
                 let timer = own.timers.iter().map(|(timer, _)| timer).min_by_key(|timer| timer.beats)?;
-                own.up.then(|| format!("fire {node} {timer}"))
+                Some(format!("fire {node} {timer}"))
             }
-            "request" => {
+            "request" if own.up => {
                 let value = request_value(self.runner.lesson(), self.runner.task(), node);
-                own.up.then(|| format!("request {node} {value}"))
+                Some(format!("request {node} {value}"))
             }
             "drop" => self.selected_message().map(|message| format!("drop m{}", message.id)),
             "cut" if facts.cuts.iter().any(|cut| !cut.is_empty()) => Some(String::from("heal")),
-            "cut" => {
+            "cut" if facts.nodes.len() > 1 => {
                 let others: NodeSet = facts.config.others(node).collect();
-                (!others.is_empty()).then(|| format!("cut {node} | {others}"))
+                Some(format!("cut {node} | {others}"))
             }
             _ => None,
         }

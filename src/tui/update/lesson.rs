@@ -2,12 +2,11 @@
 
 use crate::diagram::animation::{AnimatedMessage, Begins};
 use crate::diagram::contents::ShownMessage;
-use crate::diagram::{Diagram, Show};
+use crate::diagram::{Animation, Diagram, Show};
 use crate::history::{History, MomentId};
 use crate::i18n::MessageCatalog;
 use crate::lesson::course::Next;
 use crate::lesson::file::Fault;
-use crate::lesson::markup::Block;
 use crate::lesson::runner::{Page, ParagraphKind, Runner};
 use crate::lesson::sheet::{SheetItem, Tone};
 use crate::lesson::{Lesson, tracks};
@@ -26,7 +25,8 @@ pub(super) const FRAME: Duration = Duration::from_millis(80);
 const SEARCH_POLL: Duration = Duration::from_millis(250); // between two checks of a search
 const MIN_PAGE_MS: u64 = 2000; // the shortest time for a page while autoplay is on, in milliseconds
 /// The reading time for a letter and for a Chinese character, in milliseconds.
-const READING_MS: (u64, u64) = (60, 200);
+const LETTER_MS: u64 = 60;
+const CHINESE_CHAR_MS: u64 = 200;
 
 /// Opens a lesson where it was left, or at a task.
 pub fn open(state: &mut State, lesson: Arc<Lesson>, task: Option<usize>) -> Result<(), Fault> {
@@ -119,45 +119,54 @@ pub(super) fn open_in_course(state: &mut State, next: Next) {
 /// Shows the runner's current page, and starts its animation.
 pub fn enter_page(screen: &mut LessonScreen, reduced_motion: bool) {
     screen.previous_text = screen.runner.before();
-    let position = screen.runner.position();
-    let lesson = screen.runner.lesson().clone();
-    screen.show = lesson.show(position.task).clone();
-    (screen.why, screen.playback, screen.scroll, screen.rewound, screen.since) = (None, None, 0, false, 0);
+    screen.show = screen.runner.lesson().show(screen.runner.position().task).clone();
+    screen.why = None;
+    screen.playback = None;
+    screen.scroll = 0;
+    screen.rewound = false;
+    screen.since = 0;
+    screen.past_messages.clear();
     refresh(screen);
+
     screen.runner.prove(false);
     screen.is_searching = screen.runner.is_proving();
-    screen.past_messages.clear();
+
     let Some((animation, overviews)) = screen.runner.animation() else { return };
+    // Of two runs side by side, only the results are shown.
+    let has_twin = screen.twin_diagram.is_some();
     // What the beat changed stays marked.
-    if let Some(last) = overviews.last().filter(|_| screen.twin_diagram.is_none()) {
+    if !has_twin && let Some(last) = overviews.last() {
         screen.overview = last.clone();
     }
     screen.animated_overviews = overviews;
     screen.rewound = animation.begins == Begins::Earlier;
-    // Lost and refused messages stay visible; without animations, the last one on each link.
-    let last = animation.rounds.last().into_iter().flat_map(|round| &round.moves);
-    let is_left = |moved: &&AnimatedMessage| moved.lost || moved.note.is_rejection();
-    let moves = animation.last_moves();
-    screen.past_messages = if reduced_motion {
-        moves.into_iter().cloned().collect()
-    } else {
-        last.filter(is_left).cloned().collect()
-    };
-    // Of two runs side by side, only the results are shown.
-    if !reduced_motion && !animation.rounds.is_empty() && screen.twin_diagram.is_none() {
+    screen.past_messages = lingering_messages(&animation, reduced_motion);
+    if !reduced_motion && !animation.rounds.is_empty() && !has_twin {
         screen.playback = Some(Playback { animation, time: Duration::ZERO });
     }
+}
+
+/// The messages that stay visible after an animation: lost and refused ones, or without motion the last on each link.
+fn lingering_messages(animation: &Animation, reduced_motion: bool) -> Vec<AnimatedMessage> {
+    if reduced_motion {
+        return animation.last_moves().into_iter().cloned().collect();
+    }
+    let last = animation.rounds.last().into_iter().flat_map(|round| &round.moves);
+    last.filter(|moved| moved.lost || moved.note.is_rejection()).cloned().collect()
 }
 
 pub fn refresh(screen: &mut LessonScreen) {
     let mut views = screen.runner.views().into_iter();
     if let Some(view) = views.next() {
-        (screen.diagram, screen.overview) = (view.diagram, view.overview);
+        screen.diagram = view.diagram;
+        screen.overview = view.overview;
     }
     let (diagram, overview) = views.next().map(|twin| (twin.diagram, twin.overview)).unzip();
-    (screen.twin_diagram, screen.twin_overview) = (diagram, overview.unwrap_or_default());
+    screen.twin_diagram = diagram;
+    screen.twin_overview = overview.unwrap_or_default();
     screen.executed_lines = screen.runner.executed_lines();
     screen.runner.assess_moves(false);
+
     // The selected node must be up, unless the task is to restart one.
     let is_up = |node: NodeId| screen.diagram.card(node).is_some_and(|card| card.up);
     if screen.page() == Page::Turn && !is_up(screen.node) && !screen.needs("restart") {
@@ -207,7 +216,9 @@ pub fn perform(state: &mut State, command: UiCommand) {
                 enter_page(screen, reduced_motion);
             }
             select_hinted_move(screen);
-            text = (!shown).then(|| UiText::plain("keys.no-hint"));
+            if !shown {
+                text = Some(UiText::plain("keys.no-hint"));
+            }
         }
         other => text = take_turn(screen, &other),
     }
@@ -251,7 +262,8 @@ fn take_turn(screen: &mut LessonScreen, command: &UiCommand) -> Option<UiText> {
             let refused = run_command(screen, &line);
             // The answer to the last action is selected next.
             if screen.deliverable().any(|message| message.id > newest) {
-                (screen.since, screen.message) = (newest, None);
+                screen.since = newest;
+                screen.message = None;
             }
             return refused;
         }
@@ -326,33 +338,38 @@ pub fn save_progress(state: &mut State) {
 /// press goes one event back. In the learner's turn, the checked condition comes last.
 fn explain_previous(screen: &mut LessonScreen, catalog: &MessageCatalog) {
     let past = screen.runner.past();
-    let history = past.history();
-    let path = history.path(history.cursor());
-    let page_events = &path[path.len().saturating_sub(screen.runner.page_event_count())..];
-    // The last event also counts if its answer is in flight.
-    let answers = history.last().is_some_and(|step| !step.sent.is_empty());
-    let counts = |id| id == history.cursor() && (answers || screen.has_acted());
-    let mut events = changes(history, page_events, &screen.show);
-    events.extend(page_events.last().copied().filter(|id| counts(*id) && events.last() != Some(id)));
-    if events.is_empty() {
-        events.extend(page_events.last());
-    }
-    events.reverse();
+    let events = events_to_explain(screen, past.history());
     let back = screen.why.as_ref().map_or(0, |why| why.back + 1);
-    let turn = screen.page() == Page::Turn;
-    let items = match events.get(back) {
-        Some(id) => Some(explanation_items(history, *id, &screen.show, catalog)),
-        None if turn && back == events.len() => {
-            // The condition as the program checks it.
-            let question = screen.runner.task().expect.iter().map(|question| question.question.text());
-            let conditions = question.collect::<Vec<_>>().join("; ");
-            let checked = catalog.fill("story.checked", &[("conditions", conditions.into())]);
+    let is_turn = screen.page() == Page::Turn;
+
+    let items = match events.iter().rev().nth(back) {
+        Some(id) => Some(explanation_items(past.history(), *id, &screen.show, catalog)),
+        None if is_turn && back == events.len() => {
+            // The conditions as the program checks them.
+            let conditions: Vec<&str> =
+                screen.runner.task().expect.iter().map(|expr| expr.question.text()).collect();
+            let checked = catalog.fill("story.checked", &[("conditions", conditions.join("; ").into())]);
             Some(vec![SheetItem::plain(Tone::Say, checked)])
         }
         None => None,
     };
-    let ends = back == events.len() || back + 1 == events.len() && !turn;
-    screen.why = items.map(|items| Why { back, items, is_earliest: ends });
+    let is_earliest = back == events.len() || (back + 1 == events.len() && !is_turn);
+    screen.why = items.map(|items| Why { back, items, is_earliest });
+}
+
+/// The events of the page that changed the diagram. The last event also counts if it is the learner's, if its answer is
+/// in flight, or if there is no other.
+fn events_to_explain(screen: &LessonScreen, history: &History) -> Vec<MomentId> {
+    let path = history.path(history.cursor());
+    let page_events = &path[path.len().saturating_sub(screen.runner.page_event_count())..];
+    let mut events = changes(history, page_events, &screen.show);
+
+    let has_answer = history.last().is_some_and(|step| !step.sent.is_empty());
+    let last_counts = has_answer || screen.has_acted() || events.is_empty();
+    if last_counts && events.last() != page_events.last() {
+        events.extend(page_events.last());
+    }
+    events
 }
 
 /// Filters consecutive events down to those that changed the diagram.
@@ -360,15 +377,20 @@ fn changes(history: &History, events: &[MomentId], show: &Show) -> Vec<MomentId>
     let Some(first) = events.first().and_then(|id| history.moment(*id)) else { return Vec::new() };
     let (mut sim, _) = history.replay(first.parent);
     let mut before = Diagram::of(&sim.facts(), show);
-    let changes = |id: &MomentId| {
-        let moment = history.moment(*id)?;
-        sim.apply(&moment.event, moment.time).ok()?;
+
+    let mut changes = Vec::new();
+    for id in events {
+        let Some(moment) = history.moment(*id) else { continue };
+        if sim.apply(&moment.event, moment.time).is_err() {
+            continue;
+        }
         let now = Diagram::of(&sim.facts(), show);
-        let is_unchanged = before.same_state_as(&now);
+        if !before.same_state_as(&now) {
+            changes.push(*id);
+        }
         before = now;
-        (!is_unchanged).then_some(*id)
-    };
-    events.iter().filter_map(changes).collect()
+    }
+    changes
 }
 
 /// What happened at a step, then the reasons, and their sources at the end.
@@ -441,29 +463,33 @@ pub fn tick(state: &mut State, time: Duration) -> bool {
         screen.autoplay_in = Some(left - time);
         return proved;
     }
-    let waits = |screen: &LessonScreen| {
-        screen.is_question() || screen.is_last() || matches!(screen.page(), Page::Turn | Page::Exam)
-    };
-    (screen.autoplay_in, state.notice) = (None, None);
-    if !waits(screen) {
+
+    screen.autoplay_in = None;
+    state.notice = None;
+    if !waits_for_learner(screen) {
         state.notice = after_page_turn(screen.runner.advance(), screen, reduced_motion);
-        screen.autoplay_in = (!waits(screen) && state.notice.is_none()).then(|| reading_time(screen));
+        if !waits_for_learner(screen) && state.notice.is_none() {
+            screen.autoplay_in = Some(reading_time(screen));
+        }
     }
     save_progress(state);
     true
 }
 
+/// Whether autoplay stops at this page.
+fn waits_for_learner(screen: &LessonScreen) -> bool {
+    screen.is_question() || screen.is_last() || matches!(screen.page(), Page::Turn | Page::Exam)
+}
+
 /// The reading time for the newest text on a page.
 fn reading_time(screen: &LessonScreen) -> Duration {
-    let text = screen.runner.text();
-    let is_newest = |part: ParagraphKind| {
-        !matches!(part, ParagraphKind::Said { newest: false } | ParagraphKind::Answered)
-    };
-    let blocks =
-        text.iter().filter(|paragraph| is_newest(paragraph.part)).flat_map(|paragraph| &paragraph.blocks);
-    let chars = |block: &Block| -> u64 {
-        let chars = block.spans.iter().flat_map(|span| span.words.chars());
-        chars.map(|ch| if ch >= '\u{2e80}' { READING_MS.1 } else { READING_MS.0 }).sum()
-    };
-    Duration::from_millis(blocks.map(chars).sum::<u64>().max(MIN_PAGE_MS))
+    let mut text = screen.runner.text();
+    text.retain(|paragraph| {
+        !matches!(paragraph.part, ParagraphKind::Said { newest: false } | ParagraphKind::Answered)
+    });
+
+    let spans = text.iter().flat_map(|paragraph| &paragraph.blocks).flat_map(|block| &block.spans);
+    let chars = spans.flat_map(|span| span.words.chars());
+    let time: u64 = chars.map(|ch| if ch >= '\u{2e80}' { CHINESE_CHAR_MS } else { LETTER_MS }).sum();
+    Duration::from_millis(time.max(MIN_PAGE_MS))
 }

@@ -54,28 +54,36 @@ impl LayoutInput<'_> {
     /// side, unless that would cut them and there is room for one above the other.
     pub fn boards(&self, area: Area, runner: &Runner) -> (Area, Vec<BoardLayout>) {
         let min_rows = self.boards.iter().map(BoardSizes::min_rows).max().unwrap_or(0);
-        let (count, titles) = (self.boards.len() as u16, u16::from(self.boards.len() > 1));
-        let code = self.code.map_or(0, |code| code.rows(runner.language, area.columns).len() as u16);
-        let code = code.min(area.rows.saturating_sub(min_rows + 1 + titles));
-        let below = if code > 0 { code + 1 } else { 0 };
-        let rest = Area { row: area.row + below, rows: area.rows.saturating_sub(below), ..area };
-        let (half_width, half_height) = (rest.columns / count, rest.rows / count);
-        let is_cut = |board: &BoardSizes<'_>| board.is_cut_at(half_width);
-        let is_stacked = count > 1 && self.boards.iter().any(is_cut) && half_height > min_rows;
-        let board = |(index, sizes): (u16, &BoardSizes<'_>)| {
+        let count = self.boards.len() as u16;
+        let title_rows = u16::from(count > 1);
+
+        let excerpt_rows = self.code.map_or(0, |code| code.rows(runner.language, area.columns).len() as u16);
+        let excerpt_rows = excerpt_rows.min(area.rows.saturating_sub(min_rows + 1 + title_rows));
+        let taken = if excerpt_rows > 0 { excerpt_rows + 1 } else { 0 };
+        let rest = Area { row: area.row + taken, rows: area.rows.saturating_sub(taken), ..area };
+
+        let width = rest.columns / count;
+        let height = rest.rows / count;
+        let is_stacked =
+            count > 1 && self.boards.iter().any(|board| board.is_cut_at(width)) && height > min_rows;
+
+        let mut boards = Vec::new();
+        for (index, sizes) in (0..).zip(&self.boards) {
             let part = if is_stacked {
-                let gap = u16::from(half_height > min_rows + 2);
-                Area { row: rest.row + index * half_height, rows: half_height - gap, ..rest }
+                let gap = u16::from(height > min_rows + 2);
+                Area { row: rest.row + index * height, rows: height - gap, ..rest }
             } else {
                 Area {
-                    column: rest.column + index * half_width,
-                    columns: half_width.saturating_sub(titles),
+                    column: rest.column + index * width,
+                    columns: width.saturating_sub(title_rows),
                     ..rest
                 }
             };
-            sizes.layout(Area { row: part.row + titles, rows: part.rows.saturating_sub(titles), ..part })
-        };
-        (Area { rows: code, ..area }, (0..).zip(&self.boards).map(board).collect())
+            let below_title =
+                Area { row: part.row + title_rows, rows: part.rows.saturating_sub(title_rows), ..part };
+            boards.push(sizes.layout(below_title));
+        }
+        (Area { rows: excerpt_rows, ..area }, boards)
     }
 
     fn prefers_text_beside(&self) -> bool {
@@ -111,42 +119,53 @@ impl LayoutInput<'_> {
         }
 
         let inner = self.inner();
-        let panel = (self.columns * 2 / 5).clamp(PANEL_COLUMNS.0, PANEL_COLUMNS.1);
-        let (column, left) = (self.columns - panel, self.columns - panel - 3);
-        let columns = left.min(LONGEST);
-        let caption_rows = self.animation(columns) as u16;
-        let gap = u16::from(caption_rows > 0);
         let inner = Area { row: inner.row + 1, rows: inner.rows - 1, ..inner };
-        let rows = inner.rows.saturating_sub(caption_rows + 2 * gap);
-        let area = Area { column: 1, columns: left, rows, ..inner };
-        let (code, boards) = self.boards(area, runner);
-        let stages = boards.iter().map(|board| board.placement.clone()).collect();
-        let compactness = Compactness::ALL
+        let panel = (self.columns * 2 / 5).clamp(PANEL_COLUMNS.0, PANEL_COLUMNS.1);
+        let words = Area { column: self.columns - panel, columns: panel - 2, ..inner };
+        let air = Compactness::ALL
             .into_iter()
-            .find(|compactness| self.longest(panel - 2, *compactness) <= inner.rows.into())?;
-        let words = Area { column, columns: panel - 2, ..inner };
+            .find(|air| self.longest(words.columns, *air) <= inner.rows.into())?;
+
+        let left = self.columns - panel - 3;
+        if self.boards[0].has_table() && self.boards[0].table_width() > left {
+            return None;
+        }
+        let caption_columns = left.min(LONGEST);
+        let caption_rows = self.animation(caption_columns) as u16;
+        let gap = u16::from(caption_rows > 0);
+        let area = Area {
+            column: 1,
+            columns: left,
+            rows: inner.rows.saturating_sub(caption_rows + 2 * gap),
+            ..inner
+        };
         let caption = Area {
-            column: area.column + (left - columns) / 2,
+            column: area.column + (left - caption_columns) / 2,
             row: area.row + area.rows + gap,
-            columns,
+            columns: caption_columns,
             rows: caption_rows,
         };
-        let page = PageLayout { stages, area, code, words, film: caption, air: compactness, surplus: 0 };
-        let is_wide_enough = !self.boards[0].has_table() || self.boards[0].table_width() <= left;
-        Some(TaskLayout { page, boards }).filter(|layout| is_wide_enough && layout.has_form(Form::Ring))
+
+        let (code, boards) = self.boards(area, runner);
+        let stages = boards.iter().map(|board| board.placement.clone()).collect();
+        let page = PageLayout { stages, area, code, words, film: caption, air, surplus: 0 };
+        Some(TaskLayout { page, boards }).filter(|layout| layout.has_form(Form::Ring))
     }
 
     /// The layout without a diagram, with the text in the middle of the screen.
     pub fn text_only(&self) -> TaskLayout {
         let inner = self.inner();
         let columns = self.text_columns();
-        let fits = |air: &Compactness| self.longest(columns, *air) < inner.rows.into();
-        let air = Compactness::ALL.into_iter().find(fits).unwrap_or(Compactness::Bare);
+        let air = Compactness::ALL.into_iter().find(|air| self.longest(columns, *air) < inner.rows.into());
+        let air = air.unwrap_or(Compactness::Bare);
+
         let needed = self.longest(columns, air);
         let rows = needed.min(inner.rows.into()) as u16;
         let row = inner.row + (inner.rows - rows).div_ceil(2);
         let words = Area { column: (self.columns - columns) / 2, row, columns, rows };
-        let (none, surplus) = (Area::default(), needed - usize::from(rows));
+
+        let none = Area::default();
+        let surplus = needed - usize::from(rows);
         let page =
             PageLayout { stages: Vec::new(), area: none, code: none, words, film: words, air, surplus };
         TaskLayout { page, boards: Vec::new() }
@@ -194,52 +213,87 @@ impl LayoutInput<'_> {
             return layout;
         }
 
-        let has_table = self.boards[0].has_table();
         let mut all: Vec<TaskLayout> = Compactness::ALL.map(|air| self.arrange_below(runner, air, 0)).into();
-        // Show as much of the excerpt as possible while each node still has a row.
-        let compares =
-            |layout: &&TaskLayout| layout.boards.iter().all(|board| board.placement.form != Form::Chips);
-        let max =
-            all.iter().filter(compares).map(|layout| layout.page.code.rows).max().filter(|rows| *rows > 0);
-        if let Some(max) = max {
-            all.retain(|layout| layout.page.code.rows == max && compares(&layout));
-        }
-        // At the end the text has priority.
+        keep_longest_excerpts(&mut all);
+
+        // On the last page, the text has priority.
         let is_end = runner.is_over() && runner.page == Page::End;
-        let first = all.iter().position(|layout| is_end && layout.page.surplus == 0);
-        let best = first.or_else(|| if has_table { best_for_table(&all) } else { best_for_cards(&all) });
+        let with_all_text = all.iter().position(|layout| layout.page.surplus == 0);
+        let best = if is_end && with_all_text.is_some() {
+            with_all_text
+        } else if self.boards[0].has_table() {
+            best_for_table(&all)
+        } else {
+            best_for_cards(&all)
+        };
         all.swap_remove(best.unwrap_or(all.len() - 1))
     }
 }
 
 /// The index of the roomiest layout with a tall ring, or else of the best one that leaves out no text.
 fn best_for_cards(all: &[TaskLayout]) -> Option<usize> {
-    let find =
-        |form, rows| all.iter().position(|layout| layout.page.area.rows >= rows && layout.has_form(form));
-    let is_complete = |layout: &TaskLayout| {
+    let complete = all.iter().position(|layout| {
         let is_tall = layout.page.area.rows >= TALL_DIAGRAM_ROWS && layout.page.air <= Compactness::None;
         is_tall && layout.has_form(Form::Ring) && layout.boards.iter().all(|board| board.is_complete)
-    };
-    let tight = Some(2).filter(|index| all.get(*index).is_some_and(|layout| layout.has_form(Form::Ring)));
-    let best = all.iter().position(is_complete).or(find(Form::Ring, TALL_DIAGRAM_ROWS));
-    best.or(tight).or(find(Form::Ring, 0)).or(find(Form::Rows, 0))
+    });
+    // The third layout has no empty rows, but all of the text.
+    let is_tight_ring = all.get(2).is_some_and(|layout| layout.has_form(Form::Ring));
+
+    complete
+        .or(first_with(all, Form::Ring, TALL_DIAGRAM_ROWS))
+        .or(if is_tight_ring { Some(2) } else { None })
+        .or(first_with(all, Form::Ring, 0))
+        .or(first_with(all, Form::Rows, 0))
+}
+
+fn first_with(all: &[TaskLayout], form: Form, min_rows: u16) -> Option<usize> {
+    all.iter().position(|layout| layout.page.area.rows >= min_rows && layout.has_form(form))
+}
+
+/// Keeps the layouts that show the most of a tutorial excerpt while each node still has a row.
+fn keep_longest_excerpts(all: &mut Vec<TaskLayout>) {
+    let with_rows = all.iter().filter(|layout| has_row_per_node(layout));
+    let longest = with_rows.map(|layout| layout.page.code.rows).max().unwrap_or(0);
+    if longest > 0 {
+        all.retain(|layout| layout.page.code.rows == longest && has_row_per_node(layout));
+    }
+}
+
+fn has_row_per_node(layout: &TaskLayout) -> bool {
+    layout.boards.iter().all(|board| board.placement.form != Form::Chips)
 }
 
 /// The index of the roomiest layout that shows the most of the boards. Text is left out only for a table's rows.
 fn best_for_table(all: &[TaskLayout]) -> Option<usize> {
-    let rank = |layout: &TaskLayout| {
-        let each = |is: &dyn Fn(&BoardLayout) -> bool| layout.boards.iter().all(is);
+    let best = all.iter().map(TableRank::of).max().filter(|rank| rank.has_table)?;
+    all.iter().position(|layout| TableRank::of(layout) == best)
+}
+
+/// What a layout shows of boards with tables, from the most important.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct TableRank {
+    has_table: bool,
+    has_all_text: bool,
+    /// The other parts count only if no text is left out for them.
+    parts: [bool; 6],
+}
+
+impl TableRank {
+    fn of(layout: &TaskLayout) -> TableRank {
+        let boards = &layout.boards;
         let has_all_text = layout.page.air <= Compactness::None;
         let parts = [
-            each(&|board| board.has_headings),
-            each(&|board| board.area.columns == layout.page.area.columns),
-            each(&|board| board.states.rows > 0),
-            each(&|board| board.tracker.rows > 0),
-            each(&|board| board.is_complete),
+            boards.iter().all(|board| board.has_headings),
+            boards.iter().all(|board| board.area.columns == layout.page.area.columns),
+            boards.iter().all(|board| board.states.rows > 0),
+            boards.iter().all(|board| board.tracker.rows > 0),
+            boards.iter().all(|board| board.is_complete),
             layout.has_form(Form::Ring),
         ];
-        (each(&|board| board.table.rows > 0), has_all_text, parts.map(|part| part && has_all_text))
-    };
-    let best = all.iter().map(rank).max().filter(|(has_table, ..)| *has_table)?;
-    all.iter().position(|layout| rank(layout) == best)
+        TableRank {
+            has_table: boards.iter().all(|board| board.table.rows > 0),
+            has_all_text,
+            parts: parts.map(|part| part && has_all_text),
+        }
+    }
 }
