@@ -137,33 +137,40 @@ impl Animation {
         let (setup, path) = later.split_at(skipped);
         let begin = setup.last().copied().unwrap_or(shared);
 
-        let diagram = |facts: &Facts| Diagram::with_log_ends(facts, show, max_entries);
         let (mut sim, _) = history.replay(begin);
-        let (start, revealed) = (diagram(&sim.facts()), revealed_at(sim.facts()));
-        let (mut rounds, mut open) = (Vec::new(), OpenRound::default());
+        let start = Diagram::with_log_ends(&sim.facts(), show, max_entries);
+        let revealed = revealed_at(sim.facts());
         let mut states = vec![(begin, sim.facts())];
-        for (id, moment) in path.iter().filter_map(|id| Some((*id, history.moment(*id)?))) {
+
+        let mut rounds = Vec::new();
+        let mut open = OpenRound::default();
+        for id in path {
+            let Some(moment) = history.moment(*id) else { continue };
             let before = sim.facts();
             let Ok(step) = sim.apply(&moment.event, moment.time) else { continue };
             if open.ends_before(&step) {
                 rounds.extend(std::mem::take(&mut open).end());
             }
             let after = sim.facts();
-            open.states.push((id, after.clone()));
-            open.take(&step, &before, show, diagram(&after), revealed_at(after));
+            open.states.push((*id, after.clone()));
+            let diagram = Diagram::with_log_ends(&after, show, max_entries);
+            open.take(&step, &before, show, diagram, revealed_at(after));
         }
         if open.changes_network || !open.touched.is_empty() || !open.moves.is_empty() {
             rounds.extend(open.end());
         }
+
         let (mut rounds, later): (Vec<Round>, Vec<Vec<State>>) = notable(rounds, &start).into_iter().unzip();
         states.extend(later.into_iter().flatten());
         states.pop();
         states.push((to, sim.facts()));
+
         // The messages in flight at the end are shown even if the last round is left out.
         if let Some(round) = rounds.last_mut() {
-            round.picture = diagram(&sim.facts());
+            round.picture = Diagram::with_log_ends(&sim.facts(), show, max_entries);
             if let Some(step) = round.steps.last_mut() {
-                (step.picture, step.said) = (round.picture.clone(), usize::MAX);
+                step.picture = round.picture.clone();
+                step.said = usize::MAX;
             }
         }
         let mut animation = Animation { start, rounds, begins, said: revealed };
@@ -178,28 +185,32 @@ impl Animation {
 
     /// Sets the times of all events.
     fn schedule(&mut self) {
-        let (mut begins, mut revealed) = (0, self.said);
         let speedup = (self.rounds.len() as u64).max(MAX_FULL_SPEED_ROUNDS);
         let scaled = |time: u64| time * MAX_FULL_SPEED_ROUNDS / speedup;
+        let mut round_start = 0;
+        let mut revealed = self.said;
+
         for round in &mut self.rounds {
-            let (mut departure, mut last) = (begins, begins);
+            let mut departure = round_start;
+            let mut last_event = round_start;
             for step in &mut round.steps {
+                let flight_ms = if step.said > revealed { DECISIVE_FLIGHT_MS } else { FLIGHT_MS };
                 // Revealed text stays revealed.
-                let is_decisive = step.said > revealed;
                 revealed = revealed.max(step.said);
                 step.said = revealed;
+
                 if step.moved.is_some() {
                     step.leaves = departure;
                     departure += scaled(STAGGER_MS);
-                    last = (step.leaves + scaled(if is_decisive { DECISIVE_FLIGHT_MS } else { FLIGHT_MS }))
-                        .max(last + scaled(STAGGER_MS));
+                    last_event = (step.leaves + scaled(flight_ms)).max(last_event + scaled(STAGGER_MS));
                 } else {
-                    step.leaves = last;
+                    step.leaves = last_event;
                 }
-                step.happens = last;
+                step.happens = last_event;
             }
-            let has_no_messages = round.steps.iter().all(|step| step.moved.is_none());
-            begins = last + if has_no_messages { scaled(PAUSE_MS) } else { 0 };
+
+            let has_messages = round.steps.iter().any(|step| step.moved.is_some());
+            round_start = if has_messages { last_event } else { last_event + scaled(PAUSE_MS) };
         }
     }
 
@@ -215,44 +226,48 @@ impl Animation {
 
     /// The frame at `time` milliseconds from the start.
     pub fn at(&self, time: u64) -> AnimationFrame<'_> {
-        let (mut diagram, mut revealed) = (&self.start, self.said);
-        let (mut highlights, mut lost) = (Vec::new(), Vec::new());
+        let mut frame = AnimationFrame {
+            picture: &self.start,
+            flying: Vec::new(),
+            lost: Vec::new(),
+            news: Vec::new(),
+            said: self.said,
+        };
+
         for (round, step) in self.steps().take_while(|(_, step)| step.happens <= time) {
             let age = time - step.happens;
-            let is_notable = |card: &&Card| {
-                let was = diagram.card(card.id);
-                age < HIGHLIGHT_MS
-                    && was.is_some_and(|was| card.is_leader() && !was.is_leader() || was.up && !card.up)
-            };
-            highlights.extend(step.picture.cards.iter().filter(is_notable).map(|card| (card.id, age)));
-            (diagram, revealed) = (&step.picture, step.said);
-            let is_over = || round.steps.iter().all(|step| step.happens + HIGHLIGHT_MS < time);
-            let moved = step.moved.map(|index| &round.moves[index]);
-            lost.extend(moved.filter(|moved| moved.lost && !is_over()));
+            if age < HIGHLIGHT_MS {
+                let changed = step.picture.cards.iter().filter(|card| is_news(card, frame.picture));
+                frame.news.extend(changed.map(|card| (card.id, age)));
+            }
+            frame.picture = &step.picture;
+            frame.said = step.said;
+
+            // A lost message stays visible for a while after its round.
+            if let Some(moved) = step.moved.map(|index| &round.moves[index])
+                && moved.lost
+                && round.steps.iter().any(|step| time <= step.happens + HIGHLIGHT_MS)
+            {
+                frame.lost.push(moved);
+            }
         }
-        let is_in_flight = |step: &AnimationStep| step.leaves <= time && time < step.happens;
-        let in_flight = self.steps().filter(|(_, step)| is_in_flight(step)).filter_map(|(round, step)| {
-            let fraction = (time - step.leaves) as f32 / (step.happens - step.leaves).max(1) as f32;
-            Some((&round.moves[step.moved?], fraction))
-        });
-        AnimationFrame {
-            picture: diagram,
-            flying: in_flight.collect(),
-            lost,
-            news: highlights,
-            said: revealed,
+
+        for (round, step) in self.steps() {
+            if let Some(index) = step.moved
+                && (step.leaves..step.happens).contains(&time)
+            {
+                let fraction = (time - step.leaves) as f32 / (step.happens - step.leaves) as f32;
+                frame.flying.push((&round.moves[index], fraction));
+            }
         }
+        frame
     }
 
     /// The last message on each link.
     pub fn last_moves(&self) -> Vec<&AnimatedMessage> {
         let mut last: Vec<&AnimatedMessage> = Vec::new();
         for message in self.rounds.iter().rev().flat_map(|round| round.moves.iter().rev()) {
-            let ends = |message: &AnimatedMessage| {
-                let (one, other) = (message.note.from, message.note.to);
-                (one.min(other), one.max(other))
-            };
-            if !last.iter().any(|known| ends(known) == ends(message)) {
+            if last.iter().all(|known| ends(known) != ends(message)) {
                 last.push(message);
             }
         }
@@ -260,9 +275,21 @@ impl Animation {
     }
 }
 
+/// The two nodes of a message's link, in either direction.
+fn ends(message: &AnimatedMessage) -> NodeSet {
+    [message.note.from, message.note.to].into_iter().collect()
+}
+
+/// Whether a node has become a leader or crashed since this diagram.
+fn is_news(card: &Card, before: &Diagram) -> bool {
+    let Some(old) = before.card(card.id) else { return false };
+    (card.is_leader() && !old.is_leader()) || (old.up && !card.up)
+}
+
 /// Omits rounds that change nothing, but keeps the last one if no round changes anything.
 fn notable(mut rounds: Vec<(Round, Vec<State>)>, start: &Diagram) -> Vec<(Round, Vec<State>)> {
-    let (newest, mut shown) = (rounds.last().cloned(), start.clone());
+    let newest = rounds.last().cloned();
+    let mut shown = start.clone();
     rounds.retain(|(round, _)| {
         let before = std::mem::replace(&mut shown, round.picture.clone());
         // A lost message or a rejection changes nothing but is worth seeing.
@@ -312,16 +339,19 @@ impl OpenRound {
         self.changes_network |= step.letter.is_none() && step.node.is_none();
         self.touched = self.touched.iter().chain(step.node).collect();
         self.sent.extend(step.sent.iter().map(|message| message.id()));
+
         let is_dropped = matches!(step.event, Event::Drop(_));
-        let travels = is_dropped || matches!(step.event, Event::Deliver(_));
-        let is_visible = |from, to| from != to && show.nodes.contains(from) && show.nodes.contains(to);
-        let message =
-            step.letter.as_ref().filter(|message| travels && is_visible(message.from(), message.to()));
-        let moved = message.map(|_| self.moves.len());
-        self.moves.extend(message.map(|message| {
-            let shown = ShownMessage::of(&**message, before, show);
-            AnimatedMessage { note: shown, lost: is_dropped || step.lost.is_some() }
-        }));
+        let mut moved = None;
+        if let Some(message) = &step.letter
+            && (is_dropped || matches!(step.event, Event::Deliver(_)))
+            && message.from() != message.to()
+            && show.nodes.contains(message.from())
+            && show.nodes.contains(message.to())
+        {
+            moved = Some(self.moves.len());
+            let note = ShownMessage::of(&**message, before, show);
+            self.moves.push(AnimatedMessage { note, lost: is_dropped || step.lost.is_some() });
+        }
         self.steps.push(AnimationStep { moved, picture: diagram, said: revealed, leaves: 0, happens: 0 });
     }
 

@@ -4,8 +4,8 @@ use super::hue;
 use super::show::{self, Show};
 use crate::i18n::MessageCatalog;
 use crate::model::{
-    Activity, Answer, AnyEnvelope, AnyInFlight, Datum, Distribution, Facts, Field, NodeFacts, NodeId,
-    NodeSet, PictureSlot, PollAnswer, Status, UiText,
+    Activity, Answer, AnyEnvelope, Datum, Distribution, Facts, Field, NodeFacts, NodeId,
+    NodeSet, PictureSlot, Poll, PollAnswer, Status, UiText,
 };
 
 mod joint;
@@ -155,28 +155,25 @@ impl Diagram {
 
     /// Like [`Diagram::of`], with table columns only for the last `max_entries` entries of each node's log.
     pub(crate) fn with_log_ends(facts: &Facts, show: &Show, max_entries: usize) -> Diagram {
-        let drawn = || facts.nodes.iter().filter(|node| show.nodes.contains(node.id));
-        let mut cards: Vec<Card> = drawn().map(|node| card(node, facts, show)).collect();
-        let columns = table::fill(&mut cards, &drawn().collect::<Vec<_>>(), facts, show, max_entries);
-        let is_linked = |from, to| !facts.is_cut(from, to);
-        let rooms = rooms(show.nodes, &|one, other| is_linked(one, other) || is_linked(other, one));
-        let together = |from, to| rooms.iter().any(|group| group.contains(from) && group.contains(to));
-        let pairs = show.nodes.iter().flat_map(|from| show.nodes.iter().map(move |to| (from, to)));
-        let cuts = pairs.filter(|(from, to)| !is_linked(*from, *to) && together(*from, *to)).collect();
-        let slow = facts.slow.iter().map(|(link, _)| *link);
-        let slow = slow.filter(|(from, to)| is_linked(*from, *to) && together(*from, *to)).collect();
-        let flights = facts.messages.iter().filter(|in_flight| {
-            show.nodes.contains(in_flight.letter.from()) && show.nodes.contains(in_flight.letter.to())
-        });
-        let messages = flights.map(|in_flight| ShownMessage {
-            arrives: !in_flight.held && facts.arrives(in_flight.letter.from(), in_flight.letter.to()),
-            ..ShownMessage::of(&*in_flight.letter, facts, show)
-        });
+        let nodes: Vec<&NodeFacts> = facts.nodes.iter().filter(|node| show.nodes.contains(node.id)).collect();
+        let mut cards: Vec<Card> = nodes.iter().map(|node| card(node, facts, show)).collect();
+        let columns = table::fill(&mut cards, &nodes, facts, show, max_entries);
+
+        // A link between two groups is part of the partition, and has no mark of its own.
+        let rooms = rooms(show.nodes, facts);
+        let mut cuts = Vec::new();
+        for from in show.nodes.iter() {
+            let unreachable = show.nodes.iter().filter(|to| facts.is_cut(from, *to));
+            cuts.extend(unreachable.filter(|to| are_together(&rooms, from, *to)).map(|to| (from, to)));
+        }
+        let mut slow: Vec<(NodeId, NodeId)> = facts.slow.iter().map(|(link, _)| *link).collect();
+        slow.retain(|(from, to)| !facts.is_cut(*from, *to) && are_together(&rooms, *from, *to));
+
         Diagram {
             bars: bars(facts, show),
             cuts,
             slow,
-            notes: messages.collect(),
+            notes: messages_in_flight(facts, show),
             clients: if show.clients { clients(facts) } else { Vec::new() },
             spreads: facts.chart.as_ref().map_or(Vec::new(), |chart| chart.spreads.clone()),
             cards,
@@ -239,16 +236,24 @@ impl ShownMessage {
     /// How a message is displayed in the given state.
     pub fn of(message: &dyn AnyEnvelope, facts: &Facts, show: &Show) -> ShownMessage {
         // A rejection may reach a deposed leader that sent the entries in an older term.
-        let is_old =
-            |node: &NodeFacts| node.status.doing != Activity::Leads && message.field("success").is_some();
-        let is_later =
-            facts.node(message.to()).is_some_and(|node| message.epoch() > node.epoch || is_old(node));
-        let word = show.short_label(message, facts.profile, is_later);
-        let shown = |name: &str| show.at(PictureSlot::Card).find(|field| field.word == name);
-        let mut fields = message.fields().into_iter();
-        let from_term = fields.find_map(|(name, value)| Some((shown(name)?.word, show.brief(&value))));
-        let (from, to, hue) = (message.from(), message.to(), hue::of_message(message, facts, show));
-        ShownMessage { id: message.id().0, from, to, word, from_term, arrives: true, hue }
+        let is_later = facts.node(message.to()).is_some_and(|receiver| {
+            let is_deposed = receiver.status.doing != Activity::Leads && message.field("success").is_some();
+            message.epoch() > receiver.epoch || is_deposed
+        });
+        let from_term = message.fields().into_iter().find_map(|(name, value)| {
+            let field = show.at(PictureSlot::Card).find(|field| field.word == name)?;
+            Some((field.word, show.brief(&value)))
+        });
+
+        ShownMessage {
+            id: message.id().0,
+            from: message.from(),
+            to: message.to(),
+            word: show.short_label(message, facts.profile, is_later),
+            from_term,
+            arrives: true,
+            hue: hue::of_message(message, facts, show),
+        }
     }
 
     /// Whether the message is a rejection.
@@ -293,39 +298,62 @@ fn clients(facts: &Facts) -> Vec<Client> {
     found
 }
 
+fn messages_in_flight(facts: &Facts, show: &Show) -> Vec<ShownMessage> {
+    let mut shown = Vec::new();
+    for flight in &facts.messages {
+        let message = &*flight.letter;
+        if show.nodes.contains(message.from()) && show.nodes.contains(message.to()) {
+            let arrives = !flight.held && facts.arrives(message.from(), message.to());
+            shown.push(ShownMessage { arrives, ..ShownMessage::of(message, facts, show) });
+        }
+    }
+    shown
+}
+
 fn card(node: &NodeFacts, facts: &Facts, show: &Show) -> Card {
-    let is_on_card = |field: &&'static Field| {
-        show.fields.iter().any(|shown| match shown.spot {
-            PictureSlot::Card | PictureSlot::Bare | PictureSlot::Members(..) => shown == field,
-            PictureSlot::Votes(votes) => votes == *field,
-            _ => false,
-        })
-    };
-    let lines = node.profile.fields.iter().copied().filter(is_on_card).map(|field| CardLine {
-        word: field.word,
-        bare: field.spot == PictureSlot::Bare,
-        value: match node.up || field.is_on_disk() {
-            true => match node.joint().filter(|_| matches!(field.spot, PictureSlot::Members(..))) {
-                Some(joint) => joint.label(),
-                None => show.brief(&node.read(field.whole())),
-            },
-            false => String::new(),
-        },
-    });
-    let status = show.at(PictureSlot::Status).next().map(|_| node.status);
-    let tally = tally(node, facts, show);
+    let fields = node.profile.fields.iter().copied().filter(|field| is_on_card(field, show));
+    let mut lines: Vec<CardLine> = fields.map(|field| card_line(node, field, show)).collect();
+
+    let mut tally = tally(node, facts, show);
     // One bar cannot show two majorities.
-    let joint = tally.and_then(|_| joint::counts(node, facts));
+    if tally.is_some()
+        && let Some(counts) = joint::counts(node, facts)
+    {
+        lines.extend(counts);
+        tally = None;
+    }
+
     Card {
         id: node.id,
         up: node.up,
         paused: node.paused,
-        status,
-        tally: tally.filter(|_| joint.is_none()),
-        lines: lines.chain(joint.into_iter().flatten()).collect(),
+        status: show.at(PictureSlot::Status).next().map(|_| node.status),
+        tally,
+        lines,
         row: Vec::new(),
         hue: hue::of_node(node, show),
     }
+}
+
+fn is_on_card(field: &'static Field, show: &Show) -> bool {
+    show.fields.iter().any(|shown| match shown.spot {
+        PictureSlot::Card | PictureSlot::Bare | PictureSlot::Members(..) => *shown == field,
+        PictureSlot::Votes(votes) => votes == field,
+        _ => false,
+    })
+}
+
+fn card_line(node: &NodeFacts, field: &'static Field, show: &Show) -> CardLine {
+    let value = if !node.up && !field.is_on_disk() {
+        String::new()
+    } else if let PictureSlot::Members(..) = field.spot
+        && let Some(joint) = node.joint()
+    {
+        joint.label()
+    } else {
+        show.brief(&node.read(field.whole()))
+    };
+    CardLine { word: field.word, bare: field.spot == PictureSlot::Bare, value }
 }
 
 /// The catalog keys of all tallies other than replication.
@@ -336,67 +364,87 @@ const REPLICATED_KEY: &str = "tally.written";
 /// The quorum that a node is collecting. A leader counts the replicas of its entries. Its votes are shown
 /// until the last one arrives, although it stops counting at a majority.
 fn tally(node: &NodeFacts, facts: &Facts, show: &Show) -> Option<Tally> {
-    let is_active = matches!(node.status.doing, Activity::Asks | Activity::Leads | Activity::Knows);
     if !node.up || show.fields.iter().all(|field| field.spot == PictureSlot::Bare) {
         return None;
     }
     if let Some(poll) = (node.profile.poll)(node, facts) {
-        let count = |predicate: &dyn Fn(&PollAnswer) -> bool| {
-            poll.stances.iter().filter(|one| predicate(one)).count()
-        };
-        let matches_poll =
-            |word: &&str| word.strip_prefix("tally") == poll.question.key.strip_prefix("meter");
-        let word = TALLY_KEYS.into_iter().find(matches_poll).unwrap_or(REPLICATED_KEY);
-        let (yes, of) = (count(&|one| *one == PollAnswer::Yes), count(&|one| *one != PollAnswer::Outside));
-        // Only the participants of a transaction vote on it, and all of them must.
-        let of = if word == "tally.transaction" { poll.needed } else { of };
-        return Some(Tally { word, yes, of, needed: poll.needed });
+        return Some(poll_tally(&poll));
     }
-    let counted = |field: &'static Field| match node.read(field.whole()) {
-        Datum::Nodes(nodes) if !nodes.is_empty() => Some(nodes),
-        _ => None,
-    };
+    if !matches!(node.status.doing, Activity::Asks | Activity::Leads | Activity::Knows) {
+        return None;
+    }
+
     let (members, votes, holders) = node.profile.fields.iter().find_map(|field| match field.spot {
         PictureSlot::Members(votes, holders) => Some((*field, votes, holders)),
         _ => None,
     })?;
-    let of = counted(members).map_or(facts.nodes.len(), NodeSet::len);
-    let needed = |yes| node.joint().map_or(of / 2 + 1, |joint| joint.needed(yes));
-    let tally = |word, yes: NodeSet| Tally { word, yes: yes.len(), of, needed: needed(yes) };
-    let is_own = |message: &dyn AnyEnvelope| (message.to(), message.epoch()) == (node.id, node.epoch);
-    let is_vote =
-        |in_flight: &AnyInFlight| is_own(&*in_flight.letter) && in_flight.field("vote_granted").is_some();
-    let won = counted(votes).filter(|_| facts.messages.iter().any(is_vote));
-    let written = counted(holders).map(|yes| tally(REPLICATED_KEY, yes));
-    written.or_else(|| won.map(|yes| tally("tally.won", yes))).filter(|_| is_active)
+    let (word, yes) = match nonempty_set(node, holders) {
+        Some(holders) => (REPLICATED_KEY, holders),
+        None if has_votes_in_flight(node, facts) => ("tally.won", nonempty_set(node, votes)?),
+        None => return None,
+    };
+
+    let of = nonempty_set(node, members).map_or(facts.nodes.len(), NodeSet::len);
+    let needed = node.joint().map_or(of / 2 + 1, |joint| joint.needed(yes));
+    Some(Tally { word, yes: yes.len(), of, needed })
+}
+
+fn poll_tally(poll: &Poll) -> Tally {
+    let subject = poll.question.key.strip_prefix("meter");
+    let word = TALLY_KEYS.into_iter().find(|key| key.strip_prefix("tally") == subject).unwrap_or(REPLICATED_KEY);
+    let yes = poll.stances.iter().filter(|answer| **answer == PollAnswer::Yes).count();
+    let asked = poll.stances.iter().filter(|answer| **answer != PollAnswer::Outside).count();
+
+    // Only the participants of a transaction vote on it, and all of them must.
+    let of = if word == "tally.transaction" { poll.needed } else { asked };
+    Tally { word, yes, of, needed: poll.needed }
+}
+
+fn nonempty_set(node: &NodeFacts, field: &'static Field) -> Option<NodeSet> {
+    match node.read(field.whole()) {
+        Datum::Nodes(nodes) if !nodes.is_empty() => Some(nodes),
+        _ => None,
+    }
+}
+
+fn has_votes_in_flight(node: &NodeFacts, facts: &Facts) -> bool {
+    facts.messages.iter().any(|flight| {
+        let is_for_node = flight.letter.to() == node.id && flight.letter.epoch() == node.epoch;
+        is_for_node && flight.field("vote_granted").is_some()
+    })
 }
 
 /// Bars with the votes of each candidate and leader, or with the members that have agreed.
 fn bars(facts: &Facts, show: &Show) -> Vec<Bar> {
+    let mut active: Vec<&NodeFacts> = facts.nodes.iter().filter(|node| show.nodes.contains(node.id)).collect();
+    active.retain(|node| matches!(node.status.doing, Activity::Asks | Activity::Leads));
+
     let mut bars = Vec::new();
     for field in &show.fields {
-        let is_active = |node: &&NodeFacts| matches!(node.status.doing, Activity::Asks | Activity::Leads);
-        let active_nodes =
-            || facts.nodes.iter().filter(is_active).filter(|node| show.nodes.contains(node.id));
-        if let PictureSlot::Members(votes, copies) = field.spot {
-            bars.extend(active_nodes().filter_map(|node| members(node, field, [copies, votes], show)));
-        }
-        let PictureSlot::Votes(votes) = field.spot else { continue };
-        for node in active_nodes() {
-            let epoch = |node: &NodeFacts| (votes.epoch)(&*node.kept);
-            let voted_for_node = |voter: &&NodeFacts| {
-                voter.read(votes.whole()) == Datum::Node(node.id) && epoch(voter) == epoch(node)
-            };
-            let (of, enough) = (facts.nodes.len(), node.status.doing == Activity::Leads);
-            // A leader has stopped counting, so all its votes count.
-            let count = match node.read(field.whole()) {
-                Datum::Nodes(voters) if !enough => voters.len(),
-                _ => facts.nodes.iter().filter(voted_for_node).count(),
-            };
-            bars.push(Bar { word: field.word, node: node.id, count, of, enough, who: Vec::new() });
+        for node in &active {
+            match field.spot {
+                PictureSlot::Members(votes, copies) => bars.extend(members(node, field, [copies, votes], show)),
+                PictureSlot::Votes(vote) => bars.push(votes_bar(node, field, vote, facts)),
+                _ => {}
+            }
         }
     }
     bars
+}
+
+/// The votes of a node. It counts them in the field `counted`, and each voter keeps its own in the field `vote`.
+fn votes_bar(node: &NodeFacts, counted: &'static Field, vote: &'static Field, facts: &Facts) -> Bar {
+    let is_leader = node.status.doing == Activity::Leads;
+    let term = (vote.epoch)(&*node.kept);
+    let count = match node.read(counted.whole()) {
+        Datum::Nodes(voters) if !is_leader => voters.len(),
+        // A leader has stopped counting, so all its votes count.
+        _ => {
+            let same_term = facts.nodes.iter().filter(|voter| (vote.epoch)(&*voter.kept) == term);
+            same_term.filter(|voter| voter.read(vote.whole()) == Datum::Node(node.id)).count()
+        }
+    };
+    Bar { word: counted.word, node: node.id, count, of: facts.nodes.len(), enough: is_leader, who: Vec::new() }
 }
 
 /// The members that have a leader's entries or, until there are any, the members that voted for it.
@@ -408,23 +456,32 @@ fn members(node: &NodeFacts, field: &'static Field, with: [&'static Field; 2], s
         Datum::Nodes(yes) => Some((with.word, yes.among(all))),
         _ => None,
     })?;
-    let who = show.nodes.iter().map(|other| (other, all.contains(other).then_some(yes.contains(other))));
-    let (count, of) = (yes.len(), all.len());
-    let enough = node.joint().map_or(2 * count > of, |joint| joint.is_quorum(yes));
-    Some(Bar { word, node: node.id, count, of, enough, who: who.collect() })
+
+    let mut who = Vec::new();
+    for other in show.nodes.iter() {
+        let has_agreed = if all.contains(other) { Some(yes.contains(other)) } else { None };
+        who.push((other, has_agreed));
+    }
+    let enough = node.joint().map_or(2 * yes.len() > all.len(), |joint| joint.is_quorum(yes));
+    Some(Bar { word, node: node.id, count: yes.len(), of: all.len(), enough, who })
 }
 
-/// Groups of nodes that are connected, directly or through others.
-fn rooms(nodes: NodeSet, linked: &dyn Fn(NodeId, NodeId) -> bool) -> Vec<NodeSet> {
+/// Groups of nodes that are connected in some direction, directly or through others.
+fn rooms(nodes: NodeSet, facts: &Facts) -> Vec<NodeSet> {
     let mut groups: Vec<NodeSet> = Vec::new();
     for node in nodes.iter() {
-        let joined = |group: &NodeSet| group.iter().any(|other| linked(node, other));
-        let (near, mut apart): (Vec<NodeSet>, Vec<NodeSet>) = groups.into_iter().partition(joined);
-        apart.push(near.iter().flat_map(|group| group.iter()).chain([node]).collect());
+        let (linked, mut apart): (Vec<NodeSet>, Vec<NodeSet>) = groups
+            .into_iter()
+            .partition(|group| group.iter().any(|other| !facts.is_cut(node, other) || !facts.is_cut(other, node)));
+        apart.push(linked.iter().flat_map(|group| group.iter()).chain([node]).collect());
         groups = apart;
     }
     groups.sort_by_key(|group| group.iter().next());
     groups
+}
+
+fn are_together(groups: &[NodeSet], one: NodeId, other: NodeId) -> bool {
+    groups.iter().any(|group| group.contains(one) && group.contains(other))
 }
 
 old_names!(diagram::contents);

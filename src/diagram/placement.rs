@@ -4,10 +4,11 @@
 //! chosen: a ring of large cards, a ring, one row for each node, or chips in a single row.
 
 use super::areas::Area;
-use super::contents::{Card, Cell, Diagram, Tally};
+use super::contents::{Card, CardLine, Cell, Diagram, Tally};
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::width;
 use crate::model::{Activity, NOTHING, NodeId, NodeSet, text::number};
+use std::f32::consts::TAU;
 
 /// A point in columns and half rows. A half row is about as high as a column is wide.
 pub type Point = (f32, f32);
@@ -81,28 +82,48 @@ struct RequiredSizes {
     clients: u16,
 }
 
+fn raise(size: &mut u16, at_least: usize) {
+    *size = (*size).max(at_least as u16);
+}
+
 impl RequiredSizes {
     fn of(diagrams: &[&Diagram], catalog: &MessageCatalog) -> RequiredSizes {
-        let cards = || diagrams.iter().flat_map(|diagram| &diagram.cards);
-        let max_of = |of: &dyn Fn(&Card) -> usize| cards().map(of).max().unwrap_or(0) as u16;
-        let clients = || diagrams.iter().flat_map(|diagram| &diagram.clients);
-        RequiredSizes {
-            role: max_of(&|card| width(&card.role_text(catalog))),
-            fact: max_of(&|card| card.facts(catalog).iter().map(|fact| width(fact)).max().unwrap_or(0)),
-            facts: max_of(&|card| card.facts(catalog).len()),
-            line: max_of(&|card| width(&card.row_texts(catalog).0)),
-            joint_counts: max_of(&|card| width(&card.row_texts(catalog).1)),
-            tally: max_of(&|card| card.tally.map_or(0, |tally| tally.columns(catalog))),
-            count: max_of(&|card| {
-                let first_line =
-                    |tally: Tally| width(catalog.get(tally.word)) + 1 + width(&tally.count(catalog));
-                card.tally.map_or(0, |tally| first_line(tally).max(tally.of + 2))
-            }),
-            big: max_of(&|card| card.main_number().map_or(0, str::len)),
-            entry: max_of(&|card| card.entries().iter().map(EntryLabel::columns).max().unwrap_or(0)),
-            entries: max_of(&|card| card.entries().len()),
-            client: clients().map(|client| width(&catalog.format(&client.command))).max().unwrap_or(0) as u16,
-            clients: diagrams.iter().map(|diagram| diagram.clients.len()).max().unwrap_or(0) as u16,
+        let mut sizes = RequiredSizes::default();
+        for diagram in diagrams {
+            for card in &diagram.cards {
+                sizes.make_room_for(card, catalog);
+            }
+            for client in &diagram.clients {
+                raise(&mut sizes.client, width(&catalog.format(&client.command)));
+            }
+            raise(&mut sizes.clients, diagram.clients.len());
+        }
+        sizes
+    }
+
+    fn make_room_for(&mut self, card: &Card, catalog: &MessageCatalog) {
+        raise(&mut self.role, width(&card.role_text(catalog)));
+        raise(&mut self.big, card.main_number().map_or(0, str::len));
+
+        let facts = card.facts(catalog);
+        raise(&mut self.facts, facts.len());
+        for fact in &facts {
+            raise(&mut self.fact, width(fact));
+        }
+        let (line, joint_counts) = card.row_texts(catalog);
+        raise(&mut self.line, width(&line));
+        raise(&mut self.joint_counts, width(&joint_counts));
+
+        if let Some(tally) = card.tally {
+            let first_line = width(catalog.get(tally.word)) + 1 + width(&tally.count(catalog));
+            raise(&mut self.tally, tally.columns(catalog));
+            raise(&mut self.count, first_line.max(tally.of + 2));
+        }
+
+        let entries = card.entries();
+        raise(&mut self.entries, entries.len());
+        for entry in &entries {
+            raise(&mut self.entry, entry.columns());
         }
     }
 
@@ -179,13 +200,14 @@ impl Placement {
     /// Places the clients in or just below the upper corners, wherever no card is in the way.
     fn place_clients(&mut self, sizes: &RequiredSizes, groups: &[NodeSet]) {
         self.clients.clear();
-        let (column, columns) = (self.area.column + 1, self.area.columns.saturating_sub(2));
-        let total_width =
-            if self.scale > 0 { CLIENT_COLUMNS + 1 } else { 0 } + sizes.client.max(MIN_REPLY_COLUMNS);
+        let icon = if self.scale > 0 { CLIENT_COLUMNS + 1 } else { 0 };
+        let columns = icon + sizes.client.max(MIN_REPLY_COLUMNS);
         let rows = if self.scale > 0 { 3 } else { 2 };
-        let right = column + columns.saturating_sub(total_width);
-        let seat = |(column, row)| Area { column, row: self.area.row + row, columns: total_width, rows };
-        let mut corners = [(column, 0), (right, 0), (column, rows), (right, rows)].map(seat);
+        let left = self.area.column + 1;
+        let right = left + self.area.columns.saturating_sub(2 + columns);
+        let mut corners = [(left, 0), (right, 0), (left, rows), (right, rows)]
+            .map(|(column, row)| Area { column, row: self.area.row + row, columns, rows });
+
         // Prefer corners that no partition line crosses.
         let walls: Vec<_> = groups.iter().skip(1).map(|group| self.gap(*group)).collect();
         corners.sort_by_key(|seat| {
@@ -204,53 +226,70 @@ impl Placement {
 
     /// Places the nodes in rows, or as chips in a single row.
     fn place_in_line(&mut self, sizes: &RequiredSizes, order: &[NodeId], has_partition: bool) {
-        let (count, area) = (order.len().max(1) as u16, self.area);
-        (self.scale, self.is_split, self.fact) = (0, false, sizes.line);
+        let count = order.len().max(1) as u16;
+        let area = self.area;
+        self.scale = 0;
+        self.is_split = false;
+        self.fact = sizes.line;
         self.tally = self.tally.max(sizes.joint_counts);
         self.form = if area.rows >= count { Form::Rows } else { Form::Chips };
-        // If space is short, drop the tallies first, then shrink roles to symbols, then drop the fields and
-        // the oldest entries.
+
         let log = sizes.entries * (self.entry + 1);
-        let head = |placement: &Placement| {
-            placement.header_width() + 1 + placement.tally + u16::from(placement.tally > 0)
-        };
-        let is_full = |placement: &Placement| head(placement) + log > area.columns;
         let mark = if has_partition { CUT_OFF_COLUMNS } else { 0 };
-        if head(self) + log + mark > area.columns {
+        self.shorten_rows(sizes.entries, mark);
+
+        if self.form == Form::Chips {
+            let pitch = area.columns / count;
+            let first = Area { columns: pitch.saturating_sub(1), rows: area.rows.min(1), ..area };
+            self.seats = place_nodes(order, |index| Area { column: first.column + index * pitch, ..first });
+            return;
+        }
+
+        let wall = u16::from(has_partition && area.rows > count);
+        let pitch = if area.rows >= count * 2 + wall { 2 } else { 1 };
+        let columns = (self.width_before_log() + log).min(area.columns);
+        let left = ((area.columns - columns) / 2).max(mark.min(area.columns - columns));
+        let top = area.rows.saturating_sub(count * pitch + wall) / 2;
+        let first = Area { column: area.column + left, row: area.row + top, columns, rows: 1 };
+        self.seats = place_nodes(order, |index| Area { row: first.row + index * pitch, ..first });
+    }
+
+    /// If space is short, drops the tallies first, then shrinks roles to symbols, then drops the fields and the oldest
+    /// entries. `mark` is the width of the mark before a row that is cut off.
+    fn shorten_rows(&mut self, entries: u16, mark: u16) {
+        let room = self.area.columns;
+        let entry = self.entry + 1;
+        let log = entries * entry;
+
+        if self.width_before_log() + log + mark > room {
             self.tally = 0;
         }
-        if is_full(self) {
+        if self.width_before_log() + log > room {
             self.role = self.role.min(1);
         }
-        if is_full(self) && head(self) + 2 * (self.entry + 1) > area.columns {
+        // Two entries are worth more than the fields.
+        if self.width_before_log() + log.min(2 * entry) > room {
             self.fact = 0;
         }
         if self.entry > 0 {
-            let group = area.columns.saturating_sub(head(self)) / (self.entry + 1);
-            self.skip = sizes.entries.saturating_sub(group.max(1)).into();
+            let fitting = room.saturating_sub(self.width_before_log()) / entry;
+            self.skip = entries.saturating_sub(fitting.max(1)).into();
         }
-        let wall = u16::from(has_partition && area.rows > count);
-        let step = if area.rows >= count * 2 + wall { 2 } else { 1 };
-        let columns = (head(self) + log).min(area.columns);
-        let left = ((area.columns - columns) / 2).max(mark.min(area.columns - columns));
-        let top = area.rows.saturating_sub(count * step + wall) / 2;
-        let chip = area.columns / count;
-        let is_vertical = self.form == Form::Rows;
-        let row = Area { column: area.column + left, row: area.row + top, columns, rows: 1 };
-        let first = Area { columns: chip.saturating_sub(1), rows: area.rows.min(1), ..area };
-        self.seats = place_nodes(order, |index| match is_vertical {
-            true => Area { row: row.row + index * step, ..row },
-            false => Area { column: first.column + index * chip, ..first },
-        });
+    }
+
+    fn width_before_log(&self) -> u16 {
+        self.header_width() + 1 + self.tally + u16::from(self.tally > 0)
     }
 
     /// The combined width of a node's name, role and fields in the row layout.
     pub fn header_width(&self) -> u16 {
-        4 + match self.role {
+        let role = match self.role {
             0 => 0,
             1 => 2,
             role => role + 3,
-        } + if self.fact > 0 { self.fact + 1 } else { 0 }
+        };
+        let fields = if self.fact > 0 { self.fact + 1 } else { 0 };
+        4 + role + fields
     }
 
     /// The area of a node, including its entries.
@@ -273,22 +312,27 @@ impl Placement {
     /// Finds the widest gap between a partition and the other nodes. Returns its width, its normal direction,
     /// and the offset of its center line in that direction.
     pub fn gap(&self, group: NodeSet) -> (f32, Point, f32) {
-        let between = |(across, down): Point| {
-            let (mut last, mut first) = (f32::MIN, f32::MAX);
+        let mut widest = (f32::MIN, (0.0, 0.0), 0.0);
+        for degrees in (0..360).step_by(2) {
+            let direction = (degrees as f32).to_radians().sin_cos();
+            let mut end_of_others = f32::MIN;
+            let mut start_of_group = f32::MAX;
             for (node, seat) in &self.seats {
-                let (distance, extent) = extent(seat, (across, down));
-                match group.contains(*node) {
-                    true => first = first.min(distance - extent),
-                    false => last = last.max(distance + extent),
+                let (distance, extent) = extent(seat, direction);
+                if group.contains(*node) {
+                    start_of_group = start_of_group.min(distance - extent);
+                } else {
+                    end_of_others = end_of_others.max(distance + extent);
                 }
             }
-            (first - last, (across, down), (first + last) / 2.0)
-        };
-        let directions = (0..180).map(|angle| between((angle as f32 * 2.0).to_radians().sin_cos()));
-        directions.fold(
-            (f32::MIN, (0.0, 0.0), 0.0),
-            |best, direction| if direction.0 > best.0 { direction } else { best },
-        )
+
+            let (widest_gap, ..) = widest;
+            let gap = start_of_group - end_of_others;
+            if gap > widest_gap {
+                widest = (gap, direction, (start_of_group + end_of_others) / 2.0);
+            }
+        }
+        widest
     }
 }
 
@@ -301,10 +345,11 @@ fn extent(part: &Area, (across, down): Point) -> (f32, f32) {
 
 /// Orders the nodes around a ring so that each partition is contiguous, keeping the given order if possible.
 pub(super) fn ring_order(nodes: &[NodeId], groups: &[NodeSet]) -> Vec<NodeId> {
-    let next = || nodes.iter().zip(nodes.iter().cycle().skip(1));
-    let is_contiguous =
-        |group: &NodeSet| next().filter(|(a, b)| group.contains(**a) != group.contains(**b)).count() <= 2;
-    if groups.iter().all(is_contiguous) { nodes.to_vec() } else { order(nodes, groups) }
+    let all_contiguous = groups.iter().all(|group| {
+        let neighbors = nodes.iter().zip(nodes.iter().cycle().skip(1));
+        neighbors.filter(|(one, next)| group.contains(**one) != group.contains(**next)).count() <= 2
+    });
+    if all_contiguous { nodes.to_vec() } else { order(nodes, groups) }
 }
 
 fn order(nodes: &[NodeId], groups: &[NodeSet]) -> Vec<NodeId> {
@@ -324,21 +369,31 @@ fn place_nodes(order: &[NodeId], seat: impl Fn(u16) -> Area) -> Seats {
 /// away from the other nodes.
 fn ring(area: Area, (columns, rows): (u16, u16), order: &[NodeId], group: Option<&NodeSet>) -> Seats {
     let count = order.len();
-    let first = if count == 2 { -0.25 } else { 0.0 };
-    let angle = |index: u16| (f32::from(index) / count as f32 + first) * std::f32::consts::TAU;
-    let min = if count < 3 { 1.0 } else { 0.0 };
-    let lowest = (0..count as u16).map(|index| -angle(index).cos()).fold(min, f32::max);
-    let total_width = area.columns.min((area.rows * 9 / 2).max(columns * 7 / 2));
-    let free = (area.columns.saturating_sub(columns), area.rows.saturating_sub(rows));
-    let is_in = |index: u16| group.is_some_and(|group| group.contains(order[usize::from(index)]));
-    let side: f32 = (0..count as u16).filter(|index| is_in(*index)).map(|index| angle(index).sin()).sum();
+    let first_turn = if count == 2 { -0.25 } else { 0.0 };
+    let angles: Vec<f32> = (0..count).map(|index| (index as f32 / count as f32 + first_turn) * TAU).collect();
+    let lowest = angles.iter().map(|angle| -angle.cos()).fold(if count < 3 { 1.0 } else { 0.0 }, f32::max);
+
+    let ring_width = area.columns.min((area.rows * 9 / 2).max(columns * 7 / 2));
+    let reach = f32::from(ring_width.saturating_sub(columns));
+    let free_columns = f32::from(area.columns.saturating_sub(columns));
+    let free_rows = f32::from(area.rows.saturating_sub(rows));
+
+    let members = order.iter().zip(&angles).filter(|(node, _)| group.is_some_and(|group| group.contains(**node)));
+    let is_group_right = members.map(|(_, angle)| angle.sin()).sum::<f32>() >= 0.0;
+
     place_nodes(order, |index| {
-        let (across, down) = if count == 1 { (0.0, 0.0) } else { (angle(index).sin(), -angle(index).cos()) };
+        let angle = angles[usize::from(index)];
+        let (across, up) = if count == 1 { (0.0, 0.0) } else { (angle.sin(), angle.cos()) };
         // Leave room for the partition line.
-        let gap = group.map_or(0.0, |_| if is_in(index) == (side >= 0.0) { 4.0 } else { -4.0 });
-        let x = f32::from(free.0) / 2.0 + across * f32::from(total_width.saturating_sub(columns)) / 2.0 + gap;
-        let y = f32::from(free.1) * (1.0 + down) / (1.0 + lowest);
-        let column = area.column + x.clamp(0.0, f32::from(free.0)).round() as u16;
+        let shift = match group {
+            None => 0.0,
+            Some(group) if group.contains(order[usize::from(index)]) == is_group_right => 4.0,
+            Some(_) => -4.0,
+        };
+
+        let x = free_columns / 2.0 + across * reach / 2.0 + shift;
+        let y = free_rows * (1.0 - up) / (1.0 + lowest);
+        let column = area.column + x.clamp(0.0, free_columns).round() as u16;
         Area { column, row: area.row + y.round() as u16, columns, rows }
     })
 }
@@ -411,21 +466,23 @@ impl Card {
     /// The node's other fields, one line each.
     pub fn facts(&self, catalog: &MessageCatalog) -> Vec<String> {
         let lines = self.lines.iter().filter(|line| !line.value.is_empty() && line.value != NOTHING);
-        let text_width = lines.map(|line| {
-            let key = format!("diagram.{}", line.word);
-            match line.bare {
-                true if Some(line.value.as_str()) == self.main_number() => format!("= {}", line.value),
-                true => line.value.clone(),
-                false if catalog.has(&key) => {
-                    // A count is written as `yes/all`.
-                    let (yes, all) = line.value.split_once('/').unwrap_or_default();
-                    let values = [("value", &*line.value), ("yes", yes), ("all", all)];
-                    catalog.fill(&key, &values.map(|(name, text)| (name, text.to_string().into())))
-                }
-                false => format!("{} {}", catalog.get(&format!("field.{}", line.word)), line.value),
-            }
-        });
-        text_width.collect()
+        lines.map(|line| self.fact(line, catalog)).collect()
+    }
+
+    fn fact(&self, line: &CardLine, catalog: &MessageCatalog) -> String {
+        if line.bare {
+            let is_main = self.main_number() == Some(line.value.as_str());
+            return if is_main { format!("= {}", line.value) } else { line.value.clone() };
+        }
+
+        let key = format!("diagram.{}", line.word);
+        if !catalog.has(&key) {
+            return format!("{} {}", catalog.get(&format!("field.{}", line.word)), line.value);
+        }
+        // A count is written as `yes/all`.
+        let (yes, all) = line.value.split_once('/').unwrap_or_default();
+        let values = [("value", &*line.value), ("yes", yes), ("all", all)];
+        catalog.fill(&key, &values.map(|(name, text)| (name, text.to_string().into())))
     }
 
     /// The fields on one line, and apart from them the two counts of a joint configuration, which replace the tally.

@@ -18,7 +18,7 @@
 use super::Painter;
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{cut, width};
-use crate::model::overview::{Brief, NodeRow, NodeTable, StateCell, StateColumn, Tone};
+use crate::model::overview::{Brief, NodeRow, NodeTable, StateCell, StateColumn, Tile, Tone};
 use crate::model::{NodeId, NodeSet, UiText};
 use crate::tui::theme::Theme;
 use ratatui::layout::Rect;
@@ -128,20 +128,21 @@ impl<'a> TableView<'a> {
 
     /// Draws the title and the legend in one row, for entries in full or shrunken.
     pub fn draw_legend(&self, painter: &mut Painter<'_>, area: Rect, is_brief: bool) {
-        let (theme, catalog) = (painter.theme, painter.catalog);
+        let theme = painter.theme;
+        let catalog = painter.catalog;
         let title = catalog.format(&self.table.title);
         let room = usize::from(area.width).saturating_sub(width(&title) + 2);
-        let legend = |short| self.legend_for(is_brief, short, theme, catalog);
-        let legend = Some(legend(false)).filter(|long| width(long) <= room).unwrap_or_else(|| legend(true));
+
+        let mut legend = self.legend_for(is_brief, false, theme, catalog);
+        if width(&legend) > room {
+            legend = self.legend_for(is_brief, true, theme, catalog);
+        }
         if width(&legend) <= room {
             painter.section(area, &title, &[legend]);
         } else {
-            painter.put(
-                area,
-                (area.x, area.y),
-                &cut(&legend, area.width.into(), theme.glyphs.more),
-                theme.dim,
-            );
+            // The legend says more than the title.
+            let legend = cut(&legend, area.width.into(), theme.glyphs.more);
+            painter.put(area, (area.x, area.y), &legend, theme.dim);
         }
     }
 
@@ -151,21 +152,25 @@ impl<'a> TableView<'a> {
     }
 
     fn legend_for(&self, is_brief: bool, short: bool, theme: Theme, catalog: &MessageCatalog) -> String {
-        let (table, glyphs) = (self.table, theme.glyphs);
-        let mut tiles = table.grid.columns.iter().flat_map(|column| column.tiles.iter().flatten());
-        let has_snapshot = is_brief && tiles.any(|tile| tile.brief == Brief::Letter('S'));
-        let has_repair = table.grid.columns.iter().any(|it| !it.next.is_empty() || !it.failed.is_empty());
-        let legend = table.brief_legend.as_ref().filter(|_| is_brief).unwrap_or(&table.legend);
+        let glyphs = theme.glyphs;
+        let columns = &self.table.grid.columns;
+        let legend = match &self.table.brief_legend {
+            Some(brief) if is_brief => brief,
+            _ => &self.table.legend,
+        };
+
         let mut parts = vec![legend.clone().with("mark", String::from(glyphs.yes))];
-        parts.extend(has_repair.then(|| {
-            let text = UiText::plain("table.legend-repair").with("next", String::from(glyphs.selected));
-            text.with("failed", String::from(glyphs.no))
-        }));
-        let mut tiles = table.grid.columns.iter().flat_map(|column| column.tiles.iter().flatten());
-        if tiles.any(|tile| tile.is_doomed) {
+        if columns.iter().any(|column| !column.next.is_empty() || !column.failed.is_empty()) {
+            let repair = UiText::plain("table.legend-repair").with("next", String::from(glyphs.selected));
+            parts.push(repair.with("failed", String::from(glyphs.no)));
+        }
+        if self.tiles().any(|tile| tile.is_doomed) {
             parts.push(UiText::plain("fate.legend-doomed").with("mark", String::from(DOOMED_MARK)));
         }
-        parts.extend(has_snapshot.then(|| "table.legend-snapshot".into()));
+        if is_brief && self.tiles().any(|tile| tile.brief == Brief::Letter('S')) {
+            parts.push("table.legend-snapshot".into());
+        }
+
         let parts: Vec<String> = parts.iter().map(|part| catalog.format_as(part, short)).collect();
         parts.join(&catalog.comma())
     }
@@ -175,50 +180,64 @@ impl<'a> TableView<'a> {
         self.table.rows.iter().filter(move |row| nodes.is_none_or(|nodes| nodes.contains(row.id)))
     }
 
+    fn tiles(&self) -> impl Iterator<Item = &'a Tile> + use<'a> {
+        self.table.grid.columns.iter().flat_map(|column| column.tiles.iter().flatten())
+    }
+
     /// Draws the headings, the rows that fit, and the totals if there is a row left for them.
     pub fn draw(&self, painter: &mut Painter<'_>, area: Rect) -> TableAreas {
-        let (theme, mut areas) = (painter.theme, TableAreas::default());
+        let mut areas = TableAreas::default();
         let body = super::below(area, u16::from(self.headings) + u16::from(self.row_height > 1));
         if body.is_empty() {
             return areas;
         }
-        let (lines, top) =
-            (body.rows().step_by(self.row_height.into()), Rect { height: self.headings.into(), ..area });
-        let (all, room): (Vec<&NodeRow>, usize) =
-            (self.rows().collect(), body.height.div_ceil(self.row_height).into());
+
+        // The selected row is always visible.
+        let all: Vec<&NodeRow> = self.rows().collect();
+        let room = usize::from(body.height.div_ceil(self.row_height));
         let selected = all.iter().position(|row| Some(row.id) == self.selected).unwrap_or(0);
         let first = (selected + 1).saturating_sub(room);
-        let rows: Vec<(&NodeRow, Rect)> = all.iter().copied().skip(first).zip(lines).collect();
+        let lines = body.rows().step_by(self.row_height.into());
+        let rows: Vec<(&NodeRow, Rect)> = all[first..].iter().copied().zip(lines).collect();
+
         let gap = if area.width < NARROW { 1 } else { 2 };
-        let names = all.iter().map(|row| width(&row.id.to_string())).max().unwrap_or(0) + 1 + gap;
-        let names = names.min(usize::from(area.width) / 3);
-        let columns;
-        (columns, areas.is_brief) = self.place_columns(painter, area.width, names, gap);
+        let longest_name = all.iter().map(|row| width(&row.id.to_string())).max().unwrap_or(0);
+        let names = (longest_name + 1 + gap).min(usize::from(area.width) / 3);
+        let (columns, is_brief) = self.place_columns(painter, area.width, names, gap);
+        areas.is_brief = is_brief;
+
         let state_width = (names + columns.iter().map(|placed| placed.width).sum::<usize>()) as u16;
         for (row, line) in &rows {
             self.draw_name(painter, Rect { width: state_width.saturating_sub(1), ..*line }, row, names - gap);
             areas.rows.push((row.id, *line));
         }
+
         let mut x = area.x + names as u16;
         for placed in &columns {
             let part = Rect { x, width: (placed.width - gap) as u16, ..area };
-            let style = if self.heading == Some(placed.index) { theme.highlight } else { theme.dim };
-            painter.put(part.intersection(top), (x, area.y), &placed.heading, style);
+            self.draw_column(painter, part, placed, &rows);
             areas.headings.push((placed.index, Rect { height: 1, ..part }));
-            for (row, line) in &rows {
-                let (cell, text) = (&placed.column.cells[row.id.index()], &placed.cells[row.id.index()]);
-                painter.put(part, (x, line.y), text, cell_style(cell, row, theme));
-            }
             x += placed.width as u16;
         }
-        let (up, down) = theme.glyphs.scroll;
-        let hidden = [(first, up), (all.len() - first - rows.len(), down)]
-            .map(|(count, mark)| mark.repeat(count.min(1)));
-        painter.write((area.x + 1, area.y), &hidden.concat(), 2, theme.strong);
-        if self.grid {
-            areas = grid::draw(self, painter, (area, x), &rows, areas);
+
+        let (up, down) = painter.theme.glyphs.scroll;
+        let above = if first > 0 { up } else { "" };
+        let below = if first + rows.len() < all.len() { down } else { "" };
+        painter.write((area.x + 1, area.y), &format!("{above}{below}"), 2, painter.theme.strong);
+
+        if self.grid { grid::draw(self, painter, (area, x), &rows, areas) } else { areas }
+    }
+
+    fn draw_column(&self, painter: &mut Painter<'_>, area: Rect, placed: &Placed<'_>, rows: &[(&NodeRow, Rect)]) {
+        let theme = painter.theme;
+        if self.headings {
+            let style = if self.heading == Some(placed.index) { theme.highlight } else { theme.dim };
+            painter.put(area, (area.x, area.y), &placed.heading, style);
         }
-        areas
+        for (row, line) in rows {
+            let style = cell_style(&placed.column.cells[row.id.index()], row, theme);
+            painter.put(area, (area.x, line.y), &placed.cells[row.id.index()], style);
+        }
     }
 
     fn draw_name(&self, painter: &mut Painter<'_>, line: Rect, row: &NodeRow, columns: usize) {
@@ -239,44 +258,61 @@ impl<'a> TableView<'a> {
         names: usize,
         gap: usize,
     ) -> (Vec<Placed<'a>>, bool) {
-        let (theme, catalog) = (painter.theme, painter.catalog);
-        let is_chosen =
-            |(_, column): &(usize, &StateColumn)| self.columns.is_none_or(|ids| ids.contains(&column.id));
-        let place = |(index, column): (usize, &'a StateColumn)| {
-            let heading = catalog.format(&column.heading);
-            let cells: Vec<String> =
-                column.cells.iter().map(|cell| cell_text(cell, theme, catalog)).collect();
-            let widest = cells.iter().chain([&heading]).map(|text| width(text)).max().unwrap_or(0);
-            Placed { index, column, heading, cells, width: widest.max(column.min_width) + gap }
-        };
-        let mut all: Vec<Placed<'a>> =
-            self.table.columns.iter().enumerate().filter(is_chosen).map(place).collect();
+        let mut all = Vec::new();
+        for (index, column) in self.table.columns.iter().enumerate() {
+            if self.columns.is_none_or(|ids| ids.contains(&column.id)) {
+                all.push(Placed::new(painter, index, column, gap));
+            }
+        }
+
         let has_grid = self.grid && self.table.grid.focus > 0;
         let share = (usize::from(total) * 7 / 16).min(grid::AMPLE_WIDTH);
         let reserved = if has_grid { self.grid_width.map_or(share, usize::from) } else { 0 };
         let room = usize::from(total).saturating_sub(names);
         all.sort_by_key(|placed| placed.column.priority);
         keep_fitting(&mut all, room.saturating_sub(reserved));
+
         let mut is_brief = false;
         if has_grid && self.shrinks && self.table.brief_legend.is_some() {
-            let gives_way = |placed: &Placed<'_>| GIVING_WAY.contains(&placed.column.id);
-            let essential: usize = all.iter().filter(|it| !gives_way(it)).map(|placed| placed.width).sum();
+            let essential: usize = all.iter().filter(|it| !it.gives_way()).map(|placed| placed.width).sum();
             let whole = grid::whole_width(self, painter, total, room - essential);
             is_brief = whole.is_none();
+
             let entries = usize::from(total).div_ceil(COLUMNS_PER_ENTRY).min(self.table.grid.columns.len());
             // One more column is for the mark that the grid continues.
             let needed = whole.unwrap_or_else(|| entries * grid::brief_width(self) + 1);
-            all.sort_by_key(gives_way);
+            all.sort_by_key(Placed::gives_way);
             keep_fitting(&mut all, room.saturating_sub(needed));
         }
+
         all.sort_by_key(|placed| placed.index);
         (all, is_brief)
     }
 }
 
+impl<'a> Placed<'a> {
+    fn new(painter: &Painter<'_>, index: usize, column: &'a StateColumn, gap: usize) -> Placed<'a> {
+        let heading = painter.catalog.format(&column.heading);
+        let cells: Vec<String> =
+            column.cells.iter().map(|cell| cell_text(cell, painter.theme, painter.catalog)).collect();
+        let widest = cells.iter().chain([&heading]).map(|text| width(text)).max().unwrap_or(0);
+        Placed { index, column, heading, cells, width: widest.max(column.min_width) + gap }
+    }
+
+    fn gives_way(&self) -> bool {
+        GIVING_WAY.contains(&self.column.id)
+    }
+}
+
 /// Keeps the columns that fit into a width, preferring the earlier ones.
 fn keep_fitting(columns: &mut Vec<Placed<'_>>, mut free: usize) {
-    columns.retain(|placed| free.checked_sub(placed.width).map(|left| free = left).is_some());
+    columns.retain(|placed| {
+        let fits = placed.width <= free;
+        if fits {
+            free -= placed.width;
+        }
+        fits
+    });
 }
 
 fn cell_text(cell: &StateCell, theme: Theme, catalog: &MessageCatalog) -> String {

@@ -35,6 +35,22 @@ impl Segment {
         (self.end.0 - self.start.0, self.end.1 - self.start.1)
     }
 
+    /// Never 0, so that one can divide by it.
+    fn squared_length(self) -> f32 {
+        let (across, down) = self.direction();
+        (across * across + down * down).max(0.01)
+    }
+
+    /// The distance to its nearest point.
+    fn distance(self, (x, y): Point) -> f32 {
+        let (start_x, start_y) = self.start;
+        let (across, down) = self.direction();
+        let along = (((x - start_x) * across + (y - start_y) * down) / self.squared_length()).clamp(0.0, 1.0);
+        let off_x = x - start_x - across * along;
+        let off_y = y - start_y - down * along;
+        (off_x * off_x + off_y * off_y).sqrt()
+    }
+
     /// The cells that it passes, from its start to its end: one in each column or in each row.
     pub fn cells(self) -> impl Iterator<Item = Position> {
         let (across, down) = self.direction();
@@ -65,10 +81,12 @@ impl Canvas {
     }
 
     fn dot(&mut self, x: i32, y: i32) -> Option<&mut CanvasCell> {
-        let (column, row) = (x - i32::from(self.area.x), y.div_euclid(2) - i32::from(self.area.y));
-        let (wide, high) = (i32::from(self.area.width), i32::from(self.area.height));
-        let is_on = (0..wide).contains(&column) && (0..high).contains(&row);
-        is_on.then(|| &mut self.dots[(row * wide + column) as usize])
+        let at = Position::new(u16::try_from(x).ok()?, u16::try_from(y.div_euclid(2)).ok()?);
+        if !self.area.contains(at) {
+            return None;
+        }
+        let row = usize::from(at.y - self.area.y);
+        self.dots.get_mut(row * usize::from(self.area.width) + usize::from(at.x - self.area.x))
     }
 
     /// Colors the pixels between two corners. `rule` says how much of each is covered.
@@ -91,7 +109,8 @@ impl Canvas {
     pub fn fill(&mut self, part: Rect, color: Color) {
         for at in part.positions() {
             if let Some(dot) = self.dot(at.x.into(), i32::from(at.y) * 2) {
-                (dot.pixels, dot.mark) = ([color; 2], None);
+                dot.pixels = [color; 2];
+                dot.mark = None;
             }
         }
     }
@@ -116,41 +135,50 @@ impl Canvas {
 
     /// A line, at most two pixels wide, or made of characters.
     pub fn draw_line(&mut self, line: Segment, width: f32, color: Color, mark: (&str, Style)) {
-        let (Segment { start: from, end: to }, way) = (line, line.direction());
         if !self.theme.has_pixels() {
             return self.draw_dotted(line, mark);
         }
-        let (length, reach) = ((way.0 * way.0 + way.1 * way.1).max(0.01), width + 1.0);
-        let min = (from.0.min(to.0) - reach, from.1.min(to.1) - reach);
-        let max = (from.0.max(to.0) + reach, from.1.max(to.1) + reach);
-        let share = |(x, y): Point| {
-            let far = (((x - from.0) * way.0 + (y - from.1) * way.1) / length).clamp(0.0, 1.0);
-            let (across, down) = (x - from.0 - way.0 * far, y - from.1 - way.1 * far);
-            (width / 2.0 + 0.5 - (across * across + down * down).sqrt()).clamp(0.0, 1.0)
-        };
-        // Only the pixels near the line.
-        let (steep, rows) = (way.1.abs().max(0.01), min.1.floor() as i32..max.1.ceil() as i32);
-        for y in rows.map(|row| row as f32) {
-            let middle = from.0 + way.0 * (y + 0.5 - from.1) / way.1.signum() / steep;
-            let around = 1.0 + reach * length.sqrt() / steep;
-            let (left, right) = ((middle - around).max(min.0), (middle + around).min(max.0));
-            self.shade(((left, y), (right, y + 1.0)), color, share);
+        let (start_x, start_y) = line.start;
+        let (end_x, end_y) = line.end;
+        let (across, down) = line.direction();
+        let reach = width + 1.0;
+
+        // Only the pixels near the line are looked at. In a row, a flat line has more of them.
+        let height = down.abs().max(0.01);
+        let around = 1.0 + reach * line.squared_length().sqrt() / height;
+        let top = (start_y.min(end_y) - reach).floor() as i32;
+        let bottom = (start_y.max(end_y) + reach).ceil() as i32;
+        for y in (top..bottom).map(|row| row as f32) {
+            let middle = start_x + across * (y + 0.5 - start_y) / down.signum() / height;
+            let left = (middle - around).max(start_x.min(end_x) - reach);
+            let right = (middle + around).min(start_x.max(end_x) + reach);
+            self.shade(((left, y), (right, y + 1.0)), color, |point| {
+                (width / 2.0 + 0.5 - line.distance(point)).clamp(0.0, 1.0)
+            });
         }
     }
 
     /// Draws a scaled bitmap of `#` and `.`, `wide` pixels wide, at a column and half row. Without half
     /// blocks, only pixels that fill whole cells are drawn.
     pub fn stamp(&mut self, at: (u16, u16), (bitmap, wide): (&str, usize), scale: usize, color: Color) {
-        let (is_fine, has_backgrounds) = (self.theme.glyphs.is_unicode, self.theme.has_backgrounds());
-        let top = if is_fine { at.1 } else { at.1 / 2 * 2 };
-        for (index, _) in bitmap.bytes().enumerate().filter(|(_, dot)| *dot == b'#') {
-            for pixel in (0..scale * scale).filter(|_| is_fine || scale == 2) {
-                let x = i32::from(at.0) + (index % wide * scale + pixel % scale) as i32;
+        let has_half_blocks = self.theme.glyphs.is_unicode;
+        if !has_half_blocks && scale != 2 {
+            return;
+        }
+        let can_color = has_half_blocks || self.theme.has_backgrounds();
+        let (left, top) = at;
+        let top = if has_half_blocks { top } else { top / 2 * 2 };
+
+        for (index, _) in bitmap.match_indices('#') {
+            for pixel in 0..scale * scale {
+                let x = i32::from(left) + (index % wide * scale + pixel % scale) as i32;
                 let y = i32::from(top) + (index / wide * scale + pixel / scale) as i32;
                 let Some(dot) = self.dot(x, y) else { continue };
-                dot.mark = (!is_fine && !has_backgrounds).then_some(('#', Style::new()));
-                if is_fine || has_backgrounds {
+                if can_color {
+                    dot.mark = None;
                     dot.pixels[y.rem_euclid(2) as usize] = color;
+                } else {
+                    dot.mark = Some(('#', Style::new()));
                 }
             }
         }
@@ -159,20 +187,27 @@ impl Canvas {
     /// Writes the pixels to the buffer. An empty cell keeps its text color, so that unchanged cells are not sent
     /// again.
     pub fn render(&self, buffer: &mut Buffer) {
-        let (background, has_backgrounds) = (self.theme.colors.background, self.theme.has_backgrounds());
+        let background = self.theme.colors.background;
+        let has_backgrounds = self.theme.has_backgrounds();
         for (dot, at) in self.dots.iter().zip(self.area.positions()) {
-            let ([above, below], cell) = (dot.pixels, &mut buffer[at]);
-            match dot.mark {
-                Some((ch, style)) if above == below => cell.set_char(ch).set_style(style).set_bg(below),
-                _ if above == below && (has_backgrounds || above == background) => {
-                    cell.set_symbol(" ").set_bg(below)
-                }
-                // Of the two colors in a cell, one is the background; without background colors there is only one.
-                _ if has_backgrounds => cell.set_symbol("▀").set_fg(above).set_bg(below),
-                _ if above == background => cell.set_symbol("▄"),
-                _ if below == background => cell.set_symbol("▀"),
-                _ => cell.set_symbol("█"),
-            };
+            let [above, below] = dot.pixels;
+            let cell = &mut buffer[at];
+            if let Some((ch, style)) = dot.mark
+                && above == below
+            {
+                cell.set_char(ch).set_style(style).set_bg(below);
+            } else if above == below && (has_backgrounds || above == background) {
+                cell.set_symbol(" ").set_bg(below);
+            } else if has_backgrounds {
+                cell.set_symbol("▀").set_fg(above).set_bg(below);
+            } else if above == background {
+                // Without background colors, a cell has only one color.
+                cell.set_symbol("▄");
+            } else if below == background {
+                cell.set_symbol("▀");
+            } else {
+                cell.set_symbol("█");
+            }
         }
     }
 }

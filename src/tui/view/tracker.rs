@@ -46,22 +46,28 @@ const FORMS: [Form; 7] = [
 /// Draws the most relevant rounds, one on each row of the area, and the number of other running ones if it fits.
 /// A round that has not started gives way to a running one.
 pub fn draw(painter: &mut Painter<'_>, area: Rect, rounds: &[Round]) {
-    let is_crowded =
-        rounds.len() > area.height.into() && rounds.iter().any(|round| round.state == RoundState::Running);
-    let is_kept = |round: &&Round| !is_crowded || round.state != RoundState::Waiting;
-    let rounds: Vec<Round> = rounds.iter().filter(is_kept).cloned().collect();
-    let (hidden, shown) = rounds.split_at(rounds.len().saturating_sub(area.height.into()));
-    let (theme, lines) = (painter.theme, lines(shown, area.width.into(), painter.theme, painter.catalog));
+    let theme = painter.theme;
+    let room = usize::from(area.height);
+    let mut rounds = rounds.to_vec();
+    if rounds.len() > room && rounds.iter().any(|round| round.state == RoundState::Running) {
+        rounds.retain(|round| round.state != RoundState::Waiting);
+    }
+    let (hidden, shown) = rounds.split_at(rounds.len().saturating_sub(room));
+
+    let lines = lines(shown, area.width.into(), theme, painter.catalog);
     painter.lines(area, &lines);
     for (_, row) in lines.iter().zip(area.rows()).filter(|(line, _)| line.width() > area.width.into()) {
         let end = Rect { x: row.right().saturating_sub(1), width: 1, ..row }.intersection(row);
         painter.clear(end, theme.background);
         painter.put(end, (end.x, end.y), theme.glyphs.more, theme.dim);
     }
+
     let running = hidden.iter().filter(|round| round.state == RoundState::Running).count();
-    let more = UiText::plain("tracker.more").with("count", running);
     let narrowest = lines.iter().zip(area.rows()).min_by_key(|(line, _)| line.width());
-    if let Some((line, row)) = narrowest.filter(|_| running > 0) {
+    if running > 0
+        && let Some((line, row)) = narrowest
+    {
+        let more = UiText::plain("tracker.more").with("count", running);
         let forms = [false, true].map(|short| painter.catalog.format_as(&more, short));
         if let Some(text) = forms.iter().find(|text| line.width() + 2 + width(text) <= area.width.into()) {
             painter.put(row, (row.right() - width(text) as u16, row.y), text, theme.dim);
@@ -69,43 +75,61 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, rounds: &[Round]) {
     }
 }
 
-/// One line for each round, in the longest form that fits into `columns`.
+/// One line for each round, in the longest form that fits into `columns`, or else in the shortest.
 pub fn lines(rounds: &[Round], columns: usize, theme: Theme, catalog: &MessageCatalog) -> Vec<Line<'static>> {
-    let in_form = |form: Form| {
-        let titles: Vec<String> =
-            rounds.iter().map(|it| catalog.format_as(&it.title, form.short_title)).collect();
-        let widest = titles.iter().map(|title| width(title)).max().unwrap_or(0).min(columns / 2);
-        let line = |(round, title): (&Round, &String)| {
-            let is_over = matches!(round.state, RoundState::Stuck(_) | RoundState::Waiting);
-            let gap = if form.short_count { " " } else { "   " };
-            let title = pad(title, widest, theme.glyphs.more) + gap;
-            let mut spans = vec![Span::styled(title, if is_over { theme.dim } else { theme.strong })];
-            spans.extend((form.short_count && !form.only_current).then(|| Span::raw(" ")));
-            spans.extend(phases(round, form, theme, catalog));
-            Line::from(spans)
-        };
-        rounds.iter().zip(&titles).map(line).collect::<Vec<_>>()
-    };
-    let fits = |lines: &Vec<Line<'_>>| lines.iter().all(|line| line.width() <= columns);
-    FORMS.into_iter().map(in_form).find(fits).unwrap_or_else(|| in_form(FORMS[FORMS.len() - 1]))
+    let mut lines = Vec::new();
+    for form in FORMS {
+        lines = lines_in_form(rounds, form, columns, theme, catalog);
+        if lines.iter().all(|line| line.width() <= columns) {
+            break;
+        }
+    }
+    lines
+}
+
+fn lines_in_form(
+    rounds: &[Round],
+    form: Form,
+    columns: usize,
+    theme: Theme,
+    catalog: &MessageCatalog,
+) -> Vec<Line<'static>> {
+    let titles: Vec<String> = rounds.iter().map(|it| catalog.format_as(&it.title, form.short_title)).collect();
+    let title_width = titles.iter().map(|title| width(title)).max().unwrap_or(0).min(columns / 2);
+    let gap = if form.short_count { " " } else { "   " };
+
+    let mut lines = Vec::new();
+    for (round, title) in rounds.iter().zip(&titles) {
+        let is_idle = matches!(round.state, RoundState::Stuck(_) | RoundState::Waiting);
+        let title = pad(title, title_width, theme.glyphs.more) + gap;
+        let mut spans = vec![Span::styled(title, if is_idle { theme.dim } else { theme.strong })];
+        if form.short_count && !form.only_current {
+            spans.push(Span::raw(" "));
+        }
+        spans.extend(phases(round, form, theme, catalog));
+        lines.push(Line::from(spans));
+    }
+    lines
 }
 
 /// The rounds that have begun as plain text, each with only its current phase.
 pub fn describe(rounds: &[Round], catalog: &MessageCatalog) -> Vec<String> {
-    let joined = |name: String, detail: String| {
-        catalog.fill("tracker.counted", &[("phase", name.into()), ("count", detail.into())])
+    let newest = &rounds[rounds.len().saturating_sub(2)..];
+    newest.iter().filter_map(|round| describe_round(round, catalog)).collect()
+}
+
+fn describe_round(round: &Round, catalog: &MessageCatalog) -> Option<String> {
+    // Nobody drives a round that has not begun.
+    round.node?;
+    let phase = catalog.format(round.phases.get(round.current)?);
+    let state = match (&round.state, &round.count) {
+        (RoundState::Waiting, _) => return None,
+        (RoundState::Stuck(why), _) => catalog.format(why),
+        (_, Some(count)) => format!("{phase} ({})", catalog.format(&count.text())),
+        (_, None) => phase,
     };
-    let describe = |round: &Round| {
-        let phase = catalog.format(round.phases.get(round.current).filter(|_| round.node.is_some())?);
-        let state = match (&round.state, &round.count) {
-            (RoundState::Waiting, _) => return None,
-            (RoundState::Stuck(why), _) => catalog.format(why),
-            (_, Some(count)) => format!("{phase} ({})", catalog.format(&count.text())),
-            (_, None) => phase,
-        };
-        Some(joined(catalog.format(&round.title), state))
-    };
-    rounds[rounds.len().saturating_sub(2)..].iter().filter_map(describe).collect()
+    let title = catalog.format(&round.title);
+    Some(catalog.fill("tracker.counted", &[("phase", title.into()), ("count", state.into())]))
 }
 
 fn phases(round: &Round, form: Form, theme: Theme, catalog: &MessageCatalog) -> Vec<Span<'static>> {

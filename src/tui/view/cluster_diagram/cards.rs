@@ -17,54 +17,67 @@ const FADE_MS: u64 = 400; // how long a crashed node fades, in milliseconds
 impl DiagramPainter<'_> {
     pub(super) fn card(&mut self, card: &Card) {
         let Some(area) = self.placement.card(card.id) else { return };
-        let (theme, scale) = (self.theme, self.placement.scale);
-        let selected = self.scene.node == Some(card.id);
+        let theme = self.theme;
+        let is_selected = self.scene.node == Some(card.id);
         let news = self.scene.recent_changes.iter().find(|(node, _)| *node == card.id).map(|(_, ago)| *ago);
-        if selected {
+        if is_selected {
             self.corners(area);
         }
         if card.is_leader() && news.is_some() {
             self.rays(area, theme.hue(card.hue));
         }
+
         if card.up && theme.has_backgrounds() {
             self.body(card, area);
         } else if !card.up && area.rows < 3 {
             self.canvas.fill(to_rect(area), theme.colors.background);
         } else {
-            self.outline(area, card, selected);
+            self.outline(area, card, is_selected);
         }
-        if let Some(ago) = news.filter(|ago| !card.up && *ago < FADE_MS) {
-            return self.fade_out(area, ago);
+
+        match news {
+            Some(ago) if !card.up && ago < FADE_MS => self.fade_out(area, ago),
+            _ => self.card_text(card, area),
         }
+    }
+
+    /// The main number in large digits, and the lines next to it.
+    fn card_text(&mut self, card: &Card, area: Area) {
+        let theme = self.theme;
+        let scale = self.placement.scale;
         let style = if card.up { theme.on(self.background(card)).bold() } else { theme.dim };
-        let (name, mut lines) = (card.id.to_string(), self.lines(card));
+        let name = card.id.to_string();
+        let mut lines = self.lines(card);
+        let mut large = card.main_number().unwrap_or_default();
+
         // A large card with nothing else to show has its name in large letters.
-        let is_bare =
-            card.main_number().is_none() && lines.iter().map(|line| line.trim_end()).eq([name.as_str()]);
-        let fits =
-            area.rows > 2 * scale + 1 && area.columns >= 4 + name.len() as u16 * LARGE_CHAR_COLUMNS * scale;
-        let shows_name = is_bare && fits && scale > 0 && theme.has_pixels();
-        let big = if shows_name { name.as_str() } else { card.main_number().unwrap_or_default() };
-        lines.retain(|_| !shows_name);
+        let is_bare = large.is_empty() && lines.iter().map(|line| line.trim_end()).eq([name.as_str()]);
+        let fits = area.rows > 2 * scale + 1 && area.columns >= 4 + name.len() as u16 * LARGE_CHAR_COLUMNS * scale;
+        if is_bare && fits && scale > 0 && theme.has_pixels() {
+            large = &name;
+            lines.clear();
+        }
+
         if scale > 0 {
-            let is_grey = !card.up && theme.has_backgrounds();
-            let color = if is_grey { theme.colors.dim } else { style.fg.unwrap_or(Color::White) };
+            let is_gray = !card.up && theme.has_backgrounds();
+            let color = if is_gray { theme.colors.dim } else { style.fg.unwrap_or(Color::White) };
             let top = area.row * 2 + (area.rows * 2).saturating_sub(5 * scale) / 2;
-            for (index, ch) in (0..).zip(big.bytes()) {
+            for (index, ch) in (0..).zip(large.bytes()) {
                 let column = area.column + 2 + index * LARGE_CHAR_COLUMNS * scale;
                 self.canvas.stamp((column, top), (glyph(ch), 3), scale.into(), color);
             }
         }
-        let left = area.column + 2 + (big.len() as u16 * LARGE_CHAR_COLUMNS).max(1) * scale;
-        let free = area.rows.saturating_sub(lines.len() as u16);
+
+        let left = area.column + 2 + (large.len() as u16 * LARGE_CHAR_COLUMNS).max(1) * scale;
+        let top = area.row + area.rows.saturating_sub(lines.len() as u16) / 2;
         let room = usize::from((area.column + area.columns).saturating_sub(left));
-        for (row, line) in (area.row + free / 2..area.row + area.rows).zip(lines) {
+        for (row, line) in (top..area.row + area.rows).zip(lines) {
             self.label((left, row), cut(&line, room, theme.glyphs.more), style);
         }
     }
 
     /// The background of a node: strong for a leader, pale for a follower.
-    pub(super) fn background(&self, card: &Card) -> Color {
+    fn background(&self, card: &Card) -> Color {
         if card.is_leader() { self.theme.hue(card.hue) } else { self.theme.pale(card.hue) }
     }
 
@@ -84,7 +97,7 @@ impl DiagramPainter<'_> {
     }
 
     /// A glow around a leader, if there are enough shades.
-    pub(super) fn glow(&mut self, area: Area, color: Color, reach: f32) {
+    fn glow(&mut self, area: Area, color: Color, reach: f32) {
         let ((left, top), (right, low)) = area.corners();
         let around = ((left - reach, top - reach), (right + reach, low + reach));
         if self.theme.is_soft() {
@@ -131,14 +144,20 @@ impl DiagramPainter<'_> {
 
     /// An outline for a node without background color.
     fn outline(&mut self, area: Area, card: &Card, selected: bool) {
-        let (theme, area) = (self.theme, to_rect(area));
-        let set = match card.up {
-            _ if !theme.glyphs.is_unicode => theme.glyphs.border,
-            _ if selected && !theme.has_backgrounds() => border::DOUBLE,
-            false => border::LIGHT_DOUBLE_DASHED,
-            true if card.is_leader() => border::THICK,
-            true => border::PLAIN,
+        let theme = self.theme;
+        let area = to_rect(area);
+        let set = if !theme.glyphs.is_unicode {
+            theme.glyphs.border
+        } else if selected && !theme.has_backgrounds() {
+            border::DOUBLE
+        } else if !card.up {
+            border::LIGHT_DOUBLE_DASHED
+        } else if card.is_leader() {
+            border::THICK
+        } else {
+            border::PLAIN
         };
+
         let mut lines = Buffer::empty(area);
         Block::bordered().border_set(set).render(area, &mut lines);
         self.canvas.fill(area, theme.colors.background);
@@ -169,34 +188,43 @@ impl DiagramPainter<'_> {
 
     pub(super) fn row(&mut self, card: &Card) {
         let Some(seat) = self.placement.node_area(card.id) else { return };
-        let (placement, theme) = (self.placement, self.theme);
+        let placement = self.placement;
+        let theme = self.theme;
         let style = if self.scene.node == Some(card.id) { theme.highlight } else { self.row_style(card) };
         let role = if placement.role > 1 { self.role(card) } else { self.role_glyph(card).into() };
-        let (fields, counts) = card.row_texts(self.catalog);
-        let fact = if placement.fact > 0 { fields } else { String::new() };
-        let fact = cut(&fact, placement.fact.into(), theme.glyphs.more);
         let name = format!(" {} {role}", card.id);
-        let room = usize::from(placement.header_width()).saturating_sub(width(&fact) + 1).max(width(&name));
-        self.label((seat.column, seat.row), format!("{}{fact} ", pad(&name, room, "")), style);
+
+        let (fields, joint_counts) = card.row_texts(self.catalog);
+        let fields = if placement.fact > 0 { fields } else { String::new() };
+        let fields = cut(&fields, placement.fact.into(), theme.glyphs.more);
+        let room = usize::from(placement.header_width()).saturating_sub(width(&fields) + 1).max(width(&name));
+        self.label((seat.column, seat.row), format!("{}{fields} ", pad(&name, room, "")), style);
         if self.scene.diagram.cut_off().contains(card.id) {
-            // Rows have no wall between them. The mark goes before the row, or else into its first column.
-            let mark = format!("{} {} ", theme.glyphs.down, self.catalog.get("diagram.cut-off"));
-            // Its last space may overlap the space that the row begins with.
-            match (seat.column + 1).checked_sub(width(&mark) as u16).filter(|it| *it >= placement.area.column)
-            {
-                Some(left) => {
-                    self.label((left.saturating_sub(1).max(placement.area.column), seat.row), mark, theme.bad)
-                }
-                None => self.label((seat.column, seat.row), theme.glyphs.down, theme.on(theme.colors.lost)),
+            self.mark_cut_off(seat);
+        }
+
+        if placement.tally == 0 {
+            return;
+        }
+        let counts = match card.tally {
+            Some(tally) => {
+                let word = self.catalog.get(tally.word);
+                format!("{word} {} {}", self.segments(tally), tally.count(self.catalog))
             }
-        }
-        if placement.tally > 0 && !counts.is_empty() {
-            self.label((seat.column + placement.header_width() + 1, seat.row), counts, theme.text);
-        }
-        if let Some(tally) = card.tally.filter(|_| placement.tally > 0) {
-            let (word, segments) = (self.catalog.get(tally.word), self.segments(tally));
-            let text = format!("{word} {segments} {}", tally.count(self.catalog));
-            self.label((seat.column + placement.header_width() + 1, seat.row), text, theme.text);
+            None => joint_counts,
+        };
+        self.label((seat.column + placement.header_width() + 1, seat.row), counts, theme.text);
+    }
+
+    /// Rows have no wall between them. The mark goes before the row, or else into its first column.
+    fn mark_cut_off(&mut self, seat: Area) {
+        let theme = self.theme;
+        let edge = self.placement.area.column;
+        let mark = format!("{} {} ", theme.glyphs.down, self.catalog.get("diagram.cut-off"));
+        // Its last space may overlap the space that the row begins with.
+        match (seat.column + 1).checked_sub(width(&mark) as u16) {
+            Some(left) if left >= edge => self.label((left.saturating_sub(1).max(edge), seat.row), mark, theme.bad),
+            _ => self.label((seat.column, seat.row), theme.glyphs.down, theme.on(theme.colors.lost)),
         }
     }
 

@@ -47,8 +47,7 @@ pub(super) fn whole_width(
 
 /// The width of a shrunken column: a gap, the term, and the mark of a committed entry.
 pub(super) fn brief_width(view: &TableView<'_>) -> usize {
-    let tiles = view.table.grid.columns.iter().flat_map(|column| column.tiles.iter().flatten());
-    let highest = tiles.map(|tile| if let Brief::Number(number) = tile.brief { number } else { 0 }).max();
+    let highest = view.tiles().map(|tile| if let Brief::Number(number) = tile.brief { number } else { 0 }).max();
     highest.unwrap_or(0).to_string().len() + 2
 }
 
@@ -60,32 +59,34 @@ pub(super) fn draw(
     rows: &[(&NodeRow, Rect)],
     mut areas: TableAreas,
 ) -> TableAreas {
-    let (theme, grid, is_brief) = (painter.theme, &view.table.grid, areas.is_brief);
+    let theme = painter.theme;
+    let grid = &view.table.grid;
+    let is_brief = areas.is_brief;
     let gap = u16::from(area.width >= NARROW && !is_brief);
-    let columns =
-        visible_columns(view, painter, (area.right().saturating_sub(left).into(), gap.into()), is_brief);
+    let room = usize::from(area.right().saturating_sub(left));
+    let columns = visible_columns(view, painter, (room, gap.into()), is_brief);
+
     let top = Rect { height: view.headings.into(), ..area };
     let heading = view.table.columns.len();
-    let (mut x, mut parts) = (left, Vec::new());
-    for placed in &columns {
+    let heading_style = if view.heading == Some(heading) { theme.highlight } else { theme.dim };
+    let mut x = left;
+    let mut parts = Vec::new();
+    for (number, placed) in columns.iter().enumerate() {
         let part = Rect { x, width: placed.width as u16, ..area }.intersection(area);
-        let style = if view.heading == Some(heading) { theme.highlight } else { theme.dim };
         // An index that is wider than its column takes the room of the next heading.
         let is_crowded = is_brief && placed.heading.len() >= placed.width;
         if !is_crowded {
-            painter.put(part.intersection(top), (x + 1, area.y), &placed.heading, style);
-        } else if parts.len() % 2 == 0 && parts.len() + 1 < columns.len() {
-            painter.put(top, (x + 1, area.y), &placed.heading, style);
+            painter.put(part.intersection(top), (x + 1, area.y), &placed.heading, heading_style);
+        } else if number % 2 == 0 && number + 1 < columns.len() {
+            painter.put(top, (x + 1, area.y), &placed.heading, heading_style);
         }
         areas.headings.push((heading, Rect { height: 1, ..part }));
+
         for (row, line) in rows {
             let cell = Rect { y: line.y, height: 1, ..part };
             if let Some(tile) = &placed.column.tiles[row.id.index()] {
-                if is_brief {
-                    draw_brief(view, painter, cell, tile)
-                } else {
-                    draw_tile(view, painter, cell, tile)
-                }
+                let draw = if is_brief { draw_brief } else { draw_tile };
+                draw(view, painter, cell, tile);
                 areas.tiles.push((row.id, placed.column.position, cell));
             } else if placed.column.removed.contains(row.id) {
                 painter.put(cell, (x + 1, line.y), theme.glyphs.nothing, theme.changed);
@@ -95,10 +96,12 @@ pub(super) fn draw(
         parts.push((placed.column, part));
         x = part.right() + gap;
     }
+
     let totals_row = top.bottom() + view.body_height(rows.len());
     if view.totals && totals_row < area.bottom() {
         totals::draw(painter, Rect { y: totals_row, height: 1, ..area }, grid, &parts, is_brief);
     }
+
     // An ellipsis shows that the grid continues out of view.
     let position = |placed: Option<&Placed<'_>>| placed.map(|placed| placed.column.position);
     if position(columns.first()) > grid.columns.first().map(|column| column.position) {
@@ -162,9 +165,8 @@ fn visible_columns<'a>(
     if full.len() == view.table.grid.columns.len() {
         return full;
     }
-    Some(window(view, painter, (room, gap), Form::Short))
-        .filter(|short| short.len() > full.len())
-        .unwrap_or(full)
+    let short = window(view, painter, (room, gap), Form::Short);
+    if short.len() > full.len() { short } else { full }
 }
 
 fn place<'a>(view: &TableView<'_>, painter: &Painter<'_>, column: &'a GridColumn, form: Form) -> Placed<'a> {
@@ -197,9 +199,11 @@ fn window<'a>(
     };
     let focus = grid.columns.partition_point(|column| column.position <= grid.focus).saturating_sub(1);
     let (before, after) = grid.columns.split_at(focus.min(grid.columns.len()));
-    let (mut before, mut after) =
-        (before.iter().rev().map(place).peekable(), after.iter().map(place).peekable());
-    let (mut shown, mut free) = (Vec::new(), room + gap);
+    let mut before = before.iter().rev().map(place).peekable();
+    let mut after = after.iter().map(place).peekable();
+    let mut shown = Vec::new();
+    let mut free = room + gap;
+
     // The focus comes first, then a little of what precedes it, then whatever else fits.
     let context = match form {
         _ if view.ends_at_focus => usize::MAX,
