@@ -6,8 +6,10 @@
 use super::{Animation, Show, overview};
 use crate::history::{History, MomentId};
 use crate::model::labels::ACCOUNT;
-use crate::model::overview::{Grid, NodeRow, NodeTable, Overview, Round, RoundState, StateCell, StateColumn};
-use crate::model::{Datum, Facts, Field, NodeFacts, PictureSlot, UiText};
+use crate::model::overview::{
+    Grid, GridColumn, NodeRow, NodeTable, Overview, Round, RoundKind, RoundState, StateCell, StateColumn,
+};
+use crate::model::{Datum, Facts, Field, NodeFacts, NodeSet, PictureSlot, UiText};
 
 pub(crate) mod layout;
 
@@ -89,6 +91,10 @@ impl Parts {
     }
 
     fn select(&self, mut overview: Overview, facts: &Facts) -> Overview {
+        // Until a leader is elected, the totals are nobody's view but the truth, which is the page's to tell.
+        let has_election = overview.rounds.iter().any(|round| round.kind == RoundKind::Election);
+        let awaits_leader = has_election && facts.newest_leader().is_none();
+
         overview.rounds.retain(|round| self.tracks(round, facts));
         if overview.rounds.len() > 1 {
             overview.rounds.retain(|round| round.state != RoundState::Waiting);
@@ -96,7 +102,7 @@ impl Parts {
         overview.rounds.iter_mut().for_each(|round| self.simplify(round));
         let table = &mut overview.table;
         table.columns = self.columns(table, facts);
-        self.select_grid(table, facts);
+        self.select_grid(table, facts, awaits_leader);
         for row in &mut table.rows {
             self.simplify_row(row);
         }
@@ -118,31 +124,33 @@ impl Parts {
 
     /// Whether the tracker shows a round. Without commits or ballots, it shows only elections and transactions.
     fn tracks(&self, round: &Round, facts: &Facts) -> bool {
-        let is_about = |prefix: &str| round.title.key.starts_with(prefix);
-        let is_known = self.has(PictureSlot::Table) && !self.hides_commits(facts)
-            || is_about("tracker.election") && self.has(PictureSlot::Status)
-            || is_about("tracker.transaction");
+        let shows_commits = self.has(PictureSlot::Table) && !self.hides_commits(facts);
+        let is_known = match round.kind {
+            RoundKind::Transaction => true,
+            RoundKind::Election => shows_commits || self.has(PictureSlot::Status),
+            RoundKind::Repair => shows_commits && self.shows_repairs(),
+            _ => shows_commits,
+        };
         // A node with an injected bug may continue a round that a correct node could not.
         let is_untold =
             matches!(round.state, RoundState::Stuck(_)) && (self.hides_verdicts || !facts.broken.is_empty());
-        let is_known = is_known && (self.shows_repairs() || !is_about("tracker.repair"));
         is_known && !is_untold && round.node.is_none_or(|node| self.show.nodes.contains(node))
     }
 
     fn simplify(&self, round: &mut Round) {
         let has_terms = self.names("term") || self.has(PictureSlot::Table);
-        if !has_terms && round.title.key == "tracker.election-of" {
+        if round.kind == RoundKind::Election && round.node.is_some() && !has_terms {
             round.title.key = "tracker.election-by".into();
+            // An election is stuck only if it is lost.
+            if let RoundState::Stuck(why) = &mut round.state {
+                why.key = "tracker.lost-short".into();
+            }
         }
-        if let RoundState::Stuck(why) = &mut round.state
-            && !has_terms
-            && why.key == "tracker.lost"
-        {
-            why.key = "tracker.lost-short".into();
-        }
+
         // That a value is chosen is a verdict until a node knows it.
-        if let Some(count) = round.count.take_if(|_| self.hides_verdicts)
-            && count.key == "tracker.count-know"
+        if self.hides_verdicts
+            && let Some(count) = round.count.take()
+            && round.kind == RoundKind::Decision
             && count.parts.iter().all(|part| part.have == 0)
         {
             round.current = round.current.saturating_sub(1);
@@ -195,35 +203,47 @@ impl Parts {
         column
     }
 
-    fn select_grid(&self, table: &mut NodeTable, facts: &Facts) {
+    fn select_grid(&self, table: &mut NodeTable, facts: &Facts, awaits_leader: bool) {
         if !self.has(PictureSlot::Table) {
-            (table.grid, table.title, table.legend) =
-                (Grid::default(), "table.nodes".into(), "table.legend".into());
+            table.grid = Grid::default();
+            table.title = "table.nodes".into();
+            table.legend = "table.legend".into();
             return;
         }
+
         let hides_commits = self.hides_commits(facts);
-        let hides_promises = table.title.key == "table.ballots" && !self.names("promise");
-        table.legend.key = match &*table.legend.key {
-            "table.legend-slots" if hides_commits => "table.legend-slots-uncommitted".into(),
-            "table.legend-raft" if hides_commits => "table.legend-raft-uncommitted".into(),
-            _ => table.legend.key.clone(),
-        };
+        if hides_commits && let Some(legend) = table.legend_without_commits {
+            table.legend.key = legend.into();
+        }
         if !self.shows_repairs() {
             let len = table.grid.len.max(1);
             table.grid.columns.retain(|column| column.position <= len);
-            for column in &mut table.grid.columns {
-                (column.next, column.failed) = Default::default();
-            }
         }
-        let hides_totals = hides_commits || self.hides_verdicts;
-        table.grid.totals.take_if(|_| hides_totals);
+        if hides_commits || self.hides_verdicts {
+            table.grid.totals = None;
+        }
+
+        let hides_totals = hides_commits || self.hides_verdicts || awaits_leader;
         for column in &mut table.grid.columns {
-            column.total.take_if(|_| hides_totals);
-            for tile in &mut column.tiles {
-                tile.take_if(|tile| hides_promises && !tile.strong);
-                if let Some(tile) = tile.as_mut().filter(|_| hides_commits) {
-                    (tile.committed, tile.strong) = (false, false);
-                }
+            if hides_totals {
+                column.total = None;
+            }
+            self.select_tiles(column, hides_commits);
+        }
+    }
+
+    fn select_tiles(&self, column: &mut GridColumn, hides_commits: bool) {
+        if !self.shows_repairs() {
+            column.next = NodeSet::default();
+            column.failed = NodeSet::default();
+        }
+        for place in &mut column.tiles {
+            let Some(tile) = place else { continue };
+            if tile.is_reply_to_prepare && !self.names("promise") {
+                *place = None;
+            } else if hides_commits {
+                tile.committed = false;
+                tile.strong = false;
             }
         }
     }

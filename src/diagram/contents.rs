@@ -4,8 +4,8 @@ use super::hue;
 use super::show::{self, Show};
 use crate::i18n::MessageCatalog;
 use crate::model::{
-    Activity, Answer, AnyEnvelope, Datum, Distribution, Facts, Field, NodeFacts, NodeId,
-    NodeSet, PictureSlot, Poll, PollAnswer, Status, UiText,
+    Activity, Answer, AnyEnvelope, Datum, Distribution, Facts, Field, NodeFacts, NodeId, NodeSet,
+    PictureSlot, Poll, PollAnswer, Status, UiText, labels,
 };
 
 mod joint;
@@ -258,7 +258,7 @@ impl ShownMessage {
 
     /// Whether the message is a rejection.
     pub fn is_rejection(&self) -> bool {
-        [".no", "reply-no", "reply-no-later", "refuse"].iter().any(|end| self.word.key.ends_with(end))
+        labels::is_rejection(&self.word)
     }
 
     /// Describes the message and its receiver.
@@ -356,9 +356,6 @@ fn card_line(node: &NodeFacts, field: &'static Field, show: &Show) -> CardLine {
     CardLine { word: field.word, bare: field.spot == PictureSlot::Bare, value }
 }
 
-/// The catalog keys of all tallies other than replication.
-const TALLY_KEYS: [&str; 5] =
-    ["tally.votes", "tally.prevotes", "tally.promises", "tally.accepted", "tally.transaction"];
 const REPLICATED_KEY: &str = "tally.written";
 
 /// The quorum that a node is collecting. A leader counts the replicas of its entries. Its votes are shown
@@ -390,13 +387,12 @@ fn tally(node: &NodeFacts, facts: &Facts, show: &Show) -> Option<Tally> {
 }
 
 fn poll_tally(poll: &Poll) -> Tally {
-    let subject = poll.question.key.strip_prefix("meter");
-    let word = TALLY_KEYS.into_iter().find(|key| key.strip_prefix("tally") == subject).unwrap_or(REPLICATED_KEY);
+    let word = poll.tally_key().unwrap_or(REPLICATED_KEY);
     let yes = poll.stances.iter().filter(|answer| **answer == PollAnswer::Yes).count();
     let asked = poll.stances.iter().filter(|answer| **answer != PollAnswer::Outside).count();
 
     // Only the participants of a transaction vote on it, and all of them must.
-    let of = if word == "tally.transaction" { poll.needed } else { asked };
+    let of = if poll.is_about_transaction() { poll.needed } else { asked };
     Tally { word, yes, of, needed: poll.needed }
 }
 
@@ -416,14 +412,17 @@ fn has_votes_in_flight(node: &NodeFacts, facts: &Facts) -> bool {
 
 /// Bars with the votes of each candidate and leader, or with the members that have agreed.
 fn bars(facts: &Facts, show: &Show) -> Vec<Bar> {
-    let mut active: Vec<&NodeFacts> = facts.nodes.iter().filter(|node| show.nodes.contains(node.id)).collect();
+    let mut active: Vec<&NodeFacts> =
+        facts.nodes.iter().filter(|node| show.nodes.contains(node.id)).collect();
     active.retain(|node| matches!(node.status.doing, Activity::Asks | Activity::Leads));
 
     let mut bars = Vec::new();
     for field in &show.fields {
         for node in &active {
             match field.spot {
-                PictureSlot::Members(votes, copies) => bars.extend(members(node, field, [copies, votes], show)),
+                PictureSlot::Members(votes, copies) => {
+                    bars.extend(members(node, field, [copies, votes], show))
+                }
                 PictureSlot::Votes(vote) => bars.push(votes_bar(node, field, vote, facts)),
                 _ => {}
             }
@@ -444,7 +443,14 @@ fn votes_bar(node: &NodeFacts, counted: &'static Field, vote: &'static Field, fa
             same_term.filter(|voter| voter.read(vote.whole()) == Datum::Node(node.id)).count()
         }
     };
-    Bar { word: counted.word, node: node.id, count, of: facts.nodes.len(), enough: is_leader, who: Vec::new() }
+    Bar {
+        word: counted.word,
+        node: node.id,
+        count,
+        of: facts.nodes.len(),
+        enough: is_leader,
+        who: Vec::new(),
+    }
 }
 
 /// The members that have a leader's entries or, until there are any, the members that voted for it.
@@ -470,9 +476,9 @@ fn members(node: &NodeFacts, field: &'static Field, with: [&'static Field; 2], s
 fn rooms(nodes: NodeSet, facts: &Facts) -> Vec<NodeSet> {
     let mut groups: Vec<NodeSet> = Vec::new();
     for node in nodes.iter() {
-        let (linked, mut apart): (Vec<NodeSet>, Vec<NodeSet>) = groups
-            .into_iter()
-            .partition(|group| group.iter().any(|other| !facts.is_cut(node, other) || !facts.is_cut(other, node)));
+        let (linked, mut apart): (Vec<NodeSet>, Vec<NodeSet>) = groups.into_iter().partition(|group| {
+            group.iter().any(|other| !facts.is_cut(node, other) || !facts.is_cut(other, node))
+        });
         apart.push(linked.iter().flat_map(|group| group.iter()).chain([node]).collect());
         groups = apart;
     }

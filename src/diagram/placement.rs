@@ -205,8 +205,12 @@ impl Placement {
         let rows = if self.scale > 0 { 3 } else { 2 };
         let left = self.area.column + 1;
         let right = left + self.area.columns.saturating_sub(2 + columns);
-        let mut corners = [(left, 0), (right, 0), (left, rows), (right, rows)]
-            .map(|(column, row)| Area { column, row: self.area.row + row, columns, rows });
+        let mut corners = [(left, 0), (right, 0), (left, rows), (right, rows)].map(|(column, row)| Area {
+            column,
+            row: self.area.row + row,
+            columns,
+            rows,
+        });
 
         // Prefer corners that no partition line crosses.
         let walls: Vec<_> = groups.iter().skip(1).map(|group| self.gap(*group)).collect();
@@ -378,7 +382,8 @@ fn ring(area: Area, (columns, rows): (u16, u16), order: &[NodeId], group: Option
     let free_columns = f32::from(area.columns.saturating_sub(columns));
     let free_rows = f32::from(area.rows.saturating_sub(rows));
 
-    let members = order.iter().zip(&angles).filter(|(node, _)| group.is_some_and(|group| group.contains(**node)));
+    let members =
+        order.iter().zip(&angles).filter(|(node, _)| group.is_some_and(|group| group.contains(**node)));
     let is_group_right = members.map(|(_, angle)| angle.sin()).sum::<f32>() >= 0.0;
 
     place_nodes(order, |index| {

@@ -44,6 +44,11 @@ pub fn message(
     UiText { key: key.into(), values }
 }
 
+/// Whether a label from [`message`] is that of a rejection.
+pub(crate) fn is_rejection(label: &UiText) -> bool {
+    [".no", "reply-no", "reply-no-later", "refuse"].iter().any(|end| label.key.ends_with(end))
+}
+
 /// Lists entries. Of a long list, only the first and the last are named: the first is where a log repair begins.
 pub(crate) fn list_entries(entries: &Entries, brief: &dyn Fn(&Datum) -> String) -> String {
     let (first, last) = (entries.after() + 1, entries.last_index());

@@ -75,6 +75,22 @@ pub struct Round {
     pub count: Option<Count>,
     /// Whether the round is still running.
     pub state: RoundState,
+    /// What kind of round it is, for those who show only some.
+    pub(crate) kind: RoundKind,
+}
+
+/// The kinds of rounds that a front end treats in their own way.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum RoundKind {
+    #[default]
+    Other,
+    Election,
+    /// A Raft leader replicates the entry at this index.
+    Entry(u64),
+    Repair,
+    /// A value is chosen, and the nodes are learning it.
+    Decision,
+    Transaction,
 }
 
 impl Round {
@@ -86,6 +102,11 @@ impl Round {
             phases: phases.iter().map(|key| UiText::plain(*key)).collect(),
             ..Round::default()
         }
+    }
+
+    #[must_use]
+    pub(crate) fn of_kind(self, kind: RoundKind) -> Round {
+        Round { kind, ..self }
     }
 
     /// Moves the round to a phase.

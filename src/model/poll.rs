@@ -38,6 +38,22 @@ pub struct Poll {
 }
 
 impl Poll {
+    /// The catalog key of a word for what is counted; `None` for copies of an entry or a state.
+    pub(crate) fn tally_key(&self) -> Option<&'static str> {
+        match &*self.question.key {
+            "meter.votes" => Some("tally.votes"),
+            "meter.prevotes" => Some("tally.prevotes"),
+            "meter.promises" => Some("tally.promises"),
+            "meter.accepted" => Some("tally.accepted"),
+            "meter.transaction" => Some("tally.transaction"),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn is_about_transaction(&self) -> bool {
+        self.question.key == "meter.transaction"
+    }
+
     /// Creates a poll that needs a majority of all nodes. The text of the question can refer to `node`.
     pub fn new(
         node: &NodeFacts,

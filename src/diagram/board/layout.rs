@@ -236,12 +236,13 @@ impl<'a> BoardSizes<'a> {
     /// The map left of the table, on a board that is wide and low. The map's place depends only on the area, so it is
     /// the same in every task.
     fn with_map_beside(&self, mut layout: BoardLayout) -> Option<BoardLayout> {
-        let area = layout.area;
         let count = self.count();
-        let usual_width = (area.columns * 3 / 8).clamp(MIN_SIDE_MAP_COLUMNS, MAX_SIDE_MAP_COLUMNS);
+        // A free row sets the tracker apart from the title above the board.
+        let area = rows_from(layout.area, u16::from(layout.area.rows > count + 10));
+        let usual_width = (area.columns * 2 / 5).clamp(MIN_SIDE_MAP_COLUMNS, MAX_SIDE_MAP_COLUMNS);
         let left_by_table = area.columns.saturating_sub(MIN_TABLE_COLUMNS.max(self.table_width()));
         let map_width = usual_width.min(left_by_table);
-        let is_low = area.rows < 3 * count + 13;
+        let is_low = layout.area.rows < 3 * count + 13;
         if map_width < MIN_SIDE_MAP_COLUMNS || !is_low {
             return None;
         }

@@ -28,6 +28,7 @@ impl Overview {
         let table = NodeTable {
             title: "table.nodes".into(),
             legend: "table.legend".into(),
+            legend_without_commits: None,
             brief_legend: logs.iter().any(|log| log.last_term() > 0).then(|| "table.brief-terms".into()),
             rows: facts.nodes.iter().map(|node| NodeRow::new(node, None)).collect(),
             columns,

@@ -17,6 +17,8 @@ pub struct NodeTable {
     pub legend: UiText,
     /// The legend for tiles that have shrunk to their [`Tile::brief`]; `None` if they cannot shrink.
     pub(crate) brief_legend: Option<UiText>,
+    /// The catalog key of a legend that does not mention commits, if the usual one does.
+    pub(crate) legend_without_commits: Option<&'static str>,
     /// One row for each node, in order.
     pub rows: Vec<NodeRow>,
     /// The columns before the grid, from left to right.
@@ -146,6 +148,8 @@ pub struct Tile {
     pub(crate) brief: Brief,
     /// Whether it can never commit, and so will be overwritten.
     pub(crate) is_doomed: bool,
+    /// Whether it is a promise or a rejection, and not an accepted value.
+    pub(crate) is_reply_to_prepare: bool,
 }
 
 /// The shortest form of a [`Tile`].
@@ -342,10 +346,20 @@ impl NodeTable {
             title: title.into(),
             legend,
             brief_legend: Some(brief_legend.into()),
+            legend_without_commits: None,
             rows,
             columns,
             grid,
         }
+    }
+
+    /// Sets the legend for lessons that have not introduced commits. It takes the same example.
+    #[must_use]
+    pub(crate) fn or_without_commits(mut self, legend: &'static str) -> NodeTable {
+        if self.grid.example().is_some() {
+            self.legend_without_commits = Some(legend);
+        }
+        self
     }
 
     /// The column with the nodes' timers.

@@ -39,6 +39,7 @@ pub(super) fn overview(source: &Source<'_>) -> Overview {
     let table = NodeTable {
         title: "table.commands".into(),
         legend: "table.legend-commands".into(),
+        legend_without_commits: None,
         brief_legend: Some("table.brief-commands".into()),
         rows: facts.nodes.iter().map(row).collect(),
         columns: vec![StateColumn::role(facts), StateColumn::of_field(&STORE, 1, facts).at_least(8)],

@@ -135,6 +135,7 @@ fn table(source: &Source<'_>, in_play: Option<u64>) -> NodeTable {
         StateColumn::of_field(&STORE, 4, facts).at_least(12),
     ];
     NodeTable::of_log(["table.slots", "table.legend-slots", "table.brief-slots"], rows, columns, grid)
+        .or_without_commits("table.legend-slots-uncommitted")
 }
 
 /// A node's row. An acceptor's card has the last slot that it accepted in the ballot that it has promised.

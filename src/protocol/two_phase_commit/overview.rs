@@ -4,8 +4,8 @@ use super::fields::{BALANCE, LOCK};
 use super::message::{ABORT, COMMIT, PREPARE};
 use super::{Outcomes, PATIENCE, Server, TransactionState, coordinator};
 use crate::model::overview::{
-    Brief, Count, Headline, NodeRow, NodeTable, Overview, Round, Source, StateCell, StateColumn, Tile, Tone,
-    log_grid,
+    Brief, Count, Headline, NodeRow, NodeTable, Overview, Round, RoundKind, Source, StateCell, StateColumn,
+    Tile, Tone, log_grid,
 };
 use crate::model::{Datum, Facts, MessageKind, NodeFacts, NodeId, NodeSet, UiText, labels};
 use std::sync::Arc;
@@ -35,7 +35,7 @@ fn server(node: NodeId, facts: &Facts) -> &Server {
 
 fn round(number: u64, facts: &Facts) -> Round {
     let title = UiText::plain("tracker.transaction").with("index", number);
-    let mut round = Round::new(title, Some(coordinator::ID), &PHASES);
+    let mut round = Round::new(title, Some(coordinator::ID), &PHASES).of_kind(RoundKind::Transaction);
     let (leader, participants) =
         (server(coordinator::ID, facts), facts.ledger.of::<Outcomes>().participants(number));
     let state = |node: NodeId| server(node, facts).disk.fates.get(&number).copied();
@@ -62,10 +62,12 @@ fn round(number: u64, facts: &Facts) -> Round {
         |node: NodeId| !is_finished(&node) && (state(node).is_none() || !is_in_flight(decision, node));
     let is_blocked = !facts.nodes[coordinator::ID.index()].up && participants.iter().any(must_ask);
     let round = round.at(2, Some(Count::new("tracker.count-finished", finished, participants.len())));
-    match () {
-        () if finished == participants.len() => round.done(),
-        () if is_blocked => round.stuck("tracker.blocked".into()),
-        () => round,
+    if finished == participants.len() {
+        round.done()
+    } else if is_blocked {
+        round.stuck("tracker.blocked".into())
+    } else {
+        round
     }
 }
 
@@ -123,6 +125,7 @@ fn table(source: &Source<'_>) -> NodeTable {
         StateColumn::timer(&PATIENCE, "table.vote-timeout", 3, facts),
     ];
     NodeTable {
+        legend_without_commits: None,
         title: "table.transactions".into(),
         legend: "table.legend-transactions".into(),
         brief_legend: Some("table.brief-transactions".into()),

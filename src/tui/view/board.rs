@@ -64,6 +64,7 @@ fn draw_map(painter: &mut Painter<'_>, layout: &BoardLayout, scene: &Scene<'_>, 
         elapsed_ms: 0.0,
         has_captions: layout.has_small_cards,
         has_contents: true,
+        has_table_colors: !layout.has_small_cards,
     };
     map::draw(painter, layout.placement.area, &layout.placement.seats, &map_scene);
 }

@@ -37,6 +37,8 @@ pub struct MapScene<'a> {
     pub has_captions: bool,
     /// Whether all labels include the contents of their messages. Otherwise only the selected one does.
     pub has_contents: bool,
+    /// Whether the colors that the table gives to nodes replace those of the diagram.
+    pub has_table_colors: bool,
 }
 
 /// A message on the map.

@@ -228,7 +228,13 @@ impl<'a> TableView<'a> {
         if self.grid { grid::draw(self, painter, (area, x), &rows, areas) } else { areas }
     }
 
-    fn draw_column(&self, painter: &mut Painter<'_>, area: Rect, placed: &Placed<'_>, rows: &[(&NodeRow, Rect)]) {
+    fn draw_column(
+        &self,
+        painter: &mut Painter<'_>,
+        area: Rect,
+        placed: &Placed<'_>,
+        rows: &[(&NodeRow, Rect)],
+    ) {
         let theme = painter.theme;
         if self.headings {
             let style = if self.heading == Some(placed.index) { theme.highlight } else { theme.dim };

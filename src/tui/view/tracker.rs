@@ -94,7 +94,8 @@ fn lines_in_form(
     theme: Theme,
     catalog: &MessageCatalog,
 ) -> Vec<Line<'static>> {
-    let titles: Vec<String> = rounds.iter().map(|it| catalog.format_as(&it.title, form.short_title)).collect();
+    let titles: Vec<String> =
+        rounds.iter().map(|it| catalog.format_as(&it.title, form.short_title)).collect();
     let title_width = titles.iter().map(|title| width(title)).max().unwrap_or(0).min(columns / 2);
     let gap = if form.short_count { " " } else { "   " };
 

@@ -63,10 +63,7 @@ const RAFT: Contract = Contract {
     protocol: "raft",
     reads: &["index", "log", "lease"],
     one_order: true,
-    options: &[
-        &["members=3", "batch=1", "batch=3"],
-        &["witnesses=off", "witnesses=1"],
-    ],
+    options: &[&["members=3", "batch=1", "batch=3"], &["witnesses=off", "witnesses=1"]],
     broken: None,
 };
 const MULTI_PAXOS: Contract =

@@ -297,6 +297,14 @@ fn the_round_of_a_doomed_entry_does_not_ask_for_more_copies() {
 }
 
 #[test]
+fn without_a_leader_the_table_counts_the_copies() {
+    let lost = ["request n1 b", "drop n1>n3", "drop n1>n4", "drop n1>n5", "deliver n1>n2", "crash n1"];
+    let seen = screen(&mut led(&[&["request n1 a", "settle"], &lost[..]].concat()), (120, 36));
+    let totals = seen.lines().rev().nth(3).unwrap();
+    assert!(totals.find("committed") < totals.find("2 of 5") && totals.contains("committed"), "{seen}");
+}
+
+#[test]
 fn a_partition_of_neighbors_is_a_line_with_the_sizes_of_its_sides() {
     for nodes in [3, 5, 7] {
         for first in 0..nodes {

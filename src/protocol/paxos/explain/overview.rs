@@ -6,8 +6,8 @@
 use super::fields::{DECIDED, PROMISED};
 use super::safety_history::{Ballots, ballots};
 use crate::model::overview::{
-    Count, Grid, GridColumn, Headline, NodeRow, NodeTable, Overview, Round, Source, StateCell, StateColumn,
-    Tile, Tone,
+    Count, Grid, GridColumn, Headline, NodeRow, NodeTable, Overview, Round, RoundKind, Source, StateCell,
+    StateColumn, Tile, Tone,
 };
 use crate::model::{AnyEnvelope, Ballot, Command, Datum, Facts, NodeFacts, NodeSet, UiText};
 use crate::protocol::paxos::message::{PROMISE, PROPOSE, REFUSE};
@@ -44,6 +44,7 @@ pub(crate) fn overview(source: &Source<'_>) -> Overview {
     let table = NodeTable {
         title: "table.ballots".into(),
         legend: legend(&all[..all.len().min(focus as usize)]),
+        legend_without_commits: None,
         brief_legend: None,
         rows: facts.nodes.iter().map(|node| row(node, facts)).collect(),
         columns: state_columns(facts),
@@ -109,6 +110,10 @@ fn replies(source: &Source<'_>) -> Replies {
             all.entry(key).or_insert_with(|| Tile::new("table.rejected".into(), 0));
         }
     }
+
+    for tile in all.values_mut() {
+        tile.is_reply_to_prepare = true;
+    }
     all
 }
 
@@ -171,7 +176,9 @@ fn round(ballot: Ballot, replies: &Replies, facts: &Facts) -> Round {
 
 /// The last phase of a round whose value is chosen. It lasts until all nodes know the decision.
 pub(crate) fn decide_phase(round: Round, informed: usize, facts: &Facts) -> Round {
-    let (last, all) = (round.phases.len() - 1, facts.nodes.len());
+    let round = round.of_kind(RoundKind::Decision);
+    let last = round.phases.len() - 1;
+    let all = facts.nodes.len();
     if informed == all {
         round.done()
     } else {

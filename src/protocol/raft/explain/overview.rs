@@ -7,10 +7,10 @@ use super::remark::remarks;
 use super::repair::{self, Repair};
 use super::safety_history::terms;
 use crate::model::overview::{
-    Brief, Count, Grid, Headline, NodeRow, NodeTable, Overview, Round, Source, StateCell, StateColumn, Tile,
-    Tone, acknowledged, log_grid,
+    Brief, Count, Grid, Headline, NodeRow, NodeTable, Overview, Round, RoundKind, Source, StateCell,
+    StateColumn, Tile, Tone, acknowledged, log_grid,
 };
-use crate::model::{AnyEnvelope, Datum, Facts, Field, NodeFacts, NodeSet, UiText, labels, text::join};
+use crate::model::{AnyEnvelope, Datum, Facts, Field, Log, NodeFacts, NodeSet, UiText, labels, text::join};
 use crate::protocol::raft::{ELECTION, Raft, Role, SIZE};
 
 const ELECTION_PHASES: [&str; 4] =
@@ -50,14 +50,16 @@ fn rounds(facts: &Facts, repairs: &[Repair]) -> Vec<Round> {
     }
     rounds.sort_by_key(|(rank, _)| *rank);
     if rounds.is_empty() {
-        return vec![Round::new("tracker.election".into(), None, &ELECTION_PHASES)];
+        return vec![
+            Round::new("tracker.election".into(), None, &ELECTION_PHASES).of_kind(RoundKind::Election),
+        ];
     }
     rounds.into_iter().map(|(_, round)| round).collect()
 }
 
 fn election_of(raft: &Raft, term: u64) -> Round {
     let title = UiText::plain("tracker.election-of").with("node", raft.id).with("term", term);
-    Round::new(title, Some(raft.id), &ELECTION_PHASES)
+    Round::new(title, Some(raft.id), &ELECTION_PHASES).of_kind(RoundKind::Election)
 }
 
 fn election(raft: &Raft, facts: &Facts) -> Round {
@@ -82,14 +84,15 @@ fn election(raft: &Raft, facts: &Facts) -> Round {
 
 /// The first entry of the leader's own term that is not committed, or else its last entry.
 fn entry_in_play(leader: &Raft) -> u64 {
-    let (mut low, mut high) = (leader.commit_index + 1, leader.last_index());
+    let mut low = leader.commit_index + 1;
+    let mut high = leader.last_index();
     while low < high {
         let middle = low.midpoint(high);
-        (low, high) = if leader.disk.log.term_at(middle) == Some(leader.term()) {
-            (low, middle)
+        if leader.disk.log.term_at(middle) == Some(leader.term()) {
+            high = middle;
         } else {
-            (middle + 1, high)
-        };
+            low = middle + 1;
+        }
     }
     high
 }
@@ -115,15 +118,19 @@ fn leader_rounds(leader: &Raft, facts: &Facts) -> Vec<Round> {
     } else {
         entry.command.is_some() && !leader.is_unanswered_change(index)
     };
-    let round = Round::new(title, Some(leader.id), &ENTRY_PHASES[..3 + usize::from(has_client)]);
+    let phases = &ENTRY_PHASES[..3 + usize::from(has_client)];
+    let round = Round::new(title, Some(leader.id), phases).of_kind(RoundKind::Entry(index));
+
     let is_new = facts.clients.newest().next().is_some_and(|(_, request)| {
-        (request.asked.step, request.node, request.ticket.index) == (facts.step, leader.id, index)
+        request.asked.step == facts.step && request.node == leader.id && request.ticket.index == index
     });
-    vec![match () {
-        () if is_committed => round.done(),
-        () if is_new => round,
-        () => round.at(1, Some(copies(leader, index, "tracker.count-copies"))),
-    }]
+    if is_committed {
+        vec![round.done()]
+    } else if is_new {
+        vec![round]
+    } else {
+        vec![round.at(1, Some(copies(leader, index, "tracker.count-copies")))]
+    }
 }
 
 /// A node's row. During an election, it says whom the node supports.
@@ -173,11 +180,15 @@ fn row(node: &NodeFacts, facts: &Facts) -> NodeRow {
 
 fn table(source: &Source<'_>, repairs: &[Repair]) -> NodeTable {
     let facts = source.facts;
-    let (leader, mut remarks) = (facts.newest_leader(), remarks(facts).into_iter());
-    let row = |node: &NodeFacts| {
-        let remark = remarks.next().filter(|_| leader.is_some_and(|leader| leader.id != node.id));
-        NodeRow { remark: remark.unwrap_or_default(), ..row(node, facts) }
-    };
+    let leader = facts.newest_leader();
+    let mut rows: Vec<NodeRow> = facts.nodes.iter().map(|node| row(node, facts)).collect();
+    // A remark compares a node with the leader.
+    for (row, remark) in rows.iter_mut().zip(remarks(facts)) {
+        if leader.is_some_and(|leader| leader.id != row.id) {
+            row.remark = remark;
+        }
+    }
+
     let progress = |field: &'static Field, priority| {
         let cell = |node: &NodeFacts| match leader.map(|leader| leader.read(field.whole())) {
             Some(Datum::PerNode(all)) if all.has(node.id) => StateCell::new(all.get(node.id)),
@@ -206,7 +217,8 @@ fn table(source: &Source<'_>, repairs: &[Repair]) -> NodeTable {
         columns.insert(3, StateColumn::new("members", keys, 2, facts, members));
     }
     let keys = ["table.logs", "table.legend-raft", "table.brief-terms"];
-    NodeTable::of_log(keys, facts.nodes.iter().map(row).collect(), columns, grid(source, repairs))
+    NodeTable::of_log(keys, rows, columns, grid(source, repairs))
+        .or_without_commits("table.legend-raft-uncommitted")
 }
 
 fn grid(source: &Source<'_>, repairs: &[Repair]) -> Grid {
@@ -218,7 +230,14 @@ fn grid(source: &Source<'_>, repairs: &[Repair]) -> Grid {
         repairs.iter().filter(|it| connected.contains(it.follower)).filter_map(Repair::probed_index).min();
     let in_play = probed.or(leader.map(entry_in_play)).unwrap_or(len);
     let mut grid = log_grid(source, "table.index", (len, in_play), tile);
-    let Some(leader) = leader.filter(|leader| leader.last_index() > 0) else { return grid };
+    let Some(leader) = leader else {
+        count_copies(&mut grid, facts);
+        return grid;
+    };
+    if leader.last_index() == 0 {
+        return grid;
+    }
+
     for repair in repairs {
         repair.mark(&mut grid, facts.nodes.len());
     }
@@ -238,6 +257,31 @@ fn grid(source: &Source<'_>, repairs: &[Repair]) -> Grid {
         });
     }
     grid
+}
+
+/// While there is no leader, says which entries were committed, and how many nodes have each of the others.
+fn count_copies(grid: &mut Grid, facts: &Facts) {
+    let logs: Vec<&Log> = facts.nodes.iter().map(|node| &node.of::<Raft>().disk.log).collect();
+    let committed: Vec<u64> = logs.iter().map(|log| terms(&facts.ledger).committed.common(log)).collect();
+
+    for column in &mut grid.columns {
+        let index = column.position;
+        let holders = facts.nodes.iter().filter(|node| column.tiles[node.id.index()].is_some());
+        // Among rivals, the committed entry matters most, and otherwise the one of the latest term.
+        let holder = holders
+            .map(|node| node.id)
+            .max_by_key(|id| (committed[id.index()] >= index, logs[id.index()].term_at(index)));
+        let Some(holder) = holder else { continue };
+
+        column.counted = Some(holder);
+        column.total = Some(if committed[holder.index()] >= index {
+            ("table.committed".into(), Tone::Good)
+        } else {
+            let term = logs[holder.index()].term_at(index);
+            let copies = logs.iter().filter(|log| log.term_at(index) == term).count();
+            (UiText::plain("table.stored").with("have", copies).with("all", logs.len()), Tone::Pending)
+        });
+    }
 }
 
 /// The verdict on an entry that an earlier leader committed. Only correct servers guarantee that it is safe.

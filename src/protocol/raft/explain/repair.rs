@@ -3,7 +3,7 @@
 //! No node records that a repair is under way. It begins with a follower's rejection, so it is read from the messages
 //! that were sent recently.
 
-use crate::model::overview::{Grid, GridColumn, Round, RoundState, Source};
+use crate::model::overview::{Grid, GridColumn, Round, RoundKind, RoundState, Source};
 use crate::model::{AnyEnvelope, Datum, Facts, NodeId, NodeSet, UiText};
 use crate::protocol::raft::Raft;
 use crate::protocol::raft::message::APPEND_REPLY;
@@ -105,7 +105,7 @@ impl Repair {
     pub(super) fn round(&self, leader: NodeId, facts: &Facts) -> Round {
         let title = UiText::plain("tracker.repair").with("follower", self.follower);
         let phases = ["tracker.reject", "tracker.back-up", "tracker.copy", "tracker.confirm"];
-        let mut round = Round::new(title, Some(leader), &phases);
+        let mut round = Round::new(title, Some(leader), &phases).of_kind(RoundKind::Repair);
         let (current, name) = match self.phase {
             Phase::Rejected => (0, UiText::plain("tracker.reject-at").with("index", self.failed)),
             Phase::BackedUp => (1, UiText::plain("tracker.back-up-to").with("index", self.next)),

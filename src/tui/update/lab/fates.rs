@@ -1,7 +1,7 @@
 //! Keeps the fates of the latest requests, and the table's marks of doomed entries, in step with the run.
 
-use crate::model::overview::{NodeTable, Round, RoundState};
-use crate::model::{Datum, UiText};
+use crate::model::UiText;
+use crate::model::overview::{NodeTable, Round, RoundKind, RoundState};
 use crate::search::exact::fate::Fates;
 use crate::session::clients::attempts;
 use crate::tui::state::lab::Lab;
@@ -34,11 +34,10 @@ fn mark_doomed_entries(table: &mut NodeTable, fates: &Fates<'_>) {
 
 /// A stale leader goes on replicating a doomed entry, but the tracker must not say that one more copy would do.
 fn stop_doomed_rounds(rounds: &mut [Round], fates: &Fates<'_>) {
-    for round in rounds.iter_mut().filter(|round| round.title.key.starts_with("tracker.entry")) {
+    for round in rounds {
+        let RoundKind::Entry(index) = round.kind else { continue };
         let Some(first) = round.node.and_then(|node| fates.doomed_from(node)) else { continue };
-        let index = round.title.values.iter().find(|(name, _)| *name == "index");
-        let is_doomed = matches!(index, Some((_, Datum::Number(index))) if *index >= first);
-        if is_doomed && round.state == RoundState::Running {
+        if index >= first && round.state == RoundState::Running {
             *round = round.clone().stuck("fate.never-commits".into());
         }
     }

@@ -52,7 +52,8 @@ impl DiagramPainter<'_> {
 
         // A large card with nothing else to show has its name in large letters.
         let is_bare = large.is_empty() && lines.iter().map(|line| line.trim_end()).eq([name.as_str()]);
-        let fits = area.rows > 2 * scale + 1 && area.columns >= 4 + name.len() as u16 * LARGE_CHAR_COLUMNS * scale;
+        let fits =
+            area.rows > 2 * scale + 1 && area.columns >= 4 + name.len() as u16 * LARGE_CHAR_COLUMNS * scale;
         if is_bare && fits && scale > 0 && theme.has_pixels() {
             large = &name;
             lines.clear();
@@ -223,7 +224,9 @@ impl DiagramPainter<'_> {
         let mark = format!("{} {} ", theme.glyphs.down, self.catalog.get("diagram.cut-off"));
         // Its last space may overlap the space that the row begins with.
         match (seat.column + 1).checked_sub(width(&mark) as u16) {
-            Some(left) if left >= edge => self.label((left.saturating_sub(1).max(edge), seat.row), mark, theme.bad),
+            Some(left) if left >= edge => {
+                self.label((left.saturating_sub(1).max(edge), seat.row), mark, theme.bad)
+            }
             _ => self.label((seat.column, seat.row), theme.glyphs.down, theme.on(theme.colors.lost)),
         }
     }

@@ -113,7 +113,7 @@ pub fn message_text(cx: Context<'_>, flight: &AnyInFlight) -> String {
     let is_same = |shown: &&ShownMessage| shown.id == message.id().0;
     let label = cx.lab.diagram.notes.iter().find(is_same).map(|shown| &shown.word);
     // A protocol of another crate may have no labels.
-    let Some(label) = label.filter(|label| catalog.get(&label.key) != label.key) else {
+    let Some(label) = label.filter(|label| catalog.has(&label.key)) else {
         return format!("{route}  {} {}", message.kind().paper, describe::contents(message));
     };
     let mut whole = UiText { key: format!("{}-whole", label.key).into(), values: label.values.clone() };

@@ -38,6 +38,8 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, diagram: &Diagram, table: &No
         selected_message,
         elapsed_ms: motion.map_or(0.0, Motion::elapsed_ms),
         has_captions: true,
+        // The lab's diagram already has them, with rivals told apart.
+        has_table_colors: lab.is_none(),
         has_contents: area.width >= CONTENTS_WIDTH,
     };
     let labels = map::draw(painter, to_area(area), &seats, &scene);

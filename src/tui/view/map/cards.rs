@@ -51,6 +51,7 @@ struct Node<'a> {
     card: &'a Card,
     row: &'a NodeRow,
     shape: Shape,
+    hue: u64,
     is_selected: bool,
     /// The share of its timer that is left.
     timer: Option<f32>,
@@ -67,12 +68,13 @@ fn shape(card: &Card, row: &NodeRow) -> Shape {
         Activity::Leads => Shape::Filled,
         Activity::Asks => Shape::Asking,
         Activity::Knows => Shape::Double,
+        _ if row.meter.is_some() => Shape::Asking,
         _ => Shape::Outline,
     }
 }
 
 fn look(node: &Node<'_>, theme: Theme) -> Look {
-    let hue = node.card.hue;
+    let hue = node.hue;
     let colored = theme.term_text(hue);
     let outlined =
         |border, edge: Style, title: Style, caption| Look { border: Some(border), edge, title, caption };
@@ -152,7 +154,8 @@ impl<'a> Map<'a, '_> {
         let gauge = scene.table.timers().and_then(|column| column.cells.get(seat.node.index())?.gauge);
         let timer = gauge.map(|(left, longest)| (left as f32 - scene.elapsed_ms) / longest.max(1) as f32);
         let is_selected = scene.selected_node == Some(seat.node);
-        Some(Node { card, row, shape: shape(card, row), is_selected, timer })
+        let hue = if scene.has_table_colors { row.hue.unwrap_or(card.hue) } else { card.hue };
+        Some(Node { card, row, hue, shape: shape(card, row), is_selected, timer })
     }
 
     fn draw_body(&mut self, area: Rect, look: &Look) {
@@ -187,7 +190,7 @@ impl<'a> Map<'a, '_> {
         } else if share < NEARLY_OUT {
             theme.warn.not_dim()
         } else {
-            theme.term_text(node.card.hue).not_dim()
+            theme.term_text(node.hue).not_dim()
         };
         self.painter.write((area.x + 1, area.bottom() - 1), &bar, room, style);
     }

@@ -243,8 +243,13 @@ impl<'a> Map<'a, '_> {
 
     fn put_message(&mut self, link: &Link<'_>, spot: Rect, text: &str) -> MessageLabel {
         let theme = self.painter.theme;
-        let style =
-            if link.is_selected { theme.highlight } else { self.ink(link.first()).bg(theme.colors.raised) };
+        let style = if !link.is_selected {
+            self.ink(link.first()).bg(theme.colors.raised)
+        } else if link.is_faint() {
+            theme.dim.patch(theme.selected).not_bold()
+        } else {
+            theme.highlight
+        };
         self.put_label(spot, text, style);
         MessageLabel { message: link.first().message.id, area: spot }
     }

@@ -15,6 +15,9 @@ use std::cmp::Ordering;
 /// The room that a straight line needs between the groups, in columns.
 const MIN_GAP: f32 = 1.5;
 
+/// The columns that the size of a side keeps free on its left and right, if it can.
+const TEXT_MARGIN: u16 = 2;
+
 pub struct Partition {
     groups: Vec<NodeSet>,
     border: Border,
@@ -219,20 +222,24 @@ impl Map<'_, '_> {
                 let is_inside = partition.side_of(Dot::middle_of(spot)).is_none_or(|side| side == group);
                 is_inside && self.lines.owners(spot) == Owners::NONE
             };
-            let is_quiet = |spot: Rect| {
-                let rows_around = [spot.y.saturating_sub(1), spot.y + 1].map(|y| Rect { y, ..spot });
-                let is_off_line =
-                    rows_around.iter().all(|row| !self.lines.owners(*row).includes(Owners::PARTITION));
-                self.is_roomy(spot)
-                    && every_link.owners(spot) == Owners::NONE
-                    && is_off_line
-                    && is_clear(spot)
-            };
-            let quiet_spot = self.spot_near(center, &text, is_quiet);
-            if let Some(spot) = quiet_spot.or_else(|| self.spot_near(center, &text, is_clear)) {
+            let is_apart = |spot: Rect| self.is_apart(spot) && is_clear(spot);
+            let spot = self
+                .spot_near(center, &text, |spot| every_link.owners(spot) == Owners::NONE && is_apart(spot))
+                .or_else(|| self.spot_near(center, &text, is_apart))
+                .or_else(|| self.spot_near(center, &text, is_clear));
+            if let Some(spot) = spot {
                 return self.put_label(spot, &text, self.painter.theme.dim);
             }
         }
+    }
+
+    /// Whether a text there would be close to no card or label, nor to the line of the partition.
+    fn is_apart(&self, spot: Rect) -> bool {
+        let left = spot.x.saturating_sub(TEXT_MARGIN);
+        let widened = Rect { x: left, width: spot.right() + TEXT_MARGIN - left, ..spot };
+        let rows_around = [spot.y.saturating_sub(1), spot.y + 1].map(|y| Rect { y, ..spot });
+        self.is_roomy(widened)
+            && rows_around.iter().all(|row| !self.lines.owners(*row).includes(Owners::PARTITION))
     }
 
     /// "minority: 2 of 5". There is no such text if majorities are not counted among the nodes on the map.

@@ -47,7 +47,8 @@ pub(super) fn whole_width(
 
 /// The width of a shrunken column: a gap, the term, and the mark of a committed entry.
 pub(super) fn brief_width(view: &TableView<'_>) -> usize {
-    let highest = view.tiles().map(|tile| if let Brief::Number(number) = tile.brief { number } else { 0 }).max();
+    let highest =
+        view.tiles().map(|tile| if let Brief::Number(number) = tile.brief { number } else { 0 }).max();
     highest.unwrap_or(0).to_string().len() + 2
 }
 
