@@ -12,6 +12,9 @@ use serde::Deserialize;
 use std::borrow::Cow;
 use std::sync::{LazyLock, OnceLock};
 
+/// WCAG 2 asks for 3 to 1. The rest is for the error of [`luminance`].
+const MIN_LINE_CONTRAST: f32 = 3.25;
+
 #[derive(Clone, Copy, Debug)]
 pub struct Theme {
     pub name: ThemeName,
@@ -58,11 +61,7 @@ impl Theme {
             text,
             dim: back(colors.dim),
             faint: back(colors.faint),
-            border: back(if name == ThemeName::Contrast {
-                colors.faint
-            } else {
-                mix(colors.background, colors.faint, 0.5)
-            }),
+            border: back(if name == ThemeName::Contrast { colors.faint } else { border_color(colors) }),
             strong: text.bold(),
             accent: plain.fg(colors.accent).bold(),
             key: plain.fg(colors.key).bold(),
@@ -213,6 +212,19 @@ impl Theme {
 /// One of five colors for each term, in a cycle; none for 0.
 fn term_color(colors: &[Color; 5], term: u64) -> Option<Color> {
     term.checked_sub(1).map(|index| colors[(index % 5) as usize])
+}
+
+/// The faintest shade that still stands out from the background. Frames should not compete with what is in them.
+fn border_color(colors: &Palette) -> Color {
+    let ground = luminance(colors.background) + 0.05;
+    for share in [0.6, 0.7, 0.8, 0.9] {
+        let shade = mix(colors.background, colors.faint, share);
+        let line = luminance(shade) + 0.05;
+        if line.max(ground) / line.min(ground) >= MIN_LINE_CONTRAST {
+            return shade;
+        }
+    }
+    colors.faint
 }
 
 /// A color between two others. Colors of a fixed palette do not mix, so the nearer one is taken.
