@@ -25,6 +25,7 @@ mod statement;
 
 pub(crate) use explanation::Explanation;
 pub(crate) use idle::is_idle;
+pub(crate) use narrator::uninformed;
 pub(crate) use scene::{AccountReader, Scene};
 pub(crate) use sentence::Sentence;
 pub(crate) use statement::{Form, Statement, Weight};
@@ -165,6 +166,12 @@ impl Account {
         let chosen = self.chosen.iter().map(|chosen| &chosen.statement);
         let statements = self.actions.iter().chain(chosen);
         statements.map(|it| (catalog.join_sentences(it.sentences(catalog).into_iter()), it.rule)).collect()
+    }
+
+    /// The event and every action, without the sources of the rules.
+    pub fn paragraph(&self, catalog: &MessageCatalog) -> String {
+        let actions = self.in_full(catalog).into_iter().map(|(text, _)| text);
+        catalog.join_sentences(self.event_in_full(catalog).into_iter().chain(actions))
     }
 
     /// The messages that the node sent, unless an action names them.

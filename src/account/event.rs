@@ -6,7 +6,8 @@ use crate::i18n::MessageCatalog;
 use crate::model::store::is_unsupported_update;
 use crate::model::text::{grouped, join};
 use crate::model::{
-    AdminCommand, AnyEnvelope, Command, Datum, Event, Link, NodeFacts, NodeSet, UiText, Violation, labels,
+    AdminCommand, AnyEnvelope, Command, Datum, Event, Groups, Link, NodeFacts, NodeSet, UiText, Violation,
+    labels,
 };
 use crate::protocol::news::is_rejection;
 use crate::sim::Step;
@@ -63,6 +64,11 @@ pub(super) fn statement(step: &Step) -> Statement {
     };
     let mut statement = Statement::new(text_of_step(step), weight);
 
+    if let Event::Partition(Groups(groups)) = &step.event
+        && let [one, other] = groups[..]
+    {
+        statement.wording = UiText::plain("event.partition-in-two").with("one", one).with("other", other);
+    }
     if let (Event::Crash(_), Some((before, _))) = (&step.event, &step.change)
         && let Some(office) = office(before)
     {

@@ -5,7 +5,7 @@ use super::statement::Detail;
 use super::{Account, AccountReader, Form, Narrator, Scene, Sentence, Statement, Weight, event, is_idle};
 use crate::history::History;
 use crate::history::timeline::Timeline;
-use crate::model::{Event, NodeSet, UiText};
+use crate::model::{Command, Event, NodeSet, UiText};
 
 const MAX_SENTENCES: usize = 3;
 /// The number of idle steps after which the search for the latest news ends.
@@ -56,14 +56,14 @@ impl Explanation {
         let mut others = Vec::new();
         others.extend(violation(accounts));
 
+        let mut replies = None;
         let replying: NodeSet =
             accounts.iter().filter(|it| !it.replies.is_empty()).filter_map(|it| it.step.node).collect();
-        let is_own_reply = replying == main.nodes("node") && replying.len() == 1;
-        if is_own_reply && outcome.is_clause && outcome.addition.is_none() {
+        if is_answered(&main, accounts) && outcome.is_clause && outcome.addition.is_none() {
             outcome.addition = Some("account.replies.addition");
         } else if !replying.is_empty() {
             let text = UiText::plain("account.replies.outcome").with("node", replying);
-            others.push(Sentence::clause_of(text, Weight::Success));
+            replies = Some(Sentence::clause_of(text, Weight::Success));
         }
 
         // A consequence of this very case says more than what other nodes did. One that always holds says less.
@@ -74,6 +74,7 @@ impl Explanation {
         let (news, rest): (Vec<_>, Vec<_>) = statements.iter().partition(|it| it.weight >= Weight::Change);
         others.extend(news.iter().map(|it| it.outcome(Form::Brief)));
         let is_crowded = others.len() >= MAX_SENTENCES - 1;
+        others.extend(replies);
         others.extend(rest.iter().map(|it| it.outcome(Form::Brief)));
         if is_general && !main.is_bug {
             others.extend(main.consequence());
@@ -178,6 +179,18 @@ fn take_main(statements: &mut Vec<Statement>, accounts: &[Account]) -> Option<St
     });
     statements.sort_by_key(|statement| std::cmp::Reverse(statement.weight));
     Some(main)
+}
+
+/// Whether a single node acted, and replied to a client because of this very action.
+fn is_answered(main: &Statement, accounts: &[Account]) -> bool {
+    let outcome = main.outcome(Form::Full);
+    let is_source = |account: &&Account| account.main().outcome(Form::Full).says_the_same(&outcome);
+    let Some(account) = accounts.iter().find(is_source) else { return false };
+
+    // A slot that closes a gap lets the clients of later slots be answered.
+    let is_own =
+        |command: &Command| !main.value("slot").is_truthy() || *main.value("value") == command.into();
+    account.replies.iter().any(is_own)
 }
 
 fn violation(accounts: &[Account]) -> Option<Sentence> {

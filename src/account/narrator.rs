@@ -9,6 +9,8 @@ mod raft;
 mod replication;
 mod two_phase_commit;
 
+pub(crate) use paxos::uninformed;
+
 pub(super) struct Narrator {
     /// The rules of each weight. All others are changes.
     weights: &'static [(Weight, &'static [&'static Rule])],

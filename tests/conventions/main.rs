@@ -6,4 +6,5 @@ mod driving_texts;
 mod import_cycles;
 mod messages;
 mod source;
+mod views;
 mod written_tables;

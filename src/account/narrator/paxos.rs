@@ -6,14 +6,14 @@ use crate::account::scene::Loss;
 use crate::account::statement::Detail;
 use crate::account::{Account, Chosen, Scene, Statement, Weight};
 use crate::model::text::distinct;
-use crate::model::{AnyEnvelope, Ballot, Datum, Event, NodeSet, UiText};
+use crate::model::{AnyEnvelope, Ballot, Datum, Event, Facts, NodeFacts, NodeSet, UiText};
 use crate::protocol::multi_paxos::guarantees::slots;
 use crate::protocol::multi_paxos::rules as multi;
-use crate::protocol::paxos::Ballots;
 use crate::protocol::paxos::fields::{ACCEPTED_VALUE, DECIDED};
 use crate::protocol::paxos::message::{ACCEPTED, PREPARE, PROMISE as PROMISE_MESSAGE, PROPOSE};
 use crate::protocol::paxos::rules::*;
 use crate::protocol::paxos::safety_history::ballots;
+use crate::protocol::paxos::{Ballots, PROFILE};
 
 #[rustfmt::skip]
 pub(super) static NARRATOR: Narrator = Narrator {
@@ -75,7 +75,7 @@ fn refine_multi(account: &mut Account) {
     refine_counts(account);
 
     if let Some(promise) = account.action(&multi::PROMISE) {
-        let is_empty = promise.value("accepted").length() == 0;
+        let is_empty = *promise.value("accepted") == Datum::Slots(Vec::new());
         promise.because(if is_empty {
             "rule.multi-paxos.promise.nothing"
         } else {
@@ -192,6 +192,11 @@ fn place_empty_promise(promise: &mut Statement, scene: &Scene<'_>) {
 
 /// Names an earlier proposal that some node has accepted, and that these promises rule out.
 fn place_free_choice(proposal: &mut Statement, scene: &Scene<'_>) {
+    // An injected bug may be content with fewer promises.
+    if proposal.nodes("promises").len() >= scene.cluster.config().quorum() {
+        proposal.because("rule.paxos.free-choice.majority");
+    }
+
     let Datum::Ballot(own) = *proposal.value("ballot") else { return };
     let rival = ballots(scene.cluster.ledger()).accepted.find(|key, proposals| {
         let ballot = Ballot::of_key(key).filter(|ballot| *ballot < own)?;
@@ -249,6 +254,17 @@ fn conclude(statements: &mut Vec<Statement>, scene: &Scene<'_>) {
         };
     }
 
+    // What a new leader must propose says more than its office.
+    if statements.iter().any(|it| it.follows(&multi::ADOPT_HIGHEST)) {
+        for statement in statements.iter_mut() {
+            if statement.follows(&multi::LEAD) {
+                statement.weight = Weight::Surprise;
+            } else if statement.follows(&multi::ADOPT_HIGHEST) {
+                statement.weight = Weight::Success;
+            }
+        }
+    }
+
     // A report that came too late is a footnote to the proposal.
     let is_proposal = |it: &Statement| it.follows_any(&[&FREE_CHOICE, &ADOPT_HIGHEST]);
     let late = statements.iter().position(|it| it.follows(&LATE_PROMISE) && it.weight == Weight::Surprise);
@@ -259,6 +275,24 @@ fn conclude(statements: &mut Vec<Statement>, scene: &Scene<'_>) {
         let footnote = statements.remove(late).sentence("rule.paxos.late-promise.after");
         statements[proposal].consequence = Detail::Other(footnote);
     }
+}
+
+/// Says who does not know the decision yet, if a running node knows it.
+pub(crate) fn uninformed(facts: &Facts) -> Option<UiText> {
+    if !std::ptr::eq(facts.profile, &PROFILE) {
+        return None;
+    }
+    let decision = |node: &NodeFacts| Some(node.read(DECIDED.whole())).filter(Datum::is_truthy);
+    let value = facts.nodes.iter().find_map(decision)?;
+    let names: NodeSet =
+        facts.nodes.iter().filter(|node| decision(node).is_none()).map(|node| node.id).collect();
+    if names.is_empty() {
+        return None;
+    }
+
+    let are_down = names.among(facts.down()) == names;
+    let key = if are_down { "account.uninformed-down" } else { "account.uninformed" };
+    Some(UiText::plain(key).with("value", value).with("names", names))
 }
 
 /// Lets the news that a value is chosen name all its acceptors, in place of their own statements.

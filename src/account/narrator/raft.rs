@@ -218,6 +218,9 @@ fn log_of(node: NodeId, scene: &Scene<'_>) -> Log {
 fn place_vote(vote: &mut Statement, scene: &Scene<'_>) {
     let term = vote.number("term");
     let earlier = terms(scene.earlier).votes.get(safety::key(term, vote.node())).copied().unwrap_or_default();
+    if earlier.is_empty() {
+        vote.because("rule.raft.grant-vote.first");
+    }
     let Some(candidate) = earlier.iter().find(|candidate| !vote.nodes("from").contains(*candidate)) else {
         return;
     };

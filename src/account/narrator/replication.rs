@@ -43,6 +43,12 @@ fn refine_passive(account: &mut Account) {
         update.weight = Weight::Loss;
     }
 
+    if old == writes(&after)
+        && let Some(update) = account.action(&TAKE_STATE)
+    {
+        update.told_as("rule.passive.take-state.follows").because("rule.passive.take-state.later");
+    }
+
     // The acknowledgment is the reply.
     let replies = std::mem::take(&mut account.replies);
     if let Some(acknowledgment) = account.action(&TELL) {
@@ -51,6 +57,8 @@ fn refine_passive(account: &mut Account) {
         }
         if acknowledgment.number("count") == 0 {
             acknowledgment.because("rule.passive.tell.at-once");
+        } else if acknowledgment.value("count") == acknowledgment.value("backups") {
+            acknowledgment.because("rule.passive.tell.all");
         }
     }
 }

@@ -3,6 +3,7 @@
 
 use super::Sheet;
 use super::picture::{DiagramRenderer, Room, board};
+use crate::account::Account;
 use crate::cli::play::LineReader;
 use crate::cli::{args::ClusterArguments, report::Failure};
 use crate::diagram::board::Parts;
@@ -116,11 +117,9 @@ fn draw(
         let plays = plays && wrong.is_none_or(|wrong| wrong == *to as u64);
         sheet.step(sheet.place_of(*to, history), &mut |catalog| {
             let event = |step: &Arc<Step>| {
-                let reasons = step.reasons.iter().map(|reason| catalog.reason(setup.profile().name, reason));
-                let message: Vec<String> =
-                    std::iter::once(describe::event(step, catalog)).chain(reasons).collect();
+                let message = Account::of(step).paragraph(catalog);
                 let broken = step.broke.iter().map(|broken| describe::broken(broken, catalog));
-                (message.join(" "), broken.collect::<Vec<_>>())
+                (message, broken.collect::<Vec<_>>())
             };
             let events: Vec<_> = steps.iter().map(event).collect();
             let text = context! { is_back, remarks, lines, events };

@@ -1,6 +1,7 @@
 //! `synod practice --sheet`: an exam to print. The questions have no choices, and the solutions are on a
 //! separate page or in a separate file.
 
+use crate::account::Account;
 use crate::cli::page::render;
 use crate::diagram::overview;
 use crate::i18n::{Language, MessageCatalog};
@@ -208,7 +209,7 @@ fn run(example: &ExampleRun, catalog: &'static MessageCatalog) -> Value {
             sentences.push(catalog.get("practice.sheet.mistake").into());
         } else {
             sentences.extend(was_in_flight.then(|| catalog.get("practice.sheet.in-flight").into()));
-            sentences.extend(step.reasons.iter().map(|reason| catalog.reason(facts.profile.name, reason)));
+            sentences.extend(Account::of(step).in_full(catalog).into_iter().map(|(text, _)| text));
         }
         describe::sentences(sentences.into_iter())
     };

@@ -1,5 +1,6 @@
 //! Handles commands and elapsed time in a lesson.
 
+use crate::account::AccountReader;
 use crate::diagram::animation::{AnimatedMessage, Begins};
 use crate::diagram::contents::ShownMessage;
 use crate::diagram::{Animation, Diagram, Show};
@@ -400,9 +401,11 @@ fn explanation_items(
     show: &Show,
     catalog: &MessageCatalog,
 ) -> Vec<SheetItem> {
-    let (sim, mut steps) = history.replay(moment);
-    let Some((_, step)) = steps.pop() else { return Vec::new() };
-    let facts = sim.facts();
+    let mut reader = AccountReader::new(history);
+    let Some(account) = reader.read(moment) else { return Vec::new() };
+    let Some(facts) = reader.scene().map(|scene| scene.cluster.facts()) else { return Vec::new() };
+    let step = &account.step;
+
     let happened = match &step.letter {
         // Messages have the same names as in the diagram.
         Some(message) if matches!(step.event, Event::Deliver(_)) => {
@@ -415,17 +418,18 @@ fn explanation_items(
         _ => match &step.event {
             // Lessons explain clients' commands in words, so their syntax is left out.
             Event::Request(..) => describe::event_sentence(&step.event, None, catalog),
-            _ => describe::event(&step, catalog),
+            _ => describe::event(step, catalog),
         },
     };
-    let open = step.reasons.iter().filter(|reason| !reason.is_secret());
-    let mut sources: Vec<&str> = open.map(|reason| reason.rule.cite).collect();
+
+    let actions = account.in_full(catalog);
+    let mut sources: Vec<&str> = actions.iter().filter_map(|(_, rule)| *rule).map(|rule| rule.cite).collect();
     sources.dedup();
-    let reasons = step.reasons.iter().map(|reason| catalog.reason(facts.profile.name, reason));
+
     // The reason already describes a restart, and the generic sentence would be wrong for a new node.
     let is_start = matches!(step.event, Event::Restart(_));
     let mut description = Vec::from_iter((!is_start).then(|| SheetItem::plain(Tone::Say, happened)));
-    description.extend(reasons.map(|reason| SheetItem::plain(Tone::Tell, reason)));
+    description.extend(actions.into_iter().map(|(text, _)| SheetItem::plain(Tone::Tell, text)));
     description.extend(sources.into_iter().map(|source| SheetItem::plain(Tone::Was, format!("({source})"))));
     description
 }

@@ -177,7 +177,7 @@ fn a_label_names_the_entry_that_repairs_a_log() {
     assert_shows(&mut app, "n1 → n3 AppendEntries [y=2,z=3]");
     press(&mut app, "\t");
     assert!(screen_reader_lines(&app).join(" ").contains("n1 sends AppendEntries [y=2,z=3] to n3."));
-    let mut app = home_lab("raft", "→→→c\rc\rc\rc\r\t");
+    let app = home_lab("raft", "→→→c\rc\rc\rc\r\t");
     assert!(screen_reader_lines(&app).join(" ").contains("AppendEntries [x=1,…,x=4]"));
     let mut app = home_lab("raft", "N6→→→→→a");
     assert!(words(&mut app, (160, 45)).contains("y=2,z=3 at indexes 2–3"), "{}", screen(&mut app, (160, 45)));
@@ -245,7 +245,7 @@ fn nodes_that_act_alike_share_the_sentences_of_a_phase() {
             "5k1→→",
             "n1, n2, n3 and n4 promise to reject ballots below 1.n1. They have no accepted value to report.",
         ),
-        ("paxos", "5k1→→", "n1's Prepare(1.n1) does not reach n5, which is down."),
+        ("paxos", "5k1→→", "n1's Prepare(1.n1) to n5 is lost, because n5 is down."),
         ("paxos", "5k1→→→", "n1 proposes its own value, X. The promises of n"),
         ("paxos", "5k1→→→", "are a majority and report no value."),
         ("paxos", paxos_after_crash, "They also report that they accepted X in ballot 1.n1."),
@@ -254,7 +254,7 @@ fn nodes_that_act_alike_share_the_sentences_of_a_phase() {
             "N8→→→→",
             "n1, n2 and n3 reject X in ballot 1.n1. They have already promised a higher ballot, 1.n3.",
         ),
-        ("raft", "→→", "n2, n3, n4 and n5 vote for n1. They have no other vote on record for term 1"),
+        ("raft", "→→", "n2, n3, n4 and n5 vote for n1. They had not yet voted in term 1"),
         ("raft", "→→→c\r→", "n2, n3, n4 and n5 append x=1 at index 1. n1 sent its log from the beginning"),
         ("raft", "N7→→→→→→→→", "n2 and n3 replace "),
         ("raft", "→→→c\r→→→", "n2, n3, n4 and n5 commit up to index 1."),
@@ -264,11 +264,7 @@ fn nodes_that_act_alike_share_the_sentences_of_a_phase() {
             "n1, n2, n3, n4 and n5 promise to reject ballots below 1.n1. The promise covers every slot, and they have no",
         ),
         ("passive", "→→", "n2, n3, n4 and n5 copy version 1 from n1."),
-        (
-            "active",
-            "→→",
-            "n1, n2, n3, n4 and n5 apply x=1. A replica applies each command as soon as it arrives.",
-        ),
+        ("active", "→→", "n1, n2, n3, n4 and n5 apply x=1. It is command 1 in their order of arrival."),
         ("two-phase-commit", "→→", "n2 and n3 vote Yes on transaction 1."),
     ] {
         let heard = screen_reader_lines(&home_lab(protocol, keys)).join(" ");

@@ -8,7 +8,7 @@ mod clients;
 mod course;
 mod driving;
 mod guidance;
-mod harness;
+pub mod harness;
 mod hints;
 mod home;
 mod input_method;

@@ -23,6 +23,7 @@ mod past;
 mod questions;
 mod runs;
 mod slots;
+mod steps;
 mod trials;
 mod views;
 

@@ -3,7 +3,7 @@
 use super::Lab;
 use crate::account::{Account, AccountReader, Explanation, Scene};
 use crate::history::timeline::Timeline;
-use crate::model::Facts;
+use crate::model::{Facts, UiText};
 
 #[derive(Debug, Default)]
 pub(crate) struct Narration {
@@ -20,6 +20,12 @@ impl Lab {
             Some(phase) => phase.explanation.as_ref(),
             None => self.narration.news.as_ref(),
         }
+    }
+
+    /// The sentences of that explanation before they are translated.
+    pub fn explanation_texts(&self) -> Vec<UiText> {
+        let sentences = self.shown_explanation().into_iter().flat_map(|it| &it.sentences);
+        sentences.map(|sentence| sentence.text.clone()).collect()
     }
 
     /// Follows the history to its cursor, while `moment` is still the old one. If that is one step forward, the facts

@@ -1,10 +1,10 @@
 //! Moves through a run phase by phase, says what a stalled round is missing, and opens prepared situations.
 
-use crate::account::Explanation;
+use crate::account::{self, Explanation};
 use crate::history::MomentId;
 use crate::i18n::MessageCatalog;
 use crate::model::overview::{Round, RoundState};
-use crate::model::{NodeId, NodeSet, UiText};
+use crate::model::{Activity, NodeId, NodeSet, UiText};
 use crate::session::Stop;
 use crate::session::phase::{Plan, is_open};
 use crate::session::situations::Situation;
@@ -88,6 +88,12 @@ impl Lab {
         if let RoundState::Stuck(why) = &round.state {
             return UiText::plain("phase.stuck").with("node", node).with("state", catalog.format(why));
         }
+        if facts.node(node).is_some_and(|node| node.status.doing == Activity::Knows)
+            && let Some(text) = account::uninformed(facts)
+        {
+            return text;
+        }
+
         let count = round.count.as_ref().map(|count| count.text());
         let state = count.or_else(|| round.phases.get(round.current).cloned()).unwrap_or_default();
         let connected = facts.connected_to(node);

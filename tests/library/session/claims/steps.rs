@@ -1,0 +1,687 @@
+//! Checks the lab's explanations of steps and of phases against the trace.
+//!
+//! Every sentence must be true of the steps that it explains, and a sentence about a particular case fails the test
+//! unless it has a check here. Some things must not go unsaid either, such as a refusal or a forgotten vote.
+
+use super::runs::{self, Run};
+use crate::common::random::Numbers;
+use crate::common::tier::by_tier;
+use crate::screen::harness::{app, session};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use synod::history::History;
+use synod::i18n::Language;
+use synod::model::{AnyEnvelope, Datum, Entry, Event, Facts, NodeFacts, NodeId, NodeSet, UiText};
+use synod::sim::Step;
+use synod::sim::script::ScriptCommand;
+
+/// The number of phases that are played after each random run.
+const PHASES: usize = 6;
+/// The parts of a wording that only restate the values of the rule that a node applied.
+const USUAL_PARTS: [&str; 6] = ["outcome", "brief", "short", "cause", "consequence", "several"];
+
+/// The steps of a branch, and the state before the first and after each.
+struct Trace {
+    steps: Vec<Arc<Step>>,
+    states: Vec<Facts>,
+}
+
+impl Trace {
+    fn of(history: &History) -> Trace {
+        let mut sim = history.start();
+        let mut trace = Trace { steps: Vec::new(), states: vec![sim.facts()] };
+        for id in history.path(history.cursor()) {
+            let moment = history.moment(id).unwrap();
+            trace.steps.push(Arc::new(sim.apply(&moment.event, moment.time).unwrap()));
+            trace.states.push(sim.facts());
+        }
+        trace
+    }
+}
+
+/// What the lab said about the steps after `from`, up to and including `to`.
+struct Shown {
+    from: usize,
+    to: usize,
+    texts: Vec<UiText>,
+}
+
+/// One sentence of an explanation.
+#[derive(Clone, Copy)]
+struct Claim<'a> {
+    trace: &'a Trace,
+    shown: &'a Shown,
+    text: &'a UiText,
+}
+
+impl<'a> Claim<'a> {
+    fn value(self, name: &str) -> Datum {
+        let found = self.text.values.iter().find(|(known, _)| *known == name);
+        found.map_or(Datum::Nothing, |(_, value)| value.clone())
+    }
+
+    fn nodes(self, name: &str) -> NodeSet {
+        match self.value(name) {
+            Datum::Node(node) => [node].into_iter().collect(),
+            Datum::Nodes(nodes) => nodes,
+            _ => NodeSet::default(),
+        }
+    }
+
+    fn node(self, name: &str) -> NodeId {
+        self.nodes(name).iter().next().unwrap_or_else(|| panic!("{:?} has no {name}", self.text))
+    }
+
+    fn number(self, name: &str) -> u64 {
+        let Datum::Number(number) = self.value(name) else { panic!("{:?} has no {name}", self.text) };
+        number
+    }
+
+    fn steps(self) -> &'a [Arc<Step>] {
+        &self.trace.steps[self.shown.from..self.shown.to]
+    }
+
+    /// All steps up to the last one that is explained.
+    fn past(self) -> &'a [Arc<Step>] {
+        &self.trace.steps[..self.shown.to]
+    }
+
+    fn now(self) -> &'a Facts {
+        &self.trace.states[self.shown.to]
+    }
+
+    /// Whether a list is not empty, and each of its nodes passes a test.
+    fn each(self, name: &str, test: impl Fn(NodeId) -> bool) -> bool {
+        !self.nodes(name).is_empty() && self.nodes(name).iter().all(test)
+    }
+
+    /// Whether each acting node has a step that passes a test, given the node before and after it.
+    fn each_step(self, test: impl Fn(&Step, &NodeFacts, &NodeFacts) -> bool) -> bool {
+        self.each("node", |node| {
+            let mut own = self.steps().iter().filter(|step| step.node == Some(node));
+            own.any(|step| step.change.as_ref().is_some_and(|(before, after)| test(step, before, after)))
+        })
+    }
+
+    /// Whether a state after one of the steps passes a test.
+    fn once(self, test: impl Fn(&Facts) -> bool) -> bool {
+        self.trace.states[self.shown.from + 1..=self.shown.to].iter().any(test)
+    }
+
+    /// Whether a node has ever sent a message of this type that passes a test.
+    fn has_sent(self, node: NodeId, kind: &str, test: impl Fn(&dyn AnyEnvelope) -> bool) -> bool {
+        let mut sent = self.past().iter().flat_map(|step| &step.sent);
+        sent.any(|it| it.from() == node && it.kind().line == kind && test(&**it))
+    }
+
+    /// The messages of this type that the acting node has received from another.
+    fn received(self, from: NodeId, kind: &'static str) -> impl Iterator<Item = &'a dyn AnyEnvelope> {
+        let deliveries = self.past().iter().filter(|step| matches!(step.event, Event::Deliver(_)));
+        let messages = deliveries.filter_map(|step| step.letter.as_deref());
+        messages.filter(move |it| it.from() == from && it.kind().line == kind)
+    }
+
+    fn has_happened(self, test: impl Fn(&Step) -> bool) -> bool {
+        self.past().iter().any(|step| step.event.node() == Some(self.node("node")) && test(step))
+    }
+
+    /// Whether a message's field has the value of an argument.
+    fn agrees(self, message: &dyn AnyEnvelope, field: &str, argument: &str) -> bool {
+        message.field(field) == Some(self.value(argument))
+    }
+}
+
+fn entry(node: &NodeFacts, index: u64) -> Option<Entry> {
+    node.log()?.entry(index).cloned()
+}
+
+fn command(node: &NodeFacts, index: u64) -> Datum {
+    entry(node, index).and_then(|entry| entry.command).into()
+}
+
+fn log_end(node: &NodeFacts) -> (u64, u64) {
+    node.log().map_or((0, 0), |log| (log.last_term(), log.last_index()))
+}
+
+fn is_refusal(message: &dyn AnyEnvelope) -> bool {
+    let is_false = |name| message.field(name) == Some(Datum::Flag(false));
+    ["refuse", "no"].contains(&message.kind().line) || is_false("vote_granted") || is_false("success")
+}
+
+fn has_bug(step: &Step) -> bool {
+    step.reasons.iter().any(|reason| reason.broken.is_some())
+}
+
+fn holds(claim: Claim<'_>) -> Option<bool> {
+    let path: Vec<&str> = claim.text.key.split('.').collect();
+    match path[..] {
+        ["rule", "raft", rule, part] => raft(claim, rule, part).or_else(|| usual(claim, rule, part)),
+        ["rule", "paxos" | "multi-paxos", rule, part] => {
+            paxos(claim, rule, part).or_else(|| usual(claim, rule, part))
+        }
+        ["rule", _, rule, part] => replication(claim, rule, part).or_else(|| usual(claim, rule, part)),
+        // The cause of a restart is what a bug did in the crash.
+        ["bug", name, ..] => {
+            let acts = |step: &Arc<Step>| {
+                step.reasons.iter().any(|it| it.broken.is_some_and(|bug| bug.name == name))
+            };
+            let is_restart = claim.steps().iter().any(|step| matches!(step.event, Event::Restart(_)));
+            let steps = if is_restart { claim.past() } else { claim.steps() };
+            Some(steps.iter().any(acts))
+        }
+        ["account", subject, _] => network_and_clients(claim, subject),
+        ["event", "restart", part @ ("wiped" | "restored")] => Some(has_lost_disk(claim, part == "wiped")),
+        ["event", "crash", "in-office"] => {
+            Some(claim.each_step(|_, before, _| claim.value("role") == before.status.word.into()))
+        }
+        ["event", name, ..] => Some(claim.steps().iter().any(|step| {
+            let verb = name.split('-').next().unwrap().replace("partition", "cut");
+            step.event.to_string().starts_with(&verb)
+        })),
+        _ => None,
+    }
+}
+
+/// Each node that is named applied the rule, and no bug changed it.
+fn usual(claim: Claim<'_>, wording: &str, part: &str) -> Option<bool> {
+    let applies = |step: &Step| {
+        step.reasons.iter().any(|reason| reason.broken.is_none() && wording.starts_with(reason.rule.name))
+    };
+    USUAL_PARTS.contains(&part).then(|| claim.each_step(|step, _, _| applies(step)))
+}
+
+fn has_lost_disk(claim: Claim<'_>, is_wiped: bool) -> bool {
+    claim.has_happened(|step| match step.event {
+        Event::Wipe(_) => is_wiped,
+        Event::Restore(..) => !is_wiped,
+        _ => false,
+    })
+}
+
+/// The way in which a sentence says that its node lost something.
+fn loss_holds(claim: Claim<'_>, part: &str) -> bool {
+    match part {
+        "lost-in-crash" => claim.has_happened(|step| matches!(step.event, Event::Crash(_)) && has_bug(step)),
+        "lost-with-disk" => has_lost_disk(claim, true) || has_lost_disk(claim, false),
+        _ => true,
+    }
+}
+
+fn network_and_clients(claim: Claim<'_>, subject: &str) -> Option<bool> {
+    let verb = match subject {
+        "replies" => return Some(claim.each_step(|step, _, _| !step.told.is_empty())),
+        "violates" => {
+            let mut violations = claim.steps().iter().flat_map(|step| &step.broke);
+            return Some(violations.any(|it| claim.value("kind").to_string().contains(it.guarantee)));
+        }
+        "dropped" | "cut-off" | "undeliverable" | "own-proposal" | "own-message" => "drop",
+        "arrives" => "deliver",
+        "duplicated" => "duplicate",
+        "delayed" => "hold",
+        "released" => "release",
+        _ => return None,
+    };
+    let happened = |from: NodeId, to: NodeId| {
+        let mut steps = claim.steps().iter().filter(|step| step.event.to_string().starts_with(verb));
+        let is_explained = match subject {
+            "cut-off" => claim.now().is_cut(from, to),
+            "undeliverable" | "own-proposal" | "own-message" => claim.now().down().contains(to),
+            _ => true,
+        };
+        is_explained
+            && steps.any(|step| step.letter.as_ref().is_some_and(|it| (it.from(), it.to()) == (from, to)))
+    };
+    Some(claim.each("from", |from| claim.each("to", |to| happened(from, to))))
+}
+
+fn raft(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
+    election(claim, rule, part).or_else(|| replication_in_raft(claim, rule, part))
+}
+
+fn election(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
+    let is_in_term = |message: &dyn AnyEnvelope| claim.agrees(message, "term", "term");
+    let votes = || match claim.now().node(claim.node("node")).unwrap().field("votes_granted") {
+        Some(Datum::Nodes(votes)) => votes,
+        other => panic!("{other:?}"),
+    };
+
+    Some(match (rule, part) {
+        ("election-timeout", "timer") => claim.each_step(|step, _, _| matches!(step.event, Event::Fire(..))),
+        ("grant-vote", "outcome") => {
+            claim.each_step(|_, _, after| after.field("voted_for") == Some(claim.value("from")))
+        }
+        // A node that votes for a second candidate must be said to have lost its first vote.
+        ("grant-vote", "cause") => claim.each("node", |node| {
+            let is_other =
+                |it: &dyn AnyEnvelope| is_in_term(it) && !is_refusal(it) && it.to() != claim.node("from");
+            !claim.has_sent(node, "vote-reply", is_other)
+        }),
+        ("grant-vote", "first") => claim.each("node", |node| {
+            let is_other =
+                |it: &dyn AnyEnvelope| is_in_term(it) && !is_refusal(it) && it.to() != claim.node("from");
+            !claim.has_sent(node, "vote-reply", is_other) && !claim.has_sent(node, "vote", is_in_term)
+        }),
+        ("grant-vote", _) if part.starts_with("lost") => {
+            let voter = claim.node("node");
+            let candidate = claim.nodes("vote").iter().next().unwrap_or(voter);
+            let had_voted = claim.trace.states[..claim.shown.to].iter().any(|facts| {
+                let node = facts.node(voter).unwrap();
+                node.epoch == claim.number("term") && node.field("voted_for") == Some(candidate.into())
+            });
+            had_voted && loss_holds(claim, part)
+        }
+        (_, "refused") => claim.each("node", |node| claim.has_sent(node, "vote-reply", is_refusal)),
+        ("up-to-date", "longer" | "later" | "empty" | "several") => claim.each_step(|step, before, _| {
+            let Some(request) = step.letter.as_deref() else { return false };
+            let [term, index] = ["last_log_term", "last_log_index"].map(|name| match request.field(name) {
+                Some(Datum::Number(number)) => number,
+                _ => u64::MAX,
+            });
+            let (own_term, own_index) = log_end(before);
+            match part {
+                "longer" => own_term == term && own_index == claim.number("own_index") && own_index > index,
+                "later" => own_term == claim.number("own_term") && own_term > term,
+                "empty" => index == 0 && own_index > 0,
+                _ => (own_term, own_index) > (term, index),
+            }
+        }),
+        ("votes-missing", "outcome" | "brief") => votes().len() as u64 >= claim.number("count"),
+        ("votes-missing", "own") => votes() == claim.nodes("node"),
+        ("votes-missing", "voters") => claim.each("names", |voter| votes().contains(voter)),
+        ("vote-denied", "hopeless") => {
+            let Some(Datum::Nodes(members)) = claim.now().node(claim.node("node"))?.field("members") else {
+                return None;
+            };
+            let refused = |voter: &NodeId| {
+                claim
+                    .received(*voter, "vote-reply")
+                    .any(|it| it.to() == claim.node("node") && is_in_term(it) && is_refusal(it))
+            };
+            members.iter().filter(|voter| !refused(voter)).count() <= members.len() / 2
+        }
+        ("not-candidate", "won") => {
+            claim.each_step(|_, before, _| before.field("role") == Some("leader".into()))
+        }
+        ("nothing-new", "follows" | "announced") => claim.each_step(|_, before, after| {
+            after.known_leader() == Some(claim.node("from")) && before.known_leader() != after.known_leader()
+        }),
+        _ => return None,
+    })
+}
+
+fn replication_in_raft(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
+    let has =
+        |facts: &Facts, node: NodeId, index: &str| entry(facts.node(node).unwrap(), claim.number(index));
+    let commit_index = |node: &NodeFacts| if let Datum::Number(index) = node.committed() { index } else { 0 };
+
+    Some(match (rule, part) {
+        ("heartbeat", "resends" | "instead") => claim.each("names", |to| {
+            let mut sent = claim.steps().iter().flat_map(|step| &step.sent);
+            sent.any(|it| it.to() == to && it.field("entries").is_some_and(|entries| entries.length() > 0))
+        }),
+        ("append-request", "stale") => claim.now().node(claim.node("leader"))?.epoch > claim.number("term"),
+        ("append-entries", "one" | "no-op") => claim.each_step(|_, before, after| {
+            let index = claim.number("last");
+            entry(before, index) != entry(after, index) && command(after, index) == claim.value("command")
+        }),
+        ("append-entries", "first") => claim.number("prev") == 0,
+        ("append-entries", "matches") => claim.each_step(|_, before, _| {
+            before.log().unwrap().term_at(claim.number("prev")) == Some(claim.number("prev_term"))
+        }),
+        ("delete-conflict", "replaces" | "replaces-one") => claim.each_step(|_, before, after| {
+            let index = claim.number("index");
+            let names_both = (command(before, index), command(after, index))
+                == (claim.value("command"), claim.value("other"));
+            entry(before, index) != entry(after, index) && (part == "replaces" || names_both)
+        }),
+        ("follow-commit", "cause") => claim.number("leader_commit") == claim.number("commit"),
+        ("match", "committed") => {
+            claim.each_step(|_, before, _| commit_index(before) >= claim.number("match"))
+        }
+        ("match", "short-of-majority") => claim.each_step(|_, _, after| {
+            claim.number("count") < claim.number("quorum")
+                && after.field("quorum") == Some(claim.value("quorum"))
+        }),
+        ("commit-by-majority", "one") => claim.each_step(|_, before, after| {
+            let index = claim.number("index");
+            commit_index(before) + 1 == index && command(after, index) == claim.value("command")
+        }),
+        ("commit-by-majority", "verified") => claim.once(|facts| {
+            claim.each("holders", |node| has(facts, node, "index") == has(facts, claim.node("node"), "index"))
+        }),
+        ("commit-by-majority", "mistaken") => claim.once(|facts| {
+            claim.each("names", |node| has(facts, node, "index") != has(facts, claim.node("node"), "index"))
+        }),
+        ("commit-by-majority", "dooms") => {
+            let rival = has(claim.now(), claim.node("names"), "index");
+            let is_ever_committed = claim.trace.states.iter().flat_map(|facts| &facts.nodes).any(|node| {
+                commit_index(node) >= claim.number("index") && entry(node, claim.number("index")) == rival
+            });
+            let has_later_fault = claim.trace.steps[claim.shown.to..]
+                .iter()
+                .any(|step| matches!(step.event, Event::Wipe(_) | Event::Restore(..) | Event::Break(_)));
+            rival.is_some() && claim.now().broken.is_empty() && (!is_ever_committed || has_later_fault)
+        }
+        ("commit-own-term", "earlier") => {
+            let mut nodes = claim.trace.states[..=claim.shown.to].iter().flat_map(|facts| &facts.nodes);
+            nodes.any(|node| commit_index(node) >= claim.number("index"))
+        }
+        _ => return None,
+    })
+}
+
+fn paxos(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
+    let is_of_ballot = |message: &dyn AnyEnvelope| claim.agrees(message, "ballot", "ballot");
+    let promises = |from: NodeId| claim.received(from, "promise").filter(|it| is_of_ballot(*it));
+    let reports = |promise: &dyn AnyEnvelope| promise.field("accepted_value").filter(Datum::is_truthy);
+    let is_chosen = |facts: &Facts| {
+        let chosen = synod::protocol::paxos::safety_history::ballots(&facts.ledger).chosen.iter();
+        chosen.map(Datum::from).any(|value| value == claim.value("value"))
+    };
+    let is_single = claim.now().profile.name == "paxos";
+
+    Some(match (rule, part) {
+        ("new-ballot", "asked") => claim.each_step(|step, _, _| matches!(step.event, Event::Request(..))),
+        ("new-ballot", "retried") => claim.each_step(|step, _, _| matches!(step.event, Event::Fire(..))),
+        ("restart", "accepted") => {
+            claim.each_step(|_, _, after| after.field("accepted_value") == Some(claim.value("value")))
+        }
+        ("restart", "forgot-decision") => claim.has_happened(|step| {
+            step.change.as_ref().is_some_and(|(before, after)| {
+                !after.up && before.field("decided").is_some_and(|it| it.is_truthy())
+            })
+        }),
+        // Whoever reads this takes it that the node has never accepted anything.
+        ("promise", "cause") if is_single => {
+            claim.each("node", |node| !claim.has_sent(node, "accepted", |_| true))
+        }
+        ("promise", _) if part.starts_with("lost") => {
+            let states = claim.trace.states[..claim.shown.to].iter();
+            let mut held = states.filter_map(|facts| facts.node(claim.node("node"))?.field("accepted_value"));
+            held.any(|value| value == claim.value("value")) && loss_holds(claim, part)
+        }
+        ("promise", "nothing" | "reports") => claim.each_step(|_, before, _| {
+            (before.field("accepted") == Some(Datum::Slots(Vec::new()))) == (part == "nothing")
+        }),
+        ("promises-missing", "own") => claim.nodes("promises") == claim.nodes("node"),
+        ("accepted-missing", "own") => claim.nodes("voters") == claim.nodes("node"),
+        ("free-choice", "cause" | "majority" | "outruns") if is_single => {
+            let are_empty = claim.each("promises", |from| promises(from).any(|it| reports(it).is_none()));
+            let is_miscounted = claim.past().iter().any(|step| has_bug(step));
+            let has_lost = part != "outruns" || !is_chosen_later(claim);
+            let is_majority = claim.nodes("promises").len() >= claim.now().config.quorum();
+            (are_empty || is_miscounted) && has_lost && (is_majority || part == "cause")
+        }
+        ("adopt-highest", "instead") => claim.value("value") != claim.value("wish"),
+        ("adopt-highest", "reported" | "highest") => claim.each("names", |from| {
+            promises(from).any(|it| {
+                claim.agrees(it, "accepted_value", "value") && claim.agrees(it, "accepted_ballot", "reported")
+            })
+        }),
+        ("late-promise", "reports" | "after") => {
+            claim.each("from", |from| promises(from).any(|it| reports(it) == Some(claim.value("other"))))
+        }
+        ("accept", "chosen" | "majority") => {
+            let has_accepted = |node| {
+                let is_that = |it: &dyn AnyEnvelope| is_of_ballot(it) && claim.agrees(it, "value", "value");
+                // A given state has acceptances from before the trace.
+                claim.has_sent(node, "accepted", is_that)
+                    || claim.trace.states[0].node(node).unwrap().field("promised").unwrap().is_truthy()
+            };
+            let is_new = !is_single || !is_chosen(&claim.trace.states[claim.shown.from]);
+            is_new
+                && claim.each("names", has_accepted)
+                && claim.nodes("names").len() >= claim.now().config.quorum()
+        }
+        ("accept", "unknown") => {
+            !is_single
+                || claim.now().nodes.iter().all(|node| node.field("decided") != Some(claim.value("value")))
+        }
+        ("learn", "unfounded") => !is_single || !is_chosen(claim.now()),
+        _ => return None,
+    })
+}
+
+/// Whether the ballot that a sentence rules out gets a majority after all, while every node keeps its disk.
+fn is_chosen_later(claim: Claim<'_>) -> bool {
+    let is_fault =
+        |step: &&Arc<Step>| matches!(step.event, Event::Wipe(_) | Event::Restore(..) | Event::Break(_));
+    let sent = claim.trace.steps.iter().take_while(|step| !is_fault(step)).flat_map(|step| &step.sent);
+    let acceptances =
+        sent.filter(|it| it.kind().line == "accepted" && claim.agrees(&***it, "ballot", "rival"));
+    acceptances.map(|it| it.from()).collect::<NodeSet>().len() >= claim.now().config.quorum()
+}
+
+/// Two-phase commit, primary-backup and active replication.
+fn replication(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
+    let is_of_transaction = |message: &dyn AnyEnvelope| claim.agrees(message, "transaction", "transaction");
+    let forgets_votes = claim.now().broken.iter().any(|bug| bug.name == "forget-yes");
+    let state = |node: &NodeFacts, state: &str| {
+        let wanted: Datum = format!("{}:{state}", claim.number("transaction")).into();
+        node.field("transactions").and_then(|all| all.items()).is_some_and(|all| all.contains(&wanted))
+    };
+
+    Some(match (rule, part) {
+        ("yes", "persisted") => !forgets_votes,
+        ("yes", "volatile") => forgets_votes,
+        ("abort" | "yes-missing", "cause") => {
+            claim.each("missing", |from| !claim.received(from, "yes").any(is_of_transaction))
+        }
+        ("abort-after-no", "cause") => claim.has_sent(claim.node("voter"), "no", is_of_transaction),
+        ("restart", "in-doubt") => claim.each_step(|_, _, after| state(after, "yes")),
+        ("restart", "undecided") => {
+            claim.each_step(|_, _, after| !state(after, "commit") && !state(after, "open"))
+        }
+        ("take-state", "loses" | "loses-many" | "lacks") => claim.each_step(|_, before, after| {
+            let [old, new] =
+                [before, after].map(|node| node.read(synod::protocol::passive::fields::WRITES.whole()));
+            let (old, new) = (old.log().unwrap(), new.log().unwrap());
+            old.last_index() - old.common(new) == claim.number("count")
+        }),
+        ("tell", "one") => claim.each_step(|step, _, _| {
+            step.told.iter().any(|(it, _)| Datum::from(it) == claim.value("command"))
+        }),
+        ("tell", "all") => claim.value("count") == claim.value("backups"),
+        ("take-state", "follows" | "later") => claim.each_step(|_, before, after| before.epoch < after.epoch),
+        ("tell", "at-once") => claim.each_step(|step, _, _| matches!(step.event, Event::Request(..))),
+        ("wait", "missing") => claim.each("names", |from| {
+            let view = claim.now().node(claim.node("node")).unwrap().epoch;
+            !claim
+                .received(from, "update-reply")
+                .any(|it| it.epoch() == view && claim.agrees(it, "number", "number"))
+                || claim.has_happened(|step| matches!(step.event, Event::Crash(_)))
+        }),
+        _ => return None,
+    })
+}
+
+/// What an explanation leaves out, although it is the news of its steps.
+fn omission(trace: &Trace, shown: &Shown) -> Option<&'static str> {
+    let steps = &trace.steps[shown.from..shown.to];
+    let says = |words: &[&str]| {
+        let mut sentences = shown.texts.iter().map(|text| Language::En.catalog().format(text));
+        sentences.any(|sentence| words.iter().any(|word| sentence.contains(word)))
+    };
+    let is_full = shown.texts.len() == 3;
+
+    if shown.texts.is_empty() || shown.texts.len() > 3 {
+        return Some("one to three sentences");
+    }
+    if steps.iter().any(|step| !step.broke.is_empty()) && !says(&["violates"]) {
+        return Some("the violation");
+    }
+    let refuses = |step: &Arc<Step>| !has_bug(step) && step.sent.iter().any(|it| is_refusal(&**it));
+    if steps.iter().any(refuses) && !is_full && !says(&["refus", "reject", " No "]) {
+        return Some("the refusal");
+    }
+
+    let reports = |step: &Arc<Step>| {
+        let is_late = step.reasons.iter().any(|reason| reason.rule.name == "late-promise");
+        let reported =
+            step.letter.as_ref().and_then(|it| it.field("accepted_value")).filter(Datum::is_truthy);
+        is_late && reported.is_some_and(|value| value != step.reasons[0].value("value"))
+    };
+    let is_silent = !shown.texts.iter().any(|text| text.key.starts_with("rule.paxos.late-promise"));
+    (steps.iter().any(reports) && is_silent && !steps.iter().any(|step| has_bug(step)))
+        .then_some("the report that came too late")
+}
+
+/// Steps through a run in the lab, then plays some more phases. Returns the trace and all that was said.
+fn watch(run: Run) -> (Trace, Vec<Shown>) {
+    let length = run.steps.len();
+    let mut app = app(run.session, Language::En);
+    let lab = app.screens.lab_mut().unwrap();
+    let mut all: Vec<Shown> = Vec::new();
+
+    lab.run(ScriptCommand::Back(length as u64));
+    for to in 1..=length {
+        lab.run(ScriptCommand::Forward(1));
+        all.push(Shown { from: to - 1, to, texts: lab.explanation_texts() });
+    }
+
+    for _ in 0..PHASES {
+        let start = lab.moment;
+        lab.play_phase(Language::En.catalog());
+        if lab.moment == start {
+            break;
+        }
+        let Some(phase) = lab.explained_phase() else { continue };
+        let to = lab.facts.step as usize;
+        all.push(Shown { from: to - phase.steps.len(), to, texts: lab.explanation_texts() });
+    }
+    (Trace::of(lab.session.history()), all)
+}
+
+/// Whether a single step leaves the explanation of an earlier one on the screen, as an idle heartbeat may.
+fn is_kept(trace: &Trace, shown: &Shown, previous: Option<&Shown>) -> bool {
+    let step = &trace.steps[shown.from];
+    let is_quiet =
+        step.broke.is_empty() && step.told.is_empty() && !step.sent.iter().any(|it| is_refusal(&**it));
+    let is_traffic = matches!(step.event, Event::Fire(..) | Event::Deliver(_) | Event::Drop(_));
+    shown.to == shown.from + 1 && is_quiet && is_traffic && previous.is_some_and(|it| it.texts == shown.texts)
+}
+
+/// Checks random runs. The sentences in `expected` must occur, so that the test cannot pass vacuously.
+fn refute(protocol: &str, runs: u64, expected: &[&str]) {
+    let mut checked = BTreeSet::new();
+    let mut refuted: BTreeMap<String, String> = BTreeMap::new();
+
+    for seed in runs::seeds(runs) {
+        let (trace, all) = watch(Run::random(protocol, seed, &mut Numbers(seed)));
+        for (index, shown) in all.iter().enumerate() {
+            if is_kept(&trace, shown, index.checked_sub(1).map(|previous| &all[previous])) {
+                continue;
+            }
+
+            let sentences: Vec<String> =
+                shown.texts.iter().map(|it| Language::En.catalog().format(it)).collect();
+            if std::env::var_os("DUMP").is_some() {
+                println!("SAID {protocol} {}", sentences.join(" / "));
+            }
+            let report =
+                format!("seed {seed}, steps {} to {}: {}", shown.from + 1, shown.to, sentences.join(" / "));
+            if let Some(missing) = omission(&trace, shown) {
+                refuted.entry(format!("{missing} is missing")).or_insert_with(|| report.clone());
+            }
+
+            for (text, sentence) in shown.texts.iter().zip(&sentences) {
+                checked.insert(text.key.to_string());
+                let problem = match holds(Claim { trace: &trace, shown, text }) {
+                    None => "has no check",
+                    Some(false) => "is false",
+                    Some(true) if !super::views::is_prose(sentence) => "is not prose",
+                    Some(true) => continue,
+                };
+                refuted.entry(format!("{} {problem}", text.key)).or_insert_with(|| report.clone());
+            }
+        }
+    }
+
+    let reports: Vec<String> =
+        refuted.iter().map(|(problem, report)| format!("## {problem}: {report}")).collect();
+    assert!(reports.is_empty(), "\n{}", reports.join("\n"));
+    let missing: Vec<_> = expected.iter().filter(|key| !checked.contains(**key)).collect();
+    assert!(missing.is_empty(), "{missing:?} did not occur");
+}
+
+fn size(small: u64, full: u64) -> u64 {
+    std::env::var("RUNS").map_or(by_tier(small, full), |it| it.parse().unwrap())
+}
+
+/// The trace of a script, and its last step as if these texts explained it.
+fn last_step(protocol: &str, bugs: &[&str], script: &str, texts: Vec<UiText>) -> (Trace, Shown) {
+    let lines: Vec<&str> = script.split("; ").collect();
+    let trace = Trace::of(session(protocol, bugs, &lines).history());
+    let to = trace.steps.len();
+    (trace, Shown { from: to - 1, to, texts })
+}
+
+#[test]
+fn the_wording_of_the_correct_rule_is_refuted_where_a_fault_makes_it_false() {
+    let node = |number: u8| NodeId::new(number).unwrap();
+    let two_candidates = "fire n1 election; fire n3 election; deliver n1>n2; crash n2";
+    let first_vote = UiText::plain("rule.raft.grant-vote.first").with("from", node(3)).with("term", 1_u64);
+    let accepted = "request n1 X; deliver n1>n1; deliver n1>n2; deliver n1>n1; deliver n2>n1; deliver n1>n2";
+
+    let cases: [(&str, &[&str], String, UiText); 4] = [
+        (
+            "raft",
+            &["forget-vote"],
+            format!("{two_candidates}; restart n2; deliver n3>n2"),
+            first_vote.clone(),
+        ),
+        ("raft", &[], format!("{two_candidates}; wipe n2; restart n2; deliver n3>n2"), first_vote),
+        (
+            "paxos",
+            &[],
+            format!("{accepted}; crash n2; wipe n2; restart n2; request n3 Y; deliver n3>n2"),
+            UiText::plain("rule.paxos.promise.cause"),
+        ),
+        (
+            "two-phase-commit",
+            &["forget-yes"],
+            String::from("request n1 n2-=30 n3+=30; deliver n1>n2"),
+            UiText::plain("rule.two-phase-commit.yes.persisted"),
+        ),
+    ];
+    for (protocol, bugs, script, text) in cases {
+        let (trace, shown) = last_step(protocol, bugs, &script, vec![text.with("node", node(2))]);
+        let claim = Claim { trace: &trace, shown: &shown, text: &shown.texts[0] };
+        assert_eq!(holds(claim), Some(false), "{script}");
+    }
+}
+
+#[test]
+fn an_explanation_that_hides_a_refusal_is_refuted() {
+    let script = "fire n1 election; settle; request n1 x=1; settle; fire n1 heartbeat; fire n2 election; \
+                  fire n3 election; deliver n3>n2 vote";
+    let (trace, shown) = last_step("raft", &[], script, vec![UiText::plain("rule.raft.newer-term.outcome")]);
+    assert_eq!(omission(&trace, &shown), Some("the refusal"));
+}
+
+#[test]
+fn steps_and_phases_of_raft_are_explained_truly() {
+    let usual = ["rule.raft.grant-vote.cause", "rule.raft.commit-by-majority.verified"];
+    refute("raft", size(3, 250), &usual);
+}
+
+#[test]
+fn steps_and_phases_of_paxos_are_explained_truly() {
+    refute("paxos", size(4, 300), &["rule.paxos.accept.chosen"]);
+}
+
+#[test]
+fn steps_and_phases_of_multi_paxos_are_explained_truly() {
+    refute("multi-paxos", size(2, 200), &["rule.multi-paxos.accept.chosen"]);
+}
+
+#[test]
+fn steps_and_phases_of_two_phase_commit_are_explained_truly() {
+    refute("two-phase-commit", size(4, 300), &["rule.two-phase-commit.yes.persisted"]);
+}
+
+#[test]
+fn steps_and_phases_of_simple_replication_are_explained_truly() {
+    refute("passive", size(2, 100), &["rule.passive.wait.missing"]);
+    refute("active", size(2, 100), &["rule.active.execute.outcome"]);
+}
