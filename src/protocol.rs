@@ -128,7 +128,7 @@ pub trait Protocol: Sized + Clone + Debug + Eq + Hash + Send + Sync + 'static {
         Overview::generic(source)
     }
 
-    /// What a step changed at a running node, in a few words for each change that matters.
+    /// What a step changed at a running node, in a few words. Only a step without a reason is described by it.
     fn headlines(before: &NodeFacts, after: &NodeFacts) -> Vec<Headline> {
         generic_changes(before, after)
     }

@@ -12,10 +12,10 @@
 //!
 //! Left out: a node that was down never receives what it has missed.
 
-use crate::model::overview::{Headline, Overview, Source};
+use crate::model::overview::{Overview, Source};
 use crate::model::{
-    Activity, Command, CommandResult, Entry, FactName, Log, NodeFacts, NodeId, Profile, RandomSource,
-    ReadResult, Status, Store, Tag, Ticket,
+    Activity, Command, CommandResult, Entry, FactName, Log, NodeId, Profile, RandomSource, ReadResult,
+    Status, Store, Tag, Ticket,
 };
 use crate::protocol::{Effects, Input, Protocol};
 use fields::EXECUTED;
@@ -98,10 +98,6 @@ impl Protocol for Active {
 
     fn overview(source: &Source<'_>) -> Overview {
         overview::overview(source)
-    }
-
-    fn headlines(before: &NodeFacts, after: &NodeFacts) -> Vec<Headline> {
-        overview::headlines(before, after)
     }
 
     fn status(&self) -> Status {

@@ -13,9 +13,9 @@
 //! two leaders. That costs messages, but not safety: an acceptor refuses the lower ballot, and a refused proposer stops
 //! leading.
 
-use crate::model::overview::{Headline, Overview, Source};
+use crate::model::overview::{Overview, Source};
 use crate::model::{
-    Activity, Ballot, Command, Datum, Fact, Log, NodeFacts, NodeId, NodeSet, Profile, Status, Store, Ticket,
+    Activity, Ballot, Command, Datum, Fact, Log, NodeId, NodeSet, Profile, Status, Store, Ticket,
 };
 use crate::protocol::ordered_map::OrderedMap;
 use crate::protocol::paxos::message::{ACCEPTED, DECIDE, PREPARE, PROPOSE, REFUSE};
@@ -194,10 +194,6 @@ impl Protocol for MultiPaxos {
 
     fn overview(source: &Source<'_>) -> Overview {
         overview::overview(source)
-    }
-
-    fn headlines(before: &NodeFacts, after: &NodeFacts) -> Vec<Headline> {
-        overview::headlines(before, after)
     }
 
     fn status(&self) -> Status {

@@ -17,7 +17,7 @@
 //! In the paper a dead backup leaves the group, so that no write waits for it. Here the group is fixed, as agreeing on
 //! its members is consensus itself.
 
-use crate::model::overview::{Headline, Overview, Source};
+use crate::model::overview::{Overview, Source};
 use crate::model::{
     Activity, AnyInFlight, Command, CommandResult, Config, Entry, Fact, Facts, Log, NodeFacts, NodeId,
     NodeSet, PerNode, Poll, PollAnswer, Profile, ProgressSpec, ProtocolOption, Query, RandomSource,
@@ -157,10 +157,6 @@ impl Protocol for Passive {
 
     fn overview(source: &Source<'_>) -> Overview {
         overview::overview(source)
-    }
-
-    fn headlines(before: &NodeFacts, after: &NodeFacts) -> Vec<Headline> {
-        overview::headlines(before, after)
     }
 
     fn status(&self) -> Status {

@@ -62,9 +62,9 @@
 //!
 //! Left out: the distinguished proposer (§2.4). The replicated log (§3) is [`multi_paxos`](super::multi_paxos).
 
-use crate::model::overview::{Headline, Overview, Source};
+use crate::model::overview::{Overview, Source};
 use crate::model::{
-    Activity, Ballot, Command, Digest, NodeFacts, NodeId, NodeSet, Profile, ProtocolOption, Status, Timer,
+    Activity, Ballot, Command, Digest, NodeId, NodeSet, Profile, ProtocolOption, Status, Timer,
 };
 use crate::protocol::external::ExternalServer;
 use crate::protocol::{Effects, Input, PlantError, Protocol, Symmetry, World};
@@ -185,10 +185,6 @@ impl Protocol for Paxos {
 
     fn overview(source: &Source<'_>) -> Overview {
         explain::overview::overview(source)
-    }
-
-    fn headlines(before: &NodeFacts, after: &NodeFacts) -> Vec<Headline> {
-        explain::overview::headlines(before, after)
     }
 
     fn status(&self) -> Status {

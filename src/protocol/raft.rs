@@ -61,10 +61,10 @@
 //! membership changes one server at a time or by joint consensus (§6), snapshots, leadership transfer and client
 //! sessions.
 
-use crate::model::overview::{Headline, Overview, Source};
+use crate::model::overview::{Overview, Source};
 use crate::model::{
-    Activity, AdminCommand, BugSet, Command, Config, Event, Log, NodeFacts, NodeId, NodeSet, PerNode,
-    Profile, SafetyHistory, Status, Store, Timer, UiText,
+    Activity, AdminCommand, BugSet, Command, Config, Event, Log, NodeId, NodeSet, PerNode, Profile,
+    SafetyHistory, Status, Store, Timer, UiText,
 };
 use crate::protocol::{Effects, Given, Input, PlantError, Protocol, Symmetry, World};
 use extensions::{Extensions, membership};
@@ -303,10 +303,6 @@ impl Protocol for Raft {
 
     fn overview(source: &Source<'_>) -> Overview {
         explain::overview::overview(source)
-    }
-
-    fn headlines(before: &NodeFacts, after: &NodeFacts) -> Vec<Headline> {
-        explain::overview::headlines(before, after)
     }
 
     fn status(&self) -> Status {

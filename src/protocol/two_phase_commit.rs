@@ -23,7 +23,7 @@
 //!
 //! Left out: a real coordinator forgets a transaction when all participants are done. This one keeps it for display.
 
-use crate::model::overview::{Headline, Overview, Source};
+use crate::model::overview::{Overview, Source};
 use crate::model::{
     Activity, Datum, Fact, FactName, NodeFacts, NodeId, NodeSet, Profile, ProtocolOption, Status, Timer,
 };
@@ -185,10 +185,6 @@ impl Protocol for Server {
 
     fn overview(source: &Source<'_>) -> Overview {
         overview::overview(source)
-    }
-
-    fn headlines(before: &NodeFacts, after: &NodeFacts) -> Vec<Headline> {
-        overview::headlines(before, after)
     }
 
     fn status(&self) -> Status {

@@ -4,7 +4,7 @@
 use super::Active;
 use super::fields::STORE;
 use crate::model::overview::{
-    Count, Headline, NodeRow, NodeTable, Overview, Round, Source, StateColumn, Tile, log_grid,
+    Count, NodeRow, NodeTable, Overview, Round, Source, StateColumn, Tile, log_grid,
 };
 use crate::model::{Command, Facts, Log, NodeFacts, Request, UiText};
 
@@ -73,11 +73,4 @@ fn round(requests: &[&Request], facts: &Facts) -> Round {
         have if have == facts.nodes.len() => round.done(),
         have => round.at(1, Some(Count::new("tracker.count-nodes", have, facts.nodes.len()))),
     }
-}
-
-/// The command that a node executed in a step.
-pub(super) fn headlines(before: &NodeFacts, after: &NodeFacts) -> Vec<Headline> {
-    let entry = executed(after).entry(executed(before).last_index() + 1);
-    let label = entry.map(|entry| Tile::label(entry.command.as_deref()));
-    label.map(|label| Headline::new("history.executes", after.id).with("value", label)).into_iter().collect()
 }

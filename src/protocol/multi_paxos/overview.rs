@@ -2,13 +2,12 @@
 
 use super::fields::{APPLIED, PROMISED, STORE};
 use super::guarantees::Record;
-use super::{MultiPaxos, Proposer, RETRY, SlotMap, SlotValue};
+use super::{MultiPaxos, Proposer, RETRY, SlotValue};
 use crate::model::overview::{
-    Brief, Count, Headline, NodeRow, NodeTable, Overview, Round, Source, StateColumn, Tile, Tone, log_grid,
+    Brief, Count, NodeRow, NodeTable, Overview, Round, Source, StateColumn, Tile, Tone, log_grid,
 };
 use crate::model::{Ballot, Datum, Facts, NodeFacts, NodeSet, UiText};
-use crate::protocol::paxos::explain::overview::{blockers, chosen_since, decide_phase};
-use std::sync::Arc;
+use crate::protocol::paxos::explain::overview::{blockers, decide_phase};
 
 const BALLOT_PHASES: [&str; 3] = ["tracker.prepare", "tracker.promise", "tracker.leader"];
 const SLOT_PHASES: [&str; 2] = ["tracker.propose", "tracker.decide"];
@@ -178,59 +177,4 @@ fn row(node: &NodeFacts, facts: &Facts) -> NodeRow {
         row.stale_role = Some("map.stale-leader".into());
     }
     row
-}
-
-/// The news that a value is chosen in a slot, if it was not before.
-pub(crate) fn newly_chosen(before: &Facts, after: &Facts) -> Option<UiText> {
-    let [old, new] = [before, after].map(|facts| &facts.ledger.of::<Record>().0);
-    let accepted = before
-        .nodes
-        .iter()
-        .zip(&after.nodes)
-        .map(|(old, new)| (&old.of::<MultiPaxos>().disk.accepted, &new.of::<MultiPaxos>().disk.accepted));
-    let mut slots =
-        accepted.filter(|(old, new)| !Arc::ptr_eq(old, new)).flat_map(|(old, new)| new_slots(old, new));
-    slots.find_map(|(slot, _)| {
-        Some(
-            chosen_since(old.get(slot), new.get(slot)?, "status.now-chosen-slot", after)?.with("index", slot),
-        )
-    })
-}
-
-/// The slots that a step added or changed.
-fn new_slots<'a>(old: &'a SlotMap, new: &'a SlotMap) -> impl Iterator<Item = (u64, String)> {
-    new.changes_since(old).into_iter().map(|(slot, (_, value))| (*slot, label(value)))
-}
-
-/// What a step changed at a node.
-pub(super) fn headlines(before: &NodeFacts, after: &NodeFacts) -> Vec<Headline> {
-    let (old, new): (&MultiPaxos, &MultiPaxos) = (before.of(), after.of());
-    let say = |key| Headline::new(key, after.id);
-    let in_slot = |key, (slot, value): (u64, String)| say(key).with("index", slot).with("value", value);
-    let phase = |node: &MultiPaxos| node.proposer.as_ref().map(|proposer| (proposer.ballot, proposer.leads));
-    let mut all = Vec::new();
-    match phase(new) {
-        same if same == phase(old) => {}
-        Some((ballot, false)) => all.push(say("history.prepares").with("ballot", ballot)),
-        Some((ballot, true)) => all.push(say("history.leads-ballot").with("ballot", ballot).tone(Tone::Good)),
-        None => all.push(say("history.gives-up")),
-    }
-    if let Some(proposer) = new.proposer.as_ref().filter(|proposer| proposer.leads) {
-        let known = |slot| old.proposer.as_ref().filter(|old| old.leads).and_then(|old| old.slots.get(slot));
-        let proposed = proposer.slots.iter().filter(|&(slot, proposal)| known(slot) != Some(proposal));
-        all.extend(
-            proposed.map(|(slot, (_, value))| in_slot("history.proposes-slot", (*slot, label(value)))),
-        );
-    }
-    if !Arc::ptr_eq(&old.disk.accepted, &new.disk.accepted) {
-        let accepted = new_slots(&old.disk.accepted, &new.disk.accepted);
-        all.extend(accepted.map(|slot| in_slot("history.accepts-slot", slot)));
-    } else if new.disk.promised != old.disk.promised {
-        all.push(say("history.promises").with("ballot", new.disk.promised));
-    }
-    if !Arc::ptr_eq(&old.decided, &new.decided) {
-        let decided = new_slots(&old.decided, &new.decided);
-        all.extend(decided.map(|slot| in_slot("history.decides-slot", slot).tone(Tone::Good)));
-    }
-    all
 }

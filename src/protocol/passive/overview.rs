@@ -4,8 +4,7 @@
 use super::fields::{NUMBER, STORE, VIEW};
 use super::{Passive, TAKEOVER};
 use crate::model::overview::{
-    Count, Headline, NodeRow, NodeTable, Overview, Round, Source, StateColumn, Tile, Tone, acknowledged,
-    log_grid,
+    Count, NodeRow, NodeTable, Overview, Round, Source, StateColumn, Tile, Tone, acknowledged, log_grid,
 };
 use crate::model::{Facts, NodeFacts, UiText};
 
@@ -87,23 +86,4 @@ fn row(node: &NodeFacts, facts: &Facts) -> NodeRow {
     let mut row = NodeRow::new(node, Some(UiText::plain("status.view").with("view", node.epoch)));
     row.mark_if_stale(node, facts, "map.stale-primary");
     row
-}
-
-/// What a step changed at a node.
-pub(super) fn headlines(before: &NodeFacts, after: &NodeFacts) -> Vec<Headline> {
-    let (old, new): (&Passive, &Passive) = (before.of(), after.of());
-    let say = |key| Headline::new(key, after.id).with("view", new.disk.view);
-    let mut all = Vec::new();
-    if new.disk.view != old.disk.view {
-        all.push(say(if new.leads() { "history.takes-over" } else { "history.new-view" }));
-    }
-    let common = old.disk.writes.common(&new.disk.writes);
-    if common < old.number() {
-        all.push(say("history.loses-writes").with("index", common + 1).tone(Tone::Bad));
-    }
-    if let Some(write) = new.disk.writes.entry(new.number()).filter(|_| common < new.number()) {
-        let headline = say(if new.leads() { "history.executes" } else { "history.updates" });
-        all.push(headline.with("index", new.number()).with("value", Tile::label(write.command.as_deref())));
-    }
-    all
 }

@@ -4,11 +4,10 @@ use super::fields::{BALANCE, LOCK};
 use super::message::{ABORT, COMMIT, PREPARE};
 use super::{Outcomes, PATIENCE, Server, TransactionState, coordinator};
 use crate::model::overview::{
-    Brief, Count, Headline, NodeRow, NodeTable, Overview, Round, RoundKind, Source, StateCell, StateColumn,
-    Tile, Tone, log_grid,
+    Brief, Count, NodeRow, NodeTable, Overview, Round, RoundKind, Source, StateCell, StateColumn, Tile, Tone,
+    log_grid,
 };
 use crate::model::{Datum, Facts, MessageKind, NodeFacts, NodeId, NodeSet, UiText, labels};
-use std::sync::Arc;
 
 const PHASES: [&str; 4] = ["tracker.prepare", "tracker.vote", "tracker.outcome", "tracker.done"];
 /// The number of transactions that get a round.
@@ -86,21 +85,21 @@ fn row(node: &NodeFacts) -> NodeRow {
     row
 }
 
-/// The catalog keys for the state of a transaction at a node: in the table, and as a headline.
-fn keys(node: &Server, number: u64) -> Option<(&'static str, &'static str, Tone)> {
+/// The catalog key and the tone of the state of a transaction at a node.
+fn appearance(node: &Server, number: u64) -> Option<(&'static str, Tone)> {
     Some(match node.state_name(number)? {
-        "open" => ("table.open", "history.begins", Tone::Neutral),
-        "yes" => ("table.voted-yes", "history.votes-yes", Tone::Neutral),
-        "no" => ("table.voted-no", "history.votes-no", Tone::Bad),
-        "commit" => ("table.committed", "history.commits-transaction", Tone::Good),
-        _ => ("table.aborted", "history.aborts", Tone::Bad),
+        "open" => ("table.open", Tone::Neutral),
+        "yes" => ("table.voted-yes", Tone::Neutral),
+        "no" => ("table.voted-no", Tone::Bad),
+        "commit" => ("table.committed", Tone::Good),
+        _ => ("table.aborted", Tone::Bad),
     })
 }
 
 fn table(source: &Source<'_>) -> NodeTable {
     let facts = source.facts;
     let tile = |node: &NodeFacts, number| {
-        let (key, _, tone) = keys(node.of(), number)?;
+        let (key, tone) = appearance(node.of(), number)?;
         let (committed, hue) = (tone == Tone::Good, if tone == Tone::Bad { 0 } else { number });
         let brief = Brief::Letter(match key {
             "table.open" => '?',
@@ -133,21 +132,4 @@ fn table(source: &Source<'_>) -> NodeTable {
         columns,
         grid: log_grid(source, "table.transaction", (len, len), tile),
     }
-}
-
-/// The transactions whose state a step changed at a node.
-pub(super) fn headlines(before: &NodeFacts, after: &NodeFacts) -> Vec<Headline> {
-    let (old, new): (&Server, &Server) = (before.of(), after.of());
-    if Arc::ptr_eq(&old.disk.fates, &new.disk.fates) && old.open.len() == new.open.len() {
-        return Vec::new();
-    }
-    // A transaction that the coordinator aborts only stops being open.
-    let mut candidates = new.disk.differences(&old.disk);
-    candidates.extend(old.open.keys());
-    let changed = candidates.iter().filter(|number| old.state_name(**number) != new.state_name(**number));
-    let headline = |number: &u64| {
-        let (_, key, tone) = keys(new, *number)?;
-        Some(Headline::new(key, after.id).with("index", *number).tone(tone))
-    };
-    changed.filter_map(headline).collect()
 }

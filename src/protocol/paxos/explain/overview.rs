@@ -4,10 +4,10 @@
 //! chosen at that step, whether or not any node knows it.
 
 use super::fields::{DECIDED, PROMISED};
-use super::safety_history::{Ballots, ballots};
+use super::safety_history::ballots;
 use crate::model::overview::{
-    Count, Grid, GridColumn, Headline, NodeRow, NodeTable, Overview, Round, RoundKind, Source, StateCell,
-    StateColumn, Tile, Tone,
+    Count, Grid, GridColumn, NodeRow, NodeTable, Overview, Round, RoundKind, Source, StateCell, StateColumn,
+    Tile, Tone,
 };
 use crate::model::{AnyEnvelope, Ballot, Command, Datum, Facts, NodeFacts, NodeSet, UiText};
 use crate::protocol::paxos::message::{PROMISE, PROPOSE, REFUSE};
@@ -310,51 +310,4 @@ fn pending_reply(node: &NodeFacts, facts: &Facts) -> Vec<UiText> {
     }
     let keys = ["table.earlier-reply", "table.earlier-reply-short"];
     keys.map(|key| UiText::plain(key).with("ballot", ballot)).into()
-}
-
-/// The news that a value is chosen, if it was not before.
-pub(crate) fn newly_chosen(before: &Facts, after: &Facts) -> Option<UiText> {
-    chosen_since(Some(ballots(&before.ledger)), ballots(&after.ledger), "status.now-chosen", after)
-}
-
-/// Describes the first value of one instance of Paxos that is chosen in `new` but not in `old`.
-pub(crate) fn chosen_since<V: Ord + Clone + Into<Datum>>(
-    old: Option<&Ballots<V>>,
-    new: &Ballots<V>,
-    key: &'static str,
-    facts: &Facts,
-) -> Option<UiText> {
-    let value = new.chosen.iter().find(|value| old.is_none_or(|old| !old.chosen.contains(value)))?;
-    let (ballot, voters) = new.accepted.find(|ballot, all| {
-        let (_, voters) =
-            all.iter().find(|(it, voters)| it == value && voters.len() >= facts.config.quorum())?;
-        Some((Ballot::of_key(ballot)?, *voters))
-    })?;
-    let known = if new.decided.contains(value) { "status.chosen-known" } else { "status.chosen-unknown" };
-    let text = UiText::plain(key).with("value", Tile::label(Some(&value.clone().into().to_string())));
-    Some(text.with("names", voters).with("ballot", ballot).with("kind", String::from(known)))
-}
-
-/// What a step changed at a node.
-pub(crate) fn headlines(before: &NodeFacts, after: &NodeFacts) -> Vec<Headline> {
-    let (old, new): (&Paxos, &Paxos) = (before.of(), after.of());
-    let say = |key, ballot: Ballot| Headline::new(key, after.id).with("ballot", ballot);
-    let mut all = Vec::new();
-    if let Some(proposer) = active_proposer(after).filter(|it| old.proposer.as_ref() != Some(*it)) {
-        let key = if proposer.phase == Phase::Prepare { "history.prepares" } else { "history.proposes" };
-        all.push(say(key, proposer.ballot).with("value", &proposer.value));
-    }
-    match (&new.disk.accepted, new.disk.promised) {
-        (Some((ballot, value)), _) if new.disk.accepted != old.disk.accepted => {
-            all.push(say("history.accepts", *ballot).with("value", value));
-        }
-        (_, None) => {}
-        (_, Some(_)) if new.disk.promised == old.disk.promised => {}
-        (Some((_, value)), Some(ballot)) => all.push(say("history.reports", ballot).with("value", value)),
-        (None, Some(ballot)) => all.push(say("history.promises", ballot)),
-    }
-    if let Some(value) = new.decided.as_ref().filter(|_| new.decided != old.decided) {
-        all.push(Headline::new("history.decides", after.id).with("value", value).tone(Tone::Good));
-    }
-    all
 }

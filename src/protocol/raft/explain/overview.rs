@@ -7,10 +7,10 @@ use super::remark::remarks;
 use super::repair::{self, Repair};
 use super::safety_history::terms;
 use crate::model::overview::{
-    Brief, Count, Grid, Headline, NodeRow, NodeTable, Overview, Round, RoundKind, Source, StateCell,
-    StateColumn, Tile, Tone, acknowledged, log_grid,
+    Brief, Count, Grid, NodeRow, NodeTable, Overview, Round, RoundKind, Source, StateCell, StateColumn, Tile,
+    Tone, acknowledged, log_grid,
 };
-use crate::model::{AnyEnvelope, Datum, Facts, Field, Log, NodeFacts, NodeSet, UiText, labels, text::join};
+use crate::model::{Datum, Facts, Field, Log, NodeFacts, NodeSet, UiText, labels, text::join};
 use crate::protocol::raft::{ELECTION, Raft, Role, SIZE};
 
 const ELECTION_PHASES: [&str; 4] =
@@ -306,76 +306,4 @@ fn tile(node: &NodeFacts, index: u64) -> Option<Tile> {
     } else {
         tile
     })
-}
-
-/// What a step changed at a node.
-pub(crate) fn headlines(before: &NodeFacts, after: &NodeFacts) -> Vec<Headline> {
-    let (old, new): (&Raft, &Raft) = (before.of(), after.of());
-    let say = |key| Headline::new(key, new.id).with("term", new.term());
-    let is_new_term = new.term() > old.term();
-    let vote = new.disk.voted_for.filter(|vote| is_new_term || old.disk.voted_for != Some(*vote));
-    let mut all = Vec::new();
-    if old.role == Role::Leader && new.role != Role::Leader {
-        all.push(say("history.steps-down"));
-    }
-    match vote {
-        Some(vote) if vote == new.id => all.push(say("history.campaigns")),
-        Some(vote) => all.push(say("history.votes").with("node", vote)),
-        None if is_new_term && all.is_empty() => all.push(say("history.new-term")),
-        None if new.disk.prevote_seq > old.disk.prevote_seq => all.push(say("history.pre-votes")),
-        None => {}
-    }
-    if new.role == Role::Leader && old.role != Role::Leader {
-        all.push(say("history.leads").tone(Tone::Good));
-    }
-    all.extend(log_headlines(before, after));
-    if old.role == Role::Leader && new.role == Role::Leader {
-        let lowered =
-            new.next_index.iter().find(|(node, next)| *next > 0 && *next < old.next_index.get(*node));
-        all.extend(
-            lowered.map(|(node, next)| say("history.backs-up").with("node", node).with("index", next)),
-        );
-    }
-    let confirmed = new
-        .match_index
-        .iter()
-        .find(|(node, index)| *node != new.id && *index > old.match_index.get(*node).max(old.commit_index));
-    all.extend(confirmed.map(|(node, index)| Headline::new("history.confirms", node).with("index", index)));
-    if new.commit_index > old.commit_index {
-        let (key, tone) = if new.role == Role::Leader {
-            ("history.commits", Tone::Good)
-        } else {
-            ("history.learns", Tone::Neutral)
-        };
-        all.push(Headline::new(key, new.id).with("index", new.commit_index).tone(tone));
-    }
-    all
-}
-
-/// The line for a failed consistency check, which changes nothing at the follower.
-pub(crate) fn rejection(request: &dyn AnyEnvelope, follower: &NodeFacts) -> Option<Headline> {
-    let (index, expected) = (repair::previous_index(request)?, request.field("prev_log_term")?);
-    let key = match follower.log()?.term_at(index) {
-        None => "history.check-missing",
-        Some(term) if expected != term.into() => "history.check-differs",
-        Some(_) => return None,
-    };
-    Some(Headline::new(key, follower.id).with("index", index).with("term", expected).tone(Tone::Pending))
-}
-
-fn log_headlines(before: &NodeFacts, after: &NodeFacts) -> Vec<Headline> {
-    let (old, new) = (&before.of::<Raft>().disk.log, &after.of::<Raft>().disk.log);
-    let say = |key, index: u64| Headline::new(key, after.id).with("index", index);
-    if after.compacted() > before.compacted() {
-        return vec![say("history.snapshot", after.compacted())];
-    }
-    let (first, last) = (old.common(new) + 1, new.last_index());
-    let appends_one =
-        if after.of::<Raft>().role == Role::Leader { "history.leader-appends" } else { "history.appends" };
-    let deletes = (first <= old.last_index()).then(|| say("history.deletes", first).tone(Tone::Bad));
-    let appends = new.entry(first).map(|entry| match first == last {
-        true => say(appends_one, first).with("value", Tile::label(entry.command.as_deref())),
-        false => say("history.appends-many", first).with("last", last),
-    });
-    deletes.into_iter().chain(appends).collect()
 }

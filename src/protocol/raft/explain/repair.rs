@@ -39,7 +39,7 @@ fn is_mismatch(message: &dyn AnyEnvelope) -> bool {
 }
 
 /// The prevLogIndex of an AppendEntries request.
-pub(super) fn previous_index(request: &dyn AnyEnvelope) -> Option<u64> {
+fn previous_index(request: &dyn AnyEnvelope) -> Option<u64> {
     if let Some(Datum::Number(index)) = request.field("prev_log_index") { Some(index) } else { None }
 }
 
