@@ -5,7 +5,7 @@
 //!
 //! - [`plan`] chooses the clusters to try: their sizes, and whether runs take snapshots, change members or read.
 //! - [`episode`] extends a [`run`] by a few random events, usually one short leadership. [`corpus`] saves the runs that
-//!   reach a new kind of state, and most runs branch from one of those.
+//!   reach a new kind of state, and most runs branch from one of those. In Paxos, a [`probe`] follows.
 //! - [`safety`] looks for a violated guarantee. [`progress`] ends a run with an outage, and then gives the cluster every
 //!   chance to complete a request ([`recovery`]).
 //! - [`harm`] and [`transfers`] say what counts as a violation.
@@ -34,6 +34,7 @@ mod failure;
 mod finding;
 mod harm;
 mod plan;
+mod probe;
 mod progress;
 mod recovery;
 mod run;

@@ -8,6 +8,7 @@
 use super::corpus::{knowledge, lacks_committed};
 use super::harm::INCREMENT;
 use super::plan::Features;
+use super::probe;
 use super::run::{Family, Run, Sent};
 use crate::model::{Activity, AdminCommand, Command, Event, NodeId, NodeSet};
 use crate::protocol::raft::terms;
@@ -21,6 +22,8 @@ const MAX_ATTEMPTS: usize = 3;
 const RECENT: usize = 8;
 /// The chance in percent that a client sends the same command as an earlier one.
 const EQUAL_COMMANDS: usize = 8;
+/// The chance in percent that a probe follows an episode of Paxos.
+const PROBES: usize = 70;
 /// The amounts of transfers. An account covers three of the first, one of the second and none of the third, and no sum
 /// of them empties it.
 const AMOUNTS: [usize; 3] = [30, 60, 200];
@@ -44,6 +47,10 @@ pub async fn play(run: &mut Run, features: Features, seed: u64) {
         (0 | 1, _) if has_elections => episode.leadership().await,
         (3, _) => episode.late_broadcast().await,
         _ => episode.chaos().await,
+    }
+
+    if episode.run.family == Family::Paxos && episode.rng.chance(PROBES) {
+        probe::late_decision(episode.run).await;
     }
 }
 
