@@ -47,7 +47,9 @@ pub struct LessonScreen {
     pub since: u64, // the newest message before the learner's last action on a node
     pub why: Option<Why>,
     pub is_searching: bool, // whether a search of the page is running
-    pub scroll: usize,      // rows scrolled
+    /// How long the assessment of the learner's last move has been running.
+    pub assessing_for: Duration,
+    pub scroll: usize, // rows scrolled
     pub watched: Option<WatchedFile>,
     pub is_on_track: bool, // whether the lesson was opened from the exam track
 }

@@ -24,6 +24,9 @@ use std::time::Duration;
 /// The time between two animation frames.
 pub(super) const FRAME: Duration = Duration::from_millis(80);
 const SEARCH_POLL: Duration = Duration::from_millis(250); // between two checks of a search
+/// How long an assessment may run unannounced. Most end sooner, and a notice would only flicker.
+const QUIET_ASSESSMENT: Duration = Duration::from_millis(700);
+const CHECKING: &str = "way.checking";
 const MIN_PAGE_MS: u64 = 2000; // the shortest time for a page while autoplay is on, in milliseconds
 /// The reading time for a letter and for a Chinese character, in milliseconds.
 const LETTER_MS: u64 = 60;
@@ -74,6 +77,7 @@ pub fn new_screen(runner: Runner) -> LessonScreen {
         why: None,
         scroll: 0,
         is_searching: false,
+        assessing_for: Duration::ZERO,
         watched: None,
         is_on_track: false,
         runner,
@@ -167,6 +171,7 @@ pub fn refresh(screen: &mut LessonScreen) {
     screen.twin_overview = overview.unwrap_or_default();
     screen.executed_lines = screen.runner.executed_lines();
     screen.runner.assess_moves(false);
+    screen.assessing_for = Duration::ZERO;
 
     // The selected node must be up, unless the task is to restart one.
     let is_up = |node: NodeId| screen.diagram.card(node).is_some_and(|card| card.up);
@@ -452,14 +457,10 @@ pub fn tick(state: &mut State, time: Duration) -> bool {
         }
         return true;
     }
-    if screen.runner.poll_assessment() {
-        select_hinted_move(screen);
-        if screen.runner.lost_moves().is_some() {
-            // Advice to act on a node would contradict the page.
-            state.notice.take_if(|notice| notice.key.starts_with("keys."));
-        }
+    if screen.runner.is_assessing() && follow_assessment(screen, &mut state.notice, time) {
         return true;
     }
+
     let proved = screen.is_searching && !screen.runner.is_proving();
     screen.is_searching &= !proved;
     let Some(left) = screen.autoplay_in else { return proved };
@@ -478,6 +479,24 @@ pub fn tick(state: &mut State, time: Duration) -> bool {
     }
     save_progress(state);
     true
+}
+
+/// Takes the result of the assessment, or says that it is still running. Returns whether the screen has changed.
+fn follow_assessment(screen: &mut LessonScreen, notice: &mut Option<UiText>, time: Duration) -> bool {
+    if screen.runner.poll_assessment() {
+        select_hinted_move(screen);
+        // In a lost task, advice to act on a node would contradict the page.
+        let is_lost = screen.runner.lost_moves().is_some();
+        notice.take_if(|notice| notice.key == CHECKING || (is_lost && notice.key.starts_with("keys.")));
+        return true;
+    }
+
+    screen.assessing_for += time;
+    let is_announced = screen.assessing_for >= QUIET_ASSESSMENT && notice.is_none();
+    if is_announced {
+        *notice = Some(UiText::plain(CHECKING));
+    }
+    is_announced
 }
 
 /// Whether autoplay stops at this page.

@@ -10,10 +10,10 @@ use synod::lesson::{Lesson, course, lesson};
 use synod::tui::state::{LessonScreen, State};
 use synod::tui::update;
 
-const PROVED: &str = "can no longer reach the goal. This move lost it: ";
-const UNPROVED: &str = "A limited search found no way to the goal after this move: ";
+const PROVED: &str = "with this task’s moves. The mistake was to ";
+const UNPROVED: &str = "A limited search found no way to the goal. The likely mistake was to ";
 const OFFER: &str = "Press ← to go back to before that move.";
-const HINT: &str = "A next move from here: ";
+const HINT: &str = "Your next move could be to ";
 
 fn open(id: &str, task: &str) -> State {
     learn(id, lesson(id).unwrap().task(task).unwrap(), "", Language::En)
@@ -154,6 +154,19 @@ fn a_search_that_proves_nothing_says_so() {
     let text = after(&mut state, "3k1k2k");
     assert!(text.contains(&format!("{UNPROVED}kill n2. {OFFER}")), "{text}");
     assert!(!text.contains("Act on a node"), "{text}");
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_slow_check_says_that_it_is_running_until_it_ends() {
+    let mut state = open("paxos-duel", "no-cats");
+    press(&mut state, " ");
+    update::tick(&mut state, Duration::from_secs(1));
+    let text = screen(&mut state, NORMAL).join(" ");
+    assert!(text.contains("Checking whether") || text.contains("A limited search"), "{text}");
+
+    let text = after(&mut state, "");
+    assert!(text.contains(UNPROVED) && !text.contains("Checking whether"), "{text}");
 }
 
 #[test]
