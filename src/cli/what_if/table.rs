@@ -7,7 +7,6 @@ use crate::diagram::sequence::{Mark, Row, RowReader, Sequence, result};
 use crate::history::timeline::Timeline;
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{pad, width};
-use crate::model::text::join;
 use crate::model::{Event, NodeFacts, UiText};
 use crate::session::Session;
 use crate::what_if::story::{self, Scene, Story};
@@ -158,15 +157,18 @@ impl Writer<'_> {
     }
 
     fn list(&self, actions: &[Action], form: Form) -> String {
-        let mut phrases =
-            actions.iter().map(|action| self.catalog.format(&action.text.clone().with("form", form as u64)));
-        let Some(last) = phrases.next_back() else { return String::new() };
-        if actions.len() == 1 {
-            return last;
-        }
+        let mut text = String::new();
+        for (index, action) in actions.iter().enumerate() {
+            let next = self.catalog.format(&action.text.clone().with("form", form as u64));
+            if index == 0 {
+                text = next;
+                continue;
+            }
 
-        let others = join(phrases, self.catalog.get("what-if.between-actions"));
-        self.catalog.fill("what-if.last-action", &[("text", others.into()), ("last", last.into())])
+            let key = if index + 1 == actions.len() { "what-if.last-action" } else { "what-if.next-action" };
+            text = self.catalog.fill(key, &[("text", text.into()), ("next", next.into())]);
+        }
+        text
     }
 
     /// Adds to a result that the change first acts in it, and what it violates.
