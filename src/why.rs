@@ -40,9 +40,10 @@ pub use subject::Subject;
 use crate::history::Moment;
 use crate::i18n::Language;
 use crate::model::{
-    Activity, Ballot, Datum, Event, Field, FieldPart, InjectedBug, NOTHING, NodeFacts, NodeId, Profile,
-    Selector, Storage, UiText,
+    Datum, Event, Field, FieldPart, InjectedBug, NOTHING, NodeFacts, NodeId, Profile, Selector, Storage,
+    UiText,
 };
+use crate::protocol::news;
 
 /// The answer to a question, with its evidence.
 #[derive(Clone, Debug, Default)]
@@ -150,7 +151,7 @@ fn field_sentence(node: NodeId, part: FieldPart, suffix: &str, facts: Option<&No
         return UiText { key: key.into(), ..about(node, part, "").with("value", value) };
     }
     if suffix == "-is"
-        && let Some(sentence) = facts.and_then(|facts| proposer_phase(facts, part.field, &value))
+        && let Some(sentence) = facts.and_then(|facts| news::proposer_phase(facts, part.field, &value))
     {
         return sentence;
     }
@@ -163,31 +164,6 @@ fn field_sentence(node: NodeId, part: FieldPart, suffix: &str, facts: Option<&No
         _ => suffix,
     };
     about(node, part, suffix).with("value", value)
-}
-
-/// For a proposer that has no single proposal: its phase and ballot.
-fn proposer_phase(node: &NodeFacts, field: &Field, value: &Datum) -> Option<UiText> {
-    if field.word != "proposer" {
-        return None;
-    }
-    let sentence = |key: &'static str| UiText::plain(key).with("node", node.id);
-
-    // The proposer of Multi-Paxos has a value for each slot.
-    if let Datum::Record(parts) = value
-        && let [("phase", phase), ("ballot", ballot)] = &parts[..]
-    {
-        let key = if *phase == "lead".into() { "why.proposer-leads" } else { "why.proposer-prepares" };
-        return Some(sentence(key).with("ballot", ballot.clone()));
-    }
-
-    // A proposer of Paxos has proposed nothing before it has its promises.
-    if node.status.doing != Activity::Asks {
-        return None;
-    }
-    Some(
-        sentence("why.proposer-prepares")
-            .with("ballot", Ballot { round: node.status.epoch, proposer: node.id }),
-    )
 }
 
 /// Whether a field holds a role that a node takes on, and does not have while it is down.

@@ -5,6 +5,7 @@ use super::subject::Inquiry;
 use super::{Findings, Place, about, is_role};
 use crate::model::text::distinct;
 use crate::model::{Datum, Diagnostic, Earlier, Field, FieldPart, NodeId, Selector, UiText};
+use crate::protocol::news;
 
 /// The number of slots that an answer about a whole log lists.
 const MAX_SLOTS: usize = 5;
@@ -128,18 +129,13 @@ impl Inquiry<'_, '_> {
 
     /// For a Paxos proposer that learned the decision in phase 1. Its value was only a wish.
     fn about_unsent_proposal(&mut self, node: NodeId, field: &'static Field) -> Option<Findings> {
-        let Datum::Record(parts) = self.facts.node(node)?.field("proposer")? else { return None };
-        let [("phase", phase), ("ballot", ballot), ..] = &parts[..] else { return None };
-        if field.word != "proposer" || *phase != "done".into() {
-            return None;
-        }
-
+        let ballot = news::finished_ballot(self.facts.node(node)?, field)?;
         let proposal =
-            sent(self.past, |it| it.kind().line == "propose" && it.field("ballot").as_ref() == Some(ballot));
+            sent(self.past, |it| it.kind().line == "propose" && it.field("ballot").as_ref() == Some(&ballot));
         if proposal.is_some() {
             return None;
         }
-        let text = UiText::plain("why.proposer-stopped").with("node", node).with("ballot", ballot.clone());
+        let text = UiText::plain("why.proposer-stopped").with("node", node).with("ballot", ballot);
         Some(Findings::new(text).shown(self.writer(Place::Of(node, field.whole()))))
     }
 

@@ -54,7 +54,8 @@ pub fn draw(painter: &mut Painter<'_>, menu: &Menu, place: Place) -> Rect {
 /// The keys for the lower border.
 fn keys(painter: &Painter<'_>, menu: &Menu) -> String {
     let catalog = painter.catalog;
-    let choose = match menu.items.len().min(9) {
+    let numbered = menu.items.iter().filter(|item| item.key.starts_with(|key: char| key.is_ascii_digit()));
+    let choose = match numbered.count() {
         _ if menu.input.is_some() => format!("`↑↓` {}", catalog.get("keys.choose")),
         0 | 1 => format!("`enter` {}", catalog.get("keys.confirm")),
         last => format!("`1-{last}` {}", catalog.get("keys.pick")),

@@ -2,6 +2,7 @@
 
 use super::{Part, Question, Survey};
 use crate::model::{Command, Datum, NodeSet, UiText};
+use crate::protocol::news;
 use crate::search::exact::{ExactOutlook, Finding, Grounds};
 use crate::why::subject::chosen_values;
 use crate::why::{NonEvent, Subject};
@@ -44,7 +45,7 @@ impl Survey<'_> {
         for value in facts.ledger.requested() {
             let datum = Datum::from(&value);
             let has_accepted =
-                facts.nodes.iter().filter(|node| node.field("accepted_value").as_ref() == Some(&datum));
+                facts.nodes.iter().filter(|node| news::accepted_value(node).as_ref() == Some(&datum));
             let acceptors: NodeSet = has_accepted.map(|node| node.id).collect();
             let has_client = facts.clients.newest().any(|(_, it)| it.is_pending() && it.command == value);
             let is_unopposed = has_client && facts.ledger.requested().len() == 1;

@@ -254,7 +254,7 @@ fn a_cluster_that_waits_for_its_links_is_not_a_dead_end() {
     let mut run = session("raft", &[], &lines);
     let text = told(&mut run, "show dead-end");
     assert!(
-        text.starts_with(&during("search.no-progress", Language::En.catalog().get("outage.cut"))),
+        text.starts_with(&during("search.no-progress-raft", Language::En.catalog().get("outage.cut"))),
         "{text}"
     );
     let mut few =

@@ -187,7 +187,8 @@ fn would_reject(run: &Run, node: NodeId) -> bool {
 }
 
 fn is_refusal(message: &dyn AnyEnvelope) -> bool {
-    message.kind().line == "refuse" || message.fields().iter().any(|(_, value)| *value == Datum::Flag(false))
+    let kind = message.kind();
+    kind.line == "refuse" || message.field(kind.tells) == Some(Datum::Flag(false))
 }
 
 /// The name of the rule in the key of a question or answer, with its special case.
@@ -271,7 +272,7 @@ pub fn reason_holds(claim: &Claim<'_>) -> Option<bool> {
     claim.text.key.strip_prefix("rule.because.")?;
     let run = claim.run;
     let step = run.step(claim.number("moment"))?;
-    let (before, _) = step.change.as_ref()?;
+    let (before, after) = step.change.as_ref()?;
     let received = |kind: &'static str| {
         let earlier =
             run.steps[..step.number as usize].iter().filter(|it| matches!(it.event, Event::Deliver(_)));
@@ -280,7 +281,8 @@ pub fn reason_holds(claim: &Claim<'_>) -> Option<bool> {
             .filter(move |it| it.to() == before.id && it.kind().line == kind)
     };
     let is_majority = |name| claim.nodes(name).len() >= run.now().config.quorum();
-    let is_plain_raft = || before.field("members") == Some(Datum::Nodes(run.now().config.all().collect()));
+    let everyone = Some(Datum::Nodes(run.now().config.all().collect()));
+    let is_plain_raft = || before.field("members") == everyone && after.field("members") == everyone;
     let end = |term, index| (claim.number(term), claim.number(index));
     let has_no_higher_promise = || match (before.field("promised"), claim.value("ballot")) {
         (Some(Datum::Ballot(promised)), Datum::Ballot(ballot)) => promised <= ballot,
