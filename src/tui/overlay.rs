@@ -93,7 +93,7 @@ impl Overlay {
         let outside = (!matches!(self, Overlay::Prompt(_))).then_some(UiCommand::Close);
         painter.click(painter.buffer.area, outside);
         match self {
-            Overlay::Menu(menu) => super::view::menu::draw(painter, menu, place),
+            Overlay::Menu(menu) => menu.draw(painter, place),
             Overlay::Links(links) => links.draw(painter, lab, place),
             Overlay::Form(form) => {
                 form.draw(painter, place);

@@ -19,7 +19,6 @@ pub mod lab;
 mod lab_footer;
 mod lesson;
 mod map;
-pub(crate) mod menu;
 pub mod node_table;
 pub mod paint;
 mod pixels;

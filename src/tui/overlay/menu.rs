@@ -11,6 +11,7 @@ use crate::tui::state::touch::{Item, Look, Panel};
 use crate::tui::terminal::{KeyCode, KeyEvent};
 
 mod bugs;
+mod draw;
 mod items;
 mod network;
 mod palette;
@@ -81,7 +82,7 @@ impl Menu {
         menu
     }
 
-    pub(crate) fn title(&self) -> &'static str {
+    fn title(&self) -> &'static str {
         match self.kind {
             MenuKind::Palette => "palette.title",
             MenuKind::View => "menu.view",

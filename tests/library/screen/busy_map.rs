@@ -285,6 +285,7 @@ fn only_a_leader_of_an_earlier_term_is_stale() {
     let mut app = led(&["break vote-for-all", "fire n2 election", "fire n3 election", "settle"]);
     assert_eq!(lab(&app).facts.leaders().count(), 2);
     assert!(!map(&mut app, (120, 36)).whole().contains("stale"));
+    assert!(!screen(&mut app, (160, 45)).contains("stale leader"));
 }
 
 #[test]

@@ -134,7 +134,7 @@ fn the_default_screen_shows_a_doomed_write_in_the_list_and_in_the_log() {
         let text = screen(&mut app, size);
         assert!(text.contains("can never commit"), "{text}");
         assert_eq!(text.matches("x=2 !").count(), 1, "{text}");
-        assert!(text.contains("x=3: committed"), "{text}");
+        assert!(text.contains("x=3: committed") && text.contains("x=3 to n2"), "{text}");
     }
     look("clients-partition", &app, (120, 36));
     look("clients-partition", &app, (80, 24));

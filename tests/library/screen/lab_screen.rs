@@ -136,6 +136,7 @@ fn the_tracker_counts_the_rounds_that_do_not_fit() {
 fn narrow_screens_still_say_what_is_missing_and_who_is_down() {
     let mut app = opened(RAFT, Language::En);
     assert!(screen(&mut app, (40, 12)).contains("Replicate: needs 1 more"));
+    press(&mut app, "↓↓");
     assert!(screen(&mut app, (80, 24)).contains("[y=7] n3 down"));
 }
 
@@ -195,7 +196,10 @@ fn regions_are_dropped_in_order_and_never_overlap() {
         }
     }
     let it = LabLayout::of(Rect::new(0, 0, 80, 24), 5, &Panes::default());
-    assert!(!it.map.is_empty() && it.history.height >= 4 && it.table.height == 7, "{it:?}");
+    assert!(
+        !it.map.is_empty() && it.history.height >= 3 && it.clients.height >= 3 && it.table.height == 7,
+        "{it:?}"
+    );
 }
 
 #[test]

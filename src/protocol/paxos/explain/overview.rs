@@ -292,7 +292,7 @@ fn describe_proposer(row: &mut NodeRow, paxos: &Paxos, proposer: &Proposer, fact
         row.meter = Some(Count::of_cluster("tally.promises", paxos.promises.len(), facts));
     } else {
         row.caption = Some(UiText::plain("table.value").with("value", Tile::label(Some(&proposer.value))));
-        row.meter = Some(Count::of_cluster("tally.accepted", voters.len(), facts));
+        row.meter = Some(Count::of_cluster("map.accepted-by", voters.len(), facts));
     }
 }
 

@@ -20,7 +20,8 @@ fn remark(node: &NodeFacts, leader_facts: &NodeFacts, facts: &Facts) -> Vec<UiTe
         return vec![say("pane.remark-no-member")];
     }
     if raft.role == Role::Leader {
-        return vec![say("pane.remark-old").with("term", term)];
+        let key = if term < leader_state.term() { "pane.remark-old" } else { "pane.remark-rival" };
+        return vec![say(key).with("term", term)];
     }
     if term > leader_state.term() {
         return say("pane.remark-higher").with("term", term).with_short_form();

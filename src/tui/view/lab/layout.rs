@@ -222,14 +222,11 @@ impl LabLayout {
         let mut clients = free.take(1);
         in_flight += free.take(1);
         let mut history = if free.0 >= edge + 2 { free.take(edge + 2) } else { 0 };
-        if history > 0 {
-            in_flight += free.take(1);
-            history += free.take(1);
-        }
-        // Clients grows from a bare line into a pane.
+        // Clients grows from a bare line into a pane with two requests, enough for both sides of a partition.
         if history > 0 && free.0 > edge {
             clients += free.take(edge + 1);
-            history += free.take(1);
+            in_flight += free.take(1);
+            history += free.take(2);
             // A message to every node should fit.
             in_flight += free.take((nodes as u16).saturating_sub(3).min(2));
             history += free.take(1);
@@ -237,7 +234,7 @@ impl LabLayout {
             in_flight += free.take(free.0 / 3);
             clients += free.take(free.0 / 3);
         }
-        if history > 0 {
+        if clients > 1 {
             history += free.0;
         } else {
             in_flight += free.0;

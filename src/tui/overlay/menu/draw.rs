@@ -1,11 +1,12 @@
 //! Draws a menu in the lab's right column. Long items wrap, and the selected one is followed by its description.
 
-use super::frame::has_frames;
-use super::{Painter, pad, width, wrap};
+use super::{Menu, MenuItem};
+use crate::i18n::text_layout::{pad, width, wrap};
 use crate::model::text::join;
 use crate::tui::overlay::Place;
-use crate::tui::overlay::menu::{Menu, MenuItem};
-use crate::tui::state::UiCommand;
+use crate::tui::state::action::UiCommand;
+use crate::tui::view::frame::has_frames;
+use crate::tui::view::paint::Painter;
 use ratatui::layout::Rect;
 
 /// A row of the list.
@@ -25,30 +26,32 @@ enum RowKind {
     Blank,
 }
 
-/// Draws the menu, and returns the room inside its frame.
-pub fn draw(painter: &mut Painter<'_>, menu: &Menu, place: Place) -> Rect {
-    let catalog = painter.catalog;
-    let typed = menu.input.as_ref().map_or(String::new(), |input| format!(" {}", input.text()));
-    let title = format!("{}{typed}", catalog.get(menu.title()));
-    let window = place.panel;
+impl Menu {
+    /// Draws the menu, and returns the room inside its frame.
+    pub fn draw(&self, painter: &mut Painter<'_>, place: Place) -> Rect {
+        let catalog = painter.catalog;
+        let typed = self.input.as_ref().map_or(String::new(), |input| format!(" {}", input.text()));
+        let title = format!("{}{typed}", catalog.get(self.title()));
+        let window = place.panel;
 
-    painter.click(window, None);
-    let list = painter.window(window, &title);
-    let items = menu.visible_items();
-    if menu.input.is_some() {
-        let column = (list.x + width(&title) as u16).min(list.right());
-        painter.hit_map.cursor = Some((column, window.y));
-    }
-    if has_frames(painter.buffer.area) {
-        painter.pane_keys(window, &title, &keys(painter, menu));
-    }
+        painter.click(window, None);
+        let list = painter.window(window, &title);
+        let items = self.visible_items();
+        if self.input.is_some() {
+            let column = (list.x + width(&title) as u16).min(list.right());
+            painter.hit_map.cursor = Some((column, window.y));
+        }
+        if has_frames(painter.buffer.area) {
+            painter.pane_keys(window, &title, &keys(painter, self));
+        }
 
-    if menu.selected < items.len() {
-        draw_items(painter, list, &items, menu.selected);
-    } else {
-        painter.paragraph(list, catalog.get("palette.none"), painter.theme.text);
+        if self.selected < items.len() {
+            draw_items(painter, list, &items, self.selected);
+        } else {
+            painter.paragraph(list, catalog.get("palette.none"), painter.theme.text);
+        }
+        list
     }
-    list
 }
 
 /// The keys for the lower border.
