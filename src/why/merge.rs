@@ -14,12 +14,21 @@ impl Findings {
     pub(crate) fn merged(self) -> Findings {
         let mut says: Vec<UiText> = Vec::new();
         for text in self.says {
-            if !says.iter_mut().any(|earlier| absorb(earlier, &text)) {
+            // The cause of a refusal belongs to the sentence before it, which names its node.
+            let is_dependent = text.key.ends_with(".cause");
+            if is_dependent || !says.iter_mut().any(|earlier| absorb(earlier, &text)) {
                 says.push(text);
             }
         }
-        Findings { says, ..self }
+        Findings { says: says.into_iter().map(reflexive).collect(), ..self }
     }
+}
+
+/// The form of a sentence for a message from a node to itself, if it is about one and has such a form.
+fn reflexive(text: UiText) -> UiText {
+    let key = format!("{}-own", text.key);
+    let is_to_itself = matches!(text.value("to"), Datum::Node(_)) && text.value("to") == text.value("from");
+    if is_to_itself && catalog().has(&key) { UiText { key: key.into(), ..text } } else { text }
 }
 
 /// The catalog in which texts are compared. Its detailed level prints every argument that matters.

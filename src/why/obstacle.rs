@@ -11,8 +11,8 @@ use crate::model::why_not::MessageTest;
 use crate::model::{AnyEnvelope, Datum, Earlier, Event, Grant, NodeId, Obstacle, UiText};
 
 impl Inquiry<'_, '_> {
-    /// The answer to the question that was asked, with its trial run. A violation in the trial opens the answer, a loss
-    /// stands where the protocol has put the trial, and a remedy comes last.
+    /// The answer to the question that was asked, with its trial run. A violation that settles the question opens the
+    /// answer, a loss stands where the protocol has put the trial, and any other result comes last.
     pub(super) fn with_trial(&mut self, obstacles: Vec<Obstacle>) -> Findings {
         let mut answer = Findings::default();
         let mut remedies = Vec::new();
@@ -27,6 +27,7 @@ impl Inquiry<'_, '_> {
             };
             match remedy::find(self.past.present(), self.facts, &aim) {
                 Report::Violation(sentences) => answer.says = [sentences, answer.says].concat(),
+                Report::Warning(sentences) => remedies.extend(sentences),
                 Report::Loss(sentence) => answer.says.push(sentence),
                 Report::Remedy(sentence) => remedies.push(sentence),
             }

@@ -189,6 +189,8 @@ fn grouped(questions: Vec<Question>) -> Vec<Question> {
             if merge::absorb(&mut group.text, &question.text) {
                 let known = group.parts.clone();
                 group.parts.extend(question.parts.into_iter().filter(|part| !known.contains(part)));
+                // Deeds are told in the order of time.
+                group.parts.sort_by_key(|part| if let Part::Deed { step, .. } = part { *step } else { 0 });
                 continue 'questions;
             }
         }

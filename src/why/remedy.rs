@@ -6,7 +6,7 @@
 //! ends when the goal is lost for good, or when a guarantee is violated.
 
 use crate::model::why_not::Goal;
-use crate::model::{Activity, Datum, Event, Facts, NodeId, UiText, Violation};
+use crate::model::{Activity, Datum, Event, Facts, NodeFacts, NodeId, UiText, Violation};
 use crate::search::outage;
 use crate::sim::Simulation;
 
@@ -28,7 +28,10 @@ pub(super) enum Report {
     /// What reaches the goal, or that nothing did.
     Remedy(UiText),
     Loss(UiText),
+    /// The question is settled by a violation.
     Violation(Vec<UiText>),
+    /// A guarantee is violated before the question is settled.
+    Warning(Vec<UiText>),
 }
 
 /// What a trial has been given besides time.
@@ -43,7 +46,7 @@ enum Help {
 enum Ending {
     Reached(UiText),
     Lost(UiText),
-    Violated(Violation),
+    Violated { violation: Violation, settles_question: bool },
 }
 
 /// Runs the stages of a trial until one of them has a result.
@@ -93,9 +96,10 @@ fn report(ending: Ending, help: Help, contact: NodeId) -> Report {
     match ending {
         Ending::Reached(result) => Report::Remedy(sentence(remedy, result)),
         Ending::Lost(result) => Report::Loss(sentence("why-not.trial-loses", result)),
-        Ending::Violated(violation) => {
+        Ending::Violated { violation, settles_question } => {
             let guarantee = UiText::plain(format!("guarantee.{}.name", violation.guarantee));
-            Report::Violation(vec![sentence("why-not.trial-violates", guarantee), violation.text()])
+            let sentences = vec![sentence("why-not.trial-violates", guarantee), violation.text()];
+            if settles_question { Report::Violation(sentences) } else { Report::Warning(sentences) }
         }
     }
 }
@@ -129,16 +133,20 @@ impl Trial<'_> {
     fn apply(&mut self, event: &Event, time: u64) -> Option<Ending> {
         self.now = self.now.max(time);
         let step = self.sim.apply(event, self.now).ok()?;
-        if let Some(violation) = step.broke.into_iter().next() {
-            return Some(Ending::Violated(violation));
+        let ending = step.change.and_then(|(_, node)| self.ending(&node));
+        match step.broke.into_iter().next() {
+            Some(violation) => Some(Ending::Violated { violation, settles_question: ending.is_some() }),
+            None => ending,
         }
+    }
 
-        let (_, node) = step.change?;
+    /// Whether the step that a node has just taken has lost the goal or reached it.
+    fn ending(&self, node: &NodeFacts) -> Option<Ending> {
         let history = self.sim.ledger();
-        if let Some(result) = self.aim.loss.and_then(|loss| loss(&node, history)) {
+        if let Some(result) = self.aim.loss.and_then(|loss| loss(node, history)) {
             return Some(Ending::Lost(result));
         }
-        (self.aim.goal)(&node, history).map(Ending::Reached)
+        (self.aim.goal)(node, history).map(Ending::Reached)
     }
 
     /// The newest leader of a replicated log.

@@ -3,8 +3,9 @@
 //! The candidate's timer fires, and only its own requests and their replies are delivered. Requests go first, then
 //! replies by rising term. That is the best order for the candidate, so a lost trial is lost in every order.
 
+use crate::i18n::Language;
 use crate::model::why_not::{ElectionResult, TrialElection, TrialStart};
-use crate::model::{Activity, AnyEnvelope, Datum, Event, NodeFacts, NodeId, Timer};
+use crate::model::{Activity, AnyEnvelope, Datum, Event, NodeFacts, NodeId, Reason, Timer, UiText};
 use crate::sim::{Simulation, Step};
 
 /// The maximum number of messages delivered in one election.
@@ -114,8 +115,19 @@ fn record_reply(step: &Step, voter: NodeId, protocol: &str, result: &mut Electio
         result.votes.insert(voter);
     } else {
         result.votes.remove(voter);
-        result.denials.push((voter, step.reasons.last().map(|reason| reason.text(protocol))));
+        result.denials.push((voter, step.reasons.last().map(|reason| cause(reason, protocol))));
     }
+}
+
+/// The cause of a refusal without its outcome, which the answer states itself. A bug is told in full.
+fn cause(reason: &Reason, protocol: &str) -> UiText {
+    let text = reason.text(protocol);
+    let key = format!("{}.cause", text.key);
+    let catalog = Language::default().catalog();
+    if reason.broken.is_some() || !catalog.has(&key) || catalog.get(&key).is_empty() {
+        return text;
+    }
+    UiText { key: key.into(), ..text }
 }
 
 fn time_out(sim: &mut dyn Simulation, node: NodeId) -> Option<Step> {

@@ -333,6 +333,7 @@ fn why_keys() -> Vec<String> {
     keys.extend(["chosen", "commit-reached"].map(|name| format!("why.{name}-given")));
     keys.extend(["open", "yes", "no", "commit", "abort"].map(|state| format!("phrase.state-{state}")));
     keys.extend(["term", "view"].map(|epoch| format!("show.began-{epoch}")));
+    keys.extend(["in-flight", "dropped", "delayed"].map(|fate| format!("why-not.{fate}-own")));
     keys.extend(["crash", "stored"].map(|variant| format!("why-not.did-abort-{variant}")));
     keys.extend(["question.stale", "why.unaware", "why-not.name", "search.no-progress"].map(String::from));
     // Practice shows it on the card of a sender.

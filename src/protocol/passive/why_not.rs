@@ -44,10 +44,11 @@ fn acknowledges(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
         facts.config.others(node).filter(|it| primary.backup_acks.get(*it) < write).collect();
     let count =
         about("why-not.acks-missing", node, write).with("count", primary.required_acks(&facts.config));
-    let mut obstacles = vec![Obstacle::Says(count.with("nodes", missing)), trial(node, write)];
+    let mut obstacles = vec![Obstacle::Says(count.with("nodes", missing))];
     for backup in missing.iter().filter_map(|backup| facts.node(backup)) {
-        obstacles.push(unconfirmed(primary, backup.of(), write));
+        obstacles.extend(unconfirmed(primary, backup.of(), write));
     }
+    obstacles.push(trial(node, write));
     obstacles
 }
 
@@ -65,20 +66,23 @@ fn trial(node: NodeId, write: u64) -> Obstacle {
 }
 
 /// Why a primary has no confirmation of a write from a backup.
-fn unconfirmed(primary: &Passive, backup: &Passive, write: u64) -> Obstacle {
+fn unconfirmed(primary: &Passive, backup: &Passive, write: u64) -> Vec<Obstacle> {
     let view = primary.disk.view;
     if backup.disk.view > view {
         let sentence = UiText::plain("why-not.later-view").with("node", primary.id).with("other", backup.id);
-        return Obstacle::Says(sentence.with("view", backup.disk.view));
+        return vec![
+            Obstacle::Apart(primary.id, backup.id),
+            Obstacle::Says(sentence.with("view", backup.disk.view)),
+        ];
     }
 
     let covers = |kind, from, to| -> MessageTest {
         let is_on_route = route(kind, from, to);
         Box::new(move |it| is_on_route(it) && it.epoch() == view && reaches(it.field("number"), write))
     };
-    Obstacle::First(vec![
+    vec![Obstacle::First(vec![
         vec![Obstacle::Missing(covers(&UPDATE_REPLY, backup.id, primary.id))],
         vec![Obstacle::Missing(covers(&UPDATE, primary.id, backup.id))],
         vec![Obstacle::Apart(primary.id, backup.id)],
-    ])
+    ])]
 }

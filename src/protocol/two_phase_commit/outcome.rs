@@ -112,7 +112,6 @@ impl View<'_> {
         let missing: NodeSet = open.participants.iter().filter(|node| !open.yes.contains(*node)).collect();
 
         let mut obstacles = vec![Obstacle::Says(self.sentence("why-not.yes-missing").with("nodes", missing))];
-        obstacles.push(self.trial());
         for participant in missing.iter() {
             obstacles.push(Obstacle::First(vec![
                 vec![self.undelivered(&YES, participant, coordinator::ID)],
@@ -121,6 +120,7 @@ impl View<'_> {
                 vec![Obstacle::Apart(coordinator::ID, participant)],
             ]));
         }
+        obstacles.push(self.trial());
         obstacles
     }
 

@@ -155,7 +155,9 @@ impl Explained {
         let mut numbers = answer.moments.into_iter();
         let step = if answer.says.is_empty() { numbers.next() } else { None };
         let explained = step.map(|number| Explained::of(number, past)).unwrap_or_default();
-        let shows = numbers.filter(|number| *number > 0).map(|number| Related {
+        let mut evidence: Vec<u64> = numbers.filter(|number| *number > 0).collect();
+        evidence.sort_unstable();
+        let shows = evidence.into_iter().map(|number| Related {
             relation: Relation::Evidence,
             number,
             moment: past.id(number),

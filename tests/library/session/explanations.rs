@@ -79,8 +79,8 @@ fn a_predicted_denial_has_the_reason_of_the_real_node() {
         "why-not lead n1",
         &[
             "votes-short",
-            "rule.raft.one-vote-own node=n2",
-            "rule.raft.one-vote node=n3",
+            "rule.raft.one-vote-own.cause node=n2",
+            "rule.raft.one-vote.cause node=n3",
             "wins-later node=n1 term=2",
         ],
     );

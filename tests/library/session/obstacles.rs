@@ -40,20 +40,23 @@ fn a_stale_log_matters_more_than_lost_requests() {
     let commands =
         "fire n1 election; settle; cut n3 | n1,n2; request n1 x=1; settle; fire n3 election; settle; heal";
     let answer = printed("raft", commands, "why-not lead n3");
-    assert_explains(&answer, &["n1 and n2 have more up-to-date logs", "n3 is empty"], "was dropped");
+    assert_explains(&answer, &["n1 and n2 have more up-to-date logs", "n3's log is empty"], "was dropped");
 }
 
 #[test]
 fn a_lease_is_a_temporary_obstacle() {
     let answer = printed("raft option=lease=on", &format!("{COMMITTED}; crash n1"), "why-not lead n2");
-    assert_explains(&answer, &["n3 would not vote", "lease", "have expired, n2 can win"], "Even after");
+    assert_explains(&answer, &["n3 would not vote", "lease", "have expired, n2 can win"], "even after");
 }
 
 #[test]
 fn a_commit_outlives_the_memory_of_its_leader() {
     let commands = format!("{COMMITTED}; crash n1");
-    let parts =
-        ["Entry 1 was committed in step 13", "no longer the leader", "sends n2 another request, n2 commits"];
+    let parts = [
+        "Entry 1 was committed in step 13",
+        "no longer the leader",
+        "sends n2 a new request, n2 will commit",
+    ];
     assert_explains(&printed("raft", &commands, "why-not commit n2 1"), &parts, "only 0");
     assert_explains(
         &printed("raft", &commands, "why commit n1"),
@@ -66,7 +69,7 @@ fn a_commit_outlives_the_memory_of_its_leader() {
 fn a_link_is_cut_since_it_was_last_up() {
     let commands = "fire n1 election; settle; cut n1 | n2,n3; request n1 x=1; settle; cut n1 | n2 | n3";
     let answer = printed("raft", commands, "why-not commit n1 1");
-    assert_explains(&answer, &["cut since step 10", "Waiting did not help"], "since step 14");
+    assert_explains(&answer, &["cut since step 10", "Waiting a second does not help"], "since step 14");
 }
 
 #[test]
@@ -109,8 +112,8 @@ fn the_summary_counts_from_the_current_time() {
 fn a_gap_is_named() {
     for view in ["why answer 3", "why-not apply n1 3"] {
         let parts =
-            ["n1 cannot apply slot 3 before slot 2", "No value is chosen in slot 2", "only takes time"];
-        assert_explains(&printed("multi-paxos", GAP, view), &parts, "did not help");
+            ["n1 cannot apply slot 3 before slot 2", "No value is chosen in slot 2", "matter of time"];
+        assert_explains(&printed("multi-paxos", GAP, view), &parts, "does not help");
     }
     assert_explains(
         &printed("multi-paxos", GAP, "why-not decide n2 2"),
@@ -190,7 +193,7 @@ fn a_pending_write_names_the_backup_that_has_not_confirmed_it() {
     let answer = printed("passive", "crash n3; request n1 x=1; settle", "why answer 1");
     assert_explains(
         &answer,
-        &["lacks a confirmation from n3", "n3 has been down", "n1 acknowledges write 1"],
+        &["lacks a confirmation from n3", "n3 has been down", "n1 will acknowledge write 1"],
         "from n2",
     );
 }

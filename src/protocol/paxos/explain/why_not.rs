@@ -144,7 +144,7 @@ fn chosen(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle> {
         let verdict = Obstacle::Says(sentence("why-not.other-chosen").with("other", other));
         return [verdict].into_iter().chain(count).chain([Obstacle::Shows(chosen_at(other))]).collect();
     }
-    count.into_iter().chain(rivals).chain(race(value, facts)).chain(messages).collect()
+    count.into_iter().chain(rivals).chain(messages).chain(race(value, facts)).collect()
 }
 
 /// How far a value has come: in the ballot with the most acceptors, and in each later ballot of a proposer that wants it.

@@ -142,11 +142,11 @@ fn a_doomed_entry_is_not_a_matter_of_time() {
     for view in ["why-not commit n1 1", "why answer 1"] {
         let text = show("raft nodes=3", &commands, view);
         assert_opens(&text, "n1's entry 1 can never be committed, because another entry, y=1");
-        assert_says(&text, "n1 is a stale leader", "only takes time");
+        assert_says(&text, "n1 is a stale leader", "matter of time");
     }
 
     let text = show("two-phase-commit nodes=3", &format!("{TRANSFER}; drop n1>n3"), "why answer 1");
-    assert_says(&text, "n1 aborts transaction 1", "only takes time");
+    assert_says(&text, "n1 will abort transaction 1", "matter of time");
 }
 
 #[test]
@@ -163,7 +163,7 @@ fn a_violation_in_the_trial_run_is_the_answer() {
     let split = "deliver n2>n1; deliver n3>n1; deliver n1>n2; drop n1>n3; crash n1; wipe n1";
     let commands = format!("{PREPARED}; {split}");
     let text = show("two-phase-commit nodes=3", &commands, "why-not outcome n3 1");
-    assert!(text.lines().next().unwrap().contains("“Atomicity” is violated"), "{text}");
+    assert!(text.lines().next().unwrap().contains("“Atomicity” will be violated"), "{text}");
     assert_says(
         &show("two-phase-commit nodes=3", &commands, "outlook"),
         "violates Atomicity",
@@ -190,7 +190,7 @@ fn a_node_without_a_record_has_lost_it_or_takes_no_part() {
     let commands = format!("{TRANSFER}; deliver n1>n3; crash n3; restart n3");
     let text = show("two-phase-commit nodes=3 break=forget-yes", &commands, "why-not outcome n3 1");
     assert_opens(&text, "n3 lost its record of transaction 1 in step 3.");
-    assert!(text.contains("because of the injected bug forget-yes"), "{text}");
+    assert!(text.contains("step 3 (bug: forget-yes)"), "{text}");
 }
 
 #[test]
@@ -204,7 +204,7 @@ fn a_follower_commits_no_further_than_a_message_checks() {
     let given = "given n1 1,3,3 leader commit=3 next_index=n2:4,n3:1 match_index=n2:3;n2 1,3,3;n3 1,2,2";
     let commands = format!("{given}; fire n1 heartbeat; deliver n1>n3");
     let text = show("raft nodes=3 option=batch=1", &commands, "why-not commit n3 2");
-    assert_says(&text, "checks the log only up to index 1", "only takes time");
+    assert_says(&text, "checks the log only up to index 1", "matter of time");
 }
 
 #[test]

@@ -9,8 +9,19 @@ use synod::model::{Activity, Datum, Event, Facts, NodeId, NodeSet, Reading};
 use synod::search::{self, Bounds, Search, Verdict};
 use synod::sim::{Simulation, Step};
 
-/// The sentences that may say "can", "cannot", "will" or "would". [`holds`] and `obstacles` check them.
-pub const PREDICTIONS: [&str; 28] = [
+/// The sentences that may say "can", "cannot", "will" or "would". [`holds`], `obstacles` and `trials` check them.
+pub const PREDICTIONS: [&str; 39] = [
+    "why-not.trial-violates",
+    "why-not.then-commits",
+    "why-not.then-deletes",
+    "why-not.then-chosen",
+    "why-not.then-other-chosen",
+    "why-not.then-decides",
+    "why-not.then-applies",
+    "why-not.then-commits-transaction",
+    "why-not.then-aborts",
+    "why-not.then-acknowledges",
+    "why-not.then-steps-down",
     "why.no-quorum",
     "why.winners",
     "why.winners-all",

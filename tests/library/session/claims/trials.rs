@@ -152,15 +152,16 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
 }
 
 /// An answer must not leave out an obstacle that outlasts the others, nor a commit that the node has not heard of. A
-/// violation in its trial run comes first of all.
+/// violation in its trial run comes first or last.
 pub fn check_first_obstacle(run: &Run, word: &str, values: &[Datum], sentences: &[UiText]) {
     let facts = run.now();
     let position = |key: &str| sentences.iter().position(|text| text.key.starts_with(key));
     let context = || format!("why-not {word} {values:?}: {sentences:?}\n{}", run.session.script());
-    assert!(position("why-not.trial-violates").is_none_or(|at| at == 0), "{}", context());
-    assert_ne!(position("why-not.tried-"), Some(0), "{}", context());
     // A violation takes two sentences.
-    let first = Some(if position("why-not.trial-violates").is_some() { 2 } else { 0 });
+    let violation = position("why-not.trial-violates");
+    assert!(violation.is_none_or(|at| at == 0 || at + 2 == sentences.len()), "{}", context());
+    assert_ne!(position("why-not.tried-"), Some(0), "{}", context());
+    let first = Some(if violation == Some(0) { 2 } else { 0 });
 
     match (word, values) {
         ("commit", [Datum::Node(node), Datum::Number(index)]) if !run.node(*node).is_final(*index) => {

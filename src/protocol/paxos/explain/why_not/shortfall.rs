@@ -80,24 +80,36 @@ impl Shortfall {
     /// Adds the obstacle of each acceptor that has not agreed.
     fn add_missing(&mut self, round: Round, agreed: NodeSet, facts: &Facts) {
         let proposer = round.ballot.proposer;
-        for acceptor in facts.nodes.iter().filter(|node| !agreed.contains(node.id)) {
-            let lost_grant = vec![Obstacle::Missing(round.grants(acceptor.id))];
-            if let Some(Datum::Ballot(promised)) = acceptor.field("promised")
-                && promised > round.ballot
-            {
-                let sentence = UiText::plain("why-not.higher-promise").with("node", acceptor.id);
-                self.rivals
-                    .push(Obstacle::Says(sentence.with("promised", promised).with("ballot", round.ballot)));
-                continue;
-            }
+        let missing = || facts.nodes.iter().filter(|node| !agreed.contains(node.id));
+        let preempted = missing().filter(|acceptor| higher_promise(acceptor, round.ballot).is_some()).count();
+        let is_blocked = facts.nodes.len() - preempted < facts.config.quorum();
 
-            let requests =
-                Obstacle::Requests(round.grant, acceptor.id, proposer, round.requests(acceptor.id));
-            let outage = Obstacle::Apart(proposer, acceptor.id);
-            self.messages.push(Obstacle::First(vec![lost_grant, vec![requests], vec![outage]]));
+        for acceptor in missing() {
+            match higher_promise(acceptor, round.ballot) {
+                Some(promise) if is_blocked => self.rivals.push(promise),
+                // The others can still form a majority, so they are what the proposer waits for.
+                Some(_) => {}
+                None => {
+                    let lost_grant = vec![Obstacle::Missing(round.grants(acceptor.id))];
+                    let requests =
+                        Obstacle::Requests(round.grant, acceptor.id, proposer, round.requests(acceptor.id));
+                    let outage = vec![Obstacle::Apart(proposer, acceptor.id)];
+                    self.messages.push(Obstacle::First(vec![lost_grant, vec![requests], outage]));
+                }
+            }
         }
         self.messages.push(Obstacle::Stopped(proposer));
     }
+}
+
+/// Says that an acceptor has promised a higher ballot, if it has.
+fn higher_promise(acceptor: &NodeFacts, ballot: Ballot) -> Option<Obstacle> {
+    let Datum::Ballot(promised) = acceptor.field("promised")? else { return None };
+    if promised <= ballot {
+        return None;
+    }
+    let sentence = UiText::plain("why-not.higher-promise").with("node", acceptor.id);
+    Some(Obstacle::Says(sentence.with("promised", promised).with("ballot", ballot)))
 }
 
 /// One phase of a ballot.
