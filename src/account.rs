@@ -93,6 +93,7 @@ impl Account {
         let mut account = Account::of(step);
         (Narrator::of(scene.cluster.profile()).place)(&mut account, scene);
         event::place_restart(&mut account, scene);
+        event::place_heal(&mut account, scene);
         account
     }
 

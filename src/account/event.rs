@@ -91,6 +91,7 @@ fn on_message(step: &Step, message: &dyn AnyEnvelope) -> Statement {
             ("account.undeliverable", Weight::Ignored)
         }
         (Event::Drop(_), _) if message.kind().line == "propose" => ("account.own-proposal", Weight::Ignored),
+        (Event::Drop(_), _) if message.kind().line == "command" => ("account.own-command", Weight::Ignored),
         (Event::Drop(_), _) => ("account.own-message", Weight::Ignored),
         (Event::Duplicate(_), _) => ("account.duplicated", Weight::Change),
         (Event::Hold(_), _) => ("account.delayed", Weight::Change),
@@ -103,6 +104,19 @@ fn on_message(step: &Step, message: &dyn AnyEnvelope) -> Statement {
         statement.with("kind", String::from(if is_rejection(message) { *rejects } else { *agrees }));
     }
     statement
+}
+
+/// Says so if there was nothing to heal.
+pub(super) fn place_heal(account: &mut Account, scene: &Scene<'_>) {
+    if account.step.event != Event::Heal(None) {
+        return;
+    }
+
+    let events = scene.past().map(|(_, moment)| &moment.event);
+    let mut since_last = events.take_while(|event| **event != Event::Heal(None));
+    if !since_last.any(|event| matches!(event, Event::Cut(_) | Event::Partition(_) | Event::Slow(..))) {
+        account.event.told_as("event.heal.idle").cause = Detail::Omitted;
+    }
 }
 
 /// Makes the cause of a restart say what the node has lost since its crash.

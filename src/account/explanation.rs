@@ -15,6 +15,8 @@ const MAX_IDLE_STEPS: usize = 20_000;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Explanation {
     pub sentences: Vec<Sentence>,
+    /// Whether the last sentence names a violation, which must stay where space is short.
+    pub ends_with_violation: bool,
 }
 
 impl Explanation {
@@ -23,6 +25,11 @@ impl Explanation {
         let timeline = Timeline::of(history);
         let mut reader = AccountReader::new(history);
         let here = timeline.here();
+
+        let drops = like_drops(&timeline);
+        if drops > 1 {
+            return Explanation::of_last_steps(history, drops);
+        }
 
         // An idle step may still show a bug at work, which only a replay reveals.
         let steps = (1..=here).rev().take(MAX_IDLE_STEPS);
@@ -89,7 +96,8 @@ impl Explanation {
         };
         sentences.extend(others);
         sentences.truncate(MAX_SENTENCES);
-        Explanation { sentences }
+        let ends_with_violation = sentences.last() == violation(accounts).as_ref();
+        Explanation { sentences, ends_with_violation }
     }
 }
 
@@ -100,6 +108,20 @@ impl Account {
         let cannot_arrive = self.step.lost.is_some() && follows_heartbeat(timeline, number);
         cannot_arrive || (is_idle(timeline, number) && self.main().weight < Weight::Bug)
     }
+}
+
+/// The number of steps at the end in which the user dropped messages that one node sent together.
+fn like_drops(timeline: &Timeline<'_>) -> usize {
+    let dropped = |number: u64| {
+        let moment = timeline.moment(number)?;
+        if moment.scheduled || !matches!(moment.event, Event::Drop(_)) {
+            return None;
+        }
+        Some(timeline.message(number)?.step())
+    };
+
+    let Some(last) = dropped(timeline.here()) else { return 0 };
+    (1..=timeline.here()).rev().take_while(|number| dropped(*number) == Some(last)).count()
 }
 
 /// The statements of the steps in order, without those that a later one has made outdated.

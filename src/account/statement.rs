@@ -5,7 +5,7 @@ use super::sentence::{self, reference};
 use crate::i18n::MessageCatalog;
 use crate::model::overview::{Headline, Tone};
 use crate::model::rule::{EXPECTED, RECORDED, SUSPECTED};
-use crate::model::{Datum, NodeId, NodeSet, Reason, Rule, UiText};
+use crate::model::{Datum, InjectedBug, NodeId, NodeSet, Reason, Rule, UiText};
 
 /// How much something matters to a learner, from least to most.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -56,6 +56,8 @@ pub(crate) struct Statement {
     pub rule: Option<&'static Rule>,
     /// Whether an injected bug acted.
     pub is_bug: bool,
+    /// The injected bug, or the mark of a recorded node's mistake.
+    pub(super) bug: Option<&'static InjectedBug>,
     /// Whether only the full account mentions it.
     pub is_minor: bool,
     source: Source,
@@ -87,6 +89,7 @@ impl Statement {
             weight,
             rule: None,
             is_bug: false,
+            bug: None,
             is_minor: false,
             source: Source::Other,
             outcome: None,
@@ -109,6 +112,7 @@ impl Statement {
             statement.is_minor = true;
         } else if let Some(bug) = reason.broken {
             statement.weight = Weight::Bug;
+            statement.bug = Some(bug);
             statement.is_bug = ![&RECORDED, &SUSPECTED].contains(&bug);
         } else {
             statement.source = if reason.says.is_empty() { Source::Rule } else { Source::SpecialCase };

@@ -105,13 +105,13 @@ fn messages_are_held_duplicated_dropped_and_delivered() {
     let mut terminal = Terminal::lab(state.path(), &["paxos"]);
     terminal.get("cA\r", "A client sends A to n1");
     terminal.press(DOWN);
-    terminal.choose("delay", "is delayed (");
+    terminal.choose("delay", "n3 is delayed.");
     terminal.choose("duplicate", "Use `release` first");
     terminal.choose("delay", "is no longer delayed");
     terminal.choose("duplicate", "is duplicated");
     terminal.press(DOWN);
     terminal.get("d", "is dropped");
-    terminal.choose("delay", "is delayed (");
+    terminal.choose("delay", "is delayed.");
     terminal.get(ENTER, "promises");
     terminal.get("d", "is dropped");
     terminal.get("kd", "is dropped");

@@ -100,7 +100,7 @@ fn refine_counts(account: &mut Account) {
 fn place(account: &mut Account, scene: &Scene<'_>) {
     let now = ballots(scene.cluster.ledger());
     account.acceptances = place_acceptance(account, Some(ballots(scene.earlier)), now, scene);
-    place_decision(account, Some(now));
+    place_decision(account, Some(now), "rule.paxos.learn.founded");
 
     if let Some(promise) = account.action(&PROMISE) {
         place_empty_promise(promise, scene);
@@ -125,7 +125,7 @@ fn place_multi(account: &mut Account, scene: &Scene<'_>) {
         return;
     };
     let now = slots(scene.cluster.ledger()).get(slot);
-    place_decision(account, now);
+    place_decision(account, now, "rule.multi-paxos.learn.founded");
 
     if let Some(now) = now {
         place_acceptance(account, slots(scene.earlier).get(slot), now, scene);
@@ -163,11 +163,17 @@ fn place_acceptance<V: Ord + Clone + Into<Datum>>(
     Some(voters.len())
 }
 
-/// Says so if a node decides on a value that is not chosen.
-fn place_decision<V: Clone + Into<Datum>>(account: &mut Account, now: Option<&Ballots<V>>) {
+/// Tells an announced value with the key `founded` if it is chosen, and otherwise says that it is not.
+fn place_decision<V: Clone + Into<Datum>>(
+    account: &mut Account,
+    now: Option<&Ballots<V>>,
+    founded: &'static str,
+) {
     let Some(decision) = account.action(&LEARN) else { return };
     let mut chosen = now.into_iter().flat_map(|now| &now.chosen);
-    if !chosen.any(|value| value.clone().into() == *decision.value("value")) {
+    if chosen.any(|value| value.clone().into() == *decision.value("value")) {
+        decision.told_as(founded);
+    } else {
         decision.so("rule.paxos.learn.unfounded");
     }
 }

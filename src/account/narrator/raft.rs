@@ -76,6 +76,14 @@ fn refine_election(account: &mut Account, before: &Raft) {
         }
     }
 
+    if let Some(vote) = account.actions.iter_mut().find(|it| it.bug == Some(&VOTE_FOR_ALL))
+        && let Datum::Node(earlier) = *vote.value("vote")
+        && !vote.nodes("from").contains(earlier)
+    {
+        let named = name_or_itself(earlier, vote.node());
+        vote.with("vote", named).told_as("rule.raft.grant-vote.despite");
+    }
+
     if let Some(count) = account.action(&VOTES_MISSING).filter(|it| it.nodes("votes") == it.nodes("node")) {
         count.because("rule.raft.votes-missing.own");
     }
@@ -210,6 +218,10 @@ fn place(account: &mut Account, scene: &Scene<'_>) {
     }
 }
 
+fn name_or_itself(candidate: NodeId, voter: NodeId) -> Datum {
+    if candidate == voter { "account.itself".into() } else { candidate.into() }
+}
+
 fn log_of(node: NodeId, scene: &Scene<'_>) -> Log {
     scene.cluster.node(node).of::<Raft>().disk.log.clone()
 }
@@ -235,7 +247,7 @@ fn place_vote(vote: &mut Statement, scene: &Scene<'_>) {
         Loss::WithDisk => "rule.raft.grant-vote.lost-with-disk",
         Loss::Otherwise => "rule.raft.grant-vote.lost",
     };
-    let named: Datum = if candidate == vote.node() { "account.itself".into() } else { candidate.into() };
+    let named = name_or_itself(candidate, vote.node());
     vote.with("vote", named).because(key).weight = Weight::Surprise;
 }
 

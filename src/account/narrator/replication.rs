@@ -2,7 +2,7 @@
 
 use super::Narrator;
 use crate::account::{Account, Weight};
-use crate::model::{Datum, Log, NodeFacts, NodeSet};
+use crate::model::{Activity, Datum, Log, NodeFacts, NodeSet};
 use crate::protocol::active;
 use crate::protocol::passive::fields::{HEARD, WRITES};
 use crate::protocol::passive::rules::*;
@@ -27,6 +27,12 @@ pub(super) static ACTIVE_NARRATOR: Narrator = Narrator {
 
 fn refine_passive(account: &mut Account) {
     let Some((before, after)) = account.step.change.clone() else { return };
+
+    if after.status.doing == Activity::Leads
+        && let Some(restart) = account.action(&RESTART)
+    {
+        restart.so("rule.passive.restart.primary");
+    }
 
     let old = writes(&before);
     let lost = old.last_index() - old.common(&writes(&after));

@@ -3,6 +3,7 @@
 use super::Narrator;
 use crate::account::{Account, Scene, Weight};
 use crate::protocol::two_phase_commit::Server;
+use crate::protocol::two_phase_commit::fields::DECISION;
 use crate::protocol::two_phase_commit::rules::*;
 
 pub(super) static NARRATOR: Narrator = Narrator {
@@ -19,6 +20,13 @@ pub(super) static NARRATOR: Narrator = Narrator {
 };
 
 fn refine(account: &mut Account) {
+    let record = account.step.change.as_ref().map(|(_, after)| after.read(DECISION.whole()));
+    if record.is_some_and(|record| record.is_truthy())
+        && let Some(restart) = account.action(&RESTART)
+    {
+        restart.because("rule.two-phase-commit.restart.committed");
+    }
+
     let prepared = Account::states::<Server>(&account.step).and_then(|(_, after)| after.prepared());
     if let Some(transaction) = prepared
         && let Some(restart) = account.action(&RESTART)

@@ -37,10 +37,15 @@ impl<P: Protocol> Cluster<P> {
         }
     }
 
-    /// The reason to report when an undeliverable message is dropped.
+    /// Why a dropped message could never have arrived. A paused node would have received it later.
     pub(super) fn drop_reason(&self, from: NodeId, to: NodeId) -> Option<UiText> {
-        let key = if self.is_up(to) { "event.lost-cut" } else { crate::sim::RECEIVER_DOWN };
-        self.delivery_blocker(from, to).map(|delivery_blocker| UiText { key: key.into(), ..delivery_blocker })
+        if !self.is_up(to) {
+            Some(UiText::plain(crate::sim::RECEIVER_DOWN).with("node", to))
+        } else if self.network.is_cut(from, to) {
+            Some(UiText::plain("event.lost-cut").with("from", from).with("to", to))
+        } else {
+            None
+        }
     }
 
     pub(super) fn check_event(&self, event: &Event) -> Result<(), Refusal> {

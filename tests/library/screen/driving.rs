@@ -56,7 +56,7 @@ fn paxos_decides_in_five_phases_and_every_node_knows_after_the_sixth() {
         ),
         ("n1 learns that X is chosen", "n1.decided == 'X' and n2.decided is none"),
         (
-            "n2, n3, n4 and n5 decide on X. n1 has announced that X is chosen",
+            "n2, n3, n4 and n5 learn that X is chosen. n1 has announced it",
             "nodes|selectattr('decided', 'none')|list == []",
         ),
     ] {

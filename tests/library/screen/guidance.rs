@@ -245,7 +245,7 @@ fn nodes_that_act_alike_share_the_sentences_of_a_phase() {
             "5k1→→",
             "n1, n2, n3 and n4 promise to reject ballots below 1.n1. They have no accepted value to report.",
         ),
-        ("paxos", "5k1→→", "n1's Prepare(1.n1) to n5 is lost, because n5 is down."),
+        ("paxos", "5k1→→", "n1's Prepare(1.n1) is lost on the way to n5, which is down."),
         ("paxos", "5k1→→→", "n1 proposes its own value, X. The promises of n"),
         ("paxos", "5k1→→→", "are a majority and report no value."),
         ("paxos", paxos_after_crash, "They also report that they accepted X in ballot 1.n1."),

@@ -3,7 +3,7 @@
 use super::Lab;
 use crate::account::{Account, AccountReader, Explanation, Scene};
 use crate::history::timeline::Timeline;
-use crate::model::{Facts, UiText};
+use crate::model::{Event, Facts, UiText};
 
 #[derive(Debug, Default)]
 pub(crate) struct Narration {
@@ -28,6 +28,11 @@ impl Lab {
         sentences.map(|sentence| sentence.text.clone()).collect()
     }
 
+    /// Puts an earlier explanation back, after steps that were no news.
+    pub(crate) fn keep_explanation(&mut self, explanation: Explanation) {
+        self.narration.news = Some(explanation);
+    }
+
     /// Follows the history to its cursor, while `moment` is still the old one. If that is one step forward, the facts
     /// that were `shown` until now spare a replay.
     pub(crate) fn update_narration(&mut self, shown: Option<&Facts>) {
@@ -36,7 +41,10 @@ impl Lab {
         let is_next = history.moment(moment).is_some_and(|next| next.parent == self.moment);
 
         self.narration = match (shown, history.last()) {
-            (Some(before), Some(step)) if is_next => {
+            // A dropped message is explained together with those that were dropped just before it.
+            (Some(before), Some(step))
+                if is_next && (step.lost.is_some() || !matches!(step.event, Event::Drop(_))) =>
+            {
                 let scene = Scene { history, moment, earlier: &before.ledger, cluster: history.present() };
                 let account = Account::in_scene(step, &scene);
                 let news = match self.shown_explanation() {

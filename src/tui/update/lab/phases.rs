@@ -17,6 +17,7 @@ impl Lab {
     /// Plays the next phase that a learner would notice. If there is none, says why.
     pub fn play_phase(&mut self, catalog: &MessageCatalog) {
         let from = self.moment;
+        let shown = self.shown_explanation().cloned();
         let mut plan = self.session.plan_phase();
         let (played, was_stepping) = (self.apply_plan(&plan), self.phases.is_stepping);
         (self.clock.playing, self.selected_event) = (false, None);
@@ -26,6 +27,11 @@ impl Lab {
             (Ok(()), Some(first)) => plan.steps.split_off(first),
             (Ok(()), None) => self.continue_idle_cluster(catalog),
         };
+        if steps.is_empty()
+            && let Some(shown) = shown
+        {
+            self.keep_explanation(shown);
+        }
         if self.notice.is_none() {
             self.notice = self
                 .stalled_round(|node| drives(node, &steps), catalog)

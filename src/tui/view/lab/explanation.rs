@@ -20,10 +20,12 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     let columns = usize::from(area.width);
     let rows = usize::from(area.height);
 
+    let has_violation = cx.lab.shown_explanation().is_some_and(|it| it.ends_with_violation);
     let mut sentences = sentences(cx);
     let mut lines = wrap_looks(&sentences.concat(), columns);
     while lines.len() > rows && sentences.len() > 2 {
-        sentences.pop();
+        // The cause gives way to a violation.
+        sentences.remove(if has_violation && sentences.len() == 3 { 1 } else { sentences.len() - 1 });
         lines = wrap_looks(&sentences.concat(), columns);
     }
 

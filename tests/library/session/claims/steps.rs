@@ -171,6 +171,9 @@ fn holds(claim: Claim<'_>) -> Option<bool> {
         }
         ["account", subject, _] => network_and_clients(claim, subject),
         ["event", "restart", part @ ("wiped" | "restored")] => Some(has_lost_disk(claim, part == "wiped")),
+        ["event", "heal", "idle"] => {
+            Some(claim.trace.states[claim.shown.from].cuts.iter().all(|cut| cut.is_empty()))
+        }
         ["event", "crash", "in-office"] => {
             Some(claim.each_step(|_, before, _| claim.value("role") == before.status.word.into()))
         }
@@ -214,18 +217,25 @@ fn network_and_clients(claim: Claim<'_>, subject: &str) -> Option<bool> {
             let mut violations = claim.steps().iter().flat_map(|step| &step.broke);
             return Some(violations.any(|it| claim.value("kind").to_string().contains(it.guarantee)));
         }
-        "dropped" | "cut-off" | "undeliverable" | "own-proposal" | "own-message" => "drop",
+        "dropped" | "cut-off" | "undeliverable" | "own-proposal" | "own-command" | "own-message" => "drop",
         "arrives" => "deliver",
         "duplicated" => "duplicate",
         "delayed" => "hold",
         "released" => "release",
         _ => return None,
     };
+
+    // Messages that were dropped one after another share an explanation.
+    let before = claim.trace.steps[..claim.shown.from].iter().rev();
+    let first = claim.shown.from - before.take_while(|step| matches!(step.event, Event::Drop(_))).count();
+
     let happened = |from: NodeId, to: NodeId| {
-        let mut steps = claim.steps().iter().filter(|step| step.event.to_string().starts_with(verb));
+        let mut steps = claim.past()[first..].iter().filter(|step| step.event.to_string().starts_with(verb));
         let is_explained = match subject {
             "cut-off" => claim.now().is_cut(from, to),
-            "undeliverable" | "own-proposal" | "own-message" => claim.now().down().contains(to),
+            "undeliverable" | "own-proposal" | "own-command" | "own-message" => {
+                claim.now().down().contains(to)
+            }
             _ => true,
         };
         is_explained
@@ -270,6 +280,10 @@ fn election(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
             });
             had_voted && loss_holds(claim, part)
         }
+        ("grant-vote", "despite") => claim.each_step(|step, before, _| {
+            let earlier = claim.nodes("vote").iter().next().unwrap_or(before.id);
+            has_bug(step) && before.field("voted_for") == Some(earlier.into())
+        }),
         (_, "refused") => claim.each("node", |node| claim.has_sent(node, "vote-reply", is_refusal)),
         ("up-to-date", "longer" | "later" | "empty" | "several") => claim.each_step(|step, before, _| {
             let Some(request) = step.letter.as_deref() else { return false };
@@ -437,6 +451,7 @@ fn paxos(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
             !is_single
                 || claim.now().nodes.iter().all(|node| node.field("decided") != Some(claim.value("value")))
         }
+        ("learn", "founded") => !is_single || is_chosen(claim.now()),
         ("learn", "unfounded") => !is_single || !is_chosen(claim.now()),
         _ => return None,
     })
@@ -468,6 +483,13 @@ fn replication(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
             claim.each("missing", |from| !claim.received(from, "yes").any(is_of_transaction))
         }
         ("abort-after-no", "cause") => claim.has_sent(claim.node("voter"), "no", is_of_transaction),
+        ("restart", "primary") => {
+            claim.each_step(|_, _, after| after.field("role") == Some("primary".into()))
+        }
+        ("restart", "committed") => claim.each_step(|_, _, after| {
+            let states = after.field("transactions").and_then(|all| all.items()).unwrap_or_default();
+            states.last().is_some_and(|newest| newest.to_string().ends_with(":commit"))
+        }),
         ("restart", "in-doubt") => claim.each_step(|_, _, after| state(after, "yes")),
         ("restart", "undecided") => {
             claim.each_step(|_, _, after| !state(after, "commit") && !state(after, "open"))
