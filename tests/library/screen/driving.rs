@@ -282,13 +282,14 @@ fn every_question_is_a_question_and_the_most_relevant_comes_first() {
     for entry in PROTOCOLS {
         for keys in sample(["→→→→→w", "w", "→→2kw", "→→→→→→→2w"], 1) {
             let mut app = home_lab(entry.profile.name, keys);
-            assert!(
-                labels(&app).iter().all(|label| label.ends_with('?') && !label.contains('`')),
-                "{:?}",
-                labels(&app)
-            );
-            app.language = Language::Zh;
-            assert!(labels(&app).iter().all(|label| label.ends_with('？')), "{:?}", labels(&app));
+            for (language, mark) in [(Language::En, '?'), (Language::Zh, '？')] {
+                app.language = language;
+                let mut questions = labels(&app);
+                let search = questions.pop();
+                assert_eq!(search.as_deref(), Some(app.catalog().get("question.find")));
+                assert!(questions.len() <= 5, "{questions:?}");
+                assert!(questions.iter().all(|it| it.ends_with(mark) && !it.contains('`')), "{questions:?}");
+            }
         }
     }
 }

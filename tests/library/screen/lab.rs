@@ -165,7 +165,7 @@ fn two_keys_explain_a_missing_vote() {
     let lines = ["fire n3 election", "fire n2 election", "deliver n3>n1 vote", "deliver n2>n1 vote"];
     let mut app = app(session("raft", &[], &lines), Language::En);
     press(&mut app, "1w");
-    assert!(column(&app).contains("Why has n1 not voted for n2?"), "{}", column(&app));
+    assert!(column(&app).contains("Why did n1 refuse to vote for n2?"), "{}", column(&app));
     press(&mut app, "\r");
     assert!(column(&app).contains("already voted for n3 in term 1"), "{}", column(&app));
     // It returns to where the question came from, and the arrows select what `space` delivers.

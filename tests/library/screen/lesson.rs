@@ -183,7 +183,7 @@ fn why_reports_what_happened_on_this_page() {
     assert!(why("one-decides", 0, " ").unwrap().contains("n1 applies"));
     // The explained message changes nothing in the diagram.
     let told = why("raft-election", 7, "1 ").unwrap();
-    assert!(told.contains("n1 sends a round of heartbeats"), "{told}");
+    assert!(told.contains("n1 sends heartbeats"), "{told}");
 }
 
 #[test]

@@ -133,7 +133,7 @@ fn an_abort_names_the_participant_that_voted_no_and_its_reason() {
 fn an_abort_that_overtakes_its_prepare_is_for_an_unknown_transaction() {
     let mut session =
         play("two-phase-commit nodes=3; request n1 n2-=5 n3+=5; fire n1 patience; deliver n1>n2 abort");
-    shows(&mut session, "why", &["rule.two-phase-commit.once-unknown node=n2"]);
+    shows(&mut session, "why", &["rule.two-phase-commit.once-unknown.outcome node=n2"]);
 }
 
 #[test]

@@ -33,9 +33,9 @@ fn the_answer_to_a_request_is_explained() {
     let mut session = play(&format!("{ELECTED}; request n2 k=1; settle; request n1 k=2; request n2 k=3"));
     shows(&mut session, "why answer 1", &["request-answered", "commit-by-majority"]);
     shows(&mut session, "why answer 2", &["request-rejected", "not-leader"]);
-    shows(&mut session, "why answer 3", &["request-pending", "no-majority"]);
+    shows(&mut session, "why answer 3", &["no-majority", "in-flight"]);
     run(&mut session, "crash n2");
-    shows(&mut session, "why answer 3", &["request-abandoned"]);
+    shows(&mut session, "why answer 3", &["abandoned-crash node=n2"]);
     assert_eq!(error(&mut session, "show why answer 4"), "why.no-request");
 }
 
@@ -45,9 +45,9 @@ fn the_chosen_values_are_explained() {
         let mut session = play(&format!("{protocol} nodes=3; request n2 tea"));
         shows(&mut session, "why chosen", &["nothing-chosen"]);
         run(&mut session, "run until chosen|length > 0");
-        let expected = format!("why.chosen values=tea moment={}", session.history().cursor());
+        let expected = format!("value=tea moment={}\n", session.history().cursor());
         run(&mut session, "settle");
-        shows(&mut session, "why chosen", &[&expected]);
+        shows(&mut session, "why chosen", &["why-not.did-choose", &expected]);
     }
 }
 
