@@ -125,7 +125,11 @@ pub(super) fn place_restart(account: &mut Account, scene: &Scene<'_>) {
     let Some(restart) = account.actions.iter_mut().find(|action| action.weight < Weight::Bug) else { return };
     let is_loss = |event: &Event| matches!(event, Event::Crash(_) | Event::Wipe(_) | Event::Restore(..));
     let latest = scene.past().find(|(_, moment)| moment.event.node() == Some(node) && is_loss(&moment.event));
-    let Some((id, moment)) = latest else { return };
+    let Some((id, moment)) = latest else {
+        // It was down from the beginning.
+        restart.told_as("event.restart.first");
+        return;
+    };
 
     restart.cause = match moment.event {
         Event::Wipe(_) => Detail::Case("event.restart.wiped"),

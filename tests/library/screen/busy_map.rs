@@ -436,7 +436,7 @@ fn an_acceptor_shows_what_it_accepted_and_a_choice_is_reported_first() {
                 let map = map(&mut app, size);
                 assert!(map.text(map.cards[1].1).contains("accepted X"), "{}", map.text(map.area));
                 let explanation = map.text(LabLayout::of(map.buffer.area, 3, &lab(&app).panes).explanation);
-                let expected_text = format!("{news}n2 and n3 have accepted it in ballot 1.n1");
+                let expected_text = format!("{news}A majority (n2 and n3) has accepted it in ballot 1.n1");
                 assert_eq!(explanation.trim().starts_with(&expected_text), steps == 8, "{explanation}");
             }
         }

@@ -38,7 +38,7 @@ fn a_lesson_ends_with_the_run_of_the_learner() {
 fn a_new_node_is_not_shown_as_restarted() {
     let mut state = learn("one-server", 1, "w", Language::En);
     let seen = screen(&mut state, (120, 36)).join("\n");
-    assert!(seen.contains("n3 loads") && !seen.contains("n3 restarts"), "{seen}");
+    assert!(seen.contains("n3 starts up") && !seen.contains("n3 restarts"), "{seen}");
 }
 
 #[test]

@@ -683,7 +683,7 @@ fn an_explanation_that_hides_a_refusal_is_refuted() {
 
 #[test]
 fn steps_and_phases_of_raft_are_explained_truly() {
-    let usual = ["rule.raft.grant-vote.cause", "rule.raft.commit-by-majority.verified"];
+    let usual = ["rule.raft.grant-vote.first", "rule.raft.commit-by-majority.verified"];
     refute("raft", size(3, 250), &usual);
 }
 
