@@ -108,6 +108,10 @@ fn table(source: &Source<'_>) -> NodeTable {
             "table.committed" => 'C',
             _ => 'A',
         });
+        // An abort is not written down, so the disk of a crashed coordinator does not say whether it had decided.
+        let fate = node.of::<Server>().disk.fates.get(&number).copied();
+        let is_presumed = !node.up && matches!(fate, Some(TransactionState::Begun));
+        let key = if is_presumed { "table.presumed-abort" } else { key };
         Some(Tile { strong: committed, committed, brief, ..Tile::new(key.into(), hue) })
     };
     let last = |node: &NodeFacts| node.of::<Server>().disk.fates.keys().next_back().copied();

@@ -285,7 +285,8 @@ fn only_a_leader_of_an_earlier_term_is_stale() {
     let mut app = led(&["break vote-for-all", "fire n2 election", "fire n3 election", "settle"]);
     assert_eq!(lab(&app).facts.leaders().count(), 2);
     assert!(!map(&mut app, (120, 36)).whole().contains("stale"));
-    assert!(!screen(&mut app, (160, 45)).contains("stale leader"));
+    let seen = screen(&mut app, (160, 45));
+    assert!(!seen.contains("stale leader") && seen.contains("leaders n2 and n3"), "{seen}");
 }
 
 #[test]

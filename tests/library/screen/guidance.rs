@@ -131,7 +131,7 @@ fn an_entry_that_an_earlier_leader_committed_is_not_in_doubt() {
     // The verdict on entry 1 ends before the column of the doomed entry 2.
     let shown = screen(&mut app, SMALL);
     let row = |part: &str| shown.lines().find(|row| row.contains(part)).unwrap();
-    assert!(row("view:  safe").len() <= row("index 2").find("index 2").unwrap(), "{shown}");
+    assert!(row("status:  safe").len() <= row("index 2").find("index 2").unwrap(), "{shown}");
     press(&mut app, "c\r");
     assert!(screen_reader_lines(&app)[0].starts_with("n4 appends x=3 at index 2."));
     press(&mut app, "→→");

@@ -208,6 +208,8 @@ fn nothing_moves_during_a_run() {
     let places = |app: &mut App| {
         // A long notice covers the row below it.
         app.screens.lab_mut().unwrap().notice = None;
+        // A new branch opens the timeline, which takes its rows from the map.
+        app.screens.lab_mut().unwrap().panes.timeline = false;
         let seen = screen(app, (80, 24));
         let row = |title: &str| seen.lines().position(|row| row.contains(title));
         let panes: Vec<_> = app.hit_map.panes.iter().map(|pane| pane.area).collect();

@@ -20,7 +20,9 @@ const ENTRY_PHASES: [&str; 4] = ["tracker.append", "tracker.replicate", "tracker
 pub(crate) fn overview(source: &Source<'_>) -> Overview {
     let facts = source.facts;
     let term = facts.nodes.iter().map(|node| node.epoch).max().unwrap_or(0);
+    let current_leaders: NodeSet = facts.leaders().filter(|it| it.epoch == term).map(|it| it.id).collect();
     let leader = match facts.newest_leader() {
+        _ if current_leaders.len() > 1 => UiText::plain("status.leaders").with("names", current_leaders),
         Some(leader) if leader.epoch == term => UiText::plain("status.leader").with("node", leader.id),
         Some(leader) => UiText::plain("status.old-leader").with("node", leader.id).with("term", leader.epoch),
         None => UiText::plain("status.no-leader"),
@@ -241,9 +243,18 @@ fn grid(source: &Source<'_>, repairs: &[Repair]) -> Grid {
     for repair in repairs {
         repair.mark(&mut grid, facts.nodes.len());
     }
-    let key = if facts.leaders().count() > 1 { "table.view-of" } else { "table.leader-view" };
-    grid.totals = Some(UiText::plain(key).with("node", leader.id));
     let committed = terms(&facts.ledger).committed.common(&leader.disk.log);
+    let first_open_term = leader.disk.log.term_at(leader.commit_index + 1);
+    // The leader does not know that an entry of an earlier term is committed, so that is not its view.
+    let key = if committed > leader.commit_index && first_open_term < Some(leader.term()) {
+        "table.entry-status"
+    } else if facts.leaders().count() > 1 {
+        "table.view-of"
+    } else {
+        "table.leader-view"
+    };
+    grid.totals = Some(UiText::plain(key).with("node", leader.id));
+
     for column in &mut grid.columns {
         column.counted = Some(leader.id);
         column.total = leader.disk.log.term_at(column.position).map(|term| match column.position {
