@@ -213,6 +213,10 @@ impl WhatIf {
         let context = &self.shared.context;
         let mut report = self.shared.report().clone();
         report.error = context.error.get().cloned();
+        // Without a failure to show for it, a run that could not go on leaves the question open.
+        if report.error.is_none() && self.is_over() && report.finding().is_none() {
+            report.error = context.impossible_message.get().cloned();
+        }
 
         if context.has_responded.load(Ordering::Relaxed) {
             if !context.handles_restart.load(Ordering::Relaxed) {

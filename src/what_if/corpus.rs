@@ -46,7 +46,7 @@ impl Corpus {
     /// Saves a run if its shape is new.
     pub fn offer(&mut self, run: &Run, rng: &mut Rng) {
         let warnings = warnings(run);
-        if run.events.len() > MAX_EVENTS || !self.shapes.insert(shape(run, warnings)) {
+        if !run.is_valid || run.events.len() > MAX_EVENTS || !self.shapes.insert(shape(run, warnings)) {
             return;
         }
 

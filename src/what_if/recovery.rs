@@ -37,7 +37,7 @@ pub async fn after_outage(run: &mut Run) -> Outcome {
     let outcome = recover(run, up).await;
     // A membership change that was under way may have left no majority up.
     let is_excused = outcome != Outcome::Completed && !has_quorum(run, up);
-    if run.is_violated() || is_excused { Outcome::Undecided } else { outcome }
+    if run.is_violated() || !run.is_valid || is_excused { Outcome::Undecided } else { outcome }
 }
 
 /// Tries to complete a request on a group of connected nodes.

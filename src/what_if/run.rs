@@ -24,18 +24,23 @@ pub struct Context {
     pub server: Option<Arc<dyn Program>>,
     /// The first error of that server in any run.
     pub error: OnceLock<UiText>,
+    /// The first response that ended only its own run.
+    pub impossible_message: OnceLock<UiText>,
     /// Whether it has given a valid response, and whether one has announced a restart handler.
     pub has_responded: AtomicBool,
     pub handles_restart: AtomicBool,
 }
 
 impl Context {
-    /// Notes what a step shows about the external server.
-    fn observe(&self, step: &Step, sim: &dyn Simulation) {
-        let Some((server, node)) = self.server.as_ref().zip(step.node) else { return };
+    /// Notes what a step shows about the external server. Returns whether the step is valid.
+    fn observe(&self, step: &Step, sim: &dyn Simulation) -> bool {
+        let Some((server, node)) = self.server.as_ref().zip(step.node) else { return true };
         if let Some(reason) = step.reasons.first().filter(|reason| reason.says.starts_with(PROGRAM_ERRORS)) {
-            self.error.get_or_init(|| reason.text(sim.profile().name));
-            return;
+            // A faulty rule can lead a leader to send entries beyond its log. Another run may show what harm it does.
+            let ends_only_run = reason.says == "written.beyond-log" && !self.checks_steps;
+            let error = if ends_only_run { &self.impossible_message } else { &self.error };
+            error.get_or_init(|| reason.text(sim.profile().name));
+            return false;
         }
 
         let asks_server = matches!(step.event, Event::Deliver(_) | Event::Fire(..) | Event::Request(..));
@@ -43,6 +48,7 @@ impl Context {
             self.has_responded.store(true, Ordering::Relaxed);
             self.handles_restart.fetch_or(sim.has_restart_handler(node), Ordering::Relaxed);
         }
+        true
     }
 }
 
@@ -100,6 +106,8 @@ pub struct Run {
     transfers: Option<Transfers>,
     /// What the last event has violated. The run then takes no more steps.
     pub violation: Option<Failure>,
+    /// Whether every response of an external server was valid. Otherwise the run says nothing, and takes no more steps.
+    pub is_valid: bool,
     context: Arc<Context>,
 }
 
@@ -140,6 +148,7 @@ impl Run {
             acknowledged: Vec::new(),
             transfers,
             violation: None,
+            is_valid: true,
             context: context.clone(),
         }
     }
@@ -150,14 +159,14 @@ impl Run {
 
     /// Applies an event if it is possible. Returns whether it was.
     pub async fn apply(&mut self, event: Event) -> bool {
-        if self.is_violated() || self.sim.check(&event).is_err() {
+        if self.is_violated() || !self.is_valid || self.sim.check(&event).is_err() {
             return false;
         }
 
         self.sim.prefetch(&event);
         pause().await;
         let Ok(step) = self.sim.apply(&event, self.sim.time()) else { return false };
-        self.context.observe(&step, &*self.sim);
+        self.is_valid = self.context.observe(&step, &*self.sim);
 
         let cause = self.events.len();
         self.events.push(event);
@@ -169,7 +178,9 @@ impl Run {
             self.record_acknowledgment(&step);
         }
 
-        self.violation = self.judge(&step);
+        if self.is_valid {
+            self.violation = self.judge(&step);
+        }
         true
     }
 
