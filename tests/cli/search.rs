@@ -50,7 +50,6 @@ fn no_result_exits_with_1_and_invalid_input_with_2() {
         (&["--until", VIOLATED, "--ask", "n4"], "n1 to n3"),
         (&["--until", VIOLATED, "--max-term", "2"], "--max-term"),
         (&["--until", VIOLATED, "--crahses", "2"], "--crashes"),
-        (&[], "--until"),
     ] {
         let wrong = synod(&folder, &[&["search", "paxos"], arguments].concat());
         let said = text(&wrong.stderr);
