@@ -123,7 +123,7 @@ fn a_question_waits_for_a_choice_and_names_the_answer_later() {
     while page(&state) != Page::Answer {
         press(&mut state, " ");
     }
-    assert!(screen(&mut state, NORMAL).join("\n").contains("Your answer (correct): None."));
+    assert!(screen(&mut state, NORMAL).join("\n").contains("Your answer (correct): It sees no difference."));
 }
 
 #[test]
@@ -223,7 +223,7 @@ fn the_lab_works_on_the_learners_own_run_and_leads_back() {
 #[test]
 fn a_click_does_what_its_label_says() {
     let mut state = learn("quorum", 1, "", Language::En);
-    for (words, then) in [("3  None.", Page::Text), ("space answer", Page::Film(0))] {
+    for (words, then) in [("3  It sees no", Page::Text), ("space answer", Page::Film(0))] {
         let seen = screen(&mut state, NORMAL);
         let at = |row: &String| Some(row[..row.find(words)?].chars().count() as u16);
         let (row, column) = seen.iter().enumerate().find_map(|(row, text)| Some((row, at(text)?))).unwrap();
