@@ -597,9 +597,6 @@ fn refute(protocol: &str, runs: u64, expected: &[&str]) {
 
             let sentences: Vec<String> =
                 shown.texts.iter().map(|it| Language::En.catalog().format(it)).collect();
-            if std::env::var_os("DUMP").is_some() {
-                println!("SAID {protocol} {}", sentences.join(" / "));
-            }
             let report =
                 format!("seed {seed}, steps {} to {}: {}", shown.from + 1, shown.to, sentences.join(" / "));
             if let Some(missing) = omission(&trace, shown) {
@@ -624,10 +621,6 @@ fn refute(protocol: &str, runs: u64, expected: &[&str]) {
     assert!(reports.is_empty(), "\n{}", reports.join("\n"));
     let missing: Vec<_> = expected.iter().filter(|key| !checked.contains(**key)).collect();
     assert!(missing.is_empty(), "{missing:?} did not occur");
-}
-
-fn size(small: u64, full: u64) -> u64 {
-    std::env::var("RUNS").map_or(by_tier(small, full), |it| it.parse().unwrap())
 }
 
 /// The trace of a script, and its last step as if these texts explained it.
@@ -684,26 +677,26 @@ fn an_explanation_that_hides_a_refusal_is_refuted() {
 #[test]
 fn steps_and_phases_of_raft_are_explained_truly() {
     let usual = ["rule.raft.grant-vote.first", "rule.raft.commit-by-majority.verified"];
-    refute("raft", size(3, 250), &usual);
+    refute("raft", by_tier(3, 250), &usual);
 }
 
 #[test]
 fn steps_and_phases_of_paxos_are_explained_truly() {
-    refute("paxos", size(4, 300), &["rule.paxos.accept.chosen"]);
+    refute("paxos", by_tier(4, 300), &["rule.paxos.accept.chosen"]);
 }
 
 #[test]
 fn steps_and_phases_of_multi_paxos_are_explained_truly() {
-    refute("multi-paxos", size(2, 200), &["rule.multi-paxos.accept.chosen"]);
+    refute("multi-paxos", by_tier(2, 200), &["rule.multi-paxos.accept.chosen"]);
 }
 
 #[test]
 fn steps_and_phases_of_two_phase_commit_are_explained_truly() {
-    refute("two-phase-commit", size(4, 300), &["rule.two-phase-commit.yes.persisted"]);
+    refute("two-phase-commit", by_tier(4, 300), &["rule.two-phase-commit.yes.persisted"]);
 }
 
 #[test]
 fn steps_and_phases_of_simple_replication_are_explained_truly() {
-    refute("passive", size(2, 100), &["rule.passive.wait.missing"]);
-    refute("active", size(2, 100), &["rule.active.execute.outcome"]);
+    refute("passive", by_tier(2, 100), &["rule.passive.wait.missing"]);
+    refute("active", by_tier(2, 100), &["rule.active.execute.outcome"]);
 }
