@@ -90,7 +90,7 @@ impl Overlay {
     /// Draws over the lab, and returns the room that it has used. A click outside closes the overlay, except for the
     /// prompt, which would lose its text.
     pub fn draw(&self, painter: &mut Painter<'_>, lab: &Lab, place: Place) -> Rect {
-        let outside = (!matches!(self, Overlay::Prompt(_))).then_some(UiCommand::Close);
+        let outside = if matches!(self, Overlay::Prompt(_)) { None } else { Some(UiCommand::Close) };
         painter.click(painter.buffer.area, outside);
         match self {
             Overlay::Menu(menu) => menu.draw(painter, place),

@@ -25,7 +25,8 @@ pub mod touch;
 
 pub fn key(state: &mut State, key: KeyEvent) {
     let key = without_alt_gr(key);
-    (state.notice, state.clicked) = (None, None);
+    state.notice = None;
+    state.clicked = None;
     let meant = as_ascii(key);
     let parsed = binding(state, meant).map(|(_, command)| command);
     if !matches!(parsed, Some(UiCommand::Quit | UiCommand::Suspend)) && interrupt_command(state) {
@@ -97,7 +98,8 @@ pub fn paste(state: &mut State, text: &str) {
 
 /// A click performs the key whose label it hits, or selects what it hits.
 pub fn mouse(state: &mut State, mouse: MouseEvent) {
-    let (column, row) = (mouse.column, mouse.row);
+    let column = mouse.column;
+    let row = mouse.row;
     let wheel = match mouse.kind {
         MouseEventKind::Down(MouseButton::Left) => None,
         MouseEventKind::ScrollUp => Some((-1, KeyCode::Up)),

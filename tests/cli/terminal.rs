@@ -44,7 +44,7 @@ fn a_learner_moves_a_cluster_by_keys() {
     terminal.get("1k", "branch-2");
     // The first press closes the timeline.
     terminal.press(ESCAPE);
-    terminal.miss("branch-2");
+    terminal.miss("goes there");
     terminal.get(ESCAPE, "Resume your run");
     terminal.quit();
 }
@@ -133,7 +133,7 @@ fn menus_cut_links_and_inject_bugs() {
     terminal.press("a");
     terminal.press(ESCAPE);
     terminal.see("The network heals.");
-    terminal.get("b", "on restart");
+    terminal.get("b", "Grant every vote");
     terminal.get("/forget-vote", "A node does not persist");
     terminal.get(ENTER, "injected bug: forget-vote");
 }

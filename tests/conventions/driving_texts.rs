@@ -15,6 +15,9 @@ pub fn keys() -> Vec<String> {
         );
     }
     let catalog = Language::En.catalog();
+    // A variant for a touch screen is used wherever its text is.
+    let has_text = |key: &String| key.strip_suffix("-touch").is_some_and(|text| catalog.has(text));
+    keys.extend(catalog.all().map(|(key, _)| key).filter(has_text));
     let guarantees =
         PROTOCOLS.iter().flat_map(|entry| entry.profile.guarantees).map(|guarantee| guarantee.id);
     let harms = guarantees.chain(["linearizability"]).map(|id| format!("algorithm.harm-{id}"));

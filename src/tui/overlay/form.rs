@@ -48,6 +48,25 @@ struct InitialNode {
     cells: [TextInput; 3], // term, vote and entries
 }
 
+impl InitialNode {
+    /// What follows the node's name in a `given` command.
+    fn words(&self) -> Vec<String> {
+        let [term, vote, entries] = self.cells.each_ref().map(|cell| cell.text().trim().to_string());
+        let entries = join(entries.split([' ', ',', '，', '、']).filter(|entry| !entry.is_empty()), ",");
+        let vote = if number(&vote).is_some() { format!("n{vote}") } else { vote };
+
+        let mut words = vec![entries];
+        for (name, value) in [("term", term), ("vote", vote)] {
+            if !value.is_empty() {
+                words.push(format!("{name}={value}"));
+            }
+        }
+        words.push(ROLES[self.role].1.into());
+        words.retain(|word| !word.is_empty());
+        words
+    }
+}
+
 pub fn binding(code: KeyCode) -> Option<Binding> {
     match code {
         KeyCode::Enter => bind("keys.begin", UiCommand::Action(Action::Form(FormChoice::Start))),
@@ -61,43 +80,37 @@ impl LogForm {
     /// Starts with the logs of the current run, if they were given.
     pub fn new(lab: &Lab) -> LogForm {
         let nodes = lab.facts.nodes.len();
-        let mut node_count = vec![InitialNode::default(); nodes];
+        let mut initial = vec![InitialNode::default(); nodes];
         for (node, fields) in &lab.session.setup().plants {
-            let node_index = &mut node_count[node.index()];
+            let row = &mut initial[node.index()];
             for (field, value, column) in fields {
                 match (field.as_str(), value.as_str()) {
                     // This value is derived from the others.
                     _ if *column == 0 => {}
-                    ("term", term) => node_index.cells[0] = TextInput::new(term),
-                    ("vote", vote) => node_index.cells[1] = TextInput::new(vote),
-                    ("log", log) => node_index.cells[2] = TextInput::new(&terms_of(log).replace(',', " ")),
-                    ("role", Facts::LEADER_KEYWORD) => node_index.role = 1,
-                    ("up", "no") => node_index.role = 2,
+                    ("term", term) => row.cells[0] = TextInput::new(term),
+                    ("vote", vote) => row.cells[1] = TextInput::new(vote),
+                    ("log", log) => row.cells[2] = TextInput::new(&terms_of(log).replace(',', " ")),
+                    ("role", Facts::LEADER_KEYWORD) => row.role = 1,
+                    ("up", "no") => row.role = 2,
                     _ => {}
                 }
             }
         }
-        LogForm { nodes: node_count, row: 0, column: ENTRIES }
+        LogForm { nodes: initial, row: 0, column: ENTRIES }
     }
 
     /// The commands that start the run: `cluster` if the number of nodes changes, then `given`.
     fn script(&self, nodes: usize) -> String {
-        let given = self.nodes.iter().enumerate().filter_map(|(index, node)| {
-            let [term, vote, entries] = node.cells.each_ref().map(|cell| cell.text().trim().to_string());
-            let entries = join(entries.split([' ', ',', '，', '、']).filter(|entry| !entry.is_empty()), ",");
-            let vote = if number(&vote).is_some() { format!("n{vote}") } else { vote };
-            let mut text = if entries.is_empty() { entries } else { format!(" {entries}") };
-            for (name, value) in [("term", term), ("vote", vote)] {
-                text.push_str(&if value.is_empty() { value } else { format!(" {name}={value}") });
+        let mut given = Vec::new();
+        for (index, node) in self.nodes.iter().enumerate() {
+            let words = node.words();
+            if !words.is_empty() {
+                given.push(format!("n{} {}", index + 1, words.join(" ")));
             }
-            let role = ROLES[node.role].1;
-            text.push_str(&if role.is_empty() { String::new() } else { format!(" {role}") });
-            (!text.is_empty()).then(|| format!("n{}{text}", index + 1))
-        });
-        let given = join(given, "; ");
-        let cluster = format!("cluster nodes={}\n", self.nodes.len());
-        let cluster = if self.nodes.len() == nodes { "" } else { &cluster };
-        format!("{cluster}given {given}")
+        }
+
+        let given = format!("given {}", given.join("; "));
+        if self.nodes.len() == nodes { given } else { format!("cluster nodes={}\n{given}", self.nodes.len()) }
     }
 
     /// Applies a choice. Returns the commands if the run should start.
@@ -132,7 +145,8 @@ impl LogForm {
                 let by = if key.code == KeyCode::Tab { 1 } else { -1 };
                 let cells = HEADINGS.len();
                 let index = step_wrapping(self.row * cells + self.column, by, count * cells);
-                (self.row, self.column) = (index / cells, index % cells);
+                self.row = index / cells;
+                self.column = index % cells;
             }
             KeyCode::Char('+') => self.resize(1),
             KeyCode::Char('-') => self.resize(-1),
@@ -207,7 +221,8 @@ impl LogForm {
     }
 
     pub fn draw(&self, painter: &mut Painter<'_>, place: Place) {
-        let (theme, catalog) = (painter.theme, painter.catalog);
+        let theme = painter.theme;
+        let catalog = painter.catalog;
         let area = window(painter, place, catalog.get("menu.form"), self.nodes.len() as u16 + 9);
         for (heading, column) in HEADINGS {
             painter.put(area, (area.x + column, area.y), catalog.get(heading), theme.dim);
@@ -226,9 +241,8 @@ impl LogForm {
                 painter.put(row, (left, row.y), &pad(&text, columns, theme.glyphs.more), style);
                 let cell = Rect::new(left, row.y, right.saturating_sub(left), 1);
                 painter.click(cell, Some(UiCommand::Action(Action::Form(FormChoice::Cell(index, column)))));
-                if let Some(input) =
-                    column.checked_sub(1).map(|cell| &node.cells[cell]).filter(|_| is_selected)
-                {
+                if is_selected && column != ROLE {
+                    let input = &node.cells[column - 1];
                     painter.hit_map.cursor = Some((left + input.column() as u16, row.y));
                 }
             }

@@ -66,8 +66,9 @@ impl Links {
     /// The ends of the selected link; `None` on the diagonal.
     fn ends(&self, facts: &Facts) -> Option<(NodeId, NodeId)> {
         let node = |index: usize| facts.nodes.get(index).map(|node| node.id);
-        let (from, to) = (node(self.from)?, node(self.to)?);
-        (from != to).then_some((from, to))
+        let from = node(self.from)?;
+        let to = node(self.to)?;
+        if from == to { None } else { Some((from, to)) }
     }
 
     pub fn binding(&self, lab: &Lab, code: KeyCode) -> Option<Binding> {
@@ -106,7 +107,7 @@ impl Links {
                 }
             }),
             KeyCode::Char('h') => ends.map(|(from, to)| {
-                let latency = (!lab.is_slow(from, to)).then_some(SLOW_LATENCY);
+                let latency = if lab.is_slow(from, to) { None } else { Some(SLOW_LATENCY) };
                 ("delay", run(Event::Slow(Ends::Link(Link::one_way(from, to)), latency)))
             }),
             KeyCode::Char('g') => Some(("groups", Action::Link(LinkChoice::Groups))),
@@ -150,7 +151,8 @@ impl Links {
         panel.add([Item::text(Look::Plain, catalog.get("browser.links"))]);
         for from in facts.nodes.iter().map(|node| node.id) {
             let links = facts.config.others(from).map(|to| {
-                let (link, is_cut) = (Link::one_way(from, to), facts.is_cut(from, to));
+                let link = Link::one_way(from, to);
+                let is_cut = facts.is_cut(from, to);
                 let toggle =
                     UiCommand::Action(run(if is_cut { Event::Heal(Some(link)) } else { Event::Cut(link) }));
                 let name = format!("link-{}-{}", from.number(), to.number());
@@ -176,7 +178,8 @@ impl Links {
     }
 
     pub fn draw(&self, painter: &mut Painter<'_>, lab: &Lab, place: Place) -> Rect {
-        let (catalog, nodes) = (painter.catalog, lab.facts.nodes.len() as u16);
+        let catalog = painter.catalog;
+        let nodes = lab.facts.nodes.len() as u16;
         let area = window(painter, place, catalog.get("links.title"), nodes + 1 + DESCRIPTION_ROWS);
         match &self.groups {
             Some(groups) => draw_groups(painter, area, &lab.facts, groups),
@@ -188,7 +191,8 @@ impl Links {
 
     /// A row for each sender and a column for each receiver: the state of the link, and how many messages are on it.
     fn draw_matrix(&self, painter: &mut Painter<'_>, area: Rect, lab: &Lab) {
-        let (theme, facts) = (painter.theme, &lab.facts);
+        let theme = painter.theme;
+        let facts = &lab.facts;
         let [from, to] = ["links.from", "links.to"].map(|key| painter.catalog.get(key));
         painter.put(area, (area.x, area.y), to, theme.dim);
         painter.put(area, (area.x, area.y + 1), from, theme.dim);
@@ -229,7 +233,7 @@ fn group_action(groups: &[usize], lab: &Lab, code: KeyCode) -> Option<(&'static 
     match code {
         KeyCode::Char(digit @ '1'..='9') => {
             let node = usize::from(digit as u8 - b'1');
-            (node < groups.len()).then_some(("group", Action::Link(LinkChoice::Group(node))))
+            if node < groups.len() { Some(("group", Action::Link(LinkChoice::Group(node)))) } else { None }
         }
         KeyCode::Enter => Some(("split", run(partition(groups, &lab.facts)))),
         KeyCode::Char('g') => Some(("groups", Action::Link(LinkChoice::Groups))),
@@ -273,7 +277,8 @@ fn partition(groups: &[usize], facts: &Facts) -> Event {
 }
 
 fn link_glyph(painter: &Painter<'_>, lab: &Lab, from: NodeId, to: NodeId) -> (&'static str, Style) {
-    let (theme, glyphs) = (painter.theme, painter.theme.glyphs);
+    let theme = painter.theme;
+    let glyphs = painter.theme.glyphs;
     match lab.facts.is_cut(from, to) {
         _ if from == to => (glyphs.wait, theme.dim),
         true => (glyphs.cut, theme.bad),

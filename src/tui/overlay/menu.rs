@@ -179,7 +179,8 @@ impl Menu {
         if let UiCommand::Choose(index) = command {
             return shown.get(*index).map(|item| item.command.clone());
         }
-        let (count, selected) = (shown.len(), shown.get(self.selected));
+        let count = shown.len();
+        let selected = shown.get(self.selected);
         let selected = selected.map(|item| item.command.clone());
         let opens = *command == UiCommand::SelectIndex(self.selected) && clicked == Some(command);
         match command {
@@ -195,7 +196,9 @@ impl Menu {
         let input = self.input.as_ref().map(TextInput::text);
         let mut panel = Panel { title: catalog.get(self.title()).into(), input, ..Panel::default() };
         let shown = self.visible_items();
-        panel.add(shown.is_empty().then(|| Item::text(Look::Dim, catalog.get("home.none"))));
+        if shown.is_empty() {
+            panel.add([Item::text(Look::Dim, catalog.get("home.none"))]);
+        }
         panel.add(shown.into_iter().enumerate().map(|(index, item)| {
             let commands = (!item.disabled).then_some(UiCommand::Choose(index));
             Item {

@@ -136,14 +136,15 @@ impl Prompt {
     }
 
     fn complete(&mut self, session: &Session) {
-        let (text, cursor) = (self.input.text(), self.input.byte_offset());
+        let text = self.input.text();
+        let cursor = self.input.byte_offset();
         self.completion = match &*self.prefix {
             ":" => complete(session, &text, cursor),
             "/" => complete_search(session, &text, cursor),
             _ => Completion::default(),
         };
         // On an empty prompt, `enter` runs the first suggested search.
-        self.selected = (text.is_empty() && self.offers_questions()).then_some(0);
+        self.selected = if text.is_empty() && self.offers_questions() { Some(0) } else { None };
     }
 
     /// Handles a key. Returns the whole text on `enter`. `typed` is the command history.
@@ -200,7 +201,8 @@ impl Prompt {
             self.input.set_cursor(column - 1);
         }
         self.completion = Completion::default();
-        (self.selected, self.error) = (None, Some(error));
+        self.selected = None;
+        self.error = Some(error);
     }
 
     fn take_text(&mut self, session: &Session) -> String {
@@ -255,7 +257,8 @@ impl Prompt {
     }
 
     pub fn set_input(&mut self, input: TextInput, session: &Session) {
-        (self.input, self.error) = (input, None);
+        self.input = input;
+        self.error = None;
         self.complete(session);
     }
 
@@ -286,18 +289,23 @@ impl Prompt {
         );
         panel.add(self.pasted.iter().map(|line| Item::text(Look::Preformatted, line)));
         panel.add(self.completion.choices.iter().enumerate().map(|(index, choice)| {
-            let (selected, about) = (self.selected == Some(index), catalog.format(&choice.about));
+            let selected = self.selected == Some(index);
+            let about = catalog.format(&choice.about);
             let (label, note) = if choice.ready { (&about, &choice.text) } else { (&choice.text, &about) };
             // Choosing the selected suggestion again submits the prompt. A complete search needs only one tap.
-            let commands = vec![UiCommand::SelectIndex(index); usize::from(!selected)];
-            let commands = commands.into_iter().chain((selected || choice.ready).then_some(UiCommand::Open));
+            let commands = match (selected, choice.ready) {
+                (true, _) => vec![UiCommand::Open],
+                (false, true) => vec![UiCommand::SelectIndex(index), UiCommand::Open],
+                (false, false) => vec![UiCommand::SelectIndex(index)],
+            };
             Item { selected, note: note.clone(), ..Item::choice(format!("option-{index}"), label, commands) }
         }));
         panel
     }
 
     pub fn draw(&self, painter: &mut Painter<'_>, place: Place) {
-        let (theme, area) = (painter.theme, painter.buffer.area);
+        let theme = painter.theme;
+        let area = painter.buffer.area;
         let last = area.bottom() - 1;
         // The list of searches is a menu, so it ends above the logs.
         let free = Some(place.rows_above_table(area))
@@ -362,7 +370,8 @@ impl Prompt {
 
     /// The rows above the prompt: an error, the pasted lines, or the suggestions.
     fn lines_above(&self, painter: &Painter<'_>, room: Size) -> Vec<Line<'static>> {
-        let (theme, columns) = (painter.theme, usize::from(room.width));
+        let theme = painter.theme;
+        let columns = usize::from(room.width);
         if let Some(note) = self.note() {
             return wrapped_lines(&painter.catalog.format(&note), columns, theme.warn);
         }
@@ -391,10 +400,13 @@ impl Prompt {
 
     /// The suggestions with their descriptions. For a complete search, the description comes first.
     fn suggestions(&self, painter: &Painter<'_>, room: Size) -> Vec<Line<'static>> {
-        let (theme, more, columns) = (painter.theme, painter.theme.glyphs.more, usize::from(room.width));
+        let theme = painter.theme;
+        let more = painter.theme.glyphs.more;
+        let columns = usize::from(room.width);
         let range = self.visible_range(room);
         let texts = |choice: &Suggestion| {
-            let (text, about) = (choice.text.clone(), painter.catalog.format(&choice.about));
+            let text = choice.text.clone();
+            let about = painter.catalog.format(&choice.about);
             if choice.ready { (about, text) } else { (text, about) }
         };
         let shown: Vec<_> = self.completion.choices[range.clone()].iter().map(texts).collect();

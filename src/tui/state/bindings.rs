@@ -28,14 +28,11 @@ pub const WIDE: u16 = 100;
 const MAX_NARROW_LABEL: [usize; 2] = [14, 8];
 
 pub fn binding(state: &State, key: KeyEvent) -> Option<Binding> {
-    // While the help is open, any key closes it.
-    match key.code {
-        _ if state.screens.help().is_none() || key.modifiers.contains(KeyModifiers::CONTROL) => {
-            screen_binding(state, key)
-        }
-        KeyCode::Esc => bind("keys.close", UiCommand::Close),
-        _ => help(state),
+    if state.screens.help().is_none() || key.modifiers.contains(KeyModifiers::CONTROL) {
+        return screen_binding(state, key);
     }
+    // While the help is open, any key closes it.
+    if key.code == KeyCode::Esc { bind("keys.close", UiCommand::Close) } else { help(state) }
 }
 
 /// What a key does when the help is closed.
@@ -116,7 +113,8 @@ fn in_home(state: &State, code: KeyCode) -> Option<Binding> {
 }
 
 fn in_lesson(state: &State, screen: &LessonScreen, code: KeyCode) -> Option<Binding> {
-    let (turn, runner) = (screen.page() == Page::Turn, &screen.runner);
+    let turn = screen.page() == Page::Turn;
+    let runner = &screen.runner;
     let leads_on = !turn && !screen.is_question() && !screen.is_last();
     match code {
         KeyCode::Esc | KeyCode::Char(' ') | KeyCode::Enter if screen.why.is_some() => {
@@ -191,8 +189,8 @@ fn in_practice(state: &State, practice: &Practice, code: KeyCode) -> Option<Bind
         KeyCode::Down if practice.is_asking() => bind("keys.choose", UiCommand::MoveSelection(1)),
         KeyCode::Char(digit @ '1'..='9') if practice.is_asking() => {
             let index = usize::from(digit as u8 - b'1');
-            bind("keys.answer", UiCommand::SelectIndex(index))
-                .filter(|_| index < practice.case().answers().count())
+            let is_an_answer = index < practice.case().answers().count();
+            if is_an_answer { bind("keys.answer", UiCommand::SelectIndex(index)) } else { None }
         }
         KeyCode::Char('r') if practice.mistake().is_some() => bind("keys.again", UiCommand::Replay),
         KeyCode::Tab if practice.mistake().is_some() => bind("keys.closer", UiCommand::Lab),
@@ -207,9 +205,10 @@ fn in_question(screen: &LessonScreen, code: KeyCode) -> Option<Binding> {
         KeyCode::Char(digit @ '1'..='9') => UiCommand::SelectIndex(usize::from(digit as u8 - b'1')),
         _ => return None,
     };
-    let is_there =
-        !matches!(command, UiCommand::SelectIndex(index) if index >= screen.runner.task().options.len());
-    bind("keys.choose", command).filter(|_| is_there)
+    match command {
+        UiCommand::SelectIndex(index) if index >= screen.runner.task().options.len() => None,
+        command => bind("keys.choose", command),
+    }
 }
 
 fn in_turn(screen: &LessonScreen, code: KeyCode) -> Option<Binding> {
@@ -238,9 +237,11 @@ fn in_turn(screen: &LessonScreen, code: KeyCode) -> Option<Binding> {
 /// All keys that may do something here, in the order of the help.
 pub fn help_keys(state: &State) -> Vec<Key> {
     let mut all: Vec<Key> = if state.screens.lab().is_some() { keys::all() } else { Vec::new() };
-    let in_browser = BROWSER_KEYS.into_iter().filter(|_| IN_BROWSER);
-    for key in KEYS.into_iter().chain(in_browser).map(keys::key) {
-        all.extend((!all.contains(&key)).then_some(key));
+    let in_browser: &[_] = if IN_BROWSER { &BROWSER_KEYS } else { &[] };
+    for key in KEYS.iter().chain(in_browser).copied().map(keys::key) {
+        if !all.contains(&key) {
+            all.push(key);
+        }
     }
     all
 }
@@ -269,18 +270,29 @@ fn lesson_footer_keys(screen: &LessonScreen, has_more: bool) -> Vec<&'static str
         return answer.into_iter().chain(["1-9", "←"]).collect();
     }
     if !screen.awaits_action() {
-        let best = screen.runner.offers_best().then_some("H");
-        let practises = (screen.page() == Page::End).then_some("p");
-        return ["space"].into_iter().chain(best).chain(practises).chain(["←", "r", "w"]).collect();
+        let mut keys = vec!["space"];
+        if screen.runner.offers_best() {
+            keys.push("H");
+        }
+        if screen.page() == Page::End {
+            keys.push("p");
+        }
+        keys.extend(["←", "r", "w"]);
+        return keys;
     }
+
     let mut keys: Vec<&str> = screen.needed_keys().collect();
-    // If no message can arrive, another action comes first.
-    let index = if screen.starts_with_node_action() && !has_more { keys.len() } else { 0 };
     let can_arrive = screen.selected_message().is_some();
-    keys.splice(index..index, (can_arrive || has_more).then_some("space"));
+    if can_arrive || has_more {
+        let comes_later = screen.starts_with_node_action() && !has_more;
+        keys.insert(if comes_later { keys.len() } else { 0 }, "space");
+    }
+
     // Undo and hints are visible even on a narrow screen.
     keys.extend([if screen.has_node_actions() { "1-9" } else { "↓" }, "←", "H"]);
-    keys.extend((screen.has_node_actions() && can_arrive).then_some("↓"));
+    if screen.has_node_actions() && can_arrive {
+        keys.push("↓");
+    }
     keys
 }
 

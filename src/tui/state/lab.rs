@@ -30,6 +30,7 @@ pub mod next_events;
 pub mod phases;
 pub mod requests;
 pub mod sequence;
+pub(crate) mod summary;
 pub mod tree;
 pub mod what_if;
 
@@ -180,7 +181,8 @@ pub struct Explanation {
 impl Explanation {
     /// Explains the current step. Its links are left out if the next event comes soon.
     pub fn of(history: &History, comes_soon: bool) -> Explanation {
-        let (moment, step) = (Some(history.cursor()), history.last().cloned());
+        let moment = Some(history.cursor());
+        let step = history.last().cloned();
         let explained = match step {
             None => Explained::default(),
             Some(_) if comes_soon => Explained { moment, step, ..Explained::default() },

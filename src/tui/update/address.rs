@@ -66,9 +66,11 @@ fn of_lab(lab: &Lab) -> String {
         return FILE.into();
     }
     // Exporting a long run would be slow.
-    let script = (lab.session.history().len() < MAX_EVENTS).then(|| lab.session.script());
-    let script = script.filter(|script| script.len() <= MAX_BYTES);
-    script.map_or(LAST_LAB.into(), |script| format!("{LAB_PREFIX}{}", script.trim_end()))
+    if lab.session.history().len() >= MAX_EVENTS {
+        return LAST_LAB.into();
+    }
+    let script = lab.session.script();
+    if script.len() > MAX_BYTES { LAST_LAB.into() } else { format!("{LAB_PREFIX}{}", script.trim_end()) }
 }
 
 /// Opens an address. An invalid one opens the home screen with a message.

@@ -48,7 +48,8 @@ fn judge(state: &mut State, names: &[String]) -> Result<(), Diagnostic> {
         state.language = state.language.with_detail(true);
     }
     let (recording, message) = verdict::told(names, state.catalog())?;
-    let (steps, opens) = (recording.steps().len(), recording.opens);
+    let steps = recording.steps().len();
+    let opens = recording.opens;
     let mut session = Session::new(Setup::of_recording(Arc::new(recording))?)?;
     for _ in 0..steps {
         let _ = session.read("step", &mut |_| {});

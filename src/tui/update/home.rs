@@ -49,7 +49,11 @@ pub fn tick(home: &mut Home, time: Duration, reduced_motion: bool) -> bool {
         }
         return true;
     }
-    let Some(playback) = home.playback.as_mut().filter(|_| home.repeats_left > 0) else { return false };
+    if home.repeats_left == 0 {
+        return false;
+    }
+
+    let Some(playback) = &mut home.playback else { return false };
     let was_over = playback.is_over();
     playback.time += time;
     if playback.time > Duration::from_millis(playback.animation.ends()) + PAUSE {
@@ -65,15 +69,18 @@ pub fn wake_in(home: &Home) -> Option<Duration> {
     if home.needs_animation {
         return Some(Duration::ZERO);
     }
-    let playback = home.playback.as_ref().filter(|_| home.repeats_left > 0)?;
+    if home.repeats_left == 0 {
+        return None;
+    }
+    let playback = home.playback.as_ref()?;
     Some(if playback.is_over() { PAUSE } else { FRAME })
 }
 
 pub fn stop_animation(home: &mut Home) {
     home.repeats_left = 0;
-    home.playback
-        .iter_mut()
-        .for_each(|playback| playback.time = Duration::from_millis(playback.animation.ends()));
+    if let Some(playback) = &mut home.playback {
+        playback.time = Duration::from_millis(playback.animation.ends());
+    }
 }
 
 pub fn perform(state: &mut State, command: &UiCommand) {

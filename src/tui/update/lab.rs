@@ -228,9 +228,12 @@ pub fn close(state: &mut State) {
     let Some(screen) = state.screens.lesson_mut() else {
         return super::leave_lab(state, lab);
     };
-    if let Some(lab) = lab.filter(|_| screen.page() == Page::Turn) {
+    if let Some(lab) = lab
+        && screen.page() == Page::Turn
+    {
         screen.runner.take_over(lab.session);
-        (screen.message, screen.playback) = (None, None);
+        screen.message = None;
+        screen.playback = None;
         super::lesson::refresh(screen);
     }
 }
@@ -259,15 +262,22 @@ pub fn after_action(state: &mut State) {
 
 pub fn open_from_lesson(state: &mut State) {
     let Some(screen) = state.screens.lesson_mut() else { return };
-    (screen.playback, screen.autoplay_in) = (None, None);
-    let acts = screen.page() == Page::Turn;
-    let session = if acts { screen.runner.lend() } else { None };
-    let session = session.unwrap_or_else(|| screen.runner.past());
-    let task = acts.then(|| (screen.runner.lesson().clone(), screen.runner.position().task));
-    let lab = Lab::new(session, Journal::default());
+    screen.playback = None;
+    screen.autoplay_in = None;
+
+    let is_turn = screen.page() == Page::Turn;
+    let lent = if is_turn { screen.runner.lend() } else { None };
+    let session = lent.unwrap_or_else(|| screen.runner.past());
+    let mut lab = Lab::new(session, Journal::default());
+    if is_turn {
+        lab.task = Some((screen.runner.lesson().clone(), screen.runner.position().task));
+    }
+
     // The lab keeps the lesson's selection.
-    let selected = screen.message.map(|id| Target::Message(MessageId(id)));
-    let lab = Lab { task, hint: None, selected_event: selected, node: screen.node, node_pinned: acts, ..lab };
+    lab.selected_event = screen.message.map(|id| Target::Message(MessageId(id)));
+    lab.node = screen.node;
+    lab.node_pinned = is_turn;
+    lab.hint = None;
     state.screens.open(Screen::Lab(Box::new(lab)));
     restore_timeline(state);
 }

@@ -24,7 +24,8 @@ pub fn handle_typing(state: &mut State, key: KeyEvent) -> bool {
         None => {}
         Some(text) if text.trim().is_empty() => _ = state.screens.close_overlay(),
         Some(_) if uses_verdicts => {
-            (lab.search_task, lab.notice) = (None, None);
+            lab.search_task = None;
+            lab.notice = None;
             lab.focus(Pane::Verdicts);
             state.screens.close_overlay();
         }

@@ -9,7 +9,8 @@ pub fn press(state: &mut State, button: &Item) {
     if interrupt_command(state) {
         return;
     }
-    (state.notice, state.clicked) = (None, None);
+    state.notice = None;
+    state.clicked = None;
     if button.commands != [UiCommand::Help] {
         // The buttons of the menu act on the screen below it.
         state.screens.close_help();
@@ -24,6 +25,7 @@ pub fn set_text(state: &mut State, text: &str) {
     if let Some((lab, overlay)) = state.screens.lab_and_overlay() {
         overlay.set_input(input, lab);
     } else if state.is_home() && state.home.filter.is_some() {
-        (state.home.filter, state.home.selected) = (Some(input), 0);
+        state.home.filter = Some(input);
+        state.home.selected = 0;
     }
 }

@@ -15,7 +15,8 @@ const WIDE: u16 = 60; // minimum width at which there are keys at the right
 const GAP: u16 = 3; // between two keys
 
 pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
-    let (row, theme) = (area.bottom() - 1, painter.theme);
+    let row = area.bottom() - 1;
+    let theme = painter.theme;
     if let Some(message) = &state.notice {
         // On a low screen there is no empty row above the keys.
         let text = cut(
@@ -47,7 +48,8 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
     let mut column = 1;
     for (key, label) in footer_keys(state) {
         let Some((word, what)) = binding(state, key) else { continue };
-        let (text, label) = (painter.catalog.format(&word), key_label(state, key.code, label));
+        let text = painter.catalog.format(&word);
+        let label = key_label(state, key.code, label);
         let columns = (width(&theme.spell_arrows(&label)) + 1 + width(&text)) as u16;
         // The least important keys are left out.
         if column == 1 || column + columns <= end {
@@ -123,14 +125,16 @@ pub fn help_rows(state: &State, catalog: &MessageCatalog) -> Vec<HelpRow> {
 
 /// The keys that work here, starting at `first`. If not all fit, the next press shows the rest.
 pub fn help(painter: &mut Painter<'_>, area: Rect, state: &State, first: usize) {
-    let (theme, glyphs) = (painter.theme, painter.theme.glyphs);
+    let theme = painter.theme;
+    let glyphs = painter.theme.glyphs;
     let lines = help_rows(state, painter.catalog);
     let names =
         lines.iter().map(|line| width(&theme.spell_arrows(&line.label))).max().unwrap_or(0) as u16 + 2;
     let wide = lines.iter().map(|line| width(&line.description)).max().unwrap_or(0) as u16 + names + 4;
     // The last row is the footer.
     let room = area.height.saturating_sub(1);
-    let (width, height) = (wide.min(area.width), (lines.len() as u16 + 2).min(room));
+    let width = wide.min(area.width);
+    let height = (lines.len() as u16 + 2).min(room);
     let (column, row) = match state.screens.full() {
         Screen::Lab(_) => (area.width - width, 1.min(room - height)),
         // In practice, the message is at the top left.

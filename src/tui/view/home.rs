@@ -138,25 +138,19 @@ fn head(state: &State, columns: u16) -> Vec<(String, Style)> {
     head
 }
 
-/// Wraps as many whole sentences of a description as fit into `rows`.
+/// The rows of a description. If it does not fit into `rows`, it is left out rather than cut off.
 fn description(paragraphs: &[String], columns: u16, rows: u16) -> Vec<String> {
-    let text = paragraphs.join("\n");
-    let is_end =
-        |(index, mark): &(usize, &str)| !mark.is_ascii() || text[index + 1..].starts_with([' ', '\n']);
-    let ends =
-        text.rmatch_indices(['.', '?', '。', '？']).filter(is_end).map(|(index, mark)| index + mark.len());
-    let wrapped =
-        |end: usize| text[..end].lines().flat_map(|line| wrap(line, columns.into())).collect::<Vec<_>>();
-    std::iter::once(text.len())
-        .chain(ends)
-        .map(wrapped)
-        .find(|lines| lines.len() <= rows.into())
-        .unwrap_or_default()
+    let lines: Vec<String> =
+        paragraphs.iter().flat_map(|paragraph| wrap(paragraph, columns.into())).collect();
+    if lines.len() <= rows.into() { lines } else { Vec::new() }
 }
 
 /// An animated cluster that goes through a crash and a partition.
 pub fn draw_animation(painter: &mut Painter<'_>, area: Rect, home: &Home) {
-    let Some(playback) = home.playback.as_ref().filter(|_| area.height > 0) else { return };
+    let Some(playback) = &home.playback else { return };
+    if area.is_empty() {
+        return;
+    }
     let mut diagrams: Vec<&Diagram> = vec![&playback.animation.start];
     diagrams.extend(playback.animation.rounds.iter().map(|round| &round.picture));
     let placement = Placement::new(to_area(area), &diagrams, painter.catalog);

@@ -29,7 +29,7 @@ impl Item {
             "close" => binding(state, offer.key.0).map(|(word, _)| word).unwrap_or_default(),
             _ => offer.word(lab, room == Room::Wide),
         };
-        let is_short = room == Room::Tight && word.key.starts_with("footer.");
+        let is_short = room == Room::Tight;
         Item {
             offer,
             label: label(state, lab, offer.key.1),

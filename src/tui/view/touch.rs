@@ -76,7 +76,9 @@ fn other_actions(state: &State) -> Panel {
 
 /// Draws the picture of a panel into the whole buffer, and stores the hit map.
 pub fn render(state: &mut State, panel: &Panel, buffer: &mut Buffer) {
-    let (area, theme, catalog) = (buffer.area, state.theme, state.catalog());
+    let area = buffer.area;
+    let theme = state.theme;
+    let catalog = state.catalog();
     let mut painter = Painter { buffer, theme, catalog, hit_map: HitMap::default() };
     painter.clear(area, theme.background);
     if panel.picture != Picture::Hidden && area.width >= MIN_SIZE.0 && area.height >= MIN_SIZE.1 {

@@ -318,7 +318,7 @@ fn a_lesson_calls_the_back_button_by_its_label() {
             tap(&mut state, &[button]);
         }
         assert_eq!(back(&state), label);
-        for key in ["browser.idle", "browser.unreachable", "browser.all-arrived"] {
+        for key in ["keys.idle-touch", "keys.unreachable-touch", "keys.all-arrived-touch"] {
             assert!(state.catalog().get(key).contains(label), "{key}");
         }
     }

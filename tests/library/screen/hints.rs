@@ -165,7 +165,8 @@ fn hints_keep_their_promises_after_random_keys() {
 #[test]
 fn every_hint_fits_eighty_columns() {
     for catalog in Language::all().map(Language::catalog) {
-        for (key, _) in catalog.all().filter(|(key, _)| key.starts_with("hint.")) {
+        for (key, _) in catalog.all().filter(|(key, _)| key.starts_with("hint.") && !key.ends_with("-touch"))
+        {
             let kind = if key.contains("replay") { "hint.replays-request" } else { "hint.harm-earlier" };
             let texts =
                 [("node", "n1"), ("other", "main"), ("digits", "1-5"), ("name", "run-10"), ("kind", kind)];

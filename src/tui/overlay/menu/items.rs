@@ -48,31 +48,34 @@ pub fn row_item(lab: &Lab, row: &KeyAction) -> MenuItem {
 }
 
 fn views(lab: &Lab) -> Vec<MenuItem> {
-    let entry_item = |pane: Pane| {
-        let on = lab.panes.side == Some(pane);
-        let about = vec![UiText::plain(pane.title().replace("pane.", "help."))];
-        let action =
-            if pane == Pane::Beside { Action::Menu(MenuKind::Compare) } else { Action::TogglePane(pane) };
-        MenuItem { checked: on, description: about, ..item(UiText::plain(pane.title()), action) }
-    };
-    let printed = |view: &PrintedView| {
-        let on = lab.panes.side == Some(Pane::Printed) && lab.panes.printed == view.name;
-        let about = vec![UiText::plain(format!("complete.show-{}", view.name))];
-        MenuItem {
-            checked: on,
-            description: about,
-            ..item(UiText::plain(format!("pane.{}", view.name)), Action::TogglePrintedView(view.name))
-        }
-    };
-    let first = [Pane::Algorithm];
-    let timeline = by_name(lab, "time-line").map(|item| MenuItem { checked: lab.panes.timeline, ..item });
-    let mut others: Vec<Pane> =
-        Pane::ALL.into_iter().filter(|it| it.is_side_pane() && !first.contains(it)).collect();
-    others.sort_by_key(|pane| (*pane != Pane::Outlook, *pane == Pane::Map));
-    let printed = VIEWS.iter().filter(|view| view.in_lab).map(printed);
-    let sequence = by_name(lab, "sequence").map(|item| MenuItem { checked: lab.panes.sequence, ..item });
-    let first = sequence.into_iter().chain(first.map(entry_item)).chain(timeline);
-    first.chain(others.into_iter().map(entry_item)).chain(printed).collect()
+    const PANES: [Pane; 6] =
+        [Pane::Outlook, Pane::Verdicts, Pane::Clients, Pane::Guarantees, Pane::Beside, Pane::Map];
+
+    let mut items = Vec::new();
+    items.extend(by_name(lab, "sequence").map(|item| MenuItem { checked: lab.panes.sequence, ..item }));
+    items.push(pane_item(lab, Pane::Algorithm));
+    items.extend(by_name(lab, "time-line").map(|item| MenuItem { checked: lab.panes.timeline, ..item }));
+    items.extend(PANES.map(|pane| pane_item(lab, pane)));
+    items.extend(VIEWS.iter().filter(|view| view.in_lab).map(|view| printed_item(lab, view)));
+    items
+}
+
+fn pane_item(lab: &Lab, pane: Pane) -> MenuItem {
+    let action =
+        if pane == Pane::Beside { Action::Menu(MenuKind::Compare) } else { Action::TogglePane(pane) };
+    MenuItem {
+        checked: lab.panes.side == Some(pane),
+        description: vec![UiText::plain(pane.title().replace("pane.", "help."))],
+        ..item(UiText::plain(pane.title()), action)
+    }
+}
+
+fn printed_item(lab: &Lab, view: &PrintedView) -> MenuItem {
+    MenuItem {
+        checked: lab.panes.side == Some(Pane::Printed) && lab.panes.printed == view.name,
+        description: vec![UiText::plain(format!("complete.show-{}", view.name))],
+        ..item(UiText::plain(format!("pane.{}", view.name)), Action::TogglePrintedView(view.name))
+    }
 }
 
 /// The same cluster again, other clusters, and the prepared situations. The first eight items have the same digits in
@@ -141,7 +144,9 @@ fn leaders(lab: &Lab) -> Vec<MenuItem> {
 /// Runs to compare with this one: its other branches, and the same commands with no bug, another bug or
 /// another protocol.
 fn comparisons(lab: &Lab) -> Vec<MenuItem> {
-    let (broken, profile, history) = (&lab.facts.broken, lab.facts.profile, lab.session.history());
+    let broken = &lab.facts.broken;
+    let profile = lab.facts.profile;
+    let history = lab.session.history();
     let beside = lab.session.twin().map(Comparison::other);
     let mut found = Vec::new();
     let mut put = |other: OtherRun, label: UiText, about: UiText| {
@@ -171,7 +176,8 @@ fn comparisons(lab: &Lab) -> Vec<MenuItem> {
     }
     for entry in PROTOCOLS.iter().filter(|entry| entry.profile.name != profile.name) {
         let mut setup = Setup::new(entry);
-        (setup.config.nodes, setup.config.seed) = (lab.facts.config.nodes, lab.facts.config.seed);
+        setup.config.nodes = lab.facts.config.nodes;
+        setup.config.seed = lab.facts.config.seed;
         let label = UiText::plain(format!("protocol.{}", entry.profile.name));
         put(OtherRun::Cluster(Box::new(setup)), label, UiText::plain("menu.protocol-about"));
     }

@@ -9,25 +9,23 @@ use crate::tui::state::lab::Lab;
 use std::cmp::Reverse;
 
 pub fn items(lab: &Lab) -> Vec<MenuItem> {
-    let heal = (!lab.is_network_whole()).then(|| {
-        command_item(lab, "network.heal".into(), "network.heal-about".into(), Event::Heal(None).into())
-    });
-    let alone = isolate(lab.node.index(), &lab.facts).map(|command| {
-        let [label, about] = ["network.isolate", "network.isolate-about"].map(UiText::plain);
-        command_item(lab, label.with("node", lab.node), about.with("node", lab.node), command)
-    });
-    let groups = Action::InMatrix(Box::new(Action::Link(LinkChoice::Groups)));
-    let editors = [
-        MenuItem {
-            description: vec!["network.groups-about".into()],
-            ..item("network.groups".into(), groups)
-        },
-        MenuItem {
-            description: vec!["network.links-about".into()],
-            ..item("network.links".into(), Action::Links)
-        },
-    ];
-    heal.into_iter().chain(partitions(lab)).chain(alone).chain(editors).collect()
+    let mut items = Vec::new();
+    if !lab.is_network_whole() {
+        let heal = Event::Heal(None).into();
+        items.push(command_item(lab, "network.heal".into(), "network.heal-about".into(), heal));
+    }
+    items.extend(partitions(lab));
+    if let Some(command) = isolate(lab.node.index(), &lab.facts) {
+        let label = UiText::plain("network.isolate").with("node", lab.node);
+        let about = UiText::plain("network.isolate-about").with("node", lab.node);
+        items.push(command_item(lab, label, about, command));
+    }
+
+    let groups = item("network.groups".into(), Action::InMatrix(Box::new(Action::Link(LinkChoice::Groups))));
+    items.push(MenuItem { description: vec!["network.groups-about".into()], ..groups });
+    let links = item("network.links".into(), Action::Links);
+    items.push(MenuItem { description: vec!["network.links-about".into()], ..links });
+    items
 }
 
 fn command_item(lab: &Lab, label: UiText, about: UiText, command: ScriptCommand) -> MenuItem {
@@ -40,7 +38,7 @@ fn command_item(lab: &Lab, label: UiText, about: UiText, command: ScriptCommand)
 /// The node that drives the cluster, and the catalog key of its role. Without one, the selected node.
 fn driver(lab: &Lab) -> (NodeId, &'static str) {
     let in_round = lab.overview.rounds.iter().rev().filter_map(|round| lab.facts.node(round.node?));
-    let leader = lab.facts.newest_leader().filter(|_| lab.facts.has_leaders());
+    let leader = if lab.facts.has_leaders() { lab.facts.newest_leader() } else { None };
     let in_office = lab.facts.nodes.iter().filter(|node| node.status.word == "word.coordinator");
     let Some(node) = leader.into_iter().chain(in_office).chain(in_round).find(|node| node.up) else {
         return (lab.node, "network.node");

@@ -25,7 +25,8 @@ pub struct Listing<'a> {
 
 impl Lab {
     pub fn listing(&self) -> Listing<'_> {
-        let (profile, config) = (self.facts.profile, &self.facts.config);
+        let profile = self.facts.profile;
+        let config = &self.facts.config;
         let code = Pseudocode::of(profile);
         let trace = self.session.history().last().map(|step| code.trace(step, profile, config));
         Listing { lab: self, code, trace: trace.unwrap_or_default() }
@@ -42,10 +43,13 @@ impl Listing<'_> {
                 rows.extend(self.line_ids(index).filter(|id| self.shows_line(*id)).map(CodeRow::Line));
             }
         }
-        let (profile, config) = (self.lab.facts.profile, &self.lab.facts.config);
+        let profile = self.lab.facts.profile;
+        let config = &self.lab.facts.config;
         let has_more = self.code.handlers.iter().any(|handler| !handler.is_usual(profile, config))
             || self.code.lines().any(|(_, line)| !line.is_usual(profile, config));
-        rows.extend(has_more.then_some(CodeRow::Extensions));
+        if has_more {
+            rows.push(CodeRow::Extensions);
+        }
         rows
     }
 
@@ -88,7 +92,8 @@ impl Listing<'_> {
     }
 
     fn shows_handler(&self, index: usize) -> bool {
-        let (facts, pane) = (&self.lab.facts, &self.lab.algorithm);
+        let facts = &self.lab.facts;
+        let pane = &self.lab.algorithm;
         pane.shows_all
             || self.code.handlers[index].is_usual(facts.profile, &facts.config)
             || self.trace.includes(index)
@@ -97,7 +102,8 @@ impl Listing<'_> {
     }
 
     fn shows_line(&self, id: LineId) -> bool {
-        let (facts, pane) = (&self.lab.facts, &self.lab.algorithm);
+        let facts = &self.lab.facts;
+        let pane = &self.lab.algorithm;
         pane.shows_all
             || self.line(id).is_usual(facts.profile, &facts.config)
             || self.trace.marks.iter().any(|mark| mark.line == id)

@@ -139,7 +139,8 @@ impl Lab {
 
 /// Whether the schedule leads to a significant change within [`MAX_EVENTS`] events.
 pub fn has_change_ahead(present: &dyn Simulation) -> bool {
-    let (newest, mut ahead) = (highest_term(&present.facts()), present.fork());
+    let newest = highest_term(&present.facts());
+    let mut ahead = present.fork();
     let steps = std::iter::from_fn(|| {
         let (event, time) = ahead.next()?;
         ahead.apply(&event, time).ok()

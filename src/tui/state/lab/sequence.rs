@@ -30,8 +30,9 @@ pub struct SequenceView {
 impl Lab {
     /// The step that is selected in the sequence diagram, if the diagram is open.
     pub fn selected_step(&self) -> Option<MomentId> {
-        let (step, then) = self.sequence.selected.filter(|_| self.panes.sequence)?;
-        (then == self.session.history().cursor() && self.selected_event.is_none()).then_some(step)
+        let (step, selected_at) = self.sequence.selected?;
+        let is_current = selected_at == self.session.history().cursor() && self.selected_event.is_none();
+        if self.panes.sequence && is_current { Some(step) } else { None }
     }
 
     /// The step that is explained in the open pane, or else the selected one.
@@ -42,7 +43,8 @@ impl Lab {
     pub(crate) fn select_step(&mut self, step: Option<MomentId>) {
         self.sequence.selected = step.map(|step| (step, self.session.history().cursor()));
         if step.is_some() {
-            (self.selected_event, self.previews_node) = (None, false);
+            self.selected_event = None;
+            self.previews_node = false;
         }
     }
 
@@ -51,7 +53,8 @@ impl Lab {
         if !self.panes.sequence {
             return;
         }
-        let (nodes, language) = (self.facts.nodes.len(), language.unwrap_or(self.sequence.language));
+        let nodes = self.facts.nodes.len();
+        let language = language.unwrap_or(self.sequence.language);
         if (self.sequence.nodes, self.sequence.language) != (nodes, language) {
             self.sequence =
                 SequenceView { selected: self.sequence.selected, nodes, language, ..SequenceView::default() };
@@ -59,9 +62,10 @@ impl Lab {
         let shared = self.sequence.outline.follow(self.session.history());
         let middle = self.marked_step().and_then(|step| self.row_of(step)).unwrap_or(self.row_count());
         let SequenceView { outline, rows, .. } = &mut self.sequence;
-        let (mut known, mut reader) = (std::mem::take(rows), RowReader::new(self.session.history()));
+        let mut known = std::mem::take(rows);
+        let mut reader = RowReader::new(self.session.history());
         for span in outline.spans().iter().take(middle + READY_ROWS).skip(middle.saturating_sub(READY_ROWS)) {
-            let row = known.remove(span).filter(|_| span.last <= shared);
+            let row = if span.last <= shared { known.remove(span) } else { None };
             let row = row.or_else(|| Row::of(*span, &mut reader, language.catalog()));
             rows.extend(row.map(|row| (*span, row)));
         }
@@ -86,9 +90,10 @@ impl Lab {
 
     /// Those of these rows that exist. One that is not ready, as on a very tall screen, is computed for this frame.
     pub(crate) fn rows(&self, range: Range<usize>, catalog: &MessageCatalog) -> Vec<Row> {
-        let (view, mut reader) = (&self.sequence, RowReader::new(self.session.history()));
+        let view = &self.sequence;
+        let mut reader = RowReader::new(self.session.history());
         let row = |span: &Span| {
-            let ready = view.rows.get(span).filter(|_| view.language == catalog.language);
+            let ready = if view.language == catalog.language { view.rows.get(span) } else { None };
             ready.cloned().or_else(|| Row::of(*span, &mut reader, catalog))
         };
         view.outline.spans().iter().skip(range.start).take(range.len()).filter_map(row).collect()

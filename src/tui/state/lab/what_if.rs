@@ -71,7 +71,8 @@ impl Lab {
     /// The setup to judge: that of the run, with the bugs and options of the current step.
     pub(crate) fn verdict_subject(&self) -> Setup {
         let mut setup = self.session.setup().clone();
-        (setup.broken, setup.config) = (self.facts.broken.clone(), self.facts.config);
+        setup.broken = self.facts.broken.clone();
+        setup.config = self.facts.config;
         setup
     }
 
@@ -86,7 +87,7 @@ impl Lab {
         config.nodes = self.facts.config.nodes;
         let is_same = known.subject.profile().name == self.facts.profile.name
             && (&known.subject.broken, config) == (&self.facts.broken, self.facts.config);
-        is_same.then_some(known)
+        if is_same { Some(known) } else { None }
     }
 
     /// The run behind the verdicts that are shown, if one fails.

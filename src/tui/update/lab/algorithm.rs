@@ -43,7 +43,8 @@ impl Lab {
     fn select_next_changeable(&mut self) {
         let listing = self.listing();
         let lines = listing.changeable_lines();
-        let after = self.algorithm.selected.filter(|_| self.panes.side == Some(Pane::Algorithm));
+        let is_open = self.panes.side == Some(Pane::Algorithm);
+        let after = if is_open { self.algorithm.selected } else { None };
         let next = match after {
             Some(CodeRow::Line(selected)) => lines.iter().find(|id| **id > selected),
             Some(CodeRow::Handler(selected)) => lines.iter().find(|id| id.0 >= selected),
@@ -79,7 +80,10 @@ impl Lab {
         };
         match line {
             Some(id) => self.select_line(id),
-            None => (self.algorithm.selected, self.algorithm.toggled) = Default::default(),
+            None => {
+                self.algorithm.selected = None;
+                self.algorithm.toggled.clear();
+            }
         }
     }
 

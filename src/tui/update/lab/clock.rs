@@ -56,8 +56,13 @@ impl Lab {
 
     /// The time until the next slice of a command or the next poll of a search.
     pub fn next_poll_in(&self) -> Option<Duration> {
-        let searches = self.is_searching().then_some(SEARCH_POLL);
-        if self.is_running() { Some(SLICE_PAUSE) } else { searches }
+        if self.is_running() {
+            Some(SLICE_PAUSE)
+        } else if self.is_searching() {
+            Some(SEARCH_POLL)
+        } else {
+            None
+        }
     }
 
     pub fn tick(&mut self, time: Duration) -> bool {

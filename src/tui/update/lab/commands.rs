@@ -28,7 +28,8 @@ impl Lab {
 
     /// Runs and journals a command without a notice.
     pub(super) fn run_silently(&mut self, line: ScriptCommand) -> Result<Outcome, Stop> {
-        let (text, mut written) = (line.to_string(), self.session.saved_position());
+        let text = line.to_string();
+        let mut written = self.session.saved_position();
         let done = self.session.run(line, &mut |_| {})?;
         self.record(&text, &mut written);
         Ok(done)
@@ -196,7 +197,8 @@ impl Lab {
     /// Continues the running command for one time slice. Returns true if it has finished.
     pub(super) fn run_slice(&mut self, long: Duration) -> bool {
         let Some((mut line, mut before)) = self.commands.running.take() else { return true };
-        let (mut over, mut is_late) = (Ok(false), until(long));
+        let mut over = Ok(false);
+        let mut is_late = until(long);
         while matches!(over, Ok(false)) && !is_late() {
             over = self.session.continue_multi_step(&mut line, 1, &mut |_| {});
         }
@@ -227,9 +229,7 @@ impl Lab {
     /// The terminal sequence that copies the printed text, the selected message if messages have the focus, or the
     /// whole run.
     pub fn copy(&mut self, printed: Option<Notice>) -> Result<String, UiText> {
-        let message = self
-            .selected_message()
-            .filter(|_| self.panes.focus == Pane::Next && !self.facts.messages.is_empty());
+        let message = if self.panes.focus == Pane::Next { self.selected_message() } else { None };
         let (text, what) = match (printed, message) {
             (Some(Notice::Text(text)), _) => (text, "notice.copied-text"),
             (_, Some(flight)) => {

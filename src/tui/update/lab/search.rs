@@ -42,7 +42,8 @@ impl Lab {
     pub(super) fn poll_search(&mut self, time: Duration) -> Option<bool> {
         let task = self.search_task.as_mut()?;
         let (report, is_over) = task.search.as_ref()?.poll();
-        (task.report, task.elapsed) = (report, task.elapsed + time);
+        task.report = report;
+        task.elapsed = task.elapsed + time;
         let ends = is_over || task.elapsed > SEARCH_TIMEOUT;
         task.search.take_if(|_| ends);
         Some(ends)
@@ -77,7 +78,8 @@ impl Lab {
     /// If losing the selected entry needs `batch=1`: the commands that begin such a run, and those that lose it there.
     fn loss_with_single_entries(&self) -> Option<(Vec<ScriptCommand>, Vec<ScriptCommand>)> {
         let Finding::Entry(entry) = self.selected_finding()?.1 else { return None };
-        let (mut replay, mut start) = (Session::new(self.session.setup().clone()).ok()?, Vec::new());
+        let mut replay = Session::new(self.session.setup().clone()).ok()?;
+        let mut start = Vec::new();
         for line in self.session.with_single_entries() {
             let command = replay.parse(&line).ok()??;
             replay.run(command.clone(), &mut |_| {}).ok()?;

@@ -20,7 +20,8 @@ fn step_clamped(index: usize, by: isize, count: usize) -> usize {
 impl Lab {
     /// Focuses a pane and opens it if necessary.
     pub fn focus(&mut self, pane: Pane) {
-        (self.panes.focus, self.previews_node) = (pane, false);
+        self.panes.focus = pane;
+        self.previews_node = false;
         match pane {
             Pane::Next | Pane::Now => self.panes.side = None,
             Pane::Time => self.panes.timeline = true,
@@ -72,8 +73,8 @@ impl Lab {
             self.toggle_timeline();
             return true;
         }
-        match self.explanation.back_stack.pop().filter(|_| self.panes.focus == Pane::Now) {
-            Some(explained) => {
+        match self.explanation.back_stack.pop() {
+            Some(explained) if self.panes.focus == Pane::Now => {
                 let answer = self.show_explained(explained);
                 // After a question, it goes back to where the question came from.
                 if (answer.question.is_some() || self.selected_step().is_some())
@@ -82,8 +83,8 @@ impl Lab {
                     self.focus(Pane::Next);
                 }
             }
-            None if std::mem::take(&mut self.panes.zoomed) => {}
-            None => self.focus(Pane::Next),
+            _ if self.panes.zoomed => self.panes.zoomed = false,
+            _ => self.focus(Pane::Next),
         }
         true
     }
@@ -111,10 +112,11 @@ impl Lab {
         match pane {
             Pane::Next if self.panes.sequence => self.move_in_sequence(by),
             Pane::Next => {
-                let (due, choice) = (self.pending_events(), self.current_event());
+                let due = self.pending_events();
+                let choice = self.current_event();
                 let index = due.iter().position(|target| Some(*target) == choice).unwrap_or(0);
-                (self.selected_event, self.previews_node) =
-                    (due.get(step_wrapping(index, by, due.len())).copied(), false);
+                self.selected_event = due.get(step_wrapping(index, by, due.len())).copied();
+                self.previews_node = false;
             }
             Pane::Algorithm => self.move_in_code(by),
             Pane::Outlook => {
@@ -162,7 +164,8 @@ impl Lab {
         let present = self.session.history().cursor();
         match target {
             Some(Target::Node(node)) => {
-                (self.node, self.node_pinned) = (node, true);
+                self.node = node;
+                self.node_pinned = true;
                 let earlier = self.hint.take();
                 self.hint = self.suggestion();
                 // If the hint asked for this node, its second half matters more than the effect of a crash.
@@ -172,7 +175,8 @@ impl Lab {
             }
             Some(Target::Message(_) | Target::Timer(..)) => {
                 self.select_step(None);
-                (self.selected_event, self.previews_node) = (target, false)
+                self.selected_event = target;
+                self.previews_node = false;
             }
             Some(Target::Entry(node, index)) => {
                 self.node = node;

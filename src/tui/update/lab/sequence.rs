@@ -24,7 +24,8 @@ impl Lab {
     }
 
     pub(super) fn move_in_sequence(&mut self, by: isize) {
-        let (rows, pending) = (self.row_count(), self.pending_events());
+        let rows = self.row_count();
+        let pending = self.pending_events();
         let current = self.current_event();
         let here = match self.selected_step().and_then(|step| self.row_of(step)) {
             Some(row) => row,

@@ -33,9 +33,11 @@ const AMPLE_CODE_ROWS: usize = 11;
 const EDGE: usize = 2;
 
 pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
-    let (listing, theme) = (cx.lab.listing(), cx.theme);
+    let listing = cx.lab.listing();
+    let theme = cx.theme;
     let inner = painter.titled(area, &spell(&entries::title(&listing, cx), theme));
-    let (columns, height) = (usize::from(inner.width), usize::from(inner.height));
+    let columns = usize::from(inner.width);
+    let height = usize::from(inner.height);
     if let Some(step) = entries::step_label(&listing, cx) {
         let step = format!(" {step} ");
         let column = inner.right().saturating_sub(width(&step) as u16);
@@ -97,7 +99,7 @@ fn first_visible(rows: &[(CodeRow, Line<'_>)], listing: &Listing<'_>, room: usiz
 }
 
 fn code_lines(listing: &Listing<'_>, cx: Context<'_>, columns: usize) -> Vec<(CodeRow, Line<'static>)> {
-    let selected = listing.selected().filter(|_| cx.lab.panes.focus == Pane::Algorithm);
+    let selected = if cx.lab.panes.focus == Pane::Algorithm { listing.selected() } else { None };
     let mut lines = Vec::new();
     for row in listing.rows() {
         let is_active = row.handler().is_some_and(|index| listing.trace.includes(index));
@@ -109,7 +111,7 @@ fn code_lines(listing: &Listing<'_>, cx: Context<'_>, columns: usize) -> Vec<(Co
                 (CodeRow::Handler(_), ..) if is_active => cx.theme.accent,
                 _ => cx.theme.text,
             };
-            let highlight = (Some(row) == selected).then_some(cx.theme.highlight);
+            let highlight = if Some(row) == selected { Some(cx.theme.highlight) } else { None };
             lines
                 .extend(wrapped(&entry, style, highlight, cx.theme, columns).into_iter().map(|it| (row, it)));
         }
@@ -138,7 +140,8 @@ fn wrapped(
         Diff::Removed => format!("{effect} − {indent}"),
         Diff::Added => format!("{effect} + {indent}"),
     };
-    let (inset, aside) = (width(&head), spell(&entry.aside, theme));
+    let inset = width(&head);
+    let aside = spell(&entry.aside, theme);
     let room = columns.saturating_sub(inset + EDGE);
     // Continued rows are indented further.
     let text = spell(&entry.text, theme);
@@ -149,9 +152,12 @@ fn wrapped(
     // A citation is not worth a row.
     let aside =
         if is_crowded && entry.depth == 0 { String::new() } else { cut(&aside, room, theme.glyphs.more) };
-    texts.extend((is_crowded && entry.depth > 0).then(String::new));
-    let (last, aside_style) =
-        (texts.len() - 1, if entry.effect == Effect::Ran { theme.changed } else { theme.dim });
+    if is_crowded && entry.depth > 0 {
+        texts.push(String::new());
+    }
+
+    let last = texts.len() - 1;
+    let aside_style = if entry.effect == Effect::Ran { theme.changed } else { theme.dim };
     let row = |(index, text): (usize, String)| {
         let head = if index == 0 { head.clone() } else { " ".repeat(inset) };
         let aside = if index == last { aside.as_str() } else { "" };
@@ -172,8 +178,10 @@ fn marks(theme: Theme) -> [&'static str; 3] {
 /// Replaces mathematical signs in ASCII mode.
 fn spell(text: &str, theme: Theme) -> String {
     const PLAIN: [(&str, &str); 5] = [("←", "<-"), ("→", "->"), ("≠", "!="), ("≤", "<="), ("§", "#")];
-    let plain = PLAIN.iter().filter(|_| !theme.glyphs.is_unicode);
-    plain.fold(text.into(), |text: String, (sign, plain)| text.replace(sign, plain))
+    if theme.glyphs.is_unicode {
+        return text.into();
+    }
+    PLAIN.iter().fold(text.into(), |text: String, (sign, plain)| text.replace(sign, plain))
 }
 
 /// The verdicts on the injected bugs.
@@ -199,15 +207,13 @@ fn legend(listing: &Listing<'_>, cx: Context<'_>, columns: usize) -> Line<'stati
 /// The keys of the pane, the most important first.
 fn key_line(listing: &Listing<'_>, cx: Context<'_>, columns: usize) -> Line<'static> {
     let item = |key: &str, label: &str| format!("`{key}` {}", cx.catalog.get(label));
-    let has_bugs = cx.lab.facts.profile.bugs().next().is_some();
-    let items = [
-        listing.selected_action().ok().map(|(label, _)| item("enter", label)),
-        Some(item("↑↓", "algorithm.select")),
-        has_bugs.then(|| item("/", "keys.find-bug")),
-        has_bugs.then(|| item("b", "algorithm.next-changeable")),
-    ];
-    let text =
-        fitting(items.into_iter().flatten().map(|it| cx.theme.spell_arrows(&it).into_owned()), columns);
+    let mut items = Vec::from_iter(listing.selected_action().ok().map(|(label, _)| item("enter", label)));
+    items.push(item("↑↓", "algorithm.select"));
+    if cx.lab.has_bugs() {
+        items.extend([item("/", "keys.find-bug"), item("b", "algorithm.next-changeable")]);
+    }
+
+    let text = fitting(items.iter().map(|item| cx.theme.spell_arrows(item).into_owned()), columns);
     with_keys(&text, cx.theme.dim, cx.theme)
         .into_iter()
         .map(|(text, style)| Span::styled(text, style))

@@ -2,30 +2,21 @@
 
 use super::timeline::MAX_NAME_WIDTH;
 use super::{events, timeline_legend};
-use crate::model::{NodeSet, ProtocolOption, UiText, text::join};
+use crate::model::{ProtocolOption, UiText, text::join};
 use crate::session::{Stop, describe};
 use crate::tui::state::lab::Notice;
+use crate::tui::state::lab::summary::MAX_OMITTED;
 use crate::tui::state::pane::Pane;
 use crate::tui::state::{Action, UiCommand};
 use crate::tui::view::node_table::TableView;
 use crate::tui::view::{Context, Painter, cut, shortened, width};
 use ratatui::layout::{Margin, Rect};
 use ratatui::style::Style;
+use ratatui::text::{Line, Span};
 
 /// The maximum number of rows of a notice.
 const MAX_NOTICE_ROWS: usize = 3;
 const GAP: usize = 3;
-/// The facts that a narrow status line leaves out, in this order. The map and the table show them too.
-const MINOR_FACTS: [&str; 8] = [
-    "status.ballots",
-    "status.up",
-    "status.term",
-    "status.view",
-    "table.ballot",
-    "status.partitioned",
-    "status.links-down",
-    "status.coordinator",
-];
 
 /// How much the status line has given up in order to fit. Each step includes the earlier ones.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -36,7 +27,7 @@ enum Squeeze {
     ShortVerdict,
     NoProtocol,
     NoStep,
-    /// Leaves out this many [`MINOR_FACTS`].
+    /// Leaves out this many minor facts.
     NoFacts(usize),
     /// The footer says so too.
     NoPlayback,
@@ -49,18 +40,18 @@ impl Squeeze {
         use Squeeze::{
             NoBranch, NoFacts, NoPlayback, NoProtocol, NoSetup, NoStep, Nothing, ShortFacts, ShortVerdict,
         };
-        let facts = (1..=MINOR_FACTS.len()).map(NoFacts);
+        let facts = (1..=MAX_OMITTED).map(NoFacts);
         [Nothing, NoSetup, ShortFacts, ShortVerdict, NoProtocol, NoStep]
             .into_iter()
             .chain(facts)
             .chain([NoPlayback, NoBranch])
     }
 
-    fn omitted_facts(self) -> &'static [&'static str] {
+    fn omitted_facts(self) -> usize {
         match self {
-            Squeeze::NoFacts(count) => &MINOR_FACTS[..count],
-            Squeeze::NoPlayback | Squeeze::NoBranch => &MINOR_FACTS,
-            _ => &[],
+            Squeeze::NoFacts(count) => count,
+            Squeeze::NoPlayback | Squeeze::NoBranch => MAX_OMITTED,
+            _ => 0,
         }
     }
 }
@@ -144,37 +135,15 @@ fn summary(cx: Context<'_>, squeeze: Squeeze) -> String {
         return describe::sentences(lab.title.iter().map(|text| catalog.format(text)));
     }
 
-    let mut parts = Vec::new();
-    if lab.commands.journal.is_behind() {
-        parts.push(UiText::plain("kept.not-saved"));
-    }
-    let history = lab.session.history();
-    parts.extend(lab.overview.summary.iter().map(|part| crate::why::given::qualify(part.clone(), history)));
-    let all = lab.facts.nodes.len();
-    parts.push(UiText::plain("status.up").with("count", all - lab.facts.down().len()).with("all", all));
-    if lab.facts.cuts.iter().any(|cut| !cut.is_empty()) {
-        parts.push(network(cx));
-    }
-
-    parts.retain(|part| !squeeze.omitted_facts().contains(&&*part.key));
-    let texts = parts.iter().map(|part| catalog.format_as(part, squeeze >= Squeeze::ShortFacts));
+    let facts = lab.summary(squeeze.omitted_facts());
+    let texts = facts.iter().map(|fact| catalog.format_as(fact, squeeze >= Squeeze::ShortFacts));
     join(texts, &format!(" {} ", cx.theme.glyphs.dot))
-}
-
-/// The state of a network with cut links.
-fn network(cx: Context<'_>) -> UiText {
-    let cut_off = cx.lab.diagram.cut_off();
-    if cut_off.is_empty() {
-        return UiText::plain("status.links-down");
-    }
-    let names = |nodes: &NodeSet| join(nodes.iter(), ",");
-    let groups = join(cx.lab.diagram.rooms.iter().map(names), " | ");
-    UiText::plain("status.partitioned").with("groups", groups).with("names", names(&cut_off))
 }
 
 /// Whether the guarantees hold, or the name of the first violated one.
 pub fn verdict(cx: Context<'_>, short: bool) -> String {
-    let (catalog, glyphs) = (cx.catalog, cx.theme.glyphs);
+    let catalog = cx.catalog;
+    let glyphs = cx.theme.glyphs;
     let [first, others @ ..] = &cx.lab.facts.ledger.violations[..] else {
         // Beside the verdict on a bug, which is about other runs, it matters that this one is about this run.
         let key = if cx.lab.facts.broken.is_empty() { "status.safe" } else { "status.safe-here" };
@@ -206,17 +175,20 @@ fn setup(cx: Context<'_>) -> String {
     let options = facts.profile.choices.iter().filter(is_set);
     let mut parts: Vec<String> =
         options.map(|option| format!("{}={}", option.name, option.get(&facts.config))).collect();
-    parts.extend(match &cx.lab.session.setup().recording {
+    match &cx.lab.session.setup().recording {
         // Names that cannot be typed are replaced by `n1` and so on.
-        Some(recording) => recording.own_names.is_none().then(|| recording.describe_renaming().join("  ")),
-        None => Some(cx.catalog.fill("lab.seed", &[("seed", facts.config.seed.into())])),
-    });
+        Some(recording) if recording.own_names.is_none() => {
+            parts.push(recording.describe_renaming().join("  "))
+        }
+        Some(_) => {}
+        None => parts.push(cx.catalog.fill("lab.seed", &[("seed", facts.config.seed.into())])),
+    }
     parts.join(&format!(" {} ", cx.theme.glyphs.dot))
 }
 
 /// The answer to the last key or command, if there is one.
 pub fn notice(cx: Context<'_>) -> Option<(String, Style)> {
-    let (theme, catalog) = (cx.theme, cx.catalog);
+    let Context { theme, catalog, .. } = cx;
     Some(match cx.lab.notice.as_ref()? {
         Notice::Info(text) => (catalog.format(text), theme.warn),
         Notice::Success(text) => (format!("{} {}", theme.glyphs.yes, catalog.format(text)), theme.good()),
@@ -239,7 +211,7 @@ pub fn hint(cx: Context<'_>, short: bool) -> Option<(String, Style)> {
 
 /// A hint that takes priority over the suggestion of what to try next.
 pub fn remark(cx: Context<'_>, short: bool) -> Option<(String, Style)> {
-    let (theme, catalog, lab) = (cx.theme, cx.catalog, cx.lab);
+    let Context { theme, catalog, lab } = cx;
     let about = match lab.panes.focus {
         Pane::Servers => Some(match lab.overview.table.columns.get(lab.panes.heading) {
             Some(column) => catalog.format(&column.about),
@@ -272,27 +244,34 @@ pub fn notice_lines(cx: Context<'_>, screen: Rect) -> Vec<String> {
 
 /// Draws a notice, or else a hint if there is a row for it. A long notice covers the rows next to it.
 pub fn draw_notice(painter: &mut Painter<'_>, row: Rect, explanation: Rect, cx: Context<'_>) {
-    let (theme, screen) = (cx.theme, painter.buffer.area);
-    let columns = usize::from(screen.width) - 2;
-    let Some((_, style)) = notice(cx) else {
-        // The backticks around keys are not drawn.
-        let fits = |text: &str| width(&theme.spell_arrows(text)) - text.matches('`').count() <= columns;
-        let fitting = hint(cx, false).filter(|(text, _)| fits(text)).or_else(|| hint(cx, true));
-        if let Some((text, style)) = fitting.filter(|_| !row.is_empty()) {
-            painter.clear(row, theme.background);
-            let text = if fits(&text) { text } else { cut(&text, columns, theme.glyphs.more) };
-            let spans = super::with_keys(&text, style, theme);
-            let line: ratatui::text::Line<'_> =
-                spans.into_iter().map(|(text, style)| ratatui::text::Span::styled(text, style)).collect();
-            painter.lines(row.inner(Margin::new(1, 0)), [&line]);
-        }
-        return;
-    };
+    let Some((_, style)) = notice(cx) else { return draw_hint(painter, row, cx) };
+    let screen = painter.buffer.area;
     let lines = notice_lines(cx, screen);
-    let (height, top) = (lines.len() as u16, if row.is_empty() { explanation.y } else { row.y });
+    let height = lines.len() as u16;
+    let top = if row.is_empty() { explanation.y } else { row.y };
+
     let area = Rect { y: top.min(screen.bottom() - 1 - height), height, ..screen };
-    painter.clear(area, if height > 1 { theme.raised } else { theme.background });
+    painter.clear(area, if height > 1 { cx.theme.raised } else { cx.theme.background });
     for (line, row) in lines.iter().zip(area.rows()) {
         painter.put(row, (row.x + 1, row.y), line, style);
     }
+}
+
+fn draw_hint(painter: &mut Painter<'_>, row: Rect, cx: Context<'_>) {
+    if row.is_empty() {
+        return;
+    }
+    let theme = cx.theme;
+    let columns = usize::from(painter.buffer.area.width) - 2;
+    // The backticks around keys are not drawn.
+    let fits = |text: &str| width(&theme.spell_arrows(text)) - text.matches('`').count() <= columns;
+
+    let whole = hint(cx, false).filter(|(text, _)| fits(text));
+    let Some((text, style)) = whole.or_else(|| hint(cx, true)) else { return };
+    let text = if fits(&text) { text } else { cut(&text, columns, theme.glyphs.more) };
+
+    let spans = super::with_keys(&text, style, theme);
+    let line: Line<'_> = spans.into_iter().map(|(text, style)| Span::styled(text, style)).collect();
+    painter.clear(row, theme.background);
+    painter.lines(row.inner(Margin::new(1, 0)), [&line]);
 }

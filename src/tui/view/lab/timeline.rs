@@ -130,7 +130,8 @@ fn draw_steps(painter: &mut Painter<'_>, line: Rect, grid: &Grid, index: usize, 
 
 /// The mark for a step. Crashes, restarts, requests and timeouts show the letter of their key.
 fn moment_glyph(cx: Context<'_>, id: MomentId) -> (&'static str, Style) {
-    let (theme, history) = (cx.theme, cx.lab.session.history());
+    let theme = cx.theme;
+    let history = cx.lab.session.history();
     let moment = history.moment(id);
     let broke = moment.is_some_and(|moment| !moment.mark.broke.is_empty());
     let style = if broke { theme.bad } else { theme.strong };

@@ -39,11 +39,15 @@ const TIMELINE_ROWS: u16 = 3;
 
 /// The pane that covers the picture, if one is open.
 fn open_pane(lab: &Lab) -> Option<Pane> {
-    lab.panes.side.or((lab.panes.focus == Pane::Now).then_some(Pane::Now))
+    match lab.panes.side {
+        None if lab.panes.focus == Pane::Now => Some(Pane::Now),
+        side => side,
+    }
 }
 
 pub fn draw(painter: &mut Painter<'_>, cx: Context<'_>) {
-    let (lab, area) = (cx.lab, painter.buffer.area);
+    let lab = cx.lab;
+    let area = painter.buffer.area;
     if area.width < MIN_SIZE.0 {
         return painter.paragraph(area, cx.catalog.get("lab.too-small"), cx.theme.text);
     }
@@ -93,7 +97,7 @@ fn add_search(panel: &mut Panel, task: &SearchTask, cx: Context<'_>) {
 }
 
 pub fn panel(state: &State, cx: Context<'_>) -> Panel {
-    let (lab, catalog) = (cx.lab, cx.catalog);
+    let Context { lab, catalog, .. } = cx;
     let protocol = catalog.get(&format!("protocol.{}", lab.facts.profile.name)).to_string();
     let mut panel = Panel {
         screen: ScreenKind::Lab,
@@ -114,7 +118,8 @@ pub fn panel(state: &State, cx: Context<'_>) -> Panel {
     });
     if let Some(Notice::Text(text)) = &lab.notice {
         panel.add([Item::text(Look::Preformatted, text)]);
-        (panel.leave, panel.controls) = (None, vec![vec![close]]);
+        panel.leave = None;
+        panel.controls = vec![vec![close]];
     } else if let Some(task) = &lab.search_task {
         add_search(&mut panel, task, cx);
         panel.controls = vec![[close].into_iter().chain(enter).collect()];
@@ -199,24 +204,27 @@ fn node_actions(lab: &Lab, catalog: &MessageCatalog) -> Vec<Item> {
 }
 
 fn run_controls(lab: &Lab, catalog: &MessageCatalog) -> Vec<Item> {
-    let (step, has_phases) = (Item::main(catalog.get("keys.step"), command(lab, "step")), lab.task.is_none());
+    let step = Item::main(catalog.get("keys.step"), command(lab, "step"));
+    let has_phases = lab.task.is_none();
     let mut row = vec![
         Item::button("back", catalog.get("keys.back"), command(lab, "undo")),
         button(lab, "why", catalog.get("keys.why")),
         button(lab, "play", catalog.get(if lab.clock.playing { "footer.pause" } else { "keys.play" })),
         Item { look: if has_phases { Look::Button } else { Look::Main }, ..step },
     ];
-    row.extend(has_phases.then(|| Item {
-        name: "phase".into(),
-        ..Item::main(catalog.get("keys.phase"), command(lab, "phase"))
-    }));
+    if has_phases {
+        row.push(Item {
+            name: "phase".into(),
+            ..Item::main(catalog.get("keys.phase"), command(lab, "phase"))
+        });
+    }
     row
 }
 
 /// The button that switches between the map and the sequence diagram. With the diagram, also those that move through
 /// its rows, and the selected row.
 fn add_sequence(panel: &mut Panel, enter: Option<Item>, cx: Context<'_>) {
-    let (lab, catalog) = (cx.lab, cx.catalog);
+    let Context { lab, catalog, .. } = cx;
     let label = if lab.panes.sequence { "pane.map" } else { "sequence.title" };
     let mut row = vec![button(lab, "sequence", catalog.get(label))];
     if lab.panes.sequence {
@@ -232,7 +240,7 @@ fn add_sequence(panel: &mut Panel, enter: Option<Item>, cx: Context<'_>) {
 
 /// The last step, what to try next, and the messages in flight.
 fn add_step(panel: &mut Panel, cx: Context<'_>) {
-    let (lab, catalog) = (cx.lab, cx.catalog);
+    let Context { lab, catalog, .. } = cx;
     let spans = explanation::sentences(cx).concat();
     let parts = spans.iter().map(|(words, style)| (words.as_str(), *style == cx.theme.key));
     let mut explanation = with_buttons(Look::Plain, parts, catalog);
@@ -246,7 +254,10 @@ fn add_step(panel: &mut Panel, cx: Context<'_>) {
         with_buttons(look, text.split('`').zip([false, true].into_iter().cycle()), catalog)
     }));
     add_offers(panel, cx);
-    panel.add((!lab.facts.messages.is_empty()).then(|| Item::text(Look::Heading, catalog.get("pane.next"))));
+
+    if !lab.facts.messages.is_empty() {
+        panel.add([Item::text(Look::Heading, catalog.get("pane.next"))]);
+    }
     let current = lab.current_event();
     for target in lab.pending_events() {
         let Target::Message(id) = target else { continue };
@@ -269,7 +280,9 @@ fn add_step(panel: &mut Panel, cx: Context<'_>) {
         }
     }
     let legend = TableView::new(&lab.overview.table).legend(false, cx.theme, catalog);
-    panel.add((!legend.is_empty()).then(|| Item::text(Look::Dim, legend)));
+    if !legend.is_empty() {
+        panel.add([Item::text(Look::Dim, legend)]);
+    }
 }
 
 /// The buttons for what a hint offers by a key or a command that has no button of its own.
@@ -298,7 +311,8 @@ fn add_pane(panel: &mut Panel, pane: Pane, cx: Context<'_>) {
     let (title, rows): (String, Vec<TextRow>) = if pane == Pane::Now {
         (explanation::title(cx), explanation::full(cx, usize::MAX))
     } else {
-        let (buffer, hit_map) = (&mut Buffer::empty(area), HitMap::default());
+        let buffer = &mut Buffer::empty(area);
+        let hit_map = HitMap::default();
         let mut painter = Painter { buffer, theme: cx.theme, catalog: cx.catalog, hit_map };
         (cx.catalog.get(&pane.title()).into(), side_panes::rows(&mut painter, area, pane, cx))
     };
@@ -308,9 +322,12 @@ fn add_pane(panel: &mut Panel, pane: Pane, cx: Context<'_>) {
             rows.iter().map(|(_, line)| line.to_string().trim().to_string()).collect::<Vec<_>>().join(" ");
         let selected = rows.iter().any(|(_, line)| line.style == cx.theme.highlight);
         let select = rows[0].0.map(|target| UiCommand::Action(Action::Select(pane, Some(target))));
-        panel.add((!text.is_empty()).then(|| match select {
+        if text.is_empty() {
+            continue;
+        }
+        panel.add([match select {
             Some(select) => Item { selected, ..Item::choice(format!("option-{index}"), &text, [select]) },
             None => Item::text(Look::Plain, text.as_str()),
-        }));
+        }]);
     }
 }

@@ -12,7 +12,8 @@ use crate::tui::state::{State, UiCommand};
 use crate::tui::view::{article, course, home, review};
 
 pub fn panel(state: &State) -> Panel {
-    let (catalog, home) = (state.catalog(), &state.home);
+    let catalog = state.catalog();
+    let home = &state.home;
     let query = home.filter.as_ref().map(|filter| filter.text());
     let close = screen_binding(state, key("esc").0).map(|(_, command)| command);
     let mut panel = Panel {
@@ -29,10 +30,12 @@ pub fn panel(state: &State) -> Panel {
                 index::absent(&query).map(|name| catalog.fill("home.absent", &[("name", name.into())]));
             panel.add(absent.map(|text| Item::text(Look::Strong, text)));
             add_items(&mut panel, state);
-            (panel.input, panel.needs_typing) = (Some(query), true);
+            panel.input = Some(query);
+            panel.needs_typing = true;
         }
         (None, Some(page @ (CHOICE | CLOSING))) => {
-            (panel.title, panel.page) = (catalog.get("course.title").into(), page.into());
+            panel.title = catalog.get("course.title").into();
+            panel.page = page.into();
             panel.add(course::text(state).into_iter().filter_map(|item| text::of_sheet(item, catalog)));
             add_items(&mut panel, state);
         }
@@ -58,7 +61,9 @@ fn add_items(panel: &mut Panel, state: &State) {
     let lines = home::lines(state);
     let items = state.home.items(state.language);
     let legend = home::status_legend(state);
-    panel.add(lines.is_empty().then(|| Item::text(Look::Dim, state.catalog().get("home.none"))));
+    if lines.is_empty() {
+        panel.add([Item::text(Look::Dim, state.catalog().get("home.none"))]);
+    }
     panel.add(lines.into_iter().zip(items).enumerate().map(|(index, (line, item))| {
         // Selecting the selected item would open it, too.
         let select = (index != state.home.selected).then_some(UiCommand::SelectIndex(index));
@@ -77,7 +82,8 @@ fn add_items(panel: &mut Panel, state: &State) {
 
 /// The tutorial's statements or the review questions, with the details below the selected one.
 fn add_details_list(panel: &mut Panel, state: &State, section: &str) {
-    let (catalog, selected) = (state.catalog(), state.home.selected);
+    let catalog = state.catalog();
+    let selected = state.home.selected;
     let (title, items, details): (_, Vec<SheetItem>, _) = if section == ARTICLE {
         let items = statements().iter().map(|statement| statement.text(catalog.language));
         let items = items.map(|text| SheetItem::plain(Tone::Open(false), text));
@@ -88,7 +94,8 @@ fn add_details_list(panel: &mut Panel, state: &State, section: &str) {
         let items = items.map(|blocks| SheetItem::new(Tone::Open(false), blocks));
         ("exam.revise", items.collect(), review::details(catalog, selected))
     };
-    (panel.title, panel.page) = (catalog.get(title).into(), section.into());
+    panel.title = catalog.get(title).into();
+    panel.page = section.into();
     for (index, item) in items.into_iter().enumerate() {
         let is_open = index == selected;
         let select = (!is_open).then_some(UiCommand::SelectIndex(index));
@@ -97,10 +104,12 @@ fn add_details_list(panel: &mut Panel, state: &State, section: &str) {
             selected: is_open,
             ..Item::choice(format!("option-{index}"), "", select)
         }]);
-        let details =
-            details.iter().filter(|_| is_open).filter_map(|item| text::of_sheet(item.clone(), catalog));
-        panel.add(details.map(|item| Item { indent: 1, ..item }));
+        if is_open {
+            let details = details.iter().filter_map(|item| text::of_sheet(item.clone(), catalog));
+            panel.add(details.map(|item| Item { indent: 1, ..item }));
+        }
     }
+
     let open = screen_binding(state, key("enter").0).map(|(_, command)| command);
     panel.controls = vec![vec![Item::main(catalog.get("keys.lesson"), open)]];
 }

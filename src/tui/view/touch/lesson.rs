@@ -14,7 +14,9 @@ use crate::tui::view::{Painter, lesson, to_area};
 use ratatui::layout::Rect;
 
 pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
-    let (catalog, runner, position) = (state.catalog(), &screen.runner, screen.runner.position());
+    let catalog = state.catalog();
+    let runner = &screen.runner;
+    let position = screen.runner.position();
     // Closing first ends an explanation or an animation.
     let open = 1 + usize::from(screen.why.is_some()) + usize::from(screen.playback.is_some());
     let shown = screen.playback.as_ref().map_or(&screen.diagram, |playback| playback.frame().picture);
@@ -39,7 +41,7 @@ pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
             }
             _ => Picture::Half,
         },
-        on_picture: next.commands.first().cloned().filter(|_| continues),
+        on_picture: if continues { next.commands.first().cloned() } else { None },
         node_colors: text::node_colors(shown, state.theme),
         ..Panel::default()
     };
@@ -56,7 +58,10 @@ pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
     // The texts name this button, so it has one label whether it undoes an action or turns the page.
     let back = Item::button("back", catalog.get("keys.back"), bound("←").map(|(_, command)| command));
     panel.controls.push(vec![back, Item::bound(name, binding, otherwise, catalog), next]);
-    panel.add(screen.rewound.then(|| Item::text(Look::Dim, format!("↶ {}", catalog.get("story.back")))));
+
+    if screen.rewound {
+        panel.add([Item::text(Look::Dim, format!("↶ {}", catalog.get("story.back")))]);
+    }
     panel.add(items.into_iter().filter_map(|item| text::of_sheet(item, catalog)));
     panel
 }
@@ -125,11 +130,19 @@ fn turn_controls(state: &State, screen: &LessonScreen, items: &[SheetItem]) -> V
         let commands = [UiCommand::Lab, UiCommand::Action(Action::Code(CodeChoice::NextChangeable))];
         actions.push(Item::button("break", &label("tab b"), commands));
     }
-    let nodes = screen.show.nodes.iter().filter(|_| has_node_actions).map(|node| Item {
-        selected: node == screen.node,
-        ..Item::choice(format!("node-{}", node.number()), &node.to_string(), [UiCommand::SelectNode(node)])
-    });
-    [nodes.collect(), actions].into_iter().filter(|row: &Vec<Item>| !row.is_empty()).collect()
+
+    let mut nodes = Vec::new();
+    if has_node_actions {
+        for node in screen.show.nodes.iter() {
+            let button = Item::choice(
+                format!("node-{}", node.number()),
+                &node.to_string(),
+                [UiCommand::SelectNode(node)],
+            );
+            nodes.push(Item { selected: node == screen.node, ..button });
+        }
+    }
+    [nodes, actions].into_iter().filter(|row: &Vec<Item>| !row.is_empty()).collect()
 }
 
 /// Gives the whole picture to the diagram.

@@ -10,7 +10,8 @@ use crate::tui::view::{Painter, practice};
 use ratatui::layout::Rect;
 
 pub fn panel(state: &State, practice: &Practice) -> Panel {
-    let (catalog, mistake) = (state.catalog(), practice.mistake());
+    let catalog = state.catalog();
+    let mistake = practice.mistake();
     let (name, who, position) = practice::heading(practice, catalog);
     let bound = |label| screen_binding(state, key(label).0);
     let next = match bound("space") {

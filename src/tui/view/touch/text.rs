@@ -9,32 +9,6 @@ use crate::tui::state::UiCommand;
 use crate::tui::state::touch::{Item, Look, capitalized};
 use crate::tui::theme::{Theme, UNICODE};
 
-/// Messages that name keys in plain words, and their replacements.
-const REWORDED: &[(&str, &str)] = &[
-    ("hint.start", "browser.start"),
-    ("phase.idle", "browser.idle-request"),
-    ("phase.idle-restart", "browser.idle-restart"),
-    ("phase.stalled-cut", "browser.stalled-cut"),
-    ("phase.stalled-client", "browser.stalled-client"),
-    ("phase.over", "browser.over"),
-    ("keys.idle", "browser.idle"),
-    ("keys.unreachable", "browser.unreachable"),
-    ("keys.all-arrived", "browser.all-arrived"),
-    ("lab.reached", "browser.reached"),
-    ("notice.words", "browser.words"),
-    ("notice.running", "browser.running"),
-    ("notice.found", "browser.found"),
-    ("hint.branch", "browser.branch"),
-    ("hint.left", "browser.left"),
-    ("hint.select-left", "browser.left"),
-    ("hint.replay-or-skip", "hint.replay-next"),
-    ("hint.watched-return", "hint.watched"),
-    ("hint.step", "browser.step"),
-    ("pane.about-next", "browser.about-next"),
-    ("pane.about-now", "browser.about-now"),
-    ("round.lab-keys", "browser.lab-keys"),
-];
-
 /// Each key that a text can name, and the label of its button.
 const BUTTONS: [(&str, &str); 17] = [
     ("enter", "browser.send"),
@@ -65,9 +39,10 @@ const LAB_BUTTONS: [(&str, &str); 6] = [
     ("b", "browser.to-break"),
 ];
 
+/// A text that names keys in plain words has a variant with the suffix `-touch`, which names buttons.
 pub fn reworded(text: &UiText, catalog: &MessageCatalog) -> String {
-    let other = REWORDED.iter().find(|(key, _)| text.key == *key);
-    catalog.fill(other.map_or(&*text.key, |(_, other)| *other), &text.values)
+    let variant = format!("{}-touch", text.key);
+    if catalog.has(&variant) { catalog.fill(&variant, &text.values) } else { catalog.format(text) }
 }
 
 /// The label of the button that does what a key does. A digit selects a node.
@@ -75,7 +50,8 @@ pub fn button_label(key: &str, in_lab: bool, catalog: &MessageCatalog) -> String
     if key.starts_with(|ch: char| ch.is_ascii_digit()) {
         return format!("n{}", key.replace('-', "–n"));
     }
-    let mut buttons = LAB_BUTTONS.iter().filter(|_| in_lab).chain(&BUTTONS);
+    let own: &[_] = if in_lab { &LAB_BUTTONS } else { &[] };
+    let mut buttons = own.iter().chain(&BUTTONS);
     let label = buttons.find(|(known, _)| *known == key).map(|(_, label)| catalog.get(label));
     label.map_or(key.into(), capitalized)
 }

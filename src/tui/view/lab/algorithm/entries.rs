@@ -52,11 +52,12 @@ pub fn of(row: CodeRow, listing: &Listing<'_>, cx: Context<'_>) -> Vec<Entry> {
 }
 
 fn handler(index: usize, listing: &Listing<'_>, cx: Context<'_>) -> Entry {
-    let (handler, catalog) = (&listing.code.handlers[index], cx.catalog);
+    let handler = &listing.code.handlers[index];
+    let catalog = cx.catalog;
     let mut text = catalog.get(&listing.code.handler_key(handler)).to_string();
-    let step = cx.lab.session.history().last().filter(|_| listing.trace.handler == Some(index));
-    if let Some(message) =
-        step.filter(|it| matches!(it.event, Event::Deliver(_))).and_then(|it| it.letter.as_ref())
+    if listing.trace.handler == Some(index)
+        && let Some(step) = cx.lab.session.history().last()
+        && let (Event::Deliver(_), Some(message)) = (&step.event, &step.letter)
     {
         text = catalog.fill("algorithm.from", &[("handler", text.into()), ("from", message.from().into())]);
     }
@@ -68,22 +69,31 @@ fn handler(index: usize, listing: &Listing<'_>, cx: Context<'_>) -> Entry {
 /// The option that a row needs, if it is off.
 fn option_hint(option: &str, cx: Context<'_>) -> Option<String> {
     let facts = &cx.lab.facts;
-    (!crate::pseudocode::is_set(option, facts.profile, &facts.config))
-        .then(|| cx.catalog.fill("algorithm.option", &[("name", String::from(option).into())]))
+    if crate::pseudocode::is_set(option, facts.profile, &facts.config) {
+        return None;
+    }
+    Some(cx.catalog.fill("algorithm.option", &[("name", String::from(option).into())]))
 }
 
 /// A line of the paper, followed by the lines that injected bugs put in its place or after it.
 fn line(id: LineId, listing: &Listing<'_>, cx: Context<'_>) -> Vec<Entry> {
-    let (code, line, catalog) = (listing.code, listing.line(id), cx.catalog);
+    let code = listing.code;
+    let line = listing.line(id);
+    let catalog = cx.catalog;
     let changes: Vec<&Change> = listing.injected(id).filter_map(|bug| line.change(bug.name)).collect();
     let has_run = listing.trace.marks.iter().any(|mark| mark.line == id);
     let acted = |change: &Change| listing.trace.bugs.contains(&(id.0, change.bug.as_str()));
-    let (depth, off) = (1 + u16::from(line.indented), option_hint(line.option(), cx));
+    let depth = 1 + u16::from(line.indented);
+    let off = option_hint(line.option(), cx);
     let mut own = Entry { text: catalog.get(&code.line_key(line)).into(), depth, ..Entry::default() };
     match changes.iter().find(|change| change.removes) {
-        Some(change) if change.adds => (own.diff, own.aside) = (Diff::Removed, off.unwrap_or_default()),
+        Some(change) if change.adds => {
+            own.diff = Diff::Removed;
+            own.aside = off.unwrap_or_default();
+        }
         Some(change) => {
-            (own.diff, own.aside) = (Diff::Removed, change.bug.clone());
+            own.diff = Diff::Removed;
+            own.aside = change.bug.clone();
             own.effect = if acted(change) { Effect::BugActed } else { Effect::Idle };
         }
         None => {
@@ -128,7 +138,8 @@ fn with_commands(mark: &Mark, cx: Context<'_>) -> Vec<(&'static str, Datum)> {
     let commands = || {
         let (_, range) = mark.values.iter().find(|(name, _)| *name == "range")?;
         let (_, node) = cx.lab.session.history().last()?.change.as_ref()?;
-        let (log, range) = (node.log()?, range.to_string());
+        let log = node.log()?;
+        let range = range.to_string();
         let mut ends = range.split('–').filter_map(|end| end.parse::<u64>().ok());
         let first = ends.next()?;
         let entries = log.slice(first.checked_sub(1)?, ends.next().unwrap_or(first));
@@ -156,7 +167,10 @@ pub fn caveats(cx: Context<'_>) -> impl Iterator<Item = String> {
 pub fn step_label(listing: &Listing<'_>, cx: Context<'_>) -> Option<String> {
     let step = cx.lab.session.history().last()?;
     let is_shown = (0..listing.code.handlers.len()).any(|index| listing.trace.includes(index));
-    let values = [("node", step.node.filter(|_| is_shown)?.into()), ("step", step.number.into())];
+    if !is_shown {
+        return None;
+    }
+    let values = [("node", step.node?.into()), ("step", step.number.into())];
     Some(cx.catalog.fill("algorithm.step", &values))
 }
 

@@ -1,0 +1,50 @@
+//! The facts that the status line states about the cluster, and which of them it can do without.
+
+use super::Lab;
+use crate::model::{NodeSet, UiText, text::join};
+use crate::why::given::qualify;
+
+/// The facts that a narrow status line leaves out, in this order. The map and the table show them too.
+const MINOR_FACTS: [&str; 8] = [
+    "status.ballots",
+    "status.up",
+    "status.term",
+    "status.view",
+    "table.ballot",
+    "status.partitioned",
+    "status.links-down",
+    "status.coordinator",
+];
+
+/// The largest number of facts that can be left out.
+pub(crate) const MAX_OMITTED: usize = MINOR_FACTS.len();
+
+impl Lab {
+    /// The main facts of the cluster, without the first `omitted` of the minor ones.
+    pub(crate) fn summary(&self, omitted: usize) -> Vec<UiText> {
+        let mut facts = Vec::new();
+        if self.commands.journal.is_behind() {
+            facts.push(UiText::plain("kept.not-saved"));
+        }
+        facts.extend(self.overview.summary.iter().map(|fact| qualify(fact.clone(), self.session.history())));
+
+        let all = self.facts.nodes.len();
+        facts.push(UiText::plain("status.up").with("count", all - self.facts.down().len()).with("all", all));
+        if self.facts.cuts.iter().any(|cut| !cut.is_empty()) {
+            facts.push(self.cut_network());
+        }
+
+        facts.retain(|fact| !MINOR_FACTS[..omitted].contains(&&*fact.key));
+        facts
+    }
+
+    fn cut_network(&self) -> UiText {
+        let cut_off = self.diagram.cut_off();
+        if cut_off.is_empty() {
+            return UiText::plain("status.links-down");
+        }
+        let names = |nodes: &NodeSet| join(nodes.iter(), ",");
+        let groups = join(self.diagram.rooms.iter().map(names), " | ");
+        UiText::plain("status.partitioned").with("groups", groups).with("names", names(&cut_off))
+    }
+}
