@@ -189,6 +189,7 @@ pub fn perform(state: &mut State, command: UiCommand) {
                 state.settings.take_warning().unwrap_or_else(|| UiText::plain(format!("theme.{name}")));
             notify(state, text);
         }
+        UiCommand::Action(Action::Lesson(id)) => address::open(state, id),
         UiCommand::Action(action) => lab::perform(state, action),
         other => perform_on_screen(state, other),
     }

@@ -40,6 +40,23 @@ fn item(label: UiText, action: Action) -> MenuItem {
     }
 }
 
+fn items_of(kind: MenuKind, lab: &Lab) -> Vec<MenuItem> {
+    match kind {
+        MenuKind::Palette => palette::items(lab),
+        MenuKind::View => items::views(lab),
+        MenuKind::NewRun => items::new_runs(lab),
+        MenuKind::Network => network::items(lab),
+        MenuKind::BreakRule => bugs::instructive(lab),
+        MenuKind::FindBug => bugs::all(lab),
+        MenuKind::LineBugs => bugs::of_selected_line(lab),
+        MenuKind::Leader => items::leaders(lab),
+        MenuKind::Compare => items::comparisons(lab),
+        MenuKind::Why => questions::offered(lab),
+        MenuKind::FindQuestion => questions::all(lab),
+        MenuKind::Protocol => items::protocols(),
+    }
+}
+
 #[derive(Debug)]
 pub struct Menu {
     pub kind: MenuKind,
@@ -54,7 +71,7 @@ pub struct Menu {
 
 impl Menu {
     pub fn new(kind: MenuKind, lab: &Lab, language: Language) -> Menu {
-        let mut items = items::items(kind, lab);
+        let mut items = items_of(kind, lab);
         let has_filter = matches!(kind, MenuKind::Palette | MenuKind::FindBug | MenuKind::FindQuestion);
         if !has_filter {
             for (item, digit) in items.iter_mut().zip(DIGITS).filter(|(item, _)| item.key.is_empty()) {

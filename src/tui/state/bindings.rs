@@ -237,7 +237,7 @@ fn in_turn(screen: &LessonScreen, code: KeyCode) -> Option<Binding> {
 /// All keys that may do something here, in the order of the help.
 pub fn help_keys(state: &State) -> Vec<Key> {
     let mut all: Vec<Key> = if state.screens.lab().is_some() { keys::all() } else { Vec::new() };
-    let in_browser: &[_] = if IN_BROWSER { &BROWSER_KEYS } else { &[] };
+    let in_browser: &[&'static str] = if IN_BROWSER { &BROWSER_KEYS } else { &[] };
     for key in KEYS.iter().chain(in_browser).copied().map(keys::key) {
         if !all.contains(&key) {
             all.push(key);
@@ -302,8 +302,10 @@ fn deliver_label(screen: &LessonScreen, state: &State) -> UiText {
     let Some(message) = screen.selected_message() else { return UiText::plain("keys.nothing") };
     let word = state.catalog().format(&message.word);
     let fits = MAX_NARROW_LABEL.get(screen.needed_keys().count()).is_some_and(|max| width(&word) <= *max);
+    // The keys of node actions need the room, and the key for a hint must stay visible.
+    let wide = if screen.has_node_actions() { WIDE + 20 } else { WIDE };
     let key = match state.size.0 {
-        WIDE.. => message.key("keys.deliver-own", "keys.deliver"),
+        columns if columns >= wide => message.key("keys.deliver-own", "keys.deliver"),
         _ if !fits => "keys.deliver-short",
         _ => message.key("keys.deliver-own", "keys.deliver-narrow"),
     };

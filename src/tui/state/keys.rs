@@ -232,5 +232,6 @@ pub fn action_label(lab: &Lab, name: &'static str) -> UiText {
         _ => format!("keys.{name}"),
     };
     let message = lab.selected_message().map(|flight| flight.letter.id().to_string());
-    UiText::plain(key).with("node", lab.node).with("message", message)
+    let node = if name == "restart" { lab.restart_target() } else { lab.node };
+    UiText::plain(key).with("node", node).with("message", message)
 }

@@ -237,6 +237,8 @@ pub struct Lab {
     pub outlook_pane: OutlookPane,
     pub verdicts: Option<what_if::Verdicts>,
     pub(crate) watched: Option<what_if::WatchedRun>,
+    /// Set while `g` waits for the search. The flag says whether the algorithm has room beside the cluster.
+    pub(crate) queued_watch: Option<bool>,
     pub is_covered: bool, // whether a menu, a prompt or the help has the keys
     pub notice: Option<Notice>,
     pub pending_action: Option<Action>, // an overlay requested by a command
@@ -271,6 +273,7 @@ impl Lab {
             search_task: None,
             verdicts: None,
             watched: None,
+            queued_watch: None,
             is_covered: false,
             outlook_pane: OutlookPane::default(),
             notice: None,
@@ -293,6 +296,16 @@ impl Lab {
 
     pub(crate) fn is_selected_up(&self) -> bool {
         self.facts.node(self.node).is_some_and(|node| node.up)
+    }
+
+    /// The node that `r` restarts: the selected one, unless the selection has merely followed a new leader.
+    pub(crate) fn restart_target(&self) -> NodeId {
+        let is_running = self.facts.node(self.node).is_some_and(|node| node.up && !node.paused);
+        if self.node_pinned || self.task.is_some() || !is_running {
+            return self.node;
+        }
+        let down = self.facts.nodes.iter().find(|node| !node.up);
+        down.map_or(self.node, |node| node.id)
     }
 
     /// Whether no link is cut or slow.

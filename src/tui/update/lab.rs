@@ -3,7 +3,6 @@
 //! During the learner's turn, the lab continues the lesson's run and its events count toward the task.
 //! Otherwise it works on a copy, and the lesson resumes where it was.
 
-use super::address;
 use crate::catalog::{self, ProtocolEntry, Setup};
 use crate::i18n::Language;
 use crate::lesson::runner::Page;
@@ -44,6 +43,7 @@ pub fn perform(state: &mut State, action: Action) {
     let Some(lab) = screens.lab_mut() else { return };
     let last_notice = lab.notice.take();
     let origin = lab.origin();
+    lab.queued_watch = None;
 
     match action {
         Action::Menu(_)
@@ -57,7 +57,6 @@ pub fn perform(state: &mut State, action: Action) {
             perform_in_overlay(screens, Action::Links, language);
             return perform(state, *action);
         }
-        Action::Lesson(id) => return address::open(state, id),
         Action::NextPhase => lab.play_phase(catalog),
         Action::PreviousPhase => lab.back_one_phase(),
         Action::Undo => lab.undo(),

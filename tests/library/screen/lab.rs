@@ -234,7 +234,7 @@ fn restarting_a_run_keeps_the_old_one() {
     }
     let mut app = led(&[]);
     press(&mut app, ":help\r");
-    assert!(column(&app).contains("Find an action"), "{}", column(&app));
+    assert!(column(&app).contains("next phase"), "{}", column(&app));
     press(&mut app, "\u{1b}:reset\r");
     assert_eq!(lab(&app).facts.step, 0);
 }

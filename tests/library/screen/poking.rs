@@ -324,6 +324,26 @@ fn four_keys_break_a_rule_and_show_the_step_that_does_the_harm() {
 }
 
 #[test]
+fn g_waits_for_the_search_and_works_after_the_algorithm_is_closed() {
+    for keys in ["b1g", "b1\u{1b}g"] {
+        let mut app = home_lab("raft", keys);
+        assert!(words(&mut app, NORMAL).contains("Searching for a failing run"));
+        while !lab(&app).clock.playing {
+            assert!(app.wake_in().is_some());
+            std::thread::sleep(Duration::from_millis(20));
+            app.pass(Duration::ZERO);
+        }
+        assert_eq!(lab(&app).session.other_runs().count(), 1);
+    }
+}
+
+#[test]
+fn r_restarts_the_killed_leader_after_the_selection_has_moved_on() {
+    let app = home_lab("raft", "→→→kk:run until leaders|length == 1\rr");
+    assert_eq!(last_event(&app), Event::Restart(node(1)));
+}
+
+#[test]
 fn every_instructive_bug_leads_to_a_violation() {
     for entry in PROTOCOLS.iter().filter(|entry| entry.profile.bugs().next().is_some()) {
         let bugs = labels(&home_lab(entry.profile.name, "b")).len() - 2;

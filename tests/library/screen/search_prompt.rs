@@ -183,7 +183,7 @@ fn the_search_prompt_fits_at_every_size() {
         for size in sizes {
             let seen = screen(&mut app, size);
             assert!(
-                seen.contains(if language == Language::En { "No run found" } else { "没有找到" }),
+                seen.contains(if language == Language::En { "No run found" } else { "在搜索范围" }),
                 "{seen}"
             );
         }

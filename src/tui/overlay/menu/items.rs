@@ -1,6 +1,6 @@
 //! The items of each menu.
 
-use super::{MenuItem, bugs, item, network, palette, questions};
+use super::{MenuItem, item};
 use crate::catalog::{PROTOCOLS, ProtocolEntry, Setup};
 use crate::model::{Event, UiText};
 use crate::session::show::{PrintedView, VIEWS};
@@ -11,23 +11,6 @@ use crate::tui::state::action::{Action, MenuKind, UiCommand};
 use crate::tui::state::keys::{self, KeyAction};
 use crate::tui::state::lab::Lab;
 use crate::tui::state::pane::Pane;
-
-pub fn items(kind: MenuKind, lab: &Lab) -> Vec<MenuItem> {
-    match kind {
-        MenuKind::Palette => palette::items(lab),
-        MenuKind::View => views(lab),
-        MenuKind::NewRun => new_runs(lab),
-        MenuKind::Network => network::items(lab),
-        MenuKind::BreakRule => bugs::instructive(lab),
-        MenuKind::FindBug => bugs::all(lab),
-        MenuKind::LineBugs => bugs::of_selected_line(lab),
-        MenuKind::Leader => leaders(lab),
-        MenuKind::Compare => comparisons(lab),
-        MenuKind::Why => questions::offered(lab),
-        MenuKind::FindQuestion => questions::all(lab),
-        MenuKind::Protocol => protocols(),
-    }
-}
 
 /// A label that is the same in every language.
 pub fn literal(text: impl Into<String>) -> UiText {
@@ -47,7 +30,7 @@ pub fn row_item(lab: &Lab, row: &KeyAction) -> MenuItem {
     }
 }
 
-fn views(lab: &Lab) -> Vec<MenuItem> {
+pub fn views(lab: &Lab) -> Vec<MenuItem> {
     const PANES: [Pane; 6] =
         [Pane::Outlook, Pane::Verdicts, Pane::Clients, Pane::Guarantees, Pane::Beside, Pane::Map];
 
@@ -80,7 +63,7 @@ fn printed_item(lab: &Lab, view: &PrintedView) -> MenuItem {
 
 /// The same cluster again, other clusters, and the prepared situations. The first eight items have the same digits in
 /// every lab, so one that is not possible here stays in its place.
-fn new_runs(lab: &Lab) -> Vec<MenuItem> {
+pub fn new_runs(lab: &Lab) -> Vec<MenuItem> {
     let nodes = lab.facts.config.nodes;
     let other_size = if nodes == 5 { "three" } else { "five" };
     let mut items: Vec<MenuItem> =
@@ -119,7 +102,7 @@ fn by_name(lab: &Lab, name: &str) -> Option<MenuItem> {
 }
 
 /// One item per protocol. Each starts a new run.
-fn protocols() -> Vec<MenuItem> {
+pub fn protocols() -> Vec<MenuItem> {
     let entry_item = |entry: &ProtocolEntry| {
         let label = UiText::plain(format!("protocol.{}", entry.profile.name));
         let about = UiText::plain(format!("home.about-{}", entry.profile.name));
@@ -131,7 +114,7 @@ fn protocols() -> Vec<MenuItem> {
 
 /// The nodes that the selected node may name as leader when its timer fires. Only an injected bug offers this
 /// choice.
-fn leaders(lab: &Lab) -> Vec<MenuItem> {
+pub fn leaders(lab: &Lab) -> Vec<MenuItem> {
     let node = lab.facts.node(lab.node);
     let Some((timer, _)) = node.and_then(|node| node.timers.first()) else { return Vec::new() };
     let fire = |named| {
@@ -143,7 +126,7 @@ fn leaders(lab: &Lab) -> Vec<MenuItem> {
 
 /// Runs to compare with this one: its other branches, and the same commands with no bug, another bug or
 /// another protocol.
-fn comparisons(lab: &Lab) -> Vec<MenuItem> {
+pub fn comparisons(lab: &Lab) -> Vec<MenuItem> {
     let broken = &lab.facts.broken;
     let profile = lab.facts.profile;
     let history = lab.session.history();

@@ -144,9 +144,10 @@ pub fn drop_sent(lab: &Lab) -> Possible {
 }
 
 pub fn restart(lab: &Lab) -> Possible {
-    match lab.facts.node(lab.node) {
+    let target = lab.restart_target();
+    match lab.facts.node(target) {
         Some(node) if node.up && !node.paused => Err(UiText::plain("refusal.up").with("node", node.id)),
-        _ => run(lab, Event::Restart(lab.node)),
+        _ => run(lab, Event::Restart(target)),
     }
 }
 
@@ -186,7 +187,8 @@ pub fn watch(lab: &Lab) -> Possible {
         let has_more = lab.session.history().has_future();
         return allowed(has_more, Action::Watch, "algorithm.watched");
     }
-    allowed(lab.failing_run().is_some(), Action::Watch, "algorithm.nothing-to-watch")
+    let can_search = !lab.facts.broken.is_empty() && lab.check_verdicts_apply().is_ok();
+    allowed(can_search || lab.failing_run().is_some(), Action::Watch, "algorithm.nothing-to-watch")
 }
 
 pub fn find_bug(lab: &Lab) -> Possible {

@@ -155,7 +155,8 @@ impl Lab {
             return "hint.playing-recorded".into();
         }
         match self.facts.down().iter().next() {
-            Some(node) => self.about_selected(node, "hint.playing-restart", "hint.playing-select-restart"),
+            Some(node) if node == self.restart_target() => about("hint.playing-restart", node),
+            Some(node) => about("hint.playing-select-restart", node),
             None => self.with_digits("hint.playing").with("node", self.node),
         }
     }

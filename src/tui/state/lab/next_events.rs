@@ -95,9 +95,14 @@ impl Lab {
         due[index + 1..].iter().chain(due[..index].iter().rev()).copied().collect()
     }
 
-    /// The messages that a node sent before it went down, as long as one of them can still arrive.
+    /// The messages that a node sent to others before it went down, as long as one of them can still arrive.
     pub(crate) fn left_in_flight(&self, node: NodeId) -> Vec<MessageId> {
-        let sent = self.facts.messages.iter().map(|flight| &flight.letter).filter(|it| it.from() == node);
+        let sent = self
+            .facts
+            .messages
+            .iter()
+            .map(|flight| &flight.letter)
+            .filter(|it| it.from() == node && it.to() != node);
         let can_arrive = sent.clone().any(|message| self.facts.arrives(node, message.to()));
         if !self.facts.down().contains(node) || !can_arrive {
             return Vec::new();

@@ -81,7 +81,13 @@ impl Lab {
         let is_current = |(index, round): &(usize, &Round)| {
             let is_replaced =
                 rounds[index + 1..].iter().any(|later| later.node == round.node && is_open(later));
-            is_open(round) && !is_replaced && (round.state == RoundState::Running || !is_settled)
+            // A round that ended with its node is no news while a later one is under way.
+            let is_down = round.node.is_some_and(|node| self.facts.down().contains(node));
+            let is_overtaken = is_down && rounds[index + 1..].iter().any(is_open);
+            is_open(round)
+                && !is_replaced
+                && !is_overtaken
+                && (round.state == RoundState::Running || !is_settled)
         };
         let current = rounds.iter().enumerate().rev().filter(is_current);
         let mut driven = current.filter_map(|(_, round)| Some((round.node?, round)));
@@ -104,17 +110,23 @@ impl Lab {
         let state = count.or_else(|| round.phases.get(round.current).cloned()).unwrap_or_default();
         let connected = facts.connected_to(node);
         let missing: NodeSet = facts.config.all().filter(|other| !connected.contains(*other)).collect();
-        let (key, names) = match () {
-            () if facts.down().contains(node) => ("phase.stalled-down", facts.down()),
-            () if missing.is_empty() && facts.messages.iter().any(|it| it.held) => {
-                ("phase.stalled-held", missing)
-            }
-            () if missing.is_empty() => ("phase.stalled", missing),
-            () if missing == facts.down() => ("phase.stalled-down", missing),
-            () => (
-                if self.has_waiting_client(node) { "phase.stalled-client" } else { "phase.stalled-cut" },
-                missing.iter().filter(|other| *other != node).collect(),
-            ),
+        // A candidate that reaches a majority lacks votes because they were refused or lost, and not because of the others.
+        let is_candidate =
+            facts.has_leaders() && facts.node(node).is_some_and(|it| it.status.doing == Activity::Asks);
+        let reaches_enough = missing.is_empty() || is_candidate && connected.len() > facts.nodes.len() / 2;
+
+        let (key, names): (&'static str, NodeSet) = if facts.down().contains(node) {
+            ("phase.stalled-down", facts.down())
+        } else if reaches_enough && facts.messages.iter().any(|it| it.held) {
+            ("phase.stalled-held", missing)
+        } else if reaches_enough {
+            ("phase.stalled", missing)
+        } else if missing == facts.down() {
+            ("phase.stalled-down", missing)
+        } else {
+            let key =
+                if self.has_waiting_client(node) { "phase.stalled-client" } else { "phase.stalled-cut" };
+            (key, missing.iter().filter(|other| *other != node).collect())
         };
         UiText::plain(key).with("node", node).with("state", catalog.format(&state)).with("names", names)
     }

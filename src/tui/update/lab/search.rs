@@ -43,7 +43,7 @@ impl Lab {
         let task = self.search_task.as_mut()?;
         let (report, is_over) = task.search.as_ref()?.poll();
         task.report = report;
-        task.elapsed = task.elapsed + time;
+        task.elapsed += time;
         let ends = is_over || task.elapsed > SEARCH_TIMEOUT;
         task.search.take_if(|_| ends);
         Some(ends)

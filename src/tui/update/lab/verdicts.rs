@@ -47,6 +47,13 @@ impl Lab {
         if ends {
             verdicts.search = None;
         }
+
+        if (ends || self.failing_run().is_some())
+            && let Some(has_room_for_code) = self.queued_watch.take()
+        {
+            self.watch(has_room_for_code);
+            return Some(true);
+        }
         Some(ends)
     }
 
@@ -72,7 +79,13 @@ impl Lab {
         if self.is_watching() {
             return self.toggle_play();
         }
-        let Some(finding) = self.failing_run().cloned() else { return };
+        if !self.shows_verdicts() {
+            self.focus(Pane::Algorithm);
+        }
+        let Some(finding) = self.failing_run().cloned() else {
+            return self.wait_for_finding(has_room_for_code);
+        };
+
         let shows_code = has_room_for_code && self.panes.side == Some(Pane::Algorithm);
         let left = self.session.run_name();
 
@@ -91,6 +104,16 @@ impl Lab {
             self.focus(Pane::Algorithm);
         }
         self.toggle_play();
+    }
+
+    /// Answers a `g` that comes before the search has found a failing run.
+    fn wait_for_finding(&mut self, has_room_for_code: bool) {
+        let is_searching = self.current_verdicts().is_none_or(|verdicts| verdicts.search.is_some());
+        if is_searching {
+            self.queued_watch = Some(has_room_for_code);
+        }
+        let key = if is_searching { "algorithm.still-searching" } else { "algorithm.none-found" };
+        self.notice = Some(Notice::Info(UiText::plain(key)));
     }
 
     /// Records the run and goes back to its start. Returns the step in which the bug acted.

@@ -50,7 +50,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
         (branch, cx.catalog.fill("pane.way-back", &[("name", name.into())]))
     });
     let way_back = way_back.filter(|(_, text)| width(text) + MIN_STEP_COLUMNS < columns);
-    columns -= way_back.as_ref().map_or(0, |(_, text)| width(text) + 1);
+    columns -= way_back.as_ref().map_or(0, |(_, text)| width(text) + 2);
 
     let deepest = rows.iter().map(|row| row.tip).max().unwrap_or(0);
     let window = Window::new(deepest, history.depth(history.cursor()), columns as u64);
@@ -76,7 +76,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
 
         draw_steps(painter, line, &grid, index, cx);
         if let Some((_, text)) = way_back.as_ref().filter(|(earlier, _)| *earlier == branch) {
-            painter.put(line, (grid.right + 1, line.y), text, cx.theme.dim);
+            painter.put(line, (grid.right + 2, line.y), text, cx.theme.dim);
         }
     }
 }

@@ -50,7 +50,7 @@ pub fn button_label(key: &str, in_lab: bool, catalog: &MessageCatalog) -> String
     if key.starts_with(|ch: char| ch.is_ascii_digit()) {
         return format!("n{}", key.replace('-', "–n"));
     }
-    let own: &[_] = if in_lab { &LAB_BUTTONS } else { &[] };
+    let own: &[(&str, &str)] = if in_lab { &LAB_BUTTONS } else { &[] };
     let mut buttons = own.iter().chain(&BUTTONS);
     let label = buttons.find(|(known, _)| *known == key).map(|(_, label)| catalog.get(label));
     label.map_or(key.into(), capitalized)
