@@ -3,12 +3,12 @@
 //! The script supplies the time, so recordings are reproducible. The SVG is a strip of frames that CSS slides
 //! past a viewport. Identical rows are drawn once.
 
-use crate::script;
+use crate::script::{self, Scene};
 use crossterm::event::KeyEvent;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use std::fmt::Write as _;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use synod::i18n::Language;
 use synod::session::Session;
 use synod::storage::settings::Settings;
@@ -24,6 +24,8 @@ const EDGE: u32 = 10;
 const KEYS: usize = 12;
 /// The time between two frames of an animation.
 const FRAME: Duration = Duration::from_millis(250);
+/// The real time after which a search counts as hung.
+const SEARCH_LIMIT: Duration = Duration::from_secs(300);
 
 /// A frame, the number of keys pressed so far, and how many seconds it is shown.
 struct Frame {
@@ -43,32 +45,72 @@ fn capture(state: &mut State) -> Buffer {
     buffer
 }
 
-pub fn record() -> Recording {
+/// Waits for the background searches. No recorded time passes, so the machine's speed does not show.
+fn finish_searches(state: &mut State) {
+    let started = Instant::now();
+    while state.screens.lab().unwrap().is_searching() {
+        assert!(started.elapsed() < SEARCH_LIMIT, "a search does not end");
+        std::thread::sleep(Duration::from_millis(1));
+        update::tick(state, Duration::ZERO);
+    }
+}
+
+fn open(scene: &Scene) -> State {
     let theme = Theme::new(ThemeName::Dark, Depth::True, false);
     let mut state = State::new(theme, Language::En, Settings::default());
-    update::lab::open_session(&mut state, Session::from_script(script::START).unwrap().0, None);
+    update::lab::open_session(&mut state, Session::from_script(scene.start).unwrap().0, None);
     update::skip_animations(&mut state);
     state.notice = None;
-    let mut screens = vec![Frame { screen: capture(&mut state), keys: 0, seconds: script::FIRST }];
-    let presses =
-        script::MOVES.iter().flat_map(|(key, _, count, seconds)| (0..*count).map(move |_| (key, seconds)));
-    for (index, (key, seconds)) in presses.enumerate() {
-        update::key(&mut state, KeyEvent::from(*key));
-        let mut left = *seconds;
-        while left > 0.0 {
-            let (screen, shown) = (capture(&mut state), left.min(FRAME.as_secs_f64()));
-            match screens.last_mut().filter(|last| last.screen == screen && last.keys == index + 1) {
-                Some(last) => last.seconds += shown,
-                None => screens.push(Frame { screen, keys: index + 1, seconds: shown }),
-            }
-            update::tick(&mut state, FRAME);
-            left -= shown;
+    state
+}
+
+pub fn record() -> Recording {
+    let mut recording = Recording { screens: Vec::new() };
+    let mut keys = 0;
+    for scene in script::SCENES {
+        let mut state = open(scene);
+        recording.watch(&mut state, keys, scene.seconds);
+        for press in scene.presses {
+            update::key(&mut state, KeyEvent::from(press.key));
+            keys += 1;
+            recording.watch(&mut state, keys, press.seconds);
         }
     }
-    Recording { screens }
+
+    let seconds = recording.seconds();
+    assert!(seconds <= script::MAX_SECONDS, "the recording takes {seconds} s");
+    assert!(recording.ends_in_violation(), "the last frame shows no violation");
+    recording
 }
 
 impl Recording {
+    /// Records the screen for some seconds. A frame that does not change is shown longer.
+    fn watch(&mut self, state: &mut State, keys: usize, seconds: f64) {
+        let mut left = seconds;
+        while left > 0.0 {
+            finish_searches(state);
+            let screen = capture(state);
+            let shown = left.min(FRAME.as_secs_f64());
+            match self.screens.last_mut() {
+                Some(last) if last.screen == screen && last.keys == keys => last.seconds += shown,
+                _ => self.screens.push(Frame { screen, keys, seconds: shown }),
+            }
+
+            update::tick(state, FRAME);
+            left -= shown;
+        }
+    }
+
+    fn seconds(&self) -> f64 {
+        self.screens.iter().map(|frame| frame.seconds).sum()
+    }
+
+    /// Whether the status line of the last frame has the mark of a violated guarantee.
+    fn ends_in_violation(&self) -> bool {
+        let screen = &self.screens.last().unwrap().screen;
+        (0..screen.area.width).any(|column| screen[(column, 0)].symbol() == "✗")
+    }
+
     /// A looping SVG without JavaScript. With reduced motion it shows the last frame.
     pub fn svg(&self) -> String {
         let (columns, rows) = script::SIZE;
@@ -106,7 +148,7 @@ impl Recording {
 
     /// The CSS keyframes that move each frame into the viewport.
     fn keyframes(&self, wide: u32) -> String {
-        let all: f64 = self.screens.iter().map(|frame| frame.seconds).sum();
+        let all = self.seconds();
         let (mut time, mut frames) = (0.0, String::new());
         for (index, frame) in self.screens.iter().enumerate() {
             let (percent, shift) = (100.0 * time / all, wide * index as u32);
@@ -124,7 +166,7 @@ impl Recording {
 /// The keys pressed so far, the newest one in white.
 fn caption(keys: usize, high: u32) -> String {
     let (mut svg, mut x) = (String::new(), 0);
-    let names = script::MOVES.iter().flat_map(|(_, name, count, _)| std::iter::repeat_n(name, *count));
+    let names = script::SCENES.iter().flat_map(|scene| scene.presses).map(|press| press.caption);
     for (at, name) in names.enumerate().take(keys).skip(keys.saturating_sub(KEYS)) {
         let wide = CELL.0 * name.chars().count() as u32;
         let (color, line) = if at + 1 == keys { ("#eceff5", "#eceff5") } else { ("#8a93a6", "#3a4152") };

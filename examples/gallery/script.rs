@@ -1,31 +1,53 @@
-//! The script of the recording: Paxos decides a value phase by phase, and then Raft survives the loss of its leader.
+//! The script of the recording: Paxos decides a value, Raft replaces a killed leader, and a broken rule
+//! gives two leaders.
 
 use crossterm::event::KeyCode;
 
 /// The screen size in columns and rows.
 pub const SIZE: (u16, u16) = (120, 34);
-/// The run before the recording starts.
-pub const START: &str = "cluster paxos nodes=5 seed=4";
-/// How long the first frame is shown, in seconds.
-pub const FIRST: f64 = 3.0;
+/// The longest that a visitor should have to watch, in seconds.
+pub const MAX_SECONDS: f64 = 25.0;
 
-/// A key, its caption, how often it is pressed, and the seconds after each press.
-pub type Move = (KeyCode, &'static str, usize, f64);
+/// A prepared run, and the keys that are pressed in it.
+pub struct Scene {
+    /// The script that runs before the scene's first frame.
+    pub start: &'static str,
+    /// How long the first frame is shown.
+    pub seconds: f64,
+    pub presses: &'static [Press],
+}
 
-pub const MOVES: &[Move] = &[
-    // The request, then Prepare, Promise, Propose and Decide.
-    (KeyCode::Right, "→", 6, 2.5),
-    // A new run with another protocol: Raft.
-    (KeyCode::Char('N'), "N", 1, 1.5),
-    (KeyCode::Char('3'), "3", 1, 1.0),
-    (KeyCode::Char('2'), "2", 1, 1.5),
-    // An election and a write.
-    (KeyCode::Right, "→", 3, 1.75),
-    (KeyCode::Char('c'), "c", 1, 1.0),
-    (KeyCode::Enter, "enter", 1, 1.75),
-    (KeyCode::Right, "→", 3, 1.75),
-    // The leader is killed, and a follower times out and wins.
-    (KeyCode::Char('k'), "k", 1, 2.0),
-    (KeyCode::Right, "→", 2, 2.0),
-    (KeyCode::Right, "→", 1, 4.0),
+pub struct Press {
+    pub key: KeyCode,
+    pub caption: &'static str,
+    /// The time until the next key.
+    pub seconds: f64,
+}
+
+const NEXT_PHASE: Press = Press { key: KeyCode::Right, caption: "→", seconds: 1.25 };
+
+pub const SCENES: &[Scene] = &[
+    Scene {
+        start: "cluster paxos nodes=5 seed=4\npropose n1 X",
+        seconds: 1.5,
+        // Prepare, Promise, Propose, Accepted and Decide.
+        presses: &[NEXT_PHASE; 5],
+    },
+    Scene {
+        start: "cluster raft nodes=5 seed=4\ntimeout n1\nsettle\nwrite n1 x=1\nsettle",
+        seconds: 1.25,
+        presses: &[
+            // The leader is killed, and a follower times out and wins.
+            Press { key: KeyCode::Char('k'), caption: "k", seconds: 1.25 },
+            NEXT_PHASE,
+            NEXT_PHASE,
+            NEXT_PHASE,
+            // The first bug in the menu grants every vote.
+            Press { key: KeyCode::Char('b'), caption: "b", seconds: 1.25 },
+            Press { key: KeyCode::Enter, caption: "enter", seconds: 2.25 },
+            // The failing run stops where the bug acts, and again at the second leader.
+            Press { key: KeyCode::Char('g'), caption: "g", seconds: 3.0 },
+            Press { key: KeyCode::Char('g'), caption: "g", seconds: 4.0 },
+        ],
+    },
 ];
