@@ -136,11 +136,13 @@ impl<const THEMES: usize> Rows<THEMES> {
                 false => join(positions, " "),
             };
             let bold = if first.style.1.contains(Modifier::BOLD) { " b" } else { "" };
+            let is_crossed_out = first.style.1.contains(Modifier::CROSSED_OUT);
+            let line = if is_crossed_out { " text-decoration=\"line-through\"" } else { "" };
             let class = self.class(&first.style.0);
             let text = text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
             let _ = write!(
                 svg,
-                "<text class=\"c{class}{bold}\" y=\"{BASELINE}\" x=\"{x_attribute}\">{text}</text>"
+                "<text class=\"c{class}{bold}\" y=\"{BASELINE}\" x=\"{x_attribute}\"{line}>{text}</text>"
             );
         }
         svg
