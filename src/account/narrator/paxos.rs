@@ -11,6 +11,7 @@ use crate::protocol::multi_paxos::guarantees::slots;
 use crate::protocol::multi_paxos::rules as multi;
 use crate::protocol::paxos::fields::{ACCEPTED_VALUE, DECIDED};
 use crate::protocol::paxos::message::{ACCEPTED, PREPARE, PROMISE as PROMISE_MESSAGE, PROPOSE};
+#[allow(clippy::wildcard_imports, reason = "a narrator names most rules of its protocol")]
 use crate::protocol::paxos::rules::*;
 use crate::protocol::paxos::safety_history::ballots;
 use crate::protocol::paxos::{Ballots, PROFILE};

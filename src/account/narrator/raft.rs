@@ -7,6 +7,7 @@ use crate::account::{Account, Scene, Sentence, Statement, Weight, those};
 use crate::model::{AnyEnvelope, Datum, Event, Log, NodeId, NodeSet, UiText, safety};
 use crate::protocol::news::is_rejection;
 use crate::protocol::raft::message::{VOTE, VOTE_REPLY};
+#[allow(clippy::wildcard_imports, reason = "a narrator names most rules of its protocol")]
 use crate::protocol::raft::rules::*;
 use crate::protocol::raft::{Raft, Role, terms};
 

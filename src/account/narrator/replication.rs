@@ -5,6 +5,7 @@ use crate::account::{Account, Weight};
 use crate::model::{Activity, Datum, Log, NodeFacts, NodeSet};
 use crate::protocol::active;
 use crate::protocol::passive::fields::{HEARD, WRITES};
+#[allow(clippy::wildcard_imports, reason = "a narrator names most rules of its protocol")]
 use crate::protocol::passive::rules::*;
 
 pub(super) static PASSIVE_NARRATOR: Narrator = Narrator {

@@ -4,6 +4,7 @@ use super::Narrator;
 use crate::account::{Account, Scene, Weight};
 use crate::protocol::two_phase_commit::Server;
 use crate::protocol::two_phase_commit::fields::DECISION;
+#[allow(clippy::wildcard_imports, reason = "a narrator names most rules of its protocol")]
 use crate::protocol::two_phase_commit::rules::*;
 
 pub(super) static NARRATOR: Narrator = Narrator {
