@@ -17,7 +17,7 @@ impl Session {
         let Some(meant) = self.command_for(line.trim().trim_start_matches(':').trim()) else { return error };
 
         let mut error = Diagnostic { nearest: Some(meant), ..error };
-        error.what.values.retain(|(name, _)| *name != "all");
+        error.what.values.retain(|(name, _)| !["all", "syntax"].contains(name));
         error
     }
 

@@ -112,7 +112,10 @@ fn standard_input_is_a_script_too() {
     let headless = ELECTION.split_once('\n').unwrap().1;
     assert_eq!(place.fed(&["play", "raft", "--nodes", "3", "--seed", "1"], headless).good(), out);
     let said = place.fed(&["play"], "cluster raft\n crahs n1\n").refused();
-    assert_eq!(said, "-:2:2: Unknown command `crahs`. Did you mean `crash`?\n");
+    assert_eq!(
+        said,
+        "-:2:2: Unknown command `crahs`. Did you mean `crash`? Examples: `kill n1`, `kill n1,n2`, `kill leader`, `kill all`.\n"
+    );
 }
 
 #[test]

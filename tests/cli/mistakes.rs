@@ -39,6 +39,7 @@ const REPAIRS: &[(&str, &str)] = &[
     ("play rnu.synod", "play run.synod"),
     ("play run.synod raft", "play raft run.synod"),
     ("play run.synod --verbose", "play run.synod --detail"),
+    ("play raft.py", "try \"python3 raft.py\""),
     ("play my-lesson.toml", "learn my-lesson.toml"),
     ("diagram run.synod run.svg", "diagram run.synod -o run.svg"),
     ("write raft", "write python raft"),
@@ -93,6 +94,14 @@ const HINTS: &[(&str, &str)] = &[
 /// A line of a Raft script, and a part of its error.
 const SCRIPT_HINTS: &[(&str, &str)] = &[
     ("stop n1", "Did you mean `kill`?"),
+    ("put x 1", "Did you mean `write`? Examples: `write n1 x=1`"),
+    ("print leader", "Did you mean `show`? Examples: `show`"),
+    ("show leader", "Did you mean `leaders`?"),
+    ("sleep 5s", "Did you mean `run 5s`?\n"),
+    ("wait 200ms", "Did you mean `run 200ms`?\n"),
+    ("pause 5s", "Did you mean `run 5s`?\n"),
+    ("sleep n1", "Did you mean `pause`? Examples: `pause n1`"),
+    ("lag 200ms", "Did you mean `slow`?"),
     ("kill 2", "Did you mean `n2`?"),
     ("kill node3", "Did you mean `n3`?"),
     ("kill n1 n2", "kill n1,n2"),
@@ -175,6 +184,15 @@ fn a_mistaken_script_command_gets_the_one_that_was_meant() {
         if said.contains(expected) { String::new() } else { format!("{line}: {said}") }
     });
     assert_eq!(results.concat(), "");
+}
+
+#[test]
+fn a_script_without_a_protocol_is_shown_a_first_line() {
+    let place = Place::new();
+    place.write("bare.synod", "kill n1\n");
+
+    let said = error(&place, "play bare.synod");
+    assert!(said.contains("`cluster raft nodes=3`") && !said.contains("trace"), "{said}");
 }
 
 #[test]

@@ -183,10 +183,16 @@ fn commands_for(words: &mut Vec<String>) -> Vec<&'static str> {
     commands
 }
 
-/// The commands to try for a line that names one, beginning with that one.
+/// The commands to try for a line that names one, usually beginning with that one.
 fn commands_after<'a>(typed: &'a str, line: &Line, program: &'a Command, language: Language) -> Vec<&'a str> {
     let mut commands = vec![typed];
     let Some(command) = program.find_subcommand(typed) else { return commands };
+
+    // These commands would take a server, but fail without a script to run on it.
+    let names_server = line.words.iter().filter_map(|word| Known::of(word)).any(|it| it.kind == Kind::Server);
+    if ["play", "diagram", "measure"].contains(&typed) && names_server && !names_script(&line.words) {
+        commands.insert(0, "try");
+    }
 
     let without_options = Line { options: Vec::new(), ..line.clone() };
     if !line.words.is_empty() && Draft::of(command, &without_options, &line.words, language).is_none() {

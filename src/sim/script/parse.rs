@@ -261,8 +261,11 @@ impl Grammar {
             return Ok(Some(ScriptCommand::Reset));
         }
         let Some(verb) = words.next() else { return Ok(None) };
-        let line = line(self, verb, &mut words).map_err(|error| with_syntax(error, verb))?;
-        words.end().map_err(|error| with_syntax(error, verb))?;
+        let mut ahead = words;
+        let arguments = ahead.rest().text;
+
+        let line = line(self, verb, &mut words).map_err(|error| with_syntax(error, verb, arguments))?;
+        words.end().map_err(|error| with_syntax(error, verb, arguments))?;
         Ok(Some(line))
     }
 

@@ -4,6 +4,7 @@
 //! unambiguous abbreviation gets one. `commit` is close to `compact`, and `demote` to `remove`, but they mean something else.
 
 use super::names::{forms_of, shown_verb, shown_verbs, stored_verb};
+use super::time::parse_time_range;
 use super::{NAMES, SYNONYMS, VERBS, Word, wrong};
 use crate::model::text::{join, number};
 use crate::model::{Diagnostic, NodeId};
@@ -16,11 +17,11 @@ pub(crate) fn verb_named(word: Word<'_>) -> Result<&'static str, Diagnostic> {
     stored_verb(word.text).ok_or_else(|| unknown(word))
 }
 
-/// The error for an unknown verb, with a hint or the list of all verbs.
+/// The error for an unknown verb, with a hint and its syntax, or the list of all verbs.
 pub(super) fn unknown(verb: Word<'_>) -> Diagnostic {
     let error = wrong("error.verb", verb);
     match meant(&verb.text.to_lowercase()) {
-        Some(meant) => Diagnostic { nearest: Some(meant.into()), ..error },
+        Some(meant) => with_examples(Diagnostic { nearest: Some(meant.into()), ..error }, meant),
         None => error.all(&shown_verbs()),
     }
 }
@@ -29,8 +30,16 @@ pub(super) fn unknown(verb: Word<'_>) -> Diagnostic {
 const SHAPE_ERRORS: [&str; 6] =
     ["error.missing", "error.too-much", "error.node", "error.route", "error.number", "error.count"];
 
-/// Adds the verb's syntax to an error in the shape of its arguments.
-pub(super) fn with_syntax(error: Diagnostic, verb: Word<'_>) -> Diagnostic {
+/// Adds the verb's syntax to an error in the shape of its arguments, or suggests `run` for an attempt to wait.
+pub(super) fn with_syntax(mut error: Diagnostic, verb: Word<'_>, arguments: &str) -> Diagnostic {
+    // Only a verb that means something else with a time, such as `slow` or `back`, keeps its own hint.
+    let intended = stored_verb(verb.text).or_else(|| meant(&verb.text.to_lowercase()));
+    let may_wait = matches!(intended, None | Some("pause" | "run"));
+    if may_wait && parse_time_range(arguments).is_some() {
+        error.what.values.retain(|(name, _)| !["all", "syntax"].contains(name));
+        return Diagnostic { nearest: Some(format!("run {arguments}")), ..error };
+    }
+
     // A node beyond the cluster's size is in the right place.
     let is_node = error.what.key == "error.node"
         && error.what.values.iter().any(|(name, word)| {
@@ -40,7 +49,11 @@ pub(super) fn with_syntax(error: Diagnostic, verb: Word<'_>) -> Diagnostic {
         return error;
     }
 
-    let forms = forms_of(stored_verb(verb.text).unwrap_or_default());
+    with_examples(error, verb.text)
+}
+
+fn with_examples(error: Diagnostic, verb: &str) -> Diagnostic {
+    let forms = forms_of(stored_verb(verb).unwrap_or_default());
     error.with("syntax", join(forms.map(|form| format!("`{form}`")), ", "))
 }
 
