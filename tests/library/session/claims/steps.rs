@@ -11,9 +11,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use synod::history::History;
 use synod::i18n::Language;
-use synod::model::{AnyEnvelope, Datum, Entry, Event, Facts, NodeFacts, NodeId, NodeSet, UiText};
+use synod::model::{AnyEnvelope, Datum, Event, Facts, NodeFacts, NodeId, NodeSet, UiText};
 use synod::sim::Step;
 use synod::sim::script::ScriptCommand;
+
+mod raft;
 
 /// The number of phases that are played after each random run.
 const PHASES: usize = 6;
@@ -131,18 +133,6 @@ impl<'a> Claim<'a> {
     }
 }
 
-fn entry(node: &NodeFacts, index: u64) -> Option<Entry> {
-    node.log()?.entry(index).cloned()
-}
-
-fn command(node: &NodeFacts, index: u64) -> Datum {
-    entry(node, index).and_then(|entry| entry.command).into()
-}
-
-fn log_end(node: &NodeFacts) -> (u64, u64) {
-    node.log().map_or((0, 0), |log| (log.last_term(), log.last_index()))
-}
-
 fn is_refusal(message: &dyn AnyEnvelope) -> bool {
     let is_false = |name| message.field(name) == Some(Datum::Flag(false));
     ["refuse", "no"].contains(&message.kind().line) || is_false("vote_granted") || is_false("success")
@@ -155,7 +145,7 @@ fn has_bug(step: &Step) -> bool {
 fn holds(claim: Claim<'_>) -> Option<bool> {
     let path: Vec<&str> = claim.text.key.split('.').collect();
     match path[..] {
-        ["rule", "raft", rule, part] => raft(claim, rule, part).or_else(|| usual(claim, rule, part)),
+        ["rule", "raft", rule, part] => raft::holds(claim, rule, part).or_else(|| usual(claim, rule, part)),
         ["rule", "paxos" | "multi-paxos", rule, part] => {
             paxos(claim, rule, part).or_else(|| usual(claim, rule, part))
         }
@@ -242,146 +232,6 @@ fn network_and_clients(claim: Claim<'_>, subject: &str) -> Option<bool> {
             && steps.any(|step| step.letter.as_ref().is_some_and(|it| (it.from(), it.to()) == (from, to)))
     };
     Some(claim.each("from", |from| claim.each("to", |to| happened(from, to))))
-}
-
-fn raft(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
-    election(claim, rule, part).or_else(|| replication_in_raft(claim, rule, part))
-}
-
-fn election(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
-    let is_in_term = |message: &dyn AnyEnvelope| claim.agrees(message, "term", "term");
-    let votes = || match claim.now().node(claim.node("node")).unwrap().field("votes_granted") {
-        Some(Datum::Nodes(votes)) => votes,
-        other => panic!("{other:?}"),
-    };
-
-    Some(match (rule, part) {
-        ("election-timeout", "timer") => claim.each_step(|step, _, _| matches!(step.event, Event::Fire(..))),
-        ("grant-vote", "outcome") => {
-            claim.each_step(|_, _, after| after.field("voted_for") == Some(claim.value("from")))
-        }
-        // A node that votes for a second candidate must be said to have lost its first vote.
-        ("grant-vote", "cause") => claim.each("node", |node| {
-            let is_other =
-                |it: &dyn AnyEnvelope| is_in_term(it) && !is_refusal(it) && it.to() != claim.node("from");
-            !claim.has_sent(node, "vote-reply", is_other)
-        }),
-        ("grant-vote", "first") => claim.each("node", |node| {
-            let is_other =
-                |it: &dyn AnyEnvelope| is_in_term(it) && !is_refusal(it) && it.to() != claim.node("from");
-            !claim.has_sent(node, "vote-reply", is_other) && !claim.has_sent(node, "vote", is_in_term)
-        }),
-        ("grant-vote", _) if part.starts_with("lost") => {
-            let voter = claim.node("node");
-            let candidate = claim.nodes("vote").iter().next().unwrap_or(voter);
-            let had_voted = claim.trace.states[..claim.shown.to].iter().any(|facts| {
-                let node = facts.node(voter).unwrap();
-                node.epoch == claim.number("term") && node.field("voted_for") == Some(candidate.into())
-            });
-            had_voted && loss_holds(claim, part)
-        }
-        ("grant-vote", "despite") => claim.each_step(|step, before, _| {
-            let earlier = claim.nodes("vote").iter().next().unwrap_or(before.id);
-            has_bug(step) && before.field("voted_for") == Some(earlier.into())
-        }),
-        (_, "refused") => claim.each("node", |node| claim.has_sent(node, "vote-reply", is_refusal)),
-        ("up-to-date", "longer" | "later" | "empty" | "several") => claim.each_step(|step, before, _| {
-            let Some(request) = step.letter.as_deref() else { return false };
-            let [term, index] = ["last_log_term", "last_log_index"].map(|name| match request.field(name) {
-                Some(Datum::Number(number)) => number,
-                _ => u64::MAX,
-            });
-            let (own_term, own_index) = log_end(before);
-            match part {
-                "longer" => own_term == term && own_index == claim.number("own_index") && own_index > index,
-                "later" => own_term == claim.number("own_term") && own_term > term,
-                "empty" => index == 0 && own_index > 0,
-                _ => (own_term, own_index) > (term, index),
-            }
-        }),
-        ("votes-missing", "outcome" | "brief") => votes().len() as u64 >= claim.number("count"),
-        ("votes-missing", "own") => votes() == claim.nodes("node"),
-        ("votes-missing", "voters") => claim.each("names", |voter| votes().contains(voter)),
-        ("vote-denied", "hopeless") => {
-            let Some(Datum::Nodes(members)) = claim.now().node(claim.node("node"))?.field("members") else {
-                return None;
-            };
-            let refused = |voter: &NodeId| {
-                claim
-                    .received(*voter, "vote-reply")
-                    .any(|it| it.to() == claim.node("node") && is_in_term(it) && is_refusal(it))
-            };
-            members.iter().filter(|voter| !refused(voter)).count() <= members.len() / 2
-        }
-        ("not-candidate", "won") => {
-            claim.each_step(|_, before, _| before.field("role") == Some("leader".into()))
-        }
-        ("nothing-new", "follows" | "announced") => claim.each_step(|_, before, after| {
-            after.known_leader() == Some(claim.node("from")) && before.known_leader() != after.known_leader()
-        }),
-        _ => return None,
-    })
-}
-
-fn replication_in_raft(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
-    let has =
-        |facts: &Facts, node: NodeId, index: &str| entry(facts.node(node).unwrap(), claim.number(index));
-    let commit_index = |node: &NodeFacts| if let Datum::Number(index) = node.committed() { index } else { 0 };
-
-    Some(match (rule, part) {
-        ("heartbeat", "resends" | "instead") => claim.each("names", |to| {
-            let mut sent = claim.steps().iter().flat_map(|step| &step.sent);
-            sent.any(|it| it.to() == to && it.field("entries").is_some_and(|entries| entries.length() > 0))
-        }),
-        ("append-request", "stale") => claim.now().node(claim.node("leader"))?.epoch > claim.number("term"),
-        ("append-entries", "one" | "no-op") => claim.each_step(|_, before, after| {
-            let index = claim.number("last");
-            entry(before, index) != entry(after, index) && command(after, index) == claim.value("command")
-        }),
-        ("append-entries", "first") => claim.number("prev") == 0,
-        ("append-entries", "matches") => claim.each_step(|_, before, _| {
-            before.log().unwrap().term_at(claim.number("prev")) == Some(claim.number("prev_term"))
-        }),
-        ("delete-conflict", "replaces" | "replaces-one") => claim.each_step(|_, before, after| {
-            let index = claim.number("index");
-            let names_both = (command(before, index), command(after, index))
-                == (claim.value("command"), claim.value("other"));
-            entry(before, index) != entry(after, index) && (part == "replaces" || names_both)
-        }),
-        ("follow-commit", "cause") => claim.number("leader_commit") == claim.number("commit"),
-        ("match", "committed") => {
-            claim.each_step(|_, before, _| commit_index(before) >= claim.number("match"))
-        }
-        ("match", "short-of-majority") => claim.each_step(|_, _, after| {
-            claim.number("count") < claim.number("quorum")
-                && after.field("quorum") == Some(claim.value("quorum"))
-        }),
-        ("commit-by-majority", "one") => claim.each_step(|_, before, after| {
-            let index = claim.number("index");
-            commit_index(before) + 1 == index && command(after, index) == claim.value("command")
-        }),
-        ("commit-by-majority", "verified") => claim.once(|facts| {
-            claim.each("holders", |node| has(facts, node, "index") == has(facts, claim.node("node"), "index"))
-        }),
-        ("commit-by-majority", "mistaken") => claim.once(|facts| {
-            claim.each("names", |node| has(facts, node, "index") != has(facts, claim.node("node"), "index"))
-        }),
-        ("commit-by-majority", "dooms") => {
-            let rival = has(claim.now(), claim.node("names"), "index");
-            let is_ever_committed = claim.trace.states.iter().flat_map(|facts| &facts.nodes).any(|node| {
-                commit_index(node) >= claim.number("index") && entry(node, claim.number("index")) == rival
-            });
-            let has_later_fault = claim.trace.steps[claim.shown.to..]
-                .iter()
-                .any(|step| matches!(step.event, Event::Wipe(_) | Event::Restore(..) | Event::Break(_)));
-            rival.is_some() && claim.now().broken.is_empty() && (!is_ever_committed || has_later_fault)
-        }
-        ("commit-own-term", "earlier") => {
-            let mut nodes = claim.trace.states[..=claim.shown.to].iter().flat_map(|facts| &facts.nodes);
-            nodes.any(|node| commit_index(node) >= claim.number("index"))
-        }
-        _ => return None,
-    })
 }
 
 fn paxos(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
