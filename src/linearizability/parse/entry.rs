@@ -1,8 +1,9 @@
 //! Collects the operations of a list, a table or JSON lines into a history.
 
 use super::super::operation::{History, Operation};
+use super::call::Call;
 use super::outcome::Outcome;
-use super::times::{Clock, align, count_from_first_start};
+use super::times::{Clock, Span, align, count_from_first_start};
 use super::{MAX_OPERATIONS, Parsed, Problem};
 
 /// An operation, with everything else that its line says.
@@ -14,6 +15,17 @@ pub(super) struct Entry {
     pub clock: Clock,
     /// The headings of the cells that were not read.
     pub ignored: Vec<String>,
+}
+
+impl Span {
+    /// The operation with these times. An error is no reply: the request may take effect after it.
+    pub(super) fn entry(&self, client: &str, (key, action): Call, outcome: Option<Outcome>) -> Entry {
+        let end = if outcome.is_none_or(|it| it == Outcome::Succeeded) { self.end } else { None };
+        let mut operation =
+            Operation::new(client, self.start.digits, end.map(|end| end.digits), &key, action);
+        operation.decimals = [self.start.decimals, end.map_or(0, |end| end.decimals)];
+        Entry { operation, outcome, clock: self.clock, ignored: Vec::new() }
+    }
 }
 
 impl From<Operation> for Entry {

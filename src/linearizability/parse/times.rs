@@ -1,9 +1,6 @@
 //! The start and end times of a typed operation: numbers, or dates with times of day as in ISO 8601.
 
 use super::super::operation::{MAX_TIME, Operation, Time};
-use super::call::Call;
-use super::entry::Entry;
-use super::outcome::Outcome;
 use super::words::{Words, is_one_of, is_space, strip_sign};
 use super::{Parsed, Problem, is_number, offset};
 use crate::model::lookalike::{fold, fold_char};
@@ -25,23 +22,14 @@ pub(super) enum Clock {
 
 /// The times of an operation, as they are written.
 pub(super) struct Span {
-    start: Time,
-    end: Option<Time>,
-    clock: Clock,
+    pub start: Time,
+    pub end: Option<Time>,
+    pub clock: Clock,
 }
 
 impl Span {
     pub(super) fn has_end(&self) -> bool {
         self.end.is_some()
-    }
-
-    /// The operation with these times. An error is no reply: the request may take effect after it.
-    pub(super) fn entry(&self, client: &str, (key, action): Call, outcome: Option<Outcome>) -> Entry {
-        let end = if outcome.is_none_or(|it| it == Outcome::Succeeded) { self.end } else { None };
-        let mut operation =
-            Operation::new(client, self.start.digits, end.map(|end| end.digits), &key, action);
-        operation.decimals = [self.start.decimals, end.map_or(0, |end| end.decimals)];
-        Entry { operation, outcome, clock: self.clock, ignored: Vec::new() }
     }
 }
 

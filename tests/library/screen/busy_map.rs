@@ -438,7 +438,8 @@ fn an_acceptor_shows_what_it_accepted_and_a_choice_is_reported_first() {
                 assert!(map.text(map.cards[1].1).contains("accepted X"), "{}", map.text(map.area));
                 let explanation = map.text(LabLayout::of(map.buffer.area, 3, &lab(&app).panes).explanation);
                 let expected_text = format!("{news}A majority (n2 and n3) has accepted it in ballot 1.n1");
-                assert_eq!(explanation.trim().starts_with(&expected_text), steps == 8, "{explanation}");
+                let unwrapped = explanation.split_whitespace().collect::<Vec<_>>().join(" ");
+                assert_eq!(unwrapped.starts_with(&expected_text), steps == 8, "{explanation}");
             }
         }
     }
