@@ -9,7 +9,7 @@ use crate::why::{NonEvent, Past, Subject};
 /// How many of the newest requests are asked about.
 const MAX_REQUESTS: usize = 8;
 
-/// The protocol's open questions whose premise is true. A requester also waits for a grant that is still on its way, or
+/// The protocol's open questions whose premise is true. A requester also waits for a grant that is still in flight, or
 /// lost, but then the other node has done its part.
 pub(super) fn open(past: &mut Past<'_>, facts: &Facts) -> Vec<NonEvent> {
     let mut inquiry = Inquiry { past, facts };
