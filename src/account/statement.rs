@@ -15,7 +15,7 @@ pub(crate) enum Weight {
     /// Bookkeeping, such as a count of votes. What the node does next replaces it, and the history leaves it out.
     Tally,
     Change,
-    /// A refusal, or anything else that stands in the way or comes unexpectedly.
+    /// A refusal, or anything else that blocks progress or comes unexpectedly.
     Surprise,
     Success,
     /// A node, a link, an office or data is lost.

@@ -1,5 +1,4 @@
-//! The rules of active replication. Their texts are in the message catalog under `about.active`, and with values under
-//! `rule.active`.
+//! The rules of active replication. Their texts are in the message catalog under `rule.active`.
 
 crate::protocol::rules! {
     "naive ";

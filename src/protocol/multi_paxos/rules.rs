@@ -1,5 +1,5 @@
 //! The rules of Multi-Paxos: those shared with Paxos, and those of a log. Their texts are in the message catalog under
-//! `about.multi-paxos`.
+//! `rule.multi-paxos`.
 
 use crate::protocol::paxos::rules::{
     ACCEPTED_MISSING, ADOPT_NOTHING, COUNT_OLD_PROMISE, DECISION_KNOWN, FORGET_ALL, FORGET_PROMISE,

@@ -1,5 +1,4 @@
-//! The rules of passive replication. Their texts are in the message catalog under `about.passive`, and with values
-//! under `rule.passive`.
+//! The rules of passive replication. Their texts are in the message catalog under `rule.passive`.
 
 crate::protocol::rules! {
     "naive ";

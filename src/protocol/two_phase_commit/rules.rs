@@ -1,5 +1,4 @@
-//! The rules of two-phase commit. Their texts are in the message catalog under `about.two-phase-commit`, and with
-//! values under `rule.two-phase-commit`.
+//! The rules of two-phase commit. Their texts are in the message catalog under `rule.two-phase-commit`.
 
 crate::protocol::rules! {
     "";

@@ -1,6 +1,6 @@
 //! The rules of Paxos, with their sections in the paper, and how they can be broken.
 //!
-//! Their texts are in the message catalog under `about.paxos`, and with values under `rule.paxos`; those of injected
+//! Their texts are in the message catalog under `rule.paxos`; those of injected
 //! bugs under `bug`.
 //!
 //! The search found the number of events. `timeouts 0` allows each proposer one ballot, and `drops any` lets answers be

@@ -1,6 +1,6 @@
 //! The rules of Raft, with their sections in the paper, and how they can be broken.
 //!
-//! Their texts are in the message catalog under `about.raft`, and with values under `rule.raft`; those of injected bugs
+//! Their texts are in the message catalog under `rule.raft`; those of injected bugs
 //! under `bug`.
 //!
 //! The search found the number of events. `drops any` lets answers be lost, which saves the event of their arrival:
