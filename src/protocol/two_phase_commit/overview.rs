@@ -108,7 +108,7 @@ fn table(source: &Source<'_>) -> NodeTable {
             "table.committed" => 'C',
             _ => 'A',
         });
-        // An abort is not written down, so the disk of a crashed coordinator does not say whether it had decided.
+        // An abort is not persisted, so the disk of a crashed coordinator does not say whether it had decided.
         let fate = node.of::<Server>().disk.fates.get(&number).copied();
         let is_presumed = !node.up && matches!(fate, Some(TransactionState::Begun));
         let key = if is_presumed { "table.presumed-abort" } else { key };
