@@ -116,7 +116,10 @@ fn draw_table(painter: &mut Painter<'_>, layout: &BoardLayout, scene: &Scene<'_>
         grid_width: Some(layout.grid_width),
         ..TableView::new(&overview.table)
     };
-    view.draw_legend(painter, to_rect(layout.legend).inner(SIDES), false);
+    // Without a row of its own, the legend would be drawn over the table.
+    if layout.legend.rows > 0 {
+        view.draw_legend(painter, to_rect(layout.legend).inner(SIDES), false);
+    }
     let mut states = TableAreas::default();
     if layout.states.rows > 0 {
         states = TableView { grid: false, ..view }.draw(painter, to_rect(layout.states));

@@ -83,6 +83,13 @@ fn the_board_of_a_paxos_lesson_has_the_same_area_in_every_task() {
 }
 
 #[test]
+fn a_legend_without_room_is_not_drawn_over_the_table() {
+    let seen = text("paxos-adopt", "rule", "  ", NORMAL);
+    let headings = seen.lines().find(|row| row.contains("ballot 1.n1")).unwrap();
+    assert!(!headings.contains(['<', '=']), "{seen}");
+}
+
+#[test]
 fn a_partition_is_visible_when_the_nodes_are_rows() {
     let seen = text("raft-joint-consensus", "which-side", "", (80, 24));
     let marked: Vec<&str> = seen.lines().filter(|line| line.contains("⊗ cut off")).collect();
