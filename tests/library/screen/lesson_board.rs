@@ -84,8 +84,10 @@ fn the_board_of_a_paxos_lesson_has_the_same_area_in_every_task() {
 
 #[test]
 fn a_legend_without_room_is_not_drawn_over_the_table() {
-    let seen = text("paxos-adopt", "rule", "  ", NORMAL);
-    let headings = seen.lines().find(|row| row.contains("ballot 1.n1")).unwrap();
+    // The Chinese model answer leaves just enough rows for the table.
+    let last = lesson("paxos-adopt").unwrap().task("rule").unwrap();
+    let seen = screen(&mut learn("paxos-adopt", last, "  ", Language::Zh), NORMAL).join("\n");
+    let headings = seen.lines().find(|row| row.contains("1.n1")).unwrap();
     assert!(!headings.contains(['<', '=']), "{seen}");
 }
 
