@@ -130,8 +130,9 @@ impl Transfer {
         match node.of::<Server>().state_of(self.number) {
             Some(TransactionState::Yes(_)) => Standing::InDoubt,
             Some(TransactionState::Commit) => Standing::Committed,
+            // A node that has forgotten its commit may vote no later, which does not undo its part.
+            _ if self.committed.contains(node.id) => Standing::Committed,
             Some(_) => Standing::Aborted,
-            None if self.committed.contains(node.id) => Standing::Committed,
             None if self.asked.contains(node.id) && !self.informed.contains(node.id) => Standing::Uninformed,
             None => Standing::Unaware,
         }

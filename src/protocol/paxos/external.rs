@@ -79,6 +79,7 @@ struct ExternalStep {
     disk: Option<Disk>,
     sent: Vec<(NodeId, Message)>,
     is_restart: bool,
+    is_timeout: bool,
 }
 
 /// What a program has done with `highest_round`. The value in a request includes the rounds of other nodes, which this
@@ -154,6 +155,7 @@ impl ExternalStep {
             acceptances: state.nodes("acceptances")?,
             disk: read_disk(answer, round)?,
             is_restart: request["kind"] == "restart",
+            is_timeout: request["kind"] == "timeout",
             sent: sent.map(|sent| parse_message(&AnswerFields(sent))).collect::<Result<_, _>>()?,
         })
     }
@@ -218,7 +220,8 @@ impl RecordedRun<Paxos> for ExternalStep {
             out.take(Ticket::default());
         }
         match active_ballot(node) {
-            Some(ballot) if active_ballot(before) != Some(ballot) => out.arm(&RETRY),
+            // A retry may keep its ballot, and still needs the timer for the next one.
+            Some(ballot) if self.is_timeout || active_ballot(before) != Some(ballot) => out.arm(&RETRY),
             None => out.disarm(&RETRY),
             Some(_) => {}
         }

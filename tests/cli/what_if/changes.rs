@@ -253,6 +253,14 @@ pub const CHANGES: &[Change] = &[
     ),
     two_phase("presumed-commit", Unsafe, &[PRESUMES_COMMIT]),
     two_phase("abort-applies", Unsafe, &[(r#"if outcome == "commit":"#, "if True:")]),
+    two_phase(
+        "participant-forgets-commits",
+        Unsafe,
+        &[(
+            r#""transactions": state["transactions"]}"#,
+            r#""transactions": {number: status for number, status in state["transactions"].items() if status != "commit"}}"#,
+        )],
+    ),
     two_phase("overdraft", Unsafe, &[(r#" and state["balance"] + amount >= 0"#, "")]),
     two_phase("balance-in-memory", Unsafe, &[(r#""balance": state["balance"], "#, "")]),
     two_phase("commit-in-memory", Unsafe, &[(r#"if status == "commit"}"#, "if False}")]),

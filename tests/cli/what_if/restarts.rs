@@ -79,6 +79,18 @@ fn without_a_handler_synod_restarts_the_node_and_says_so() {
 }
 
 #[test]
+fn a_retry_that_keeps_its_ballot_keeps_the_timer_running() {
+    const RESENDS: Change = edited(
+        "paxos",
+        &[(r#"state["highest_round"] += 1"#, r#"state["highest_round"] += 0 if state["proposer"] else 1"#)],
+    );
+    if has_python() {
+        let retries = "fire n3 retry\n".repeat(2);
+        play(&RESENDS, &format!("cluster paxos\nrequest n3 X\n{retries}expect n3.highest_round == 1\n"));
+    }
+}
+
+#[test]
 fn requests_are_ascii() {
     const STRICT: Change =
         edited("raft", &[("    asked = json.loads(line)", "    asked = json.loads(line.encode('ascii'))")]);
