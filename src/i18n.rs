@@ -36,6 +36,7 @@
 //! | Suffix | Use |
 //! |---|---|
 //! | `-short` | Where the text does not fit |
+//! | `-touch` | On a touch screen, for a text that names keys |
 //! | `-raft`, `-paxos`, … | In that protocol only |
 //! | `-joint` | During a change of members by joint consensus |
 //! | `-given`, `-stored` | In answers, for a value that `given` has set, or that a node holds without having acted |

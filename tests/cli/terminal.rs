@@ -130,9 +130,9 @@ fn menus_cut_links_and_inject_bugs() {
     terminal.get("h", "Messages from n3 to n2 are slow");
     terminal.get("g1", "cut n2,n3 | n1");
     terminal.get(ENTER, "from n1  ·    ╳    ╳");
-    terminal.press("a");
+    terminal.get("a", "The network heals.");
     terminal.press(ESCAPE);
-    terminal.see("The network heals.");
+    terminal.miss("Network links");
     terminal.get("b", "Grant every vote");
     terminal.get("/forget-vote", "A node does not persist");
     terminal.get(ENTER, "injected bug: forget-vote");
