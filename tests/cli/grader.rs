@@ -172,7 +172,7 @@ const MISTAKES: [(&str, &[&str]); 9] = [
         "commits-no-op",
         &["✕ 12", "is the first one that breaks a rule", "In on_heartbeat_timeout:", "commitIndex", "Rule ("],
     ),
-    ("hint-too-high", &["✕ 12", "Progress: stuck", "The nodes at the end", "n3 ("]),
+    ("hint-too-high", &["✕ 12", "Progress: stuck", "The nodes at the end", "n3 ", "log: "]),
     ("hint-sets-match", &["✕ 12", "is the first one that breaks a rule", "raises its matchIndex"]),
     ("forgets-vote", &["✕  1", "persisted `voted_for`"]),
     ("forgets-log", &["✕  1", "persisted `log`"]),
