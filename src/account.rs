@@ -118,7 +118,11 @@ impl Account {
 
     /// What the step did, in one sentence.
     pub fn summary(&self, catalog: &MessageCatalog) -> String {
-        self.main().outcome(Form::Brief).render(catalog)
+        let mut outcome = self.main().outcome(Form::Brief);
+        if !self.replies.is_empty() && outcome.is_clause && outcome.addition.is_none() {
+            outcome.addition = Some("account.replies.addition");
+        }
+        outcome.render(catalog)
     }
 
     /// The event with its message, unless an action says the same.

@@ -88,7 +88,17 @@ fn a_predicted_effect_is_the_real_one() {
         press(&mut app, "↓↑");
         let seen = screen(&mut app, (400, 36));
         let predicted = seen.lines().find_map(|row| row.strip_prefix(" Next: ")).unwrap().to_string();
+        let explained = lab(&app).explanation_texts();
         press(&mut app, " ");
+
+        // An idle heartbeat leaves the last explanation in place, but `play` describes it.
+        if lab(&app).explanation_texts() == explained {
+            let step = lab(&app).session.history().last().unwrap();
+            let profile = lab(&app).facts.profile;
+            let line = synod::session::describe::line(0, step, profile, Language::En.catalog());
+            assert!(line.contains(&predicted), "{predicted}\n{line}");
+            continue;
+        }
         let after = screen(&mut app, (400, 36));
         assert!(after.lines().take(8).any(|row| row.trim().starts_with(&predicted)), "{predicted}\n{after}");
     }
