@@ -4,6 +4,7 @@
 //! stays the same even if a later version draws different random times.
 
 use super::Session;
+use super::runs::{RUN_PREFIX, StoredRun};
 use crate::catalog::Setup;
 use crate::history::{Branch, History, Moment, MomentId};
 use crate::sim::script::ScriptCommand;
@@ -37,17 +38,35 @@ impl Session {
 
     /// The script of the whole session: every run, with all its branches.
     pub fn script(&self) -> String {
+        // When the script is read, the next `cluster` command replaces a blank run. So only the last run can be blank.
+        let is_current_blank = is_blank(&self.setup, &self.history);
+        let newest = self.others.iter().map(|other| other.number).max().unwrap_or(0);
+        let mut others: Vec<&StoredRun> = Vec::new();
+        for other in &self.others {
+            let comes_last = other.number == newest && newest > self.number && !is_current_blank;
+            if comes_last || !is_blank(&other.setup, &other.history) {
+                others.push(other);
+            }
+        }
+        others.sort_by_key(|other| other.number);
+        let position = if is_current_blank {
+            others.len()
+        } else {
+            others.partition_point(|it| it.number < self.number)
+        };
+
         let mut script = Script::default();
-        let last = self.others.last().map_or(0, |other| other.number);
-        for other in self.others.iter().filter(|other| other.number < self.number) {
+        for other in &others[..position] {
             script.run(&other.setup, &other.history, other.now());
         }
         script.run(&self.setup, &self.history, self.now());
-        for other in self.others.iter().filter(|other| other.number > self.number) {
+        for other in &others[position..] {
             script.run(&other.setup, &other.history, other.now());
         }
-        if last > self.number {
-            script.line(ScriptCommand::Switch(self.run_name()));
+
+        // The runs of a script are numbered by their order in it.
+        if position < others.len() {
+            script.line(ScriptCommand::Switch(format!("{RUN_PREFIX}{}", position + 1)));
         }
         script.text()
     }
@@ -77,6 +96,11 @@ impl Session {
         script.at(self.now(), now);
         script.lines.iter().map(ScriptCommand::to_string).collect()
     }
+}
+
+/// Whether a run has neither events nor given disks.
+fn is_blank(setup: &Setup, history: &History) -> bool {
+    history.is_empty() && setup.plants.is_empty()
 }
 
 #[derive(Default)]

@@ -14,7 +14,7 @@ use crate::sim::script::{ClusterCommand, MemberChange, ScriptCommand};
 
 /// The maximum number of runs besides the current one.
 const MAX_OTHER_RUNS: usize = 50;
-const RUN_PREFIX: &str = "run-";
+pub(super) const RUN_PREFIX: &str = "run-";
 /// The name of the option, the fact and the request for the list of members.
 const MEMBERS: &str = "members";
 

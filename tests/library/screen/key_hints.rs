@@ -80,7 +80,7 @@ fn did(name: &str, before: &Observed, app: &App) -> bool {
         "algorithm" => (now.focus == Pane::Algorithm) != (before.focus == Pane::Algorithm),
         "break" if before.focus == Pane::Algorithm => !lab(app).listing().bugs_of_selected_line().is_empty(),
         "break" => asks(app, MenuKind::BreakRule),
-        "change-line" => asks(app, MenuKind::LineBugs),
+        "change-line" => asks(app, MenuKind::LineBugs) || last(app, |event| matches!(event, Event::Mend(_))),
         "find-bug" => asks(app, MenuKind::FindBug),
         "palette" => asks(app, MenuKind::Palette),
         "links" => asks(app, MenuKind::Network),

@@ -253,6 +253,10 @@ fn every_run_that_is_saved_after_random_keys_replays() {
         app.act("add");
         assert_replays(&mut app, "a partition, and then a new node");
 
+        for keys in ["→N2:switch run-1\rN1→:switch run-1\r", "→N2:switch run-1\rN1→:switch run-2\r"] {
+            assert_replays(&mut home_lab("raft", keys), keys);
+        }
+
         let mut random = Numbers(11);
         // Every other run is Raft, which has the most actions.
         let protocols = PROTOCOLS.iter().flat_map(|entry| [entry.profile.name, "raft"]);
