@@ -64,6 +64,11 @@ fn follow_hints(state: &mut State) {
             Some("send") => "c",
             _ => panic!("no key for: {hint}"),
         };
+        // The hint may be older than the last choice of a node, so the node is taken from its text.
+        if key != " " {
+            let (_, from_number) = hint.split_once(" n").unwrap();
+            press(state, &from_number[..1]);
+        }
         let text = after(state, key);
         assert!(!text.contains(OFFER), "a hint lost the task: {text}");
     }
