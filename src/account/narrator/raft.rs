@@ -202,7 +202,9 @@ fn place(account: &mut Account, scene: &Scene<'_>) {
     if let Some(wait) = account.action(&COMMIT_OWN_TERM) {
         let index = wait.number("index");
         let committed = terms(scene.cluster.ledger()).committed.entry(index);
-        if committed.is_some() && committed == log_of(wait.node(), scene).entry(index) {
+        let is_committed = committed.is_some() && committed == log_of(wait.node(), scene).entry(index);
+        // A faulty node may have applied an entry that was never committed.
+        if is_committed && !wait.is_minor && scene.is_faultless() {
             wait.because("rule.raft.commit-own-term.earlier");
         }
     }

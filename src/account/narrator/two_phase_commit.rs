@@ -2,6 +2,7 @@
 
 use super::Narrator;
 use crate::account::{Account, Scene, Weight};
+use crate::protocol::news::is_rejection;
 use crate::protocol::two_phase_commit::Server;
 use crate::protocol::two_phase_commit::fields::DECISION;
 #[allow(clippy::wildcard_imports, reason = "a narrator names most rules of its protocol")]
@@ -21,6 +22,11 @@ pub(super) static NARRATOR: Narrator = Narrator {
 };
 
 fn refine(account: &mut Account) {
+    let says_no = account.step.sent.iter().any(|message| is_rejection(&**message));
+    if says_no && let Some(repeated) = account.action(&ONCE) {
+        repeated.told_as("rule.two-phase-commit.once.repeats-no").because("rule.two-phase-commit.once.seen");
+    }
+
     let record = account.step.change.as_ref().map(|(_, after)| after.read(DECISION.whole()));
     if record.is_some_and(|record| record.is_truthy())
         && let Some(restart) = account.action(&RESTART)

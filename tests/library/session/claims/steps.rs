@@ -333,6 +333,7 @@ fn replication(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
             claim.each("missing", |from| !claim.received(from, "yes").any(is_of_transaction))
         }
         ("abort-after-no", "cause") => claim.has_sent(claim.node("voter"), "no", is_of_transaction),
+        ("once", "repeats-no" | "seen") => claim.each_step(|_, before, _| state(before, "no")),
         ("restart", "primary") => {
             claim.each_step(|_, _, after| after.field("role") == Some("primary".into()))
         }
