@@ -153,10 +153,13 @@ impl LabLayout {
 
         layout.status = cut_top(&mut rest, 1);
         layout.tracker = cut_top(&mut rest, heights.tracker);
-        cut_top(&mut rest, heights.gap);
+        // A frame sets the explanation apart from the map. Without one, the free row does, or else the hint.
+        let is_hint_above_map = !is_framed && heights.gap == 0;
+        let gap_above = if is_framed { heights.gap } else { 0 };
+        cut_top(&mut rest, gap_above);
         layout.explanation = cut_top(&mut rest, heights.explanation);
-        if !is_framed {
-            // Without frames, the hint sets the explanation apart from the map.
+        cut_top(&mut rest, heights.gap - gap_above);
+        if is_hint_above_map {
             layout.hint = cut_top(&mut rest, heights.hint);
         }
         let middle = cut_top(&mut rest, heights.middle);
@@ -164,7 +167,7 @@ impl LabLayout {
         layout.table =
             if is_framed { inside(layout.logs, screen) } else { below(layout.logs, heights.legend) };
         layout.timeline = cut_top(&mut rest, heights.timeline);
-        if is_framed {
+        if !is_hint_above_map {
             layout.hint = cut_top(&mut rest, heights.hint);
         }
 
