@@ -49,7 +49,9 @@ impl MessageCatalog {
             Datum::Text(text) if is_evidence && is_entry(key, name) => self.entry_phrase(text),
             Datum::Text(text) if is_evidence && name == "change" => Some(self.command(text)),
             Datum::Text(text)
-                if is_evidence && SLOT_VALUES.contains(&name) && text.starts_with(labels::READ) =>
+                if (is_evidence || key == "why.chosen")
+                    && SLOT_VALUES.contains(&name)
+                    && text.starts_with(labels::READ) =>
             {
                 Some(self.command_phrase(text))
             }

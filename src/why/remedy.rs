@@ -122,7 +122,11 @@ impl Trial<'_> {
         }
 
         for _ in 0..MAX_STAGE_EVENTS {
-            let (event, time) = self.sim.next().filter(|(_, time)| *time <= end)?;
+            let Some((event, time)) = self.sim.next().filter(|(_, time)| *time <= end) else {
+                // The next stage begins when the whole time has passed, as it would after `run 1s`.
+                self.now = end;
+                break;
+            };
             if let Some(ending) = self.apply(&event, time) {
                 return Some(ending);
             }

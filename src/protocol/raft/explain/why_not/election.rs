@@ -5,6 +5,7 @@ use crate::model::why_not::{ElectionResult, MessageTest, TrialElection, TrialSta
 use crate::model::{Activity, Datum, Earlier, Facts, NodeId, NodeSet, Obstacle, UiText};
 use crate::protocol::raft::explain::fields::{LEADER, ROLE, VOTE};
 use crate::protocol::raft::explain::grants::{VOTES, WOULD_VOTE, without};
+use crate::protocol::raft::explain::rules;
 use crate::protocol::raft::{Raft, Role};
 
 /// Pairs of a voter and a candidate or leader that does not have its vote.
@@ -48,12 +49,12 @@ pub(super) fn leads(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
     if own.role == Role::Leader {
         return vec![Obstacle::At(in_term("why-not.did-lead", own), role_since())];
     }
-    if let Some(sentence) = cannot_campaign(own) {
+    if let Some(sentence) = cannot_campaign(own, facts) {
         return vec![Obstacle::Says(sentence)];
     }
 
     let mut obstacles = Vec::new();
-    if own.extensions.members.learners.contains(node) {
+    if own.extensions.members.learners.contains(node) && own.can_campaign() {
         obstacles.push(Obstacle::Says(UiText::plain("why-not.learner-pending").with("node", node)));
     }
     // The fate of single requests does not matter to a node that would lose anyway.
@@ -73,7 +74,7 @@ pub(super) fn leads(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
 /// Whether a server would win with its log, if all were up and it timed out first (§5.4.1).
 pub(super) fn wins(facts: &Facts, asked: &[Datum]) -> Vec<Obstacle> {
     let [Datum::Node(node)] = *asked else { return Vec::new() };
-    match server(facts, node).and_then(cannot_campaign) {
+    match server(facts, node).and_then(|own| cannot_campaign(own, facts)) {
         Some(sentence) => vec![Obstacle::Says(sentence)],
         None => vec![Obstacle::Election(node, TrialStart::Recovered, verdict)],
     }
@@ -89,8 +90,9 @@ fn verdict(facts: &Facts, trial: &TrialElection) -> Vec<Obstacle> {
     obstacles
 }
 
-fn cannot_campaign(own: &Raft) -> Option<UiText> {
-    if own.can_campaign() {
+fn cannot_campaign(own: &Raft, facts: &Facts) -> Option<UiText> {
+    // With this bug, any node names a leader when its timer fires.
+    if own.can_campaign() || facts.broken.contains(&&rules::RANDOM_LEADER) {
         return None;
     }
     let members = &own.extensions.members;
