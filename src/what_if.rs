@@ -169,7 +169,7 @@ impl WhatIf {
     pub(crate) fn new(setup: &Setup, budget: Budget) -> Result<WhatIf, Diagnostic> {
         let context = Arc::new(Context {
             checks_steps: budget.checks_steps,
-            has_retries: budget.retries || has_retries(setup, &[]),
+            has_retries: budget.retries || plan::has_retries(setup, &[]),
             server: setup.program.clone(),
             ..Context::default()
         });

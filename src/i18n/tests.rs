@@ -104,7 +104,10 @@ fn a_third_language_is_a_folder_and_a_row() {
     let third = Language::find("qq_XX.UTF-8").unwrap();
     assert_eq!((third.code(), Language::Zh.next(), third.next()), (THIRD, third, Language::En));
     assert_eq!(Language::codes().collect::<Vec<_>>(), ["en", "zh", THIRD]);
-    let keys = |language: Language| language.catalog().all().map(|(key, _)| key).collect::<BTreeSet<_>>();
+    // An entry that is all detail exists only at the detailed level.
+    let keys = |language: Language| {
+        language.with_detail(true).catalog().all().map(|(key, _)| key).collect::<BTreeSet<_>>()
+    };
     assert_eq!(keys(third), keys(Language::En));
     let filled = third.catalog().fill("learn.minutes", &[("count", 7_u64.into())]);
     assert_eq!(filled, "⟦7 min⟧");

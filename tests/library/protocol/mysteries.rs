@@ -73,7 +73,7 @@ fn the_schedule_of_a_mystery_breaks_no_other_mystery() {
                 }
             } else {
                 let refused = lesson.setup.clone().set("break", other.setup.broken[0].name).unwrap_err();
-                assert_eq!(refused.what.key, "error.bug", "{names:?}");
+                assert_eq!(refused.what.key, "error.bug-elsewhere", "{names:?}");
                 let ran = ran(lesson, &other.setup);
                 assert!(ran.broke.is_empty() && ran.impossible > 0, "{names:?}: {ran:?}");
             }
