@@ -80,7 +80,14 @@ fn with_count(mut sentence: UiText, own: &Raft, agreed: NodeSet) -> UiText {
 /// The servers that can still accept a leader's next entry, or follow a new leader, with each list of members in use.
 /// Empty if an injected bug counts otherwise, or broken rules are secret.
 pub(crate) fn parties(facts: &Facts) -> Vec<(NodeSet, NodeSet)> {
-    let miscounting = [&rules::MAJORITY_OF_LIVE, &rules::FOLLOWER_COMMIT_UNBOUNDED];
+    // With these bugs, a node can commit an entry that no majority of the voters has.
+    let miscounting = [
+        &rules::MAJORITY_OF_LIVE,
+        &rules::FOLLOWER_COMMIT_UNBOUNDED,
+        &rules::COMMIT_ALL_SENT,
+        &rules::COMMIT_AT_ONCE,
+        &rules::COUNT_LEARNERS,
+    ];
     if facts.config.secret || miscounting.iter().chain(UNCOUNTED).any(|bug| facts.broken.contains(bug)) {
         return Vec::new();
     }
