@@ -165,7 +165,7 @@ def lesson(browser: Browser, page: str) -> None:
 def turn(browser: Browser, page: str) -> None:
     """The reader is the network: he delivers messages until the aim is reached."""
     browser.open(page + "#en-14")
-    sees(browser, "you are the network", "Your turn")
+    sees(browser, "You are the network", "Your turn")
     done = "document.querySelector('.now.done') !== null"
     # The oldest message first: the copies part. Then back, and first the doubling, everywhere.
     browser.press("space", *["space"] * 5)
