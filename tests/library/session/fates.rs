@@ -65,10 +65,8 @@ fn is_known_committed(request: &Request, facts: &Facts) -> bool {
         }
         "paxos" => node.field("decided") == Some(command.clone()),
         "multi-paxos" => {
-            let entries = node.log().unwrap().entries();
-            entries
-                .iter()
-                .any(|(slot, entry)| entry.command == Some(request.command.clone()) && node.is_final(*slot))
+            let Some(Datum::Slots(decided)) = node.field("decided") else { panic!("no decided slots") };
+            decided.iter().any(|(_, value)| *value == command)
         }
         _ => {
             let Some(Datum::List(states)) = node.field("transactions") else { panic!("no transactions") };
@@ -138,7 +136,7 @@ fn play_on(sim: &mut dyn Simulation, random: &mut Numbers, mut visit: impl FnMut
         }
 
         if random.below(2) == 0 {
-            deliver_within(sim, &group);
+            deliver_within(sim, &group, random);
         }
         if random.below(3) == 0 {
             apply(sim, Event::Crash(starter));
@@ -152,7 +150,7 @@ fn play_on(sim: &mut dyn Simulation, random: &mut Numbers, mut visit: impl FnMut
             }
             let command = fresh_command(&sim.facts());
             apply(sim, Event::Request(starter, command.into()));
-            deliver_within(sim, &group);
+            deliver_within(sim, &group, random);
         }
 
         if visit(&sim.facts()) {
@@ -167,12 +165,13 @@ fn apply(sim: &mut dyn Simulation, event: Event) {
     sim.apply(&event, sim.time()).ok();
 }
 
-fn deliver_within(sim: &mut dyn Simulation, group: &[NodeId]) {
+/// Delivers the messages between the nodes of a group, in a random order.
+fn deliver_within(sim: &mut dyn Simulation, group: &[NodeId], random: &mut Numbers) {
     for _ in 0..200 {
-        let mut messages = sim.flights().into_iter().map(|flight| flight.letter);
-        let Some(message) = messages.find(|it| group.contains(&it.from()) && group.contains(&it.to())) else {
-            return;
-        };
+        let messages = sim.flights().into_iter().map(|flight| flight.letter);
+        let within: Vec<_> =
+            messages.filter(|it| group.contains(&it.from()) && group.contains(&it.to())).collect();
+        let Some(message) = random.pick(&within) else { return };
         apply(sim, Event::Deliver(message.id()));
     }
 }
@@ -185,7 +184,7 @@ fn can_commit(request: &Request, session: &Session, tries: usize, random: &mut N
 /// Checks a claim against continuations of the run.
 fn check(claim: Claim, request: &Request, session: &Session, random: &mut Numbers) -> bool {
     match claim {
-        Claim::MayCommit => can_commit(request, session, 500, random),
+        Claim::MayCommit => can_commit(request, session, 5_000, random),
         Claim::NeverCommits => !can_commit(request, session, by_tier(2, 20), random),
         Claim::Committed => {
             // Whatever happens first, the cluster ends up with it.
