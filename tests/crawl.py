@@ -296,6 +296,9 @@ def lab_by_thumb(reader: Reader) -> None:
     for _ in range(3):
         thumb.tap("phase")
     reader.has_address(r"deliver n\d>n1 vote-reply$")
+    # Going back and acting made a branch, which opened the timeline. That closes first.
+    thumb.tap("leave")
+    assert thumb.now["screen"] == "lab"
     thumb.tap("leave")
     assert thumb.now["screen"] == "home"
 
