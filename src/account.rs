@@ -23,8 +23,10 @@ mod scene;
 mod sentence;
 mod statement;
 
+#[cfg(feature = "screen")]
 pub(crate) use explanation::Explanation;
 pub(crate) use idle::is_idle;
+#[cfg(feature = "screen")]
 pub(crate) use narrator::uninformed;
 pub(crate) use scene::{AccountReader, Scene};
 pub(crate) use sentence::Sentence;

@@ -30,7 +30,7 @@ pub fn line(moment: MomentId, step: &Step, _profile: &Profile, catalog: &Message
     account_line(moment, &Account::of(step), catalog)
 }
 
-/// Like [`line`], for an account that may draw on the rest of the run.
+/// Like [`line()`], for an account that may draw on the rest of the run.
 pub(crate) fn account_line(moment: MomentId, account: &Account, catalog: &MessageCatalog) -> String {
     let step = &account.step;
     let mut all = Vec::from_iter(account.event_in_full(catalog));
