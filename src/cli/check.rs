@@ -155,7 +155,12 @@ fn gather(paths: &[PathBuf], problems: &mut Vec<Diagnostic>) -> Vec<SourceFile> 
             match files::read_prefix(&path, MAX_BYTES as u64 + 1) {
                 _ if sources.iter().any(|source| source.name == name) => {}
                 Ok(bytes) => sources.push(SourceFile { name, bytes }),
-                Err(error) => problems.push(error),
+                Err(error) => {
+                    problems.push(error);
+                    if crate::catalog::protocol(&name).is_ok() {
+                        problems.push(Diagnostic::word("check.not-protocols", &name));
+                    }
+                }
             }
         }
     }

@@ -222,7 +222,8 @@ impl Facts {
         if let Some(joint) = relevant.max_by_key(end).and_then(NodeFacts::joint) {
             return Some(UiText { key: "outage.majority-joint".into(), values: joint.names().into() });
         }
-        Some(UiText::plain("outage.majority").with("needed", needed).with("all", all).with("count", reached))
+        let key = if reached == 0 { "outage.majority-none" } else { "outage.majority" };
+        Some(UiText::plain(key).with("needed", needed).with("all", all).with("count", reached))
     }
 }
 

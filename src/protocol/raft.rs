@@ -87,6 +87,7 @@ pub use explain::safety_history::{self, Terms, terms};
 #[doc(hidden)]
 pub use explain::shortest;
 pub use explain::{PROFILE, fields, grants as poll, guarantees, liveness, remark, rules, why_not};
+pub(crate) use extensions::membership::is_change;
 pub use message::Message;
 pub use settings::*;
 

@@ -74,7 +74,7 @@ impl OtherRun {
         let bug = |name: &str| {
             let names = profile.bugs().map(|bug| bug.name).chain([RIGHT]);
             let unknown = || Diagnostic::unknown("error.twin", name.trim(), names);
-            profile.bug(name.trim()).ok_or_else(|| unknown().with("protocol", profile.name))
+            profile.bug(name.trim()).ok_or_else(|| crate::sim::parse::with_bugs(unknown(), profile))
         };
         let bugs = text.split(',').map(bug).collect::<Result<Vec<_>, _>>()?;
         Ok(OtherRun::toggled(bugs, enabled))

@@ -15,6 +15,9 @@ impl Session {
             return catalog::name_owner(error);
         }
         let Some(meant) = self.command_for(line.trim().trim_start_matches(':').trim()) else { return error };
+        if self.parse(&meant).is_err() {
+            return error;
+        }
 
         let mut error = Diagnostic { nearest: Some(meant), ..error };
         error.what.values.retain(|(name, _)| !["all", "syntax"].contains(name));

@@ -77,6 +77,15 @@ impl Inquiry<'_, '_> {
         if self.past.trail.moment(number)?.event == Event::Crash(request.node) {
             return Some(self.past.tells(sentence("why-not.abandoned-crash"), number));
         }
+
+        // Without timers, a node gives up nothing. The request ends when no message can bring its answer any more.
+        if self.facts.profile.timers.is_empty() {
+            let undelivered = self.undelivered(request);
+            if !undelivered.says.is_empty() {
+                return Some(undelivered);
+            }
+        }
+
         let cause = self.past.because(number).unwrap_or_default();
         Some(self.past.tells(sentence("why.request-abandoned"), number).with(cause))
     }

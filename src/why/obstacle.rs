@@ -196,7 +196,7 @@ impl Inquiry<'_, '_> {
 
     /// The last event after a step that wiped or restored a node's disk.
     pub(super) fn lost_disk(&self, node: NodeId, after: u64) -> Option<Findings> {
-        (after + 1..=self.past.here()).rev().find_map(|number| self.past.disk_loss(number, Some(node)))
+        (after + 1..=self.past.here()).rev().find_map(|number| self.past.disk_loss(number, node))
     }
 
     /// Why messages from one node to another are lost.
@@ -213,14 +213,20 @@ impl Inquiry<'_, '_> {
 }
 
 impl super::Past<'_> {
-    /// The sentence for a step that wiped or restored a disk, which must be that of `owner` if one is given.
-    pub(super) fn disk_loss(&self, number: u64, owner: Option<NodeId>) -> Option<Findings> {
+    /// The last loss of each node's disk up to this step.
+    pub(super) fn disk_losses(&self, last: u64) -> Findings {
+        let last_loss = |node| (1..=last).rev().find_map(|number| self.disk_loss(number, node));
+        self.present().config().all().filter_map(last_loss).fold(Findings::default(), Findings::with)
+    }
+
+    /// The sentence for a step that wiped or restored the disk of `owner`.
+    fn disk_loss(&self, number: u64, owner: NodeId) -> Option<Findings> {
         let (key, node) = match self.trail.moment(number)?.event {
             Event::Wipe(node) => ("why-not.wiped", node),
             Event::Restore(node, _) => ("why-not.restored", node),
             _ => return None,
         };
-        if owner.is_some_and(|owner| owner != node) {
+        if owner != node {
             return None;
         }
         Some(self.tells(UiText::plain(key).with("node", node), number))

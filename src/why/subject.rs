@@ -188,10 +188,7 @@ impl Inquiry<'_, '_> {
                 let bug = UiText::plain("why.bug-acted").with("name", String::from(culprit.bug.name));
                 self.past.tells(bug, culprit.step).and(culprit.reason.text(self.facts.profile.name))
             }
-            None => (1..=violation.step)
-                .rev()
-                .find_map(|number| self.past.disk_loss(number, None))
-                .unwrap_or_default(),
+            None => self.past.disk_losses(violation.step),
         };
         let when = UiText::plain("why.broken-at").with("moment", violation.step);
 

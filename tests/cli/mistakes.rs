@@ -84,6 +84,11 @@ const HINTS: &[(&str, &str)] = &[
     ("lab paxos --option prevote=on", "`prevote` is an option of raft, not of paxos."),
     ("diagram run.synod -o run.png", "SVG (.svg), Mermaid (.mmd) or text (.txt). Did you mean `run.svg`?"),
     ("check run.jsonl", "`run.jsonl` is a trace, which `synod check` does not read."),
+    (
+        "check raft",
+        "lesson files (.toml) and folders of them. To check the protocol, use `synod what-if raft`.",
+    ),
+    ("lab paxos --bug zzzzz", "lists them. Examples: `"),
     ("learn raft", "Matching lessons: raft-"),
     ("measure run.synod", "For example: synod measure run.synod --value time"),
     ("lab zab", "one of these protocols: paxos, raft,"),
@@ -109,7 +114,12 @@ const SCRIPT_HINTS: &[(&str, &str)] = &[
     ("write x=1", "write leader x=1"),
     ("x=1", "Did you mean `write n1 x=1`?"),
     ("deliver n1 n2", "deliver n1>n2"),
-    ("partition n1 n2,n3", "partition n1 | n2,n3"),
+    ("partition n1 n2,n3", "`partition n1,n2 | n3`"),
+    ("partition n1,n2 n3", "`partition n1,n2 | n3`"),
+    ("partition 1,2 3", "Did you mean `n1`? Examples: `partition n1,n2 | n3`"),
+    ("partition n1,n2 | n2,n3", "`partition n1,n2 | n3`"),
+    ("heal n1>n1", "Examples: `heal`"),
+    ("inject zzzzz", "lists them. Examples: `"),
     ("partition n1", "`partition n1 | n2,n3`"),
     ("expect n1.log.length == 0", "`leaders|length`"),
     ("logs", "Did you mean `show logs`?"),
@@ -200,4 +210,13 @@ fn a_search_without_a_condition_looks_for_a_violation() {
     let place = Place::new();
     let script = place.synod(&["search", "raft", "--bug", "forget-vote"]).good();
     place.play(script + "expect violated|length > 0\n", &[]).good();
+}
+
+#[test]
+fn a_rebuilt_line_is_offered_only_if_it_parses() {
+    let place = Place::new();
+    for line in ["Raft elects a leader.", "paxos is hard", "n1 kill the leader"] {
+        let said = place.fed(&["play", "raft"], line).refused();
+        assert!(said.contains("Unknown command") && !said.contains("Did you mean"), "{line}: {said}");
+    }
 }

@@ -73,7 +73,7 @@ fn arguments(command: &str) -> Vec<String> {
             ("linearizable", "FILE" | "file") => "history.txt",
             (_, "FILE" | "file") if !words.contains(&"SCRIPT") => "run.synod",
             (_, "SCRIPT") => "run.synod",
-            ("what-if", "protocol") => "raft",
+            ("what-if", "protocol" | "word") => "raft",
             (_, "DIR") => "traces",
             (_, "ID") => "another",
             ("help", "WORD" | "name") => "traces",

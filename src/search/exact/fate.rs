@@ -79,7 +79,7 @@ impl<'a> Fates<'a> {
         if self.is_predictable {
             None
         } else if runs::<Raft>(facts) || runs::<Passive>(facts) {
-            entries::loss(facts, attempt.ticket)
+            entries::loss(facts, request, attempt.ticket)
         } else if runs::<Server>(facts) {
             split_transaction(facts, attempt.ticket.index)
         } else if self.chooses_values() {
@@ -95,7 +95,7 @@ impl<'a> Fates<'a> {
             return self.entries.of_write(request, attempt.ticket);
         }
         if runs::<Passive>(facts) {
-            return entries::at_primary(facts, attempt);
+            return entries::at_primary(facts, request, attempt);
         }
 
         // In the other protocols, nothing tells the effect of one attempt from that of the next.

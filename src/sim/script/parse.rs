@@ -7,7 +7,7 @@ mod names;
 mod tidy;
 mod time;
 
-pub(crate) use self::hints::verb_named;
+pub(crate) use self::hints::{verb_named, with_bugs};
 pub(crate) use self::names::{forms_of, shown_verb, stored_verb, verb_aliases, verb_names};
 pub(crate) use self::tidy::{leniently, verb as first_word};
 
@@ -150,7 +150,7 @@ verbs! { |grammar, verb, words|
     "restore", "restore n1 12" => ScriptCommand::Restore(grammar.need_node(words)?, need_number(words)? as usize);
     "pause", "pause n1", suggested_for "freeze suspend sleep" => grammar.each(words, Event::Pause)?;
     "resume", "resume n1", suggested_for "continue unpause thaw" => grammar.each(words, Event::Resume)?;
-    "cut" or "partition" or "isolate", "partition n1 | n2,n3 · isolate n1 · cut n1>n2 · cut n1-n2",
+    "cut" or "partition" or "isolate", "partition n1,n2 | n3 · isolate n1 · cut n1>n2 · cut n1-n2",
         suggested_for "disconnect split sever block"
         => if verb.text == "isolate" { grammar.isolate(words)? } else { grammar.cut(words)? };
     "heal", "heal · heal n1>n2 · heal n1-n2", suggested_for "connect reconnect unblock unpartition uncut"
@@ -489,7 +489,7 @@ pub fn node(name: &str, nodes: u8) -> Result<NodeId, Diagnostic> {
 /// Finds an injected bug by name.
 pub fn injected_bug(profile: &Profile, name: &str) -> Result<&'static InjectedBug, Diagnostic> {
     let names = profile.bugs().map(|bug| bug.name);
-    let unknown = || Diagnostic::unknown("error.bug", name, names).with("protocol", profile.name);
+    let unknown = || with_bugs(Diagnostic::unknown("error.bug", name, names), profile);
     profile.bug(name).ok_or_else(unknown)
 }
 

@@ -83,7 +83,9 @@ pub struct Panes {
     pub printed: &'static str, // the name of the view in `Pane::Printed`
     pub sequence: bool,        // whether the sequence diagram replaces the map and the lists
     pub timeline: bool,        // whether the timeline is open
-    pub heading: usize,        // in the table of nodes
+    /// Whether a branch opened the timeline, which then closes with the run.
+    pub is_timeline_temporary: bool,
+    pub heading: usize, // in the table of nodes
 }
 
 impl Panes {

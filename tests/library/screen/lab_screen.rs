@@ -157,7 +157,7 @@ fn totals_never_run_together() {
 #[test]
 fn a_ballot_without_a_value_has_no_count_of_acceptances() {
     let script = "cluster paxos nodes=3; request n1 X; deliver n1>n2; deliver n2>n1";
-    assert_shows(&mut opened(script, Language::En), &["received 1", "accepted by: none yet"]);
+    assert_shows(&mut opened(script, Language::En), &["has 1 promise", "accepted by: none yet"]);
 }
 
 #[test]

@@ -197,7 +197,7 @@ fn the_palette_finds_questions_situations_and_lessons_before_bugs() {
 /// Saves the run, opens the file, and compares the two.
 fn assert_replays(app: &mut App, typed: &str) {
     update::perform(app, UiCommand::Action(Action::RunText("save! run.synod".into())));
-    assert!(words(app, NORMAL).contains("Open it with `synod lab run.synod`"), "{typed}");
+    assert!(words(app, NORMAL).contains("Open it in the shell with `synod lab run.synod`"), "{typed}");
 
     let script = std::fs::read_to_string("run.synod").unwrap();
     let (opened, stop) = Session::from_script(&script).unwrap();
@@ -385,4 +385,47 @@ fn on_a_phone_the_failing_run_plays_with_the_cluster_in_view() {
     }
     tap(&mut state, &["watch"]);
     assert!(state.screens.lab().unwrap().clock.playing && panel(&state).picture == Picture::Tall);
+}
+
+#[test]
+fn no_successor_is_suggested_without_a_majority() {
+    let app = home_lab("paxos", "→→→→1k2k3k");
+    assert_eq!(lab(&app).hint.as_ref().unwrap().key, "hint.no-majority");
+}
+
+#[test]
+fn a_blocked_transaction_names_its_coordinator() {
+    let mut app = home_lab("two-phase-commit", "→→→1kk→");
+    let shown = words(&mut app, NORMAL);
+    assert!(shown.contains("blocked until the coordinator, n1, restarts"), "{shown}");
+}
+
+#[test]
+fn an_attempt_to_open_a_file_is_sent_to_the_shell() {
+    for verb in ["open", "load"] {
+        let mut app = home_lab("raft", &format!(":{verb} run.synod\r"));
+        let shown = words(&mut app, NORMAL);
+        assert!(shown.contains("in the shell with `synod lab run.synod`"), "{shown}");
+    }
+}
+
+#[test]
+fn the_footer_does_not_say_that_the_network_menu_heals() {
+    let mut app = home_lab("raft", ":isolate n1\r");
+    let shown = words(&mut app, NORMAL);
+    assert!(shown.contains("x network") && !shown.contains("x heal"), "{shown}");
+}
+
+#[test]
+fn a_timeline_that_a_branch_opened_closes_with_the_run() {
+    let mut app = home_lab("raft", "→→←1k");
+    assert!(lab(&app).panes.timeline);
+
+    press(&mut app, ":cluster paxos\r");
+    assert!(!lab(&app).panes.timeline);
+
+    press(&mut app, "→→←1k");
+    assert!(lab(&app).panes.timeline);
+    update::lab::open(&mut app, PROTOCOLS.first().unwrap());
+    assert!(!lab(&app).panes.timeline);
 }

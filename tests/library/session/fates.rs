@@ -310,3 +310,22 @@ fn a_confirmed_write_that_is_gone_says_so() {
     let overwritten = format!("{replaced}; restart n1; fire n2 heartbeat; settle");
     assert_eq!(fates(&overwritten), ["confirmed (write 1) / lost"]);
 }
+
+#[test]
+fn a_rival_entry_with_the_same_index_and_term_does_not_hide_a_loss() {
+    let confirmed = "cluster raft nodes=3; fire n1 election; settle; request n1 x=1; settle";
+    let wiped = "crash n1; crash n2; crash n3; wipe n2; wipe n3; restart n2; restart n3";
+    let rival = format!("{confirmed}; {wiped}; fire n3 election; settle; request n3 x=2; settle");
+    assert_eq!(fates(&rival)[0], "confirmed (index 1) / n3 lacks it");
+}
+
+#[test]
+fn a_change_of_members_is_not_lost_because_it_is_stored_in_another_form() {
+    let unpredictable = "cluster raft nodes=3 option=members=3; break forget-vote; mend forget-vote";
+    for change in ["members n2,n1", "members n1"] {
+        let changed = fates(&format!(
+            "{unpredictable}; fire n1 election; settle; request n1 x=1; settle; {change}; settle"
+        ));
+        assert!(changed.iter().all(|fate| !fate.contains('/')), "{changed:?}");
+    }
+}

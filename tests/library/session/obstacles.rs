@@ -69,7 +69,11 @@ fn a_commit_outlives_the_memory_of_its_leader() {
 fn a_link_is_cut_since_it_was_last_up() {
     let commands = "fire n1 election; settle; cut n1 | n2,n3; request n1 x=1; settle; cut n1 | n2 | n3";
     let answer = printed("raft", commands, "why-not commit n1 1");
-    assert_explains(&answer, &["cut since step 10", "Waiting a second does not help"], "since step 14");
+    assert_explains(
+        &answer,
+        &["cut since step 10", "One more second of simulated time does not help"],
+        "since step 14",
+    );
 }
 
 #[test]
@@ -206,4 +210,24 @@ fn an_abandoned_request_shows_the_event_that_ended_it() {
         &["before it had answered its client.\n3 n1 crashes", "1 A client sends n1"],
         "not answered",
     );
+}
+
+#[test]
+fn a_replica_that_never_got_its_own_copy_has_abandoned_nothing() {
+    let answer = printed("active", "request n1 x=1; request n2 x=2; drop n2>n2; settle", "why answer 2");
+    assert_explains(&answer, &["its own copy", "dropped"], "abandoned");
+}
+
+#[test]
+fn a_violation_names_every_lost_disk() {
+    let wiped =
+        "crash n1; crash n2; crash n3; wipe n3; wipe n2; restart n2; restart n3; fire n3 election; settle";
+    let answer = printed("raft", &format!("{COMMITTED}; {wiped}"), "why durability");
+    assert_explains(&answer, &["n2's disk was wiped", "n3's disk was wiped"], "n1's disk");
+}
+
+#[test]
+fn a_cluster_that_is_down_has_no_count_of_connected_nodes() {
+    let answer = printed("raft", &format!("{COMMITTED}; crash n1; crash n2; crash n3"), "dead-end");
+    assert_explains(&answer, &["none of them is running"], "at most 0");
 }

@@ -95,6 +95,11 @@ pub(crate) fn is_witness(id: NodeId, world: &World) -> bool {
     u64::from(world.config.nodes - id.number()) < world.config.number(&WITNESSES).unwrap_or(0)
 }
 
+/// Whether a command, as it was requested or stored, changes the members.
+pub(crate) fn is_change(command: &str) -> bool {
+    normalize_command(command).starts_with(PREFIX)
+}
+
 impl Raft {
     /// All other servers that receive its entries.
     pub(crate) fn peers(&self) -> impl Iterator<Item = NodeId> + use<> {
@@ -144,7 +149,7 @@ impl Raft {
 
     /// Queues a command that changes the members. Returns whether it is one.
     pub(crate) fn queue_change(&mut self, command: &Command, number: u64, out: &mut Out) -> bool {
-        if out.world.config.number(&SIZE).is_none() || !normalize_command(command).starts_with(PREFIX) {
+        if out.world.config.number(&SIZE).is_none() || !is_change(command) {
             return false;
         }
         // Only a leader writes a joint configuration.

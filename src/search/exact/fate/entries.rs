@@ -3,7 +3,7 @@
 use super::Fate;
 use crate::model::{Answer, Attempt, Datum, Facts, Log, NodeFacts, NodeId, Request, Ticket};
 use crate::protocol::passive::Passive;
-use crate::protocol::raft::{Raft, terms};
+use crate::protocol::raft::{Raft, is_change, terms};
 use crate::search::exact::log_search::LogSearch;
 use crate::search::exact::raft::{has_fixed_members, is_newest_term_taken, logs_of, rafts, senders};
 use std::cell::OnceCell;
@@ -109,35 +109,44 @@ fn search(facts: &Facts) -> Option<Committable> {
     Some(search.winning_logs().map(|(term, index)| (term, index as u64)).collect())
 }
 
-fn has_entry(node: &NodeFacts, entry: Ticket) -> bool {
+/// Whether a log has the entry of this request. After a lost disk, a rival entry can have the same index and term.
+fn holds(log: &Log, request: &Request, entry: Ticket) -> bool {
+    let stored = log.entry(entry.index).and_then(|stored| stored.command.as_deref());
+    // A change of members is stored in another form than it was requested.
+    let is_same =
+        |stored: &str| stored == &*request.command || is_change(stored) && is_change(&request.command);
+    contains(log, entry) && stored.is_some_and(is_same)
+}
+
+fn has_entry(node: &NodeFacts, request: &Request, entry: Ticket) -> bool {
     match node.kept.downcast_ref::<Passive>() {
-        Some(server) => contains(server.writes(), entry),
-        None => contains(&node.of::<Raft>().disk.log, entry),
+        Some(server) => holds(server.writes(), request, entry),
+        None => holds(&node.of::<Raft>().disk.log, request, entry),
     }
 }
 
 /// What has gone wrong with a confirmed write, if anything.
-pub(super) fn loss(facts: &Facts, entry: Ticket) -> Option<Fate> {
+pub(super) fn loss(facts: &Facts, request: &Request, entry: Ticket) -> Option<Fate> {
     if entry.index == 0 {
         return None;
     }
 
-    let is_stored = facts.nodes.iter().any(|node| has_entry(node, entry));
-    if !is_stored && !is_in_flight(facts, entry) {
+    let is_stored = facts.nodes.iter().any(|node| has_entry(node, request, entry));
+    if !is_stored && !is_in_flight(facts, request, entry) {
         return Some(Fate::Lost);
     }
 
     let leader = facts.newest_leader()?;
-    let is_missing = leader.epoch >= entry.epoch && !has_entry(leader, entry);
+    let is_missing = leader.epoch >= entry.epoch && !has_entry(leader, request, entry);
     if is_missing { Some(Fate::MissingAt(leader.id)) } else { None }
 }
 
 /// Whether a message may still bring an entry to a node.
-fn is_in_flight(facts: &Facts, entry: Ticket) -> bool {
+fn is_in_flight(facts: &Facts, request: &Request, entry: Ticket) -> bool {
     facts.messages.iter().any(|flight| {
         let message = &flight.letter;
         message.fields().into_iter().any(|(name, value)| match (name, value) {
-            (_, Datum::Entries(entries)) => contains(entries.log(), entry),
+            (_, Datum::Entries(entries)) => holds(entries.log(), request, entry),
             // A snapshot and a primary's update say only how many entries they cover.
             ("last_included_index", Datum::Number(last)) => entry.index <= last,
             ("number", Datum::Number(last)) => entry.index <= last && message.epoch() == entry.epoch,
@@ -147,9 +156,9 @@ fn is_in_flight(facts: &Facts, entry: Ticket) -> bool {
 }
 
 /// Whether the primary has a write whose client will get no reply.
-pub(super) fn at_primary(facts: &Facts, attempt: &Attempt) -> Option<Fate> {
+pub(super) fn at_primary(facts: &Facts, request: &Request, attempt: &Attempt) -> Option<Fate> {
     let primary = facts.newest_leader()?;
-    if !matches!(attempt.answer, Answer::Unknown) || !has_entry(primary, attempt.ticket) {
+    if !matches!(attempt.answer, Answer::Unknown) || !has_entry(primary, request, attempt.ticket) {
         return None;
     }
 

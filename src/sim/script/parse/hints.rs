@@ -7,7 +7,7 @@ use super::names::{forms_of, shown_verb, shown_verbs, stored_verb};
 use super::time::parse_time_range;
 use super::{NAMES, SYNONYMS, VERBS, Word, wrong};
 use crate::model::text::{join, number};
-use crate::model::{Diagnostic, NodeId};
+use crate::model::{Diagnostic, NodeId, Profile};
 
 /// The shortest abbreviation that gets a hint.
 const MIN_PREFIX: usize = 3;
@@ -27,8 +27,17 @@ pub(super) fn unknown(verb: Word<'_>) -> Diagnostic {
 }
 
 /// The errors that say what is wrong with a word, but not what the command should look like.
-const SHAPE_ERRORS: [&str; 6] =
-    ["error.missing", "error.too-much", "error.node", "error.route", "error.number", "error.count"];
+const SHAPE_ERRORS: [&str; 9] = [
+    "error.missing",
+    "error.too-much",
+    "error.node",
+    "error.route",
+    "error.number",
+    "error.count",
+    "error.own-link",
+    "error.place",
+    "error.two-groups",
+];
 
 /// Adds the verb's syntax to an error in the shape of its arguments, or suggests `run` for an attempt to wait.
 pub(super) fn with_syntax(mut error: Diagnostic, verb: Word<'_>, arguments: &str) -> Diagnostic {
@@ -45,7 +54,7 @@ pub(super) fn with_syntax(mut error: Diagnostic, verb: Word<'_>, arguments: &str
         && error.what.values.iter().any(|(name, word)| {
             *name == "word" && word.to_string().strip_prefix('n').and_then(number).is_some()
         });
-    if !SHAPE_ERRORS.contains(&&*error.what.key) || error.nearest.is_some() || is_node {
+    if !SHAPE_ERRORS.contains(&&*error.what.key) || is_node {
         return error;
     }
 
@@ -55,6 +64,15 @@ pub(super) fn with_syntax(mut error: Diagnostic, verb: Word<'_>, arguments: &str
 fn with_examples(error: Diagnostic, verb: &str) -> Diagnostic {
     let forms = forms_of(stored_verb(verb).unwrap_or_default());
     error.with("syntax", join(forms.map(|form| format!("`{form}`")), ", "))
+}
+
+/// Completes the error for an unknown bug with the protocol, and with a few of its bugs if no spelling is near.
+pub(crate) fn with_bugs(error: Diagnostic, profile: &Profile) -> Diagnostic {
+    const EXAMPLES: usize = 3;
+
+    let error = error.with("protocol", profile.name);
+    let examples = join(profile.bugs().take(EXAMPLES).map(|bug| format!("`{}`", bug.name)), ", ");
+    if error.nearest.is_some() || examples.is_empty() { error } else { error.with("syntax", examples) }
 }
 
 /// The node that a name such as `2`, `S2` or `node2` stands for.

@@ -72,7 +72,7 @@ pub static ROWS: &[KeyAction] = &[
     row("links", |_| Ok(Action::Menu(MenuKind::Network)))
         .key("x", Group::Network)
         .footer(|_| Main(8))
-        .worded(|lab, _| if lab.is_network_whole() { "keys.links" } else { "footer.heal" })
+        .worded(|lab, _| if lab.is_network_whole() { "keys.links" } else { "footer.network" })
         .in_lessons("cut"),
     // Bugs and searches.
     row("break", break_rule)

@@ -251,6 +251,11 @@ impl Lab {
 
     fn leaderless_experiment(&self) -> Option<UiText> {
         if let Some(successor) = self.successor() {
+            // Messages in flight may still choose the old value, but a new ballot needs a majority that is up.
+            let down = self.facts.down();
+            if self.facts.nodes.len() - down.len() < self.facts.config.quorum() {
+                return down.iter().next().map(|node| about("hint.no-majority", node));
+            }
             return Some(about("hint.successor", successor));
         }
         match self.ready_event() {

@@ -8,6 +8,7 @@ use crate::model::{Diagnostic, UiText};
 use crate::session::export::SavedPosition;
 use crate::session::multi_step::MultiStepCommand;
 use crate::session::{Outcome, Stop};
+use crate::sim::parse::CommandWords;
 use crate::sim::script::resolve::on_message;
 use crate::sim::script::{ScriptCommand, Verb};
 use crate::storage::save;
@@ -62,7 +63,7 @@ impl Lab {
             }
             Ok(Some(command)) => self.perform(command, line.clone(), Some(catalog)),
             Ok(None) => {}
-            Err(error) => self.refuse(error),
+            Err(error) => self.refuse(attempt_to_open(&line).unwrap_or(error)),
         }
         self.commands.history.push(line);
     }
@@ -189,8 +190,10 @@ impl Lab {
 
         // The timeline shows the new branch beside the one that was left.
         let is_same_run = before.start == self.session.starts();
-        if is_same_run && self.session.history().branches().len() > before.branches && self.task.is_none() {
+        let has_branched = is_same_run && self.session.history().branches().len() > before.branches;
+        if has_branched && self.task.is_none() && !self.panes.timeline {
             self.panes.timeline = true;
+            self.panes.is_timeline_temporary = true;
         }
     }
 
@@ -242,6 +245,21 @@ impl Lab {
         self.notice = Some(Notice::Info(UiText::plain(what)));
         Ok(sequence)
     }
+}
+
+/// Says how to open a saved file, if the line tries that. No command does.
+fn attempt_to_open(line: &str) -> Option<Diagnostic> {
+    let mut words = CommandWords::new(line, 1);
+    if !matches!(words.next()?.text, "open" | "load") {
+        return None;
+    }
+
+    let file = match words.rest().text {
+        "" => "FILE",
+        file => file.trim_matches('"'),
+    };
+    let error = Diagnostic::plain("notice.no-open").with("kind", String::from(how_to_open(file)));
+    Some(error.with("name", as_argument(file)))
 }
 
 /// The catalog key of the sentence that says how to open a saved file.

@@ -92,6 +92,9 @@ impl Lab {
 
         let Clock { speed, is_writing_off, .. } = self.clock;
         self.clock = Clock { speed, is_writing_off, ..Clock::default() };
+        if self.panes.is_timeline_temporary {
+            self.toggle_timeline();
+        }
         self.panes.heading = 0;
         self.panes.scrolled[Pane::Servers as usize] = 0;
         self.node_pinned = false;

@@ -102,7 +102,11 @@ fn leaders(claim: &Claim<'_>, key: &str, random: &mut Numbers) -> Option<bool> {
     };
 
     Some(match key.strip_prefix("why.")? {
-        "own-copy" => facts.profile.name == "active" && facts.clients.has_pending(claim.node("node")),
+        "own-copy" => {
+            let mut unanswered = facts.clients.newest().filter(|(_, request)| request.reply().is_none());
+            facts.profile.name == "active"
+                && unanswered.any(|(_, request)| request.node == claim.node("node"))
+        }
         "no-quorum" => facts.lost_majority().is_some(),
         "rival-candidates" => claim.nodes("names") == candidates,
         "no-candidate" => candidates.is_empty(),
