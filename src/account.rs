@@ -11,7 +11,7 @@
 
 use crate::catalog;
 use crate::i18n::MessageCatalog;
-use crate::model::{Command, Event, NodeId, NodeSet, Rule, UiText};
+use crate::model::{Answer, Clients, Command, Event, NodeId, NodeSet, Rule, UiText};
 use crate::protocol::news::is_rejection;
 use crate::sim::Step;
 use narrator::Narrator;
@@ -32,6 +32,9 @@ pub(crate) use narrator::uninformed;
 pub(crate) use scene::{AccountReader, Scene};
 pub(crate) use sentence::Sentence;
 pub(crate) use statement::{Form, Statement, Weight};
+
+/// The number of requests that are searched for the client of a reply.
+const RECENT_REQUESTS: usize = 64;
 
 /// What happened in one step.
 #[derive(Clone, Debug)]
@@ -97,6 +100,7 @@ impl Account {
         (Narrator::of(scene.cluster.profile()).add_context)(&mut account, scene);
         event::explain_restart(&mut account, scene);
         event::explain_heal(&mut account, scene);
+        account.omit_unheard_replies(scene.cluster.clients());
         account
     }
 
@@ -156,25 +160,53 @@ impl Account {
     /// The lines that the step adds to the history: its changes, its replies to clients, and its violations.
     pub fn history(&self) -> Vec<Sentence> {
         let mut statements = self.statements();
-        if event::is_request(&self.step.event) && !self.actions.is_empty() {
-            statements.insert(0, &self.event);
-        }
         statements.retain(|statement| statement.weight >= Weight::Change);
         let mut lines: Vec<Sentence> =
             statements.iter().map(|statement| statement.outcome(Form::Short)).collect();
 
-        // In Paxos, a reply names the chosen value, which need not be the client's.
-        let decides_one_value = self.step.change.as_ref().is_some_and(|(_, after)| after.profile.purpose.one);
-        let reply_key = if decides_one_value { "account.replies.chosen" } else { "account.replies.short" };
-        for command in &self.replies {
-            let text = UiText::plain(reply_key).with("command", command);
-            lines.push(Sentence::clause_of(text.with("node", self.step.node), Weight::Success));
+        // A request has a line of its own unless the node's first action names its command.
+        if event::is_request(&self.step.event) && !self.actions.is_empty() {
+            let is_named = lines.first().is_some_and(|line| line.names_command(self.event.value("command")));
+            if !is_named {
+                lines.insert(0, self.event.outcome(Form::Short));
+            }
         }
+
+        self.add_replies(&mut lines);
         for violation in self.step.violations() {
             let text = UiText::plain("account.violates.short").with("kind", event::guarantee(violation));
             lines.push(Sentence::clause_of(text, Weight::Bug));
         }
         lines
+    }
+
+    /// Adds the replies to the lines of the history. A single one joins the last line if that names its command.
+    fn add_replies(&self, lines: &mut Vec<Sentence>) {
+        if let ([command], Some(last)) = (&self.replies[..], lines.last_mut())
+            && last.can_take_addition()
+            && last.names_command(&command.into())
+        {
+            last.mention_reply_briefly();
+            return;
+        }
+
+        let reply_key =
+            if self.decides_one_value() { "account.replies.chosen" } else { "account.replies.short" };
+        for command in &self.replies {
+            let text = UiText::plain(reply_key).with("command", command);
+            lines.push(Sentence::clause_of(text.with("node", self.step.node), Weight::Success));
+        }
+    }
+
+    /// Whether the protocol is single-decree Paxos. There, a reply names the chosen value, which need not be the client's.
+    fn decides_one_value(&self) -> bool {
+        self.step.change.as_ref().is_some_and(|(_, after)| after.profile.purpose.one)
+    }
+
+    /// Leaves out the replies that no client received, because it had given up. `clients` may be of any later step.
+    pub fn omit_unheard_replies(&mut self, clients: &Clients) {
+        let step = &self.step;
+        self.replies.retain(|command| !is_unheard(command, step, clients));
     }
 
     /// The sentences of every action, also of the minor ones, with the rule that each follows.
@@ -198,6 +230,12 @@ impl Account {
     /// The messages that the node sent, unless an action names them.
     pub fn sent(&self, catalog: &MessageCatalog) -> Option<String> {
         if self.names_sent_messages { None } else { event::sent(&self.step, catalog) }
+    }
+
+    /// The Paxos acceptor whose promise has just reported another value than was proposed, too late to count.
+    #[cfg(feature = "screen")]
+    pub fn late_reporter(&self) -> Option<NodeId> {
+        self.actions.iter().find(|action| narrator::is_late_report(action))?.nodes("from").iter().next()
     }
 
     /// Whether the node correctly applied this rule.
@@ -228,6 +266,22 @@ impl Account {
     fn states<P: 'static>(step: &Step) -> Option<(&P, &P)> {
         step.change.as_ref().map(|(before, after)| (before.of(), after.of()))
     }
+}
+
+/// Whether the client of a command had given up on the node that replies to it in this step.
+fn is_unheard(command: &Command, step: &Step, clients: &Clients) -> bool {
+    let mut has_given_up = false;
+    for (_, request) in clients.newest().take(RECENT_REQUESTS) {
+        if Some(request.node) != step.node || request.command != *command {
+            continue;
+        }
+        match &request.answer {
+            Answer::Told(reply) if reply.when.step == step.number => return false,
+            Answer::Unknown => has_given_up = true,
+            _ => {}
+        }
+    }
+    has_given_up
 }
 
 /// The nodes of a set that pass a test.

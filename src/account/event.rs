@@ -82,6 +82,13 @@ pub(super) fn statement(step: &Step) -> Statement {
     {
         statement.wording = UiText::plain("event.partition-in-two").with("one", first).with("other", second);
     }
+    // A menu offers a bug by its title, and the status line shows its name.
+    if let Event::Break(bug) = &step.event {
+        let title = format!("bug.{}.title", bug.name);
+        if reference_catalog().has(&title) {
+            statement.set("kind", title).set_outcome("event.break.titled");
+        }
+    }
     if let (Event::Crash(_), Some((before, _))) = (&step.event, &step.change)
         && let Some(role) = leading_role(before)
     {

@@ -335,12 +335,18 @@ fn has_caused_reply(main: &Statement, accounts: &[Account]) -> bool {
 
 /// Names the nodes that replied to a client, if any did.
 fn replies_to_clients(accounts: &[Account]) -> Option<Sentence> {
-    let replying = accounts.iter().filter(|account| !account.replies.is_empty());
-    let nodes: NodeSet = replying.filter_map(|account| account.step.node).collect();
-    if nodes.is_empty() {
-        return None;
-    }
-    Some(Sentence::clause_of(UiText::plain("account.replies.outcome").with("node", nodes), Weight::Success))
+    let replying: Vec<&Account> = accounts.iter().filter(|account| !account.replies.is_empty()).collect();
+    let nodes: NodeSet = replying.iter().filter_map(|account| account.step.node).collect();
+
+    let text = match replying[..] {
+        [] => return None,
+        // The outcome may be about another command, so a single reply names its own.
+        [only] if only.replies.len() == 1 && !only.decides_one_value() => {
+            UiText::plain("account.replies.one").with("command", &only.replies[0])
+        }
+        _ => UiText::plain("account.replies.outcome"),
+    };
+    Some(Sentence::clause_of(text.with("node", nodes), Weight::Success))
 }
 
 /// Names the first guarantee that these steps violate.

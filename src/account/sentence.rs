@@ -13,6 +13,9 @@ use crate::model::{Datum, NodeSet, UiText};
 /// The arguments that may name several nodes, if a wording prints them as a list.
 const NODE_ARGUMENTS: [&str; 4] = ["node", "from", "to", "names"];
 
+/// The key of the addition "… and replies".
+const BRIEF_REPLY: &str = "account.replies.brief-addition";
+
 /// A sentence, or a clause that a full stop makes one.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Sentence {
@@ -83,6 +86,20 @@ impl Sentence {
         self.addition = Some("account.replies.addition");
     }
 
+    /// Appends that the node replies, in a form for narrow columns. That makes the sentence good news.
+    pub(super) fn mention_reply_briefly(&mut self) {
+        self.addition = Some(BRIEF_REPLY);
+        self.weight = self.weight.max(Weight::Success);
+    }
+
+    /// Whether the wording prints this command.
+    pub(super) fn names_command(&self, command: &Datum) -> bool {
+        let mut arguments = self.text.values.iter();
+        command.is_truthy()
+            && arguments
+                .any(|(name, value)| value == command && reference_catalog().prints(&self.text.key, name))
+    }
+
     /// Whether it is good or bad news.
     pub fn tone(&self) -> Tone {
         match self.weight {
@@ -100,6 +117,10 @@ impl Sentence {
 
     /// One sentence about the nodes of both, if the two differ only in their nodes.
     pub fn merged_with(&self, other: &Sentence) -> Option<Sentence> {
+        // That addition has no plural.
+        if self.addition == Some(BRIEF_REPLY) {
+            return None;
+        }
         let subject = self.shared_subject(other)?;
         Some(Sentence { is_shared: true, ..self.about(subject) })
     }

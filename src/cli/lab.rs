@@ -48,6 +48,9 @@ pub fn lab(
     }
 
     update::lab::open_session(&mut state, session, notice.map(Notice::Info));
+    if let Some(lab) = state.screens.lab_mut() {
+        lab.explain_last_phase();
+    }
     run(state, global)
 }
 

@@ -13,6 +13,7 @@ use crate::model::{
     Activity, Answer, AnyEnvelope, Distribution, Facts, Field, NodeFacts, NodeId, NodeSet, PictureSlot,
     Status, UiText, labels,
 };
+use std::collections::BTreeMap;
 
 mod quorum;
 mod table;
@@ -161,6 +162,19 @@ impl Diagram {
 
     /// Like [`Diagram::of`], with table columns only for the last `max_entries` entries of each node's log.
     pub(crate) fn with_log_ends(facts: &Facts, show: &Show, max_entries: usize) -> Diagram {
+        let messages = messages_in_flight(facts, show, Vec::new());
+        Diagram { notes: messages, ..Diagram::without_messages(facts, show, max_entries) }
+    }
+
+    /// Like [`Diagram::of`], but takes over the labels of the messages in an earlier diagram of the same branch, which
+    /// had the same selection.
+    #[cfg(feature = "screen")]
+    pub(crate) fn reusing_labels(facts: &Facts, show: &Show, earlier: Vec<ShownMessage>) -> Diagram {
+        let messages = messages_in_flight(facts, show, earlier);
+        Diagram { notes: messages, ..Diagram::without_messages(facts, show, usize::MAX) }
+    }
+
+    fn without_messages(facts: &Facts, show: &Show, max_entries: usize) -> Diagram {
         let nodes: Vec<&NodeFacts> = facts.nodes.iter().filter(|node| show.nodes.contains(node.id)).collect();
         let mut cards: Vec<Card> = nodes.iter().map(|node| card(node, facts, show)).collect();
         let columns = table::fill(&mut cards, &nodes, facts, show, max_entries);
@@ -171,7 +185,7 @@ impl Diagram {
             bars: quorum::bars(facts, show),
             cuts: cut_links(show.nodes, &groups, facts),
             slow: slow_links(&groups, facts),
-            notes: messages_in_flight(facts, show),
+            notes: Vec::new(),
             clients: if show.clients { clients(facts) } else { Vec::new() },
             spreads: facts.chart.as_ref().map_or(Vec::new(), |chart| chart.spreads.clone()),
             cards,
@@ -332,14 +346,23 @@ fn clients(facts: &Facts) -> Vec<Client> {
     clients
 }
 
-fn messages_in_flight(facts: &Facts, show: &Show) -> Vec<ShownMessage> {
+/// The messages in flight between the nodes that are shown. Those among `earlier` keep their labels.
+fn messages_in_flight(facts: &Facts, show: &Show, earlier: Vec<ShownMessage>) -> Vec<ShownMessage> {
+    // The label of a rejection depends on the present term of its receiver.
+    let lasting = earlier.into_iter().filter(|message| !message.is_rejection());
+    let mut known: BTreeMap<u64, ShownMessage> = lasting.map(|message| (message.id, message)).collect();
+
     let mut shown = Vec::new();
     for flight in &facts.messages {
         let message = flight.message();
-        if show.nodes.contains(message.from()) && show.nodes.contains(message.to()) {
-            let arrives = !flight.held && facts.arrives(message.from(), message.to());
-            shown.push(ShownMessage { arrives, ..ShownMessage::of(message, facts, show) });
+        if !show.nodes.contains(message.from()) || !show.nodes.contains(message.to()) {
+            continue;
         }
+        let arrives = !flight.held && facts.arrives(message.from(), message.to());
+        shown.push(match known.remove(&message.id().0) {
+            Some(old) => ShownMessage { arrives, hue: hue::of_message(message, facts, show), ..old },
+            None => ShownMessage { arrives, ..ShownMessage::of(message, facts, show) },
+        });
     }
     shown
 }

@@ -6,7 +6,7 @@
 
 use crate::catalog;
 use crate::history::{History, MomentId};
-use crate::model::overview::{Overview, Source};
+use crate::model::overview::{NodeTable, Overview, Source};
 use crate::model::{AnyEnvelope, Facts, NodeId};
 use std::iter::successors;
 use std::sync::Arc;
@@ -39,21 +39,41 @@ pub fn between(
     facts: &Facts,
     focus: Option<u64>,
 ) -> Overview {
+    after_step(history, moment, before.map(|facts| Before { facts, table: None }), facts, focus)
+}
+
+/// The state before a step.
+#[derive(Clone, Copy)]
+pub(crate) struct Before<'a> {
+    pub facts: &'a Facts,
+    /// Its table, if that has already been computed.
+    pub table: Option<&'a NodeTable>,
+}
+
+/// Like [`between`], but the table before the step may be given too.
+pub(crate) fn after_step(
+    history: &History,
+    moment: MomentId,
+    before: Option<Before<'_>>,
+    facts: &Facts,
+    focus: Option<u64>,
+) -> Overview {
     let last_step = history.moment(moment);
     let sent = recent_messages(history, moment);
 
     let acting_node = last_step.and_then(|step| step.mark.node);
-    let focus = focus.or_else(|| changed_log_end(acting_node?, before?, facts));
+    let focus = focus.or_else(|| changed_log_end(acting_node?, before?.facts, facts));
     let mut overview = catalog::overview(&Source { facts, sent: &sent, focus });
+    let (Some(before), Some(last_step)) = (before, last_step) else { return overview };
 
-    // The changes are found by comparing with the overview before the last step, scrolled to the same position.
-    if let Some(before) = before
-        && let Some(last_step) = last_step
-    {
+    // The changes are found by comparing with the table before the last step, scrolled to the same position.
+    let focus = overview.table.grid.focus;
+    if let Some(table) = before.table.filter(|table| table.grid.focus == focus) {
+        overview.table.mark_changes(table);
+    } else {
         let sent_before = &sent[..sent.len() - last_step.mark.sent.len()];
-        let same_focus = Some(overview.table.grid.focus);
-        let previous = catalog::overview(&Source { facts: before, sent: sent_before, focus: same_focus });
-        overview.table.mark_changes(&previous.table);
+        let source = Source { facts: before.facts, sent: sent_before, focus: Some(focus) };
+        overview.table.mark_changes(&catalog::overview(&source).table);
     }
     overview
 }

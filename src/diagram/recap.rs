@@ -9,7 +9,7 @@ use crate::history::timeline::Timeline;
 use crate::history::{History, HistoryReader};
 use crate::i18n::MessageCatalog;
 use crate::model::overview::Tone;
-use crate::model::{Event, NodeId, NodeSet};
+use crate::model::{Clients, Event, NodeId, NodeSet, UiText};
 use crate::sim::Step;
 use std::collections::VecDeque;
 
@@ -39,13 +39,21 @@ enum Subject {
     News(Sentence),
     /// These nodes have sent heartbeats since the last news.
     Heartbeats(NodeSet),
+    /// The user has dropped messages of this node. The sentence is about the first of them.
+    Drops(NodeId, Sentence),
 }
 
 impl RecapLine {
     /// The text of the line.
     pub fn text(&self, catalog: &MessageCatalog) -> String {
         let text = match &self.subject {
-            Subject::News(sentence) => sentence.clause(catalog.language.with_detail(false).catalog()),
+            Subject::Drops(node, _) if self.repeats > 1 => {
+                let text = UiText::plain("account.several-dropped").with("node", *node);
+                return catalog.format(&text.with("count", self.repeats));
+            }
+            Subject::News(sentence) | Subject::Drops(_, sentence) => {
+                sentence.clause(catalog.language.with_detail(false).catalog())
+            }
             Subject::Heartbeats(nodes) => catalog.fill("account.heartbeats", &[("node", (*nodes).into())]),
         };
         match self.repeats {
@@ -58,7 +66,7 @@ impl RecapLine {
     pub fn tone(&self) -> Tone {
         match &self.subject {
             Subject::News(sentence) => sentence.tone(),
-            Subject::Heartbeats(_) => Tone::Neutral,
+            Subject::Heartbeats(_) | Subject::Drops(..) => Tone::Neutral,
         }
     }
 }
@@ -77,7 +85,7 @@ impl Recap {
 
             if !is_idle(&timeline, number) {
                 if let Some(step) = reader.read(history, id) {
-                    recap.push(&step);
+                    recap.push_with_clients(&step, history.clients());
                 }
             } else if let Event::Fire(node, ..) = moment.event {
                 recap.add_heartbeat(node);
@@ -93,13 +101,43 @@ impl Recap {
 
     /// Adds the lines of the next step.
     pub fn push(&mut self, step: &Step) {
+        self.add_account(&Account::of(step));
+    }
+
+    /// Like [`Recap::push`], without the replies that none of these clients has received.
+    pub(crate) fn push_with_clients(&mut self, step: &Step, clients: &Clients) {
+        let mut account = Account::of(step);
+        account.omit_unheard_replies(clients);
+        self.add_account(&account);
+    }
+
+    fn add_account(&mut self, account: &Account) {
+        let step = &account.step;
         if let Event::Fire(node, timer, _) = step.event
             && timer.beats
         {
             self.add_heartbeat(node);
         }
-        for sentence in Account::of(step).history() {
-            self.add_news(sentence);
+        for sentence in account.history() {
+            self.remove_heartbeats();
+            match (&step.event, step.message()) {
+                (Event::Drop(_), Some(message)) => self.add_drop(message.from(), sentence),
+                _ => self.add_news(sentence),
+            }
+        }
+    }
+
+    fn remove_heartbeats(&mut self) {
+        if self.lines.back().is_some_and(|last| matches!(last.subject, Subject::Heartbeats(_))) {
+            self.lines.pop_back();
+        }
+    }
+
+    /// Counts a dropped message with those of the same sender just before it.
+    fn add_drop(&mut self, sender: NodeId, sentence: Sentence) {
+        match self.lines.back_mut() {
+            Some(RecapLine { subject: Subject::Drops(node, _), repeats }) if *node == sender => *repeats += 1,
+            _ => self.add(Subject::Drops(sender, sentence)),
         }
     }
 
@@ -116,12 +154,8 @@ impl Recap {
         nodes.insert(node);
     }
 
-    /// Adds a sentence in place of any heartbeats at the end, and folds it into the last line if it can.
+    /// Adds a sentence, or folds it into the last line.
     fn add_news(&mut self, sentence: Sentence) {
-        if self.lines.back().is_some_and(|last| matches!(last.subject, Subject::Heartbeats(_))) {
-            self.lines.pop_back();
-        }
-
         if let Some(RecapLine { subject: Subject::News(last), repeats }) = self.lines.back_mut() {
             if last.says_the_same(&sentence) {
                 *repeats += 1;

@@ -117,9 +117,7 @@ impl Show {
     /// Formats a value briefly. Of a list of entries, only the last is shown.
     pub fn brief(&self, value: &Datum) -> String {
         match value {
-            Datum::Entries(entries) => {
-                entries.to_vec().pop().map_or_else(String::new, |(_, entry)| self.entry(&entry))
-            }
+            Datum::Entries(entries) => entries.last().map_or_else(String::new, |entry| self.entry(entry)),
             other => labels::brief(other),
         }
     }

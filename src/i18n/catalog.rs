@@ -10,6 +10,7 @@ use super::Language;
 use super::template::{self, Format};
 use super::wording::{self, Entry, Source};
 use crate::model::Field;
+use rustc_hash::FxHashMap;
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
@@ -18,7 +19,7 @@ use std::sync::OnceLock;
 pub struct MessageCatalog {
     /// The language that was asked for, which may be one that falls back to another's catalog.
     pub language: Language,
-    sections: BTreeMap<&'static str, Section>,
+    sections: FxHashMap<&'static str, Section>,
 }
 
 /// A TOML table, which may be spread over several files.
@@ -26,7 +27,7 @@ pub struct MessageCatalog {
 struct Section {
     /// The text below the section's header in each file.
     sources: Vec<&'static str>,
-    entries: OnceLock<BTreeMap<String, Entry>>,
+    entries: OnceLock<FxHashMap<String, Entry>>,
 }
 
 /// The name and the body of each section of a file, the last section first.
@@ -75,7 +76,7 @@ impl MessageCatalog {
 
     /// Creates a catalog from the contents of its files.
     pub(super) fn new(language: Language, sources: &[&'static str]) -> MessageCatalog {
-        let mut sections: BTreeMap<_, Section> = BTreeMap::new();
+        let mut sections: FxHashMap<_, Section> = FxHashMap::default();
         for (name, body) in sources.iter().copied().flat_map(split_sections) {
             sections.entry(name).or_default().sources.push(body);
         }
@@ -83,12 +84,12 @@ impl MessageCatalog {
     }
 
     /// The entries of a section, which is parsed on the first call.
-    fn entries<'a>(&'a self, section: &'a Section) -> &'a BTreeMap<String, Entry> {
+    fn entries<'a>(&'a self, section: &'a Section) -> &'a FxHashMap<String, Entry> {
         section.entries.get_or_init(|| self.parse_entries(section))
     }
 
-    fn parse_entries(&self, section: &Section) -> BTreeMap<String, Entry> {
-        let mut entries = BTreeMap::new();
+    fn parse_entries(&self, section: &Section) -> FxHashMap<String, Entry> {
+        let mut entries = FxHashMap::default();
         for body in &section.sources {
             for (name, source) in parse_section(body).expect("a test parses every catalog") {
                 let entry = match source {
@@ -153,11 +154,11 @@ impl MessageCatalog {
         self.find(key).is_some()
     }
 
-    /// Every key with its entry. The parts of a wording that are not empty at this level of detail follow it.
+    /// Every key with its entry, in alphabetical order. The parts of a wording that are not empty at this level of detail follow it.
     pub fn all(&self) -> impl Iterator<Item = (String, &str)> {
         let mut texts = Vec::new();
-        for (section_name, section) in &self.sections {
-            for (name, entry) in self.entries(section) {
+        for (section_name, section) in BTreeMap::from_iter(&self.sections) {
+            for (name, entry) in BTreeMap::from_iter(self.entries(section)) {
                 let key = format!("{section_name}.{name}");
                 texts.push((key.clone(), entry.text.as_str()));
 
@@ -166,6 +167,12 @@ impl MessageCatalog {
             }
         }
         texts.into_iter()
+    }
+
+    /// Whether an entry prints the value of this argument.
+    pub(crate) fn prints(&self, key: &str, argument: &str) -> bool {
+        let mut placeholders = template::placeholders(self.find(key).unwrap_or_default());
+        placeholders.any(|(name, format)| name == argument && matches!(format, Format::Value))
     }
 
     /// Whether an entry prints this argument as a list.

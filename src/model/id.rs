@@ -291,9 +291,9 @@ impl Ballot {
     }
 
     /// The color of the ballot. It differs between ballots of one round and between consecutive ballots of one
-    /// proposer.
+    /// proposer. The factor gives the first two colors, which contrast best, to the usual takeover from 1.n1 to 2.n2.
     pub(crate) fn hue(self) -> u64 {
-        self.round - 1 + u64::from(self.proposer.number())
+        1 + 3 * (self.round - 1 + self.proposer.index() as u64)
     }
 
     /// Decodes the result of [`Ballot::key`]. Returns `None` if the key names no node.

@@ -93,8 +93,8 @@ pub(crate) fn list_entries(entries: &Entries, brief: &dyn Fn(&Datum) -> String) 
 pub fn brief(value: &Datum) -> String {
     match value {
         Datum::Text(text) => command(text),
-        Datum::Entries(entries) => match entries.to_vec().pop() {
-            Some((_, last)) => entry_label(last.command.as_deref()),
+        Datum::Entries(entries) => match entries.last() {
+            Some(last) => entry_label(last.command.as_deref()),
             None => String::new(),
         },
         Datum::Nodes(nodes) => format_nodes(*nodes),
@@ -126,7 +126,7 @@ fn entry_label(text: Option<&str>) -> String {
 pub(crate) fn in_sentence(value: &Datum) -> String {
     let command = match value {
         Datum::Text(text) => Some(text.clone()),
-        Datum::Entries(entries) => entries.to_vec().pop().and_then(|(_, entry)| entry.command),
+        Datum::Entries(entries) => entries.last().and_then(|entry| entry.command.clone()),
         _ => None,
     };
 
@@ -174,6 +174,11 @@ pub(crate) fn transfer(text: &str) -> Option<UiText> {
 /// Formats a command for a link or a log cell: `balance+=20` is `+20`, `socks+=1` is `socks +1`, and a read
 /// is `?`.
 pub fn command(text: &str) -> String {
+    // Long logs consist mostly of such commands, which need not be parsed.
+    if is_plain_assignment(text) {
+        return text.into();
+    }
+
     let text = plain(text);
     if let Some(key) = text.strip_prefix(READ) {
         return if key == ACCOUNT { String::from("?") } else { format!("{key}?") };
@@ -183,6 +188,12 @@ pub fn command(text: &str) -> String {
         .or_else(|| joint_configuration_label(&text))
         .or_else(|| update_label(&text))
         .unwrap_or_else(|| text.into_owned())
+}
+
+/// Whether a command is like `x=1`, and so is its own label.
+fn is_plain_assignment(command: &str) -> bool {
+    let Some((key, value)) = command.split_once('=') else { return false };
+    is_placeholder(key) && key.bytes().chain(value.bytes()).all(|byte| byte.is_ascii_alphanumeric())
 }
 
 /// Formats a command that assigns a list of nodes: `members=n1,n2,n3` is `n1–n3`.

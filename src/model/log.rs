@@ -257,6 +257,11 @@ impl Entries {
         self.log.last_index()
     }
 
+    /// Returns the last entry, unless the range is empty.
+    pub(crate) fn last(&self) -> Option<&Entry> {
+        self.entry(self.last_index())
+    }
+
     /// Returns the index that precedes the first entry.
     pub fn after(&self) -> u64 {
         self.after

@@ -70,12 +70,41 @@ impl Session {
         if setup.program.is_some() {
             setup.check_supports_external()?;
         }
-        let run = Session::new(setup)?;
+        self.continue_with(Session::new(setup)?.into_stored(self.number))
+    }
 
+    /// Adds all runs of another session, in the order in which they began, and switches to its current one.
+    #[cfg(feature = "screen")]
+    pub(crate) fn add_runs_of(&mut self, mut other: Session) -> Result<(), Diagnostic> {
+        if self.other_runs.len() + other.other_runs.len() >= MAX_OTHER_RUNS {
+            return Err(Diagnostic::plain("refusal.runs").with("most", MAX_OTHER_RUNS));
+        }
+        let current_number = other.number;
+        let mut runs = std::mem::take(&mut other.other_runs);
+        runs.push(other.into_stored(current_number));
+        runs.sort_by_key(|run| run.number);
+
+        let mut name_of_current = String::new();
+        for run in runs {
+            let was_current = run.number == current_number;
+            self.continue_with(run)?;
+            if was_current {
+                name_of_current = self.run_name();
+            }
+        }
+        if name_of_current != self.run_name() {
+            self.switch_run(&name_of_current).map_err(Diagnostic::new)?;
+        }
+        Ok(())
+    }
+
+    /// Makes a run the current one, under the next free number. The previous one is kept unless it is empty.
+    fn continue_with(&mut self, run: StoredRun) -> Result<(), Diagnostic> {
         // A run without events is worth keeping only for a given initial state that the new run does not have.
         let loses_initial_state = !self.setup.plants.is_empty() && self.setup != run.setup;
         if self.history.is_empty() && !loses_initial_state {
-            return self.replace_run(run);
+            self.swap_run(StoredRun { number: self.number, ..run });
+            return self.restart_comparison();
         }
         if self.other_runs.len() == MAX_OTHER_RUNS {
             return Err(Diagnostic::plain("refusal.runs").with("most", MAX_OTHER_RUNS));
@@ -83,7 +112,7 @@ impl Session {
 
         let run_count = self.other_runs.len() + 1;
         let new_number = run_count + 1;
-        let previous = self.swap_run(run.into_stored(new_number));
+        let previous = self.swap_run(StoredRun { number: new_number, ..run });
         self.other_runs.push(previous);
         self.restart_comparison()
     }

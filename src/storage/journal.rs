@@ -150,6 +150,15 @@ impl Journal {
         self.has_changes && !self.unwritten.is_empty()
     }
 
+    /// Replaces the journal by one that begins with this script. As at the start, it is written at the first change.
+    #[cfg(feature = "screen")]
+    pub(crate) fn start_again(&mut self, script: &str) {
+        let folder = self.folder.clone();
+        *self = Journal::default();
+        self.folder = folder;
+        self.unwritten = script.into();
+    }
+
     /// Records a command, if possible.
     pub fn line(&mut self, line: &str) {
         if self.folder.is_none() {

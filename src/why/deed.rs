@@ -82,8 +82,9 @@ impl Deed {
         let name = String::from(injected_bug(reason)?.name);
         let question =
             UiText::plain("question.bug").with("name", name.clone()).with("node", reason.value("node"));
-        let source = UiText::plain("why.bug-caused").with("name", name).with("moment", step);
-        Some(Deed { step, reason: reason.clone(), question, answer: vec![reason.text(protocol), source] })
+        let mut answer = bug_sentences(reason, protocol);
+        answer.push(UiText::plain("why.bug-caused").with("name", name).with("moment", step));
+        Some(Deed { step, reason: reason.clone(), question, answer })
     }
 
     /// Whether a learner is unlikely to have expected the deed.
@@ -119,6 +120,20 @@ impl Past<'_> {
         // `max_by_key` returns the last among equals.
         self.deeds(step_number).into_iter().max_by_key(Deed::is_surprise).map(Deed::findings)
     }
+}
+
+/// What a node did because of an injected bug, without the remark that a bug is injected. The answer says that itself.
+pub(super) fn bug_sentences(reason: &Reason, protocol: &str) -> Vec<UiText> {
+    let catalog = Language::default().catalog();
+    let wording = reason.text(protocol);
+    let outcome_key = format!("{}.outcome", wording.key);
+    if !catalog.has(&outcome_key) {
+        return vec![wording];
+    }
+
+    let cause = UiText { key: format!("{}.cause", wording.key).into(), values: wording.values.clone() };
+    let outcome = UiText { key: "why.bug-deed".into(), ..wording }.with("kind", outcome_key);
+    if catalog.has(&cause.key) { vec![outcome, cause] } else { vec![outcome] }
 }
 
 /// The bug that a node followed. A recorded node that breaks a rule has no injected bug.

@@ -13,6 +13,7 @@ use crate::model::{Facts, MessageId, NodeId, UiText};
 
 mod chosen;
 mod deeds;
+mod entries;
 mod leaders;
 mod stuck;
 
@@ -115,7 +116,12 @@ impl From<NonEvent> for Question {
 
 /// The most relevant questions, at most [`MAX_OFFERED`].
 pub fn offered(history: &History, facts: &Facts, focus: Focus) -> Vec<Question> {
-    let mut questions = Survey::new(history, facts, focus).likely_questions();
+    let mut survey = Survey::new(history, facts, focus);
+    let mut questions = survey.likely_questions();
+    // When nothing is open and the last step was no node's doing, the latest deeds are what there is to ask about.
+    if questions.is_empty() {
+        questions = grouped(survey.about_recent_deeds());
+    }
     questions.truncate(MAX_OFFERED);
     questions
 }
@@ -126,7 +132,8 @@ pub fn all(history: &History, facts: &Facts, focus: Focus) -> Vec<Question> {
     let mut questions = survey.likely_questions();
 
     let mut others = survey.about_violations();
-    others.extend(survey.about_clients());
+    others.extend(survey.about_clients().concat());
+    others.extend(survey.about_orphaned_entry());
     others.extend(survey.open.iter().cloned().map(Question::from));
     others.extend(survey.about_recent_deeds());
     others.extend(survey.about_rival_values());
@@ -159,16 +166,19 @@ impl<'a> Survey<'a> {
     /// The questions that a learner is likely to have, in order: what is on the screen, what is stuck, surprises, what
     /// has been achieved, and the selected node.
     fn likely_questions(&mut self) -> Vec<Question> {
+        let [waiting_clients, abandoned_clients] = self.about_clients();
         let kinds = [
             self.about_violations(),
             self.about_screen(),
             Vec::from_iter(self.about_missing_leader()),
-            self.about_clients(),
+            Vec::from_iter(self.about_orphaned_entry()),
+            waiting_clients,
             self.about_doubt(),
             self.about_stale_leaders(),
             Vec::from_iter(self.about_old_entries()),
             self.about_other_proposals(),
             self.about_rival_values(),
+            abandoned_clients,
             self.about_surprises(),
             Vec::from_iter(self.about_winners()),
             Vec::from_iter(self.about_chosen()),

@@ -4,6 +4,7 @@
 //! answer is [`Findings`]: its sentences, and the steps that are their evidence. A *moment* is the state after a
 //! step, with an id that is unique across the branches of the history.
 
+use super::deed::bug_sentences;
 use super::inquiry::Inquiry;
 use super::past::{MessageFate, Past, about_message, sent};
 use super::{Findings, given};
@@ -197,7 +198,8 @@ impl Inquiry<'_, '_> {
         let cause = match self.past.culprit(violation) {
             Some(culprit) => {
                 let bug = UiText::plain("why.bug-acted").with("name", String::from(culprit.bug.name));
-                self.past.cite(bug, culprit.step).and(culprit.reason.text(self.facts.profile.name))
+                let sentences = bug_sentences(&culprit.reason, self.facts.profile.name);
+                sentences.into_iter().fold(self.past.cite(bug, culprit.step), Findings::and)
             }
             None => self.past.explain_lost_disks(violation.step),
         };

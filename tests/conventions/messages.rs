@@ -429,9 +429,9 @@ fn every_sentence_is_used() {
     // own tables.
     let others = ["word.", "command.", "argument.", "type.", "practice.", "try."];
     let is_other = |key: &String| others.iter().any(|table| key.starts_with(table));
-    // The longer forms of a message label are used wherever the label is.
+    // The other forms of a message label are used wherever the label is.
     let all = all.map(|key| {
-        let label = key.strip_suffix("-whole").or_else(|| key.strip_suffix("-whole-indefinite"));
+        let label = ["-whole", "-whole-indefinite", "-gist"].iter().find_map(|form| key.strip_suffix(form));
         label.filter(|_| key.starts_with("message.")).map_or(key.clone(), String::from)
     });
     // The usual parts of a wording are used wherever the wording is.

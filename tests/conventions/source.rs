@@ -165,9 +165,9 @@ fn without_a_terminal_there_is_no_clock_thread_or_file() {
 
 #[test]
 fn no_unordered_map_is_used() {
-    // This file wraps an unordered map that cannot be iterated, so its order is never visible.
-    let wrapped = "src/sim/explore/hash_tables.rs";
-    for (file, text) in library_sources().into_iter().filter(|(file, _)| file != wrapped) {
+    // The order of these maps is never visible: the first cannot be iterated, and the second is sorted for that.
+    let wrapped = ["src/sim/explore/hash_tables.rs", "src/i18n/catalog.rs"];
+    for (file, text) in library_sources().into_iter().filter(|(file, _)| !wrapped.contains(&file.as_str())) {
         for word in ["HashMap", "HashSet", "DefaultHasher", "RandomState"] {
             assert!(!text.contains(word), "{file}: {word} has another order in every run");
         }

@@ -383,26 +383,27 @@ fn explain_new_ballot(statements: &mut [Statement], scene: &Scene<'_>) {
     }
 }
 
-/// Ranks the values that a new Multi-Paxos leader must propose above the news that it leads.
-fn prefer_adopted_values(statements: &mut [Statement]) {
-    if !statements.iter().any(|statement| statement.follows(&multi::ADOPT_HIGHEST)) {
-        return;
+/// Joins the news of a new Multi-Paxos leader with the first value that it must propose, which matters more.
+fn prefer_adopted_values(statements: &mut Vec<Statement>) {
+    let mut adoptions = statements.iter_mut().filter(|statement| statement.follows(&multi::ADOPT_HIGHEST));
+    let Some(first) = adoptions.next() else { return };
+    first.set_outcome("rule.multi-paxos.adopt-highest.as-new-leader");
+    let leader = first.node();
+
+    for adoption in std::iter::once(first).chain(adoptions) {
+        adoption.weight = Weight::Success;
     }
-    for statement in statements {
-        if statement.follows(&multi::LEAD) {
-            statement.weight = Weight::Surprise;
-        } else if statement.follows(&multi::ADOPT_HIGHEST) {
-            statement.weight = Weight::Success;
-        }
-    }
+    statements.retain(|statement| !(statement.follows(&multi::LEAD) && statement.node() == leader));
+}
+
+/// Whether a statement is about a promise that reported another value than was proposed, too late to count.
+pub(crate) fn is_late_report(statement: &Statement) -> bool {
+    statement.follows(&LATE_PROMISE) && statement.weight == Weight::Surprise
 }
 
 /// Turns a promise that reported another value too late into the last sentence about the proposal.
 fn attach_late_promise(statements: &mut Vec<Statement>) {
-    let late_index = statements
-        .iter()
-        .position(|statement| statement.follows(&LATE_PROMISE) && statement.weight == Weight::Surprise);
-    let Some(late_index) = late_index else { return };
+    let Some(late_index) = statements.iter().position(is_late_report) else { return };
 
     let proposal_index = statements[..late_index]
         .iter()

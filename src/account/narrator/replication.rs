@@ -10,7 +10,7 @@
 
 use super::Narrator;
 use crate::account::{Account, Scene, Statement, Weight, nodes_where};
-use crate::model::{Activity, Command, Datum, Log, NodeFacts, NodeSet};
+use crate::model::{Activity, Command, Datum, Event, Log, NodeFacts, NodeSet};
 use crate::protocol::active;
 use crate::protocol::passive::fields::{HEARD, WRITES};
 #[allow(clippy::wildcard_imports, reason = "a narrator names most rules of its protocol")]
@@ -31,8 +31,22 @@ pub(super) static PASSIVE_NARRATOR: Narrator = Narrator {
 
 pub(super) static ACTIVE_NARRATOR: Narrator = Narrator {
     refine: |account| account.names_sent_messages = account.follows(&active::rules::SEND_TO_ALL),
+    add_context: introduce_new_replica,
     ..Narrator::PLAIN
 };
+
+/// A replica that went down before anything else happened is new to the cluster, and so starts up for the first time.
+fn introduce_new_replica(account: &mut Account, scene: &Scene<'_>) {
+    let Event::Restart(node) = account.step.event else { return };
+    let events = scene.past().map(|(_, moment)| &moment.event);
+    let mut up_to_crash = events.skip_while(|event| **event != Event::Crash(node));
+
+    if up_to_crash.all(|event| matches!(event, Event::Crash(_)))
+        && let Some(restart) = account.action_mut(&active::rules::RESTART)
+    {
+        restart.set_outcome("event.restart.first");
+    }
+}
 
 fn refine_passive(account: &mut Account) {
     let Some((before, after)) = account.step.change.clone() else { return };

@@ -32,6 +32,8 @@ pub(super) struct Guidance {
     search: Option<Background<Option<Assessment>>>,
     /// Whether the learner has asked for a hint since the last move.
     wants_hint: bool,
+    /// Whether the learner has ever asked for the next move.
+    has_asked: bool,
 }
 
 impl Guidance {
@@ -121,6 +123,7 @@ impl Runner {
             assessed_moves: Vec::new(),
             search: None,
             wants_hint: false,
+            has_asked: false,
         }
     }
 
@@ -195,7 +198,13 @@ impl Runner {
     pub(super) fn ask_for_next_move(&mut self) {
         if let Some(guidance) = &mut self.progress_mut().guidance {
             guidance.wants_hint = true;
+            guidance.has_asked = true;
         }
+    }
+
+    /// Whether the learner is under way, and has been given a hint from their own state.
+    pub(super) fn has_hinted_move(&self) -> bool {
+        self.is_guided() && self.progress().guidance.as_ref().is_some_and(|guidance| guidance.has_asked)
     }
 
     /// The next move toward the goal, if the learner has asked for it.

@@ -56,10 +56,14 @@ impl Runner {
         hints.iter().map(|hint| self.fill_prose(hint, self.initial_facts())).collect()
     }
 
-    /// The hint on the page: the next move if the learner has asked for it, or else the last one they have seen.
+    /// The hint on the page: the next move if the learner has asked for it, or else the last of the author's.
     pub(super) fn newest_hint(&self) -> Option<Vec<Block>> {
         if let Some(hint) = self.next_move_hint() {
             return Some(paragraph(hint));
+        }
+        // The author's hints are for the start. They may contradict a plan from the learner's own state.
+        if self.is_solved() || self.has_hinted_move() {
+            return None;
         }
         self.every_hint().into_iter().take(self.hints_seen()).next_back()
     }

@@ -263,14 +263,23 @@ impl Tile {
 
     /// Creates the tile of a log entry. An entry without a command is a no-op.
     pub fn entry(prefix: String, command: Option<&str>, hue: u64, committed: bool) -> Tile {
-        let text = literal(Tile::label(command));
+        let text = UiText::plain("table.value").with("value", Tile::label(command));
         Tile { prefix, text, hue, strong: committed, committed, brief: Brief::Number(hue), ..Tile::default() }
     }
 
     /// The short form of an entry's command.
     pub(crate) fn label(command: Option<&str>) -> String {
         let label = command.map_or_else(|| "no-op".into(), crate::model::labels::command);
-        clip(&label, MAX_VALUE_CHARS).into_owned()
+        if label.len() <= MAX_VALUE_CHARS { label } else { clip(&label, MAX_VALUE_CHARS).into_owned() }
+    }
+
+    /// Whether two tiles show the same thing, apart from the marks that are added to a finished table.
+    fn has_same_contents(&self, other: &Tile) -> bool {
+        self.prefix == other.prefix
+            && self.text == other.text
+            && self.hue == other.hue
+            && self.strong == other.strong
+            && self.committed == other.committed
     }
 }
 
@@ -353,6 +362,12 @@ fn timer_cell(node: &NodeFacts, timer: &Timer, facts: &Facts) -> StateCell {
 }
 
 impl Grid {
+    /// The column with the same heading as one of another grid. A new ballot can shift the positions of the others.
+    fn column_like(&self, other: &GridColumn) -> Option<&GridColumn> {
+        let at_same_position = self.columns.iter().find(|column| column.position == other.position);
+        at_same_position.into_iter().chain(&self.columns).find(|column| column.heading == other.heading)
+    }
+
     /// Returns a tile at the focus, or else the closest one before it, as an example for a legend.
     pub(crate) fn example(&self) -> Option<&Tile> {
         let mut columns = self.columns.iter().rev().filter(|column| column.position <= self.focus);
@@ -419,11 +434,11 @@ impl NodeTable {
 
     fn mark_changed_tiles(&mut self, before: &NodeTable) {
         for column in &mut self.grid.columns {
-            let old_column = before.grid.columns.iter().find(|old| old.heading == column.heading);
+            let old_column = before.grid.column_like(column);
             for (row, tile) in self.rows.iter().zip(&mut column.tiles) {
                 let old_tile = old_column.and_then(|old| old.tiles.get(row.id.index())?.as_ref());
                 if let Some(tile) = tile {
-                    tile.changed = old_tile != Some(tile);
+                    tile.changed = old_tile.is_none_or(|old| !old.has_same_contents(tile));
                 } else if old_tile.is_some() {
                     column.removed.insert(row.id);
                 }

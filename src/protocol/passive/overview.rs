@@ -12,6 +12,7 @@ use crate::model::overview::{
     Count, Grid, NodeRow, NodeTable, Overview, Round, Source, StateColumn, Tile, Tone, acknowledged, log_grid,
 };
 use crate::model::{Facts, NodeFacts, NodeSet, UiText};
+use crate::protocol::raft::terms;
 
 const PHASES: [&str; 3] = ["tracker.execute", "tracker.update", "tracker.reply"];
 const UPDATE_PHASE: usize = 1;
@@ -98,28 +99,39 @@ fn grid(source: &Source<'_>, primary: Option<&Passive>) -> Grid {
     let facts = source.facts;
     let len = facts.nodes.iter().map(|node| node.of::<Passive>().number()).max().unwrap_or(0);
     let focus = primary.map_or(len, current_write);
-    let mut grid = log_grid(source, "table.write", (len, focus), tile);
+    let mut grid = log_grid(source, "table.write", (len, focus), |node, number| tile(node, number, facts));
 
     let Some(primary) = primary.filter(|primary| primary.number() > 0) else { return grid };
     grid.totals = Some("table.primary-view".into());
     for column in grid.columns.iter_mut().filter(|column| column.position <= primary.number()) {
-        let total = if column.position <= primary.acknowledged {
+        let number = column.position;
+        column.counted = primary.primary();
+        column.total = Some(if number > primary.acknowledged {
+            (count_acks(primary, number, "tracker.count", facts).text(), Tone::Pending)
+        } else if is_confirmed(primary, number, facts) {
             ("table.complete".into(), Tone::Good)
         } else {
-            (count_acks(primary, column.position, "tracker.count", facts).text(), Tone::Pending)
-        };
-        column.counted = primary.primary();
-        column.total = Some(total);
+            // After a restart or a takeover, a primary waits for no Acks of earlier writes.
+            grid.totals = Some("table.entry-status".into());
+            ("table.unconfirmed".into(), Tone::Pending)
+        });
     }
     grid
 }
 
-/// A write in a node's state, in the color of its view. Only the primary knows whether it is complete.
-fn tile(node: &NodeFacts, number: u64) -> Option<Tile> {
+/// Whether a client was told of a node's write with this number, or of a later write that builds on it.
+fn is_confirmed(server: &Passive, number: u64, facts: &Facts) -> bool {
+    let write = server.disk.writes.entry(number);
+    write.is_some() && terms(facts.safety()).committed.entry(number) == write
+}
+
+/// A write in a node's state, in the color of its view. Only the primary marks one as complete.
+fn tile(node: &NodeFacts, number: u64, facts: &Facts) -> Option<Tile> {
     let server = node.of::<Passive>();
     let write = server.disk.writes.entry(number)?;
     let view = write.term;
-    let is_complete = node.up && server.leads() && number <= server.acknowledged;
+    let needs_no_acks = node.up && server.leads() && number <= server.acknowledged;
+    let is_complete = needs_no_acks && is_confirmed(server, number, facts);
     Some(Tile::entry(format!("v{view}"), write.command.as_deref(), view, is_complete))
 }
 

@@ -38,9 +38,8 @@ pub(crate) struct AttemptRow {
 impl Session {
     /// Whether the run so far has only correct nodes that have kept their disks.
     fn follows_rules(&self, facts: &Facts) -> bool {
-        let events = self.history.moments_to(self.history.cursor()).map(|moment| &moment.event);
         let is_simulated = self.setup.recording.is_none() && self.setup.program.is_none();
-        if !is_simulated || check_assumptions(facts, events).is_err() {
+        if !is_simulated || check_assumptions(facts, self.history.past_interventions()).is_err() {
             return false;
         }
 

@@ -3,6 +3,7 @@
 
 use super::action::{Action, UiCommand};
 use super::lab::Lab;
+use crate::i18n::Language;
 use crate::model::UiText;
 use crate::tui::terminal::{KeyCode, KeyEvent, KeyModifiers};
 use std::sync::OnceLock;
@@ -240,7 +241,7 @@ fn bound_rows() -> &'static [(Key, &'static KeyAction)] {
 
 /// The label of the row with this name, in menus and on buttons.
 pub fn action_label(lab: &Lab, name: &'static str) -> UiText {
-    let key = match name {
+    let key: String = match name {
         "drop" => "keys.drop-this".into(),
         "change-line" => {
             lab.listing().selected_action().map_or("keys.change-line", |(label, _)| label).into()
@@ -252,7 +253,11 @@ pub fn action_label(lab: &Lab, name: &'static str) -> UiText {
         _ => format!("keys.{name}"),
     };
 
-    let message = lab.selected_message().map(|flight| flight.message().id().to_string());
+    // Finding the selected message takes a pass over all of them, and few labels name it.
+    let names_message = Language::En.catalog().prints(&key, "message");
+    let selected = if names_message { lab.selected_message() } else { None };
+    let message = selected.map(|flight| flight.message().id().to_string());
+
     let node = if name == "restart" { lab.restart_target() } else { lab.node };
     UiText::plain(key).with("node", node).with("message", message)
 }

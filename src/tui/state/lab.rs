@@ -9,11 +9,12 @@
 
 use super::action::Action;
 use super::pane::{Pane, Panes, Target};
+use crate::diagram::contents::ShownMessage;
 use crate::diagram::{Diagram, Show, recap::Recap};
 use crate::history::{History, MomentId};
 use crate::lesson::{Lesson, playthrough};
 use crate::model::overview::Overview;
-use crate::model::{AnyInFlight, Event, Facts, NodeId, PictureSlot, UiText};
+use crate::model::{Activity, AnyInFlight, Event, Facts, NodeId, PictureSlot, UiText};
 use crate::search::exact::{ExactOutlook, Inexact};
 use crate::search::{Background, Outlook, Report};
 use crate::session::clients::attempts::AttemptRow;
@@ -266,16 +267,28 @@ impl Explanation {
 
 /// The diagram for a map: roles, links and messages, but no logs.
 pub fn map_diagram(facts: &Facts) -> Diagram {
+    map_diagram_reusing(facts, Vec::new())
+}
+
+/// Like [`map_diagram`], but takes over the labels of the messages that the map showed one step earlier.
+pub(crate) fn map_diagram_reusing(facts: &Facts, earlier_messages: Vec<ShownMessage>) -> Diagram {
     let mut show = Show { clients: false, ..Show::all(facts.profile, facts.config.nodes) };
     // A node on the map has room for only one field, such as its term.
     show.fields.retain(|field| field.spot == PictureSlot::Card);
     show.fields.truncate(1);
 
-    let mut diagram = Diagram::of(facts, &show);
+    let mut diagram = Diagram::reusing_labels(facts, &show, earlier_messages);
     for (card, node) in diagram.cards.iter_mut().zip(&facts.nodes) {
         card.status = Some(node.status);
     }
     diagram
+}
+
+/// The node that is selected at first: the leader, or else a candidate or proposer, or else a running node.
+pub(crate) fn most_active_node(facts: &Facts) -> NodeId {
+    let contender = facts.nodes.iter().rfind(|node| node.activity() == Activity::Asks);
+    let running = facts.nodes.iter().find(|node| node.up);
+    facts.newest_leader().or(contender).or(running).map_or(NodeId::FIRST, |node| node.id)
 }
 
 /// A run with everything that the lab shows of it.
@@ -343,7 +356,7 @@ impl Lab {
         let facts = Arc::new(session.facts());
         let side = session.twin().map(|_| Pane::Beside);
         let mut lab = Lab {
-            node: facts.newest_leader().unwrap_or(&facts.nodes[0]).id,
+            node: most_active_node(&facts),
             explanation: Explanation::of(session.history()),
             moment: 0,
             facts_before: None,
@@ -443,6 +456,13 @@ impl Lab {
     /// Whether `esc` closes something before it leaves the lab.
     pub fn is_anything_open(&self) -> bool {
         self.has_open_pane() || self.clock.playing || self.panes.sequence || self.panes.timeline
+    }
+
+    /// Whether the timeline is what `esc` would close.
+    pub(crate) fn is_timeline_closed_next(&self) -> bool {
+        let has_other_use =
+            self.has_open_pane() || self.clock.playing || self.panes.sequence || self.is_covered;
+        self.panes.timeline && !has_other_use
     }
 
     /// Whether a search or a side pane is open, or the focus has left the list of pending events.

@@ -33,6 +33,7 @@ mod fates;
 mod phases;
 mod poll;
 mod refresh;
+mod saved_runs;
 pub mod search;
 pub mod selection;
 mod sequence;
@@ -376,6 +377,9 @@ pub fn open_session(state: &mut State, session: Session, notice: Option<Notice>)
     let journal = Journal::start(&state.settings, &session.script());
     state.screens.open(Screen::Lab(Box::new(Lab { notice, ..Lab::new(session, journal) })));
     restore_timeline(state);
+    if let Some(lab) = state.screens.lab_mut() {
+        lab.show_branches();
+    }
 }
 
 /// Reopens the lab that was left last, or else the run in the journal.

@@ -56,7 +56,7 @@ fn draw_right_keys(painter: &mut Painter<'_>, row: Rect, state: &State) -> u16 {
         let Some((description, command)) = binding(state, KeyEvent::from(*key)) else { continue };
         let text = painter.catalog.format(&description);
         let x = end.saturating_sub((width(label) + 1 + width(&text)) as u16);
-        draw_key(painter, row, x, label, &text, &command);
+        draw_key(painter, Rect { x, width: row.right() - x, ..row }, label, &text, &command, state);
         end = x.saturating_sub(GAP);
     }
     end
@@ -73,7 +73,8 @@ fn draw_left_keys(painter: &mut Painter<'_>, row: Rect, end: u16, state: &State)
         let columns = (width(&painter.theme.spell_arrows(&label)) + 1 + width(&text)) as u16;
         let is_first = x == LEFT_MARGIN;
         if is_first || x + columns <= end {
-            x = draw_key(painter, row, x, &label, &text, &command) + GAP;
+            let room = Rect { x, width: row.right().saturating_sub(x), ..row };
+            x = draw_key(painter, room, &label, &text, &command, state) + GAP;
         }
     }
 }
@@ -97,7 +98,7 @@ fn right_keys(state: &State, is_wide: bool) -> &'static [(KeyCode, &'static str)
 /// The label of a key; for digits, up to the last one that does something.
 fn key_label(state: &State, code: KeyCode, label: &str) -> String {
     match code {
-        KeyCode::Char('1') => match ('1'..='9').rfind(|digit| is_bound(state, KeyCode::Char(*digit))) {
+        KeyCode::Char('1') => match ('2'..='9').rfind(|digit| is_bound(state, KeyCode::Char(*digit))) {
             Some(last) => format!("1-{last}"),
             None => String::from("1"),
         },
@@ -110,25 +111,31 @@ fn is_bound(state: &State, code: KeyCode) -> bool {
     screen_binding(state, KeyEvent::from(code)).is_some()
 }
 
-/// Draws a key with its description. Returns the column after it.
+/// Draws a key with its description at the left of a row. Returns the column after it.
 fn draw_key(
     painter: &mut Painter<'_>,
     row: Rect,
-    x: u16,
     label: &str,
     text: &str,
     command: &UiCommand,
+    state: &State,
 ) -> u16 {
     // White marks the next step.
     let is_next_step = matches!(
         command,
         UiCommand::Continue | UiCommand::Deliver | UiCommand::NextLesson | UiCommand::ScrollDown
     );
-    let style = if is_next_step { painter.theme.highlight } else { painter.theme.strong };
+    let style = if is_next_step {
+        painter.theme.highlight
+    } else if state.screens.lab().is_some() {
+        painter.theme.key
+    } else {
+        painter.theme.strong
+    };
 
-    let label_end = painter.put(row, (x, row.y), label, style);
+    let label_end = painter.put(row, row.as_position(), label, style);
     let end = painter.put(row, (label_end + 1, row.y), text, painter.theme.dim);
-    painter.click(Rect::new(x, row.y, end - x, 1), Some(command.clone()));
+    painter.click(Rect { width: end - row.x, ..row }, Some(command.clone()));
     end
 }
 

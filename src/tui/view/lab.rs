@@ -47,7 +47,11 @@ pub fn draw(painter: &mut Painter<'_>, cx: Context<'_>) {
     let lab = cx.lab;
 
     let screen = painter.buffer.area;
-    let layout = LabLayout::of(screen, lab.facts.nodes.len(), &lab.panes);
+    let mut layout = LabLayout::of(screen, lab.facts.nodes.len(), &lab.panes);
+    // During playback, the panes would jump with every message.
+    if !lab.clock.playing {
+        layout.lengthen_history(events::listed_events(lab).len(), lab.requests.len(), screen);
+    }
     let is_printing = matches!(lab.notice, Some(Notice::Text(_)));
     let has_panel =
         is_printing || lab.search_task.is_some() || lab.panes.side.is_some() || lab.panes.focus == Pane::Now;
@@ -61,7 +65,7 @@ pub fn draw(painter: &mut Painter<'_>, cx: Context<'_>) {
         (layout.in_flight, events::draw_in_flight),
         (layout.clients, clients::draw),
         (layout.history, events::draw_history),
-        (layout.logs, draw_table),
+        (layout.logs, if layout.map.is_empty() { draw_table_alone } else { draw_table_below_map }),
         (layout.timeline, draw_timeline),
     ];
     let covered = if has_panel { layout.panel } else { Rect::ZERO };
@@ -149,21 +153,31 @@ fn draw_map(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     map::draw(painter, area, &cx.lab.diagram, &cx.lab.overview.table, Some(cx.lab));
 }
 
+fn draw_table_alone(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
+    draw_table(painter, area, TableView::new(&cx.lab.overview.table), cx);
+}
+
+/// On a large screen, the cards of the map already have the bars of the timers. Their room goes to the log entries.
+fn draw_table_below_map(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
+    let mut view = TableView::new(&cx.lab.overview.table);
+    if has_frames(painter.buffer.area) {
+        view.gauges = false;
+        view.grid_width = Some(area.width.saturating_sub(2) / 2);
+    }
+    draw_table(painter, area, view, cx);
+}
+
 /// Draws the table, below its legend if there is a row for that. With the focus, it shows its entries in full.
-fn draw_table(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
+fn draw_table(painter: &mut Painter<'_>, area: Rect, view: TableView<'_>, cx: Context<'_>) {
     let lab = cx.lab;
-    let table = &lab.overview.table;
     let has_focus = lab.panes.focus == Pane::Servers;
     let screen = painter.buffer.area;
-    let has_map = !LabLayout::of(screen, lab.facts.nodes.len(), &lab.panes).map.is_empty();
     let view = TableView {
-        // On a large screen, the cards of the map already show the timers.
-        gauges: !(has_map && has_frames(screen)),
         selected: Some(lab.node),
         heading: if has_focus { Some(lab.panes.heading) } else { None },
         ends_at_focus: lab.panes.scroll(Pane::Servers) > 0,
         shrinks: !has_focus,
-        ..TableView::new(table)
+        ..view
     };
 
     // One spare row goes to the legend. With two, the table gets a frame that has the legend in its upper edge.
@@ -181,7 +195,7 @@ fn draw_table(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
         view.draw_legend(painter, legend, areas.is_brief);
     }
     record_table_clicks(painter, areas, cx);
-    record_pane(painter, area, Pane::Servers, table.grid.len as usize);
+    record_pane(painter, area, Pane::Servers, view.table.grid.len as usize);
 }
 
 /// A click on the table selects a node or a heading, or asks about a log entry.

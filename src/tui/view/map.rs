@@ -174,15 +174,31 @@ impl Map<'_, '_> {
     /// The free place that is closest to a cell, among those that are allowed.
     fn spot_near(&self, cell: Position, text: &str, is_allowed: impl Fn(Rect) -> bool) -> Option<Rect> {
         let columns = width(text) as u16;
+        let mut rows: Vec<u16> = (self.area.top()..self.area.bottom()).collect();
+        rows.sort_by_key(|y| y.abs_diff(cell.y));
+        // The columns in which the text could begin, each after the distance of its middle from the cell.
+        let xs = self.area.left()..=self.area.right().saturating_sub(columns);
+        let mut starts: Vec<(u16, u16)> = xs.map(|x| ((x + columns / 2).abs_diff(cell.x), x)).collect();
+        starts.sort();
+
         let mut best = None;
         let mut best_distance = u16::MAX;
-        for start in self.area.positions() {
+        for y in rows {
             // A row is about as high as two columns are wide.
-            let distance = (start.x + columns / 2).abs_diff(cell.x) + 2 * start.y.abs_diff(cell.y);
-            let spot = Rect::new(start.x, start.y, columns, 1);
-            if distance < best_distance && self.is_free(spot) && is_allowed(spot) {
-                best = Some(spot);
-                best_distance = distance;
+            let vertical_distance = 2 * y.abs_diff(cell.y);
+            if vertical_distance >= best_distance {
+                break;
+            }
+            for (horizontal_distance, x) in &starts {
+                let distance = horizontal_distance + vertical_distance;
+                if distance >= best_distance {
+                    break;
+                }
+                let spot = Rect::new(*x, y, columns, 1);
+                if self.is_free(spot) && is_allowed(spot) {
+                    best = Some(spot);
+                    best_distance = distance;
+                }
             }
         }
         best

@@ -346,10 +346,14 @@ impl<'a> TableView<'a> {
 impl<'a> PlacedColumn<'a> {
     fn new(view: &TableView<'a>, painter: &Painter<'_>, index: usize, gap: usize) -> PlacedColumn<'a> {
         let column = &view.table.columns[index];
-        let heading = painter.catalog.format(&column.heading);
+        // A timer without its bar is only a few digits, and needs neither a long heading nor the width for the bar.
+        let is_bare_timer = !view.gauges && view.table.timers().is_some_and(|timers| timers.id == column.id);
+        let heading = painter.catalog.format_as(&column.heading, is_bare_timer);
+        let min_width = if is_bare_timer { 0 } else { column.min_width };
+
         let cells: Vec<String> = column.cells.iter().map(|cell| cell_text(cell, view, painter)).collect();
         let widest = cells.iter().chain([&heading]).map(|text| width(text)).max().unwrap_or(0);
-        PlacedColumn { index, column, heading, cells, width: widest.max(column.min_width) + gap }
+        PlacedColumn { index, column, heading, cells, width: widest.max(min_width) + gap }
     }
 
     fn gives_way(&self) -> bool {

@@ -45,7 +45,7 @@ impl Survey<'_> {
 
     /// Clients that are waiting, and those that were left without an answer. The latter are of interest until another
     /// client has been answered.
-    pub(super) fn about_clients(&self) -> Vec<Question> {
+    pub(super) fn about_clients(&self) -> [Vec<Question>; 2] {
         let mut waiting = Vec::new();
         let mut abandoned = Vec::new();
         let mut is_newer_request_answered = false;
@@ -65,7 +65,7 @@ impl Survey<'_> {
                 Answer::Unknown | Answer::Refused(_) => {}
             }
         }
-        [waiting, abandoned].concat()
+        [waiting, abandoned]
     }
 
     /// The question about the request with this number, in the protocol's own wording.

@@ -188,8 +188,10 @@ fn no_label_overlaps_anything() {
                 let (map, case) = (map(&mut app, size), format!("{name} nodes={nodes} seed={seed} {size:?}"));
                 labels += check_labels(&app, &map, &case);
                 let is_labeled = selected.is_none_or(|id| map.labels.iter().any(|(other, _)| *other == id));
+                let is_blocked =
+                    selected.is_some_and(|id| !lab(&app).arrives(lab(&app).in_flight(id).unwrap()));
                 assert!(
-                    is_labeled || index > 1,
+                    is_labeled || is_blocked || index > 1,
                     "{case}: the selection has no label\n{}",
                     map.text(map.area)
                 );
@@ -295,7 +297,7 @@ fn only_a_leader_of_an_earlier_term_is_stale() {
 fn the_round_of_a_doomed_entry_does_not_ask_for_more_copies() {
     let rivals = ["cut n1,n2 | n3,n4,n5", "request n1 a", "fire n3 election", "settle", "request n3 b"];
     let round = |app: &mut App| screen(app, (120, 36)).lines().nth(1).unwrap().to_string();
-    assert!(round(&mut led(&rivals)).contains("2 of the 3 copies needed"));
+    assert!(round(&mut led(&rivals)).contains("2 copies confirmed, 3 needed"));
     let doomed = round(&mut led(&[&rivals[..], &["settle"]].concat()));
     assert!(doomed.contains("✗ can never commit") && !doomed.contains("needs"), "{doomed}");
 }

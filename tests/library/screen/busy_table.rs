@@ -64,7 +64,9 @@ fn committed_entries_differ_without_color() {
     let seen = screen(&mut opened(run(&lines), Language::En), (80, 24));
     let row = ["1✓ ".repeat(10), "1  ".repeat(6)].concat();
     assert!(
-        seen.contains(row.trim_end()) && seen.contains("committed ─") && seen.contains("1 of 2 needed"),
+        seen.contains(row.trim_end())
+            && seen.contains("committed ─")
+            && seen.contains("1 confirmed, 2 needed"),
         "{seen}"
     );
 }

@@ -64,7 +64,7 @@ fn the_phase_key_sends_only_the_request_that_opens_a_run() {
         let beats = lab(&app).facts.nodes.iter().flat_map(|node| &node.timers).any(|(timer, _)| timer.beats);
         assert_shows(
             &mut app,
-            if beats { "Only heartbeats will follow." } else { "Nothing more will happen" },
+            if beats { "idle, apart from heartbeats." } else { "Nothing more will happen" },
         );
         if entry.profile.name != "paxos" {
             assert_shows(&mut app, "Press c to send n1 a request.");
@@ -79,9 +79,12 @@ fn the_phase_key_sends_only_the_request_that_opens_a_run() {
 fn following_the_hints_shows_a_write_stall_in_the_minority_and_get_replaced() {
     let mut app = home_lab("raft", "→→→");
     for (keys, text) in [
-        ("x\r", "Leader n1 is in the minority. Press c to try a write there, or x to heal."),
-        ("c\r", "n1's client has no reply."),
-        ("→→", "It is cut off from n3, n4 and n5, so its client must wait. Press → to go on, or x to heal."),
+        ("x\r", "Leader n1 is in the minority. Press c to try a write there."),
+        ("c\r", "n1's client waits."),
+        (
+            "→→",
+            "It is cut off from n3, n4 and n5, so its client gets no reply. Press → to go on, or x, then enter, to heal.",
+        ),
         ("→→→x\r→", "n1's log is longer than the leader's. Press c"),
         ("c\r→", "n1 and n2 replace x=1 with x=2 at index 1"),
     ] {
@@ -95,11 +98,11 @@ fn following_the_hints_shows_a_write_stall_in_the_minority_and_get_replaced() {
 #[test]
 fn a_write_to_a_replaced_leader_stalls_too() {
     let mut app = home_lab("raft", "→→→x\r→→→");
-    assert_shows(&mut app, "n1 still leads the minority. Press 1, then c, to write there, or x to heal.");
+    assert_shows(&mut app, "n1 still leads the minority. Press 1, then c, to write there.");
     press(&mut app, "1");
     assert_shows(&mut app, "Press c to try a write there");
     press(&mut app, "c\r→→→");
-    assert_shows(&mut app, "so its client must wait");
+    assert_shows(&mut app, "so its client gets no reply");
 }
 
 #[test]
@@ -108,7 +111,7 @@ fn following_the_hints_makes_two_proposers_compete() {
     for (keys, text) in [
         ("→", "or 2, then c, to make n2 a competing proposer."),
         ("2", "Press c, then enter, to make n2 a competing proposer."),
-        ("c\r→→", "preempted by higher ballot"),
+        ("c\r→→", "preempted by a higher ballot"),
     ] {
         press(&mut app, keys);
         assert_shows(&mut app, text);
@@ -121,7 +124,7 @@ fn following_the_hints_makes_two_proposers_compete() {
 #[test]
 fn a_long_notice_leaves_the_map_whole() {
     let shown = screen(&mut home_lab("raft", "→→→x\rc\r→→"), SMALL);
-    assert!(["is stalled", "n1 ● leader", "In flight"].iter().all(|part| shown.contains(part)), "{shown}");
+    assert!(["n1 is waiting", "n1 ● leader", "In flight"].iter().all(|part| shown.contains(part)), "{shown}");
 }
 
 #[test]
@@ -264,7 +267,11 @@ fn nodes_that_act_alike_share_the_sentences_of_a_phase() {
             "n1, n2, n3, n4 and n5 promise to reject ballots below 1.n1. The promise covers every slot, and they have no",
         ),
         ("passive", "→→", "n2, n3, n4 and n5 copy version 1 from n1."),
-        ("active", "→→", "n1, n2, n3, n4 and n5 apply x=1. It is command 1 in their order of arrival."),
+        (
+            "active",
+            "→→",
+            "n1, n2, n3, n4 and n5 apply x=1. They apply commands in the order of arrival, and this is number 1.",
+        ),
         ("two-phase-commit", "→→", "n2 and n3 vote Yes on transaction 1."),
     ] {
         let heard = screen_reader_lines(&home_lab(protocol, keys)).join(" ");

@@ -41,8 +41,8 @@ fn follow(app: &mut App) -> String {
         press(app, digit);
     }
     for label in ROWS.iter().filter_map(|row| row.label()).filter(|label| named.contains(label)) {
-        // After `c`, `enter` belongs to the prompt.
-        let is_in_prompt = label == "enter" && named.contains(&"c");
+        // After `c` or `x`, `enter` belongs to the prompt or the menu.
+        let is_in_prompt = label == "enter" && (named.contains(&"c") || named.contains(&"x"));
         assert!(is_in_prompt || binding(app, keys::key(label).0).is_some(), "{label} does nothing: {text}");
     }
 
@@ -95,6 +95,13 @@ fn check_promise(name: &str, hint: &UiText, app: &mut App) {
             assert!(matches!(last_event(app), Event::Deliver(_) | Event::Drop(_) | Event::Fire(..)));
             assert_eq!(lab(app).session.history().branches().len(), branches + 1);
         }
+        "late-promise" => {
+            press(app, "←");
+            let mut messages = lab(app).facts.messages.iter().map(|flight| &flight.letter);
+            assert!(
+                messages.any(|message| message.from() == node_of(hint) && message.kind().line == "promise")
+            );
+        }
         "playing-recorded" => {
             press(app, "p");
             assert!(!lab(app).clock.playing);
@@ -136,6 +143,11 @@ fn each_hint_appears_at_its_moment_and_its_key_does_what_it_says() {
         ("raft", "→→→←←p", "playing-recorded"),
         ("paxos", "→", "select-compete"),
         ("paxos", "→→→ kk", "successor"),
+        (
+            "paxos",
+            "→→→ kk2c\r→:deliver n2>n2\r:deliver n4>n2\r:deliver n5>n2\r:deliver n3>n2\r",
+            "late-promise",
+        ),
         ("active", "→→→", "idle"),
         ("paxos", "→→→→→→", "finished"),
         ("paxos", "→→→→→→k←", "replay-next"),

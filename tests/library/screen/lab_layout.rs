@@ -63,7 +63,7 @@ fn a_run_begins_with_logs_from_a_form() {
 #[test]
 fn likely_questions_come_first() {
     let first = |app: &App| {
-        column(app).split("Choose a question 1").last().unwrap().split('?').next().unwrap().trim().to_string()
+        column(app).split("Ask why 1").last().unwrap().split('?').next().unwrap().trim().to_string()
     };
     let refused = ["fire n2 election", "fire n3 election", "deliver n2>n4 vote", "deliver n3>n4 vote"];
     for (lines, asks) in [
@@ -181,7 +181,7 @@ fn questions_start_with_the_violation_and_assume_nothing_false() {
     assert!(!lab(&app).facts.ledger.violations.is_empty());
     press(&mut app, "w");
     let menu = column(&app);
-    assert!(menu.contains("Choose a question 1  Why was “One vote per term” violated?"), "{menu}");
+    assert!(menu.contains("Ask why 1  Why was “One vote per term” violated?"), "{menu}");
     for place in 0..4 {
         press(&mut app, &format!("{}\r", "↓".repeat(place)));
         assert!(!column(&app).contains(" granted n"), "{}", column(&app));

@@ -51,14 +51,13 @@ fn the_raft_screen_shows_votes_commits_and_the_phase() {
         "1 t1 x=1 ✓",
         "leader's view: committed committed",
         "2 of 5",
-        "knows of 2",
+        "confirmed, 3 needed",
         "n5 → n4 AppendEntries [y=7]",
-        "n1 and n2 append y=7 at index 3 ",
+        "n1, n2 and n5 append y=7 at index 3 ",
         "k kill",
         "c write",
     ];
     assert_shows(&mut opened(RAFT, Language::En), &english);
-    assert!(screen(&mut opened(RAFT, Language::En), (120, 36)).contains("n5 appends y=7 at index 3 "));
     let chinese =
         ["任期 2 · Leader n5", "n4 Follower 2 n5", "commitIndex", "已提交 已提交", "复制：", "c 写入"];
     assert_shows(&mut opened(RAFT, Language::Zh), &chinese);
@@ -69,7 +68,7 @@ fn the_paxos_screen_shows_both_ballots_and_their_acceptors() {
     let english = [
         "no value chosen yet · 2 ballots",
         "preempted",
-        "Propose X: 0 of",
+        "Propose X: 0 ",
         "n1 1.n3 X in 1.n1",
         "n2 1.n3 – –",
         "accepted X promised, reported X",

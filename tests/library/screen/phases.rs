@@ -16,7 +16,8 @@ fn back_one_phase(app: &mut App) {
 }
 
 fn notice(app: &mut App) -> String {
-    screen(app, (200, 40)).lines().find(|line| line.contains("'s round")).unwrap_or_default().trim().into()
+    let is_stall = |line: &&str| line.contains(" is waiting") || line.contains(" cannot advance");
+    screen(app, (200, 40)).lines().find(is_stall).unwrap_or_default().trim().into()
 }
 
 /// Presses `→` at the end of a branch, and checks the phase that it played.
@@ -93,13 +94,17 @@ fn going_back_finds_the_phases_of_a_run_that_was_typed() {
 #[test]
 fn a_round_that_cannot_advance_says_what_is_missing() {
     for (protocol, keys, missing) in [
-        ("raft", "→→→x\rc\r→→", "It is cut off from n3, n4 and n5, so its client must wait."),
+        ("raft", "→→→x\rc\r→→", "It is cut off from n3, n4 and n5, so its client gets no reply."),
         ("paxos", "3k4k5k1→→→", "n3, n4 and n5 are down."),
         ("two-phase-commit", "→→1k→→", "are blocked until the coordinator restarts"),
         ("passive", "3k1c\r→→", "n3 is down."),
     ] {
         let said = notice(&mut home_lab(protocol, keys));
-        assert!(said.starts_with("n1's round") && said.contains(missing), "{protocol}: {said}");
+        assert!(
+            (said.starts_with("n1 is waiting") || said.starts_with("Transaction 1 cannot"))
+                && said.contains(missing),
+            "{protocol}: {said}"
+        );
     }
     assert!(
         notice(&mut home_lab("raft", "→→→x\rc\r→→")).contains("it knows of 2 of the 3 copies that it needs")

@@ -14,7 +14,7 @@ use synod::model::{Answer, Event, NodeId};
 use synod::session::Session;
 use synod::tui::overlay::Overlay;
 use synod::tui::state::touch::Picture;
-use synod::tui::state::{Action, UiCommand, keys};
+use synod::tui::state::{Action, Lab, UiCommand, keys};
 use synod::tui::update;
 
 const SMALL: (u16, u16) = (80, 24);
@@ -197,7 +197,7 @@ fn the_palette_finds_questions_situations_and_lessons_before_bugs() {
 /// Saves the run, opens the file, and compares the two.
 fn assert_replays(app: &mut App, typed: &str) {
     update::perform(app, UiCommand::Action(Action::RunText("save! run.synod".into())));
-    assert!(words(app, NORMAL).contains("Open it in the shell with `synod lab run.synod`"), "{typed}");
+    assert!(words(app, NORMAL).contains("in the shell with `synod lab run.synod`"), "{typed}");
 
     let script = std::fs::read_to_string("run.synod").unwrap();
     let (opened, stop) = Session::from_script(&script).unwrap();
@@ -394,21 +394,119 @@ fn no_successor_is_suggested_without_a_majority() {
 }
 
 #[test]
-fn a_blocked_transaction_names_its_coordinator() {
+fn a_blocked_transaction_says_what_it_waits_for() {
     let mut app = home_lab("two-phase-commit", "→→→1kk→");
     let shown = words(&mut app, NORMAL);
     assert!(
-        shown.contains("n1's round cannot advance: the participants are blocked until the coordinator"),
+        shown.contains("Transaction 1 cannot advance: the participants are blocked until the coordinator"),
         "{shown}"
     );
 }
 
 #[test]
-fn an_attempt_to_open_a_file_is_sent_to_the_shell() {
-    for verb in ["open", "load"] {
-        let mut app = home_lab("raft", &format!(":{verb} run.synod\r"));
-        let shown = words(&mut app, NORMAL);
-        assert!(shown.contains("in the shell with `synod lab run.synod`"), "{shown}");
+fn a_saved_run_opens_at_the_prompt_and_the_run_that_was_left_is_kept() {
+    in_own_process(|| {
+        // The file has two runs. The current one is the first, and has two branches.
+        let mut app = home_lab("raft", "→→→k←c\rN2→:switch run-1\r:save my run\r");
+        let saved = lab(&app).session.script();
+        let state = |app: &App| lab(app).session.present().fingerprint();
+
+        let mut blank = home_lab("paxos", ":load my run\r");
+        assert_eq!(lab(&blank).session.script(), saved);
+        assert!(words(&mut blank, NORMAL).contains(":switch main"));
+
+        let mut busy = home_lab("paxos", "→→");
+        let left = state(&busy);
+        press(&mut busy, ":open my run\r");
+        assert_eq!(state(&busy), state(&app));
+        assert!(words(&mut busy, NORMAL).contains("`:switch run-1` returns"));
+        assert_replays(&mut busy, "open");
+        press(&mut busy, ":switch run-1\r");
+        assert_eq!(state(&busy), left);
+
+        std::fs::write("broken", "cluster raft\ncrash n9\n").unwrap();
+        for (file, answer) in [
+            ("missing", "No such file"),
+            ("broken", "`synod play broken` shows why"),
+            ("lesson.toml", "`synod learn lesson.toml`"),
+            ("", "Name the file"),
+        ] {
+            press(&mut app, &format!(":open {file}\r"));
+            let shown = words(&mut app, NORMAL);
+            assert!(shown.contains(answer), "{shown}");
+            assert_eq!(lab(&app).session.script(), saved);
+        }
+    });
+}
+
+#[test]
+fn a_reply_to_a_client_that_has_given_up_is_not_reported() {
+    // n1 sends x=1 to itself, crashes, and applies it after its restart.
+    let mut app = home_lab("active", "→1kk1r:deliver n1>n1\r");
+    let shown = words(&mut app, NORMAL);
+    assert!(shown.contains("n1 applies x=1") && shown.contains("no reply"), "{shown}");
+    assert!(!shown.contains("replies"), "{shown}");
+
+    // The history is rebuilt after going back.
+    press(&mut app, "2k←");
+    assert!(!words(&mut app, NORMAL).contains("replies"));
+    assert!(
+        words(&mut home_lab("active", "→:deliver n1>n1\r"), NORMAL).contains("n1 applies x=1 and replies")
+    );
+}
+
+#[test]
+fn a_restarted_primary_does_not_mark_a_write_that_was_never_confirmed() {
+    let shown = words(&mut home_lab("passive", "→1kk1r"), NORMAL);
+    assert!(shown.contains("not confirmed") && !shown.contains("x=1 ✓"), "{shown}");
+    let shown = words(&mut home_lab("passive", "→→→1k1r"), NORMAL);
+    assert!(shown.contains("x=1 ✓"), "{shown}");
+}
+
+#[test]
+fn a_write_that_reached_one_follower_has_a_question_about_its_chances() {
+    let mut app = home_lab("raft", "→→→c\r kkw");
+    let key = super::driving::digit(&app, "Can x=1 still commit?");
+    press(&mut app, &key);
+    let answer = lab(&app).explanation.explained.answer.iter().map(|text| app.catalog().format(text));
+    let answer = answer.collect::<Vec<_>>().join(" ");
+    assert!(answer.starts_with("Yes, but only under a leader that has it. It is on n1 and "), "{answer}");
+    assert!(answer.contains("can win with votes from"), "{answer}");
+}
+
+#[test]
+fn messages_that_cannot_arrive_share_a_row_in_a_full_list() {
+    let shown = words(&mut home_lab("raft", "→→→x\rc\rc\r"), NORMAL);
+    assert!(shown.contains("messages to n3, n4, n5 link down"), "{shown}");
+}
+
+#[test]
+fn questions_are_offered_even_when_nothing_is_open() {
+    let app = home_lab("two-phase-commit", "→→→→→1kw");
+    assert!(labels(&app)[0].starts_with("Why did"), "{:?}", labels(&app));
+}
+
+#[test]
+fn the_history_counts_the_messages_that_a_second_k_drops() {
+    let shown = words(&mut home_lab("raft", "→→→c\rkk"), NORMAL);
+    assert!(shown.contains("of n1's messages are dropped"), "{shown}");
+}
+
+#[test]
+fn a_step_forward_shows_the_same_as_a_jump_to_that_step() {
+    let mut random = Numbers(5);
+    for entry in PROTOCOLS.iter().cycle().take(by_tier(6, 120)) {
+        let mut app = home_lab(entry.profile.name, "");
+        for _ in 0..by_tier(15, 60) {
+            press(&mut app, random.one_of(&[" ", " ", " ", " ", "c\r", "k", "r", "t", "2", "3", "x1"]));
+            if app.screens.overlay().is_some() {
+                press(&mut app, "\u{1b}");
+            }
+            let (session, _) = Session::from_script(&lab(&app).session.script()).unwrap();
+            let opened = Lab::new(session, Default::default());
+            assert_eq!(lab(&app).overview.table, opened.overview.table);
+            assert_eq!(lab(&app).diagram, opened.diagram);
+        }
     }
 }
 

@@ -40,7 +40,11 @@ fn a_stale_log_matters_more_than_lost_requests() {
     let commands =
         "fire n1 election; settle; cut n3 | n1,n2; request n1 x=1; settle; fire n3 election; settle; heal";
     let answer = printed("raft", commands, "why-not lead n3");
-    assert_explains(&answer, &["n1 and n2 have more up-to-date logs", "n3's log is empty"], "was dropped");
+    assert_explains(
+        &answer,
+        &["n1 and n2 have more up-to-date logs", "The log of n3 is empty"],
+        "was dropped",
+    );
 }
 
 #[test]

@@ -336,7 +336,11 @@ fn row(node: &NodeFacts, facts: &Facts) -> NodeRow {
         return row;
     }
 
-    row.remark = pending_reply(node, facts);
+    row.remark = if is_report_too_late(node, facts) {
+        vec!["table.too-late".into()]
+    } else {
+        pending_reply(node, facts)
+    };
     if let Some(proposer) = active_proposer(node) {
         describe_proposer(&mut row, paxos, proposer, facts);
     } else {
@@ -397,6 +401,21 @@ fn describe_proposer(row: &mut NodeRow, paxos: &Paxos, proposer: &Proposer, fact
     }
 }
 
+/// Whether an acceptor has reported a value to the proposer that it follows, which has proposed another one without
+/// counting that promise.
+fn is_report_too_late(acceptor: &NodeFacts, facts: &Facts) -> bool {
+    let disk = &acceptor.of::<Paxos>().disk;
+    let (Some(ballot), Some((accepted_ballot, accepted_value))) = (disk.promised, &disk.accepted) else {
+        return false;
+    };
+    let Some(node) = facts.node(ballot.proposer) else { return false };
+
+    let has_proposed_other = active_proposer(node).is_some_and(|proposer| {
+        proposer.ballot == ballot && proposer.phase != Phase::Prepare && proposer.value != *accepted_value
+    });
+    *accepted_ballot < ballot && has_proposed_other && !node.of::<Paxos>().promises.contains(acceptor.id)
+}
+
 /// The remark on an acceptor whose reply to a proposer is in flight, from its longest form to its shortest.
 fn pending_reply(node: &NodeFacts, facts: &Facts) -> Vec<UiText> {
     let Some(ballot) = lowest_answered_ballot(node, facts) else { return Vec::new() };
@@ -413,7 +432,7 @@ fn pending_reply(node: &NodeFacts, facts: &Facts) -> Vec<UiText> {
     ]
 }
 
-/// The lowest ballot of another node to which a reply of this acceptor is in flight.
+/// The lowest ballot of another running node to which a reply of this acceptor is in flight.
 fn lowest_answered_ballot(acceptor: &NodeFacts, facts: &Facts) -> Option<Ballot> {
     let in_flight = facts.messages.iter().map(|flight| flight.message());
     let to_others = in_flight.filter(|message| message.from() == acceptor.id && message.to() != acceptor.id);
@@ -421,5 +440,5 @@ fn lowest_answered_ballot(acceptor: &NodeFacts, facts: &Facts) -> Option<Ballot>
     // A message is a reply if it goes to the proposer of its ballot.
     let answered =
         to_others.filter_map(|message| ballot_of(message).filter(|ballot| ballot.proposer == message.to()));
-    answered.min()
+    answered.filter(|ballot| !facts.down().contains(ballot.proposer)).min()
 }

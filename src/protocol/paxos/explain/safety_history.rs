@@ -147,10 +147,11 @@ impl<V: Ord + Clone + Into<Datum>> Ballots<V> {
 
     /// Two different values that were both chosen, or both decided.
     pub(crate) fn conflict(&self) -> Option<Witness> {
-        let values = [&self.chosen, &self.decided].into_iter().find(|values| values.len() > 1)?;
+        let records = [("chosen", &self.chosen), ("decided", &self.decided)];
+        let (state, values) = records.into_iter().find(|(_, values)| values.len() > 1)?;
         let first = values.first()?.clone();
         let last = values.last()?.clone();
-        Some(vec![("one", first.into()), ("other", last.into())])
+        Some(vec![("one", first.into()), ("other", last.into()), ("state", Datum::Word(state))])
     }
 
     /// Two different values that were proposed with this ballot.

@@ -361,6 +361,10 @@ fn uncounted_acceptances(ballot: Ballot, voters: NodeSet, facts: &Facts) -> Vec<
     let count =
         count.with("voters", counted).with("count", counted.len()).with("quorum", facts.config.quorum());
     let mut obstacles = vec![Obstacle::Says(count)];
+    if let Some(retry) = proposer.of::<Paxos>().proposer.as_ref().filter(|current| current.ballot > ballot) {
+        let text = UiText::plain("why-not.moved-on").with("node", proposer.id).with("ballot", retry.ballot);
+        obstacles.push(Obstacle::Says(text));
+    }
     for voter in voters.iter().filter(|voter| !counted.contains(*voter)) {
         let is_on_route = route(&message::ACCEPTED, voter, proposer.id);
         let is_vote =

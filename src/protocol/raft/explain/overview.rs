@@ -45,7 +45,12 @@ fn describe_leader(term: u64, facts: &Facts) -> UiText {
         return UiText::plain("status.leaders").with("names", leaders);
     }
 
+    let stale: NodeSet =
+        facts.leaders().filter(|leader| leader.epoch < term).map(|leader| leader.id).collect();
     match facts.newest_leader() {
+        Some(leader) if leader.epoch == term && !stale.is_empty() => {
+            UiText::plain("status.leader-and-stale").with("node", leader.id).with("names", stale)
+        }
         Some(leader) if leader.epoch == term => UiText::plain("status.leader").with("node", leader.id),
         Some(leader) => UiText::plain("status.old-leader").with("node", leader.id).with("term", leader.epoch),
         None => UiText::plain("status.no-leader"),

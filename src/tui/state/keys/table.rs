@@ -63,7 +63,7 @@ pub static ROWS: &[KeyAction] = &[
         .unlisted_key("-")
         .footer(|lab| Extra(2).only_if(lab.clock.playing)),
     // The selected node. Once it is down, `k` drops the messages that it has sent.
-    row("node", |lab| select_node(lab, 1)).key(DIGITS, Group::Nodes).footer(|_| Extra(1)),
+    row("node", |lab| select_node(lab, 1)).key(DIGITS, Group::Nodes).footer(|_| Extra(2)),
     row("drop-sent", drop_sent).unlisted_key("k").footer(|lab| Extra(0).only_if(!lab.is_selected_up())),
     row("crash", |lab| run_if_up(lab, Event::Crash(lab.node)))
         .key("k", Group::Nodes)
@@ -94,7 +94,7 @@ pub static ROWS: &[KeyAction] = &[
     row("drop", |lab| on_selected_message(lab, Verb::Drop)).key("d", Group::Network).in_lessons("drop"),
     row("links", |_| Ok(Action::Menu(MenuKind::Network)))
         .key("x", Group::Network)
-        .footer(|_| Main(8))
+        .footer(|lab| if lab.has_open_pane() { Extra(1) } else { Main(8) })
         .footer_text(|lab, _| if lab.is_network_whole() { "keys.links" } else { "footer.network" })
         .in_lessons("cut"),
     // Bugs and searches.
@@ -107,7 +107,7 @@ pub static ROWS: &[KeyAction] = &[
     row("search", |_| Ok(Action::Prompt("/".into(), String::new()))).key("/", Group::Experiment),
     row("next-pane", |_| Ok(Action::NextPane)).key("tab", Group::Experiment),
     // Questions and views.
-    row("why", ask_why).key("w", Group::Understand).footer(|_| Extra(4)),
+    row("why", ask_why).key("w", Group::Understand).footer(|_| Extra(1)),
     row("sequence", |_| Ok(Action::ToggleSequence)).key("s", Group::Understand).footer(|_| Extra(7)),
     row("algorithm", |_| Ok(Action::TogglePane(Pane::Algorithm)))
         .key("a", Group::Understand)

@@ -11,6 +11,7 @@ use super::Lab;
 use super::experiments::node_hint;
 use super::requests::serves;
 use super::what_if::WatchedRun;
+use crate::account::Account;
 use crate::model::{Event, NodeId, UiText};
 use crate::tui::state::pane::Pane;
 
@@ -175,6 +176,9 @@ impl Lab {
         }
         if let Some(hint) = self.new_branch_hint() {
             return hint;
+        }
+        if let Some(acceptor) = self.narration.last_step.as_ref().and_then(Account::late_reporter) {
+            return node_hint("hint.late-promise", acceptor);
         }
         self.next_experiment().unwrap_or_else(|| self.digits_hint("hint.step"))
     }

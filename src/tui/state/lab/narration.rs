@@ -39,6 +39,18 @@ impl Lab {
         self.narration.news = Some(explanation);
     }
 
+    /// Explains the phase that has led to the current step, as `→` would have. Its last step alone may be a side issue.
+    pub(crate) fn explain_last_phase(&mut self) {
+        let history = self.session.history();
+        let steps = self.session.steps_in_phase();
+        let is_idle =
+            self.narration.last_step.as_ref().is_none_or(|step| step.is_idle(&Timeline::of(history)));
+        // A trace opens at the one step that its verdict is about.
+        if steps > 1 && !is_idle && self.session.setup().recording.is_none() {
+            self.narration.news = Explanation::of_last_steps(history, steps as usize);
+        }
+    }
+
     /// Narrates the step at the history's cursor. Call this while `self.moment` is still the step that was shown before.
     /// If the cursor has moved one step forward, the facts of that earlier step save a replay.
     pub(crate) fn update_narration(&mut self, earlier_facts: Option<&Facts>) {

@@ -5,6 +5,7 @@
 //! command, such as `run until …`, runs in time slices between frames, and any key interrupts it.
 
 use super::poll::Poll;
+use super::saved_runs::file_to_open;
 use crate::catalog::Setup;
 use crate::i18n::MessageCatalog;
 use crate::model::config::RunFormat;
@@ -12,15 +13,12 @@ use crate::model::{Diagnostic, UiText};
 use crate::session::export::SavedPosition;
 use crate::session::multi_step::MultiStepCommand;
 use crate::session::{Outcome, Stop};
-use crate::sim::parse::CommandWords;
 use crate::sim::script::resolve::on_message;
 use crate::sim::script::{ScriptCommand, Verb};
-use crate::storage::save;
 use crate::tui::state::lab::{CommandStart, Lab, Notice};
 use crate::tui::state::pane::Pane;
 use crate::tui::state::{Action, MenuKind};
-use crate::tui::terminal::{IN_BROWSER, clipboard_sequence, until};
-use std::path::Path;
+use crate::tui::terminal::{clipboard_sequence, until};
 use std::time::Duration;
 
 /// The first slice is longer, so that short commands finish without a progress notice.
@@ -87,7 +85,10 @@ impl Lab {
         match self.session.parse(&line) {
             Ok(Some(command)) => self.run_typed(command, &line, catalog),
             Ok(None) => {}
-            Err(error) => self.refuse(attempt_to_open(&line).unwrap_or(error)),
+            Err(error) => match file_to_open(&line) {
+                Some(file) => self.open_file(&file),
+                None => self.refuse(error),
+            },
         }
         self.commands.history.push(line);
     }
@@ -168,20 +169,6 @@ impl Lab {
         self.finish(result, &before, source);
     }
 
-    /// Saves the run, after a backup of the file that it replaces. Returns the confirmation.
-    fn save(&self, file: String, replaces: bool, catalog: &MessageCatalog) -> Result<UiText, Diagnostic> {
-        let backup = if replaces { save::back_up(&file)? } else { None };
-        save::run(&self.session, &file, replaces, catalog)?;
-
-        let key = if backup.is_some() { "notice.saved-copy" } else { "notice.saved" };
-        let backup_name = backup.map_or(String::new(), |path| path.display().to_string());
-        Ok(UiText::plain(key)
-            .with("kind", String::from(how_to_open(&file)))
-            .with("name", as_argument(&file))
-            .with("file", file)
-            .with("copy", backup_name))
-    }
-
     /// Begins the run again. A run in an older format restarts in the current one, whereas `reset` would keep the format.
     pub(super) fn start_over(&mut self) {
         let mut setup = self.session.setup().clone();
@@ -232,6 +219,8 @@ impl Lab {
             }
         }
         self.refresh();
+        // After a jump to the end of a phase that `→` has played, the explanation is that of the phase again.
+        self.phases.is_stepping = matches!(verb, "switch" | "goto");
         self.show_new_branch(before);
     }
 
@@ -240,7 +229,15 @@ impl Lab {
         let runs_started_before = before.start;
         let is_same_run = runs_started_before == self.session.starts();
         let has_branched = is_same_run && self.session.history().branches().len() > before.branches;
-        if has_branched && self.task.is_none() && !self.panes.timeline {
+        if has_branched {
+            self.show_branches();
+        }
+    }
+
+    /// If the run has several branches, opens the timeline until another run begins.
+    pub(super) fn show_branches(&mut self) {
+        let has_branches = self.session.history().branches().len() > 1;
+        if has_branches && self.task.is_none() && !self.panes.timeline {
             self.panes.timeline = true;
             self.panes.is_timeline_temporary = true;
         }
@@ -330,40 +327,6 @@ impl Lab {
         self.notice = Some(Notice::Info(UiText::plain(confirmation)));
         Ok(sequence)
     }
-}
-
-/// If the user has typed `open FILE` or `load FILE`, which are not commands, explains how to open that file.
-fn attempt_to_open(line: &str) -> Option<Diagnostic> {
-    let mut words = CommandWords::new(line, 1);
-    if !matches!(words.next()?.text, "open" | "load") {
-        return None;
-    }
-
-    let file = match words.rest().text {
-        "" => "FILE",
-        file => file.trim_matches('"'),
-    };
-    let error = Diagnostic::plain("notice.no-open").with("kind", String::from(how_to_open(file)));
-    Some(error.with("name", as_argument(file)))
-}
-
-/// The catalog key of the sentence that says how to open a saved file.
-fn how_to_open(file: &str) -> &'static str {
-    let extension = Path::new(file).extension().unwrap_or_default();
-    if extension.eq_ignore_ascii_case("svg") {
-        "notice.open-picture"
-    } else if IN_BROWSER {
-        "notice.open-in-page"
-    } else if extension == "toml" {
-        "notice.open-lesson"
-    } else {
-        "notice.open-run"
-    }
-}
-
-/// A file name as one word of a command line.
-fn as_argument(file: &str) -> String {
-    if file.contains(char::is_whitespace) { format!("\"{file}\"") } else { file.into() }
 }
 
 /// A notice that names a long command and the number of its events so far.

@@ -25,7 +25,7 @@ impl Lab {
 fn mark_doomed_entries(table: &mut NodeTable, fates: &Fates<'_>) {
     for row in &mut table.rows {
         let Some(first_doomed) = fates.doomed_from(row.id) else { continue };
-        row.remark = UiText::plain("fate.doomed").with("index", first_doomed).with_short_form();
+        row.remark = vec![UiText::plain("fate.doomed")];
 
         for column in table.grid.columns.iter_mut().filter(|column| column.position >= first_doomed) {
             if let Some(tile) = &mut column.tiles[row.id.index()] {

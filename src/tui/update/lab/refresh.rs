@@ -5,10 +5,12 @@
 //! state has to be rebuilt by replaying the run, which is slow. So after a single step forward, the facts that were
 //! shown until now are reused as the state before it. The *overview* is the round tracker and the node table.
 
+use crate::diagram::overview::{self, Before};
 use crate::diagram::recap::Recap;
-use crate::diagram::{overview, rivals};
+use crate::diagram::rivals;
+use crate::model::overview::{NodeTable, Overview};
 use crate::model::{Facts, NodeId};
-use crate::tui::state::lab::{Clock, Explanation, Lab, map_diagram};
+use crate::tui::state::lab::{Clock, Explanation, Lab, map_diagram_reusing};
 use crate::tui::state::pane::Pane;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -65,6 +67,7 @@ impl Lab {
         let history = self.session.history();
         let cursor = history.cursor();
         let is_next_step = history.moment(cursor).is_some_and(|moment| moment.parent == self.moment);
+        let has_advanced = is_next_step && earlier_facts.is_some();
         let has_same_requests =
             earlier_facts.as_ref().is_some_and(|earlier| earlier.clients.len() == self.facts.clients.len());
 
@@ -77,8 +80,11 @@ impl Lab {
             self.unused_value = self.first_unused_value();
         }
 
-        self.diagram = map_diagram(&self.facts);
-        self.update_overview();
+        // One step later, most messages and log entries are the same as before.
+        let known_messages = if has_advanced { std::mem::take(&mut self.diagram.notes) } else { Vec::new() };
+        self.diagram = map_diagram_reusing(&self.facts, known_messages);
+        self.overview = self.current_overview(if has_advanced { Some(&self.overview.table) } else { None });
+        self.update_fates();
         rivals::color(&mut self.diagram, &self.overview.table.rows, &self.facts);
     }
 
@@ -88,7 +94,7 @@ impl Lab {
         if facts_before.is_some()
             && let Some(step) = history.last()
         {
-            self.recap.push(step);
+            self.recap.push_with_clients(step, history.clients());
             self.facts_before = facts_before;
             return;
         }
@@ -112,14 +118,19 @@ impl Lab {
 
     /// Recomputes the tracker and the table, for the position to which the table is scrolled.
     pub(super) fn update_overview(&mut self) {
+        self.overview = self.current_overview(None);
+        self.update_fates();
+    }
+
+    /// The overview of the current step. `table_before` is the table of the step before it, if that is at hand.
+    fn current_overview(&self, table_before: Option<&NodeTable>) -> Overview {
         // The table is scrolled back from its newest entry. Without scrolling, the overview chooses which entry to show.
         let scroll = self.panes.scroll(Pane::Servers) as u64;
         let after_last_entry = self.overview.table.grid.len + 1;
         let focus = if scroll > 0 { Some(after_last_entry.saturating_sub(scroll)) } else { None };
 
-        let before = self.facts_before.as_deref();
-        self.overview = overview::between(self.session.history(), self.moment, before, &self.facts, focus);
-        self.update_fates();
+        let before = self.facts_before.as_deref().map(|facts| Before { facts, table: table_before });
+        overview::after_step(self.session.history(), self.moment, before, &self.facts, focus)
     }
 
     /// Resets the selection and the results of the previous run.

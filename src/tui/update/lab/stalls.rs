@@ -73,7 +73,8 @@ impl Lab {
     /// Says how far a node's round has come, and which nodes it is waiting for.
     fn describe_stall(&self, node: NodeId, round: &Round, catalog: &MessageCatalog) -> UiText {
         if let RoundState::Stuck(why) = &round.state {
-            return UiText::plain("phase.stuck").with("node", node).with("state", as_clause(why, catalog));
+            let text = UiText::plain("phase.stuck").with("subject", as_clause(&round.title, catalog));
+            return text.with("state", as_clause(why, catalog));
         }
         if self.is_doing(node, Activity::Knows)
             && let Some(text) = account::uninformed(&self.facts)
@@ -82,27 +83,22 @@ impl Lab {
         }
 
         // A round that nobody waits for is not stalled. Its count has a sentence of its own.
-        if let Some(count) = &round.count {
-            let ended = UiText { key: format!("{}-ended", count.key).into(), ..count.text() };
-            if catalog.has(&ended.key) {
-                return ended.with("subject", catalog.format(&round.title));
-            }
+        if let Some(ended) = round.count.as_ref().and_then(|count| variant(&count.text(), "ended", catalog)) {
+            return ended.with("subject", catalog.format(&round.title));
+        }
+        if self.facts.down().contains(node) {
+            return UiText::plain("phase.crashed-early").with("node", node);
         }
 
         let obstacle = self.obstacle(node);
         UiText::plain(obstacle.key)
-            .with("node", node)
-            .with("state", describe_progress(round, catalog))
+            .with("state", describe_wait(node, round, catalog))
             .with("names", obstacle.nodes)
     }
 
     /// Finds out whether a node's round is held up by crashes, by held or lost messages, or by cut links.
     fn obstacle(&self, node: NodeId) -> Obstacle {
         let facts = &self.facts;
-        if facts.down().contains(node) {
-            return Obstacle { key: "phase.stalled-down", nodes: facts.down() };
-        }
-
         let connected = facts.connected_to(node);
         let unreachable: NodeSet = facts.config.all().filter(|other| !connected.contains(*other)).collect();
 
@@ -128,19 +124,24 @@ impl Lab {
     }
 }
 
-/// Says in a clause how far a round has come.
-fn describe_progress(round: &Round, catalog: &MessageCatalog) -> String {
-    if let Some(count) = &round.count {
-        return as_clause(&count.text(), catalog);
-    }
-    let phase = round.phases.get(round.current).cloned().unwrap_or_default();
-    catalog.fill("phase.still-in", &[("phase", catalog.format(&phase).into())])
+/// Says in a sentence that a node is waiting, and how far its round has come.
+fn describe_wait(node: NodeId, round: &Round, catalog: &MessageCatalog) -> String {
+    let text = match &round.count {
+        Some(count) => UiText::plain("phase.waits-with").with("state", as_clause(&count.text(), catalog)),
+        None => UiText::plain("phase.waits"),
+    };
+    catalog.format(&text.with("node", node))
 }
 
 /// A label of the round tracker, worded as a part of a sentence.
 fn as_clause(label: &UiText, catalog: &MessageCatalog) -> String {
-    let key = format!("{}-clause", label.key);
-    if catalog.has(&key) { catalog.fill(&key, &label.values) } else { catalog.format(label) }
+    catalog.format(variant(label, "clause", catalog).as_ref().unwrap_or(label))
+}
+
+/// The variant of a text whose key has this suffix, if the catalog has one.
+fn variant(text: &UiText, suffix: &str, catalog: &MessageCatalog) -> Option<UiText> {
+    let key = format!("{}-{suffix}", text.key);
+    if catalog.has(&key) { Some(UiText { key: key.into(), values: text.values.clone() }) } else { None }
 }
 
 /// Whether a phase was about a node's round. An acceptor takes part in a phase, but does not drive it.

@@ -167,7 +167,9 @@ impl EntryLook {
         let is_active_handler = matches!(row, CodeRow::Handler(index) if listing.trace.includes(index));
         let has_run = entry.effect == Effect::Ran;
 
-        let text = if entry.diff == Diff::Removed || row == CodeRow::Extensions {
+        let text = if entry.effect == Effect::BugActed {
+            theme.bad
+        } else if entry.diff == Diff::Removed || row == CodeRow::Extensions {
             theme.dim
         } else if entry.diff == Diff::Added {
             theme.bad

@@ -12,12 +12,12 @@
 use super::explanation::result;
 use super::{record_click, record_pane};
 use crate::model::overview::{Tile, Tone};
-use crate::model::{AnyInFlight, Datum, Event, MessageId, UiText, labels};
+use crate::model::{AnyInFlight, Datum, Event, MessageId, NodeId, NodeSet, UiText, labels};
 use crate::session::describe;
 use crate::tui::state::Lab;
 use crate::tui::state::pane::{Pane, Target};
 use crate::tui::view::frame::has_frames;
-use crate::tui::view::{Context, Painter, cut, width};
+use crate::tui::view::{Context, Painter, cut, shortened, width};
 use crate::why::health;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -26,6 +26,8 @@ use ratatui::style::Style;
 const REMARK_MARGIN: usize = 2;
 /// The width from which a list has room to spare for the numbers of its messages.
 const NUMBERS_WIDTH: u16 = 56;
+/// The indentation of the second row of a long line in the history.
+const CONTINUATION: &str = "  ";
 
 /// The messages by due time. A timer is listed only while it is next or selected.
 pub fn listed_events(lab: &Lab) -> Vec<Target> {
@@ -52,9 +54,9 @@ pub fn draw_in_flight(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     record_click(painter, area, Pane::Next, None);
     record_pane(painter, area, Pane::Next, 0);
 
-    let targets = listed_events(lab);
     let room = usize::from(list.height);
-    let hidden = targets.len().saturating_sub(room);
+    let groups = row_groups(cx, room);
+    let hidden: usize = groups.iter().skip(room).map(Vec::len).sum();
     let keys = if lab.facts.messages.is_empty() {
         UiText::plain("lab.none-in-flight")
     } else if hidden > 0 {
@@ -66,16 +68,17 @@ pub fn draw_in_flight(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
 
     // The row after the selected one is visible too, if there is room.
     let current = lab.current_event();
-    let selected = targets.iter().position(|target| Some(*target) == current).unwrap_or(0);
-    let wanted_end = (selected + 2).min(targets.len());
+    let is_current = |group: &Vec<Target>| group.iter().any(|target| Some(*target) == current);
+    let selected = groups.iter().position(is_current).unwrap_or(0);
+    let wanted_end = (selected + 2).min(groups.len());
     let first = wanted_end.saturating_sub(room).min(selected);
-    for (target, line) in targets[first..].iter().zip(list.rows()) {
-        draw_row(painter, line, Some(*target) == current, &event_row(cx, *target, line.width));
-        record_click(painter, line, Pane::Next, Some(*target));
+    for (group, line) in groups[first..].iter().zip(list.rows()) {
+        draw_row(painter, line, is_current(group), &event_row(cx, group, line.width));
+        record_click(painter, line, Pane::Next, Some(group[0]));
     }
 
     // With nothing pending, show what `space` would do next.
-    if targets.is_empty()
+    if groups.is_empty()
         && let Some(event) = lab.ready_event()
     {
         let is_selected = true;
@@ -83,16 +86,57 @@ pub fn draw_in_flight(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     }
 }
 
+/// The events of each row. If the list is longer than `room`, messages that cannot arrive for the same reason share a
+/// row. A typed command may need their numbers, so they do not while an overlay is open.
+fn row_groups(cx: Context<'_>, room: usize) -> Vec<Vec<Target>> {
+    let targets = listed_events(cx.lab);
+    let may_share = targets.len() > room && !cx.lab.is_covered;
+
+    let mut groups: Vec<Vec<Target>> = Vec::new();
+    let mut shared_rows: Vec<(Obstacle, usize)> = Vec::new();
+    for target in targets {
+        let Some(obstacle) = obstacle(cx.lab, target).filter(|_| may_share) else {
+            groups.push(vec![target]);
+            continue;
+        };
+        if let Some((_, row)) = shared_rows.iter().find(|(other, _)| *other == obstacle) {
+            groups[*row].push(target);
+        } else {
+            shared_rows.push((obstacle, groups.len()));
+            groups.push(vec![target]);
+        }
+    }
+    groups
+}
+
+/// Why a message cannot arrive, even if it were not delayed.
+#[derive(Clone, Copy, PartialEq)]
+enum Obstacle {
+    ReceiverDown(NodeId),
+    LinkDown,
+}
+
+fn obstacle(lab: &Lab, target: Target) -> Option<Obstacle> {
+    let flight = flight_of(lab, target).filter(|flight| !flight.held && !lab.is_reachable(flight))?;
+    let receiver = flight.message().to();
+    let is_down = lab.facts.down().contains(receiver);
+    Some(if is_down { Obstacle::ReceiverDown(receiver) } else { Obstacle::LinkDown })
+}
+
+fn flight_of(lab: &Lab, target: Target) -> Option<&AnyInFlight> {
+    if let Target::Message(id) = target { lab.in_flight(id) } else { None }
+}
+
 fn plain_row(cx: Context<'_>, text: String) -> EventRow {
     EventRow { text, style: cx.theme.text, remark: String::new(), remark_style: cx.theme.dim }
 }
 
-/// The row of a timer or a message. The remark on a message is its number, or why it cannot arrive.
-fn event_row(cx: Context<'_>, target: Target, columns: u16) -> EventRow {
-    let flight = if let Target::Message(id) = target { cx.lab.in_flight(id) } else { None };
-    let Some(flight) = flight else { return plain_row(cx, timer_text(cx, target)) };
+/// The row of a timer, a message or a group of blocked ones. The remark on a message is its number, or why it cannot
+/// arrive.
+fn event_row(cx: Context<'_>, group: &[Target], columns: u16) -> EventRow {
+    let Some(flight) = flight_of(cx.lab, group[0]) else { return plain_row(cx, timer_text(cx, group[0])) };
 
-    let text = message_text(cx, flight);
+    let text = if group.len() > 1 { group_text(cx, group) } else { message_text(cx, flight) };
     if let Some(problem) = problem(cx, flight) {
         return blocked_row(cx, &text, &problem, columns);
     }
@@ -103,6 +147,13 @@ fn event_row(cx: Context<'_>, target: Target, columns: u16) -> EventRow {
         row.remark = flight.message().id().to_string();
     }
     row
+}
+
+/// The number of some messages, and their receivers.
+fn group_text(cx: Context<'_>, group: &[Target]) -> String {
+    let flights = group.iter().filter_map(|target| flight_of(cx.lab, *target));
+    let receivers: NodeSet = flights.map(|flight| flight.message().to()).collect();
+    cx.catalog.fill("lab.blocked-messages", &[("count", group.len().into()), ("names", receivers.into())])
 }
 
 /// The row of a message that cannot arrive. The reason matters more than the end of the message's contents.
@@ -238,17 +289,36 @@ pub fn draw_history(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     let theme = cx.theme;
     let list = painter.pane(area, cx.catalog.get("lab.history"), &[]);
     let indent = u16::from(has_frames(painter.buffer.area));
-    let room = usize::from(list.width - indent);
+    let room = usize::from(list.width - 2 * indent);
 
-    let lines = cx.lab.recap.lines();
-    let count = lines.len();
-    let first = count.saturating_sub(list.height.into());
-    for ((index, line), row) in lines.enumerate().skip(first).zip(list.rows()) {
+    // The rows are collected from the newest to the oldest.
+    let mut rows = Vec::new();
+    for line in cx.lab.recap.lines().rev() {
         let style = match line.tone() {
-            Tone::Neutral if index + 1 == count => theme.text,
+            Tone::Neutral if rows.is_empty() => theme.text,
             tone => theme.tone(tone),
         };
-        let text = cut(&line.text(cx.catalog), room, theme.glyphs.more);
-        painter.put(row, (row.x + indent, row.y), &text, style);
+        let texts = history_rows(&line.text(cx.catalog), room, list.height.into(), theme.glyphs.more);
+        if rows.len() + texts.len() > list.height.into() {
+            break;
+        }
+        rows.extend(texts.into_iter().rev().map(|text| (text, style)));
     }
+
+    for ((text, style), row) in rows.iter().rev().zip(list.rows()) {
+        painter.put(row, (row.x + indent, row.y), text, *style);
+    }
+}
+
+/// A line of the history in at most `max_rows` rows. The rows after the first are indented.
+fn history_rows(text: &str, columns: usize, max_rows: usize, ellipsis: &str) -> Vec<String> {
+    if width(text) <= columns || max_rows <= 1 {
+        return vec![cut(text, columns, ellipsis)];
+    }
+
+    let mut rows = shortened(text, columns - CONTINUATION.len(), max_rows, ellipsis);
+    for row in &mut rows[1..] {
+        row.insert_str(0, CONTINUATION);
+    }
+    rows
 }

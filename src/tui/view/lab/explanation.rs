@@ -149,7 +149,7 @@ fn source(statement: &Statement, next: Option<&Statement>, cx: Context<'_>) -> O
     if is_shared { None } else { Some(rule.cite.into()) }
 }
 
-/// What a step that has not happened yet would do, in one sentence.
+/// What a step does, in one sentence.
 pub fn result(step: &Step, cx: Context<'_>) -> String {
     Account::of(step).summary(cx.catalog)
 }
@@ -265,7 +265,7 @@ fn add_link(cx: Context<'_>, link: &Related, style: Style, rows: &mut TextRows) 
         Relation::Effect => glyphs.arrow,
     };
     let description = match &link.step {
-        Some(step) => describe::event(step, catalog),
+        Some(step) => result(step, cx),
         None => describe::together(link.what.iter().map(|text| catalog.format(text)), catalog),
     };
     let moment =

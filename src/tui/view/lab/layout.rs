@@ -17,7 +17,8 @@
 //! footer
 //! ```
 //! The result depends on the size of the screen, the number of nodes and the panes that the user has opened,
-//! but never on the run. If room is short, History goes first, then the map, then Clients and In flight.
+//! but never on the run. If room is short, History goes first, then the map, then Clients and In flight. Afterwards,
+//! History may take the rows that the lists above it leave empty.
 
 use crate::diagram::map::{USUAL_CAPTION, lab_seats};
 use crate::tui::state::pane::{Pane, Panes};
@@ -39,6 +40,8 @@ const MIN_PANEL_WIDTH: u16 = 57;
 const MIN_PANEL_ROWS: u16 = 12;
 /// The minimum height of a menu. With less, it covers the explanation, and then the table.
 const MIN_MENU_ROWS: u16 = 7;
+/// The rows that a list keeps even if it is shorter.
+const MIN_LIST_ROWS: usize = 2;
 /// The minimum rows of the map.
 const MAP_ROWS: u16 = 5;
 /// The height from which a map without a frame can spare a row for its title.
@@ -98,6 +101,10 @@ impl FreeRows {
         self.take_keeping(rows, 0)
     }
 
+    fn give_back(&mut self, rows: u16) {
+        self.remaining += rows;
+    }
+
     /// Takes up to this many rows, but leaves `kept` rows free.
     fn take_keeping(&mut self, rows: u16, kept: u16) -> u16 {
         let taken = rows.min(self.remaining.saturating_sub(kept));
@@ -138,8 +145,14 @@ impl Heights {
         tracker += free.take(1);
         explanation += free.take(1);
         let hint = free.take(1);
-        let legend = free.take(1);
+        let mut legend = free.take(1);
         let lower_border = free.take(border);
+
+        // On a small screen, the timeline that a new branch opens must not squeeze the map.
+        if panes.is_timeline_temporary && border == 0 && free.remaining < TITLED_MAP_ROWS + 1 {
+            free.give_back(std::mem::take(&mut legend) + tracker.saturating_sub(1));
+            tracker = tracker.min(1);
+        }
 
         // The rest is taken only if it leaves enough for the map and the lists.
         if timeline > 0 {
@@ -192,6 +205,12 @@ pub(super) fn map_inside(pane: Rect, screen: Rect) -> Rect {
     } else {
         pane.inner(SIDES)
     }
+}
+
+/// The height of a pane without the rows that a list of this length leaves empty.
+fn shortened_height(pane: Rect, items: usize, screen: Rect) -> u16 {
+    let empty_rows = usize::from(inside(pane, screen).height).saturating_sub(items.max(MIN_LIST_ROWS));
+    pane.height - empty_rows as u16
 }
 
 /// Cuts rows off the top of an area.
@@ -280,8 +299,7 @@ impl LabLayout {
             history += free.take(2);
             // A message to every node should fit.
             in_flight += free.take((nodes as u16).saturating_sub(3).min(2));
-            history += free.take(1);
-            clients += free.take(1);
+            clients += free.take(2);
             in_flight += free.take(free.remaining / 3);
             clients += free.take(free.remaining / 3);
         }
@@ -296,6 +314,17 @@ impl LabLayout {
         self.in_flight = cut_top(&mut column, in_flight);
         self.clients = cut_top(&mut column, clients);
         self.history = cut_top(&mut column, history);
+    }
+
+    /// Gives History the rows that In flight and Clients do not need for this many events and requests.
+    pub(super) fn lengthen_history(&mut self, events: usize, requests: usize, screen: Rect) {
+        if self.history.is_empty() {
+            return;
+        }
+        let mut column = self.in_flight.union(self.history);
+        self.in_flight = cut_top(&mut column, shortened_height(self.in_flight, events, screen));
+        self.clients = cut_top(&mut column, shortened_height(self.clients, requests, screen));
+        self.history = column;
     }
 
     /// Replaces the map and the lists by the sequence diagram. If that is too low, it replaces the table too.

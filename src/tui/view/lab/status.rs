@@ -185,8 +185,12 @@ pub fn verdict(cx: Context<'_>, wording: Wording) -> String {
         return wording.format(&UiText::plain(key).with("mark", String::from(glyphs.yes)), catalog);
     };
     let name = UiText::plain("status.violated").with("kind", format!("guarantee.{}.name", first.guarantee));
-    let more = if others.is_empty() { String::new() } else { format!(" +{}", others.len()) };
-    format!("{} {}{more}", glyphs.no, wording.format(&name, catalog))
+    let name = format!("{} {}", glyphs.no, wording.format(&name, catalog));
+    if others.is_empty() {
+        return name;
+    }
+    wording
+        .format(&UiText::plain("status.and-others").with("name", name).with("count", others.len()), catalog)
 }
 
 /// The names of the injected bugs, unless they are secret; empty if there are none.

@@ -117,10 +117,12 @@ fn draw_branch(
     record_click(painter, line, Pane::Time, Some(Target::Branch(branch)));
 
     draw_steps(painter, line, grid, index, cx);
-    if lab.earlier_branch() == Some(branch)
-        && let Some(text) = &grid.way_back
-    {
-        painter.put(line, (grid.right + WAY_BACK_GAP, line.y), text, theme.dim);
+    let Some(way_back) = &grid.way_back else { return };
+    let start = (grid.right + WAY_BACK_GAP, line.y);
+    if lab.earlier_branch() == Some(branch) {
+        painter.put(line, start, way_back, theme.dim);
+    } else if branch == history.branch_index() && lab.is_timeline_closed_next() {
+        painter.put(line, start, cx.catalog.get("pane.close-timeline"), theme.dim);
     }
 }
 

@@ -83,7 +83,7 @@ pub fn draw(painter: &mut Painter<'_>, cx: Context<'_>) {
         (rounds, |painter, area, cx| tracker::draw(painter, area.inner(SIDES), &cx.lab.overview.rounds)),
         (map, draw_map_or_sequence),
         (clients, super::clients::draw),
-        (table, super::draw_table),
+        (table, super::draw_table_alone),
         (timeline, super::draw_timeline),
     ];
     let mut y = area.y;

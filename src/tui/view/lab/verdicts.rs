@@ -23,7 +23,9 @@ pub fn rows(cx: Context<'_>) -> Vec<Row> {
     if !cx.lab.shows_verdicts() {
         // While a failing run is played, the only verdict is about that run.
         let Some(watched) = cx.lab.watched_run() else { return Vec::new() };
-        let text = failure_text("algorithm.this-run", &watched.finding, cx);
+        let is_over = cx.lab.facts.step >= watched.last_step();
+        let run = if is_over { "algorithm.this-run" } else { "algorithm.rest-of-run" };
+        let text = failure_text(run, &watched.finding, cx);
         return vec![Row { label: None, text, has_failed: true }];
     }
 

@@ -169,6 +169,8 @@ impl<'a> Map<'a, '_> {
             && let Some(share) = node.timer
         {
             self.draw_timer(area, &node, &look, share);
+        } else if height == CardHeight::Framed && self.scene.has_captions && node.row.meter.is_none() {
+            self.trim_filled_card(area, &look);
         }
         self.draw_title_and_tag(seat, area, &node, &look);
 
@@ -231,6 +233,22 @@ impl<'a> Map<'a, '_> {
         self.painter.write((area.right() - 1, area.y), right, 1, look.edge);
     }
 
+    /// Ends a filled card in the middle of its empty last row, where the lower edge of an outline is.
+    fn trim_filled_card(&mut self, area: Rect, look: &Look) {
+        let theme = self.painter.theme;
+        let Some(color) = look.edge.bg.filter(|_| look.border.is_none() && theme.has_pixels()) else {
+            return;
+        };
+        let last_row = Rect { y: area.bottom() - 1, height: 1, ..area };
+        self.painter.clear(last_row, theme.background);
+        self.painter.write(
+            last_row.as_position(),
+            &"▀".repeat(area.width.into()),
+            area.width,
+            Style::new().fg(color),
+        );
+    }
+
     /// Draws the share of the timer that is left as a bar over the lower edge, to half a cell.
     fn draw_timer(&mut self, area: Rect, node: &Node<'_>, look: &Look, share: f32) {
         let theme = self.painter.theme;
@@ -241,7 +259,9 @@ impl<'a> Map<'a, '_> {
         let half = if look.border.is_some() { theme.glyphs.half_gauge } else { whole };
         let bar = whole.repeat(halves / 2) + &half.repeat(halves % 2);
 
-        let style = if look.border.is_none() {
+        let style = if node.shape == Shape::Filled && theme.has_backgrounds() {
+            look.edge.fg(theme.pale(node.hue))
+        } else if look.border.is_none() {
             look.edge
         } else if share < NEARLY_OUT {
             theme.warn.not_dim()

@@ -34,6 +34,17 @@ pub struct Link<'a> {
     /// The way that they can travel.
     path: Vec<Dot>,
     is_selected: bool,
+    prominence: Prominence,
+}
+
+/// How much of a link is drawn. Messages that cannot arrive give way to those that can.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Prominence {
+    Hidden,
+    LineOnly,
+    /// It gets a label only where that is far from the others.
+    LabelIfRoomy,
+    Labeled,
 }
 
 impl Link<'_> {
@@ -56,10 +67,10 @@ impl Link<'_> {
         self.from == self.to
     }
 
-    /// Whether an arrow shows the direction if there is no label. A moving message shows it by its dot.
+    /// Whether an arrow shows the direction if there is no label. A moving message shows it by its dot, and a loop has none.
     fn needs_arrow(&self) -> bool {
-        let has_dot = self.first().progress.is_some() && !self.is_loop();
-        self.first().is_lost || (!self.is_undeliverable() && !has_dot)
+        let is_at_rest = self.first().progress.is_none();
+        self.first().is_lost || (!self.is_undeliverable() && is_at_rest && !self.is_loop())
     }
 
     fn owner(&self) -> Owners {
@@ -84,7 +95,8 @@ impl<'a> Map<'a, '_> {
         let mut links = Vec::new();
         for ((from, to), flights) in by_link {
             let is_selected = Some(flights[0].message.id) == selected;
-            let mut link = Link { from, to, flights, path: self.path(from, to), is_selected };
+            let path = self.path(from, to);
+            let mut link = Link { from, to, flights, path, is_selected, prominence: Prominence::Labeled };
             if link.is_undeliverable() {
                 link.path.truncate(self.dots_before_loss(&link));
             }
@@ -93,6 +105,9 @@ impl<'a> Map<'a, '_> {
 
         // The selected link comes first. Undeliverable links come last, and before them those from a node to itself.
         links.sort_by_key(|link| (Reverse(link.is_selected), link.is_undeliverable(), link.is_loop()));
+        for index in 0..links.len() {
+            links[index].prominence = prominence(&links[index], &links);
+        }
         links
     }
 
@@ -117,12 +132,10 @@ impl<'a> Map<'a, '_> {
     pub(super) fn draw_message_lines(&mut self, links: &[Link<'_>]) {
         let theme = self.painter.theme;
         // Where lines cross, the last one gives the cell its color.
-        for link in links.iter().rev() {
-            if is_clutter(link, links) {
-                continue;
-            }
-            let is_sparse = link.is_undeliverable();
-            let style = if is_sparse { theme.faint } else { theme.term_text(link.first().message.hue) };
+        for link in links.iter().rev().filter(|link| link.prominence != Prominence::Hidden) {
+            let is_faint = link.is_undeliverable();
+            let is_sparse = is_faint && !theme.has_backgrounds();
+            let style = if is_faint { theme.faint } else { theme.term_text(link.first().message.hue) };
             self.lines.draw(&link.path, Stroke { owner: link.owner(), style, is_sparse, ascii: '.' });
         }
     }
@@ -148,23 +161,22 @@ impl<'a> Map<'a, '_> {
         let cells = self.label_cells(link, links);
         let near = cells.first().copied().unwrap_or(self.middle(link.from).cell());
 
-        let mut label = self.label_on_line(link, &cells);
-        if label.is_none() {
-            label = self.label_beside_line(link, near);
-        }
-        if label.is_none() {
-            label = self.label_with_arrow(link, &cells, near);
-        }
+        // Off its line, the label of a blocked message would seem to have got through.
+        let label = if link.is_blocked() {
+            let is_repeated = false;
+            self.try_label(link, &cells, is_repeated)
+        } else {
+            self.label_on_line(link, &cells)
+                .or_else(|| self.label_beside_line(link, near))
+                .or_else(|| self.label_with_arrow(link, &cells, near))
+        };
         Vec::from_iter(label)
     }
 
     /// Puts the label of the selected message on its line, if necessary over other lines too.
     fn label_on_line(&mut self, link: &Link<'_>, cells: &[Position]) -> Option<MessageLabel> {
         let forms = self.label_forms(link);
-        // A message that cannot arrive is no reason to hide the partition that stops it.
-        let widest_cover = if link.is_blocked() { link.owner() } else { Owners::ALL };
-
-        for may_cover in [link.owner(), widest_cover] {
+        for may_cover in [link.owner(), Owners::ALL] {
             for text in &forms {
                 if let Some(spot) = self.spot_on(cells, text, may_cover) {
                     return Some(self.put_message(link, spot, text));
@@ -176,11 +188,6 @@ impl<'a> Map<'a, '_> {
 
     /// Puts the label on empty cells near its line. There it has to name the sender and the receiver.
     fn label_beside_line(&mut self, link: &Link<'_>, near: Position) -> Option<MessageLabel> {
-        // The label of a blocked message could end up on the far side of the partition, as if it had crossed.
-        if link.is_blocked() {
-            return None;
-        }
-
         let label = self.painter.catalog.format(link.first().message.label());
         let arrow = self.painter.theme.glyphs.arrow;
         let text = format!(" {}{arrow}{} {} ", link.from, link.to, message_name(&label));
@@ -213,9 +220,7 @@ impl<'a> Map<'a, '_> {
             let cells = self.label_cells(link, links);
             let is_repeated = labeled_texts.contains(&text);
 
-            let label =
-                if would_distract(link, links) { None } else { self.try_label(link, &cells, is_repeated) };
-            if let Some(label) = label {
+            if let Some(label) = self.try_label(link, &cells, is_repeated) {
                 labels.push(label);
                 labeled_texts.push(text);
             } else if link.needs_arrow() {
@@ -233,18 +238,21 @@ impl<'a> Map<'a, '_> {
         labels
     }
 
-    /// Labels a link if that does not crowd the map. A label says little if it repeats another one or its message cannot
-    /// arrive, and then it needs more room.
+    /// Labels a link if that does not crowd the map. A label that repeats another one says little, and needs more room.
     fn try_label(&mut self, link: &Link<'_>, cells: &[Position], is_repeated: bool) -> Option<MessageLabel> {
+        let must_be_roomy = match link.prominence {
+            Prominence::Hidden | Prominence::LineOnly => return None,
+            Prominence::LabelIfRoomy => true,
+            Prominence::Labeled => false,
+        };
         let is_small = usize::from(self.area.height) < ROOMY_ROWS.max(self.seats.len() + 4);
-        let is_blocked = link.is_blocked();
-        if (is_repeated || is_blocked) && (is_small || link.is_loop()) {
+        if (is_repeated || must_be_roomy) && (is_small || link.is_loop()) {
             return None;
         }
 
         for text in self.label_forms(link) {
             if let Some(spot) = self.spot_on(cells, &text, link.owner())
-                && (!is_blocked || self.is_roomy(spot))
+                && (!must_be_roomy || (self.is_roomy(spot) && !self.touches_partition(spot)))
             {
                 return Some(self.put_message(link, spot, &text));
             }
@@ -286,12 +294,27 @@ impl<'a> Map<'a, '_> {
         if name != text && self.shows_contents(link, &text) {
             forms.push(format!(" {} ", self.with_sign(link, &format!("{text}{count}"))));
         }
+        if let Some(gist) = self.gist(link) {
+            forms.push(format!(" {} ", self.with_sign(link, &gist)));
+        }
         if !count.is_empty() {
             forms.push(format!(" {} ", self.with_sign(link, &format!("{name}{count}"))));
         }
         let bare = self.with_sign(link, name);
         forms.extend([format!(" {bare} "), bare]);
         forms
+    }
+
+    /// The name of a link's only message with the value that it carries, such as `Propose Y`, if the catalog has that form.
+    fn gist(&self, link: &Link<'_>) -> Option<String> {
+        let label = link.first().message.label();
+        let key = format!("{}-gist", label.key);
+        let is_wanted = link.flights.len() == 1 && !link.is_undeliverable();
+        if is_wanted && self.painter.catalog.has(&key) {
+            Some(self.painter.catalog.fill(&key, &label.values))
+        } else {
+            None
+        }
     }
 
     /// Whether the label of a link may have this text, which includes the contents of its first message.
@@ -376,25 +399,27 @@ impl<'a> Map<'a, '_> {
     }
 }
 
-/// Whether a label on a link would draw attention away from what matters: from the messages that move, or on a busy map
-/// from those that can arrive.
-fn would_distract(link: &Link<'_>, links: &[Link<'_>]) -> bool {
-    let stands_still = link.first().progress.is_none();
+/// Decides how much of a link to draw, so that it does not distract from the messages that move or can arrive.
+fn prominence(link: &Link<'_>, links: &[Link<'_>]) -> Prominence {
+    if link.is_selected {
+        return if link.is_blocked() { Prominence::LabelIfRoomy } else { Prominence::Labeled };
+    }
     let others_move = links.iter().any(|other| other.first().progress.is_some());
-    let is_busy = links.len() > QUIET_LINKS;
-    (stands_still && others_move) || (is_busy && link.is_blocked())
-}
-
-/// Whether to leave out the line of blocked messages, because it would cross many lines that matter more.
-fn is_clutter(link: &Link<'_>, links: &[Link<'_>]) -> bool {
-    if !link.is_blocked() || link.is_selected {
-        return false;
+    let is_left_behind = link.first().progress.is_none() && others_move;
+    if !link.is_blocked() {
+        return if is_left_behind { Prominence::LineOnly } else { Prominence::Labeled };
     }
 
     // If other messages of the same sender can arrive, the line shows which part of a broadcast is lost.
     let deliverable = links.iter().filter(|other| !other.is_undeliverable());
     let is_part_of_broadcast = deliverable.clone().any(|other| other.from == link.from);
-    !is_part_of_broadcast && deliverable.count() > QUIET_LINKS
+    if !is_part_of_broadcast && deliverable.count() > QUIET_LINKS {
+        Prominence::Hidden
+    } else if is_left_behind || links.len() > QUIET_LINKS {
+        Prominence::LineOnly
+    } else {
+        Prominence::LabelIfRoomy
+    }
 }
 
 /// A message's name without its contents.

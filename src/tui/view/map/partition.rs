@@ -15,7 +15,6 @@ use crate::tui::view::to_area;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
 use std::cmp::Ordering;
-use std::ops::RangeInclusive;
 
 /// The room that a straight line needs between the groups, in columns.
 const MIN_GAP: f32 = 1.5;
@@ -140,27 +139,39 @@ impl Partition {
 
     /// The dots of the line: those whose neighbor to the right or below is on another side.
     fn line(&self, area: Rect) -> Vec<Dot> {
-        let first = Dot::corner_of(area.as_position());
-        let end = Dot::corner_of(Position::new(area.right(), area.bottom()));
-
         let mut dots = Vec::new();
-        let mut row = self.sides_in_row(first.x..=end.x, first.y);
-        for y in first.y..end.y {
-            let next_row = self.sides_in_row(first.x..=end.x, y + 1);
-            for (index, x) in (first.x..end.x).enumerate() {
-                if row[index] != row[index + 1] || row[index] != next_row[index] {
-                    // The line is two dots thick, which tells it from the line of a message.
-                    dots.extend([Dot { x, y }, Dot { x: x + 1, y: y + 1 }]);
+        let mut upper_corners = self.sides_of_corners(area, area.top());
+        for y in area.top()..area.bottom() {
+            let lower_corners = self.sides_of_corners(area, y + 1);
+            for (index, x) in (area.left()..area.right()).enumerate() {
+                // The line passes only through cells whose corners are not all on one side.
+                let corners = [upper_corners[index + 1], lower_corners[index], lower_corners[index + 1]];
+                if corners.iter().any(|side| *side != upper_corners[index]) {
+                    self.add_dots_in(Position::new(x, y), &mut dots);
                 }
             }
-            row = next_row;
+            upper_corners = lower_corners;
         }
         dots
     }
 
-    /// The side of each dot in a part of a row.
-    fn sides_in_row(&self, columns: RangeInclusive<u16>, y: u16) -> Vec<Option<usize>> {
-        columns.map(|x| self.side_of(Dot { x, y })).collect()
+    /// The sides of the corners along the upper edge of a row.
+    fn sides_of_corners(&self, area: Rect, y: u16) -> Vec<Option<usize>> {
+        (area.left()..=area.right()).map(|x| self.side_of(Dot::corner_of(Position::new(x, y)))).collect()
+    }
+
+    fn add_dots_in(&self, cell: Position, dots: &mut Vec<Dot>) {
+        let first = Dot::corner_of(cell);
+        let end = Dot::corner_of(Position::new(cell.x + 1, cell.y + 1));
+        for y in first.y..end.y {
+            for x in first.x..end.x {
+                let side = self.side_of(Dot { x, y });
+                if side != self.side_of(Dot { x: x + 1, y }) || side != self.side_of(Dot { x, y: y + 1 }) {
+                    // The line is two dots thick, which tells it from the line of a message.
+                    dots.extend([Dot { x, y }, Dot { x: x + 1, y: y + 1 }]);
+                }
+            }
+        }
     }
 
     /// Whether the middle of a place is on a group's side of the line. Without a line, every place is.
@@ -259,7 +270,7 @@ impl Map<'_, '_> {
         let members = partition.groups[group];
         let Some(size) = self.size_text(members) else { return };
         let cards = members.iter().filter_map(|node| self.seat(node));
-        let center = Dot::middle_of(cards.reduce(Rect::union).unwrap_or(self.area)).cell();
+        let center = self.outer_part(cards.reduce(Rect::union).unwrap_or(self.area));
         let prefix = match partition.border {
             Border::Letters => format!("{} = ", letter_of(group)),
             _ => String::new(),
@@ -278,6 +289,16 @@ impl Map<'_, '_> {
         }
     }
 
+    /// A cell in the outer part of a group's area. In the middle of the map, its label would seem to be about a message.
+    fn outer_part(&self, group: Rect) -> Position {
+        let middle = Dot::middle_of(group).cell();
+        let is_left = middle.x < Dot::middle_of(self.area).cell().x;
+        Position::new(
+            if is_left { group.left() + group.width / 5 } else { group.right() - group.width / 5 },
+            middle.y,
+        )
+    }
+
     fn has_clearance(&self, spot: Rect, clearance: Clearance, every_link: &Lines) -> bool {
         if clearance >= Clearance::OffEveryLink && every_link.owners(spot) != Owners::NONE {
             return false;
@@ -292,9 +313,13 @@ impl Map<'_, '_> {
     fn is_apart(&self, spot: Rect) -> bool {
         let left = spot.x.saturating_sub(TEXT_MARGIN);
         let widened = Rect { x: left, width: spot.right() + TEXT_MARGIN - left, ..spot };
+        self.is_roomy(widened) && !self.touches_partition(spot)
+    }
+
+    /// Whether the line of the partition passes right above or below a place.
+    pub(super) fn touches_partition(&self, spot: Rect) -> bool {
         let rows_around = [spot.y.saturating_sub(1), spot.y + 1].map(|y| Rect { y, ..spot });
-        self.is_roomy(widened)
-            && rows_around.iter().all(|row| !self.lines.owners(*row).includes(Owners::PARTITION))
+        rows_around.iter().any(|row| self.lines.owners(*row).includes(Owners::PARTITION))
     }
 
     /// "minority: 2 of 5". There is no such text if majorities are not counted among the nodes on the map.

@@ -190,7 +190,7 @@ fn a_node_without_a_record_has_lost_it_or_takes_no_part() {
     let commands = format!("{TRANSFER}; deliver n1>n3; crash n3; restart n3");
     let text = show("two-phase-commit nodes=3 break=forget-yes", &commands, "why-not outcome n3 1");
     assert_opens(&text, "n3 lost its record of transaction 1 in step 3.");
-    assert!(text.contains("step 3 (bug: forget-yes)"), "{text}");
+    assert!(text.contains("bug forget-yes caused this in step 3"), "{text}");
 }
 
 #[test]

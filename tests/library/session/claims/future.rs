@@ -10,7 +10,7 @@ use synod::search::{self, Bounds, Search, Verdict};
 use synod::sim::{Simulation, Step};
 
 /// The sentences that may say "can", "cannot", "will" or "would". [`holds`], `obstacles` and `trials` check them.
-pub const PREDICTIONS: [&str; 39] = [
+pub const PREDICTIONS: [&str; 43] = [
     "why-not.trial-violates",
     "why-not.then-commits",
     "why-not.then-deletes",
@@ -30,6 +30,10 @@ pub const PREDICTIONS: [&str; 39] = [
     "why.chance-open",
     "why.chance-in-progress",
     "why.chance-none",
+    "why.entry-at-risk",
+    "why.entry-doomed",
+    "why.entry-leader-lacks",
+    "why.entry-rival-wins",
     "why-not.doomed",
     "why-not.presumes-abort",
     "why-not.would-reject",

@@ -26,6 +26,13 @@ fn violation(claim: &Claim<'_>, key: &str) -> Option<bool> {
             let mut bugs = step().reasons.iter().filter_map(|reason| reason.broken);
             bugs.any(|bug| claim.value("name") == String::from(bug.name).into())
         }
+        "why.bug-deed" => claim.value("kind").to_string().starts_with("bug."),
+        "why-not.moved-on" => {
+            let mut sent = claim.run.sent();
+            sent.any(|message| {
+                message.kind().line == "prepare" && message.field("ballot") == Some(claim.value("ballot"))
+            })
+        }
         "why.broken-at" => {
             let Question::Why(Subject::Guarantee(id)) = claim.question else { return None };
             // A given state may violate a guarantee from the start.
@@ -176,9 +183,32 @@ fn ballots(claim: &Claim<'_>, key: &str) -> Option<bool> {
             });
             is_possible != (key == "why.chance-none")
         }
+        "why.entry-at-risk" | "why.entry-doomed" | "why.entry-leader-lacks" | "why.entry-rival-wins" => {
+            entry_chances(claim, key)
+        }
         "why.earlier-slots" => run.now().nodes.iter().any(|node| node.log().unwrap().last_index() > 5),
         _ => return None,
     })
+}
+
+/// Whether the named nodes have the entry, or lack it, and its verdict is the one that `outlook` tries to refute.
+fn entry_chances(claim: &Claim<'_>, key: &str) -> bool {
+    use synod::search::exact::{Finding, logs::Verdict};
+    let (index, term) = (claim.number("index"), claim.number("term"));
+    let has_entry = |node| claim.run.node(node).log().unwrap().term_at(index) == Some(term);
+    let verdict = if key == "why.entry-doomed" { Verdict::Doomed } else { Verdict::AtRisk };
+
+    let outlook = claim.run.session.exact_outlook().unwrap();
+    let has_verdict = outlook.findings.iter().any(|finding| {
+        matches!(finding, Finding::Entry(entry) if (entry.index, entry.term, entry.verdict) == (index, term, verdict))
+    });
+    has_verdict
+        && match key {
+            "why.entry-leader-lacks" | "why.entry-rival-wins" => !claim.nodes("node").iter().any(has_entry),
+            _ => {
+                claim.nodes("names") == claim.run.now().config.all().filter(|node| has_entry(*node)).collect()
+            }
+        }
 }
 
 /// A node's state of a transaction, or an empty text.

@@ -95,6 +95,10 @@ fn about_cluster(claim: &Claim<'_>, key: &str) -> Option<bool> {
         "question.chosen" => claim.value("values").items() == Some(answers::chosen(facts)),
         "question.chosen-slots" => !answers::chosen(facts).is_empty(),
         "why-not.ask-choose" | "question.chance" => !answers::chosen(facts).contains(&value),
+        "question.entry-chance" => {
+            let committed = &synod::protocol::raft::terms(&facts.ledger).committed;
+            committed.term_at(claim.number("index")) != Some(claim.number("term"))
+        }
         "question.accepted-only" => {
             let has_accepted = |node| get(facts, node, "accepted_value") == value;
             !answers::chosen(facts).contains(&value) && claim.nodes("names").iter().all(has_accepted)

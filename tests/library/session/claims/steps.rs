@@ -281,6 +281,10 @@ fn paxos(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
             (are_empty || is_miscounted) && has_lost && (is_majority || part == "cause")
         }
         ("adopt-highest", "instead") => claim.value("value") != claim.value("wish"),
+        ("adopt-highest", "as-new-leader") => claim.each_step(|_, before, after| {
+            before.status.doing != synod::model::Activity::Leads
+                && after.status.doing == synod::model::Activity::Leads
+        }),
         ("adopt-highest", "reported" | "highest") => claim.each("names", |from| {
             promises(from).any(|it| {
                 claim.agrees(it, "accepted_value", "value") && claim.agrees(it, "accepted_ballot", "reported")

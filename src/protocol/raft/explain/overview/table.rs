@@ -12,10 +12,12 @@ use crate::model::overview::{
     Brief, Count, Grid, NodeRow, NodeTable, Source, StateCell, StateColumn, Tile, Tone, log_grid,
 };
 use crate::model::{Datum, Facts, Field, Log, NodeFacts, NodeId, NodeSet, UiText, labels, text::join};
+use crate::protocol::news::is_rejection;
 use crate::protocol::raft::explain::fields::{COMMIT, MATCH, NEXT, TERM, VOTE};
 use crate::protocol::raft::explain::remark::remarks;
 use crate::protocol::raft::explain::repair::Repair;
 use crate::protocol::raft::explain::safety_history::terms;
+use crate::protocol::raft::message::VOTE_REPLY;
 use crate::protocol::raft::{ELECTION, Raft, Role, SIZE};
 
 /// The color of a row that belongs to no candidate.
@@ -25,12 +27,13 @@ const NO_HUE: u64 = 0;
 pub(super) fn table(source: &Source<'_>, repairs: &[Repair]) -> NodeTable {
     let facts = source.facts;
     let keys = ["table.logs", "table.legend-raft", "table.brief-terms"];
-    NodeTable::of_log(keys, rows(facts), state_columns(facts), grid(source, repairs))
+    NodeTable::of_log(keys, rows(source), state_columns(facts), grid(source, repairs))
         .or_without_commits("table.legend-raft-uncommitted")
 }
 
-fn rows(facts: &Facts) -> Vec<NodeRow> {
-    let mut rows: Vec<NodeRow> = facts.nodes.iter().map(|node| row(node, facts)).collect();
+fn rows(source: &Source<'_>) -> Vec<NodeRow> {
+    let facts = source.facts;
+    let mut rows: Vec<NodeRow> = facts.nodes.iter().map(|node| row(node, source)).collect();
     let Some(leader) = facts.newest_leader() else { return rows };
 
     // A remark compares a node with the leader, so the leader gets none.
@@ -43,7 +46,8 @@ fn rows(facts: &Facts) -> Vec<NodeRow> {
 }
 
 /// A node's row. During an election, it says whom the node supports.
-fn row(node: &NodeFacts, facts: &Facts) -> NodeRow {
+fn row(node: &NodeFacts, source: &Source<'_>) -> NodeRow {
+    let facts = source.facts;
     let raft = node.of::<Raft>();
     let mut row = NodeRow::new(node, Some(UiText::plain("status.term").with("term", node.epoch)));
     row.mark_if_stale(node, facts, "map.stale-leader");
@@ -59,15 +63,15 @@ fn row(node: &NodeFacts, facts: &Facts) -> NodeRow {
         row.meter = Some(Count::majorities("tally.votes", raft.votes_granted, &voter_sets(raft)));
     }
 
-    show_allegiance(&mut row, node, facts);
+    show_allegiance(&mut row, node, source);
     row
 }
 
 /// While a term is contested, shows whom a node follows or has voted for.
-fn show_allegiance(row: &mut NodeRow, node: &NodeFacts, facts: &Facts) {
+fn show_allegiance(row: &mut NodeRow, node: &NodeFacts, source: &Source<'_>) {
     let raft = node.of::<Raft>();
     let term = node.epoch;
-    let contenders = contenders_in(term, facts);
+    let contenders = contenders_in(term, source.facts);
     let has_rivals = contenders.len() > 1;
     let is_contested = has_rivals || contenders.contains(&Role::Candidate);
 
@@ -80,7 +84,8 @@ fn show_allegiance(row: &mut NodeRow, node: &NodeFacts, facts: &Facts) {
         return;
     }
     let Some(vote) = raft.disk.voted_for else {
-        row.caption = Some(UiText::plain("map.term-no-vote").with("term", term));
+        let key = if has_refused_vote(node, source) { "map.term-refused" } else { "map.term-no-vote" };
+        row.caption = Some(UiText::plain(key).with("term", term));
         return;
     };
 
@@ -88,6 +93,14 @@ fn show_allegiance(row: &mut NodeRow, node: &NodeFacts, facts: &Facts) {
     if has_rivals {
         row.summary = Some(UiText::plain("table.caption-voted").with("node", vote));
     }
+}
+
+/// Whether a node has recently refused a vote while it was in its current term.
+fn has_refused_vote(node: &NodeFacts, source: &Source<'_>) -> bool {
+    source.sent.iter().any(|message| {
+        let is_own = message.from() == node.id && message.epoch() == node.epoch;
+        is_own && *message.kind() == VOTE_REPLY && is_rejection(&**message)
+    })
 }
 
 /// Assigns a row to the leader that its server follows or the candidate that has its vote, or else takes its color away.
@@ -186,20 +199,28 @@ fn add_leader_view(grid: &mut Grid, leader: &Raft, facts: &Facts) {
     };
     grid.totals = Some(UiText::plain(title_key).with("node", leader.id));
 
+    // Without that title, a count has to say itself that it includes only confirmed copies.
+    let count_key = if shows_unknown_commits { "table.confirmed-copies" } else { "table.copies" };
     for column in &mut grid.columns {
         column.counted = Some(leader.id);
-        column.total = entry_status(leader, column.position, last_committed, facts);
+        column.total = entry_status(leader, column.position, last_committed, count_key, facts);
     }
 }
 
 /// The status of the leader's entry at an index, if it has one. Its log is really committed up to `last_committed`, which
-/// it may not know.
-fn entry_status(leader: &Raft, index: u64, last_committed: u64, facts: &Facts) -> Option<(UiText, Tone)> {
+/// it may not know. `count_key` is the catalog key for a count of copies.
+fn entry_status(
+    leader: &Raft,
+    index: u64,
+    last_committed: u64,
+    count_key: &'static str,
+    facts: &Facts,
+) -> Option<(UiText, Tone)> {
     let is_of_earlier_term = leader.disk.log.term_at(index)? < leader.term();
     let status = if index <= leader.commit_index {
         ("table.committed".into(), Tone::Good)
     } else if !is_of_earlier_term {
-        (count_replicas(leader, index, "table.copies").text(), Tone::Pending)
+        (count_replicas(leader, index, count_key).text(), Tone::Pending)
     } else if index <= last_committed {
         (committed_earlier(leader, facts), Tone::Good)
     } else {
