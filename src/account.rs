@@ -134,6 +134,18 @@ impl Account {
         outcome.render(catalog)
     }
 
+    /// Every change that the step made, or else its summary.
+    #[cfg(feature = "screen")]
+    pub fn changes(&self, catalog: &MessageCatalog) -> String {
+        let mut statements = self.statements();
+        statements.retain(|statement| statement.weight >= Weight::Change);
+        if statements.len() < 2 {
+            return self.summary(catalog);
+        }
+        catalog
+            .join_sentences(statements.iter().map(|statement| statement.outcome(Form::Short).render(catalog)))
+    }
+
     /// The event with its message. A restart is left out if one of the actions already reports it.
     pub fn event_in_full(&self, catalog: &MessageCatalog) -> Option<String> {
         let is_reported =

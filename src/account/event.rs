@@ -42,7 +42,7 @@ fn reply_noun(message: &dyn AnyEnvelope) -> Option<&'static str> {
     let (if_agrees, if_rejects) = match message.kind().line {
         "vote-reply" => ("account.vote", "account.refusal"),
         "prevote-reply" => ("account.pre-vote", "account.refusal"),
-        "append-reply" | "update-reply" | "done" => ("account.acknowledgment", "account.rejection"),
+        "append-reply" | "update-reply" => ("account.acknowledgment", "account.rejection"),
         "promise" => ("account.promise", "account.rejection"),
         "accepted" => ("account.acceptance", "account.rejection"),
         "yes" => ("account.yes", "account.no"),

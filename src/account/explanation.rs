@@ -244,13 +244,17 @@ fn crash_with_bug(account: &Account) -> Option<Statement> {
 
 /// Drops repeated statements, and lets nodes that did the same share one.
 fn merge(statements: Vec<Statement>) -> Vec<Statement> {
-    let mut merged: Vec<Statement> = Vec::new();
+    let mut distinct: Vec<Statement> = Vec::new();
     for statement in statements {
         let outcome = statement.outcome(Form::Brief);
-        let is_repeated = merged.iter().any(|earlier| earlier.outcome(Form::Brief).says_the_same(&outcome));
-        if !is_repeated {
-            merge_or_push(&mut merged, statement);
+        if !distinct.iter().any(|earlier| earlier.outcome(Form::Brief).says_the_same(&outcome)) {
+            distinct.push(statement);
         }
+    }
+
+    let mut merged = Vec::new();
+    for statement in distinct {
+        merge_or_push(&mut merged, statement);
     }
     merged
 }
@@ -281,14 +285,17 @@ fn index_of_main(statements: &[Statement], accounts: &[Account]) -> Option<usize
     })
 }
 
-/// The statements that are worth mentioning beside the main one, the highest weight first.
+/// The statements that are worth mentioning beside the main one, the most important first.
 fn worth_mentioning(statements: &[Statement], main_index: usize) -> Vec<&Statement> {
     let main = &statements[main_index];
     let earlier = statements[..main_index].iter().filter(|other| adds_before(other, main));
     let later = statements[main_index + 1..].iter().filter(|other| adds_to(other, main));
 
     let mut others: Vec<&Statement> = earlier.chain(later).collect();
-    others.sort_by_key(|statement| Reverse(statement.weight));
+    // More refusals by the same rule say less than what the other nodes did, such as granting their votes.
+    let is_repetition =
+        |other: &Statement| other.weight == Weight::Surprise && other.follows_any(main.rule.as_slice());
+    others.sort_by_key(|statement| (is_repetition(statement), Reverse(statement.weight)));
     others
 }
 

@@ -27,6 +27,7 @@ pub fn diagram(arguments: &DiagramArguments, ascii: bool, catalog: &MessageCatal
     report::notices(&lines.notice, catalog);
     let mut session = lines.start(protocol, &arguments.cluster)?;
     lines.run_to_end(&mut session)?;
+    lines.mention_other_formats(catalog);
 
     let step_count = session.present().step();
     if steps.as_ref().is_some_and(|steps| *steps.start() > step_count) {

@@ -46,6 +46,7 @@ pub fn play(arguments: &PlayArguments, catalog: &'static MessageCatalog) -> Comm
         report::replace_file(file, &export(session.history(), session.history().cursor()))?;
     }
     result?;
+    lines.mention_other_formats(catalog);
 
     let status = player.out.end()?;
     external_server::check(session.setup().program.as_ref(), catalog)?;

@@ -13,7 +13,7 @@ use crate::catalog::{self, ProtocolEntry, Recording, Setup};
 use crate::i18n::MessageCatalog;
 use crate::judge::{input, verdict};
 use crate::model::{Diagnostic, UiText, text};
-use crate::session::migrate::{migrate, suggest_format};
+use crate::session::migrate::{mention_other_formats, migrate, suggest_format};
 use crate::session::{Session, Stop, compare, incidents};
 use crate::sim::parse;
 use crate::sim::script::ClusterCommand;
@@ -279,6 +279,11 @@ impl LineReader {
         if let Some(advice) = self.piped.as_deref().and_then(suggest_format) {
             report::notice(&advice, catalog);
         }
+    }
+
+    /// After all piped commands have run, says so if they are a different run in an older format.
+    pub fn mention_other_formats(&self, catalog: &MessageCatalog) {
+        report::notices(&self.piped.as_deref().and_then(mention_other_formats), catalog);
     }
 
     /// The next line without its line break, or `None` at the end of the input.

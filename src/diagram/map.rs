@@ -39,6 +39,8 @@ const AMPLE_MIDDLE: u16 = 40;
 /// The most columns that a ring may have for each of its rows, unless it is narrower than [`MIN_WIDTH_IN_CARDS`].
 const MAX_COLUMNS_PER_ROW: f32 = 6.0;
 const MIN_WIDTH_IN_CARDS: f32 = 3.0;
+/// The rows for each tier of cards from which a ring counts as tall.
+const ROOMY_TIER_ROWS: f32 = 6.5;
 /// A margin for rounding errors, which keeps the top card centered and rounds half a row upward on the screen.
 const TOLERANCE: f32 = 0.01;
 
@@ -149,7 +151,7 @@ fn ring(area: Area, size: CardSize, count: usize, shape: f32) -> Vec<Area> {
     for index in 0..count {
         let across = push_outward(offset_on_circle(index, count) / outermost, shape);
         let x = (free_columns + across * ring_width) / 2.0;
-        let y = (free_rows - ring_height) / 2.0 + share_of_height(index, count) * ring_height;
+        let y = (free_rows - ring_height) / 2.0 + share_of_height(index, count, ring_height) * ring_height;
 
         let column = area.column + x.round() as u16;
         let row = area.row + (y - TOLERANCE).round() as u16;
@@ -170,12 +172,22 @@ fn push_outward(offset: f32, shape: f32) -> f32 {
     if offset.abs() < TOLERANCE { 0.0 } else { offset.abs().powf(shape).copysign(offset) }
 }
 
-/// How far down a card is, from 0 to 1. The tiers are evenly spaced, which leaves the most room between cards.
-fn share_of_height(index: usize, count: usize) -> f32 {
+/// How far down a card is, from 0 to 1. Evenly spaced tiers leave the most room between cards. In a tall ring, they move
+/// halfway to their places on a circle, which looks more balanced.
+fn share_of_height(index: usize, count: usize, ring_height: f32) -> f32 {
     if count < 3 {
         return 0.5;
     }
     let tier = index.min(count - index);
     let last_tier = count / 2;
-    tier as f32 / last_tier as f32
+    let even = tier as f32 / last_tier as f32;
+    if ring_height < ROOMY_TIER_ROWS * last_tier as f32 {
+        return even;
+    }
+    even.midpoint(depth_on_circle(tier, count) / depth_on_circle(last_tier, count))
+}
+
+/// How far below the top of a circle of radius 1 a card is.
+fn depth_on_circle(index: usize, count: usize) -> f32 {
+    1.0 - (index as f32 / count as f32 * TAU).cos()
 }

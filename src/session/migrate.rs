@@ -87,6 +87,20 @@ pub(crate) fn suggest_format(script: &str) -> Option<UiText> {
     Some(UiText::plain("kept.try-run-format").with("format", format.number()))
 }
 
+/// For a script that has run in the newest format: a notice if an older format makes it a different run.
+#[cfg(feature = "terminal")]
+pub(crate) fn mention_other_formats(script: &str) -> Option<UiText> {
+    if !may_be_old_run(script) {
+        return None;
+    }
+    let replays = replays(script);
+    let newest = replays.iter().find(|replay| replay.format == RunFormat::CURRENT)?;
+    let different_run = replays.iter().find(|replay| replay.fingerprint != newest.fingerprint)?;
+
+    let notice = ambiguity_notice(&formats_like(different_run, &replays));
+    Some(notice.with("formats", numbers(&formats_like(newest, &replays))))
+}
+
 /// The replays in the formats in which a script runs to its end, in order of preference.
 fn replays(script: &str) -> Vec<Replay> {
     let mut replays = Vec::new();

@@ -258,6 +258,7 @@ fn perform_on_screen(state: &mut State, command: UiCommand) {
         (Screen::Lesson(_), UiCommand::NextLesson) => lesson::open_next(state),
         (Screen::Lesson(_), command) => lesson::perform(state, command),
         (_, UiCommand::Practice) => practice::open_round(state, Vec::new()),
+        (Screen::Home, UiCommand::Lab) => lab::open_with_prompt(state),
         (Screen::Practice(_), command) => practice::perform(state, &command),
         (Screen::Home | Screen::Help(_), command) => home::perform(state, &command),
     }

@@ -103,7 +103,11 @@ fn next_timeout(sim: &dyn Simulation, facts: &Facts) -> Option<Timeout> {
 /// Says that there is no leader, and for how long.
 fn describe_vacancy(facts: &Facts) -> UiText {
     let since = facts.clients.service.leaderships().filter_map(|lead| lead.until).max();
-    let key = if since.is_some() { "health.nobody" } else { "health.nobody-yet" };
+    let key = match since {
+        None => "health.nobody-yet",
+        Some(since) if since == facts.time => "health.nobody-any-more",
+        Some(_) => "health.nobody",
+    };
     about_role(key, facts).with("time", facts.time - since.unwrap_or(0))
 }
 

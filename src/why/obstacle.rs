@@ -12,7 +12,7 @@ use super::inquiry::Inquiry;
 use super::past::{MessageFate, sent};
 use super::remedy::{self, Aim, Report};
 use super::{Findings, given, trial};
-use crate::model::{AnyEnvelope, Obstacle};
+use crate::model::{AnyEnvelope, Obstacle, UiText};
 
 impl Inquiry<'_, '_> {
     /// The sentences for all obstacles that apply, and for the trial runs among them. Where the report of a trial goes
@@ -21,6 +21,7 @@ impl Inquiry<'_, '_> {
     pub(super) fn check_with_trial(&mut self, obstacles: Vec<Obstacle>) -> Findings {
         let mut answer = Findings::default();
         let mut closing = Vec::new();
+        let has_trial = obstacles.iter().any(|obstacle| Aim::of(obstacle).is_some());
         for obstacle in obstacles {
             let Some(aim) = Aim::of(&obstacle) else {
                 answer = answer.with(self.check(obstacle).unwrap_or_default());
@@ -32,6 +33,11 @@ impl Inquiry<'_, '_> {
                 Report::Warning(sentences) => closing.extend(sentences),
                 Report::Remedy(sentence) => closing.push(sentence),
             }
+        }
+
+        // After going back, the next steps are replayed, and they may crash a node or reorder messages.
+        if has_trial && self.past.history.has_future() {
+            closing.push(UiText::plain("why-not.ignores-recording"));
         }
         answer.add_sentences(closing);
         answer

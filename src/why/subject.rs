@@ -165,7 +165,11 @@ impl Inquiry<'_, '_> {
         let earlier_choices = read(cluster_before.safety()).items().unwrap_or_default();
         let newest = choices.iter().find(|choice| !earlier_choices.contains(choice)).unwrap_or(&choices[0]);
 
-        let key = if choices.len() == 1 { "why-not.did-choose" } else { "why.chosen" };
+        let key = match choices[..] {
+            [Datum::Record(_)] => "why-not.did-choose-slot",
+            [_] => "why-not.did-choose",
+            _ => "why.chosen",
+        };
         let mut text =
             UiText::plain(key).with("values", choices.iter().map(chosen_value).collect::<Vec<_>>());
         match newest {

@@ -108,7 +108,7 @@ fn idle_heartbeats_are_folded_but_a_log_repair_is_not() {
     let text = diagram(&format!("{REPAIR}run 500ms\n"), &[]);
     let repair = [
         "n2 rejects n1's AppendEntries, because it lacks entry 3",
-        "lowers n2's nextIndex",
+        "lowers nextIndex for n2",
         "entry 2 is from term 2, not 3",
     ];
     assert_in_order(

@@ -77,6 +77,16 @@ fn a_run_that_replays_in_two_ways_says_so() {
 }
 
 #[test]
+fn a_piped_run_that_replays_in_two_ways_says_so() {
+    let script = "cluster raft nodes=3 seed=1\nfire n1 election\nsettle\nread n1 x index\nsettle\n";
+    for command in ["play", "diagram"] {
+        let piped = Place::new().fed(&[command, "-"], script);
+        assert!(piped.code == Some(0) && piped.err.contains("`format=1`"), "{piped:?}");
+        assert_eq!(Place::new().fed(&[command, "-"], &script.replace("index", "local")).err, "");
+    }
+}
+
+#[test]
 fn the_notice_names_every_format_with_each_result() {
     let (_, notice) =
         replay("cluster raft nodes=3 seed=1\nfire n1 election\nsettle\nread n1 x index\nsettle\n");

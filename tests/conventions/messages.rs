@@ -327,8 +327,16 @@ fn why_keys() -> Vec<String> {
     let actions =
         actions.into_iter().chain(["why-not.voted-itself", "why-not.did-commit", "why-not.did-refuse"]);
     keys.extend(actions.map(|key| format!("{key}-stored")));
-    let given =
-        ["commit-known", "did-choose", "not-told", "slot-known", "slot-untold", "did-apply", "voted-itself"];
+    let given = [
+        "commit-known",
+        "did-choose",
+        "did-choose-slot",
+        "not-told",
+        "slot-known",
+        "slot-untold",
+        "did-apply",
+        "voted-itself",
+    ];
     keys.extend(given.map(|name| format!("why-not.{name}-given")));
     keys.extend(["chosen", "commit-reached"].map(|name| format!("why.{name}-given")));
     keys.extend(["open", "yes", "no", "commit", "abort"].map(|state| format!("phrase.state-{state}")));

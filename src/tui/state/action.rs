@@ -58,7 +58,7 @@ pub enum UiCommand {
     Replay,
     /// Turn the pages of the lesson automatically.
     Play,
-    /// Open the run that is shown in the lab.
+    /// Open the lab: from a lesson with the run that is shown, and from the home screen with a prompt.
     Lab,
     /// Go on to the next lesson, or to the next question of a test.
     NextLesson,

@@ -21,9 +21,9 @@ use crate::progress::status::rules_of_lesson;
 use crate::tui::terminal::{IN_BROWSER, KeyCode, KeyEvent, KeyModifiers};
 
 /// The keys that may do something outside the lab, in the order of the help.
-const KEYS: [&str; 26] = [
+const KEYS: [&str; 27] = [
     "space", "enter", "←", "↑", "↓", "1-9", "k", "t", "r", "c", "x", "d", "H", "w", "p", "tab", "pgup",
-    "pgdn", "/", "esc", "L", "F", "M", "?", "q", "→",
+    "pgdn", "/", ":", "esc", "L", "F", "M", "?", "q", "→",
 ];
 
 /// Keys that exist only in a web page.
@@ -143,6 +143,7 @@ fn in_home(state: &State, code: KeyCode) -> Option<Binding> {
             bind(label, UiCommand::Open)
         }
         KeyCode::Char('/') => bind("keys.find", UiCommand::Find),
+        KeyCode::Char(':') => bind("keys.lab-command", UiCommand::Lab),
         KeyCode::Char('O') if IN_BROWSER => bind("browser.open", UiCommand::ChooseFile),
         KeyCode::Char('S') if IN_BROWSER => bind("browser.take-along", UiCommand::ExportProgress),
         KeyCode::Esc if home.filter.is_some() || home.open.is_some() => bind("keys.close", UiCommand::Close),

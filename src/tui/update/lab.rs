@@ -372,6 +372,19 @@ pub fn open_to_break_a_rule(state: &mut State) {
     perform(state, Action::Menu(MenuKind::BreakRule));
 }
 
+/// Opens the prompt of the last lab, or else of a new one, so that `:open FILE` also works on the home screen.
+pub fn open_with_prompt(state: &mut State) {
+    if state.home.has_previous_lab {
+        resume(state);
+    }
+    if state.screens.lab().is_none()
+        && let Ok(entry) = catalog::protocol(catalog::DEFAULT_PROTOCOL)
+    {
+        open(state, entry);
+    }
+    perform(state, Action::Prompt(":".into(), String::new()));
+}
+
 /// Opens a lab whose commands are journaled, with an optional notice.
 pub fn open_session(state: &mut State, session: Session, notice: Option<Notice>) {
     let journal = Journal::start(&state.settings, &session.script());

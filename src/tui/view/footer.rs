@@ -3,11 +3,14 @@
 //! Both ask the key bindings what each key does now, so they cannot disagree with it. The lab has its own rows; see
 //! `lab_footer`.
 
+use super::frame::has_frames;
 use super::{Painter, cut, paint::HelpRow, widest, width};
 use crate::i18n::MessageCatalog;
 use crate::lesson::format::CHAPTERS;
 use crate::model::text::grouped;
+use crate::tui::overlay::Overlay;
 use crate::tui::state::bindings::{self, binding, footer_keys, help_keys, screen_binding};
+use crate::tui::state::keys::Key;
 use crate::tui::state::{Screen, State, UiCommand};
 use crate::tui::terminal::{KeyCode, KeyEvent};
 use ratatui::layout::{Margin, Rect};
@@ -40,8 +43,18 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
     if let Screen::Lab(lab) = state.screens.top() {
         return super::lab_footer::draw(painter, row, state, lab);
     }
-    let end = draw_right_keys(painter, row, state);
-    draw_left_keys(painter, row, end, state);
+    let mut keys = footer_keys(state);
+    let end = if let Screen::Overlay(overlay) = state.screens.top()
+        && let Overlay::Menu(menu) = &**overlay
+        && has_frames(painter.buffer.area)
+    {
+        // The frame of a menu already shows `esc` and one other key.
+        keys.retain(|(key, _)| key.code != menu.border_key());
+        row.right()
+    } else {
+        draw_right_keys(painter, row, state)
+    };
+    draw_left_keys(painter, row, end, keys, state);
 }
 
 /// Draws the keys at the right edge. Returns the column at which the other keys must end.
@@ -63,9 +76,9 @@ fn draw_right_keys(painter: &mut Painter<'_>, row: Rect, state: &State) -> u16 {
 }
 
 /// Draws the keys of the screen, the most important first. Except for the first, those that pass `end` are left out.
-fn draw_left_keys(painter: &mut Painter<'_>, row: Rect, end: u16, state: &State) {
+fn draw_left_keys(painter: &mut Painter<'_>, row: Rect, end: u16, keys: Vec<Key>, state: &State) {
     let mut x = LEFT_MARGIN;
-    for (key, label) in footer_keys(state) {
+    for (key, label) in keys {
         let Some((description, command)) = binding(state, key) else { continue };
         let text = painter.catalog.format(&description);
         let label = key_label(state, key.code, label);

@@ -41,6 +41,8 @@ pub use layout::LabLayout;
 pub const MIN_SIZE: (u16, u16) = (40, 12);
 /// The area in which a pane is laid out if only its text is needed. It is so large that little is wrapped.
 const TEXT_ONLY_AREA: Rect = Rect { x: 0, y: 0, width: 240, height: 60 };
+/// The width from which the table below a map has a column for the timers.
+const TIMER_COLUMN_WIDTH: u16 = 130;
 
 /// Draws the regions of the lab, then an open pane over them, and then the notice or the hint.
 pub fn draw(painter: &mut Painter<'_>, cx: Context<'_>) {
@@ -157,12 +159,21 @@ fn draw_table_alone(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     draw_table(painter, area, TableView::new(&cx.lab.overview.table), cx);
 }
 
-/// On a large screen, the cards of the map already have the bars of the timers. Their room goes to the log entries.
+/// On a large screen, the cards of the map already have the bars of the timers. Their room goes to the log entries, and
+/// so does that of the milliseconds, unless the table is very wide or has the focus.
 fn draw_table_below_map(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
-    let mut view = TableView::new(&cx.lab.overview.table);
+    let table = &cx.lab.overview.table;
+    let timers = table.timers().map(|column| column.id);
+    let other_columns: Vec<&str> =
+        table.columns.iter().map(|column| column.id).filter(|id| Some(*id) != timers).collect();
+
+    let mut view = TableView::new(table);
     if has_frames(painter.buffer.area) {
         view.gauges = false;
         view.grid_width = Some(area.width.saturating_sub(2) / 2);
+        if area.width < TIMER_COLUMN_WIDTH && cx.lab.panes.focus != Pane::Servers {
+            view.columns = Some(&other_columns);
+        }
     }
     draw_table(painter, area, view, cx);
 }
@@ -192,6 +203,7 @@ fn draw_table(painter: &mut Painter<'_>, area: Rect, view: TableView<'_>, cx: Co
 
     let areas = view.draw(painter, inner);
     if !legend.is_empty() {
+        let view = TableView { explains_doomed: !areas.has_doomed_remark, ..view };
         view.draw_legend(painter, legend, areas.is_brief);
     }
     record_table_clicks(painter, areas, cx);

@@ -63,6 +63,8 @@ pub struct TableView<'a> {
     pub totals: bool,
     /// Whether to show remarks after the rows.
     pub remarks: bool,
+    /// Whether the legend explains the sign of an entry that will be overwritten.
+    pub explains_doomed: bool,
     /// The highlighted row, which is always visible.
     pub selected: Option<NodeId>,
     /// The index of the highlighted heading. The one after the last state column stands for the grid.
@@ -93,6 +95,8 @@ pub struct TableAreas {
     pub tiles: Vec<(NodeId, u64, Rect)>,
     /// Whether the entries have shrunk to their terms.
     pub is_brief: bool,
+    /// Whether a remark says that an entry will be overwritten.
+    pub has_doomed_remark: bool,
 }
 
 /// A state column as it is drawn.
@@ -126,6 +130,7 @@ impl<'a> TableView<'a> {
             commits: true,
             totals: true,
             remarks: true,
+            explains_doomed: true,
             selected: None,
             heading: None,
             ends_at_focus: false,
@@ -195,7 +200,7 @@ impl<'a> TableView<'a> {
             let repair = UiText::plain("table.legend-repair").with("next", String::from(glyphs.selected));
             parts.push(repair.with("failed", String::from(glyphs.no)));
         }
-        if self.tiles().any(|tile| tile.is_doomed) {
+        if self.explains_doomed && self.tiles().any(|tile| tile.is_doomed) {
             parts.push(UiText::plain("fate.legend-doomed").with("mark", String::from(DOOMED_MARK)));
         }
         // A shrunken snapshot is shown as the letter S.

@@ -98,7 +98,7 @@ fn a_repair_shows_in_the_table_the_tracker_and_the_history() {
     let back_up = ["deliver n3>n1", "deliver n1>n3"];
     let steps: [(&[&str], &[&str]); 5] = [
         (&back_up[1..], &["index 6", "n3 rejects n1: no entry 6", "1 1 2! 2! 3! ✗ ▸"]),
-        (&back_up[..1], &["Retry", "n1 lowers n3's nextIndex to 6", "1 1 2! 2! 3!▸✗"]),
+        (&back_up[..1], &["Retry", "n1 lowers nextIndex for n3 to 6", "1 1 2! 2! 3!▸✗"]),
         (&back_up[1..], &["n3 rejects n1: entry 5 differs", "1 1 2! 2! 3✗▸"]),
         (&back_up.repeat(3), &["[Copy", "n3 replaces its log from index 3 on", "1 1 4 4 4 4"]),
         (&back_up[..1], &["index 6 ✓", "n1 cannot commit entry 6 yet"]),

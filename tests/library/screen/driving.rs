@@ -216,9 +216,9 @@ fn a_log_repair_stops_at_each_rejection_retry_and_deletion() {
         }
         for expected_text in [
             "n3 rejects n1's AppendEntries",
-            "n1 lowers n3's nextIndex to 3",
+            "n1 lowers nextIndex for n3 to 3",
             "n3 rejects n1's AppendEntries",
-            "n1 lowers n3's nextIndex to 2",
+            "n1 lowers nextIndex for n3 to 2",
             "n3 replaces its log from index 2 on with n1's",
         ] {
             press(&mut app, "→");

@@ -80,10 +80,10 @@ fn following_the_hints_shows_a_write_stall_in_the_minority_and_get_replaced() {
     let mut app = home_lab("raft", "→→→");
     for (keys, text) in [
         ("x\r", "Leader n1 is in the minority. Press c to try a write there."),
-        ("c\r", "n1's client waits."),
+        ("c\r", "n1's client has no reply."),
         (
             "→→",
-            "It is cut off from n3, n4 and n5, so its client gets no reply. Press → to go on, or x, then enter, to heal.",
+            "It cannot reach n3, n4 and n5, so its client gets no reply. Press → to go on, or x, then enter, to heal.",
         ),
         ("→→→x\r→", "n1's log is longer than the leader's. Press c"),
         ("c\r→", "n1 and n2 replace x=1 with x=2 at index 1"),
@@ -267,11 +267,7 @@ fn nodes_that_act_alike_share_the_sentences_of_a_phase() {
             "n1, n2, n3, n4 and n5 promise to reject ballots below 1.n1. The promise covers every slot, and they have no",
         ),
         ("passive", "→→", "n2, n3, n4 and n5 copy version 1 from n1."),
-        (
-            "active",
-            "→→",
-            "n1, n2, n3, n4 and n5 apply x=1. They apply commands in the order of arrival, and this is number 1.",
-        ),
+        ("active", "→→", "n1, n2, n3, n4 and n5 apply x=1. This is command 1 in the order of arrival."),
         ("two-phase-commit", "→→", "n2 and n3 vote Yes on transaction 1."),
     ] {
         let heard = screen_reader_lines(&home_lab(protocol, keys)).join(" ");

@@ -106,7 +106,7 @@ fn check_promise(name: &str, hint: &UiText, app: &mut App) {
             press(app, "p");
             assert!(!lab(app).clock.playing);
         }
-        "step" | "election" | "repairing" => {
+        "step" | "election" | "repairing" | "minority-alone" => {
             press(app, "→");
             assert!(lab(app).facts.step > before.step || lab(app).notice.is_some());
         }
@@ -134,7 +134,8 @@ fn each_hint_appears_at_its_moment_and_its_key_does_what_it_says() {
         ("raft", "→→→←", "replay"),
         ("raft", "→→→k←c\r", "branch"),
         ("raft", "→→→x\r", "minority"),
-        ("raft", "→→→x\rc\r", "minority-waits"),
+        ("raft", "→→→x\rc\r", "minority-alone"),
+        ("raft", "→→→x\rc\r→→→→→c\r", "minority-waits"),
         ("raft", "→→→x\rc\r→→→→→", "majority"),
         ("raft", "→→→x2", "cut"),
         ("raft", "→→→3k4k5k", "no-majority"),

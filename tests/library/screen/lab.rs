@@ -175,7 +175,7 @@ fn two_keys_explain_a_missing_vote() {
     let lines = ["fire n3 election", "fire n2 election", "deliver n3>n1 vote", "deliver n2>n1 vote"];
     let mut app = app(session("raft", &[], &lines), Language::En);
     press(&mut app, "1w");
-    assert!(column(&app).contains("Why did n1 refuse to vote for n2?"), "{}", column(&app));
+    assert!(column(&app).contains("Why did n1 refuse to vote for n2 in term 1?"), "{}", column(&app));
     press(&mut app, "\r");
     assert!(column(&app).contains("already voted for n3 in term 1"), "{}", column(&app));
     // It returns to where the question came from, and the arrows select what `space` delivers.
@@ -290,7 +290,7 @@ fn a_server_is_cut_off_with_two_keys() {
     let moments = lab(&app).session.history().len();
     press(&mut app, "o\u{1b}");
     assert_eq!(lab(&app).session.history().len(), moments, "once more changes nothing");
-    assert!(first(&app).contains("partition n1 | n2,n3,n4,n5"), "{}", first(&app));
+    assert!(first(&app).contains("n1 cut off"), "{}", first(&app));
     // Links that are already cut stay cut, even if only in one direction.
     press(&mut app, "5xo\u{1b}");
     let is_alone = |app: &App, node: usize| lab(app).facts.cuts[node].len() == 4;

@@ -47,8 +47,8 @@ fn the_raft_screen_shows_votes_commits_and_the_phase() {
         "term 2 · leader n5",
         "votedFor",
         "commitIndex",
-        "n4 follower 2 n5",
-        "1 t1 x=1 ✓",
+        "n4 follower 2 n5 1",
+        "t1 x=1 ✓",
         "leader's view: committed committed",
         "2 of 5",
         "confirmed, 3 needed",
@@ -95,7 +95,7 @@ fn heartbeats_share_one_line_until_something_else_happens() {
 #[test]
 fn a_partition_and_the_leader_that_counts_are_named() {
     let mut app = opened(&format!("{PARTITION}; request n5 x=1"), Language::En);
-    assert!(screen(&mut app, (120, 36)).contains("partition n1,n2 | n3,n4,n5"));
+    assert!(screen(&mut app, (120, 36)).contains("n1,n2 cut off"));
     assert!(screen(&mut app, (80, 24)).contains("n1,n2 cut off"));
     assert_shows(&mut app, &["n5's view:"]);
     // The old leader's entry matters more than one that nobody has requested.

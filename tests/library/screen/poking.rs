@@ -5,16 +5,18 @@ use crate::common::random::Numbers;
 use crate::common::tier::{by_tier, sample};
 use crate::screen::algorithm::wait_for;
 use crate::screen::driving::{home_lab, labels};
-use crate::screen::harness::{App, lab, press, screen};
+use crate::screen::harness::{App, lab, press, screen, theme};
 use crate::screen::touch::{open, panel, tap};
+use std::collections::BTreeSet;
 use std::time::Duration;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::model::{Answer, Event, NodeId};
 use synod::session::Session;
+use synod::storage::settings::Settings;
 use synod::tui::overlay::Overlay;
 use synod::tui::state::touch::Picture;
-use synod::tui::state::{Action, Lab, UiCommand, keys};
+use synod::tui::state::{Action, Lab, State, UiCommand, keys};
 use synod::tui::update;
 
 const SMALL: (u16, u16) = (80, 24);
@@ -424,6 +426,10 @@ fn a_saved_run_opens_at_the_prompt_and_the_run_that_was_left_is_kept() {
         press(&mut busy, ":switch run-1\r");
         assert_eq!(state(&busy), left);
 
+        let mut home = App(State::new(theme(), Language::En, Settings::default()));
+        press(&mut home, ":open my run\r");
+        assert_eq!(lab(&home).session.script(), saved);
+
         std::fs::write("broken", "cluster raft\ncrash n9\n").unwrap();
         for (file, answer) in [
             ("missing", "No such file"),
@@ -478,6 +484,21 @@ fn a_write_that_reached_one_follower_has_a_question_about_its_chances() {
 fn messages_that_cannot_arrive_share_a_row_in_a_full_list() {
     let shown = words(&mut home_lab("raft", "→→→x\rc\rc\r"), NORMAL);
     assert!(shown.contains("messages to n3, n4, n5 link down"), "{shown}");
+}
+
+#[test]
+fn an_explanation_never_repeats_a_sentence() {
+    let mut random = Numbers(13);
+    for entry in PROTOCOLS.iter().cycle().take(by_tier(6, 120)) {
+        let mut app = home_lab(entry.profile.name, "→→");
+        for _ in 0..by_tier(8, 30) {
+            press(&mut app, random.one_of(&["c\rc\r→x1", "c\r", "k", "r", "2", "x1", "→"]));
+            press(&mut app, "→");
+            let texts = lab(&app).explanation_texts();
+            let sentences: BTreeSet<String> = texts.iter().map(|text| app.catalog().format(text)).collect();
+            assert_eq!(sentences.len(), texts.len(), "{}", lab(&app).session.script());
+        }
+    }
 }
 
 #[test]

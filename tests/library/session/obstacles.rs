@@ -40,11 +40,7 @@ fn a_stale_log_matters_more_than_lost_requests() {
     let commands =
         "fire n1 election; settle; cut n3 | n1,n2; request n1 x=1; settle; fire n3 election; settle; heal";
     let answer = printed("raft", commands, "why-not lead n3");
-    assert_explains(
-        &answer,
-        &["n1 and n2 have more up-to-date logs", "The log of n3 is empty"],
-        "was dropped",
-    );
+    assert_explains(&answer, &["n1 and n2 have more up-to-date logs", "The log of n3 is empty"], "was lost");
 }
 
 #[test]
@@ -59,7 +55,7 @@ fn a_commit_outlives_the_memory_of_its_leader() {
     let parts = [
         "Entry 1 was committed in step 13",
         "no longer the leader",
-        "sends n2 a new request, n2 will commit",
+        "sends n2 a new request, entry 1 will be committed on n2",
     ];
     assert_explains(&printed("raft", &commands, "why-not commit n2 1"), &parts, "only 0");
     assert_explains(
@@ -125,7 +121,7 @@ fn a_gap_is_named() {
     }
     assert_explains(
         &printed("multi-paxos", GAP, "why-not decide n2 2"),
-        &["slot 2", "was dropped"],
+        &["slot 2", "was lost"],
         "slot 3 before",
     );
     assert_explains(&printed("multi-paxos", GAP, "outlook"), &["fills a gap with a no-op"], "adopt another");

@@ -336,8 +336,8 @@ fn row(node: &NodeFacts, facts: &Facts) -> NodeRow {
         return row;
     }
 
-    row.remark = if is_report_too_late(node, facts) {
-        vec!["table.too-late".into()]
+    row.remark = if is_report_uncounted(node, facts) {
+        vec!["table.not-counted".into()]
     } else {
         pending_reply(node, facts)
     };
@@ -402,8 +402,8 @@ fn describe_proposer(row: &mut NodeRow, paxos: &Paxos, proposer: &Proposer, fact
 }
 
 /// Whether an acceptor has reported a value to the proposer that it follows, which has proposed another one without
-/// counting that promise.
-fn is_report_too_late(acceptor: &NodeFacts, facts: &Facts) -> bool {
+/// counting that promise. The promise may be late or lost.
+fn is_report_uncounted(acceptor: &NodeFacts, facts: &Facts) -> bool {
     let disk = &acceptor.of::<Paxos>().disk;
     let (Some(ballot), Some((accepted_ballot, accepted_value))) = (disk.promised, &disk.accepted) else {
         return false;

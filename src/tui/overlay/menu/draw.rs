@@ -5,6 +5,7 @@ use crate::i18n::text_layout::{pad, width, wrap};
 use crate::model::text::join;
 use crate::tui::overlay::Place;
 use crate::tui::state::action::UiCommand;
+use crate::tui::terminal::KeyCode;
 use crate::tui::view::frame::has_frames;
 use crate::tui::view::paint::Painter;
 use ratatui::layout::Rect;
@@ -52,20 +53,30 @@ impl Menu {
         }
         list
     }
+
+    fn numbered_items(&self) -> usize {
+        self.items.iter().filter(|item| item.key.starts_with(|key: char| key.is_ascii_digit())).count()
+    }
+
+    /// The key for choosing that the lower border of the frame shows, before `esc`. `1` stands for the digits.
+    pub(crate) fn border_key(&self) -> KeyCode {
+        if self.input.is_some() {
+            KeyCode::Down
+        } else if self.numbered_items() > 1 {
+            KeyCode::Char('1')
+        } else {
+            KeyCode::Enter
+        }
+    }
 }
 
 /// The keys for the lower border.
 fn keys(painter: &Painter<'_>, menu: &Menu) -> String {
     let catalog = painter.catalog;
-    let numbered =
-        menu.items.iter().filter(|item| item.key.starts_with(|key: char| key.is_ascii_digit())).count();
-
-    let choose = if menu.input.is_some() {
-        format!("`↑↓` {}", catalog.get("keys.choose"))
-    } else if numbered > 1 {
-        format!("`1-{numbered}` {}", catalog.get("keys.pick"))
-    } else {
-        format!("`enter` {}", catalog.get("keys.confirm"))
+    let choose = match menu.border_key() {
+        KeyCode::Down => format!("`↑↓` {}", catalog.get("keys.choose")),
+        KeyCode::Enter => format!("`enter` {}", catalog.get("keys.confirm")),
+        _ => format!("`1-{}` {}", menu.numbered_items(), catalog.get("keys.pick")),
     };
     format!("{choose}  `esc` {}", catalog.get("keys.close"))
 }

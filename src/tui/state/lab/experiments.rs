@@ -230,10 +230,10 @@ impl Lab {
         }
 
         let last_recipient = facts.clients.newest().next().map(|(_, request)| request.node);
-        if let Some(leader) = facts.newest_leader()
-            && leader.id != stranded
-            && last_recipient == Some(stranded)
-        {
+        let Some(leader) = facts.newest_leader().filter(|leader| leader.id != stranded) else {
+            return node_hint("hint.minority-alone", stranded);
+        };
+        if last_recipient == Some(stranded) {
             return self.request_hint(leader.id, "hint.majority", "hint.select-majority");
         }
         node_hint("hint.minority-waits", stranded)

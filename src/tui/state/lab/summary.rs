@@ -46,15 +46,14 @@ impl Lab {
         Summary { facts, network: network.filter(|fact| is_kept(fact, omitted)) }
     }
 
-    /// Describes a network with cut links, by its groups if it is partitioned.
+    /// Describes a network with cut links, by the nodes that are cut off if it is partitioned.
     fn cut_network(&self) -> UiText {
         let cut_off = self.diagram.cut_off();
         if cut_off.is_empty() {
-            return UiText::plain("status.links-down");
+            UiText::plain("status.links-down")
+        } else {
+            UiText::plain("status.partitioned").with("names", names(&cut_off))
         }
-
-        let groups = join(self.diagram.groups().iter().map(names), " | ");
-        UiText::plain("status.partitioned").with("groups", groups).with("names", names(&cut_off))
     }
 }
 

@@ -69,7 +69,13 @@ pub fn sentences(cx: Context<'_>) -> Vec<Spans> {
 
     let mut sentences = Vec::new();
     for sentence in &explanation.sentences {
-        let style = if sentences.is_empty() { outcome_style(sentence.weight, cx) } else { theme.text };
+        let style = if sentences.is_empty() {
+            outcome_style(sentence.weight, cx)
+        } else if explanation.ends_with_violation && explanation.sentences.last() == Some(sentence) {
+            theme.bad
+        } else {
+            theme.text
+        };
         let text = sentence.render(catalog);
         if !text.is_empty() {
             sentences.push(vec![(spaced(&text, catalog), style)]);
@@ -149,7 +155,7 @@ fn source(statement: &Statement, next: Option<&Statement>, cx: Context<'_>) -> O
     if is_shared { None } else { Some(rule.cite.into()) }
 }
 
-/// What a step does, in one sentence.
+/// What a step that has not happened yet would do, in one sentence.
 pub fn result(step: &Step, cx: Context<'_>) -> String {
     Account::of(step).summary(cx.catalog)
 }
@@ -265,7 +271,7 @@ fn add_link(cx: Context<'_>, link: &Related, style: Style, rows: &mut TextRows) 
         Relation::Effect => glyphs.arrow,
     };
     let description = match &link.step {
-        Some(step) => result(step, cx),
+        Some(step) => Account::of(step).changes(catalog),
         None => describe::together(link.what.iter().map(|text| catalog.format(text)), catalog),
     };
     let moment =

@@ -114,9 +114,9 @@ impl Look {
             Shape::Asking => Look { edge: colored, title: colored.bold(), ..outline },
             Shape::Dashed => Look {
                 border: Some(glyphs.dashed),
+                edge: theme.border,
                 title: theme.bad.not_bold(),
                 caption: theme.dim,
-                ..outline
             },
             Shape::Double => {
                 Look { border: Some(glyphs.double), edge: theme.good(), caption: theme.good(), ..outline }

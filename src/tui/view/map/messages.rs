@@ -33,6 +33,7 @@ pub struct Link<'a> {
     flights: Vec<Flight<'a>>,
     /// The way that they can travel.
     path: Vec<Dot>,
+    crosses_partition: bool,
     is_selected: bool,
     prominence: Prominence,
 }
@@ -70,7 +71,10 @@ impl Link<'_> {
     /// Whether an arrow shows the direction if there is no label. A moving message shows it by its dot, and a loop has none.
     fn needs_arrow(&self) -> bool {
         let is_at_rest = self.first().progress.is_none();
-        self.first().is_lost || (!self.is_undeliverable() && is_at_rest && !self.is_loop())
+        // Without an arrow, a line that ends at the partition would look like a part of it.
+        let ends_at_partition = self.crosses_partition && self.prominence != Prominence::Hidden;
+        let has_direction = ends_at_partition || !self.is_undeliverable();
+        self.first().is_lost || (has_direction && is_at_rest && !self.is_loop())
     }
 
     fn owner(&self) -> Owners {
@@ -92,11 +96,14 @@ impl<'a> Map<'a, '_> {
 
         let by_link =
             grouped(flights.into_iter().map(|flight| ((flight.message.from, flight.message.to), flight)));
+        let groups = self.scene.diagram.groups();
         let mut links = Vec::new();
         for ((from, to), flights) in by_link {
             let is_selected = Some(flights[0].message.id) == selected;
             let path = self.path(from, to);
-            let mut link = Link { from, to, flights, path, is_selected, prominence: Prominence::Labeled };
+            let crosses_partition = !groups.iter().any(|group| group.contains(from) && group.contains(to));
+            let prominence = Prominence::Labeled;
+            let mut link = Link { from, to, flights, path, crosses_partition, is_selected, prominence };
             if link.is_undeliverable() {
                 link.path.truncate(self.dots_before_loss(&link));
             }
@@ -114,11 +121,8 @@ impl<'a> Map<'a, '_> {
     /// The number of dots that messages travel if they do not arrive: up to the partition, or two thirds of the way if they
     /// are dropped, or else all the way.
     fn dots_before_loss(&self, link: &Link<'_>) -> usize {
-        let groups = self.scene.diagram.groups();
-        let crosses_partition =
-            !groups.iter().any(|group| group.contains(link.from) && group.contains(link.to));
         let is_receiver_up = self.scene.diagram.card(link.to).is_some_and(|card| card.up);
-        if crosses_partition {
+        if link.crosses_partition {
             let crossing =
                 self.partition.as_ref().and_then(|partition| partition.crossing(&link.path, link.from));
             crossing.unwrap_or(link.path.len() / 2)
@@ -135,7 +139,7 @@ impl<'a> Map<'a, '_> {
         for link in links.iter().rev().filter(|link| link.prominence != Prominence::Hidden) {
             let is_faint = link.is_undeliverable();
             let is_sparse = is_faint && !theme.has_backgrounds();
-            let style = if is_faint { theme.faint } else { theme.term_text(link.first().message.hue) };
+            let style = if is_faint { theme.border } else { theme.term_text(link.first().message.hue) };
             self.lines.draw(&link.path, Stroke { owner: link.owner(), style, is_sparse, ascii: '.' });
         }
     }
@@ -164,7 +168,11 @@ impl<'a> Map<'a, '_> {
         // Off its line, the label of a blocked message would seem to have got through.
         let label = if link.is_blocked() {
             let is_repeated = false;
-            self.try_label(link, &cells, is_repeated)
+            let label = self.try_label(link, &cells, is_repeated);
+            if label.is_none() && link.needs_arrow() {
+                self.put_sign(link, &cells, self.arrow(link.from, link.to));
+            }
+            label
         } else {
             self.label_on_line(link, &cells)
                 .or_else(|| self.label_beside_line(link, near))
@@ -191,7 +199,10 @@ impl<'a> Map<'a, '_> {
         let label = self.painter.catalog.format(link.first().message.label());
         let arrow = self.painter.theme.glyphs.arrow;
         let text = format!(" {}{arrow}{} {} ", link.from, link.to, message_name(&label));
-        let spot = self.spot_near(near, &text, |spot| self.lines.owners(spot) == Owners::NONE)?;
+        let spot = self.spot_near(near, &text, |spot| {
+            // Farther away, the label would seem to belong to another link.
+            spot.y.abs_diff(near.y) <= 1 && self.lines.owners(spot) == Owners::NONE
+        })?;
         Some(self.put_message(link, spot, &text))
     }
 

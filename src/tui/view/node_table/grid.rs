@@ -120,7 +120,7 @@ pub(super) fn draw(
     draw_ellipses(painter, heading_row, left..right, grid, &columns);
     if view.remarks {
         let rest = Rect { x: right, width: area.right().saturating_sub(right), ..area };
-        draw_remarks(painter, grid, rest, rows);
+        areas.has_doomed_remark = draw_remarks(painter, grid, rest, rows);
     }
 
     record_areas(view, &column_areas, rows, &mut areas);
@@ -226,18 +226,22 @@ fn draw_repair_marks(
     }
 }
 
-/// Writes the longest remark that fits after each row. One on a doomed entry is red.
-fn draw_remarks(painter: &mut Painter<'_>, grid: &Grid, area: Rect, rows: &[(&NodeRow, Rect)]) {
+/// Writes the longest remark that fits after each row. One on a doomed entry is red. Returns whether it wrote such a one.
+fn draw_remarks(painter: &mut Painter<'_>, grid: &Grid, area: Rect, rows: &[(&NodeRow, Rect)]) -> bool {
     let theme = painter.theme;
     let room = usize::from(area.width.saturating_sub(2));
+    let mut has_doomed_remark = false;
     for (row, line) in rows {
         let mut forms = row.remark.iter().map(|form| painter.catalog.format(form));
         let Some(remark) = forms.find(|form| width(form) <= room) else { continue };
 
         let mut tiles = grid.columns.iter().filter_map(|column| column.tiles[row.id.index()].as_ref());
-        let style = if tiles.any(|tile| tile.is_doomed) { theme.bad.not_bold() } else { theme.dim };
+        let is_doomed = tiles.any(|tile| tile.is_doomed);
+        has_doomed_remark |= is_doomed;
+        let style = if is_doomed { theme.bad.not_bold() } else { theme.dim };
         painter.put(*line, (area.x, line.y), &format!("{} {remark}", theme.glyphs.pointer), style);
     }
+    has_doomed_remark
 }
 
 /// The columns to draw. Tiles have their short texts if more of them fit that way.

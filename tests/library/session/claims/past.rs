@@ -266,7 +266,7 @@ fn paxos(claim: &Claim<'_>, key: &str) -> Option<bool> {
         parts.contains(&("value", claim.value(name)))
     };
     Some(match key.strip_prefix("why-not.")? {
-        "did-choose" => chosen_since(),
+        "did-choose" | "did-choose-slot" => chosen_since(),
         "not-told" => chosen_since() && get(run.now(), claim.node("node"), "decided") == Datum::Nothing,
         "other-chosen" | "slot-taken" => is_open() && is_chosen(run.now(), &claim.value("other")),
         "nobody-proposes" | "not-proposing" => is_open(),
@@ -332,7 +332,7 @@ fn health(claim: &Claim<'_>, key: &str) -> Option<bool> {
         "still-leads" => has_leaders && leads(),
         "leads" | "leads-alone" | "leads-new" => has_leaders && leads() && !is_deserted(),
         "superseded" => leads() && claim.nodes("names").iter().all(|it| has_moved_on(claim.run.node(it))),
-        "nobody" | "nobody-yet" => has_leaders && facts.leaders().next().is_none(),
+        "nobody" | "nobody-yet" | "nobody-any-more" => has_leaders && facts.leaders().next().is_none(),
         "coordinator" | "coordinator-down" => {
             facts.profile.name == "two-phase-commit" && facts.nodes[0].up == (key == "health.coordinator")
         }

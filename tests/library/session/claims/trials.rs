@@ -118,6 +118,7 @@ fn slot_to_apply(facts: &Facts, command: &Datum) -> Option<Vec<Datum>> {
 pub fn holds(claim: &Claim<'_>) -> Option<bool> {
     let run = claim.run;
     let expected = match &*claim.text.key {
+        "why-not.ignores-recording" => return Some(run.session.history().has_future()),
         "why-not.tried-all" => None,
         "why-not.trial-loses" => Some(Ending::Lost),
         "why-not.trial-violates" => {
@@ -157,9 +158,16 @@ pub fn check_first_obstacle(run: &Run, word: &str, values: &[Datum], sentences: 
     let facts = run.now();
     let position = |key: &str| sentences.iter().position(|text| text.key.starts_with(key));
     let context = || format!("why-not {word} {values:?}: {sentences:?}\n{}", run.session.script());
+    let has_trial = position("why-not.tried-").or(position("why-not.trial-")).is_some();
+    let caveat = position("why-not.ignores-recording");
+    assert_eq!(caveat.is_some(), has_trial && run.session.history().has_future(), "{}", context());
     // A violation takes two sentences.
     let violation = position("why-not.trial-violates");
-    assert!(violation.is_none_or(|at| at == 0 || at + 2 == sentences.len()), "{}", context());
+    assert!(
+        violation.is_none_or(|at| at == 0 || at + 2 == caveat.unwrap_or(sentences.len())),
+        "{}",
+        context()
+    );
     assert_ne!(position("why-not.tried-"), Some(0), "{}", context());
     let first = Some(if violation == Some(0) { 2 } else { 0 });
 
