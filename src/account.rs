@@ -11,7 +11,7 @@
 
 use crate::catalog;
 use crate::i18n::MessageCatalog;
-use crate::model::{Answer, Clients, Command, Event, NodeId, NodeSet, Rule, UiText};
+use crate::model::{Answer, Clients, Command, Event, NodeId, NodeSet, Request, Rule, UiText};
 use crate::protocol::news::is_rejection;
 use crate::sim::Step;
 use narrator::Narrator;
@@ -217,8 +217,12 @@ impl Account {
 
     /// Leaves out the replies that no client received, because it had given up. `clients` may be of any later step.
     pub fn omit_unheard_replies(&mut self, clients: &Clients) {
+        // The one decided value is the reply to any request, whatever it asked for.
+        let answers_any = self.decides_one_value();
         let step = &self.step;
-        self.replies.retain(|command| !is_unheard(command, step, clients));
+        self.replies.retain(|command| {
+            !is_unheard(|request| answers_any || request.command == *command, step, clients)
+        });
     }
 
     /// The sentences of every action, also of the minor ones, with the rule that each follows.
@@ -280,11 +284,11 @@ impl Account {
     }
 }
 
-/// Whether the client of a command had given up on the node that replies to it in this step.
-fn is_unheard(command: &Command, step: &Step, clients: &Clients) -> bool {
+/// Whether the client of such a request had given up on the node that replies to it in this step.
+fn is_unheard(is_answered: impl Fn(&Request) -> bool, step: &Step, clients: &Clients) -> bool {
     let mut has_given_up = false;
     for (_, request) in clients.newest().take(RECENT_REQUESTS) {
-        if Some(request.node) != step.node || request.command != *command {
+        if Some(request.node) != step.node || !is_answered(request) {
             continue;
         }
         match &request.answer {

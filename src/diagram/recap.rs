@@ -105,7 +105,7 @@ impl Recap {
     }
 
     /// Like [`Recap::push`], without the replies that none of these clients has received.
-    pub(crate) fn push_with_clients(&mut self, step: &Step, clients: &Clients) {
+    pub fn push_with_clients(&mut self, step: &Step, clients: &Clients) {
         let mut account = Account::of(step);
         account.omit_unheard_replies(clients);
         self.add_account(&account);

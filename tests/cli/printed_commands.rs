@@ -66,7 +66,7 @@ fn arguments(command: &str) -> Vec<String> {
         match (words[0], *word) {
             ("learn" | "check", "FILE" | "file" | "LESSON.toml") => "own.toml",
             ("learn", "name") => "own.toml",
-            ("lab", "name") => "run.synod",
+            ("lab" | "play", "name") => "run.synod",
             ("learn", "LESSON" | "lesson") => "golf-vanished",
             ("learn", "task") => "goal",
             ("judge" | "lab", "FILE" | "file") => "run.jsonl",

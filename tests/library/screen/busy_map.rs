@@ -144,7 +144,13 @@ fn check_labels(app: &App, map: &Map, case: &str) -> usize {
         let text = map.text(*label);
         let is_selected = lab.current_event() == Some(Target::Message(*id));
         let is_arrow = app.theme.glyphs.arrows.contains(&text.as_str()) || text == app.theme.glyphs.to_self;
-        assert!(text.contains(name) || (is_selected && is_arrow), "{case}: {id} is covered\n{seen}");
+        let gist = format!("{}-gist", message.word.key);
+        let is_gist =
+            app.catalog().has(&gist) && text.contains(&app.catalog().fill(&gist, &message.word.values));
+        assert!(
+            text.contains(name) || is_gist || (is_selected && is_arrow),
+            "{case}: {id} is covered\n{seen}"
+        );
 
         // The selected message must have a label, wherever that has room.
         if is_selected {

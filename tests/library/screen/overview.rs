@@ -129,10 +129,11 @@ fn tracker_and_table_agree_with_the_facts() {
                 1 | 2 => enabled[numbers.below(enabled.len())].clone(),
                 _ => next.unwrap_or(request),
             };
-            if run.act(&event, &mut |step| recap.push(step)).is_err() {
+            if run.act(&event, &mut |_| {}).is_err() {
                 continue;
             }
             let (history, facts) = (run.history(), run.facts());
+            recap.push_with_clients(history.last().unwrap(), history.clients());
             let overview = overview::between(history, history.cursor(), Some(&before), &facts, None);
             check_table(&overview, &facts);
             overview.rounds.iter().for_each(|round| check_round(round, &facts));

@@ -446,6 +446,16 @@ fn a_saved_run_opens_at_the_prompt_and_the_run_that_was_left_is_kept() {
 }
 
 #[test]
+fn a_decision_is_a_reply_to_a_client_that_asked_for_another_value() {
+    // The client of X gives up when n1 crashes. The client of Y is then told X.
+    let script = ":request n1 X\r:deliver n1>n2\r:deliver n1>n3\r:deliver n1>n4\r:deliver n2>n1\r:deliver n3>n1\r\
+        :deliver n4>n1\r:crash n1\r:settle\r:restart n1\r:request n1 Y\r:settle\r";
+    let app = home_lab("paxos", script);
+    let history: Vec<String> = lab(&app).recap.lines().map(|line| line.text(app.catalog())).collect();
+    assert!(history.iter().any(|line| line.starts_with("n1") && line.contains("replies")), "{history:?}");
+}
+
+#[test]
 fn a_reply_to_a_client_that_has_given_up_is_not_reported() {
     // n1 sends x=1 to itself, crashes, and applies it after its restart.
     let mut app = home_lab("active", "→1kk1r:deliver n1>n1\r");

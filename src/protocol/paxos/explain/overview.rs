@@ -378,7 +378,7 @@ fn acceptor_caption(paxos: &Paxos) -> UiText {
     }
 }
 
-/// Gives a proposer's row its ballot or value, and the same count as its round has.
+/// Gives a proposer's row its ballot or value, and the number of replies that it has received.
 fn describe_proposer(row: &mut NodeRow, paxos: &Paxos, proposer: &Proposer, facts: &Facts) {
     let ballot = proposer.ballot;
     row.role = "table.proposer".into();
@@ -397,7 +397,9 @@ fn describe_proposer(row: &mut NodeRow, paxos: &Paxos, proposer: &Proposer, fact
         row.meter = Some(Count::of_cluster("tally.promises", paxos.promises.len(), facts));
     } else {
         row.caption = Some(UiText::plain("table.value").with("value", Tile::label(Some(&proposer.value))));
-        row.meter = Some(Count::of_cluster("map.accepted-by", voters.len(), facts));
+        let replies =
+            paxos.tally.get(&(ballot, proposer.value.clone())).map_or(0, |acceptors| acceptors.len());
+        row.meter = Some(Count::of_cluster("map.accepted-replies", replies, facts));
     }
 }
 

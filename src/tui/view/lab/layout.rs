@@ -149,7 +149,8 @@ impl Heights {
         let lower_border = free.take(border);
 
         // On a small screen, the timeline that a new branch opens must not squeeze the map.
-        if panes.is_timeline_temporary && border == 0 && free.remaining < TITLED_MAP_ROWS + 1 {
+        let shows_new_branch = panes.timeline && panes.is_timeline_temporary;
+        if shows_new_branch && border == 0 && free.remaining < TITLED_MAP_ROWS + 1 {
             free.give_back(std::mem::take(&mut legend) + tracker.saturating_sub(1));
             tracker = tracker.min(1);
         }

@@ -204,7 +204,7 @@ fn entry_chances(claim: &Claim<'_>, key: &str) -> bool {
     });
     has_verdict
         && match key {
-            "why.entry-leader-lacks" | "why.entry-rival-wins" => !claim.nodes("node").iter().any(has_entry),
+            "why.entry-leader-lacks" | "why.entry-rival-wins" => !has_entry(claim.node("node")),
             _ => {
                 claim.nodes("names") == claim.run.now().config.all().filter(|node| has_entry(*node)).collect()
             }
