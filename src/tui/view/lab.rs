@@ -42,7 +42,9 @@ pub const MIN_SIZE: (u16, u16) = (40, 12);
 /// The area in which a pane is laid out if only its text is needed. It is so large that little is wrapped.
 const TEXT_ONLY_AREA: Rect = Rect { x: 0, y: 0, width: 240, height: 60 };
 /// The width from which the table below a map has a column for the timers.
-const TIMER_COLUMN_WIDTH: u16 = 130;
+const MIN_WIDTH_FOR_TIMERS: u16 = 130;
+/// The width of that column, with its gap.
+const TIMER_COLUMN_WIDTH: u16 = 9;
 
 /// Draws the regions of the lab, then an open pane over them, and then the notice or the hint.
 pub fn draw(painter: &mut Painter<'_>, cx: Context<'_>) {
@@ -170,10 +172,12 @@ fn draw_table_below_map(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) 
     let mut view = TableView::new(table);
     if has_frames(painter.buffer.area) {
         view.gauges = false;
-        view.grid_width = Some(area.width.saturating_sub(2) / 2);
-        if area.width < TIMER_COLUMN_WIDTH && cx.lab.panes.focus != Pane::Servers {
+        let mut grid_width = area.width.saturating_sub(2) / 2;
+        if area.width < MIN_WIDTH_FOR_TIMERS && cx.lab.panes.focus != Pane::Servers {
             view.columns = Some(&other_columns);
+            grid_width += TIMER_COLUMN_WIDTH;
         }
+        view.grid_width = Some(grid_width);
     }
     draw_table(painter, area, view, cx);
 }
