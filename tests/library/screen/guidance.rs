@@ -80,7 +80,7 @@ fn following_the_hints_shows_a_write_stall_in_the_minority_and_get_replaced() {
     let mut app = home_lab("raft", "→→→");
     for (keys, text) in [
         ("x\r", "Leader n1 is in the minority. Press c to try a write there."),
-        ("c\r", "n1's client has no reply."),
+        ("c\r", "n1's client waits. Keep pressing →"),
         (
             "→→",
             "It cannot reach n3, n4 and n5, so its client gets no reply. Press → to go on, or x, then enter, to heal.",
