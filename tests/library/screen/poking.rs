@@ -325,6 +325,16 @@ fn four_keys_break_a_rule_and_show_the_step_that_does_the_harm() {
     let shown = words(&mut app, NORMAL);
     assert!(shown.contains(&format!("The bug acted in step {}", acted.number)), "{shown}");
     assert!(!shown.contains("another run") && !shown.contains("stale"), "{shown}");
+
+    // The next phase would hide the violation, so only a single step leads past it.
+    let violated_at = lab(&app).facts.step;
+    press(&mut app, "→");
+    let shown = words(&mut app, NORMAL);
+    assert!(shown.contains(&format!("The bug acted in step {}", acted.number)), "{shown}");
+    assert_eq!(lab(&app).facts.step, violated_at);
+    press(&mut app, " ");
+    assert_eq!(lab(&app).facts.step, violated_at + 1);
+
     press(&mut app, ":switch run-1\r");
     assert!(lab(&app).facts.ledger.violations.is_empty());
 }

@@ -31,6 +31,16 @@ fn replayed_action_key(event: &Event) -> Option<&'static str> {
     }
 }
 
+/// A text for the end of a failing run, which begins with the step in which the bug acted.
+fn with_bug_step(key: &'static str, run: &WatchedRun) -> UiText {
+    let cause = match run.bug_step {
+        Some(step) if step == run.last_step() => "hint.harm-here",
+        Some(_) => "hint.harm-earlier",
+        None => "hint.harm-end",
+    };
+    UiText::plain(key).with("kind", String::from(cause)).with("step", run.bug_step)
+}
+
 impl Lab {
     /// The event that `space` causes if no message or timer is pending: a client request, or else whatever gets
     /// a node running again. It is journaled like any other event, so saved runs do not depend on this choice.
@@ -208,14 +218,15 @@ impl Lab {
             return UiText::plain(key).with("step", step);
         }
 
-        let cause = match run.bug_step {
-            Some(bug_step) if bug_step == step => "hint.harm-here",
-            Some(_) => "hint.harm-earlier",
-            None => "hint.harm-end",
-        };
         let key = if run.earlier_run.is_some() { "hint.watched-return" } else { "hint.watched" };
-        let hint = UiText::plain(key).with("kind", String::from(cause)).with("step", run.bug_step);
-        hint.with("name", run.earlier_run.clone())
+        with_bug_step(key, run).with("name", run.earlier_run.clone())
+    }
+
+    /// What `→` says at the violation that ends a failing run. It stops there, so that the violation stays on the screen.
+    pub(crate) fn violation_advice(&self) -> Option<UiText> {
+        let run = self.watched_run()?;
+        let is_at_violation = self.facts.step == run.last_step() && !self.facts.ledger.violations.is_empty();
+        if is_at_violation { Some(with_bug_step("phase.violated", run)) } else { None }
     }
 
     /// Whether the next recorded step is something that the user did, and the cluster could continue without it.

@@ -18,6 +18,11 @@ use crate::tui::state::lab::{Lab, Notice};
 impl Lab {
     /// Plays the next phase that a learner would notice. If there is none, says why.
     pub fn play_phase(&mut self, catalog: &MessageCatalog) {
+        if let Some(advice) = self.violation_advice() {
+            self.notice = Some(Notice::Info(advice));
+            return;
+        }
+
         // A refresh replaces these, so they are saved first.
         let from = self.moment;
         let earlier_explanation = self.shown_explanation().cloned();
