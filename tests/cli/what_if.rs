@@ -123,6 +123,7 @@ fn bad_arguments_are_refused_at_once() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn some_designs_fail_without_any_change() {
     let cases: [(&[&str], [&str; 2]); 6] = [
         (&["active"], ["violated also", "none-found"]),

@@ -22,7 +22,7 @@ use synod::trace;
 
 /// The events in a schedule, and the schedules for a property.
 const MOVES: usize = 300;
-const CASES: u32 = by_tier(4, 64);
+const CASES: u32 = by_tier(2, 64);
 
 // ---------------------------------------------------------------------------------------------- schedules
 
@@ -277,7 +277,7 @@ fn no_schedule_breaks_raft_while_members_change_and_logs_are_compacted() {
         let place = known.iter().position(|rule| rule.name == name).unwrap();
         assert!(!FULL || rules & (1 << place) != 0, "no schedule reaches {name}");
     }
-    assert!(events > by_tier(6_000, 100_000), "only {events} events");
+    assert!(events > by_tier(3_000, 100_000), "only {events} events");
 }
 
 // ---------------------------------------------------------------------------------------------- injected bugs

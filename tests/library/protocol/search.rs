@@ -343,6 +343,7 @@ fn messages_in_flight_are_what_the_search_says() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn bounds_are_respected() {
     let setup = setup("raft", &[]);
     let end = |rows: &[(&str, &str)], until: &str| run(&setup, until, &bounds(&setup, rows), 1, 10_000).1;
