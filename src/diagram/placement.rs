@@ -41,6 +41,8 @@ pub const LARGE_CHAR_COLUMNS: u16 = 4;
 pub const CLIENT_COLUMNS: u16 = 7;
 /// The number of clients that have priority over larger cards.
 const PRIORITY_CLIENTS: u16 = 2;
+/// The number of places for clients along each side. A tall card can cover the first two.
+const CLIENTS_PER_SIDE: u16 = 3;
 /// The minimum width of a client's reply.
 const MIN_REPLY_COLUMNS: u16 = 14;
 /// The width of the mark before a row that is cut off.
@@ -345,8 +347,8 @@ impl Placement {
         }
     }
 
-    /// The areas that a client can have: the two upper corners, and those just below them.
-    fn client_corners(&self, sizes: &RequiredSizes) -> [Area; 4] {
+    /// The areas that a client can have: the two upper corners, and then those below them.
+    fn client_corners(&self, sizes: &RequiredSizes) -> Vec<Area> {
         let has_icon = self.scale > 0;
         let icon_columns = if has_icon { CLIENT_COLUMNS + 1 } else { 0 };
         let columns = icon_columns + sizes.request_width.max(MIN_REPLY_COLUMNS);
@@ -354,8 +356,9 @@ impl Placement {
 
         let left = Area { column: self.area.column + 1, row: self.area.row, columns, rows };
         let right = Area { column: left.column + self.area.columns.saturating_sub(2 + columns), ..left };
-        let second_row = self.area.row + rows;
-        [left, right, Area { row: second_row, ..left }, Area { row: second_row, ..right }]
+        let tops = (0..CLIENTS_PER_SIDE).map(|index| self.area.row + index * rows);
+        let corners = tops.flat_map(|row| [Area { row, ..left }, Area { row, ..right }]);
+        corners.filter(|corner| self.area.contains(corner)).collect()
     }
 
     /// Places the nodes in rows, or as chips in a single row.

@@ -65,6 +65,8 @@ fn field_label(name: &str, value: &Datum, brief: &dyn Fn(&Datum) -> String) -> S
     match value {
         Datum::Nothing if name == "value" => String::from(NO_OP),
         Datum::Store(store) if store.iter().next().is_none() => String::from("empty"),
+        // Without its key, the value would read as a version number.
+        Datum::Store(store) if store.iter().all(|(key, _)| &**key != ACCOUNT) => value.to_string(),
         Datum::Entries(entries) => list_entries(entries, brief),
         _ => brief(value),
     }

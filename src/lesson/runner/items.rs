@@ -135,8 +135,14 @@ impl Runner {
         if is_chinese { Span::plain(label) } else { Span::plain(format!("{label} ")) }
     }
 
+    /// The exam question, or its answer. The question is about the correct protocol, which the picture may not show.
     fn exam_items(&self) -> Vec<SheetItem> {
-        self.exam().into_iter().map(|(tone, blocks)| SheetItem::new(tone, blocks)).collect()
+        let mut items = Vec::new();
+        if self.page == Page::Exam && !self.facts().broken.is_empty() {
+            items.push(SheetItem::plain(Tone::Was, self.language.catalog().get("exam.broken-run")));
+        }
+        items.extend(self.exam().into_iter().map(|(tone, blocks)| SheetItem::new(tone, blocks)));
+        items
     }
 
     /// The answer to the exam question, or else the lesson's objective, and the buttons to continue and to leave.

@@ -68,17 +68,25 @@ fn outcome_phase(mut round: Round, number: u64, participants: NodeSet, facts: &F
 
     let finished = participants.iter().filter(|node| is_finished(*node, number, facts)).count();
     let count = Count::new("tracker.count-finished", finished, participants.len());
-    let round = round.at(OUTCOME_PHASE, Some(count));
+    round = round.at(OUTCOME_PHASE, Some(count));
     if finished == participants.len() {
         return round.done();
     }
 
     let decision = if commits { &COMMIT } else { &ABORT };
     let is_coordinator_down = !facts.nodes[coordinator::ID.index()].up;
-    if is_coordinator_down && participants.iter().any(|node| must_ask(node, number, decision, facts)) {
-        return round.stuck("tracker.blocked".into());
+    let blocked: NodeSet =
+        participants.iter().filter(|node| must_ask(*node, number, decision, facts)).collect();
+    if !is_coordinator_down || blocked.is_empty() {
+        return round;
     }
-    round
+
+    // An abort is not persisted, so nothing shows that the coordinator has decided until a participant has aborted.
+    let has_aborted = |node| server(node, facts).state_name(number) == Some("abort");
+    if !commits && !participants.iter().any(has_aborted) {
+        round = round.at(VOTE_PHASE, None);
+    }
+    round.stuck(UiText::plain("tracker.blocked").with("names", blocked))
 }
 
 /// Whether a participant is done with a closed transaction: it is not in doubt, and no late Prepare can make it so.

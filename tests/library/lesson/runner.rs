@@ -227,3 +227,19 @@ fn a_lesson_continues_where_it_was_left() {
     again.resume(&record);
     assert_eq!(again.position().task, 0, "what the lesson has no longer is forgotten");
 }
+
+#[test]
+fn an_exam_question_says_when_its_picture_shows_a_bug() {
+    for (name, has_bug) in [("raft-commit", true), ("raft-replicate", false)] {
+        let file = std::fs::read(format!("{}/lessons/raft/{name}.toml", env!("CARGO_MANIFEST_DIR"))).unwrap();
+        let lesson = Arc::new(Lesson::read(&file).unwrap());
+        let mut runner = Runner::new(lesson.clone(), Language::En).unwrap();
+        runner.go_to(lesson.tasks.len() - 1);
+        while runner.position().page != Page::Exam {
+            runner.advance().unwrap();
+        }
+
+        let first_line = plain(&runner.items()[0].blocks).concat();
+        assert_eq!(first_line.contains("injected bug"), has_bug, "{name}: {first_line}");
+    }
+}

@@ -64,7 +64,7 @@ fn the_phase_key_sends_only_the_request_that_opens_a_run() {
         let beats = lab(&app).facts.nodes.iter().flat_map(|node| &node.timers).any(|(timer, _)| timer.beats);
         assert_shows(
             &mut app,
-            if beats { "idle, apart from heartbeats." } else { "Nothing more will happen" },
+            if beats { "No phase is left, only heartbeats." } else { "Nothing more will happen" },
         );
         if entry.profile.name != "paxos" {
             assert_shows(&mut app, "Press c to send n1 a request.");
@@ -83,7 +83,7 @@ fn following_the_hints_shows_a_write_stall_in_the_minority_and_get_replaced() {
         ("c\r", "n1's client waits. Keep pressing →"),
         (
             "→→",
-            "It cannot reach n3, n4 and n5, so its client gets no reply. Press → to continue, or x, then enter, to heal.",
+            "n3, n4 and n5 are out of its reach, so its client gets no reply. Press → to continue, or x, then enter, to heal.",
         ),
         ("→→→x\r→", "Waiting will not shorten n1's log. Press c"),
         ("c\r→", "n1 and n2 replace x=1 with x=2 at index 1"),
@@ -201,7 +201,7 @@ fn a_log_repair_can_be_asked_about_until_a_client_starts_something_new() {
     assert!(labels(&app)[0].contains("still waiting") && !labels(&app).iter().any(|it| it == deletion));
     for (words, part) in [
         ("delete", "The deleted entry was from term 2"),
-        ("reject appendentries index 2", "its entry 2 was from term 2, and n1's was from term 3"),
+        ("reject appendentries index 2", "its entry at index 2 was from term 2, and n1's was from term 3"),
         ("lower nextindex", "n1 went further back"),
     ] {
         press(&mut app, &format!("/{words}\r"));

@@ -94,7 +94,7 @@ fn going_back_finds_the_phases_of_a_run_that_was_typed() {
 #[test]
 fn a_round_that_cannot_advance_says_what_is_missing() {
     for (protocol, keys, missing) in [
-        ("raft", "→→→x\rc\r→→", "It cannot reach n3, n4 and n5, so its client gets no reply."),
+        ("raft", "→→→x\rc\r→→", "n3, n4 and n5 are out of its reach, so its client gets no reply."),
         ("paxos", "3k4k5k1→→→", "n3, n4 and n5 are down."),
         ("two-phase-commit", "→→1k→→", "are blocked until the coordinator restarts"),
         ("passive", "3k1c\r→→", "n3 is down."),

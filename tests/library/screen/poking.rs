@@ -5,7 +5,7 @@ use crate::common::random::Numbers;
 use crate::common::tier::{by_tier, sample};
 use crate::screen::algorithm::wait_for;
 use crate::screen::driving::{home_lab, labels};
-use crate::screen::harness::{App, lab, press, screen, theme};
+use crate::screen::harness::{App, app, lab, press, screen, session, theme};
 use crate::screen::touch::{open, panel, tap};
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -406,13 +406,30 @@ fn no_successor_is_suggested_without_a_majority() {
 }
 
 #[test]
-fn a_blocked_transaction_says_what_it_waits_for() {
-    let mut app = home_lab("two-phase-commit", "→→→1kk→");
+fn a_blocked_transaction_names_the_participants_that_wait() {
+    for (keys, blocked) in [("→→→1kk→", "n2 and n3 are"), ("→→→ 1kk→→", "n2 is")] {
+        let shown = words(&mut home_lab("two-phase-commit", keys), NORMAL);
+        assert!(
+            shown.contains(&format!("cannot advance: {blocked} blocked until the coordinator")),
+            "{shown}"
+        );
+    }
+}
+
+#[test]
+fn an_idle_leader_says_what_would_commit_an_entry_of_an_earlier_term() {
+    let lines = ["fire n1 election", "settle", "request n1 x=1", "crash n1", "settle", "fire n2 election"];
+    let mut app = app(session("raft", &[], &lines), Language::En);
+    press(&mut app, &"→".repeat(10));
     let shown = words(&mut app, NORMAL);
-    assert!(
-        shown.contains("Transaction 1 cannot advance: the participants are blocked until the coordinator"),
-        "{shown}"
-    );
+    assert!(shown.contains("Heartbeats will not commit entry 1. Press c"), "{shown}");
+}
+
+#[test]
+fn the_tracker_shows_no_abort_that_no_node_has_seen() {
+    let mut app = home_lab("two-phase-commit", "→→1k");
+    let shown = words(&mut app, NORMAL);
+    assert!(shown.contains("Vote ▸ ✗ blocked"), "{shown}");
 }
 
 #[test]

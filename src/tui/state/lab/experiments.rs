@@ -191,6 +191,19 @@ impl Lab {
         Some(UiText::plain("phase.idle-surplus").with("other", follower))
     }
 
+    /// In an idle cluster, says that the leader's last entry stays uncommitted if it is from an earlier term.
+    pub(super) fn earlier_term_advice(&self) -> Option<UiText> {
+        let leader = self.facts.newest_leader().filter(|leader| leader.id == self.recipient().node)?;
+        let Datum::Entries(entries) = leader.read(leader.profile.log?.whole()) else { return None };
+
+        let index = entries.last_index();
+        let is_of_earlier_term = entries.log().term_at(index)? < leader.epoch;
+        if index == 0 || !is_of_earlier_term || leader.is_final(index) {
+            return None;
+        }
+        Some(UiText::plain("phase.idle-earlier-term").with("index", index))
+    }
+
     /// Whether one of the last steps replaced an entry.
     fn has_just_repaired(&self) -> bool {
         let timeline = Timeline::of(self.session.history());

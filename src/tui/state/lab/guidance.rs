@@ -111,7 +111,7 @@ impl Lab {
     /// Says that waiting would change nothing, and what to do instead.
     pub(crate) fn idle_advice(&self) -> UiText {
         if !self.shows_trace()
-            && let Some(advice) = self.surplus_advice()
+            && let Some(advice) = self.surplus_advice().or_else(|| self.earlier_term_advice())
         {
             return advice;
         }

@@ -271,13 +271,8 @@ impl Map<'_, '_> {
         let Some(size) = self.size_text(members) else { return };
         let cards = members.iter().filter_map(|node| self.seat(node));
         let center = self.outer_part(cards.reduce(Rect::union).unwrap_or(self.area));
-        let prefix = match partition.border {
-            Border::Letters => format!("{} = ", letter_of(group)),
-            _ => String::new(),
-        };
 
-        for wording in Wording::LONGEST_FIRST {
-            let text = format!("{prefix}{}", wording.format(&size, self.painter.catalog));
+        for text in self.side_labels(partition, group, &size) {
             for clearance in [Clearance::OffEveryLink, Clearance::Apart, Clearance::OffLines] {
                 let spot = self.spot_near(center, &text, |spot| {
                     partition.is_on_side(spot, group) && self.has_clearance(spot, clearance, every_link)
@@ -287,6 +282,21 @@ impl Map<'_, '_> {
                 }
             }
         }
+    }
+
+    /// The ways to write the size of a group, the most informative first. Without a line, the label may stand next to
+    /// another group's card, so it has the group's letter and, if there is room, its nodes.
+    fn side_labels(&self, partition: &Partition, group: usize, size: &UiText) -> Vec<String> {
+        let sizes = Wording::LONGEST_FIRST.map(|wording| wording.format(size, self.painter.catalog));
+        if !matches!(partition.border, Border::Letters) {
+            return sizes.into();
+        }
+
+        let letter = letter_of(group);
+        let nodes: Vec<String> = partition.groups[group].iter().map(|node| node.to_string()).collect();
+        let with_nodes = sizes.iter().map(|size| format!("{letter} ({}) = {size}", nodes.join(" ")));
+        let without_nodes = sizes.iter().map(|size| format!("{letter} = {size}"));
+        with_nodes.chain(without_nodes).collect()
     }
 
     /// A cell in the outer part of a group's area. In the middle of the map, its label would seem to be about a message.

@@ -200,6 +200,17 @@ fn a_blocked_participant_does_not_block_the_others() {
 }
 
 #[test]
+fn a_deposed_leader_is_not_said_to_answer_its_client() {
+    let stale = "fire n1 election; settle; request n1 x=1; deliver n1>n2; cut n1 | n2,n3; settle; \
+                 fire n2 election; settle; request n2 x=2; settle";
+    let text = show("raft nodes=3", stale, "why-not commit n1 1");
+    assert_says(&text, "n1 will step down without answering its client", "will be committed");
+
+    let clients = show("raft nodes=3", &format!("{stale}; heal; run 1s"), "clients");
+    assert!(clients.contains("no reply"), "{clients}");
+}
+
+#[test]
 fn a_follower_commits_no_further_than_a_message_checks() {
     let given = "given n1 1,3,3 leader commit=3 next_index=n2:4,n3:1 match_index=n2:3;n2 1,3,3;n3 1,2,2";
     let commands = format!("{given}; fire n1 heartbeat; deliver n1>n3");

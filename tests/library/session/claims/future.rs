@@ -10,9 +10,10 @@ use synod::search::{self, Bounds, Search, Verdict};
 use synod::sim::{Simulation, Step};
 
 /// The sentences that may say "can", "cannot", "will" or "would". [`holds`], `obstacles` and `trials` check them.
-pub const PREDICTIONS: [&str; 43] = [
+pub const PREDICTIONS: [&str; 44] = [
     "why-not.trial-violates",
     "why-not.then-commits",
+    "why-not.then-commits-deposed",
     "why-not.then-deletes",
     "why-not.then-chosen",
     "why-not.then-other-chosen",

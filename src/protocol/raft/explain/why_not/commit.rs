@@ -161,7 +161,7 @@ pub(super) fn why_not_commit(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle
 
     // 3. What happens if the cluster runs on.
     let is_in_any_log = servers(facts).any(|other| other.last_index() >= index);
-    let trial_run = if is_in_any_log { Some(trial(raft, index)) } else { None };
+    let trial_run = if is_in_any_log { Some(trial(raft, index, facts)) } else { None };
 
     // A trial reports the deletion of the entry at its own position. That goes first, unless step 1 has predicted it.
     if is_doomed {
@@ -251,13 +251,18 @@ fn stale_leadership(raft: &Raft, facts: &Facts) -> Option<Obstacle> {
 }
 
 /// Runs a copy of the cluster to see whether a server commits an index, or deletes the entry that it has there.
-fn trial(raft: &Raft, index: u64) -> Obstacle {
+fn trial(raft: &Raft, index: u64, facts: &Facts) -> Obstacle {
     let node = raft.id;
+    let old_term = raft.term();
+    let has_client = facts.clients.has_pending(node);
     let old_digest = raft.disk.log.digest_at(index);
 
     let goal = move |after: &NodeFacts, _: &SafetyHistory| {
         let has_committed = after.id == node && after.of::<Raft>().commit_index >= index;
-        if has_committed { Some(about_entry("why-not.then-commits", node, index)) } else { None }
+        // A leader that moves on to a later term abandons its clients.
+        let has_left_client = has_client && after.epoch > old_term;
+        let key = if has_left_client { "why-not.then-commits-deposed" } else { "why-not.then-commits" };
+        if has_committed { Some(about_entry(key, node, index)) } else { None }
     };
     let loss = move |after: &NodeFacts, _: &SafetyHistory| {
         let has_deleted = after.id == node
