@@ -315,6 +315,11 @@ fn adds_to(other: &Statement, main: &Statement) -> bool {
         return !other.follows_any(main.rule.as_slice());
     }
 
+    // A node that has just given something up no longer waits for what it was counting.
+    if other.weight == Weight::Tally && main.weight == Weight::Loss && is_action_of_same_nodes(other, main) {
+        return false;
+    }
+
     // That a node ignored a message matters only if nothing else happened.
     let is_ignored_message = other.rule.is_some() && other.weight == Weight::Ignored;
     !is_ignored_message || main.weight == Weight::Ignored

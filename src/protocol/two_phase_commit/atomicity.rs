@@ -1,16 +1,17 @@
-//! Atomicity: all participants of a transaction do their part, or none does.
+//! Atomicity: all participants of a transaction commit it, or no node does.
 //!
 //! Precisely: no participant commits what another has aborted, and one that does not know a transaction that others
-//! committed counts as having aborted it. Only the participants named in a transaction are checked.
+//! committed counts as having aborted it. Nor may all participants abort what the coordinator has committed. Only the
+//! participants named in a transaction are checked.
 //!
 //! A [`Change`] is one node before and after a step. The [`SafetyHistory`] remembers what nodes have since
 //! overwritten or lost. A [`Witness`] holds the named values that the text of a violation quotes, so a check returns
 //! `None` if its guarantee holds. The function given to `against` finds the earlier events that a violation
 //! contradicts.
 
-use super::{Server, TransactionState, fields::TRANSACTIONS};
+use super::{Server, TransactionState, coordinator, fields::TRANSACTIONS};
 use crate::model::{
-    Change, Digest, Guarantee, NodeFacts, NodeSet, Record, SafetyHistory, SharedMap, Witness,
+    Change, Digest, Guarantee, NodeFacts, NodeId, NodeSet, Record, SafetyHistory, SharedMap, Witness,
 };
 
 /// The atomicity check.
@@ -78,7 +79,7 @@ pub(super) fn record(history: &mut SafetyHistory, change: &Change<'_>) {
     }
 }
 
-/// Looks for a transaction that one participant has committed and another can no longer commit. Only the transactions
+/// Looks for a transaction that one node has committed and a participant can no longer commit. Only the transactions
 /// that the step has changed are checked.
 fn check_atomicity(change: &Change<'_>, history: &SafetyHistory) -> Option<Witness> {
     let (before, after) = change.of::<Server>();
@@ -91,17 +92,33 @@ fn check_atomicity(change: &Change<'_>, history: &SafetyHistory) -> Option<Witne
     nodes.push(change.after.clone());
     for number in changed {
         let Some(outcome) = history.of::<Outcomes>().get(number) else { continue };
-        for other in nodes.iter().filter(|node| outcome.participants.contains(node.id)) {
-            if !can_commit(other, number)
-                && let Some(committer) = outcome.committed_by.iter().find(|node| *node != other.id)
-            {
-                return Some(vec![
-                    ("node", committer.into()),
-                    ("other", other.id.into()),
-                    ("transaction", number.into()),
-                ]);
-            }
+        if let Some((committer, other)) = disagreement(outcome, number, &nodes) {
+            return Some(vec![
+                ("node", committer.into()),
+                ("other", other.into()),
+                ("transaction", number.into()),
+            ]);
         }
+    }
+    None
+}
+
+/// A node that has committed a transaction, and a participant that cannot.
+fn disagreement(outcome: &Outcome, number: u64, nodes: &[NodeFacts]) -> Option<(NodeId, NodeId)> {
+    let participants = nodes.iter().filter(|node| outcome.participants.contains(node.id));
+    let unable: Vec<NodeId> =
+        participants.filter(|node| !can_commit(node, number)).map(|node| node.id).collect();
+    for other in &unable {
+        if let Some(committer) = outcome.committed_by.iter().find(|node| node != other) {
+            return Some((committer, *other));
+        }
+    }
+
+    // If all participants abort, they agree with each other, but perhaps not with the coordinator.
+    let have_all_aborted = outcome.committed_by.is_empty() && unable.len() == outcome.participants.len();
+    let coordinator = nodes.iter().find(|node| node.id == coordinator::ID)?;
+    if have_all_aborted && coordinator.of::<Server>().disk.has_committed(number) {
+        return Some((coordinator.id, *unable.last()?));
     }
     None
 }

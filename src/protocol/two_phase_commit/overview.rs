@@ -69,6 +69,10 @@ fn outcome_phase(mut round: Round, number: u64, participants: NodeSet, facts: &F
     let finished = participants.iter().filter(|node| is_finished(*node, number, facts)).count();
     let count = Count::new("tracker.count-finished", finished, participants.len());
     round = round.at(OUTCOME_PHASE, Some(count));
+    let aborted: NodeSet = participants.iter().filter(|node| has_aborted(*node, number, facts)).collect();
+    if commits && !aborted.is_empty() {
+        return round.stuck(UiText::plain("tracker.aborted-anyway").with("names", aborted));
+    }
     if finished == participants.len() {
         return round.done();
     }
@@ -82,11 +86,14 @@ fn outcome_phase(mut round: Round, number: u64, participants: NodeSet, facts: &F
     }
 
     // An abort is not persisted, so nothing shows that the coordinator has decided until a participant has aborted.
-    let has_aborted = |node| server(node, facts).state_name(number) == Some("abort");
-    if !commits && !participants.iter().any(has_aborted) {
+    if !commits && aborted.is_empty() {
         round = round.at(VOTE_PHASE, None);
     }
     round.stuck(UiText::plain("tracker.blocked").with("names", blocked))
+}
+
+fn has_aborted(node: NodeId, number: u64, facts: &Facts) -> bool {
+    server(node, facts).state_of(number) == Some(TransactionState::Abort)
 }
 
 /// Whether a participant is done with a closed transaction: it is not in doubt, and no late Prepare can make it so.

@@ -426,6 +426,22 @@ fn an_idle_leader_says_what_would_commit_an_entry_of_an_earlier_term() {
 }
 
 #[test]
+fn participants_that_all_abort_a_committed_transaction_violate_atomicity() {
+    let lines = ["request n1 n2-=30 n3+=30", "step 4", "cut n1 | n2,n3", "run 1s"];
+    let mut app = app(session("two-phase-commit", &["abort-alone"], &lines), Language::En);
+    let shown = words(&mut app, NORMAL);
+    assert!(shown.contains("✗ Atomicity"), "{shown}");
+    assert!(shown.contains("Commit ▸ ✗ n2 and n3 aborted it"), "{shown}");
+}
+
+#[test]
+fn a_ballot_that_its_own_proposer_replaced_is_not_called_preempted() {
+    let lines = ["request n1 X", "step 3", "fire n1 retry", "deliver n1>n2 prepare", "deliver n1>n3 prepare"];
+    let shown = words(&mut app(session("paxos", &[], &lines), Language::En), NORMAL);
+    assert!(shown.contains("n1 no longer runs it") && !shown.contains("preempted"), "{shown}");
+}
+
+#[test]
 fn the_tracker_shows_no_abort_that_no_node_has_seen() {
     let mut app = home_lab("two-phase-commit", "→→1k");
     let shown = words(&mut app, NORMAL);

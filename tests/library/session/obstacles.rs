@@ -69,7 +69,7 @@ fn a_commit_outlives_the_memory_of_its_leader() {
 fn a_link_is_cut_since_it_was_last_up() {
     let commands = "fire n1 election; settle; cut n1 | n2,n3; request n1 x=1; settle; cut n1 | n2 | n3";
     let answer = printed("raft", commands, "why-not commit n1 1");
-    assert_explains(&answer, &["cut since step 10", "Waiting another second does not help"], "since step 14");
+    assert_explains(&answer, &["cut since step 10", "Waiting did not help in a trial run"], "since step 14");
 }
 
 #[test]

@@ -14,7 +14,7 @@ use crate::model::overview::{
     Count, Grid, GridColumn, NodeRow, NodeTable, Overview, Round, RoundKind, Source, StateCell, StateColumn,
     Tile, Tone,
 };
-use crate::model::{AnyEnvelope, Ballot, Command, Datum, Facts, NodeFacts, NodeSet, UiText};
+use crate::model::{AnyEnvelope, Ballot, Command, Datum, Facts, NodeFacts, NodeId, NodeSet, UiText};
 use crate::protocol::paxos::message::{ACCEPTED, PROMISE, PROPOSE, REFUSE};
 use crate::protocol::paxos::{Paxos, Phase, Proposer, RETRY};
 use std::collections::{BTreeMap, BTreeSet};
@@ -221,9 +221,14 @@ fn after_phase_1(mut round: Round, ballot: Ballot, value: &Command, facts: &Fact
 /// Marks a round as stuck if higher promises have preempted its ballot, or if its proposer has abandoned it.
 fn mark_if_stuck(round: Round, ballot: Ballot, facts: &Facts) -> Round {
     let voters = ballots(facts.safety()).voters(ballot);
-    if let Some(blockers) = blockers(ballot, voters, facts, promised) {
+    // A proposer's own retry does not count as a rival.
+    let is_rival = |node: NodeId| {
+        promised(&facts.nodes[node.index()]).is_some_and(|higher| higher.proposer != ballot.proposer)
+    };
+    let blockers = blockers(ballot, voters, facts, promised);
+    if let Some(blockers) = blockers.filter(|blockers| blockers.iter().any(is_rival)) {
         round.stuck(UiText::plain("tracker.preempted").with("names", blockers))
-    } else if is_alive(ballot, facts) {
+    } else if blockers.is_none() && is_alive(ballot, facts) {
         round
     } else {
         round.stuck(UiText::plain("tracker.abandoned").with("node", ballot.proposer))

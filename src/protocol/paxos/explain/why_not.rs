@@ -364,10 +364,14 @@ fn why_not_informed(node: NodeId, value: &Command, facts: &Facts) -> Vec<Obstacl
         *message.kind() == message::DECIDE && message.to() == node && message.field("value") == announced
     };
     let unannounced = UiText::plain("why-not.nobody-tells").with("node", node).with("value", value);
-    vec![Obstacle::First(vec![
-        vec![Obstacle::Message(Box::new(is_announcement))],
-        vec![Obstacle::Says(unannounced), Obstacle::Stopped(ballot.proposer)],
-    ])]
+    let mut silence = vec![Obstacle::Says(unannounced), Obstacle::Stopped(ballot.proposer)];
+
+    // Without a majority, the node cannot find out with a ballot of its own either.
+    let down = facts.down();
+    if facts.nodes.len() - down.len() < facts.config.quorum() {
+        silence.extend(down.iter().filter(|other| *other != ballot.proposer).map(Obstacle::Stopped));
+    }
+    vec![Obstacle::First(vec![vec![Obstacle::Message(Box::new(is_announcement))], silence])]
 }
 
 /// The acceptances of its ballot that a proposer has counted, and what became of the others.
