@@ -331,7 +331,7 @@ impl Session {
         if let Some(wait) = self.last_wait
             && wait.moment == moment
         {
-            // The copy numbers its moments anew.
+            // The copy renumbers its moments.
             past.last_wait = Some(Wait { moment: past.history.cursor(), ..wait });
         }
         past

@@ -198,7 +198,7 @@ fn invalid_number(error: &clap::Error, value: &str) -> Diagnostic {
         return Diagnostic::word("usage.value", value);
     };
 
-    // A wider type tells a negative or huge number from a text that is no number at all.
+    // A wider type tells a negative or huge number from a text that is not a number.
     let has_no_maximum = *range.end() == u64::MAX;
     let key = match value.parse::<i128>() {
         Err(error) if *error.kind() == IntErrorKind::InvalidDigit => "usage.not-a-number",

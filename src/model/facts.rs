@@ -196,6 +196,11 @@ impl Facts {
         self.nodes.iter().filter(|node| !node.up).map(|node| node.id).collect()
     }
 
+    /// Whether a majority of all nodes is up.
+    pub(crate) fn is_majority_up(&self) -> bool {
+        self.nodes.len() - self.down().len() >= self.config.quorum()
+    }
+
     /// Returns the nodes that are paused.
     pub fn paused(&self) -> NodeSet {
         self.nodes.iter().filter(|node| node.paused).map(|node| node.id).collect()

@@ -367,9 +367,8 @@ fn why_not_informed(node: NodeId, value: &Command, facts: &Facts) -> Vec<Obstacl
     let mut silence = vec![Obstacle::Says(unannounced), Obstacle::Stopped(ballot.proposer)];
 
     // Without a majority, the node cannot find out with a ballot of its own either.
-    let down = facts.down();
-    if facts.nodes.len() - down.len() < facts.config.quorum() {
-        silence.extend(down.iter().filter(|other| *other != ballot.proposer).map(Obstacle::Stopped));
+    if !facts.is_majority_up() {
+        silence.extend(facts.down().iter().filter(|other| *other != ballot.proposer).map(Obstacle::Stopped));
     }
     vec![Obstacle::First(vec![vec![Obstacle::Message(Box::new(is_announcement))], silence])]
 }

@@ -83,10 +83,8 @@ impl Lab {
     /// Suggests that a node takes over from a crashed proposer.
     fn takeover_hint(&self, successor: NodeId) -> Option<UiText> {
         // Messages in flight may still choose the old value, but a new ballot needs a majority that is up.
-        let down = self.facts.down();
-        let nodes_up = self.facts.nodes.len() - down.len();
-        if nodes_up < self.facts.config.quorum() {
-            return down.iter().next().map(|node| node_hint("hint.no-majority", node));
+        if !self.facts.is_majority_up() {
+            return self.facts.down().iter().next().map(|node| node_hint("hint.no-majority", node));
         }
         Some(node_hint("hint.successor", successor))
     }
@@ -194,10 +192,10 @@ impl Lab {
     /// In an idle cluster, says that the leader's last entry stays uncommitted if it is from an earlier term.
     pub(super) fn earlier_term_advice(&self) -> Option<UiText> {
         let leader = self.facts.newest_leader().filter(|leader| leader.id == self.recipient().node)?;
-        let Datum::Entries(entries) = leader.read(leader.profile.log?.whole()) else { return None };
+        let log = log_of_entries(leader)?;
 
-        let index = entries.last_index();
-        let is_of_earlier_term = entries.log().term_at(index)? < leader.epoch;
+        let index = log.last_index();
+        let is_of_earlier_term = log.term_at(index)? < leader.epoch;
         if index == 0 || !is_of_earlier_term || leader.is_final(index) {
             return None;
         }
@@ -292,13 +290,16 @@ impl Lab {
     /// Finds a follower in the leader's term whose log continues after the end of the leader's.
     fn surplus_entry(&self) -> Option<SurplusEntry> {
         let leader = self.facts.newest_leader().filter(|leader| leader.up)?;
-        // A protocol whose log consists of slots has no such repair.
-        let log_field = leader.profile.log?;
-        let Datum::Entries(entries) = leader.read(log_field.whole()) else { return None };
-        let leader_log = entries.log();
+        let leader_log = log_of_entries(leader)?;
 
         let mut followers = self.facts.nodes.iter().filter(|node| node.up && node.epoch == leader.epoch);
-        let follower = followers.find(|node| node.log().is_some_and(|log| extends(&log, leader_log)))?;
+        let follower = followers.find(|node| node.log().is_some_and(|log| extends(&log, &leader_log)))?;
         Some(SurplusEntry { leader: leader.id, follower: follower.id })
     }
+}
+
+/// A node's log, unless that consists of slots, which have no terms and need no repair.
+fn log_of_entries(node: &NodeFacts) -> Option<Log> {
+    let Datum::Entries(entries) = node.read(node.profile.log?.whole()) else { return None };
+    Some(entries.log().clone())
 }
