@@ -13,6 +13,7 @@ use crate::catalog;
 use crate::i18n::MessageCatalog;
 use crate::model::{Answer, Clients, Command, Event, NodeId, NodeSet, Request, Rule, UiText};
 use crate::protocol::news::is_rejection;
+use crate::pseudocode::ChangedCheck;
 use crate::sim::Step;
 use narrator::Narrator;
 
@@ -98,10 +99,28 @@ impl Account {
     pub fn in_scene(step: &Step, scene: &Scene<'_>) -> Account {
         let mut account = Account::of(step);
         (Narrator::of(scene.cluster.profile()).add_context)(&mut account, scene);
+        account.replace_changed_checks(scene);
         event::explain_restart(&mut account, scene);
         event::explain_heal(&mut account, scene);
         account.omit_unheard_replies(scene.cluster.clients());
         account
+    }
+
+    /// Replaces each cause that cites a check which an injected bug has changed, unless a bug has acted in the step.
+    fn replace_changed_checks(&mut self, scene: &Scene<'_>) {
+        if self.step.reasons.iter().any(|reason| reason.broken.is_some() || reason.is_secret()) {
+            return;
+        }
+
+        for action in &mut self.actions {
+            let Some(rule) = action.rule else { continue };
+            let Some(check) = ChangedCheck::behind(rule, || scene.cluster.facts()) else { continue };
+            let key = match check {
+                ChangedCheck::Skipped(_) => "account.check-skipped",
+                ChangedCheck::Miscounted(_) => "account.miscounted",
+            };
+            action.set("name", check.bug_name()).set_cause(key);
+        }
     }
 
     /// The actions that are worth a clause of their own.
@@ -127,11 +146,22 @@ impl Account {
 
     /// What the step did, in one sentence.
     pub fn summary(&self, catalog: &MessageCatalog) -> String {
-        let mut outcome = self.main().outcome(Form::Brief);
-        if !self.replies.is_empty() && outcome.can_take_addition() {
+        let main = self.main();
+        let mut outcome = main.outcome(Form::Brief);
+        if self.has_reply_to(main) && outcome.can_take_addition() {
             outcome.mention_reply();
         }
         outcome.render(catalog)
+    }
+
+    /// Whether the step answers a client with the result of this statement.
+    fn has_reply_to(&self, statement: &Statement) -> bool {
+        // A slot that closes a gap also lets the clients of later slots be answered, which does not count.
+        if statement.value("slot").is_truthy() {
+            self.replies.iter().any(|command| *statement.value("value") == command.into())
+        } else {
+            !self.replies.is_empty()
+        }
     }
 
     /// Every change that the step made, or else its summary.

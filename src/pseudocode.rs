@@ -9,8 +9,10 @@ use include_dir::{Dir, File, include_dir};
 use serde::Deserialize;
 use std::sync::LazyLock;
 
+mod changed_checks;
 mod trace;
 
+pub(crate) use changed_checks::ChangedCheck;
 pub use trace::{Mark, StepTrace};
 
 static FILES: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/assets/pseudocode");

@@ -155,12 +155,15 @@ impl Candidates {
         candidates
     }
 
-    /// Whether some news would be cut off if the outcome and its cause took a sentence each.
+    /// Whether some news would be cut off if the outcome and its cause took a sentence each. The cause of a violation
+    /// matters more than any news.
     fn is_crowded(&self) -> bool {
-        let before_news =
-            usize::from(self.violation.is_some()) + usize::from(self.specific_consequence.is_some());
+        if self.violation.is_some() || self.news.is_empty() {
+            return false;
+        }
+        let before_news = usize::from(self.specific_consequence.is_some());
         let room = MAX_SENTENCES - OPENING_SENTENCES;
-        !self.news.is_empty() && before_news + self.news.len() > room
+        before_news + self.news.len() > room
     }
 
     /// The candidates, of which the first `room` will be shown.
@@ -335,14 +338,7 @@ fn is_action_of_same_nodes(other: &Statement, main: &Statement) -> bool {
 fn has_caused_reply(main: &Statement, accounts: &[Account]) -> bool {
     let outcome = main.outcome(Form::Full);
     let source = accounts.iter().find(|account| account.main().outcome(Form::Full).says_the_same(&outcome));
-    let Some(account) = source else { return false };
-
-    // A slot that closes a gap also lets the clients of later slots be answered, which does not count.
-    if main.value("slot").is_truthy() {
-        account.replies.iter().any(|command| *main.value("value") == command.into())
-    } else {
-        !account.replies.is_empty()
-    }
+    source.is_some_and(|account| account.has_reply_to(main))
 }
 
 /// Names the nodes that replied to a client, if any did.

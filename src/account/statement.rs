@@ -279,6 +279,11 @@ impl Statement {
         self.source == Source::Rule && self.follows(rule)
     }
 
+    /// Whether a narrator has set this outcome.
+    pub(super) fn has_outcome(&self, key: &str) -> bool {
+        self.outcome == Some(key)
+    }
+
     /// The argument with this name, or [`Datum::Nothing`].
     pub fn value(&self, name: &str) -> &Datum {
         sentence::value(&self.wording.values, name)

@@ -9,7 +9,7 @@
 //! needs 1 more", and the [`NodeTable`] shows each node's role, term and log. A [`Headline`] is one line in the list
 //! of past events, such as "n1 became leader".
 
-use super::{AnyEnvelope, Facts, NodeId, NodeSet, UiText};
+use super::{AnyEnvelope, Facts, NodeId, NodeSet, Rule, UiText};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
@@ -218,6 +218,14 @@ impl Count {
     /// Creates a count toward the cluster's quorum.
     pub(crate) fn of_cluster(key: &'static str, have: usize, facts: &Facts) -> Count {
         Count::new(key, have, facts.config.quorum()).among(facts.nodes.len())
+    }
+
+    /// Says that the quorum is that of a correct node, if an injected bug breaks the rule that requires it.
+    pub(crate) fn required_by(mut self, rule: &Rule, facts: &Facts) -> Count {
+        if rule.breakages.iter().any(|bug| facts.broken.contains(bug)) {
+            self.key = "tracker.count-bug";
+        }
+        self
     }
 
     /// Creates a count toward a majority of each configuration, the old one first.

@@ -11,6 +11,7 @@ use super::{Findings, Past};
 use crate::i18n::Language;
 use crate::model::rule::{RECORDED, SUSPECTED};
 use crate::model::{Ballot, Datum, InjectedBug, Reason, UiText};
+use crate::pseudocode::ChangedCheck;
 
 /// The names of the rules that a learner is least likely to expect.
 const SURPRISES: [&str; 27] = [
@@ -87,6 +88,17 @@ impl Deed {
         Some(Deed { step, reason: reason.clone(), question, answer })
     }
 
+    /// Keeps the answer from citing a check that the node has not made.
+    fn mention(&mut self, check: ChangedCheck) {
+        let remark = |key| UiText::plain(key).with("name", check.bug_name()).with("moment", self.step);
+        match check {
+            ChangedCheck::Skipped(_) => self.answer.insert(0, remark("why.check-skipped")),
+            ChangedCheck::Miscounted(_) => {
+                self.answer = vec![remark("why.miscounted").with("node", self.reason.value("node"))];
+            }
+        }
+    }
+
     /// Whether a learner is unlikely to have expected the deed.
     pub(crate) fn is_surprise(&self) -> bool {
         self.reason.broken.is_some() || SURPRISES.contains(&self.reason.rule.name)
@@ -112,7 +124,16 @@ impl Past<'_> {
         // Next to a broken rule, the usual reasons for the other rules may not hold.
         let is_irregular = step.reasons.iter().any(|reason| reason.broken.is_some() || reason.is_secret());
         let make_deed = if is_irregular { Deed::of_bug } else { Deed::of_rule };
-        step.reasons.iter().filter_map(|reason| make_deed(step_number, reason, protocol)).collect()
+        let mut deeds: Vec<Deed> =
+            step.reasons.iter().filter_map(|reason| make_deed(step_number, reason, protocol)).collect();
+
+        for deed in deeds.iter_mut().filter(|deed| deed.reason.broken.is_none()) {
+            let facts = || self.cluster_after(step_number).facts();
+            if let Some(check) = ChangedCheck::behind(deed.reason.rule, facts) {
+                deed.mention(check);
+            }
+        }
+        deeds
     }
 
     /// Why a step went as it did: the answer for its last surprise, or else for its last deed.

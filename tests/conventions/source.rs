@@ -312,9 +312,11 @@ fn no_todo_is_left() {
 
 /// Files above the protocols that may name one: the list of all protocols, the featured labs, the chapters of lessons, the questions
 /// of practice and for programs, and the exact outlook, which reasons about Raft and Paxos and runs their clusters. What-if knows how
-/// the nodes of each protocol come to lead, and when a request is complete. The narrators know the rules of each protocol.
-const MAY_NAME: [&str; 8] = [
+/// the nodes of each protocol come to lead, and when a request is complete. The narrators know the rules of each protocol, and
+/// so does the table of the checks that their causes cite.
+const MAY_NAME: [&str; 9] = [
     "src/account/narrator",
+    "src/pseudocode/changed_checks.rs",
     "src/what_if/",
     "src/search/exact",
     "src/catalog.rs",

@@ -17,6 +17,7 @@ use crate::model::text::distinct;
 use crate::model::{AnyEnvelope, Ballot, Command, Datum, Event, Facts, NodeFacts, NodeSet, UiText};
 use crate::protocol::multi_paxos::guarantees::slots;
 use crate::protocol::multi_paxos::rules as multi;
+use crate::protocol::paxos::explain::overview::blockers;
 use crate::protocol::paxos::fields::{ACCEPTED_VALUE, DECIDED};
 use crate::protocol::paxos::message::{ACCEPTED, PREPARE, PROMISE as PROMISE_MESSAGE, PROPOSE};
 #[allow(clippy::wildcard_imports, reason = "a narrator names most rules of its protocol")]
@@ -101,6 +102,7 @@ fn refine_late_promise(account: &mut Account) {
 /// Chooses the wordings of Multi-Paxos that follow from the step alone.
 fn refine_multi(account: &mut Account) {
     refine_counts(account);
+    refine_repetition(account);
 
     if let Some(promise) = account.action_mut(&multi::PROMISE) {
         let is_empty = *promise.value("accepted") == Datum::Slots(Vec::new());
@@ -112,6 +114,20 @@ fn refine_multi(account: &mut Account) {
         && matches!(restart.value("accepted"), Datum::Slots(slots) if !slots.is_empty())
     {
         restart.set_cause("rule.paxos.restart.slots");
+    }
+}
+
+/// Tells a leader's new proposals after a timeout from those that it resends.
+fn refine_repetition(account: &mut Account) {
+    let Some(repetition) = account.action_mut(&multi::REPEAT) else { return };
+    if repetition.number("count") == 0 {
+        repetition.set_outcome("rule.multi-paxos.repeat.nothing");
+        repetition.weight = Weight::Tally;
+    }
+
+    // A waiting command needs a new slot only if its old one has another value.
+    for proposal in account.actions.iter_mut().filter(|action| action.follows(&FREE_CHOICE)) {
+        proposal.set_cause("rule.multi-paxos.free-choice.again");
     }
 }
 
@@ -335,6 +351,35 @@ fn conclude(statements: &mut Vec<Statement>, scene: &Scene<'_>) {
     prefer_adopted_values(statements);
     prefer_reported_values(statements);
     attach_late_promise(statements);
+    explain_hopeless_count(statements, scene);
+}
+
+/// Says so if a proposer counts the acceptances of a ballot that no majority can accept any more.
+fn explain_hopeless_count(statements: &mut [Statement], scene: &Scene<'_>) {
+    let Some(count) = statements.iter_mut().find(|statement| statement.follows(&ACCEPTED_MISSING)) else {
+        return;
+    };
+    let Datum::Ballot(ballot) = *count.value("ballot") else { return };
+    let facts = scene.cluster.facts();
+
+    let is_single_decree = facts.profile.purpose.one;
+    let voters = if is_single_decree {
+        ballots(facts.safety()).voters(ballot)
+    } else {
+        slots(facts.safety()).get(count.number("slot")).map(|slot| slot.voters(ballot)).unwrap_or_default()
+    };
+
+    if let Some(names) = blockers(ballot, voters, &facts, promise_of)
+        && scene.is_faultless()
+    {
+        count.set("names", names).set_outcome("rule.paxos.accepted-missing.hopeless");
+        count.set_cause("rule.paxos.accepted-missing.outbid");
+    }
+}
+
+/// The ballot that a node of either protocol has promised.
+fn promise_of(node: &NodeFacts) -> Option<Ballot> {
+    if let Some(Datum::Ballot(ballot)) = node.field("promised") { Some(ballot) } else { None }
 }
 
 /// Puts the promises that report a value before those that report none, because they decide what is proposed.

@@ -29,11 +29,24 @@ pub(super) static PASSIVE_NARRATOR: Narrator = Narrator {
     ..Narrator::PLAIN
 };
 
-pub(super) static ACTIVE_NARRATOR: Narrator = Narrator {
-    refine: |account| account.names_sent_messages = account.follows(&active::rules::SEND_TO_ALL),
-    add_context: introduce_new_replica,
-    ..Narrator::PLAIN
-};
+pub(super) static ACTIVE_NARRATOR: Narrator =
+    Narrator { refine: refine_active, add_context: introduce_new_replica, ..Narrator::PLAIN };
+
+fn refine_active(account: &mut Account) {
+    account.names_sent_messages = account.follows(&active::rules::SEND_TO_ALL);
+    name_conflicting_command(account);
+}
+
+/// Names the command that another replica has applied in the same place of its order.
+fn name_conflicting_command(account: &mut Account) {
+    let conflict = account.step.violations().iter().find(|violation| violation.guarantee == "same_order");
+    let Some(conflict) = conflict.cloned() else { return };
+
+    if let Some(execution) = account.action_mut(&active::rules::EXECUTE) {
+        execution.set("other", conflict.value("other")).set("rival", conflict.value("two"));
+        execution.set_cause("rule.active.execute.conflict");
+    }
+}
 
 /// A replica that went down before anything else happened is new to the cluster, and so starts up for the first time.
 fn introduce_new_replica(account: &mut Account, scene: &Scene<'_>) {
@@ -51,6 +64,10 @@ fn introduce_new_replica(account: &mut Account, scene: &Scene<'_>) {
 fn refine_passive(account: &mut Account) {
     let Some((before, after)) = account.step.change.clone() else { return };
 
+    // Another node may be the primary of a later view.
+    if before.status.doing == Activity::Leads && matches!(account.step.event, Event::Crash(_)) {
+        account.event.set("epoch", before.epoch).set_outcome("event.crash.in-view");
+    }
     if after.status.doing == Activity::Leads
         && let Some(restart) = account.action_mut(&RESTART)
     {
@@ -65,7 +82,10 @@ fn refine_passive(account: &mut Account) {
     if let Some(ack) = account.action_mut(&BACKUP_HAS)
         && Some(ack.number("number")) < waiting_write
     {
-        ack.weight = Weight::Tally;
+        // An Ack that a newer one has overtaken confirms nothing new.
+        if before.read(HEARD.whole()) != after.read(HEARD.whole()) {
+            ack.weight = Weight::Tally;
+        }
         account.mark_minor(&[&WAIT]);
     }
 

@@ -13,7 +13,7 @@ use crate::model::overview::{
 };
 use crate::model::{Ballot, Datum, Facts, NodeFacts, NodeSet, UiText};
 use crate::protocol::paxos::Ballots;
-use crate::protocol::paxos::explain::overview::{blockers, decide_phase};
+use crate::protocol::paxos::explain::overview::{blockers, count_replies, decide_phase};
 
 const BALLOT_PHASES: [&str; 3] = ["tracker.prepare", "tracker.promise", "tracker.leader"];
 const PROMISE_PHASE: usize = 1;
@@ -117,7 +117,7 @@ fn ballot_round(proposer: &Proposer, facts: &Facts) -> Round {
     let was_promised =
         !proposer.promises.is_empty() || facts.nodes.iter().any(|node| promised(node) == Some(ballot));
     if was_promised {
-        let count = Count::of_cluster("tracker.count-promises", proposer.promises.len(), facts);
+        let count = count_replies("tracker.count-promises", proposer.promises.len(), facts);
         round = round.at(PROMISE_PHASE, Some(count));
     }
     mark_if_preempted(round, ballot, NodeSet::default(), facts)
@@ -125,8 +125,8 @@ fn ballot_round(proposer: &Proposer, facts: &Facts) -> Round {
 
 /// Phase 2 in the leader's first open slot, or else in the last one that it knows to be decided, if that is its own.
 fn slot_round(leader: &MultiPaxos, proposer: &Proposer, facts: &Facts) -> Round {
-    let last_decided =
-        leader.decided.last_key_value().filter(|(slot, _)| has_proposed_in(**slot, proposer, facts));
+    let last_decided = leader.decided.last_key_value();
+    let last_decided = last_decided.filter(|(slot, (_, value))| has_proposed(proposer, **slot, value, facts));
     let current = proposer.slots.first_key_value().or(last_decided);
     let Some((&slot, (_, value))) = current else {
         return Round::new("tracker.next-slot".into(), Some(leader.id), &SLOT_PHASES).waiting();
@@ -144,13 +144,14 @@ fn slot_round(leader: &MultiPaxos, proposer: &Proposer, facts: &Facts) -> Round 
         return decide_phase(round, informed.count(), facts);
     }
 
-    let count = Count::of_cluster("tracker.count-accepted", voters.len(), facts);
+    let count = count_replies("tracker.count-accepted", voters.len(), facts);
     mark_if_preempted(round.at(PROPOSE_PHASE, Some(count)), proposer.ballot, voters, facts)
 }
 
-/// Whether a proposer has proposed a value for this slot with its current ballot.
-fn has_proposed_in(slot: u64, proposer: &Proposer, facts: &Facts) -> bool {
-    slots(facts.safety()).get(slot).is_some_and(|ballots| ballots.issued.get(proposer.ballot.key()).is_some())
+/// Whether a proposer has proposed this value for a slot with its current ballot.
+fn has_proposed(proposer: &Proposer, slot: u64, value: &SlotValue, facts: &Facts) -> bool {
+    let Some(ballots) = slots(facts.safety()).get(slot) else { return false };
+    ballots.issued.get(proposer.ballot.key()).is_some_and(|values| values.contains(value))
 }
 
 /// The table of nodes and slots. It shows the slots around `focus`, or else the last ones.
@@ -213,7 +214,11 @@ fn voters_of_highest_ballot(ballots: &Ballots<SlotValue>) -> NodeSet {
 fn tile(node: &NodeFacts, slot: u64) -> Option<Tile> {
     let server = node.of::<MultiPaxos>();
     let decided = server.decided.get(&slot);
-    let (ballot, value) = decided.or(server.disk.accepted.get(&slot))?;
+
+    // A node may accept a decided value again in a later ballot, which its tile then shows.
+    let accepted = server.disk.accepted.get(&slot);
+    let agreeing = accepted.filter(|(_, value)| decided.is_none_or(|(_, decision)| decision == value));
+    let (ballot, value) = agreeing.or(decided)?;
 
     let tile = Tile::entry(ballot.to_string(), Some(&label(value)), ballot.hue(), decided.is_some());
     Some(Tile { brief: Brief::Number(ballot.round), ..tile })

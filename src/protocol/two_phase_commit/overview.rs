@@ -7,7 +7,7 @@
 
 use super::fields::{BALANCE, LOCK};
 use super::message::{ABORT, COMMIT, PREPARE};
-use super::{Outcomes, PATIENCE, Server, TransactionState, coordinator, nodes_in_doubt};
+use super::{Outcomes, PATIENCE, Server, TransactionState, coordinator, nodes_in_doubt, rules};
 use crate::model::overview::{
     Brief, Count, NodeRow, NodeTable, Overview, Round, RoundKind, Source, StateCell, StateColumn, Tile,
     log_grid,
@@ -57,7 +57,8 @@ fn round(number: u64, facts: &Facts) -> Round {
     if !has_votes {
         return round;
     }
-    round.at(VOTE_PHASE, Some(Count::new("tracker.count-yes", open.yes.len(), participants.len())))
+    let count = Count::new("tracker.count-yes", open.yes.len(), participants.len());
+    round.at(VOTE_PHASE, Some(count.required_by(&rules::COMMIT, facts)))
 }
 
 /// The round of a transaction that the coordinator has closed. It lasts until all participants have finished, and is
@@ -69,31 +70,56 @@ fn outcome_phase(mut round: Round, number: u64, participants: NodeSet, facts: &F
     let finished = participants.iter().filter(|node| is_finished(*node, number, facts)).count();
     let count = Count::new("tracker.count-finished", finished, participants.len());
     round = round.at(OUTCOME_PHASE, Some(count));
-    let aborted: NodeSet = participants.iter().filter(|node| has_aborted(*node, number, facts)).collect();
-    if commits && !aborted.is_empty() {
-        return round.stuck(UiText::plain("tracker.aborted-anyway").with("names", aborted));
+    if let Some(disagreement) = disagreement(commits, number, participants, facts) {
+        return round.stuck(disagreement);
     }
     if finished == participants.len() {
         return round.done();
     }
 
-    let decision = if commits { &COMMIT } else { &ABORT };
-    let is_coordinator_down = !facts.nodes[coordinator::ID.index()].up;
-    let blocked: NodeSet =
-        participants.iter().filter(|node| must_ask(*node, number, decision, facts)).collect();
-    if !is_coordinator_down || blocked.is_empty() {
+    if facts.nodes[coordinator::ID.index()].up {
         return round;
     }
 
+    let uninformed: NodeSet =
+        participants.iter().filter(|node| is_uninformed(*node, number, facts)).collect();
+
     // An abort is not persisted, so nothing shows that the coordinator has decided until a participant has aborted.
-    if !commits && aborted.is_empty() {
+    let has_any_aborted =
+        participants.iter().any(|node| has_state(node, number, TransactionState::Abort, facts));
+    if !commits && !has_any_aborted && !uninformed.is_empty() {
         round = round.at(VOTE_PHASE, None);
+    }
+    mark_if_blocked(round, number, uninformed, facts)
+}
+
+/// Marks a round as stuck if participants have voted Yes and can only ask the coordinator, which is down.
+fn mark_if_blocked(round: Round, number: u64, uninformed: NodeSet, facts: &Facts) -> Round {
+    // A participant that has not voted yet may still vote No.
+    let blocked: NodeSet =
+        uninformed.iter().filter(|node| server(*node, facts).state_of(number).is_some()).collect();
+    if blocked.is_empty() || facts.broken.contains(&&rules::ABORT_ALONE) {
+        return round;
     }
     round.stuck(UiText::plain("tracker.blocked").with("names", blocked))
 }
 
-fn has_aborted(node: NodeId, number: u64, facts: &Facts) -> bool {
-    server(node, facts).state_of(number) == Some(TransactionState::Abort)
+/// Names the participants that have finished a transaction with another outcome than the coordinator's.
+fn disagreement(commits: bool, number: u64, participants: NodeSet, facts: &Facts) -> Option<UiText> {
+    let finished = participants.iter().filter(|node| is_finished(*node, number, facts));
+    let names: NodeSet = finished
+        .filter(|node| has_state(*node, number, TransactionState::Commit, facts) != commits)
+        .collect();
+    if names.is_empty() {
+        return None;
+    }
+
+    let key = if commits { "tracker.not-committed" } else { "tracker.committed-anyway" };
+    Some(UiText::plain(key).with("names", names))
+}
+
+fn has_state(node: NodeId, number: u64, state: TransactionState, facts: &Facts) -> bool {
+    server(node, facts).state_of(number) == Some(state)
 }
 
 /// Whether a participant is done with a closed transaction: it is not in doubt, and no late Prepare can make it so.
@@ -104,14 +130,15 @@ fn is_finished(node: NodeId, number: u64, facts: &Facts) -> bool {
     }
 }
 
-/// Whether a participant needs the coordinator in order to finish. One that has voted does not if the decision is already
-/// in flight.
-fn must_ask(node: NodeId, number: u64, decision: &MessageKind, facts: &Facts) -> bool {
+/// Whether a participant has not finished, and no decision that is in flight is sure to finish it.
+fn is_uninformed(node: NodeId, number: u64, facts: &Facts) -> bool {
     if is_finished(node, number, facts) {
         return false;
     }
     let has_voted = server(node, facts).state_of(number).is_some();
-    !has_voted || !is_in_flight(decision, node, number, facts)
+    // With a bug, the coordinator may have sent another decision than the one on its disk.
+    let will_be_told = [&COMMIT, &ABORT].iter().any(|decision| is_in_flight(decision, node, number, facts));
+    !has_voted || !will_be_told
 }
 
 /// Whether a message of this type about a transaction is on its way to a node.

@@ -428,7 +428,8 @@ fn rivals_and_their_supporters_differ_in_color_and_in_words() {
 
 #[test]
 fn an_acceptor_shows_what_it_accepted_and_a_choice_is_reported_first() {
-    for (protocol, news) in [("paxos", "X is now chosen. "), ("multi-paxos", "X is now chosen in slot 1. ")] {
+    for (protocol, news) in [("paxos", "X is now chosen. "), ("multi-paxos", "In slot 1, X is now chosen. ")]
+    {
         let cluster = format!("cluster {protocol} nodes=3");
         let lines = [
             cluster.as_str(),

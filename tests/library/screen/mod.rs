@@ -21,6 +21,7 @@ mod lesson;
 mod lesson_board;
 mod lost_task;
 mod monkey;
+pub mod narration;
 mod outlook;
 mod overview;
 mod page_contents;

@@ -149,7 +149,7 @@ fn leftovers_for_a_killed_node_take_no_key_of_their_own() {
 fn slots_that_are_chosen_in_one_phase_are_all_named() {
     let mut app = home_lab("multi-paxos", "→→→c\r→");
     let seen = screen(&mut app, (160, 45));
-    let named = ["chosen in slot 1", "chosen in slot 2"].map(|text| seen.contains(text));
+    let named = ["slot 1, x=1 is now chosen", "slot 2, x=2 is now chosen"].map(|text| seen.contains(text));
     assert_eq!(named, [true, true], "{seen}");
 }
 

@@ -431,7 +431,7 @@ fn participants_that_all_abort_a_committed_transaction_violate_atomicity() {
     let mut app = app(session("two-phase-commit", &["abort-alone"], &lines), Language::En);
     let shown = words(&mut app, NORMAL);
     assert!(shown.contains("✗ Atomicity"), "{shown}");
-    assert!(shown.contains("Commit ▸ ✗ n2 and n3 aborted it"), "{shown}");
+    assert!(shown.contains("Commit ▸ ✗ n2 and n3 cannot commit it"), "{shown}");
 }
 
 #[test]

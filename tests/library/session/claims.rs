@@ -21,6 +21,7 @@ mod obstacles;
 mod outlook;
 mod past;
 mod questions;
+mod rounds;
 mod runs;
 mod slots;
 mod steps;

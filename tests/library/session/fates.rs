@@ -282,7 +282,7 @@ fn the_write_of_a_killed_leader_depends_on_its_successor() {
 fn a_retry_is_a_row_of_its_own() {
     let retried =
         format!("{LEADER}; {ON_ONE_FOLLOWER}; fire n3 election; settle; again 1 n4; again 1 n3; settle");
-    let expected = ["no reply / can never commit", "rejected: n3 is the leader", "confirmed (index 1)"];
+    let expected = ["no reply / can never commit", "rejected: told to ask n3", "confirmed (index 1)"];
     assert_eq!(fates(&retried), expected);
 }
 

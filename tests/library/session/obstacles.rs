@@ -209,9 +209,16 @@ fn an_abandoned_request_shows_the_event_that_ended_it() {
 }
 
 #[test]
+fn a_learner_without_a_majority_names_every_node_that_is_down() {
+    let chosen = "request n1 X; deliver n1>n1; deliver n1>n2; deliver n1>n1; deliver n2>n1; deliver n1>n1; deliver n1>n2";
+    let answer = printed("paxos nodes=3", &format!("{chosen}; crash n1; crash n2"), "why-not decide n3");
+    assert_explains(&answer, &["No node has sent a Decide", "n1", "n2", "down"], "n3 has been down");
+}
+
+#[test]
 fn a_replica_that_never_got_its_own_copy_has_abandoned_nothing() {
     let answer = printed("active", "request n1 x=1; request n2 x=2; drop n2>n2; settle", "why answer 2");
-    assert_explains(&answer, &["its own copy", "dropped"], "abandoned");
+    assert_explains(&answer, &["its own copy", "dropped"], "stopped tracking");
 }
 
 #[test]

@@ -18,11 +18,15 @@ use crate::protocol::raft::{Raft, Role, terms};
 /// The number of sentences that can follow an outcome: a cause and a consequence.
 const MAX_DETAILS: usize = 2;
 
+/// The outcome that a candidate cannot win its term.
+const HOPELESS: &str = "rule.raft.vote-denied.hopeless";
+
 /// Chooses the wordings that follow from the step and the node's state before it.
 pub(super) fn refine(account: &mut Account, before: &Raft) {
     // A leader loses more than a candidate by stepping down, and a vote in its own term reaches it after it has won.
     if before.role == Role::Leader {
         account.set_weight(&[&STEP_DOWN], Weight::Loss);
+        name_term_of_crash(account, before);
         if let Some(late_vote) = account.action_mut(&NOT_CANDIDATE)
             && late_vote.number("term") == before.term()
         {
@@ -40,6 +44,13 @@ pub(super) fn refine(account: &mut Account, before: &Raft) {
     refine_reply_with_newer_term(account);
     refine_second_vote(account);
     refine_log_comparison(account);
+}
+
+/// Names the term of a leader that crashes, because another node may lead a later one.
+fn name_term_of_crash(account: &mut Account, leader: &Raft) {
+    if let Event::Crash(_) = account.step.event {
+        account.event.set("epoch", leader.term()).set_outcome("event.crash.in-term");
+    }
 }
 
 /// Does not call a reply ignored if the node has adopted its term.
@@ -121,20 +132,39 @@ fn shows_vote(message: &dyn AnyEnvelope, candidate: NodeId, term: u64) -> bool {
 }
 
 /// Names the timer if its firing is all that happened, and replaces each count of votes with a summary of the election.
-pub(super) fn conclude(statements: &mut [Statement], scene: &Scene<'_>) {
+pub(super) fn conclude(statements: &mut Vec<Statement>, scene: &Scene<'_>) {
     if let Some(Event::Fire(..)) = scene.event()
-        && let [election] = &mut *statements
+        && let [election] = statements.as_mut_slice()
         && election.has_usual_wording(&ELECTION_TIMEOUT)
     {
         election.set_cause("rule.raft.election-timeout.timer");
     }
 
-    for statement in statements {
+    for statement in statements.iter_mut() {
         let is_count =
             statement.has_usual_wording(&VOTES_MISSING) || statement.has_usual_wording(&VOTE_DENIED);
         if is_count && let Some(summary) = summarize_election(statement, scene) {
             *statement = summary;
         }
+    }
+    fold_split_vote(statements);
+}
+
+/// Joins the candidates that cannot win the same term. One that was left out for lack of room would seem able to win.
+fn fold_split_vote(statements: &mut Vec<Statement>) {
+    let Some(first) = statements.iter().position(|statement| statement.has_outcome(HOPELESS)) else { return };
+    let term = statements[first].number("term");
+    let is_loser =
+        |statement: &mut Statement| statement.has_outcome(HOPELESS) && statement.number("term") == term;
+    let others: Vec<NodeId> =
+        statements.extract_if(first + 1.., is_loser).map(|other| other.node()).collect();
+
+    let split = &mut statements[first];
+    let losers: NodeSet = others.into_iter().chain([split.node()]).collect();
+    if losers.len() > 1 {
+        split.set("node", losers).set_outcome("rule.raft.vote-denied.all-hopeless");
+        split.set_cause("rule.raft.vote-denied.too-many");
+        split.consequence = Detail::Omitted;
     }
 }
 
@@ -159,7 +189,7 @@ fn summarize_election(count: &Statement, scene: &Scene<'_>) -> Option<Statement>
     // 1. Say that the election is lost, or else who has voted for the candidate.
     let mut details = Vec::new();
     if is_hopeless(candidate, refusers, scene) {
-        summary.set_outcome("rule.raft.vote-denied.hopeless");
+        summary.set_outcome(HOPELESS);
         summary.weight = Weight::Surprise;
     } else if let Some(winner) = leader_of(candidate.term(), scene) {
         summary.set("leader", winner).set_outcome("rule.raft.vote-denied.beaten");

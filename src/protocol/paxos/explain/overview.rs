@@ -9,6 +9,7 @@
 //! message catalog, and a *hue* is the number of a color.
 
 use super::fields::{DECIDED, PROMISED};
+use super::rules::{NO_PROMISE, PROMISES_MISSING};
 use super::safety_history::ballots;
 use crate::model::overview::{
     Count, Grid, GridColumn, NodeRow, NodeTable, Overview, Round, RoundKind, Source, StateCell, StateColumn,
@@ -139,6 +140,7 @@ fn prepare_replies(source: &Source<'_>) -> Replies {
         let key = (ballot, message.from().index());
         if *message.kind() == PROMISE {
             let text = match message.field("accepted_value") {
+                _ if source.facts.broken.contains(&&NO_PROMISE) => UiText::plain("table.answered"),
                 Some(value @ Datum::Text(_)) => UiText::plain("table.reported").with("value", value),
                 _ => UiText::plain("table.promised"),
             };
@@ -187,10 +189,20 @@ fn proposed_value(ballot: Ballot, facts: &Facts) -> Option<&Command> {
 /// How far a ballot has come, and whether it can get any further.
 fn round(ballot: Ballot, replies: &Replies, facts: &Facts) -> Round {
     let round = Round::new(title(ballot, facts), Some(ballot.proposer), &PHASES);
+
+    // After a bug or a lost disk, a proposer may prepare a ballot that has had a value before.
+    let proposer = facts.node(ballot.proposer).and_then(active_proposer);
+    let is_preparing =
+        proposer.is_some_and(|proposer| proposer.ballot == ballot && proposer.phase == Phase::Prepare);
     match proposed_value(ballot, facts) {
-        Some(value) => after_phase_1(round, ballot, value, facts),
-        None => in_phase_1(round, ballot, replies, facts),
+        Some(value) if !is_preparing => after_phase_1(round, ballot, value, facts),
+        _ => in_phase_1(round, ballot, replies, facts),
     }
+}
+
+/// Counts promises or acceptances toward a majority.
+pub(crate) fn count_replies(key: &'static str, have: usize, facts: &Facts) -> Count {
+    Count::of_cluster(key, have, facts).required_by(&PROMISES_MISSING, facts)
 }
 
 /// Advances the round of a ballot without a value to its promises, once any acceptor has replied.
@@ -198,7 +210,7 @@ fn in_phase_1(mut round: Round, ballot: Ballot, replies: &Replies, facts: &Facts
     let has_replies = facts.nodes.iter().any(|node| replies.contains_key(&(ballot, node.id.index())));
     if has_replies {
         let promises = facts.node(ballot.proposer).map_or(0, |node| node.of::<Paxos>().promises.len());
-        round = round.at(PROMISE_PHASE, Some(Count::of_cluster("tracker.count-promises", promises, facts)));
+        round = round.at(PROMISE_PHASE, Some(count_replies("tracker.count-promises", promises, facts)));
     }
     mark_if_stuck(round, ballot, facts)
 }
@@ -209,7 +221,7 @@ fn after_phase_1(mut round: Round, ballot: Ballot, value: &Command, facts: &Fact
 
     let voters = ballots(facts.safety()).voters(ballot);
     if voters.len() < facts.config.quorum() {
-        let count = Count::of_cluster("tracker.count-accepted", voters.len(), facts);
+        let count = count_replies("tracker.count-accepted", voters.len(), facts);
         return mark_if_stuck(round.at(PROPOSE_PHASE, Some(count)), ballot, facts);
     }
 

@@ -10,6 +10,7 @@
 use super::repair::{self, Repair};
 use crate::model::overview::{Count, Overview, Round, RoundKind, Source, Tile, acknowledged};
 use crate::model::{Entry, Facts, NodeSet, UiText};
+use crate::protocol::raft::rules::{COMMIT_BY_MAJORITY, MAJORITY_OF_VOTES};
 use crate::protocol::raft::{Raft, Role};
 use progress::{count_replicas, current_entry, voter_sets};
 
@@ -114,7 +115,7 @@ fn candidate_round(candidate: &Raft, facts: &Facts) -> Round {
     let has_voting_begun = facts.nodes.iter().any(|node| node.id != candidate.id && node.epoch >= term);
     let round = if has_voting_begun {
         let count = Count::majorities("tracker.count-votes", candidate.votes_granted, &voter_sets(candidate));
-        round.at(VOTES_PHASE, Some(count))
+        round.at(VOTES_PHASE, Some(count.required_by(&MAJORITY_OF_VOTES, facts)))
     } else {
         round.at(REQUEST_VOTE_PHASE, None)
     };
@@ -162,7 +163,8 @@ fn entry_round(leader: &Raft, index: u64, entry: &Entry, facts: &Facts) -> Round
     } else if was_just_requested(leader, index, facts) {
         round
     } else {
-        round.at(REPLICATE_PHASE, Some(count_replicas(leader, index, "tracker.count-copies")))
+        let count = count_replicas(leader, index, "tracker.count-copies");
+        round.at(REPLICATE_PHASE, Some(count.required_by(&COMMIT_BY_MAJORITY, facts)))
     }
 }
 

@@ -249,7 +249,9 @@ pub fn watch(lab: &Lab) -> ActionResult {
         return allow_if(has_more, Action::Watch, "algorithm.watched");
     }
     let can_search = !lab.facts.broken.is_empty() && lab.check_verdicts_apply().is_ok();
-    allow_if(can_search || lab.failing_run().is_some(), Action::Watch, "algorithm.nothing-to-watch")
+    let has_bugs = lab.facts.profile.bugs().next().is_some();
+    let reason = if has_bugs { "algorithm.nothing-to-watch" } else { "algorithm.no-bugs" };
+    allow_if(can_search || lab.failing_run().is_some(), Action::Watch, reason)
 }
 
 /// Opens the search for a bug, from the algorithm pane.

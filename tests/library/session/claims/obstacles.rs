@@ -26,6 +26,16 @@ fn violation(claim: &Claim<'_>, key: &str) -> Option<bool> {
             let mut bugs = step().reasons.iter().filter_map(|reason| reason.broken);
             bugs.any(|bug| claim.value("name") == String::from(bug.name).into())
         }
+        "why.check-skipped" => {
+            let history = claim.run.session.history();
+            let moment = history.path(history.cursor())[step().number as usize - 1];
+            let (before, _) = history.replay(history.moment(moment).unwrap().parent);
+            super::runs::is_unaffected(&*before, &step().event, step().time)
+        }
+        "why.miscounted" => {
+            let mut bugs = claim.run.states[step().number as usize].broken.iter();
+            bugs.any(|bug| claim.value("name") == String::from(bug.name).into())
+        }
         "why.bug-deed" => claim.value("kind").to_string().starts_with("bug."),
         "why-not.moved-on" => {
             let mut sent = claim.run.sent();

@@ -4,9 +4,9 @@ use crate::common::random::Numbers;
 use std::ops::Range;
 use std::sync::Arc;
 use synod::catalog::{Setup, protocol};
-use synod::model::{AnyEnvelope, Event, Facts, NodeFacts, NodeId, Profile};
+use synod::model::{AnyEnvelope, Datum, Event, Facts, NodeFacts, NodeId, Profile};
 use synod::session::Session;
-use synod::sim::Step;
+use synod::sim::{Simulation, Step};
 
 const RAFT_OPTIONS: [&str; 10] = [
     "",
@@ -120,6 +120,23 @@ impl Run {
     pub fn exactly_since(&self, number: u64, holds: impl Fn(&Facts) -> bool) -> bool {
         self.since(number, &holds) && (number == 0 || !holds(&self.states[number as usize - 1]))
     }
+}
+
+/// Whether an event has the same result without the injected bugs.
+pub fn is_unaffected(before: &dyn Simulation, event: &Event, time: u64) -> bool {
+    let result = |mut sim: Box<dyn Simulation>| {
+        let step = sim.apply(event, time).ok()?;
+        let node = sim.node(step.node?);
+        let fields: Vec<Datum> = sim.profile().fields.iter().map(|field| node.read(field.whole())).collect();
+        let sent: Vec<_> = step.sent.iter().map(|it| (it.to(), it.kind().line, it.fields())).collect();
+        Some(format!("{fields:?} {sent:?}"))
+    };
+
+    let mut correct = before.fork();
+    for bug in before.facts().broken {
+        correct.apply(&Event::Mend(bug), before.time()).unwrap();
+    }
+    result(before.fork()) == result(correct)
 }
 
 /// The command that sets up the cluster, with the size, options and injected bug of this seed.

@@ -26,15 +26,23 @@ const USUAL_PARTS: [&str; 6] = ["outcome", "brief", "short", "cause", "consequen
 struct Trace {
     steps: Vec<Arc<Step>>,
     states: Vec<Facts>,
+    /// The numbers of the steps that an injected bug has changed without saying so.
+    silently_changed: Vec<u64>,
 }
 
 impl Trace {
     fn of(history: &History) -> Trace {
         let mut sim = history.start();
-        let mut trace = Trace { steps: Vec::new(), states: vec![sim.facts()] };
+        let mut trace = Trace { steps: Vec::new(), states: vec![sim.facts()], silently_changed: Vec::new() };
         for id in history.path(history.cursor()) {
             let moment = history.moment(id).unwrap();
-            trace.steps.push(Arc::new(sim.apply(&moment.event, moment.time).unwrap()));
+            let is_correct = sim.facts().broken.is_empty() || !matches!(moment.event, Event::Deliver(_));
+            let is_changed = !is_correct && !runs::is_unaffected(&*sim, &moment.event, moment.time);
+            let step = sim.apply(&moment.event, moment.time).unwrap();
+            if is_changed && !has_bug(&step) {
+                trace.silently_changed.push(step.number);
+            }
+            trace.steps.push(Arc::new(step));
             trace.states.push(sim.facts());
         }
         trace
@@ -159,6 +167,19 @@ fn holds(claim: Claim<'_>) -> Option<bool> {
             let steps = if is_restart { claim.past() } else { claim.steps() };
             Some(steps.iter().any(acts))
         }
+        ["account", part @ ("check-skipped" | "miscounted")] => {
+            let is_injected =
+                claim.now().broken.iter().any(|bug| claim.value("name") == String::from(bug.name).into());
+            let mut own = claim
+                .steps()
+                .iter()
+                .filter(|step| step.node.is_some_and(|it| claim.nodes("node").contains(it)));
+            let is_same = own.all(|step| !claim.trace.silently_changed.contains(&step.number));
+            Some(is_injected && (is_same || part == "miscounted"))
+        }
+        ["event", "crash", "in-term" | "in-view"] => Some(claim.each_step(|_, before, _| {
+            before.status.doing == synod::model::Activity::Leads && before.epoch == claim.number("epoch")
+        })),
         ["account", subject, _] => network_and_clients(claim, subject),
         ["event", "restart", part @ ("wiped" | "restored")] => Some(has_lost_disk(claim, part == "wiped")),
         ["event", "heal", "idle"] => {
@@ -271,7 +292,27 @@ fn paxos(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
         ("promise", "nothing" | "reports") => claim.each_step(|_, before, _| {
             (before.field("accepted") == Some(Datum::Slots(Vec::new()))) == (part == "nothing")
         }),
+        ("repeat", "nothing") => claim.number("count") == 0,
+        ("free-choice", "again") => {
+            let is_earlier =
+                |it: &dyn AnyEnvelope| !claim.agrees(it, "slot", "slot") && claim.agrees(it, "value", "wish");
+            let had_slot = claim.has_sent(claim.node("node"), "propose", is_earlier);
+            let is_timeout = claim.each_step(|step, _, _| matches!(step.event, Event::Fire(..)));
+            is_timeout && (had_slot || claim.past().iter().any(|step| has_bug(step)))
+        }
         ("promises-missing", "own") => claim.nodes("promises") == claim.nodes("node"),
+        ("accepted-missing", "hopeless" | "outbid") => {
+            let Datum::Ballot(ballot) = claim.value("ballot") else { return Some(false) };
+            let is_outbid = claim.each("names", |node| {
+                let promised = claim.now().node(node).unwrap().field("promised");
+                let is_that = |it: &dyn AnyEnvelope| {
+                    is_of_ballot(it) && (is_single || claim.agrees(it, "slot", "slot"))
+                };
+                matches!(promised, Some(Datum::Ballot(higher)) if higher > ballot)
+                    && !claim.has_sent(node, "accepted", is_that)
+            });
+            is_outbid && claim.now().nodes.len() - claim.nodes("names").len() < claim.now().config.quorum()
+        }
         ("accepted-missing", "own") => claim.nodes("voters") == claim.nodes("node"),
         ("free-choice", "cause" | "majority" | "outruns") if is_single => {
             let are_empty = claim.each("promises", |from| promises(from).any(|it| reports(it).is_none()));
@@ -335,6 +376,14 @@ fn replication(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
     };
 
     Some(match (rule, part) {
+        ("execute", "conflict") => {
+            let log = claim.now().node(claim.node("other")).unwrap().log().unwrap();
+            let rival = log.entry(claim.number("place")).and_then(|entry| entry.command.as_ref());
+            let has_lost_disk =
+                claim.past().iter().any(|it| matches!(it.event, Event::Wipe(_) | Event::Restore(..)));
+            let is_rival = has_lost_disk || rival.map(Datum::from) == Some(claim.value("rival"));
+            is_rival && claim.value("rival") != claim.value("command")
+        }
         ("yes", "persisted") => !forgets_votes,
         ("yes", "volatile") => forgets_votes,
         ("abort" | "yes-missing", "cause") => {

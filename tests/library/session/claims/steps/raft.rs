@@ -61,17 +61,17 @@ fn election(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
         ("votes-missing", "outcome" | "brief") => votes().len() as u64 >= claim.number("count"),
         ("votes-missing", "own") => votes() == claim.nodes("node"),
         ("votes-missing", "voters") => claim.each("names", |voter| votes().contains(voter)),
-        ("vote-denied", "hopeless") => {
-            let Some(Datum::Nodes(members)) = claim.now().node(claim.node("node"))?.field("members") else {
-                return None;
+        ("vote-denied", "hopeless" | "all-hopeless" | "too-many") => claim.each("node", |candidate| {
+            let Some(Datum::Nodes(members)) = claim.now().node(candidate).unwrap().field("members") else {
+                return false;
             };
             let refused = |voter: &NodeId| {
                 claim
                     .received(*voter, "vote-reply")
-                    .any(|it| it.to() == claim.node("node") && is_in_term(it) && is_refusal(it))
+                    .any(|it| it.to() == candidate && is_in_term(it) && is_refusal(it))
             };
             members.iter().filter(|voter| !refused(voter)).count() <= members.len() / 2
-        }
+        }),
         ("vote-denied", "beaten") => {
             [("node", "candidate"), ("leader", "leader")].iter().all(|(name, role)| {
                 let node = claim.now().node(claim.node(name)).unwrap();
