@@ -108,7 +108,7 @@ impl Account {
 
     /// Replaces each cause that cites a check which an injected bug has changed, unless a bug has acted in the step.
     fn replace_changed_checks(&mut self, scene: &Scene<'_>) {
-        if self.step.reasons.iter().any(|reason| reason.broken.is_some() || reason.is_secret()) {
+        if self.step.is_irregular() {
             return;
         }
 

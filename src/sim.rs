@@ -187,6 +187,11 @@ impl Step {
         &self.broke
     }
 
+    /// Returns whether the node broke a rule in this step, even if it is secret which.
+    pub(crate) fn is_irregular(&self) -> bool {
+        self.reasons.iter().any(|reason| reason.broken.is_some() || reason.is_secret())
+    }
+
     /// Removes the violations, for a report that names them elsewhere.
     #[cfg(feature = "terminal")]
     pub(crate) fn forget_violations(&mut self) {

@@ -83,10 +83,15 @@ fn changing_bug(rule: &Rule, checks: &[&Rule], facts: &Facts) -> Option<&'static
 
     let handlers = Pseudocode::of(facts.profile).handlers.iter();
     let handlers = handlers.filter(|handler| handler.lines.iter().any(|line| line.has_rule(rule.name)));
-    let mut lines = handlers.flat_map(|handler| &handler.lines);
-    lines.find_map(|line| {
-        let is_cited = checks.iter().any(|check| line.has_rule(check.name));
-        let is_changed = |bug: &&InjectedBug| line.change(bug.name).is_some_and(|change| change.removes);
-        facts.broken.iter().copied().find(|bug| is_cited && is_changed(bug))
-    })
+    for line in handlers.flat_map(|handler| &handler.lines) {
+        if !checks.iter().any(|check| line.has_rule(check.name)) {
+            continue;
+        }
+        for bug in &facts.broken {
+            if line.change(bug.name).is_some_and(|change| change.removes) {
+                return Some(bug);
+            }
+        }
+    }
+    None
 }

@@ -122,16 +122,22 @@ impl Past<'_> {
         let protocol = self.present().profile().name;
 
         // Next to a broken rule, the usual reasons for the other rules may not hold.
-        let is_irregular = step.reasons.iter().any(|reason| reason.broken.is_some() || reason.is_secret());
-        let make_deed = if is_irregular { Deed::of_bug } else { Deed::of_rule };
-        let mut deeds: Vec<Deed> =
-            step.reasons.iter().filter_map(|reason| make_deed(step_number, reason, protocol)).collect();
+        if step.is_irregular() {
+            return step
+                .reasons
+                .iter()
+                .filter_map(|reason| Deed::of_bug(step_number, reason, protocol))
+                .collect();
+        }
 
-        for deed in deeds.iter_mut().filter(|deed| deed.reason.broken.is_none()) {
-            let facts = || self.cluster_after(step_number).facts();
-            if let Some(check) = ChangedCheck::behind(deed.reason.rule, facts) {
+        let mut deeds = Vec::new();
+        for reason in &step.reasons {
+            let Some(mut deed) = Deed::of_rule(step_number, reason, protocol) else { continue };
+            if let Some(check) = ChangedCheck::behind(reason.rule, || self.cluster_after(step_number).facts())
+            {
                 deed.mention(check);
             }
+            deeds.push(deed);
         }
         deeds
     }

@@ -115,7 +115,9 @@ fn selecting_a_node_previews_its_crash() {
         "{expected_text}"
     );
     press(&mut app, "k");
-    assert!(column(&app).contains("n1, the leader of term") && column(&app).contains("r restart n1"));
+    assert!(
+        column(&app).contains("n1, the leader of term 1, crashes") && column(&app).contains("r restart n1")
+    );
 }
 
 #[test]

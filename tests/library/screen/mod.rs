@@ -23,7 +23,7 @@ mod lost_task;
 mod monkey;
 pub mod narration;
 mod outlook;
-mod overview;
+pub mod overview;
 mod page_contents;
 mod pages;
 mod phases;

@@ -10,7 +10,7 @@ use synod::model::overview::{Overview, Round, RoundState, Tone};
 use synod::model::{Activity, Ballot, Datum, Event, Facts, NodeFacts, NodeSet, PollAnswer, UiText, labels};
 use synod::protocol::paxos::ballots;
 
-fn argument(text: &UiText, name: &str) -> Datum {
+pub fn argument(text: &UiText, name: &str) -> Datum {
     text.values.iter().find(|(known, _)| *known == name).map_or(Datum::Nothing, |(_, value)| value.clone())
 }
 

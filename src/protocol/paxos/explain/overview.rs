@@ -162,6 +162,11 @@ fn active_proposer(node: &NodeFacts) -> Option<&Proposer> {
     node.of::<Paxos>().proposer.as_ref().filter(|proposer| node.up && proposer.phase != Phase::Done)
 }
 
+/// The proposer that is still working on this ballot, if any.
+fn proposer_of(ballot: Ballot, facts: &Facts) -> Option<&Proposer> {
+    active_proposer(facts.node(ballot.proposer)?).filter(|proposer| proposer.ballot == ballot)
+}
+
 /// The acceptors that keep a ballot from being chosen, because they have promised a higher one and are not among its
 /// `voters`. Returns `None` if the others are still a majority. `promised` reads a node's promise.
 pub(crate) fn blockers(
@@ -191,9 +196,7 @@ fn round(ballot: Ballot, replies: &Replies, facts: &Facts) -> Round {
     let round = Round::new(title(ballot, facts), Some(ballot.proposer), &PHASES);
 
     // After a bug or a lost disk, a proposer may prepare a ballot that has had a value before.
-    let proposer = facts.node(ballot.proposer).and_then(active_proposer);
-    let is_preparing =
-        proposer.is_some_and(|proposer| proposer.ballot == ballot && proposer.phase == Phase::Prepare);
+    let is_preparing = proposer_of(ballot, facts).is_some_and(|proposer| proposer.phase == Phase::Prepare);
     match proposed_value(ballot, facts) {
         Some(value) if !is_preparing => after_phase_1(round, ballot, value, facts),
         _ => in_phase_1(round, ballot, replies, facts),
@@ -264,8 +267,7 @@ fn title(ballot: Ballot, facts: &Facts) -> UiText {
 
 /// Whether a ballot's proposer is still working on it, or its proposal is still in flight.
 fn is_alive(ballot: Ballot, facts: &Facts) -> bool {
-    let proposer = facts.node(ballot.proposer).and_then(active_proposer);
-    if proposer.is_some_and(|proposer| proposer.ballot == ballot) {
+    if proposer_of(ballot, facts).is_some() {
         return true;
     }
 

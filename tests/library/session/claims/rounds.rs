@@ -5,17 +5,14 @@ use crate::common::random::Numbers;
 use crate::common::tier::by_tier;
 use crate::screen::harness::session;
 use crate::screen::narration::OVERTAKEN;
+use crate::screen::overview::argument;
 use synod::diagram::overview;
 use synod::model::overview::{Round, RoundState};
-use synod::model::{Datum, Event, NodeSet, UiText, labels};
+use synod::model::{Datum, Event, NodeSet, labels};
 use synod::sim::Simulation;
 
 /// How many events a blocked participant is watched for.
 const PATIENCE: usize = 40;
-
-fn argument(text: &UiText, name: &str) -> Datum {
-    text.values.iter().find(|(known, _)| *known == name).map_or(Datum::Nothing, |(_, value)| value.clone())
-}
 
 /// Checks that the participants which are called blocked stay in doubt. Returns how many rounds were blocked.
 fn check_blocked(sim: &dyn Simulation, context: &str) -> usize {
