@@ -114,12 +114,18 @@ impl Account {
 
         for action in &mut self.actions {
             let Some(rule) = action.rule else { continue };
-            let Some(check) = ChangedCheck::behind(rule, || scene.cluster.facts()) else { continue };
-            let key = match check {
-                ChangedCheck::Skipped(_) => "account.check-skipped",
-                ChangedCheck::Miscounted(_) => "account.miscounted",
+            let Some(check) =
+                ChangedCheck::behind(rule, scene.history, scene.moment, || scene.cluster.facts())
+            else {
+                continue;
             };
-            action.set("name", check.bug_name()).set_cause(key);
+            action.set("name", check.bug_name());
+            match check {
+                ChangedCheck::Skipped(_) => action.set_cause("account.check-skipped"),
+                ChangedCheck::Miscounted(_, sender) => {
+                    action.set("sender", sender).set_cause("account.miscounted")
+                }
+            };
         }
     }
 

@@ -473,6 +473,12 @@ impl History {
         self.last_step = steps.pop().map(|(_, step)| Arc::new(step));
     }
 
+    /// Replays the step that led to a moment.
+    pub(crate) fn step_to(&self, moment: MomentId) -> Option<Step> {
+        let (_, mut steps) = self.replay(moment);
+        steps.pop().map(|(_, step)| step)
+    }
+
     /// Replays the cluster to a moment from the previous keyframe. Also returns the replayed steps.
     pub fn replay(&self, target: MomentId) -> (Box<dyn Simulation>, Vec<(MomentId, Step)>) {
         // Walk back to a keyframe. The target's own does not count, because the step to the target is needed too.

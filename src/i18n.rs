@@ -9,6 +9,7 @@
 //! | `{{ count | vote | votes }}` | `vote` if the argument is 1 or a list of one item, otherwise `votes` |
 //! | `{{ names | and }}` | a list with a conjunction before its last item: `n1, n2 and n4` |
 //! | `{{ from | whose }}` | such a list in the English possessive: `n1's and n2's` |
+//! | `{{ from | object }}` | such a list in which the argument `node` is not named again: `n2 and itself` |
 //! | `{{ quorum - count }}` | the difference of two numbers, at least 0 |
 //! | `{+ (term {{ term }})+}` | text that appears only at the detailed level, `--words field` |
 //!
@@ -37,7 +38,7 @@
 //! |---|---|
 //! | `-short` | Where the text does not fit |
 //! | `-clause` | A label of the round tracker inside a sentence |
-//! | `-ended` | A count of the round tracker as a whole sentence, for a round that nobody waits for |
+//! | `-ended` | A count or state of the round tracker as a whole sentence, for a round that has stopped |
 //! | `-touch` | On a touch screen, for a text that names keys |
 //! | `-raft`, `-paxos`, … | In that protocol only |
 //! | `-joint` | During a change of members by joint consensus |

@@ -48,6 +48,8 @@ fn reply_noun(message: &dyn AnyEnvelope) -> Option<&'static str> {
         "yes" => ("account.yes", "account.no"),
         "refuse" => return Some("account.rejection"),
         "no" => return Some("account.no"),
+        "done" => return Some("account.done"),
+        "inquire" => return Some("account.inquiry"),
         _ => return None,
     };
     Some(if is_rejection(message) { if_rejects } else { if_agrees })
@@ -180,7 +182,7 @@ pub(super) fn explain_restart(account: &mut Account, scene: &Scene<'_>) {
 
 /// What an injected bug did in the step that led to a moment.
 fn bug_at(moment: MomentId, scene: &Scene<'_>) -> Option<Statement> {
-    let step = scene.replay(moment)?;
+    let step = scene.history.step_to(moment)?;
     Account::of(&step).actions.into_iter().find(|action| action.is_bug)
 }
 

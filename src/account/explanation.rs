@@ -90,6 +90,8 @@ impl Explanation {
         sentences.extend(candidates.in_priority_order(MAX_SENTENCES - sentences.len()));
         sentences.truncate(MAX_SENTENCES);
 
+        // A violation is sure of its place, but is told after what has led to it.
+        sentences.sort_by_key(|sentence| Some(sentence) == violation.as_ref());
         let ends_with_violation = sentences.last() == violation.as_ref();
         Explanation { sentences, ends_with_violation }
     }

@@ -85,21 +85,15 @@ impl<'a> Scene<'a> {
         received
     }
 
-    /// Replays the step that led to a moment.
-    pub(super) fn replay(&self, moment: MomentId) -> Option<Step> {
-        let (_, mut steps) = self.history.replay(moment);
-        steps.pop().map(|(_, step)| step)
-    }
-
     /// Replays the step that sent a message.
     pub(super) fn replay_sending(&self, message: &dyn AnyEnvelope) -> Option<Step> {
-        self.replay(Timeline::of(self.history).id(message.step())?)
+        self.history.step_to(Timeline::of(self.history).id(message.step())?)
     }
 
     /// A node's state just before its latest crash.
     pub(super) fn before_crash(&self, node: NodeId) -> Option<NodeFacts> {
         let (crash, _) = self.past().find(|(_, moment)| moment.event == Event::Crash(node))?;
-        self.replay(crash)?.change.map(|(before, _)| before)
+        self.history.step_to(crash)?.change.map(|(before, _)| before)
     }
 
     /// How a node has lost what it announced in its last matching message, such as a vote. The first loss counts.
@@ -110,7 +104,7 @@ impl<'a> Scene<'a> {
             }
             match moment.event {
                 Event::Wipe(_) | Event::Restore(..) => return Loss::WithDisk,
-                Event::Crash(_) if self.replay(id).is_some_and(|crash| has_bug_acted(&crash)) => {
+                Event::Crash(_) if self.history.step_to(id).is_some_and(|crash| has_bug_acted(&crash)) => {
                     return Loss::InCrash;
                 }
                 _ => {}

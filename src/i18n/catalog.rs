@@ -178,7 +178,9 @@ impl MessageCatalog {
     /// Whether an entry prints this argument as a list.
     pub(crate) fn lists(&self, key: &str, argument: &str) -> bool {
         let mut placeholders = template::placeholders(self.find(key).unwrap_or_default());
-        placeholders.any(|(name, format)| name == argument && matches!(format, Format::And | Format::Whose))
+        placeholders.any(|(name, format)| {
+            name == argument && matches!(format, Format::And | Format::Whose | Format::Object)
+        })
     }
 
     /// Whether an entry has a singular and a plural form for this argument.

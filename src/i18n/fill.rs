@@ -138,6 +138,7 @@ impl MessageCatalog {
             Format::Value => self.format_value(name, value, sentence.describes_run),
             Format::And => self.with_conjunction(&value.to_string()),
             Format::Whose => self.with_conjunction(&possessives(&value.to_string())),
+            Format::Object => self.format_object(value, arguments::find(sentence.arguments, "node")?),
             Format::Plural { one, other } => String::from(if is_singular(name, value) { one } else { other }),
             Format::Minus(subtrahend) => {
                 difference(value, arguments::find(sentence.arguments, subtrahend)?)?.to_string()
@@ -183,6 +184,19 @@ impl MessageCatalog {
             Datum::Word(word) => self.find(&format!("word.{word}")).unwrap_or_else(|| self.get(word)).into(),
             _ => value.to_string(),
         }
+    }
+
+    /// A list of nodes that ends with "itself" if it includes the subject.
+    fn format_object(&self, nodes: &Datum, subject: &Datum) -> String {
+        let list = nodes.to_string();
+        let subject = subject.to_string();
+
+        let mut names: Vec<&str> = list.split(", ").collect();
+        if let Some(position) = names.iter().position(|name| *name == subject) {
+            names.remove(position);
+            names.push(self.get("account.itself"));
+        }
+        self.with_conjunction(&names.join(", "))
     }
 
     /// Turns `n1, n2, n4` into `n1, n2 and n4`.

@@ -12,6 +12,8 @@ pub(super) enum Format<'a> {
     And,
     /// Such a list with each item in the English possessive.
     Whose,
+    /// Such a list of nodes, in which the subject of the sentence, `node`, is called "itself".
+    Object,
     /// The value minus the argument with this name, or 0 if that is larger.
     Minus(&'a str),
     /// One of two words, depending on whether the value counts as one.
@@ -37,6 +39,7 @@ pub(super) fn placeholder(text: &str) -> (&str, Format<'_>) {
     match (parts.next(), parts.next()) {
         (Some(one), Some(other)) => (name, Format::Plural { one, other }),
         (Some("and"), None) => (name, Format::And),
+        (Some("object"), None) => (name, Format::Object),
         (Some("whose"), None) => (name, Format::Whose),
         _ => match name.split_once(" - ") {
             Some((total, part)) => (total, Format::Minus(part)),

@@ -222,7 +222,7 @@ impl Count {
 
     /// Says that the quorum is that of a correct node, if an injected bug breaks the rule that requires it.
     pub(crate) fn required_by(mut self, rule: &Rule, facts: &Facts) -> Count {
-        if rule.breakages.iter().any(|bug| facts.broken.contains(bug)) {
+        if rule.injected_bug(facts).is_some() {
             self.key = "tracker.count-bug";
         }
         self

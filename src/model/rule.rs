@@ -13,7 +13,7 @@
 //! No text is stored here. A *catalog key* names a text in the files of translations.
 
 use super::text::distinct;
-use super::{Datum, Field, FieldPart, MessageKind, NodeId, Parts, Selector, UiText};
+use super::{Datum, Facts, Field, FieldPart, MessageKind, NodeId, Parts, Selector, UiText};
 
 /// A rule of a protocol. Its catalog key is `rule.<protocol>.<name>`.
 #[derive(Debug)]
@@ -32,6 +32,19 @@ pub struct Rule {
     pub row: &'static str,
     /// Whether it comes first in that row, ahead of rules that the paper states earlier.
     pub heads: bool,
+}
+
+impl Rule {
+    /// The first injected bug that changes this rule.
+    pub(crate) fn injected_bug(&self, facts: &Facts) -> Option<&'static InjectedBug> {
+        self.breakages.iter().copied().find(|bug| facts.broken.contains(bug))
+    }
+
+    /// The sentence that follows a statement of what this rule requires, if an injected bug changes the rule.
+    pub(crate) fn caveat(&self, facts: &Facts) -> Option<UiText> {
+        let bug = self.injected_bug(facts)?;
+        Some(UiText::plain("why-not.rule-changed").with("name", String::from(bug.name)))
+    }
 }
 
 /// A specific way to implement a rule incorrectly. Its catalog keys start with `bug.<name>`.

@@ -5,9 +5,12 @@
 //! "passes". The pseudocode says which checks a bug changes, and the tables here say which checks a cause cites.
 
 use super::Pseudocode;
-use crate::model::{Facts, InjectedBug, Rule};
+use crate::history::{History, MomentId};
+use crate::model::{Facts, InjectedBug, NodeId, Rule};
 use crate::protocol::multi_paxos::rules as multi;
+use crate::protocol::paxos::message::PREPARE;
 use crate::protocol::paxos::rules as paxos;
+use crate::protocol::raft::message::VOTE;
 use crate::protocol::raft::rules as raft;
 use crate::protocol::two_phase_commit::rules as commit;
 
@@ -45,13 +48,19 @@ static COUNTS: &Citations = &[
 pub(crate) enum ChangedCheck {
     /// The node has not made the usual check, which would have led to the same result.
     Skipped(&'static InjectedBug),
-    /// The node relies on a count that may include replies from an earlier term or ballot.
-    Miscounted(&'static InjectedBug),
+    /// The node relies on a count that includes this node's reply to an earlier term or ballot.
+    Miscounted(&'static InjectedBug, NodeId),
 }
 
 impl ChangedCheck {
-    /// The changed check behind a rule. `facts` gives the state at the step, and is called only if that matters.
-    pub fn behind(rule: &Rule, facts: impl FnOnce() -> Facts) -> Option<ChangedCheck> {
+    /// The changed check behind a rule of the step that led to a moment. `facts` gives the state at that moment, and is
+    /// called only if it matters.
+    pub fn behind(
+        rule: &Rule,
+        history: &History,
+        moment: MomentId,
+        facts: impl FnOnce() -> Facts,
+    ) -> Option<ChangedCheck> {
         let checks = cited_by(rule, CHECKS);
         let counts = cited_by(rule, COUNTS);
         if checks.is_empty() && counts.is_empty() {
@@ -59,14 +68,37 @@ impl ChangedCheck {
         }
 
         let facts = facts();
-        let miscounted = changing_bug(rule, counts, &facts).map(ChangedCheck::Miscounted);
-        miscounted.or_else(|| changing_bug(rule, checks, &facts).map(ChangedCheck::Skipped))
+        if let Some(bug) = changing_bug(rule, counts, &facts)
+            && let Some(sender) = miscounted_sender(bug, history, moment)
+        {
+            return Some(ChangedCheck::Miscounted(bug, sender));
+        }
+        changing_bug(rule, checks, &facts).map(ChangedCheck::Skipped)
     }
 
     /// The name of the bug.
     pub fn bug_name(self) -> String {
-        let (ChangedCheck::Skipped(bug) | ChangedCheck::Miscounted(bug)) = self;
+        let (ChangedCheck::Skipped(bug) | ChangedCheck::Miscounted(bug, _)) = self;
         bug.name.into()
+    }
+}
+
+/// The sender of the last reply that a bug has made a step's node count, since that node began its election or ballot.
+fn miscounted_sender(bug: &InjectedBug, history: &History, mut moment: MomentId) -> Option<NodeId> {
+    let counting_node = history.step_to(moment)?.message()?.to();
+    loop {
+        moment = history.moment(moment)?.parent;
+        let step = history.step_to(moment)?;
+        if step.node != Some(counting_node) {
+            continue;
+        }
+
+        if step.sent.iter().any(|message| [&VOTE, &PREPARE].contains(&message.kind())) {
+            return None;
+        }
+        if step.reasons.iter().any(|reason| reason.broken == Some(bug)) {
+            return Some(step.message()?.from());
+        }
     }
 }
 

@@ -269,10 +269,13 @@ fn needed_options(profile: &Profile, bug: &InjectedBug) -> Vec<&'static str> {
     options
 }
 
-/// Whether the known counterexamples of a bug violate nothing but helper invariants.
+/// Whether the known counterexamples of a bug violate nothing but helper invariants. Log Matching is an exception:
+/// once logs differ in that way, ordinary events are enough to do harm.
 fn has_no_known_harm(profile: &Profile, bug: &InjectedBug) -> bool {
     let mut counterexamples = profile.counterexamples_of(bug);
-    counterexamples.all(|example| matches!(example.damage, BugEffect::Guarantee(id) if is_helper(id)))
+    counterexamples.all(
+        |example| matches!(example.damage, BugEffect::Guarantee(id) if is_helper(id) && id != "log_matching"),
+    )
 }
 
 /// The sizes in which a scenario is tried. `nodes` is the size that the user has asked for, if any.

@@ -4,6 +4,7 @@
 //! the client has a reply, `Refused` if it was rejected, `Nothing` while it is pending, and `Unknown` if it is
 //! *abandoned*: it will never be answered, for instance because its node has crashed.
 
+use super::deed::Deed;
 use super::inquiry::Inquiry;
 use super::subject::chosen_values_reader;
 use super::{Findings, NonEvent, Past};
@@ -98,7 +99,9 @@ impl Inquiry<'_, '_> {
             }
         }
 
-        let cause = self.past.explain_step(step).unwrap_or_default();
+        // A leader gives up when it steps down, which comes before anything else that it does in that step.
+        let first_deed = self.past.deeds(step).into_iter().next();
+        let cause = first_deed.map(Deed::findings).unwrap_or_default();
         Some(self.past.cite(about_abandoned("why.request-abandoned", index, request), step).with(cause))
     }
 }

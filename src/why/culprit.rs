@@ -5,7 +5,7 @@
 
 use super::Past;
 use super::deed::injected_bug;
-use crate::model::{InjectedBug, Reason, Violation};
+use crate::model::{Event, InjectedBug, Reason, Violation};
 
 /// How many causes of an event are searched.
 const MAX_CAUSES: usize = 400;
@@ -34,13 +34,18 @@ impl Past<'_> {
         }
         causes.sort_unstable();
 
-        if let Some(culprit) = causes.into_iter().rev().find_map(|step_number| self.bug_in(step_number)) {
-            return Some(culprit);
-        }
-
         // A bug can also do harm by leaving something out, which no later step reads.
         let earlier_steps = violation.step.saturating_sub(MAX_STEPS)..violation.step;
-        earlier_steps.rev().find_map(|step_number| self.bug_in(step_number))
+        for step_number in causes.into_iter().rev().chain(earlier_steps.rev()) {
+            let event = self.timeline().moment(step_number).map(|moment| &moment.event);
+            if matches!(event, Some(Event::Wipe(_) | Event::Restore(..))) {
+                return None;
+            }
+            if let Some(culprit) = self.bug_in(step_number) {
+                return Some(culprit);
+            }
+        }
+        None
     }
 
     /// The earlier events that a violation contradicts, such as the first of two votes.

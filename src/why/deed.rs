@@ -93,8 +93,9 @@ impl Deed {
         let remark = |key| UiText::plain(key).with("name", check.bug_name()).with("moment", self.step);
         match check {
             ChangedCheck::Skipped(_) => self.answer.insert(0, remark("why.check-skipped")),
-            ChangedCheck::Miscounted(_) => {
-                self.answer = vec![remark("why.miscounted").with("node", self.reason.value("node"))];
+            ChangedCheck::Miscounted(_, sender) => {
+                let text = remark("why.miscounted").with("node", self.reason.value("node"));
+                self.answer = vec![text.with("sender", sender)];
             }
         }
     }
@@ -133,13 +134,22 @@ impl Past<'_> {
         let mut deeds = Vec::new();
         for reason in &step.reasons {
             let Some(mut deed) = Deed::of_rule(step_number, reason, protocol) else { continue };
-            if let Some(check) = ChangedCheck::behind(reason.rule, || self.cluster_after(step_number).facts())
-            {
+            if let Some(check) = self.changed_check(reason, step_number) {
                 deed.mention(check);
             }
             deeds.push(deed);
         }
         deeds
+    }
+
+    /// The check behind a reason that an injected bug has changed. Only a run that has had a bug needs a replay for that.
+    fn changed_check(&self, reason: &Reason, step_number: u64) -> Option<ChangedCheck> {
+        if !self.has_had_bug() {
+            return None;
+        }
+        ChangedCheck::behind(reason.rule, self.history, self.id(step_number), || {
+            self.cluster_after(step_number).facts()
+        })
     }
 
     /// Why a step went as it did: the answer for its last surprise, or else for its last deed.

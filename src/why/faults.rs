@@ -4,7 +4,7 @@
 
 use super::inquiry::Inquiry;
 use super::{Findings, Past, Place};
-use crate::model::{Event, NodeId, UiText};
+use crate::model::{Event, NodeId, UiText, Violation};
 
 impl Inquiry<'_, '_> {
     /// Says since when a node has been down or paused. Returns `None` if it is running.
@@ -27,6 +27,22 @@ impl Inquiry<'_, '_> {
         Some(self.past.cite(UiText::plain("why-not.cut").with("from", from).with("to", to), step_number))
     }
 
+    /// Says how a node has lost state after a step that it should have kept: with its disk, or in a crash with a bug.
+    pub(super) fn explain_forgetting(&mut self, node: NodeId, after: u64) -> Option<Findings> {
+        if let Some(loss) = self.explain_lost_disk(node, after) {
+            return Some(loss);
+        }
+        for step_number in after + 1..=self.past.current_step() {
+            // Only a bug gives a crash a reason.
+            if self.past.timeline().moment(step_number)?.event == Event::Crash(node)
+                && let Some(bug) = self.past.explain_step(step_number)
+            {
+                return Some(bug);
+            }
+        }
+        None
+    }
+
     /// Names the last event after a step that wiped or restored a node's disk.
     pub(super) fn explain_lost_disk(&self, node: NodeId, after: u64) -> Option<Findings> {
         (after + 1..=self.past.current_step())
@@ -36,11 +52,20 @@ impl Inquiry<'_, '_> {
 }
 
 impl Past<'_> {
-    /// Names the last loss of each node's disk up to this step.
-    pub(super) fn explain_lost_disks(&self, last: u64) -> Findings {
+    /// Names the last loss of each node's disk up to a violation.
+    pub(super) fn explain_lost_disks(&self, violation: &Violation) -> Findings {
+        // A protocol without bugs to inject fails by itself, so the disks of other nodes than the witnesses are not to blame.
+        let fails_by_itself = self.present().profile().bugs().next().is_none();
+
         let mut losses = Findings::default();
         for node in self.present().config().all() {
-            if let Some(loss) = (1..=last).rev().find_map(|step_number| self.disk_loss_in(step_number, node))
+            let is_witness = violation.witness.iter().any(|(_, value)| *value == node.into());
+            if fails_by_itself && !is_witness {
+                continue;
+            }
+
+            if let Some(loss) =
+                (1..=violation.step).rev().find_map(|step_number| self.disk_loss_in(step_number, node))
             {
                 losses = losses.with(loss);
             }

@@ -126,7 +126,7 @@ impl Inquiry<'_, '_> {
         let exchange = Exchange { grant, granter: request.to(), requester: request.from() };
 
         if self.is_granted_in(grant, step_number) {
-            let forgotten = self.explain_lost_disk(exchange.granter, step_number).unwrap_or_default();
+            let forgotten = self.explain_forgetting(exchange.granter, step_number).unwrap_or_default();
             return self
                 .past
                 .cite(exchange.sentence_about(Outcome::Granted, &**request), step_number)

@@ -143,6 +143,12 @@ impl<'a> Past<'a> {
             && !moments.any(|moment| voids_guarantees(&moment.event))
     }
 
+    /// Whether a bug was injected at the start or in any step up to the present.
+    pub(super) fn has_had_bug(&self) -> bool {
+        self.history.past_interventions().any(|event| matches!(event, Event::Break(_)))
+            || !self.start.facts().broken.is_empty()
+    }
+
     /// The step with this number, replayed if necessary; `None` for the start.
     pub fn step(&mut self, step_number: u64) -> Option<Arc<Step>> {
         if let Some(step) = self.steps.get(&step_number) {

@@ -205,7 +205,7 @@ impl Inquiry<'_, '_> {
                 let sentences = bug_sentences(&culprit.reason, self.facts.profile.name);
                 sentences.into_iter().fold(self.past.cite(bug, culprit.step), Findings::and)
             }
-            None => self.past.explain_lost_disks(violation.step),
+            None => self.past.explain_lost_disks(violation),
         };
         let when = UiText::plain("why.broken-at").with("moment", violation.step);
 

@@ -14,6 +14,8 @@ use crate::sim::{Simulation, Step};
 
 /// The maximum number of messages delivered in one election.
 const MAX_DELIVERIES: usize = 200;
+/// The maximum number of terms that a candidate catches up by timeouts. Beyond that, the replies raise its term.
+const MAX_TIMEOUTS: u64 = 32;
 
 /// Finds out whether a node can win an election, now or after the cluster has recovered.
 pub(super) fn run(cluster: &dyn Simulation, node: NodeId, start: TrialStart) -> TrialElection {
@@ -22,7 +24,8 @@ pub(super) fn run(cluster: &dyn Simulation, node: NodeId, start: TrialStart) -> 
     }
 
     // The other nodes may still wait for their old leader, so a lost election is repeated after their timeouts.
-    let sim = recovered(cluster);
+    let mut sim = recovered(cluster);
+    catch_up_term(&mut *sim, node);
     let at_once = hold_elections(sim.fork(), node);
     if at_once.last.won.is_some() { at_once } else { run_after_timeouts(&*sim, node) }
 }
@@ -73,6 +76,15 @@ fn recovered(cluster: &dyn Simulation) -> Box<dyn Simulation> {
         apply(&mut *sim, &event);
     }
     sim
+}
+
+/// Times a node out until it has the highest term, so that no vote which is already cast affects its next election.
+fn catch_up_term(sim: &mut dyn Simulation, node: NodeId) {
+    let highest = sim.config().all().map(|other| sim.node(other).epoch).max().unwrap_or(0);
+    let lag = highest - sim.node(node).epoch;
+    for _ in 0..lag.min(MAX_TIMEOUTS) {
+        time_out(sim, node);
+    }
 }
 
 /// Holds an election and, if it is lost, another one. The candidate's term may be too low in the first, and the replies

@@ -103,6 +103,7 @@ fn refine_late_promise(account: &mut Account) {
 fn refine_multi(account: &mut Account) {
     refine_counts(account);
     refine_repetition(account);
+    refine_repeated_acceptance(account);
 
     if let Some(promise) = account.action_mut(&multi::PROMISE) {
         let is_empty = *promise.value("accepted") == Datum::Slots(Vec::new());
@@ -114,6 +115,15 @@ fn refine_multi(account: &mut Account) {
         && matches!(restart.value("accepted"), Datum::Slots(slots) if !slots.is_empty())
     {
         restart.set_cause("rule.paxos.restart.slots");
+    }
+}
+
+/// Says so if an acceptor already had the proposal that it accepts.
+fn refine_repeated_acceptance(account: &mut Account) {
+    let is_unchanged =
+        account.step.change.as_ref().is_some_and(|(before, after)| before.has_same_state(after));
+    if is_unchanged && let Some(acceptance) = account.action_mut(&multi::ACCEPT) {
+        acceptance.set_outcome("rule.multi-paxos.accept.again");
     }
 }
 
@@ -147,6 +157,8 @@ fn refine_counts(account: &mut Account) {
 
 /// Finds out whether the step has made a value chosen, and chooses the wordings that depend on the history.
 fn add_context(account: &mut Account, scene: &Scene<'_>) {
+    explain_bugs(account, scene);
+
     let before = Some(ballots(scene.earlier));
     let after = ballots(scene.cluster.safety());
     if let Some(acceptance) = Acceptance::in_step(&account.step, before, after) {
@@ -173,6 +185,8 @@ fn add_context(account: &mut Account, scene: &Scene<'_>) {
 
 /// Treats the slot of the step's message as an instance of Paxos.
 fn add_multi_context(account: &mut Account, scene: &Scene<'_>) {
+    explain_bugs(account, scene);
+
     let Some(Datum::Number(slot)) = account.step.message().and_then(|message| message.field("slot")) else {
         return;
     };
@@ -190,6 +204,32 @@ fn add_multi_context(account: &mut Account, scene: &Scene<'_>) {
         chosen.statement.set("slot", slot).set_outcome("rule.multi-paxos.accept.chosen");
         account.chosen = Some(chosen);
     }
+}
+
+/// Rewords the steps whose meaning depends on an injected bug.
+fn explain_bugs(account: &mut Account, scene: &Scene<'_>) {
+    for action in &mut account.actions {
+        if action.bug == Some(&REUSE_NUMBER) && was_prepared_before(action.value("ballot"), scene) {
+            action.set_outcome("rule.paxos.new-ballot.reused");
+        }
+
+        let is_count = action.follows_any(&[&PROMISES_MISSING, &ACCEPTED_MISSING]);
+        if is_count && scene.has_bug(&QUORUM_HALF) == Some(true) {
+            action.set_outcome("rule.paxos.promises-missing.fewer");
+        }
+
+        // This proposer would have ignored the report even if it had come in time.
+        if is_late_report(action) && scene.has_bug(&OWN_VALUE) == Some(true) {
+            action.set_outcome("rule.paxos.late-promise.outcome");
+            action.weight = Weight::Ignored;
+        }
+    }
+}
+
+/// Whether an earlier step has sent a Prepare with this ballot.
+fn was_prepared_before(ballot: &Datum, scene: &Scene<'_>) -> bool {
+    let mut sent = scene.past().flat_map(|(_, moment)| &moment.mark.sent);
+    sent.any(|message| *message.kind() == PREPARE && carries(&**message, "ballot", ballot))
 }
 
 /// A proposal that has just gained an acceptor.
@@ -369,17 +409,12 @@ fn explain_hopeless_count(statements: &mut [Statement], scene: &Scene<'_>) {
         slots(facts.safety()).get(count.number("slot")).map(|slot| slot.voters(ballot)).unwrap_or_default()
     };
 
-    if let Some(names) = blockers(ballot, voters, &facts, promise_of)
+    if let Some(names) = blockers(ballot, voters, &facts)
         && scene.is_faultless()
     {
         count.set("names", names).set_outcome("rule.paxos.accepted-missing.hopeless");
         count.set_cause("rule.paxos.accepted-missing.outbid");
     }
-}
-
-/// The ballot that a node of either protocol has promised.
-fn promise_of(node: &NodeFacts) -> Option<Ballot> {
-    if let Some(Datum::Ballot(ballot)) = node.field("promised") { Some(ballot) } else { None }
 }
 
 /// Puts the promises that report a value before those that report none, because they decide what is proposed.

@@ -102,10 +102,15 @@ pub(crate) fn log_grid(
 ) -> Grid {
     let (focus, window) = source.window(len, default_focus);
 
-    // Positions at which no node has anything are left out, but an empty grid still shows one heading.
+    // Unused positions at either end are left out, but a gap stays, and an empty grid still shows one heading.
     let mut columns: Vec<GridColumn> =
         window.map(|position| grid_column(source.facts, heading, position, &tile)).collect();
-    columns.retain(|column| column.tiles.iter().any(Option::is_some));
+    let used: Vec<u64> = columns
+        .iter()
+        .filter(|column| column.tiles.iter().any(Option::is_some))
+        .map(|column| column.position)
+        .collect();
+    columns.retain(|column| (used.first()..=used.last()).contains(&Some(&column.position)));
     if columns.is_empty() {
         columns.push(grid_column(source.facts, heading, focus, &tile));
     }

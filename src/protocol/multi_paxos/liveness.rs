@@ -6,13 +6,13 @@
 //! [`Poll`] shows, for each node, whether it has answered a request or the messages are still in flight.
 
 use super::guarantees::{self, is_chosen, slots};
-use super::overview::promised;
 use super::{MultiPaxos, Proposer, SlotValue, message};
 use crate::model::{
     Command, Datum, Facts, NodeFacts, NodeSet, Poll, ProgressSpec, Query, Request, SafetyHistory, UiText,
 };
 use crate::protocol::paxos;
 use crate::protocol::paxos::explain::grants::BallotRequest;
+use crate::protocol::paxos::explain::overview::promised;
 use crate::protocol::paxos::message::{ACCEPTED, PREPARE, PROPOSE};
 
 pub use super::why_not::WHY_NOT;

@@ -13,7 +13,7 @@ use crate::model::overview::{
 };
 use crate::model::{Ballot, Datum, Facts, NodeFacts, NodeSet, UiText};
 use crate::protocol::paxos::Ballots;
-use crate::protocol::paxos::explain::overview::{blockers, count_replies, decide_phase};
+use crate::protocol::paxos::explain::overview::{blockers, count_replies, decide_phase, promised};
 
 const BALLOT_PHASES: [&str; 3] = ["tracker.prepare", "tracker.promise", "tracker.leader"];
 const PROMISE_PHASE: usize = 1;
@@ -53,7 +53,7 @@ fn summary(leader: Option<&Proposer>, facts: &Facts) -> Vec<UiText> {
     let Some(leader) = leader else { return vec!["status.no-leader".into()] };
     let ballot = leader.ballot;
 
-    if blockers(ballot, NodeSet::default(), facts, promised).is_some() {
+    if blockers(ballot, NodeSet::default(), facts).is_some() {
         return vec![UiText::plain("status.preempted-leader").with("node", ballot.proposer)];
     }
     vec![
@@ -84,11 +84,6 @@ fn rounds(proposers: &[(&MultiPaxos, &Proposer)], facts: &Facts) -> Vec<Round> {
     rounds
 }
 
-/// The highest ballot that a node has promised.
-pub(super) fn promised(node: &NodeFacts) -> Option<Ballot> {
-    node.of::<MultiPaxos>().disk.promised
-}
-
 /// The short text of a value, for a tile or a title.
 fn label(value: &SlotValue) -> String {
     if value.command.is_none() {
@@ -99,7 +94,7 @@ fn label(value: &SlotValue) -> String {
 
 /// Marks a round as stuck if too many acceptors have promised a higher ballot.
 fn mark_if_preempted(round: Round, ballot: Ballot, voters: NodeSet, facts: &Facts) -> Round {
-    match blockers(ballot, voters, facts, promised) {
+    match blockers(ballot, voters, facts) {
         Some(blockers) => round.stuck(UiText::plain("tracker.preempted").with("names", blockers)),
         None => round,
     }
@@ -185,14 +180,14 @@ fn grid(source: &Source<'_>, focus: Option<u64>) -> Grid {
     let facts = source.facts;
     let len = facts.nodes.iter().map(|node| node.of::<MultiPaxos>().last_slot()).max().unwrap_or(0);
     let mut grid = log_grid(source, "table.slot", (len, focus.unwrap_or(len)), tile);
-    grid.totals = if len > 0 { Some("table.accepted-by".into()) } else { None };
+    grid.totals = if len > 0 { Some("table.entry-status".into()) } else { None };
 
     for column in &mut grid.columns {
         let Some(ballots) = slots(facts.safety()).get(column.position) else { continue };
         // The highest ballot can stand for the slot: once a value is chosen, every higher ballot has it too.
         let voters = voters_of_highest_ballot(ballots);
         let total = if ballots.chosen.is_empty() {
-            (Count::of_cluster("tracker.count", voters.len(), facts).text(), Tone::Pending)
+            (Count::of_cluster("tracker.count-accepted", voters.len(), facts).text(), Tone::Pending)
         } else {
             ("table.chosen".into(), Tone::Good)
         };
@@ -276,5 +271,6 @@ fn describe_proposer(row: &mut NodeRow, proposer: &Proposer, facts: &Facts) {
     let mut leaders = facts.nodes.iter().filter_map(|node| node.of::<MultiPaxos>().leader());
     if leaders.any(|leader| leader.ballot > ballot) {
         row.stale_role = Some("map.stale-leader".into());
+        row.remark = vec!["map.stale-leader".into()];
     }
 }

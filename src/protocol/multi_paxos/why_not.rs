@@ -134,9 +134,10 @@ fn why_not_proposed(command: &Command, contact: Option<NodeId>) -> Vec<Obstacle>
 
 /// Runs a copy of the cluster to see whether a request gets chosen.
 fn trial_of_request(contact: NodeId, value: SlotValue, command: &Command) -> Obstacle {
-    let success = about_command("why-not.then-chosen", command);
+    let success = about_command("why-not.then-chosen-slot", command);
     let goal = move |_: &NodeFacts, history: &SafetyHistory| {
-        if is_chosen(history, |chosen| *chosen == value) { Some(success.clone()) } else { None }
+        let slot = chosen_slot(history, |chosen| *chosen == value)?;
+        Some(success.clone().with("slot", slot))
     };
     Obstacle::Trial(contact, Box::new(goal))
 }
@@ -150,6 +151,10 @@ fn already_chosen(command: &Command, facts: &Facts) -> Vec<Obstacle> {
     if let Some((node, value)) = waiting_requests(facts).find(|(_, value)| has_text(value, command))
         && let Some(slot) = chosen_slot(facts.safety(), |chosen| chosen == value)
     {
+        // If the node is waiting for this very slot, that answer says itself when the command was chosen.
+        if facts.nodes[node.index()].of::<MultiPaxos>().last_applied + 1 == slot {
+            obstacles.clear();
+        }
         obstacles.extend(why_not_apply(facts, &[node.into(), slot.into()]));
     }
     obstacles

@@ -11,7 +11,7 @@
 
 use super::{Server, TransactionState, coordinator, fields::TRANSACTIONS};
 use crate::model::{
-    Change, Digest, Guarantee, NodeFacts, NodeId, NodeSet, Record, SafetyHistory, SharedMap, Witness,
+    Change, Datum, Digest, Guarantee, NodeFacts, NodeId, NodeSet, Record, SafetyHistory, SharedMap, Witness,
 };
 
 /// The atomicity check.
@@ -97,6 +97,7 @@ fn check_atomicity(change: &Change<'_>, history: &SafetyHistory) -> Option<Witne
                 ("node", committer.into()),
                 ("other", other.into()),
                 ("transaction", number.into()),
+                ("state", Datum::Word(inability(other, number, &nodes))),
             ]);
         }
     }
@@ -121,6 +122,16 @@ fn disagreement(outcome: &Outcome, number: u64, nodes: &[NodeFacts]) -> Option<(
         return Some((coordinator.id, *unable.last()?));
     }
     None
+}
+
+/// The word that says why a participant cannot commit a transaction.
+fn inability(participant: NodeId, number: u64, nodes: &[NodeFacts]) -> &'static str {
+    let node = nodes.iter().find(|node| node.id == participant);
+    match node.and_then(|node| node.of::<Server>().state_of(number)) {
+        None => "has-no-record",
+        Some(TransactionState::No) => "has-voted-no",
+        Some(_) => "has-aborted",
+    }
 }
 
 /// Whether a participant has committed a transaction, or is prepared to.

@@ -64,7 +64,9 @@ fn always_vote_yes(server: &mut Server, number: u64, change: i64, out: &mut Out)
     }
 
     let should_vote_yes = server.can_prepare(number, change, out);
-    if !should_vote_yes {
+    if server.prepared().is_some() {
+        out.reason().broken_with_text(&rules::YES_ALWAYS, "locked");
+    } else if !should_vote_yes {
         out.reason().broken(&rules::YES_ALWAYS);
     }
     server.vote_yes(number, change, out);

@@ -178,7 +178,7 @@ impl TransactionView<'_> {
         let is_explained =
             facts.down().contains(coordinator::ID) && coordinator.state_name(number) == Some("abort");
         if !is_explained {
-            obstacles.push(Obstacle::Apart(node, coordinator::ID));
+            obstacles.push(Obstacle::Apart(coordinator::ID, node));
         }
         obstacles.extend([Obstacle::Says(self.sentence("why-not.in-doubt")), self.trial()]);
         obstacles

@@ -65,7 +65,12 @@ fn round(number: u64, facts: &Facts) -> Round {
 /// blocked while one of them needs a coordinator that is down.
 fn outcome_phase(mut round: Round, number: u64, participants: NodeSet, facts: &Facts) -> Round {
     let commits = server(coordinator::ID, facts).disk.has_committed(number);
-    round.phases[OUTCOME_PHASE] = UiText::plain(if commits { "tracker.commit" } else { "tracker.abort" });
+    // If the coordinator has lost a commit that it announced, the phase keeps the name of both outcomes.
+    if commits {
+        round.phases[OUTCOME_PHASE] = "tracker.commit".into();
+    } else if !participants.iter().any(|node| is_told_to_commit(node, number, facts)) {
+        round.phases[OUTCOME_PHASE] = "tracker.abort".into();
+    }
 
     let finished = participants.iter().filter(|node| is_finished(*node, number, facts)).count();
     let count = Count::new("tracker.count-finished", finished, participants.len());
@@ -115,7 +120,12 @@ fn disagreement(commits: bool, number: u64, participants: NodeSet, facts: &Facts
     }
 
     let key = if commits { "tracker.not-committed" } else { "tracker.committed-anyway" };
-    Some(UiText::plain(key).with("names", names))
+    Some(UiText::plain(key).with("names", names).with("index", number))
+}
+
+/// Whether a participant has committed a transaction, or a Commit is on its way there.
+fn is_told_to_commit(node: NodeId, number: u64, facts: &Facts) -> bool {
+    has_state(node, number, TransactionState::Commit, facts) || is_in_flight(&COMMIT, node, number, facts)
 }
 
 fn has_state(node: NodeId, number: u64, state: TransactionState, facts: &Facts) -> bool {

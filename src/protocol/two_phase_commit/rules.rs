@@ -42,7 +42,7 @@ crate::protocol::rules! {
     YES = "yes", cite "Gray 1978", row "yes";
     LOCKED = "locked", cite "Gray 1978", row "no", also broken by YES_ALWAYS;
     TOO_LITTLE = "too-little", cite "Gray 1978", row "no", broken by {
-        YES_ALWAYS = "yes-always", breaks no guarantee;
+        YES_ALWAYS = "yes-always", texts ["locked"], breaks no guarantee;
     };
 
     // Phase 2: the coordinator decides, and a participant applies or discards its change.

@@ -7,7 +7,7 @@
 //! A *reason* is the record of one rule that a step applied, with its arguments.
 
 use super::lines;
-use crate::account::Account;
+use crate::account::AccountReader;
 use crate::i18n::MessageCatalog;
 use crate::model::{Datum, Diagnostic, FieldPart, MessageId, Reason, Rule, Selector, text::grouped};
 use crate::session::{Session, describe};
@@ -89,7 +89,8 @@ impl Explainer<'_> {
     fn event(&mut self, number: u64) -> Vec<String> {
         let Some(step) = self.past.step(number) else { return Vec::new() };
         let mut output = vec![format!("{number} {}", describe::event(&step, self.catalog))];
-        for (text, rule) in Account::of(&step).in_full(self.catalog) {
+        let account = AccountReader::new(self.past.history).read(self.past.id(number));
+        for (text, rule) in account.iter().flat_map(|account| account.in_full(self.catalog)) {
             output.push(format!("  {}", self.with_source(text, rule, &step)));
         }
         for violation in step.violations() {

@@ -9,6 +9,7 @@
 
 use super::action::Action;
 use super::pane::{Pane, Panes, Target};
+use crate::account::{Account, AccountReader};
 use crate::diagram::contents::ShownMessage;
 use crate::diagram::overview::RecentMessages;
 use crate::diagram::{Diagram, Show, recap::Recap};
@@ -173,6 +174,8 @@ pub struct Explained {
     pub moment: Option<MomentId>,
     /// The explained step, or `None` at the start of the run.
     pub step: Option<Arc<Step>>,
+    /// The account of that step, once its links are known.
+    pub(crate) account: Option<Account>,
     pub links: Vec<Related>,
 }
 
@@ -184,6 +187,7 @@ impl Explained {
 
         let mut explained =
             Explained { moment: Some(past.id(number)), step: past.step(number), ..Explained::default() };
+        explained.account = AccountReader::new(past.history).read(past.id(number));
         for link in causes {
             explained.add_link(Relation::Cause, link.cause, link.what, past);
         }

@@ -62,10 +62,7 @@ fn the_phase_key_sends_only_the_request_that_opens_a_run() {
         let requests = |app: &App| lab(app).facts.clients.newest().count();
         assert_eq!(requests(&app), usize::from(!opens_itself), "{}", entry.profile.name);
         let beats = lab(&app).facts.nodes.iter().flat_map(|node| &node.timers).any(|(timer, _)| timer.beats);
-        assert_shows(
-            &mut app,
-            if beats { "No phase is left, only heartbeats." } else { "Nothing more will happen" },
-        );
+        assert_shows(&mut app, if beats { "Only heartbeats remain." } else { "Nothing more will happen" });
         if entry.profile.name != "paxos" {
             assert_shows(&mut app, "Press c to send n1 a request.");
             press(&mut app, "c\r→→→→→→→");
@@ -83,7 +80,7 @@ fn following_the_hints_shows_a_write_stall_in_the_minority_and_get_replaced() {
         ("c\r", "n1's client waits. Keep pressing →"),
         (
             "→→",
-            "n3, n4 and n5 are out of its reach, so its client gets no reply. Press → to continue, or x, then enter, to heal.",
+            "n3, n4 and n5 are out of its reach, so its client is still waiting. Press → to continue, or x, then enter, to heal.",
         ),
         ("→→→x\r→", "Waiting will not shorten n1's log. Press c"),
         ("c\r→", "n1 and n2 replace x=1 with x=2 at index 1"),
@@ -102,7 +99,7 @@ fn a_write_to_a_replaced_leader_stalls_too() {
     press(&mut app, "1");
     assert_shows(&mut app, "Press c to try a write there");
     press(&mut app, "c\r→→→");
-    assert_shows(&mut app, "so its client gets no reply");
+    assert_shows(&mut app, "so its client is still waiting");
 }
 
 #[test]
@@ -264,7 +261,7 @@ fn nodes_that_act_alike_share_the_sentences_of_a_phase() {
         (
             "multi-paxos",
             "→→",
-            "n1, n2, n3, n4 and n5 promise to reject ballots below 1.n1. The promise covers every slot, and they have no",
+            "n1, n2, n3, n4 and n5 promise to reject ballots below 1.n1. Their promises cover every slot, and they have no",
         ),
         ("passive", "→→", "n2, n3, n4 and n5 copy version 1 from n1."),
         ("active", "→→", "n1, n2, n3, n4 and n5 apply x=1. This is command 1 in the order of arrival."),

@@ -55,9 +55,8 @@ fn check_promise(name: &str, hint: &UiText, app: &mut App) {
     let before = lab(app).facts.clone();
     let branches = lab(app).session.history().branches().len();
     match name {
-        "idle" | "successor" | "request" | "surplus" | "minority" | "majority" | "compete" => {
-            send_request(app, node_of(hint))
-        }
+        "idle" | "cut-request" | "successor" | "request" | "surplus" | "minority" | "majority"
+        | "compete" => send_request(app, node_of(hint)),
         "kill" | "playing" => {
             press(app, "k");
             assert_eq!(last_event(app), Event::Crash(node_of(hint)));
@@ -72,7 +71,7 @@ fn check_promise(name: &str, hint: &UiText, app: &mut App) {
             assert_eq!(Some(Datum::from(dropped)), value(hint, "count"));
             assert_eq!(lab(app).facts.down(), before.down());
         }
-        "heal" | "cut" | "minority-waits" => {
+        "heal" | "cut" | "cut-idle" | "minority-waits" => {
             press(app, "x\r");
             assert!(lab(app).facts.cuts.iter().all(|cut| cut.is_empty()));
         }
@@ -149,6 +148,8 @@ fn each_hint_appears_at_its_moment_and_its_key_does_what_it_says() {
         ("raft", "→→→x\rc\r→→→→→", "majority"),
         ("raft", "→→→x2", "cut"),
         ("raft", "→→→3k4k5k", "no-majority"),
+        ("multi-paxos", "→→→→→→x\r", "cut-request"),
+        ("paxos", "→→→→→→x\r", "cut-idle"),
         ("raft", "→→→p", "playing"),
         ("raft", "→→→pk", "playing-restart"),
         ("raft", "→→→←←p", "playing-recorded"),

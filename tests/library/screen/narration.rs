@@ -2,6 +2,8 @@
 
 use crate::screen::harness::{app, lab, press, screen, session};
 use synod::i18n::Language;
+use synod::why::Past;
+use synod::why::question::{self, Focus};
 
 /// The leader n1 is cut off with x=2 in slot 2, and n2 has just learned that x=3 is chosen there.
 pub const OVERTAKEN: &str =
@@ -34,7 +36,7 @@ fn a_leader_that_steps_down_no_longer_counts_acceptances() {
 fn a_different_order_is_explained_by_the_other_command() {
     let script = "request n1 x=1; request n2 x=2; deliver n2>n1; deliver n1>n2";
     let text = explanation("active", script, "");
-    assert!(text.contains("but n1 applied x=2 as command 1. / This violates"), "{text}");
+    assert!(text.contains("but n1 applied x=2 as command 1. / The run now violates"), "{text}");
 }
 
 #[test]
@@ -64,7 +66,7 @@ fn a_check_that_a_bug_removes_is_not_said_to_pass() {
 
     press(&mut app, "w1");
     let seen = screen(&mut app, (250, 45));
-    assert!(seen.contains("append-at-end replaced the usual check"), "{seen}");
+    assert!(seen.contains("append-at-end made no difference"), "{seen}");
 }
 
 #[test]
@@ -86,4 +88,97 @@ fn a_transaction_with_two_outcomes_is_not_done() {
         let seen = screen(&mut app, (250, 45));
         assert!(seen.contains(expected), "{seen}");
     }
+}
+
+/// The answers to all questions after a script, with three nodes.
+fn answers(protocol: &str, bugs: &[&str], script: &str) -> String {
+    let session = session(protocol, bugs, &script.split("; ").collect::<Vec<_>>());
+    let facts = session.present().facts();
+    let focus = Focus { first_step: facts.step, node: facts.nodes[0].id, message: None };
+
+    let mut lines = Vec::new();
+    for question in question::all(session.history(), &facts, focus) {
+        let answer = question.answer(&mut Past::new(session.history()), &facts);
+        let texts = [&question.text].into_iter().chain(&answer.says);
+        lines.push(texts.map(|text| Language::En.catalog().format(text)).collect::<Vec<_>>().join(" "));
+    }
+    lines.join("\n")
+}
+
+#[test]
+fn a_bug_is_not_blamed_for_what_a_wiped_disk_did() {
+    let text = answers("paxos", &["quorum-half"], "request n1 X; settle; crash n1; wipe n1");
+    assert!(text.contains("“Monotonic promises” violated? n1's disk was wiped"), "{text}");
+}
+
+#[test]
+fn the_disk_of_a_bystander_is_not_blamed_for_different_orders() {
+    let text = answers(
+        "active",
+        &[],
+        "crash n3; wipe n3; request n1 x=1; request n2 x=2; deliver n2>n1; deliver n1>n2",
+    );
+    assert!(text.contains("violated? Command 1 was"), "{text}");
+}
+
+#[test]
+fn an_election_without_a_late_vote_is_not_called_miscounted() {
+    let text = answers("raft", &["late-vote"], "fire n1 election; settle");
+    assert!(text.contains("A majority voted for n1") && !text.contains("late-vote"), "{text}");
+}
+
+#[test]
+fn a_miscounted_promise_is_named() {
+    let script =
+        "request n1 X; deliver n1>n2; drop n1>n3; fire n1 retry; deliver n2>n1; deliver n1>n3; deliver n3>n1";
+    let text = answers("paxos", &["count-old-promise"], script);
+    assert!(text.contains("made n1 count an outdated reply from n2"), "{text}");
+}
+
+#[test]
+fn an_entry_that_was_acknowledged_and_forgotten_is_not_said_to_be_there() {
+    let script =
+        "fire n1 election; settle; request n1 x=1; deliver n1>n2; crash n2; restart n2; deliver n2>n1";
+    let text = answers("raft", &["forget-suffix"], script);
+    assert!(text.contains("As far as n1 knew, entry 1 was on a majority"), "{text}");
+    let lag = text.lines().find(|line| line.contains("missing entries")).unwrap();
+    assert!(lag.contains("n2 has lost its last entry"), "{text}");
+}
+
+#[test]
+fn a_client_is_abandoned_because_its_leader_steps_down() {
+    let text =
+        answers("raft", &[], "fire n1 election; settle; request n1 x=1; fire n2 election; deliver n2>n1");
+    assert!(text.contains("without replying to the client. n1 stepped down"), "{text}");
+}
+
+#[test]
+fn equal_logs_get_the_same_votes_whatever_their_terms() {
+    let text = answers("raft", &[], "fire n3 election");
+    assert!(text.contains("n1, n2 and n3 would each win with the votes of n1, n2 and n3"), "{text}");
+}
+
+#[test]
+fn a_violation_of_atomicity_says_what_the_other_participant_did() {
+    let early = "request n1 n2-=300 n3+=300; deliver n1>n3; deliver n3>n1";
+    for (script, expected) in [
+        (format!("{early}; deliver n1>n3"), "but n2 has no record of it"),
+        (format!("{early}; deliver n1>n2 prepare; deliver n1>n3"), "but n2 voted No"),
+    ] {
+        let text = answers("two-phase-commit", &["commit-early"], &script);
+        assert!(text.contains(expected), "{text}");
+    }
+}
+
+#[test]
+fn a_yes_vote_despite_a_lock_is_not_explained_by_the_balance() {
+    let script = "request n1 n2-=1 n3+=1; deliver n1>n2; request n1 n2-=2 n3+=2; deliver n1>n2";
+    let text = answers("two-phase-commit", &["yes-always"], script);
+    assert!(text.contains("although transaction 1 has locked its account"), "{text}");
+}
+
+#[test]
+fn a_node_is_not_named_as_if_it_were_another() {
+    let text = explanation("paxos", "request n1 X; deliver n1>n1; fire n1 retry; deliver n1>n1 promise", "");
+    assert!(text.starts_with("n1 ignores the promise for ballot 1.n1 from itself"), "{text}");
 }

@@ -16,7 +16,9 @@ fn back_one_phase(app: &mut App) {
 }
 
 fn notice(app: &mut App) -> String {
-    let is_stall = |line: &&str| line.contains(" is waiting") || line.contains(" cannot advance");
+    let is_stall = |line: &&str| {
+        [" is waiting", " cannot advance", " are blocked"].iter().any(|words| line.contains(words))
+    };
     screen(app, (200, 40)).lines().find(is_stall).unwrap_or_default().trim().into()
 }
 
@@ -94,14 +96,14 @@ fn going_back_finds_the_phases_of_a_run_that_was_typed() {
 #[test]
 fn a_round_that_cannot_advance_says_what_is_missing() {
     for (protocol, keys, missing) in [
-        ("raft", "→→→x\rc\r→→", "n3, n4 and n5 are out of its reach, so its client gets no reply."),
+        ("raft", "→→→x\rc\r→→", "n3, n4 and n5 are out of its reach, so its client is still waiting."),
         ("paxos", "3k4k5k1→→→", "n3, n4 and n5 are down."),
         ("two-phase-commit", "→→1k→→", "are blocked until the coordinator restarts"),
         ("passive", "3k1c\r→→", "n3 is down."),
     ] {
         let said = notice(&mut home_lab(protocol, keys));
         assert!(
-            (said.starts_with("n1 is waiting") || said.starts_with("Transaction 1 cannot"))
+            (said.starts_with("n1 is waiting") || said.starts_with("n2 and n3 are blocked"))
                 && said.contains(missing),
             "{protocol}: {said}"
         );

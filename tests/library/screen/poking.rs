@@ -410,7 +410,7 @@ fn a_blocked_transaction_names_the_participants_that_wait() {
     for (keys, blocked) in [("→→→1kk→", "n2 and n3 are"), ("→→→ 1kk→→", "n2 is")] {
         let shown = words(&mut home_lab("two-phase-commit", keys), NORMAL);
         assert!(
-            shown.contains(&format!("cannot advance: {blocked} blocked until the coordinator")),
+            shown.contains(&format!("{blocked} blocked until the coordinator restarts. Press 1, then r")),
             "{shown}"
         );
     }
@@ -529,8 +529,11 @@ fn a_write_that_reached_one_follower_has_a_question_about_its_chances() {
     press(&mut app, &key);
     let answer = lab(&app).explanation.explained.answer.iter().map(|text| app.catalog().format(text));
     let answer = answer.collect::<Vec<_>>().join(" ");
-    assert!(answer.starts_with("Yes, but only under a leader that has it. It is on n1 and "), "{answer}");
-    assert!(answer.contains("can win with votes from"), "{answer}");
+    assert!(
+        answer.starts_with("Yes, but only under a leader that has the entry. It is on n1 and "),
+        "{answer}"
+    );
+    assert!(answer.contains("can win with the votes of"), "{answer}");
 }
 
 #[test]

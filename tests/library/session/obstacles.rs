@@ -40,7 +40,7 @@ fn a_stale_log_matters_more_than_lost_requests() {
     let commands =
         "fire n1 election; settle; cut n3 | n1,n2; request n1 x=1; settle; fire n3 election; settle; heal";
     let answer = printed("raft", commands, "why-not lead n3");
-    assert_explains(&answer, &["n1 and n2 have more up-to-date logs", "The log of n3 is empty"], "was lost");
+    assert_explains(&answer, &["n1 and n2 have more up-to-date logs", "n3 has an empty log"], "was lost");
 }
 
 #[test]
@@ -69,7 +69,7 @@ fn a_commit_outlives_the_memory_of_its_leader() {
 fn a_link_is_cut_since_it_was_last_up() {
     let commands = "fire n1 election; settle; cut n1 | n2,n3; request n1 x=1; settle; cut n1 | n2 | n3";
     let answer = printed("raft", commands, "why-not commit n1 1");
-    assert_explains(&answer, &["cut since step 10", "Waiting did not help in a trial run"], "since step 14");
+    assert_explains(&answer, &["Since step 10, a cut", "waiting alone did not help"], "Since step 14");
 }
 
 #[test]
@@ -184,7 +184,7 @@ fn a_wipe_is_named_where_it_explains_a_loss() {
     assert_explains(&answer, &["n2's disk was wiped in step"], "already has");
     for protocol in ["paxos", "multi-paxos"] {
         let answer = printed(protocol, &format!("request n1 a; settle; {wipe}"), "why");
-        assert_explains(&answer, &["holds no promise"], "its promise");
+        assert_explains(&answer, &["remembers nothing"], "its promise");
     }
 }
 

@@ -15,7 +15,7 @@ use crate::model::overview::{
     Count, Grid, GridColumn, NodeRow, NodeTable, Overview, Round, RoundKind, Source, StateCell, StateColumn,
     Tile, Tone,
 };
-use crate::model::{AnyEnvelope, Ballot, Command, Datum, Facts, NodeFacts, NodeId, NodeSet, UiText};
+use crate::model::{AnyEnvelope, Ballot, Command, Datum, Facts, NodeFacts, NodeSet, UiText};
 use crate::protocol::paxos::message::{ACCEPTED, PROMISE, PROPOSE, REFUSE};
 use crate::protocol::paxos::{Paxos, Phase, Proposer, RETRY};
 use std::collections::{BTreeMap, BTreeSet};
@@ -168,13 +168,8 @@ fn proposer_of(ballot: Ballot, facts: &Facts) -> Option<&Proposer> {
 }
 
 /// The acceptors that keep a ballot from being chosen, because they have promised a higher one and are not among its
-/// `voters`. Returns `None` if the others are still a majority. `promised` reads a node's promise.
-pub(crate) fn blockers(
-    ballot: Ballot,
-    voters: NodeSet,
-    facts: &Facts,
-    promised: impl Fn(&NodeFacts) -> Option<Ballot>,
-) -> Option<NodeSet> {
+/// `voters`. Returns `None` if the others are still a majority.
+pub(crate) fn blockers(ballot: Ballot, voters: NodeSet, facts: &Facts) -> Option<NodeSet> {
     let blocking =
         facts.nodes.iter().filter(|node| promised(node) > Some(ballot) && !voters.contains(node.id));
     let blockers: NodeSet = blocking.map(|node| node.id).collect();
@@ -182,8 +177,16 @@ pub(crate) fn blockers(
     if others < facts.config.quorum() { Some(blockers) } else { None }
 }
 
-fn promised(node: &NodeFacts) -> Option<Ballot> {
-    node.of::<Paxos>().disk.promised
+/// The blockers of a ballot, if one of them has promised another proposer. A proposer's own retry preempts nothing.
+fn preemptors(ballot: Ballot, voters: NodeSet, facts: &Facts) -> Option<NodeSet> {
+    let blockers = blockers(ballot, voters, facts)?;
+    let mut promises = blockers.iter().filter_map(|node| promised(facts.node(node)?));
+    if promises.any(|higher| higher.proposer != ballot.proposer) { Some(blockers) } else { None }
+}
+
+/// The ballot that a node of Paxos or Multi-Paxos has promised.
+pub(crate) fn promised(node: &NodeFacts) -> Option<Ballot> {
+    if let Some(Datum::Ballot(ballot)) = node.field("promised") { Some(ballot) } else { None }
 }
 
 /// The value that was proposed with a ballot, if its proposer has reached phase 2.
@@ -236,14 +239,9 @@ fn after_phase_1(mut round: Round, ballot: Ballot, value: &Command, facts: &Fact
 /// Marks a round as stuck if higher promises have preempted its ballot, or if its proposer has abandoned it.
 fn mark_if_stuck(round: Round, ballot: Ballot, facts: &Facts) -> Round {
     let voters = ballots(facts.safety()).voters(ballot);
-    // A proposer's own retry does not count as a rival.
-    let is_rival = |node: NodeId| {
-        promised(&facts.nodes[node.index()]).is_some_and(|higher| higher.proposer != ballot.proposer)
-    };
-    let blockers = blockers(ballot, voters, facts, promised);
-    if let Some(blockers) = blockers.filter(|blockers| blockers.iter().any(is_rival)) {
+    if let Some(blockers) = preemptors(ballot, voters, facts) {
         round.stuck(UiText::plain("tracker.preempted").with("names", blockers))
-    } else if blockers.is_none() && is_alive(ballot, facts) {
+    } else if blockers(ballot, voters, facts).is_none() && is_alive(ballot, facts) {
         round
     } else {
         round.stuck(UiText::plain("tracker.abandoned").with("node", ballot.proposer))
@@ -325,7 +323,7 @@ fn total(ballot: Ballot, facts: &Facts) -> (UiText, Tone) {
 
     let (key, tone) = if count >= facts.config.quorum() {
         ("table.value-chosen", Tone::Good)
-    } else if blockers(ballot, history.voters(ballot), facts, promised).is_some() {
+    } else if blockers(ballot, history.voters(ballot), facts).is_some() {
         ("table.value-on", Tone::Neutral)
     } else {
         ("table.value-on", Tone::Pending)
@@ -417,7 +415,7 @@ fn describe_proposer(row: &mut NodeRow, paxos: &Paxos, proposer: &Proposer, fact
     }
 
     let voters = ballots(facts.safety()).voters(ballot);
-    if blockers(ballot, voters, facts, promised).is_some() {
+    if blockers(ballot, voters, facts).is_some() {
         row.caption = Some(UiText::plain("table.caption-preempted").with("ballot", ballot));
         row.stale_role = Some(row.role.clone());
     } else if proposer.phase == Phase::Prepare {

@@ -124,7 +124,11 @@ impl Raft {
         }
 
         self.explain_commit(&rules::COMMIT_BY_MAJORITY, index, holders, out);
-        out.reason().broken(&rules::COMMIT_AT_ONCE);
+        if index == correct_index {
+            out.reason().broken_with_text(&rules::COMMIT_AT_ONCE, "old-term");
+        } else {
+            out.reason().broken(&rules::COMMIT_AT_ONCE);
+        }
         self.apply(index, out);
     }
 

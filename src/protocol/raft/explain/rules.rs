@@ -215,7 +215,7 @@ crate::protocol::rules! {
         row "on-majority";
     COMMIT_BY_MAJORITY = "commit-by-majority", cite "§5.3, §5.4.2", changes only COMMIT,
         first in row "on-majority", broken by {
-        COMMIT_AT_ONCE = "commit-at-once"
+        COMMIT_AT_ONCE = "commit-at-once", texts ["old-term"]
             // One of the four others has the entry, and has not confirmed it yet.
             => breaks "leader_completeness" in 6 events
                    within ["nodes": "5", "drops": "any", "requests": "0", "timeouts": "1", "max-term": "2"]

@@ -243,7 +243,7 @@ impl Lab {
     /// In a partition, the experiments are a write to a leader in the minority, and then one to the other side.
     fn partition_experiment(&self) -> UiText {
         let facts = &self.facts;
-        let Some(stranded) = self.stranded_leader() else { return "hint.cut".into() };
+        let Some(stranded) = self.stranded_leader() else { return self.partition_hint() };
         if !self.has_waiting_client(stranded) {
             return self.request_hint(stranded, "hint.minority", "hint.select-minority");
         }
@@ -259,6 +259,17 @@ impl Lab {
             return node_hint("hint.majority-waits", leader.id);
         }
         node_hint("hint.minority-waits", stranded)
+    }
+
+    /// The hint for a partition that strands no leader. An idle cluster does not react to it.
+    fn partition_hint(&self) -> UiText {
+        match self.ready_event() {
+            None => "hint.cut".into(),
+            Some(event) if self.is_servable_request(&event) => {
+                node_hint("hint.cut-request", self.recipient().node)
+            }
+            Some(_) => "hint.cut-idle".into(),
+        }
     }
 
     /// Whether one of the latest requests went to this node and has no answer.

@@ -104,6 +104,11 @@ impl Lab {
 
     /// The run behind the verdicts that are shown, if one fails.
     pub(crate) fn failing_run(&self) -> Option<&Arc<Finding>> {
-        self.current_verdicts()?.report.finding()
+        let verdicts = self.current_verdicts()?;
+        let finding = verdicts.report.finding()?;
+
+        // A run that also fails without the bug must not stand in for the one that the search may still find.
+        let is_provisional = finding.is_baseline && verdicts.report.has_change && verdicts.search.is_some();
+        if is_provisional { None } else { Some(finding) }
     }
 }

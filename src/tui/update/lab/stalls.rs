@@ -73,6 +73,9 @@ impl Lab {
     /// Says how far a node's round has come, and which nodes it is waiting for.
     fn describe_stall(&self, node: NodeId, round: &Round, catalog: &MessageCatalog) -> UiText {
         if let RoundState::Stuck(why) = &round.state {
+            if let Some(ended) = variant(why, "ended", catalog) {
+                return ended.with("subject", catalog.format(&round.title));
+            }
             let text = UiText::plain("phase.stuck").with("subject", as_clause(&round.title, catalog));
             return text.with("state", as_clause(why, catalog));
         }

@@ -15,7 +15,6 @@ use crate::tui::state::lab::{Related, Relation};
 use crate::tui::state::pane::{Pane, Target};
 use crate::tui::view::{Context, Painter, TextRow, TextRows};
 use ratatui::{layout::Rect, style::Style, text::Line};
-use std::borrow::Cow;
 
 /// The parts of a text, each with its style.
 type Spans = Vec<(String, Style)>;
@@ -221,11 +220,8 @@ fn add_step(cx: Context<'_>, step: &Step, rows: &mut TextRows) {
     }
 
     // The account of the current step is cached.
-    let account = match &lab.narration.last_step {
-        Some(last) if shown.moment == Some(lab.moment) => Cow::Borrowed(last),
-        _ => Cow::Owned(Account::of(step)),
-    };
-    rows.spans(&account_spans(&account, cx));
+    let Some(account) = shown.account.as_ref().or(lab.narration.last_step.as_ref()) else { return };
+    rows.spans(&account_spans(account, cx));
     if !account.actions.is_empty()
         && let Some(event) = account.event_in_full(catalog)
     {

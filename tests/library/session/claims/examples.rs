@@ -114,7 +114,11 @@ fn a_participant_names_its_missing_prepare_and_its_doubt() {
     let text = show(cluster, &format!("{request}; hold n1>n2"), "why-not outcome n2 1");
     assert_says(&text, "The Prepare from n1 to n2 is being delayed", "wiped");
     let text = show(cluster, &format!("{request}; deliver n1>n2; {request}; deliver n1>n2"), "why n2");
-    assert_says(&text, "n2 voted Yes on transaction 1 and is in doubt", "transaction 2 and is in doubt");
+    assert_says(
+        &text,
+        "n2 voted Yes on transaction 1 and has not been told",
+        "transaction 2 and has not been told",
+    );
     assert!(text.contains("n2 voted No on transaction 2"), "{text}");
 }
 
@@ -142,11 +146,11 @@ fn a_doomed_entry_is_not_a_matter_of_time() {
     for view in ["why-not commit n1 1", "why answer 1"] {
         let text = show("raft nodes=3", &commands, view);
         assert_opens(&text, "n1's entry 1 can never be committed, because another entry, y=1");
-        assert_says(&text, "n1 is a stale leader", "continues undisturbed");
+        assert_says(&text, "n1 is a stale leader", "will be committed");
     }
 
     let text = show("two-phase-commit nodes=3", &format!("{TRANSFER}; drop n1>n3"), "why answer 1");
-    assert_says(&text, "n1 will abort transaction 1", "continues undisturbed");
+    assert_says(&text, "n1 will abort transaction 1", "will commit");
 }
 
 #[test]
@@ -190,7 +194,7 @@ fn a_node_without_a_record_has_lost_it_or_takes_no_part() {
     let commands = format!("{TRANSFER}; deliver n1>n3; crash n3; restart n3");
     let text = show("two-phase-commit nodes=3 break=forget-yes", &commands, "why-not outcome n3 1");
     assert_opens(&text, "n3 lost its record of transaction 1 in step 3.");
-    assert!(text.contains("bug forget-yes caused this in step 3"), "{text}");
+    assert!(text.contains("bug forget-yes in step 3"), "{text}");
 }
 
 #[test]
@@ -215,7 +219,7 @@ fn a_follower_commits_no_further_than_a_message_checks() {
     let given = "given n1 1,3,3 leader commit=3 next_index=n2:4,n3:1 match_index=n2:3;n2 1,3,3;n3 1,2,2";
     let commands = format!("{given}; fire n1 heartbeat; deliver n1>n3");
     let text = show("raft nodes=3 option=batch=1", &commands, "why-not commit n3 2");
-    assert_says(&text, "checks the log only up to index 1", "continues undisturbed");
+    assert_says(&text, "checks the log only up to index 1", "will be committed");
 }
 
 #[test]

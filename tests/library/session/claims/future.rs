@@ -10,12 +10,14 @@ use synod::search::{self, Bounds, Search, Verdict};
 use synod::sim::{Simulation, Step};
 
 /// The sentences that may say "can", "cannot", "will" or "would". [`holds`], `obstacles` and `trials` check them.
-pub const PREDICTIONS: [&str; 44] = [
+pub const PREDICTIONS: [&str; 46] = [
+    "why.check-skipped",
     "why-not.trial-violates",
     "why-not.then-commits",
     "why-not.then-commits-deposed",
     "why-not.then-deletes",
     "why-not.then-chosen",
+    "why-not.then-chosen-slot",
     "why-not.then-other-chosen",
     "why-not.then-decides",
     "why-not.then-applies",

@@ -32,8 +32,13 @@ fn violation(claim: &Claim<'_>, key: &str) -> Option<bool> {
             let (before, _) = history.replay(history.moment(moment).unwrap().parent);
             super::runs::is_unaffected(&*before, &step().event, step().time)
         }
-        "why.miscounted" => {
-            let mut bugs = claim.run.states[step().number as usize].broken.iter();
+        "why.miscounted" => super::runs::has_miscounted(
+            &claim.run.steps[..step().number as usize],
+            claim.node("node"),
+            claim.node("sender"),
+        ),
+        "why-not.rule-changed" => {
+            let mut bugs = claim.run.now().broken.iter();
             bugs.any(|bug| claim.value("name") == String::from(bug.name).into())
         }
         "why.bug-deed" => claim.value("kind").to_string().starts_with("bug."),

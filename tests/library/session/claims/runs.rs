@@ -327,3 +327,17 @@ fn command(session: &Session, number: usize, random: &mut Numbers) -> String {
         _ => "step 3".into(),
     }
 }
+
+/// Whether a node has counted a reply from `sender` against the rules, since its last timeout.
+pub fn has_miscounted(
+    steps: &[std::sync::Arc<Step>],
+    node: synod::model::NodeId,
+    sender: synod::model::NodeId,
+) -> bool {
+    let own = steps.iter().rev().filter(|step| step.node == Some(node));
+    let mut current = own.take_while(|step| !matches!(step.event, Event::Fire(..)));
+    current.any(|step| {
+        step.letter.as_ref().is_some_and(|reply| reply.from() == sender)
+            && step.reasons.iter().any(|reason| reason.broken.is_some())
+    })
+}

@@ -167,7 +167,10 @@ fn holds(claim: Claim<'_>) -> Option<bool> {
             let steps = if is_restart { claim.past() } else { claim.steps() };
             Some(steps.iter().any(acts))
         }
-        ["account", part @ ("check-skipped" | "miscounted")] => {
+        ["account", "miscounted"] => {
+            Some(runs::has_miscounted(claim.past(), claim.node("node"), claim.node("sender")))
+        }
+        ["account", "check-skipped"] => {
             let is_injected =
                 claim.now().broken.iter().any(|bug| claim.value("name") == String::from(bug.name).into());
             let mut own = claim
@@ -175,7 +178,7 @@ fn holds(claim: Claim<'_>) -> Option<bool> {
                 .iter()
                 .filter(|step| step.node.is_some_and(|it| claim.nodes("node").contains(it)));
             let is_same = own.all(|step| !claim.trace.silently_changed.contains(&step.number));
-            Some(is_injected && (is_same || part == "miscounted"))
+            Some(is_injected && is_same)
         }
         ["event", "crash", "in-term" | "in-view"] => Some(claim.each_step(|_, before, _| {
             before.status.doing == synod::model::Activity::Leads && before.epoch == claim.number("epoch")
@@ -292,6 +295,17 @@ fn paxos(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
         ("promise", "nothing" | "reports") => claim.each_step(|_, before, _| {
             (before.field("accepted") == Some(Datum::Slots(Vec::new()))) == (part == "nothing")
         }),
+        ("accept", "again") => {
+            claim.each_step(|_, before, after| before.field("accepted") == after.field("accepted"))
+        }
+        ("new-ballot", "reused") => {
+            let preparing = claim
+                .past()
+                .iter()
+                .filter(|step| step.sent.iter().any(|it| it.kind().line == "prepare" && is_of_ballot(&**it)));
+            preparing.count() > 1
+        }
+        ("promises-missing", "fewer") => claim.now().broken.iter().any(|bug| bug.name == "quorum-half"),
         ("repeat", "nothing") => claim.number("count") == 0,
         ("free-choice", "again") => {
             let is_earlier =
@@ -451,7 +465,9 @@ fn omission(trace: &Trace, shown: &Shown) -> Option<&'static str> {
             step.letter.as_ref().and_then(|it| it.field("accepted_value")).filter(Datum::is_truthy);
         is_late && reported.is_some_and(|value| value != step.reasons[0].value("value"))
     };
-    let is_silent = !shown.texts.iter().any(|text| text.key.starts_with("rule.paxos.late-promise"));
+    let ignores_reports = trace.states[shown.to].broken.iter().any(|bug| bug.name == "own-value");
+    let is_silent =
+        !ignores_reports && !shown.texts.iter().any(|text| text.key.starts_with("rule.paxos.late-promise"));
     (steps.iter().any(reports) && is_silent && !steps.iter().any(|step| has_bug(step)))
         .then_some("the report that came too late")
 }

@@ -132,7 +132,7 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
     };
     let Question::WhyNot(word, values) = claim.question else { return None };
     let is_about_applying = (run.now().profile.name, *word) == ("multi-paxos", "choose")
-        && claim.value("kind") != String::from("why-not.then-chosen").into();
+        && claim.value("kind") != String::from("why-not.then-chosen-slot").into();
     let unapplied = if is_about_applying { slot_to_apply(run.now(), &values[0]) } else { None };
     let asked = match unapplied {
         Some(values) => Asked { run, word: "apply", values },

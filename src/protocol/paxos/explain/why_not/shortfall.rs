@@ -20,6 +20,8 @@ use crate::model::{
 };
 use crate::protocol::paxos::Ballots;
 use crate::protocol::paxos::explain::grants::{ACCEPTS, PROMISES};
+use crate::protocol::paxos::explain::overview::promised;
+use crate::protocol::paxos::rules::PROMISES_MISSING;
 
 /// The obstacles of one ballot, by importance.
 #[derive(Default)]
@@ -54,6 +56,7 @@ impl Shortfall {
             .with("quorum", facts.config.quorum());
 
         let mut shortfall = Shortfall { count: vec![Obstacle::Says(count)], ..Shortfall::default() };
+        shortfall.count.extend(PROMISES_MISSING.caveat(facts).map(Obstacle::Says));
         shortfall.add_missing(BallotPhase { grant: &PROMISES, ballot, slot: None }, promises, facts);
         shortfall
     }
@@ -142,7 +145,7 @@ impl ProposedValue {
 
 /// Says that an acceptor has promised a higher ballot, if it has.
 fn higher_promise(acceptor: &NodeFacts, ballot: Ballot) -> Option<Obstacle> {
-    let Datum::Ballot(promised) = acceptor.field("promised")? else { return None };
+    let promised = promised(acceptor)?;
     if promised <= ballot {
         return None;
     }

@@ -18,6 +18,7 @@ use crate::protocol::raft::explain::remark::remarks;
 use crate::protocol::raft::explain::repair::Repair;
 use crate::protocol::raft::explain::safety_history::terms;
 use crate::protocol::raft::message::VOTE_REPLY;
+use crate::protocol::raft::rules::COMMIT_BY_MAJORITY;
 use crate::protocol::raft::{ELECTION, Raft, Role, SIZE};
 
 /// The color of a row that belongs to no candidate.
@@ -202,7 +203,13 @@ fn add_leader_view(grid: &mut Grid, leader: &Raft, facts: &Facts) {
     grid.are_totals_clear = leader.commit_index.min(last_committed) >= leader.last_index();
 
     // Without that title, a count has to say itself that it includes only confirmed copies.
-    let count_key = if shows_unknown_commits { "table.confirmed-copies" } else { "table.copies" };
+    let count_key = if COMMIT_BY_MAJORITY.injected_bug(facts).is_some() {
+        "table.known-copies"
+    } else if shows_unknown_commits {
+        "table.confirmed-copies"
+    } else {
+        "table.copies"
+    };
     for column in &mut grid.columns {
         column.counted = Some(leader.id);
         column.total = entry_status(leader, column.position, last_committed, count_key);

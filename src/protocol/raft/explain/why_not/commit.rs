@@ -315,17 +315,18 @@ fn why_leader_waits(leader: &Raft, index: u64, facts: &Facts) -> Vec<Obstacle> {
         return vec![Obstacle::Says(sentence), Obstacle::Shows(last_decision)];
     }
 
-    why_majority_is_missing(leader, index, holders)
+    why_majority_is_missing(leader, index, holders, facts)
 }
 
 /// Counts a leader's acknowledgments of an index. For each other voter, it then says why the entry has not arrived or, if
 /// the voter is among the `holders`, why its acknowledgment has not.
-fn why_majority_is_missing(leader: &Raft, index: u64, holders: NodeSet) -> Vec<Obstacle> {
+fn why_majority_is_missing(leader: &Raft, index: u64, holders: NodeSet, facts: &Facts) -> Vec<Obstacle> {
     let members = &leader.extensions.members;
     let confirmed = known_holders(leader, index);
 
     let shortfall = about_entry("why-not.no-majority", leader.id, index).with("holders", confirmed);
     let mut obstacles = vec![Obstacle::Says(with_count(shortfall, leader, confirmed))];
+    obstacles.extend(rules::COMMIT_BY_MAJORITY.caveat(facts).map(Obstacle::Says));
     for follower in members.voters.iter().filter(|voter| !confirmed.contains(*voter)) {
         if holders.contains(follower) {
             obstacles.extend(why_unacknowledged(leader, follower, index));
@@ -338,9 +339,7 @@ fn why_majority_is_missing(leader: &Raft, index: u64, holders: NodeSet) -> Vec<O
 
 /// Whether no injected bug changes what a leader commits.
 fn are_commit_rules_intact(facts: &Facts) -> bool {
-    let injected_bugs = &facts.broken;
-    let mut commit_bugs = COMMIT_RULES.iter().flat_map(|rule| rule.breakages);
-    !commit_bugs.any(|bug| injected_bugs.contains(bug))
+    COMMIT_RULES.iter().all(|rule| rule.injected_bug(facts).is_none())
 }
 
 /// The voters that really have a leader's log up to an index.

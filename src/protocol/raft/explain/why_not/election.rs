@@ -87,11 +87,11 @@ pub(super) fn why_not_lead(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle> 
         obstacles.extend([Obstacle::Says(count), why_votes_are_missing(raft)]);
     } else if raft.role == Role::Candidate {
         let count = vote_count("why-not.votes-missing", raft, raft.votes_granted);
-        obstacles.extend([
-            Obstacle::Names(count, last_role_change(node)),
-            why_votes_are_missing(raft),
-            Obstacle::Shows(last_role_change(node)),
-        ]);
+        obstacles.push(Obstacle::Names(count, last_role_change(node)));
+        for rule in [&rules::VOTES_MISSING, &rules::MAJORITY_OF_VOTES] {
+            obstacles.extend(rule.caveat(facts).map(Obstacle::Says));
+        }
+        obstacles.extend([why_votes_are_missing(raft), Obstacle::Shows(last_role_change(node))]);
     } else {
         obstacles.extend(why_follower_waits(raft, facts));
     }
