@@ -17,7 +17,7 @@
 mod causes;
 mod client;
 mod command;
-pub(crate) mod culprit;
+mod culprit;
 mod deed;
 mod earlier;
 mod faults;
@@ -33,6 +33,7 @@ pub mod past;
 #[doc(hidden)]
 pub mod question;
 mod remedy;
+mod shorten;
 mod state;
 pub mod subject;
 pub mod suggestions;

@@ -14,7 +14,7 @@ use super::statement::Detail;
 use super::{Account, AccountReader, Form, Narrator, Scene, Sentence, Statement, Weight, event, is_idle};
 use crate::history::History;
 use crate::history::timeline::Timeline;
-use crate::model::{Event, NodeSet, UiText};
+use crate::model::{Event, NodeId, NodeSet, UiText};
 use std::cmp::Reverse;
 
 const MAX_SENTENCES: usize = 3;
@@ -154,6 +154,13 @@ impl Candidates {
                 candidates.details.push(sentence);
             }
         }
+
+        // Beside what the nodes did, lost messages matter only if they are a large part of the phase.
+        let lost = accounts.iter().filter(|account| account.step.lost.is_some()).count();
+        let is_action = main.rule.is_some() || main.is_choice();
+        if is_action && 2 * lost < accounts.len() {
+            candidates.losses.clear();
+        }
         candidates
     }
 
@@ -194,20 +201,20 @@ impl Account {
     }
 }
 
-/// The number of steps at the end in which the user dropped messages that one node sent together.
+/// The number of steps at the end in which the user dropped messages of one node.
 fn trailing_drops(timeline: &Timeline<'_>) -> usize {
-    let Some(sent_in) = sending_step_of_drop(timeline, timeline.here()) else { return 0 };
+    let Some(sender) = sender_of_drop(timeline, timeline.here()) else { return 0 };
     let steps = (1..=timeline.here()).rev();
-    steps.take_while(|number| sending_step_of_drop(timeline, *number) == Some(sent_in)).count()
+    steps.take_while(|number| sender_of_drop(timeline, *number) == Some(sender)).count()
 }
 
-/// If the user dropped a message in this step, the step in which that message was sent.
-fn sending_step_of_drop(timeline: &Timeline<'_>, number: u64) -> Option<u64> {
+/// If the user dropped a message in this step, the node that sent it.
+fn sender_of_drop(timeline: &Timeline<'_>, number: u64) -> Option<NodeId> {
     let moment = timeline.moment(number)?;
     if moment.scheduled || !matches!(moment.event, Event::Drop(_)) {
         return None;
     }
-    Some(timeline.message(number)?.step())
+    Some(timeline.message(number)?.from())
 }
 
 /// The statements of the steps in order, without those that a later one has made outdated.
@@ -305,10 +312,12 @@ fn worth_mentioning(statements: &[Statement], main_index: usize) -> Vec<&Stateme
 }
 
 /// Whether a statement that comes before the main one adds anything to it. The outcome implies the actions of its own
-/// nodes that led to it, unless something went wrong in them.
+/// nodes that led to it, unless something went wrong in them. A loss implies no success.
 fn adds_before(other: &Statement, main: &Statement) -> bool {
     if is_action_of_same_nodes(other, main) {
-        return matches!(other.weight, Weight::Surprise | Weight::Loss | Weight::Bug);
+        let is_success_before_loss = other.weight == Weight::Success && main.weight == Weight::Loss;
+        return is_success_before_loss
+            || matches!(other.weight, Weight::Surprise | Weight::Loss | Weight::Bug);
     }
     adds_to(other, main)
 }

@@ -70,7 +70,11 @@ pub struct Violation {
 impl Violation {
     /// Returns the description as untranslated text.
     pub fn text(&self) -> UiText {
-        let key = format!("guarantee.{}.{}", self.guarantee, self.says).into();
+        // Two requests can have the same command, which needs other words than two different values.
+        let first = self.value("one");
+        let has_twin = ["other", "two"].iter().any(|name| first.is_truthy() && self.value(name) == first);
+        let suffix = if has_twin { "-twins" } else { "" };
+        let key = format!("guarantee.{}.{}{suffix}", self.guarantee, self.says).into();
         UiText { key, values: self.witness.clone() }
     }
 

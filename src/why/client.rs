@@ -102,7 +102,7 @@ impl Inquiry<'_, '_> {
         // A leader gives up when it steps down, which comes before anything else that it does in that step.
         let first_deed = self.past.deeds(step).into_iter().next();
         let cause = first_deed.map(Deed::findings).unwrap_or_default();
-        Some(self.past.cite(about_abandoned("why.request-abandoned", index, request), step).with(cause))
+        Some(cause.with(self.past.cite(about_abandoned("why.request-abandoned", index, request), step)))
     }
 }
 

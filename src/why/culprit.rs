@@ -4,28 +4,18 @@
 //! including those of the earlier events that it contradicts.
 
 use super::Past;
-use super::deed::injected_bug;
-use crate::model::{Event, InjectedBug, Reason, Violation};
+use super::deed::Deed;
+use crate::model::{Event, Violation};
 
 /// How many causes of an event are searched.
 const MAX_CAUSES: usize = 400;
 /// How many steps before the violation are searched if no bug acted in its causes.
 const MAX_STEPS: u64 = 4000;
 
-/// A step in which a node followed an injected bug instead of the protocol.
-#[derive(Clone, Debug)]
-pub(crate) struct Culprit {
-    pub(crate) bug: &'static InjectedBug,
-    /// The step number on the current branch.
-    pub(crate) step: u64,
-    /// What the node did.
-    pub(crate) reason: Reason,
-}
-
 impl Past<'_> {
     /// The last step in which an injected bug led to a violation. There is none if bugs are secret, or if the
     /// violation has another cause, such as a wiped disk.
-    pub(crate) fn culprit(&mut self, violation: &Violation) -> Option<Culprit> {
+    pub(crate) fn culprit(&mut self, violation: &Violation) -> Option<Deed> {
         let mut causes = Vec::new();
         for effect in std::iter::once(violation.step).chain(self.contradicted_steps(violation)) {
             let (chain, _) = self.chain(effect, MAX_CAUSES);
@@ -59,14 +49,11 @@ impl Past<'_> {
         events.iter().filter_map(|earlier| self.event(earlier, violation.step)).collect()
     }
 
-    /// The first injected bug that acted in a step.
-    fn bug_in(&mut self, step_number: u64) -> Option<Culprit> {
+    /// The first injected bug that acted in a step. A ballot that is not persisted does no harm until it is used again.
+    fn bug_in(&mut self, step_number: u64) -> Option<Deed> {
         let step = self.step(step_number)?;
-        for reason in &step.reasons {
-            if let Some(bug) = injected_bug(reason) {
-                return Some(Culprit { bug, step: step_number, reason: reason.clone() });
-            }
-        }
-        None
+        let mut harmful =
+            step.reasons.iter().filter(|reason| self.is_ballot_reused(step_number, reason) != Some(false));
+        harmful.find_map(|reason| self.bug_deed(step_number, reason))
     }
 }

@@ -11,6 +11,7 @@ use super::{Findings, Past};
 use crate::i18n::Language;
 use crate::model::rule::{RECORDED, SUSPECTED};
 use crate::model::{Ballot, Datum, InjectedBug, Reason, UiText};
+use crate::protocol::news;
 use crate::pseudocode::ChangedCheck;
 
 /// The names of the rules that a learner is least likely to expect.
@@ -78,16 +79,6 @@ impl Deed {
         Some(Deed { step, reason: reason.clone(), question, answer: vec![answer] })
     }
 
-    /// The deed of following an injected bug, if the reason names one.
-    fn of_bug(step: u64, reason: &Reason, protocol: &str) -> Option<Deed> {
-        let name = String::from(injected_bug(reason)?.name);
-        let question =
-            UiText::plain("question.bug").with("name", name.clone()).with("node", reason.value("node"));
-        let mut answer = bug_sentences(reason, protocol);
-        answer.push(UiText::plain("why.bug-caused").with("name", name).with("moment", step));
-        Some(Deed { step, reason: reason.clone(), question, answer })
-    }
-
     /// Keeps the answer from citing a check that the node has not made.
     fn mention(&mut self, check: ChangedCheck) {
         let remark = |key| UiText::plain(key).with("name", check.bug_name()).with("moment", self.step);
@@ -110,9 +101,14 @@ impl Deed {
         ["majority-of-votes", "lead", "take-over"].contains(&self.reason.rule.name)
     }
 
-    /// The answer, with its step as evidence.
+    /// The answer as a part of another one, with its step as evidence. It begins with the injected bug, if one acted.
     pub(crate) fn findings(self) -> Findings {
-        Findings { says: self.answer, moments: vec![self.step] }
+        let mut says = self.answer;
+        if let Some(bug) = injected_bug(&self.reason) {
+            let text = UiText::plain("why.bug-acted").with("name", String::from(bug.name));
+            says.insert(0, text.with("moment", self.step));
+        }
+        Findings { says, moments: vec![self.step] }
     }
 }
 
@@ -124,11 +120,7 @@ impl Past<'_> {
 
         // Next to a broken rule, the usual reasons for the other rules may not hold.
         if step.is_irregular() {
-            return step
-                .reasons
-                .iter()
-                .filter_map(|reason| Deed::of_bug(step_number, reason, protocol))
-                .collect();
+            return step.reasons.iter().filter_map(|reason| self.bug_deed(step_number, reason)).collect();
         }
 
         let mut deeds = Vec::new();
@@ -157,20 +149,39 @@ impl Past<'_> {
         // `max_by_key` returns the last among equals.
         self.deeds(step_number).into_iter().max_by_key(Deed::is_surprise).map(Deed::findings)
     }
-}
 
-/// What a node did because of an injected bug, without the remark that a bug is injected. The answer says that itself.
-pub(super) fn bug_sentences(reason: &Reason, protocol: &str) -> Vec<UiText> {
-    let catalog = Language::default().catalog();
-    let wording = reason.text(protocol);
-    let outcome_key = format!("{}.outcome", wording.key);
-    if !catalog.has(&outcome_key) {
-        return vec![wording];
+    /// The deed of following an injected bug, if the reason names one.
+    pub(super) fn bug_deed(&self, step: u64, reason: &Reason) -> Option<Deed> {
+        let name = String::from(injected_bug(reason)?.name);
+        let question = UiText::plain("question.bug").with("name", name).with("node", reason.value("node"));
+        Some(Deed { step, reason: reason.clone(), question, answer: self.bug_sentences(step, reason) })
     }
 
-    let cause = UiText { key: format!("{}.cause", wording.key).into(), values: wording.values.clone() };
-    let outcome = UiText { key: "why.bug-deed".into(), ..wording }.with("kind", outcome_key);
-    if catalog.has(&cause.key) { vec![outcome, cause] } else { vec![outcome] }
+    /// What a node did because of an injected bug, without the remark that a bug is injected.
+    fn bug_sentences(&self, step: u64, reason: &Reason) -> Vec<UiText> {
+        let catalog = Language::default().catalog();
+        let wording = reason.text(self.present().profile().name);
+        let mut outcome_key = format!("{}.outcome", wording.key);
+        if !catalog.has(&outcome_key) {
+            return vec![wording];
+        }
+        if self.is_ballot_reused(step, reason) == Some(true) {
+            outcome_key = "rule.paxos.new-ballot.reused".into();
+        }
+
+        let cause = UiText { key: format!("{}.cause", wording.key).into(), values: wording.values.clone() };
+        let outcome = UiText { key: "why.bug-deed".into(), ..wording }.with("kind", outcome_key);
+        if catalog.has(&cause.key) { vec![outcome, cause] } else { vec![outcome] }
+    }
+
+    /// Whether an earlier step has sent the ballot that a proposer starts without persisting it. `None` for any other
+    /// reason.
+    pub(super) fn is_ballot_reused(&self, step: u64, reason: &Reason) -> Option<bool> {
+        let ballot = news::unpersisted_ballot(reason)?;
+        let mut sent =
+            (1..step).filter_map(|number| self.timeline().mark(number)).flat_map(|mark| &mark.sent);
+        Some(sent.any(|message| message.field("ballot").as_ref() == Some(&ballot)))
+    }
 }
 
 /// The bug that a node followed. A recorded node that breaks a rule has no injected bug.
@@ -197,7 +208,8 @@ fn special_case(reason: &Reason) -> &'static str {
         "election-timeout" if reason.value("from") != Datum::Nothing => "-prevote",
         // No participant has voted no, so the votes have come too late.
         "abort" if reason.value("voter") == Datum::Nothing => "-late",
-        // The primary has waited for no backup.
+        // The primary has waited for every backup, or for none.
+        "tell" if reason.value("count").is_truthy() && are_equal(reason, "count", "backups") => "-all",
         "tell" if reason.value("count") == Datum::Number(0) => "-alone",
         _ => "",
     }

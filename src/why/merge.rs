@@ -13,7 +13,7 @@ impl Findings {
     /// The answer as it is shown. A sentence that applies to several nodes appears once, where it first applied.
     pub(crate) fn merged(self) -> Findings {
         let mut sentences: Vec<UiText> = Vec::new();
-        for text in self.says {
+        for text in self.says.into_iter().map(without_contact) {
             // The cause of a refusal belongs to the sentence before it, which names its node.
             let is_dependent = text.key.ends_with(".cause");
             if is_dependent {
@@ -37,11 +37,25 @@ fn combine_or_push(sentences: &mut Vec<UiText>, text: UiText) {
     sentences.push(text);
 }
 
+/// The form of a remedy that does not name the node of its request, if that is the node which reaches the goal. The
+/// remedies of several nodes can then be combined.
+fn without_contact(text: UiText) -> UiText {
+    let is_own_request =
+        matches!(text.value("contact"), Datum::Node(_)) && text.value("contact") == text.value("node");
+    let has_node_as_subject = catalog().lists(&text.value("kind").to_string(), "node");
+    if is_own_request && has_node_as_subject { own_form(text) } else { text }
+}
+
 /// The form of a sentence for a message from a node to itself, if it is about one and has such a form.
 fn reflexive(text: UiText) -> UiText {
-    let key = format!("{}-own", text.key);
     let is_to_itself = matches!(text.value("to"), Datum::Node(_)) && text.value("to") == text.value("from");
-    if is_to_itself && catalog().has(&key) { UiText { key: key.into(), ..text } } else { text }
+    if is_to_itself { own_form(text) } else { text }
+}
+
+/// The variant of a text whose key ends in `-own`, if the catalog has one.
+fn own_form(text: UiText) -> UiText {
+    let key = format!("{}-own", text.key);
+    if catalog().has(&key) { UiText { key: key.into(), ..text } } else { text }
 }
 
 /// The catalog in which texts are compared. Its detailed level prints every argument that matters.

@@ -16,8 +16,8 @@ use crate::model::{AnyEnvelope, Obstacle, UiText};
 
 impl Inquiry<'_, '_> {
     /// The sentences for all obstacles that apply, and for the trial runs among them. Where the report of a trial goes
-    /// depends on its result: a violation that settles the question opens the answer, a loss stays in the position of
-    /// its obstacle, and anything else comes last.
+    /// depends on its result: a violation that settles the question opens the answer, a loss that needs no help stays in
+    /// the position of its obstacle, and anything else comes last.
     pub(super) fn check_with_trial(&mut self, obstacles: Vec<Obstacle>) -> Findings {
         let mut answer = Findings::default();
         let mut closing = Vec::new();

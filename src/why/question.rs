@@ -83,7 +83,7 @@ impl Question {
     /// The answer as it is shown.
     pub fn answer(&self, past: &mut Past<'_>, facts: &Facts) -> Findings {
         let answers = self.parts.iter().map(|part| part.answer(past, facts));
-        answers.fold(Findings::default(), Findings::with).merged()
+        answers.fold(Findings::default(), Findings::with).merged().shortened(&self.text)
     }
 }
 
@@ -120,7 +120,7 @@ pub fn offered(history: &History, facts: &Facts, focus: Focus) -> Vec<Question> 
     let mut questions = survey.likely_questions();
     // When nothing is open and the last step was no node's doing, the latest deeds are what there is to ask about.
     if questions.is_empty() {
-        questions = grouped(survey.about_recent_deeds());
+        questions = grouped(survey.about_remembered_deeds());
     }
     questions.truncate(MAX_OFFERED);
     questions
@@ -197,10 +197,10 @@ impl<'a> Survey<'a> {
         questions
     }
 
-    /// A question for each guarantee that is violated.
+    /// A question for each guarantee that is violated, the newest first.
     fn about_violations(&self) -> Vec<Question> {
         let mut questions = Vec::new();
-        for violation in &self.facts.safety().violations {
+        for violation in self.facts.safety().violations.iter().rev() {
             let guarantee = violation.guarantee;
             let text =
                 UiText::plain("question.violation").with("kind", format!("guarantee.{guarantee}.name"));

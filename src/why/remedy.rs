@@ -38,16 +38,16 @@ impl<'a> Aim<'a> {
 pub(super) enum Report {
     /// What reaches the goal, or that nothing did.
     Remedy(UiText),
-    /// The goal is lost for good.
+    /// The goal is lost for good if the run just continues.
     Loss(UiText),
     /// The question is settled by a violation.
     Violation(Vec<UiText>),
-    /// A guarantee is violated before the question is settled.
+    /// A guarantee is violated before the question is settled, or the goal is lost after some help.
     Warning(Vec<UiText>),
 }
 
 /// What a trial has been given besides time.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 enum Help {
     Nothing,
     Repair,
@@ -64,6 +64,12 @@ impl Help {
             Help::Request => "why-not.tried-request",
             Help::RepairAndRequest => "why-not.tried-repair-and-request",
         }
+    }
+
+    /// The verb of the prediction. An undisturbed run has one future. Help could come at any time, and the trial has
+    /// tried only one, so its result is `uncertain`.
+    fn modal_verb(self, uncertain: &'static str) -> Datum {
+        Datum::Word(if self == Help::Nothing { "why-not.will" } else { uncertain })
     }
 
     /// The catalog key of the phrase that names this help inside another sentence.
@@ -133,12 +139,19 @@ pub(super) fn next_command(facts: &Facts) -> String {
 /// Words the ending of a trial together with the help that it needed.
 fn report(ending: Ending, help: Help, contact: NodeId) -> Report {
     match ending {
-        Ending::Reached(result) => Report::Remedy(sentence(help.remedy_key(), result, help, contact)),
-        Ending::Lost(result) => Report::Loss(sentence("why-not.trial-loses", result, help, contact)),
+        Ending::Reached(result) => {
+            let text = sentence(help.remedy_key(), result, help, contact);
+            Report::Remedy(text.with("will", help.modal_verb("why-not.can")))
+        }
+        Ending::Lost(result) => {
+            let text = sentence("why-not.trial-loses", result, help, contact);
+            let text = text.with("will", help.modal_verb("why-not.may"));
+            if help == Help::Nothing { Report::Loss(text) } else { Report::Warning(vec![text]) }
+        }
         Ending::Violated { violation, settles_question } => {
             let guarantee = UiText::plain(format!("guarantee.{}.name", violation.guarantee));
-            let sentences =
-                vec![sentence("why-not.trial-violates", guarantee, help, contact), violation.text()];
+            let text = sentence("why-not.trial-violates", guarantee, help, contact);
+            let sentences = vec![text.with("will", help.modal_verb("why-not.may")), violation.text()];
             if settles_question { Report::Violation(sentences) } else { Report::Warning(sentences) }
         }
     }

@@ -4,7 +4,6 @@
 //! answer is [`Findings`]: its sentences, and the steps that are their evidence. A *moment* is the state after a
 //! step, with an id that is unique across the branches of the history.
 
-use super::deed::bug_sentences;
 use super::inquiry::Inquiry;
 use super::past::{MessageFate, Past, about_message, sent};
 use super::{Findings, given};
@@ -200,11 +199,7 @@ impl Inquiry<'_, '_> {
         };
 
         let cause = match self.past.culprit(violation) {
-            Some(culprit) => {
-                let bug = UiText::plain("why.bug-acted").with("name", String::from(culprit.bug.name));
-                let sentences = bug_sentences(&culprit.reason, self.facts.profile.name);
-                sentences.into_iter().fold(self.past.cite(bug, culprit.step), Findings::and)
-            }
+            Some(deed) => deed.findings(),
             None => self.past.explain_lost_disks(violation),
         };
         let when = UiText::plain("why.broken-at").with("moment", violation.step);

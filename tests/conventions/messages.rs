@@ -342,6 +342,9 @@ fn why_keys() -> Vec<String> {
     keys.extend(["open", "yes", "no", "commit", "abort"].map(|state| format!("phrase.state-{state}")));
     keys.extend(["term", "view"].map(|epoch| format!("show.began-{epoch}")));
     keys.extend(["in-flight", "dropped", "delayed"].map(|fate| format!("why-not.{fate}-own")));
+    keys.extend(["request", "repair-and-request"].map(|help| format!("why-not.tried-{help}-own")));
+    let twins = ["agreement.broken-slot", "one_value_per_ballot.broken-slot", "same_order.broken"];
+    keys.extend(twins.map(|text| format!("guarantee.{text}-twins")));
     keys.extend(["crash", "stored"].map(|variant| format!("why-not.did-abort-{variant}")));
     keys.extend(["question.stale", "why.unaware", "why-not.name", "search.no-progress"].map(String::from));
     // Practice shows it on the card of a sender.
@@ -373,7 +376,7 @@ fn optional_question_keys(profile: &synod::model::Profile) -> Vec<String> {
     let mut keys = Vec::from(replaced.map(|key| format!("{key}-{protocol}")));
     keys.extend(profile.kinds.iter().map(|kind| format!("why-not.name-{}", kind.line)));
     for rule in profile.rules {
-        for case in ["", "-own", "-empty", "-longer", "-first", "-late", "-alone", "-prevote"] {
+        for case in ["", "-own", "-empty", "-longer", "-first", "-late", "-alone", "-all", "-prevote"] {
             keys.extend(
                 ["asked", "because"].map(|part| format!("rule.{part}.{protocol}.{}{case}", rule.name)),
             );

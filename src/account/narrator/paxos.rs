@@ -10,7 +10,6 @@
 //! the most important one. A rule that is not listed counts as an ordinary change.
 
 use super::Narrator;
-use crate::account::scene::Loss;
 use crate::account::statement::Detail;
 use crate::account::{Account, Chosen, Scene, Statement, Weight};
 use crate::model::text::distinct;
@@ -19,12 +18,14 @@ use crate::protocol::multi_paxos::guarantees::slots;
 use crate::protocol::multi_paxos::rules as multi;
 use crate::protocol::paxos::explain::overview::blockers;
 use crate::protocol::paxos::fields::{ACCEPTED_VALUE, DECIDED};
-use crate::protocol::paxos::message::{ACCEPTED, PREPARE, PROMISE as PROMISE_MESSAGE, PROPOSE};
+use crate::protocol::paxos::message::{PREPARE, PROMISE as PROMISE_MESSAGE, PROPOSE};
 #[allow(clippy::wildcard_imports, reason = "a narrator names most rules of its protocol")]
 use crate::protocol::paxos::rules::*;
 use crate::protocol::paxos::safety_history::ballots;
 use crate::protocol::paxos::{Ballots, PROFILE};
 use crate::sim::Step;
+
+mod forgetting;
 
 #[rustfmt::skip]
 pub(super) static NARRATOR: Narrator = Narrator {
@@ -158,6 +159,7 @@ fn refine_counts(account: &mut Account) {
 /// Finds out whether the step has made a value chosen, and chooses the wordings that depend on the history.
 fn add_context(account: &mut Account, scene: &Scene<'_>) {
     explain_bugs(account, scene);
+    forgetting::explain(account, scene);
 
     let before = Some(ballots(scene.earlier));
     let after = ballots(scene.cluster.safety());
@@ -168,9 +170,6 @@ fn add_context(account: &mut Account, scene: &Scene<'_>) {
 
     if let Some(decision) = account.action_mut(&LEARN) {
         explain_decision(decision, Some(after), "rule.paxos.learn.founded");
-    }
-    if let Some(promise) = account.action_mut(&PROMISE) {
-        explain_empty_promise(promise, scene);
     }
     if let Some(proposal) = account.action_mut(&FREE_CHOICE) {
         explain_free_choice(proposal, scene);
@@ -186,6 +185,7 @@ fn add_context(account: &mut Account, scene: &Scene<'_>) {
 /// Treats the slot of the step's message as an instance of Paxos.
 fn add_multi_context(account: &mut Account, scene: &Scene<'_>) {
     explain_bugs(account, scene);
+    forgetting::explain(account, scene);
 
     let Some(Datum::Number(slot)) = account.step.message().and_then(|message| message.field("slot")) else {
         return;
@@ -302,26 +302,6 @@ fn explain_restart(restart: &mut Statement, scene: &Scene<'_>) {
     if before_crash.is_some_and(|node| known_decision(&node).is_some()) {
         restart.set_consequence("rule.paxos.restart.forgot-decision");
     }
-}
-
-/// Says so if an acceptor reports nothing because it has forgotten what it accepted.
-fn explain_empty_promise(promise: &mut Statement, scene: &Scene<'_>) {
-    let node = promise.node();
-    let mut last_accepted = None;
-    ballots(scene.earlier).accepted.each(|_, proposals| {
-        if let Some((value, _)) = proposals.iter().find(|(_, voters)| voters.contains(node)) {
-            last_accepted = Some(value.clone());
-        }
-    });
-    let Some(value) = last_accepted else { return };
-
-    let key = match scene.loss_since(node, |message| *message.kind() == ACCEPTED) {
-        Loss::InCrash => "rule.paxos.promise.lost-in-crash",
-        Loss::WithDisk => "rule.paxos.promise.lost-with-disk",
-        Loss::Otherwise => "rule.paxos.promise.lost",
-    };
-    promise.set("value", value).set_cause(key);
-    promise.weight = Weight::Surprise;
 }
 
 /// Names an earlier proposal that some node has accepted, and that these promises rule out.

@@ -30,7 +30,7 @@ pub(super) static PASSIVE_NARRATOR: Narrator = Narrator {
 };
 
 pub(super) static ACTIVE_NARRATOR: Narrator =
-    Narrator { refine: refine_active, add_context: introduce_new_replica, ..Narrator::PLAIN };
+    Narrator { refine: refine_active, add_context: explain_active_restart, ..Narrator::PLAIN };
 
 fn refine_active(account: &mut Account) {
     account.names_sent_messages = account.follows(&active::rules::SEND_TO_ALL);
@@ -48,16 +48,21 @@ fn name_conflicting_command(account: &mut Account) {
     }
 }
 
-/// A replica that went down before anything else happened is new to the cluster, and so starts up for the first time.
-fn introduce_new_replica(account: &mut Account, scene: &Scene<'_>) {
-    let Event::Restart(node) = account.step.event else { return };
+/// Says so if a replica starts up for the first time, or is behind the others.
+fn explain_active_restart(account: &mut Account, scene: &Scene<'_>) {
+    let Some(restart) = account.action_mut(&active::rules::RESTART) else { return };
+    let node = restart.node();
+
+    // A replica that went down before anything else happened is new to the cluster.
     let events = scene.past().map(|(_, moment)| &moment.event);
     let mut up_to_crash = events.skip_while(|event| **event != Event::Crash(node));
-
-    if up_to_crash.all(|event| matches!(event, Event::Crash(_)))
-        && let Some(restart) = account.action_mut(&active::rules::RESTART)
-    {
+    if up_to_crash.all(|event| matches!(event, Event::Crash(_))) {
         restart.set_outcome("event.restart.first");
+    }
+
+    let applied = |replica| scene.cluster.node(replica).log().map(|log| log.last_index());
+    if scene.cluster.config().others(node).any(|other| applied(other) > applied(node)) {
+        restart.set_consequence("rule.active.restart.missed");
     }
 }
 

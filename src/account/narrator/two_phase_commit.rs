@@ -13,6 +13,7 @@ use crate::account::{Account, Scene, Weight};
 use crate::protocol::news::is_rejection;
 use crate::protocol::two_phase_commit::Server;
 use crate::protocol::two_phase_commit::fields::DECISION;
+use crate::protocol::two_phase_commit::message::INQUIRE;
 #[allow(clippy::wildcard_imports, reason = "a narrator names most rules of its protocol")]
 use crate::protocol::two_phase_commit::rules::*;
 
@@ -64,6 +65,35 @@ fn refine_restart(account: &mut Account) {
 fn add_context(account: &mut Account, scene: &Scene<'_>) {
     explain_yes_vote(account, scene);
     explain_undecided_transaction(account, scene);
+    explain_unpersisted_commit(account, scene);
+    explain_repeated_inquiry(account, scene);
+}
+
+/// Says so if the coordinator has lost a commit in its crash.
+fn explain_unpersisted_commit(account: &mut Account, scene: &Scene<'_>) {
+    let Some(restart) = account.action_mut(&RESTART) else { return };
+    let Some(before) = scene.before_crash(restart.node()) else { return };
+    let after = scene.cluster.node(restart.node());
+
+    if let Some(transaction) = before.of::<Server>().commit_missing_in(after.of())
+        && scene.has_bug(&TELL_BEFORE_WRITE) == Some(true)
+    {
+        restart.set("transaction", transaction).set_cause("rule.two-phase-commit.restart.unpersisted");
+    }
+}
+
+/// Says so if a participant has asked for this outcome before.
+fn explain_repeated_inquiry(account: &mut Account, scene: &Scene<'_>) {
+    let Some(inquiry) = account.action_mut(&IN_DOUBT) else { return };
+    let mut sent = scene.past().flat_map(|(_, moment)| &moment.mark.sent);
+    let last_about_it = sent.find(|message| {
+        message.from() == inquiry.node()
+            && message.field("transaction").as_ref() == Some(inquiry.value("transaction"))
+    });
+
+    if last_about_it.is_some_and(|message| *message.kind() == INQUIRE) {
+        inquiry.set_outcome("rule.two-phase-commit.in-doubt.again");
+    }
 }
 
 /// Says whether a yes vote survives a crash, unless the injected bugs are secret.

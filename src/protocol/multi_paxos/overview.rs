@@ -184,25 +184,35 @@ fn grid(source: &Source<'_>, focus: Option<u64>) -> Grid {
 
     for column in &mut grid.columns {
         let Some(ballots) = slots(facts.safety()).get(column.position) else { continue };
-        // The highest ballot can stand for the slot: once a value is chosen, every higher ballot has it too.
         let voters = voters_of_highest_ballot(ballots);
         let total = if ballots.chosen.is_empty() {
             (Count::of_cluster("tracker.count-accepted", voters.len(), facts).text(), Tone::Pending)
         } else {
             ("table.chosen".into(), Tone::Good)
         };
-        // Any of the voters has the proposal that the count is about.
-        column.counted = voters.iter().next();
+        // The total is about the entry of a node that has the chosen value, or else the highest ballot's.
+        column.counted = match ballots.chosen.first() {
+            Some(chosen) => {
+                facts.nodes.iter().find(|node| has_value(node, column.position, chosen)).map(|node| node.id)
+            }
+            None => voters.iter().next(),
+        };
         column.total = Some(total);
     }
     grid
 }
 
-/// The acceptors of the highest ballot that was ever accepted in a slot.
+/// Whether a node's tile for a slot shows this value.
+fn has_value(node: &NodeFacts, slot: u64, value: &SlotValue) -> bool {
+    let server = node.of::<MultiPaxos>();
+    server.decided.get(&slot).or(server.disk.accepted.get(&slot)).is_some_and(|(_, held)| held == value)
+}
+
+/// The acceptors of the highest ballot that was ever accepted in a slot. If it has several values, only those of one.
 fn voters_of_highest_ballot(ballots: &Ballots<SlotValue>) -> NodeSet {
     let mut highest = None;
     ballots.accepted.each(|key, _| highest = highest.max(Ballot::of_key(key)));
-    highest.map(|ballot| ballots.voters(ballot)).unwrap_or_default()
+    highest.and_then(|ballot| ballots.most_accepted(ballot)).map(|(_, voters)| voters).unwrap_or_default()
 }
 
 /// The decision that a node knows for a slot, or else the proposal that it has accepted there.

@@ -300,6 +300,7 @@ fn why_slot_is_unknown(node: NodeId, slot: u64, facts: &Facts) -> Vec<Obstacle> 
         Obstacle::First(vec![
             vec![Obstacle::If(forgot, Earlier::Wrote(node, DECIDED.index(slot)))],
             vec![fate_of_message(&DECIDE, node, slot)],
+            facts.config.all().map(|acceptor| missing_acceptance(acceptor, node, slot)).collect(),
             vec![fate_of_message(&ACCEPTED, node, slot)],
             vec![Obstacle::Says(about_slot("why-not.slot-unsent", node, slot))],
         ]),
@@ -317,4 +318,11 @@ fn is_about_slot(message: &dyn AnyEnvelope, kind: &MessageKind, slot: u64) -> bo
 /// What became of the newest message of this type that was sent to a node about a slot.
 fn fate_of_message(kind: &'static MessageKind, to: NodeId, slot: u64) -> Obstacle {
     Obstacle::Message(Box::new(move |message| message.to() == to && is_about_slot(message, kind, slot)))
+}
+
+/// What holds up the newest Accepted that an acceptor has sent to a node about a slot.
+fn missing_acceptance(acceptor: NodeId, to: NodeId, slot: u64) -> Obstacle {
+    Obstacle::Missing(Box::new(move |message| {
+        message.from() == acceptor && message.to() == to && is_about_slot(message, &ACCEPTED, slot)
+    }))
 }

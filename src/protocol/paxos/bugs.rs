@@ -100,7 +100,12 @@ pub(crate) fn half_is_enough<P: Protocol>(voters: NodeSet, out: &mut Effects<P>)
 
     let reason = out.reason();
     reason.with("voters", voters).with("nodes", u64::from(world.config.nodes));
-    reason.with("rule", reason.rule.name).broken(&rules::QUORUM_HALF);
+    reason.with("rule", reason.rule.name);
+    if reason.rule.name == rules::ACCEPTED_MISSING.name {
+        reason.broken_with_text(&rules::QUORUM_HALF, "decides");
+    } else {
+        reason.broken(&rules::QUORUM_HALF);
+    }
     true
 }
 

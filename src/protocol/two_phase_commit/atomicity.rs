@@ -1,8 +1,8 @@
 //! Atomicity: all participants of a transaction commit it, or no node does.
 //!
 //! Precisely: no participant commits what another has aborted, and one that does not know a transaction that others
-//! committed counts as having aborted it. Nor may all participants abort what the coordinator has committed. Only the
-//! participants named in a transaction are checked.
+//! committed counts as having aborted it. Nor may all participants abort what the coordinator has committed, even if the
+//! coordinator has forgotten that. Only the participants named in a transaction are checked.
 //!
 //! A [`Change`] is one node before and after a step. The [`SafetyHistory`] remembers what nodes have since
 //! overwritten or lost. A [`Witness`] holds the named values that the text of a violation quotes, so a check returns
@@ -27,6 +27,8 @@ pub struct Outcomes(SharedMap<Outcome>);
 struct Outcome {
     participants: NodeSet,
     committed_by: NodeSet,
+    /// Whether the coordinator has ever committed it, even if it has lost that decision since.
+    is_decided: bool,
 }
 
 impl Outcomes {
@@ -37,6 +39,11 @@ impl Outcomes {
     /// The outcome of a transaction, which is added if it is new.
     fn entry(&mut self, number: u64) -> &mut Outcome {
         self.0.entry(number)
+    }
+
+    /// Whether the coordinator has ever committed a transaction.
+    pub(super) fn is_decided(&self, number: u64) -> bool {
+        self.get(number).is_some_and(|outcome| outcome.is_decided)
     }
 
     /// The participants of a transaction.
@@ -57,19 +64,31 @@ impl Server {
         self.disk.balance
     }
 
+    /// The newest transaction that this node has committed, if a `later` state of the node has no such record.
+    pub(crate) fn commit_missing_in(&self, later: &Server) -> Option<u64> {
+        let mut changed = later.disk.differences(&self.disk).into_iter();
+        changed.rfind(|number| self.disk.has_committed(*number) && !later.disk.has_committed(*number))
+    }
+
     /// Its record of a transaction.
     pub(crate) fn state_of(&self, number: u64) -> Option<TransactionState> {
         self.disk.fates.get(&number).copied()
     }
 }
 
-/// Adds to the history the transactions that a step has opened, and the one that it has committed at a participant.
+/// Adds to the history the transactions that a step has opened or committed.
 pub(super) fn record(history: &mut SafetyHistory, change: &Change<'_>) {
     let (before, after) = change.of::<Server>();
     for (number, transaction) in &after.open {
         if !before.open.contains_key(number) {
-            history.edit::<Outcomes>().entry(*number).participants = transaction.participants;
+            // A coordinator that has lost its disk uses the numbers again, for new transactions.
+            let outcome = history.edit::<Outcomes>().entry(*number);
+            outcome.participants = transaction.participants;
+            outcome.is_decided = false;
         }
+    }
+    for number in before.open.keys().filter(|number| after.disk.has_committed(**number)) {
+        history.edit::<Outcomes>().entry(*number).is_decided = true;
     }
 
     if let Some(number) = before.prepared()
@@ -117,9 +136,8 @@ fn disagreement(outcome: &Outcome, number: u64, nodes: &[NodeFacts]) -> Option<(
 
     // If all participants abort, they agree with each other, but perhaps not with the coordinator.
     let have_all_aborted = outcome.committed_by.is_empty() && unable.len() == outcome.participants.len();
-    let coordinator = nodes.iter().find(|node| node.id == coordinator::ID)?;
-    if have_all_aborted && coordinator.of::<Server>().disk.has_committed(number) {
-        return Some((coordinator.id, *unable.last()?));
+    if have_all_aborted && outcome.is_decided {
+        return Some((coordinator::ID, *unable.last()?));
     }
     None
 }

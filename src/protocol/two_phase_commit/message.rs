@@ -12,7 +12,7 @@ pub(crate) static NO: MessageKind = MessageKind::new("no");
 pub(super) static COMMIT: MessageKind = MessageKind::new("commit");
 pub(super) static ABORT: MessageKind = MessageKind::new("abort");
 static DONE: MessageKind = MessageKind::new("done");
-static INQUIRE: MessageKind = MessageKind::new("inquire");
+pub(crate) static INQUIRE: MessageKind = MessageKind::new("inquire");
 
 /// A two-phase commit message.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -13,6 +13,7 @@ use crate::model::overview::{
     log_grid,
 };
 use crate::model::{Datum, Facts, MessageKind, NodeFacts, NodeId, NodeSet, UiText, labels};
+use std::collections::BTreeSet;
 
 const PHASES: [&str; 4] = ["tracker.prepare", "tracker.vote", "tracker.outcome", "tracker.done"];
 const VOTE_PHASE: usize = 1;
@@ -30,17 +31,34 @@ pub(super) fn overview(source: &Source<'_>) -> Overview {
         summary.push(UiText::plain("status.in-doubt").with("names", in_doubt));
     }
 
-    let newest = server(coordinator::ID, facts).disk.fates.keys().rev().take(MAX_ROUNDS);
-    let mut rounds: Vec<Round> = newest.map(|number| round(*number, facts)).collect();
-    rounds.reverse();
+    let mut rounds: Vec<Round> = newest_transactions(facts).map(|number| round(number, facts)).collect();
     if rounds.is_empty() {
         rounds.push(Round::new("tracker.next-transaction".into(), None, &PHASES).waiting());
     }
     Overview { summary, rounds, table: table(source) }
 }
 
+/// The numbers of the transactions that get a round, in order. A participant may be in doubt about one of which the
+/// coordinator has lost its record.
+fn newest_transactions(facts: &Facts) -> impl Iterator<Item = u64> {
+    let recorded = &server(coordinator::ID, facts).disk.fates;
+    let mut numbers: BTreeSet<u64> = recorded.keys().rev().take(MAX_ROUNDS).copied().collect();
+    numbers.extend(facts.nodes.iter().filter_map(|node| node.of::<Server>().prepared()));
+
+    let older = numbers.len().saturating_sub(MAX_ROUNDS);
+    numbers.into_iter().skip(older)
+}
+
 fn server(node: NodeId, facts: &Facts) -> &Server {
     facts.nodes[node.index()].of()
+}
+
+impl Server {
+    /// The participants from which the coordinator lacks a vote on any open transaction.
+    #[cfg(feature = "screen")]
+    pub(crate) fn missing_voters(&self) -> NodeSet {
+        self.open.values().flat_map(|open| open.missing().iter()).collect()
+    }
 }
 
 /// How far a transaction has come: the votes while it is open, and then the participants that know the outcome.
@@ -65,10 +83,10 @@ fn round(number: u64, facts: &Facts) -> Round {
 /// blocked while one of them needs a coordinator that is down.
 fn outcome_phase(mut round: Round, number: u64, participants: NodeSet, facts: &Facts) -> Round {
     let commits = server(coordinator::ID, facts).disk.has_committed(number);
-    // If the coordinator has lost a commit that it announced, the phase keeps the name of both outcomes.
+    // If the coordinator has lost a commit, the phase keeps the name of both outcomes.
     if commits {
         round.phases[OUTCOME_PHASE] = "tracker.commit".into();
-    } else if !participants.iter().any(|node| is_told_to_commit(node, number, facts)) {
+    } else if !facts.safety().of::<Outcomes>().is_decided(number) {
         round.phases[OUTCOME_PHASE] = "tracker.abort".into();
     }
 
@@ -112,20 +130,18 @@ fn mark_if_blocked(round: Round, number: u64, uninformed: NodeSet, facts: &Facts
 /// Names the participants that have finished a transaction with another outcome than the coordinator's.
 fn disagreement(commits: bool, number: u64, participants: NodeSet, facts: &Facts) -> Option<UiText> {
     let finished = participants.iter().filter(|node| is_finished(*node, number, facts));
-    let names: NodeSet = finished
-        .filter(|node| has_state(*node, number, TransactionState::Commit, facts) != commits)
-        .collect();
-    if names.is_empty() {
+    let (committed, others): (Vec<NodeId>, Vec<NodeId>) =
+        finished.partition(|node| has_state(*node, number, TransactionState::Commit, facts));
+
+    let (key, names) = if !commits && !committed.is_empty() {
+        ("tracker.committed-anyway", committed)
+    } else if facts.safety().of::<Outcomes>().is_decided(number) && !others.is_empty() {
+        ("tracker.not-committed", others)
+    } else {
         return None;
-    }
-
-    let key = if commits { "tracker.not-committed" } else { "tracker.committed-anyway" };
+    };
+    let names = NodeSet::from_iter(names);
     Some(UiText::plain(key).with("names", names).with("index", number))
-}
-
-/// Whether a participant has committed a transaction, or a Commit is on its way there.
-fn is_told_to_commit(node: NodeId, number: u64, facts: &Facts) -> bool {
-    has_state(node, number, TransactionState::Commit, facts) || is_in_flight(&COMMIT, node, number, facts)
 }
 
 fn has_state(node: NodeId, number: u64, state: TransactionState, facts: &Facts) -> bool {

@@ -7,7 +7,7 @@
 //! A *reason* is the record of one rule that a step applied, with its arguments.
 
 use super::lines;
-use crate::account::AccountReader;
+use crate::account::{Account, AccountReader};
 use crate::i18n::MessageCatalog;
 use crate::model::{Datum, Diagnostic, FieldPart, MessageId, Reason, Rule, Selector, text::grouped};
 use crate::session::{Session, describe};
@@ -87,11 +87,11 @@ impl Explainer<'_> {
 
     /// An event with the rules that it followed and their sources.
     fn event(&mut self, number: u64) -> Vec<String> {
-        let Some(step) = self.past.step(number) else { return Vec::new() };
-        let mut output = vec![format!("{number} {}", describe::event(&step, self.catalog))];
-        let account = AccountReader::new(self.past.history).read(self.past.id(number));
-        for (text, rule) in account.iter().flat_map(|account| account.in_full(self.catalog)) {
-            output.push(format!("  {}", self.with_source(text, rule, &step)));
+        let Some(account) = self.account(number) else { return Vec::new() };
+        let step = &account.step;
+        let mut output = vec![format!("{number} {}", describe::event(step, self.catalog))];
+        for (text, rule) in account.in_full(self.catalog) {
+            output.push(format!("  {}", self.with_source(text, rule, step)));
         }
         for violation in step.violations() {
             output.push(format!("  {}", describe::broken(violation, self.catalog)));
@@ -156,8 +156,8 @@ impl Explainer<'_> {
             Role::Cause(_) => "why.line",
             Role::Effect => "why.effect",
         };
-        let happened = match self.past.step(number) {
-            Some(step) => self.describe_step(&step, role),
+        let happened = match self.account(number) {
+            Some(account) => self.describe_step(&account, role),
             None => self.catalog.get("pane.timeline-start").into(),
         };
 
@@ -166,14 +166,18 @@ impl Explainer<'_> {
     }
 
     /// An event and the reasons that are most relevant to its links.
-    fn describe_step(&self, step: &Step, role: Role<'_>) -> String {
-        let protocol = self.past.present().profile().name;
-
-        let mut sentences = vec![describe::event(step, self.catalog)];
-        for index in main_reasons(step, role) {
-            sentences.push(self.catalog.reason(protocol, &step.reasons[index]));
+    fn describe_step(&self, account: &Account, role: Role<'_>) -> String {
+        let mut sentences = Vec::from_iter(account.event_in_full(self.catalog));
+        // The account has an action for each reason.
+        for index in main_reasons(&account.step, role) {
+            sentences.extend(account.actions[index].sentences(self.catalog));
         }
         describe::sentences(sentences.into_iter())
+    }
+
+    /// The account of a step. The initial state has none.
+    fn account(&self, number: u64) -> Option<Account> {
+        AccountReader::new(self.past.history).read(self.past.id(number))
     }
 
     /// The values that an event passed on, each once, with the moments that read them.

@@ -6,7 +6,7 @@
 //! a learner is unlikely to have expected it.
 
 use super::{Part, Question, Survey};
-use crate::model::{NodeId, UiText};
+use crate::model::{Datum, Event, NodeId, UiText};
 use crate::why::deed::Deed;
 use crate::why::merge::reads_the_same;
 use crate::why::past::about_message;
@@ -30,7 +30,9 @@ impl Survey<'_> {
         let deeds = self.deeds_since(self.focus.first_step);
         let surprise = deeds.iter().find(|deed| deed.is_surprise());
         let new_leader = deeds.iter().find(|deed| deed.becomes_leader());
-        let Some(main) = surprise.or(new_leader).or(deeds.first()) else {
+        // A promise that came too late is a side issue beside the proposal.
+        let last = deeds.iter().find(|deed| deed.reason.rule.name != "late-promise").or(deeds.first());
+        let Some(main) = surprise.or(new_leader).or(last) else {
             return Vec::new();
         };
 
@@ -62,6 +64,20 @@ impl Survey<'_> {
     pub(super) fn about_recent_deeds(&mut self) -> Vec<Question> {
         let deeds = self.deeds_since(0);
         self.questions_for(deeds)
+    }
+
+    /// Like [`Survey::about_recent_deeds`], without the deeds of nodes that have since crashed.
+    pub(super) fn about_remembered_deeds(&mut self) -> Vec<Question> {
+        let mut deeds = self.deeds_since(0);
+        deeds.retain(|deed| !self.has_crashed_since(deed));
+        self.questions_for(deeds)
+    }
+
+    fn has_crashed_since(&self, deed: &Deed) -> bool {
+        let Datum::Node(node) = deed.reason.value("node") else { return false };
+        let steps = deed.step + 1..=self.past.current_step();
+        let mut moments = steps.filter_map(|number| self.past.timeline().moment(number));
+        moments.any(|moment| moment.event == Event::Crash(node))
     }
 
     /// The deeds that gave a node's fields their current values, the newest first.

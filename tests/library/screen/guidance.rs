@@ -80,9 +80,9 @@ fn following_the_hints_shows_a_write_stall_in_the_minority_and_get_replaced() {
         ("c\r", "n1's client waits. Keep pressing →"),
         (
             "→→",
-            "n3, n4 and n5 are out of its reach, so its client is still waiting. Press → to continue, or x, then enter, to heal.",
+            "n3, n4 and n5 are out of its reach, so it cannot answer its client. Press → to continue, or x, then enter, to heal.",
         ),
-        ("→→→x\r→", "Waiting will not shorten n1's log. Press c"),
+        ("→→→x\r→", "n1 keeps its extra entries until the next write. Press c"),
         ("c\r→", "n1 and n2 replace x=1 with x=2 at index 1"),
     ] {
         press(&mut app, keys);
@@ -99,7 +99,7 @@ fn a_write_to_a_replaced_leader_stalls_too() {
     press(&mut app, "1");
     assert_shows(&mut app, "Press c to try a write there");
     press(&mut app, "c\r→→→");
-    assert_shows(&mut app, "so its client is still waiting");
+    assert_shows(&mut app, "so it cannot answer its client");
 }
 
 #[test]
@@ -245,7 +245,7 @@ fn nodes_that_act_alike_share_the_sentences_of_a_phase() {
             "5k1→→",
             "n1, n2, n3 and n4 promise to reject ballots below 1.n1. They have no accepted value to report.",
         ),
-        ("paxos", "5k1→→", "n1's Prepare(1.n1) is lost on the way to n5, which is down."),
+        ("paxos", "3k4k5k1→→", "n1's Prepare(1.n1) is lost on the way to n3, n4 and n5, which are down."),
         ("paxos", "5k1→→→", "n1 proposes its own value, X. The promises of n"),
         ("paxos", "5k1→→→", "are a majority and report no value."),
         ("paxos", paxos_after_crash, "They also report that they accepted X in ballot 1.n1."),
@@ -264,7 +264,7 @@ fn nodes_that_act_alike_share_the_sentences_of_a_phase() {
             "n1, n2, n3, n4 and n5 promise to reject ballots below 1.n1. Their promises cover every slot, and they have no",
         ),
         ("passive", "→→", "n2, n3, n4 and n5 copy version 1 from n1."),
-        ("active", "→→", "n1, n2, n3, n4 and n5 apply x=1. This is command 1 in the order of arrival."),
+        ("active", "→→", "n1, n2, n3, n4 and n5 apply x=1. Commands are applied as they arrive"),
         ("two-phase-commit", "→→", "n2 and n3 vote Yes on transaction 1."),
     ] {
         let heard = screen_reader_lines(&home_lab(protocol, keys)).join(" ");

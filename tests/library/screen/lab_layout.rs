@@ -181,7 +181,7 @@ fn questions_start_with_the_violation_and_assume_nothing_false() {
     assert!(!lab(&app).facts.ledger.violations.is_empty());
     press(&mut app, "w");
     let menu = column(&app);
-    assert!(menu.contains("Ask why 1  Why was “One vote per term” violated?"), "{menu}");
+    assert!(menu.contains("Ask why 1  Why was “Election Safety” violated?"), "{menu}");
     for place in 0..4 {
         press(&mut app, &format!("{}\r", "↓".repeat(place)));
         assert!(!column(&app).contains(" granted n"), "{}", column(&app));

@@ -1,5 +1,6 @@
 //! Moments at which the usual sentence of a rule would mislead.
 
+use crate::screen::driving::home_lab;
 use crate::screen::harness::{app, lab, press, screen, session};
 use synod::i18n::Language;
 use synod::why::Past;
@@ -149,7 +150,7 @@ fn an_entry_that_was_acknowledged_and_forgotten_is_not_said_to_be_there() {
 fn a_client_is_abandoned_because_its_leader_steps_down() {
     let text =
         answers("raft", &[], "fire n1 election; settle; request n1 x=1; fire n2 election; deliver n2>n1");
-    assert!(text.contains("without replying to the client. n1 stepped down"), "{text}");
+    assert!(text.contains("so n1 stepped down. n1 stopped tracking the request"), "{text}");
 }
 
 #[test]
@@ -181,4 +182,95 @@ fn a_yes_vote_despite_a_lock_is_not_explained_by_the_balance() {
 fn a_node_is_not_named_as_if_it_were_another() {
     let text = explanation("paxos", "request n1 X; deliver n1>n1; fire n1 retry; deliver n1>n1 promise", "");
     assert!(text.starts_with("n1 ignores the promise for ballot 1.n1 from itself"), "{text}");
+}
+
+/// Commands that let a transaction commit, and then kill its coordinator with both Commit messages.
+const UNHEARD_COMMIT: &str = "request n1 n2-=30 n3+=30; deliver n1>n2; deliver n1>n3; deliver n2>n1; deliver n3>n1; \
+                              drop n1>n2; drop n1>n3; crash n1";
+
+#[test]
+fn a_commit_that_the_coordinator_has_forgotten_still_counts_for_atomicity() {
+    for (bugs, loss) in [(&["tell-before-write"][..], ""), (&[], "; wipe n1")] {
+        let text = answers("two-phase-commit", bugs, &format!("{UNHEARD_COMMIT}{loss}; restart n1; run 1s"));
+        assert!(text.contains("n1 committed transaction 1, but n3 aborted it"), "{text}");
+    }
+    let text = answers("two-phase-commit", &[], &format!("{UNHEARD_COMMIT}; restart n1; run 1s"));
+    assert!(!text.contains("violated"), "{text}");
+}
+
+#[test]
+fn a_restart_names_the_commit_that_was_not_persisted() {
+    let text = explanation(
+        "two-phase-commit",
+        &format!("break tell-before-write; {UNHEARD_COMMIT}; restart n1"),
+        "",
+    );
+    assert!(text.contains("It had not persisted its commit of transaction 1"), "{text}");
+}
+
+#[test]
+fn a_transaction_keeps_its_round_when_the_coordinator_loses_its_disk() {
+    let script = format!("{UNHEARD_COMMIT}; wipe n1");
+    let mut app =
+        app(session("two-phase-commit", &[], &script.split("; ").collect::<Vec<_>>()), Language::En);
+    let shown = screen(&mut app, (120, 36));
+    assert!(shown.contains("Transaction 1 ") && !shown.contains("Next transaction"), "{shown}");
+}
+
+#[test]
+fn an_acceptance_against_a_lost_promise_says_so() {
+    let promised = "request n1 X; deliver n1>n1; deliver n1>n3; deliver n1>n1; deliver n3>n1; request n3 Y; deliver n3>n2";
+    for protocol in ["paxos", "multi-paxos"] {
+        let script = format!("{promised}; crash n2; wipe n2; restart n2; deliver n1>n2 propose");
+        let text = explanation(protocol, &script, "");
+        assert!(
+            text.contains("had promised the higher ballot 2.n3, but lost that promise with its disk"),
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn a_ballot_that_is_used_for_the_first_time_is_not_blamed() {
+    let first =
+        "request n1 X; deliver n1>n2; deliver n1>n3; deliver n2>n1; deliver n3>n1; crash n1; restart n1";
+    let second = "request n1 Y; deliver n1>n2 prepare; deliver n1>n3 prepare; request n2 Z; deliver n2>n1 promise; \
+                  deliver n3>n1 promise";
+    let text = answers("paxos", &["reuse-number"], &format!("{first}; {second}"));
+    assert!(text.contains("in step 8: n1 starts ballot 1.n1, which it has used before."), "{text}");
+}
+
+#[test]
+fn a_few_lost_messages_are_not_mentioned_beside_what_the_nodes_did() {
+    let text = explanation("paxos", "crash n3; request n1 X", "→");
+    assert!(text.starts_with("n1 and n2 promise") && !text.contains("lost"), "{text}");
+}
+
+#[test]
+fn steps_that_only_empty_the_network_are_explained_too() {
+    let mut app = home_lab("paxos", "→→→2c\r→→→→→→→");
+    let shown = screen(&mut app, (120, 36));
+    assert!(shown.contains("n2 no longer needs the acceptances"), "{shown}");
+}
+
+#[test]
+fn an_answer_leaves_out_the_obstacles_that_do_not_matter() {
+    let waits = answers("raft", &[], "fire n1 election; settle; crash n3; request n1 x=1; deliver n1>n2");
+    let waits = waits.lines().find(|line| line.starts_with("Why is n1's client")).unwrap();
+    assert!(waits.contains("still on the way") && !waits.contains("down"), "{waits}");
+
+    let stuck = answers("paxos", &[], "isolate n1; request n1 X");
+    let stuck = stuck.lines().find(|line| line.starts_with("Why is n1's client")).unwrap();
+    assert!(stuck.contains("a cut in the network") && !stuck.contains("in flight"), "{stuck}");
+}
+
+#[test]
+fn nodes_that_each_need_a_request_share_one_sentence() {
+    let text = answers("paxos", &[], "request n1 X; settle; crash n2; crash n3; restart n2; restart n3");
+    let answer = text.lines().find(|line| line.contains("not learned the chosen value?")).unwrap();
+    assert!(
+        answer.ends_with("After receiving a new request, n2 and n3 can learn the chosen value."),
+        "{answer}"
+    );
+    assert!(!answer.contains("do not know that"), "{answer}");
 }

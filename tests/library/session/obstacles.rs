@@ -55,7 +55,7 @@ fn a_commit_outlives_the_memory_of_its_leader() {
     let parts = [
         "Entry 1 was committed in step 13",
         "no longer the leader",
-        "sends n2 a new request, entry 1 will be committed on n2",
+        "After receiving a new request, n2 can commit entry 1",
     ];
     assert_explains(&printed("raft", &commands, "why-not commit n2 1"), &parts, "only 0");
     assert_explains(
@@ -69,7 +69,7 @@ fn a_commit_outlives_the_memory_of_its_leader() {
 fn a_link_is_cut_since_it_was_last_up() {
     let commands = "fire n1 election; settle; cut n1 | n2,n3; request n1 x=1; settle; cut n1 | n2 | n3";
     let answer = printed("raft", commands, "why-not commit n1 1");
-    assert_explains(&answer, &["Since step 10, a cut", "waiting alone did not help"], "Since step 14");
+    assert_explains(&answer, &["Since step 10, a cut", "If all nodes and links work again"], "Since step 14");
 }
 
 #[test]
@@ -193,7 +193,7 @@ fn a_pending_write_names_the_backup_that_has_not_confirmed_it() {
     let answer = printed("passive", "crash n3; request n1 x=1; settle", "why answer 1");
     assert_explains(
         &answer,
-        &["lacks a confirmation from n3", "n3 has been down", "n1 will acknowledge write 1"],
+        &["lacks a confirmation from n3", "n3 has been down", "n1 can acknowledge write 1"],
         "from n2",
     );
 }
@@ -203,7 +203,7 @@ fn an_abandoned_request_shows_the_event_that_ended_it() {
     let answer = printed("passive", "request n1 x=1; step 1; crash n1; run 40ms", "why answer 1");
     assert_explains(
         &answer,
-        &["before it had answered its client.\n3 n1 crashes", "1 A client sends n1"],
+        &["before it could reply.\n3 n1 crashes", "1 A client sends n1"],
         "not answered",
     );
 }

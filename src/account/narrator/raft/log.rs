@@ -143,6 +143,18 @@ pub(super) fn add_context(account: &mut Account, scene: &Scene<'_>) {
     if let Some(append) = account.action_mut(&APPEND_REQUEST) {
         explain_stale_leader(append, scene);
     }
+    explain_committed_deletion(account, scene);
+}
+
+/// Says so if a follower deletes an entry that another node has committed, which only a fault makes possible.
+fn explain_committed_deletion(account: &mut Account, scene: &Scene<'_>) {
+    let Some((before, _)) = account.step.change.clone() else { return };
+    let Some(deletion) = account.action_mut(&DELETE_CONFLICT) else { return };
+
+    let committed = terms(scene.earlier).committed.common(&before.of::<Raft>().disk.log);
+    if deletion.number("index") <= committed {
+        deletion.set_consequence("rule.raft.delete-conflict.committed");
+    }
 }
 
 /// Removes the statement that a leader cannot commit an entry, if it has done so later in the same phase.

@@ -201,7 +201,7 @@ fn round(ballot: Ballot, replies: &Replies, facts: &Facts) -> Round {
     // After a bug or a lost disk, a proposer may prepare a ballot that has had a value before.
     let is_preparing = proposer_of(ballot, facts).is_some_and(|proposer| proposer.phase == Phase::Prepare);
     match proposed_value(ballot, facts) {
-        Some(value) if !is_preparing => after_phase_1(round, ballot, value, facts),
+        Some(_) if !is_preparing => after_phase_1(round, ballot, facts),
         _ => in_phase_1(round, ballot, replies, facts),
     }
 }
@@ -222,18 +222,26 @@ fn in_phase_1(mut round: Round, ballot: Ballot, replies: &Replies, facts: &Facts
 }
 
 /// Advances the round of a ballot with a value to its acceptances or, once it is chosen, to the decision.
-fn after_phase_1(mut round: Round, ballot: Ballot, value: &Command, facts: &Facts) -> Round {
-    round.phases[PROPOSE_PHASE] = UiText::plain("tracker.propose-value").with("value", value);
+fn after_phase_1(mut round: Round, ballot: Ballot, facts: &Facts) -> Round {
+    // After a bug or a lost disk, a ballot may have several values.
+    let history = ballots(facts.safety());
+    let values: Vec<Datum> =
+        history.issued.get(ballot.key()).into_iter().flatten().map(Datum::from).collect();
+    round.phases[PROPOSE_PHASE] = UiText::plain("tracker.propose-value").with("value", values);
 
-    let voters = ballots(facts.safety()).voters(ballot);
-    if voters.len() < facts.config.quorum() {
-        let count = count_replies("tracker.count-accepted", voters.len(), facts);
-        return mark_if_stuck(round.at(PROPOSE_PHASE, Some(count)), ballot, facts);
+    match history.most_accepted(ballot) {
+        Some((value, voters)) if voters.len() >= facts.config.quorum() => {
+            round.phases[DECIDE_PHASE] = UiText::plain("tracker.decide-value").with("value", value);
+            let informed =
+                facts.nodes.iter().filter(|node| node.of::<Paxos>().decided.as_ref() == Some(value));
+            decide_phase(round, informed.count(), facts)
+        }
+        leading => {
+            let accepted = leading.map_or(0, |(_, voters)| voters.len());
+            let count = count_replies("tracker.count-accepted", accepted, facts);
+            mark_if_stuck(round.at(PROPOSE_PHASE, Some(count)), ballot, facts)
+        }
     }
-
-    round.phases[DECIDE_PHASE] = UiText::plain("tracker.decide-value").with("value", value);
-    let informed = facts.nodes.iter().filter(|node| node.of::<Paxos>().decided.as_ref() == Some(value));
-    decide_phase(round, informed.count(), facts)
 }
 
 /// Marks a round as stuck if higher promises have preempted its ballot, or if its proposer has abandoned it.
@@ -317,8 +325,7 @@ fn total(ballot: Ballot, facts: &Facts) -> (UiText, Tone) {
 
     // With a bug, a ballot may have several values. The count is then about the one that most nodes have accepted.
     let history = ballots(facts.safety());
-    let votes = history.accepted.get(ballot.key()).into_iter().flatten();
-    let leading = votes.max_by_key(|(_, voters)| voters.len());
+    let leading = history.most_accepted(ballot);
     let (value, count) = leading.map_or((proposed, 0), |(value, voters)| (value, voters.len()));
 
     let (key, tone) = if count >= facts.config.quorum() {

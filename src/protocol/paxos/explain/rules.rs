@@ -103,7 +103,7 @@ crate::protocol::rules! {
     LATE_PROMISE = "late-promise", cite "§2.2, phase 2(a)", row "promises";
     SAME_PROMISE = "same-promise", cite "§2.2, phase 2(a)", row "promises";
     PROMISES_MISSING = "promises-missing", cite "§2.2, phase 2(a)", first in row "promises", broken by {
-        QUORUM_HALF = "quorum-half", sources ["bigeasy/paxos #143", "alphaonedev/ai-memory-mcp #1888"]
+        QUORUM_HALF = "quorum-half", sources ["bigeasy/paxos #143", "alphaonedev/ai-memory-mcp #1888"], texts ["decides"]
             => breaks "decided_is_chosen" in 9 events
                    within ["nodes": "4", "ask": "n1,n3", "drops": "any", "timeouts": "0", "max-round": "1"],
                breaks "agreement" in 18 events

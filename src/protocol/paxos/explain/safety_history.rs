@@ -122,6 +122,13 @@ impl<V: Ord + Clone + Into<Datum>> Ballots<V> {
         votes.flat_map(|(_, voters)| voters.iter()).collect()
     }
 
+    /// The value that the most nodes have accepted with this ballot, and those nodes. Only a fault gives it several.
+    pub(crate) fn most_accepted(&self, ballot: Ballot) -> Option<(&V, NodeSet)> {
+        let (value, voters) =
+            self.accepted.get(ballot.key())?.iter().max_by_key(|(_, voters)| voters.len())?;
+        Some((value, *voters))
+    }
+
     /// For each proposal, the nodes that have accepted it or can still do so during an outage.
     pub(crate) fn may_accept(&self, slot: Option<u64>, facts: &Facts) -> Vec<NodeSet> {
         let mut groups = Vec::new();

@@ -370,7 +370,16 @@ fn why_not_informed(node: NodeId, value: &Command, facts: &Facts) -> Vec<Obstacl
     if !facts.is_majority_up() {
         silence.extend(facts.down().iter().filter(|other| *other != ballot.proposer).map(Obstacle::Stopped));
     }
-    vec![Obstacle::First(vec![vec![Obstacle::Message(Box::new(is_announcement))], silence])]
+    let mut obstacles =
+        vec![Obstacle::First(vec![vec![Obstacle::Message(Box::new(is_announcement))], silence])];
+    obstacles.extend(later_ballot(node, ballot, facts));
+    obstacles
+}
+
+/// Says that a node has started a higher ballot, if it has.
+fn later_ballot(node: NodeId, ballot: Ballot, facts: &Facts) -> Option<Obstacle> {
+    let proposer = facts.node(node)?.of::<Paxos>().proposer.as_ref().filter(|own| own.ballot > ballot)?;
+    Some(Obstacle::Says(UiText::plain("why-not.moved-on").with("node", node).with("ballot", proposer.ballot)))
 }
 
 /// The acceptances of its ballot that a proposer has counted, and what became of the others.
@@ -388,10 +397,7 @@ fn uncounted_acceptances(ballot: Ballot, voters: NodeSet, facts: &Facts) -> Vec<
     let count =
         count.with("voters", counted).with("count", counted.len()).with("quorum", facts.config.quorum());
     let mut obstacles = vec![Obstacle::Says(count)];
-    if let Some(retry) = proposer.of::<Paxos>().proposer.as_ref().filter(|current| current.ballot > ballot) {
-        let text = UiText::plain("why-not.moved-on").with("node", proposer.id).with("ballot", retry.ballot);
-        obstacles.push(Obstacle::Says(text));
-    }
+    obstacles.extend(later_ballot(proposer.id, ballot, facts));
     for voter in voters.iter().filter(|voter| !counted.contains(*voter)) {
         let is_on_route = route(&message::ACCEPTED, voter, proposer.id);
         let is_vote =

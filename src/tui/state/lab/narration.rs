@@ -34,19 +34,27 @@ impl Lab {
         explanation.sentences.iter().map(|sentence| sentence.text.clone()).collect()
     }
 
-    /// Puts an earlier explanation back, after steps that were no news.
-    pub(crate) fn keep_explanation(&mut self, explanation: Explanation) {
-        self.narration.news = Some(explanation);
+    /// Explains the last `count` steps, which only emptied the network. If there were none, or they ended with an idle
+    /// heartbeat, the `earlier` explanation stays.
+    pub(crate) fn explain_last_arrivals(&mut self, count: usize, earlier: Option<Explanation>) {
+        if count > 0 && !self.is_last_step_idle() {
+            self.narration.news = Explanation::of_last_steps(self.session.history(), count);
+        } else if earlier.is_some() {
+            self.narration.news = earlier;
+        }
+    }
+
+    fn is_last_step_idle(&self) -> bool {
+        let timeline = Timeline::of(self.session.history());
+        self.narration.last_step.as_ref().is_none_or(|step| step.is_idle(&timeline))
     }
 
     /// Explains the phase that has led to the current step, as `→` would have. Its last step alone may be a side issue.
     pub(crate) fn explain_last_phase(&mut self) {
         let history = self.session.history();
         let steps = self.session.steps_in_phase();
-        let is_idle =
-            self.narration.last_step.as_ref().is_none_or(|step| step.is_idle(&Timeline::of(history)));
         // A trace opens at the one step that its verdict is about.
-        if steps > 1 && !is_idle && self.session.setup().recording.is_none() {
+        if steps > 1 && !self.is_last_step_idle() && self.session.setup().recording.is_none() {
             self.narration.news = Explanation::of_last_steps(history, steps as usize);
         }
     }

@@ -44,11 +44,8 @@ impl Lab {
             None => self.continue_idle_cluster(catalog),
         };
 
-        // If nothing worth telling has happened, the earlier explanation stays.
-        if steps.is_empty()
-            && let Some(explanation) = earlier_explanation
-        {
-            self.keep_explanation(explanation);
+        if steps.is_empty() {
+            self.explain_last_arrivals(plan.steps.len(), earlier_explanation);
         }
         if self.notice.is_none() {
             self.notice = self.stall_after(&steps, catalog).map(Notice::Info);

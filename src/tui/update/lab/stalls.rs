@@ -7,6 +7,7 @@ use crate::account;
 use crate::i18n::MessageCatalog;
 use crate::model::overview::{Round, RoundState};
 use crate::model::{Activity, NodeId, NodeSet, UiText};
+use crate::protocol::news;
 use crate::session::phase::is_open;
 use crate::sim::Step;
 use crate::tui::state::lab::Lab;
@@ -103,7 +104,9 @@ impl Lab {
     fn obstacle(&self, node: NodeId) -> Obstacle {
         let facts = &self.facts;
         let connected = facts.connected_to(node);
-        let unreachable: NodeSet = facts.config.all().filter(|other| !connected.contains(*other)).collect();
+        let awaited = facts.node(node).and_then(news::awaited_participants);
+        let awaited = awaited.unwrap_or_else(|| facts.config.all().collect());
+        let unreachable: NodeSet = awaited.iter().filter(|other| !connected.contains(*other)).collect();
 
         // A candidate or proposer that reaches a majority lacks votes because they were refused or lost. The nodes that it cannot
         // reach are not to blame.
@@ -116,7 +119,7 @@ impl Lab {
             return Obstacle { key, nodes: unreachable };
         }
 
-        if unreachable == facts.down() {
+        if unreachable.among(facts.down()) == unreachable {
             return Obstacle { key: "phase.stalled-down", nodes: unreachable };
         }
         let key = if self.has_waiting_client(node) { "phase.stalled-client" } else { "phase.stalled-cut" };

@@ -274,7 +274,7 @@ pub fn remark(cx: Context<'_>, wording: Wording) -> Option<(String, Style)> {
     if lab.is_watching() {
         return None;
     }
-    let violation = lab.facts.safety().violations.first()?;
+    let violation = lab.facts.safety().violations.last()?;
     Some((describe::broken(violation, catalog), theme.bad))
 }
 

@@ -86,7 +86,7 @@ fn answers_name_the_pause_the_crash_and_the_wipe() {
         "request n1 x=1; crash n1; restart n1; settle",
         "why-not acknowledge n1 1",
     );
-    assert_says(&text, "n1 crashed in step 2, before it had answered", "stepped down");
+    assert_says(&text, "n1 crashed in step 2, before it could reply", "stepped down");
     let accepted =
         "request n1 red; deliver n1>n1; deliver n1>n2; deliver n1>n1; deliver n2>n1; deliver n1>n2 propose";
     let text = show("paxos nodes=3", &format!("{accepted}; crash n2; wipe n2"), "why-not choose red");
@@ -146,7 +146,7 @@ fn a_doomed_entry_is_not_a_matter_of_time() {
     for view in ["why-not commit n1 1", "why answer 1"] {
         let text = show("raft nodes=3", &commands, view);
         assert_opens(&text, "n1's entry 1 can never be committed, because another entry, y=1");
-        assert_says(&text, "n1 is a stale leader", "will be committed");
+        assert_says(&text, "n1 is a stale leader", "will commit");
     }
 
     let text = show("two-phase-commit nodes=3", &format!("{TRANSFER}; drop n1>n3"), "why answer 1");
@@ -167,7 +167,7 @@ fn a_violation_in_the_trial_run_is_the_answer() {
     let split = "deliver n2>n1; deliver n3>n1; deliver n1>n2; drop n1>n3; crash n1; wipe n1";
     let commands = format!("{PREPARED}; {split}");
     let text = show("two-phase-commit nodes=3", &commands, "why-not outcome n3 1");
-    assert!(text.lines().next().unwrap().contains("“Atomicity” will be violated"), "{text}");
+    assert!(text.lines().next().unwrap().contains("“Atomicity” may be violated"), "{text}");
     assert_says(
         &show("two-phase-commit nodes=3", &commands, "outlook"),
         "violates Atomicity",
@@ -194,7 +194,7 @@ fn a_node_without_a_record_has_lost_it_or_takes_no_part() {
     let commands = format!("{TRANSFER}; deliver n1>n3; crash n3; restart n3");
     let text = show("two-phase-commit nodes=3 break=forget-yes", &commands, "why-not outcome n3 1");
     assert_opens(&text, "n3 lost its record of transaction 1 in step 3.");
-    assert!(text.contains("bug forget-yes in step 3"), "{text}");
+    assert!(text.contains("bug forget-yes takes effect in step 3"), "{text}");
 }
 
 #[test]
@@ -208,7 +208,7 @@ fn a_deposed_leader_is_not_said_to_answer_its_client() {
     let stale = "fire n1 election; settle; request n1 x=1; deliver n1>n2; cut n1 | n2,n3; settle; \
                  fire n2 election; settle; request n2 x=2; settle";
     let text = show("raft nodes=3", stale, "why-not commit n1 1");
-    assert_says(&text, "n1 will step down without answering its client", "will be committed");
+    assert_says(&text, "only after n1 has stepped down without answering its client", "n1 can commit");
 
     let clients = show("raft nodes=3", &format!("{stale}; heal; run 1s"), "clients");
     assert!(clients.contains("no reply"), "{clients}");
@@ -227,7 +227,7 @@ fn the_value_that_was_chosen_last_is_named() {
     let overtaken =
         "request n1 b=2; request n1 c=3; deliver n1>n1 propose #2; deliver n1>n2 propose #2; settle";
     let text = show("multi-paxos nodes=3", &format!("request n1 a=1; settle; {overtaken}"), "why chosen");
-    assert_says(&text, "The last of them to be chosen was b=2, in step 21", "newest");
+    assert_says(&text, "most recently b=2 in step 21", "newest");
 }
 
 #[test]

@@ -22,7 +22,7 @@ pub fn holds(claim: &Claim<'_>, random: &mut Numbers) -> Option<bool> {
 fn violation(claim: &Claim<'_>, key: &str) -> Option<bool> {
     let step = || claim.run.step(claim.number("moment")).unwrap();
     Some(match key {
-        "why.bug-acted" | "why.bug-caused" => {
+        "why.bug-acted" => {
             let mut bugs = step().reasons.iter().filter_map(|reason| reason.broken);
             bugs.any(|bug| claim.value("name") == String::from(bug.name).into())
         }
@@ -40,6 +40,12 @@ fn violation(claim: &Claim<'_>, key: &str) -> Option<bool> {
         "why-not.rule-changed" => {
             let mut bugs = claim.run.now().broken.iter();
             bugs.any(|bug| claim.value("name") == String::from(bug.name).into())
+        }
+        "why.bug-deed" if claim.value("kind") == String::from("rule.paxos.new-ballot.reused").into() => {
+            let is_prepare = |message: &dyn AnyEnvelope| {
+                message.kind().line == "prepare" && message.field("ballot") == Some(claim.value("ballot"))
+            };
+            claim.run.steps.iter().filter(|step| step.sent.iter().any(|it| is_prepare(&**it))).count() > 1
         }
         "why.bug-deed" => claim.value("kind").to_string().starts_with("bug."),
         "why-not.moved-on" => {

@@ -287,6 +287,17 @@ fn paxos(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
         ("promise", "cause") if is_single => {
             claim.each("node", |node| !claim.has_sent(node, "accepted", |_| true))
         }
+        ("accept", _) if part.starts_with("lost") => {
+            let Datum::Ballot(ballot) = claim.value("ballot") else { return Some(false) };
+            let is_that = |it: &dyn AnyEnvelope| claim.agrees(it, "ballot", "earlier");
+            matches!(claim.value("earlier"), Datum::Ballot(earlier) if earlier > ballot)
+                && claim.each("node", |node| claim.has_sent(node, "promise", is_that))
+                && loss_holds(claim, part)
+        }
+        ("promise", _) if part.starts_with("lost") && !is_single => {
+            let is_that = |it: &dyn AnyEnvelope| claim.agrees(it, "value", "value");
+            claim.each("node", |node| claim.has_sent(node, "accepted", is_that)) && loss_holds(claim, part)
+        }
         ("promise", _) if part.starts_with("lost") => {
             let states = claim.trace.states[..claim.shown.to].iter();
             let mut held = states.filter_map(|facts| facts.node(claim.node("node"))?.field("accepted_value"));
@@ -398,6 +409,19 @@ fn replication(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
             let is_rival = has_lost_disk || rival.map(Datum::from) == Some(claim.value("rival"));
             is_rival && claim.value("rival") != claim.value("command")
         }
+        ("in-doubt", "again") => {
+            let inquiries =
+                claim.past().iter().flat_map(|step| &step.sent).filter(|it| it.kind().line == "inquire");
+            inquiries.filter(|it| it.from() == claim.node("node") && is_of_transaction(&***it)).count() > 1
+        }
+        ("restart", "unpersisted") => {
+            let had_committed = claim.has_sent(claim.node("node"), "commit", is_of_transaction);
+            had_committed && claim.each_step(|_, _, after| !state(after, "commit"))
+        }
+        ("restart", "missed") => claim.each_step(|_, _, after| {
+            let applied = |node: &NodeFacts| node.log().unwrap().last_index();
+            claim.now().nodes.iter().any(|other| applied(other) > applied(after))
+        }),
         ("yes", "persisted") => !forgets_votes,
         ("yes", "volatile") => forgets_votes,
         ("abort" | "yes-missing", "cause") => {

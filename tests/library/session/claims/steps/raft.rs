@@ -43,6 +43,12 @@ fn election(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
             let earlier = claim.nodes("vote").iter().next().unwrap_or(before.id);
             has_bug(step) && before.field("voted_for") == Some(earlier.into())
         }),
+        ("delete-conflict", "committed") => claim.each_step(|step, before, _| {
+            let earlier = &claim.trace.states[step.number as usize - 1];
+            let committed = &synod::protocol::raft::terms(&earlier.ledger).committed;
+            let index = claim.number("index");
+            committed.entry(index).is_some() && committed.entry(index) == before.log().unwrap().entry(index)
+        }),
         (_, "refused") => claim.each("node", |node| claim.has_sent(node, "vote-reply", is_refusal)),
         ("up-to-date", "longer" | "later" | "empty" | "several") => claim.each_step(|step, before, _| {
             let Some(request) = step.letter.as_deref() else { return false };
