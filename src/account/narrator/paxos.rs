@@ -13,7 +13,7 @@ use super::Narrator;
 use crate::account::statement::Detail;
 use crate::account::{Account, Chosen, Scene, Statement, Weight};
 use crate::model::text::distinct;
-use crate::model::{AnyEnvelope, Ballot, Command, Datum, Event, Facts, NodeFacts, NodeSet, UiText};
+use crate::model::{Activity, AnyEnvelope, Ballot, Command, Datum, Event, Facts, NodeFacts, NodeSet, UiText};
 use crate::protocol::multi_paxos::guarantees::slots;
 use crate::protocol::multi_paxos::rules as multi;
 use crate::protocol::paxos::explain::overview::blockers;
@@ -105,6 +105,7 @@ fn refine_multi(account: &mut Account) {
     refine_counts(account);
     refine_repetition(account);
     refine_repeated_acceptance(account);
+    refine_crash_of_leader(account);
 
     if let Some(promise) = account.action_mut(&multi::PROMISE) {
         let is_empty = *promise.value("accepted") == Datum::Slots(Vec::new());
@@ -116,6 +117,16 @@ fn refine_multi(account: &mut Account) {
         && matches!(restart.value("accepted"), Datum::Slots(slots) if !slots.is_empty())
     {
         restart.set_cause("rule.paxos.restart.slots");
+    }
+}
+
+/// Names the ballot of a leader that crashes, because another node may lead with a higher one.
+fn refine_crash_of_leader(account: &mut Account) {
+    if let (Event::Crash(node), Some((before, _))) = (&account.step.event, &account.step.change)
+        && before.status.doing == Activity::Leads
+    {
+        let ballot = Ballot { round: before.status.epoch, proposer: *node };
+        account.event.set("ballot", ballot).set_outcome("event.crash.in-ballot");
     }
 }
 
@@ -186,6 +197,7 @@ fn add_context(account: &mut Account, scene: &Scene<'_>) {
 fn add_multi_context(account: &mut Account, scene: &Scene<'_>) {
     explain_bugs(account, scene);
     forgetting::explain(account, scene);
+    explain_stale_proposal(account, scene);
 
     let Some(Datum::Number(slot)) = account.step.message().and_then(|message| message.field("slot")) else {
         return;
@@ -203,6 +215,17 @@ fn add_multi_context(account: &mut Account, scene: &Scene<'_>) {
     {
         chosen.statement.set("slot", slot).set_outcome("rule.multi-paxos.accept.chosen");
         account.chosen = Some(chosen);
+    }
+}
+
+/// Says so if a leader proposes a client's command although no majority is left to accept its ballot.
+fn explain_stale_proposal(account: &mut Account, scene: &Scene<'_>) {
+    let is_request = matches!(account.step.event, Event::Request(..));
+    if let Some(proposal) = account.action_mut(&FREE_CHOICE).filter(|_| is_request)
+        && let Datum::Ballot(ballot) = *proposal.value("ballot")
+        && let Some(names) = blockers(ballot, NodeSet::default(), &scene.cluster.facts())
+    {
+        proposal.set("names", names).set_cause("rule.multi-paxos.free-choice.stale");
     }
 }
 

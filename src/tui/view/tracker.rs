@@ -12,7 +12,7 @@ use super::{Painter, widest};
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{pad, width};
 use crate::model::UiText;
-use crate::model::overview::{Count, Round, RoundState};
+use crate::model::overview::{Count, Round, RoundKind, RoundState};
 use crate::tui::theme::Theme;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
@@ -57,6 +57,11 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, rounds: &[Round]) {
     if rounds.len() > room && rounds.iter().any(|round| round.state == RoundState::Running) {
         rounds.retain(|round| round.state != RoundState::Waiting);
     }
+    while rounds.len() > room
+        && let Some(index) = superseded_round(&rounds)
+    {
+        rounds.remove(index);
+    }
     let (hidden, shown) = rounds.split_at(rounds.len().saturating_sub(room));
 
     let lines = lines(shown, area.width.into(), theme, painter.catalog);
@@ -74,6 +79,13 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, rounds: &[Round]) {
     if hidden_running > 0 {
         draw_hidden_count(painter, area, &lines, hidden_running);
     }
+}
+
+/// The first stuck round that would push a running round or a decision off the screen, unless it is the newest.
+fn superseded_round(rounds: &[Round]) -> Option<usize> {
+    let matters = |round: &Round| round.state == RoundState::Running || round.kind == RoundKind::Decision;
+    let first = rounds.iter().position(matters)?;
+    (first + 1..rounds.len() - 1).find(|index| matches!(rounds[*index].state, RoundState::Stuck(_)))
 }
 
 /// Says after the shortest line how many running rounds are not shown, if that fits.

@@ -274,3 +274,17 @@ fn nodes_that_each_need_a_request_share_one_sentence() {
     );
     assert!(!answer.contains("do not know that"), "{answer}");
 }
+
+#[test]
+fn a_replaced_leader_is_not_said_to_need_no_prepare() {
+    let text = explanation("multi-paxos", &format!("{OVERTAKEN}; request n1 x=4"), "");
+    assert!(text.contains("although n2 and n3 have promised a higher one"), "{text}");
+}
+
+#[test]
+fn abandoned_ballots_do_not_hide_a_running_one() {
+    let script = "isolate n1; request n1 X; fire n1 retry; fire n1 retry; request n2 Y";
+    let mut app = app(session("paxos", &[], &script.split("; ").collect::<Vec<_>>()), Language::En);
+    let shown = screen(&mut app, (120, 36));
+    assert!(shown.contains("Ballot 1.n2") && !shown.contains("abandoned"), "{shown}");
+}

@@ -530,7 +530,9 @@ fn a_write_that_reached_one_follower_has_a_question_about_its_chances() {
     let answer = lab(&app).explanation.explained.answer.iter().map(|text| app.catalog().format(text));
     let answer = answer.collect::<Vec<_>>().join(" ");
     assert!(
-        answer.starts_with("Yes, but only under a leader that has the entry. It is on n1 and "),
+        answer.starts_with(
+            "Yes, as long as a node that has the entry leads or can be elected. It is on n1 and "
+        ),
         "{answer}"
     );
     assert!(answer.contains("can win with the votes of"), "{answer}");

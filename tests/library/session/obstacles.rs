@@ -212,7 +212,7 @@ fn an_abandoned_request_shows_the_event_that_ended_it() {
 fn a_learner_without_a_majority_names_every_node_that_is_down() {
     let chosen = "request n1 X; deliver n1>n1; deliver n1>n2; deliver n1>n1; deliver n2>n1; deliver n1>n1; deliver n1>n2";
     let answer = printed("paxos nodes=3", &format!("{chosen}; crash n1; crash n2"), "why-not decide n3");
-    assert_explains(&answer, &["No node has sent a Decide", "n1", "n2", "down"], "n3 has been down");
+    assert_explains(&answer, &["n3 has not been sent a Decide", "n1", "n2", "down"], "n3 has been down");
 }
 
 #[test]

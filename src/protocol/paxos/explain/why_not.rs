@@ -364,7 +364,7 @@ fn why_not_informed(node: NodeId, value: &Command, facts: &Facts) -> Vec<Obstacl
         *message.kind() == message::DECIDE && message.to() == node && message.field("value") == announced
     };
     let unannounced = UiText::plain("why-not.nobody-tells").with("node", node).with("value", value);
-    let mut silence = vec![Obstacle::Says(unannounced), Obstacle::Stopped(ballot.proposer)];
+    let mut silence = vec![Obstacle::Says(unannounced), Obstacle::Apart(node, ballot.proposer)];
 
     // Without a majority, the node cannot find out with a ballot of its own either.
     if !facts.is_majority_up() {

@@ -183,6 +183,10 @@ fn holds(claim: Claim<'_>) -> Option<bool> {
         ["event", "crash", "in-term" | "in-view"] => Some(claim.each_step(|_, before, _| {
             before.status.doing == synod::model::Activity::Leads && before.epoch == claim.number("epoch")
         })),
+        ["event", "crash", "in-ballot"] => Some(claim.each_step(|_, before, _| {
+            let ballot = synod::model::Ballot { round: before.status.epoch, proposer: before.id };
+            before.status.doing == synod::model::Activity::Leads && claim.value("ballot") == ballot.into()
+        })),
         ["account", subject, _] => network_and_clients(claim, subject),
         ["event", "restart", part @ ("wiped" | "restored")] => Some(has_lost_disk(claim, part == "wiped")),
         ["event", "heal", "idle"] => {
@@ -325,6 +329,12 @@ fn paxos(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
             let is_timeout = claim.each_step(|step, _, _| matches!(step.event, Event::Fire(..)));
             is_timeout && (had_slot || claim.past().iter().any(|step| has_bug(step)))
         }
+        ("free-choice", "stale") => claim.each("names", |node| {
+            match (claim.now().node(node).unwrap().field("promised"), claim.value("ballot")) {
+                (Some(Datum::Ballot(promised)), Datum::Ballot(ballot)) => promised > ballot,
+                _ => false,
+            }
+        }),
         ("promises-missing", "own") => claim.nodes("promises") == claim.nodes("node"),
         ("accepted-missing", "hopeless" | "outbid") => {
             let Datum::Ballot(ballot) = claim.value("ballot") else { return Some(false) };
