@@ -312,9 +312,9 @@ fn worth_mentioning(statements: &[Statement], main_index: usize) -> Vec<&Stateme
 }
 
 /// Whether a statement that comes before the main one adds anything to it. The outcome implies the actions of its own
-/// nodes that led to it, unless something went wrong in them. A loss implies no success.
+/// nodes that led to it, unless something went wrong in them. A loss implies no success, and one transaction no other.
 fn adds_before(other: &Statement, main: &Statement) -> bool {
-    if is_action_of_same_nodes(other, main) {
+    if is_action_of_same_nodes(other, main) && other.value("transaction") == main.value("transaction") {
         let is_success_before_loss = other.weight == Weight::Success && main.weight == Weight::Loss;
         return is_success_before_loss
             || matches!(other.weight, Weight::Surprise | Weight::Loss | Weight::Bug);

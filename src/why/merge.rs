@@ -102,7 +102,7 @@ fn is_printed_as_list(text: &UiText, name: &str) -> bool {
 }
 
 /// The node or the nodes in an argument of a text.
-fn nodes(text: &UiText, name: &str) -> NodeSet {
+pub(super) fn nodes(text: &UiText, name: &str) -> NodeSet {
     match text.value(name) {
         Datum::Node(node) => [node].into_iter().collect(),
         Datum::Nodes(nodes) => nodes,

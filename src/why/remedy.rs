@@ -66,10 +66,10 @@ impl Help {
         }
     }
 
-    /// The verb of the prediction. An undisturbed run has one future. Help could come at any time, and the trial has
-    /// tried only one, so its result is `uncertain`.
-    fn modal_verb(self, uncertain: &'static str) -> Datum {
-        Datum::Word(if self == Help::Nothing { "why-not.will" } else { uncertain })
+    /// The catalog key of the words before the verb of a result. An undisturbed run has one future, which is predicted.
+    /// Help could come at any time, and the trial has tried only one, so that result is merely reported.
+    fn tense_key(self) -> &'static str {
+        if self == Help::Nothing { "why-not.will" } else { "why-not.went-on" }
     }
 
     /// The catalog key of the phrase that names this help inside another sentence.
@@ -139,19 +139,15 @@ pub(super) fn next_command(facts: &Facts) -> String {
 /// Words the ending of a trial together with the help that it needed.
 fn report(ending: Ending, help: Help, contact: NodeId) -> Report {
     match ending {
-        Ending::Reached(result) => {
-            let text = sentence(help.remedy_key(), result, help, contact);
-            Report::Remedy(text.with("will", help.modal_verb("why-not.can")))
-        }
+        Ending::Reached(result) => Report::Remedy(sentence(help.remedy_key(), result, help, contact)),
         Ending::Lost(result) => {
             let text = sentence("why-not.trial-loses", result, help, contact);
-            let text = text.with("will", help.modal_verb("why-not.may"));
             if help == Help::Nothing { Report::Loss(text) } else { Report::Warning(vec![text]) }
         }
         Ending::Violated { violation, settles_question } => {
             let guarantee = UiText::plain(format!("guarantee.{}.name", violation.guarantee));
-            let text = sentence("why-not.trial-violates", guarantee, help, contact);
-            let sentences = vec![text.with("will", help.modal_verb("why-not.may")), violation.text()];
+            let sentences =
+                vec![sentence("why-not.trial-violates", guarantee, help, contact), violation.text()];
             if settles_question { Report::Violation(sentences) } else { Report::Warning(sentences) }
         }
     }
@@ -163,6 +159,7 @@ fn sentence(key: &'static str, result: UiText, help: Help, contact: NodeId) -> U
         .with("kind", result.key.into_owned())
         .with("way", Datum::Word(help.phrase_key()))
         .with("contact", contact)
+        .with("will", Datum::Word(help.tense_key()))
 }
 
 /// A copy of the cluster with its own clock.

@@ -5,6 +5,7 @@
 //! faults are not what holds things up, and if it is not, the messages in flight will not help.
 
 use super::Findings;
+use super::merge::nodes;
 use crate::model::UiText;
 
 /// An answer of this many sentences is short enough.
@@ -58,6 +59,15 @@ impl Findings {
             self.says.retain(|text| !is_premise(text));
         }
 
+        // A partition cuts both directions, which need not be said twice.
+        let mut kept: Vec<UiText> = Vec::new();
+        for text in self.says {
+            if !kept.iter().any(|earlier| is_reverse_cut(earlier, &text)) {
+                kept.push(text);
+            }
+        }
+        self.says = kept;
+
         let dispensable = self.dispensable_topics();
         if self.says.first().is_some_and(|first| !dispensable.contains(&Topic::of(first))) {
             self.says.retain(|text| !dispensable.contains(&Topic::of(text)));
@@ -84,4 +94,10 @@ impl Findings {
             _ => &[],
         }
     }
+}
+
+/// Whether two sentences are about the two directions of the same cut.
+fn is_reverse_cut(first: &UiText, second: &UiText) -> bool {
+    let are_cuts = first.key == "why-not.cut" && second.key == first.key;
+    are_cuts && nodes(first, "from") == nodes(second, "to") && nodes(first, "to") == nodes(second, "from")
 }

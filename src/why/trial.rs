@@ -24,8 +24,7 @@ pub(super) fn run(cluster: &dyn Simulation, node: NodeId, start: TrialStart) -> 
     }
 
     // The other nodes may still wait for their old leader, so a lost election is repeated after their timeouts.
-    let mut sim = recovered(cluster);
-    catch_up_term(&mut *sim, node);
+    let sim = with_highest_term(recovered(cluster), node);
     let at_once = hold_elections(sim.fork(), node);
     if at_once.last.won.is_some() { at_once } else { run_after_timeouts(&*sim, node) }
 }
@@ -79,12 +78,16 @@ fn recovered(cluster: &dyn Simulation) -> Box<dyn Simulation> {
 }
 
 /// Times a node out until it has the highest term, so that no vote which is already cast affects its next election.
-fn catch_up_term(sim: &mut dyn Simulation, node: NodeId) {
+/// If a mere timeout makes it leader, votes do not matter, and the cluster stays as it is.
+fn with_highest_term(sim: Box<dyn Simulation>, node: NodeId) -> Box<dyn Simulation> {
     let highest = sim.config().all().map(|other| sim.node(other).epoch).max().unwrap_or(0);
     let lag = highest - sim.node(node).epoch;
+
+    let mut later = sim.fork();
     for _ in 0..lag.min(MAX_TIMEOUTS) {
-        time_out(sim, node);
+        time_out(&mut *later, node);
     }
+    if leads(&*later, node) { sim } else { later }
 }
 
 /// Holds an election and, if it is lost, another one. The candidate's term may be too low in the first, and the replies

@@ -1,8 +1,8 @@
 //! Atomicity: all participants of a transaction commit it, or no node does.
 //!
 //! Precisely: no participant commits what another has aborted, and one that does not know a transaction that others
-//! committed counts as having aborted it. Nor may all participants abort what the coordinator has committed, even if the
-//! coordinator has forgotten that. Only the participants named in a transaction are checked.
+//! committed counts as having aborted it. Nor may a participant abort or vote No on what the coordinator has committed,
+//! even if the coordinator has forgotten that. Only the participants named in a transaction are checked.
 //!
 //! A [`Change`] is one node before and after a step. The [`SafetyHistory`] remembers what nodes have since
 //! overwritten or lost. A [`Witness`] holds the named values that the text of a violation quotes, so a check returns
@@ -134,12 +134,17 @@ fn disagreement(outcome: &Outcome, number: u64, nodes: &[NodeFacts]) -> Option<(
         }
     }
 
-    // If all participants abort, they agree with each other, but perhaps not with the coordinator.
-    let have_all_aborted = outcome.committed_by.is_empty() && unable.len() == outcome.participants.len();
-    if have_all_aborted && outcome.is_decided {
-        return Some((coordinator::ID, *unable.last()?));
+    if !outcome.is_decided {
+        return None;
     }
-    None
+
+    // A participant without a record may still get its Prepare. It counts only if no participant can commit.
+    let are_all_unable = outcome.committed_by.is_empty() && unable.len() == outcome.participants.len();
+    let has_record = |id: &NodeId| {
+        nodes.iter().any(|node| node.id == *id && node.of::<Server>().state_of(number).is_some())
+    };
+    let other = unable.into_iter().rfind(|other| are_all_unable || has_record(other))?;
+    Some((coordinator::ID, other))
 }
 
 /// The word that says why a participant cannot commit a transaction.

@@ -80,7 +80,7 @@ fn following_the_hints_shows_a_write_stall_in_the_minority_and_get_replaced() {
         ("c\r", "n1's client waits. Keep pressing →"),
         (
             "→→",
-            "n3, n4 and n5 are out of its reach, so it cannot answer its client. Press → to continue, or x, then enter, to heal.",
+            "n3, n4 and n5 are out of its reach, so its client has no reply yet. Press → to continue, or x, then enter, to heal.",
         ),
         ("→→→x\r→", "n1 keeps its extra entries until the next write. Press c"),
         ("c\r→", "n1 and n2 replace x=1 with x=2 at index 1"),
@@ -99,7 +99,7 @@ fn a_write_to_a_replaced_leader_stalls_too() {
     press(&mut app, "1");
     assert_shows(&mut app, "Press c to try a write there");
     press(&mut app, "c\r→→→");
-    assert_shows(&mut app, "so it cannot answer its client");
+    assert_shows(&mut app, "so its client has no reply yet");
 }
 
 #[test]
@@ -264,7 +264,7 @@ fn nodes_that_act_alike_share_the_sentences_of_a_phase() {
             "n1, n2, n3, n4 and n5 promise to reject ballots below 1.n1. Their promises cover every slot, and they have no",
         ),
         ("passive", "→→", "n2, n3, n4 and n5 copy version 1 from n1."),
-        ("active", "→→", "n1, n2, n3, n4 and n5 apply x=1. Commands are applied as they arrive"),
+        ("active", "→→", "n1, n2, n3, n4 and n5 apply x=1. They apply each command on arrival"),
         ("two-phase-commit", "→→", "n2 and n3 vote Yes on transaction 1."),
     ] {
         let heard = screen_reader_lines(&home_lab(protocol, keys)).join(" ");

@@ -192,7 +192,7 @@ const UNHEARD_COMMIT: &str = "request n1 n2-=30 n3+=30; deliver n1>n2; deliver n
 fn a_commit_that_the_coordinator_has_forgotten_still_counts_for_atomicity() {
     for (bugs, loss) in [(&["tell-before-write"][..], ""), (&[], "; wipe n1")] {
         let text = answers("two-phase-commit", bugs, &format!("{UNHEARD_COMMIT}{loss}; restart n1; run 1s"));
-        assert!(text.contains("n1 committed transaction 1, but n3 aborted it"), "{text}");
+        assert!(text.contains("n1 committed transaction 1, but n") && text.contains("aborted it"), "{text}");
     }
     let text = answers("two-phase-commit", &[], &format!("{UNHEARD_COMMIT}; restart n1; run 1s"));
     assert!(!text.contains("violated"), "{text}");
@@ -269,10 +269,18 @@ fn nodes_that_each_need_a_request_share_one_sentence() {
     let text = answers("paxos", &[], "request n1 X; settle; crash n2; crash n3; restart n2; restart n3");
     let answer = text.lines().find(|line| line.contains("not learned the chosen value?")).unwrap();
     assert!(
-        answer.ends_with("After receiving a new request, n2 and n3 can learn the chosen value."),
+        answer.ends_with("n2 and n3 went on to learn the chosen value after receiving a new request."),
         "{answer}"
     );
     assert!(!answer.contains("do not know that"), "{answer}");
+}
+
+#[test]
+fn a_sole_voter_in_an_earlier_term_can_win() {
+    let script = "fire n1 election; settle; request n1 members=n1,n2; settle; request n1 members=n1; settle; \
+                  isolate n3; fire n3 election; fire n3 election; crash n1";
+    let text = answers("raft", &[], script);
+    assert!(text.contains("n1 would win with the vote of n1"), "{text}");
 }
 
 #[test]

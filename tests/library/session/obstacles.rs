@@ -55,7 +55,7 @@ fn a_commit_outlives_the_memory_of_its_leader() {
     let parts = [
         "Entry 1 was committed in step 13",
         "no longer the leader",
-        "After receiving a new request, n2 can commit entry 1",
+        "n2 went on to commit entry 1 after receiving a new request",
     ];
     assert_explains(&printed("raft", &commands, "why-not commit n2 1"), &parts, "only 0");
     assert_explains(
@@ -69,7 +69,11 @@ fn a_commit_outlives_the_memory_of_its_leader() {
 fn a_link_is_cut_since_it_was_last_up() {
     let commands = "fire n1 election; settle; cut n1 | n2,n3; request n1 x=1; settle; cut n1 | n2 | n3";
     let answer = printed("raft", commands, "why-not commit n1 1");
-    assert_explains(&answer, &["Since step 10, a cut", "If all nodes and links work again"], "Since step 14");
+    assert_explains(
+        &answer,
+        &["Since step 10, a cut", "with all nodes and links working again"],
+        "Since step 14",
+    );
 }
 
 #[test]
@@ -193,7 +197,7 @@ fn a_pending_write_names_the_backup_that_has_not_confirmed_it() {
     let answer = printed("passive", "crash n3; request n1 x=1; settle", "why answer 1");
     assert_explains(
         &answer,
-        &["lacks a confirmation from n3", "n3 has been down", "n1 can acknowledge write 1"],
+        &["lacks a confirmation from n3", "n3 has been down", "n1 went on to acknowledge write 1"],
         "from n2",
     );
 }

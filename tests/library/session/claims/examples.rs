@@ -167,7 +167,7 @@ fn a_violation_in_the_trial_run_is_the_answer() {
     let split = "deliver n2>n1; deliver n3>n1; deliver n1>n2; drop n1>n3; crash n1; wipe n1";
     let commands = format!("{PREPARED}; {split}");
     let text = show("two-phase-commit nodes=3", &commands, "why-not outcome n3 1");
-    assert!(text.lines().next().unwrap().contains("“Atomicity” may be violated"), "{text}");
+    assert!(text.lines().next().unwrap().contains("“Atomicity” went on to be violated"), "{text}");
     assert_says(
         &show("two-phase-commit nodes=3", &commands, "outlook"),
         "violates Atomicity",
@@ -208,7 +208,7 @@ fn a_deposed_leader_is_not_said_to_answer_its_client() {
     let stale = "fire n1 election; settle; request n1 x=1; deliver n1>n2; cut n1 | n2,n3; settle; \
                  fire n2 election; settle; request n2 x=2; settle";
     let text = show("raft nodes=3", stale, "why-not commit n1 1");
-    assert_says(&text, "only after n1 has stepped down without answering its client", "n1 can commit");
+    assert_says(&text, "step down without answering its client, before learning", "to commit");
 
     let clients = show("raft nodes=3", &format!("{stale}; heal; run 1s"), "clients");
     assert!(clients.contains("no reply"), "{clients}");

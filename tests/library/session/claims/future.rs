@@ -10,10 +10,9 @@ use synod::search::{self, Bounds, Search, Verdict};
 use synod::sim::{Simulation, Step};
 
 /// The sentences that may say "can", "cannot", "will" or "would". [`holds`], `obstacles` and `trials` check them.
-pub const PREDICTIONS: [&str; 48] = [
+pub const PREDICTIONS: [&str; 47] = [
     "why.check-skipped",
     "why-not.will",
-    "why-not.can",
     "why-not.trial-violates",
     "why-not.then-commits",
     "why-not.then-commits-deposed",
