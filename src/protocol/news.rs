@@ -8,6 +8,11 @@ use super::paxos::message::REFUSE;
 use super::paxos::rules::REUSE_NUMBER;
 use super::two_phase_commit::message::NO;
 use crate::model::{Activity, AnyEnvelope, Ballot, Datum, Field, NodeFacts, Reason, UiText};
+#[cfg(feature = "screen")]
+use {
+    super::two_phase_commit::{PROFILE, Server},
+    crate::model::NodeSet,
+};
 
 pub(crate) use super::raft::explain::members::describe as members;
 
@@ -74,9 +79,7 @@ pub(crate) fn unpersisted_ballot(reason: &Reason) -> Option<Datum> {
 /// The participants whose votes a coordinator of two-phase commit is waiting for. Any other node may be waiting for
 /// all of its peers, and has `None`.
 #[cfg(feature = "screen")]
-pub(crate) fn awaited_participants(node: &NodeFacts) -> Option<crate::model::NodeSet> {
-    use super::two_phase_commit::{PROFILE, Server};
-
+pub(crate) fn awaited_participants(node: &NodeFacts) -> Option<NodeSet> {
     if !std::ptr::eq(node.profile, &PROFILE) {
         return None;
     }

@@ -1,8 +1,8 @@
 //! Shortens an answer for the lab, which has room for a few sentences. Scripts get the whole answer.
 //!
 //! Sentences are left out by their [`Topic`], and always all of one topic, because to name only some of the lost
-//! messages would suggest that the others arrived. The trial run says which topics matter: if waiting is enough, the
-//! faults are not what holds things up, and if it is not, the messages in flight will not help.
+//! messages would suggest that the others arrived. The trial run says which topics matter: if waiting is enough, an
+//! outage is not what holds things up, and if it is not, the messages in flight will not help.
 
 use super::Findings;
 use super::merge::nodes;
@@ -31,6 +31,8 @@ enum Topic {
     Waiting,
     /// A trial run in which waiting was not enough.
     Remedy,
+    /// A trial run that ended in a loss or a violation, to which any obstacle may have contributed.
+    Failure,
     Other,
 }
 
@@ -45,6 +47,7 @@ impl Topic {
             | "why-not.tried-request"
             | "why-not.tried-repair-and-request"
             | "why-not.tried-all" => Topic::Remedy,
+            "why-not.trial-loses" | "why-not.trial-violates" => Topic::Failure,
             _ => Topic::Other,
         }
     }
@@ -53,20 +56,10 @@ impl Topic {
 impl Findings {
     /// The merged answer to a question, without what adds least to it.
     pub(super) fn shortened(mut self, question: &UiText) -> Findings {
-        let is_premise = |text: &UiText| PREMISES.contains(&(&question.key, &text.key));
-        let is_reason = |text: &UiText| !matches!(Topic::of(text), Topic::Waiting | Topic::Remedy);
-        if self.says.iter().any(|text| is_reason(text) && !is_premise(text)) {
-            self.says.retain(|text| !is_premise(text));
+        if self.says.iter().any(|text| !is_prediction(text) && !is_premise(text, question)) {
+            self.says.retain(|text| !is_premise(text, question));
         }
-
-        // A partition cuts both directions, which need not be said twice.
-        let mut kept: Vec<UiText> = Vec::new();
-        for text in self.says {
-            if !kept.iter().any(|earlier| is_reverse_cut(earlier, &text)) {
-                kept.push(text);
-            }
-        }
-        self.says = kept;
+        self.says = without_reverse_cuts(self.says);
 
         let dispensable = self.dispensable_topics();
         if self.says.first().is_some_and(|first| !dispensable.contains(&Topic::of(first))) {
@@ -74,26 +67,49 @@ impl Findings {
         }
 
         // An answer about several nodes has a trial for each. They all come after the reasons.
-        self.says.sort_by_key(|text| (text.key == "why-not.ignores-recording", !is_reason(text)));
+        self.says.sort_by_key(|text| (text.key == "why-not.ignores-recording", is_prediction(text)));
         self
     }
 
     /// The topics that the answer can do without.
     fn dispensable_topics(&self) -> &'static [Topic] {
-        let has = |topic| self.says.iter().any(|text| Topic::of(text) == topic);
-        if self.says.len() <= SHORT_ANSWER {
+        if self.says.len() <= SHORT_ANSWER || self.has(Topic::Failure) {
             return &[];
         }
 
-        match (has(Topic::Waiting), has(Topic::Remedy)) {
-            (true, false) if has(Topic::InFlight) => &[Topic::Outage, Topic::LostMessage],
-            (false, true) if has(Topic::Outage) || has(Topic::LostMessage) => &[Topic::InFlight],
+        match (self.has(Topic::Waiting), self.has(Topic::Remedy)) {
+            (true, false) if self.has(Topic::InFlight) => &[Topic::Outage],
+            (false, true) if self.has(Topic::Outage) || self.has(Topic::LostMessage) => &[Topic::InFlight],
             (false, false) if self.says.len() > LONG_ANSWER => {
                 &[Topic::InFlight, Topic::LostMessage, Topic::Outage]
             }
             _ => &[],
         }
     }
+
+    fn has(&self, topic: Topic) -> bool {
+        self.says.iter().any(|text| Topic::of(text) == topic)
+    }
+}
+
+/// Whether a sentence says what it takes to reach the goal.
+fn is_prediction(text: &UiText) -> bool {
+    matches!(Topic::of(text), Topic::Waiting | Topic::Remedy)
+}
+
+fn is_premise(text: &UiText, question: &UiText) -> bool {
+    PREMISES.contains(&(&question.key, &text.key))
+}
+
+/// A partition cuts both directions, which need not be said twice.
+fn without_reverse_cuts(sentences: Vec<UiText>) -> Vec<UiText> {
+    let mut kept: Vec<UiText> = Vec::new();
+    for text in sentences {
+        if !kept.iter().any(|earlier| is_reverse_cut(earlier, &text)) {
+            kept.push(text);
+        }
+    }
+    kept
 }
 
 /// Whether two sentences are about the two directions of the same cut.

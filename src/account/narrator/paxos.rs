@@ -220,8 +220,8 @@ fn add_multi_context(account: &mut Account, scene: &Scene<'_>) {
 
 /// Says so if a leader proposes a client's command although no majority is left to accept its ballot.
 fn explain_stale_proposal(account: &mut Account, scene: &Scene<'_>) {
-    let is_request = matches!(account.step.event, Event::Request(..));
-    if let Some(proposal) = account.action_mut(&FREE_CHOICE).filter(|_| is_request)
+    if matches!(account.step.event, Event::Request(..))
+        && let Some(proposal) = account.action_mut(&FREE_CHOICE)
         && let Datum::Ballot(ballot) = *proposal.value("ballot")
         && let Some(names) = blockers(ballot, NodeSet::default(), &scene.cluster.facts())
     {

@@ -255,10 +255,6 @@ impl Lab {
                 Some(warning) => Some(Notice::Text(warning)),
                 None => self.session.reassurance().map(Notice::Info),
             },
-            "request" => {
-                let step = self.session.history().last();
-                step.and_then(|step| step.refusal(self.facts.profile.name)).map(Notice::Info)
-            }
             _ => return,
         };
     }
