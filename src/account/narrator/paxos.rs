@@ -377,8 +377,13 @@ fn explain_adoption(adoption: &mut Statement, scene: &Scene<'_>) {
     // The highest ballot is worth mentioning only if it decided between values.
     let reported = promises.iter().filter_map(|promise| promise.field("accepted_value"));
     let has_rivals = distinct(reported.filter(Datum::is_truthy)).len() > 1;
-    let key =
-        if has_rivals { "rule.paxos.adopt-highest.highest" } else { "rule.paxos.adopt-highest.reported" };
+    let key = if reporters.len() >= scene.cluster.config().quorum() && scene.is_faultless() {
+        "rule.paxos.adopt-highest.proven"
+    } else if has_rivals {
+        "rule.paxos.adopt-highest.highest"
+    } else {
+        "rule.paxos.adopt-highest.reported"
+    };
     adoption.set("names", reporters).set_cause(key);
 }
 

@@ -54,11 +54,14 @@ fn refine_restart(account: &mut Account) {
         restart.set_cause("rule.two-phase-commit.restart.committed");
     }
 
-    let prepared = Account::states::<Server>(&account.step).and_then(|(_, after)| after.prepared());
-    if let Some(transaction) = prepared
-        && let Some(restart) = account.action_mut(&RESTART)
-    {
+    let Some((_, after)) = Account::states::<Server>(&account.step) else { return };
+    let prepared = after.prepared();
+    let is_participant = !after.coordinates();
+    let Some(restart) = account.action_mut(&RESTART) else { return };
+    if let Some(transaction) = prepared {
         restart.set("transaction", transaction).set_cause("rule.two-phase-commit.restart.in-doubt");
+    } else if is_participant {
+        restart.set_cause("rule.two-phase-commit.restart.idle");
     }
 }
 

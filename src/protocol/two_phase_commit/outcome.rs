@@ -175,10 +175,14 @@ impl TransactionView<'_> {
         obstacles.push(Obstacle::Missing(Box::new(is_decision)));
 
         // The coordinator's own answer already says if it is down without a decision.
-        let is_explained =
-            facts.down().contains(coordinator::ID) && coordinator.state_name(number) == Some("abort");
-        if !is_explained {
+        let is_down = facts.down().contains(coordinator::ID);
+        let is_aborted = coordinator.state_name(number) == Some("abort");
+        if !(is_down && is_aborted) {
             obstacles.push(Obstacle::Apart(coordinator::ID, node));
+        }
+        if is_aborted && !is_down {
+            let at_coordinator = TransactionView { server: coordinator, ..self };
+            obstacles.push(Obstacle::Says(at_coordinator.sentence("why-not.answers-abort")));
         }
         obstacles.extend([Obstacle::Says(self.sentence("why-not.in-doubt")), self.trial()]);
         obstacles

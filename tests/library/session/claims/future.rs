@@ -10,7 +10,7 @@ use synod::search::{self, Bounds, Search, Verdict};
 use synod::sim::{Simulation, Step};
 
 /// The sentences that may say "can", "cannot", "will" or "would". [`holds`], `obstacles` and `trials` check them.
-pub const PREDICTIONS: [&str; 47] = [
+pub const PREDICTIONS: [&str; 48] = [
     "why.check-skipped",
     "why-not.will",
     "why-not.trial-violates",
@@ -40,6 +40,7 @@ pub const PREDICTIONS: [&str; 47] = [
     "why.entry-rival-wins",
     "why-not.doomed",
     "why-not.presumes-abort",
+    "why-not.answers-abort",
     "why-not.would-reject",
     "why-not.log-behind",
     "why-not.would-refuse",

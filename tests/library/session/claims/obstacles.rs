@@ -264,9 +264,9 @@ fn transactions(claim: &Claim<'_>, key: &str, random: &mut Numbers) -> Option<bo
             let asked: NodeSet = run.sent().filter(|it| is_about(*it, "prepare")).map(|it| it.to()).collect();
             asked == claim.nodes("names") && !asked.contains(claim.node("node"))
         }
-        "presumes-abort" => {
+        word @ ("presumes-abort" | "answers-abort") => {
             let never_commits = |facts: &Facts| Some(state(facts) == "abort");
-            !run.node(claim.node("node")).up
+            run.node(claim.node("node")).up == (word == "answers-abort")
                 && future::always(run.session.present(), Freedom::Everything, random, never_commits)
         }
         _ => return None,

@@ -15,6 +15,7 @@ use synod::model::{AnyEnvelope, Datum, Event, Facts, NodeFacts, NodeId, NodeSet,
 use synod::sim::Step;
 use synod::sim::script::ScriptCommand;
 
+mod paxos;
 mod raft;
 
 /// The number of phases that are played after each random run.
@@ -155,7 +156,7 @@ fn holds(claim: Claim<'_>) -> Option<bool> {
     match path[..] {
         ["rule", "raft", rule, part] => raft::holds(claim, rule, part).or_else(|| usual(claim, rule, part)),
         ["rule", "paxos" | "multi-paxos", rule, part] => {
-            paxos(claim, rule, part).or_else(|| usual(claim, rule, part))
+            paxos::holds(claim, rule, part).or_else(|| usual(claim, rule, part))
         }
         ["rule", _, rule, part] => replication(claim, rule, part).or_else(|| usual(claim, rule, part)),
         // The cause of a restart is what a bug did in the crash.
@@ -263,144 +264,6 @@ fn network_and_clients(claim: Claim<'_>, subject: &str) -> Option<bool> {
     Some(claim.each("from", |from| claim.each("to", |to| happened(from, to))))
 }
 
-fn paxos(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
-    let is_of_ballot = |message: &dyn AnyEnvelope| claim.agrees(message, "ballot", "ballot");
-    let promises = |from: NodeId| claim.received(from, "promise").filter(|it| is_of_ballot(*it));
-    let reports = |promise: &dyn AnyEnvelope| promise.field("accepted_value").filter(Datum::is_truthy);
-    let is_chosen = |facts: &Facts| {
-        let chosen = synod::protocol::paxos::safety_history::ballots(&facts.ledger).chosen.iter();
-        chosen.map(Datum::from).any(|value| value == claim.value("value"))
-    };
-    let is_single = claim.now().profile.name == "paxos";
-
-    Some(match (rule, part) {
-        ("new-ballot", "asked") => claim.each_step(|step, _, _| matches!(step.event, Event::Request(..))),
-        ("new-ballot", "retried") => claim.each_step(|step, _, _| matches!(step.event, Event::Fire(..))),
-        ("restart", "accepted") => {
-            claim.each_step(|_, _, after| after.field("accepted_value") == Some(claim.value("value")))
-        }
-        ("restart", "slots") => claim.each_step(|_, _, after| {
-            after.field("accepted").is_some_and(|slots| slots != Datum::Slots(Vec::new()))
-        }),
-        ("restart", "forgot-decision") => claim.has_happened(|step| {
-            step.change.as_ref().is_some_and(|(before, after)| {
-                !after.up && before.field("decided").is_some_and(|it| it.is_truthy())
-            })
-        }),
-        // Whoever reads this takes it that the node has never accepted anything.
-        ("promise", "cause") if is_single => {
-            claim.each("node", |node| !claim.has_sent(node, "accepted", |_| true))
-        }
-        ("accept", _) if part.starts_with("lost") => {
-            let Datum::Ballot(ballot) = claim.value("ballot") else { return Some(false) };
-            let is_that = |it: &dyn AnyEnvelope| claim.agrees(it, "ballot", "earlier");
-            matches!(claim.value("earlier"), Datum::Ballot(earlier) if earlier > ballot)
-                && claim.each("node", |node| claim.has_sent(node, "promise", is_that))
-                && loss_holds(claim, part)
-        }
-        ("promise", _) if part.starts_with("lost") && !is_single => {
-            let is_that = |it: &dyn AnyEnvelope| claim.agrees(it, "value", "value");
-            claim.each("node", |node| claim.has_sent(node, "accepted", is_that)) && loss_holds(claim, part)
-        }
-        ("promise", _) if part.starts_with("lost") => {
-            let states = claim.trace.states[..claim.shown.to].iter();
-            let mut held = states.filter_map(|facts| facts.node(claim.node("node"))?.field("accepted_value"));
-            held.any(|value| value == claim.value("value")) && loss_holds(claim, part)
-        }
-        ("promise", "nothing" | "reports") => claim.each_step(|_, before, _| {
-            (before.field("accepted") == Some(Datum::Slots(Vec::new()))) == (part == "nothing")
-        }),
-        ("accept", "again") => {
-            claim.each_step(|_, before, after| before.field("accepted") == after.field("accepted"))
-        }
-        ("new-ballot", "reused") => {
-            let preparing = claim
-                .past()
-                .iter()
-                .filter(|step| step.sent.iter().any(|it| it.kind().line == "prepare" && is_of_ballot(&**it)));
-            preparing.count() > 1
-        }
-        ("promises-missing", "fewer") => claim.now().broken.iter().any(|bug| bug.name == "quorum-half"),
-        ("repeat", "nothing") => claim.number("count") == 0,
-        ("free-choice", "again") => {
-            let is_earlier =
-                |it: &dyn AnyEnvelope| !claim.agrees(it, "slot", "slot") && claim.agrees(it, "value", "wish");
-            let had_slot = claim.has_sent(claim.node("node"), "propose", is_earlier);
-            let is_timeout = claim.each_step(|step, _, _| matches!(step.event, Event::Fire(..)));
-            is_timeout && (had_slot || claim.past().iter().any(|step| has_bug(step)))
-        }
-        ("free-choice", "stale") => claim.each("names", |node| {
-            match (claim.now().node(node).unwrap().field("promised"), claim.value("ballot")) {
-                (Some(Datum::Ballot(promised)), Datum::Ballot(ballot)) => promised > ballot,
-                _ => false,
-            }
-        }),
-        ("promises-missing", "own") => claim.nodes("promises") == claim.nodes("node"),
-        ("accepted-missing", "hopeless" | "outbid") => {
-            let Datum::Ballot(ballot) = claim.value("ballot") else { return Some(false) };
-            let is_outbid = claim.each("names", |node| {
-                let promised = claim.now().node(node).unwrap().field("promised");
-                let is_that = |it: &dyn AnyEnvelope| {
-                    is_of_ballot(it) && (is_single || claim.agrees(it, "slot", "slot"))
-                };
-                matches!(promised, Some(Datum::Ballot(higher)) if higher > ballot)
-                    && !claim.has_sent(node, "accepted", is_that)
-            });
-            is_outbid && claim.now().nodes.len() - claim.nodes("names").len() < claim.now().config.quorum()
-        }
-        ("accepted-missing", "own") => claim.nodes("voters") == claim.nodes("node"),
-        ("free-choice", "cause" | "majority" | "outruns") if is_single => {
-            let are_empty = claim.each("promises", |from| promises(from).any(|it| reports(it).is_none()));
-            let is_miscounted = claim.past().iter().any(|step| has_bug(step));
-            let has_lost = part != "outruns" || !is_chosen_later(claim);
-            let is_majority = claim.nodes("promises").len() >= claim.now().config.quorum();
-            (are_empty || is_miscounted) && has_lost && (is_majority || part == "cause")
-        }
-        ("adopt-highest", "instead") => claim.value("value") != claim.value("wish"),
-        ("adopt-highest", "as-new-leader") => claim.each_step(|_, before, after| {
-            before.status.doing != synod::model::Activity::Leads
-                && after.status.doing == synod::model::Activity::Leads
-        }),
-        ("adopt-highest", "reported" | "highest") => claim.each("names", |from| {
-            promises(from).any(|it| {
-                claim.agrees(it, "accepted_value", "value") && claim.agrees(it, "accepted_ballot", "reported")
-            })
-        }),
-        ("late-promise", "reports" | "after") => {
-            claim.each("from", |from| promises(from).any(|it| reports(it) == Some(claim.value("other"))))
-        }
-        ("accept", "chosen" | "majority") => {
-            let has_accepted = |node| {
-                let is_that = |it: &dyn AnyEnvelope| is_of_ballot(it) && claim.agrees(it, "value", "value");
-                // A given state has acceptances from before the trace.
-                claim.has_sent(node, "accepted", is_that)
-                    || claim.trace.states[0].node(node).unwrap().field("promised").unwrap().is_truthy()
-            };
-            let is_new = !is_single || !is_chosen(&claim.trace.states[claim.shown.from]);
-            is_new
-                && claim.each("names", has_accepted)
-                && claim.nodes("names").len() >= claim.now().config.quorum()
-        }
-        ("accept", "unknown") => {
-            !is_single
-                || claim.now().nodes.iter().all(|node| node.field("decided") != Some(claim.value("value")))
-        }
-        ("learn", "founded") => !is_single || is_chosen(claim.now()),
-        ("learn", "unfounded") => !is_single || !is_chosen(claim.now()),
-        _ => return None,
-    })
-}
-
-/// Whether the ballot that a sentence rules out gets a majority after all, while every node keeps its disk.
-fn is_chosen_later(claim: Claim<'_>) -> bool {
-    let is_fault =
-        |step: &&Arc<Step>| matches!(step.event, Event::Wipe(_) | Event::Restore(..) | Event::Break(_));
-    let sent = claim.trace.steps.iter().take_while(|step| !is_fault(step)).flat_map(|step| &step.sent);
-    let acceptances =
-        sent.filter(|it| it.kind().line == "accepted" && claim.agrees(&***it, "ballot", "rival"));
-    acceptances.map(|it| it.from()).collect::<NodeSet>().len() >= claim.now().config.quorum()
-}
-
 /// Two-phase commit, primary-backup and active replication.
 fn replication(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
     let is_of_transaction = |message: &dyn AnyEnvelope| claim.agrees(message, "transaction", "transaction");
@@ -445,6 +308,10 @@ fn replication(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
         ("restart", "committed") => claim.each_step(|_, _, after| {
             let states = after.field("transactions").and_then(|all| all.items()).unwrap_or_default();
             states.last().is_some_and(|newest| newest.to_string().ends_with(":commit"))
+        }),
+        ("restart", "idle") => claim.each_step(|_, _, after| {
+            let states = after.field("transactions").and_then(|all| all.items()).unwrap_or_default();
+            !states.iter().any(|state| state.to_string().ends_with(":yes"))
         }),
         ("restart", "in-doubt") => claim.each_step(|_, _, after| state(after, "yes")),
         ("restart", "undecided") => {
