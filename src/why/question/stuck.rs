@@ -85,9 +85,13 @@ impl Survey<'_> {
         questions.filter(|question| Some(question.text.value("node")) != coordinator).collect()
     }
 
-    /// A leader's newest entry that is on a majority, but is from an earlier term and not committed.
+    /// A leader's newest entry that is on a majority, but is from an earlier term and not committed. Once another node
+    /// has reached a higher term, that matters more than the entry's term.
     pub(super) fn about_old_entries(&self) -> Option<Question> {
         let leader = self.facts.newest_leader()?;
+        if self.facts.nodes.iter().any(|node| node.epoch > leader.epoch) {
+            return None;
+        }
         let log = leader.log()?;
         let Datum::Nodes(voters) = leader.field("members")? else { return None };
 

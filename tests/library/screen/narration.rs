@@ -296,3 +296,9 @@ fn abandoned_ballots_do_not_hide_a_running_one() {
     let shown = screen(&mut app, (120, 36));
     assert!(shown.contains("Ballot 1.n2") && !shown.contains("abandoned"), "{shown}");
 }
+
+#[test]
+fn a_stalled_round_is_described_in_the_new_language() {
+    let shown = screen(&mut home_lab("active", "→→2kc\r→L"), (120, 36));
+    assert!(shown.contains("不会重发命令") && !shown.contains("from n1"), "{shown}");
+}

@@ -98,7 +98,7 @@ fn a_round_that_cannot_advance_says_what_is_missing() {
     for (protocol, keys, missing) in [
         ("raft", "→→→x\rc\r→→", "n3, n4 and n5 are out of its reach, so its client has no reply yet."),
         ("paxos", "3k4k5k1→→→", "n3, n4 and n5 are down."),
-        ("two-phase-commit", "→→1k→→", "are blocked until the coordinator restarts"),
+        ("two-phase-commit", "→→1k→→", "are blocked at least until the coordinator restarts"),
         ("passive", "3k1c\r→→", "n3 is down."),
     ] {
         let said = notice(&mut home_lab(protocol, keys));

@@ -410,7 +410,9 @@ fn a_blocked_transaction_names_the_participants_that_wait() {
     for (keys, blocked) in [("→→→1kk→", "n2 and n3 are"), ("→→→ 1kk→→", "n2 is")] {
         let shown = words(&mut home_lab("two-phase-commit", keys), NORMAL);
         assert!(
-            shown.contains(&format!("{blocked} blocked until the coordinator restarts. Press 1, then r")),
+            shown.contains(&format!(
+                "{blocked} blocked at least until the coordinator restarts. Press 1, then r"
+            )),
             "{shown}"
         );
     }

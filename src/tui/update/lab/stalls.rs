@@ -10,7 +10,7 @@ use crate::model::{Activity, NodeId, NodeSet, UiText};
 use crate::protocol::news;
 use crate::session::phase::is_open;
 use crate::sim::Step;
-use crate::tui::state::lab::Lab;
+use crate::tui::state::lab::{Lab, Notice};
 
 /// Why a round makes no progress.
 struct Obstacle {
@@ -31,6 +31,15 @@ impl Lab {
     pub(super) fn idle_stall(&self, catalog: &MessageCatalog) -> Option<UiText> {
         let stall = self.stalled_round(|_| true, catalog)?;
         Some(stall.with("kind", "phase.heal"))
+    }
+
+    /// Words the notice about a stalled round anew, because its `subject` or `state` is text in the earlier language.
+    pub(crate) fn reword_stall(&mut self, catalog: &MessageCatalog) {
+        if let Some(Notice::Info(text)) = &self.notice
+            && (text.value("subject").is_truthy() || text.value("state").is_truthy())
+        {
+            self.notice = self.idle_stall(catalog).map(Notice::Info);
+        }
     }
 
     /// Describes the newest stalled round of a node that `matters`. The caller adds the advice for a partition, as the
