@@ -49,7 +49,7 @@ crate::protocol::rules! {
     YES_MISSING = "yes-missing", cite "Gray 1978", row "commit";
     COMMIT = "commit", cite "Gray 1978", first in row "commit", broken by {
         COMMIT_EARLY = "commit-early" => breaks "atomicity" in 4 events;
-        TELL_BEFORE_WRITE = "tell-before-write" => breaks "atomicity" in 11 events
+        TELL_BEFORE_WRITE = "tell-before-write" => breaks "atomicity" in 10 events
                    within ["drops": "any", "crashes": "1"];
     };
     ABORT = "abort", cite "Gray 1978", row "abort";
@@ -58,7 +58,7 @@ crate::protocol::rules! {
 
     // A participant in doubt asks for the outcome, and the coordinator tells it.
     IN_DOUBT = "in-doubt", cite "Gray 1978", row "in-doubt", broken by {
-        ABORT_ALONE = "abort-alone" => breaks "atomicity" in 7 events;
+        ABORT_ALONE = "abort-alone" => breaks "atomicity" in 6 events;
     };
     TELL_COMMIT = "tell-commit", cite "Mohan & Lindsay 1983", row "outcome";
     RESEND_COMMIT = "resend-commit", cite "Mohan & Lindsay 1983", row "outcome";

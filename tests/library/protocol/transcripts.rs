@@ -23,12 +23,27 @@ fn words() -> &'static MessageCatalog {
     static WORDS: LazyLock<MessageCatalog> = LazyLock::new(|| {
         let mut source = String::from(JOINS);
         for profile in PROTOCOLS.iter().map(|entry| entry.profile) {
-            let names = profile.rules.iter().map(|rule| format!("{0} = '{0}'\n", rule.name));
-            source.push_str(&format!("[rule.{}]\n{}", profile.name, names.collect::<String>()));
+            source.push_str(&format!("[rule.{}]\n{}", profile.name, short_parts(profile.name)));
         }
         MessageCatalog::bare(source.leak())
     });
     &WORDS
+}
+
+/// Entries that reduce each wording of a protocol's rules to its name, and each special case to the name of that case.
+fn short_parts(protocol: &str) -> String {
+    let mut entries = String::new();
+    for (key, _) in Language::En.with_detail(true).catalog().all() {
+        let Some(name) = key.strip_prefix(&format!("rule.{protocol}.")) else { continue };
+        let text = match name.split_once('.') {
+            Some((wording, "outcome")) => wording,
+            Some((_, "cause" | "consequence")) => "",
+            Some(_) => name,
+            None => continue,
+        };
+        entries.push_str(&format!("{name} = '{text}'\n"));
+    }
+    entries
 }
 
 const JOINS: &str = "
