@@ -186,6 +186,7 @@ fn old_names_and_commands_are_recognized() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn old_flags_are_accepted_and_json_keeps_its_fields() {
     let place = Place::new();
     for (command, flags) in

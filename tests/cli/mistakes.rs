@@ -151,6 +151,7 @@ fn error(place: &Place, line: &str) -> String {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_mistaken_command_line_gets_the_one_that_was_meant() {
     let place = readers_folder();
     let files = place.names();

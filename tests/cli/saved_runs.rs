@@ -241,6 +241,7 @@ fn a_run_of_a_newer_version_is_refused() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_compact_trace_grows_linearly_and_is_judged_like_the_full_one() {
     let place = Place::new();
     let size = |requests: usize, more: &[&str]| {

@@ -282,6 +282,7 @@ fn played(protocol: &str) -> &'static Coverage {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn raft_transcripts_match_and_use_every_rule() {
     played("raft");
 }

@@ -55,6 +55,7 @@ fn the_digits_of_new_run_mean_the_same_in_every_lab() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_phase_key_sends_only_the_request_that_opens_a_run() {
     for entry in PROTOCOLS {
         let mut app = home_lab(entry.profile.name, &"→".repeat(12));

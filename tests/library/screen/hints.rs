@@ -124,6 +124,7 @@ fn check_promise(name: &str, hint: &UiText, app: &mut App) {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn each_hint_appears_at_its_moment_and_its_key_does_what_it_says() {
     for (protocol, keys, expected) in [
         ("raft", "", "start"),

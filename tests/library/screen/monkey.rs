@@ -213,6 +213,7 @@ fn play(with_mouse: bool) {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn random_keys_break_nothing() {
     // Random keys can write files into the working directory.
     in_own_process(|| play(false));

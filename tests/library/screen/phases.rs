@@ -114,6 +114,7 @@ fn a_round_that_cannot_advance_says_what_is_missing() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_round_that_advances_is_never_called_stalled() {
     for entry in PROTOCOLS {
         let mut app = home_lab(entry.profile.name, "");

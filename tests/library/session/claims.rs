@@ -324,6 +324,7 @@ fn explanations_of_paxos_are_true() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn explanations_of_multi_paxos_are_true() {
     let usual = ["why-not.did-choose", "why.chosen", "outlook.chosen", "why-not.slot-open", "show leaders"];
     refute("multi-paxos", by_tier(2, 200), &[&usual[..], &["why-not.gap", "why-not.slot-untold"]].concat());

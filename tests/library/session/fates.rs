@@ -258,6 +258,7 @@ fn the_fates_of_multi_paxos_commands_come_true() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_fates_of_transactions_come_true() {
     check_random_runs("two-phase-commit", &[Claim::NeverCommits]);
 }
