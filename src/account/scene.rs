@@ -48,6 +48,11 @@ impl<'a> Scene<'a> {
         path.skip(1).filter_map(move |id| Some((id, history.moment(id)?)))
     }
 
+    /// The messages that were sent before this step, those of the latest step first.
+    pub(super) fn sent_earlier(&self) -> impl Iterator<Item = &'a dyn AnyEnvelope> + use<'a> {
+        self.past().flat_map(|(_, moment)| &moment.mark.sent).map(|message| &**message)
+    }
+
     /// The moments since a node last sent a matching message, the latest first.
     pub(super) fn since_sent(
         &self,

@@ -251,8 +251,7 @@ fn explain_bugs(account: &mut Account, scene: &Scene<'_>) {
 
 /// Whether an earlier step has sent a Prepare with this ballot.
 fn was_prepared_before(ballot: &Datum, scene: &Scene<'_>) -> bool {
-    let mut sent = scene.past().flat_map(|(_, moment)| &moment.mark.sent);
-    sent.any(|message| *message.kind() == PREPARE && carries(&**message, "ballot", ballot))
+    scene.sent_earlier().any(|message| *message.kind() == PREPARE && carries(message, "ballot", ballot))
 }
 
 /// A proposal that has just gained an acceptor.

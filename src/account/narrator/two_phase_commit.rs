@@ -75,12 +75,13 @@ fn add_context(account: &mut Account, scene: &Scene<'_>) {
 /// Says so if the coordinator has lost a commit in its crash.
 fn explain_unpersisted_commit(account: &mut Account, scene: &Scene<'_>) {
     let Some(restart) = account.action_mut(&RESTART) else { return };
+    if scene.has_bug(&TELL_BEFORE_WRITE) != Some(true) {
+        return;
+    }
     let Some(before) = scene.before_crash(restart.node()) else { return };
     let after = scene.cluster.node(restart.node());
 
-    if let Some(transaction) = before.of::<Server>().commit_missing_in(after.of())
-        && scene.has_bug(&TELL_BEFORE_WRITE) == Some(true)
-    {
+    if let Some(transaction) = before.of::<Server>().commit_missing_in(after.of()) {
         restart.set("transaction", transaction).set_cause("rule.two-phase-commit.restart.unpersisted");
     }
 }
@@ -88,8 +89,7 @@ fn explain_unpersisted_commit(account: &mut Account, scene: &Scene<'_>) {
 /// Says so if a participant has asked for this outcome before.
 fn explain_repeated_inquiry(account: &mut Account, scene: &Scene<'_>) {
     let Some(inquiry) = account.action_mut(&IN_DOUBT) else { return };
-    let mut sent = scene.past().flat_map(|(_, moment)| &moment.mark.sent);
-    let last_about_it = sent.find(|message| {
+    let last_about_it = scene.sent_earlier().find(|message| {
         message.from() == inquiry.node()
             && message.field("transaction").as_ref() == Some(inquiry.value("transaction"))
     });

@@ -24,7 +24,7 @@ pub(super) fn explain(account: &mut Account, scene: &Scene<'_>) {
 
     if let Some(promise) = account.action_mut(&multi::PROMISE)
         && *promise.value("accepted") == Datum::Slots(Vec::new())
-        && let Some(accepted) = sent_by(promise.node(), scene).find(|message| *message.kind() == ACCEPTED)
+        && let Some(accepted) = last_acceptance(promise.node(), scene)
     {
         explain_empty_promise(promise, accepted.field("value").into(), scene);
     }
@@ -47,10 +47,9 @@ fn last_accepted_value(node: NodeId, scene: &Scene<'_>) -> Option<Datum> {
     last_accepted
 }
 
-/// The messages that a node has sent before this step, the latest first.
-fn sent_by<'a>(node: NodeId, scene: &Scene<'a>) -> impl Iterator<Item = &'a dyn AnyEnvelope> + use<'a> {
-    let sent = scene.past().flat_map(|(_, moment)| &moment.mark.sent);
-    sent.map(|message| &**message).filter(move |message| message.from() == node)
+/// The latest Accepted that a node has sent before this step.
+fn last_acceptance<'a>(node: NodeId, scene: &Scene<'a>) -> Option<&'a dyn AnyEnvelope> {
+    scene.sent_earlier().find(|message| message.from() == node && *message.kind() == ACCEPTED)
 }
 
 /// Says how an acceptor has lost a value that it should report.
