@@ -44,8 +44,6 @@ impl Session {
     }
 
     /// The name of a node's first running timer.
-    ///
-    /// If none is running, this is the protocol's first timer, so that the command fails with the reason.
     fn first_timer(&self, name: &str) -> Option<&'static str> {
         let facts = self.facts();
         let node = match name {
@@ -53,8 +51,7 @@ impl Session {
             _ => name.parse().ok().and_then(|node| facts.node(node)),
         };
 
-        let running = node.and_then(|node| node.timers.first()).map(|(timer, _)| timer);
-        running.or(facts.profile.timers.first()).map(|timer| timer.name)
+        node?.timers.first().map(|(timer, _)| timer.name)
     }
 
     /// Lists the nodes at which an event is possible.

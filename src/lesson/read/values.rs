@@ -83,7 +83,7 @@ impl LessonReader {
         }
         self.count_toward(COMMANDS, 1, line.span().start);
 
-        let error = match parse::parse(&self.with_timer(line.get_ref()), &self.grammar) {
+        let error = match parse::parse(line.get_ref(), &self.grammar) {
             Ok(None) => return None,
             Ok(Some(command)) if runs_too_long(&command) => Diagnostic::plain("lesson.line-long")
                 .with("most", MAX_EVENTS)
@@ -94,17 +94,6 @@ impl LessonReader {
         };
         self.report_fatal(|file| file.fault_inside(&line, 0, error));
         None
-    }
-
-    /// Adds the protocol's first timer to `timeout n2`. The lab takes the running one, but here nothing runs yet.
-    fn with_timer(&self, line: &str) -> String {
-        let words: Vec<&str> = line.split_whitespace().collect();
-        match (&words[..], self.grammar.profile.timers.first()) {
-            ([verb, _node], Some(timer)) if parse::stored_verb(verb) == Some("fire") => {
-                format!("{line} {}", timer.name)
-            }
-            _ => line.into(),
-        }
     }
 
     /// Parses the `claims` of a table, and leaves out the invalid ones.

@@ -152,9 +152,15 @@ impl Grammar {
         Err(error)
     }
 
-    /// Parses `n2 election`, followed by another node if the timer offers a choice.
+    /// Parses `n2 election`, followed by another node if the timer offers a choice. A node alone stands for the
+    /// protocol's first timer.
     pub(super) fn fire(&self, words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
         let node = self.need_node(words)?;
+        let mut lookahead = *words;
+        if let (None, Some(timer)) = (lookahead.next(), self.profile.timers.first()) {
+            return Ok(Event::Fire(node, timer, None).into());
+        }
+
         let timer_name = words.need("timer")?;
         let timer = self.one_of(self.profile.timers, |timer| timer.name, timer_name, "error.timer")?;
         let choice = words.next().map(|word| self.node(word)).transpose()?;
