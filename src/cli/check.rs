@@ -11,7 +11,7 @@
 use super::report::{self, CommandResult};
 use crate::i18n::MessageCatalog;
 use crate::lesson::check::cross_references::{self, Checked};
-use crate::lesson::check::{self, CompletedSearch, Proof};
+use crate::lesson::check::{self, CompletedSearch, Proof, TestedConclusion};
 use crate::lesson::file::{Fault, LessonFile};
 use crate::lesson::{Lesson, library, read::MAX_BYTES};
 use crate::measure::in_parallel;
@@ -44,6 +44,7 @@ struct CheckedFile<'a> {
     lesson: Option<Arc<Lesson>>,
     /// The faults that were found, and the searches that were run.
     proof: Proof,
+    conclusions: Vec<TestedConclusion>,
 }
 
 /// Collects what is printed about the lessons.
@@ -126,11 +127,12 @@ impl Results<'_> {
     }
 
     fn add_valid_lesson(&mut self, checked: &CheckedFile<'_>, lesson: &Arc<Lesson>) {
-        for warning in check::warnings(lesson) {
+        let false_conclusions = checked.conclusions.iter().flat_map(|tested| &tested.warnings);
+        for warning in check::warnings(lesson).iter().chain(false_conclusions) {
             let message = describe::diagnostic(&warning.trouble, self.catalog);
-            self.add_message(checked, &warning, &message, Severity::Warning);
+            self.add_message(checked, warning, &message, Severity::Warning);
         }
-        self.stdout += &describe_lesson(lesson, &checked.proof.searches, self.catalog);
+        self.stdout += &describe_lesson(lesson, checked, self.catalog);
         self.valid_lessons += 1;
     }
 
@@ -161,7 +163,14 @@ fn check_all(sources: &[SourceFile]) -> Vec<CheckedFile<'_>> {
         let source = &sources[index];
         let file = LessonFile::new(String::from_utf8_lossy(&normalize_text(&source.bytes)).into());
         let (lesson, proof) = check::read(&source.bytes, search_threads);
-        CheckedFile { source, file, lesson, proof }
+
+        let is_valid_draft =
+            proof.faults.iter().all(|fault| fault.trouble.kind() == ErrorKind::MissingTranslation);
+        let conclusions = match &lesson {
+            Some(lesson) if is_valid_draft => check::test_conclusions(lesson, check::VARIANTS),
+            _ => Vec::new(),
+        };
+        CheckedFile { source, file, lesson, proof, conclusions }
     });
 
     let references: Vec<Checked<'_>> = checked.iter().map(CheckedFile::reference).collect();
@@ -198,7 +207,7 @@ fn other_built_in_ids(sources: &[SourceFile]) -> Vec<&'static str> {
 }
 
 /// A line about a valid lesson, and one for each of its searches and of its languages without a catalog.
-fn describe_lesson(lesson: &Lesson, searches: &[CompletedSearch], catalog: &MessageCatalog) -> String {
+fn describe_lesson(lesson: &Lesson, checked: &CheckedFile<'_>, catalog: &MessageCatalog) -> String {
     // A task makes claims of its own, and in each of the beats that its animation consists of.
     let mut claims = 0;
     for task in &lesson.tasks {
@@ -209,11 +218,15 @@ fn describe_lesson(lesson: &Lesson, searches: &[CompletedSearch], catalog: &Mess
     let values = [("word", name.into()), ("tasks", lesson.tasks.len().into()), ("claims", claims.into())];
     let mut text = catalog.fill("check.proved", &values) + "\n";
 
-    for CompletedSearch { id, states, bounds } in searches {
+    for CompletedSearch { id, states, bounds } in &checked.proof.searches {
         // The search without an id is the one for the par: the fewest events that solve the lesson.
         let id = id.as_deref().unwrap_or("par").to_string();
         let values = [("word", id.into()), ("states", (*states).into()), ("bounds", bounds.clone().into())];
         text += &format!("  {}\n", catalog.fill("check.searched", &values));
+    }
+    for TestedConclusion { task, other_solutions, .. } in &checked.conclusions {
+        let values = [("word", task.clone().into()), ("count", (*other_solutions).into())];
+        text += &format!("  {}\n", catalog.fill("check.conclusion-tested", &values));
     }
     for language in lesson.languages.iter().filter(|language| !language.has_catalog()) {
         let values = [("language", String::from(language.code()).into())];

@@ -6,7 +6,7 @@
 //! except those caused by other errors.
 //!
 //! [`cross_references`] compares lessons with each other. [`warnings`] finds texts about something that their page
-//! does not show.
+//! does not show, and [`test_conclusions`] looks for solutions after which an exercise's conclusion is false.
 //!
 //! The checker cannot tell whether a sentence means the same as its claim. That is up to the author.
 
@@ -20,6 +20,7 @@ use std::ops::Range;
 use std::sync::Arc;
 use toml::Spanned;
 
+mod conclusions;
 pub mod cross_references;
 mod exam;
 mod goal;
@@ -32,6 +33,7 @@ mod tasks;
 mod unproved;
 mod unshown;
 
+pub use conclusions::{TestedConclusion, VARIANTS, test_conclusions};
 pub use unshown::warnings;
 
 /// The claim that marks a sentence that needs no proof: `[[ok|…]]`.

@@ -170,6 +170,12 @@ impl Task {
         self.expect.iter().all(|condition| condition.is_true(facts))
     }
 
+    /// Whether the goal's `avoid` condition holds in a state.
+    pub(super) fn is_spoiled_in(&self, facts: &Arc<Facts>) -> bool {
+        let avoid = self.goal.as_ref().and_then(|goal| goal.avoid.as_ref());
+        avoid.is_some_and(|avoid| avoid.is_true(facts))
+    }
+
     /// The measurements in its beats.
     pub fn measures(&self) -> impl Iterator<Item = &Measure> {
         self.beats.iter().filter_map(|beat| beat.measure.as_ref())

@@ -421,8 +421,7 @@ impl Attempt {
     /// Notes whether the state that the reader is at spoils the attempt or else meets all conditions.
     fn check_newest_state(&mut self, task: &Task) {
         let facts = Arc::new(self.reader.sim().facts());
-        let avoid = task.goal.as_ref().and_then(|goal| goal.avoid.as_ref());
-        if avoid.is_some_and(|avoid| avoid.is_true(&facts)) {
+        if task.is_spoiled_in(&facts) {
             self.spoiled = true;
         } else if task.is_solved_in(&facts) {
             self.reached = Some(self.events());
