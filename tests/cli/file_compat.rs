@@ -1,13 +1,17 @@
-//! Files and names of version 0.2.0 (commit `bf05e922`): they can still be opened, and mean the same. The files are in
-//! `kept`. Never regenerate them, because users have such files.
+//! Files of versions 0.2.0 (commit `bf05e922`) and 0.6.0 (`164cae70`), and the names of 0.2.0: they can still be opened,
+//! and mean the same. Those releases wrote the files in `tests/fixtures`. Never regenerate them, because users have such files.
 
 use crate::commands::Place;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use synod::catalog::{self, PROTOCOLS, Setup};
 use synod::expr::CompiledExpr;
+use synod::i18n::Language;
 use synod::lesson;
 use synod::sim::parse::{Grammar, parse, parse_cluster};
+use synod::storage::settings::Settings;
+use synod::tui::state::State;
+use synod::tui::theme::ThemeName;
 
 macro_rules! kept {
     ($name:literal) => {
@@ -15,19 +19,61 @@ macro_rules! kept {
     };
 }
 
-/// A folder with a user's stored files.
-fn learner() -> Place {
+const VERSIONS: [&str; 2] = ["0.2.0", "0.6.0"];
+
+/// A file that this version wrote.
+fn stored(version: &str, name: &str) -> String {
+    std::fs::read_to_string(format!("{}/tests/fixtures/v{version}/{name}", env!("CARGO_MANIFEST_DIR")))
+        .unwrap()
+}
+
+/// A folder with the stored files of a user of this version.
+fn learner(version: &str) -> Place {
     let place = Place::new();
     std::fs::create_dir(place.path("state")).unwrap();
-    place.write("state/progress.toml", kept!("progress.toml"));
-    place.write("state/settings.toml", kept!("settings.toml"));
-    place.write("state/lab-1.synod", kept!("lab-1.synod"));
+    for name in ["progress.toml", "settings.toml", "lab-1.synod"] {
+        place.write(&format!("state/{name}"), stored(version, name));
+    }
+    for name in ["my-own.toml", "saved.synod", "saved.trace.jsonl"] {
+        place.write(name, stored(version, name));
+    }
     place
 }
 
 #[test]
-fn progress_and_settings_load_completely() {
-    let place = learner();
+fn settings_load_completely() {
+    for (version, is_detailed) in VERSIONS.into_iter().zip([false, true]) {
+        let place = learner(version);
+        let chinese = place.bare().env("LANG", "en_US.UTF-8").arg("progress").output().unwrap();
+        assert!(
+            String::from_utf8(chinese.stdout).unwrap().contains("已完成"),
+            "the language that was chosen"
+        );
+
+        let settings = Settings::read(Some(place.path("state")));
+        let state = State::restored(settings, ThemeName::find("dark").unwrap(), Language::En);
+        assert_eq!((state.theme.name.name(), state.language.is_detailed()), ("light", is_detailed));
+    }
+}
+
+#[test]
+fn progress_with_practice_loads_completely_and_survives_a_save() {
+    let place = learner("0.6.0");
+    let resumed = place.synod(&["learn", "--plain"]).good();
+    assert!(resumed.starts_with("The election restriction"), "{resumed}");
+    place.synod(&["learn", "--plain", "my-own.toml"]).good();
+    place.synod(&["learn", "--plain", "quorum"]).good();
+
+    let printed = [place.synod(&["progress", "--json"]).good(), stored("0.6.0", "progress.json")];
+    let [new, old]: [Value; 2] = printed.map(|json| serde_json::from_str(&json).unwrap());
+    assert!(has(&new["lessons"], &old["lessons"]), "{new}\nhas not all of\n{old}");
+    assert_eq!(new["practice"], old["practice"]);
+    assert!(line(&place, "terms").unwrap().contains("1 of 1 correct"));
+}
+
+#[test]
+fn progress_loads_completely() {
+    let place = learner("0.2.0");
     let lines = "\
 golf-two-leaders       Golf: two leaders at once  finished  best solution: 6 events (par 6)
 kill-a-leader          Electing a leader  finished  1 of 1 answer correct  1 hint used
@@ -36,9 +82,6 @@ one-server             Why replicas must agree on an order  in progress  at task
 quorum                 Why a majority is needed  in progress  at task witness  0 of 1 answer correct
 ";
     assert_eq!(place.synod(&["progress"]).good(), lines);
-    let mut chinese = place.bare();
-    let chinese = chinese.env("LANG", "en_US.UTF-8").arg("progress").output().unwrap();
-    assert!(String::from_utf8(chinese.stdout).unwrap().contains("已完成"), "the language that was chosen");
     // Later changes keep the rest, and a lesson of the user's own continues where it was.
     place.write("my-own.toml", kept!("my-own.toml"));
     let told = place.fed(&["learn", "--plain", "my-own.toml"], "1\nrestart n2\n").good();
@@ -58,7 +101,7 @@ fn line(place: &Place, name: &str) -> Option<String> {
 
 #[test]
 fn progress_survives_a_new_title_and_a_changed_text() {
-    let place = learner();
+    let place = learner("0.2.0");
     // A changed copy of a built-in lesson: version 0.2.0 stored both under the same id.
     let built_in = include_str!("../../lessons/agree/quorum.toml");
     place.write("copy.toml", built_in.replace("Why a majority is needed", "Why more than half"));
@@ -87,7 +130,7 @@ fn progress_survives_a_new_title_and_a_changed_text() {
 
 #[test]
 fn comments_in_progress_are_kept() {
-    let place = learner();
+    let place = learner("0.2.0");
     let noted = kept!("progress.toml")
         .replace("[lessons.quorum]", "# Anna: come back to this on Friday\n[lessons.quorum]")
         .replace("task = \"you-decide\"", "task = \"you-decide\" # with Ben");
@@ -124,25 +167,43 @@ fn has(new: &Value, old: &Value) -> bool {
 
 #[test]
 fn a_saved_run_replays_to_the_same_states_and_trace_fields() {
-    let place = learner();
-    place.play(kept!("saved.synod"), &["--trace", "t"]).good();
-    let (new, old) = (place.read("t"), kept!("saved.trace.jsonl").replace("\"version\":\"0.2.0\",", ""));
-    assert_eq!(new.lines().count(), old.lines().count());
-    for (new, old) in new.lines().zip(old.lines()) {
-        let [new, old]: [Value; 2] = [new, old].map(|line| serde_json::from_str(line).unwrap());
-        assert!(has(&new, &old), "{new}\nhas not all of\n{old}");
+    for (version, last_step) in VERSIONS.into_iter().zip(["  28    309 ms", "  24    307 ms"]) {
+        let place = learner(version);
+        place.synod(&["play", "saved.synod", "--trace", "t"]).good();
+        let new = place.read("t");
+        let old = place.read("saved.trace.jsonl").replace(&format!("\"version\":\"{version}\","), "");
+        assert_eq!(new.lines().count(), old.lines().count());
+        for (new, old) in new.lines().zip(old.lines()) {
+            let [new, old]: [Value; 2] = [new, old].map(|line| serde_json::from_str(line).unwrap());
+            assert!(has(&new, &old), "{new}\nhas not all of\n{old}");
+        }
+
+        let journal = place.synod(&["play", "state/lab-1.synod"]).good();
+        assert!(journal.lines().last().unwrap().starts_with(last_step), "{journal}");
     }
-    let journal = place.play(kept!("lab-1.synod"), &[]).good();
-    assert!(journal.lines().last().unwrap().starts_with("  28    309 ms"), "{journal}");
 }
 
 #[test]
-fn lessons_from_the_old_release_pass_the_check() {
-    let place = Place::new();
-    place.write("my-own.toml", kept!("my-own.toml"));
-    place.synod(&["check", "my-own.toml"]).good();
-    // A run saved as a lesson lacks only its prose.
-    assert!(lesson::Lesson::read(kept!("saved.toml").as_bytes()).is_ok());
+fn every_step_of_a_stored_trace_is_judged() {
+    for (version, steps) in VERSIONS.into_iter().zip(["22 steps", "19 steps"]) {
+        let verdict = learner(version).synod(&["judge", "saved.trace.jsonl"]).good();
+        assert!(verdict.contains(steps), "{verdict}");
+    }
+}
+
+#[test]
+fn lessons_from_old_releases_pass_the_check_and_play() {
+    for version in VERSIONS {
+        let place = learner(version);
+        place.synod(&["check", "my-own.toml"]).good();
+
+        // A run saved as a lesson lacks only its prose.
+        place.write("saved.toml", stored(version, "saved.toml"));
+        for file in ["my-own.toml", "saved.toml"] {
+            let told = place.fed(&["learn", "--plain", file], "1\nhint\nhint\nhint\n").good();
+            assert!(told.contains("Lesson complete."), "{told}");
+        }
+    }
 }
 
 /// The names under a heading of the file.

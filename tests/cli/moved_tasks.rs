@@ -1,9 +1,8 @@
 //! Progress files, `--task` and class reports that name tasks of earlier releases, some of which have moved.
 
 use crate::common::program::{ProcessOutput, run};
-use crate::common::tier::sample;
 use std::path::Path;
-use synod::lesson::{course, library};
+use synod::lesson::library;
 use synod::progress::record::Progress;
 
 /// Files that the release wrote, when `raft-replicate` still included `raft-commit`.
@@ -13,6 +12,34 @@ const RELEASED_TASKS: &str = include_str!("../fixtures/progress/released-tasks.t
 
 fn synod(folder: &Path, arguments: &[&str]) -> ProcessOutput {
     run(folder, folder, "en", arguments, "")
+}
+
+/// The id of each released version of a lesson, and the ids of its tasks.
+fn released_lessons() -> impl Iterator<Item = (&'static str, &'static str)> {
+    RELEASED_TASKS.lines().skip(1).map(|line| line.split_once(' ').unwrap())
+}
+
+#[test]
+fn every_finished_lesson_of_every_release_stays_finished_and_keeps_its_answers() {
+    for (id, tasks) in released_lessons() {
+        let mut old = Progress::default();
+        let record = old.lessons.entry(id.into()).or_default();
+        record.task = Some("end".into());
+        record.finished = true;
+        tasks.split(' ').for_each(|task| record.answer(task, "a", true));
+
+        let progress = Progress::read(&old.text()).unwrap();
+        let statuses = library().iter().zip(progress.statuses());
+        let finished = statuses.filter(|(_, status)| status.name() == "finished");
+        let finished: Vec<&str> = finished.map(|(card, _)| card.id.as_str()).collect();
+        let expected = if id == "raft-replicate" { vec![id, "raft-commit"] } else { vec![id] };
+        assert_eq!(finished, expected);
+
+        // The pages of the split lesson were merged. Its questions have their own test.
+        if expected == [id] {
+            assert_eq!(progress.lessons[id].answers, old.lessons[id].answers, "{id}");
+        }
+    }
 }
 
 #[test]
@@ -45,11 +72,7 @@ fn finishing_the_first_half_today_leaves_the_second_to_do() {
 
 #[test]
 fn every_position_of_every_release_resumes_at_a_task_and_in_the_same_order() {
-    let lines = RELEASED_TASKS.lines().skip(1);
-    let on_route =
-        lines.clone().filter(|line| course::route().any(|card| line.split(' ').next() == Some(&card.id)));
-    for line in sample(lines, 10).chain(on_route) {
-        let (id, tasks) = line.split_once(' ').unwrap();
+    for (id, tasks) in released_lessons() {
         let old = synod::lesson::lesson(id).unwrap();
         let place = |task: &str| {
             let file = BEGUN
