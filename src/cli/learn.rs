@@ -11,6 +11,7 @@ use crate::lesson::library::{self, library};
 use crate::lesson::{Lesson, Runner, template};
 use crate::model::text::{join, number};
 use crate::model::{Diagnostic, UiText};
+use crate::progress::course;
 use crate::progress::record::Progress;
 use crate::session::Stop;
 use crate::storage::files;
@@ -104,7 +105,7 @@ fn learn_as_text(
     report::notices(&warning, catalog);
     report::notices(&store.find(runner.lesson()), catalog);
     report::notices(&runner.lesson().format_notice(), catalog);
-    runner.next = store.progress().after(runner.lesson());
+    runner.next = course::after(runner.lesson());
 
     learn_plain::run(runner, loaded.name(), store, catalog)
 }

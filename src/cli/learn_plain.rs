@@ -11,7 +11,6 @@
 use super::report::{CommandResult, Failure, Output};
 use super::script::LineReader;
 use crate::i18n::MessageCatalog;
-use crate::lesson::course::{self, Next, pages};
 use crate::lesson::markup::{Block, plain};
 use crate::lesson::{Page, Runner, playthrough, runner::ParagraphKind};
 use crate::model::lookalike::fold;
@@ -22,6 +21,7 @@ use crate::session::describe;
 use crate::sim::script::resolve::line_of;
 use std::sync::Arc;
 
+mod ending;
 mod mission;
 
 /// Tells the runner to finish a search before it returns, because printed text cannot be updated later.
@@ -118,6 +118,9 @@ impl PlainLesson {
         let mut current_task = None;
         while !self.out.is_closed() {
             self.save_progress();
+            if self.offer_exam()? == Flow::Stop {
+                break;
+            }
 
             let position = self.runner.position();
             if current_task != Some(position.task) {
@@ -128,7 +131,7 @@ impl PlainLesson {
             self.print_page(position.page);
 
             let flow = match position.page {
-                Page::End => Flow::Stop,
+                Page::End => return self.end_lesson(),
                 Page::Text if !self.runner.options().is_empty() => self.ask_question()?,
                 Page::Turn if self.runner.is_mission() => self.play_mission()?,
                 Page::Turn => self.play_turn()?,
@@ -143,6 +146,21 @@ impl PlainLesson {
             }
         }
         Ok(())
+    }
+
+    /// On a terminal, leaves out the exam question unless the learner asks for it. A script has no line for that choice,
+    /// and gets the question with its answer.
+    fn offer_exam(&mut self) -> Result<Flow, Failure> {
+        if self.runner.position().page != Page::Exam || !self.input.is_interactive {
+            return Ok(Flow::NextPage);
+        }
+
+        self.print_message(&UiText::plain("learn.offer-exam"));
+        let Some(line) = self.read_input()? else { return Ok(Flow::Stop) };
+        if !["e", "exam"].contains(&fold(&line).trim()) {
+            self.runner.leave_out_exam();
+        }
+        Ok(Flow::NextPage)
     }
 
     fn save_progress(&mut self) {
@@ -174,10 +192,6 @@ impl PlainLesson {
             let values = [("reference", String::from(source).into())];
             self.out.line(self.catalog.fill("learn.sources", &values));
         }
-        if page == Page::End {
-            self.print_message(&UiText::plain("learn.over"));
-            self.print_what_follows();
-        }
     }
 
     /// Prints the paragraphs of a page, except those that it repeats from the pages before it.
@@ -195,26 +209,6 @@ impl PlainLesson {
             if is_new {
                 self.print_blocks(&paragraph.blocks);
             }
-        }
-    }
-
-    /// Prints the next lesson, the choice between two, or the closing page of the course.
-    fn print_what_follows(&mut self) {
-        let (page, lessons) = match self.runner.next {
-            None => return,
-            Some(Next::Lesson(card)) => (Vec::new(), vec![card]),
-            Some(Next::Choice) => (pages::choice(self.catalog), course::choices().collect()),
-            Some(Next::Closing) => (pages::closing(self.catalog), Vec::new()),
-        };
-        for item in page {
-            self.print_blocks(&item.blocks);
-        }
-        for card in lessons {
-            let title = card.title(self.catalog.language);
-            let name = card.name.as_ref().unwrap_or(&card.id);
-            let message =
-                UiText::plain("learn.next").with("title", String::from(title)).with("lesson", name.clone());
-            self.print_message(&message);
         }
     }
 
@@ -241,6 +235,15 @@ impl PlainLesson {
             }
         }
         self.last_quote = Some(PrintedQuote { name: excerpt.name, executed });
+    }
+
+    /// Explains the steps that the learner has made since an earlier state.
+    fn print_explanation(&mut self, before: &Facts) {
+        let steps = self.runner.facts().step.saturating_sub(before.step);
+        let Some(explanation) = self.runner.explain_moves(steps) else { return };
+        if let Some(whole) = explanation.versions(self.catalog).first() {
+            self.out.line(whole);
+        }
     }
 
     fn print_changes(&mut self, before: &Arc<Facts>) {
@@ -283,6 +286,7 @@ impl PlainLesson {
         for (aim, _) in self.runner.aims() {
             self.out.line(format_args!("- {}", plain(&aim).join(" ")));
         }
+        self.print_event_count();
         self.print_message(&UiText::plain("learn.your-turn"));
 
         while self.is_task_open() {
@@ -291,6 +295,7 @@ impl PlainLesson {
                 "" => {}
                 "?" | "help" => self.print_possible_commands(),
                 "back" => self.undo(),
+                "rewind" => self.start_over(),
                 "hint" => {
                     let hint = self.give_hint();
                     if hint == Hint::ShowsSolution {
@@ -306,6 +311,15 @@ impl PlainLesson {
     fn undo(&mut self) {
         self.runner.undo();
         self.runner.assess_moves(WAIT_FOR_RESULT);
+    }
+
+    fn start_over(&mut self) {
+        let before = self.runner.facts();
+        self.runner.start_over();
+
+        self.print_message(&UiText::plain("learn.rewound"));
+        self.print_changes(&before);
+        self.print_new_notes();
     }
 
     /// Prints the next hint. After the last one, prints the first page of the solution.
@@ -324,8 +338,8 @@ impl PlainLesson {
             return Hint::ShowsSolution;
         }
 
-        // The new hint is the last paragraph of the page.
-        if let Some(hint) = self.runner.text().last() {
+        if let Some(hint) = self.runner.text().iter().find(|paragraph| paragraph.part == ParagraphKind::Hint)
+        {
             self.print_blocks(&hint.blocks);
         }
         Hint::KeepsTurn
@@ -336,6 +350,7 @@ impl PlainLesson {
         let before = self.runner.facts();
         let text = match self.runner.act(line, &mut |_| {}) {
             Ok(()) => {
+                self.print_explanation(&before);
                 self.print_changes(&before);
                 self.print_new_notes();
                 self.print_article();

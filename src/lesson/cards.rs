@@ -9,7 +9,7 @@ use crate::i18n::Language;
 use crate::model::config::RunFormat;
 use include_dir::{Dir, include_dir};
 use serde::Deserialize;
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 
 static FILES: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/lessons");
 
@@ -92,7 +92,11 @@ impl LessonCard {
     }
 
     fn summary_field(&self, table: &str, key: &str) -> Option<&toml::Value> {
-        self.summary.get_or_init(|| self.parse_summary()).get(table)?.get(key)
+        self.summary().get(table)?.get(key)
+    }
+
+    fn summary(&self) -> &toml::Table {
+        self.summary.get_or_init(|| self.parse_summary())
     }
 
     fn parse_summary(&self) -> toml::Table {
@@ -111,31 +115,43 @@ impl LessonCard {
         std::str::from_utf8(self.file).is_ok_and(|text| text.contains(&format!("\nid = \"{id}\"\n")))
     }
 
+    /// The lines of each `[[task]]` that stand before the first of its own tables.
+    fn task_heads(&self) -> impl Iterator<Item = &'static str> {
+        let tasks = std::str::from_utf8(self.file).unwrap_or_default().split("\n[[task]]\n").skip(1);
+        tasks.filter_map(|task| task.split("\n[").next())
+    }
+
+    /// The ids of a built-in lesson's tasks in order, including the goal.
+    pub(crate) fn task_ids(&self) -> Vec<&'static str> {
+        let mut ids: Vec<_> = self.task_heads().filter_map(|head| string_field(head, "id")).collect();
+        if self.summary().contains_key("goal") {
+            ids.push("goal");
+        }
+        ids
+    }
+
+    fn heads_of_kind(&self, kind: &'static str) -> impl Iterator<Item = &'static str> {
+        self.task_heads().filter(move |head| string_field(head, "kind") == Some(kind))
+    }
+
+    /// The ids of a built-in lesson's questions, in order.
+    pub(crate) fn question_ids(&self) -> impl Iterator<Item = &'static str> {
+        self.heads_of_kind("predict").filter_map(|head| string_field(head, "id"))
+    }
+
+    /// The ids of a built-in lesson's missions, in order.
+    pub(crate) fn mission_ids(&self) -> impl Iterator<Item = &'static str> {
+        self.heads_of_kind("mission").filter_map(|head| string_field(head, "id"))
+    }
+
     /// The keys of each mission that stand before the first of its own tables.
     #[cfg(feature = "screen")]
     pub(crate) fn mission_heads(&self) -> impl Iterator<Item = toml::Table> {
-        let tasks = std::str::from_utf8(self.file).unwrap_or_default().split("\n[[task]]\n");
-        let heads = tasks.filter_map(|task| task.split("\n[").next());
-        heads.filter(|head| head.contains("\nkind = \"mission\"\n")).filter_map(|head| head.parse().ok())
+        self.heads_of_kind("mission").filter_map(|head| head.parse().ok())
     }
 
     /// Parses the whole lesson. Panics if the file is invalid.
     pub fn lesson(&self) -> Arc<Lesson> {
-        // Every save of the learner's progress asks for the open lesson again.
-        static LAST: Mutex<Option<(&[u8], Arc<Lesson>)>> = Mutex::new(None);
-        let last = || LAST.lock().unwrap_or_else(PoisonError::into_inner);
-
-        if let Some((file, lesson)) = &*last()
-            && *file == self.file
-        {
-            return lesson.clone();
-        }
-        let lesson = self.parse_lesson();
-        *last() = Some((self.file, lesson.clone()));
-        lesson
-    }
-
-    fn parse_lesson(&self) -> Arc<Lesson> {
         // Built-in lessons are written for the newest format, so no other needs to be tried.
         match read_as(self.file, RunFormat::CURRENT) {
             (Some(lesson), faults) if faults.is_empty() => Arc::new(lesson),
@@ -148,6 +164,11 @@ impl LessonCard {
         let card: LessonCard = toml::from_str(head(file)?).ok()?;
         Some(LessonCard { file, ..card })
     }
+}
+
+/// The value in the first line of the form `key = "value"`.
+fn string_field<'t>(lines: &'t str, key: &str) -> Option<&'t str> {
+    lines.lines().find_map(|line| line.strip_prefix(key)?.strip_prefix(" = \"")?.strip_suffix('"'))
 }
 
 /// One table of a lesson file. If possible, only its own lines are parsed.

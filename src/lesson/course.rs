@@ -26,6 +26,8 @@ struct CourseFile {
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Next {
     Lesson(&'static LessonCard),
+    /// The page that ends this part.
+    Score(&'static str),
     /// The choice among the parts that follow the first.
     Choice,
     /// The page that ends the course.
@@ -43,6 +45,7 @@ impl Next {
                     &[("title", title.into()), ("minutes", u64::from(card.minutes).into())],
                 )
             }
+            Next::Score(_) => catalog.get("course.to-score").into(),
             Next::Choice => catalog.get("course.to-choice").into(),
             Next::Closing => catalog.get("course.to-closing").into(),
         }

@@ -73,6 +73,10 @@ pub enum Click {
     Next,
     /// Leaves the lesson.
     Leave,
+    /// Opens the exam question.
+    Exam,
+    /// Opens the lesson that the item names.
+    Lesson,
 }
 
 /// One item of a page, before wrapping.
@@ -150,7 +154,7 @@ impl Compactness {
     /// The level at which only paragraphs of different kinds are separated by an empty row.
     pub(super) const FEW_EMPTY_ROWS: Compactness = Compactness::Some;
     /// The most compact level that leaves out no text.
-    pub(super) const NO_EMPTY_ROWS: Compactness = Compactness::None;
+    pub(crate) const NO_EMPTY_ROWS: Compactness = Compactness::None;
 
     fn has_empty_rows(self) -> bool {
         self < Compactness::NO_EMPTY_ROWS
@@ -161,7 +165,7 @@ impl Compactness {
 const MIN_MESSAGES: usize = 8;
 const SELECTED_MESSAGE: Tone = Tone::Message(true);
 /// The `room` for which [`lay_out`] only measures a page.
-pub(super) const UNLIMITED_ROWS: usize = 0;
+pub(crate) const UNLIMITED_ROWS: usize = 0;
 /// The columns that an option or a message has to the left of its text, in addition to its key.
 const KEY_PADDING: usize = 3;
 const CONCLUSION_INSET: usize = 3;

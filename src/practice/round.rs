@@ -42,9 +42,10 @@ impl PracticeRound {
         mastery: &MasteryByRule,
         today: u64,
     ) -> Result<PracticeRound, Diagnostic> {
-        let mut round = PracticeRound::planned(seed, rules, mastery, today)?;
-        round.advance()?;
-        Ok(round)
+        let mut plan = RoundPlan::new(seed, rules, mastery.clone(), today);
+        let question = finish(plan.next_question())?;
+        plan.record_question(&question);
+        Ok(PracticeRound { plan, question })
     }
 
     /// Like [`PracticeRound::about`], but the question is a placeholder until the first [`PracticeRound::draw`].

@@ -83,6 +83,7 @@ fn every_question_has_its_sentences_and_none_is_unused() {
     let mut used: BTreeSet<String> = BTreeSet::new();
     for rule in all_rules("") {
         used.insert(format!("practice.rule.{}", rule.name));
+        used.insert(format!("practice.purpose.{}", rule.name));
         used.extend(traps(rule.name).map(|trap| format!("practice.trap.{trap}")));
     }
     for (protocol, question) in questions() {
@@ -106,8 +107,8 @@ fn is_unused(key: &str, used: &BTreeSet<String>) -> bool {
     let Some((section, name)) = key.strip_prefix("practice.").and_then(|rest| rest.split_once('.')) else {
         return false;
     };
-    let is_from_tables =
-        matches!(section, "rule" | "trap") || SETTINGS.iter().any(|setting| setting.protocol == section);
+    let is_from_tables = matches!(section, "rule" | "purpose" | "trap")
+        || SETTINGS.iter().any(|setting| setting.protocol == section);
     let is_optional = name.starts_with("message-") || name.starts_with("keep-");
 
     // An explanation is used if its answer is.

@@ -50,18 +50,21 @@ impl CourseProgress {
         }
     }
 
-    /// A copy without some lessons, and without a current part.
-    fn without(&self, is_left_out: impl Fn(&LessonCard) -> bool) -> CourseProgress {
-        let mut lessons = self.lessons.clone();
-        lessons.retain(|(card, _)| !is_left_out(card));
-        CourseProgress { lessons, current_part: None }
+    /// What follows the score of a part. The other parts come next, and lessons that were skipped in this one come last.
+    pub fn after_part(&self, part: &str) -> Next {
+        let mut other_parts = CourseProgress { lessons: self.lessons.clone(), current_part: None };
+        other_parts.lessons.retain(|(card, _)| card.chapter != part);
+        match other_parts.next() {
+            Next::Closing => self.next(),
+            next => next,
+        }
     }
 
     fn first_remaining(&self, part: &str) -> Option<&'static LessonCard> {
         self.remaining().find(|card| card.chapter == part)
     }
 
-    fn is_begun(&self, part: &str) -> bool {
+    pub fn is_begun(&self, part: &str) -> bool {
         self.lessons.iter().any(|(card, status)| card.chapter == part && *status != LessonStatus::New)
     }
 }
@@ -73,26 +76,18 @@ impl Progress {
         let latest = course::route().find(|card| self.latest.as_ref() == Some(&card.id));
         CourseProgress { lessons, current_part: latest.map(|card| card.chapter) }
     }
+}
 
-    /// What follows a lesson once the learner has finished it.
-    pub(crate) fn after(&self, lesson: &Lesson) -> Option<Next> {
-        let id = lesson.id.get_ref();
-        let following = library::after(id);
+/// What follows a lesson once the learner has finished it.
+pub(crate) fn after(lesson: &Lesson) -> Option<Next> {
+    let id = lesson.id.get_ref();
+    let following = library::after(id);
 
-        // An external lesson may have the id of a built-in one, but its record has another name.
-        let is_built_in = lesson.record_name() == *id;
-        let is_in_course = course::is_on_route(id) && is_built_in && !library::is_in_open_chapter(id);
-        let part_continues = following.is_some_and(|card| card.chapter == lesson.chapter);
-        if !is_in_course || part_continues {
-            return following.map(Next::Lesson);
-        }
-
-        // The lesson ends a part. The other parts come next, and lessons that were skipped in this one come last.
-        let other_lessons = self.course().without(|card| card.id == *id);
-        let other_parts = other_lessons.without(|card| card.chapter == lesson.chapter);
-        match other_parts.next() {
-            Next::Closing => Some(other_lessons.next()),
-            next => Some(next),
-        }
+    // An external lesson may have the id of a built-in one, but its record has another name.
+    let is_built_in = lesson.record_name() == *id && !library::is_in_open_chapter(id);
+    let part_continues = following.is_some_and(|card| card.chapter == lesson.chapter);
+    match course::route().find(|card| card.id == *id) {
+        Some(card) if is_built_in && !part_continues => Some(Next::Score(card.chapter)),
+        _ => following.map(Next::Lesson),
     }
 }

@@ -46,7 +46,10 @@ pub(super) fn merge_lesson(name: &str, preferred: LessonRecord, other: LessonRec
         *seen = count.max(*seen);
     }
     for (task, answer) in other.answers {
-        merged.answers.entry(task).or_insert(answer);
+        let kept = merged.answers.entry(task).or_insert_with(|| answer.clone());
+        if answer.is_corrected() {
+            kept.mark_corrected();
+        }
     }
     for (key, value) in other.others {
         merged.others.entry(key).or_insert(value);
@@ -65,6 +68,14 @@ fn is_further(record_name: &str, task: Option<&str>, other: Option<&str>) -> boo
         return true;
     }
 
+    // Parsing a whole lesson at every save would delay the keys.
+    if let Some(card) = library::library().iter().find(|card| card.id == record_name) {
+        let ids = card.task_ids();
+        let position = |task| ids.iter().position(|id| *id == task);
+        return position(task) > position(other);
+    }
+
+    // An incident has no card.
     let Ok(lesson) = library::lesson(lesson_id(record_name)) else { return false };
     lesson.record_name() == record_name && lesson.task(task) > lesson.task(other)
 }

@@ -67,7 +67,7 @@ const PLACEMENT_TEST: [(&str, &str); 8] = [
 
 /// Each rule of [`practice`](crate::practice), with the id of the lesson that teaches it. For example, the lesson
 /// `raft-election` teaches the rule `terms`.
-const LESSON_OF_RULE: [(&str, &str); 19] = [
+const LESSON_OF_RULE: [(&str, &str); 24] = [
     // Raft.
     ("terms", "raft-election"),
     ("votes", "raft-split-vote"),
@@ -91,9 +91,21 @@ const LESSON_OF_RULE: [(&str, &str); 19] = [
     ("decided", "all-or-nothing"),
     ("in-doubt", "all-or-nothing"),
     ("outcome", "all-or-nothing"),
+    // Whole clusters and histories.
+    ("electable", "raft-election-restriction"),
+    ("safe-entries", "raft-figure-8"),
+    ("possible-logs", "raft-log-repair"),
+    ("histories", "client-histories"),
+    ("choosable", "paxos-adopt"),
 ];
 
-/// The rules that a lesson teaches.
+/// The lesson that teaches a rule.
+pub(crate) fn lesson_of_rule(rule: Rule) -> Option<&'static LessonCard> {
+    let (_, id) = LESSON_OF_RULE.iter().find(|(name, _)| *name == rule.name)?;
+    library().iter().find(|card| card.id == *id)
+}
+
+/// The rules for one node that a lesson teaches.
 pub(crate) fn rules_of_lesson(lesson: &str) -> Vec<Rule> {
     LESSON_OF_RULE.iter().filter(|(_, id)| *id == lesson).filter_map(|(name, _)| rule(name)).collect()
 }
@@ -163,7 +175,7 @@ impl Progress {
         let course = self.course();
         match course.next() {
             Next::Lesson(card) => Some(card),
-            Next::Choice => course.remaining().next(),
+            Next::Score(_) | Next::Choice => course.remaining().next(),
             Next::Closing => {
                 self.lessons_with_status().find(|(_, status)| status.is_open()).map(|(card, _)| card)
             }

@@ -194,6 +194,18 @@ impl ProgressStore {
         keeps_latest && merge_lesson(lesson, record.clone(), stored.clone()) == *stored
     }
 
+    /// Saves the results of a task that was opened alone. The learner's place in the course stays as it is.
+    pub(crate) fn keep_lone_task(&mut self, lesson: &str, attempt: &LessonRecord) -> Option<UiText> {
+        let stored = self.lesson(lesson).cloned().unwrap_or_default();
+        let mut changed = stored.clone();
+        changed.add_lone_task(attempt);
+        if changed == stored && self.failure.is_none() {
+            return None;
+        }
+
+        self.change(lesson, |record| record.add_lone_task(attempt))
+    }
+
     /// Adds one practice answer to the results in the file.
     pub(crate) fn record_answer(
         &mut self,

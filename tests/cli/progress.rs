@@ -181,3 +181,21 @@ fn a_teacher_sees_results_and_wrong_answers() {
     std::fs::write(class.path("notes.txt"), "hello").unwrap();
     assert!(class.refused(&["notes.txt"]).contains("notes.txt is not a progress file"));
 }
+
+#[test]
+fn a_plain_part_ends_with_its_score_and_offers_the_missed_questions() {
+    let place = crate::commands::Place::new();
+    place.fed(&["learn", "--plain", "one-server"], "1\n").good();
+    let last_page = ["learn", "--plain", "quorum", "--task", "guarantees"];
+    let declined = place.synod(&last_page).good();
+    let offer = ["Your score in “Why nodes must agree”: 0 of 1 answer correct", "`retry`", "Next lesson"];
+    crate::common::program::assert_in_order(&declined, &offer);
+
+    // Each option is tried for the first question, and the input ends at the second.
+    for option in 2..=4 {
+        place.fed(&last_page, &format!("retry\n{option}\n")).good();
+    }
+    let corrected = place.synod(&last_page).good();
+    assert!(corrected.contains("1 corrected later"), "{corrected}");
+    assert!(place.synod(&["progress", "--csv"]).good().contains("good-year,pay-first,false"));
+}

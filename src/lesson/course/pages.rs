@@ -1,4 +1,4 @@
-//! The two pages of the course that are not lessons: the choice between Raft and Paxos, and the closing page.
+//! Two pages of the course that are not lessons: the choice between Raft and Paxos, and the closing page.
 
 use crate::i18n::MessageCatalog;
 use crate::lesson::markup::Block;
@@ -12,8 +12,8 @@ pub(crate) fn choice(catalog: &MessageCatalog) -> Vec<SheetItem> {
     ]
 }
 
-/// The text of the closing page, with the safety arguments of Raft and Paxos side by side.
-pub(crate) fn closing(catalog: &MessageCatalog) -> Vec<SheetItem> {
+/// The text of the closing page: the sentence with the score, and the safety arguments of Raft and Paxos side by side.
+pub(crate) fn closing(completion: String, catalog: &MessageCatalog) -> Vec<SheetItem> {
     // The catalog has one line for each row of the table, with `|` between its cells.
     let mut table = Vec::new();
     for (index, row) in catalog.get("course.comparison").lines().enumerate() {
@@ -21,5 +21,9 @@ pub(crate) fn closing(catalog: &MessageCatalog) -> Vec<SheetItem> {
         table.push(Block::table_row(row.split('|').map(str::trim), is_heading));
     }
 
-    vec![SheetItem::plain(Tone::Say, catalog.get("course.closing")), SheetItem::new(Tone::Tell, table)]
+    vec![
+        SheetItem::plain(Tone::Say, completion),
+        SheetItem::plain(Tone::Tell, catalog.get("course.closing")),
+        SheetItem::new(Tone::Tell, table),
+    ]
 }

@@ -21,9 +21,9 @@ use crate::progress::status::rules_of_lesson;
 use crate::tui::terminal::{IN_BROWSER, KeyCode, KeyEvent, KeyModifiers};
 
 /// The keys that may do something outside the lab, in the order of the help.
-const KEYS: [&str; 29] = [
-    "space", "enter", "←", "↑", "↓", "1-9", "k", "t", "r", "c", "x", "d", "H", "w", "i", "p", "tab", "pgup",
-    "pgdn", "/", ":", "esc", "L", "F", "M", "m", "?", "q", "→",
+const KEYS: [&str; 32] = [
+    "space", "enter", "←", "↑", "↓", "1-9", "k", "t", "r", "c", "x", "d", "H", "R", "w", "i", "e", "l", "p",
+    "tab", "pgup", "pgdn", "/", ":", "esc", "L", "F", "M", "m", "?", "q", "→",
 ];
 
 /// Keys that exist only in a web page.
@@ -131,6 +131,7 @@ fn close_label(state: &State, lab: &Lab) -> &'static str {
         return "keys.close";
     }
     match state.screens.below_lab() {
+        Screen::Lesson(_) if lab.mission.is_some() && !lab.has_open_goal() => "mission.continue",
         Screen::Lesson(_) => "keys.to-lesson",
         // Closing returns to the practice case that the run belongs to.
         Screen::Practice(_) => "keys.close",
@@ -179,7 +180,7 @@ fn in_lesson(state: &State, screen: &LessonScreen, code: KeyCode) -> Option<Bind
         KeyCode::Esc | KeyCode::Char(' ') | KeyCode::Enter if screen.playback.is_some() => {
             bind("keys.skip-animation", UiCommand::Close)
         }
-        KeyCode::Esc => bind("keys.home", UiCommand::Close),
+        KeyCode::Esc => bind(screen.leave_label(), UiCommand::Close),
         KeyCode::Char(' ') | KeyCode::Enter => space_in_lesson(state, screen),
 
         KeyCode::Left if can_take_back(screen) => bind("keys.take-back", UiCommand::Undo),
@@ -188,6 +189,8 @@ fn in_lesson(state: &State, screen: &LessonScreen, code: KeyCode) -> Option<Bind
         KeyCode::PageDown if !screen.is_last() => bind("keys.go-on", UiCommand::SkipPage),
 
         KeyCode::Char('H') if runner.offers_best() => bind("keys.best-way", UiCommand::Hint),
+        KeyCode::Char('R') if runner.can_start_over() => bind("keys.rewind", UiCommand::Rewind),
+        KeyCode::Char('e') if runner.offers_exam() => bind("story.exam", UiCommand::Exam),
         KeyCode::Char('r') if is_animated_page => bind("keys.again", UiCommand::Replay),
         KeyCode::Char('w') if is_turn || runner.page_event_count() > 0 || !runner.proof().is_empty() => {
             bind(why_label(screen), UiCommand::Why)
@@ -277,6 +280,7 @@ fn in_practice(state: &State, practice: &Practice, code: KeyCode) -> Option<Bind
             let is_an_answer = index < practice.case().answers().count();
             if is_an_answer { bind("keys.answer", UiCommand::SelectIndex(index)) } else { None }
         }
+        KeyCode::Char('l') if practice.related_lesson().is_some() => bind("keys.lesson", UiCommand::Open),
         KeyCode::Char('i') if practice.has_fields() => bind("keys.fields", UiCommand::Fields),
         KeyCode::Char('r') if practice.mistake().is_some() => bind("keys.again", UiCommand::Replay),
         KeyCode::Tab if practice.mistake().is_some() => bind("keys.closer", UiCommand::Lab),
@@ -371,7 +375,7 @@ pub fn help_keys(state: &State) -> Vec<Key> {
 pub fn footer_keys(state: &State) -> Vec<Key> {
     let labels = match state.screens.top() {
         Screen::Help(_) => vec!["?"],
-        Screen::Practice(_) => vec!["space", "1-9", "↓", "r", "i"],
+        Screen::Practice(_) => vec!["space", "1-9", "↓", "l", "r", "i"],
         Screen::Overlay(overlay) => overlay.keys().into(),
         Screen::Lab(lab) => return keys::footer_keys(lab).iter().map(|offer| offer.key).collect(),
         Screen::Lesson(screen) => lesson_footer_keys(screen, state.hit_map.has_more_text()),
@@ -400,7 +404,7 @@ fn lesson_footer_keys(screen: &LessonScreen, has_more_text: bool) -> Vec<&'stati
 
     let mut keys = vec!["space"];
     if screen.runner.offers_best() {
-        keys.push("H");
+        keys.extend(["H", "R"]);
     }
     if screen.page() == Page::End {
         keys.push("p");
@@ -426,6 +430,12 @@ fn turn_footer_keys(screen: &LessonScreen, has_more_text: bool) -> Vec<&'static 
     keys.extend([selection_key, "←", "H"]);
     if screen.has_node_actions() && can_deliver {
         keys.push("↓");
+    }
+    keys.push("R");
+
+    // In a lost exercise, the ways out come first.
+    if screen.runner.lost_moves().is_some() {
+        keys.sort_by_key(|key| !["←", "H", "R"].contains(key));
     }
     keys
 }
@@ -461,7 +471,7 @@ fn fits_narrow_footer(name: &str, action_keys: usize) -> bool {
 fn next_label(screen: &LessonScreen) -> &'static str {
     match screen.runner.next {
         Some(Next::Lesson(_)) => "keys.next",
-        Some(Next::Choice | Next::Closing) => "keys.go-on",
-        None => "keys.home",
+        Some(Next::Score(_) | Next::Choice | Next::Closing) => "keys.go-on",
+        None => screen.leave_label(),
     }
 }

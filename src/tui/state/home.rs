@@ -12,11 +12,13 @@ use crate::lesson::tracks::{self, TrackStep};
 use crate::practice::{MasteryByRule, Rule, all_rules, rules};
 use crate::progress::course::CourseProgress;
 use crate::progress::record::Progress;
-use crate::progress::status::LessonStatus;
+use crate::progress::score::Scores;
+use crate::progress::status::{LessonStatus, QuestionId};
 use crate::session::situations::Situation;
 use crate::tui::input::TextInput;
 use crate::tui::state::lesson::Playback;
 use crate::tui::theme::ThemeName;
+use std::collections::VecDeque;
 
 mod missions;
 mod search;
@@ -48,6 +50,12 @@ pub enum HomeItem {
     Mission(&'static MissionCard),
     /// A part of the course, by its first lesson.
     Part(&'static LessonCard),
+    /// Opens the score of a part.
+    Score(&'static str),
+    /// Asks the missed questions of a part again, or with `None` those of the whole course.
+    Retry(Option<&'static str>),
+    /// Continues the course after the score of this part.
+    AfterPart(&'static str),
     /// Opens the optional chapters.
     Optional,
     /// The lesson that leads to `synod judge`.
@@ -81,7 +89,9 @@ impl HomeItem {
     pub fn kind(self) -> &'static str {
         match self {
             HomeItem::PreviousLab => "resume",
-            HomeItem::Continue(_) | HomeItem::Part(_) => "continue",
+            HomeItem::Continue(_) | HomeItem::Part(_) | HomeItem::AfterPart(_) => "continue",
+            HomeItem::Score(_) => SCORE,
+            HomeItem::Retry(_) => "retry",
             HomeItem::BreakRule => "break",
             HomeItem::Section(name) => name,
             HomeItem::Lesson(_) | HomeItem::Incident(_) => "lesson",
@@ -113,6 +123,11 @@ pub struct Home {
     /// The next lesson, the index of its present task, and the number of its tasks.
     pub next: Option<(&'static LessonCard, usize, usize)>,
     pub(crate) course: CourseProgress,
+    pub(crate) scores: Scores,
+    /// The part that the page [`SCORE`] is about.
+    pub(crate) scored_part: &'static str,
+    /// The missed questions that are yet to be asked again.
+    pub(crate) retries: VecDeque<QuestionId>,
     /// Results of practice.
     pub mastery: MasteryByRule,
     /// The number of rules that are due for review today.
@@ -138,6 +153,8 @@ pub const SHORT: &str = "short";
 pub const REVIEW: &str = "revise";
 /// The page on which the learner chooses between the parts of the course.
 pub const CHOICE: &str = "choice";
+/// The page at the end of a part.
+pub const SCORE: &str = "score";
 /// The page at the end of the course.
 pub const CLOSING: &str = "closing";
 
@@ -147,7 +164,7 @@ pub const JUDGE: &str = "judge-a-raft";
 /// The section that lists this one, or `None` for the main list.
 pub fn parent(section: &str) -> Option<&'static str> {
     match section {
-        MISSIONS | PRACTICE | MORE | CHOICE | CLOSING => None,
+        MISSIONS | PRACTICE | MORE | SCORE | CHOICE | CLOSING => None,
         LESSONS | SHORT | INCIDENTS | LABS | ARTICLE => Some(MORE),
         REVIEW => Some(SHORT),
         _chapter => Some(LESSONS),
@@ -166,9 +183,9 @@ impl TaskPosition {
     /// Returns `None` unless the lesson was begun and is not finished.
     fn of(card: &'static LessonCard, progress: &Progress) -> Option<TaskPosition> {
         let record = progress.lessons.get(&card.id).filter(|record| !record.finished)?;
-        let lesson = card.lesson();
-        let index = lesson.task(record.task.as_deref()?)?;
-        Some(TaskPosition { index, count: lesson.tasks.len() })
+        let ids = card.task_ids();
+        let index = ids.iter().position(|id| record.task.as_deref() == Some(id))?;
+        Some(TaskPosition { index, count: ids.len() })
     }
 }
 
@@ -178,7 +195,7 @@ impl Home {
         let course = progress.course();
         let next_in_course = match course.next() {
             Next::Lesson(card) => Some(card),
-            Next::Choice | Next::Closing => None,
+            Next::Score(_) | Next::Choice | Next::Closing => None,
         };
         let next = progress.in_progress().or(next_in_course).map(|card| {
             let position = TaskPosition::of(card, progress).unwrap_or_default();
@@ -187,7 +204,15 @@ impl Home {
 
         let mastery = progress.practice();
         let reviews_due = mastery.waiting(today).count();
-        Home { statuses: progress.statuses(), next, course, mastery, reviews_due, ..Home::default() }
+        Home {
+            statuses: progress.statuses(),
+            next,
+            course,
+            scores: progress.scores(),
+            mastery,
+            reviews_due,
+            ..Home::default()
+        }
     }
 
     /// Whether the learner has not begun any lesson.
@@ -219,13 +244,13 @@ impl Home {
         if self.filter.is_some() {
             return None;
         }
-        self.open.filter(|section| [CHOICE, CLOSING].contains(section))
+        self.open.filter(|section| [SCORE, CHOICE, CLOSING].contains(section))
     }
 
     /// The page of the course that comes next, if any.
     fn next_course_page(&self) -> Option<HomeItem> {
         match self.course.next() {
-            Next::Lesson(_) => None,
+            Next::Lesson(_) | Next::Score(_) => None,
             Next::Choice => Some(HomeItem::Section(CHOICE)),
             Next::Closing => Some(HomeItem::Section(CLOSING)),
         }
@@ -260,11 +285,30 @@ impl Home {
             Some(ARTICLE) => statements().iter().map(HomeItem::Statement).collect(),
             Some(REVIEW) => tracks::answers().iter().map(|answer| HomeItem::Answer(answer.card)).collect(),
             Some(CHOICE) => course::choices().map(HomeItem::Part).collect(),
-            Some(CLOSING) => {
-                featured_labs().chain([HomeItem::Section(PRACTICE), HomeItem::Optional]).collect()
+            Some(SCORE) => {
+                let retry = self.retry_item(Some(self.scored_part));
+                retry.into_iter().chain([HomeItem::AfterPart(self.scored_part)]).collect()
             }
-            Some(chapter) => course::lessons_of(chapter).map(HomeItem::Lesson).collect(),
+            Some(CLOSING) => {
+                let others = featured_labs().chain([HomeItem::Section(PRACTICE), HomeItem::Optional]);
+                self.retry_item(None).into_iter().chain(others).collect()
+            }
+            Some(chapter) => self.chapter_items(chapter),
         }
+    }
+
+    fn retry_item(&self, part: Option<&'static str>) -> Option<HomeItem> {
+        let has_missed = !self.scores.total(part).missed.is_empty();
+        has_missed.then_some(HomeItem::Retry(part))
+    }
+
+    /// The lessons of a chapter. A part of the course that was begun ends with its score.
+    fn chapter_items(&self, chapter: &'static str) -> Vec<HomeItem> {
+        let mut items: Vec<HomeItem> = course::lessons_of(chapter).map(HomeItem::Lesson).collect();
+        if self.course.is_begun(chapter) {
+            items.push(HomeItem::Score(chapter));
+        }
+        items
     }
 
     /// The main list, which has at most seven items.

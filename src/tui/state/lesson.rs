@@ -8,6 +8,7 @@
 //! *verbs* of the script language, such as `crash`.
 
 use super::keys::{KeyAction, lesson_actions};
+use crate::account::Explanation;
 use crate::diagram::animation::{AnimatedMessage, AnimationFrame};
 use crate::diagram::board::BoardState;
 use crate::diagram::board::layout::BoardLayout;
@@ -17,13 +18,17 @@ use crate::i18n::{Language, MessageCatalog};
 use crate::lesson::format::TaskKind;
 use crate::lesson::markup::Block;
 use crate::lesson::runner::{LayoutScope, Page, PageLayout, Runner};
-use crate::lesson::sheet::{Click, SheetItem, Tone};
+use crate::lesson::sheet::SheetItem;
 use crate::lesson::way::moves::{request_value, solution_verbs};
 use crate::model::{NodeId, NodeSet};
-use crate::session::incidents;
 use crate::storage::files::WriteTime;
 use std::path::PathBuf;
 use std::time::Duration;
+
+mod text;
+
+pub(crate) use text::least_rows;
+pub use text::page_items;
 
 /// An open lesson.
 #[derive(Debug)]
@@ -59,6 +64,8 @@ pub struct LessonScreen {
     /// The id of the newest message before the learner's last action on a node. Later messages were caused by that action,
     /// and are offered first.
     pub since: u64,
+    /// The explanation of the learner's last move in an exercise.
+    pub(crate) last_move: Option<Explanation>,
     /// The explanation that replaces the text of the page, after `w`.
     pub why: Option<Why>,
     /// Whether a search of the page is running.
@@ -71,8 +78,10 @@ pub struct LessonScreen {
     pub watched: Option<WatchedFile>,
     /// Whether the lesson was opened from the exam track.
     pub is_on_track: bool,
-    /// The index of the task, if a mission was opened without the rest of its lesson.
-    pub lone_mission: Option<usize>,
+    /// The index of the task, if a mission or a missed question was opened without the rest of its lesson.
+    pub lone_task: Option<usize>,
+    /// Whether the lesson was opened from a wrong answer in practice, to which it then returns.
+    pub is_from_practice: bool,
 }
 
 /// An animation, and how long it has been playing.
@@ -108,6 +117,8 @@ pub struct CachedLayout {
     pub layout: PageLayout,
     pub(crate) boards: Vec<BoardLayout>,
     pub(crate) scope: LayoutScope,
+    /// The rows of the page's text, if the diagram had to give up rows for it.
+    pub(crate) stretched_for: Option<usize>,
 }
 
 impl Playback {
@@ -151,43 +162,28 @@ impl LessonScreen {
         if is_unchanged && !self.rewound { &self.previous_text } else { &[] }
     }
 
-    /// The text beside the diagram. During the learner's turn, it ends with the messages that can be delivered.
-    pub fn items(&self, catalog: &MessageCatalog) -> Vec<SheetItem> {
-        if let Some(why) = &self.why {
-            return why.items.clone();
-        }
-
-        // The row that the page reserves for a message gives way to the real ones.
-        let mut items = page_items(&self.runner);
-        items.retain(|item| !matches!(item.tone, Tone::Message(_)));
-        if self.awaits_action() {
-            self.list_messages(&mut items, catalog);
-        }
-        items
-    }
-
-    /// Adds a row for each message that can be delivered. The senders' terms are named only if they differ.
-    fn list_messages(&self, items: &mut Vec<SheetItem>, catalog: &MessageCatalog) {
-        let first_term = self.deliverable().next().map(|message| &message.from_term);
-        let terms_differ = self.deliverable().any(|message| Some(&message.from_term) != first_term);
-        let selected = self.selected_message().map(|message| message.id);
-
-        for message in self.deliverable() {
-            let mut text = message.description(catalog);
-            if terms_differ && let Some((field, value)) = &message.from_term {
-                text.push_str(&format!("  {} {value}", catalog.get(&format!("field.{field}"))));
-            }
-            let item = SheetItem::plain(Tone::Message(selected == Some(message.id)), text);
-            items.push(item.keyed("space", Click::Message(message.id)));
-        }
-    }
-
     pub fn id(&self) -> &str {
         self.runner.lesson().id.get_ref()
     }
 
+    /// The title and the position in the lesson. A mission that was opened alone has its own title, and no position.
+    pub(crate) fn header(&self, catalog: &MessageCatalog) -> (String, String) {
+        if let Some(title) = self.lone_task.and_then(|task| self.runner.mission_title(task)) {
+            return (title, String::new());
+        }
+
+        let position = self.runner.position();
+        let values = [("task", (position.task + 1).into()), ("tasks", position.tasks.into())];
+        (self.runner.title(), catalog.fill("story.place", &values))
+    }
+
     pub fn page(&self) -> Page {
         self.runner.position().page
+    }
+
+    /// The catalog key of the label for leaving the lesson.
+    pub(crate) fn leave_label(&self) -> &'static str {
+        if self.is_from_practice { "round.back" } else { "keys.home" }
     }
 
     /// Whether this is the first page of the lesson.
@@ -197,7 +193,7 @@ impl LessonScreen {
             Page::Film(0) => self.runner.task().text.is_empty(),
             _ => false,
         };
-        begins_task && self.runner.position().task == self.lone_mission.unwrap_or(0)
+        begins_task && self.runner.position().task == self.lone_task.unwrap_or(0)
     }
 
     /// Whether this is the last page of the lesson.
@@ -285,14 +281,14 @@ impl LessonScreen {
         actions.into_iter().filter_map(KeyAction::label)
     }
 
-    /// Whether the task's solution uses this verb.
+    /// Whether the task's solution, or the way from the learner's state, uses this verb.
     pub fn needs(&self, verb: &str) -> bool {
-        self.solution_verbs().any(|used| used == verb)
+        self.solution_verbs().any(|used| used == verb) || self.runner.way_needs(verb)
     }
 
-    /// Whether the solution needs a key other than delivery.
+    /// Whether the task needs a key other than delivery.
     pub fn has_node_actions(&self) -> bool {
-        self.solution_verbs().any(|verb| is_node_action(&verb))
+        lesson_actions().any(|action| self.needs(action.verb))
     }
 
     /// Whether the solution has only node actions up to and including the learner's next step.
@@ -314,23 +310,4 @@ impl LessonScreen {
 /// Whether a verb has its own key in lessons.
 fn is_node_action(verb: &str) -> bool {
     lesson_actions().any(|action| action.verb == verb)
-}
-
-/// The text of a page as it is laid out. During the learner's turn, a row is reserved for the selected message.
-pub fn page_items(runner: &Runner) -> Vec<SheetItem> {
-    let mut items = runner.items();
-    if runner.position().page == Page::Turn && !runner.is_mission() {
-        items.push(SheetItem::plain(Tone::Message(true), "n1"));
-    }
-
-    // After a real incident, readers may want to know more about it.
-    let is_incident = incidents::script(runner.lesson().id.get_ref()).is_some();
-    if is_incident {
-        let catalog = runner.language.catalog();
-        for source in runner.sources() {
-            let text = catalog.fill("learn.sources", &[("reference", String::from(source).into())]);
-            items.push(SheetItem::plain(Tone::Was, text));
-        }
-    }
-    items
 }

@@ -8,10 +8,12 @@ use super::lesson::Playback;
 use crate::diagram::Show;
 use crate::diagram::board::{BoardState, Parts};
 use crate::lesson::course::Next;
+use crate::lesson::library::LessonCard;
 use crate::model::{Facts, NodeId, PictureSlot, UiText};
 use crate::practice::{
     Aftermath, Case, Consequence, ExampleRun, NightShift, Question, Round, Rule, Sabotage,
 };
+use crate::progress::status::lesson_of_rule;
 use crate::search::background::Background;
 use std::sync::Arc;
 use std::time::Duration;
@@ -156,6 +158,30 @@ impl Practice {
     /// Whether the animation of a mistake is playing.
     pub(crate) fn is_animating(&self) -> bool {
         self.mistake().is_some_and(|mistake| !mistake.playback.is_over())
+    }
+
+    /// The rule of the wrong answer that is being explained. A night shift reveals only its fatal answer, at the end.
+    fn missed_rule(&self) -> Option<Rule> {
+        match (&self.mode, &self.phase) {
+            (PracticeMode::Night(night), Phase::End) if night.harm().is_some() => {
+                night.wrong().map(|(case, _)| case.rule())
+            }
+            (PracticeMode::Sabotage(game), Phase::Consequence(_))
+                if self.selected == Some(game.harmful()) =>
+            {
+                None
+            }
+            (
+                _,
+                Phase::Incorrect | Phase::FindingConsequence(_) | Phase::Harmless(_) | Phase::Consequence(_),
+            ) => Some(self.case().rule()),
+            _ => None,
+        }
+    }
+
+    /// The lesson that teaches the rule of a wrong answer.
+    pub(crate) fn related_lesson(&self) -> Option<&'static LessonCard> {
+        self.missed_rule().and_then(lesson_of_rule)
     }
 
     /// The mistake that is shown, if any.

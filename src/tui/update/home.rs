@@ -7,6 +7,7 @@ use super::lesson::FRAME;
 use super::{lab, lesson, practice};
 use crate::catalog::{Setup, protocol};
 use crate::diagram::{Animation, Show};
+use crate::lesson::course::Next;
 use crate::lesson::{course, lesson};
 use crate::model::UiText;
 use crate::practice::all_rules;
@@ -153,10 +154,12 @@ fn open(state: &mut State, item: HomeItem) {
                 open_lesson(state, id);
             }
         }
-        HomeItem::Mission(mission) => {
-            if let Err(fault) = lesson::open_mission(state, mission) {
-                state.notice = Some(fault.trouble.what);
-            }
+        HomeItem::Mission(mission) => lesson::open_alone(state, mission.lesson, &mission.task),
+        HomeItem::Score(part) => lesson::open_in_course(state, Next::Score(part)),
+        HomeItem::Retry(part) => lesson::retry_missed(state, part),
+        HomeItem::AfterPart(part) => {
+            let next = home.course.after_part(part);
+            lesson::open_in_course(state, next);
         }
         HomeItem::Incident(name) => open_lesson(state, name),
         HomeItem::Situation(situation) => {

@@ -16,9 +16,9 @@ use crate::lesson::file::Fault;
 use crate::lesson::runner::{Page, Runner};
 use crate::lesson::{Lesson, tracks};
 use crate::model::{NodeId, UiText};
+use crate::progress::course;
 use crate::session::Stop;
 use crate::tui::state::action::step_wrapping;
-use crate::tui::state::home::{CHOICE, CLOSING, MissionCard};
 use crate::tui::state::lesson::{CachedLayout, Playback};
 use crate::tui::state::{LessonScreen, Screen, State, UiCommand};
 use autoplay::{reading_time, waits_for_learner};
@@ -27,7 +27,11 @@ use std::time::Duration;
 
 mod autoplay;
 mod fields;
+mod route;
 mod why;
+
+pub use route::open_next;
+pub(super) use route::{open_alone, open_from_practice, open_in_course, retry_missed};
 
 /// The time between two animation frames.
 pub(super) const FRAME: Duration = Duration::from_millis(80);
@@ -82,27 +86,9 @@ pub fn open(state: &mut State, lesson: Arc<Lesson>, task: Option<usize>) -> Resu
         runner.go_to(task);
     }
 
-    runner.next = super::store(state).progress().after(runner.lesson());
+    runner.next = course::after(runner.lesson());
     show(state, new_screen(runner));
     Ok(())
-}
-
-/// Opens a mission without the rest of its lesson. The learner's place in the course stays as it is.
-pub(super) fn open_mission(state: &mut State, mission: &MissionCard) -> Result<(), Fault> {
-    let mut runner = Runner::new(mission.lesson.lesson(), state.language)?;
-    let task = runner.lesson().task(&mission.task);
-    runner.go_to(task.unwrap_or_default());
-    show(state, LessonScreen { lone_mission: task, ..new_screen(runner) });
-    Ok(())
-}
-
-/// Returns to the home screen once the learner has turned the last page of a mission that was opened alone.
-fn close_lone_mission(state: &mut State) {
-    let Some(screen) = state.screens.lesson() else { return };
-    let Some(task) = screen.lone_mission else { return };
-    if screen.runner.position().task != task || matches!(screen.page(), Page::Exam | Page::End) {
-        super::go_home(state);
-    }
 }
 
 /// Opens a lesson's screen at its current page, and records that the learner has been there.
@@ -113,7 +99,9 @@ fn show(state: &mut State, mut screen: LessonScreen) {
 }
 
 /// Creates the screen for the runner's current page.
-pub fn new_screen(runner: Runner) -> LessonScreen {
+pub fn new_screen(mut runner: Runner) -> LessonScreen {
+    runner.leave_out_exam();
+
     let show = runner.lesson().show(runner.position().task).clone();
     let diagram = Diagram::of(&runner.facts(), &show);
     LessonScreen {
@@ -131,13 +119,15 @@ pub fn new_screen(runner: Runner) -> LessonScreen {
         autoplay_in: None,
         message: None,
         since: 0,
+        last_move: None,
         why: None,
         scroll: 0,
         is_searching: false,
         assessing_for: Duration::ZERO,
         watched: None,
         is_on_track: false,
-        lone_mission: None,
+        lone_task: None,
+        is_from_practice: false,
         runner,
         show,
         diagram,
@@ -149,34 +139,6 @@ pub fn follow_track(state: &mut State) {
     let Some(screen) = state.screens.lesson_mut() else { return };
     screen.runner.next = tracks::after(screen.id()).map(Next::Lesson);
     screen.is_on_track = true;
-}
-
-/// Opens what follows the lesson.
-pub fn open_next(state: &mut State) {
-    let Some(screen) = state.screens.lesson() else { return };
-    let is_on_track = screen.is_on_track;
-    let Some(next) = screen.runner.next else { return super::go_home(state) };
-    open_in_course(state, next);
-    if is_on_track {
-        follow_track(state);
-    }
-}
-
-/// Opens a lesson, or one of the course's pages on the home screen.
-pub(super) fn open_in_course(state: &mut State, next: Next) {
-    let page = match next {
-        Next::Lesson(card) => {
-            if let Err(fault) = open(state, card.lesson(), None) {
-                state.notice = Some(fault.trouble.what);
-            }
-            return;
-        }
-        Next::Choice => CHOICE,
-        Next::Closing => CLOSING,
-    };
-    super::go_home(state);
-    state.home.open = Some(page);
-    state.home.selected = 0;
 }
 
 /// Shows the runner's current page, and starts its animation.
@@ -241,6 +203,7 @@ pub fn refresh(screen: &mut LessonScreen) {
 
     screen.past_messages = screen.runner.past_messages();
     screen.executed_lines = screen.runner.executed_lines();
+    screen.last_move = if screen.has_acted() { screen.runner.explain_moves(1) } else { None };
     screen.runner.assess_moves(DO_NOT_WAIT);
     screen.assessing_for = Duration::ZERO;
 
@@ -267,7 +230,7 @@ pub fn perform(state: &mut State, command: UiCommand) {
             screen.scroll = 0;
         }
         UiCommand::Close if screen.playback.is_some() => screen.playback = None,
-        UiCommand::Close => return super::go_home(state),
+        UiCommand::Close => return route::leave(state),
         UiCommand::ScrollDown => screen.scroll += state.hit_map.rows_shown().min(state.hit_map.rows_below()),
         UiCommand::Continue => notice = turn_forward(screen, reduced_motion),
         UiCommand::SkipPage => notice = skip_page(screen, reduced_motion),
@@ -278,6 +241,15 @@ pub fn perform(state: &mut State, command: UiCommand) {
         }
         UiCommand::MoveSelection(by) if screen.is_question() => move_among_answers(screen, by),
         UiCommand::Replay => enter_page(screen, reduced_motion),
+        UiCommand::Rewind => {
+            screen.runner.start_over();
+            screen.message = None;
+            enter_page(screen, reduced_motion);
+        }
+        UiCommand::Exam => {
+            screen.runner.open_exam();
+            enter_page(screen, reduced_motion);
+        }
         UiCommand::Why => why::explain_previous(screen, state.language.catalog()),
         UiCommand::Fields => fields::toggle(screen, state.language.catalog()),
         UiCommand::Play if !was_playing => screen.autoplay_in = Some(reading_time(screen)),
@@ -287,7 +259,7 @@ pub fn perform(state: &mut State, command: UiCommand) {
 
     state.notice = notice;
     save_progress(state);
-    close_lone_mission(state);
+    route::close_lone_task(state);
 }
 
 /// Shows the next page, or returns why it is not possible yet.
@@ -444,14 +416,13 @@ fn stuck_notice(screen: &LessonScreen) -> Option<UiText> {
     Some(notice.text())
 }
 
-/// Runs a command as the learner's move. Returns why it failed, or why a node refused the request.
+/// Runs a command as the learner's move. Returns why it failed, if it did.
 fn run_command(screen: &mut LessonScreen, line: &str) -> Option<UiText> {
-    let protocol = screen.runner.facts().profile.name;
-    let mut refused = None;
-    let result = screen.runner.act(line, &mut |step| refused = step.refusal(protocol));
+    let result = screen.runner.act(line, &mut |_| {});
+    screen.scroll = 0;
     refresh(screen);
     match result {
-        Ok(()) => refused,
+        Ok(()) => None,
         Err(Stop::Trouble(error)) => Some(error.what),
         Err(Stop::False(failure)) => Some(failure.what),
     }
@@ -462,17 +433,10 @@ pub fn save_progress(state: &mut State) {
     let Some(screen) = state.screens.lesson() else { return };
     let record = screen.runner.record();
     let id = screen.runner.lesson().record_name();
-    let is_lone_mission = screen.lone_mission.is_some();
+    let is_lone_task = screen.lone_task.is_some();
 
     let store = super::store(state);
-    let warning = if !is_lone_mission {
-        store.keep(&id, record)
-    } else if record.others.is_empty() {
-        None
-    } else {
-        // Only the mark of the solved mission is saved.
-        store.change(&id, |stored| stored.others.extend(record.others.clone()))
-    };
+    let warning = if is_lone_task { store.keep_lone_task(&id, &record) } else { store.keep(&id, record) };
     let warning = warning.or_else(|| store.failure().cloned());
     state.notice = state.notice.take().or(warning);
 }
@@ -525,7 +489,7 @@ fn advance_autoplay(state: &mut State, elapsed: Duration) -> bool {
 
     state.notice = autoplay_next_page(screen, state.reduced_motion);
     save_progress(state);
-    close_lone_mission(state);
+    route::close_lone_task(state);
     true
 }
 

@@ -166,6 +166,11 @@ pub fn perform(state: &mut State, command: &UiCommand) {
             }
         }
         UiCommand::Fields => practice.shows_fields = !practice.shows_fields,
+        UiCommand::Open => {
+            if let Some(card) = practice.related_lesson() {
+                super::lesson::open_from_practice(state, card);
+            }
+        }
         UiCommand::Lab => open_lab(state),
         UiCommand::Close => match running_animation(practice) {
             Some(playback) => playback.finish(),

@@ -6,7 +6,7 @@ use crate::lesson::course::pages;
 use crate::lesson::library::LessonCard;
 use crate::lesson::sheet::{Compactness, SheetItem, lay_out};
 use crate::tui::state::State;
-use crate::tui::state::home::CLOSING;
+use crate::tui::state::home::{CLOSING, SCORE};
 use ratatui::layout::Rect;
 
 /// The maximum width of a page.
@@ -18,13 +18,11 @@ pub fn headline(state: &State) -> String {
     let (lesson, lessons) = course.position();
     let minutes: u64 = course.remaining().map(|card| u64::from(card.minutes)).sum();
 
-    let key = if state.home.is_new() {
-        "home.welcome"
-    } else if minutes == 0 {
-        "course.complete"
-    } else {
-        "course.position"
-    };
+    if course.remaining().next().is_none() && !state.home.is_new() {
+        return state.home.scores.completion(state.catalog());
+    }
+
+    let key = if state.home.is_new() { "home.welcome" } else { "course.position" };
     let values = [("lesson", lesson.into()), ("lessons", lessons.into()), ("minutes", minutes.into())];
     state.catalog().fill(key, &values)
 }
@@ -38,9 +36,12 @@ pub fn length(lessons: impl Iterator<Item = &'static LessonCard>, catalog: &Mess
 
 /// The text of the open page.
 pub fn text(state: &State) -> Vec<SheetItem> {
-    match state.home.course_page() {
-        Some(CLOSING) => pages::closing(state.catalog()),
-        _ => pages::choice(state.catalog()),
+    let home = &state.home;
+    let catalog = state.catalog();
+    match home.course_page() {
+        Some(SCORE) => home.scores.page(home.scored_part, catalog),
+        Some(CLOSING) => pages::closing(home.scores.completion(catalog), catalog),
+        _ => pages::choice(catalog),
     }
 }
 
@@ -50,10 +51,17 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State, choices: usize
     painter.put(area, (1, 0), painter.catalog.get("course.title"), theme.dim);
 
     let columns = area.width.saturating_sub(2).min(MAX_COLUMNS);
-    let page = Rect::new((area.width - columns) / 2, 2, columns, area.height.saturating_sub(3));
-    let room = usize::from(page.height).saturating_sub(choices + 1);
+    let mut page = Rect::new((area.width - columns) / 2, 2, columns, area.height.saturating_sub(3));
+    let mut room = usize::from(page.height).saturating_sub(choices + 1);
 
-    let rows = lay_out(&text(state), columns.into(), Compactness::Some, 0);
+    let items = text(state);
+    let mut rows = lay_out(&items, columns.into(), Compactness::Some, 0);
+    if rows.len() > room {
+        // A long page does without its empty rows, including the one below the title.
+        rows = lay_out(&items, columns.into(), Compactness::None, 0);
+        page = Rect { y: page.y - 1, height: page.height + 1, ..page };
+        room += 1;
+    }
     let top = state.home.scroll.min(rows.len().saturating_sub(room));
     let shown = room.min(rows.len() - top);
 

@@ -5,7 +5,7 @@ use super::{Painter, article, below, course, cut, review, to_area, width, wrap};
 use crate::diagram::board::BoardState;
 use crate::diagram::board::layout::NetworkStyle;
 use crate::diagram::board::sizes::BoardSizes;
-use crate::lesson::index;
+use crate::lesson::{index, markup};
 use crate::tui::state::home::{ARTICLE, REVIEW};
 use crate::tui::state::{Home, State, UiCommand};
 use ratatui::layout::{Rect, Size};
@@ -256,6 +256,9 @@ fn fitting_detail(detail: &str, room: usize) -> Option<&str> {
 pub fn screen_reader_lines(state: &State) -> Vec<String> {
     let query = state.home.filter.as_ref().map(|filter| format!("/ {}", filter.text()));
     let mut texts = Vec::from_iter(query.or_else(|| path(state)));
+    if state.home.course_page().is_some() {
+        texts.extend(course::text(state).iter().flat_map(|item| markup::plain(&item.blocks)));
+    }
     if let Some(line) = lines(state).into_iter().nth(state.home.selected) {
         texts.extend([line.text, line.detail]);
         texts.extend(line.description);

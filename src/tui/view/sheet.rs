@@ -105,6 +105,8 @@ fn command_of(row: &SheetRow) -> Option<UiCommand> {
         Click::Option(index) => Some(UiCommand::SelectIndex(index)),
         Click::Message(id) => Some(UiCommand::SelectMessage(id)),
         Click::Next => Some(UiCommand::NextLesson),
+        Click::Lesson => Some(UiCommand::Open),
+        Click::Exam => Some(UiCommand::Exam),
         Click::Leave => Some(UiCommand::Close),
     }
 }

@@ -1,9 +1,12 @@
-//! The course on the screen: the position, the choice between its parts, the closing page and the optional chapters.
+//! The course on the screen: the position, the scores, the choice between its parts, the closing page and the optional chapters.
 
 use crate::screen::lesson::{NORMAL, home, press, screen};
+use crate::screen::touch;
 use synod::i18n::Language;
-use synod::lesson::course;
-use synod::tui::state::State;
+use synod::lesson::format::TaskKind;
+use synod::lesson::{course, library};
+use synod::progress::record::Progress;
+use synod::tui::state::{Home, State};
 use synod::tui::update;
 
 /// The home screen of a learner who has finished these lessons.
@@ -46,15 +49,17 @@ fn finish(state: &mut State) {
 fn the_course_leads_through_both_parts_in_either_order_and_ends() {
     for (keys, first, second) in [("\r", "raft", "paxos"), ("↓\r", "paxos", "raft")] {
         let (mut state, mut taken) = (after(&[], Language::En), Vec::new());
-        for keys in ["\r", keys] {
+        for keys in ["\r", keys, ""] {
             press(&mut state, keys);
             while let Some(id) = open_lesson(&state) {
                 taken.push(id);
                 finish(&mut state);
             }
+            assert!(text(&mut state).contains("Your score in"));
+            press(&mut state, "↓\r");
         }
         assert_eq!(taken, [ids(&["agree"]), ids(&[first]), ids(&[second])].concat());
-        assert!(text(&mut state).contains("The course is complete."));
+        assert!(text(&mut state).contains("The course is complete: "));
     }
 }
 
@@ -85,7 +90,7 @@ fn the_closing_page_fits_and_leads_to_the_optional_chapters() {
         let seen = text(&mut state);
         let heading = |line: &str| line.split_whitespace().eq(["Raft", "Paxos"]);
         assert!(seen.lines().any(heading) && state.hit_map.text_rows.1 == 0, "{seen}");
-        press(&mut state, "↓↓↓\r");
+        press(&mut state, "↓↓↓↓\r");
         let seen = text(&mut state);
         let optional = if language == Language::En { "Optional: " } else { "选学：" };
         assert_eq!(seen.matches(optional).count(), 7, "{seen}");
@@ -132,4 +137,90 @@ fn a_card_with_only_a_balance_names_it() {
     update::perform(&mut state, synod::tui::state::UiCommand::Continue);
     let rows = screen(&mut state, NORMAL);
     assert!(rows.iter().any(|row| row.contains("│ balance 100")), "{rows:#?}");
+}
+
+/// The page after the first part, with a wrong answer to each of its questions. Also returns their number.
+fn score_page(language: Language) -> (State, usize) {
+    let mut state = after(&ids(&["agree"]), language);
+    let store = state.store.as_mut().unwrap();
+    for card in course::route().filter(|card| card.chapter == "agree") {
+        for task in card.lesson().tasks.iter().filter(|task| task.kind == TaskKind::Predict) {
+            store.change(&card.id, |record| record.answer(task.id.get_ref(), "wrong", false));
+        }
+    }
+    let count = store.progress().wrong().len();
+
+    update::address::open(&mut state, "quorum");
+    finish(&mut state);
+    (state, count)
+}
+
+/// Answers the open question, and turns its pages.
+fn answer(state: &mut State, is_right: bool) {
+    let runner = &state.screens.lesson().unwrap().runner;
+    let right = runner.playthrough().scenes[runner.position().task].correct_option(runner.task()).unwrap();
+    let option = (right + usize::from(!is_right)) % runner.task().options.len();
+    press(state, &format!("{} ", option + 1));
+    while state.screens.lesson().is_some_and(|lesson| !lesson.is_question()) {
+        press(state, " ");
+    }
+}
+
+#[test]
+fn missed_questions_are_asked_again_until_they_are_corrected() {
+    let (mut state, count) = score_page(Language::En);
+    let seen = text(&mut state);
+    assert!(seen.contains(&format!("0 of {count} answers correct")), "{seen}");
+
+    press(&mut state, "\r");
+    (0..count).for_each(|number| answer(&mut state, number > 0));
+    let seen = text(&mut state);
+    assert!(seen.contains("Retry 1 missed question"), "{seen}");
+
+    press(&mut state, "\r");
+    answer(&mut state, true);
+    let seen = text(&mut state);
+    assert!(seen.contains(&format!("correct, {count} corrected")) && !seen.contains("Retry"), "{seen}");
+    let progress = state.store.as_ref().unwrap().progress();
+    assert_eq!((progress.wrong().len(), &progress.latest), (count, &None), "first answers and place stay");
+}
+
+#[test]
+fn a_score_locks_nothing_and_works_by_touch() {
+    let (mut state, _) = score_page(Language::Zh);
+    touch::tap(&mut state, &["retry-0"]);
+    assert!(state.screens.lesson().unwrap().is_question());
+    touch::tap(&mut state, &["leave", "continue-1", "continue-0"]);
+    assert_eq!(open_lesson(&state).as_deref(), Some("raft-election"));
+}
+
+#[test]
+fn the_course_is_called_complete_with_its_score_in_which_removed_questions_count() {
+    let mut state = after(&ids(&["agree", "raft", "paxos"]), Language::En);
+    state.store.as_mut().unwrap().change("quorum", |record| {
+        record.answer("last-three", "a", true);
+        record.answer("rooms", "a", false);
+    });
+    update::show_home(&mut state);
+
+    for keys in ["", "\r"] {
+        press(&mut state, keys);
+        let seen = text(&mut state).split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(seen.contains("The course is complete: 1 of 2 answers correct, "), "{seen}");
+        assert!(seen.contains("questions not answered, 8 missions not solved."), "{seen}");
+        assert_eq!(state.hit_map.text_rows.1, 0, "more than fits: {seen}");
+    }
+}
+
+#[test]
+fn a_card_knows_the_tasks_of_its_lesson() {
+    for card in library() {
+        let tasks = &card.lesson().tasks;
+        let mut progress = Progress::default();
+        progress.lessons.entry(card.id.clone()).or_default().task =
+            tasks.last().map(|task| task.id.get_ref().clone());
+
+        let (_, index, count) = Home::of(&progress, 0).next.unwrap();
+        assert_eq!((index + 1, count), (tasks.len(), tasks.len()), "{}", card.id);
+    }
 }

@@ -3,6 +3,7 @@
 use crate::common::tier::{by_tier, sample};
 use crate::screen::harness::look_at;
 use crate::screen::lesson::{home, press, screen};
+use crate::screen::touch;
 use std::collections::BTreeSet;
 use std::time::Duration;
 use synod::i18n::Language;
@@ -302,5 +303,44 @@ fn a_first_round_of_raft_reaches_commits_and_sets_no_trap_twice() {
         let traps: BTreeSet<_> = round.asked().iter().map(|asked| asked.trap).collect();
         let count = |rule: &str| round.asked().iter().filter(|asked| asked.rule == rule).count();
         assert!(traps.len() == CASES && count("commit") > 0 && count("terms") <= 3, "{:?}", round.asked());
+    }
+}
+
+/// Checks that the screen says what the question's rule protects, and names a lesson.
+fn assert_explains_rule(state: &mut State) {
+    let key = format!("practice.purpose.{}", practice(state).case().rule().name);
+    for language in Language::all() {
+        state.language = language;
+        let seen = screen(state, (80, 24)).join("\n");
+        let letters = |text: &str| text.chars().filter(|ch| ch.is_alphanumeric()).collect::<String>();
+        let catalog = language.catalog();
+        assert!(catalog.has(&key) && letters(&seen).contains(&letters(catalog.get(&key))), "{seen}");
+        assert!(seen.contains(catalog.get("keys.lesson")), "{seen}");
+        assert_eq!(state.hit_map.text_rows.1, 0, "more than fits\n{seen}");
+    }
+}
+
+#[test]
+fn a_wrong_answer_says_what_its_rule_protects_and_leads_to_its_lesson_and_back() {
+    for rule in sample(all_rules(""), 7) {
+        let mut state = State { reduced_motion: true, ..home(Language::En) };
+        update::practice::open(&mut state, vec![rule], false);
+        wait(&mut state);
+        press(&mut state, "l");
+        assert!(practice(&state).is_asking(), "the lesson would give the answer away");
+
+        let case = practice(&state).case();
+        press(&mut state, &(1 + (case.right() + 1) % case.answers().count()).to_string());
+        while matches!(practice(&state).phase, Phase::FindingConsequence(_)) {
+            update::tick(&mut state, Duration::ZERO);
+            std::thread::sleep(Duration::from_millis(1));
+        }
+        assert_explains_rule(&mut state);
+
+        press(&mut state, "l");
+        assert!(state.screens.lesson().is_some(), "{}", rule.name);
+        press(&mut state, "\u{1b}");
+        touch::tap(&mut state, &["lesson", "leave"]);
+        assert_explains_rule(&mut state);
     }
 }

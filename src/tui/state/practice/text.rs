@@ -79,7 +79,7 @@ impl Practice {
 
     /// The feedback on the answer.
     pub fn feedback(&self, catalog: &MessageCatalog) -> Vec<SheetItem> {
-        match &self.phase {
+        let mut items = match &self.phase {
             Phase::Incorrect => {
                 let takeaway = catalog.format(&self.case().remember());
                 vec![self.verdict(catalog), conclusion(takeaway)]
@@ -88,8 +88,23 @@ impl Practice {
             Phase::Correct | Phase::FindingConsequence(_) => vec![self.verdict(catalog)],
             Phase::Harmless(aftermath) => vec![self.verdict(catalog), harmless_feedback(aftermath, catalog)],
             Phase::Consequence(mistake) => self.mistake_feedback(mistake, catalog),
-            Phase::Asking | Phase::Simulating(_) | Phase::FindingCase(_) | Phase::End => Vec::new(),
+            Phase::Asking | Phase::Simulating(_) | Phase::FindingCase(_) | Phase::End => return Vec::new(),
+        };
+        items.extend(self.rule_items(catalog));
+        items
+    }
+
+    /// After a wrong answer, what its rule protects, and the link to the rule's lesson.
+    fn rule_items(&self, catalog: &MessageCatalog) -> Vec<SheetItem> {
+        let Some(rule) = self.missed_rule() else { return Vec::new() };
+        let mut items = vec![conclusion(catalog.get(&format!("practice.purpose.{}", rule.name)))];
+
+        if let Some(card) = self.related_lesson() {
+            let title = card.title(catalog.language).to_string();
+            let link = catalog.fill("article.lesson", &[("title", title.into())]);
+            items.push(SheetItem::plain(Tone::Open(false), link).keyed("l", Click::Lesson));
         }
+        items
     }
 
     /// Says whether the answer was right, and why. The marks beside the answers alone are easy to miss.
@@ -161,6 +176,7 @@ impl Practice {
             items.push(explanation(mistake.feedback(catalog)));
             items.push(conclusion(catalog.format(&mistake.takeaway)));
         }
+        items.extend(self.rule_items(catalog));
 
         let again = if matches!(self.mode, PracticeMode::Night(_)) { "night.again" } else { "round.again" };
         items.extend(closing_choices(catalog.get(again).into(), catalog));
@@ -204,7 +220,7 @@ fn harmless_feedback(aftermath: &Aftermath, catalog: &MessageCatalog) -> SheetIt
     if harms_in_other_case {
         sentences.push(catalog.get("round.not-always").into());
     }
-    emphasized(describe::sentences(sentences.into_iter()))
+    explanation(describe::sentences(sentences.into_iter()))
 }
 
 /// Feedback on the answer in a sabotage game.
@@ -229,7 +245,7 @@ fn placement_summary(round: &Round, start: Next, catalog: &MessageCatalog) -> Ve
         Next::Lesson(card) => {
             catalog.fill("placement.start", &[("title", card.title(catalog.language).to_string().into())])
         }
-        Next::Choice | Next::Closing => catalog.get("placement.all-known").into(),
+        Next::Score(_) | Next::Choice | Next::Closing => catalog.get("placement.all-known").into(),
     };
     let mut items = vec![explanation(result), emphasized(advice)];
     items.extend(closing_choices(start.announcement(catalog), catalog));

@@ -13,7 +13,7 @@ use crate::progress::status::LessonStatus;
 use crate::tui::state::State;
 use crate::tui::state::home::{
     ARTICLE, CHOICE, CLOSING, HomeItem, INCIDENTS, LABS, LESSONS, MISSIONS, MORE, MissionCard, PRACTICE,
-    REVIEW, SHORT, parent, situation_texts, theme_texts,
+    REVIEW, SCORE, SHORT, parent, situation_texts, theme_texts,
 };
 use crate::tui::terminal::IN_BROWSER;
 use crate::tui::view::{course, position_text};
@@ -87,6 +87,13 @@ fn line(item: HomeItem, state: &State) -> HomeLine {
             let text = catalog.fill("course.part-first", &[("protocol", protocol.into())]);
             HomeLine::new(text).detail(course::length(lessons_of(card.chapter), catalog))
         }
+        HomeItem::Score(part) => {
+            section_line(SCORE, state).about(state.home.scores.total(Some(part)).text(catalog))
+        }
+        HomeItem::Retry(part) => {
+            HomeLine::new(count_text("course.retry", state.home.scores.total(part).missed.len(), state))
+        }
+        HomeItem::AfterPart(part) => HomeLine::new(state.home.course.after_part(part).announcement(catalog)),
         HomeItem::Optional => {
             let lessons = count_text("home.lessons", library().len() - route().count(), state);
             HomeLine::new(catalog.get("course.optional-chapters")).detail(lessons)
@@ -145,6 +152,7 @@ fn section_line(section: &'static str, state: &State) -> HomeLine {
     let catalog = state.catalog();
     match section {
         CHOICE => catalog_line("course.to-choice", "course.choose", state),
+        SCORE => HomeLine::new(catalog.get("course.to-score")),
         CLOSING => HomeLine::new(catalog.get("course.to-closing")),
         PRACTICE if state.home.reviews_due > 0 => catalog_line("home.practice", "home.about-practice", state)
             .detail(count_text("home.waits", state.home.reviews_due, state)),

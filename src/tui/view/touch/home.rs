@@ -7,7 +7,7 @@ use super::{command_of, text};
 use crate::lesson::article::statements;
 use crate::lesson::sheet::{SheetItem, Tone};
 use crate::lesson::{index, tracks};
-use crate::tui::state::home::{ARTICLE, CHOICE, CLOSING, REVIEW};
+use crate::tui::state::home::{ARTICLE, CHOICE, CLOSING, REVIEW, SCORE};
 use crate::tui::state::touch::{Item, Look, Panel, Picture, ScreenKind};
 use crate::tui::state::{State, UiCommand};
 use crate::tui::view::{article, course, home, review};
@@ -32,7 +32,7 @@ pub fn panel(state: &State) -> Panel {
     }
     match home.open {
         Some(section @ (ARTICLE | REVIEW)) => add_details_list(&mut panel, state, section),
-        Some(page @ (CHOICE | CLOSING)) => show_course_page(&mut panel, state, page),
+        Some(page @ (SCORE | CHOICE | CLOSING)) => show_course_page(&mut panel, state, page),
         Some(section) => show_section(&mut panel, state, section),
         None => show_main_list(&mut panel, state),
     }

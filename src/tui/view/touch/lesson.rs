@@ -14,13 +14,14 @@ use crate::tui::state::keys::lesson_actions;
 use crate::tui::state::lesson::CachedLayout;
 use crate::tui::state::touch::{Item, Look, Panel, Picture, ScreenKind};
 use crate::tui::state::{Action, LessonScreen, State, UiCommand};
-use crate::tui::view::{Painter, lesson, position_text, to_area};
+use crate::tui::view::{Painter, lesson, to_area};
 use ratatui::layout::Rect;
 
 /// The text of the page, and the buttons that turn it or make a move.
 pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
     let catalog = state.catalog();
     let position = screen.runner.position();
+    let (title, progress) = screen.header(catalog);
     let mut items = page_items(state, screen);
 
     // Closing first ends an explanation or an animation, so leaving may take several commands.
@@ -28,9 +29,13 @@ pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
     let mut panel = Panel {
         screen: ScreenKind::Lesson,
         page: format!("{}/{}/{:?}/{}", screen.id(), position.task, position.page, screen.why.is_some()),
-        title: screen.runner.title(),
-        position: position_text(position.task + 1, position.tasks, catalog),
-        leave: Some(Item::button("leave", catalog.get("keys.home"), vec![UiCommand::Close; close_count])),
+        title,
+        position: progress,
+        leave: Some(Item::button(
+            "leave",
+            catalog.get(screen.leave_label()),
+            vec![UiCommand::Close; close_count],
+        )),
         picture: picture_size(screen, &items),
         node_colors: text::node_colors(lesson::shown_diagram(screen), state.theme),
         ..Panel::default()
@@ -42,6 +47,8 @@ pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
     }
     if screen.awaits_action() && screen.why.is_none() {
         panel.controls = turn_controls(state, screen, &items);
+    } else if screen.runner.offers_best() {
+        panel.controls.push(vec![rewind_button(state)]);
     }
     // The texts name this button, so it has one label whether it undoes an action or turns the page.
     let back = Item::button("back", catalog.get("keys.back"), command_of(state, "←"));
@@ -146,9 +153,14 @@ fn turn_controls(state: &State, screen: &LessonScreen, items: &[SheetItem]) -> V
         let commands = [UiCommand::Lab, UiCommand::Action(Action::Code(CodeChoice::NextChangeable))];
         actions.push(Item::button("break", &button_label("tab b", catalog), commands));
     }
+    actions.push(rewind_button(state));
 
     let nodes = if has_node_actions { node_buttons(screen) } else { Vec::new() };
     [nodes, actions].into_iter().filter(|row| !row.is_empty()).collect()
+}
+
+fn rewind_button(state: &State) -> Item {
+    Item::bound("rewind", binding_of(state, "R"), "keys.rewind", state.catalog())
 }
 
 /// A button for each action that the task needs or its text names.
@@ -191,7 +203,7 @@ pub fn update_layout(screen: &mut LessonScreen, area: Rect) {
     let key = (task_index, (area.width, area.height), screen.runner.language);
     if screen.cached_layout.as_ref().is_none_or(|cached| cached.key != key) {
         let TaskLayout { page, boards, scope } = screen.runner.diagram_layout(to_area(area));
-        screen.cached_layout = Some(CachedLayout { key, layout: page, boards, scope });
+        screen.cached_layout = Some(CachedLayout { key, layout: page, boards, scope, stretched_for: None });
     }
 }
 

@@ -124,6 +124,8 @@ pub fn of_sheet(item: SheetItem, catalog: &MessageCatalog) -> Option<Item> {
         Click::Option(index) => (format!("option-{index}"), vec![UiCommand::SelectIndex(index)]),
         Click::Message(id) => (format!("message-{id}"), vec![UiCommand::SelectMessage(id)]),
         Click::Next => ("go-on".into(), vec![UiCommand::NextLesson]),
+        Click::Lesson => ("lesson".into(), vec![UiCommand::Open]),
+        Click::Exam => ("exam".into(), vec![UiCommand::Exam]),
         Click::Leave => ("stop".into(), vec![UiCommand::Close]),
     };
 

@@ -1,0 +1,109 @@
+//! The end of a plain lesson: its score, and what follows it in the course.
+
+use super::{Flow, PlainLesson, command_for_key};
+use crate::cli::report::Failure;
+use crate::lesson::course::{self, Next, pages};
+use crate::lesson::library::LessonCard;
+use crate::lesson::sheet::SheetItem;
+use crate::lesson::{Page, Runner};
+use crate::model::UiText;
+use crate::model::lookalike::fold;
+use crate::progress::score::Score;
+
+impl PlainLesson {
+    pub(super) fn end_lesson(&mut self) -> Result<(), Failure> {
+        self.print_message(&UiText::plain("learn.over"));
+        let record = self.store.lesson(&self.runner.lesson().record_name());
+        if let Some(score) = record.filter(|record| !record.answers.is_empty()).map(Score::of_answers) {
+            self.print_message(&UiText::plain("course.your-score").with("score", score.text(self.catalog)));
+        }
+
+        self.runner.next.map_or(Ok(()), |next| self.continue_with(next))
+    }
+
+    fn continue_with(&mut self, next: Next) -> Result<(), Failure> {
+        match next {
+            Next::Lesson(card) => self.print_link(card),
+            Next::Score(part) => {
+                if self.end_part(part)? == Flow::NextPage {
+                    self.continue_with(self.store.progress().course().after_part(part))?;
+                }
+            }
+            Next::Choice => {
+                self.print_course_page(&pages::choice(self.catalog));
+                course::choices().for_each(|card| self.print_link(card));
+            }
+            Next::Closing => {
+                let completion = self.store.progress().scores().completion(self.catalog);
+                self.print_course_page(&pages::closing(completion, self.catalog));
+            }
+        }
+        Ok(())
+    }
+
+    /// Prints the score of a part, and asks its missed questions for as long as the learner wants.
+    fn end_part(&mut self, part: &str) -> Result<Flow, Failure> {
+        loop {
+            let scores = self.store.progress().scores();
+            self.print_course_page(&scores.page(part, self.catalog));
+
+            let missed = scores.total(Some(part)).missed;
+            if missed.is_empty() || !self.wants_retry(missed.len())? {
+                return Ok(Flow::NextPage);
+            }
+            for (card, task) in missed {
+                if self.retry(card, &task)? == Flow::Stop {
+                    return Ok(Flow::Stop);
+                }
+            }
+        }
+    }
+
+    /// Offers the missed questions. The lesson is over, so the end of the input simply declines.
+    fn wants_retry(&mut self, count: usize) -> Result<bool, Failure> {
+        self.print_message(&UiText::plain("course.retry-plain").with("count", count));
+        self.out.flush();
+        Ok(self.input.next_line()?.is_some_and(|line| fold(&line).trim() == "retry"))
+    }
+
+    /// Asks one question without the rest of its lesson, and prints the pages that answer it.
+    fn retry(&mut self, card: &LessonCard, task_id: &str) -> Result<Flow, Failure> {
+        self.runner = Runner::new(card.lesson(), self.catalog.language).map_err(|fault| fault.trouble)?;
+        self.runner.keys = command_for_key;
+        self.runner.go_to(self.runner.lesson().task(task_id).unwrap_or_default());
+        self.name.clone_from(&card.id);
+        self.notes.clear();
+        self.out.line(format!("\n{}", self.runner.title()));
+
+        // The question may refer to what has happened earlier in its lesson.
+        let start = self.runner.playthrough().scenes[0].begin.facts.clone();
+        self.print_changes(&start);
+
+        loop {
+            let page = self.runner.position().page;
+            self.print_page(page);
+            let flow = if page == Page::Text { self.ask_question()? } else { self.wait_for_enter()? };
+            if flow == Flow::Stop || page == Page::Answer || self.runner.advance().is_err() {
+                return Ok(flow);
+            }
+
+            if let Some(warning) = self.store.keep_lone_task(&card.id, &self.runner.record()) {
+                self.print_message(&warning);
+            }
+        }
+    }
+
+    fn print_course_page(&mut self, items: &[SheetItem]) {
+        self.out.line("");
+        for item in items {
+            self.print_blocks(&item.blocks);
+        }
+    }
+
+    /// Prints the title of a lesson, and the command that opens it.
+    fn print_link(&mut self, card: &LessonCard) {
+        let title = card.title(self.catalog.language).to_string();
+        let name = card.name.as_ref().unwrap_or(&card.id);
+        self.print_message(&UiText::plain("learn.next").with("title", title).with("lesson", name.clone()));
+    }
+}

@@ -1,0 +1,185 @@
+//! The learner's score in the course, and the questions to ask again.
+//!
+//! A question is *missed* if its answer was wrong, or if its lesson was finished without an answer to it. A right
+//! answer at a later attempt *corrects* a wrong one. The wrong answer stays in the record, because class reports show
+//! teachers which questions were hard. Answers to questions that have since been removed keep counting.
+
+use super::record::{LearnerAnswer, LessonRecord, Progress};
+use super::status::{LessonStatus, QuestionId};
+use crate::i18n::MessageCatalog;
+use crate::lesson::course;
+use crate::lesson::library::LessonCard;
+use crate::lesson::mission::solved_key;
+use crate::lesson::sheet::{Click, SheetItem, Tone};
+
+/// The key that marks a stored answer as corrected.
+const CORRECTED: &str = "corrected";
+
+impl LearnerAnswer {
+    pub(super) fn is_corrected(&self) -> bool {
+        !self.right && self.others.contains_key(CORRECTED)
+    }
+
+    pub(super) fn mark_corrected(&mut self) {
+        if !self.right {
+            self.others.insert(CORRECTED.into(), true.into());
+        }
+    }
+}
+
+impl LessonRecord {
+    /// Adds the results of a mission or a question that was opened without the rest of its lesson.
+    pub(super) fn add_lone_task(&mut self, attempt: &LessonRecord) {
+        self.others.extend(attempt.others.clone());
+        for (task, answer) in &attempt.answers {
+            let first = self.answers.entry(task.clone()).or_insert_with(|| answer.clone());
+            if answer.right {
+                first.mark_corrected();
+            }
+        }
+    }
+}
+
+/// The results in one or several lessons.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Score {
+    answered: usize,
+    right: usize,
+    corrected: usize,
+    /// The questions that were left out in finished lessons.
+    unanswered: usize,
+    /// The missions that were left out in finished lessons.
+    unsolved: usize,
+    /// The questions to ask again, in the order of the course.
+    pub missed: Vec<QuestionId>,
+}
+
+impl Score {
+    /// Counts the answers in a record.
+    pub fn of_answers(record: &LessonRecord) -> Score {
+        let answers = || record.answers.values();
+        Score {
+            answered: answers().count(),
+            right: answers().filter(|answer| answer.right).count(),
+            corrected: answers().filter(|answer| answer.is_corrected()).count(),
+            ..Score::default()
+        }
+    }
+
+    fn of_lesson(card: &'static LessonCard, record: &LessonRecord) -> Score {
+        let mut score = Score::of_answers(record);
+        for question in card.question_ids() {
+            let answer = record.answers.get(question);
+            let is_wrong = answer.is_some_and(|answer| !answer.right && !answer.is_corrected());
+            let is_left_out = answer.is_none() && record.finished;
+
+            score.unanswered += usize::from(is_left_out);
+            if is_wrong || is_left_out {
+                score.missed.push((card, question.into()));
+            }
+        }
+
+        if record.finished {
+            score.unsolved =
+                card.mission_ids().filter(|id| !record.others.contains_key(&solved_key(id))).count();
+        }
+        score
+    }
+
+    fn add(&mut self, other: &Score) {
+        self.answered += other.answered;
+        self.right += other.right;
+        self.corrected += other.corrected;
+        self.unanswered += other.unanswered;
+        self.unsolved += other.unsolved;
+        self.missed.extend_from_slice(&other.missed);
+    }
+
+    /// The score as a phrase, such as "4 of 6 answers correct, 1 corrected later".
+    pub fn text(&self, catalog: &MessageCatalog) -> String {
+        let mut phrases = Vec::new();
+        if self.answered > 0 {
+            let values = [("right", self.right.into()), ("count", self.answered.into())];
+            phrases.push(catalog.fill("kept.answers", &values));
+        }
+
+        let remarks = [
+            ("course.corrected", self.corrected),
+            ("course.unanswered", self.unanswered),
+            ("course.unsolved", self.unsolved),
+        ];
+        for (key, count) in remarks.into_iter().filter(|(_, count)| *count > 0) {
+            phrases.push(catalog.fill(key, &[("count", count.into())]));
+        }
+
+        let join = |first: String, second: String| {
+            catalog.fill("course.results", &[("first", first.into()), ("second", second.into())])
+        };
+        phrases.into_iter().reduce(join).unwrap_or_else(|| catalog.get("course.no-answers").into())
+    }
+}
+
+#[derive(Clone, Debug)]
+struct LessonScore {
+    card: &'static LessonCard,
+    status: LessonStatus,
+    score: Score,
+}
+
+impl LessonScore {
+    /// The lesson's row on the page of its part. It is ticked if nothing is left to do.
+    fn item(&self, catalog: &MessageCatalog) -> SheetItem {
+        let LessonScore { card, status, score } = self;
+        let result = match status {
+            LessonStatus::Finished => score.text(catalog),
+            _ => catalog.get(&format!("learn.{}", status.name())).into(),
+        };
+        let values = [("title", card.title(catalog.language).to_string().into()), ("score", result.into())];
+
+        let is_done = !status.is_open() && score.missed.is_empty() && score.unsolved == 0;
+        SheetItem::plain(Tone::Aim(is_done), catalog.fill("course.lesson-score", &values))
+            .keyed("-", Click::None)
+    }
+}
+
+/// The score of each lesson of the course.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Scores(Vec<LessonScore>);
+
+impl Scores {
+    /// The score in one part, or with `None` in the whole course.
+    pub fn total(&self, part: Option<&str>) -> Score {
+        let mut total = Score::default();
+        for lesson in self.0.iter().filter(|lesson| part.is_none_or(|part| lesson.card.chapter == part)) {
+            total.add(&lesson.score);
+        }
+        total
+    }
+
+    /// The page that ends a part: its score, and that of each of its lessons.
+    pub fn page(&self, part: &str, catalog: &MessageCatalog) -> Vec<SheetItem> {
+        let score = self.total(Some(part)).text(catalog);
+        let values = [("title", course::section_title(part, catalog).into()), ("score", score.into())];
+        let mut items = vec![SheetItem::plain(Tone::Say, catalog.fill("course.part-score", &values))];
+
+        let lessons = self.0.iter().filter(|lesson| lesson.card.chapter == part);
+        items.extend(lessons.map(|lesson| lesson.item(catalog)));
+        items
+    }
+
+    /// The only sentence that calls the course complete. It includes the score.
+    pub fn completion(&self, catalog: &MessageCatalog) -> String {
+        catalog.fill("course.complete", &[("score", self.total(None).text(catalog).into())])
+    }
+}
+
+impl Progress {
+    pub(crate) fn scores(&self) -> Scores {
+        let mut lessons = Vec::new();
+        for (card, status) in self.lessons_with_status().filter(|(card, _)| course::is_on_route(&card.id)) {
+            let score = self.lessons.get(&card.id).map(|record| Score::of_lesson(card, record));
+            lessons.push(LessonScore { card, status, score: score.unwrap_or_default() });
+        }
+        Scores(lessons)
+    }
+}
