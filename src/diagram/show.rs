@@ -87,7 +87,7 @@ impl Show {
 
         let mut fields = Vec::new();
         for field in &self.fields {
-            fields.extend(drawn_fields(other_run.profile).find(|other| other.word == field.word));
+            fields.extend(counterpart(field, other_run.profile));
         }
         Show { nodes, fields, ..*self }
     }
@@ -130,6 +130,15 @@ impl Show {
 
     fn has_table(&self) -> bool {
         self.at(PictureSlot::Table).next().is_some()
+    }
+}
+
+/// The field of another protocol that has the same name. Paxos has no log, and shows its accepted values instead.
+fn counterpart(field: &Field, profile: &'static Profile) -> Option<&'static Field> {
+    let named = |word| drawn_fields(profile).find(|other| other.word == word);
+    match named(field.word) {
+        None if field.word == "log" => named("accepted"),
+        same_name => same_name,
     }
 }
 
