@@ -111,3 +111,21 @@ fn each_card_agrees_with_its_lesson() {
     }
     assert!(places.is_sorted(), "{places:?}");
 }
+
+/// Otherwise each solved case would rule out a suspect of the later ones.
+#[test]
+fn no_two_mysteries_share_a_suspect() {
+    let mut suspects = std::collections::BTreeSet::new();
+    for card in library::library().iter().filter(|card| card.id.starts_with("mystery-")) {
+        let lesson = synod::lesson::lesson(&card.id).unwrap();
+        let question = lesson.task("name-it").unwrap();
+        let mut runner = Runner::new(lesson, Language::En).unwrap();
+        runner.go_to(question);
+
+        for option in runner.options() {
+            let suspect = plain(&option).concat();
+            assert!(suspects.insert(suspect.clone()), "{}: {suspect}", card.id);
+        }
+    }
+    assert_eq!(suspects.len(), 6 * 4);
+}
