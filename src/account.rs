@@ -28,7 +28,6 @@ mod scene;
 mod sentence;
 mod statement;
 
-#[cfg(feature = "screen")]
 pub(crate) use explanation::Explanation;
 pub(crate) use idle::is_idle;
 pub(crate) use scene::{AccountReader, Scene};

@@ -16,6 +16,7 @@ use super::statement::Detail;
 use super::{Account, AccountReader, Form, Narrator, Scene, Sentence, Statement, Weight, event, is_idle};
 use crate::history::History;
 use crate::history::timeline::Timeline;
+use crate::i18n::MessageCatalog;
 use crate::model::{Event, NodeId, NodeSet, UiText};
 use std::cmp::Reverse;
 
@@ -98,6 +99,20 @@ impl Explanation {
         chosen.extend(candidates.in_priority_order(MAX_SENTENCES - chosen.len()));
         chosen.truncate(MAX_SENTENCES);
         Explanation::in_order_of_events(&chosen, main, has_violation)
+    }
+
+    /// The whole text, followed by ever shorter versions for where space is short.
+    pub fn versions(&self, catalog: &MessageCatalog) -> Vec<String> {
+        let without = |omitted: Option<usize>| {
+            let kept = self.sentences.iter().enumerate().filter(|(index, _)| Some(*index) != omitted);
+            catalog.join_sentences(kept.map(|(_, sentence)| sentence.render(catalog)))
+        };
+        let outcomes = self.sentences.get(self.outcome).into_iter().chain(&self.gist);
+
+        let mut versions = vec![without(None), without(self.dispensable)];
+        versions.extend(outcomes.map(|outcome| outcome.render(catalog)));
+        versions.dedup();
+        versions
     }
 
     /// Arranges sentences that are listed by importance, beginning with the outcome.

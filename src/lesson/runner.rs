@@ -17,6 +17,7 @@ use super::format::{Lesson, Task, TaskKind};
 use super::mission::MissionProgress;
 use super::playthrough::{Attempt, Checkpoint, PlayedTask, Playthrough};
 use super::{file::Fault, library, markup, record::LessonRecord};
+use crate::account::Account;
 use crate::diagram::board::sizes::Reserve;
 use crate::history::{History, MomentId};
 use crate::i18n::Language;
@@ -28,6 +29,7 @@ use std::sync::{Arc, OnceLock};
 mod background_work;
 mod board;
 mod displayed_state;
+mod exam;
 mod guidance;
 mod hints;
 mod items;
@@ -35,7 +37,9 @@ mod layout;
 mod learner_run;
 mod mission;
 mod page_text;
+mod replay;
 mod reveal;
+mod saved_mission;
 mod screen_reader;
 
 pub use layout::{LONGEST, PageLayout, ROOMY};
@@ -57,7 +61,7 @@ pub enum Page {
     Answer,
     /// The exam question, to be answered aloud or silently.
     Exam,
-    /// The model answer and the next lesson.
+    /// The next lesson, after the model answer if the exam question was asked.
     End,
 }
 
@@ -94,6 +98,8 @@ struct TaskProgress {
     guidance: Option<guidance::Guidance>,
     /// Whether the learner has asked to see the solution of the exercise.
     shows_solution: bool,
+    /// The last step, if the task [replays](replay) the learner's moves.
+    replay_end: Option<Account>,
 }
 
 /// Leads a learner through the pages of a lesson.
@@ -109,6 +115,7 @@ pub struct Runner {
     playthrough: Playthrough,
     task_index: usize,
     page: Page,
+    exam_place: exam::ExamPlace,
     /// The progress in each task.
     progress: Vec<TaskProgress>,
     /// The part of the progress that is saved.
@@ -149,6 +156,7 @@ impl Runner {
             playthrough,
             task_index: 0,
             page: Page::Text,
+            exam_place: exam::ExamPlace::OnPath,
             progress: lesson.tasks.iter().map(|_| TaskProgress::default()).collect(),
             record: LessonRecord::default(),
             searches: BTreeMap::new(),
@@ -274,7 +282,7 @@ impl Runner {
         if task.kind == TaskKind::Predict || !task.conclusion().is_empty() {
             pages.push(Page::Answer);
         }
-        if self.is_last_task() && self.lesson.exam().is_some() {
+        if self.is_last_task() && self.asked_exam().is_some() {
             pages.push(Page::Exam);
         }
         pages
@@ -308,6 +316,11 @@ impl Runner {
 
     /// Goes back by one beat, page or task, as it was left. Returns false at the start.
     pub fn back(&mut self) -> bool {
+        if self.page == Page::Exam && self.exam_place == exam::ExamPlace::Opened {
+            self.leave_out_exam();
+            return true;
+        }
+
         let pages = self.pages();
         match pages.iter().position(|page| *page == self.page) {
             Some(0) if self.task_index == 0 => return false,
@@ -341,17 +354,17 @@ impl Runner {
         matches!(self.page, Page::Exam | Page::End)
     }
 
-    /// Whether the current page is the exam question or its answer.
+    /// Whether the current page is the exam question, its answer, or the page that offers them.
     fn is_exam_page(&self) -> bool {
         self.lesson.exam().is_some() && self.is_past_tasks()
     }
 
-    /// An id for the page's layout. The pages of a task share one; the exam question and its answer each have their
-    /// own.
+    /// An id for the page's layout. The pages of a task share one; each exam page has its own.
     pub(crate) fn scene(&self) -> usize {
         let has_exam = self.lesson.exam().is_some();
         match self.page {
             Page::Exam if has_exam => self.task_index + 1,
+            Page::End if self.offers_exam() => self.task_index + 3,
             Page::End if has_exam => self.task_index + 2,
             _ => self.task_index,
         }
@@ -376,6 +389,7 @@ impl Runner {
     /// Starts a task, or returns to it as it was left.
     fn enter(&mut self, task: usize) {
         self.task_index = task;
+        self.prepare_replay();
         self.progress_mut().shows_solution = false;
         self.page = self.pages()[0];
 

@@ -1,9 +1,10 @@
 //! Whether a learner can still solve an exercise, and how.
 //!
 //! A *way* is a list of events that leads from the learner's state to the task's conditions. [`assess`] looks for one
-//! with the [`moves`] that the task offers. If the [`finder`] has none, it goes back through the learner's moves to the
-//! last state that has a way. A way counts only after it has been played, and a task counts as impossible only with
-//! a proof. Anything else is reported as a search that found nothing.
+//! with the [`moves`] that the task offers, and then with the learner's other keys. If the [`finder`] has none, it goes
+//! back through the learner's moves to the last state that has a way. A way counts only after it has been played, and
+//! the task's own moves count as insufficient only with a proof. Anything else is reported as a search that found
+//! nothing.
 
 use super::format::{Lesson, Task};
 use crate::history::Moment;
@@ -47,7 +48,7 @@ pub(crate) enum Assessment {
 pub(crate) struct Loss {
     /// The learner's moves, up to and including the one that lost the task.
     pub moves: Vec<Event>,
-    /// Whether it is established that there is no way. Otherwise a bounded search found none.
+    /// Whether it is established that the task's moves have no way. Otherwise a bounded search found none.
     pub is_proved: bool,
 }
 

@@ -50,6 +50,23 @@ fn a_lesson_is_reported_in_sentences_and_a_line_for_each_server_that_changed() {
 }
 
 #[test]
+fn an_exercise_shows_par_explains_moves_and_starts_over() {
+    let input = "timeout n1\nrewind\ntimeout n1\ntimeout n2\ntimeout n3\n";
+    let done = synod("en", &["learn", "golf-three-candidates", "--plain", "--task", "goal"], input);
+    assert_in_order(
+        &done.out,
+        &["Events: 0 (par: 3)", "starts an election", "back at the start", "Solved in 3"],
+    );
+}
+
+#[test]
+fn a_script_gets_the_exam_question_without_a_line_for_it() {
+    let done =
+        synod("en", &["learn", "one-server", "--plain", "--task", "you-decide"], "hint\nhint\nhint\n1\n");
+    assert_in_order(&done.out, &["Answer this exam question", "Lesson complete"]);
+}
+
+#[test]
 fn the_input_may_end_early() {
     for input in ["", "crash n3\n", "quit\n"] {
         let done = synod("en", &["learn", "kill-a-leader", "--plain", "--task", "successor"], input);

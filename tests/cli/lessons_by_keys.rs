@@ -24,7 +24,7 @@ fn press(terminal: &mut Terminal, key: &str) {
 /// The doubling command in the message list; in the diagram, only one space precedes it.
 const DOUBLES: &str = "  ×2";
 
-fn play(language: &str, [go_on, compare, choose, answer, deliver, end]: [&str; 6]) {
+fn play(language: &str, [go_on, choose, answer, deliver, end]: [&str; 5]) {
     let state = folder();
     let mut terminal = Terminal::start(state.path(), &["--lang", language], &[]);
     terminal.see(if language == "en" { "Start the course" } else { "开始" });
@@ -36,7 +36,7 @@ fn play(language: &str, [go_on, compare, choose, answer, deliver, end]: [&str; 6
         let foot = foot(&terminal);
         keys += 1;
         assert!(keys < 60, "it never ends:\n{}", terminal.text());
-        if [answer, go_on, compare].into_iter().any(|word| foot.contains(word)) {
+        if [answer, go_on].into_iter().any(|word| foot.contains(word)) {
             press(&mut terminal, " ");
         } else if foot.contains(choose) && !foot.contains(deliver) {
             press(&mut terminal, "3");
@@ -70,11 +70,33 @@ fn play(language: &str, [go_on, compare, choose, answer, deliver, end]: [&str; 6
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_first_lesson_is_played_by_a_handful_of_keys_in_english() {
-    play("en", ["continue", "model answer", "select", "answer", "H hint", "Stop for now"]);
+    play("en", ["continue", "select", "answer", "H hint", "Stop for now"]);
 }
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_first_lesson_is_played_by_a_handful_of_keys_in_chinese() {
-    play("zh", ["继续", "参考答案", "选择", "作答", "H 提示", "先学到这里"]);
+    play("zh", ["继续", "选择", "作答", "H 提示", "先学到这里"]);
+}
+
+#[test]
+fn plain_text_on_a_terminal_asks_the_exam_question_only_on_request() {
+    for (reply, is_asked) in [("\r", false), ("exam\r\r", true)] {
+        let state = folder();
+        let arguments = ["learn", "one-server", "--plain", "--task", "you-decide"];
+        let mut terminal = Terminal::start(state.path(), &arguments, &[]);
+        terminal.see("Your turn.");
+        terminal.press("hint\rhint\rhint\r");
+
+        for pages_read in 0.. {
+            terminal
+                .wait("a prompt", |terminal| terminal.written().matches("Press enter").count() > pages_read);
+            if terminal.written().contains("type `exam`") {
+                break;
+            }
+            terminal.press(ENTER);
+        }
+        terminal.get(reply, "Lesson complete");
+        assert_eq!(terminal.written().contains("in your own words"), is_asked);
+    }
 }

@@ -8,6 +8,7 @@ use super::{Page, Runner};
 use crate::diagram::contents::ShownMessage;
 use crate::history::Moment;
 use crate::lesson::markup::{Block, Span, Style};
+use crate::lesson::way::moves::key_verb;
 use crate::lesson::way::{Assessment, Exercise, Loss, assess};
 use crate::model::{Event, UiText, labels};
 use crate::search::Background;
@@ -184,14 +185,14 @@ impl Runner {
         Some(vec![Block::of_spans(vec![Span::plain(before), key, Span::plain(after)])])
     }
 
-    /// Whether the learner can ask for the next move: they have not done so yet, and the exercise is not lost.
+    /// Whether the learner can ask for the next move: they have moved, have not asked since, and have not lost.
     pub(super) fn offers_next_move(&self) -> bool {
         let guidance = self.progress().guidance.as_ref();
-        guidance.is_some_and(|guidance| !guidance.wants_hint) && self.loss().is_none()
+        self.is_guided() && guidance.is_some_and(|guidance| !guidance.wants_hint) && self.loss().is_none()
     }
 
-    /// Whether hints start from the learner's state. Before the first move, the author's hints apply instead.
-    pub(super) fn is_guided(&self) -> bool {
+    /// Whether the learner has made moves that a hint can start from.
+    fn is_guided(&self) -> bool {
         self.progress().guidance.as_ref().is_some_and(|guidance| !guidance.assessed_moves.is_empty())
     }
 
@@ -217,6 +218,21 @@ impl Runner {
         remaining_moves.first()
     }
 
+    /// Whether a way that was found from the learner's state has a move with this verb. After a mistake, that can be a move
+    /// which the author's solution lacks.
+    pub(crate) fn way_needs(&self, verb: &str) -> bool {
+        let Some(guidance) = &self.progress().guidance else { return false };
+
+        // The author's events include drops that need no key, because those messages could not arrive.
+        let is_authors = guidance.known_solution == guidance.exercise.solution;
+        if is_authors || !self.is_guided() || guidance.loss.is_some() {
+            return false;
+        }
+
+        let mut remaining_moves = guidance.known_solution.iter().skip(guidance.assessed_moves.len());
+        remaining_moves.any(|event| key_verb(event) == Some(verb))
+    }
+
     /// The hint that names the next move, if the learner has asked for it.
     pub(super) fn next_move_hint(&self) -> Option<String> {
         let catalog = self.language.catalog();
@@ -232,6 +248,7 @@ impl Runner {
         let text = match event {
             Event::Crash(node) => UiText::plain("way.crash").with("node", *node),
             Event::Restart(node) => UiText::plain("way.restart").with("node", *node),
+            Event::Heal(None) => UiText::plain("way.heal"),
             Event::Fire(node, timer, None) => {
                 let is_heartbeat = timer.beats;
                 let key = if is_heartbeat { "way.heartbeat" } else { "way.time-out" };

@@ -1,8 +1,7 @@
 //! The hints of an exercise, and its solution.
 //!
-//! Before the first move, the learner gets the author's hints, one after another. After it, a hint names the next move
-//! from the learner's own state, which [`guidance`](super::guidance) finds. When no hint is left, the solution is
-//! shown.
+//! The author's hints come first, one after another. A learner who has moved, and has not lost, then gets the next move
+//! from their own state, which [`guidance`](super::guidance) finds. When no hint is left, the solution is shown.
 
 use super::{Page, Runner};
 use crate::lesson::markup::{Block, paragraph};
@@ -21,14 +20,13 @@ impl Runner {
             return true;
         }
 
-        let hints_seen = if self.is_guided() {
-            self.ask_for_next_move();
-            // The count also selects one of the author's hints, so all hints for single moves together count as one.
-            self.hints_seen().max(1)
+        if self.has_written_hint() {
+            self.set_hints_seen(self.hints_seen() + 1);
         } else {
-            self.hints_seen() + 1
-        };
-        self.set_hints_seen(hints_seen);
+            self.ask_for_next_move();
+            // The record must show that a hint was used, even if the author wrote none.
+            self.set_hints_seen(self.hints_seen().max(1));
+        }
         true
     }
 
@@ -37,9 +35,10 @@ impl Runner {
         if self.is_mission() {
             return self.has_goal_hint();
         }
-        if self.is_guided() {
-            return self.offers_next_move();
-        }
+        !self.is_solved() && (self.has_written_hint() || self.offers_next_move())
+    }
+
+    fn has_written_hint(&self) -> bool {
         let hint_count = self.task().hints.get(self.language).map_or(0, Vec::len);
         self.hints_seen() < hint_count
     }
@@ -75,7 +74,7 @@ impl Runner {
             return Some(paragraph(hint));
         }
         // The author's hints are for the start. They may contradict a plan from the learner's own state.
-        if self.is_solved() || self.has_hinted_move() {
+        if (self.is_solved() && !self.is_measuring_layout) || self.has_hinted_move() {
             return None;
         }
         self.every_hint().into_iter().take(self.hints_seen()).next_back()

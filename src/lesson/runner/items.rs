@@ -51,15 +51,8 @@ impl Runner {
         items
     }
 
-    /// The instructions of an exercise, the conditions to reach, the number of moves and the newest hint.
+    /// The instructions of an exercise, the conditions to reach, the number of moves, the newest hint and the result.
     fn exercise_items(&self) -> Vec<SheetItem> {
-        // Once the exercise is lost, a notice takes the rows of the instructions and the hint, which no longer apply.
-        if let Some(notice) = self.loss_notice() {
-            let mut items = self.condition_items();
-            items.push(SheetItem::new(Tone::Keep, notice));
-            return items;
-        }
-
         let mut items = self.task_items();
         items.extend(self.condition_items());
         if let Some(event_count) = self.counted() {
@@ -68,7 +61,17 @@ impl Runner {
         if let Some(hint) = self.newest_hint() {
             items.push(SheetItem::new(Tone::Hint, hint).keyed("?", Click::None));
         }
+        items.extend(self.result_item());
         items
+    }
+
+    /// Says that the exercise is solved, or that it is lost.
+    fn result_item(&self) -> Option<SheetItem> {
+        if self.is_solved() && !self.is_measuring_layout {
+            let text = self.language.catalog().get("story.solved");
+            return Some(SheetItem::plain(Tone::Right, text).keyed("-", Click::None));
+        }
+        self.loss_notice().map(|notice| SheetItem::new(Tone::Keep, notice))
     }
 
     /// The title and the goals of a mission. A hint takes the place of its introduction.
@@ -172,6 +175,11 @@ impl Runner {
             }
             let next_button = SheetItem::plain(SELECTED_BUTTON, next.announcement(catalog));
             items.push(next_button.keyed("space", Click::Next));
+        }
+
+        if self.offers_exam() {
+            let exam_button = SheetItem::plain(UNSELECTED_BUTTON, catalog.get("story.try-exam"));
+            items.push(exam_button.keyed("e", Click::Exam));
         }
 
         let leave_button = SheetItem::plain(UNSELECTED_BUTTON, catalog.get("diagram.enough"));

@@ -3,7 +3,8 @@
 //! The run is checked against the task's conditions after every change. Some goals also count the events, and compare
 //! the learner's solution with the *par*, which is the length of the best known one.
 
-use super::{Page, Runner};
+use super::{Page, Runner, TaskProgress};
+use crate::account::Explanation;
 use crate::lesson::playthrough::Attempt;
 use crate::lesson::{format::Goal, markup::Block, record::LessonRecord};
 use crate::model::{Facts, UiText};
@@ -106,6 +107,25 @@ impl Runner {
         self.change(|run| run.run(ScriptCommand::Back(1), &mut |_| {})).is_ok()
     }
 
+    /// Whether the page belongs to an exercise in which the learner has moved. A mission is rewound in the lab.
+    pub(crate) fn can_start_over(&self) -> bool {
+        let has_moved = self.turn().is_some_and(|turn| turn.attempt.events() > 0);
+        has_moved && !self.lesson.is_mission(self.task_index) && !self.is_past_tasks()
+    }
+
+    /// Gives the learner a new run from the start of the exercise. The hints that were seen and the best score stay.
+    pub(crate) fn start_over(&mut self) {
+        *self.progress_mut() = TaskProgress::default();
+        self.enter(self.task_index);
+    }
+
+    /// Explains up to this many of the learner's last moves together, as the lab does.
+    pub(crate) fn explain_moves(&self, count: u64) -> Option<Explanation> {
+        let turn = self.current_turn()?;
+        let own_moves = count.min(turn.attempt.events());
+        Explanation::of_last_steps(turn.run.history(), own_moves as usize)
+    }
+
     /// The goal, if its events are counted.
     fn scored_goal(&self) -> Option<&Goal> {
         let goal = self.task().goal.as_ref()?;
@@ -113,12 +133,13 @@ impl Runner {
         if counts_events { Some(goal) } else { None }
     }
 
-    /// The number of events in this turn, and the best one so far, if they are counted.
+    /// The number of events in this turn, the par and the best score so far, if they are counted.
     pub fn counted(&self) -> Option<UiText> {
-        self.scored_goal()?;
+        let par = self.scored_goal()?.par.as_ref().map(|par| *par.get_ref());
         let turn = self.current_turn()?;
         let key = if self.record.best.is_some() { "lesson.events-best" } else { "lesson.events" };
-        Some(UiText::plain(key).with("count", turn.attempt.events()).with("best", self.record.best))
+        let text = UiText::plain(key).with("count", turn.attempt.events());
+        Some(text.with("par", par).with("best", self.record.best))
     }
 
     /// How the learner's solution compares with the best one, if events are counted.
@@ -199,6 +220,7 @@ impl Runner {
     /// options that no longer exist are ignored.
     pub fn resume(&mut self, record: &LessonRecord) {
         self.record.best = record.best;
+        self.resume_missions(record);
         if record.finished {
             return;
         }

@@ -129,6 +129,9 @@ impl Runner {
 
     /// The explanation of the beat with this index.
     pub(super) fn beat_text(&self, beat: usize) -> Vec<Block> {
+        if let Some(caption) = self.replay_caption() {
+            return caption;
+        }
         self.fill(self.task().beats[beat].explanation(), &self.played().after_beats()[beat].facts)
     }
 
@@ -197,7 +200,7 @@ impl Runner {
             }
             Page::Exam => Vec::new(),
             Page::End => {
-                let answer = self.lesson.exam().into_iter().flat_map(|exam| &exam.answer);
+                let answer = self.asked_exam().into_iter().flat_map(|exam| &exam.answer);
                 answer.map(|sentence| &sentence.text).collect()
             }
         }
@@ -216,7 +219,7 @@ impl Runner {
         let Some(index) = self.task_index.checked_sub(1) else { return Vec::new() };
         let previous = &self.lesson.tasks[index];
         match previous.beats.last() {
-            Some(beat) if previous.kind == TaskKind::Read => {
+            Some(beat) if previous.kind == TaskKind::Read && self.progress[index].replay_end.is_none() => {
                 self.fill(beat.explanation(), &self.playthrough.played_tasks()[index].end().facts)
             }
             _ => Vec::new(),
@@ -225,7 +228,7 @@ impl Runner {
 
     /// The exam question, or the answer on the page after it.
     pub(crate) fn exam(&self) -> Vec<(Tone, Vec<Block>)> {
-        let Some(exam) = self.lesson.exam() else { return Vec::new() };
+        let Some(exam) = self.asked_exam() else { return Vec::new() };
         let question = exam.question(self.language);
         if self.page == Page::Exam {
             let lead = paragraph(self.language.catalog().get("exam.lead"));

@@ -15,6 +15,8 @@ use crate::sim::script::resolve::{event_of, line_of};
 use crate::sim::tasks::pause;
 use std::sync::Arc;
 
+mod recovery;
+
 /// The number of commands that trying the known solutions may take, and that shortening a way may take.
 const MAX_COMMANDS: usize = 4_000;
 /// The number of deliveries after which a cluster is assumed never to settle.
@@ -138,18 +140,13 @@ impl<'a> Finder<'a> {
         }
 
         let from = &*attempt.sim;
-        let nodes_stay_down = self.moves.are_all_searched() && !self.moves.has("restart");
-        if nodes_stay_down && self.exercise.needs_restart(&from.facts()) {
-            return Finding::Impossible;
-        }
-
         let finding = match self.adapt_solutions(from, &attempt.events).await {
             Some(way) => Finding::Way(way),
             None => self.search(from).await,
         };
         match finding {
             Finding::Way(way) => Finding::Way(self.shortened(from, way).await),
-            other => other,
+            no_way => self.recover(from).await.map_or(no_way, Finding::Way),
         }
     }
 
@@ -192,6 +189,11 @@ impl<'a> Finder<'a> {
 
     /// Runs the model checker: first over all runs if they are finitely many, and then within small bounds.
     async fn search(&self, from: &dyn Simulation) -> Finding {
+        let nodes_stay_down = self.moves.are_all_searched() && !self.moves.has("restart");
+        if nodes_stay_down && self.exercise.needs_restart(&from.facts()) {
+            return Finding::Impossible;
+        }
+
         if let Some(bounds) = self.proof_bounds() {
             let finding = self.explore(from, bounds, MAX_PROOF_STATES).await;
             if finding != Finding::Inconclusive {

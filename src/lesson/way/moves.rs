@@ -5,7 +5,7 @@
 
 use super::Exercise;
 use crate::lesson::format::{Lesson, Task};
-use crate::lesson::playthrough::verb_of;
+use crate::lesson::playthrough::{allows_verb, verb_of};
 use crate::model::{Command, Event, MAX_NODES, NodeId, NodeSet};
 use crate::search::{Bounds, Grain};
 use crate::sim::script::ScriptCommand;
@@ -27,6 +27,12 @@ impl Moves {
         let listed = task.goal.iter().flat_map(|goal| &goal.allow).map(|verb| verb.to_string());
         let verbs = solution_verbs(task).chain(listed).filter(|verb| verb != "expect");
         Moves { verbs: verbs.collect() }
+    }
+
+    /// All moves that the task allows and the model checker knows, whether or not its solution needs them.
+    pub fn allowed_in(task: &Task) -> Moves {
+        let verbs = SEARCHED_VERBS.into_iter().filter(|verb| allows_verb(task, verb));
+        Moves { verbs: verbs.map(String::from).collect() }
     }
 
     pub fn has(&self, verb: &str) -> bool {
@@ -77,6 +83,19 @@ pub(super) fn is_searched(event: &Event) -> bool {
         event,
         Event::Deliver(_) | Event::Drop(_) | Event::Fire(..) | Event::Crash(_) | Event::Restart(_)
     )
+}
+
+/// The verb of the key that causes an event in a lesson, other than a delivery. One key both cuts and heals.
+pub(crate) fn key_verb(event: &Event) -> Option<&'static str> {
+    match event {
+        Event::Drop(_) => Some("drop"),
+        Event::Fire(..) => Some("fire"),
+        Event::Crash(_) => Some("crash"),
+        Event::Restart(_) => Some("restart"),
+        Event::Request(..) => Some("request"),
+        Event::Heal(None) => Some("cut"),
+        _ => None,
+    }
 }
 
 /// The first word of each command of a task's solution.

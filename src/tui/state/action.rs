@@ -51,6 +51,10 @@ pub enum UiCommand {
     Do(&'static str),
     /// Take back the learner's last move in a lesson.
     Undo,
+    /// Start the exercise over.
+    Rewind,
+    /// Open the lesson's exam question.
+    Exam,
     /// Go back to the previous beat or page.
     Back,
     SkipPage,

@@ -6,7 +6,7 @@
 //! diagram.
 
 use super::board::Scene;
-use super::{Painter, below, board, chart, cut, position_text, sheet, to_rect, width};
+use super::{Painter, below, board, chart, cut, sheet, to_rect, width};
 use crate::diagram::Diagram;
 use crate::diagram::areas::Area;
 use crate::diagram::board::layout::{BoardLayout, Fit, NetworkStyle};
@@ -14,10 +14,10 @@ use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::wrap_looks;
 use crate::lesson::article::MARK;
 use crate::lesson::markup::Block;
-use crate::lesson::runner::TaskLayout;
-use crate::lesson::sheet::{Tone, lay_out};
+use crate::lesson::runner::{Page, Runner, TaskLayout};
+use crate::lesson::sheet::{Compactness, SheetItem, Tone, lay_out};
 use crate::tui::state::LessonScreen;
-use crate::tui::state::lesson::{CachedLayout, page_items};
+use crate::tui::state::lesson::{CachedLayout, least_rows, page_items};
 use ratatui::layout::Rect;
 
 /// The catalog keys for the names of two runs that are compared.
@@ -29,18 +29,41 @@ const TEXT_MARGIN_ROWS: u16 = 2;
 /// The number of revealed characters for a caption that is shown in full.
 const ALL_CHARACTERS: usize = usize::MAX;
 
-/// Computes the layout of the current task for a screen of this size, if it is missing.
+/// Computes the layout of the current task for a screen of this size, if it is missing. While an exercise has more to
+/// say than it has rows for, as after a loss, the diagram gives up the difference.
 pub fn update_layout(screen: &mut LessonScreen, size: (u16, u16)) {
-    let task_index = screen.runner.scene();
-    let key = (task_index, size, screen.runner.language);
-    if screen
-        .cached_layout
-        .as_ref()
-        .is_none_or(|cached| cached.key != key || !cached.scope.includes(&screen.runner))
-    {
-        let TaskLayout { page, boards, scope } = screen.runner.task_layout(size, &page_items);
-        screen.cached_layout = Some(CachedLayout { key, layout: page, boards, scope });
+    let language = screen.runner.language;
+    let key = (screen.runner.scene(), size, language);
+    let mut versions = if screen.has_acted() { screen.versions(language.catalog()) } else { Vec::new() };
+    let turn_items = versions.pop().unwrap_or_default();
+    let needed_rows = |cached: &CachedLayout| least_rows(&turn_items, &cached.layout);
+
+    let current = screen.cached_layout.take().filter(|cached| {
+        let suits_text = cached.stretched_for.is_none_or(|rows| rows == needed_rows(cached));
+        cached.key == key && cached.scope.includes(&screen.runner) && suits_text
+    });
+    let mut cached = current.unwrap_or_else(|| new_layout(&mut screen.runner, size, &page_items));
+
+    // On a screen that is too small anyway, the text scrolls instead.
+    let can_stretch = cached.stretched_for.is_none() && cached.layout.overflow_rows() == 0;
+    if can_stretch && needed_rows(&cached) > cached.layout.words.rows.into() {
+        cached = new_layout(&mut screen.runner, size, &|runner| match runner.position().page {
+            Page::Turn => turn_items.clone(),
+            _ => page_items(runner),
+        });
+        cached.stretched_for = Some(needed_rows(&cached));
     }
+    screen.cached_layout = Some(cached);
+}
+
+fn new_layout(
+    runner: &mut Runner,
+    size: (u16, u16),
+    items: &dyn Fn(&Runner) -> Vec<SheetItem>,
+) -> CachedLayout {
+    let key = (runner.scene(), size, runner.language);
+    let TaskLayout { page, boards, scope } = runner.task_layout(size, items);
+    CachedLayout { key, layout: page, boards, scope, stretched_for: None }
 }
 
 /// Draws the title, the diagram, and the caption or the text.
@@ -97,7 +120,6 @@ fn draw_text(
     let theme = painter.theme;
     let layout = &cached.layout;
     let usual_area = to_rect(layout.words);
-    let compactness = layout.air;
 
     // Lanes are a list of the messages already, so the text names only the selected one.
     let mut items = screen.items(painter.catalog);
@@ -108,7 +130,13 @@ fn draw_text(
     {
         items.retain(|item| item.tone != Tone::Message(false));
     }
-    let lines = lay_out(&items, usual_area.width.into(), compactness, usual_area.height.into());
+
+    let lines_at =
+        |compactness| lay_out(&items, usual_area.width.into(), compactness, usual_area.height.into());
+    let mut lines = lines_at(layout.air);
+    if screen.has_acted() && lines.len() > usual_area.height.into() {
+        lines = lines_at(layout.air.max(Compactness::NO_EMPTY_ROWS));
+    }
 
     // An explanation on request may grow upward over the diagram. Other text is scrolled.
     let max_height = if screen.why.is_some() {
@@ -147,13 +175,12 @@ fn draw_text(
 fn draw_title(painter: &mut Painter<'_>, area: Rect, screen: &LessonScreen) {
     let theme = painter.theme;
     let catalog = painter.catalog;
-    let position = screen.runner.position();
-    let progress = position_text(position.task + 1, position.tasks, catalog);
+    let (title, progress) = screen.header(catalog);
     let progress_x = area.right().saturating_sub(width(&progress) as u16 + 1);
     let note = if screen.rewound { format!("↶ {}   ", catalog.get("story.back")) } else { String::new() };
 
     let room = usize::from(progress_x).saturating_sub(TITLE_GAP + width(&note));
-    let title = cut(&screen.runner.title(), room, theme.glyphs.more);
+    let title = cut(&title, room, theme.glyphs.more);
     let title_end = painter.put(area, (1, area.y), &title, theme.dim);
 
     if usize::from(title_end) + TITLE_GAP + width(&note) <= usize::from(progress_x) {

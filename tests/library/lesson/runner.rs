@@ -188,7 +188,7 @@ fn a_goal_counts_events_and_checks_what_to_avoid() {
 }
 
 #[test]
-fn golf_shows_par_once_solved_and_keeps_the_best_score() {
+fn golf_compares_with_par_once_solved_and_keeps_the_best_score() {
     let golf = STORY.replace("par = 1", "par = 1\ngolf = true\nso.en = \"Why\"");
     let begin = || Runner::new(Arc::new(Lesson::read(golf.as_bytes()).unwrap()), Language::En).unwrap();
     let mut runner = begin();

@@ -310,8 +310,6 @@ fn the_first_lesson_takes_three_minutes_at_reading_speed() {
             let story = state.screens.lesson_mut().unwrap();
             if story.is_question() {
                 press(&mut state, "3 ");
-            } else if story.page() == Page::Exam {
-                press(&mut state, " ");
             } else if story.page() == Page::Turn {
                 story.runner.show_solution();
                 update::lesson::enter_page(story, false);

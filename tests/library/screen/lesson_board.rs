@@ -46,10 +46,10 @@ fn logs_are_aligned_by_index() {
     for size in [NORMAL, WIDE] {
         let seen = text("raft-commit", "two-down", " ", size);
         let (first, second) = (columns_of(&seen, "index 1")[0], columns_of(&seen, "index 2")[0]);
-        assert_eq!(columns_of(&seen, "t1 +20"), [first; 5], "{seen}");
+        assert_eq!(columns_of(&seen, "t1 +20"), [first; 3], "{seen}");
         // The map, above the table or beside it, has a message with the second entry.
         let table = seen.lines().filter(|row| row.contains("t1 +20")).collect::<Vec<_>>().join("\n");
-        assert_eq!(columns_of(&table, "t1 +50"), [second; 3], "{seen}");
+        assert_eq!(columns_of(&table, "t1 +50"), [second; 2], "{seen}");
     }
 }
 
@@ -86,7 +86,7 @@ fn the_board_of_a_paxos_lesson_has_the_same_area_in_every_task() {
 fn a_legend_without_room_is_not_drawn_over_the_table() {
     // The Chinese model answer leaves just enough rows for the table.
     let last = lesson("paxos-adopt").unwrap().task("rule").unwrap();
-    let seen = screen(&mut learn("paxos-adopt", last, "  ", Language::Zh), NORMAL).join("\n");
+    let seen = screen(&mut learn("paxos-adopt", last, " e ", Language::Zh), NORMAL).join("\n");
     let headings = seen.lines().find(|row| row.contains("1.n1")).unwrap();
     assert!(!headings.contains(['<', '=']), "{seen}");
 }
@@ -222,7 +222,7 @@ fn the_table_agrees_with_the_map_in_every_frame() {
         totals.push(entries);
     }
     totals.dedup();
-    assert_eq!(totals, [6, 7, 8]);
+    assert_eq!(totals, [4, 5]);
 }
 
 #[test]

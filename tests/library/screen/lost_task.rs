@@ -6,7 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 use synod::i18n::Language;
 use synod::lesson::format::TaskKind;
-use synod::lesson::{Lesson, course, lesson};
+use synod::lesson::markup::plain;
+use synod::lesson::{Lesson, Page, course, lesson};
 use synod::tui::state::{LessonScreen, State};
 use synod::tui::update;
 
@@ -15,20 +16,20 @@ const UNPROVED: &str = "A search finds no way to the goal. If there is none, the
 const OFFER: &str = "Press ← to go back to before that move.";
 const HINT: &str = "Your next move could be to ";
 
-fn open(id: &str, task: &str) -> State {
+pub fn open(id: &str, task: &str) -> State {
     learn(id, lesson(id).unwrap().task(task).unwrap(), "", Language::En)
 }
 
-fn page(state: &State) -> &LessonScreen {
+pub fn page(state: &State) -> &LessonScreen {
     state.screens.lesson().unwrap()
 }
 
-fn moves(state: &State) -> u64 {
+pub fn moves(state: &State) -> u64 {
     page(state).runner.turn().unwrap().attempt.events()
 }
 
 /// Presses keys and waits for the background work. Returns the words of an 80x24 screen on one line.
-fn after(state: &mut State, keys: &str) -> String {
+pub fn after(state: &mut State, keys: &str) -> String {
     press(state, keys);
     while update::lesson::wake_in(page(state)).is_some() {
         std::thread::sleep(Duration::from_millis(2));
@@ -38,10 +39,12 @@ fn after(state: &mut State, keys: &str) -> String {
     rows.split_whitespace().filter(|word| *word != "┃").collect::<Vec<_>>().join(" ")
 }
 
-/// The screen with a hint. If it already has one, the key would show the solution.
+/// The screen with the last hint, after which the key would show the solution.
 fn hint(state: &mut State) -> String {
-    let keys = if page(state).runner.has_hint() { "H" } else { "" };
-    after(state, keys)
+    while page(state).runner.has_hint() {
+        press(state, "H");
+    }
+    after(state, "")
 }
 
 /// Solves the task with nothing but the hints on the screen.
@@ -62,10 +65,12 @@ fn follow_hints(state: &mut State) {
             Some("restart") => "r",
             Some("make") => "t",
             Some("send") => "c",
+            Some("drop") => "d",
+            Some("heal") => "x",
             _ => panic!("no key for: {hint}"),
         };
         // The hint may be older than the last choice of a node, so the node is taken from its text.
-        if key != " " {
+        if "krtc".contains(key) {
             let (_, from_number) = hint.split_once(" n").unwrap();
             press(state, &from_number[..1]);
         }
@@ -146,11 +151,34 @@ fn the_notice_names_the_losing_move_and_one_key_goes_back_to_before_it() {
     assert_eq!(moves(&state), 0);
 }
 
+/// The manual's lesson, at an added goal that allows these verbs.
+fn goal_allowing(verbs: &str) -> State {
+    let manual = include_str!("../../../docs/lesson-format.md");
+    let example = manual.split("```toml\n").nth(1).unwrap().split("```").next().unwrap();
+    let file = format!(
+        r#"{example}
+[goal]
+text.en = "Elect n2."
+reach = "n2.role == 'leader'"
+solution = ["timeout n2", "settle"]
+allow = [{verbs}]
+par = 4
+"#
+    );
+
+    let lesson = Arc::new(Lesson::read(file.as_bytes()).unwrap());
+    let mut state = State { reduced_motion: true, ..home(Language::En) };
+    update::lesson::open(&mut state, lesson, Some(usize::MAX)).unwrap();
+    state
+}
+
+const WITHOUT_RESTART: &str = r#""fire", "deliver", "settle", "crash""#;
+
 #[test]
 fn a_condition_on_a_node_that_stays_down_is_proved_impossible() {
-    let mut state = open("kill-a-leader", "successor");
-    let text = after(&mut state, "3k5k1t");
-    assert!(text.contains(&format!("{PROVED}kill n5.")), "{text}");
+    let mut state = goal_allowing(WITHOUT_RESTART);
+    let text = after(&mut state, "1k2k3t");
+    assert!(text.contains(&format!("{PROVED}kill n2.")), "{text}");
     after(&mut state, "←");
     assert_eq!(moves(&state), 1);
     follow_hints(&mut state);
@@ -158,10 +186,46 @@ fn a_condition_on_a_node_that_stays_down_is_proved_impossible() {
 
 #[test]
 fn a_search_that_proves_nothing_says_so() {
-    let mut state = open("kill-a-leader", "successor");
-    let text = after(&mut state, "3k1k2k");
-    assert!(text.contains(&format!("{UNPROVED}kill n2. {OFFER}")), "{text}");
+    let text = after(&mut goal_allowing(WITHOUT_RESTART), "1k3k");
+    assert!(text.contains(&format!("{UNPROVED}kill n3. {OFFER}")), "{text}");
     assert!(!text.contains("Act on a node"), "{text}");
+}
+
+#[test]
+fn a_mistake_that_another_key_makes_up_for_is_no_loss() {
+    for (id, task, keys) in [
+        ("kill-a-leader", "successor", "5k"),
+        ("kill-a-leader", "successor", "3k1k2k"),
+        ("paxos-adopt", "ask-others", " ↓ "),
+    ] {
+        let mut state = open(id, task);
+        let text = after(&mut state, keys);
+        assert!(!text.contains(OFFER), "{text}");
+        follow_hints(&mut state);
+    }
+}
+
+#[test]
+fn the_key_that_recovers_is_in_the_footer_and_has_a_button() {
+    let mut state = open("kill-a-leader", "successor");
+    let text = after(&mut state, "5k5");
+    assert!(text.contains("r restart"), "{text}");
+    crate::screen::touch::tap(&mut state, &["restart"]);
+    assert_eq!(moves(&state), 2);
+}
+
+#[test]
+fn a_lost_task_keeps_its_instructions_and_gives_its_hints_before_the_solution() {
+    let mut state = open("one-server", "you-decide");
+    after(&mut state, " ");
+    for written in page(&state).runner.every_hint() {
+        let text = after(&mut state, "H");
+        for part in ["You are the network.", &plain(&written).concat(), OFFER, "R rewind"] {
+            assert!(text.contains(part), "no {part} in: {text}");
+        }
+    }
+    press(&mut state, "H");
+    assert_eq!(page(&state).page(), Page::Film(0));
 }
 
 #[test]
@@ -186,13 +250,6 @@ fn a_detour_that_the_author_did_not_foresee_still_has_a_way() {
 }
 
 #[test]
-fn the_wrong_promise_loses_the_paxos_task() {
-    let mut state = open("paxos-adopt", "ask-others");
-    let text = after(&mut state, " ↓ ");
-    assert!(text.contains(PROVED) && text.contains("from n1 to n3"), "{text}");
-}
-
-#[test]
 fn the_last_task_of_raft_is_solved_by_the_keys_that_its_text_suggests() {
     let mut state = open("raft-figure-8", "goal");
     after(&mut state, "1t      2rt          t  ");
@@ -204,8 +261,8 @@ fn the_exam_question_keeps_the_learners_own_run() {
     let mut state = open("raft-figure-8", "goal");
     after(&mut state, "1t      2rt          t  ");
     let own = page(&state).diagram.clone();
-    for _ in 0..3 {
-        press(&mut state, " ");
+    for key in [" ", " ", "e", " "] {
+        press(&mut state, key);
         assert!(page(&state).diagram == own, "{:?}", page(&state).page());
     }
 }
@@ -218,14 +275,9 @@ fn the_first_task_lists_all_its_messages_on_a_small_screen() {
 
 #[test]
 fn a_lesson_from_a_file_gets_the_same_guidance() {
-    let manual = include_str!("../../../docs/lesson-format.md");
-    let example = manual.split("```toml\n").nth(1).unwrap().split("```").next().unwrap();
-    let lesson = Arc::new(Lesson::read(example.as_bytes()).unwrap());
-    let task = lesson.task("elect");
-    let mut state = State { reduced_motion: true, ..home(Language::En) };
-    update::lesson::open(&mut state, lesson, task).unwrap();
-
-    assert!(after(&mut state, "2k").contains(&format!("{PROVED}kill n2.")));
-    after(&mut state, "←2t2t");
-    follow_hints(&mut state);
+    for mistake in ["2k", "2x", "2t2t"] {
+        let mut state = goal_allowing("");
+        assert!(!after(&mut state, mistake).contains(OFFER), "{mistake}");
+        follow_hints(&mut state);
+    }
 }

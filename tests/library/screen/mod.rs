@@ -7,6 +7,7 @@ mod busy_table;
 mod clients;
 mod course;
 mod driving;
+mod exercises;
 mod guidance;
 pub mod harness;
 mod hints;

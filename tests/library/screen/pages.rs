@@ -123,10 +123,12 @@ impl Reading {
             update::lesson::enter_page(self.state.screens.lesson_mut().unwrap(), true);
             self.look();
             let runner = &mut self.state.screens.lesson_mut().unwrap().runner;
-            if runner.position().page == Page::End
-                || runner.advance().is_err()
-                || runner.position().task != task
-            {
+            if runner.position().page == Page::End {
+                runner.open_exam();
+                if runner.position().page == Page::End {
+                    return runner.leave_out_exam();
+                }
+            } else if runner.advance().is_err() || runner.position().task != task {
                 return;
             }
         }

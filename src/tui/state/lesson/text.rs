@@ -1,0 +1,108 @@
+//! The text of the lesson screen: the runner's page and, in an exercise, the explanation of the last move and the
+//! messages that can be delivered.
+
+use super::LessonScreen;
+use crate::i18n::MessageCatalog;
+use crate::lesson::runner::{Page, PageLayout, Runner};
+use crate::lesson::sheet::{Click, Compactness, SheetItem, Tone, UNLIMITED_ROWS, lay_out};
+use crate::session::incidents;
+
+/// The rows that an exercise keeps for the explanation of a move. It shares them with the hint.
+const EXPLANATION_ROWS: usize = 2;
+
+impl LessonScreen {
+    /// The text beside the diagram. During the learner's turn, it ends with the messages that can be delivered.
+    pub fn items(&self, catalog: &MessageCatalog) -> Vec<SheetItem> {
+        if let Some(why) = &self.why {
+            return why.items.clone();
+        }
+
+        let mut versions = self.versions(catalog);
+        let shortest = versions.pop().unwrap_or_default();
+        let mut items = versions.into_iter().find(|items| self.has_room_for(items)).unwrap_or(shortest);
+
+        // The row that the page reserves for a message gives way to the real ones.
+        items.retain(|item| !matches!(item.tone, Tone::Message(_)));
+        if self.awaits_action() {
+            self.list_messages(&mut items, catalog);
+        }
+        items
+    }
+
+    /// The text of the page with each version of the last move's explanation, from the longest to the shortest.
+    pub(crate) fn versions(&self, catalog: &MessageCatalog) -> Vec<Vec<SheetItem>> {
+        let mut items = items_with_sources(&self.runner);
+        if self.awaits_action() {
+            items.push(reserved_row(Tone::Message(true)));
+        }
+        let Some(explanation) = &self.last_move else { return vec![items] };
+
+        // What has happened precedes the hint and the result.
+        let follows = |item: &SheetItem| matches!(item.tone, Tone::Hint | Tone::Keep | Tone::Right);
+        let (before, after) = items.split_at(items.iter().position(follows).unwrap_or(items.len()));
+        let texts = explanation.versions(catalog).into_iter();
+        texts.map(|text| [before, &[SheetItem::plain(Tone::Tell, text)], after].concat()).collect()
+    }
+
+    /// A touch screen has no area for the text, and room for any.
+    fn has_room_for(&self, items: &[SheetItem]) -> bool {
+        let Some(cached) = &self.cached_layout else { return true };
+        let room = usize::from(cached.layout.words.rows);
+        room == 0 || least_rows(items, &cached.layout) <= room
+    }
+
+    /// Adds a row for each message that can be delivered. The senders' terms are named only if they differ.
+    fn list_messages(&self, items: &mut Vec<SheetItem>, catalog: &MessageCatalog) {
+        let first_term = self.deliverable().next().map(|message| &message.from_term);
+        let terms_differ = self.deliverable().any(|message| Some(&message.from_term) != first_term);
+        let selected = self.selected_message().map(|message| message.id);
+
+        for message in self.deliverable() {
+            let mut text = message.description(catalog);
+            if terms_differ && let Some((field, value)) = &message.from_term {
+                text.push_str(&format!("  {} {value}", catalog.get(&format!("field.{field}"))));
+            }
+            let item = SheetItem::plain(Tone::Message(selected == Some(message.id)), text);
+            items.push(item.keyed("space", Click::Message(message.id)));
+        }
+    }
+}
+
+/// The rows that a text takes in a layout, without empty ones.
+pub(crate) fn least_rows(items: &[SheetItem], layout: &PageLayout) -> usize {
+    let compactness = layout.air.max(Compactness::NO_EMPTY_ROWS);
+    lay_out(items, layout.words.columns.into(), compactness, UNLIMITED_ROWS).len()
+}
+
+/// The text of a page as it is laid out. An exercise reserves rows for an explanation and for the selected message.
+pub fn page_items(runner: &Runner) -> Vec<SheetItem> {
+    let mut items = items_with_sources(runner);
+    if runner.position().page != Page::Turn || runner.is_mission() {
+        return items;
+    }
+
+    if items.iter().all(|item| item.tone != Tone::Hint) {
+        items.extend(vec![reserved_row(Tone::Hint); EXPLANATION_ROWS]);
+    }
+    items.push(reserved_row(Tone::Message(true)));
+    items
+}
+
+fn reserved_row(tone: Tone) -> SheetItem {
+    SheetItem::plain(tone, "n1")
+}
+
+fn items_with_sources(runner: &Runner) -> Vec<SheetItem> {
+    let mut items = runner.items();
+
+    // After a real incident, readers may want to know more about it.
+    let is_incident = incidents::script(runner.lesson().id.get_ref()).is_some();
+    if is_incident {
+        let catalog = runner.language.catalog();
+        for source in runner.sources() {
+            let text = catalog.fill("learn.sources", &[("reference", String::from(source).into())]);
+            items.push(SheetItem::plain(Tone::Was, text));
+        }
+    }
+    items
+}

@@ -1,0 +1,121 @@
+//! The learner sees the result of each move of an exercise, can start over, and takes the exam question only by choice.
+
+use crate::common::tier::{in_parallel, sample};
+use crate::screen::lesson::{NORMAL, learn, press, screen};
+use crate::screen::lost_task::{after, moves, open, page};
+use crate::screen::touch::{panel, tap, text};
+use synod::i18n::Language;
+use synod::lesson::format::TaskKind;
+use synod::lesson::library::LessonCard;
+use synod::lesson::markup::plain;
+use synod::lesson::sheet::Tone;
+use synod::lesson::{Page, library};
+use synod::tui::state::State;
+use synod::tui::update::lesson::refresh;
+
+fn assert_shows(state: &mut State, texts: &[String]) {
+    let letters = |text: &str| text.replace(|ch: char| !ch.is_alphanumeric(), "");
+    let seen = screen(state, NORMAL).join("\n");
+    for text in texts {
+        assert!(letters(&seen).contains(&letters(text)), "no {text:?} in:\n{seen}");
+    }
+}
+
+/// Checks that the page has gained an explanation, and that all its text is on the screen.
+fn assert_explained(state: &mut State) {
+    screen(state, NORMAL);
+    let mut items = page(state).items(state.catalog());
+    let own_items = page(state).runner.items();
+    assert!(items.iter().any(|item| item.tone == Tone::Tell && !own_items.contains(item)), "{items:?}");
+
+    items.retain(|item| !matches!(item.tone, Tone::Message(_) | Tone::Was));
+    let texts: Vec<String> = items.iter().flat_map(|item| plain(&item.blocks)).collect();
+    assert_shows(state, &texts);
+}
+
+fn solve_and_rewind(state: &mut State) {
+    let runner = &page(state).runner;
+    let solution: Vec<String> = runner.task().lines().map(|command| command.line.to_string()).collect();
+    let mut hints = runner.every_hint();
+    let start = page(state).diagram.clone();
+    let count_and_par = Vec::from_iter(runner.counted().map(|text| state.catalog().format(&text)));
+    assert_shows(state, &count_and_par);
+
+    for line in solution {
+        let lesson = state.screens.lesson_mut().unwrap();
+        lesson.runner.act(&line, &mut |_| {}).unwrap();
+        refresh(lesson);
+        assert_explained(state);
+        if page(state).is_reached() {
+            break;
+        }
+
+        for hint in hints.drain(..) {
+            press(state, "H");
+            assert_shows(state, &plain(&hint));
+        }
+    }
+
+    let solved = state.catalog().get("story.solved").to_string();
+    assert_shows(state, &[solved]);
+    press(state, "R");
+    assert!(page(state).awaits_action() && moves(state) == 0 && page(state).diagram == start);
+}
+
+fn play_exercises(card: &LessonCard) {
+    let lesson = card.lesson();
+    for (index, task) in lesson.tasks.iter().enumerate() {
+        if task.kind == TaskKind::Act && !lesson.is_mission(index) {
+            for language in [Language::En, Language::Zh] {
+                solve_and_rewind(&mut learn(&card.id, index, "", language));
+            }
+        }
+    }
+}
+
+#[test]
+fn every_exercise_explains_its_moves_gives_its_hints_says_solved_and_starts_over() {
+    in_parallel(sample(library(), 20), play_exercises);
+}
+
+#[test]
+fn a_move_is_explained_in_the_words_of_the_lab() {
+    let mut state = open("kill-a-leader", "successor");
+    after(&mut state, "3k5t ");
+    let items = page(&state).items(state.catalog());
+    let explanation = items.iter().rfind(|item| item.tone == Tone::Tell).unwrap();
+
+    press(&mut state, "\t");
+    assert_shows(&mut state, &plain(&explanation.blocks));
+}
+
+#[test]
+fn golf_shows_par_first_and_a_tap_starts_another_attempt() {
+    let mut state = open("golf-three-candidates", "goal");
+    assert!(after(&mut state, "").contains("Events: 0 (par: 3)"));
+
+    tap(&mut state, &["node-1", "time-out", "node-2", "time-out", "node-3", "time-out"]);
+    assert!(panel(&state).items().any(|item| text(item) == "Solved!"));
+    tap(&mut state, &["next", "rewind"]);
+    assert!(after(&mut state, "").contains("Events: 0 (par: 3, your best: 3)"));
+}
+
+#[test]
+fn a_lesson_is_finished_without_its_exam_question_which_is_one_key_away() {
+    let mut state = learn("one-server", usize::MAX, "", Language::En);
+    while !page(&state).is_last() {
+        assert_ne!(page(&state).page(), Page::Exam);
+        press(&mut state, "⇟");
+    }
+    let record = page(&state).runner.record();
+    let offer = after(&mut state, "");
+    assert!(record.finished && offer.contains("e Try an exam question"), "{offer}");
+
+    assert!(after(&mut state, "e").contains("in your own words"));
+    assert_eq!(page(&state).runner.record(), record);
+    assert_eq!(after(&mut state, "←"), offer);
+
+    tap(&mut state, &["exam", "next"]);
+    let answer = after(&mut state, "");
+    assert!(answer.contains("Next lesson") && !answer.contains("What you have learned"), "{answer}");
+}
