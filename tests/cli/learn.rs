@@ -40,7 +40,7 @@ fn a_lesson_is_reported_in_sentences_and_a_line_for_each_server_that_changed() {
             "n3 becomes leader.",
             "n3  leader",
             "6 of 9",
-            "It did not promote itself",
+            "A node cannot promote itself",
             "You chose: “It fails, because the previous leader is down.”",
             "An election does not need the previous leader",
             "Any three of the five nodes can elect a leader",
