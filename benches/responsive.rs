@@ -45,6 +45,7 @@ fn main() {
     measure("yardstick", |player| player.press(&"~".repeat(20)));
     measure("search", search_boxes);
     measure("lab", labs);
+    measure("long-run", long_run);
     measure("practice", practice);
     measure("lessons", lessons);
 }
@@ -61,8 +62,24 @@ fn search_boxes(player: &mut Player) {
 fn labs(player: &mut Player) {
     for protocol in PROTOCOLS.iter() {
         player.open_lab(Setup::new(protocol));
-        player.press("→→→→c\r→→i↓i1k→→→w1\x1b1r→→←←uu   d2t→ssx1→→c\r→→→→w1\x1b?\x1bN\x1bb1→→→");
+        use_lab(player);
     }
+}
+
+/// Five Raft nodes that have committed 200 writes.
+fn long_run(player: &mut Player) {
+    let mut script = String::from("cluster raft nodes=5\ntimeout n1\nsettle\n");
+    for number in 1..=200 {
+        script += &format!("write n1 x={number}\nsettle\n");
+    }
+
+    player.restart("long run");
+    update::lab::open_session(&mut player.state, Session::from_script(&script).unwrap().0, None);
+    use_lab(player);
+}
+
+fn use_lab(player: &mut Player) {
+    player.press("→→→→c\r→→i↓i1k→→→w1\x1b1r→→←←uu   d2t→ssx1→→c\r→→→→w1\x1b?\x1bN\x1bfwhy\x1bb1→→→");
 }
 
 fn practice(player: &mut Player) {

@@ -4,7 +4,7 @@
 
 use super::Findings;
 use crate::i18n::{Language, MessageCatalog};
-use crate::model::{Datum, NodeSet, UiText};
+use crate::model::{Datum, NodeId, NodeSet, UiText};
 
 /// The arguments that may grow from one node to several.
 const NODE_ARGUMENTS: [&str; 4] = ["node", "to", "from", "other"];
@@ -66,9 +66,26 @@ fn have_same_entry(first: &UiText, other: &UiText) -> bool {
     catalog().get(&first.key) == catalog().get(&other.key)
 }
 
+/// A text as it is compared with others.
+pub(super) fn wording(text: &UiText) -> String {
+    catalog().format(text)
+}
+
+/// The wording of a text apart from the nodes that it lists. Only texts that agree in this can be combined.
+pub(super) fn wording_without_nodes(text: &UiText) -> String {
+    let any_node = NodeSet::from_iter([NodeId::default()]);
+    let mut general = text.clone();
+    for name in NODE_ARGUMENTS {
+        if is_printed_as_list(text, name) {
+            general = with_nodes(&general, name, any_node);
+        }
+    }
+    wording(&general)
+}
+
 /// Whether two texts differ at most in arguments that they do not print.
-pub(super) fn reads_the_same(first: &UiText, other: &UiText) -> bool {
-    have_same_entry(first, other) && catalog().format(first) == catalog().format(other)
+fn reads_the_same(first: &UiText, other: &UiText) -> bool {
+    have_same_entry(first, other) && wording(first) == wording(other)
 }
 
 /// One text that says what both say. Returns `None` if they differ in more than the nodes of one argument.

@@ -218,16 +218,18 @@ fn grouped(questions: Vec<Question>) -> Vec<Question> {
     for question in questions {
         join_or_push(&mut groups, question);
     }
-    groups
+    groups.into_iter().map(|(_, group)| group).collect()
 }
 
-fn join_or_push(groups: &mut Vec<Question>, question: Question) {
-    for group in groups.iter_mut() {
+/// Each group is stored with its wording without nodes, because trying to combine every pair is slow.
+fn join_or_push(groups: &mut Vec<(String, Question)>, question: Question) {
+    let wording = merge::wording_without_nodes(&question.text);
+    for (_, group) in groups.iter_mut().filter(|(other, _)| *other == wording) {
         if let Some(text) = merge::combine(&group.text, &question.text) {
             group.text = text;
             group.add_parts_of(question);
             return;
         }
     }
-    groups.push(question);
+    groups.push((wording, question));
 }

@@ -8,9 +8,10 @@
 use super::{Part, Question, Survey};
 use crate::model::{Datum, Event, NodeId, UiText};
 use crate::why::deed::Deed;
-use crate::why::merge::reads_the_same;
+use crate::why::merge::wording;
 use crate::why::past::about_message;
 use crate::why::{Place, Subject};
+use std::collections::BTreeSet;
 
 /// A deed is recent for this many steps per node, which is two rounds of requests and replies.
 const RECENT_STEPS_PER_NODE: u64 = 4;
@@ -128,9 +129,9 @@ impl Survey<'_> {
         let choices = self.about_other_proposals();
 
         let mut questions: Vec<Question> = Vec::new();
+        let mut asked = BTreeSet::new();
         for deed in deeds {
-            let is_repeat = questions.iter().any(|newer| reads_the_same(&newer.text, &deed.question));
-            if !is_repeat && choice_made_in(&deed, &choices).is_none() {
+            if choice_made_in(&deed, &choices).is_none() && asked.insert(wording(&deed.question)) {
                 questions.push(deed.into());
             }
         }
