@@ -35,6 +35,25 @@ fn report(place: &Place, arguments: &[&str], server: &[&str]) -> Value {
     report
 }
 
+#[cfg(unix)]
+#[test]
+fn a_report_fits_the_terminal_and_loses_no_word() {
+    use crate::common::pty::{Terminal, folder};
+
+    let folder = folder();
+    let script = r#"stty cols 80; "$0" --state-dir . what-if raft --bug forget-vote --steps 5000"#;
+    let mut terminal = Terminal::of("sh", folder.path(), &["-c", script, env!("CARGO_BIN_EXE_synod")], &[]);
+    terminal.see("Watch it");
+
+    let report = terminal.text();
+    assert!(report.lines().all(|line| line.trim_end().chars().count() <= 80), "{report}");
+    let words: Vec<&str> = report.split_whitespace().filter(|word| !["│", "┆"].contains(word)).collect();
+    assert!(
+        words.join(" ").contains("VIOLATED: Election Safety. n1 becomes the leader of term 1"),
+        "{report}"
+    );
+}
+
 /// Script lines that check the end of a violating run without the help of what-if.
 fn expectations(protocol: &str, guarantee: &str) -> String {
     let claim = match (protocol, guarantee) {

@@ -9,7 +9,7 @@
 //! that the proof of the unchanged protocol uses, so violating it need not do harm.
 
 use crate::account::{self, AccountReader};
-use crate::cli::report::Failure;
+use crate::cli::report::{Failure, stdout_columns};
 use crate::diagram::sequence::outline::{Outline, Span};
 use crate::diagram::sequence::{Mark, Row, RowReader, Sequence, result};
 use crate::history::History;
@@ -52,7 +52,7 @@ impl Table {
 
         let names = story.nodes.iter().map(|node| node.id.to_string()).collect();
         Ok(Table {
-            diagram: Sequence { names, rows }.text(ascii, catalog),
+            diagram: Sequence { names, rows }.wrapped_text(stdout_columns(), ascii, catalog),
             hidden_steps: total - shown,
             final_state: final_state(&story.nodes, catalog),
         })

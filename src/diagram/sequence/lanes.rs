@@ -149,14 +149,19 @@ impl Lanes {
         node.index() * self.pitch
     }
 
-    /// One symbol for each column.
-    pub fn draw(self, row: &Row) -> Vec<Symbol> {
+    /// The lanes of a row without its event.
+    pub fn background(self, row: &Row) -> Vec<Symbol> {
         let mut cells = vec![Symbol::Blank; self.width()];
         let lane = if row.mark == Mark::Heartbeats { Symbol::Heartbeats } else { Symbol::Lane };
         for node in NodeId::all(self.count as u8) {
             cells[self.column(node)] = if row.down.contains(node) { Symbol::Down } else { lane };
         }
+        cells
+    }
 
+    /// One symbol for each column.
+    pub fn draw(self, row: &Row) -> Vec<Symbol> {
+        let mut cells = self.background(row);
         match row.mark {
             Mark::Message(arrow) => self.draw_arrow(&mut cells, arrow, row.down.contains(arrow.from)),
             Mark::Node(node, event) => cells[self.column(node)] = node_symbol(event),

@@ -1,21 +1,28 @@
 //! A sequence diagram as text, with line characters or in ASCII.
 
 use super::Sequence;
-use super::lanes::Lanes;
+use super::lanes::{Lanes, Symbol};
 use crate::diagram::export::spelling::{ascii_punctuation, padded};
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::width;
+use crate::i18n::text_layout::{width, wrap};
 use crate::model::text::{join, plain};
 
 /// The blank columns between two columns of the table.
 const GAP: usize = 2;
 /// The widest message column. A longer label pushes its own result to the right.
 const MAX_LABEL_WIDTH: usize = 32;
+/// Results are not wrapped to fewer columns than this.
+const MIN_RESULT_WIDTH: usize = 16;
+/// In a terminal with fewer columns, the lanes move together to leave room for the results.
+const ROOMY_COLUMNS: usize = 100;
+const NARROW_PITCH: usize = 5;
 
 /// The columns of one line of the table.
 struct TableLine {
     number: String,
     lanes: String,
+    /// The lanes beside the further lines of a wrapped result.
+    lanes_below: String,
     label: String,
     result: String,
 }
@@ -28,11 +35,23 @@ fn spell(text: &str, ascii: bool) -> String {
     if ascii { ascii_punctuation(&plain(text)) } else { plain(text).into_owned() }
 }
 
+fn characters(symbols: &[Symbol], ascii: bool) -> String {
+    symbols.iter().map(|symbol| symbol.character(ascii)).collect()
+}
+
 impl Sequence {
     /// The diagram with its headings and its legend. Every line ends with a line break, and nothing is cut.
     pub fn text(&self, ascii: bool, catalog: &MessageCatalog) -> String {
+        self.wrapped_text(None, ascii, catalog)
+    }
+
+    /// Like [`Self::text`], with the results wrapped to the width of a terminal.
+    pub fn wrapped_text(&self, columns: Option<usize>, ascii: bool, catalog: &MessageCatalog) -> String {
         let name_width = self.names.iter().map(|name| width(name)).max().unwrap_or(0);
         let mut lanes = Lanes::roomy(self.names.len());
+        if columns.is_some_and(|columns| columns < ROOMY_COLUMNS) {
+            lanes.pitch = lanes.pitch.min(NARROW_PITCH);
+        }
         lanes.pitch = lanes.pitch.max(name_width + 1);
 
         let table = self.table(lanes, ascii, catalog);
@@ -40,12 +59,24 @@ impl Sequence {
         let lanes_width = column_width(&table, |line| &line.lanes) + 1;
         let label_width = column_width(&table, |line| &line.label).min(MAX_LABEL_WIDTH);
 
+        let before_result = |number: &str, lanes: &str, label: &str| {
+            let number = " ".repeat(number_width - width(number)) + number;
+            let cells = [number, padded(lanes, lanes_width), padded(label, label_width), String::new()];
+            join(cells, &" ".repeat(GAP))
+        };
+
         let mut lines = Vec::new();
         for line in table {
-            let number = " ".repeat(number_width - width(&line.number)) + &line.number;
-            let cells =
-                [number, padded(&line.lanes, lanes_width), padded(&line.label, label_width), line.result];
-            lines.push(join(cells, &" ".repeat(GAP)));
+            let mut start = before_result(&line.number, &line.lanes, &line.label);
+            let room = columns.map(|columns| columns.saturating_sub(width(&start)));
+            let parts = match room {
+                Some(room) if room >= MIN_RESULT_WIDTH => wrap(&line.result, room),
+                _ => vec![line.result],
+            };
+            for part in parts {
+                lines.push(start + &part);
+                start = before_result("", &line.lanes_below, "");
+            }
         }
 
         let legend = lanes.legend(&self.rows, ascii, catalog);
@@ -61,6 +92,7 @@ impl Sequence {
         let mut table = vec![TableLine {
             number: spell(catalog.get("sequence.step"), ascii),
             lanes: spell(names.trim_end(), ascii),
+            lanes_below: String::new(),
             label: spell(catalog.get("sequence.message"), ascii),
             result: spell(catalog.get("sequence.result"), ascii),
         }];
@@ -68,7 +100,8 @@ impl Sequence {
         for row in &self.rows {
             table.push(TableLine {
                 number: spell(&row.number(), ascii),
-                lanes: lanes.draw(row).into_iter().map(|symbol| symbol.character(ascii)).collect(),
+                lanes: characters(&lanes.draw(row), ascii),
+                lanes_below: characters(&lanes.background(row), ascii),
                 label: spell(&row.label, ascii),
                 result: spell(&row.result, ascii),
             });
