@@ -105,6 +105,8 @@ pub(crate) struct Mission {
     pub title: Translated<Prose>,
     /// One goal for each condition of the task.
     pub goals: Vec<MissionGoal>,
+    /// Whether the next task replays the winning moves without the injected bugs.
+    pub is_replayed: bool,
 }
 
 #[derive(Debug)]

@@ -1,11 +1,11 @@
 //! Missions: exercises that are played in the lab, with goals that are reached one after another.
 //!
-//! A mission is a task of the kind [`Act`](super::format::TaskKind::Act) whose conditions are ordered. They need not
+//! A mission is a task of the kind [`Act`](TaskKind::Act) whose conditions are ordered. They need not
 //! hold together, and a goal stays reached when the learner goes back. So one mission can ask for two futures of the
 //! same state.
 
 use super::file::Mission;
-use super::format::{Lesson, Task};
+use super::format::{Lesson, Task, TaskKind};
 use crate::history::{HistoryReader, MomentId};
 use crate::model::Facts;
 use crate::session::Session;
@@ -19,6 +19,15 @@ impl Lesson {
 
     pub(crate) fn mission(&self, task: usize) -> Option<&Mission> {
         self.extras(task)?.mission.as_ref()
+    }
+
+    /// The index of the mission whose winning moves the task with this index replays.
+    pub(crate) fn replayed_mission(&self, task: usize) -> Option<usize> {
+        let previous = task.checked_sub(1)?;
+        let replay = self.tasks.get(task)?;
+        let is_one_animation =
+            replay.kind == TaskKind::Read && replay.beats.len() == 1 && self.twin_at(task).is_none();
+        (self.mission(previous)?.is_replayed && is_one_animation).then_some(previous)
     }
 }
 
@@ -45,6 +54,16 @@ impl MissionProgress {
     pub fn begin(run: &Session) -> MissionProgress {
         let start = run.history().cursor();
         MissionProgress { start, checked: start, reached: 0, hints_asked: 0 }
+    }
+
+    /// The progress of a restored run, in which this many goals were reached.
+    pub fn resumed(self, run: &Session, reached: usize) -> MissionProgress {
+        MissionProgress { checked: run.history().cursor(), reached, ..self }
+    }
+
+    /// The state after the move that reached the last goal.
+    pub fn solved_at(&self, task: &Task) -> Option<MomentId> {
+        self.is_solved(task).then_some(self.checked)
     }
 
     pub fn is_solved(&self, task: &Task) -> bool {

@@ -45,6 +45,7 @@ fn a_mistake_in_a_mission_gets_its_file_line_and_fix() {
     assert_reported(&[("[[task.goal]]", "[[task.gaol]]")], task, "[[task.goal]] tables");
     assert_reported(&[("\"mission\"", "\"mission\"\nexpect = [\"n2.up\"]")], task, "Write them as `reach`");
     assert_reported(&[(first, "'n1' in cut_of")], "cut_of", "Did you mean `cut_off`?");
+    assert_reported(&[("\"mission\"", "\"mission\"\nreplay = true")], task, "`replay` needs a bug");
     assert_reported(&[(first, "n3.up")], "n3.up", "Change `reach`");
     assert_reported(&[(second, "not n3.up")], "n3.up", "does not reach goal 2");
     assert_reported(&[(first, "step > 12"), (second, "step > 13")], task, "Add a goal that needs an action");

@@ -237,11 +237,13 @@ fn every_protocol_and_pane_is_in_its_list() {
 
 #[test]
 fn the_lab_has_few_keys() {
-    use synod::tui::state::keys::ROWS;
-    let mut keys: Vec<&str> = ROWS.iter().filter_map(|row| row.label()).collect();
-    keys.sort_unstable();
-    keys.dedup();
-    assert!(keys.len() <= 37, "{} keys: what few use belongs into the palette: {keys:?}", keys.len());
+    use synod::tui::state::keys::Mode;
+    for mode in Mode::ALL {
+        let mut keys: Vec<&str> = mode.rows().filter_map(|row| row.label()).collect();
+        keys.sort_unstable();
+        keys.dedup();
+        assert!(keys.len() <= 37, "{} keys: what few use belongs into the palette: {keys:?}", keys.len());
+    }
 }
 
 fn signatures(code: &str) -> impl Iterator<Item = &str> {

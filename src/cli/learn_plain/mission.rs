@@ -43,6 +43,10 @@ impl PlainLesson {
             Err(stop) => self.out.line(describe::stop(&stop, self.catalog)),
         }
         self.print_new_notes();
+        if self.goals_reached() > reached_before {
+            self.runner.record_goals(None);
+            self.save_progress();
+        }
         for index in reached_before..self.goals_reached() {
             self.print_message(&UiText::plain("mission.reached").with("number", index + 1));
         }

@@ -27,6 +27,10 @@ pub(super) fn check_mission(checker: &mut Checker<'_>, index: usize, playthrough
     let new_run = || playthrough.run.past(begin.moment);
 
     check_widths(checker, mission, &begin.facts);
+    let can_be_replayed = !begin.facts.broken.is_empty() && lesson.replayed_mission(index + 1).is_some();
+    if mission.is_replayed && !can_be_replayed {
+        checker.report(&task.id.span(), UiText::plain("mission.no-replay"));
+    }
     if first_goal.is_true(&begin.facts) {
         return checker.report_expr(first_goal, &begin.facts, UiText::plain("mission.starts-reached"));
     }

@@ -24,7 +24,7 @@ impl LessonReader {
 
         let (conditions, goals) = parsed_goals.into_iter().flatten().unzip();
         task.expect = conditions;
-        Mission { title, goals }
+        Mission { title, goals, is_replayed: fields.optional("replay") }
     }
 
     /// Parses a goal with its condition. `None` if the condition is invalid.

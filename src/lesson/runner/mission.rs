@@ -30,9 +30,15 @@ impl Runner {
         self.mission()?.goals.get(self.mission_progress()?.reached)
     }
 
+    /// The title of the mission with this index.
+    pub(crate) fn mission_title(&self, task: usize) -> Option<String> {
+        let facts = &self.playthrough.played_tasks().get(task)?.begin.facts;
+        Some(plain(&self.fill(&self.lesson.mission(task)?.title, facts)).join(" "))
+    }
+
     /// The line that introduces a mission by its title.
     pub(crate) fn mission_heading(&self) -> Option<String> {
-        let title = plain(&self.fill(&self.mission()?.title, self.initial_facts())).join(" ");
+        let title = self.mission_title(self.task_index)?;
         Some(self.language.catalog().fill("mission.heading", &[("title", title.into())]))
     }
 

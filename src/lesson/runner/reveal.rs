@@ -24,6 +24,10 @@ impl Runner {
     /// Like [`Runner::revealed_chars`], given the page's caption.
     pub(super) fn revealed_chars_of(&self, caption: &[Block], facts: &Arc<Facts>) -> usize {
         let Page::Film(beat_index) = self.page else { return WHOLE_CAPTION };
+        if let Some(count) = self.revealed_chars_of_replay(facts) {
+            return count;
+        }
+
         let beat = &self.task().beats[beat_index];
         let Some(prose) = beat.explanation().get(self.language) else { return WHOLE_CAPTION };
 

@@ -199,7 +199,7 @@ impl Menu {
 
     pub fn binding(&self, lab: &Lab, code: KeyCode) -> Option<Binding> {
         match code {
-            KeyCode::Char(key @ ('1'..='9' | '/')) if self.input.is_none() => {
+            KeyCode::Char(key @ ('0'..='9' | '/')) if self.input.is_none() => {
                 let index = self.items.iter().position(|item| item.key.chars().eq([key]))?;
                 bind("keys.pick", UiCommand::Choose(index))
             }

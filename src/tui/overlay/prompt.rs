@@ -45,6 +45,8 @@ struct RequestRoute {
     is_selected_up: bool,
     /// Whether the user has chosen the selected node, although it will reject the request.
     prefers_selected: bool,
+    /// The catalog key of the sentence that says why.
+    rejection: &'static str,
 }
 
 impl RequestRoute {
@@ -71,7 +73,7 @@ impl RequestRoute {
         let key = if !self.is_selected_up {
             "prompt.node-down"
         } else if self.node() == selected {
-            "prompt.will-reject"
+            self.rejection
         } else {
             "prompt.would-reject"
         };
@@ -103,6 +105,7 @@ impl Prompt {
             offered: lab.recipient(),
             is_selected_up: lab.is_selected_up(),
             prefers_selected: false,
+            rejection: lab.rejection_key(),
         };
         // Earlier commands cannot be recalled here.
         let history_len = 0;

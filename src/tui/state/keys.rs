@@ -41,6 +41,31 @@ pub fn key(label: &'static str) -> Key {
     (code.into(), label)
 }
 
+/// Whether the lab is open for a mission, which brings keys of its own and turns others off.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mode {
+    Free,
+    Mission,
+}
+
+impl Mode {
+    pub const ALL: [Mode; 2] = [Mode::Free, Mode::Mission];
+
+    pub fn of(lab: &Lab) -> Mode {
+        if lab.mission.is_some() { Mode::Mission } else { Mode::Free }
+    }
+
+    /// The rows that the help and the palette list.
+    pub fn rows(self) -> impl Iterator<Item = &'static KeyAction> {
+        ROWS.iter().filter(move |row| row.is_listed_in(self))
+    }
+
+    /// Every line of the help, without the headings.
+    pub fn help_lines(self) -> impl Iterator<Item = HelpLine> {
+        Group::ALL.into_iter().flat_map(move |group| group.lines(self))
+    }
+}
+
 /// A group of keys in the help.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Group {
@@ -67,8 +92,8 @@ impl Group {
     }
 
     /// The lines of the help in this group.
-    pub fn lines(self) -> impl Iterator<Item = HelpLine> {
-        let rows = ROWS.iter().filter(move |row| row.group == Some(self));
+    pub fn lines(self, mode: Mode) -> impl Iterator<Item = HelpLine> {
+        let rows = mode.rows().filter(move |row| row.group == Some(self));
         rows.filter_map(KeyAction::help_line)
     }
 }
@@ -81,9 +106,9 @@ pub struct HelpLine {
     pub description: String,
 }
 
-/// Every line of the help, without the headings.
+/// The lines of the free lab's help.
 pub fn help_lines() -> impl Iterator<Item = HelpLine> {
-    Group::ALL.into_iter().flat_map(Group::lines)
+    Mode::Free.help_lines()
 }
 
 /// What a row does.
@@ -111,6 +136,8 @@ pub struct KeyAction {
     /// `None` for a row that shares its line of the help with another.
     group: Option<Group>,
     shared_line: Option<SharedLine>,
+    /// `None` for a row that is listed in every mode.
+    mode: Option<Mode>,
     /// Decides whether the footer shows the row, and how urgently.
     place: fn(&Lab) -> Place,
     /// The row's text in the footer, if that differs from its label in menus.
@@ -137,6 +164,7 @@ impl KeyAction {
             second_key: None,
             group: None,
             shared_line: None,
+            mode: None,
             place: |_| Place::Hidden,
             footer_word: None,
             reserved_word: None,
@@ -166,6 +194,15 @@ impl KeyAction {
     /// Lists a setting without a key in the help, by what to type to find it.
     const fn found_as(self, typed: &'static str, description: &'static str) -> KeyAction {
         KeyAction { group: Some(Group::Program), ..self.listed_as(typed, description) }
+    }
+
+    /// Lists the row in only one mode.
+    const fn listed_in(self, mode: Mode) -> KeyAction {
+        KeyAction { mode: Some(mode), ..self }
+    }
+
+    fn is_listed_in(&self, mode: Mode) -> bool {
+        self.mode.is_none_or(|own| own == mode)
     }
 
     /// Gives the row a place in the footer.
@@ -212,7 +249,7 @@ impl KeyAction {
 
 /// The row with this name.
 pub fn by_name(name: &str) -> Option<&'static KeyAction> {
-    ROWS.iter().chain(table::MISSION_ROWS).find(|row| row.name == name)
+    ROWS.iter().find(|row| row.name == name)
 }
 
 /// The rows whose keys also work in lessons.
@@ -258,7 +295,7 @@ fn bound_rows() -> &'static [(Key, &'static KeyAction)] {
     static BOUND_ROWS: OnceLock<Vec<(Key, &'static KeyAction)>> = OnceLock::new();
     BOUND_ROWS.get_or_init(|| {
         let mut bound = Vec::new();
-        for row in ROWS.iter().chain(table::MISSION_ROWS) {
+        for row in ROWS {
             let labels = row.key.into_iter().chain(row.second_key);
             bound.extend(labels.map(|label| (key(label), row)));
         }

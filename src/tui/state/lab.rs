@@ -458,7 +458,7 @@ impl Lab {
 
     /// A value for a client's request: the first one that was not used before on this path.
     pub fn next_value(&self) -> String {
-        self.unused_value.clone()
+        self.unused_story_value().unwrap_or_else(|| self.unused_value.clone())
     }
 
     /// The name of the current branch.

@@ -173,7 +173,7 @@ pub fn help_rows(state: &State, lab: &Lab, catalog: &MessageCatalog, is_short: b
         let heading = catalog.get(group.title()).into();
         rows.push(HelpRow { label: String::new(), description: heading, command: None });
 
-        for line in group.lines() {
+        for line in group.lines(keys::Mode::of(lab)) {
             let (key, _) = keys::key(line.label);
             let command = screen_binding(state, key).map(|(_, command)| command);
             // A web page cannot quit, and always has the mouse.

@@ -4,7 +4,7 @@
 //! ones, so a line should change only when there is news in it.
 
 use super::paint::{Context, HelpRow};
-use super::{article, footer, home, lab, position_text, review, tracker};
+use super::{article, footer, home, lab, review, tracker};
 use crate::i18n::MessageCatalog;
 use crate::lesson::markup::plain;
 use crate::lesson::sheet::{SheetItem, Tone};
@@ -64,8 +64,8 @@ fn home_lines(state: &State, catalog: &'static MessageCatalog) -> Vec<String> {
 /// The title, what has changed in the cluster, and the text of the page. An open explanation replaces the changes.
 fn lesson_lines(screen: &LessonScreen, catalog: &MessageCatalog) -> Vec<String> {
     let runner = &screen.runner;
-    let position = runner.position();
-    let mut lines = vec![runner.title(), position_text(position.task + 1, position.tasks, catalog)];
+    let (title, progress) = screen.header(catalog);
+    let mut lines = vec![title, progress];
     if screen.why.is_none() {
         lines.extend(plain(&runner.caption()));
         lines.extend(runner.facts_before().iter().flat_map(|before| runner.changes(before)));

@@ -11,7 +11,7 @@ use synod::storage::settings::Settings;
 use synod::tui::overlay::Overlay;
 use synod::tui::state::action::MenuKind;
 use synod::tui::state::bindings::{binding, help_keys};
-use synod::tui::state::keys::{self, ROWS, help_lines};
+use synod::tui::state::keys::{self, Mode, help_lines};
 use synod::tui::state::pane::Pane;
 use synod::tui::state::{Flow, Lab, State, UiCommand};
 use synod::tui::update;
@@ -177,13 +177,15 @@ fn every_key_that_the_help_lists_does_something() {
 
 #[test]
 fn the_help_lists_every_key_once() {
-    for key in ROWS.iter().filter_map(|row| row.label()) {
-        let covers = |label: &&str| {
-            *label == key
-                || ["↑↓", "+ -"].contains(label) && label.contains(key)
-                || (*label, key) == ("f ctrl-p", "f")
-        };
-        assert_eq!(help_lines().map(|line| line.label).filter(covers).count(), 1, "{key}");
+    for mode in Mode::ALL {
+        for key in mode.rows().filter_map(|row| row.label()) {
+            let covers = |label: &&str| {
+                *label == key
+                    || ["↑↓", "+ -"].contains(label) && label.contains(key)
+                    || (*label, key) == ("f ctrl-p", "f")
+            };
+            assert_eq!(mode.help_lines().map(|line| line.label).filter(covers).count(), 1, "{key}");
+        }
     }
 }
 

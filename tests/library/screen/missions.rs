@@ -7,6 +7,7 @@ use crate::screen::touch::{panel, tap, text};
 use std::time::Duration;
 use synod::i18n::Language;
 use synod::lesson::Page;
+use synod::lesson::markup::plain;
 use synod::tui::state::home::{HomeItem, missions};
 
 const ESC: &str = "\u{1b}";
@@ -181,4 +182,84 @@ fn a_mission_is_solved_by_touch() {
     tap(&mut app, &["phase"; 4]);
     assert!(is_solved(&app));
     assert!(panel(&app).items().any(|item| text(item).starts_with("Solved!")));
+}
+
+/// The caption of the lesson's page, after turning to the next animation.
+fn next_caption(app: &mut App) -> String {
+    for _ in 0..3 {
+        if app.screens.lesson().unwrap().page() != Page::Film(0) {
+            press(app, " ");
+        }
+    }
+    plain(&app.screens.lesson().unwrap().runner.caption()).join(" ")
+}
+
+#[test]
+fn the_rule_stops_the_learners_own_moves() {
+    for (task, endings) in [
+        ("lose-a-write", ["refuses to vote for n3", "refuses to vote for n2"]),
+        ("two-names", ["n3 must propose Momo", "n2 must propose Momo"]),
+    ] {
+        for (keys, ending) in solutions(task).iter().zip(endings) {
+            let mut app = open(task, Language::En);
+            // Going back after the win does not change which moves have won.
+            press(&mut app, &format!("{keys}uuuu{ESC}"));
+            let caption = next_caption(&mut app);
+            assert!(caption.contains("your own moves") && caption.contains(ending), "{caption}");
+
+            let facts = app.screens.lesson().unwrap().runner.facts();
+            assert!(facts.broken.is_empty(), "{task}");
+        }
+    }
+}
+
+#[test]
+fn without_winning_moves_the_replay_is_the_authors() {
+    let mut app = open("two-names", Language::En);
+    press(&mut app, &format!("→HH{ESC}H "));
+    let caption = next_caption(&mut app);
+    assert!(caption.contains("one such attempt"), "{caption}");
+}
+
+#[test]
+fn a_mission_from_the_home_screen_has_its_own_title_resumes_and_ends_with_its_replay() {
+    let mut app = App(home(Language::En));
+    let position = missions().iter().position(|mission| mission.task == "two-names").unwrap();
+    press(&mut app, &format!("↓↓↓↓\r{}\r", "↓".repeat(position)));
+    assert_eq!(screen(&mut app, NORMAL).lines().next().unwrap().trim(), "Get two values chosen");
+
+    press(&mut app, " →k");
+    let script = lab(&app).session.script();
+    press(&mut app, &ESC.repeat(2));
+    assert!(app.is_home());
+    assert_shows(&mut app, "\r ", "Goal 3/3");
+    assert_eq!(lab(&app).session.script(), script);
+
+    press(&mut app, &format!("3c\r→→→→{ESC}"));
+    assert!(next_caption(&mut app).contains("your own moves"));
+    press(&mut app, " ");
+    assert!(app.is_home());
+    assert_shows(&mut app, "\r ", "Goal 1/3");
+}
+
+#[test]
+fn the_help_lists_the_keys_of_a_mission() {
+    let mut app = open("duel", Language::En);
+    assert_shows(&mut app, "?", "Show a hint for the goal");
+    assert_shows(&mut app, "", "Rewind, keeping the goals");
+    assert!(!screen(&mut app, NORMAL).contains("Break a rule"));
+}
+
+#[test]
+fn requests_continue_the_story_of_the_lesson() {
+    assert_eq!(lab(&open("duel", Language::En)).next_value(), "Kiki");
+
+    let mut app = open("both-sides", Language::En);
+    assert_shows(&mut app, "c", "balance+=20");
+    assert_shows(&mut app, "\rc", "balance+=50");
+}
+
+#[test]
+fn the_prompt_says_why_a_request_will_be_rejected() {
+    assert_shows(&mut open("stop-writes", Language::En), "c", "because it is not the leader");
 }

@@ -554,7 +554,7 @@ fn an_explanation_never_repeats_a_sentence() {
     for entry in PROTOCOLS.iter().cycle().take(by_tier(6, 120)) {
         let mut app = home_lab(entry.profile.name, "→→");
         for _ in 0..by_tier(8, 30) {
-            press(&mut app, random.one_of(&["c\rc\r→x1", "c\r", "k", "r", "2", "x1", "→"]));
+            press(&mut app, random.one_of(&["c\rc\r→x1", "c\r", "k", "r", "2", "x\r", "→"]));
             press(&mut app, "→");
             let texts = lab(&app).explanation_texts();
             let sentences: BTreeSet<String> = texts.iter().map(|text| app.catalog().format(text)).collect();
@@ -581,7 +581,7 @@ fn a_step_forward_shows_the_same_as_a_jump_to_that_step() {
     for entry in PROTOCOLS.iter().cycle().take(by_tier(6, 120)) {
         let mut app = home_lab(entry.profile.name, "");
         for _ in 0..by_tier(15, 60) {
-            press(&mut app, random.one_of(&[" ", " ", " ", " ", "c\r", "k", "r", "t", "2", "3", "x1"]));
+            press(&mut app, random.one_of(&[" ", " ", " ", " ", "c\r", "k", "r", "t", "2", "3", "x\r"]));
             if app.screens.overlay().is_some() {
                 press(&mut app, "\u{1b}");
             }
@@ -598,4 +598,30 @@ fn the_footer_does_not_say_that_the_network_menu_heals() {
     let mut app = home_lab("raft", ":isolate n1\r");
     let shown = words(&mut app, NORMAL);
     assert!(shown.contains("x network") && !shown.contains("x heal"), "{shown}");
+}
+
+#[test]
+fn the_items_of_the_network_menu_keep_their_digits() {
+    let digits = |keys| {
+        let app = home_lab("raft", keys);
+        let Some(Overlay::Menu(menu)) = app.screens.overlay() else { panic!("no menu after {keys}") };
+        menu.items.iter().map(|item| (item.key, item.label.key.to_string())).collect::<Vec<_>>()
+    };
+    for keys in ["1x1x", "1x3x"] {
+        assert_eq!(digits(keys)[1..], digits("1x"), "{keys}");
+    }
+}
+
+#[test]
+fn cards_keep_a_spent_vote_and_show_a_newer_promise() {
+    assert!(words(&mut home_lab("raft", "1t→k"), SMALL).contains("voted n1"));
+
+    let seen = words(&mut home_lab("paxos", "1c\r→→→k3c\r:deliver n3>n2 prepare\r"), NORMAL);
+    assert!(seen.contains("X; promised 2.n3"), "{seen}");
+}
+
+#[test]
+fn the_cards_of_nine_nodes_show_their_terms() {
+    let seen = words(&mut home_lab("raft", ":cluster raft nodes=9\r1t→"), SMALL);
+    assert!(seen.contains("(n9 t1)"), "{seen}");
 }

@@ -3,7 +3,7 @@
 //! The interesting partitions put the node that drives the cluster, such as the leader, into the minority or into the
 //! majority. The minority is made of neighbors on the map's ring, so that a single line can separate the two sides.
 
-use super::{MenuItem, item};
+use super::{MenuItem, assign_digits, item};
 use crate::model::{Activity, Ends, Event, Groups, NodeFacts, NodeId, NodeSet, UiText, facts::Office};
 use crate::sim::script::ScriptCommand;
 use crate::tui::overlay::links::isolate;
@@ -17,10 +17,8 @@ const LOSS: u8 = 20;
 
 pub fn items(lab: &Lab) -> Vec<MenuItem> {
     let mut items = partitions(lab);
-    if let Some(command) = isolate(lab.node.index(), &lab.facts) {
-        let label = UiText::plain("network.isolate").with("node", lab.node);
-        let about = UiText::plain("network.isolate-about").with("node", lab.node);
-        items.push(command_item(lab, label, about, command));
+    if lab.facts.nodes.len() > 1 {
+        items.push(isolate_item(lab));
     }
 
     let groups = item("network.groups".into(), Action::InMatrix(Box::new(Action::Link(LinkChoice::Groups))));
@@ -31,13 +29,25 @@ pub fn items(lab: &Lab) -> Vec<MenuItem> {
         items.extend([slow_item(lab), loss_item(lab)]);
     }
 
-    // Healing takes the first place, and sends its item to the end, so that all others keep their digits.
+    // Healing comes first with a digit of its own, so that all other items keep theirs.
+    assign_digits(&mut items);
     if !lab.is_network_whole() {
         let heal = command_item(lab, "network.heal".into(), "network.heal-about".into(), lab.heal_command());
-        let displaced = std::mem::replace(&mut items[0], heal);
-        items.push(displaced);
+        items.insert(0, MenuItem { key: "0", ..heal });
     }
     items
+}
+
+/// Cuts all links of the selected node. The item keeps its place when they are cut already.
+fn isolate_item(lab: &Lab) -> MenuItem {
+    let text = |key| UiText::plain(key).with("node", lab.node);
+    let label = text("network.isolate");
+    if let Some(command) = isolate(lab.node.index(), &lab.facts) {
+        return command_item(lab, label, text("network.isolate-about"), command);
+    }
+
+    let reason = text("network.isolated-already");
+    MenuItem { disabled: true, ..item(label, Action::Refuse(reason.clone())).described(reason) }
 }
 
 /// Slows down the links of the selected node, or restores their speed.

@@ -11,7 +11,7 @@ use crate::sim::parse;
 use crate::sim::script::ScriptCommand;
 use crate::tui::state::action::{Action, UiCommand};
 use crate::tui::state::home::theme_texts;
-use crate::tui::state::keys::{self, KeyAction, ROWS};
+use crate::tui::state::keys::{self, KeyAction, Mode};
 use crate::tui::state::lab::Lab;
 use crate::tui::state::pane::Target;
 use crate::tui::terminal::IN_BROWSER;
@@ -40,7 +40,7 @@ pub fn items(lab: &Lab) -> Vec<MenuItem> {
 /// The items for the rows of the table of actions.
 fn action_items(lab: &Lab) -> Vec<MenuItem> {
     let mut items = Vec::new();
-    for row in ROWS {
+    for row in Mode::of(lab).rows() {
         if !UNLISTED_ACTIONS.contains(&row.name) && !is_shadowed(row, lab) {
             items.push(MenuItem { key: row.label().unwrap_or_default(), ..row_item(lab, row) });
         }

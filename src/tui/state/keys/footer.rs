@@ -1,6 +1,6 @@
 //! Which keys the lab's footer offers, and with which words.
 
-use super::{Key, KeyAction, action_label, bound_rows};
+use super::{Key, KeyAction, Mode, action_label, bound_rows};
 use crate::model::UiText;
 use crate::tui::state::lab::Lab;
 
@@ -54,7 +54,7 @@ impl FooterKey {
 pub fn footer_keys(lab: &Lab) -> Vec<FooterKey> {
     let mut offered = Vec::new();
     for &(key, row) in bound_rows() {
-        let place = (row.place)(lab);
+        let place = (row.place)(lab).only_if(row.is_listed_in(Mode::of(lab)));
         let is_offered = match place {
             Place::Main(_) | Place::Last => true,
             Place::Urgent(_) | Place::Extra(_) => row.command(lab).is_ok(),

@@ -16,6 +16,7 @@
 //!   narrowest screen, and `Main(20)` only on a very wide one. Keys that come and go are `Urgent` or `Extra`; see `Place`.
 //! - `unlisted_key` binds a key without a line in the help. Another row covers it there, if necessary with `listed_as`,
 //!   which gives a line its own label and description, such as `+ -`.
+//! - `listed_in` limits a row to the help, the footer and the palette of missions, or to those of the free lab.
 //!
 //! To add an action, add a row here, and `keys.<name>` and `help.<name>` to the catalogs.
 
@@ -26,7 +27,7 @@ use super::actions::{
     unless_at_start, unless_in_exercise, unless_in_mission, watch,
 };
 use super::footer::Place::{Extra, Last, Main, Urgent};
-use super::{DIGITS, Effect, Group, KeyAction};
+use super::{DIGITS, Effect, Group, KeyAction, Mode};
 use crate::model::{AdminCommand, Event, UiText};
 use crate::sim::script::{MemberChange, ScriptCommand, Verb};
 use crate::tui::state::action::{Action, MenuKind, UiCommand};
@@ -50,6 +51,10 @@ pub static ROWS: &[KeyAction] = &[
         .footer(|_| Main(18)),
     row("phase-back", |lab| unless_at_start(lab, Action::PreviousPhase)).key("shift-←", Group::Run),
     row("other-branch", other_branch).key("B", Group::Run),
+    row("rewind", |lab| for_open_goal(lab, Action::RewindMission))
+        .key("R", Group::Run)
+        .listed_in(Mode::Mission)
+        .footer(|_| Extra(4)),
     // Running on without a key for each step.
     row("change", |lab| unless_in_exercise(lab, Action::RunToChange)).key("n", Group::Run),
     row("play", |lab| unless_in_exercise(lab, Action::Play))
@@ -101,18 +106,24 @@ pub static ROWS: &[KeyAction] = &[
         .footer(|_| Main(6))
         .footer_text(|_, _| "footer.network")
         .in_lessons("cut"),
+    row("hint", |lab| for_open_goal(lab, Action::GoalHint))
+        .key("H", Group::Understand)
+        .listed_in(Mode::Mission)
+        .footer(|_| Urgent(5)),
     row("inspect", |_| Ok(Action::TogglePane(Pane::Inspector)))
         .key("i", Group::Understand)
         .footer(|_| Main(9)),
     // Bugs and searches.
     row("break", break_rule)
         .key("b", Group::Understand)
+        .listed_in(Mode::Free)
         .footer(|lab| Main(10).only_if(lab.has_bugs() && lab.task.is_none()))
         .footer_text(|_, _| "footer.break"),
-    row("watch", watch).key("g", Group::Understand).footer(|_| Extra(0)),
-    row("find-bug", find_bug).unlisted_key("/"),
+    row("watch", watch).key("g", Group::Understand).listed_in(Mode::Free).footer(|_| Extra(0)),
+    row("find-bug", find_bug).unlisted_key("/").listed_in(Mode::Free),
     row("search", |lab| unless_in_mission(lab, Action::Prompt("/".into(), String::new())))
-        .key("/", Group::Understand),
+        .key("/", Group::Understand)
+        .listed_in(Mode::Free),
     row("next-pane", |_| Ok(Action::NextPane)).key("tab", Group::Understand),
     // Questions and views.
     row("why", ask_why).key("w", Group::Understand).footer(|_| Main(11)),
@@ -127,7 +138,8 @@ pub static ROWS: &[KeyAction] = &[
     // Other runs, and the program.
     row("new-run", |lab| new_run(lab, Action::Menu(MenuKind::NewRun)))
         .key("N", Group::Run)
-        .footer(|lab| Main(14).only_if(lab.mission.is_none()))
+        .listed_in(Mode::Free)
+        .footer(|_| Main(14))
         .footer_text(|_, _| "footer.new-run"),
     global_row("close", &UiCommand::Close)
         .key("esc", Group::Program)
@@ -174,12 +186,6 @@ pub static ROWS: &[KeyAction] = &[
     row("first", |_| Ok(Action::Run(ScriptCommand::Goto(0)))),
     row("newest", |lab| Ok(Action::Run(ScriptCommand::Switch(lab.branch())))),
     row("copy", |_| Ok(Action::Copy)),
-];
-
-/// The keys that a mission brings along from its lesson. They do nothing in the free lab, and no menu lists them.
-pub static MISSION_ROWS: &[KeyAction] = &[
-    row("hint", |lab| for_open_goal(lab, Action::GoalHint)).unlisted_key("H").footer(|_| Urgent(5)),
-    row("rewind", |lab| for_open_goal(lab, Action::RewindMission)).unlisted_key("R").footer(|_| Extra(4)),
 ];
 
 /// A row for an action of the lab.

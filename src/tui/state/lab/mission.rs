@@ -1,6 +1,8 @@
 //! What the lab shows of a [mission](crate::lesson::mission). The lesson below the lab keeps track of its goals.
 
 use super::Lab;
+use crate::model::Event;
+use crate::sim::script::ScriptCommand;
 
 /// The state of the open mission.
 #[derive(Debug)]
@@ -22,6 +24,21 @@ impl Lab {
     /// Whether the lab is open for an exercise, in which the learner causes every event and the clock stands still.
     pub(crate) fn is_exercise(&self) -> bool {
         self.task.is_some() && self.mission.is_none()
+    }
+
+    /// In a mission, the first value of its solution, or else of its lesson, that no client has sent yet.
+    pub(super) fn unused_story_value(&self) -> Option<String> {
+        let (lesson, index) = self.task.as_ref().filter(|_| self.mission.is_some())?;
+        let tasks = std::iter::once(&lesson.tasks[*index]).chain(&lesson.tasks);
+
+        for command in tasks.flat_map(|task| task.lines()) {
+            if let ScriptCommand::Event(Event::Request(_, value)) = &command.line
+                && self.facts.clients.newest().all(|(_, request)| request.command != *value)
+            {
+                return Some(value.to_string());
+            }
+        }
+        None
     }
 
     /// Whether the lab is open for a mission that has goals left.

@@ -1,7 +1,7 @@
 //! Where a client's request goes: the one that the user sends, and those that arrive during playback.
 
 use super::Lab;
-use crate::model::{Answer, Event, NodeFacts, NodeId};
+use crate::model::{Activity, Answer, Event, NodeFacts, NodeId};
 
 /// How long the automatic client waits for a confirmation before it sends its next write, in virtual milliseconds.
 const PATIENCE_MS: u64 = 300;
@@ -38,6 +38,17 @@ impl Lab {
             return Recipient { node: self.node, unable: None };
         }
         Recipient { node: self.server().unwrap_or(self.node), unable: Some(self.node) }
+    }
+
+    /// The catalog key of the reason why the selected node would not serve a request.
+    pub(crate) fn rejection_key(&self) -> &'static str {
+        let decides_one_value = self.facts.profile.purpose.one;
+        match self.facts.node(self.node).filter(|node| !node.paused).map(|node| node.status.doing) {
+            Some(Activity::Knows) if decides_one_value => "prompt.has-decided",
+            Some(Activity::Asks | Activity::Leads) if decides_one_value => "prompt.is-proposing",
+            Some(Activity::Rests | Activity::Asks) if self.facts.has_leaders() => "prompt.not-leader",
+            _ => "prompt.will-reject",
+        }
     }
 
     /// Whether this kind of run can have automatic writes.

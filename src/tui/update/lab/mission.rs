@@ -42,6 +42,7 @@ pub fn follow(state: &mut State) {
 
     lab.mission = Some(status);
     if has_advanced {
+        runner.record_goals(Some(&lab.session));
         save_progress(state);
     }
 }

@@ -111,7 +111,9 @@ impl StatusLine {
             let key = if lab.clock.playing { "status.playing" } else { "status.paused" };
             right.push((catalog.get(key).into(), theme.accent));
         }
-        if squeeze < Squeeze::NoBranch && lab.session.history().branches().len() > 1 {
+        // In a mission, branches are only a side effect of undoing, unless the learner looks at them.
+        let names_branch = lab.mission.is_none() || lab.panes.timeline;
+        if squeeze < Squeeze::NoBranch && names_branch && lab.session.history().branches().len() > 1 {
             right.push((cut(&lab.branch(), MAX_NAME_WIDTH, theme.glyphs.more).to_string(), theme.strong));
         }
         if squeeze < Squeeze::NoStep || (is_at_stop && squeeze < Squeeze::NoPlayback) {

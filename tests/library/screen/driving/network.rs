@@ -92,7 +92,7 @@ fn the_menu_heals_cut_slow_and_lossy_links_but_the_command_only_cut_ones() {
     }
 
     let mut app = home_lab("raft", "");
-    tap(&mut app, &["links", "option-5", "links", "option-6"]);
+    tap(&mut app, &["links", "option-5", "links", "option-7"]);
     assert_eq!(faults(&app), (false, 8, 20));
     tap(&mut app, &["links", "option-0"]);
     assert_eq!(faults(&app), (false, 0, 0));
