@@ -24,11 +24,11 @@ mod variation;
 /// The number of variants of each solution that `synod check` tries.
 pub const VARIANTS: usize = 1_000;
 /// The moves that a variant may take on average. A long solution therefore gets fewer variants.
-const MOVES_PER_VARIANT: usize = 30;
+const MOVES_PER_VARIANT: usize = 40;
 /// A lesson with more exercises than this divides their budget among all.
 const EXERCISES_WITH_FULL_BUDGET: usize = 4;
-/// The moves that shortening one run may take.
-const SHORTENING_MOVES: usize = 10_000;
+/// The moves by which shortening the runs of warnings may exceed the budget.
+const SHORTENING_MOVES: usize = 5_000;
 /// How often a variant starts from the author's solution rather than from one that was found, in percent.
 const FROM_AUTHOR_PERCENT: usize = 50;
 const SEED: u64 = 1;
@@ -60,6 +60,7 @@ pub fn test_conclusions(lesson: &Lesson, variants: usize) -> Vec<TestedConclusio
 }
 
 fn search(game: &Game<'_>, variants: usize) -> TestedConclusion {
+    let budget = variants.saturating_mul(MOVES_PER_VARIANT);
     let mut rng = Rng::new(SEED);
     let mut unrefuted = statements(game.task);
     let mut warnings = Vec::new();
@@ -76,13 +77,14 @@ fn search(game: &Game<'_>, variants: usize) -> TestedConclusion {
 
         if let Some(win) = game.play(&script) {
             for refuted in unrefuted.extract_if(.., |statement| statement.fails_in(&win.facts)) {
-                warnings.push(refuted.warning(game.lesson, &shortened(game, win.clone(), &refuted)));
+                let shortest = shortened(game, win.clone(), &refuted, budget);
+                warnings.push(refuted.warning(game.lesson, &shortest));
             }
             if end_states.insert(win.fingerprint) {
                 solutions.push(win.moves);
             }
         }
-        if unrefuted.is_empty() || game.moves_played() > variants.saturating_mul(MOVES_PER_VARIANT) {
+        if unrefuted.is_empty() || game.moves_played() > budget {
             break;
         }
     }
@@ -93,8 +95,8 @@ fn search(game: &Game<'_>, variants: usize) -> TestedConclusion {
 }
 
 /// Leaves out the moves that a run needs neither to win nor to refute the statement.
-fn shortened(game: &Game<'_>, mut win: Win, statement: &Statement<'_>) -> Win {
-    let limit = game.moves_played() + SHORTENING_MOVES;
+fn shortened(game: &Game<'_>, mut win: Win, statement: &Statement<'_>, budget: usize) -> Win {
+    let limit = budget.saturating_add(SHORTENING_MOVES);
     let mut index = 0;
     let mut failures_in_a_row = 0;
 

@@ -19,6 +19,8 @@ use std::sync::Arc;
 
 /// The most deliveries in one [`Move::DeliverAmong`].
 const MAX_DELIVERIES: usize = 60;
+/// A move takes about twice as long with this many messages in flight, and is counted accordingly.
+const MESSAGES_PER_MOVE: usize = 100;
 
 /// Something that a learner does.
 #[derive(Clone, Debug)]
@@ -98,7 +100,7 @@ impl<'a> Game<'a> {
         self.mission.is_some()
     }
 
-    /// The number of events in all runs so far.
+    /// The number of moves in all runs so far, including the skipped ones.
     pub fn moves_played(&self) -> usize {
         self.moves_played.get()
     }
@@ -178,6 +180,7 @@ struct Run<'a> {
 
 impl Run<'_> {
     fn make(&mut self, next: &Move) -> Flow {
+        self.count_move();
         let event = match next {
             Move::Command(command) => event_of(command, &*self.sim).and_then(Result::ok),
             Move::Random(seed) => self.random_event(&mut Rng::new(*seed)),
@@ -186,6 +189,11 @@ impl Run<'_> {
             Move::DeliverAmong(group) => return self.deliver_among(*group),
         };
         event.map_or(Continue(()), |event| self.cause(&event))
+    }
+
+    fn count_move(&self) {
+        let weight = 1 + self.sim.in_flight() / MESSAGES_PER_MOVE;
+        self.game.moves_played.set(self.game.moves_played() + weight);
     }
 
     fn step(&mut self) -> Flow {
@@ -211,6 +219,7 @@ impl Run<'_> {
                 .map(|message| Event::Deliver(message.id()))
                 .find(|event| self.sim.check(event).is_ok());
             let Some(oldest) = oldest else { break };
+            self.count_move();
             self.cause(&oldest)?;
         }
         Continue(())
@@ -232,7 +241,6 @@ impl Run<'_> {
             return Continue(());
         }
 
-        self.game.moves_played.set(self.game.moves_played() + 1);
         self.earlier.extend(before);
         self.moves.push(made);
         self.judge()
