@@ -4,6 +4,7 @@ mod article;
 mod authoring;
 mod built_in;
 mod check_reports;
+mod conclusions;
 mod course;
 mod edits;
 mod glossary;
