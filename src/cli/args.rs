@@ -14,8 +14,9 @@ use crate::lesson::library;
 use crate::search::parse;
 use crate::storage::settings::{FIELD, PLAIN};
 use crate::tui::theme::ThemeName;
-use clap::builder::{OsStringValueParser, PossibleValuesParser, TypedValueParser};
+use clap::builder::{OsStringValueParser, PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Arg, Args, Parser, Subcommand};
+use std::ffi::OsStr;
 use std::fmt;
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
@@ -23,7 +24,7 @@ use std::path::PathBuf;
 #[derive(Debug, Parser)]
 #[command(name = "synod", version, disable_help_subcommand = true)]
 pub struct Arguments {
-    #[arg(long, global = true, value_parser = language_parser())]
+    #[arg(long, global = true, value_parser = LanguageParser, hide_possible_values = true)]
     pub lang: Option<Language>,
     #[arg(long, global = true, value_name = "on|off", value_parser = on_off_parser())]
     #[arg(num_args = 0..=1, require_equals = true, default_missing_value = "on")]
@@ -53,8 +54,26 @@ pub struct Arguments {
 /// The name of the option that sets the time limit of a search.
 pub const SECONDS: &str = "seconds";
 
-fn language_parser() -> impl TypedValueParser<Value = Language> {
-    PossibleValuesParser::new(library::languages()).map(|code| library::language(&code).unwrap_or_default())
+/// Lists the languages only when they are needed, because that reads the head of every lesson.
+#[derive(Clone)]
+struct LanguageParser;
+
+impl TypedValueParser for LanguageParser {
+    type Value = Language;
+
+    fn parse_ref(
+        &self,
+        command: &clap::Command,
+        argument: Option<&Arg>,
+        value: &OsStr,
+    ) -> Result<Language, clap::Error> {
+        let code = PossibleValuesParser::new(library::languages()).parse_ref(command, argument, value)?;
+        Ok(library::language(&code).unwrap_or_default())
+    }
+
+    fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
+        Some(Box::new(library::languages().into_iter().map(PossibleValue::new)))
+    }
 }
 
 /// Parses a level of detail by its name in the settings file. `true` is the detailed level.
