@@ -3,7 +3,7 @@
 //! [`parse`](mod@parse) reads a [`History`] in any of the notations that people and tools use. [`check`](mod@check)
 //! judges whether it is linearizable, with the search in [`crate::model::linearizability`], and [`sequential`] tests
 //! the weaker condition of sequential consistency. [`reads`] explains single reads, and [`timeline`](mod@timeline)
-//! draws the operations.
+//! draws the operations. [`rivals`] tests whether another reading of the file would change the verdict.
 
 mod check;
 mod client_order;
@@ -13,6 +13,7 @@ mod parse;
 mod placeholders;
 mod reads;
 mod register;
+mod rivals;
 mod run_timeline;
 mod sequential;
 mod store;
@@ -27,13 +28,15 @@ mod tests;
 )]
 pub(crate) use {
     self::check::{FailingPrefix, Verdict, check},
-    self::notes::{Doubt, ReadingNotes, Status},
+    self::notes::{Doubt, ReadingNotes, Rival, Status},
     self::operation::{Action, History, Initial, InitialValue, Operation, Time, Word},
     self::parse::{
-        Column, ColumnOverride, MAX_OPERATIONS, Outcome, Overrides, StatusOverride, initial_values, parse,
+        Column, ColumnOverride, MAX_OPERATIONS, Outcome, Override, Overrides, StatusOverride, initial_values,
+        parse,
     },
     self::placeholders::resolve_placeholders,
     self::reads::{OpenRead, Unwritten, open_reads, overwriter, unwritten},
+    self::rivals::{Dispute, check_rivals},
     self::sequential::{MAX_SEQUENTIAL, MAX_UNTIMED, sequential_order},
     self::timeline::{abbreviate, ascii_symbol, timeline},
     crate::model::linearizability::budget::Limit,

@@ -1,28 +1,25 @@
 //! `synod linearizable`: says whether a history of client operations is linearizable, and shows why.
 //!
 //! Linearizability depends on when operations began and ended. A history without times is checked for sequential
-//! consistency instead, which only needs the order of each client's operations. This file reads the history and runs
-//! the checks; [`text`] and [`json`] print the [`Findings`].
+//! consistency instead, which only needs the order of each client's operations. [`source`] reads the history, this
+//! file runs the checks, and [`text`] and [`json`] print the [`Findings`].
 
 use super::args::LinearizableArguments;
-use super::report::{self, CommandResult, Failure};
+use super::report::{self, CommandResult};
 use crate::i18n::MessageCatalog;
 use crate::linearizability::{
-    Column, ColumnOverride, Doubt, FailingPrefix, History, Initial, InitialValue, Limit, MAX_OPERATIONS,
-    MAX_SEQUENTIAL, MAX_UNTIMED, OpenRead, Operation, Outcome, Overrides, StatusOverride, Verdict, check,
-    initial_values, open_reads, parse, resolve_placeholders, sequential_order, unwritten,
+    Dispute, Doubt, FailingPrefix, History, Initial, InitialValue, Limit, MAX_SEQUENTIAL, MAX_UNTIMED,
+    OpenRead, Operation, Overrides, Rival, Verdict, check, check_rivals, open_reads, sequential_order,
+    unwritten,
 };
 use crate::model::Diagnostic;
-use crate::model::text::{join, normalize_text};
-use crate::session::Stop;
-use crate::storage::files;
-use std::borrow::Cow;
-use std::io::Read;
+use source::Source;
 use std::process::ExitCode;
 use std::time::Instant;
 
 mod json;
 mod notes;
+mod source;
 mod text;
 
 /// The exit status if the search ran out of time or memory, or the file is ambiguous.
@@ -43,6 +40,8 @@ struct Findings {
     open_reads: Vec<OpenRead>,
     /// An initial value with which a failing history would pass.
     initial_hint: Option<InitialHint>,
+    /// The other readings of the file that give the same verdict, or one that may not.
+    rivals: Result<Vec<Rival>, Dispute>,
 }
 
 /// Which keys need another initial value. That value is the first one that was read but never written.
@@ -63,19 +62,28 @@ enum Conclusion<'a> {
     Undecided(Limit),
     /// The verdict would rest on a guess about the file.
     Ambiguous(&'a Doubt),
+    /// Another plausible reading of the file does not confirm the verdict.
+    Disputed(&'a Dispute),
 }
 
 impl Findings {
     /// Runs all checks. They give up once `is_expired` returns true.
-    fn of(history: History, is_expired: &dyn Fn() -> bool) -> Findings {
+    fn of(history: History, source: &Source<'_>, is_expired: &dyn Fn() -> bool) -> Findings {
         let verdict = if history.is_untimed {
             None
         } else {
             Some(check(&history.operations, &history.initial, is_expired))
         };
+        let rivals = match verdict.as_ref().and_then(Verdict::passes) {
+            Some(passes) => {
+                let read = |overrides: &Overrides| source.read(overrides).ok();
+                check_rivals(&history, passes, &source.overrides, &read, is_expired)
+            }
+            None => Ok(Vec::new()),
+        };
         let sequential = check_sequential(&history, verdict.as_ref(), is_expired);
         let mut findings =
-            Findings { history, verdict, sequential, open_reads: Vec::new(), initial_hint: None };
+            Findings { history, verdict, sequential, open_reads: Vec::new(), initial_hint: None, rivals };
 
         match findings.conclusion() {
             Conclusion::Linearizable(order) | Conclusion::SequentiallyConsistent(order) => {
@@ -84,7 +92,7 @@ impl Findings {
             Conclusion::NotLinearizable(_) | Conclusion::NotSequentiallyConsistent => {
                 findings.initial_hint = initial_hint(&findings.history, is_expired);
             }
-            Conclusion::Undecided(_) | Conclusion::Ambiguous(_) => {}
+            Conclusion::Undecided(_) | Conclusion::Ambiguous(_) | Conclusion::Disputed(_) => {}
         }
         findings
     }
@@ -95,6 +103,9 @@ impl Findings {
             if !(has_violation && doubt.spares_violations()) {
                 return Conclusion::Ambiguous(doubt);
             }
+        }
+        if let Err(dispute) = &self.rivals {
+            return Conclusion::Disputed(dispute);
         }
 
         match &self.verdict {
@@ -187,22 +198,14 @@ pub fn linearizable(
     ascii: bool,
     catalog: &MessageCatalog,
 ) -> CommandResult {
-    let mut initial = Vec::new();
-    for text in &arguments.initial {
-        initial.extend(initial_values(text).ok_or_else(|| Diagnostic::word("linearizable.initial", text))?);
-    }
-
-    let overrides = read_overrides(arguments)?;
-    let mut history = read_history(&arguments.file, &overrides)?;
-    check_overrides(&overrides, &history)?;
-    history.initial.override_with(initial);
-    resolve_placeholders(&mut history, &overrides);
+    let source = Source::open(arguments)?;
+    let history = source.read(&source.overrides)?;
     if history.is_untimed && history.operations.len() > MAX_UNTIMED {
         return Err(Diagnostic::plain("linearizable.too-long-untimed").with("most", MAX_UNTIMED).into());
     }
 
     let started = Instant::now();
-    let findings = Findings::of(history, &|| started.elapsed().as_secs() >= arguments.timeout);
+    let findings = Findings::of(history, &source, &|| started.elapsed().as_secs() >= arguments.timeout);
     if arguments.json {
         report::print_json(&json::render(&findings))?;
     } else {
@@ -212,89 +215,8 @@ pub fn linearizable(
     match findings.conclusion() {
         Conclusion::Linearizable(_) | Conclusion::SequentiallyConsistent(_) => Ok(ExitCode::SUCCESS),
         Conclusion::NotLinearizable(_) | Conclusion::NotSequentiallyConsistent => Ok(ExitCode::FAILURE),
-        Conclusion::Undecided(_) | Conclusion::Ambiguous(_) => Ok(ExitCode::from(UNDECIDED)),
-    }
-}
-
-/// Reads `--column` and `--status`.
-fn read_overrides(arguments: &LinearizableArguments) -> Result<Overrides, Diagnostic> {
-    let mut overrides = Overrides::default();
-    for text in &arguments.column {
-        let error =
-            || Diagnostic::word("linearizable.column-option", text).with("list", join(Column::names(), ", "));
-        overrides.columns.push(ColumnOverride::parse(text).ok_or_else(error)?);
-    }
-    for text in &arguments.status {
-        let error = || {
-            Diagnostic::word("linearizable.status-option", text).with("list", join(Outcome::meanings(), ", "))
-        };
-        overrides.statuses.push(StatusOverride::parse(text).ok_or_else(error)?);
-    }
-    Ok(overrides)
-}
-
-/// Refuses an option that cannot apply to this file. A status need not occur, since not every run has every error.
-fn check_overrides(overrides: &Overrides, history: &History) -> Result<(), Diagnostic> {
-    if !history.has_untyped_values && !overrides.statuses.is_empty() {
-        return Err(Diagnostic::plain("linearizable.fixed-statuses"));
-    }
-
-    let headings = || history.notes.columns.iter().map(|(heading, _)| heading);
-    for given in &overrides.columns {
-        if !headings().any(|heading| given.applies_to(heading)) {
-            return Err(Diagnostic::word("linearizable.no-such-column", &given.heading));
+        Conclusion::Undecided(_) | Conclusion::Ambiguous(_) | Conclusion::Disputed(_) => {
+            Ok(ExitCode::from(UNDECIDED))
         }
     }
-    Ok(())
-}
-
-/// Reads a history from a file, or from standard input if the name is `-`.
-fn read_history(file: &str, overrides: &Overrides) -> Result<History, Failure> {
-    let mut bytes = Vec::new();
-    files::lines(file)
-        .and_then(|input| input.take(files::MAX_BYTES + 1).read_to_end(&mut bytes))
-        .map_err(|error| files::io_error("error.read", file, &error))?;
-    if bytes.len() as u64 > files::MAX_BYTES {
-        return Err(files::too_large(file).into());
-    }
-
-    let bytes = normalize_text(&bytes);
-    let text = String::from_utf8_lossy(&bytes);
-    let history = parse(&text, overrides);
-
-    // Invalid UTF-8 is an error only where it matters. It does no harm in a comment, or in a log line that is skipped.
-    let has_invalid_utf8 = matches!(text, Cow::Owned(_));
-    if has_invalid_utf8 {
-        let damaged_line = match &history {
-            Ok(history) => first_damaged_operation(history),
-            Err(error) => last_damaged_line(&text, error.line),
-        };
-        if let Some(line) = damaged_line {
-            return Err(Failure::at(file, line, Stop::Trouble(Diagnostic::plain("error.utf8"))));
-        }
-    }
-
-    history.map_err(|error| {
-        let diagnostic = Diagnostic::word(error.key, &error.word).with("most", MAX_OPERATIONS);
-        Failure::at(file, error.line, Stop::Trouble(diagnostic.at(error.column)))
-    })
-}
-
-/// Whether a text had bytes that are not UTF-8.
-fn is_damaged(text: &str) -> bool {
-    text.contains(char::REPLACEMENT_CHARACTER)
-}
-
-/// The line of the first operation with a damaged client, key or value.
-fn first_damaged_operation(history: &History) -> Option<usize> {
-    let mut operations = history.operations.iter();
-    let damaged =
-        operations.find(|operation| is_damaged(&operation.client) || is_damaged(&operation.label()))?;
-    Some(damaged.line)
-}
-
-/// The number of the last damaged line up to this one.
-fn last_damaged_line(text: &str, up_to: usize) -> Option<usize> {
-    let (number, _) = (1..=up_to).zip(text.lines()).filter(|(_, line)| is_damaged(line)).last()?;
-    Some(number)
 }

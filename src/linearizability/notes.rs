@@ -1,6 +1,6 @@
 //! How a file was read, as far as its verdict depends on that, and what the reader could not settle.
 
-use super::parse::{Column, Outcome};
+use super::parse::{Column, ColumnOverride, Kind, Outcome, Override, StatusOverride};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Every interpretation that the output reports.
@@ -20,6 +20,7 @@ pub(crate) struct ReadingNotes {
     pub nil_words: BTreeSet<String>,
     /// Whether the times were dates. They are now seconds since the first start.
     pub has_dates: bool,
+    pub rivals: Vec<Rival>,
     pub doubt: Option<Doubt>,
 }
 
@@ -52,21 +53,67 @@ pub(crate) struct Status {
     pub word: String,
 }
 
-/// A question about the file that only the user can answer, and without which there is no verdict.
+/// Another way to read a column or a status, which the contents of the file make plausible.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Rival {
+    /// The option that selects this reading.
+    pub accept: Override,
+    /// The option that rules it out.
+    pub reject: Override,
+    challenges: Challenges,
+}
+
+/// The verdicts that a rival can put in doubt.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Challenges {
+    /// It only adds constraints, so a violation stands.
+    Pass,
+    /// It only removes constraints, or is plausible only if it explains every result.
+    Violation,
+    Both,
+}
+
+impl Rival {
+    pub(super) fn column(heading: &str, role: Column, otherwise: Column, challenges: Challenges) -> Rival {
+        let option = |column| Override::Column(ColumnOverride { heading: heading.into(), column });
+        Rival { accept: option(role), reject: option(otherwise), challenges }
+    }
+
+    /// An unknown status may be this answer.
+    pub(super) fn answer(word: &str, answer: Outcome) -> Rival {
+        let option = |outcome| Override::Status(StatusOverride { kind: None, word: word.into(), outcome });
+        Rival { accept: option(answer), reject: option(Outcome::Error), challenges: Challenges::Pass }
+    }
+
+    /// An empty status may be an error in this kind of operation.
+    pub(super) fn silent_error(kind: Kind) -> Rival {
+        let option =
+            |outcome| Override::Status(StatusOverride { kind: Some(kind), word: String::new(), outcome });
+        Rival {
+            accept: option(Outcome::Error),
+            reject: option(Outcome::Succeeded),
+            challenges: Challenges::Violation,
+        }
+    }
+
+    pub(super) fn can_change(&self, passes: bool) -> bool {
+        match self.challenges {
+            Challenges::Pass => passes,
+            Challenges::Violation => !passes,
+            Challenges::Both => true,
+        }
+    }
+}
+
+/// Why there is no verdict, whatever any [`Rival`] gives: nothing is left to check, or no option can repair the file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Doubt {
     /// This unknown word is why no write, or no read, counts as completed.
     UnknownStatus(String),
-    /// Some writes have `true` in this column, and others nothing.
-    EmptyFlag(String),
-    /// The contents of this column suggest a role that its name does not.
-    UnknownColumn(String, Column),
     /// These columns of times have different units.
     MixedUnits(String, String),
     /// A read has returned this number, which was written only without its `.0`.
     DecimalPoint(String),
-    /// Either of these columns could hold what the reads returned.
-    TwoResults(String, String),
 }
 
 impl Doubt {

@@ -32,6 +32,7 @@ pub(crate) enum Action {
 }
 
 /// One statement about initial values, such as `x = 0`.
+#[derive(Clone)]
 pub(crate) struct InitialValue {
     /// `None` for all keys.
     pub key: Option<String>,

@@ -10,6 +10,7 @@ mod columns;
 mod edn;
 mod entry;
 mod evidence;
+mod hints;
 mod jepsen;
 mod json_lines;
 mod layout;
@@ -32,7 +33,7 @@ use crate::model::text::{FENCE, join};
 pub(super) use call::Kind;
 pub(crate) use columns::Column;
 pub(crate) use outcome::Outcome;
-pub(crate) use overrides::{ColumnOverride, Overrides, StatusOverride};
+pub(crate) use overrides::{ColumnOverride, Override, Overrides, StatusOverride};
 
 /// The most operations in a history.
 pub(crate) const MAX_OPERATIONS: usize = 500_000;
@@ -74,7 +75,7 @@ pub(crate) fn parse(text: &str, overrides: &Overrides) -> Result<History, ParseE
     };
 
     if edn::begins_with_json(text) {
-        let text = edn::from_json(&without_lines(text, words::is_blank));
+        let text = edn::from_json(&without_lines(text, edn::is_json_comment));
         let history = if json_lines::begins_with_event(&text, overrides) {
             jepsen::read_edn(&text)
         } else {
@@ -108,8 +109,17 @@ fn read<'a>(text: &'a str, overrides: &Overrides) -> Parsed<'a, History> {
         Err(_) if text.lines().any(jepsen::is_log_line) => {
             Err(Problem { key: "linearizable.empty-log", at: &text[..0] })
         }
+        Err(problem) => Err(text_before_json(text).unwrap_or(problem)),
         result => result,
     }
+}
+
+/// The error for a text that is mostly JSON objects, but begins with something else.
+fn text_before_json(text: &str) -> Option<Problem<'_>> {
+    let lines = || text.lines().filter(|line| !edn::is_json_comment(line));
+    let objects = lines().filter(|line| edn::begins_with_json(line)).count();
+    let problem = Problem { key: "linearizable.not-an-object", at: lines().next()? };
+    (2 * objects >= lines().count()).then_some(problem)
 }
 
 /// Reads initial values, such as `0` or `x=0,y=1`.

@@ -2,7 +2,7 @@
 //!
 //! Such a word is an ordinary value if the history writes it, so this needs the whole history and its initial values.
 
-use super::notes::{Doubt, Status};
+use super::notes::{Challenges, Doubt, Rival, Status};
 use super::operation::{Action, History, Operation};
 use super::parse::{Column, Kind, Outcome, Overrides};
 use std::collections::BTreeSet;
@@ -66,31 +66,33 @@ pub(crate) fn resolve_placeholders(history: &mut History, overrides: &Overrides)
     }
     history.operations = kept;
 
-    if history.notes.doubt.is_none() {
-        history.notes.doubt =
-            history.operations.iter().find_map(|read| doubt_about_result(read, history, &written));
-    }
+    question_results(history, &written);
 }
 
-/// Finds a result that nobody has written, but that the way of logging may explain.
-fn doubt_about_result(read: &Operation, history: &History, written: &Written) -> Option<Doubt> {
-    let Action::Read(Some(word)) = &read.action else { return None };
+/// Looks for results that nobody has written, but that the way of logging may explain.
+fn question_results(history: &mut History, written: &Written) {
+    let mut has_stray_boolean = false;
+    for operation in &history.operations {
+        let Action::Read(Some(word)) = &operation.action else { continue };
 
-    // A data frame with gaps writes its integers as `1.0`.
-    if word.strip_suffix(".0").is_some_and(|integer| written.contains(integer)) && !written.contains(word) {
-        return Some(Doubt::DecimalPoint(word.clone()));
+        // A data frame with gaps writes its integers as `1.0`.
+        if word.strip_suffix(".0").is_some_and(|integer| written.contains(integer)) && !written.contains(word)
+        {
+            history.notes.doubt.get_or_insert_with(|| Doubt::DecimalPoint(word.clone()));
+        }
+        let is_boolean = word.eq_ignore_ascii_case("true") || word.eq_ignore_ascii_case("false");
+        has_stray_boolean |= is_boolean && !written.contains(word);
     }
 
     // Where `true` acknowledges other operations, it need not be a value in a read either.
-    let is_boolean = word.eq_ignore_ascii_case("true") || word.eq_ignore_ascii_case("false");
-    if !is_boolean || written.contains(word) {
-        return None;
-    }
-    let acknowledgments =
-        history.notes.statuses.keys().filter(|status| status.word.eq_ignore_ascii_case("true"));
+    let notes = &mut history.notes;
+    let acknowledgments = notes.statuses.keys().filter(|status| status.word.eq_ignore_ascii_case("true"));
     let mut headings = acknowledgments.filter_map(|status| status.column.as_ref());
-    let heading = headings.find(|heading| history.notes.has_role(heading, Column::Result))?;
-    Some(Doubt::UnknownColumn(heading.clone(), Column::Flag))
+    if has_stray_boolean
+        && let Some(heading) = headings.find(|heading| notes.has_role(heading, Column::Result))
+    {
+        notes.rivals.push(Rival::column(heading, Column::Flag, Column::Result, Challenges::Violation));
+    }
 }
 
 /// If an operation has found or expected a placeholder for `nil`, replaces it with `nil` and returns it.

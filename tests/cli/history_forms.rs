@@ -135,13 +135,13 @@ const CLOCKS: [fn(usize) -> Value; 7] = [
 struct Log<'a> {
     history: &'a [Operation],
     columns: Vec<(String, Vec<Value>)>,
-    /// The option that explains the one name which synod cannot know, if there is such a name.
-    option: Vec<&'static str>,
+    /// The options that explain the names which synod cannot know.
+    options: Vec<&'static str>,
 }
 
 impl<'a> Log<'a> {
     fn random(history: &'a [Operation], random: &mut Numbers) -> Log<'a> {
-        let mut log = Log { history, columns: Vec::new(), option: Vec::new() };
+        let mut log = Log { history, columns: Vec::new(), options: Vec::new() };
         log.add_client_and_times(random);
         log.add_arguments(random);
         log.add_status(random);
@@ -159,6 +159,10 @@ impl<'a> Log<'a> {
                 log.add(name, |_| value.clone());
             }
         }
+        if random.below(2) == 0 {
+            log.add("server", |it| json!(format!("n{}", it.start % 3)));
+            log.add("ticket", |it| json!(format!("t{}", it.start)));
+        }
         log.columns.sort_by_cached_key(|_| random.below(1000));
         log
     }
@@ -169,9 +173,9 @@ impl<'a> Log<'a> {
 
     /// Decides whether to use a name that needs this option.
     fn dares(&mut self, option: [&'static str; 2], random: &mut Numbers) -> bool {
-        let dares = self.option.is_empty() && random.below(10) == 0;
+        let dares = random.below(6) == 0;
         if dares {
-            self.option = option.into();
+            self.options.extend(option);
         }
         dares
     }
@@ -180,9 +184,11 @@ impl<'a> Log<'a> {
         self.add(random.one_of(&["client", "ClientId", "thread", "worker", "客户端"]), |it| {
             json!(it.client)
         });
-        if self.dares(["--column", "latency=duration"], random) {
+        let (name, option) =
+            random.one_of(&[("latency", "latency=duration"), ("response_ms", "response_ms=duration")]);
+        if self.dares(["--column", option], random) {
             self.add("start", |it| json!(it.start));
-            return self.add("latency", |it| json!(it.end - it.start));
+            return self.add(name, |it| json!(it.end - it.start));
         }
 
         let names =
@@ -198,22 +204,28 @@ impl<'a> Log<'a> {
     }
 
     fn add_arguments(&mut self, random: &mut Numbers) {
-        let [operation, key, expected, written, mut read] = random.one_of(&[
+        let [operation, mut key, expected, written, mut read] = random.one_of(&[
             ["op", "key", "expected", "value", "value"],
             ["operation", "Key", "old", "new", "result"],
             ["type", "k", "old_value", "value", "response"],
             ["method", "register", "expected", "input", "output"],
+            ["op", "key", "expected", "value", "output.value"],
             ["input.op", "input.key", "input.expected", "input.value", "output.value"],
             ["f", "request.key", "request.old", "request.value", "response.value"],
         ]);
         if written == "value" && self.dares(["--column", "answer=read"], random) {
             read = "answer";
         }
+        if self.dares(["--column", "name=key"], random) {
+            key = "name";
+        }
 
         let names =
             random.one_of(&[["read", "write", "cas", "delete"], ["GET", "PUT", "CompareAndSwap", "DEL"]]);
         let prefix = random.one_of(&[None, Some("v"), Some("a, (b ")]);
+        let stores_objects = random.below(4) == 0;
         let cell = |value: Option<usize>| match prefix {
+            _ if stores_objects => json!(value.map(|value| json!({"n": value}))),
             Some(prefix) => json!(value.map(|value| format!("{prefix}{value}"))),
             None => json!(value),
         };
@@ -237,10 +249,21 @@ impl<'a> Log<'a> {
     fn add_status(&mut self, random: &mut Numbers) {
         let (name, words) = if self.dares(["--status", "fine=ok"], random) {
             ("status", ["fine", "fine", "fine", "fail", "timeout"])
+        } else if self.dares(["--status", "{}=ok"], random) {
+            ("error", ["{}", "{}", "{}", "fail", "timeout"])
+        } else if self.dares(["--status", "absent=not-found"], random) {
+            ("status", ["ok", "absent", "ok", "fail", "timeout"])
+        } else if self.dares(["--status", "mismatch=refused"], random) {
+            ("status", ["ok", "ok", "mismatch", "fail", "timeout"])
         } else {
             random.one_of(&STATUSES)
         };
-        self.add(name, |it| json!(words[it.ending as usize]));
+        let has_word_for_cas = name == "status" && self.dares(["--status", "exchanged=ok"], random);
+        self.add(name, |it| match words[it.ending as usize] {
+            _ if has_word_for_cas && it.kind == Kind::Cas && it.ending == Ending::Done => json!("exchanged"),
+            "{}" => json!({}),
+            word => json!(word),
+        });
 
         // Without a word for success, only this column shows that a compare-and-set has a result.
         let success = words[Ending::Done as usize];
@@ -295,12 +318,16 @@ fn every_form_gets_the_verdict_of_the_plain_one_or_names_the_ambiguity() {
         let omits_null = random.below(2) == 0 && !lacks_expected;
 
         for text in [log.table(random.one_of(&[",", ";", "\t"])), log.json_lines(omits_null)] {
-            let output = check(text.as_bytes(), &log.option);
+            let output = check(text.as_bytes(), &log.options);
             assert_eq!(output.code, verdict, "seed {seed}\n{plain}\n{text}\n{output:?}");
 
-            let Some(option) = log.option.first() else { continue };
+            if log.options.is_empty() {
+                continue;
+            }
             let output = check(text.as_bytes(), &[]);
-            let asks = matches!(output.code, Some(2 | 3)) && format!("{output:?}").contains(option);
+            let message = format!("{output:?}");
+            let asks =
+                matches!(output.code, Some(2 | 3)) && log.options.iter().any(|word| message.contains(word));
             assert!(asks || output.code == verdict, "seed {seed}\n{text}\n{output:?}");
         }
     }

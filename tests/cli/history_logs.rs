@@ -268,14 +268,19 @@ fn options_override_the_built_in_names() {
 fn an_ambiguous_log_has_no_verdict_until_an_option_explains_it() {
     for (rows, named, option, code) in [
         ("status\nA,0,1,put,x,1,stored\nA,2,3,get,x,,ok", "`stored`", ["--status", "stored=ok"], 1),
-        ("ok\nA,0,1,put,x,1,true\nA,2,3,put,x,2,\nA,4,5,get,x,1,true", "`ok`", ["--status", "=unknown"], 0),
+        (
+            "ok\nA,0,1,put,x,1,true\nA,2,3,put,x,2,\nA,4,5,get,x,1,true",
+            "an empty status",
+            ["--status", "=unknown"],
+            0,
+        ),
         ("result\nA,0,1,put,x,1,true\nA,2,3,get,y,,true", "`result`", ["--column", "result=ok"], 0),
         ("code\nA,0,1,put,x,1,503\nA,2,3,get,x,,200", "`code`", ["--column", "code=status"], 0),
         ("failed\nA,0,1,put,x,1,true\nA,2,3,get,x,,false", "`failed`", ["--column", "failed=error"], 0),
         ("old,status,hit\nA,0,1,cas,x,2,1,ok,false", "`hit`", ["--column", "hit=swapped"], 0),
         ("answer\nA,0,1,put,x,1,\nA,2,3,get,x,,1", "`answer`", ["--column", "answer=read"], 0),
         ("state\nA,0,1,put,x,1,timeout\nA,2,3,get,x,,ok", "`state`", ["--column", "state=status"], 0),
-        ("output\nA,0,1,put,x,1,\nA,2,3,get,x,0,1", "`output` or `value`", ["--column", "output=read"], 0),
+        ("output\nA,0,1,put,x,1,\nA,2,3,get,x,0,1", "`output`", ["--column", "output=read"], 0),
     ] {
         let log = format!("client,start,end,op,key,value,{rows}");
         assert_result(&log, &[], 3, named);
@@ -319,4 +324,119 @@ fn columns_that_contradict_each_other_give_no_verdict() {
     assert_result("client,start,end,op,value,result\nA,0,1,put,1,\nA,2,3,get,,1.0", &[], 3, "decimal point");
     assert_result("client,start_ms,end_us,op,key,value\nA,1,2000,put,x,1", &[], 3, "different units");
     assert_result("client,start,end,op,key,value\nA,0,1,put(y),x,1", &[], 2, "a different key");
+}
+
+/// A table in which one client runs these operations in turn. Semicolons separate the rows.
+fn table(headings: &str, rows: &str) -> String {
+    let rows = rows.split(';').enumerate().map(|(at, row)| format!("A,{},{},{row}\n", 2 * at, 2 * at + 1));
+    format!("client,start,end,op,{headings}\n{}", rows.collect::<String>())
+}
+
+/// A write and then a read of one key, each with more fields.
+fn write_and_read(write: &str, read: &str) -> String {
+    let write = format!(r#"{{"client":1,"start":0,"end":1,"op":"put","key":"x",{write}}}"#);
+    let read = format!(r#"{{"client":1,"start":2,"end":3,"op":"get","key":"x",{read}}}"#);
+    format!("{write}\n{read}")
+}
+
+#[test]
+fn a_rival_reading_that_changes_the_verdict_is_named_with_options_for_both_verdicts() {
+    let durations = "client,start,response_time,op,value\nA,1,5,put,1\nA,10,12,put,2\nB,13,30,get,1";
+    for (log, options, code) in [
+        (table("name,value", "put,x,1;put,y,2;get,x,1"), "--column name=key", 0),
+        (table("name,value", "put,x,1;get,y,1"), "--column name=key", 1),
+        (table("drawer,value", "put,7,1;put,8,2;get,7,1"), "--column drawer=key", 0),
+        (table("name,value,body", "put,x,1,;put,y,2,;get,x,,1"), "--column body=read --column name=key", 0),
+        (table("old,value,status", "put,,1,ok;cas,1,2,swapped;get,,1,ok"), "--status swapped=ok", 1),
+        (table("old,value,status", "put,,1,ok;cas,1,2,mismatch;get,,2,ok"), "--status mismatch=refused", 1),
+        (table("value,status", "put,1,created;put,2,updated;get,1,ok"), "--status updated=ok", 1),
+        (table("value,status", "put,1,ok;get,1,ok;get,,absent"), "--status absent=not-found", 1),
+        (table("value,durable", "put,1,true;put,2,false;get,1,true"), "--column durable=ok", 0),
+        (table("value,request_ok", "put,1,true;put,2,false;get,1,true"), "--column request_ok=ok", 0),
+        (table("value,server_reply", "put,1,;get,,1"), "--column server_reply=read", 0),
+        (table("value,rc", "put,1,0;put,2,-5;get,1,0"), "--column rc=error", 0),
+        (table("value,msg", "put,1,;put,2,connection reset;get,1,"), "--column msg=status", 0),
+        (table("value,status,present", "get,0,ok,false"), "--column present=found", 0),
+        (table("value,ok,error", "put,1,true,;put,2,,;get,1,true,"), "--status write:=unknown", 0),
+        (write_and_read(r#""value":1,"error":{}"#, r#""value":null"#), "--status '{}=ok'", 1),
+        (durations.into(), "--column response_time=duration", 0),
+    ] {
+        assert_result(&log, &[], 3, &format!("with `{options}`"));
+
+        let json = report(&log, &[]);
+        for (side, code) in [("accept", code), ("reject", 1 - code)] {
+            let choices = json["choices"].as_array().unwrap();
+            let options: Vec<&str> = choices.iter().map(|choice| choice[side].as_str().unwrap()).collect();
+            assert_result(&log, &options, code, "Columns:");
+        }
+    }
+}
+
+#[test]
+fn a_rival_reading_with_the_same_verdict_is_only_mentioned() {
+    for (log, code) in [
+        (table("name,value", "put,x,1;put,y,2;put,x,3;get,x,1"), 1),
+        (table("old,value,status", "put,,1,ok;cas,1,2,swapped;get,,2,ok"), 0),
+        (table("value,ok,error", "put,1,true,;put,2,,;get,,true,"), 1),
+    ] {
+        assert_result(&log, &[], code, "The verdict is the same with `--");
+    }
+}
+
+#[test]
+fn a_rival_reading_that_was_not_checked_leaves_no_verdict() {
+    let writes: Vec<String> = (0..40).map(|number| format!("put,1,stored {number}")).collect();
+    let log = table("value,status", &format!("put,1,ok;{}", writes.join(";")));
+    assert_result(&log, &[], 3, "reached a limit");
+}
+
+#[test]
+fn ordinary_columns_and_errors_leave_the_verdict_alone() {
+    for (log, code) in [
+        (table("server,value", "put,a,1;put,b,2;get,a,1"), 1),
+        (table("target,value", "put,n1,1;put,n2,2;get,n1,1"), 1),
+        (table("requestId,value", "put,1,1;put,2,2;get,1,1"), 1),
+        (table("id,value", "put,1,1;get,2,"), 1),
+        (table("idempotency_key,value", "put,a,1;get,b,1"), 0),
+        (table("color,value", "put,red,1;put,blue,2;get,red,2"), 0),
+        (table("value,is_leader", "put,1,true;get,,false"), 1),
+        (table("value,timeout", "put,1,500;get,,500"), 1),
+        (table("value,status", "put,1,ok;put,2,wedged;get,1,ok"), 0),
+        (table("old,value,status", "put,,1,ok;cas,1,2,no quorum;get,,1,ok"), 0),
+        (table("old,value,error", "put,,1,;cas,1,2,wedged;get,,1,"), 0),
+        (table("value,error", "put,1,;put,2,{};get,1,"), 0),
+        (table("value", "put,1;put,2;get,1").replace("end", "response_time"), 1),
+        ("client,invoke_time,response_time,op,value\nA,2,3,put,1\nB,4,5,get,".into(), 1),
+        ("client,start,response_time,op,value\nA,1002,1003,put,1\nB,1004,1005,get,".into(), 1),
+    ] {
+        assert_result(&log, &[], code, "Columns:");
+    }
+}
+
+#[test]
+fn an_object_is_a_value_both_inside_and_outside_an_envelope() {
+    for (write, read, code) in [
+        (r#""value":{"a":1}"#, r#""output":{"a":1}"#, 0),
+        (r#""value":{"a":1}"#, r#""output":{"value":{"a":1}}"#, 0),
+        (r#""value":{"a":1}"#, r#""output":{"value":{"a":2}}"#, 1),
+        (r#""input":{"value":{"a":1}}"#, r#""output":{"a":1}"#, 0),
+        (r#""value":{"value":1}"#, r#""output":{"value":1}"#, 0),
+        (r#""value":{"value":1}"#, r#""output":{"value":{"value":1}}"#, 0),
+        (r#""value":{"status":"new"}"#, r#""output":{"status":"failed"}"#, 1),
+    ] {
+        assert_result(&write_and_read(write, read), &[], code, "Columns:");
+    }
+}
+
+#[test]
+fn a_comment_line_in_json_is_skipped_and_other_text_is_named() {
+    let log = write_and_read(r#""value":1"#, r#""value":1"#);
+    assert_result(&format!("// run \"7\n[\n// first\n{log}\n]"), &[], 0, "(2 operations)");
+    assert_result(
+        &format!("/* run 7 */\n{log}"),
+        &[],
+        2,
+        "history:1:1: Expected a JSON object, not `/* run 7 */`",
+    );
+    assert_result(&format!("{log}\nPASS"), &[], 2, "history:3:1: Expected a JSON object, not `PASS`");
 }

@@ -1,8 +1,10 @@
 //! The output of `synod linearizable --json`. `docs/linearizability.md` describes the fields.
 
+use super::notes::flag_and_value;
 use super::{Conclusion, Findings};
 use crate::linearizability::{
-    Action, Column, Doubt, FailingPrefix, Limit, OpenRead, Operation, Outcome, ReadingNotes, Time, unwritten,
+    Action, Column, Doubt, FailingPrefix, Limit, OpenRead, Operation, Outcome, Override, ReadingNotes, Rival,
+    Time, unwritten,
 };
 use serde::ser::{Serialize, SerializeMap, Serializer};
 
@@ -25,6 +27,7 @@ struct Report<'a> {
     columns: Vec<ColumnRole<'a>>,
     statuses: Vec<StatusCount<'a>>,
     ambiguity: Option<Ambiguity<'a>>,
+    choices: Option<Vec<Choice>>,
 }
 
 /// How a column was read.
@@ -51,6 +54,40 @@ enum Ambiguity<'a> {
     Status(&'a str),
     Value(&'a str),
     Columns(Vec<&'a String>),
+}
+
+impl Ambiguity<'_> {
+    fn of_doubt(doubt: &Doubt) -> Ambiguity<'_> {
+        match doubt {
+            Doubt::UnknownStatus(word) => Ambiguity::Status(word),
+            Doubt::DecimalPoint(word) => Ambiguity::Value(word),
+            Doubt::MixedUnits(first, second) => Ambiguity::Columns(vec![first, second]),
+        }
+    }
+
+    fn of_rival(rival: &Rival) -> Ambiguity<'_> {
+        match &rival.accept {
+            Override::Column(given) => Ambiguity::Columns(vec![&given.heading]),
+            Override::Status(given) => Ambiguity::Status(&given.word),
+        }
+    }
+}
+
+/// The arguments that select another reading and that rule it out.
+#[derive(serde::Serialize)]
+struct Choice {
+    accept: String,
+    reject: String,
+}
+
+impl Choice {
+    fn of(rival: &Rival) -> Choice {
+        let argument = |option| {
+            let (flag, value) = flag_and_value(option);
+            format!("{flag}={value}")
+        };
+        Choice { accept: argument(&rival.accept), reject: argument(&rival.reject) }
+    }
 }
 
 /// The values that a read without a given result may return.
@@ -118,14 +155,13 @@ pub(super) fn render(findings: &Findings) -> String {
         Conclusion::Ambiguous(doubt) => {
             report.verdict = "undecided";
             report.sequentially_consistent = None;
-            report.ambiguity = Some(match doubt {
-                Doubt::UnknownStatus(word) => Ambiguity::Status(word),
-                Doubt::DecimalPoint(word) => Ambiguity::Value(word),
-                Doubt::EmptyFlag(name) | Doubt::UnknownColumn(name, _) => Ambiguity::Columns(vec![name]),
-                Doubt::TwoResults(first, second) | Doubt::MixedUnits(first, second) => {
-                    Ambiguity::Columns(vec![first, second])
-                }
-            });
+            report.ambiguity = Some(Ambiguity::of_doubt(doubt));
+        }
+        Conclusion::Disputed(dispute) => {
+            report.verdict = "undecided";
+            report.sequentially_consistent = None;
+            report.ambiguity = dispute.rivals.first().map(Ambiguity::of_rival);
+            report.choices = Some(dispute.rivals.iter().map(Choice::of).collect());
         }
         Conclusion::Undecided(limit) => {
             report.verdict = "undecided";

@@ -1,7 +1,10 @@
 //! Says how a history was read: which column is what, what each status meant, and which option changes that.
 
+use super::{Conclusion, Findings};
 use crate::i18n::MessageCatalog;
-use crate::linearizability::{Column, Doubt, History, Outcome, ReadingNotes, Status, abbreviate};
+use crate::linearizability::{
+    Column, Dispute, Doubt, History, Outcome, Override, ReadingNotes, Status, abbreviate,
+};
 use crate::model::UiText;
 use crate::model::text::{grouped, join};
 use std::cmp::Reverse;
@@ -12,7 +15,8 @@ const MAX_STATUSES: usize = 8;
 const MAX_WORD_WIDTH: usize = 60;
 
 /// A paragraph for each thing that was left out of the history, or read in a way that the file does not show.
-pub(super) fn describe(history: &History, lists_all: bool, catalog: &MessageCatalog) -> Vec<UiText> {
+pub(super) fn describe(findings: &Findings, lists_all: bool, catalog: &MessageCatalog) -> Vec<UiText> {
+    let history = &findings.history;
     let notes = &history.notes;
     let mut texts = Vec::new();
     if (notes.has_outcomes() || history.failed > 0) && !history.operations.is_empty() {
@@ -23,7 +27,14 @@ pub(super) fn describe(history: &History, lists_all: bool, catalog: &MessageCata
 
     texts.extend(columns(history, catalog));
     texts.extend(statuses(notes, if lists_all { usize::MAX } else { MAX_STATUSES }, catalog));
-    texts.extend(advice_on_statuses(notes));
+
+    // An ambiguous file has already been given its advice.
+    if !matches!(findings.conclusion(), Conclusion::Ambiguous(_) | Conclusion::Disputed(_)) {
+        texts.extend(advice_on_statuses(notes));
+        for rival in findings.rivals.iter().flatten() {
+            texts.push(UiText::plain("linearizable.rival-agrees").with("option", as_typed(&rival.accept)));
+        }
+    }
 
     for word in &notes.nil_words {
         texts.push(UiText::plain("linearizable.read-as-nil").with("word", word.clone()));
@@ -117,15 +128,13 @@ fn advice_on_statuses(notes: &ReadingNotes) -> Vec<UiText> {
     let mut texts = Vec::new();
     if let Some(word) = &notes.possible_refusal {
         let text = UiText::plain("linearizable.possible-refusal").with("word", quoted(word));
-        texts.push(text.with("option", assignment(&format!("cas:{word}"), "refused")));
+        texts.push(text.with("option", shell_word(&format!("cas:{word}=refused"))));
     }
 
     let is_strange =
         |status: &Status| status.outcome == Outcome::Unrecognized && !notes.is_error_text(status);
     let strange = notes.statuses.iter().filter(|(status, _)| is_strange(status));
-    if notes.doubt.is_none()
-        && let Some((status, _)) = strange.max_by_key(|(_, count)| **count)
-    {
+    if let Some((status, _)) = strange.max_by_key(|(_, count)| **count) {
         texts.push(about_status("linearizable.unrecognized", &status.word));
     }
 
@@ -140,31 +149,56 @@ pub(super) fn describe_doubt(doubt: &Doubt) -> UiText {
     match doubt {
         Doubt::UnknownStatus(word) => about_status("linearizable.doubt-status", word),
         Doubt::DecimalPoint(word) => UiText::plain("linearizable.doubt-decimal").with("word", quoted(word)),
-        Doubt::EmptyFlag(heading) => UiText::plain("linearizable.doubt-empty").with("name", quoted(heading)),
-        Doubt::UnknownColumn(heading, Column::Read) => {
-            about_column("linearizable.doubt-results", heading, Column::Read)
+        Doubt::MixedUnits(first, second) => UiText::plain("linearizable.doubt-units")
+            .with("name", quoted(first))
+            .with("other", quoted(second)),
+    }
+}
+
+/// What another reading gives.
+pub(super) fn describe_dispute(dispute: &Dispute) -> UiText {
+    let key = match dispute.passes {
+        Some(true) => "linearizable.rival-passes",
+        Some(false) => "linearizable.rival-fails",
+        None => "linearizable.rival-unchecked",
+    };
+    let options = join(dispute.rivals.iter().map(|rival| as_typed(&rival.accept)), " ");
+    UiText::plain(key).with("option", options)
+}
+
+/// Asks about the column or the status that an option would explain.
+pub(super) fn ask_about(option: &Override) -> UiText {
+    match option {
+        Override::Column(given) => {
+            UiText::plain("linearizable.settle-column").with("name", quoted(&given.heading))
         }
-        Doubt::UnknownColumn(heading, role) => about_column("linearizable.doubt-statuses", heading, *role),
-        Doubt::MixedUnits(first, second) => about_two_columns("linearizable.doubt-units", first, second),
-        Doubt::TwoResults(first, second) => {
-            about_two_columns("linearizable.doubt-two-results", first, second)
+        Override::Status(given) if given.word.is_empty() => UiText::plain("linearizable.settle-empty"),
+        Override::Status(given) => {
+            UiText::plain("linearizable.settle-status").with("word", quoted(&given.word))
         }
     }
 }
 
-fn about_two_columns(key: &'static str, first: &str, second: &str) -> UiText {
-    UiText::plain(key).with("name", quoted(first)).with("other", quoted(second))
+/// An option as it is typed in a shell.
+pub(super) fn as_typed(option: &Override) -> String {
+    let (flag, value) = flag_and_value(option);
+    // After a space, `-1=ok` would be taken for another option.
+    let separator = if value.starts_with('-') { '=' } else { ' ' };
+    format!("{flag}{separator}{}", shell_word(&value))
+}
+
+pub(super) fn flag_and_value(option: &Override) -> (&'static str, String) {
+    match option {
+        Override::Column(given) => ("--column", format!("{}={}", given.heading, given.column.name())),
+        Override::Status(given) => {
+            let scope = given.kind.map(|kind| format!("{}:", kind.name())).unwrap_or_default();
+            ("--status", format!("{scope}{}={}", given.word, given.outcome.meaning()))
+        }
+    }
 }
 
 fn about_status(key: &'static str, word: &str) -> UiText {
-    UiText::plain(key).with("word", quoted(word)).with("option", assignment(word, "ok"))
-}
-
-fn about_column(key: &'static str, heading: &str, likely_role: Column) -> UiText {
-    UiText::plain(key)
-        .with("name", quoted(heading))
-        .with("option", assignment(heading, likely_role.name()))
-        .with("other", assignment(heading, Column::Ignored.name()))
+    UiText::plain(key).with("word", quoted(word)).with("option", shell_word(&format!("{word}=ok")))
 }
 
 fn quoted(word: &str) -> String {
@@ -172,7 +206,7 @@ fn quoted(word: &str) -> String {
 }
 
 /// The value of an option, in quotes if a shell needs them.
-fn assignment(name: &str, value: &str) -> String {
-    let is_plain = name.chars().all(|ch| ch.is_alphanumeric() || "-_.:/".contains(ch));
-    if is_plain { format!("{name}={value}") } else { format!("'{}={value}'", name.replace('\'', r"'\''")) }
+fn shell_word(value: &str) -> String {
+    let is_plain = value.chars().all(|ch| ch.is_alphanumeric() || "-_.:/=".contains(ch));
+    if is_plain { value.into() } else { format!("'{}'", value.replace('\'', r"'\''")) }
 }

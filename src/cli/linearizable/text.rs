@@ -11,8 +11,8 @@ use crate::cli::report::{CommandResult, Output, stdout_columns};
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::wrap;
 use crate::linearizability::{
-    FailingPrefix, History, Limit, MAX_SEQUENTIAL, Operation, Unwritten, Word, abbreviate, ascii_symbol,
-    overwriter, timeline, unwritten,
+    Dispute, FailingPrefix, History, Limit, MAX_SEQUENTIAL, Operation, Unwritten, Word, abbreviate,
+    ascii_symbol, overwriter, timeline, unwritten,
 };
 use crate::model::Datum;
 use crate::model::text::join;
@@ -47,7 +47,7 @@ pub(super) fn print(
     let mut printer = Printer { out: Output::new(), catalog, columns, ascii, max_shown };
 
     printer.verdict(findings, arguments.timeout);
-    for note in notes::describe(&findings.history, arguments.all, catalog) {
+    for note in notes::describe(findings, arguments.all, catalog) {
         printer.paragraph(&note.key, &note.values);
     }
 
@@ -69,7 +69,7 @@ pub(super) fn print(
             printer.paragraph("linearizable.untimed-yes-note", &[]);
         }
         Conclusion::NotSequentiallyConsistent => printer.paragraph("linearizable.untimed-no-note", &[]),
-        Conclusion::Undecided(_) | Conclusion::Ambiguous(_) => {}
+        Conclusion::Undecided(_) | Conclusion::Ambiguous(_) | Conclusion::Disputed(_) => {}
     }
     printer.out.end()
 }
@@ -110,6 +110,7 @@ impl Printer<'_> {
                 let text = notes::describe_doubt(doubt);
                 self.paragraph(&text.key, &text.values);
             }
+            Conclusion::Disputed(dispute) => self.dispute(dispute),
             Conclusion::Undecided(Limit::Time) => {
                 self.paragraph("linearizable.timed-out", &[("count", timeout_seconds.into())]);
             }
@@ -117,6 +118,21 @@ impl Printer<'_> {
                 self.paragraph("linearizable.out-of-memory", &[])
             }
         }
+    }
+
+    /// The options that settle it are not wrapped, so that they can be copied.
+    fn dispute(&mut self, dispute: &Dispute) {
+        let text = notes::describe_dispute(dispute);
+        self.paragraph(&text.key, &text.values);
+
+        for rival in &dispute.rivals {
+            let question = notes::ask_about(&rival.accept);
+            self.paragraph(&question.key, &question.values);
+            for option in [&rival.accept, &rival.reject] {
+                self.line(&format!("  {}", notes::as_typed(option)));
+            }
+        }
+        self.line("");
     }
 
     /// Says that a history is linearizable, or that it passes only because it has nothing to check.

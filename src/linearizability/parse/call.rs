@@ -20,8 +20,8 @@ const FAILURE: [&str; 5] = ["fail", "failed", "failure", "false", "失败"];
 const RETURNS: [&str; 3] = ["returns", "returned", "返回"];
 
 /// What an operation does.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(in crate::linearizability) enum Kind {
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Kind {
     Read,
     Write,
     Append,
@@ -55,8 +55,22 @@ impl Kind {
         NAMES.iter().find(|(_, names)| is_one_of(word, names)).map(|(kind, _)| *kind)
     }
 
+    pub(crate) fn name(self) -> &'static str {
+        NAMES.iter().find(|(kind, _)| *kind == self).map_or("", |(_, names)| names[0])
+    }
+
+    pub(super) fn of(action: &Action) -> Kind {
+        match action {
+            Action::Read(_) | Action::OpenRead(_) => Kind::Read,
+            Action::Write(None) => Kind::Delete,
+            Action::Write(Some(_)) | Action::Transaction(_) => Kind::Write,
+            Action::Append(_) => Kind::Append,
+            Action::Cas { .. } => Kind::Cas,
+        }
+    }
+
     /// The number of arguments, including the key and the result.
-    fn argument_count(self) -> usize {
+    pub(super) fn argument_count(self) -> usize {
         match self {
             // The key, and the result or the value.
             Kind::Read | Kind::Write | Kind::Append => 2,

@@ -35,6 +35,10 @@ fn split_at_spaces(line: &str) -> Parsed<'_, Vec<Argument<'_>>> {
 
 /// Splits a line as in RFC 4180, where only quotes around a whole cell protect a delimiter.
 pub(super) fn split_strictly(line: &str, delimiter: char) -> Vec<Argument<'_>> {
+    if !line.contains('"') {
+        return line.split(delimiter).map(|cell| cell.trim_matches(is_space).into()).collect();
+    }
+
     let mut cells = Vec::new();
     let mut rest = line;
     loop {

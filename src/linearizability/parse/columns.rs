@@ -57,6 +57,9 @@ const ROLES: [(Column, &str); 17] = [
 ];
 
 impl Column {
+    /// The length of an array that is indexed by role.
+    pub(super) const COUNT: usize = Column::Unnamed as usize + 1;
+
     pub(super) fn named(name: &str) -> Option<Column> {
         ROLES.iter().find(|(_, known)| *known == name).map(|(column, _)| *column)
     }
@@ -72,11 +75,6 @@ impl Column {
     /// Whether the column holds a key, a value or a result.
     pub(super) fn is_argument(self) -> bool {
         self >= Column::Key
-    }
-
-    /// Whether it says how any kind of operation ended.
-    pub(super) fn is_status(self) -> bool {
-        matches!(self, Column::Status | Column::Flag | Column::Error)
     }
 
     /// Whether only one column can have this role.

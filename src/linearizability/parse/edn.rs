@@ -141,10 +141,14 @@ pub(super) fn begins_with_map(text: &str) -> bool {
 
 /// Returns whether the text begins with a JSON object, or with an array of them. Comments may come first.
 pub(super) fn begins_with_json(text: &str) -> bool {
-    let Some(first) = text.lines().find(|line| !is_blank(line)) else { return false };
-    let text = text[offset(text, first)..].trim_start();
-    let object = text.strip_prefix('[').unwrap_or(text).trim_start().strip_prefix('{');
-    object.is_some_and(|fields| fields.trim_start().starts_with('"'))
+    let lines = text.lines().filter(|line| !is_json_comment(line));
+    let signs: String = lines.flat_map(str::chars).filter(|ch| !ch.is_whitespace()).take(3).collect();
+    signs.starts_with("{\"") || signs == "[{\""
+}
+
+/// JSON has no comments, but people add lines that begin with `#` or `//`. An empty line also counts.
+pub(super) fn is_json_comment(line: &str) -> bool {
+    is_blank(line) || line.trim_start().starts_with("//")
 }
 
 /// Rewrites JSON as EDN with string keys. Every character keeps its position.

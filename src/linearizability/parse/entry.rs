@@ -93,14 +93,14 @@ impl Entries {
     }
 
     /// Brings the times of all operations to one scale, and returns the history. `text` is where the entries were read.
-    pub(super) fn finish(self, text: &str, layout: Layout) -> Parsed<'_, History> {
+    pub(super) fn finish<'a>(self, text: &'a str, layout: &Layout) -> Parsed<'a, History> {
         let mut history = self.history;
         if history.operations.is_empty() && history.failed == 0 {
             return Err(Problem { key: "linearizable.empty", at: &text[..0] });
         }
-        history.notes = self.survey.finish(layout);
 
         align(&mut history.operations, &self.spans, text)?;
+        history.notes = self.survey.finish(layout, &history.operations);
         if self.clock != Some(Clock::Number) {
             count_from_first_start(&mut history.operations);
             history.notes.has_dates = true;

@@ -1,29 +1,31 @@
-//! Collects what was interpreted in each operation, and finds the ambiguities that only the whole file shows.
+//! Collects what was interpreted in each operation, and finds the [rival readings](Rival) that the whole file suggests.
 
-use super::call::SUCCESS;
+use super::call::Kind;
 use super::columns::Column;
+use super::hints;
 use super::layout::Layout;
 use super::outcome::{Outcome, truth};
 use super::unknown_column::UnknownColumn;
 use super::words::is_one_of;
-use crate::linearizability::notes::{Doubt, ReadingNotes, Status};
-use crate::linearizability::operation::{Action, Operation};
+use crate::linearizability::notes::{Challenges, Doubt, ReadingNotes, Rival, Status};
+use crate::linearizability::operation::Operation;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// What was interpreted or left out in one operation.
 #[derive(Default)]
 pub(super) struct Evidence {
     pub statuses: Vec<Status>,
-    /// Whether the user has said what an empty status means.
-    pub is_empty_status_explained: bool,
     pub unread: Vec<UnreadCell>,
-    /// The headings of the cells that could hold what a read has returned.
-    pub read_from: Vec<String>,
+    /// The positions of the cells that could hold what a read has returned.
+    pub read_from: Vec<usize>,
 }
 
 impl Evidence {
     /// What the statuses say together, if there are any.
     pub(super) fn outcome(&self) -> Option<Outcome> {
+        if let [only] = &self.statuses[..] {
+            return Some(only.outcome);
+        }
         let outcome = self.statuses.iter().map(|status| status.outcome).max()?;
 
         // `ok: false` may accompany a missing key. Beside `500` or an error's text, something else may be missing.
@@ -38,117 +40,182 @@ impl Evidence {
 
 /// A cell that has contents but no role.
 pub(super) struct UnreadCell {
-    pub heading: String,
+    pub position: usize,
     /// `None` if it is blank, or if the user has said to ignore it.
     pub word: Option<String>,
 }
 
-/// What is known about all reads, or about all other operations.
+/// Where a status occurs.
 #[derive(Default)]
-struct Group {
-    has_completed: bool,
-    /// The first unknown word that has kept an operation from counting as completed.
-    unrecognized: Option<Status>,
+struct Occurrences {
+    count: usize,
+    /// The kinds of the operations whose outcome it has decided.
+    kinds: BTreeSet<Kind>,
 }
 
-/// The evidence of a whole file.
+/// The evidence of a whole file. Columns are known by their positions.
 #[derive(Default)]
 pub(super) struct Survey {
-    notes: ReadingNotes,
-    reads: Group,
-    writes: Group,
-    read_from: BTreeSet<String>,
-    has_read_a_value: bool,
-    unknown_columns: BTreeMap<String, UnknownColumn>,
-    /// The columns in which a completed write has an empty status, and those in which one has a word.
-    silent_on_writes: BTreeSet<String>,
-    explicit_on_writes: BTreeSet<String>,
+    statuses: BTreeMap<Status, Occurrences>,
+    read_from: BTreeSet<usize>,
+    unread: BTreeMap<usize, UnknownColumn>,
 }
 
 impl Survey {
     /// Adds an operation. `has_end` says whether the file gives it an end time, whatever its status.
     pub(super) fn add(&mut self, operation: &Operation, has_end: bool, evidence: Evidence) {
-        let is_read = matches!(operation.action, Action::Read(_) | Action::OpenRead(_));
-        let group = if is_read { &mut self.reads } else { &mut self.writes };
-        group.has_completed |= operation.end.is_some();
-        self.has_read_a_value |= matches!(&operation.action, Action::Read(Some(value)) if !value.is_empty() && !is_one_of(value, &SUCCESS));
-
         let outcome = evidence.outcome();
         for status in evidence.statuses {
             let is_decisive = has_end && Some(status.outcome) == outcome;
-            if is_decisive && status.outcome == Outcome::Unrecognized {
-                group.unrecognized.get_or_insert_with(|| status.clone());
+            let occurrences = self.statuses.entry(status).or_default();
+            occurrences.count += 1;
+            if is_decisive {
+                occurrences.kinds.insert(Kind::of(&operation.action));
             }
-            if is_decisive && matches!(operation.action, Action::Cas { .. }) && may_be_refusal(&status) {
-                self.notes.possible_refusal = Some(status.word.clone());
-            }
-            if operation.end.is_some() && matches!(operation.action, Action::Write(Some(_))) {
-                let is_silent = status.word.is_empty() && !evidence.is_empty_status_explained;
-                let columns =
-                    if is_silent { &mut self.silent_on_writes } else { &mut self.explicit_on_writes };
-                columns.extend(status.column.clone());
-            }
-            self.notes.count(status);
         }
 
         for cell in evidence.unread {
-            if let Some(word) = cell.word.filter(|_| operation.end.is_some()) {
-                let column = self.unknown_columns.entry(cell.heading.clone()).or_default();
-                column.add(&word, &operation.action);
+            let column = self.unread.entry(cell.position).or_default();
+            if let Some(word) = cell.word {
+                column.add(word, operation);
             }
-            self.notes.ignored_columns.insert(cell.heading);
         }
         self.read_from.extend(evidence.read_from);
     }
 
-    pub(super) fn finish(mut self, layout: Layout) -> ReadingNotes {
-        self.notes.columns = layout.columns.clone();
-
-        let doubt = self.doubt_about_columns(&layout).or_else(|| self.doubt_about_statuses());
-        let is_surprising = |heading: &&String| {
-            let usual =
-                [Column::Read, Column::Result, Column::Value].into_iter().find(|role| layout.has(*role));
-            !usual.is_some_and(|role| self.notes.has_role(heading, role))
+    /// The times of `operations` must be aligned.
+    pub(super) fn finish(self, layout: &Layout, operations: &[Operation]) -> ReadingNotes {
+        let refusal = self.decisive().find(|(status, kind)| *kind == Kind::Cas && may_be_refusal(status));
+        let mut notes = ReadingNotes {
+            columns: layout.columns.clone(),
+            ignored_columns: self.unread.keys().map(|position| layout.heading(*position).into()).collect(),
+            statuses: self.statuses.iter().map(|(status, found)| (status.clone(), found.count)).collect(),
+            possible_refusal: refusal.map(|(status, _)| status.word.clone()),
+            reads_from: self.surprising_source(layout),
+            ..ReadingNotes::default()
         };
-        let reads_from = self.read_from.first().filter(is_surprising).cloned();
-        ReadingNotes { doubt, reads_from, ..self.notes }
+
+        notes.rivals = self.rival_statuses(&notes);
+        notes.rivals.extend(self.rival_sources(layout));
+        notes.rivals.extend(rival_duration(layout, operations));
+        for (position, column) in &self.unread {
+            notes.rivals.extend(column.rivals(layout.heading(*position), layout, operations));
+        }
+
+        notes.doubt = match layout.mixed_units() {
+            Some((first, second)) => Some(Doubt::MixedUnits(first, second)),
+            None => self.nothing_to_check(&notes, operations),
+        };
+        notes
     }
 
-    fn doubt_about_columns(&self, layout: &Layout) -> Option<Doubt> {
-        if let Some((first, second)) = layout.mixed_units() {
-            return Some(Doubt::MixedUnits(first, second));
-        }
-
-        let mut sources = self.read_from.iter().cloned();
-        if let (Some(first), Some(second)) = (sources.next(), sources.next()) {
-            return Some(Doubt::TwoResults(first, second));
-        }
-
-        let lacks_results = self.reads.has_completed && !self.has_read_a_value;
-        self.unknown_columns.iter().find_map(|(heading, column)| {
-            let role = column.likely_role(heading, layout, lacks_results)?;
-            Some(Doubt::UnknownColumn(heading.clone(), role))
-        })
+    /// Each status with each kind of operation whose outcome it has decided.
+    fn decisive(&self) -> impl Iterator<Item = (&Status, Kind)> {
+        self.statuses.iter().flat_map(|(status, found)| found.kinds.iter().map(move |kind| (status, *kind)))
     }
 
-    fn doubt_about_statuses(&self) -> Option<Doubt> {
-        // Some encoders leave out a field that is false.
-        let mut inconsistent = self.silent_on_writes.intersection(&self.explicit_on_writes);
-        if let Some(heading) = inconsistent.find(|heading| self.notes.has_role(heading, Column::Flag)) {
-            return Some(Doubt::EmptyFlag(heading.clone()));
+    /// The heading of the results of reads, unless its role makes that obvious.
+    fn surprising_source(&self, layout: &Layout) -> Option<String> {
+        let usual = [Column::Read, Column::Result, Column::Value].into_iter().find(|role| layout.has(*role));
+        let (heading, role) = layout.columns.get(*self.read_from.first()?)?;
+        (*role != usual).then(|| heading.clone())
+    }
+
+    /// If several columns could hold what the reads returned, each may be the right one or a wrong one.
+    fn rival_sources(&self, layout: &Layout) -> Vec<Rival> {
+        let mut sources: Vec<_> =
+            self.read_from.iter().filter_map(|position| layout.columns.get(*position)).collect();
+        sources.sort_by_key(|(_, role)| *role);
+
+        // The reader has preferred the first.
+        let mut rivals = Vec::new();
+        for (heading, _) in sources.iter().skip(1) {
+            rivals.push(Rival::column(heading, Column::Read, Column::Ignored, Challenges::Both));
+            rivals.push(Rival::column(heading, Column::Ignored, Column::Read, Challenges::Violation));
         }
+        rivals
+    }
 
-        let has_any_completed = self.reads.has_completed || self.writes.has_completed;
-        for group in [&self.writes, &self.reads].into_iter().filter(|group| !group.has_completed) {
-            let Some(status) = &group.unrecognized else { continue };
+    fn rival_statuses(&self, notes: &ReadingNotes) -> Vec<Rival> {
+        let successes: Vec<_> =
+            self.decisive().filter(|(status, _)| status.outcome == Outcome::Succeeded).collect();
+        let has_other_success = |status: &Status, kind| {
+            successes
+                .iter()
+                .any(|(other, of)| *of == kind && other.column == status.column && *other != status)
+        };
 
-            // Under `error`, any text is an error, unless the column never says that there was none.
-            if !(self.notes.is_error_text(status) && has_any_completed) {
-                return Some(Doubt::UnknownStatus(status.word.clone()));
+        let mut rivals = Vec::new();
+        for (status, kind) in self.decisive() {
+            if status.outcome == Outcome::Unrecognized {
+                // Under `error`, any text is an error. But `{}` is no text.
+                if !(notes.is_error_text(status) && status.word.contains(char::is_alphanumeric)) {
+                    let answer = plausible_answer(&status.word, kind, has_other_success(status, kind));
+                    rivals.extend(answer.map(|answer| Rival::answer(&status.word, answer)));
+                }
+            } else if status.word.is_empty() && has_other_success(status, kind) {
+                // Some encoders leave out a field that is false.
+                let is_flag =
+                    status.column.as_ref().is_some_and(|heading| notes.has_role(heading, Column::Flag));
+                rivals.extend(is_flag.then(|| Rival::silent_error(kind)));
             }
         }
-        None
+        rivals
     }
+
+    /// Finds an unknown word that is why no write, or no read, counts as completed.
+    fn nothing_to_check(&self, notes: &ReadingNotes, operations: &[Operation]) -> Option<Doubt> {
+        let completed = || operations.iter().filter(|operation| operation.end.is_some());
+        let has_read = completed().any(|operation| Kind::of(&operation.action) == Kind::Read);
+        let has_write = completed().any(|operation| Kind::of(&operation.action) != Kind::Read);
+
+        let (status, _) = self.decisive().find(|(status, kind)| {
+            let has_completed = if *kind == Kind::Read { has_read } else { has_write };
+            // Under `error`, any text is an error, unless the column never says that there was none.
+            let is_error = notes.is_error_text(status) && (has_read || has_write);
+            status.outcome == Outcome::Unrecognized && !has_completed && !is_error
+        })?;
+        Some(Doubt::UnknownStatus(status.word.clone()))
+    }
+}
+
+/// The answer that an unknown status may be. Beside another word for success, it is more likely an error.
+fn plausible_answer(word: &str, kind: Kind, has_other_success: bool) -> Option<Outcome> {
+    let is_negated = hints::NEGATION.fits(word);
+    let names_effect = hints::EFFECT.fits(word);
+    let denies_effect = is_negated && names_effect;
+
+    match kind {
+        _ if hints::TROUBLE.fits(word) => None,
+        Kind::Read if denies_effect || hints::ABSENCE.fits(word) => Some(Outcome::NotFound),
+        Kind::Cas if denies_effect || hints::MISMATCH.fits(word) => Some(Outcome::Refused),
+        _ if is_negated => None,
+        _ => (names_effect || !has_other_success).then_some(Outcome::Succeeded),
+    }
+}
+
+/// An end such as `response_time` may be a duration, if the clock starts near 0 and each client would still wait for
+/// one reply before its next request.
+fn rival_duration(layout: &Layout, operations: &[Operation]) -> Option<Rival> {
+    let start = layout.heading_of(Column::Start)?;
+    let end = layout.heading_of(Column::End)?;
+    if !hints::RESPONSE.fits(end) || hints::INSTANT.fits(end) || hints::INVOCATION.fits(start) {
+        return None;
+    }
+
+    let first_start = operations.iter().map(|operation| operation.start).min()?;
+    let last_end = operations.iter().filter_map(|operation| operation.end).max()?;
+    let starts_near_zero = first_start <= last_end / 2;
+
+    let mut by_client: Vec<&Operation> = operations.iter().collect();
+    by_client.sort_by_key(|operation| (&operation.client, operation.start));
+    let has_overlap = by_client.iter().zip(&by_client[1..]).any(|(earlier, later)| {
+        earlier.client == later.client
+            && earlier.end.is_some_and(|duration| duration > later.start - earlier.start)
+    });
+
+    (starts_near_zero && !has_overlap)
+        .then(|| Rival::column(end, Column::Duration, Column::End, Challenges::Violation))
 }
 
 /// Whether stores also use this status, which counts as an error, for a comparison that has failed.

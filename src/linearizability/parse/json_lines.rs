@@ -13,7 +13,7 @@ use super::record::{Cell, Record};
 use super::{LineCounter, Parsed, Problem, missing_column};
 use crate::linearizability::operation::{History, is_nil};
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Every object gets a cell for each name in the file, so their number must be bounded.
 const MAX_NAMES: usize = 1_000;
@@ -22,6 +22,19 @@ const MAX_NAMES: usize = 1_000;
 struct Field<'a> {
     name: Cow<'a, str>,
     form: &'a str,
+}
+
+impl Field<'_> {
+    /// One of its members, under a name such as `input.key`.
+    fn nest<'a>(&self, member: &Field<'a>) -> Field<'a> {
+        Field { name: format!("{}.{}", self.name, member.name).into(), form: member.form }
+    }
+
+    fn may_be_envelope(&self, overrides: &Overrides) -> bool {
+        !self.name.contains('.')
+            && Envelope::named(&self.name).is_some()
+            && overrides.column(&self.name).is_none()
+    }
 }
 
 /// Whether the first object is one of Jepsen's events, which has no times of its own. A malformed one also counts.
@@ -37,9 +50,8 @@ pub(super) fn begins_with_event(text: &str, overrides: &Overrides) -> bool {
 /// Reads a sequence or an array of objects.
 pub(super) fn read<'a>(text: &'a str, overrides: &Overrides) -> Parsed<'a, History> {
     let objects = split_objects(text)?;
-    let opens_envelopes = !objects.iter().any(|object| stores_object(object, overrides));
-    let fields_of =
-        |object| if opens_envelopes { flat_fields(object, overrides) } else { read_fields(object) };
+    let stored = StoredObjects::of(&objects, overrides);
+    let fields_of = |object| flat_fields(object, &stored, overrides);
 
     let mut names = Vec::new();
     let mut positions = BTreeMap::new();
@@ -60,14 +72,18 @@ pub(super) fn read<'a>(text: &'a str, overrides: &Overrides) -> Parsed<'a, Histo
     let mut entries = Entries::default();
     let mut lines = LineCounter::new(text);
     for object in objects {
-        let mut record = empty_record(object, &layout, overrides);
+        let closing_brace = object.len() - 1;
+        let end = &object[closing_brace..closing_brace];
+
+        let mut cells = empty_cells(&layout, end);
         for Field { name, form } in fields_of(object)? {
-            let cell = &mut record.cells[positions[&name]];
+            let cell = &mut cells[positions[&name]];
             cell.content = to_cell(form, cell.column);
         }
+        let record = Record::new(&layout, overrides, cells, false, end);
         entries.add(record.into_entry()?, object, lines.advance_to(object))?;
     }
-    entries.finish(text, layout)
+    entries.finish(text, &layout)
 }
 
 fn split_objects(text: &str) -> Parsed<'_, Vec<&str>> {
@@ -78,7 +94,14 @@ fn split_objects(text: &str) -> Parsed<'_, Vec<&str>> {
     };
 
     let mut forms = Forms::new(sequence);
-    std::iter::from_fn(|| forms.next().transpose()).collect()
+    let mut objects = Vec::new();
+    while let Some(form) = forms.next()? {
+        if !form.starts_with('{') {
+            return Err(Problem { key: "linearizable.not-an-object", at: form });
+        }
+        objects.push(form);
+    }
+    Ok(objects)
 }
 
 /// The end may be missing because no operation got a reply, but only if no other field could be the end.
@@ -95,17 +118,17 @@ fn has_replies(layout: &Layout) -> bool {
     layout.has(Column::Result) || layout.has(Column::Read)
 }
 
-/// A record with an empty cell for each name, in their order, and for what every object has left out.
-fn empty_record<'a, 'l>(object: &'a str, layout: &'l Layout, overrides: &'l Overrides) -> Record<'a, 'l> {
-    let closing_brace = object.len() - 1;
-    let end = &object[closing_brace..closing_brace];
+/// An empty cell for each name, in their order, and for what every object has left out.
+fn empty_cells<'a, 'l>(layout: &'l Layout, end: &'a str) -> Vec<Cell<'a, 'l>> {
+    let empty_cell = |position| Cell::new(layout, position, end.into());
+    let mut cells: Vec<_> = (0..layout.columns.len()).map(empty_cell).collect();
 
-    let named = layout.columns.iter().map(|(heading, column)| (heading.as_str(), *column));
-    let omitted = [Column::End, Column::Result].into_iter().filter(|column| !layout.has(*column));
-    let columns = named.chain(omitted.map(|column| ("", Some(column))));
-
-    let cells = columns.map(|(heading, column)| Cell { heading, column, content: end.into() }).collect();
-    Record { layout, overrides, cells, is_positional: false, end }
+    for column in [Column::End, Column::Result].into_iter().filter(|column| !layout.has(*column)) {
+        let mut omitted = empty_cell(cells.len());
+        omitted.column = Some(column);
+        cells.push(omitted);
+    }
+    cells
 }
 
 fn read_fields(object: &str) -> Parsed<'_, Vec<Field<'_>>> {
@@ -127,45 +150,83 @@ fn read_fields(object: &str) -> Parsed<'_, Vec<Field<'_>>> {
     Ok(fields)
 }
 
-/// Whether an operation's value is itself an object. An object that a read returns is then a value too.
-fn stores_object(object: &str, overrides: &Overrides) -> bool {
-    if object.matches('{').count() < 2 {
-        return false;
+/// The values that are themselves objects. They show whether an object in a reply is a value or an [`Envelope`].
+#[derive(Default)]
+struct StoredObjects {
+    values: BTreeSet<String>,
+    member_names: BTreeSet<String>,
+}
+
+impl StoredObjects {
+    fn of(objects: &[&str], overrides: &Overrides) -> StoredObjects {
+        let mut stored = StoredObjects::default();
+        for object in objects.iter().filter(|object| object[1..].contains('{')) {
+            for field in read_fields(object).into_iter().flatten() {
+                stored.add(&field, overrides);
+            }
+        }
+        stored
     }
 
-    read_fields(object).into_iter().flatten().any(|field| {
-        let Ok(members) = read_fields(field.form) else { return false };
-        let has_role = |member: &Field<'_>| {
-            layout::role(&format!("{}.{}", field.name, member.name), overrides).is_some()
+    fn add(&mut self, field: &Field<'_>, overrides: &Overrides) {
+        let Ok(members) = read_fields(field.form) else { return };
+        let has_role = |member| layout::role(&field.nest(member).name, overrides).is_some();
+
+        if field.may_be_envelope(overrides) && (members.is_empty() || members.iter().any(has_role)) {
+            for member in &members {
+                self.add(&field.nest(member), overrides);
+            }
+        } else if matches!(layout::role(&field.name, overrides), Some(Column::Value | Column::New)) {
+            self.values.extend(edn::value(field.form));
+            self.member_names.extend(members.iter().map(|member| member.name.to_string()));
+        }
+    }
+
+    fn contains(&self, field: &Field<'_>) -> bool {
+        edn::value(field.form).is_some_and(|value| self.values.contains(&value))
+    }
+
+    /// An object that was never stored is a wrong value, unless it wraps a value or has a field that only envelopes have.
+    fn is_value(&self, field: &Field<'_>, overrides: &Overrides) -> bool {
+        if self.values.is_empty() {
+            return false;
+        }
+
+        let shows_envelope = |member: &Field<'_>| {
+            let has_role = layout::role(&field.nest(member).name, overrides).is_some();
+            self.contains(member) || (has_role && !self.member_names.contains(&*member.name))
         };
-        let is_envelope =
-            Envelope::named(&field.name).is_some() && (members.is_empty() || members.iter().any(has_role));
-        !is_envelope && matches!(layout::role(&field.name, overrides), Some(Column::Value | Column::New))
-    })
+        let members = read_fields(field.form).unwrap_or_default();
+        self.contains(field) || !(members.is_empty() || members.iter().any(shows_envelope))
+    }
 }
 
 /// The fields of an object, with those of each [`Envelope`] in its place. The user may name a field of any object.
-fn flat_fields<'a>(object: &'a str, overrides: &Overrides) -> Parsed<'a, Vec<Field<'a>>> {
+fn flat_fields<'a>(
+    object: &'a str,
+    stored: &StoredObjects,
+    overrides: &Overrides,
+) -> Parsed<'a, Vec<Field<'a>>> {
     let mut pending = read_fields(object)?;
+    if !object[1..].contains('{') {
+        return Ok(pending);
+    }
     pending.reverse();
 
     let mut fields = Vec::new();
     while let Some(field) = pending.pop() {
-        if !field.form.starts_with('{') || !is_opened(&field.name, overrides) {
+        if !field.form.starts_with('{') || !is_opened(&field, stored, overrides) {
             fields.push(field);
             continue;
         }
-        for member in read_fields(field.form)?.into_iter().rev() {
-            pending.push(Field { name: format!("{}.{}", field.name, member.name).into(), ..member });
-        }
+        pending.extend(read_fields(field.form)?.iter().rev().map(|member| field.nest(member)));
     }
     Ok(fields)
 }
 
-fn is_opened(name: &str, overrides: &Overrides) -> bool {
-    let is_envelope =
-        !name.contains('.') && Envelope::named(name).is_some() && overrides.column(name).is_none();
-    let mut paths = overrides.columns.iter().filter_map(|given| given.heading.strip_prefix(name));
+fn is_opened(field: &Field<'_>, stored: &StoredObjects, overrides: &Overrides) -> bool {
+    let is_envelope = field.may_be_envelope(overrides) && !stored.is_value(field, overrides);
+    let mut paths = overrides.columns.iter().filter_map(|given| given.heading.strip_prefix(&*field.name));
     is_envelope || paths.any(|rest| rest.starts_with('.'))
 }
 

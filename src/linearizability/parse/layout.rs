@@ -101,9 +101,24 @@ impl Envelope {
 pub(super) struct Layout {
     /// Each heading with its role, if it has one.
     pub columns: Vec<(String, Option<Column>)>,
+    /// Whether some column has each role. Every row asks that many times.
+    is_filled: [bool; Column::COUNT],
 }
 
 impl Layout {
+    fn without_roles(headings: Vec<String>) -> Layout {
+        Layout { columns: headings.into_iter().map(|heading| (heading, None)).collect(), ..Layout::default() }
+    }
+
+    /// The [`REQUIRED`] columns without headings, beginning at this position.
+    pub(super) fn implied(first: usize) -> Layout {
+        let mut layout = Layout::without_roles(vec![String::new(); first + REQUIRED.len()]);
+        for (position, role) in (first..).zip(REQUIRED) {
+            layout.assign(position, role);
+        }
+        layout
+    }
+
     pub(super) fn of(headings: Vec<String>, overrides: &Overrides) -> Layout {
         let claims: Vec<Option<Claim>> = headings.iter().map(|heading| claim(heading, overrides)).collect();
 
@@ -118,16 +133,33 @@ impl Layout {
             (0..claims.len()).filter_map(|at| Some((at, claims[at]?))).collect();
         ranked.sort_by_key(|(_, claim)| claim.rank);
 
-        let mut layout = Layout { columns: headings.into_iter().map(|heading| (heading, None)).collect() };
+        let mut layout = Layout::without_roles(headings);
         for (index, Claim { column, rank }) in ranked {
             let is_taken = layout.supplies(column) && (column.is_unique() || rank >= Rank::Fallback);
-            layout.columns[index].1 = if rank >= Rank::Return && (is_taken || is_reply_a_result) {
+            let role = if rank >= Rank::Return && (is_taken || is_reply_a_result) {
                 Some(Column::Result).filter(|result| !layout.has(*result))
             } else {
                 Some(column).filter(|_| !is_taken)
             };
+            if let Some(role) = role {
+                layout.assign(index, role);
+            }
         }
         layout
+    }
+
+    fn assign(&mut self, position: usize, role: Column) {
+        self.columns[position].1 = Some(role);
+        self.is_filled[role as usize] = true;
+    }
+
+    pub(super) fn heading(&self, position: usize) -> &str {
+        self.columns.get(position).map_or("", |(heading, _)| heading)
+    }
+
+    pub(super) fn heading_of(&self, role: Column) -> Option<&str> {
+        let (heading, _) = self.columns.iter().find(|(_, column)| *column == Some(role))?;
+        Some(heading)
     }
 
     pub(super) fn roles(&self) -> impl Iterator<Item = Column> {
@@ -135,7 +167,17 @@ impl Layout {
     }
 
     pub(super) fn has(&self, column: Column) -> bool {
-        self.roles().any(|role| role == column)
+        self.is_filled[column as usize]
+    }
+
+    /// Whether a column says how any kind of operation ended.
+    pub(super) fn has_status(&self) -> bool {
+        self.has(Column::Status) || self.has(Column::Flag) || self.has(Column::Error)
+    }
+
+    /// Whether a column holds a key, a value or a result.
+    pub(super) fn has_arguments(&self) -> bool {
+        self.is_filled[Column::Key as usize..].contains(&true)
     }
 
     /// Like [`Layout::has`], but a duration supplies the end.

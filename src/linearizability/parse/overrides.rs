@@ -5,16 +5,24 @@ use super::columns::Column;
 use super::outcome::Outcome;
 
 /// The values of `--column` and `--status`. Of two that apply, the later one counts.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Overrides {
     pub columns: Vec<ColumnOverride>,
     pub statuses: Vec<StatusOverride>,
 }
 
+/// One of these options.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Override {
+    Column(ColumnOverride),
+    Status(StatusOverride),
+}
+
 /// `NAME=ROLE`
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct ColumnOverride {
     pub heading: String,
-    column: Column,
+    pub column: Column,
 }
 
 impl ColumnOverride {
@@ -29,10 +37,11 @@ impl ColumnOverride {
 }
 
 /// `WORD=MEANING`, or for one kind of operation `cas:WORD=MEANING`
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct StatusOverride {
-    kind: Option<Kind>,
-    word: String,
-    outcome: Outcome,
+    pub kind: Option<Kind>,
+    pub word: String,
+    pub outcome: Outcome,
 }
 
 impl StatusOverride {
@@ -50,6 +59,27 @@ impl StatusOverride {
 }
 
 impl Overrides {
+    pub(in crate::linearizability) fn with(&self, options: impl Iterator<Item = Override>) -> Overrides {
+        let mut overrides = self.clone();
+        for option in options {
+            match option {
+                Override::Column(column) => overrides.columns.push(column),
+                Override::Status(status) => overrides.statuses.push(status),
+            }
+        }
+        overrides
+    }
+
+    /// Whether the column or the status that an option is about already has a meaning.
+    pub(in crate::linearizability) fn settles(&self, option: &Override) -> bool {
+        match option {
+            Override::Column(column) => self.column(&column.heading).is_some(),
+            Override::Status(status) => [status.kind, None]
+                .into_iter()
+                .any(|kind| self.outcome_in_scope(&status.word, kind).is_some()),
+        }
+    }
+
     pub(super) fn column(&self, heading: &str) -> Option<Column> {
         self.columns.iter().rfind(|given| given.applies_to(heading)).map(|given| given.column)
     }

@@ -14,6 +14,7 @@ use super::overrides::Overrides;
 use super::times::{Span, read_span, read_span_of_duration};
 use super::words::{is_one_of, text_of};
 use super::{Parsed, Problem};
+use std::ops::Range;
 
 mod arguments;
 mod statuses;
@@ -23,12 +24,22 @@ const INCOMPLETE: &str = "linearizable.incomplete";
 
 /// A cell of the input `'a`, under a heading of the layout `'l`.
 pub(super) struct Cell<'a, 'l> {
-    pub heading: &'l str,
+    /// Its index in the layout.
+    position: usize,
+    heading: &'l str,
     pub column: Option<Column>,
     pub content: Argument<'a>,
 }
 
-impl Cell<'_, '_> {
+impl<'a, 'l> Cell<'a, 'l> {
+    /// A cell beyond the last heading continues the arguments.
+    pub(super) fn new(layout: &'l Layout, position: usize, content: Argument<'a>) -> Cell<'a, 'l> {
+        match layout.columns.get(position) {
+            Some((heading, column)) => Cell { position, heading, column: *column, content },
+            None => Cell { position, heading: "", column: Some(Column::Unnamed), content },
+        }
+    }
+
     fn is_empty(&self) -> bool {
         self.content.word.is_empty()
     }
@@ -45,21 +56,42 @@ impl Cell<'_, '_> {
 
 /// The cells that describe one operation.
 pub(super) struct Record<'a, 'l> {
-    pub layout: &'l Layout,
-    pub overrides: &'l Overrides,
-    pub cells: Vec<Cell<'a, 'l>>,
+    layout: &'l Layout,
+    overrides: &'l Overrides,
+    /// Sorted by role, which puts the arguments in their order, with the results last.
+    cells: Vec<Cell<'a, 'l>>,
+    /// Where the cells of each role are.
+    ranges: [Range<usize>; Column::COUNT],
     /// Whether the arguments do not line up with headings, so that only their order tells them apart.
-    pub is_positional: bool,
+    is_positional: bool,
     /// An empty slice at the end of the record, where a missing cell is reported.
-    pub end: &'a str,
+    end: &'a str,
 }
 
 impl<'a, 'l> Record<'a, 'l> {
-    /// Reads the operation.
-    pub(super) fn into_entry(mut self) -> Parsed<'a, Entry> {
-        // This puts the arguments in their order, with the results last.
-        self.cells.sort_by_key(|cell| cell.column);
+    pub(super) fn new(
+        layout: &'l Layout,
+        overrides: &'l Overrides,
+        mut cells: Vec<Cell<'a, 'l>>,
+        is_positional: bool,
+        end: &'a str,
+    ) -> Record<'a, 'l> {
+        cells.sort_by_key(|cell| cell.column);
 
+        let mut ranges = [const { 0..0 }; Column::COUNT];
+        for (index, cell) in cells.iter().enumerate() {
+            let Some(column) = cell.column else { continue };
+            let range = &mut ranges[column as usize];
+            if range.end == 0 {
+                range.start = index;
+            }
+            range.end = index + 1;
+        }
+        Record { layout, overrides, cells, ranges, is_positional, end }
+    }
+
+    /// Reads the operation.
+    pub(super) fn into_entry(self) -> Parsed<'a, Entry> {
         let client = self.require(Column::Client)?;
         let operation = self.require(Column::Operation)?.at.trim_start_matches(':');
         let span = self.span()?;
@@ -67,11 +99,11 @@ impl<'a, 'l> Record<'a, 'l> {
             return Err(Problem { key: INCOMPLETE, at: client.at });
         }
 
-        let kind = call::kind_of(operation)?;
+        let bare_name = Kind::named(operation);
+        let kind = bare_name.map_or_else(|| call::kind_of(operation), Ok)?;
         let mut evidence =
-            Evidence { statuses: self.statuses(kind)?, unread: self.unread(), ..Evidence::default() };
-        evidence.is_empty_status_explained = self.overrides.outcome("", kind).is_some();
-        let call = if self.is_positional || Kind::named(operation).is_none() {
+            Evidence { statuses: self.statuses(kind)?, unread: self.unread(), read_from: Vec::new() };
+        let call = if self.is_positional || bare_name.is_none() {
             self.call_by_position(kind, operation, &span, &mut evidence)?
         } else {
             self.call_by_name(kind, &span, &mut evidence)?
@@ -89,25 +121,29 @@ impl<'a, 'l> Record<'a, 'l> {
 
     /// The cells without a role that are not empty.
     fn unread(&self) -> Vec<UnreadCell> {
-        let unread =
-            self.cells.iter().filter(|cell| cell.column <= Some(Column::Ignored) && !cell.is_empty());
-        let cells = unread.map(|cell| {
-            let is_unexplained = cell.column.is_none() && !cell.is_blank();
-            UnreadCell { heading: cell.heading.into(), word: is_unexplained.then(|| cell.text()) }
-        });
-        cells.collect()
+        let mut unread = Vec::new();
+        for cell in self.cells.iter().take_while(|cell| cell.column <= Some(Column::Ignored)) {
+            if !cell.is_empty() {
+                let is_unexplained = cell.column.is_none() && !cell.is_blank();
+                unread
+                    .push(UnreadCell { position: cell.position, word: is_unexplained.then(|| cell.text()) });
+            }
+        }
+        unread
     }
 
-    fn has_status_column(&self) -> bool {
-        self.layout.roles().any(Column::is_status)
-    }
-
-    fn all(&self, column: Column) -> impl Iterator<Item = &Cell<'a, 'l>> {
-        self.cells.iter().filter(move |cell| cell.column == Some(column))
+    fn all(&self, column: Column) -> &[Cell<'a, 'l>] {
+        let Range { start, end } = self.ranges[column as usize];
+        &self.cells[start..end]
     }
 
     fn first(&self, column: Column) -> Option<&Cell<'a, 'l>> {
-        self.all(column).next()
+        self.all(column).first()
+    }
+
+    /// The cells of a role that are not blank.
+    fn filled(&self, column: Column) -> impl Iterator<Item = &Cell<'a, 'l>> {
+        self.all(column).iter().filter(|cell| !cell.is_blank())
     }
 
     fn require(&self, column: Column) -> Parsed<'a, &Argument<'a>> {

@@ -52,9 +52,7 @@ impl Header {
             return None;
         }
 
-        let mut columns = vec![(String::new(), None); client_index];
-        columns.extend(REQUIRED.map(|column| (String::new(), Some(column))));
-        Some(Header { separator: Separator::Delimiter(delimiter), layout: Layout { columns } })
+        Some(Header { separator: Separator::Delimiter(delimiter), layout: Layout::implied(client_index) })
     }
 
     /// Extends a line of `text` to the end of its row. A quoted cell, such as an error message, may have line breaks.
@@ -106,14 +104,14 @@ impl Header {
         overrides: &Overrides,
     ) -> Parsed<'a, Entry> {
         let layout = &self.layout;
-        let names_arguments = layout.roles().any(Column::is_argument);
-        let ends_with_argument = layout.roles().last().is_some_and(Column::is_argument);
+        let names_arguments = layout.has_arguments();
+        let ends_with_argument = || layout.roles().last().is_some_and(Column::is_argument);
 
         // Cells beyond the last heading continue the arguments. After any other column, they show a shifted row.
         let surplus = contents.iter().skip(layout.columns.len()).find(|cell| !cell.word.is_empty());
         if let Some(cell) = surplus
             && names_arguments
-            && !ends_with_argument
+            && !ends_with_argument()
         {
             return Err(Problem { key: "linearizable.surplus-cell", at: cell.at });
         }
@@ -122,12 +120,11 @@ impl Header {
         let has_gaps = matches!(self.separator, Separator::Spaces) && contents.len() < layout.columns.len();
         let is_positional = !names_arguments || surplus.is_some() || has_gaps;
 
-        let named = layout.columns.iter().map(|(heading, column)| (heading.as_str(), *column));
-        let columns = named.chain(std::iter::repeat(("", Some(Column::Unnamed))));
-        let cells =
-            columns.zip(contents).map(|((heading, column), content)| Cell { heading, column, content });
-        Record { layout, overrides, cells: cells.collect(), is_positional, end: &row[row.len()..] }
-            .into_entry()
+        let mut cells = Vec::with_capacity(contents.len());
+        for content in contents {
+            cells.push(Cell::new(layout, cells.len(), content));
+        }
+        Record::new(layout, overrides, cells, is_positional, &row[row.len()..]).into_entry()
     }
 }
 
@@ -158,5 +155,5 @@ fn layout_of(cells: &[Argument<'_>], overrides: &Overrides) -> Layout {
 }
 
 fn has_odd_quotes(line: &str) -> bool {
-    line.matches('"').count() % 2 == 1
+    line.contains('"') && line.matches('"').count() % 2 == 1
 }

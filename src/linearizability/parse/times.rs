@@ -194,6 +194,9 @@ fn read_time<'a>(word: &'a str, error_key: &'static str) -> Parsed<'a, (ExactTim
 /// Whether a text begins with a date such as `2026-12-26`.
 fn begins_with_date(text: &str) -> bool {
     let Some(date) = text.get(..DATE_LENGTH) else { return false };
+    if date.as_bytes()[4] != b'-' {
+        return false;
+    }
     let digit_counts = date.split('-').map(|part| if is_number(part) { part.len() } else { 0 });
     digit_counts.eq([4, 2, 2])
 }
@@ -232,6 +235,10 @@ pub(super) fn count_from_first_start(operations: &mut [Operation]) {
 
 /// Reads a number, which may have a decimal point or a decimal comma, and an exponent as in `5e-05`.
 fn read_number<'a>(word: &'a str, error_key: &'static str) -> Parsed<'a, ExactTime> {
+    if let Some(time) = read_plain_number(word) {
+        return Ok(time);
+    }
+
     let malformed = Problem { key: error_key, at: word };
     let folded = fold(word);
 
@@ -250,6 +257,22 @@ fn read_number<'a>(word: &'a str, error_key: &'static str) -> Parsed<'a, ExactTi
     let digits = [whole, fraction, &zeros].concat().parse().ok();
     let time = digits.and_then(|digits| ExactTime::new(digits, decimals.max(0) as u32));
     time.ok_or(Problem { key: "linearizable.late", at: word })
+}
+
+/// Reads the usual forms, `4` and `0.5`, in one pass.
+fn read_plain_number(word: &str) -> Option<ExactTime> {
+    let bytes = word.as_bytes();
+    let mut digits: u64 = 0;
+    let mut decimals = 0;
+    for (at, byte) in bytes.iter().enumerate() {
+        let remaining = bytes.len() - at - 1;
+        match *byte {
+            digit @ b'0'..=b'9' => digits = digits.checked_mul(10)?.checked_add(u64::from(digit - b'0'))?,
+            b'.' if decimals == 0 && at > 0 && remaining > 0 => decimals = remaining as u32,
+            _ => return None,
+        }
+    }
+    if word.is_empty() { None } else { ExactTime::new(digits.into(), decimals) }
 }
 
 /// Gives each operation the times of its span, all with the same decimal places. `text` is where they were read.

@@ -56,7 +56,7 @@ pub(super) fn read<'a>(text: &'a str, overrides: &Overrides) -> Parsed<'a, Histo
 
     let layout = header.map(|(header, _)| header.layout).unwrap_or_default();
     let is_untimed = reader.notation == Some(Notation::Sequence);
-    Ok(History { is_untimed, ..reader.entries.finish(text, layout)? })
+    Ok(History { is_untimed, ..reader.entries.finish(text, &layout)? })
 }
 
 /// Returns whether the first line that is not a comment is an operation with its times.

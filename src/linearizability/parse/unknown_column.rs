@@ -1,73 +1,187 @@
-//! Recognizes by its contents a column that has an unknown name, but that the verdict probably depends on.
+//! The roles that a column with an unknown name could have, among those that no other column fills.
 //!
-//! Such a column is never read on that ground. The user is asked about it.
+//! Such a column is never read on that ground. Each role is only a [`Rival`].
 
 use super::call::SUCCESS;
 use super::columns::Column;
+use super::hints;
+use super::is_number;
 use super::layout::Layout;
 use super::outcome::{Outcome, truth};
 use super::words::is_one_of;
-use crate::linearizability::operation::Action;
+use crate::linearizability::notes::{Challenges, Rival};
+use crate::linearizability::operation::{Action, Operation};
+use std::collections::{BTreeMap, BTreeSet};
 
-const HTTP_SUCCESSES: [&str; 3] = ["200", "201", "204"];
-const HTTP_ERRORS: [&str; 9] = ["400", "408", "409", "412", "429", "500", "502", "503", "504"];
+const HTTP_STATUSES: [&str; 13] =
+    ["200", "201", "204", "400", "404", "408", "409", "412", "429", "500", "502", "503", "504"];
+/// The most different words that are kept for a column.
+const MAX_WORDS: usize = 1_000;
 
-/// What the completed operations have in a column.
+/// The operation beside which a word stands.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Beside {
+    Unanswered,
+    /// A read of `nil` or `0`, which may be the default of a field that was never set.
+    EmptyRead,
+    ReadOfValue,
+    /// A write of this very word.
+    Echo,
+    SuccessfulCas,
+    OtherWrite,
+}
+
+const READS: [Beside; 2] = [Beside::EmptyRead, Beside::ReadOfValue];
+const WRITES: [Beside; 3] = [Beside::Echo, Beside::SuccessfulCas, Beside::OtherWrite];
+
+/// The words in a column.
 #[derive(Default)]
 pub(super) struct UnknownColumn {
-    is_filled_by_reads: bool,
-    /// Whether another operation has more than an acknowledgment in it.
-    is_filled_by_writes: bool,
-    has_error_word: bool,
-    has_true: bool,
-    has_false_for_successful_cas: bool,
-    has_http_success: bool,
-    has_http_error: bool,
-    has_other_than_http: bool,
+    words: BTreeMap<String, BTreeSet<Beside>>,
 }
 
 impl UnknownColumn {
-    pub(super) fn add(&mut self, word: &str, action: &Action) {
-        if matches!(action, Action::Read(_) | Action::OpenRead(_)) {
-            self.is_filled_by_reads = true;
-        } else {
-            self.is_filled_by_writes |= !is_one_of(word, &SUCCESS);
-        }
-
-        self.has_error_word |= is_error_word(word);
-        self.has_true |= is_one_of(word, &["true"]);
-        self.has_false_for_successful_cas |=
-            matches!(action, Action::Cas { succeeded: true, .. }) && is_one_of(word, &["false"]);
-
-        if HTTP_SUCCESSES.contains(&word) {
-            self.has_http_success = true;
-        } else if HTTP_ERRORS.contains(&word) {
-            self.has_http_error = true;
-        } else if word != "404" {
-            self.has_other_than_http = true;
+    pub(super) fn add(&mut self, word: String, operation: &Operation) {
+        let beside = match &operation.action {
+            _ if operation.end.is_none() => Beside::Unanswered,
+            action if has_read_a_value(action) => Beside::ReadOfValue,
+            Action::Read(_) | Action::OpenRead(_) => Beside::EmptyRead,
+            Action::Write(Some(value)) if *value == word => Beside::Echo,
+            Action::Cas { succeeded: true, .. } => Beside::SuccessfulCas,
+            _ => Beside::OtherWrite,
+        };
+        if self.words.len() < MAX_WORDS || self.words.contains_key(&word) {
+            self.words.entry(word).or_default().insert(beside);
         }
     }
 
-    /// The role that it seems to have, among those that no other column fills.
-    pub(super) fn likely_role(&self, heading: &str, layout: &Layout, lacks_results: bool) -> Option<Column> {
-        let lacks_status = !layout.roles().any(Column::is_status);
-        let has_http_statuses = self.has_http_success && self.has_http_error && !self.has_other_than_http;
+    pub(super) fn rivals(&self, heading: &str, layout: &Layout, operations: &[Operation]) -> Vec<Rival> {
+        let name = heading.rsplit('.').next().unwrap_or(heading);
+        let is_incidental = hints::CIRCUMSTANCE.fits(name) || hints::REMARK.fits(name);
 
-        if lacks_status && (self.has_error_word || has_http_statuses) {
-            Some(Column::Status)
-        } else if lacks_status && self.has_true && is_error_word(heading) {
-            Some(Column::Error)
-        } else if self.has_false_for_successful_cas
-            && !self.is_filled_by_reads
-            && !layout.has(Column::Swapped)
-        {
-            Some(Column::Swapped)
-        } else if lacks_results && self.is_filled_by_reads && !self.is_filled_by_writes && !self.has_true {
-            Some(Column::Read)
+        let mut roles = Vec::new();
+        if !layout.has_status() {
+            roles.extend(self.as_status(name, is_incidental));
+        }
+        if let Some(role) = self.as_answer(layout, operations) {
+            roles.push((role, if is_incidental { Challenges::Violation } else { Challenges::Both }));
+        }
+        if operations.first().is_some_and(|operation| operation.key.is_empty()) {
+            roles.extend(self.as_key(name, is_incidental).map(|challenges| (Column::Key, challenges)));
+        }
+        roles
+            .into_iter()
+            .map(|(role, challenges)| Rival::column(heading, role, Column::Ignored, challenges))
+            .collect()
+    }
+
+    /// The role in which it would say how all operations ended.
+    fn as_status(&self, name: &str, is_incidental: bool) -> Option<(Column, Challenges)> {
+        let is_http =
+            self.all(|word| HTTP_STATUSES.contains(&word)) && self.any(|word| word.starts_with('2'));
+        if self.any(is_error_word) || (is_http && self.words.len() > 1) {
+            return Some((Column::Status, Challenges::Both));
+        }
+
+        // `timeout_ms` holds an amount, not an error.
+        let is_amount = is_incidental && self.all(is_number) && !self.is_boolean();
+        let role = if hints::ERROR.fits(name) && !is_amount {
+            Column::Error
+        } else if is_incidental && !hints::OUTCOME.fits(name) {
+            return None;
+        } else if self.is_boolean() && self.any(|word| truth(word) == Some(true)) {
+            Column::Flag
+        } else if self.any(|word| !is_number(word) && truth(word).is_none() && is_error_text(word)) {
+            Column::Status
         } else {
-            None
+            return None;
+        };
+
+        // A read that has returned a value did not end in an error, and a setting is the same in every row.
+        let is_error = |word: &str| Outcome::of_cell(word, role) != Some(Outcome::Succeeded);
+        let is_setting = self.words.len() == 1 && self.is_filled(&READS) && self.is_filled(&WRITES);
+        let is_plausible =
+            self.any(is_error) && !self.beside(&[Beside::ReadOfValue]).any(is_error) && !is_setting;
+        is_plausible.then_some((role, Challenges::Violation))
+    }
+
+    /// The role in which it would say what a read or a compare-and-set has found.
+    fn as_answer(&self, layout: &Layout, operations: &[Operation]) -> Option<Column> {
+        let denies = |place| self.beside(&[place]).any(|word| truth(word) == Some(false));
+        if !self.is_filled(&READS) {
+            let is_plausible =
+                self.is_boolean() && denies(Beside::SuccessfulCas) && !layout.has(Column::Swapped);
+            return is_plausible.then_some(Column::Swapped);
+        }
+        if !self.beside(&[Beside::SuccessfulCas, Beside::OtherWrite]).all(|word| is_one_of(word, &SUCCESS)) {
+            return None;
+        }
+
+        let has_values = self.beside(&READS).any(|word| !is_one_of(word, &["true", "false", "ok"]));
+        if has_values && !operations.iter().any(|operation| has_read_a_value(&operation.action)) {
+            return Some(Column::Read);
+        }
+        let marks_empty_reads =
+            self.is_boolean() && denies(Beside::EmptyRead) && !denies(Beside::ReadOfValue);
+        (marks_empty_reads && !layout.has(Column::Found)).then_some(Column::Found)
+    }
+
+    /// Splitting a correct history by an arbitrary column breaks it, so only a heading can put a pass in doubt.
+    fn as_key(&self, name: &str, is_incidental: bool) -> Option<Challenges> {
+        if self.words.len() < 2 {
+            return None;
+        }
+        let is_something_else =
+            is_incidental || self.all(is_server) || self.all(|word| is_one_of(word, &["true", "false"]));
+
+        // Unlike the ID of a request, a key is shared by a write and a read.
+        let is_shared = self.words.values().any(|places| {
+            places.iter().any(|place| READS.contains(place))
+                && places.iter().any(|place| !READS.contains(place))
+        });
+        let is_named = hints::NAME.fits(name) || hints::KEY.fits(name);
+        if is_named && !is_something_else {
+            Some(Challenges::Both)
+        } else {
+            (is_shared && (!is_something_else || hints::KEY.fits(name))).then_some(Challenges::Violation)
         }
     }
+
+    fn beside(&self, wanted: &[Beside]) -> impl Iterator<Item = &str> {
+        let words = self.words.iter().filter(|(_, places)| wanted.iter().any(|place| places.contains(place)));
+        words.map(|(word, _)| word.as_str())
+    }
+
+    fn is_filled(&self, places: &[Beside]) -> bool {
+        self.beside(places).next().is_some()
+    }
+
+    fn is_boolean(&self) -> bool {
+        self.all(|word| truth(word).is_some())
+    }
+
+    fn all(&self, test: impl Fn(&str) -> bool) -> bool {
+        self.words.keys().all(|word| test(word))
+    }
+
+    /// Whether an operation that counts as answered has such a word.
+    fn any(&self, test: impl Fn(&str) -> bool) -> bool {
+        self.beside(&READS).chain(self.beside(&WRITES)).any(test)
+    }
+}
+
+fn has_read_a_value(action: &Action) -> bool {
+    matches!(action, Action::Read(Some(value)) if !is_one_of(value, &["", "0"]) && !is_one_of(value, &SUCCESS))
+}
+
+/// Whether a word is like `n2`, `10.0.0.2` or `db:2379`.
+fn is_server(word: &str) -> bool {
+    let has_port = word.rsplit_once(':').is_some_and(|(_, port)| port.len() >= 4 && is_number(port));
+    has_port || word.parse::<std::net::IpAddr>().is_ok() || hints::SERVER.fits(word)
+}
+
+fn is_error_text(text: &str) -> bool {
+    matches!(Outcome::of_text(text), Outcome::Error | Outcome::TimedOut) || hints::TROUBLE.fits(text)
 }
 
 /// `false`, `info` and `unknown` are errors only in a column that is known to hold statuses.

@@ -71,6 +71,10 @@ fn split_quoted(text: &str) -> Parsed<'_, Option<(&str, &str)>> {
 
 /// The text of a word, without its quotes.
 pub(super) fn text_of(word: &str) -> String {
+    if word.is_ascii() && !matches!(word.as_bytes(), [b'"' | b'\'', ..]) {
+        return word.into();
+    }
+
     let is_quoted = matches!(split_quoted(word), Ok(Some((_, ""))));
     if is_quoted {
         let mut inside = word.chars();
@@ -92,7 +96,7 @@ pub(super) fn value_of(word: &str) -> Option<String> {
 
 /// Returns whether a word is one of these, in any letter case.
 pub(super) fn is_one_of(word: &str, names: &[&str]) -> bool {
-    let word = fold(word);
+    let word: &str = &fold(word);
     names.iter().any(|name| word.eq_ignore_ascii_case(name))
 }
 

@@ -16,7 +16,8 @@ impl<'a, 'l> Record<'a, 'l> {
     /// Reads a call whose arguments all have their own columns.
     pub(super) fn call_by_name(&self, kind: Kind, span: &Span, evidence: &mut Evidence) -> Parsed<'a, Call> {
         let missing = Problem { key: "linearizable.no-argument", at: self.require(Column::Operation)?.at };
-        let mut arguments = vec![self.key().ok_or(missing)?];
+        let mut arguments = Vec::with_capacity(kind.argument_count());
+        arguments.push(self.key().ok_or(missing)?);
         let is_answered = span.reply(evidence.outcome()) == Reply::Received;
 
         match kind {
@@ -59,29 +60,35 @@ impl<'a, 'l> Record<'a, 'l> {
 
     /// The first cell of these columns that holds a value, or else one with a word such as `null`.
     fn best_of(&self, columns: &[Column]) -> Option<Argument<'a>> {
-        let cells = columns.iter().flat_map(|column| self.all(*column)).filter(|cell| !cell.is_empty());
-        cells.min_by_key(|cell| cell.is_blank()).map(|cell| cell.content.clone())
-    }
-
-    fn filled(&self, column: Column) -> Vec<&Cell<'a, 'l>> {
-        self.all(column).filter(|cell| !cell.is_blank()).collect()
+        let mut blank = None;
+        for column in columns {
+            for cell in self.all(*column) {
+                if !cell.is_blank() {
+                    return Some(cell.content.clone());
+                }
+                if !cell.is_empty() {
+                    blank.get_or_insert(&cell.content);
+                }
+            }
+        }
+        blank.cloned()
     }
 
     /// The value of a write or an append.
     fn written_value(&self) -> Parsed<'a, Option<Argument<'a>>> {
         if !self.layout.has(Column::Value) && !self.layout.has(Column::New) {
             // One column may hold the values of both reads and writes. A status there is no value.
-            let results = self.filled(Column::Result);
+            let mut results = self.filled(Column::Result);
             let value = results
-                .into_iter()
                 .find(|cell| truth(&cell.content.word).is_some() || self.status_in_result(cell).is_none());
             return Ok(value.map(|cell| cell.content.clone()));
         }
 
-        let values = [self.filled(Column::Value), self.filled(Column::New)].concat();
-        match values.iter().find(|cell| cell.content.word != values[0].content.word) {
+        let mut values = self.filled(Column::Value).chain(self.filled(Column::New));
+        let Some(first) = values.next() else { return Ok(self.best_of(&[Column::Value, Column::New])) };
+        match values.find(|cell| cell.content.word != first.content.word) {
             Some(other) => Err(Problem { key: "linearizable.two-values", at: other.content.at }),
-            None => Ok(self.best_of(&[Column::Value, Column::New])),
+            None => Ok(Some(first.content.clone())),
         }
     }
 
@@ -92,16 +99,15 @@ impl<'a, 'l> Record<'a, 'l> {
         }
 
         // The headings may be `value` and `new`, or `arg1` and `arg2`.
-        let mut values = self.all(Column::Value).chain(self.all(Column::New)).filter(|cell| !cell.is_empty());
+        let mut values =
+            self.all(Column::Value).iter().chain(self.all(Column::New)).filter(|cell| !cell.is_empty());
         Some([values.next()?.content.clone(), values.next()?.content.clone()])
     }
 
     /// What a read has returned. `None` if it has no cell for that.
     fn returned_value(&self, evidence: &mut Evidence) -> Option<Argument<'a>> {
-        let values: Vec<&Cell<'a, 'l>> =
-            self.cells.iter().filter(|cell| self.may_hold_read_value(cell)).collect();
-        let mut candidates = values.clone();
-        candidates.retain(|cell| !cell.is_blank());
+        let values = || self.cells.iter().filter(|cell| self.may_hold_read_value(cell));
+        let mut candidates: Vec<&Cell<'a, 'l>> = values().filter(|cell| !cell.is_blank()).collect();
         let has_value = !candidates.is_empty();
 
         // Beside a value, a result may be a status. Alone, only the whole history shows whether it is a value.
@@ -114,10 +120,12 @@ impl<'a, 'l> Record<'a, 'l> {
                 None => candidates.push(result),
             }
         }
-        evidence.read_from = candidates.iter().map(|cell| cell.heading.into()).collect();
+        evidence.read_from = candidates.iter().map(|cell| cell.position).collect();
 
-        let cells = values.into_iter().chain(self.all(Column::Result));
-        let best = cells.min_by_key(|cell| (cell.is_blank(), cell.is_empty()))?;
+        let best = match candidates.first() {
+            Some(&cell) => cell,
+            None => values().chain(self.all(Column::Result)).min_by_key(|cell| cell.is_empty())?,
+        };
         Some(if best.is_empty() { self.implied("nil") } else { best.content.clone() })
     }
 
@@ -221,7 +229,7 @@ impl<'a, 'l> Record<'a, 'l> {
     fn build(&self, operation: &'a str, mut arguments: Vec<Argument<'a>>, reply: Reply) -> Parsed<'a, Call> {
         if let Some(kind) = Kind::named(operation) {
             // If headings name some arguments but no key, there is a single register.
-            if self.layout.roles().any(Column::is_argument) && !self.layout.has(Column::Key) {
+            if self.layout.has_arguments() && !self.layout.has(Column::Key) {
                 arguments.insert(0, self.implied(""));
             }
             return call::build(kind, &arguments, reply, self.end);

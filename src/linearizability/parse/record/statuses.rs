@@ -31,7 +31,7 @@ impl<'a> Record<'a, '_> {
             Kind::Write | Kind::Append | Kind::Delete => return Ok(statuses),
         };
         if statuses.iter().all(|status| status.outcome.is_answer()) {
-            for cell in self.all(answer_column).filter(|cell| !cell.is_blank()) {
+            for cell in self.filled(answer_column) {
                 statuses.push(self.read_status(cell, answer_column, kind)?);
             }
         }
@@ -40,14 +40,18 @@ impl<'a> Record<'a, '_> {
 
     fn read_status(&self, cell: &Cell<'a, '_>, column: Column, kind: Kind) -> Parsed<'a, Status> {
         let word = &cell.content.word;
-        let outcome = self.overrides.outcome(word, kind).or_else(|| Outcome::of_cell(word, column));
+        // What the user says about an empty `ok` does not turn the empty `error` beside it into an error.
+        let is_no_error = word.is_empty() && column == Column::Error && self.layout.has(Column::Flag);
+        let given = self.overrides.outcome(word, kind).filter(|_| !is_no_error);
+
+        let outcome = given.or_else(|| Outcome::of_cell(word, column));
         let outcome = outcome.ok_or(Problem { key: "linearizable.status", at: cell.content.at })?;
         Ok(cell.status(outcome, kind))
     }
 
     /// What the user has said about a result. If the file has statuses, a meaning for all operations is about those.
     pub(super) fn given_outcome(&self, result: &str, kind: Kind) -> Option<Outcome> {
-        if self.has_status_column() {
+        if self.layout.has_status() {
             self.overrides.outcome_in_scope(result, Some(kind))
         } else {
             self.overrides.outcome(result, kind)
@@ -57,11 +61,11 @@ impl<'a> Record<'a, '_> {
     /// What the results of any operation but a read say. `written` is its value, which a store may echo.
     pub(super) fn result_statuses(&self, kind: Kind, written: Option<&str>) -> Parsed<'a, Vec<Status>> {
         let mut statuses = Vec::new();
-        for cell in self.cells.iter().filter(|cell| cell.column >= Some(Column::Read) && !cell.is_blank()) {
+        for cell in self.filled(Column::Read).chain(self.filled(Column::Result)) {
             let word = cell.text();
             let is_echo = written == Some(&*cell.content.word);
             // A delete may return the number of keys, and a write beside its status a version.
-            let is_count = is_number(&word) && (kind == Kind::Delete || self.has_status_column());
+            let is_count = is_number(&word) && (kind == Kind::Delete || self.layout.has_status());
 
             let outcome = match cas_result(&word).filter(|_| kind == Kind::Cas) {
                 Some(true) => Outcome::Succeeded,

@@ -1,0 +1,131 @@
+//! The file that `synod linearizable` checks, and the options that say how to read it.
+
+use crate::cli::args::LinearizableArguments;
+use crate::cli::report::Failure;
+use crate::linearizability::{
+    Column, ColumnOverride, History, InitialValue, MAX_OPERATIONS, Outcome, Overrides, StatusOverride,
+    initial_values, parse, resolve_placeholders,
+};
+use crate::model::Diagnostic;
+use crate::model::text::{join, normalize_text};
+use crate::session::Stop;
+use crate::storage::files;
+use std::borrow::Cow;
+use std::io::Read;
+
+/// The contents are kept, because they may have to be read in several ways.
+pub(super) struct Source<'a> {
+    file: &'a str,
+    bytes: Vec<u8>,
+    initial: Vec<InitialValue>,
+    /// Those that the user has given.
+    pub overrides: Overrides,
+}
+
+impl Source<'_> {
+    pub(super) fn open(arguments: &LinearizableArguments) -> Result<Source<'_>, Failure> {
+        let mut initial = Vec::new();
+        for text in &arguments.initial {
+            initial
+                .extend(initial_values(text).ok_or_else(|| Diagnostic::word("linearizable.initial", text))?);
+        }
+
+        let overrides = read_overrides(arguments)?;
+        Ok(Source { file: &arguments.file, bytes: read_bytes(&arguments.file)?, initial, overrides })
+    }
+
+    pub(super) fn read(&self, overrides: &Overrides) -> Result<History, Failure> {
+        let mut history = read_history(self.file, &self.bytes, overrides)?;
+        check_overrides(overrides, &history)?;
+
+        history.initial.override_with(self.initial.clone());
+        resolve_placeholders(&mut history, overrides);
+        Ok(history)
+    }
+}
+
+/// Reads `--column` and `--status`.
+fn read_overrides(arguments: &LinearizableArguments) -> Result<Overrides, Diagnostic> {
+    let mut overrides = Overrides::default();
+    for text in &arguments.column {
+        let error =
+            || Diagnostic::word("linearizable.column-option", text).with("list", join(Column::names(), ", "));
+        overrides.columns.push(ColumnOverride::parse(text).ok_or_else(error)?);
+    }
+    for text in &arguments.status {
+        let error = || {
+            Diagnostic::word("linearizable.status-option", text).with("list", join(Outcome::meanings(), ", "))
+        };
+        overrides.statuses.push(StatusOverride::parse(text).ok_or_else(error)?);
+    }
+    Ok(overrides)
+}
+
+/// Refuses an option that cannot apply to this file. A status need not occur, since not every run has every error.
+fn check_overrides(overrides: &Overrides, history: &History) -> Result<(), Diagnostic> {
+    if !history.has_untyped_values && !overrides.statuses.is_empty() {
+        return Err(Diagnostic::plain("linearizable.fixed-statuses"));
+    }
+
+    let headings = || history.notes.columns.iter().map(|(heading, _)| heading);
+    for given in &overrides.columns {
+        if !headings().any(|heading| given.applies_to(heading)) {
+            return Err(Diagnostic::word("linearizable.no-such-column", &given.heading));
+        }
+    }
+    Ok(())
+}
+
+/// Reads a file, or standard input if the name is `-`.
+fn read_bytes(file: &str) -> Result<Vec<u8>, Failure> {
+    let mut bytes = Vec::new();
+    files::lines(file)
+        .and_then(|input| input.take(files::MAX_BYTES + 1).read_to_end(&mut bytes))
+        .map_err(|error| files::io_error("error.read", file, &error))?;
+    if bytes.len() as u64 > files::MAX_BYTES {
+        return Err(files::too_large(file).into());
+    }
+    Ok(bytes)
+}
+
+fn read_history(file: &str, bytes: &[u8], overrides: &Overrides) -> Result<History, Failure> {
+    let bytes = normalize_text(bytes);
+    let text = String::from_utf8_lossy(&bytes);
+    let history = parse(&text, overrides);
+
+    // Invalid UTF-8 is an error only where it matters. It does no harm in a comment, or in a log line that is skipped.
+    let has_invalid_utf8 = matches!(text, Cow::Owned(_));
+    if has_invalid_utf8 {
+        let damaged_line = match &history {
+            Ok(history) => first_damaged_operation(history),
+            Err(error) => last_damaged_line(&text, error.line),
+        };
+        if let Some(line) = damaged_line {
+            return Err(Failure::at(file, line, Stop::Trouble(Diagnostic::plain("error.utf8"))));
+        }
+    }
+
+    history.map_err(|error| {
+        let diagnostic = Diagnostic::word(error.key, &error.word).with("most", MAX_OPERATIONS);
+        Failure::at(file, error.line, Stop::Trouble(diagnostic.at(error.column)))
+    })
+}
+
+/// Whether a text had bytes that are not UTF-8.
+fn is_damaged(text: &str) -> bool {
+    text.contains(char::REPLACEMENT_CHARACTER)
+}
+
+/// The line of the first operation with a damaged client, key or value.
+fn first_damaged_operation(history: &History) -> Option<usize> {
+    let mut operations = history.operations.iter();
+    let damaged =
+        operations.find(|operation| is_damaged(&operation.client) || is_damaged(&operation.label()))?;
+    Some(damaged.line)
+}
+
+/// The number of the last damaged line up to this one.
+fn last_damaged_line(text: &str, up_to: usize) -> Option<usize> {
+    let (number, _) = (1..=up_to).zip(text.lines()).filter(|(_, line)| is_damaged(line)).last()?;
+    Some(number)
+}
