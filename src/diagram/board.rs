@@ -9,6 +9,7 @@
 //! anything that would answer a question for the learner, such as a count of votes.
 
 use super::animation::Extent;
+use super::contents::RECENT_REQUESTS;
 use super::{Animation, Show, overview};
 use crate::history::{History, MomentId};
 use crate::model::labels::ACCOUNT;
@@ -152,6 +153,7 @@ impl Parts {
         let notes = Notes {
             bugs: notes::injected_bugs(facts, self.hides_verdicts),
             violated: violations.iter().rev().map(|violation| violation.guarantee).collect(),
+            stale_readers: if self.hides_verdicts { Default::default() } else { notes::stale_readers(facts) },
             groups: self.groups.clone(),
             shards: self.shards.clone(),
         };
@@ -163,6 +165,7 @@ impl Parts {
     fn simplify_row(&self, row: &mut NodeRow) {
         row.caption = None;
         row.summary = None;
+        row.badge = None;
         row.remark.clear();
         if self.hides_verdicts {
             row.meter = None;
@@ -255,8 +258,8 @@ impl Parts {
         if field.spot == PictureSlot::Bare {
             column.min_width = ACCOUNT.len();
             // In a lesson about the bank, the store is the balance of the account.
-            let newest_request = facts.clients.newest().next();
-            if newest_request.is_some_and(|(_, request)| request.command.contains(ACCOUNT)) {
+            let mut recent_requests = facts.clients.newest().take(RECENT_REQUESTS);
+            if recent_requests.any(|(_, request)| request.command.contains(ACCOUNT)) {
                 column.heading = UiText::plain("field.balance");
             }
         }

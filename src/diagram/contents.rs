@@ -311,12 +311,11 @@ impl ShownMessage {
 
 /// The number of nodes whose requests are shown at once.
 const MAX_CLIENTS: usize = 2;
+/// Without this limit, a long run would be searched to its start for every diagram.
+pub(super) const RECENT_REQUESTS: usize = 100;
 
 /// The latest request to each of the last nodes that received one, newest last.
 fn clients(facts: &Facts) -> Vec<Client> {
-    // Without a limit, a long run with one client would be searched to its start for every diagram.
-    const RECENT_REQUESTS: usize = 100;
-
     let mut clients = Vec::new();
     let mut seen_nodes = NodeSet::default();
     for (_, request) in facts.clients.newest().take(RECENT_REQUESTS) {

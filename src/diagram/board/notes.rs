@@ -1,6 +1,7 @@
 //! The notes of a board: the injected bugs, the violated guarantees, and the groups of nodes that a text compares.
 
 use super::shards::Resharding;
+use crate::diagram::contents::RECENT_REQUESTS;
 use crate::i18n::{Language, MessageCatalog};
 use crate::model::overview::{Overview, RoundKind, RoundState, Tone};
 use crate::model::text::join;
@@ -28,6 +29,8 @@ pub(crate) struct Notes {
     pub bugs: Option<UiText>,
     /// The ids of the violated guarantees, the newest first.
     pub violated: Vec<&'static str>,
+    /// The nodes whose latest request was a read that returned a stale value.
+    pub stale_readers: NodeSet,
     pub groups: Vec<Group>,
     /// The picture that takes the place of the cluster.
     pub shards: Option<Resharding>,
@@ -128,4 +131,11 @@ fn rival_leaders(violation: &Violation, facts: &Facts) -> NodeSet {
     let Datum::Nodes(leaders) = violation.value("leaders") else { return NodeSet::default() };
     let in_term = facts.nodes.iter().filter(|node| node.epoch == violation.number("term"));
     leaders.among(in_term.map(|node| node.id).collect())
+}
+
+pub(super) fn stale_readers(facts: &Facts) -> NodeSet {
+    let mut seen = NodeSet::default();
+    let requests = facts.clients.newest().take(RECENT_REQUESTS).map(|(_, request)| request);
+    let latest = requests.filter(|request| seen.insert(request.node));
+    latest.filter(|request| request.stale).map(|request| request.node).collect()
 }

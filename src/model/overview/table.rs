@@ -63,6 +63,8 @@ pub struct NodeRow {
     pub(crate) lines: Vec<String>,
     /// What a card with a single line says instead of the role.
     pub(crate) summary: Option<UiText>,
+    /// The term, ballot or value in a few characters, for a card that is too narrow for words.
+    pub(crate) badge: Option<String>,
     /// The candidate or proposer whose color the node has, if several compete.
     pub(crate) backs: Option<Contender>,
     /// The votes that the node collects. The key of the count names them.
@@ -227,6 +229,7 @@ impl NodeRow {
             remark: Vec::new(),
             lines: Vec::new(),
             summary: None,
+            badge: None,
             backs: None,
             meter: None,
             stale_role: None,
@@ -263,6 +266,12 @@ impl StateCell {
 }
 
 impl Tile {
+    /// The term or round. The brief form is only a fallback, because that of a snapshot is a letter.
+    fn number_in_prefix(&self) -> String {
+        let mut numbers = self.prefix.split(|letter: char| !letter.is_ascii_digit());
+        numbers.find(|digits| !digits.is_empty()).map_or_else(|| self.brief.to_string(), String::from)
+    }
+
     /// Creates a pale tile that shows a text.
     pub fn new(text: UiText, hue: u64) -> Tile {
         Tile { text, hue, ..Tile::default() }
@@ -410,7 +419,7 @@ impl NodeTable {
         let legend = match grid.example() {
             Some(tile) => UiText::plain(legend)
                 .with("prefix", tile.prefix.clone())
-                .with("number", tile.brief.to_string()),
+                .with("number", tile.number_in_prefix()),
             None => UiText::plain("table.no-entries"),
         };
         NodeTable {

@@ -262,6 +262,7 @@ fn tile(node: &NodeFacts, slot: u64) -> Option<Tile> {
 fn row(node: &NodeFacts, facts: &Facts) -> NodeRow {
     let server = node.of::<MultiPaxos>();
     let mut row = NodeRow::new(node, Some(acceptor_caption(server)));
+    row.badge = server.disk.promised.map(|ballot| ballot.to_string());
     if !node.up || node.paused {
         return row;
     }

@@ -91,6 +91,8 @@ fn outcome_phase(mut round: Round, number: u64, participants: NodeSet, facts: &F
         round.phases[OUTCOME_PHASE] = "tracker.commit".into();
     } else if !facts.safety().of::<Outcomes>().is_decided(number) {
         round.phases[OUTCOME_PHASE] = "tracker.abort".into();
+        // A narrow tracker shows only the last phase, which must not read like a success.
+        round.phases[OUTCOME_PHASE + 1] = "tracker.aborted".into();
     }
 
     let unfinished: NodeSet = participants.iter().filter(|node| !is_finished(*node, number, facts)).collect();

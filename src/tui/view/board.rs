@@ -67,7 +67,7 @@ pub(crate) fn draw_state(
         draw_table(painter, layout, scene, state);
     }
     notes::draw_groups(painter, layout, &state.notes);
-    notes::draw_clients(painter, to_rect(layout.clients), scene.diagram);
+    notes::draw_clients(painter, to_rect(layout.clients), scene.diagram, &state.notes);
     notes::draw_alert(painter, to_rect(layout.alert), &state.notes);
 }
 
@@ -160,6 +160,7 @@ fn card_rows(
             summary: summary.map(|number| literal(number.into())),
             lines,
             meter: card.tally.map(|tally| Count::new(tally.word, tally.yes, tally.needed)),
+            has_other_members: table.rows.iter().any(|row| row.id == card.id && row.has_other_members),
             ..NodeRow::named(card.id)
         });
     }

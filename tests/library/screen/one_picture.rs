@@ -193,25 +193,53 @@ fn the_rejections_and_promises_of_a_text_are_shown() {
         &mut at("paxos-duel", "nearly", Page::Film(1)),
         &["preempted", "n1 2.n3", "n2 2.n3", "Reject"],
     );
-    assert_shows(&mut at("broken-first-come", "beside", Page::Film(1)), &["n1 3.n3 –", "n2 3.n3 –"]);
+    assert_shows(&mut at("broken-first-come", "beside", Page::Film(0)), &["n1 3.n3 –", "n2 3.n3 –", "Reject"]);
+    assert_shows(&mut at("broken-repair-ladder", "numbers", Page::Film(0)), &["n2 2.n2 –", "Reject"]);
+    assert_shows(&mut at("paxos-crash", "reboot", Page::Film(0)), &["n2 2.n3 –", "Reject"]);
+}
+
+#[test]
+fn a_log_is_compared_with_the_slots_of_multi_paxos() {
+    assert_shows(&mut at("paxos-stable-leader", "number", Page::Film(0)), &["t1 +20", "2.n3 +20"]);
+}
+
+#[test]
+fn a_question_about_code_shows_the_faulty_line() {
+    let mut state = at("broken-commit-clears-log", "append-code", Page::Text);
+    assert_shows(&mut state, &["self.logs.append(self.logs[i])"]);
 }
 
 #[test]
 fn each_side_of_a_partition_has_its_own_label() {
-    for (mut state, cards) in [
-        (at("raft-joint-consensus", "which-side", Page::Text), ["n1 follower", "n4 follower"]),
-        (at("paxos-duel", "next-cat", Page::Film(0)), ["n1 proposer", "n2 acceptor"]),
-    ] {
-        for size in SIZES {
-            let rows = screen(&mut state, size);
-            let [few, many] = cards.map(|card| find(&rows, card));
-            let [minority, wall, majority] =
-                ["minority:", " partition ", "majority:"].map(|label| find(&rows, label));
+    let state = at("paxos-duel", "next-cat", Page::Film(0));
+    assert_wall_separates(state, &["n1 proposer", "minority:"], &["n2 acceptor", "majority:"]);
+}
 
-            // The wall is upright between lanes, and runs across both of these rings.
-            let side = |(x, y): (i32, i32)| if few.1 == many.1 { x < wall.0 } else { y < wall.1 };
-            assert_eq!([few, minority, many, majority].map(side), [true, true, false, false], "{rows:#?}");
-        }
+#[test]
+fn a_side_is_not_called_a_minority_if_its_nodes_count_other_members() {
+    let mut state = at("raft-joint-consensus", "which-side", Page::Text);
+    for size in SIZES {
+        assert!(!picture(&mut state, size).contains("minority"));
+    }
+    assert_wall_separates(state, &["n1 follower"], &["n4 follower"]);
+}
+
+/// The first text of each side is the title of a card.
+fn assert_wall_separates(mut state: State, first_side: &[&str], second_side: &[&str]) {
+    for size in SIZES {
+        let rows = screen(&mut state, size);
+        let wall = find(&rows, " partition ");
+
+        // The wall is upright between lanes, and runs across both of these rings.
+        let is_upright = find(&rows, first_side[0]).1 == find(&rows, second_side[0]).1;
+        let is_before_wall = |text: &&str| {
+            let (x, y) = find(&rows, text);
+            if is_upright { x < wall.0 } else { y < wall.1 }
+        };
+        assert!(
+            first_side.iter().all(is_before_wall) && !second_side.iter().any(is_before_wall),
+            "{rows:#?}"
+        );
     }
 }
 
@@ -244,5 +272,32 @@ fn mistakes_in_groups_and_shards_are_reported() {
         let source = lesson(id).unwrap().file.text().replace(right, wrong);
         let faults = Lesson::read(source.as_bytes()).unwrap_err();
         assert!(faults[0].to_string().contains(error), "{}", faults[0]);
+    }
+}
+
+#[test]
+fn a_stale_read_is_named_only_after_the_question() {
+    assert!(!picture(&mut at("old-leader", "morning", Page::Text), SIZES[0]).contains(": stale"));
+    assert_shows(&mut at("old-leader", "morning", Page::Answer), &["n1: stale"]);
+}
+
+#[test]
+fn optional_lessons_show_what_their_texts_argue_from() {
+    for (id, task, page, part) in [
+        ("old-leader", "late", Page::Text, "success"),
+        ("raft-retry", "number", Page::Answer, "n3 follower 110"),
+        ("price", "takeover", Page::Film(0), "Durability"),
+        ("disturber", "with-write", Page::Film(1), "n2 follower 2 t1 +20"),
+        ("raft-membership", "overlap", Page::Text, "in both: n2"),
+    ] {
+        assert_shows(&mut at(id, task, page), &[part]);
+    }
+}
+
+#[test]
+fn a_run_that_a_lesson_calls_safe_shows_no_violation_and_no_bug() {
+    for (id, task) in [("empty-disk", "ill"), ("raft-membership", "which-side")] {
+        let seen = picture(&mut at(id, task, Page::Answer), SIZES[0]);
+        assert!(!seen.contains("violated") && !seen.contains("bug"), "{seen}");
     }
 }

@@ -397,6 +397,9 @@ fn state_columns(facts: &Facts) -> Vec<StateColumn> {
 fn row(node: &NodeFacts, facts: &Facts) -> NodeRow {
     let paxos = node.of::<Paxos>();
     let mut row = NodeRow::new(node, Some(acceptor_caption(paxos)));
+    let value = paxos.decided.as_ref().or(paxos.accepted().map(|(_, value)| value));
+    row.badge =
+        value.map(ToString::to_string).or_else(|| paxos.disk.promised.map(|ballot| ballot.to_string()));
     if !node.up || node.paused {
         row.remark = vec![row.role.clone()];
         return row;
@@ -436,7 +439,10 @@ fn acceptor_caption(paxos: &Paxos) -> UiText {
     if let Some(value) = &paxos.decided {
         UiText::plain("table.caption-decided").with("value", value)
     } else if let Some((ballot, value)) = &paxos.disk.accepted {
-        UiText::plain("map.accepted-in").with("value", value).with("ballot", *ballot)
+        match paxos.disk.promised.filter(|promised| promised > ballot) {
+            Some(newer) => UiText::plain("map.promised-since").with("value", value).with("ballot", newer),
+            None => UiText::plain("map.accepted-in").with("value", value).with("ballot", *ballot),
+        }
     } else if let Some(ballot) = paxos.disk.promised {
         UiText::plain("table.caption-promised").with("ballot", ballot)
     } else {

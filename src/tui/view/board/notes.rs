@@ -44,7 +44,7 @@ pub(super) fn draw_groups(painter: &mut Painter<'_>, layout: &BoardLayout, notes
 }
 
 /// Draws the latest client requests with their replies: in one row, or one below the other if there are more rows.
-pub(super) fn draw_clients(painter: &mut Painter<'_>, area: Rect, diagram: &Diagram) {
+pub(super) fn draw_clients(painter: &mut Painter<'_>, area: Rect, diagram: &Diagram, notes: &Notes) {
     let Painter { theme, catalog, .. } = *painter;
     let per_row = if area.height > 1 { 1 } else { diagram.clients.len().max(1) };
 
@@ -53,7 +53,12 @@ pub(super) fn draw_clients(painter: &mut Painter<'_>, area: Rect, diagram: &Diag
         for (index, client) in clients.iter().enumerate() {
             let gap = if index == 0 { "" } else { "  " };
             spans.push((format!("{gap}{}", catalog.format(&client.command)), theme.strong));
-            spans.push((format!(" {}", client.status(catalog)), theme.text));
+            let (status, style) = if notes.stale_readers.contains(client.node) {
+                (catalog.fill("board.stale-read", &[("node", client.node.into())]), theme.bad)
+            } else {
+                (client.status(catalog), theme.text)
+            };
+            spans.push((format!(" {status}"), style));
         }
 
         // The reply matters more than the label.

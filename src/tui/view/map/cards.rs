@@ -370,6 +370,10 @@ impl<'a> CardPainter<'a, '_> {
         };
         titles.push(format!("{with_symbol} {}", catalog.format(role)));
         titles.extend(self.both_forms(role).map(|role| format!("{name} {role}")));
+        // On a proposer's card, the ballot that it has promised would pass for its own.
+        if height == CardHeight::OneRow && matches!(node.shape, Shape::Outline | Shape::Double) {
+            titles.extend(node.row.badge.iter().map(|badge| format!("{with_symbol} {badge}")));
+        }
         titles.push(with_symbol);
         // A lesson may show no roles.
         for title in &mut titles {

@@ -52,6 +52,7 @@ fn row(node: &NodeFacts, source: &Source<'_>) -> NodeRow {
     let facts = source.facts;
     let raft = node.of::<Raft>();
     let mut row = NodeRow::new(node, Some(UiText::plain("status.term").with("term", node.epoch)));
+    row.badge = Some(format!("t{}", node.epoch));
     row.mark_if_stale(node, facts, "map.stale-leader");
     let everyone: NodeSet = facts.nodes.iter().map(|node| node.id).collect();
     row.has_other_members = raft.extensions.members.voter_sets().ne([everyone]);
@@ -74,7 +75,9 @@ fn show_allegiance(row: &mut NodeRow, node: &NodeFacts, source: &Source<'_>) {
     let term = node.epoch;
     let contenders = contenders_in(term, source.facts);
     let has_rivals = contenders.len() > 1;
-    let is_contested = has_rivals || contenders.contains(&Role::Candidate);
+    // A vote stays spent when its candidate crashes.
+    let has_lost_candidate = contenders.is_empty() && raft.leader.is_none() && raft.disk.voted_for.is_some();
+    let is_contested = has_rivals || has_lost_candidate || contenders.contains(&Role::Candidate);
 
     if has_rivals {
         color_by_contender(row, raft, term);
