@@ -1,13 +1,14 @@
 //! The minutes that a lesson states are those that it takes to read its pages and to press its keys.
 //!
-//! The estimate is for a learner who answers correctly and needs no hint. The exam question is optional and not counted.
+//! The estimate is for a learner who answers correctly and needs no hint. It counts every page that `space` leads
+//! through. The last lesson of a part includes the pages that follow it.
 
-use crate::common::tier::FULL;
 use std::sync::Arc;
 use synod::i18n::Language;
 use synod::lesson::library::{LessonCard, library};
 use synod::lesson::markup::{Block, plain};
 use synod::lesson::runner::ParagraphKind;
+use synod::lesson::sheet::Click;
 use synod::lesson::{Lesson, Page, Runner, course};
 use synod::model::{Event, NodeId};
 
@@ -79,14 +80,39 @@ fn solve_mission(runner: &mut Runner) -> String {
     crate::screen::missions::solutions(runner.task().id.get_ref()).remove(0)
 }
 
+/// The words on the last page of a lesson, and on each page of the course that follows it. Like the footer, buttons
+/// do not count.
+fn words_of_last_pages(card: &LessonCard, runner: &Runner) -> Vec<usize> {
+    let texts = runner.items().into_iter().filter(|item| item.click == Click::None);
+    let mut pages = vec![texts.map(|item| words(&item.blocks)).sum()];
+
+    let part: Vec<_> = course::route().filter(|other| other.chapter == card.chapter).collect();
+    if part.last().is_none_or(|last| last.id != card.id) {
+        return pages;
+    }
+
+    let count = |text: &str| text.split_whitespace().filter(|word| *word != "|").count();
+    let rows = part.iter().map(|card| count(card.title(Language::En)) + count("2 of 2 answers correct"));
+    pages.push(count("Your score in “Raft”: 9 of 9 answers correct.") + rows.sum::<usize>());
+
+    let texts: &[&str] = match card.chapter {
+        "agree" => &["course.choose", "course.about-choice"],
+        "paxos" => &["course.complete", "course.closing", "course.comparison"],
+        _ => return pages,
+    };
+    pages.push(texts.iter().map(|key| count(Language::En.catalog().get(key))).sum());
+    pages
+}
+
 fn estimated_minutes(card: &LessonCard) -> f64 {
     let file = format!("{}/lessons/{}/{}.toml", env!("CARGO_MANIFEST_DIR"), card.chapter, card.id);
     let lesson = Lesson::read(&std::fs::read(file).unwrap()).unwrap();
     let mut runner = Runner::new(Arc::new(lesson), Language::En).unwrap();
+    runner.leave_out_exam();
 
     let mut words = 0;
     let mut keys = 0;
-    while !matches!(runner.position().page, Page::Exam | Page::End) {
+    while runner.position().page != Page::End {
         words += new_words(&runner);
         if runner.is_mission() {
             let moves = solve_mission(&mut runner);
@@ -102,6 +128,10 @@ fn estimated_minutes(card: &LessonCard) -> f64 {
         runner.advance().unwrap_or_else(|why| panic!("{}: {why:?}", card.id));
         keys += 1;
     }
+
+    let last_pages = words_of_last_pages(card, &runner);
+    words += last_pages.iter().sum::<usize>();
+    keys += last_pages.len();
     words as f64 / WORDS_PER_MINUTE + keys as f64 * SECONDS_PER_KEY / 60.0
 }
 
@@ -138,10 +168,9 @@ fn each_optional_lesson_states_the_minutes_that_it_takes() {
 fn the_first_chapter_and_either_protocol_take_at_most_an_hour() {
     for protocol in ["raft", "paxos"] {
         let cards = || course::route().filter(|card| ["agree", protocol].contains(&card.chapter));
+        let estimate: f64 = cards().map(estimated_minutes).sum();
+        assert!(estimate <= 60.0, "{protocol} takes {estimate:.1} minutes");
         assert!(cards().map(|card| card.minutes).sum::<u32>() <= 60, "{protocol}");
-        if FULL {
-            assert!(cards().map(estimated_minutes).sum::<f64>() <= 60.0, "{protocol}");
-        }
     }
 }
 
