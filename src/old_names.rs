@@ -1655,10 +1655,37 @@ macro_rules! old_names {
             ScriptCommand as Line,
             InitialFields as Planting,
         }
+
+        #[allow(deprecated, reason = "the old names stay at their old paths")]
+        #[deprecated]
+        #[doc(hidden)]
+        pub use parse::{FORMS, VERBS};
     };
 
     (sim::script::parse) => {
         aliases!(CommandWords as Words, CommandWords as LineWords);
+
+        // The length is part of the type of these arrays, so they lack the newer verbs.
+        #[deprecated = "use `ALL_FORMS`"]
+        #[doc(hidden)]
+        pub const FORMS: [(&str, &str); 45] = without_newer_verbs(ALL_FORMS);
+        #[deprecated = "use `ALL_VERBS`"]
+        #[doc(hidden)]
+        pub const VERBS: [&str; 45] = without_newer_verbs(ALL_VERBS);
+
+        const fn without_newer_verbs<T: Copy>(rows: &[T]) -> [T; 45] {
+            let mut kept = [rows[0]; 45];
+            let mut count = 0;
+            let mut index = 0;
+            while index < rows.len() {
+                if !matches!(ALL_VERBS[index].as_bytes(), b"loss") {
+                    kept[count] = rows[index];
+                    count += 1;
+                }
+                index += 1;
+            }
+            kept
+        }
 
         methods! {
             impl Word<'_> {

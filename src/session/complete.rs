@@ -10,7 +10,7 @@ use crate::expr::tokens;
 use crate::model::{FactName, Facts, NodeId, UiText};
 use crate::search::parse;
 use crate::sim::parse::{forms_of, shown_verb, stored_verb, verb_names};
-use crate::sim::script::VERBS;
+use crate::sim::script::ALL_VERBS;
 use std::fmt::Display;
 
 mod phrases;
@@ -201,7 +201,7 @@ impl Completer<'_> {
     /// uses, unless only another of its names begins with the typed text.
     fn verbs(&self, typed: &str) -> Vec<Suggestion> {
         let mut suggestions = Vec::new();
-        for verb in VERBS {
+        for &verb in ALL_VERBS {
             let mut names = std::iter::once(shown_verb(verb)).chain(verb_names(verb).iter().copied());
             let Some(name) = names.find(|name| name.starts_with(typed)) else { continue };
             if !self.is_possible(verb) {

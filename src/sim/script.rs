@@ -12,7 +12,7 @@ pub mod resolve;
 mod start;
 
 pub use crate::model::event::Verb;
-pub use parse::{FORMS, VERBS};
+pub use parse::{ALL_FORMS, ALL_VERBS};
 pub use start::terms_of;
 
 /// A node's initial state from a `plant` command, as (field, value, column) triples.

@@ -15,7 +15,7 @@ use crate::model::{
     Datum, Diagnostic, Event, Facts, NodeFacts, NodeId, Obstacle, QuestionArgument, UiText, WhyNot,
 };
 use crate::sim::parse::{CommandWords, Grammar, Word, rest, wrong};
-use crate::sim::script::{ScriptCommand, VERBS};
+use crate::sim::script::{ALL_VERBS, ScriptCommand};
 use std::fmt;
 
 /// Something that did not happen, as the subject of a `why-not` question.
@@ -114,7 +114,7 @@ impl NonEvent {
         first: Word<'_>,
         grammar: &Grammar,
     ) -> Result<NonEvent, Diagnostic> {
-        if !VERBS.contains(&first.text) {
+        if !ALL_VERBS.contains(&first.text) {
             return Err(unknown_question(first, grammar));
         }
 

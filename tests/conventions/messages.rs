@@ -13,7 +13,7 @@ use synod::model::{Config, PictureSlot, QuestionArgument};
 use synod::search::parse;
 use synod::session::incidents::incidents;
 use synod::session::show::VIEW_NAMES;
-use synod::sim::script::VERBS;
+use synod::sim::script::ALL_VERBS;
 use synod::tui::state::keys::ROWS;
 use synod::tui::state::pane::Pane;
 use synod::tui::theme::ThemeName;
@@ -288,9 +288,9 @@ fn made_keys() -> Vec<String> {
     }
     keys.extend(action_keys());
     keys.extend(crate::driving_texts::keys());
-    keys.extend(VERBS.iter().map(|verb| format!("line.{verb}")));
+    keys.extend(ALL_VERBS.iter().map(|verb| format!("line.{verb}")));
     // Some events have a sentence of their own.
-    keys.extend(VERBS.iter().map(|verb| format!("event.{verb}")).filter(|key| languages()[0].has(key)));
+    keys.extend(ALL_VERBS.iter().map(|verb| format!("event.{verb}")).filter(|key| languages()[0].has(key)));
     keys.extend(VIEW_NAMES.iter().map(|pane| format!("complete.show-{pane}")));
     let in_lab = synod::session::show::VIEWS.iter().filter(|view| view.in_lab);
     keys.extend(in_lab.map(|view| format!("pane.{}", view.name)));

@@ -273,3 +273,12 @@ fn names_above_the_model_from_before_the_standard_terms_are_found() {
         words: Words lines;
     }
 }
+
+#[test]
+fn the_arrays_of_verbs_keep_their_types() {
+    let verbs: [&str; 45] = synod::sim::script::VERBS;
+    let forms: [(&str, &str); 45] = synod::sim::parse::FORMS;
+
+    assert_eq!(forms.map(|(verb, _)| verb), verbs);
+    assert_eq!((verbs[0], verbs[44]), ("cluster", "save"));
+}

@@ -10,7 +10,7 @@ use crate::model::text::join;
 use crate::model::{Datum, Profile};
 use crate::session::show::{VIEW_NAMES, shown_view, verb_purpose, view_named};
 use crate::sim::parse::stored_verb;
-use crate::sim::script::FORMS;
+use crate::sim::script::ALL_FORMS;
 use crate::tui::state::keys::help_lines;
 
 struct Topic {
@@ -64,7 +64,7 @@ pub(super) fn find(word: &str, catalog: &'static MessageCatalog) -> Option<Vec<H
     // `show` is a script command too, but its topic says more.
     if let Some(verb) = stored_verb(word)
         && verb != "show"
-        && let Some((_, forms)) = FORMS.into_iter().find(|(name, _)| *name == verb)
+        && let Some((_, forms)) = ALL_FORMS.iter().copied().find(|(name, _)| *name == verb)
     {
         return Some(script_command(verb, forms, catalog));
     }
@@ -130,7 +130,7 @@ fn by_protocol(
 
 fn script_commands(catalog: &MessageCatalog) -> Vec<HelpItem> {
     let mut items = vec![HelpItem::text(catalog.get("topic.script-command"))];
-    items.extend(FORMS.iter().map(|(verb, forms)| HelpItem::row(*forms, verb_purpose(verb, catalog))));
+    items.extend(ALL_FORMS.iter().map(|(verb, forms)| HelpItem::row(*forms, verb_purpose(verb, catalog))));
     items.push(HelpItem::text(format!("\n{}", catalog.fill("topic.lines", &[("most", MAX_MOMENTS.into())]))));
     items
 }

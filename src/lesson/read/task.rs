@@ -13,7 +13,7 @@ use crate::lesson::playthrough::MAX_MEASURED;
 use crate::measure::Plan;
 use crate::model::UiText;
 use crate::sim::parse::{Grammar, verb_names};
-use crate::sim::script::VERBS;
+use crate::sim::script::ALL_VERBS;
 use std::ops::RangeInclusive;
 use toml::Spanned;
 
@@ -226,7 +226,7 @@ impl LessonReader {
     /// Parses script verbs, each of which may be given by any of its names.
     fn read_verbs(&mut self, names: &[SpannedText]) -> Vec<&'static str> {
         let mut known = Vec::new();
-        for verb in VERBS {
+        for &verb in ALL_VERBS {
             known.extend(verb_names(verb).iter().map(|name| (*name, verb)));
         }
         names.iter().filter_map(|name| self.look_up(name, &known)).collect()

@@ -6,7 +6,7 @@ use crate::model::{Diagnostic, Facts, NodeFacts, UiText};
 use crate::protocol::news;
 use crate::session::Session;
 use crate::sim::parse::{self, CommandWords};
-use crate::sim::script::FORMS;
+use crate::sim::script::ALL_FORMS;
 
 /// The commands that `help members` lists.
 const MEMBERSHIP_VERBS: [&str; 5] = ["members", "add", "promote", "remove", "force"];
@@ -63,7 +63,7 @@ pub(super) fn help(mut args: CommandWords<'_>, catalog: &MessageCatalog) -> Resu
     args.end()?;
 
     let mut output = Vec::new();
-    for (verb, form) in FORMS.iter() {
+    for (verb, form) in ALL_FORMS.iter() {
         let is_listed = match topic {
             None => true,
             Some("members") => MEMBERSHIP_VERBS.contains(verb),

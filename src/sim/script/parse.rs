@@ -51,13 +51,13 @@ macro_rules! verbs {
         $name:literal $(or $alias:literal)*, $form:literal $(, suggested_for $meant:literal)? => $command:expr;
     )*) => {
         /// The verbs in the order of the help, each with its syntax.
-        pub const FORMS: [(&str, &str); [$($name),*].len()] = [$(($name, $form)),*];
+        pub const ALL_FORMS: &[(&str, &str)] = &[$(($name, $form)),*];
         /// The verbs in the order of the help.
-        pub const VERBS: [&str; FORMS.len()] = [$($name),*];
+        pub const ALL_VERBS: &[&str] = &[$($name),*];
         /// For each verb, its stored name followed by its aliases.
-        const NAMES: [&[&str]; FORMS.len()] = [$(&[$name $(, $alias)*]),*];
+        const NAMES: [&[&str]; ALL_FORMS.len()] = [$(&[$name $(, $alias)*]),*];
         /// For each verb, the words for which it is suggested, separated by spaces.
-        const SYNONYMS: [&str; FORMS.len()] = [$(concat!("" $(, $meant)?)),*];
+        const SYNONYMS: [&str; ALL_FORMS.len()] = [$(concat!("" $(, $meant)?)),*];
 
         /// Parses the arguments of a verb into a command.
         fn parse_arguments($grammar: &Grammar, $verb: Word<'_>, $words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {

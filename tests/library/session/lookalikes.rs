@@ -1,7 +1,7 @@
 //! Commands mean what they look like, whatever input method or document they came from.
 
 use synod::session::Session;
-use synod::sim::script::FORMS;
+use synod::sim::script::ALL_FORMS;
 
 fn session(protocol: &str) -> Session {
     let script = format!("cluster {protocol} nodes=5");
@@ -37,7 +37,8 @@ fn every_documented_command_survives_input_methods_and_documents() {
             .iter()
             .any(|verb| line.starts_with(verb))
     };
-    for line in FORMS.iter().flat_map(|(_, forms)| forms.split(" · ")).filter(|line| !has_free_text(line)) {
+    for line in ALL_FORMS.iter().flat_map(|(_, forms)| forms.split(" · ")).filter(|line| !has_free_text(line))
+    {
         // This cluster has two more nodes than the example.
         let line = &line.replace("| n3", "| n3,n4,n5");
         for rewrite in rewrites {

@@ -9,7 +9,7 @@
 
 use super::names::{forms_of, shown_verb, shown_verbs, stored_verb};
 use super::time::parse_time_range;
-use super::{NAMES, SYNONYMS, VERBS, Word, wrong};
+use super::{ALL_VERBS, NAMES, SYNONYMS, Word, wrong};
 use crate::model::text::{join, number};
 use crate::model::{Diagnostic, ErrorKind, NodeId, Profile};
 
@@ -91,7 +91,7 @@ fn intended_verb(word: &str) -> Option<&'static str> {
     let word = &word.to_lowercase();
 
     // The kinds of hint are tried from the most certain to the least.
-    for (verb, synonyms) in VERBS.into_iter().zip(SYNONYMS) {
+    for (verb, synonyms) in ALL_VERBS.iter().copied().zip(SYNONYMS) {
         if synonyms.split(' ').any(|synonym| synonym == word) {
             return Some(shown_verb(verb));
         }

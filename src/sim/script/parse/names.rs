@@ -3,12 +3,12 @@
 //! Each verb has a *stored name*, such as `crash`, which saved runs contain. It may also have aliases. Help and hints
 //! use the name that the screen shows, such as `kill`, which is the first word of the verb's first example.
 
-use super::{FORMS, NAMES, VERBS};
+use super::{ALL_FORMS, ALL_VERBS, NAMES};
 
 /// The stored name of the verb that a word stands for.
 pub(crate) fn stored_verb(word: &str) -> Option<&'static str> {
     let index = NAMES.iter().position(|names| names.contains(&word))?;
-    Some(VERBS[index])
+    Some(ALL_VERBS[index])
 }
 
 /// The word that the screen uses for a verb, given by its stored name.
@@ -18,12 +18,12 @@ pub(crate) fn shown_verb(verb: &'static str) -> &'static str {
 
 /// The words that the screen uses for all verbs, in the order of the help.
 pub(crate) fn shown_verbs() -> Vec<&'static str> {
-    VERBS.into_iter().map(shown_verb).collect()
+    ALL_VERBS.iter().copied().map(shown_verb).collect()
 }
 
 /// The stored name and all aliases of a verb, given by its stored name.
 pub(crate) fn verb_names(verb: &str) -> &'static [&'static str] {
-    match VERBS.iter().position(|&stored| stored == verb) {
+    match ALL_VERBS.iter().position(|&stored| stored == verb) {
         Some(index) => NAMES[index],
         None => &[],
     }
@@ -37,7 +37,7 @@ pub(crate) fn verb_aliases(verb: &str) -> Vec<&'static str> {
 
 /// The examples of a verb's syntax.
 pub(crate) fn forms_of(verb: &str) -> impl Iterator<Item = &'static str> {
-    FORMS.into_iter().filter(move |(name, _)| *name == verb).flat_map(|(_, forms)| forms.split(" · "))
+    ALL_FORMS.iter().copied().filter(move |(name, _)| *name == verb).flat_map(|(_, forms)| forms.split(" · "))
 }
 
 fn first_word(form: &str) -> &str {
