@@ -36,15 +36,15 @@ pub(super) fn split_sections(source: &'static str) -> Vec<(&'static str, &'stati
 
     // Going backward, the end of a section is already known when its header is reached.
     let mut section_end = source.len();
-    let mut line_end = source.len();
+    let bracket_lines = memchr::memrchr_iter(b'[', source.as_bytes())
+        .filter(|&start| start == 0 || source.as_bytes()[start - 1] == b'\n');
 
-    for line in source.split_inclusive('\n').rev() {
-        let line_start = line_end - line.len();
+    for line_start in bracket_lines {
+        let line = source[line_start..].split_inclusive('\n').next().unwrap_or_default();
         if let Some(name) = section_name(line) {
-            sections.push((name, &source[line_end..section_end]));
+            sections.push((name, &source[line_start + line.len()..section_end]));
             section_end = line_start;
         }
-        line_end = line_start;
     }
     sections
 }
