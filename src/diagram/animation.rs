@@ -315,6 +315,14 @@ impl Animation {
 }
 
 impl Round {
+    /// Whether one of its messages travels back along the way of one in an earlier round.
+    fn replies_to(&self, earlier: &Round) -> bool {
+        self.moves.iter().map(AnimatedMessage::message).any(|reply| {
+            let mut requests = earlier.moves.iter().map(AnimatedMessage::message);
+            requests.any(|request| (request.from, request.to) == (reply.to, reply.from))
+        })
+    }
+
     /// Makes this the last round of an animation: it ends with this diagram, and reveals the whole caption.
     fn end_with(&mut self, diagram: Diagram) {
         if let Some(step) = self.steps.last_mut() {
@@ -362,10 +370,11 @@ fn is_news(card: &Card, before: &Diagram) -> bool {
     (card.is_leader() && !old.is_leader()) || (old.up && !card.up)
 }
 
-/// Omits rounds that change nothing, but keeps the last one if no round changes anything.
+/// Omits rounds that change nothing, but keeps one whose replies are shown, and the last one if no round changes
+/// anything.
 fn notable_rounds(rounds: Vec<RecordedRound>, start: &Diagram) -> Vec<RecordedRound> {
     let mut notable: Vec<RecordedRound> = Vec::new();
-    let mut last_omitted = None;
+    let mut last_omitted: Option<RecordedRound> = None;
     for recorded in rounds {
         let round = &recorded.round;
         // The omitted rounds in between have the same state.
@@ -375,6 +384,7 @@ fn notable_rounds(rounds: Vec<RecordedRound>, start: &Diagram) -> Vec<RecordedRo
         let has_setback = round.moves.iter().any(|moved| moved.lost || moved.message().is_rejection());
 
         if changes_state || has_setback {
+            notable.extend(last_omitted.take().filter(|omitted| round.replies_to(&omitted.round)));
             notable.push(recorded);
         } else {
             last_omitted = Some(recorded);

@@ -166,8 +166,8 @@ pub(crate) fn transfer(text: &str) -> Option<UiText> {
     Some(description.with("names", senders.nodes).with("list", receivers.nodes))
 }
 
-/// Formats a command for a link or a log cell: `balance+=20` is `+20`, `socks+=1` is `socks +1`, and a read
-/// is `?`.
+/// Formats a command for a link or a log cell: `balance+=20` is `+20`, `socks+=1` is `socks +1`, and
+/// `read balance` is `read`.
 pub fn command(text: &str) -> String {
     // Long logs consist mostly of such commands, which need not be parsed.
     if is_plain_assignment(text) {
@@ -176,7 +176,7 @@ pub fn command(text: &str) -> String {
 
     let text = plain(text);
     if let Some(key) = text.strip_prefix(READ) {
-        return if key == ACCOUNT { String::from("?") } else { format!("{key}?") };
+        return if key == ACCOUNT { String::from("read") } else { format!("{key}?") };
     }
 
     node_list_label(&text)

@@ -210,7 +210,10 @@ impl<P: Protocol> Simulation for Cluster<P> {
         self.perform_event(event, envelope.as_deref(), &mut step);
         self.drop_unrecorded(&step);
         self.abandon_unanswerable_requests();
-        if let Some(lapse) = Lapse::of(event) {
+
+        // No node has acted on a bug that the very first step removes.
+        let is_fixed_in_time = self.step == 1 && matches!(event, Event::Mend(_));
+        if !is_fixed_in_time && let Some(lapse) = Lapse::of(event) {
             self.safety.record_lapse(lapse);
         }
 

@@ -71,8 +71,9 @@ pub struct NodeRow {
     pub(crate) meter: Option<Count>,
     /// What the node's card calls it, if it acts as a leader although a later one has taken over.
     pub(crate) stale_role: Option<UiText>,
-    /// Whether the node counts majorities among other nodes than all those of the table.
-    pub(crate) has_other_members: bool,
+    /// The configurations in which the node needs a majority: one, or the old and the new one. Empty if the protocol
+    /// always counts all nodes.
+    pub(crate) voter_sets: Vec<NodeSet>,
 }
 
 /// A candidate or proposer, with the term or round of its messages.
@@ -233,7 +234,7 @@ impl NodeRow {
             backs: None,
             meter: None,
             stale_role: None,
-            has_other_members: false,
+            voter_sets: Vec::new(),
         }
     }
 
@@ -442,17 +443,18 @@ impl NodeTable {
         self
     }
 
-    /// The size of one side of a partition, as in "minority: 2 of 5". There is no such text if majorities are not counted
-    /// among the nodes of the table.
+    /// The size of one side of a partition, as in "minority: 2 of 5".
     #[cfg(feature = "screen")]
     pub(crate) fn describe_group(&self, group: NodeSet) -> Option<UiText> {
-        if self.rows.iter().any(|row| row.has_other_members) {
-            return None;
-        }
-
         let all: NodeSet = self.rows.iter().map(|row| row.id).collect();
         let up = group.among(self.rows.iter().filter(|row| row.up).map(|row| row.id).collect());
-        let key = if up.is_majority_of(all) {
+        let has_other_members = self.rows.iter().flat_map(|row| &row.voter_sets).any(|voters| *voters != all);
+
+        let key = if up.is_empty() && group.is_majority_of(all) {
+            "map.none-up"
+        } else if has_other_members {
+            return self.count_members(group);
+        } else if up.is_majority_of(all) {
             "map.majority"
         } else if group.is_majority_of(all) {
             "map.too-few-up"
@@ -462,6 +464,31 @@ impl NodeTable {
             "map.half"
         };
         Some(UiText::plain(key).with("count", group.len()).with("all", all.len()).with("up", up.len()))
+    }
+
+    /// Counts a side in the configuration that its running nodes use; `None` unless they agree on one.
+    #[cfg(feature = "screen")]
+    fn count_members(&self, group: NodeSet) -> Option<UiText> {
+        let mut running = self.rows.iter().filter(|row| row.up && group.contains(row.id));
+        let voter_sets = &running.next()?.voter_sets;
+        if running.any(|row| row.voter_sets != *voter_sets) {
+            return None;
+        }
+
+        let count = |key: &'static str, voters: NodeSet| {
+            UiText::plain(key).with("count", group.among(voters).len()).with("all", voters.len())
+        };
+        let is_old =
+            |voters| self.rows.iter().any(|row| matches!(row.voter_sets[..], [old, _] if old == voters));
+        match voter_sets[..] {
+            [old, new] => {
+                let text = count("map.joint-members", old);
+                Some(text.with("new_have", group.among(new).len()).with("new_all", new.len()))
+            }
+            [voters] if is_old(voters) => Some(count("map.old-members", voters)),
+            [voters] if !voters.is_empty() => Some(count("map.members", voters)),
+            _ => None,
+        }
     }
 
     /// The column with the nodes' timers.

@@ -7,7 +7,7 @@ use super::frame::SIDES;
 use super::lanes::{self, LaneScene};
 use super::map::{self, MapScene};
 use super::node_table::{TableAreas, TableView};
-use super::{Painter, cut, to_rect, tracker};
+use super::{Painter, to_rect, tracker};
 use crate::diagram::Diagram;
 use crate::diagram::areas::Area;
 use crate::diagram::board::layout::{BoardLayout, NetworkStyle};
@@ -16,12 +16,12 @@ use crate::i18n::MessageCatalog;
 use crate::model::UiText;
 use crate::model::overview::{Count, NodeRow, NodeTable};
 use crate::tui::state::UiCommand;
-use ratatui::layout::Rect;
 
 mod notes;
 mod scene;
 mod shards;
 
+pub(crate) use notes::draw_heading;
 pub(crate) use scene::Scene;
 
 /// An area without rows is not shown, so these methods tell which parts a layout has.
@@ -101,8 +101,12 @@ pub(crate) fn draw_network(
             map::draw(painter, layout.network, &layout.seats, &map_scene)
         }
         NetworkStyle::Lanes => {
-            let lanes =
-                LaneScene { past: scene.past(), card_rows: layout.card().rows, ..LaneScene::new(&map_scene) };
+            let lanes = LaneScene {
+                past: scene.past(),
+                follows_newest: true,
+                card_rows: layout.card().rows,
+                ..LaneScene::new(&map_scene)
+            };
             lanes::draw(painter, layout.network, &lanes).labels
         }
     };
@@ -152,6 +156,7 @@ fn card_rows(
         let caption = (!lines.is_empty()).then(|| literal(lines.join(&catalog.comma())));
         // A card of one row that has no role to show has room for its number.
         let summary = card.main_number().filter(|_| card.role_key().is_empty() && layout.card().rows == 1);
+        let table_row = table.rows.iter().find(|row| row.id == card.id);
 
         rows.push(NodeRow {
             up: card.up,
@@ -160,7 +165,7 @@ fn card_rows(
             summary: summary.map(|number| literal(number.into())),
             lines,
             meter: card.tally.map(|tally| Count::new(tally.word, tally.yes, tally.needed)),
-            has_other_members: table.rows.iter().any(|row| row.id == card.id && row.has_other_members),
+            voter_sets: table_row.map(|row| row.voter_sets.clone()).unwrap_or_default(),
             ..NodeRow::named(card.id)
         });
     }
@@ -170,15 +175,6 @@ fn card_rows(
 /// Wraps a text that is already translated.
 fn literal(text: String) -> UiText {
     UiText::plain("table.value").with("value", text)
-}
-
-/// Draws the name of one of two runs in the row above its board.
-pub(crate) fn draw_title(painter: &mut Painter<'_>, layout: &BoardLayout, name: &str) {
-    let theme = painter.theme;
-    let area = to_rect(layout.area);
-    let name = cut(name, area.width.saturating_sub(2).into(), theme.glyphs.more);
-    let row = Rect { y: area.y - 1, height: 1, ..area };
-    painter.put(row, (row.x + 1, row.y), &name, theme.accent.bold());
 }
 
 /// Draws the legend and the node table, and makes its rows select their nodes.

@@ -30,6 +30,8 @@ mod labels;
 mod notes;
 mod rows;
 
+pub(super) use notes::list_links;
+
 /// What the lanes show.
 pub struct LaneScene<'a> {
     /// The cards, and the messages in flight in the order of their rows.
@@ -40,6 +42,8 @@ pub struct LaneScene<'a> {
     /// The messages that were delivered or lost, the oldest first. The last ones fill the rows that are left over.
     pub past: Vec<Flight<'a>>,
     pub next: Option<NextEvent>,
+    /// Whether rows without a selection scroll to the latest activity. Otherwise they stay at the top.
+    pub follows_newest: bool,
     /// The share of messages that the network loses, in percent.
     pub loss: u8,
     /// The whole state, for details that a lesson leaves out, such as `slot 2` or the delay of a link.
@@ -60,6 +64,7 @@ impl<'a> LaneScene<'a> {
             card_rows: CARD_ROWS,
             past: Vec::new(),
             next: None,
+            follows_newest: false,
             loss: 0,
             facts: None,
             has_numbers: false,
@@ -146,7 +151,8 @@ impl<'a> Lanes<'a, '_> {
             notes.push(notes::Note::Legend);
         }
         let room = height - notes.len();
-        let window = Window::of(&rows, room);
+        let default_row = if self.scene.follows_newest { rows::latest_activity(&rows) } else { 0 };
+        let window = Window::of(&rows, room, default_row);
 
         let lanes_area = Rect { height: room as u16, ..body };
         self.draw_lanes(lanes_area);

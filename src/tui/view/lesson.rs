@@ -212,10 +212,7 @@ pub fn draw_diagram(painter: &mut Painter<'_>, screen: &LessonScreen, cached: &C
 
     let titles = run_titles(screen, boards, painter.catalog);
     for (index, (board, (scene, overview))) in boards.iter().zip(runs).enumerate() {
-        let has_row_above = board.area.row > 0;
-        if has_row_above && let Some(title) = titles.get(index) {
-            board::draw_title(painter, board, title);
-        }
+        board::draw_heading(painter, board, titles.get(index), scene.diagram, &overview.notes);
         board::draw(painter, board, &scene, overview);
     }
 

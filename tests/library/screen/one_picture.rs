@@ -193,7 +193,10 @@ fn the_rejections_and_promises_of_a_text_are_shown() {
         &mut at("paxos-duel", "nearly", Page::Film(1)),
         &["preempted", "n1 2.n3", "n2 2.n3", "Reject"],
     );
-    assert_shows(&mut at("broken-first-come", "beside", Page::Film(0)), &["n1 3.n3 –", "n2 3.n3 –", "Reject"]);
+    assert_shows(
+        &mut at("broken-first-come", "beside", Page::Film(0)),
+        &["n1 3.n3 –", "n2 3.n3 –", "Reject"],
+    );
     assert_shows(&mut at("broken-repair-ladder", "numbers", Page::Film(0)), &["n2 2.n2 –", "Reject"]);
     assert_shows(&mut at("paxos-crash", "reboot", Page::Film(0)), &["n2 2.n3 –", "Reject"]);
 }
@@ -221,7 +224,8 @@ fn a_side_is_not_called_a_minority_if_its_nodes_count_other_members() {
     for size in SIZES {
         assert!(!picture(&mut state, size).contains("minority"));
     }
-    assert_wall_separates(state, &["n1 follower"], &["n4 follower"]);
+    assert_wall_separates(state, &["n1 follower", "old 2 of 3"], &["n4 follower", "old 1 of 3, new 3 of 3"]);
+    assert_shows(&mut at("raft-membership", "old-room", Page::Turn), &["2 of 3 members", "3 of 5 members"]);
 }
 
 /// The first text of each side is the title of a card.
@@ -300,4 +304,94 @@ fn a_run_that_a_lesson_calls_safe_shows_no_violation_and_no_bug() {
         let seen = picture(&mut at(id, task, Page::Answer), SIZES[0]);
         assert!(!seen.contains("violated") && !seen.contains("bug"), "{seen}");
     }
+}
+
+#[test]
+fn a_side_without_a_running_node_is_called_down() {
+    assert_shows(&mut at("last-resort", "remove", Page::Text), &["all down"]);
+}
+
+#[test]
+fn a_violation_is_named_however_tight_the_page_is() {
+    let mut ids = vec!["broken-request-vote"];
+    ids.extend(sample(library(), 30).map(|card| &*card.id));
+
+    let mut checked = 0;
+    for id in ids {
+        let mut state = learn(id, 0, "", Language::En);
+        while turn_page(&mut state) {
+            let is_named = |rows: &[String]| rows.iter().any(|row| row.contains("violated: "));
+            if !is_named(&view::screen_reader_lines(&state)) {
+                continue;
+            }
+            for size in [(40, 12), (80, 24), (120, 36)] {
+                let rows = screen(&mut state, size);
+                let layout = &state.screens.lesson().unwrap().cached_layout.as_ref().unwrap().layout;
+                assert!(is_named(&rows) || layout.stages.is_empty(), "{id}: {rows:#?}");
+                checked += 1;
+            }
+        }
+    }
+    assert!(checked > 0);
+}
+
+/// Goes to the next page, and returns whether the lesson had one.
+fn turn_page(state: &mut State) -> bool {
+    let open = state.screens.lesson_mut().unwrap();
+    if open.page() == Page::End {
+        return false;
+    }
+    if open.page() != Page::Turn || !open.runner.show_solution() {
+        open.runner.skip().unwrap();
+    }
+    enter_page(open, true);
+    true
+}
+
+#[test]
+fn tight_lanes_show_the_newest_message() {
+    let seen = picture(&mut at("mystery-c", "again", Page::Answer), SIZES[0]);
+    assert!(seen.contains('↑') && !seen.contains('↓'), "{seen}");
+}
+
+#[test]
+fn a_ballot_is_preempted_once_the_bug_is_removed() {
+    assert_shows(&mut at("broken-first-come", "beside", Page::Film(0)), &["preempted"]);
+}
+
+#[test]
+fn a_read_is_shown_as_an_entry_or_with_its_heartbeats() {
+    assert_shows(&mut at("three-reads", "two-ways", Page::Film(0)), &["t1 read"]);
+
+    let seen = picture(&mut at("three-reads", "two-ways", Page::Film(1)), SIZES[0]);
+    assert_eq!(seen.matches("heartbeat").count(), 2, "{seen}");
+}
+
+#[test]
+fn compared_runs_keep_their_borders_and_their_cut_links() {
+    let seen = picture(&mut at("paxos-stable-leader", "two-banks", Page::Film(0)), SIZES[0]);
+    assert!(seen.contains("n2 follower╮"), "{seen}");
+    assert_eq!(seen.matches('╭').count(), seen.matches('╮').count(), "{seen}");
+
+    for size in SIZES {
+        let seen = picture(&mut at("consensus-guarantees", "overlap", Page::Text), size);
+        assert_eq!(seen.matches("cut: n1 ↔ n3").count(), 2, "{seen}");
+    }
+}
+
+#[test]
+fn the_legend_explains_the_term_of_a_snapshot() {
+    let mut state = at("raft-snapshot", "empty-log", Page::Text);
+    assert_shows(&mut state, &["t1 snapshot", "t1 = written in term 1"]);
+}
+
+#[test]
+fn a_balance_keeps_its_name_during_a_membership_change() {
+    assert_shows(&mut at("raft-membership", "list", Page::Film(0)), &["balance 100"]);
+}
+
+#[test]
+fn an_aborted_transaction_is_not_called_finished() {
+    assert_shows(&mut at("all-or-nothing", "veto", Page::Film(0)), &["Aborted"]);
+    assert_shows(&mut at("which-design", "transfer", Page::Film(1)), &["Aborted"]);
 }

@@ -1,4 +1,4 @@
-//! The rows of text at the bottom of a board.
+//! The rows of text at the bottom of a board, and the one above it.
 //!
 //! ```text
 //! n1 needs   n1  n2 [n3]
@@ -11,9 +11,45 @@ use crate::diagram::Diagram;
 use crate::diagram::board::layout::BoardLayout;
 use crate::diagram::board::notes::Notes;
 use crate::tui::view::frame::SIDES;
+use crate::tui::view::lanes::list_links;
 use crate::tui::view::{Painter, cut, pad, to_rect, widest, width};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
+
+/// The blanks between two notes in one row.
+const GAP: &str = "   ";
+
+/// Draws the row above a board. It has the `name` of one of two runs, and what the board itself has no row for: a
+/// violation, and the cut links of such a run. A violation displaces whatever else is there, even the page's title.
+pub(crate) fn draw_heading(
+    painter: &mut Painter<'_>,
+    layout: &BoardLayout,
+    name: Option<&String>,
+    diagram: &Diagram,
+    notes: &Notes,
+) {
+    let Painter { theme, catalog, .. } = *painter;
+    let Some(y) = layout.area.row.checked_sub(1) else { return };
+    let row = Rect { y, height: 1, ..to_rect(layout.area) };
+    let room = usize::from(row.inner(SIDES).width);
+    let mut spans = Vec::from_iter(name.map(|name| (name.clone(), theme.accent.bold())));
+
+    if let Some(violations) = notes.violations(catalog).filter(|_| layout.alert.rows == 0) {
+        let text = format!("{} {violations}", theme.glyphs.no);
+        spans.retain(|(name, _)| width(name) + GAP.len() + width(&text) <= room);
+        let gap = if spans.is_empty() { "" } else { GAP };
+        spans.push((format!("{gap}{text}"), theme.bad));
+        painter.clear(row, theme.background);
+    }
+
+    // Messages in flight get the first row below the cards.
+    let has_note_row = layout.network.rows > layout.card().rows + u16::from(!diagram.messages().is_empty());
+    if name.is_some() && !has_note_row && !diagram.cuts.is_empty() {
+        let cuts = catalog.fill("lanes.cut", &[("links", list_links(&diagram.cuts, theme).into())]);
+        spans.push((format!("{GAP}{cuts}"), theme.warn));
+    }
+    draw_line(painter, row, &spans);
+}
 
 /// Draws a row for each group, with the nodes in columns. Those in both of two groups stand out.
 pub(super) fn draw_groups(painter: &mut Painter<'_>, layout: &BoardLayout, notes: &Notes) {
@@ -77,7 +113,7 @@ pub(super) fn draw_alert(painter: &mut Painter<'_>, area: Rect, notes: &Notes) {
 
     if let Some(violations) = notes.violations(catalog) {
         let text = format!("{} {violations}", theme.glyphs.no);
-        gap = "   ";
+        gap = GAP;
         room = room.saturating_sub(width(&text) + gap.len());
         spans.push((text, theme.bad));
     }

@@ -11,6 +11,7 @@ use super::rows::Window;
 use crate::diagram::sequence::lanes::Symbol;
 use crate::model::text::{distinct, grouped, join};
 use crate::model::{NodeId, NodeSet, UiText};
+use crate::tui::theme::Theme;
 use crate::tui::view::frame::SIDES;
 use crate::tui::view::map::{letter_of, size_text};
 use crate::tui::view::{cut, width};
@@ -163,7 +164,7 @@ impl Lanes<'_, '_> {
             (&diagram.slow, slow, "lanes.slow-count"),
         ] {
             if !links.is_empty() {
-                named.push(catalog.format(&naming.with("links", self.list_links(links))));
+                named.push(catalog.format(&naming.with("links", list_links(links, theme))));
                 counted.push(catalog.fill(counting, &[("count", each_link_once(links).count().into())]));
             }
         }
@@ -178,27 +179,27 @@ impl Lanes<'_, '_> {
         let text = if width(&named) <= room { named } else { cut(&counted, room, theme.glyphs.more) };
         self.write(line.x, line, &text, theme.warn);
     }
+}
 
-    /// Lists links as `n1 → n2; n5 ↔ n3, n4`. One in both directions is listed at the end that has more of them.
-    fn list_links(&self, links: &[(NodeId, NodeId)]) -> String {
-        let glyphs = self.painter.theme.glyphs;
-        let both_ways = if glyphs.is_unicode { "↔" } else { "<>" };
-        let degree = |node: NodeId| links.iter().filter(|(from, _)| *from == node).count();
+/// Lists links as `n1 → n2; n5 ↔ n3, n4`. One in both directions is listed at the end that has more of them.
+pub(crate) fn list_links(links: &[(NodeId, NodeId)], theme: Theme) -> String {
+    let glyphs = theme.glyphs;
+    let both_ways = if glyphs.is_unicode { "↔" } else { "<>" };
+    let degree = |node: NodeId| links.iter().filter(|(from, _)| *from == node).count();
 
-        let by_start = grouped(each_link_once(links).map(|(from, to)| {
-            if !links.contains(&(to, from)) {
-                ((from, glyphs.arrow), to)
-            } else if degree(to) > degree(from) {
-                ((to, both_ways), from)
-            } else {
-                ((from, both_ways), to)
-            }
-        }));
-        let parts = by_start.into_iter().map(|((start, arrow), ends)| {
-            format!("{start} {arrow} {}", join(NodeSet::from_iter(ends).iter(), ", "))
-        });
-        join(parts, "; ")
-    }
+    let by_start = grouped(each_link_once(links).map(|(from, to)| {
+        if !links.contains(&(to, from)) {
+            ((from, glyphs.arrow), to)
+        } else if degree(to) > degree(from) {
+            ((to, both_ways), from)
+        } else {
+            ((from, both_ways), to)
+        }
+    }));
+    let parts = by_start.into_iter().map(|((start, arrow), ends)| {
+        format!("{start} {arrow} {}", join(NodeSet::from_iter(ends).iter(), ", "))
+    });
+    join(parts, "; ")
 }
 
 /// The links, without the second direction of those that are listed in both.

@@ -93,12 +93,23 @@ impl Row<'_> {
         }
     }
 
-    fn message_count(&self) -> usize {
+    fn arrows(&self) -> &[Arrow<'_>] {
         match self {
-            Row::Messages(arrows) => arrows.len(),
-            Row::Event(_) => 0,
+            Row::Messages(arrows) => arrows,
+            Row::Event(_) => &[],
         }
     }
+
+    fn message_count(&self) -> usize {
+        self.arrows().len()
+    }
+}
+
+/// The first row in which a message moves, or else the row of the message that was sent last.
+pub(super) fn latest_activity(rows: &[Row<'_>]) -> usize {
+    let moving = rows.iter().position(|row| row.arrows().iter().any(|arrow| arrow.progress.is_some()));
+    let newest_in = |index: &usize| rows[*index].arrows().iter().map(|arrow| arrow.message.id).max();
+    moving.or_else(|| (0..rows.len()).max_by_key(newest_in)).unwrap_or(0)
 }
 
 /// The messages of each of several rows.
@@ -206,9 +217,9 @@ pub(super) struct Window<'a> {
 }
 
 impl<'a> Window<'a> {
-    /// Scrolls just far enough to show the selected row and, if there is room, the one after it.
-    pub fn of(rows: &'a [Row<'a>], room: usize) -> Window<'a> {
-        let selected = rows.iter().position(Row::is_selected).unwrap_or(0);
+    /// Scrolls just far enough to show the selected row, or else `default_row`, and, if there is room, the one after it.
+    pub fn of(rows: &'a [Row<'a>], room: usize, default_row: usize) -> Window<'a> {
+        let selected = rows.iter().position(Row::is_selected).unwrap_or(default_row);
         let wanted_end = (selected + 2).min(rows.len());
         let first = wanted_end.saturating_sub(room).min(selected);
         let end = (first + room).min(rows.len());

@@ -177,6 +177,7 @@ impl<'a> CardPainter<'a, '_> {
             return self.draw_bare(area, &node, &look, letter);
         }
 
+        let area = self.widened_for_role(area, &node);
         self.draw_body(area, &look);
         // A meter may need the last row, unless a timer has it.
         let has_free_edge = node.row.meter.is_none()
@@ -197,6 +198,20 @@ impl<'a> CardPainter<'a, '_> {
             CardHeight::Framed => self.draw_edge_caption(area, &node, &look),
         }
         self.draw_title_and_tag(area, &node, &look, letter);
+    }
+
+    /// A framed card that is one column too narrow for its role grows into the gap after it.
+    fn widened_for_role(&self, area: Rect, node: &Node<'_>) -> Rect {
+        if CardHeight::of(area) == CardHeight::OneRow {
+            return area;
+        }
+
+        // Only the last title lacks the role.
+        let titles = self.titles(node, CardHeight::Framed);
+        let shortest_with_role = titles[..titles.len() - 1].iter().map(|title| width(title)).min();
+        let lacks_one_column = shortest_with_role == Some(usize::from(area.width - 1));
+        let can_grow = area.right() < self.painter.buffer.area.right();
+        Rect { width: area.width + u16::from(lacks_one_column && can_grow), ..area }
     }
 
     /// Draws a card without edges. The letter of its group stands in the gap after it.
@@ -313,11 +328,7 @@ impl<'a> CardPainter<'a, '_> {
     fn draw_title(&mut self, row: Rect, height: CardHeight, node: &Node<'_>, look: &Look) {
         let theme = self.painter.theme;
         let titles = self.titles(node, height);
-        // The role matters more than the card's right corner. Only the last title lacks it.
-        let shortest_with_role = titles[..titles.len() - 1].iter().map(|title| width(title)).min();
-        let needs_corner =
-            height != CardHeight::OneRow && shortest_with_role == Some(usize::from(row.width - 1));
-        let room = row.width - 2 + u16::from(needs_corner);
+        let room = row.width - 2;
 
         let mut title = first_fitting(&titles, room, theme);
         // The selected node has its name in brackets, or else a mark before it.

@@ -354,7 +354,7 @@ impl Map<'_, '_> {
     }
 }
 
-/// "minority: 2 of 5". There is no such text if majorities are not counted among the nodes on the map.
+/// "minority: 2 of 5". There is no such text if the map leaves out some nodes.
 pub fn size_text(table: &NodeTable, shown_nodes: usize, group: NodeSet) -> Option<UiText> {
     table.describe_group(group).filter(|_| table.rows.len() == shown_nodes)
 }

@@ -54,8 +54,7 @@ fn row(node: &NodeFacts, source: &Source<'_>) -> NodeRow {
     let mut row = NodeRow::new(node, Some(UiText::plain("status.term").with("term", node.epoch)));
     row.badge = Some(format!("t{}", node.epoch));
     row.mark_if_stale(node, facts, "map.stale-leader");
-    let everyone: NodeSet = facts.nodes.iter().map(|node| node.id).collect();
-    row.has_other_members = raft.extensions.members.voter_sets().ne([everyone]);
+    row.voter_sets = raft.extensions.members.voter_sets().collect();
     if !node.up {
         return row;
     }
