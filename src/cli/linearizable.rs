@@ -100,7 +100,10 @@ impl Findings {
     fn conclusion(&self) -> Conclusion<'_> {
         if let Some(doubt) = &self.history.notes.doubt {
             let has_violation = matches!(self.verdict, Some(Verdict::NotLinearizable(_)));
-            if !(has_violation && doubt.spares_violations()) {
+            // A rival can tell which of the columns it is.
+            let has_better_question = matches!(doubt, Doubt::NoResults(_)) && self.rivals.is_err();
+            let is_harmless = has_violation && doubt.spares_violations();
+            if !is_harmless && !has_better_question {
                 return Conclusion::Ambiguous(doubt);
             }
         }
@@ -198,7 +201,7 @@ pub fn linearizable(
     ascii: bool,
     catalog: &MessageCatalog,
 ) -> CommandResult {
-    let source = Source::open(arguments)?;
+    let source = Source::open(arguments, catalog)?;
     let history = source.read(&source.overrides)?;
     if history.is_untimed && history.operations.len() > MAX_UNTIMED {
         return Err(Diagnostic::plain("linearizable.too-long-untimed").with("most", MAX_UNTIMED).into());

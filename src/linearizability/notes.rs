@@ -10,6 +10,8 @@ pub(crate) struct ReadingNotes {
     pub columns: Vec<(String, Option<Column>)>,
     /// The columns that were not read, although they are not empty.
     pub ignored_columns: BTreeSet<String>,
+    /// The columns that may hold results which the check does not use, such as the previous value of a write.
+    pub unchecked_columns: Vec<String>,
     /// How often each status occurs.
     pub statuses: BTreeMap<Status, usize>,
     /// A status such as `false` that has left the outcome of a compare-and-set unknown, but may mean a refusal.
@@ -79,9 +81,9 @@ impl Rival {
         Rival { accept: option(role), reject: option(otherwise), challenges }
     }
 
-    /// An unknown status may be this answer.
-    pub(super) fn answer(word: &str, answer: Outcome) -> Rival {
-        let option = |outcome| Override::Status(StatusOverride { kind: None, word: word.into(), outcome });
+    /// An unknown status may be this answer, in one kind of operation or in all.
+    pub(super) fn answer(kind: Option<Kind>, word: &str, answer: Outcome) -> Rival {
+        let option = |outcome| Override::Status(StatusOverride { kind, word: word.into(), outcome });
         Rival { accept: option(answer), reject: option(Outcome::Error), challenges: Challenges::Pass }
     }
 
@@ -112,8 +114,10 @@ pub(crate) enum Doubt {
     UnknownStatus(String),
     /// These columns of times have different units.
     MixedUnits(String, String),
-    /// A read has returned this number, which was written only without its `.0`.
-    DecimalPoint(String),
+    /// A read has returned a value that was written only in another spelling.
+    Spelling { read: String, written: String },
+    /// No read has a result, while these columns are ignored.
+    NoResults(Vec<String>),
 }
 
 impl Doubt {

@@ -205,7 +205,7 @@ impl Display for Word<'_> {
     fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
         match self.0 {
             None => formatter.write_str("nil"),
-            Some(text) if is_word(text) || is_quoted(text) => formatter.write_str(text),
+            Some(text) if is_word(text) || is_quoted(text) || is_object(text) => formatter.write_str(text),
             Some(text) => write!(formatter, "{text:?}"),
         }
     }
@@ -221,4 +221,10 @@ fn is_word(text: &str) -> bool {
 /// Whether a text is a word in quotes. A string keeps its quotes if a Jepsen history has both `4` and `"4"`.
 fn is_quoted(text: &str) -> bool {
     text.strip_prefix('"').and_then(|rest| rest.strip_suffix('"')).is_some_and(is_word)
+}
+
+/// Whether a text looks like a JSON object, whose braces show where it ends.
+fn is_object(text: &str) -> bool {
+    let is_printable = |ch: char| ch == ' ' || ch.is_ascii_graphic() || ch.is_alphanumeric();
+    text.starts_with("{\"") && text.ends_with('}') && text.chars().all(is_printable)
 }

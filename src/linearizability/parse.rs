@@ -29,6 +29,7 @@ mod tests;
 
 use super::operation::{History, InitialValue};
 use crate::model::text::{FENCE, join};
+use layout::Layout;
 
 pub(super) use call::Kind;
 pub(crate) use columns::Column;
@@ -50,6 +51,28 @@ pub(crate) struct ParseError {
     pub key: &'static str,
     /// The text that the message is about.
     pub word: String,
+    /// The headings without a role, if the text is a log with named columns.
+    pub ignored_columns: Option<Vec<String>>,
+    /// The required roles that no column of such a log has.
+    pub missing_roles: Vec<Column>,
+}
+
+impl ParseError {
+    /// Adds what is known about the columns of a log. Advice on the typed notation would not help there.
+    fn with_columns(self, layout: Option<Layout>) -> ParseError {
+        let Some(layout) = layout else { return self };
+        let key = match self.key {
+            "linearizable.start" | "linearizable.end" => "linearizable.time-cell",
+            "linearizable.incomplete" => "linearizable.no-argument",
+            key if Kind::all().any(|kind| kind.usage() == key) => "linearizable.no-argument",
+            key => key,
+        };
+
+        let missing_roles = layout.missing();
+        let ignored = layout.columns.into_iter().filter(|(_, role)| *role <= Some(Column::Ignored));
+        let ignored_columns = Some(ignored.map(|(heading, _)| heading).collect());
+        ParseError { key, ignored_columns, missing_roles, ..self }
+    }
 }
 
 /// An error whose position is that of a slice of the input.
@@ -76,14 +99,14 @@ pub(crate) fn parse(text: &str, overrides: &Overrides) -> Result<History, ParseE
 
     if edn::begins_with_json(text) {
         let text = edn::from_json(&without_lines(text, edn::is_json_comment));
-        let history = if json_lines::begins_with_event(&text, overrides) {
-            jepsen::read_edn(&text)
-        } else {
-            json_lines::read(&text, overrides)
-        };
-        history.map_err(|problem| locate(&text, problem))
+        if json_lines::begins_with_event(&text, overrides) {
+            return jepsen::read_edn(&text).map_err(|problem| locate(&text, problem));
+        }
+        json_lines::read(&text, overrides)
+            .map_err(|problem| locate(&text, problem).with_columns(json_lines::layout(&text, overrides)))
     } else {
-        read(text, overrides).map_err(|problem| locate(text, problem))
+        read(text, overrides)
+            .map_err(|problem| locate(text, problem).with_columns(typed::layout(text, problem, overrides)))
     }
 }
 
@@ -136,14 +159,10 @@ pub(crate) fn initial_values(text: &str) -> Option<Vec<InitialValue>> {
     }
 }
 
-/// The error for a header or an object that lacks one of the required columns.
-fn missing_column(column: Column, at: &str) -> Problem<'_> {
-    let key = match column {
-        Column::Client => "linearizable.no-client-column",
-        Column::Start => "linearizable.no-start-column",
-        Column::End => "linearizable.no-end-column",
-        _ => "linearizable.no-operation-column",
-    };
+/// The error for a header or an object that lacks required columns.
+fn missing_columns<'a>(layout: &Layout, at: &'a str) -> Problem<'a> {
+    let lacks_end = layout.missing().contains(&Column::End);
+    let key = if lacks_end { "linearizable.no-end-column" } else { "linearizable.no-column" };
     Problem { key, at }
 }
 
@@ -152,7 +171,14 @@ fn locate(text: &str, Problem { key, at }: Problem<'_>) -> ParseError {
     let before = &text[..offset(text, at)];
     let line_start = before.rfind('\n').map_or(0, |newline| newline + 1);
     let word = at.chars().take_while(|ch| *ch != '\n').take(MAX_QUOTED).collect();
-    ParseError { line: 1 + newlines(before), column: 1 + before[line_start..].chars().count(), key, word }
+    ParseError {
+        line: 1 + newlines(before),
+        column: 1 + before[line_start..].chars().count(),
+        key,
+        word,
+        ignored_columns: None,
+        missing_roles: Vec::new(),
+    }
 }
 
 /// The position in `text` of a slice of it.

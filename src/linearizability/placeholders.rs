@@ -5,10 +5,22 @@
 use super::notes::{Challenges, Doubt, Rival, Status};
 use super::operation::{Action, History, Operation};
 use super::parse::{Column, Kind, Outcome, Overrides};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The words for `nil`, in any letter case. A line that ends with `ok` has an empty value before it.
 const NIL: [&str; 9] = ["none", "undefined", "<nil>", "(nil)", "-", "n/a", "nan", "ok", "success"];
+
+/// What may be printed around a value, from the outside in.
+const WRAPPERS: [(&str, &str); 8] = [
+    ("Ok(", ")"),
+    ("Some(", ")"),
+    ("Optional[", "]"),
+    ("[", "]"),
+    ("b'", "'"),
+    ("b\"", "\""),
+    ("'", "'"),
+    ("\"", "\""),
+];
 
 /// The texts that a key can hold, or end with.
 #[derive(Default)]
@@ -71,18 +83,24 @@ pub(crate) fn resolve_placeholders(history: &mut History, overrides: &Overrides)
 
 /// Looks for results that nobody has written, but that the way of logging may explain.
 fn question_results(history: &mut History, written: &Written) {
-    let mut has_stray_boolean = false;
+    let mut strays = Vec::new();
     for operation in &history.operations {
-        let Action::Read(Some(word)) = &operation.action else { continue };
-
-        // A data frame with gaps writes its integers as `1.0`.
-        if word.strip_suffix(".0").is_some_and(|integer| written.contains(integer)) && !written.contains(word)
+        if let Action::Read(Some(word)) | Action::Cas { expected: Some(word), succeeded: true, .. } =
+            &operation.action
+            && operation.end.is_some()
+            && !written.contains(word)
         {
-            history.notes.doubt.get_or_insert_with(|| Doubt::DecimalPoint(word.clone()));
+            strays.push(word.as_str());
         }
-        let is_boolean = word.eq_ignore_ascii_case("true") || word.eq_ignore_ascii_case("false");
-        has_stray_boolean |= is_boolean && !written.contains(word);
     }
+    if strays.is_empty() {
+        return;
+    }
+
+    if let Some(doubt) = other_spelling(&strays, written) {
+        history.notes.doubt = Some(doubt);
+    }
+    let has_stray_boolean = strays.iter().any(|word| is_boolean(word));
 
     // Where `true` acknowledges other operations, it need not be a value in a read either.
     let notes = &mut history.notes;
@@ -93,6 +111,40 @@ fn question_results(history: &mut History, written: &Written) {
     {
         notes.rivals.push(Rival::column(heading, Column::Flag, Column::Result, Challenges::Violation));
     }
+}
+
+/// Finds a result that nobody has written, but that differs from a written value only in how it is printed.
+fn other_spelling(strays: &[&str], written: &Written) -> Option<Doubt> {
+    let values = written.values.iter().chain(&written.appended);
+    let spellings: BTreeMap<String, &String> = values.map(|value| (loosely(value), value)).collect();
+    strays.iter().find_map(|&read| {
+        let plain = loosely(read);
+        let value = spellings.get(&plain).copied().or_else(|| written.contains(&plain).then_some(&plain))?;
+        Some(Doubt::Spelling { read: read.into(), written: value.clone() })
+    })
+}
+
+/// A value without what programs add when they print it, as in `b'x'`, `Some("x")`, `1.0` and `True`.
+fn loosely(value: &str) -> String {
+    let mut text = value.trim();
+    for (opener, closer) in WRAPPERS {
+        text = text.strip_prefix(opener).and_then(|rest| rest.strip_suffix(closer)).unwrap_or(text);
+    }
+
+    if text.starts_with('{')
+        && let Ok(mut object) = serde_json::from_str::<serde_json::Value>(&text.replace('\'', "\""))
+    {
+        object.sort_all_objects();
+        return object.to_string();
+    }
+    if text.contains('.') && text.parse::<f64>().is_ok() {
+        text = text.trim_end_matches('0').trim_end_matches('.');
+    }
+    if is_boolean(text) { text.to_lowercase() } else { text.into() }
+}
+
+fn is_boolean(word: &str) -> bool {
+    word.eq_ignore_ascii_case("true") || word.eq_ignore_ascii_case("false")
 }
 
 /// If an operation has found or expected a placeholder for `nil`, replaces it with `nil` and returns it.
@@ -112,7 +164,7 @@ fn status_in_place_of_value(
     let Action::Read(Some(word)) = &operation.action else { return None };
 
     // A number or `false` is more likely a value that should not be there, unless the user says so for reads.
-    let looks_like_value = word.parse::<i64>().is_ok() || word.to_lowercase().parse::<bool>().is_ok();
+    let looks_like_value = word.parse::<i64>().is_ok() || is_boolean(word);
     let outcome = if looks_like_value {
         overrides.outcome_in_scope(word, Some(Kind::Read))?
     } else {

@@ -181,9 +181,10 @@ impl<'a> Log<'a> {
     }
 
     fn add_client_and_times(&mut self, random: &mut Numbers) {
-        self.add(random.one_of(&["client", "ClientId", "thread", "worker", "客户端"]), |it| {
-            json!(it.client)
-        });
+        self.add(
+            random.one_of(&["client", "ClientId", "thread", "worker", "threadName", "conn", "客户端"]),
+            |it| json!(it.client),
+        );
         let (name, option) =
             random.one_of(&[("latency", "latency=duration"), ("response_ms", "response_ms=duration")]);
         if self.dares(["--column", option], random) {
@@ -191,8 +192,13 @@ impl<'a> Log<'a> {
             return self.add(name, |it| json!(it.end - it.start));
         }
 
-        let names =
-            [("start", "end"), ("Call", "Return"), ("invoked_at", "completed_at"), ("t_start", "t_end")];
+        let names = [
+            ("start", "end"),
+            ("Call", "Return"),
+            ("invoked_at", "completed_at"),
+            ("t_start", "t_end"),
+            ("startNanos", "endNanos"),
+        ];
         let (start, end) = random.one_of(&names);
         let clock = random.one_of(&CLOCKS);
         let omits_end = random.below(2) == 0;
@@ -215,6 +221,8 @@ impl<'a> Log<'a> {
         ]);
         if written == "value" && self.dares(["--column", "answer=read"], random) {
             read = "answer";
+        } else if written == "value" && self.dares(["--column", "reply.body.data=read"], random) {
+            read = "reply.body.data";
         }
         if self.dares(["--column", "name=key"], random) {
             key = "name";
@@ -233,7 +241,7 @@ impl<'a> Log<'a> {
         let unused_expected = random.one_of(&[Value::Null, cell(Some(0))]);
 
         self.add(operation, |it| json!(names[it.kind as usize]));
-        self.add(key, |it| json!(it.key));
+        self.add_key(key, random);
         self.add(
             expected,
             |it| if it.kind == Kind::Cas { cell(it.expected) } else { unused_expected.clone() },
@@ -242,7 +250,21 @@ impl<'a> Log<'a> {
             if it.kind != Kind::Read || read == written { cell(it.value) } else { unused.clone() }
         });
         if read != written {
-            self.add(read, |it| if it.kind == Kind::Read { cell(it.value) } else { unused.clone() });
+            self.add(read, |it| match it.kind {
+                Kind::Read => cell(it.value),
+                Kind::Delete if it.ending == Ending::Done => json!(1),
+                _ => unused.clone(),
+            });
+        }
+    }
+
+    /// The keys may differ only in a second column.
+    fn add_key(&mut self, heading: &str, random: &mut Numbers) {
+        if self.dares(["--column", "bucket=key"], random) {
+            self.add("bucket", |it| json!(it.key));
+            self.add(heading, |_| json!("k"));
+        } else {
+            self.add(heading, |it| json!(it.key));
         }
     }
 

@@ -143,7 +143,7 @@ fn json_values_are_exact_and_may_be_left_out() {
     {
         assert_eq!(report(&format!("{:#}", objects(read.clone())), &[])["linearizable"], expected, "{read}");
     }
-    assert!(text("{\"who\": 1}", &[]).contains("Each JSON object needs the fields `client`"));
+    assert!(text("{\"who\": 1}", &[]).contains("recognized as `client`, `start`, `end`, `operation`."));
 }
 
 #[test]
@@ -209,7 +209,7 @@ fn exponents_comments_and_line_breaks_in_cells_do_not_change_a_history() {
 fn a_header_without_a_required_column_is_named_as_the_cause() {
     assert!(
         text("start,end,op,key,value\n0,1,put,x,1", &[])
-            .starts_with("history:1:1: No column holds the client.")
+            .starts_with("history:1:1: No column was recognized as `client`.")
     );
 }
 
@@ -321,7 +321,12 @@ fn only_a_missing_key_is_read_as_nil() {
 
 #[test]
 fn columns_that_contradict_each_other_give_no_verdict() {
-    assert_result("client,start,end,op,value,result\nA,0,1,put,1,\nA,2,3,get,,1.0", &[], 3, "decimal point");
+    assert_result(
+        "client,start,end,op,value,result\nA,0,1,put,1,\nA,2,3,get,,1.0",
+        &[],
+        3,
+        "another spelling",
+    );
     assert_result("client,start_ms,end_us,op,key,value\nA,1,2000,put,x,1", &[], 3, "different units");
     assert_result("client,start,end,op,key,value\nA,0,1,put(y),x,1", &[], 2, "a different key");
 }
@@ -359,6 +364,12 @@ fn a_rival_reading_that_changes_the_verdict_is_named_with_options_for_both_verdi
         (table("value,status,present", "get,0,ok,false"), "--column present=found", 0),
         (table("value,ok,error", "put,1,true,;put,2,,;get,1,true,"), "--status write:=unknown", 0),
         (write_and_read(r#""value":1,"error":{}"#, r#""value":null"#), "--status '{}=ok'", 1),
+        (table("color,value", "put,red,1;put,blue,2;get,red,2"), "--column color=key", 1),
+        (table("shelf,key,value", "put,a,k,1;put,b,k,2;get,a,k,1"), "--column shelf=key", 0),
+        (table("bucket,key,value", "put,a,k,1;get,b,k,1"), "--column bucket=key", 1),
+        (table("key,arg,reply", "set,k,v,OK;del,k,,1;get,k,,v"), "--column reply=read", 1),
+        (table("value,result", "set,a,true;set,b,false;get,,b"), "--status write:false=fail", 1),
+        (table("data,ret", "set,a,true;get,,a"), "--column data=new", 0),
         (durations.into(), "--column response_time=duration", 0),
     ] {
         assert_result(&log, &[], 3, &format!("with `{options}`"));
@@ -398,7 +409,7 @@ fn ordinary_columns_and_errors_leave_the_verdict_alone() {
         (table("requestId,value", "put,1,1;put,2,2;get,1,1"), 1),
         (table("id,value", "put,1,1;get,2,"), 1),
         (table("idempotency_key,value", "put,a,1;get,b,1"), 0),
-        (table("color,value", "put,red,1;put,blue,2;get,red,2"), 0),
+        (table("key,color,value", "put,x,red,1;put,x,blue,2;get,x,red,2"), 0),
         (table("value,is_leader", "put,1,true;get,,false"), 1),
         (table("value,timeout", "put,1,500;get,,500"), 1),
         (table("value,status", "put,1,ok;put,2,wedged;get,1,ok"), 0),
@@ -439,4 +450,72 @@ fn a_comment_line_in_json_is_skipped_and_other_text_is_named() {
         "history:1:1: Expected a JSON object, not `/* run 7 */`",
     );
     assert_result(&format!("{log}\nPASS"), &[], 2, "history:3:1: Expected a JSON object, not `PASS`");
+}
+
+#[test]
+fn there_is_no_verdict_while_the_results_of_reads_may_be_ignored() {
+    let nested = write_and_read(r#""value":"a""#, r#""response":{"kvs":[{"value":"a"}]}"#);
+    assert_result(&nested, &[], 3, "--column response.kvs.0.value=read");
+    assert_result(&nested, &["--column", "response.kvs.0.value=read"], 0, "read x → a");
+
+    let encoded = table("value,payload", "del,,1;put,a,OK;get,,YQ==");
+    assert_result(&encoded, &[], 3, "no read has a value, but synod ignored `payload`");
+    assert_result(&encoded, &["--column", "payload=ignore"], 1, "Not linearizable");
+}
+
+#[test]
+fn another_spelling_of_a_written_value_is_no_violation() {
+    for (written, read) in [("a", "b'a'"), ("1.50", "1.5"), ("true", "True"), ("7", "Some(7)")] {
+        assert_result(&table("value", &format!("put,{written};get,{read}")), &[], 3, "another spelling");
+    }
+    assert_result(&table("value", "put,1;get,10"), &[], 1, "nobody had written");
+
+    let objects = write_and_read(r#""value":{"a":1,"b":[2,null]}"#, r#""value":{"b":[2,null],"a":1}"#);
+    assert_result(&objects, &[], 0, r#"read x → {"a":1,"b":[2,null]}"#);
+}
+
+#[test]
+fn results_that_were_not_checked_are_named_beside_the_verdict() {
+    for (log, column) in [
+        (table("key,value,result", "set,k,a,OK;del,k,,1;del,k,,1"), "result"),
+        (write_and_read(r#""value":1,"before":null"#, r#""value":1"#), "before"),
+    ] {
+        assert_result(&log, &[], 0, "operations). Not checked:");
+        assert_eq!(report(&log, &[])["unchecked_columns"], json!([column]));
+    }
+}
+
+#[test]
+fn every_error_in_a_log_names_the_ignored_columns() {
+    for (log, message) in [
+        (table("extra", "put,1"), "lacks a cell"),
+        (table("value,extra", "setnx,1,1"), "Unknown operation"),
+        ("ts,client,op,extra\n1,A,put,request".into(), "one row per operation"),
+        (r#"{"start":1,"end":2,"extra":1}"#.into(), "recognized as `client`, `operation`."),
+        (r#"{"pid":1,"startNanos":-9,"endNanos":2,"fn":"get","extra":1}"#.into(), "not negative"),
+    ] {
+        assert_result(&log, &[], 2, message);
+        assert_result(&log, &[], 2, "`extra`. Use --column NAME=ROLE");
+        assert!(!text(&log, &[]).contains("write x 1"), "{log}");
+    }
+}
+
+#[test]
+fn columns_are_combined_only_where_that_is_clear() {
+    let array = r#"{"client":1,"start":1,"end":-1,"op":"put","args":["k","a"]}"#;
+    let parts = table("a,b,value", "put,x/y,z,1;put,x,y/z,2;get,x/y,z,1");
+    let codes = table("key,value,code", "put,k,a,OK;put,k,b,INVALID_ARGUMENT;get,k,b,OK");
+    let timed = |heading, start| format!("threadName,{heading},tookMicros,op,value\nA,{start},5,put,1");
+
+    for (log, options, code, message) in [
+        (array.into(), &["--column=args.0=key", "--column=args.1=value"][..], 0, "write k a"),
+        (parts.clone(), &["--column=a=key", "--column=b=key"], 0, "`a` (key), `b` (key)"),
+        (parts, &["--column=a=client", "--column=b=client"], 2, "Only one column"),
+        (table("old,value,reply", "cas,,a,1;get,,,a"), &["--column=reply=swapped"], 2, "the role `result`"),
+        (codes, &[], 3, "--status INVALID_ARGUMENT=fail"),
+        (timed("startMillis", "1"), &["--column=tookMicros=duration"], 3, "different units"),
+        (timed("start", "2026-01-31T18:09:53Z"), &["--column=tookMicros=duration"], 3, "different units"),
+    ] {
+        assert_result(&log, options, code, message);
+    }
 }

@@ -28,6 +28,7 @@ struct Report<'a> {
     statuses: Vec<StatusCount<'a>>,
     ambiguity: Option<Ambiguity<'a>>,
     choices: Option<Vec<Choice>>,
+    unchecked_columns: &'a [String],
 }
 
 /// How a column was read.
@@ -60,7 +61,8 @@ impl Ambiguity<'_> {
     fn of_doubt(doubt: &Doubt) -> Ambiguity<'_> {
         match doubt {
             Doubt::UnknownStatus(word) => Ambiguity::Status(word),
-            Doubt::DecimalPoint(word) => Ambiguity::Value(word),
+            Doubt::Spelling { read, .. } => Ambiguity::Value(read),
+            Doubt::NoResults(headings) => Ambiguity::Columns(headings.iter().collect()),
             Doubt::MixedUnits(first, second) => Ambiguity::Columns(vec![first, second]),
         }
     }
@@ -124,6 +126,7 @@ pub(super) fn render(findings: &Findings) -> String {
         open_reads: findings.open_reads.iter().map(|read| PossibleValues::of(read, operations)).collect(),
         columns: column_roles(&history.notes),
         statuses: status_counts(&history.notes),
+        unchecked_columns: &history.notes.unchecked_columns,
         ..Report::default()
     };
 

@@ -19,6 +19,9 @@ pub(super) fn describe(findings: &Findings, lists_all: bool, catalog: &MessageCa
     let history = &findings.history;
     let notes = &history.notes;
     let mut texts = Vec::new();
+    if matches!(findings.conclusion(), Conclusion::Linearizable(_)) && !notes.unchecked_columns.is_empty() {
+        texts.push(about_columns("linearizable.unchecked", notes.unchecked_columns.iter()));
+    }
     if (notes.has_outcomes() || history.failed > 0) && !history.operations.is_empty() {
         let unknown = history.unanswered();
         let text = UiText::plain("linearizable.outcomes").with("count", history.operations.len() - unknown);
@@ -63,12 +66,7 @@ fn columns(history: &History, catalog: &MessageCatalog) -> Vec<UiText> {
         texts.push(UiText::plain("linearizable.columns").with("text", roles.join(&catalog.comma())));
     }
     if !notes.ignored_columns.is_empty() {
-        let names = join(notes.ignored_columns.iter().map(|name| quoted(name)), ", ");
-        texts.push(
-            UiText::plain("linearizable.ignored")
-                .with("count", notes.ignored_columns.len())
-                .with("list", names),
-        );
+        texts.push(about_columns("linearizable.ignored", notes.ignored_columns.iter()));
 
         if history.operations.first().is_some_and(|operation| operation.key.is_empty()) {
             texts.push(UiText::plain("linearizable.one-register"));
@@ -148,7 +146,10 @@ fn advice_on_statuses(notes: &ReadingNotes) -> Vec<UiText> {
 pub(super) fn describe_doubt(doubt: &Doubt) -> UiText {
     match doubt {
         Doubt::UnknownStatus(word) => about_status("linearizable.doubt-status", word),
-        Doubt::DecimalPoint(word) => UiText::plain("linearizable.doubt-decimal").with("word", quoted(word)),
+        Doubt::Spelling { read, written } => UiText::plain("linearizable.doubt-spelling")
+            .with("word", quoted(read))
+            .with("other", quoted(written)),
+        Doubt::NoResults(headings) => about_columns("linearizable.doubt-results", headings.iter()),
         Doubt::MixedUnits(first, second) => UiText::plain("linearizable.doubt-units")
             .with("name", quoted(first))
             .with("other", quoted(second)),
@@ -195,6 +196,21 @@ pub(super) fn flag_and_value(option: &Override) -> (&'static str, String) {
             ("--status", format!("{scope}{}={}", given.word, given.outcome.meaning()))
         }
     }
+}
+
+/// What follows every error in a log with named columns.
+pub(super) fn advice_on_columns(ignored: &[String], catalog: &MessageCatalog) -> String {
+    let advice = UiText::plain("linearizable.set-role").with("list", join(Column::names(), ", "));
+    let advice = catalog.format(&advice);
+    if ignored.is_empty() {
+        return advice;
+    }
+    format!("{} {advice}", catalog.format(&about_columns("linearizable.ignored", ignored.iter())))
+}
+
+fn about_columns<'a>(key: &'static str, headings: impl ExactSizeIterator<Item = &'a String>) -> UiText {
+    let text = UiText::plain(key).with("count", headings.len());
+    text.with("list", join(headings.map(|heading| quoted(heading)), ", "))
 }
 
 fn about_status(key: &'static str, word: &str) -> UiText {

@@ -1,7 +1,9 @@
 //! The file that `synod linearizable` checks, and the options that say how to read it.
 
+use super::notes::advice_on_columns;
 use crate::cli::args::LinearizableArguments;
 use crate::cli::report::Failure;
+use crate::i18n::MessageCatalog;
 use crate::linearizability::{
     Column, ColumnOverride, History, InitialValue, MAX_OPERATIONS, Outcome, Overrides, StatusOverride,
     initial_values, parse, resolve_placeholders,
@@ -16,14 +18,18 @@ use std::io::Read;
 /// The contents are kept, because they may have to be read in several ways.
 pub(super) struct Source<'a> {
     file: &'a str,
+    catalog: &'a MessageCatalog,
     bytes: Vec<u8>,
     initial: Vec<InitialValue>,
     /// Those that the user has given.
     pub overrides: Overrides,
 }
 
-impl Source<'_> {
-    pub(super) fn open(arguments: &LinearizableArguments) -> Result<Source<'_>, Failure> {
+impl<'a> Source<'a> {
+    pub(super) fn open(
+        arguments: &'a LinearizableArguments,
+        catalog: &'a MessageCatalog,
+    ) -> Result<Source<'a>, Failure> {
         let mut initial = Vec::new();
         for text in &arguments.initial {
             initial
@@ -31,11 +37,11 @@ impl Source<'_> {
         }
 
         let overrides = read_overrides(arguments)?;
-        Ok(Source { file: &arguments.file, bytes: read_bytes(&arguments.file)?, initial, overrides })
+        Ok(Source { file: &arguments.file, catalog, bytes: read_bytes(&arguments.file)?, initial, overrides })
     }
 
     pub(super) fn read(&self, overrides: &Overrides) -> Result<History, Failure> {
-        let mut history = read_history(self.file, &self.bytes, overrides)?;
+        let mut history = read_history(self.file, &self.bytes, overrides, self.catalog)?;
         check_overrides(overrides, &history)?;
 
         history.initial.override_with(self.initial.clone());
@@ -58,7 +64,11 @@ fn read_overrides(arguments: &LinearizableArguments) -> Result<Overrides, Diagno
         };
         overrides.statuses.push(StatusOverride::parse(text).ok_or_else(error)?);
     }
-    Ok(overrides)
+
+    match overrides.contested_role() {
+        Some(role) => Err(Diagnostic::word("linearizable.contested-role", role.name())),
+        None => Ok(overrides),
+    }
 }
 
 /// Refuses an option that cannot apply to this file. A status need not occur, since not every run has every error.
@@ -88,7 +98,12 @@ fn read_bytes(file: &str) -> Result<Vec<u8>, Failure> {
     Ok(bytes)
 }
 
-fn read_history(file: &str, bytes: &[u8], overrides: &Overrides) -> Result<History, Failure> {
+fn read_history(
+    file: &str,
+    bytes: &[u8],
+    overrides: &Overrides,
+    catalog: &MessageCatalog,
+) -> Result<History, Failure> {
     let bytes = normalize_text(bytes);
     let text = String::from_utf8_lossy(&bytes);
     let history = parse(&text, overrides);
@@ -106,8 +121,12 @@ fn read_history(file: &str, bytes: &[u8], overrides: &Overrides) -> Result<Histo
     }
 
     history.map_err(|error| {
-        let diagnostic = Diagnostic::word(error.key, &error.word).with("most", MAX_OPERATIONS);
-        Failure::at(file, error.line, Stop::Trouble(diagnostic.at(error.column)))
+        let missing = join(error.missing_roles.iter().map(|role| format!("`{}`", role.name())), ", ");
+        let diagnostic =
+            Diagnostic::word(error.key, &error.word).with("most", MAX_OPERATIONS).with("list", missing);
+        let advice =
+            error.ignored_columns.map(|ignored| advice_on_columns(&ignored, catalog)).unwrap_or_default();
+        Failure { advice, ..Failure::at(file, error.line, Stop::Trouble(diagnostic.at(error.column))) }
     })
 }
 

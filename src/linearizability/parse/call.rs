@@ -51,6 +51,10 @@ const NAMES: [(Kind, &[&str]); 5] = [
 ];
 
 impl Kind {
+    pub(super) fn all() -> impl Iterator<Item = Kind> {
+        NAMES.iter().map(|(kind, _)| *kind)
+    }
+
     pub(super) fn named(word: &str) -> Option<Kind> {
         NAMES.iter().find(|(_, names)| is_one_of(word, names)).map(|(kind, _)| *kind)
     }

@@ -77,7 +77,7 @@ impl Column {
         self >= Column::Key
     }
 
-    /// Whether only one column can have this role.
+    /// Whether only one column can have this role. The user may still add columns to the key.
     pub(super) fn is_unique(self) -> bool {
         REQUIRED.contains(&self) || matches!(self, Column::Duration | Column::Key | Column::Expected)
     }

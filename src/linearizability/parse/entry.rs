@@ -100,10 +100,10 @@ impl Entries {
         }
 
         align(&mut history.operations, &self.spans, text)?;
-        history.notes = self.survey.finish(layout, &history.operations);
-        if self.clock != Some(Clock::Number) {
+        let has_dates = self.clock != Some(Clock::Number);
+        history.notes = self.survey.finish(layout, &history.operations, has_dates);
+        if has_dates {
             count_from_first_start(&mut history.operations);
-            history.notes.has_dates = true;
         }
         history.has_untyped_values = true;
         Ok(history)

@@ -5,7 +5,7 @@ use super::columns::Column;
 use super::hints;
 use super::layout::Layout;
 use super::outcome::{Outcome, truth};
-use super::unknown_column::UnknownColumn;
+use super::unknown_column::{UnknownColumn, is_incidental};
 use super::words::is_one_of;
 use crate::linearizability::notes::{Challenges, Doubt, ReadingNotes, Rival, Status};
 use crate::linearizability::operation::Operation;
@@ -18,6 +18,8 @@ pub(super) struct Evidence {
     pub unread: Vec<UnreadCell>,
     /// The positions of the cells that could hold what a read has returned.
     pub read_from: Vec<usize>,
+    /// The positions of results that the check does not use, such as the number of deleted keys.
+    pub unchecked: Vec<usize>,
 }
 
 impl Evidence {
@@ -58,6 +60,7 @@ struct Occurrences {
 pub(super) struct Survey {
     statuses: BTreeMap<Status, Occurrences>,
     read_from: BTreeSet<usize>,
+    unchecked: BTreeSet<usize>,
     unread: BTreeMap<usize, UnknownColumn>,
 }
 
@@ -80,11 +83,12 @@ impl Survey {
                 column.add(word, operation);
             }
         }
+        self.unchecked.extend(evidence.unchecked);
         self.read_from.extend(evidence.read_from);
     }
 
     /// The times of `operations` must be aligned.
-    pub(super) fn finish(self, layout: &Layout, operations: &[Operation]) -> ReadingNotes {
+    pub(super) fn finish(self, layout: &Layout, operations: &[Operation], has_dates: bool) -> ReadingNotes {
         let refusal = self.decisive().find(|(status, kind)| *kind == Kind::Cas && may_be_refusal(status));
         let mut notes = ReadingNotes {
             columns: layout.columns.clone(),
@@ -92,6 +96,8 @@ impl Survey {
             statuses: self.statuses.iter().map(|(status, found)| (status.clone(), found.count)).collect(),
             possible_refusal: refusal.map(|(status, _)| status.word.clone()),
             reads_from: self.surprising_source(layout),
+            unchecked_columns: self.unchecked_columns(layout),
+            has_dates,
             ..ReadingNotes::default()
         };
 
@@ -102,11 +108,38 @@ impl Survey {
             notes.rivals.extend(column.rivals(layout.heading(*position), layout, operations));
         }
 
-        notes.doubt = match layout.mixed_units() {
+        notes.doubt = match layout.mixed_units(has_dates) {
             Some((first, second)) => Some(Doubt::MixedUnits(first, second)),
-            None => self.nothing_to_check(&notes, operations),
+            None => {
+                self.nothing_to_check(&notes, operations).or_else(|| self.lost_results(layout, operations))
+            }
         };
         notes
+    }
+
+    /// The columns that may hold what writes returned. An unknown one may, if it is empty for every read.
+    fn unchecked_columns(&self, layout: &Layout) -> Vec<String> {
+        let mut headings = Vec::new();
+        for (position, (heading, role)) in layout.columns.iter().enumerate() {
+            let is_unknown = role.is_none() && !heading.starts_with('#') && !is_incidental(heading);
+            let serves_reads = self.unread.get(&position).is_some_and(UnknownColumn::is_filled_for_reads);
+            if self.unchecked.contains(&position) || (is_unknown && !serves_reads) {
+                headings.push(heading.clone());
+            }
+        }
+        headings
+    }
+
+    /// Finds the ignored columns that may be why no read has a result.
+    fn lost_results(&self, layout: &Layout, operations: &[Operation]) -> Option<Doubt> {
+        let mut headings = Vec::new();
+        for (position, column) in &self.unread {
+            let heading = layout.heading(*position);
+            if column.may_hide_results(heading, layout, operations) {
+                headings.push(heading.to_string());
+            }
+        }
+        (!headings.is_empty()).then_some(Doubt::NoResults(headings))
     }
 
     /// Each status with each kind of operation whose outcome it has decided.
@@ -151,8 +184,10 @@ impl Survey {
                 // Under `error`, any text is an error. But `{}` is no text.
                 if !(notes.is_error_text(status) && status.word.contains(char::is_alphanumeric)) {
                     let answer = plausible_answer(&status.word, kind, has_other_success(status, kind));
-                    rivals.extend(answer.map(|answer| Rival::answer(&status.word, answer)));
+                    rivals.extend(answer.map(|answer| Rival::answer(None, &status.word, answer)));
                 }
+            } else if kind == Kind::Write && has_returned_false(status, notes) {
+                rivals.push(Rival::answer(Some(kind), &status.word, Outcome::Failed));
             } else if status.word.is_empty() && has_other_success(status, kind) {
                 // Some encoders leave out a field that is false.
                 let is_flag =
@@ -179,6 +214,13 @@ impl Survey {
     }
 }
 
+/// Unlike `ok: false`, the result `false` may come from the store, which has then declined a conditional write.
+fn has_returned_false(status: &Status, notes: &ReadingNotes) -> bool {
+    status.outcome == Outcome::Error
+        && truth(&status.word) == Some(false)
+        && status.column.as_ref().is_some_and(|heading| notes.has_role(heading, Column::Result))
+}
+
 /// The answer that an unknown status may be. Beside another word for success, it is more likely an error.
 fn plausible_answer(word: &str, kind: Kind, has_other_success: bool) -> Option<Outcome> {
     let is_negated = hints::NEGATION.fits(word);
@@ -189,6 +231,7 @@ fn plausible_answer(word: &str, kind: Kind, has_other_success: bool) -> Option<O
         _ if hints::TROUBLE.fits(word) => None,
         Kind::Read if denies_effect || hints::ABSENCE.fits(word) => Some(Outcome::NotFound),
         Kind::Cas if denies_effect || hints::MISMATCH.fits(word) => Some(Outcome::Refused),
+        _ if hints::INVALID.fits(word) => Some(Outcome::Failed),
         _ if is_negated => None,
         _ => (names_effect || !has_other_success).then_some(Outcome::Succeeded),
     }

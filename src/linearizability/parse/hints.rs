@@ -15,11 +15,13 @@ pub(super) const CIRCUMSTANCE: Hint = Hint(
     "serv srv node host replica peer member leader follower primary coordinator backend instance endpoint via port ip \
      region zone dc datacenter site role client thread worker process pid tid session conn request req reqid rid trace \
      span idempot op opid txn seq sequence attempt try tries retr redirect term epoch ballot round version rev revision phase \
-     run test level mode consistency local cache timestamp latency duration elapsed rtt ms us ns size bytes \
+     run test level mode consistency local cache timestamp latency duration elapsed rtt ms us ns size bytes etag lsn modif \
      节点 服务器 副本 请求 耗时 延迟",
 );
 pub(super) const REMARK: Hint = Hint("note comment remark 备注");
-pub(super) const KEY: Hint = Hint("key keyname 键");
+pub(super) const KEY: Hint = Hint("key keyname path 键");
+/// Headings for what a key belongs to.
+pub(super) const SCOPE: Hint = Hint("bucket namespace table collection");
 pub(super) const NAME: Hint = Hint("name item account var reg obj 名 变量");
 /// Headings under which anything but `0` or `false` is an error.
 pub(super) const ERROR: Hint =
@@ -39,6 +41,8 @@ pub(super) const ABSENCE: Hint = Hint("miss absent empty enoent exist nonexist u
 /// Statuses of a compare-and-set that has found another value.
 pub(super) const MISMATCH: Hint =
     Hint("mismatch nomatch noswap miss unchanged differ stale reject exists condition 不匹配");
+/// Statuses of a request that the store has not accepted.
+pub(super) const INVALID: Hint = Hint("invalid illegal malformed");
 pub(super) const NEGATION: Hint = Hint("no not cannot never 未 不 无");
 pub(super) const TROUBLE: Hint = Hint(
     "busy overload throttl limit retry again quorum denied lost drop broken eof closed down full internal partition \
@@ -67,7 +71,7 @@ fn has_stem(word: &str, stem: &str) -> bool {
 }
 
 /// Turns `requestID` into `request id`.
-fn separate_words(text: &str) -> String {
+pub(super) fn separate_words(text: &str) -> String {
     let mut separated = String::new();
     let mut follows_lowercase = false;
     for ch in text.chars() {

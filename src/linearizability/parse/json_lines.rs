@@ -10,13 +10,18 @@ use super::entry::Entries;
 use super::layout::{self, Envelope, Layout};
 use super::overrides::Overrides;
 use super::record::{Cell, Record};
-use super::{LineCounter, Parsed, Problem, missing_column};
+use super::{LineCounter, Parsed, Problem, missing_columns};
 use crate::linearizability::operation::{History, is_nil};
+use crate::model::text::join;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Every object gets a cell for each name in the file, so their number must be bounded.
 const MAX_NAMES: usize = 1_000;
+/// A longer array, or a field with more dots in its name, is opened only if the user names one of its parts.
+const MAX_OPENED: usize = 4;
+/// Deeper objects within a value are compared as they are written.
+const MAX_DEPTH: usize = 32;
 
 /// A field's name, and its value as a form.
 struct Field<'a> {
@@ -51,22 +56,9 @@ pub(super) fn begins_with_event(text: &str, overrides: &Overrides) -> bool {
 pub(super) fn read<'a>(text: &'a str, overrides: &Overrides) -> Parsed<'a, History> {
     let objects = split_objects(text)?;
     let stored = StoredObjects::of(&objects, overrides);
-    let fields_of = |object| flat_fields(object, &stored, overrides);
-
-    let mut names = Vec::new();
-    let mut positions = BTreeMap::new();
-    for &object in &objects {
-        for Field { name, .. } in fields_of(object)? {
-            positions.entry(name).or_insert_with_key(|name| {
-                names.push(name.to_string());
-                names.len() - 1
-            });
-        }
-        if names.len() > MAX_NAMES {
-            return Err(Problem { key: "linearizable.too-many-fields", at: object });
-        }
-    }
-    let layout = Layout::of(names, overrides);
+    let layout = layout_of(&objects, &stored, overrides)?;
+    let positions: BTreeMap<&str, usize> =
+        layout.columns.iter().map(|(name, _)| name.as_str()).zip(0..).collect();
     check_layout(&layout, objects.first().unwrap_or(&text))?;
 
     let mut entries = Entries::default();
@@ -76,14 +68,37 @@ pub(super) fn read<'a>(text: &'a str, overrides: &Overrides) -> Parsed<'a, Histo
         let end = &object[closing_brace..closing_brace];
 
         let mut cells = empty_cells(&layout, end);
-        for Field { name, form } in fields_of(object)? {
-            let cell = &mut cells[positions[&name]];
+        for Field { name, form } in flat_fields(object, &stored, overrides)? {
+            let cell = &mut cells[positions[&*name]];
             cell.content = to_cell(form, cell.column);
         }
         let record = Record::new(&layout, overrides, cells, false, end);
         entries.add(record.into_entry()?, object, lines.advance_to(object))?;
     }
     entries.finish(text, &layout)
+}
+
+/// The columns of a text, if it consists of objects.
+pub(super) fn layout(text: &str, overrides: &Overrides) -> Option<Layout> {
+    let objects = split_objects(text).ok()?;
+    layout_of(&objects, &StoredObjects::of(&objects, overrides), overrides).ok()
+}
+
+fn layout_of<'a>(objects: &[&'a str], stored: &StoredObjects, overrides: &Overrides) -> Parsed<'a, Layout> {
+    let mut names = Vec::new();
+    let mut seen = BTreeSet::new();
+    for &object in objects {
+        for Field { name, .. } in flat_fields(object, stored, overrides)? {
+            if !seen.contains(&name) {
+                names.push(name.to_string());
+                seen.insert(name);
+            }
+        }
+        if names.len() > MAX_NAMES {
+            return Err(Problem { key: "linearizable.too-many-fields", at: object });
+        }
+    }
+    Ok(Layout::of(names, overrides))
 }
 
 fn split_objects(text: &str) -> Parsed<'_, Vec<&str>> {
@@ -109,8 +124,7 @@ fn check_layout<'a>(layout: &Layout, first_object: &'a str) -> Parsed<'a, ()> {
     match layout.missing()[..] {
         [] => Ok(()),
         [Column::End] if layout.roles().count() == layout.columns.len() && !has_replies(layout) => Ok(()),
-        [column] => Err(missing_column(column, first_object)),
-        _ => Err(Problem { key: "linearizable.json-fields", at: first_object }),
+        _ => Err(missing_columns(layout, first_object)),
     }
 }
 
@@ -133,7 +147,7 @@ fn empty_cells<'a, 'l>(layout: &'l Layout, end: &'a str) -> Vec<Cell<'a, 'l>> {
 
 fn read_fields(object: &str) -> Parsed<'_, Vec<Field<'_>>> {
     let contents =
-        edn::map_contents(object).ok_or(Problem { key: "linearizable.json-fields", at: object })?;
+        edn::map_contents(object).ok_or(Problem { key: "linearizable.not-an-object", at: object })?;
     let mut forms = Forms::new(contents);
 
     let mut fields = Vec::new();
@@ -148,6 +162,35 @@ fn read_fields(object: &str) -> Parsed<'_, Vec<Field<'_>>> {
         fields.push(Field { name, form });
     }
     Ok(fields)
+}
+
+/// The fields of an object, or the elements of an array under their indexes.
+fn read_members(form: &str) -> Parsed<'_, Vec<Field<'_>>> {
+    let Some(elements) = edn::elements(form) else { return read_fields(form) };
+    Ok(elements.enumerate().map(|(index, form)| Field { name: index.to_string().into(), form }).collect())
+}
+
+/// A value as the text that is compared, or `None` for `null`.
+fn value_text(form: &str) -> Option<String> {
+    let has_object = form.starts_with(['{', '[']) && form.contains('{');
+    if has_object { Some(sorted_json(form, 0)) } else { edn::value(form) }
+}
+
+/// A form as JSON, with the fields of each object sorted by name.
+fn sorted_json(form: &str, depth: usize) -> String {
+    let mut members = match read_members(form) {
+        Ok(members) if depth < MAX_DEPTH => members,
+        _ if form == "nil" => return "null".into(),
+        _ => return form.into(),
+    };
+    let json = |member: &Field<'_>| sorted_json(member.form, depth + 1);
+    if form.starts_with('[') {
+        return format!("[{}]", join(members.iter().map(json), ","));
+    }
+
+    members.sort_by(|left, right| left.name.cmp(&right.name));
+    let fields = members.iter().map(|member| format!("{:?}:{}", member.name, json(member)));
+    format!("{{{}}}", join(fields, ","))
 }
 
 /// The values that are themselves objects. They show whether an object in a reply is a value or an [`Envelope`].
@@ -177,13 +220,13 @@ impl StoredObjects {
                 self.add(&field.nest(member), overrides);
             }
         } else if matches!(layout::role(&field.name, overrides), Some(Column::Value | Column::New)) {
-            self.values.extend(edn::value(field.form));
+            self.values.extend(value_text(field.form));
             self.member_names.extend(members.iter().map(|member| member.name.to_string()));
         }
     }
 
     fn contains(&self, field: &Field<'_>) -> bool {
-        edn::value(field.form).is_some_and(|value| self.values.contains(&value))
+        value_text(field.form).is_some_and(|value| self.values.contains(&value))
     }
 
     /// An object that was never stored is a wrong value, unless it wraps a value or has a field that only envelopes have.
@@ -208,32 +251,45 @@ fn flat_fields<'a>(
     overrides: &Overrides,
 ) -> Parsed<'a, Vec<Field<'a>>> {
     let mut pending = read_fields(object)?;
-    if !object[1..].contains('{') {
+    if !object[1..].contains('{') && !object.contains('[') {
         return Ok(pending);
     }
     pending.reverse();
 
     let mut fields = Vec::new();
     while let Some(field) = pending.pop() {
-        if !field.form.starts_with('{') || !is_opened(&field, stored, overrides) {
+        if !field.form.starts_with(['{', '[']) || !is_opened(&field, stored, overrides) {
             fields.push(field);
             continue;
         }
-        pending.extend(read_fields(field.form)?.iter().rev().map(|member| field.nest(member)));
+        pending.extend(read_members(field.form)?.iter().rev().map(|member| field.nest(member)));
     }
     Ok(fields)
 }
 
 fn is_opened(field: &Field<'_>, stored: &StoredObjects, overrides: &Overrides) -> bool {
-    let is_envelope = field.may_be_envelope(overrides) && !stored.is_value(field, overrides);
+    let is_envelope =
+        field.form.starts_with('{') && field.may_be_envelope(overrides) && !stored.is_value(field, overrides);
     let mut paths = overrides.columns.iter().filter_map(|given| given.heading.strip_prefix(&*field.name));
-    is_envelope || paths.any(|rest| rest.starts_with('.'))
+    is_envelope || paths.any(|rest| rest.starts_with('.')) || may_wrap_values(field, stored, overrides)
+}
+
+/// Whether a part of a request or a reply has no role itself, so that its members may have one.
+fn may_wrap_values(field: &Field<'_>, stored: &StoredObjects, overrides: &Overrides) -> bool {
+    let outer_name = field.name.split('.').next().unwrap_or_default();
+    let length = edn::elements(field.form).map_or(0, Iterator::count);
+    let is_small = length <= MAX_OPENED && field.name.matches('.').count() <= MAX_OPENED;
+
+    is_small
+        && Envelope::named(outer_name).is_some()
+        && layout::role(&field.name, overrides).is_none()
+        && !stored.contains(field)
 }
 
 /// A JSON value as it would be typed into a cell. `null` is an empty cell, except that it can be written.
 fn to_cell(form: &str, column: Option<Column>) -> Argument<'_> {
     let can_be_written = matches!(column, Some(Column::Value | Column::New));
-    let Some(text) = edn::value(form) else {
+    let Some(text) = value_text(form) else {
         return Argument { at: &form[..0], word: if can_be_written { "nil" } else { "" }.into() };
     };
     let at = edn::string_contents(form).unwrap_or(form);

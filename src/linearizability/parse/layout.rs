@@ -5,6 +5,7 @@
 //! the best [`Rank`] wins, wherever it stands.
 
 use super::columns::{Column, REQUIRED};
+use super::hints::separate_words;
 use super::overrides::Overrides;
 use crate::model::lookalike::fold;
 
@@ -48,12 +49,42 @@ const FALLBACKS: [(Column, &str); 8] = [
     (Column::Result, "got observed ret readvalue"),
 ];
 
+/// Only for required roles, so that they never change how a log is read that has better headings.
+const LAST_RESORTS: [(Column, &str); 2] = [
+    (Column::Client, "clientname threadname workername conn connection pid tid goroutine actor"),
+    (Column::Operation, "opname operationname operationtype methodname httpmethod verb rpc fn func"),
+];
+
 /// These may name the time of the reply, its contents, or with a suffix how long it took.
 const REPLIES: [(Column, &str); 1] = [(Column::End, "return response received 返回")];
 const DURATIONS: [(Column, &str); 1] = [(Column::Duration, "duration latency elapsed took rtt 耗时 延迟")];
 
 /// Units and other words that may end a heading, as in `start_time_ns`.
-const SUFFIXES: [&str; 10] = ["timestamp", "time", "时间", "ms", "us", "ns", "ts", "sec", "id", "at"];
+const SUFFIXES: [&str; 14] = [
+    "millis",
+    "micros",
+    "nanos",
+    "seconds",
+    "timestamp",
+    "time",
+    "时间",
+    "ms",
+    "us",
+    "ns",
+    "ts",
+    "sec",
+    "id",
+    "at",
+];
+
+/// The spellings of each unit of time.
+const UNITS: [&str; 4] = [
+    SECONDS,
+    "ms msec milli millis milliseconds",
+    "us µs μs usec micro micros microseconds",
+    "ns nsec nano nanos nanoseconds",
+];
+const SECONDS: &str = "s sec secs seconds";
 
 /// How well a heading names a role, from best to worst.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -63,6 +94,7 @@ enum Rank {
     Synonym,
     /// It counts only if no better heading names the role, even if several columns can have that.
     Fallback,
+    LastResort,
     ReplyWithSuffix,
     /// If one of these two is not the end, it is the result.
     Return,
@@ -134,8 +166,15 @@ impl Layout {
         ranked.sort_by_key(|(_, claim)| claim.rank);
 
         let mut layout = Layout::without_roles(headings);
+        let mut has_named_key = false;
         for (index, Claim { column, rank }) in ranked {
-            let is_taken = layout.supplies(column) && (column.is_unique() || rank >= Rank::Fallback);
+            let mut is_taken = layout.supplies(column) && (column.is_unique() || rank >= Rank::Fallback);
+            if column == Column::Key {
+                // The key consists of the columns that the user gives, and of one that is known by its name.
+                is_taken = has_named_key && rank != Rank::Given;
+                has_named_key |= role(layout.heading(index), &Overrides::default()) == Some(Column::Key);
+            }
+
             let role = if rank >= Rank::Return && (is_taken || is_reply_a_result) {
                 Some(Column::Result).filter(|result| !layout.has(*result))
             } else {
@@ -186,12 +225,11 @@ impl Layout {
     }
 
     /// The headings of the start and of the end or the duration, if they name different units.
-    pub(super) fn mixed_units(&self) -> Option<(String, String)> {
-        let is_time = |column| matches!(column, Some(Column::Start | Column::End | Column::Duration));
-        let mut times =
-            self.columns.iter().filter(|(_, column)| is_time(*column)).map(|(heading, _)| heading);
-        let (first, second) = (times.next()?, times.next()?);
-        (unit(first)? != unit(second)?).then(|| (first.clone(), second.clone()))
+    pub(super) fn mixed_units(&self, has_dates: bool) -> Option<(String, String)> {
+        let start = self.heading_of(Column::Start)?;
+        let end = self.heading_of(Column::Duration).or_else(|| self.heading_of(Column::End))?;
+        let start_unit = if has_dates && self.has(Column::Duration) { SECONDS } else { unit(start)? };
+        (start_unit != unit(end)?).then(|| (start.into(), end.into()))
     }
 
     /// The [`REQUIRED`] columns that it lacks.
@@ -234,19 +272,21 @@ fn claim_by_name(name: &str) -> Option<Claim> {
         return Some(Claim { column, rank });
     }
 
-    let tables: [(&Headings, Rank); 4] = [
+    let tables: [(&Headings, Rank); 5] = [
         (&EXACT_NAMES, Rank::Exact),
         (&SYNONYMS, Rank::Synonym),
         (&FALLBACKS, Rank::Fallback),
+        (&LAST_RESORTS, Rank::LastResort),
         (&REPLIES, Rank::ReplyWithSuffix),
     ];
     tables.into_iter().find_map(|(headings, rank)| Some(Claim { column: find(headings, name)?, rank }))
 }
 
-/// The unit that ends a heading such as `start_ms` or `End (s)`.
-fn unit(heading: &str) -> Option<&str> {
+/// The unit that ends a heading such as `start_ms`, `startMillis` or `End (s)`.
+fn unit(heading: &str) -> Option<&'static str> {
+    let heading = separate_words(heading);
     let last_word = heading.split(|ch: char| !ch.is_alphabetic()).rfind(|word| !word.is_empty())?;
-    ["s", "ms", "us", "ns"].contains(&last_word).then_some(last_word)
+    UNITS.into_iter().find(|spellings| spellings.split(' ').any(|known| known == last_word))
 }
 
 /// The letters of a heading before its unit in brackets, in lower case.

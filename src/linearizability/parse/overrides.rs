@@ -80,6 +80,17 @@ impl Overrides {
         }
     }
 
+    /// A role that only one column can have, but that several were given.
+    pub(crate) fn contested_role(&self) -> Option<Column> {
+        let effective =
+            || self.columns.iter().filter(|given| self.column(&given.heading) == Some(given.column));
+        let mut unique = effective().filter(|given| given.column.is_unique() && given.column != Column::Key);
+        let contested = unique.find(|given| {
+            effective().any(|other| other.column == given.column && !other.applies_to(&given.heading))
+        })?;
+        Some(contested.column)
+    }
+
     pub(super) fn column(&self, heading: &str) -> Option<Column> {
         self.columns.iter().rfind(|given| given.applies_to(heading)).map(|given| given.column)
     }

@@ -14,6 +14,7 @@ use super::overrides::Overrides;
 use super::times::{Span, read_span, read_span_of_duration};
 use super::words::{is_one_of, text_of};
 use super::{Parsed, Problem};
+use crate::model::text::join;
 use std::ops::Range;
 
 mod arguments;
@@ -102,12 +103,17 @@ impl<'a, 'l> Record<'a, 'l> {
         let bare_name = Kind::named(operation);
         let kind = bare_name.map_or_else(|| call::kind_of(operation), Ok)?;
         let mut evidence =
-            Evidence { statuses: self.statuses(kind)?, unread: self.unread(), read_from: Vec::new() };
-        let call = if self.is_positional || bare_name.is_none() {
+            Evidence { statuses: self.statuses(kind)?, unread: self.unread(), ..Evidence::default() };
+        let mut call = if self.is_positional || bare_name.is_none() {
             self.call_by_position(kind, operation, &span, &mut evidence)?
         } else {
             self.call_by_name(kind, &span, &mut evidence)?
         };
+        if let parts @ [_, _, ..] = self.all(Column::Key) {
+            // The escapes keep `a/b` and `c` apart from `a` and `b/c`.
+            call.key =
+                join(parts.iter().map(|part| part.text().replace('%', "%25").replace('/', "%2F")), "/");
+        }
         Ok(Entry::new(&text_of(&client.word), span, call, evidence))
     }
 
@@ -115,7 +121,11 @@ impl<'a, 'l> Record<'a, 'l> {
         let start = self.require(Column::Start)?.at;
         match self.first(Column::Duration) {
             Some(duration) => read_span_of_duration(start, duration.content.at),
-            None => read_span(start, self.require(Column::End)?.at),
+            None => match self.require(Column::End)?.at {
+                // No start is negative, so this can only stand for no reply.
+                "-1" => read_span(start, ""),
+                end => read_span(start, end),
+            },
         }
     }
 

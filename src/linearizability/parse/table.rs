@@ -17,7 +17,7 @@ use super::overrides::Overrides;
 use super::record::{Cell, Record};
 use super::times::is_time;
 use super::words::is_space;
-use super::{Parsed, Problem, missing_column, offset};
+use super::{Parsed, Problem, offset};
 use crate::model::lookalike::fold_char;
 
 /// How the rows of a table are read.
@@ -133,15 +133,14 @@ pub(super) fn is_empty_row(line: &str) -> bool {
     line.chars().all(|ch| is_space(ch) || DELIMITERS.contains(&fold_char(ch)) || "-:+=\"".contains(ch))
 }
 
-/// What a line lacks, if it is meant as a header: it names several columns, and has no time.
-pub(super) fn header_problem<'a>(line: &'a str, overrides: &Overrides) -> Option<Problem<'a>> {
+/// The columns of a line that lacks required ones, but is meant as a header: it names several, and has no time.
+pub(super) fn incomplete_header(line: &str, overrides: &Overrides) -> Option<Layout> {
     DELIMITERS.into_iter().find_map(|delimiter| {
         let cells = split_at_delimiter(line, delimiter);
         let layout = layout_of(&cells, overrides);
-        let missing = *layout.missing().first()?;
 
         let is_header = layout.roles().count() >= 2 && !cells.iter().any(|cell| is_time(cell.at));
-        is_header.then(|| missing_column(missing, line))
+        (is_header && !layout.missing().is_empty()).then_some(layout)
     })
 }
 

@@ -9,13 +9,14 @@
 use super::call::{self, Call, Reply};
 use super::entry::{Entries, Entry};
 use super::evidence::Evidence;
+use super::layout::Layout;
 use super::outcome::Outcome;
 use super::overrides::Overrides;
 use super::rows::{self, Row};
 use super::table::{self, Header};
 use super::times::{Span, next_span};
 use super::words::{Words, is_blank, is_one_of, strip_line_number, text_of, value_of};
-use super::{Parsed, Problem, offset};
+use super::{Parsed, Problem, missing_columns, offset};
 use crate::linearizability::notes::Status;
 use crate::linearizability::operation::{Action, History, InitialValue};
 use crate::model::lookalike::fold_char;
@@ -59,6 +60,14 @@ pub(super) fn read<'a>(text: &'a str, overrides: &Overrides) -> Parsed<'a, Histo
     Ok(History { is_untimed, ..reader.entries.finish(text, &layout)? })
 }
 
+/// The columns of a text that has a `problem`, if it has a header. The header itself may be the problem.
+pub(super) fn layout(text: &str, problem: Problem<'_>, overrides: &Overrides) -> Option<Layout> {
+    match find_header(text, overrides) {
+        Some((header, _)) => Some(header.layout),
+        None => incomplete_header(problem.at.lines().next()?, overrides),
+    }
+}
+
 /// Returns whether the first line that is not a comment is an operation with its times.
 pub(super) fn begins_with_operation(text: &str, overrides: &Overrides) -> bool {
     text.lines().find(|line| !is_blank(line)).is_some_and(|line| read_listed(line, overrides).is_ok())
@@ -97,8 +106,8 @@ impl Reader<'_> {
         for line in lines_with_content(text) {
             match read_listed(line.text, self.overrides) {
                 Ok(entry) => self.add(entry, Notation::OnePerLine, line)?,
-                Err(problem) => match header_problem(line.text, self.overrides) {
-                    Some(problem) => return Err(problem),
+                Err(problem) => match incomplete_header(line.text, self.overrides) {
+                    Some(layout) => return Err(missing_columns(&layout, line.text)),
                     None => self.read_other_line(line, problem)?,
                 },
             }
@@ -171,12 +180,12 @@ impl Reader<'_> {
     }
 }
 
-/// The column that a line lacks, if it can only be meant as a header.
-fn header_problem<'a>(line: &'a str, overrides: &Overrides) -> Option<Problem<'a>> {
+/// The columns of a line that can only be meant as a header, but lacks required ones.
+fn incomplete_header(line: &str, overrides: &Overrides) -> Option<Layout> {
     if after_initially(line).is_some() || rows::is_axis(line) || line.contains(':') {
         return None;
     }
-    table::header_problem(line, overrides)
+    table::incomplete_header(line, overrides)
 }
 
 /// Reads a line with one operation, which may begin with a line number.

@@ -4,7 +4,7 @@ use super::{Cell, Record};
 use crate::linearizability::notes::Status;
 use crate::linearizability::parse::call::{Kind, cas_result};
 use crate::linearizability::parse::columns::Column;
-use crate::linearizability::parse::outcome::Outcome;
+use crate::linearizability::parse::outcome::{Outcome, truth};
 use crate::linearizability::parse::{Parsed, Problem, is_number};
 
 impl Cell<'_, '_> {
@@ -22,6 +22,14 @@ impl<'a> Record<'a, '_> {
             for cell in self.all(column) {
                 statuses.push(self.read_status(cell, column, kind)?);
             }
+        }
+
+        // A column that the user has called `swapped` may also hold the results of reads, which would be lost.
+        if kind == Kind::Read
+            && let Some(cell) = self.filled(Column::Swapped).find(|cell| truth(&cell.content.word).is_none())
+            && self.overrides.column(cell.heading).is_some()
+        {
+            return Err(Problem { key: "linearizable.result-in-swapped", at: cell.content.at });
         }
 
         // After an error, `found` and `swapped` only hold their default, which is false.
