@@ -12,6 +12,7 @@ mod index;
 mod limits;
 mod minutes;
 mod mutants;
+mod option_lengths;
 mod runner;
 mod texts;
 mod warnings;
