@@ -13,6 +13,7 @@ use super::view::NodeView;
 use crate::i18n::{Language, MessageCatalog};
 use crate::model::{AnyEnvelope, Datum, Diagnostic, Event, NodeFacts, NodeId, UiText};
 use crate::session::Session;
+use crate::session::describe::source;
 use crate::sim::Step;
 use std::sync::Arc;
 
@@ -201,7 +202,7 @@ impl PracticeCase {
             let sentence = catalog.format(&explanation);
             let decisive = reasons.iter().find(|reason| right.rules.contains(&reason.rule.name));
             return match decisive.or(reasons.last()) {
-                Some(reason) => format!("{sentence} [{}]", reason.rule.cite),
+                Some(reason) => format!("{sentence} [{}]", source(reason.rule, catalog)),
                 None => sentence,
             };
         }
@@ -211,7 +212,7 @@ impl PracticeCase {
         for reason in reasons {
             if right.rules.is_empty() || right.rules.contains(&reason.rule.name) {
                 let sentence = catalog.reason(self.setting().protocol, reason);
-                sentences.push(format!("{sentence} [{}]", reason.rule.cite));
+                sentences.push(format!("{sentence} [{}]", source(reason.rule, catalog)));
             }
         }
         sentences.join(" ")

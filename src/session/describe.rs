@@ -39,7 +39,7 @@ pub(crate) fn account_line(moment: MomentId, account: &Account, catalog: &Messag
     let mut parts = Vec::from_iter(account.event_in_full(catalog));
     for (action, rule) in account.in_full(catalog) {
         match rule {
-            Some(rule) => parts.push(format!("{action} [{}]", rule.cite)),
+            Some(rule) => parts.push(format!("{action} [{}]", source(rule, catalog))),
             None => parts.push(action),
         }
     }
@@ -51,8 +51,19 @@ pub(crate) fn account_line(moment: MomentId, account: &Account, catalog: &Messag
 
 /// The source of a rule. The detailed level adds the name that `show rules` lists.
 pub(crate) fn citation(rule: &Rule, catalog: &MessageCatalog) -> String {
-    let values = [("cite", String::from(rule.cite).into()), ("name", String::from(rule.name).into())];
+    let values = [("cite", source(rule, catalog).into()), ("name", String::from(rule.name).into())];
     catalog.fill("why.citation", &values)
+}
+
+/// Where a rule comes from. Titles stay in English, and the words between them are translated.
+pub(crate) fn source(rule: &Rule, catalog: &MessageCatalog) -> String {
+    let english = crate::i18n::Language::En.catalog();
+    if catalog.language.code() == english.language.code() {
+        return rule.cite.into();
+    }
+
+    let phrases = ["why.source-omits", "why.source-and-phase", "why.source-phase"];
+    phrases.iter().fold(rule.cite.to_string(), |text, key| text.replace(english.get(key), catalog.get(key)))
 }
 
 /// Joins sentences with spaces, except after a full-width period.

@@ -134,8 +134,8 @@ const PROMISED: PracticeQuestion = PracticeQuestion {
         // "The value I accepted. It has the highest ballot."
         PossibleAnswer::right_if("mine", adopts_own_value)
             .by_rules(&["adopt-highest"])
-            .if_wrong(ADOPTS_WRONGLY)
-            .if_wrong_when(|view| !completes_quorum(view) || !has_accepted(view), UNSIMULATED),
+            // A bug that is injected for this step sees only the sender's report, so none can pick the node's own.
+            .if_wrong(UNSIMULATED),
         // "Nothing yet. I count this Promise, but I need more."
         PossibleAnswer::right_if("few", surely_lacks_promises)
             .by_rules(&["promises-missing"])

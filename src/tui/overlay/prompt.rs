@@ -104,7 +104,8 @@ impl Prompt {
         let route = RequestRoute {
             offered: lab.recipient(),
             is_selected_up: lab.is_selected_up(),
-            prefers_selected: false,
+            // The goals of a mission depend on which node is asked.
+            prefers_selected: lab.mission.is_some() && lab.has_just_selected_node() && lab.is_selected_up(),
             rejection: lab.rejection_key(),
         };
         // Earlier commands cannot be recalled here.
@@ -121,6 +122,13 @@ impl Prompt {
             route.prefers_selected = !route.prefers_selected;
             self.prefix = request_prefix(route.node());
         }
+    }
+
+    /// What to say after sending, if the request goes to another node than the selected one.
+    pub(crate) fn redirection(&self) -> Option<UiText> {
+        let route = self.request?;
+        let selected = route.offered.unable.filter(|selected| *selected != route.node())?;
+        Some(UiText::plain("prompt.redirected").with("node", selected).with("other", route.node()))
     }
 
     fn note(&self) -> Option<UiText> {

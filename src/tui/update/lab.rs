@@ -78,6 +78,7 @@ pub fn perform(state: &mut State, action: Action) {
         Action::NextPhase if lab.mission.is_some() => mission::play_phase(lab, catalog),
         Action::NextPhase => lab.play_phase(),
         Action::PreviousPhase => lab.back_one_phase(),
+        Action::Undo if lab.mission.is_some() => mission::undo(state),
         Action::Undo => lab.undo(),
         Action::OtherBranch => lab.show_other_branch(),
         Action::Speed(by) => lab.change_speed(by),
@@ -360,8 +361,9 @@ pub fn open_from_lesson(state: &mut State) {
         lab.task = Some((screen.runner.lesson().clone(), screen.runner.position().task));
     }
 
-    // The lab keeps the lesson's selection.
-    lab.selected_event = screen.message.map(|id| Target::Message(MessageId(id)));
+    // The lab keeps the lesson's selection, unless that message has been dropped since.
+    let selected = screen.message.map(MessageId).filter(|id| lab.in_flight(*id).is_some());
+    lab.selected_event = selected.map(Target::Message);
     if !screen.runner.is_mission() {
         lab.node = screen.node;
         lab.node_pinned = is_turn;

@@ -149,6 +149,7 @@ pub fn enter_page(screen: &mut LessonScreen, reduced_motion: bool) {
     screen.playback = None;
     screen.scroll = 0;
     screen.rewound = false;
+    screen.message = None;
     screen.since = 0;
     refresh(screen);
 
@@ -243,7 +244,6 @@ pub fn perform(state: &mut State, command: UiCommand) {
         UiCommand::Replay => enter_page(screen, reduced_motion),
         UiCommand::Rewind => {
             screen.runner.start_over();
-            screen.message = None;
             enter_page(screen, reduced_motion);
         }
         UiCommand::Exam => {

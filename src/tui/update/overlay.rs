@@ -5,6 +5,7 @@
 
 use super::{lab, perform};
 use crate::tui::overlay::Overlay;
+use crate::tui::state::lab::Notice;
 use crate::tui::state::pane::Pane;
 use crate::tui::state::{State, UiCommand};
 use crate::tui::terminal::{KeyCode, KeyEvent};
@@ -48,8 +49,13 @@ fn type_into_prompt(state: &mut State, key: KeyEvent) {
         }
         state.screens.close_overlay();
     } else {
+        let redirection = prompt.redirection().filter(|_| lab.has_just_selected_node());
         lab.notice = None;
         lab.run_script(&text, state.language.catalog());
+        if let Some(text) = redirection.filter(|_| !lab.has_refused()) {
+            lab.notice = Some(Notice::Info(text));
+        }
+
         state.screens.close_overlay();
         lab::after_action(state);
     }

@@ -113,6 +113,7 @@ fn right_keys(state: &State, is_wide: bool) -> &'static [(KeyCode, &'static str)
 fn key_label(state: &State, code: KeyCode, label: &str) -> String {
     match code {
         KeyCode::Char('1') => match ('2'..='9').rfind(|digit| is_bound(state, KeyCode::Char(*digit))) {
+            Some(last) if is_bound(state, KeyCode::Char('0')) => format!("0-{last}"),
             Some(last) => format!("1-{last}"),
             None => String::from("1"),
         },

@@ -17,6 +17,7 @@ use crate::lesson::markup::Block;
 use crate::lesson::runner::{Page, Runner, TaskLayout};
 use crate::lesson::sheet::{Compactness, SheetItem, Tone, lay_out};
 use crate::tui::state::LessonScreen;
+use crate::tui::state::lab::next_events::message_order;
 use crate::tui::state::lesson::{CachedLayout, least_rows, page_items};
 use ratatui::layout::Rect;
 
@@ -274,6 +275,9 @@ fn static_scene(screen: &LessonScreen) -> Scene<'_> {
     let mut scene = Scene::of_diagram(&screen.diagram);
     scene.past_messages.extend(&screen.past_messages);
 
+    if screen.runner.is_mission() {
+        scene.order = message_order(&screen.runner.facts());
+    }
     if screen.awaits_action() {
         scene.message = screen.selected_message().map(|message| message.id);
         if screen.has_node_actions() {

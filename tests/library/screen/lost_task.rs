@@ -12,7 +12,7 @@ use synod::tui::state::{LessonScreen, State};
 use synod::tui::update;
 
 const PROVED: &str = "with this task’s moves. The mistake was to ";
-const UNPROVED: &str = "A search finds no way to the goal. If there is none, the mistake was probably to ";
+const UNPROVED: &str = "The goal seems to be out of reach. If so, the mistake was probably to ";
 const OFFER: &str = "Press ← to go back to before that move.";
 const HINT: &str = "Your next move could be to ";
 
@@ -280,4 +280,12 @@ fn a_lesson_from_a_file_gets_the_same_guidance() {
         assert!(!after(&mut state, mistake).contains(OFFER), "{mistake}");
         follow_hints(&mut state);
     }
+}
+
+#[test]
+fn on_a_detour_the_first_hint_starts_from_the_learners_state() {
+    let mut state = open("paxos-adopt", "ask-others");
+    after(&mut state, " ↓ ");
+    let text = after(&mut state, "H");
+    assert!(text.contains(HINT), "{text}");
 }

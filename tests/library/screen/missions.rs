@@ -7,6 +7,7 @@ use crate::screen::touch::{panel, tap, text};
 use std::time::Duration;
 use synod::i18n::Language;
 use synod::lesson::Page;
+use synod::lesson::format::TaskKind;
 use synod::lesson::markup::plain;
 use synod::tui::state::home::{HomeItem, missions};
 
@@ -89,8 +90,8 @@ fn a_goal_stays_reached_and_no_key_goes_back_past_the_start() {
 #[test]
 fn a_missed_moment_offers_the_way_back() {
     let mut app = open("half-accepted", Language::En);
-    assert_shows(&mut app, "→", "has passed: u undoes");
-    assert_shows(&mut app, "u k", "Goal 1 reached");
+    assert_shows(&mut app, "→", "has passed: u goes back");
+    assert_shows(&mut app, "→→u k", "Goal 1 reached");
 }
 
 #[test]
@@ -257,9 +258,137 @@ fn requests_continue_the_story_of_the_lesson() {
     let mut app = open("both-sides", Language::En);
     assert_shows(&mut app, "c", "balance+=20");
     assert_shows(&mut app, "\rc", "balance+=50");
+    assert_shows(&mut app, "\rc", "balance+=10");
 }
 
 #[test]
 fn the_prompt_says_why_a_request_will_be_rejected() {
     assert_shows(&mut open("stop-writes", Language::En), "c", "because it is not the leader");
+}
+
+#[track_caller]
+fn assert_selection_is_pending(app: &App) {
+    let lab = lab(app);
+    assert!(lab.current_event().is_none_or(|event| lab.pending_events().contains(&event)));
+}
+
+#[test]
+fn a_message_selected_in_an_exercise_is_not_selected_in_a_later_mission() {
+    let exercise = synod::lesson::lesson("paxos-adopt").unwrap().task("ask-others").unwrap();
+    let mut app = App(learn("paxos-adopt", exercise, "↓   ", Language::En));
+    assert!(app.screens.lesson().unwrap().message.is_some());
+
+    for _ in 0..20 {
+        if app.screens.lab().is_none() {
+            let keys = if app.screens.lesson().unwrap().is_question() { "2 " } else { " " };
+            press(&mut app, keys);
+        }
+    }
+    assert_selection_is_pending(&app);
+    assert_shows(&mut app, " ", "n2 accepts Momo");
+    assert_shows(&mut app, "R ", "n2 accepts Momo");
+}
+
+#[test]
+fn going_back_never_leaves_a_later_message_selected() {
+    for keys in ["u", "←", ":back 3\r", ":goto 0\r", "R"] {
+        let mut free_lab = App(home(Language::En));
+        synod::tui::update::lab::open(&mut free_lab, synod::catalog::protocol("paxos").unwrap());
+        press(&mut free_lab, "c\r");
+
+        for mut app in [free_lab, open("half-accepted", Language::En)] {
+            press(&mut app, "→↓");
+            assert!(lab(&app).selected_event.is_some());
+            press(&mut app, keys);
+            assert_selection_is_pending(&app);
+        }
+    }
+}
+
+#[test]
+fn the_first_question_after_a_mission_says_that_the_run_is_not_the_learners() {
+    let phrases = ["another run", "new run", "first run", "another cat", "replay the night", "another bank"];
+    for mission in missions() {
+        let lesson = mission.lesson.lesson();
+        let mut seen = String::new();
+        for index in lesson.task(&mission.task).unwrap() + 1..lesson.tasks.len() {
+            let task = &lesson.tasks[index];
+            let mut app = App(learn(&mission.lesson.id, index, "", Language::En));
+            seen += &screen(&mut app, NORMAL).to_lowercase();
+
+            if task.kind != TaskKind::Read {
+                let says_so = phrases.iter().any(|phrase| seen.contains(phrase));
+                assert!(says_so || lesson.is_mission(index), "after {}:\n{seen}", mission.task);
+                break;
+            }
+        }
+    }
+}
+
+#[test]
+fn a_request_goes_to_the_node_that_was_just_selected() {
+    let mut app = open("both-sides", Language::En);
+    assert_shows(&mut app, "x12c", "n2 will reject this request");
+    assert_shows(&mut app, "\r", "n2 rejects the request");
+}
+
+#[test]
+fn a_goal_asks_for_a_rewind_only_while_it_needs_one() {
+    for task in ["half-accepted", "mid-write"] {
+        let solution = solutions(task).remove(0);
+        let (first_try, _) = solution.split_once('R').unwrap();
+        let mut app = open(task, Language::En);
+        let mut seen = String::new();
+        for key in first_try.chars() {
+            press(&mut app, &key.to_string());
+            seen += &screen(&mut app, NORMAL);
+        }
+        assert!(seen.contains("Goal 2 reached. Press R to rewind"), "{seen}");
+
+        assert_shows(&mut app, "R", "Goal 3/3: This time");
+        assert_shows(&mut app, "→→", "The moment for goal 3/3 has passed");
+    }
+}
+
+#[test]
+fn the_page_of_a_mission_lists_messages_in_the_order_of_the_lab() {
+    let mut app = open("half-accepted", Language::En);
+    for keys in ["", ESC] {
+        press(&mut app, keys);
+        let seen = screen(&mut app, NORMAL);
+        assert!(seen.rfind("● Propose").unwrap() < seen.find("↺ Propose").unwrap(), "{seen}");
+    }
+}
+
+#[test]
+fn most_of_a_title_finds_its_mission_first() {
+    for language in Language::all() {
+        let mut app = App(home(language));
+        for mission in missions() {
+            let title = mission.title(language);
+            let start: String = title.chars().take(title.chars().count() * 2 / 3).collect();
+            press(&mut app, "/");
+            app.paste(&start);
+
+            let first = app.home.items(language)[0];
+            assert!(matches!(first, HomeItem::Mission(found) if found.task == mission.task), "{start}");
+            press(&mut app, ESC);
+        }
+    }
+}
+
+#[test]
+fn an_old_rejection_does_not_hide_a_confirmed_write() {
+    let mut app = open("stop-writes", Language::En);
+    press(&mut app, "c\r→→→c\r→→→c\r");
+    let seen = screen(&mut app, (80, 24));
+    assert!(seen.contains("✓ confirmed"), "{seen}");
+}
+
+#[test]
+fn a_menu_names_the_digits_that_it_takes() {
+    let mut app = open("both-sides", Language::En);
+    assert_shows(&mut app, "x", "1-7 choose");
+    assert_shows(&mut app, "1x", "0-7 choose");
+    assert!(screen(&mut app, (120, 36)).contains("0-7 choose"));
 }

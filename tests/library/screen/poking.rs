@@ -64,6 +64,7 @@ fn a_request_goes_to_the_leader_unless_the_user_insists() {
         assert!(screen(&mut app, SMALL).contains("n3 would reject a request now, so this one goes to n1."));
         press(&mut app, "\r");
         assert!(matches!(last_event(&app), Event::Request(to, _) if to == node(1)), "{protocol}");
+        assert!(screen(&mut app, SMALL).contains("The request went to n1, because n3"), "{protocol}");
         press(&mut app, "c\t\r");
         assert!(matches!(last_event(&app), Event::Request(to, _) if to == node(3)), "{protocol}");
 

@@ -344,3 +344,20 @@ fn a_wrong_answer_says_what_its_rule_protects_and_leads_to_its_lesson_and_back()
         assert_explains_rule(&mut state);
     }
 }
+
+#[test]
+fn proposing_the_other_reported_value_is_not_said_to_change_nothing() {
+    let mut pool = synod::practice::Pool::new(1, vec![synod::practice::rule("adopts").unwrap()]);
+    let (case, own_value) = (0..200)
+        .find_map(|_| {
+            let case = pool.draw().unwrap();
+            let own_value = case.answers().position(|answer| answer.key.ends_with("-mine"))?;
+            (case.trap() == "two-values" && own_value != case.correct_index()).then_some((case, own_value))
+        })
+        .unwrap();
+
+    if let Consequence::Lucky(example) = case.answer(own_value) {
+        assert_ne!(example.says[0].key, "practice.lucky.same");
+    }
+    assert!(!case.why(Language::Zh.catalog()).contains("phase"));
+}

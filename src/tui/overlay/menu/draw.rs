@@ -57,16 +57,21 @@ impl Menu {
         list
     }
 
-    fn numbered_items(&self) -> usize {
-        self.items.iter().filter(|item| item.key.starts_with(|key: char| key.is_ascii_digit())).count()
+    /// The lowest and the highest digit that chooses an item, if there are several.
+    fn digit_range(&self) -> Option<(u8, u8)> {
+        let digits = self.items.iter().filter_map(|item| item.key.parse::<u8>().ok());
+        let (lowest, highest) = (digits.clone().min()?, digits.max()?);
+        (lowest < highest).then_some((lowest, highest))
     }
 }
 
 /// The keys for the lower border.
 fn keys(painter: &Painter<'_>, menu: &Menu) -> String {
     let catalog = painter.catalog;
-    let choose = if menu.input.is_none() && menu.numbered_items() > 1 {
-        format!("`1-{}` {}", menu.numbered_items(), catalog.get("keys.pick"))
+    let choose = if menu.input.is_none()
+        && let Some((lowest, highest)) = menu.digit_range()
+    {
+        format!("`{lowest}-{highest}` {}", catalog.get("keys.pick"))
     } else {
         format!("`↑↓` {}  `enter` {}", catalog.get("keys.choose"), catalog.get("keys.confirm"))
     };

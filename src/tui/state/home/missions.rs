@@ -31,8 +31,11 @@ impl MissionCard {
         title.and_then(toml::Value::as_str).unwrap_or_default()
     }
 
-    pub(super) fn has_title(&self, text: &str) -> bool {
-        Language::all().any(|language| self.title(language).eq_ignore_ascii_case(text.trim()))
+    /// Whether a query spells out at least half of the title.
+    pub(super) fn is_named_by(&self, query: &str) -> bool {
+        let query = query.trim().to_lowercase();
+        let mut titles = Language::all().map(|language| self.title(language).to_lowercase());
+        titles.any(|title| title.contains(&query) && 2 * query.chars().count() >= title.chars().count())
     }
 
     pub fn is_solved(&self, progress: &Progress) -> bool {

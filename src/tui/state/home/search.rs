@@ -56,15 +56,16 @@ impl HomeSearch {
 
     fn search(&mut self, query: &str) -> Vec<HomeItem> {
         let results = self.index.search(query, &self.findable, Findable::describe);
-        let items = results.into_iter().map(|result| match result.found {
+        let found = results.into_iter().map(|result| match result.found {
             Found::Lesson(card) => HomeItem::Lesson(card),
             Found::Item(position) => self.findable[position].item,
         });
 
         // The title of a mission has common words, for which the long text of a lesson can score higher.
-        let mut items: Vec<HomeItem> = items.collect();
-        items.sort_by_key(|item| !matches!(item, HomeItem::Mission(mission) if mission.has_title(query)));
-        items
+        let named = missions().iter().filter(|mission| mission.is_named_by(query));
+        let others =
+            found.filter(|item| !matches!(item, HomeItem::Mission(mission) if mission.is_named_by(query)));
+        named.map(HomeItem::Mission).chain(others).collect()
     }
 }
 

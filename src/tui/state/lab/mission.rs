@@ -26,19 +26,28 @@ impl Lab {
         self.task.is_some() && self.mission.is_none()
     }
 
-    /// In a mission, the first value of its solution, or else of its lesson, that no client has sent yet.
+    /// In a mission, the first value of its solution, or else of its lesson, that no client has sent yet. A story
+    /// about deposits then continues with other amounts.
     pub(super) fn unused_story_value(&self) -> Option<String> {
         let (lesson, index) = self.task.as_ref().filter(|_| self.mission.is_some())?;
         let tasks = std::iter::once(&lesson.tasks[*index]).chain(&lesson.tasks);
 
+        let mut values = Vec::new();
         for command in tasks.flat_map(|task| task.lines()) {
-            if let ScriptCommand::Event(Event::Request(_, value)) = &command.line
-                && self.facts.clients.newest().all(|(_, request)| request.command != *value)
-            {
-                return Some(value.to_string());
+            if let ScriptCommand::Event(Event::Request(_, value)) = &command.line {
+                values.push(value.to_string());
             }
         }
-        None
+
+        let is_unused =
+            |value: &str| self.facts.clients.newest().all(|(_, request)| &*request.command != value);
+        if let Some(value) = values.iter().find(|value| is_unused(value)) {
+            return Some(value.clone());
+        }
+
+        let (account, _) = values.first()?.split_once("+=")?;
+        let mut deposits = (1..=self.facts.clients.len() + 1).map(|tens| format!("{account}+={tens}0"));
+        deposits.find(|deposit| is_unused(deposit))
     }
 
     /// Whether the lab is open for a mission that has goals left.

@@ -23,12 +23,25 @@ struct Order {
     due: u64,
 }
 
+impl Order {
+    fn of_message(flight: &AnyInFlight, facts: &Facts) -> Order {
+        Order { is_held: flight.held, is_stuck: !facts.can_arrive(flight), due: flight.due }
+    }
+}
+
+/// The messages in flight, in the order in which the lab lists them.
+pub(crate) fn message_order(facts: &Facts) -> Vec<MessageId> {
+    let mut flights: Vec<&AnyInFlight> = facts.messages.iter().collect();
+    flights.sort_by_key(|flight| Order::of_message(flight, facts));
+    flights.iter().map(|flight| flight.message().id()).collect()
+}
+
 impl Lab {
     /// Messages and timers, the next ones first. Messages that are held or cannot arrive come last.
     pub fn pending_events(&self) -> Vec<Target> {
         let mut pending = Vec::new();
         for flight in &self.facts.messages {
-            let order = Order { is_held: flight.held, is_stuck: !self.arrives(flight), due: flight.due };
+            let order = Order::of_message(flight, &self.facts);
             pending.push((order, Target::Message(flight.message().id())));
         }
         for node in self.facts.nodes.iter().filter(|node| node.up) {

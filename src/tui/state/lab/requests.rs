@@ -40,6 +40,11 @@ impl Lab {
         Recipient { node: self.server().unwrap_or(self.node), unable: Some(self.node) }
     }
 
+    /// Whether the user has selected a node at this very step.
+    pub(crate) fn has_just_selected_node(&self) -> bool {
+        self.inspector.node_selected_at == Some(self.moment)
+    }
+
     /// The catalog key of the reason why the selected node would not serve a request.
     pub(crate) fn rejection_key(&self) -> &'static str {
         let decides_one_value = self.facts.profile.purpose.one;

@@ -36,8 +36,9 @@ pub fn follow(state: &mut State) {
         lab.notice = None;
     }
     if has_advanced && status.stage != Stage::Solved {
+        let key = if status.stage == Stage::Missed { "mission.next-rewind" } else { "mission.next" };
         let values = [("number", reached.into()), ("text", goal_text(runner, reached).into())];
-        lab.notice = Some(Notice::GoalReached(runner.language.catalog().fill("mission.next", &values)));
+        lab.notice = Some(Notice::GoalReached(runner.language.catalog().fill(key, &values)));
     }
 
     lab.mission = Some(status);
@@ -111,6 +112,19 @@ pub(super) fn show_hint(state: &mut State) {
         None => Notice::GoalHint(catalog.get("mission.no-hint").into()),
     });
     save_progress(state);
+}
+
+/// Undoes the last key, and earlier ones for as long as the moment for the goal has passed.
+pub(super) fn undo(state: &mut State) {
+    let Some((screen, lab)) = state.screens.lesson_and_lab() else { return };
+    let was_missed = screen.runner.is_goal_missed(&lab.facts);
+
+    lab.undo();
+    while was_missed && screen.runner.is_goal_missed(&lab.facts) && !lab.undo_stack.checkpoints.is_empty() {
+        lab.undo();
+        // The notice would describe only one of the keys.
+        lab.notice.take_if(|notice| matches!(notice, Notice::Info(_)));
+    }
 }
 
 /// Replaces the lab with one at the start of the mission.

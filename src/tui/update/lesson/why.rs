@@ -12,6 +12,7 @@ use crate::lesson::runner::Page;
 use crate::lesson::sheet::{SheetItem, Tone};
 use crate::model::{Event, Facts, UiText};
 use crate::session::describe;
+use crate::session::describe::source;
 use crate::sim::Step;
 use crate::tui::state::LessonScreen;
 use crate::tui::state::lesson::Why;
@@ -107,7 +108,7 @@ fn explanation_items(
     let mut sources = Vec::new();
     for (text, rule) in account.in_full(catalog) {
         items.push(SheetItem::plain(Tone::Tell, text));
-        sources.extend(rule.map(|rule| rule.cite));
+        sources.extend(rule.map(|rule| source(rule, catalog)));
     }
 
     sources.dedup();

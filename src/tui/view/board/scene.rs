@@ -3,7 +3,7 @@
 use crate::diagram::animation::AnimatedMessage;
 use crate::diagram::contents::ShownMessage;
 use crate::diagram::{Animation, Diagram};
-use crate::model::{NodeId, NodeSet};
+use crate::model::{MessageId, NodeId, NodeSet};
 use crate::tui::state::lesson::Playback;
 use crate::tui::view::map::Flight;
 
@@ -18,12 +18,21 @@ pub(crate) struct Scene<'a> {
     pub node: Option<NodeId>,
     /// The selected message.
     pub message: Option<u64>,
+    /// The order of the messages in flight. If it is empty, they are in the order sent.
+    pub order: Vec<MessageId>,
 }
 
 impl<'a> Scene<'a> {
     /// A scene in which nothing moves or is selected.
     pub fn of_diagram(diagram: &'a Diagram) -> Scene<'a> {
-        Scene { diagram, flying: Vec::new(), past_messages: Vec::new(), node: None, message: None }
+        Scene {
+            diagram,
+            flying: Vec::new(),
+            past_messages: Vec::new(),
+            node: None,
+            message: None,
+            order: Vec::new(),
+        }
     }
 
     /// The scene of an animation, this long after its start.
@@ -40,7 +49,7 @@ impl<'a> Scene<'a> {
         Scene::at(&playback.animation, playback.time.as_millis() as u64)
     }
 
-    /// The messages that move or wait, in the order sent.
+    /// The messages that move or wait.
     pub(super) fn in_flight(&self) -> Vec<Flight<'a>> {
         let moving =
             self.flying.iter().map(|(moved, progress)| Flight { progress: Some(*progress), ..flight(moved) });
@@ -50,6 +59,8 @@ impl<'a> Scene<'a> {
         // A moving message is in the diagram, too. The sort is stable, so the moving one stays.
         flights.sort_by_key(|flight| flight.message.id);
         flights.dedup_by_key(|flight| flight.message.id);
+
+        flights.sort_by_key(|flight| self.order.iter().position(|id| id.0 == flight.message.id));
         flights
     }
 

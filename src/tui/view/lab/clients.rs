@@ -68,12 +68,11 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     }
 }
 
-/// Draws the title and as many requests as fit after it. Those whose fate is open or bad have priority, and then the
-/// newest.
+/// Draws the title and as many requests as fit after it. Unsettled ones have priority, and then the newest.
 fn draw_line(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     let requests = &cx.lab.requests;
     let mut by_priority: Vec<usize> = (0..requests.len()).collect();
-    by_priority.sort_by_key(|&index| (requests[index].tone() == Tone::Good, Reverse(index)));
+    by_priority.sort_by_key(|&index| (is_settled(&requests[index]), Reverse(index)));
 
     let mut x = area.x;
     if !requests.is_empty() && area.width >= MIN_TITLED_LINE {
@@ -128,6 +127,10 @@ fn fitting_rows(rows: &[Row], area: Rect) -> Vec<&Row> {
     shown.into_iter().map(|index| &rows[index]).collect()
 }
 
+fn is_settled(request: &AttemptRow) -> bool {
+    request.tone() == Tone::Good || request.attempt.is_refused()
+}
+
 /// A request as it is drawn, in one line or in two.
 struct Row {
     /// The command.
@@ -152,8 +155,7 @@ impl Row {
             Tone::Neutral => (summary, cx.theme.dim),
             tone => (summary, cx.theme.tone(tone)),
         };
-        let is_settled = request.tone() == Tone::Good || request.attempt.is_refused();
-        Row { subject, recipient: format!(" {node}"), fate, style, is_settled }
+        Row { subject, recipient: format!(" {node}"), fate, style, is_settled: is_settled(request) }
     }
 
     /// Tries to fit the row into one line: first without its node, and then without what the client was told.

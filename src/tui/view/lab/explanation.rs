@@ -173,12 +173,13 @@ fn account_spans(account: &Account, cx: Context<'_>) -> Spans {
 /// The source of a statement's rule. Neighbors from one section share it, unless the rules' names are shown too.
 fn source(statement: &Statement, next: Option<&Statement>, cx: Context<'_>) -> Option<String> {
     let rule = statement.rule?;
+    let source = crate::session::describe::source(rule, cx.catalog);
     if cx.catalog.language.is_detailed() {
-        return Some(format!("{} {} {}", rule.cite, cx.theme.glyphs.dot, rule.name));
+        return Some(format!("{source} {} {}", cx.theme.glyphs.dot, rule.name));
     }
 
     let is_shared = next.and_then(|next| next.rule).is_some_and(|next| next.cite == rule.cite);
-    if is_shared { None } else { Some(rule.cite.into()) }
+    if is_shared { None } else { Some(source) }
 }
 
 /// What a step that has not happened yet would do, in one sentence.

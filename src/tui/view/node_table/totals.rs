@@ -145,7 +145,8 @@ impl Total<'_> {
 
         for name in &names {
             for text in &texts {
-                let form = format!("{name}: {text}");
+                let values = [("name", name.clone().into()), ("text", text.clone().into())];
+                let form = catalog.fill("table.entry-total", &values);
                 if width(&form) <= room {
                     return Some(form);
                 }

@@ -57,6 +57,7 @@ fn a_value_that_is_chosen_again_keeps_its_first_step() {
 #[test]
 fn answers_about_an_entry_say_which_one_and_how_it_is_applied() {
     let text = show("raft nodes=3", &format!("{LEADS}; request n1 x=1; settle"), "why-not apply n2 1");
+    assert!(!text.contains("slot"), "{text}");
     assert_says(&text, "n1 has not sent its new commitIndex to n2", "below");
     assert!(text.contains("Under Raft's rules, a node applies"), "{text}");
     let deposed = format!(
