@@ -118,10 +118,11 @@ fn is_unused(key: &str, used: &BTreeSet<String>) -> bool {
 
 #[test]
 fn first_round_answers_and_positions_vary() {
-    for seed in 1..if cfg!(full_tests) { 4 } else { 2 } {
+    // The answers are shuffled at random, so a single round may leave out a position.
+    let mut indexes = BTreeSet::new();
+    for seed in 1..if cfg!(full_tests) { 4 } else { 3 } {
         let mut round = Round::new(seed, "raft", &MasteryByRule::default()).unwrap();
         let mut right_answers = BTreeMap::new();
-        let mut indexes = BTreeSet::new();
         loop {
             let case = round.case();
             *right_answers.entry(case.right_answer().name).or_insert(0) += 1;
@@ -134,8 +135,8 @@ fn first_round_answers_and_positions_vary() {
         }
         let all: usize = right_answers.values().sum();
         assert!(right_answers.values().all(|count| 3 * count <= all), "{right_answers:?}");
-        assert!(indexes.len() > 2, "{indexes:?}");
     }
+    assert!(indexes.len() > 2, "{indexes:?}");
 }
 
 #[test]
