@@ -7,12 +7,15 @@
     reason = "a script may stop where it stands"
 )]
 
+#[path = "../../benches/pty/mod.rs"]
+mod pty;
 mod recording;
 mod script;
 mod stills;
 
 fn main() {
-    for (name, picture) in stills::all() {
+    let program = std::env::args().nth(1).expect("the argument is the path of the synod program");
+    for (name, picture) in stills::all(&std::fs::canonicalize(program).unwrap()) {
         save(name, &picture);
     }
     save("lab", &recording::record().svg());

@@ -1,9 +1,13 @@
-//! The manual's pictures of single screens, at 80×24, with labels beside their parts.
+//! The manual's pictures of single screens, 80 columns wide, with labels beside their parts.
 
+use crate::pty::Program;
 use crossterm::event::KeyCode;
+use portable_pty::CommandBuilder;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
+use ratatui::style::{Color, Style};
 use std::fmt::Write as _;
+use std::path::Path;
 use std::time::Duration;
 use synod::i18n::Language;
 use synod::session::Session;
@@ -39,16 +43,27 @@ const LAB_LABELS: [Label; 8] = [
     ("? help", "Footer"),
 ];
 
-/// The name and the SVG of each picture.
-pub fn all() -> Vec<(&'static str, String)> {
+const WHAT_IF_LABELS: [Label; 5] = [
+    ("Safety", "Is it safe?"),
+    ("CHANGE", "The change acts"),
+    ("VIOLATED", "The violation"),
+    ("End ", "The final state"),
+    ("Progress", "Is it stuck?"),
+];
+
+/// The name and the SVG of each picture. `program` is the path of `synod`.
+pub fn all(program: &Path) -> Vec<(&'static str, String)> {
     let mut inspector = lab(STALE_CANDIDATE);
     update::key(&mut inspector, KeyCode::Char('i').into());
 
+    let report = printed(program, "what-if raft --bug forget-vote");
+
     vec![
-        ("lab-parts", picture(lab(PARTITION), &LAB_LABELS)),
-        ("inspector", picture(inspector, &[])),
-        ("mission", picture(mission(), &[])),
-        ("practice", picture(practice(), &[])),
+        ("lab-parts", picture(&drawn(lab(PARTITION)), &LAB_LABELS)),
+        ("inspector", picture(&drawn(inspector), &[])),
+        ("mission", picture(&drawn(mission()), &[])),
+        ("practice", picture(&drawn(practice()), &[])),
+        ("what-if", picture(&report, &WHAT_IF_LABELS)),
     ]
 }
 
@@ -82,23 +97,46 @@ fn practice() -> State {
     state
 }
 
-fn picture(mut state: State, labels: &[Label]) -> String {
+fn drawn(mut state: State) -> Buffer {
     state.notice = None;
     let mut screen = Buffer::empty(SCREEN);
     view::render(&mut state, &mut screen);
+    screen
+}
 
+/// A command, and what it leaves in a terminal.
+fn printed(program: &Path, arguments: &str) -> Buffer {
+    const ROWS: u16 = 100;
+
+    let mut command = CommandBuilder::new(program);
+    command.args(["--lang", "en"]);
+    command.args(arguments.split(' '));
+    let running = Program::start(&command, (SCREEN.width, ROWS));
+
+    let mut terminal = vt100::Parser::new(ROWS.try_into().unwrap(), SCREEN.width.try_into().unwrap(), 0);
+    terminal.process(format!("$ synod {arguments}\r\n").as_bytes());
+    for bytes in &running.output {
+        terminal.process(&bytes);
+    }
+
+    let mut screen = Buffer::with_lines(terminal.screen().contents().trim_end().lines());
+    screen.set_style(screen.area, Style::new().fg(Color::Rgb(220, 223, 230)).bg(Color::Rgb(22, 24, 33)));
+    screen
+}
+
+fn picture(screen: &Buffer, labels: &[Label]) -> String {
     let background = screen[(0, 0)].bg;
     let mut rows = Rows::new([background]);
     let mut body = svg::uses(&rows.add([screen.clone()]));
 
     let right = u32::from(SCREEN.width) * CELL.0 + 2 * EDGE;
     for (text, label) in labels {
-        let baseline = row_with(&screen, text) * CELL.1 + CELL.1 * 3 / 4;
+        let baseline = row_with(screen, text) * CELL.1 + CELL.1 * 3 / 4;
         let _ = writeln!(body, r##"<text x="{right}" y="{baseline}" fill="#c9a0ff">◂ {label}</text>"##);
     }
 
     let width = if labels.is_empty() { right } else { right + LABEL_WIDTH };
-    let height = u32::from(SCREEN.height) * CELL.1 + 2 * EDGE;
+    let height = u32::from(screen.area.height) * CELL.1 + 2 * EDGE;
     let background = svg::color(background).unwrap_or_default();
     let colors = rows.colors(0);
     let definitions = rows.defs();
@@ -114,7 +152,7 @@ fn picture(mut state: State, labels: &[Label]) -> String {
 }
 
 fn row_with(screen: &Buffer, text: &str) -> u32 {
-    let rows = screen.content.chunks(usize::from(SCREEN.width));
+    let rows = screen.content.chunks(usize::from(screen.area.width));
     let lines: Vec<String> = rows.map(|row| row.iter().map(|cell| cell.symbol()).collect()).collect();
     let row = lines.iter().position(|line| line.contains(text));
     row.unwrap_or_else(|| panic!("no row has `{text}`: {lines:#?}")) as u32
