@@ -59,7 +59,8 @@ async fn consequence_of(case: &PracticeCase, effect: AnswerEffect, max_states: u
         return harmless(example, key);
     }
 
-    // 1. Play both answers, and see whether they differ at all.
+    // 1. Play both answers, and see whether they differ at all. A bug may act out only a part of the mistake, so equal
+    // states do not show that the answers are equivalent.
     let is_simulated = example.answer(case, effect).is_some();
     let right_run = if is_simulated { play_right_answer(case, effect) } else { None };
     let Some(right_run) = right_run else { return harmless(example, "practice.described.unsimulated") };
