@@ -233,15 +233,6 @@ impl Runner {
         remaining_moves.any(|event| key_verb(event) == Some(verb))
     }
 
-    /// Whether the way from the learner's state needs a kind of move that the author's solution lacks.
-    pub(super) fn is_on_detour(&self) -> bool {
-        let Some(guidance) = &self.progress().guidance else { return false };
-        let authors_verbs: Vec<_> = guidance.exercise.solution.iter().filter_map(key_verb).collect();
-
-        let mut verbs = guidance.known_solution.iter().filter_map(key_verb);
-        verbs.any(|verb| !authors_verbs.contains(&verb) && self.way_needs(verb))
-    }
-
     /// The hint that names the next move, if the learner has asked for it.
     pub(super) fn next_move_hint(&self) -> Option<String> {
         let catalog = self.language.catalog();

@@ -40,8 +40,7 @@ impl Runner {
 
     fn has_written_hint(&self) -> bool {
         let hint_count = self.task().hints.get(self.language).map_or(0, Vec::len);
-        // On a detour, the author's hints come too late.
-        self.hints_seen() < hint_count && !self.is_on_detour()
+        self.hints_seen() < hint_count
     }
 
     /// Shows the solution. Returns false if there is none to show on this page.

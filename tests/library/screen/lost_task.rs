@@ -283,9 +283,10 @@ fn a_lesson_from_a_file_gets_the_same_guidance() {
 }
 
 #[test]
-fn on_a_detour_the_first_hint_starts_from_the_learners_state() {
+fn on_a_detour_the_written_hints_lead_to_one_from_the_learners_state() {
     let mut state = open("paxos-adopt", "ask-others");
     after(&mut state, " ↓ ");
-    let text = after(&mut state, "H");
-    assert!(text.contains(HINT), "{text}");
+    let first = after(&mut state, "H");
+    assert!(!first.contains(HINT), "{first}");
+    assert!((0..3).any(|_| after(&mut state, "H").contains(HINT)));
 }
