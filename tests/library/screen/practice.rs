@@ -339,6 +339,7 @@ fn a_wrong_answer_says_what_its_rule_protects_and_leads_to_its_lesson_and_back()
 
         press(&mut state, "l");
         assert!(state.screens.lesson().is_some(), "{}", rule.name);
+        assert!(screen(&mut state, (80, 24))[23].contains("esc"), "the footer names the way back");
         press(&mut state, "\u{1b}");
         touch::tap(&mut state, &["lesson", "leave"]);
         assert_explains_rule(&mut state);
