@@ -24,6 +24,17 @@ fn press(terminal: &mut Terminal, key: &str) {
 /// The doubling command in the message list; in the diagram, only one space precedes it.
 const DOUBLES: &str = "  ×2";
 
+fn select_doubling(terminal: &mut Terminal) {
+    for _ in 0..10 {
+        if terminal.text().lines().any(|line| line.contains("space  ") && line.contains(DOUBLES)) {
+            return;
+        }
+        press(terminal, DOWN);
+        terminal.rest();
+    }
+    panic!("no doubling is in flight:\n{}", terminal.text());
+}
+
 fn play(language: &str, [go_on, choose, answer, deliver, end]: [&str; 5]) {
     let state = folder();
     let mut terminal = Terminal::start(state.path(), &["--lang", language], &[]);
@@ -42,11 +53,8 @@ fn play(language: &str, [go_on, choose, answer, deliver, end]: [&str; 5]) {
             press(&mut terminal, "3");
         } else if foot.contains(deliver) {
             // The doubling is delivered everywhere first, although it comes after three others.
-            while terminal.text().contains(DOUBLES) {
-                while !terminal.text().lines().any(|line| line.contains("space  ") && line.contains(DOUBLES))
-                {
-                    press(&mut terminal, DOWN);
-                }
+            for _ in 0..2 {
+                select_doubling(&mut terminal);
                 press(&mut terminal, " ");
                 terminal.rest();
             }
