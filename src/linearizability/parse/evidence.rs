@@ -1,13 +1,14 @@
-//! Collects what was interpreted in each operation, and finds the [rival readings](Rival) that the whole file suggests.
+//! Collects what was interpreted in each operation, and sums it up in the [`ReadingNotes`] of the file.
+
+mod rivals;
 
 use super::call::Kind;
 use super::columns::Column;
-use super::hints;
 use super::layout::Layout;
 use super::outcome::{Outcome, truth};
 use super::unknown_column::{UnknownColumn, is_incidental};
 use super::words::is_one_of;
-use crate::linearizability::notes::{Challenges, Doubt, ReadingNotes, Rival, Status};
+use crate::linearizability::notes::{Doubt, ReadingNotes, Status};
 use crate::linearizability::operation::Operation;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -101,13 +102,7 @@ impl Survey {
             ..ReadingNotes::default()
         };
 
-        notes.rivals = self.rival_statuses(&notes);
-        notes.rivals.extend(self.rival_sources(layout));
-        notes.rivals.extend(rival_duration(layout, operations));
-        for (position, column) in &self.unread {
-            notes.rivals.extend(column.rivals(layout.heading(*position), layout, operations));
-        }
-
+        notes.rivals = self.rivals(&notes, layout, operations);
         notes.doubt = match layout.mixed_units(has_dates) {
             Some((first, second)) => Some(Doubt::MixedUnits(first, second)),
             None => {
@@ -154,50 +149,6 @@ impl Survey {
         (*role != usual).then(|| heading.clone())
     }
 
-    /// If several columns could hold what the reads returned, each may be the right one or a wrong one.
-    fn rival_sources(&self, layout: &Layout) -> Vec<Rival> {
-        let mut sources: Vec<_> =
-            self.read_from.iter().filter_map(|position| layout.columns.get(*position)).collect();
-        sources.sort_by_key(|(_, role)| *role);
-
-        // The reader has preferred the first.
-        let mut rivals = Vec::new();
-        for (heading, _) in sources.iter().skip(1) {
-            rivals.push(Rival::column(heading, Column::Read, Column::Ignored, Challenges::Both));
-            rivals.push(Rival::column(heading, Column::Ignored, Column::Read, Challenges::Violation));
-        }
-        rivals
-    }
-
-    fn rival_statuses(&self, notes: &ReadingNotes) -> Vec<Rival> {
-        let successes: Vec<_> =
-            self.decisive().filter(|(status, _)| status.outcome == Outcome::Succeeded).collect();
-        let has_other_success = |status: &Status, kind| {
-            successes
-                .iter()
-                .any(|(other, of)| *of == kind && other.column == status.column && *other != status)
-        };
-
-        let mut rivals = Vec::new();
-        for (status, kind) in self.decisive() {
-            if status.outcome == Outcome::Unrecognized {
-                // Under `error`, any text is an error. But `{}` is no text.
-                if !(notes.is_error_text(status) && status.word.contains(char::is_alphanumeric)) {
-                    let answer = plausible_answer(&status.word, kind, has_other_success(status, kind));
-                    rivals.extend(answer.map(|answer| Rival::answer(None, &status.word, answer)));
-                }
-            } else if kind == Kind::Write && has_returned_false(status, notes) {
-                rivals.push(Rival::answer(Some(kind), &status.word, Outcome::Failed));
-            } else if status.word.is_empty() && has_other_success(status, kind) {
-                // Some encoders leave out a field that is false.
-                let is_flag =
-                    status.column.as_ref().is_some_and(|heading| notes.has_role(heading, Column::Flag));
-                rivals.extend(is_flag.then(|| Rival::silent_error(kind)));
-            }
-        }
-        rivals
-    }
-
     /// Finds an unknown word that is why no write, or no read, counts as completed.
     fn nothing_to_check(&self, notes: &ReadingNotes, operations: &[Operation]) -> Option<Doubt> {
         let completed = || operations.iter().filter(|operation| operation.end.is_some());
@@ -212,53 +163,6 @@ impl Survey {
         })?;
         Some(Doubt::UnknownStatus(status.word.clone()))
     }
-}
-
-/// Unlike `ok: false`, the result `false` may come from the store, which has then declined a conditional write.
-fn has_returned_false(status: &Status, notes: &ReadingNotes) -> bool {
-    status.outcome == Outcome::Error
-        && truth(&status.word) == Some(false)
-        && status.column.as_ref().is_some_and(|heading| notes.has_role(heading, Column::Result))
-}
-
-/// The answer that an unknown status may be. Beside another word for success, it is more likely an error.
-fn plausible_answer(word: &str, kind: Kind, has_other_success: bool) -> Option<Outcome> {
-    let is_negated = hints::NEGATION.fits(word);
-    let names_effect = hints::EFFECT.fits(word);
-    let denies_effect = is_negated && names_effect;
-
-    match kind {
-        _ if hints::TROUBLE.fits(word) => None,
-        Kind::Read if denies_effect || hints::ABSENCE.fits(word) => Some(Outcome::NotFound),
-        Kind::Cas if denies_effect || hints::MISMATCH.fits(word) => Some(Outcome::Refused),
-        _ if hints::INVALID.fits(word) => Some(Outcome::Failed),
-        _ if is_negated => None,
-        _ => (names_effect || !has_other_success).then_some(Outcome::Succeeded),
-    }
-}
-
-/// An end such as `response_time` may be a duration, if the clock starts near 0 and each client would still wait for
-/// one reply before its next request.
-fn rival_duration(layout: &Layout, operations: &[Operation]) -> Option<Rival> {
-    let start = layout.heading_of(Column::Start)?;
-    let end = layout.heading_of(Column::End)?;
-    if !hints::RESPONSE.fits(end) || hints::INSTANT.fits(end) || hints::INVOCATION.fits(start) {
-        return None;
-    }
-
-    let first_start = operations.iter().map(|operation| operation.start).min()?;
-    let last_end = operations.iter().filter_map(|operation| operation.end).max()?;
-    let starts_near_zero = first_start <= last_end / 2;
-
-    let mut by_client: Vec<&Operation> = operations.iter().collect();
-    by_client.sort_by_key(|operation| (&operation.client, operation.start));
-    let has_overlap = by_client.iter().zip(&by_client[1..]).any(|(earlier, later)| {
-        earlier.client == later.client
-            && earlier.end.is_some_and(|duration| duration > later.start - earlier.start)
-    });
-
-    (starts_near_zero && !has_overlap)
-        .then(|| Rival::column(end, Column::Duration, Column::End, Challenges::Violation))
 }
 
 /// Whether stores also use this status, which counts as an error, for a comparison that has failed.
