@@ -42,6 +42,8 @@ pub enum Tone {
     Hint,
     /// A deliverable message, and whether it is selected.
     Message(bool),
+    /// In a lost exercise, a condition that held at the start and no longer does.
+    BrokenAim,
 }
 
 impl Tone {
@@ -311,7 +313,7 @@ fn inset_of(item: &SheetItem, option_key_width: usize) -> usize {
         Tone::Open(_) | Tone::Answer(_) | Tone::Right | Tone::Past => option_key_width + KEY_PADDING,
         Tone::Message(_) => width(&item.key) + KEY_PADDING,
         Tone::Keep => CONCLUSION_INSET,
-        Tone::Aim(_) | Tone::Hint => MARKER_INSET,
+        Tone::Aim(_) | Tone::BrokenAim | Tone::Hint => MARKER_INSET,
         Tone::Say | Tone::Tell | Tone::Was => 0,
     }
 }

@@ -87,10 +87,17 @@ impl Runner {
 
     fn condition_items(&self) -> Vec<SheetItem> {
         let mut items = Vec::new();
-        for (condition, is_met) in self.aims() {
-            items.push(SheetItem::new(Tone::Aim(is_met), condition).keyed("-", Click::None));
+        for (index, (condition, is_met)) in self.aims().into_iter().enumerate() {
+            // A solution may break a condition for a while, so it is marked only once the exercise is lost.
+            let is_broken = !is_met && self.lost_moves().is_some() && self.held_at_start(index);
+            let tone = if is_broken { Tone::BrokenAim } else { Tone::Aim(is_met) };
+            items.push(SheetItem::new(tone, condition).keyed("-", Click::None));
         }
         items
+    }
+
+    fn held_at_start(&self, condition: usize) -> bool {
+        self.task().expect.get(condition).is_some_and(|condition| condition.is_true(self.initial_facts()))
     }
 
     /// A reminder of the task and of the learner's answer, while a beat plays.

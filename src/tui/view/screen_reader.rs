@@ -106,7 +106,7 @@ fn sheet_line(item: &SheetItem) -> String {
     // The flag of a tone says whether an answer is correct, a goal is reached, or an option is selected.
     let mark = match item.tone {
         Tone::Answer(true) | Tone::Right | Tone::Aim(true) => UNICODE.yes,
-        Tone::Answer(false) => UNICODE.no,
+        Tone::Answer(false) | Tone::BrokenAim => UNICODE.no,
         Tone::Aim(false) => UNICODE.follower,
         Tone::Open(true) | Tone::Message(true) => UNICODE.selected,
         _ => return format!("{key}{text}"),

@@ -91,7 +91,7 @@ fn has_background(tone: Tone) -> bool {
 fn row_style(tone: Tone, theme: Theme) -> Style {
     match tone {
         Tone::Say | Tone::Keep => theme.strong,
-        Tone::Tell | Tone::Hint | Tone::Aim(_) => theme.text,
+        Tone::Tell | Tone::Hint | Tone::Aim(_) | Tone::BrokenAim => theme.text,
         Tone::Was | Tone::Past | Tone::Message(false) => theme.dim,
         Tone::Open(false) => theme.on(theme.colors.card),
         Tone::Answer(false) => theme.on(theme.colors.lost),
@@ -143,7 +143,7 @@ fn draw_marker(painter: &mut Painter<'_>, line: Rect, key_width: u16, row: &Shee
     let edge = (line.x, line.y);
     let inset = (line.x + 1, line.y);
 
-    // Only the first row of an item has its key, and most marks stand in the place of that key.
+    // Only the first row of an item has its key, and most marks replace that key.
     let has_key = !row.key.is_empty();
     match row.tone {
         Tone::Open(false) => {
@@ -156,6 +156,7 @@ fn draw_marker(painter: &mut Painter<'_>, line: Rect, key_width: u16, row: &Shee
         Tone::Answer(true) | Tone::Right if has_key => painter.put(line, inset, glyphs.yes, base),
         Tone::Aim(true) if has_key => painter.put(line, edge, glyphs.yes, theme.strong),
         Tone::Aim(false) if has_key => painter.put(line, edge, glyphs.follower, theme.strong),
+        Tone::BrokenAim if has_key => painter.put(line, edge, glyphs.no, theme.bad),
         _ => return,
     };
 }

@@ -215,6 +215,16 @@ fn the_key_that_recovers_is_in_the_footer_and_has_a_button() {
 }
 
 #[test]
+fn a_lost_task_marks_the_condition_that_was_broken() {
+    let mut state = open("paxos-four-messages", "overtake");
+    let text = after(&mut state, "  ");
+    assert!(text.contains("✗ Momo is not chosen. ○ Kiki is chosen."), "{text}");
+
+    let text = after(&mut state, "R");
+    assert!(text.contains("✓ Momo is not chosen. ○ Kiki is chosen."), "{text}");
+}
+
+#[test]
 fn a_lost_task_keeps_its_instructions_and_gives_its_hints_before_the_solution() {
     let mut state = open("one-server", "you-decide");
     after(&mut state, " ");
