@@ -167,3 +167,25 @@ fn the_verdict_depends_on_pending_requests_and_on_what_blocks_them() {
         assert_eq!(verdict(&session), right, "{name}: {lines:?}");
     }
 }
+
+/// Explanations treat a run as correct if its first step removes the bug.
+#[test]
+fn no_bug_acts_before_the_first_step() {
+    for entry in PROTOCOLS {
+        let correct = Session::new(Setup::new(entry)).unwrap();
+        for bug in entry.profile.bugs() {
+            let mut setup = Setup::new(entry);
+            setup.set("break", bug.name).unwrap();
+            let mut fixed = Session::new(setup).unwrap();
+            let command = fixed.parse(&format!("mend {}", bug.name)).unwrap().unwrap();
+            fixed.run(command, &mut |_| {}).unwrap();
+
+            assert_eq!(
+                fixed.history().present().fingerprint(),
+                correct.history().present().fingerprint(),
+                "{}",
+                bug.name
+            );
+        }
+    }
+}
