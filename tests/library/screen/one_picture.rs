@@ -395,3 +395,11 @@ fn an_aborted_transaction_is_not_called_finished() {
     assert_shows(&mut at("all-or-nothing", "veto", Page::Film(0)), &["Aborted"]);
     assert_shows(&mut at("which-design", "transfer", Page::Film(1)), &["Aborted"]);
 }
+
+/// The lesson's claim cannot name the votes, because its main protocol has none.
+#[test]
+fn the_shard_without_the_money_votes_no() {
+    let seen = picture(&mut at("which-design", "transfer", Page::Film(0)), SIZES[0]);
+    let sender_column = |vote| seen.lines().find_map(|row| Some(row.split_once(vote)?.0.chars().count()));
+    assert!(sender_column("No ●").unwrap() < sender_column("Yes ●").unwrap(), "{seen}");
+}
