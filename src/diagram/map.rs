@@ -11,7 +11,7 @@
 //! ```
 //!
 //! The ring is made squarer until any two cards leave room for a label between them. If that fails, or if the terminal
-//! is small, the cards stand in a row.
+//! is small, the cards form a row.
 
 use super::areas::Area;
 use crate::i18n::MessageCatalog;

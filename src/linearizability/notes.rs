@@ -36,7 +36,7 @@ impl ReadingNotes {
         self.columns.iter().any(|(known, column)| known == heading && *column == Some(role))
     }
 
-    /// Whether a status stands in a column for errors, where any text is expected.
+    /// Whether a status is in a column for errors, where any text is expected.
     pub(crate) fn is_error_text(&self, status: &Status) -> bool {
         status.column.as_ref().is_some_and(|heading| self.has_role(heading, Column::Error))
     }
@@ -49,7 +49,7 @@ impl ReadingNotes {
 /// A word that says how an operation ended, and what it was taken to mean.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Status {
-    /// `None` if the word follows the operation, or stands in place of its result.
+    /// `None` if the word follows the operation, or replaces its result.
     pub column: Option<String>,
     pub outcome: Outcome,
     pub word: String,

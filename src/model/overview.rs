@@ -215,7 +215,7 @@ pub struct Quorum {
     pub needed: usize,
     /// The number of nodes that are asked.
     pub all: usize,
-    /// The number of other nodes whose agreement is on its way.
+    /// The number of other nodes whose agreement is in flight.
     pub coming: usize,
 }
 
@@ -274,7 +274,7 @@ impl Count {
         Count { key, parts: parts.collect() }
     }
 
-    /// Like [`Count::text`], with the replies that are on their way.
+    /// Like [`Count::text`], with the replies that are in flight.
     #[cfg(feature = "screen")]
     pub(crate) fn text_with_coming(&self) -> UiText {
         match self.parts[..] {

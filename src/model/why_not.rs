@@ -2,7 +2,7 @@
 //!
 //! A protocol lists its questions as [`WhyNot`] values. Each one says when it applies, and which [`Obstacle`]s exist
 //! now. The protocol sees only the present state, so an obstacle is often an instruction to look something up. The
-//! `why` layer carries it out against the history of the run, and writes the answer.
+//! `why` layer executes it against the history of the run, and writes the answer.
 //!
 //! For example, a follower lacks an entry. The protocol can return `Obstacle::Message` with a test that matches the
 //! AppendEntries for it. The `why` layer then finds the newest such message, and reports that it was dropped.

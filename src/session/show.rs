@@ -290,7 +290,7 @@ fn node_timers(node: &NodeFacts, catalog: &MessageCatalog) -> String {
         return NOTHING.into();
     }
 
-    // The timers of a paused node stand still, so their deadlines are not known.
+    // The timers of a paused node do not run, so their deadlines are not known.
     let key = if node.paused { "show.timer-stopped" } else { "show.timer-at" };
     let timers = node.timers.iter().map(|(timer, due)| {
         catalog.fill(key, &[("timer", timer.to_string().into()), ("time", (*due).into())])

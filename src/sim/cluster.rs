@@ -1,7 +1,7 @@
 //! A cluster that runs one protocol. It connects the nodes to the network, their disks and their timers.
 //!
 //! A cluster changes only in [`Simulation::apply`]. That checks that the event is possible (`enabled`), passes it to
-//! the network or to a node (`dispatch`), carries out what the node asks for (`effects`), and checks the
+//! the network or to a node (`dispatch`), executes what the node asks for (`effects`), and checks the
 //! `guarantees`. `next_events` says which events there are to choose from.
 //!
 //! A fork shares all data until it changes, so forking costs a few reference counts and a step copies one

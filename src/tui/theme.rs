@@ -503,7 +503,7 @@ glyphs! {
     to_self: Symbol = "↺", "@"; // a message to its own sender
     gauge: (Symbol, Symbol) = ("━", "╌"), ("=", "-"); // the remaining and the elapsed time of a timer
     half_gauge: Symbol = "╾", "="; // half a cell of remaining time
-    moving: Symbol = "●", "*"; // a message on its way
+    moving: Symbol = "●", "*"; // a message in flight
     held: Symbol = "‖", "="; // a message that is held back
     cut: Symbol = "╳", "X"; // a link that is cut
 

@@ -51,7 +51,7 @@ impl Standing {
     pub(super) fn of(node: NodeId, exchange: &Exchange, past: &Past<'_>, facts: &Facts) -> Standing {
         let is_reply_cut = exchange.grant.is_some() && facts.is_cut(node, exchange.owner);
 
-        // A reply that is on its way counts even if its sender has crashed since.
+        // A reply that is in flight counts even if its sender has crashed since.
         if !is_reply_cut
             && let Some(reply) = in_flight(Leg::Reply, facts, |message| exchange.is_grant(message, node))
         {

@@ -185,7 +185,7 @@ impl BoardSizes<'_> {
         let (mut heights, mut free) = self.heights(area, place);
         free.count += heights.links;
 
-        // One or two nodes stand in a single tier.
+        // One or two nodes fit in a single tier.
         let lower_tiers = if self.node_count() < 3 { 0 } else { self.node_count() / 2 };
         let lower_rows = lower_tiers * heights.card;
         heights.links = free.take_up_to(lower_rows + RING_GAP_ROWS);

@@ -172,7 +172,7 @@ impl Tally {
         self.count_with(key, NodeSet::default())
     }
 
-    /// The count for the tracker, which includes the replies that are on their way.
+    /// The count for the tracker, which includes the replies that are in flight.
     pub fn progress(&self, key: &'static str, facts: &Facts) -> Count {
         if self.is_rule_changed {
             return self.count("tracker.count-bug");

@@ -185,7 +185,7 @@ fn is_uninformed(node: NodeId, number: u64, facts: &Facts) -> bool {
     !has_voted || !will_be_told
 }
 
-/// Whether a message of this type about a transaction is on its way to a node.
+/// Whether a message of this type about a transaction is in flight to a node.
 fn is_in_flight(kind: &MessageKind, to: NodeId, number: u64, facts: &Facts) -> bool {
     facts.messages.iter().any(|flight| {
         let message = flight.message();

@@ -1,4 +1,4 @@
-//! Runs one step of a node, and carries out what the node asks for.
+//! Runs one step of a node, and executes what the node asks for.
 //!
 //! A node is a pure state machine, so it only returns a list of [`Effect`]s. The cluster writes to the node's disk,
 //! sends its messages, arms its timers and answers its clients.
@@ -60,7 +60,7 @@ impl<P: Protocol> Cluster<P> {
         self.slot_mut(id).node = node.into();
     }
 
-    /// Carries out a node's effects in order, and notes them in `step`. `cause` is the message that the node handled.
+    /// Executes a node's effects in order, and notes them in `step`. `cause` is the message that the node handled.
     pub(super) fn apply_effects(&mut self, cause: Option<MessageId>, out: Effects<P>, step: &mut Step) {
         let id = out.node;
         let config = self.config;

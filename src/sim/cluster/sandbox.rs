@@ -153,7 +153,7 @@ impl<P: Protocol> Cluster<P> {
         out.all.retain(|effect| !matches!(effect, Effect::Because(reason) if reason.bug().is_none()));
     }
 
-    /// Captures the step that a node has just taken, before its effects are carried out.
+    /// Captures the step that a node has just taken, before its effects are executed.
     fn result_of_step(&self, id: NodeId, out: &Effects<P>) -> CachedStep<P> {
         let slot = self.slot(id);
         CachedStep {

@@ -32,7 +32,7 @@ struct Form {
 #[derive(Clone, Copy)]
 enum Numbers {
     All,
-    /// It leaves out the replies that are on their way.
+    /// It leaves out the replies that are in flight.
     Arrived,
     /// It says only how many more are needed.
     Missing,

@@ -21,7 +21,7 @@ pub enum Stage {
 }
 
 impl Lab {
-    /// Whether the lab is open for an exercise, in which the learner causes every event and the clock stands still.
+    /// Whether the lab is open for an exercise, in which the learner causes every event and the clock is paused.
     pub(crate) fn is_exercise(&self) -> bool {
         self.task.is_some() && self.mission.is_none()
     }

@@ -75,7 +75,7 @@ impl Lab {
     }
 
     /// Whether the automatic client still waits for this node to confirm the last request. Without this wait, a node
-    /// that cannot commit would collect a write in every step, and time would stand still.
+    /// that cannot commit would collect a write in every step, and time would not advance.
     fn awaits_confirmation(&self, server: NodeId) -> bool {
         let Some((_, last)) = self.facts.clients.newest().next() else { return false };
         let is_confirmed = matches!(last.answer, Answer::Told(_));

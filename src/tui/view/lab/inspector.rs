@@ -138,7 +138,7 @@ fn lines(inspection: &Inspection, columns: usize, length: Length, cx: Context<'_
     }
 }
 
-/// A text with blanks up to the next column, which is this far away. A longer text keeps a gap behind it.
+/// A text with blanks up to the next column, which is this far away. A longer text keeps a gap after it.
 fn cell(text: &str, columns: usize) -> String {
     let blanks = columns.saturating_sub(width(text)).max(GAP);
     format!("{text}{}", " ".repeat(blanks))

@@ -40,7 +40,7 @@ const MIN_PANEL_ROWS: u16 = 12;
 const MIN_MENU_ROWS: u16 = 11;
 /// The rows above the table with which a menu still leaves it visible.
 const ROWS_FOR_SCROLLING_MENU: u16 = 3;
-/// The rows that In flight and Clients keep even if they have fewer items, so that the panes seldom move.
+/// The rows that In flight and Clients keep even if they have fewer items, so that the panes rarely move.
 const MIN_EVENT_ROWS: usize = 3;
 const MIN_REQUEST_ROWS: usize = 2;
 /// The rows for messages that the lanes keep before History gets any, unless there are more nodes than that.
@@ -50,7 +50,7 @@ const MIN_HISTORY_LINES: u16 = 2;
 const USUAL_HISTORY_LINES: u16 = 3;
 /// The columns and rows from which the inspector is always open beside a ring.
 const INSPECTING_SCREEN: (u16, u16) = (160, 48);
-/// The rows that the inspector keeps beside a ring and below lanes even if it needs fewer, so that it seldom moves.
+/// The rows that the inspector keeps beside a ring and below lanes even if it needs fewer, so that it rarely moves.
 const RING_INSPECTOR_ROWS: u16 = 11;
 const LANES_INSPECTOR_ROWS: u16 = 9;
 /// The rows that In flight keeps above the inspector.

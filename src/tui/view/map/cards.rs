@@ -214,7 +214,7 @@ impl<'a> CardPainter<'a, '_> {
         Rect { width: area.width + u16::from(lacks_one_column && can_grow), ..area }
     }
 
-    /// Draws a card without edges. The letter of its group stands in the gap after it.
+    /// Draws a card without edges. The letter of its group is in the gap after it.
     fn draw_bare(&mut self, area: Rect, node: &Node<'_>, look: &Look, letter: Option<char>) {
         let theme = self.painter.theme;
         let card = node.card;
