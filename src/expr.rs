@@ -101,6 +101,12 @@ impl CompiledExpr {
         &self.names
     }
 
+    /// Whether it is only a string, or has one as an operand of a top-level `and`.
+    #[cfg(feature = "screen")]
+    pub(crate) fn has_quoted_condition(&self) -> bool {
+        self.root.conditions().iter().any(|condition| condition.as_string().is_some())
+    }
+
     /// Evaluates the expression as a condition.
     pub fn holds(&self, facts: &Facts) -> Result<bool, Diagnostic> {
         self.evaluate(facts).map(|value| value.is_true())

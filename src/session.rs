@@ -384,6 +384,20 @@ impl Session {
         Err(Stop::False(FailedExpectation { what: message, parts: condition.parts(facts) }))
     }
 
+    /// Like [`Session::parse`], but refuses a condition in quotes, which would check nothing.
+    ///
+    /// Stored runs may contain such a condition, so they are not opened with this.
+    #[cfg(feature = "screen")]
+    pub(crate) fn parse_strictly(&self, line: &str) -> Result<Option<ScriptCommand>, Diagnostic> {
+        let command = self.parse(line)?;
+        if let Some(ScriptCommand::Expect(condition) | ScriptCommand::RunUntil(condition, _)) = &command
+            && self.compile(condition).is_ok_and(|compiled| compiled.has_quoted_condition())
+        {
+            return Err(Diagnostic::plain("error.quoted-condition").at(condition.column));
+        }
+        Ok(command)
+    }
+
     /// Compiles an expression for this protocol and cluster size.
     fn compile(&self, expression: &Placed) -> Result<CompiledExpr, Diagnostic> {
         CompiledExpr::new(&expression.text, self.setup.profile(), self.setup.config.nodes)

@@ -100,7 +100,7 @@ impl ScriptPlayer {
 
     /// Runs one line. A command with many events is printed in parts.
     fn run_line(&mut self, session: &mut Session, line: &str) -> Result<(), Stop> {
-        let Some(command) = session.parse(line)? else { return Ok(()) };
+        let Some(command) = session.parse_strictly(line)? else { return Ok(()) };
         let Some(mut multi_step) = session.start_multi_step(&command)? else {
             return self.run_command(session, command);
         };

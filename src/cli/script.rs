@@ -18,6 +18,7 @@ use crate::session::{Session, Stop, compare, incidents};
 use crate::sim::parse;
 use crate::sim::script::ClusterCommand;
 use crate::storage::files::{self, AtomicFile};
+use std::collections::VecDeque;
 use std::io::{BufRead, Cursor, ErrorKind, IsTerminal, Read, Take};
 use std::path::Path;
 use std::sync::Arc;
@@ -121,6 +122,8 @@ pub struct LineReader {
     pub is_interactive: bool,
     /// Limited, because standard input may be endless or have no line breaks.
     source: Take<Box<dyn BufRead>>,
+    /// Lines that have been read but not returned. One read yields several if they end with carriage returns.
+    pending: VecDeque<String>,
     /// The first command, if it was read in search of a `cluster` command but has not run yet.
     peeked: Option<String>,
     /// Comments and empty lines before the last line.
@@ -178,6 +181,7 @@ impl LineReader {
             number: 0,
             is_interactive: false,
             source: source.take(files::MAX_BYTES + 1),
+            pending: VecDeque::new(),
             peeked: None,
             skipped: Vec::new(),
             recording: None,
@@ -292,17 +296,23 @@ impl LineReader {
             return Ok(Some(line));
         }
 
-        let bytes = self.read_raw_line()?;
-        if bytes.is_empty() {
-            return Ok(None);
+        while self.pending.is_empty() {
+            let bytes = self.read_raw_line()?;
+            if bytes.is_empty() {
+                break;
+            }
+            let text =
+                decode(&bytes).map_err(|error| Failure::at(&self.name, self.number + 1, error.into()))?;
+            self.pending.extend(text.lines().map(String::from));
         }
+        let Some(line) = self.pending.pop_front() else { return Ok(None) };
 
         self.number += 1;
-        let line = decode(&bytes).map_err(|error| self.fail(error.into()))?;
         if let Some(piped) = &mut self.piped {
             piped.push_str(&line);
+            piped.push('\n');
         }
-        Ok(Some(line.trim_end_matches('\n').into()))
+        Ok(Some(line))
     }
 
     /// The bytes of the next line, with its line break. They are empty at the end of the input.

@@ -38,6 +38,7 @@ mod progress;
 mod progress_class;
 mod progress_merge;
 mod saved_runs;
+mod script_status;
 mod search;
 mod settings;
 mod state_folder;

@@ -82,7 +82,7 @@ impl Lab {
     /// Parses and runs a line that the user has typed.
     pub fn run_text(&mut self, line: String, catalog: &MessageCatalog) {
         self.notice = None;
-        match self.session.parse(&line) {
+        match self.session.parse_strictly(&line) {
             Ok(Some(command)) => self.run_typed(command, &line, catalog),
             Ok(None) => {}
             Err(error) => match file_to_open(&line) {

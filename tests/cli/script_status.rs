@@ -1,0 +1,37 @@
+//! A script whose expectation is false does not exit with 0.
+
+use crate::common::program::{self, ProcessOutput};
+use synod::session::Session;
+
+fn play(script: &str) -> ProcessOutput {
+    let folder = tempfile::tempdir().unwrap();
+    program::run(folder.path(), folder.path(), "en", &["play", "-"], script)
+}
+
+#[test]
+fn a_condition_in_quotes_is_refused() {
+    for command in
+        ["expect \"step == 2\"", "expect “step == 2”", "expect step == 0 and 'n1.up'", "run until 'leaders'"]
+    {
+        let done = play(&format!("cluster raft\n{command}\n"));
+        assert_eq!(done.code, Some(2), "{command}");
+        assert!(done.err.contains("Remove the quotes"), "{}", done.err);
+    }
+    assert_eq!(play("cluster raft\nexpect 'follower' == n1.role\n").code, Some(0));
+}
+
+#[test]
+fn a_stored_run_with_a_condition_in_quotes_opens_whole() {
+    let (session, stop) = Session::from_script("cluster raft\nexpect 'step == 2'\ncrash n1\n").unwrap();
+    assert!(stop.is_none());
+    assert_eq!(session.history().len(), 1);
+}
+
+#[test]
+fn every_kind_of_line_break_ends_a_piped_comment() {
+    for line_break in ["\n", "\r\n", "\r"] {
+        let done = play(&["cluster raft", "", "# a comment", "expect step == 2", ""].join(line_break));
+        assert_eq!(done.code, Some(1), "{line_break:?}");
+        assert!(done.err.starts_with("-:4:"), "{}", done.err);
+    }
+}
