@@ -519,3 +519,12 @@ fn columns_are_combined_only_where_that_is_clear() {
         assert_result(&log, options, code, message);
     }
 }
+
+#[test]
+fn a_refused_write_that_is_read_gets_no_verdict_until_the_word_is_explained() {
+    for log in logs("status", &json!("ok"), &json!("Refused"), 2) {
+        assert_eq!(check(log.as_bytes(), &[]).code, Some(3), "{log}");
+        assert_eq!(check(log.as_bytes(), &["--status", "Refused=refused"]).code, Some(1), "{log}");
+        assert_eq!(check(log.as_bytes(), &["--status", "Refused=unknown"]).code, Some(0), "{log}");
+    }
+}

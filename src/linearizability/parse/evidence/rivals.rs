@@ -63,6 +63,11 @@ fn rival_status(
         return Some(Rival::answer(None, &status.word, answer));
     }
 
+    // Alone, the word may come from the store and not from the connection.
+    if status.outcome == Outcome::Error && kind != Kind::Read && status.word.eq_ignore_ascii_case("refused") {
+        return Some(Rival::answer(None, &status.word, Outcome::Refused));
+    }
+
     if kind == Kind::Write && has_returned_false(status, notes) {
         return Some(Rival::answer(Some(kind), &status.word, Outcome::Failed));
     }
