@@ -198,13 +198,10 @@ fn report_unsaved(state: &mut State) {
     let catalog = state.catalog();
     report::notices(state.store.as_mut().and_then(|store| store.retry()), catalog);
 
-    let mut is_run_lost = false;
+    let mut failure = None;
     for lab in state.screens.lab_mut().into_iter().chain(state.previous_lab.as_deref_mut()) {
         lab.commands.journal.catch_up();
-        is_run_lost |= lab.commands.journal.is_behind();
+        failure = failure.or(lab.commands.journal.failure());
     }
-    if is_run_lost && let Some(folder) = state.settings.folder() {
-        let warning = UiText::plain("kept.run-not-written").with("file", folder.display().to_string());
-        report::notice(&warning, catalog);
-    }
+    report::notices(&failure, catalog);
 }

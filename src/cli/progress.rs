@@ -274,8 +274,13 @@ pub fn reset(lesson: Option<&str>, settings: &Settings, catalog: &MessageCatalog
     let (mut store, message) = Progress::open(settings.folder());
     let backup = store.reset(lesson)?;
     report::notices(&message, catalog);
+
+    let confirmation = match lesson {
+        Some(id) => UiText::plain("kept.lesson-forgotten").with("word", String::from(id)),
+        None => UiText::plain("kept.forgotten"),
+    };
     let result = match backup {
-        Some(backup) => UiText::plain("kept.forgotten").with("file", backup.display().to_string()),
+        Some(backup) => confirmation.with("file", backup.display().to_string()),
         None => UiText::plain("kept.nothing-to-forget"),
     };
     report::print(format!("{}\n", catalog.format(&result)))

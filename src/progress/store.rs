@@ -381,7 +381,8 @@ fn is_record_of(record_name: &str, id: &str) -> bool {
 /// Creates the folder if necessary, and waits for its lock.
 fn lock(folder: &Path) -> Result<File, Diagnostic> {
     files::make_folder(folder).map_err(|error| files::write_error(folder, &error))?;
-    files::lock(&folder.join(LOCK)).map_err(|error| files::write_error(folder, &error))
+    let path = folder.join(LOCK);
+    files::lock(&path).map_err(|error| files::write_error(&path, &error))
 }
 
 /// Reads the file. A missing file means empty progress.

@@ -3,14 +3,15 @@
 //! Each lab session that changes something gets its own file, which stays locked while the lab is open. A new
 //! journal replaces the oldest unlocked file that this program can parse; any other file may come from a
 //! newer version. If a write fails, as on a full disk, the file keeps the commands that were
-//! written whole, and each later command tries to write the rest.
+//! written whole, and each later command tries to write the rest. If the file is deleted meanwhile, the whole run is
+//! written to a new one.
 
 use super::files::{self, File, Kind, modified};
 use super::settings::Settings;
 use crate::model::{Diagnostic, UiText, text::normalize_text};
 use crate::session::Session;
 use crate::session::migrate::migrate;
-use std::io::Write;
+use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
 /// The number of journals that are kept.
@@ -27,13 +28,14 @@ const READ_ONLY_VERBS: [&str; 5] = ["back", "forward", "goto", "switch", "expect
 pub struct Journal {
     /// The folder for the file; `None` if the run is not recorded.
     folder: Option<PathBuf>,
-    /// The commands that are not in the file yet.
-    unwritten: String,
+    /// All commands, of which the file has the first `written_bytes`.
+    script: String,
     /// Whether a command has changed the run.
     has_changes: bool,
-    file: Option<File>,
-    /// The length of the file in bytes.
-    written_bytes: u64,
+    file: Option<(PathBuf, File)>,
+    written_bytes: usize,
+    /// Why the last write failed.
+    failure: Option<UiText>,
     /// Whether a write has failed and the user has not been warned yet.
     is_warning_due: bool,
 }
@@ -96,22 +98,30 @@ fn journal_paths(folder: &Path) -> Vec<PathBuf> {
 }
 
 /// Locks and empties the first journal file that no other lab is using, and that may be replaced.
-fn claim(folder: &Path) -> Option<File> {
-    files::make_folder(folder).ok()?;
+fn claim(folder: &Path) -> io::Result<(PathBuf, File)> {
+    files::make_folder(folder)?;
 
+    let mut cause = io::Error::from(ErrorKind::ResourceBusy);
     for path in journal_paths(folder) {
-        let Ok(file) = files::open_state_file(&path) else { continue };
-        let has_lock = files::try_lock(&file);
-        if !has_lock || !is_replaceable(&path) {
-            continue;
-        }
-
-        let truncated = file.set_len(0);
-        if truncated.is_ok() {
-            return Some(file);
+        match claim_file(&path) {
+            Ok(Some(file)) => return Ok((path, file)),
+            Ok(None) => {}
+            Err(error) => cause = error,
         }
     }
-    None
+    Err(cause)
+}
+
+/// Locks and empties a file, unless it is in use or must be kept.
+fn claim_file(path: &Path) -> io::Result<Option<File>> {
+    let file = files::open_state_file(path)?;
+    let has_lock = files::try_lock(&file);
+    if !has_lock || !is_replaceable(path) {
+        return Ok(None);
+    }
+
+    file.set_len(0)?;
+    Ok(Some(file))
 }
 
 /// Whether a file can be replaced: it has no complete line, or holds a run written by this version.
@@ -132,10 +142,11 @@ impl Journal {
     pub fn start(settings: &Settings, script: &str) -> Journal {
         Journal {
             folder: settings.folder().map(PathBuf::from),
-            unwritten: script.into(),
+            script: script.into(),
             has_changes: false,
             file: None,
             written_bytes: 0,
+            failure: None,
             is_warning_due: false,
         }
     }
@@ -147,7 +158,13 @@ impl Journal {
 
     /// Whether some changes could not be written.
     pub(crate) fn is_behind(&self) -> bool {
-        self.has_changes && !self.unwritten.is_empty()
+        self.has_changes && self.written_bytes < self.script.len()
+    }
+
+    /// Says why some changes could not be written.
+    #[cfg(feature = "terminal")]
+    pub(crate) fn failure(&self) -> Option<UiText> {
+        self.failure.clone()
     }
 
     /// Replaces the journal by one that begins with this script. As at the start, it is written at the first change.
@@ -156,7 +173,7 @@ impl Journal {
         let folder = self.folder.clone();
         *self = Journal::default();
         self.folder = folder;
-        self.unwritten = script.into();
+        self.script = script.into();
     }
 
     /// Records a command, if possible.
@@ -166,7 +183,7 @@ impl Journal {
         }
 
         let was_behind = self.is_behind();
-        self.unwritten += &format!("{line}\n");
+        self.script += &format!("{line}\n");
         self.has_changes |= changes_run(line);
         self.catch_up();
 
@@ -180,28 +197,43 @@ impl Journal {
 
     /// Tries to write all commands that are not in the file yet.
     pub(crate) fn catch_up(&mut self) {
+        if self.is_file_lost() {
+            self.file = None;
+            self.written_bytes = 0;
+        }
         if !self.is_behind() {
             return;
         }
 
-        let Some(folder) = &self.folder else { return };
-        if self.file.is_none() {
-            self.file = claim(folder);
-        }
-        let Some(file) = &mut self.file else { return };
+        let Some(folder) = self.folder.clone() else { return };
+        let error = self.write_rest(&folder).err();
+        self.failure = error
+            .map(|error| files::io_error("kept.run-not-written", &folder.to_string_lossy(), &error).what);
+    }
 
-        let written = file.write_all(self.unwritten.as_bytes());
-        if written.is_ok() {
-            self.written_bytes += self.unwritten.len() as u64;
-            self.unwritten.clear();
-            return;
-        }
+    /// Whether the file was deleted. Writing to a deleted file would still succeed.
+    fn is_file_lost(&self) -> bool {
+        let Some((path, _)) = &self.file else { return false };
+        files::kind(path) != Some(Kind::File)
+    }
+
+    fn write_rest(&mut self, folder: &Path) -> io::Result<()> {
+        let (_, file) = match &mut self.file {
+            Some(open) => open,
+            None => self.file.insert(claim(folder)?),
+        };
+
+        let Err(error) = file.write_all(&self.script.as_bytes()[self.written_bytes..]) else {
+            self.written_bytes = self.script.len();
+            return Ok(());
+        };
 
         // Cut the file back to its last whole command. If that fails too, nothing may be appended, so recording stops.
-        let truncated = file.set_len(self.written_bytes);
+        let truncated = file.set_len(self.written_bytes as u64);
         if truncated.is_err() {
             self.folder = None;
         }
+        Err(error)
     }
 
     /// Whether writing has failed since the last call.
@@ -212,7 +244,9 @@ impl Journal {
 
 impl Drop for Journal {
     fn drop(&mut self) {
-        self.catch_up();
+        if self.is_behind() {
+            self.catch_up();
+        }
     }
 }
 

@@ -75,7 +75,7 @@ fn progress_with_practice_loads_completely_and_survives_a_save() {
 fn progress_loads_completely() {
     let place = learner("0.2.0");
     let lines = "\
-golf-two-leaders       Golf: two leaders at once  finished  best solution: 6 events (par 6)
+golf-two-leaders       Golf: two leaders at once  finished  best solution: 6 steps (par 6)
 kill-a-leader          Electing a leader  finished  1 of 1 answer correct  1 hint used
 my-own                 in progress  at task three  0 of 1 answer correct
 one-server             Why replicas must agree on an order  in progress  at task you-decide  0 of 1 answer correct

@@ -92,7 +92,7 @@ fn each_lesson_has_a_line() {
     let place = Place::learner();
     let lines = "\
 paxos-adopt            Which value must a proposer use?  in progress  at task guess  2 hints used
-raft-first             finished  best solution: 16 events  1 of 2 answers correct
+raft-first             finished  best solution: 16 steps  1 of 2 answers correct
 ";
     assert_eq!(place.good(&[]), lines);
     let chinese = String::from_utf8(place.run("zh", &[]).stdout).unwrap();
@@ -125,6 +125,12 @@ fn a_lesson_that_was_never_begun_is_not_forgotten() {
     assert_eq!(said, "synod: You have not started a lesson named `raft-frist`. Did you mean `raft-first`?\n");
     assert_eq!(place.read("progress.toml"), before);
     assert!(!place.path("progress.backup-1.toml").exists());
+}
+
+#[test]
+fn the_reset_of_one_lesson_names_it() {
+    let said = Place::learner().good(&["reset", "paxos-adopt"]);
+    assert!(said.contains("Your progress in `paxos-adopt` has been reset"), "{said}");
 }
 
 #[test]

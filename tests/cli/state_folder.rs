@@ -101,6 +101,25 @@ fn the_journal_of_an_open_lab_is_locked() {
 }
 
 #[test]
+#[cfg(unix)]
+fn a_journal_that_is_deleted_while_its_lab_is_open_is_written_again() {
+    let place = tempfile::tempdir().unwrap();
+    let mut journal = lab(&settings(&place), "raft", &["step"]);
+    std::fs::remove_dir_all(place.path()).unwrap();
+    journal.line("crash n1");
+
+    let saved = std::fs::read_to_string(place.path().join("lab-1.synod")).unwrap();
+    assert_eq!(saved, "cluster raft\nstep\ncrash n1\n");
+}
+
+#[test]
+fn a_file_in_place_of_the_state_folder_is_named_as_the_cause() {
+    let (_place, file) = folder("state", "");
+    let error = synod::storage::files::make_folder(&file).unwrap_err();
+    assert_eq!(error.kind(), std::io::ErrorKind::NotADirectory);
+}
+
+#[test]
 fn an_invalid_or_edited_journal_is_not_replaced() {
     in_own_process(|| {
         let place = tempfile::tempdir().unwrap();

@@ -114,4 +114,7 @@ fn a_state_folder_that_was_never_writable_is_reported_until_the_end() {
     terminal.get("2k", "not saved");
     terminal.quit();
     terminal.see_all(&["synod: Your progress was not saved", "synod: Your run in the lab was not saved"]);
+    let written = terminal.written();
+    let (_, cause) = written.rsplit_once("Your run in the lab").unwrap();
+    assert!(cause.contains("not a directory"), "{cause}");
 }

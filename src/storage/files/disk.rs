@@ -58,7 +58,11 @@ pub fn make_folder(folder: &Path) -> io::Result<()> {
     let mut builder = std::fs::DirBuilder::new();
     #[cfg(unix)]
     std::os::unix::fs::DirBuilderExt::mode(&mut builder, 0o700);
-    builder.recursive(true).create(folder)
+    match builder.recursive(true).create(folder) {
+        // An existing folder is no error, so something else has its name.
+        Err(error) if error.kind() == ErrorKind::AlreadyExists => Err(ErrorKind::NotADirectory.into()),
+        result => result,
+    }
 }
 
 /// Reads one of the program's own files, which must be a regular file.
