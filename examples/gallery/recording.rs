@@ -27,10 +27,10 @@ const FRAME: Duration = Duration::from_millis(250);
 /// The real time after which a search counts as hung.
 const SEARCH_LIMIT: Duration = Duration::from_secs(300);
 
-/// A frame, the number of keys pressed so far, and how many seconds it is shown.
+/// A frame, the keys pressed so far in its scene, and how many seconds it is shown.
 struct Frame {
     screen: Buffer,
-    keys: usize,
+    keys: Vec<&'static str>,
     seconds: f64,
 }
 
@@ -66,14 +66,14 @@ fn open(scene: &Scene) -> State {
 
 pub fn record() -> Recording {
     let mut recording = Recording { screens: Vec::new() };
-    let mut keys = 0;
     for scene in script::SCENES {
         let mut state = open(scene);
-        recording.watch(&mut state, keys, scene.seconds);
+        let mut keys = Vec::new();
+        recording.watch(&mut state, &keys, scene.seconds);
         for press in scene.presses {
             update::key(&mut state, KeyEvent::from(press.key));
-            keys += 1;
-            recording.watch(&mut state, keys, press.seconds);
+            keys.push(press.caption);
+            recording.watch(&mut state, &keys, press.seconds);
         }
     }
 
@@ -85,7 +85,7 @@ pub fn record() -> Recording {
 
 impl Recording {
     /// Records the screen for some seconds. A frame that does not change is shown longer.
-    fn watch(&mut self, state: &mut State, keys: usize, seconds: f64) {
+    fn watch(&mut self, state: &mut State, keys: &[&'static str], seconds: f64) {
         let mut left = seconds;
         while left > 0.0 {
             finish_searches(state);
@@ -93,7 +93,7 @@ impl Recording {
             let shown = left.min(FRAME.as_secs_f64());
             match self.screens.last_mut() {
                 Some(last) if last.screen == screen && last.keys == keys => last.seconds += shown,
-                _ => self.screens.push(Frame { screen, keys, seconds: shown }),
+                _ => self.screens.push(Frame { screen, keys: keys.into(), seconds: shown }),
             }
 
             update::tick(state, FRAME);
@@ -125,7 +125,7 @@ impl Recording {
                 "<g transform=\"translate({})\">{}{}</g>",
                 wide * index as u32,
                 svg::uses(&taken),
-                caption(frame.keys, high)
+                caption(&frame.keys, high)
             );
         }
         let last = wide * (self.screens.len() - 1) as u32;
@@ -164,12 +164,12 @@ impl Recording {
 }
 
 /// The keys pressed so far, the newest one in white.
-fn caption(keys: usize, high: u32) -> String {
+fn caption(keys: &[&str], high: u32) -> String {
     let (mut svg, mut x) = (String::new(), 0);
-    let names = script::SCENES.iter().flat_map(|scene| scene.presses).map(|press| press.caption);
-    for (at, name) in names.enumerate().take(keys).skip(keys.saturating_sub(KEYS)) {
+    for (at, name) in keys.iter().enumerate().skip(keys.len().saturating_sub(KEYS)) {
         let wide = CELL.0 * name.chars().count() as u32;
-        let (color, line) = if at + 1 == keys { ("#eceff5", "#eceff5") } else { ("#8a93a6", "#3a4152") };
+        let (color, line) =
+            if at + 1 == keys.len() { ("#eceff5", "#eceff5") } else { ("#8a93a6", "#3a4152") };
         let (top, base) = (high + 8, high + 26);
         let _ = write!(
             svg,

@@ -24,7 +24,7 @@ type ObstaclesFn = fn(&Facts, &[Datum]) -> Vec<Obstacle>;
 /// A question about why something has not happened.
 #[derive(Debug)]
 pub struct WhyNot {
-    /// The name, as in `why-not commit`. Its catalog key is `why-not.ask-<word>`.
+    /// The name, as in `why-not commit`.
     pub word: &'static str,
     /// The parameters of the question.
     pub blanks: &'static [QuestionArgument],
@@ -43,6 +43,14 @@ impl WhyNot {
         obstacles: ObstaclesFn,
     ) -> WhyNot {
         WhyNot { word: name, blanks: parameters, open: open_arguments, grounds: obstacles }
+    }
+
+    /// The catalog key of the question. Paxos and Multi-Paxos share the name `decide`, but only one has slots.
+    pub(crate) fn text_key(&self) -> String {
+        if self.word == "decide" && self.blanks.contains(&QuestionArgument::Index) {
+            return "why-not.ask-decide-slot".into();
+        }
+        format!("why-not.ask-{}", self.word)
     }
 }
 

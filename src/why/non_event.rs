@@ -63,7 +63,7 @@ impl NonEvent {
                 let parameters = question.blanks;
                 let names = parameters.iter().map(|parameter| parameter.name()).chain(["other"]);
                 let values = names.zip(values.iter().cloned()).collect();
-                UiText { key: format!("why-not.ask-{}", question.word).into(), values }
+                UiText { key: question.text_key().into(), values }
             }
             _ => UiText::plain("why-not.ask-line").with("line", self.to_string()),
         }

@@ -252,7 +252,8 @@ fn states_without_messages_are_judged() {
     let wrong = [right.join("\n"), state("b", "follower", 4, "c")].join("\n");
     let done = judge(&[("run", wrong.clone())], &[]);
     assert!(
-        done.code == Some(1) && done.out.starts_with("run:4: Raft does not allow this step. b "),
+        done.code == Some(1)
+            && done.out.starts_with("run:4: Raft does not allow the result of this step. b "),
         "{}",
         done.out
     );

@@ -109,7 +109,7 @@ fn early_leader() -> Trace {
 
 #[test]
 fn a_vote_that_arrives_later_or_is_dropped_was_not_in_a_missing_line() {
-    let wrong = "run:7: Raft does not allow this step.";
+    let wrong = "run:7: Raft does not allow the result of this step.";
     early_leader().lead(&vote("c", "a", 1)).expect("wrong", wrong);
     let mut dropped = early_leader();
     dropped.lines.push(json!({"kind": "drop", "message": vote("c", "a", 1)}));
@@ -147,7 +147,9 @@ fn consecutive_step_numbers_rule_out_a_missing_line() {
     let mut counts_old_vote = Trace::new(THREE);
     counts_old_vote.campaign("a", 1, &["b"]).campaign("a", 2, &["c"]).lead(&vote("b", "a", 1));
     counts_old_vote.expect("incomplete", "run:6:");
-    counts_old_vote.numbered(|index| index).expect("wrong", "run:6: Raft does not allow this step.");
+    counts_old_vote
+        .numbered(|index| index)
+        .expect("wrong", "run:6: Raft does not allow the result of this step.");
     counts_old_vote.numbered(|index| index + index / 5).expect("incomplete", "run:6:");
 }
 

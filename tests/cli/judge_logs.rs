@@ -49,7 +49,7 @@ fn logs_may_be_incomplete() {
     assert_judged(&[votes, &led], 0, "the trace does not show 0 starting an election");
     let done = judge(&[("run", [HEADER, votes, &led].join("\n"))], &["--strict"]);
     assert!(
-        done.code == Some(1) && done.out.contains("run:3: Raft does not allow this step."),
+        done.code == Some(1) && done.out.contains("run:3: Raft does not allow the result of this step."),
         "{}",
         done.out
     );
@@ -104,7 +104,7 @@ fn indexes_can_start_at_zero() {
 
 #[test]
 fn errors_are_reported_at_their_lines() {
-    assert_judged(&[CAMPAIGNS, YIELDS], 1, "run:3: Raft does not allow this step.");
+    assert_judged(&[CAMPAIGNS, YIELDS], 1, "run:3: Raft does not allow the result of this step.");
     let done = judge(&[("run", [HEADER, CAMPAIGNS, YIELDS].join("\n"))], &["--allow", "one-vote"]);
     let rule = "one-vote is violated here, but you allowed it (1 step in total)";
     assert!(done.code == Some(0) && done.out.contains(rule), "{}", done.out);

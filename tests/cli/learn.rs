@@ -55,7 +55,7 @@ fn an_exercise_shows_par_explains_moves_and_starts_over() {
     let done = synod("en", &["learn", "golf-three-candidates", "--plain", "--task", "goal"], input);
     assert_in_order(
         &done.out,
-        &["Events: 0 (par: 3)", "starts an election", "back at the start", "Solved in 3"],
+        &["Steps: 0 (par: 3)", "starts an election", "back at the start", "Solved in 3"],
     );
 }
 

@@ -104,7 +104,7 @@ fn without_a_finding_no_file_is_written_and_nothing_is_called_safe() {
     let out = place.synod(&["what-if", "--steps", "2000", "--nodes", "3", "-o", "run.synod"]).good();
     assert_in_order(
         &out,
-        &["Safety    no violation found in ", "(not a proof)", "snapshots", "other than 3 nodes"],
+        &["Safety    no violation found in ", "(not a proof)", "snapshots", "sizes other than 3"],
     );
     assert!(!place.names().iter().any(|name| name.contains("synod")), "{:?}", place.names());
 }
@@ -158,7 +158,7 @@ fn some_designs_fail_without_any_change() {
         assert_eq!(report["baseline"], !arguments.contains(&"--break"), "{arguments:?}");
     });
     let out = Place::new().synod(&["what-if", "active", "--steps", "1000"]).out;
-    assert!(out.contains("also without your change"), "{out}");
+    assert!(out.contains("in the unchanged protocol"), "{out}");
 }
 
 #[test]

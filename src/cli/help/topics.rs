@@ -160,7 +160,7 @@ fn question_rows(profile: &'static Profile, catalog: &MessageCatalog) -> Vec<Hel
         // Some questions also mention an `other` value, which is not an argument.
         let placeholders: Vec<_> =
             arguments.into_iter().chain(["other"]).map(|name| (name, placeholder(name))).collect();
-        let meaning = catalog.fill(&format!("why-not.ask-{}", question.word), &placeholders);
+        let meaning = catalog.fill(&question.text_key(), &placeholders);
         rows.push(HelpItem::row(form, meaning));
     }
     rows

@@ -113,7 +113,7 @@ struct PlacedColumn<'a> {
     cells: Vec<String>,
     /// The width, including the gap after the column.
     width: usize,
-    /// Whether it shows the votes of an election that is in progress.
+    /// Whether it is selected, or shows the votes of an election that is in progress.
     is_pinned: bool,
 }
 
@@ -379,12 +379,13 @@ impl<'a> PlacedColumn<'a> {
         let widest = cells.iter().chain([&heading]).map(|text| width(text)).max().unwrap_or(0);
 
         let has_election = view.table.rows.iter().any(|row| row.meter.is_some());
-        let is_pinned = view.shrinks && has_election && ELECTION_COLUMNS.contains(&column.id);
+        let shows_votes = view.shrinks && has_election && ELECTION_COLUMNS.contains(&column.id);
+        let is_pinned = shows_votes || view.heading == Some(index);
         PlacedColumn { index, column, heading, cells, is_pinned, width: widest.max(min_width) + gap }
     }
 
     fn gives_way(&self) -> bool {
-        GIVING_WAY.contains(&self.column.id)
+        !self.is_pinned && GIVING_WAY.contains(&self.column.id)
     }
 }
 

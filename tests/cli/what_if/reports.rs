@@ -32,7 +32,7 @@ fn a_wrong_balance_is_shown_with_the_step_that_causes_it() {
     // The usual blocking follows the verdict on the change, without a run.
     assert_in_order(
         &out,
-        &["Safety", "Progress  never stuck because of your change", "also without your change"],
+        &["Safety", "Progress  never stuck because of your change", "in the unchanged protocol"],
     );
     assert_eq!(out.matches("The run starts with").count(), 1, "{out}");
 }
@@ -113,7 +113,7 @@ fn clients_retry_only_if_serials_is_set() {
     assert_eq!(off["guarantee"], "at_most_once");
     let script = off["script"].as_str().unwrap();
     assert_eq!(script.matches("x+=1").count(), 1, "{script}");
-    assert!(off["violation"]["text"].as_str().unwrap().contains("x+=1 2 times"), "{off}");
+    assert!(off["violation"]["text"].as_str().unwrap().contains("x+=1 a total of 2 times"), "{off}");
 
     let on = with(&["--option", "serials=on"]);
     assert!(on["script"].is_null() && tries_retries(&on), "{on}");

@@ -198,7 +198,7 @@ fn golf_compares_with_par_once_solved_and_keeps_the_best_score() {
     act(&mut runner, "restart n2").unwrap();
     runner.advance().unwrap();
     assert!(
-        page_text(&runner).contains("used 2 events. The task can be solved in 1."),
+        page_text(&runner).contains("used 2 steps. The task can be solved in 1."),
         "{}",
         page_text(&runner)
     );

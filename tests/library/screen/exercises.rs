@@ -92,12 +92,12 @@ fn a_move_is_explained_in_the_words_of_the_lab() {
 #[test]
 fn golf_shows_par_first_and_a_tap_starts_another_attempt() {
     let mut state = open("golf-three-candidates", "goal");
-    assert!(after(&mut state, "").contains("Events: 0 (par: 3)"));
+    assert!(after(&mut state, "").contains("Steps: 0 (par: 3)"));
 
     tap(&mut state, &["node-1", "time-out", "node-2", "time-out", "node-3", "time-out"]);
     assert!(panel(&state).items().any(|item| text(item) == "Solved!"));
     tap(&mut state, &["next", "rewind"]);
-    assert!(after(&mut state, "").contains("Events: 0 (par: 3, your best: 3)"));
+    assert!(after(&mut state, "").contains("Steps: 0 (par: 3, your best: 3)"));
 }
 
 #[test]

@@ -62,8 +62,8 @@ fn the_inspector_follows_the_selection_until_it_is_closed() {
     assert_has(&screen(&mut app, (80, 24)), &["AppendEntries reply from n3 to n1", "success false"]);
 
     press(&mut app, "\u{1b}");
-    assert!(!screen(&mut app, (80, 24)).contains("The message says"));
-    assert_has(&screen(&mut app, (200, 55)), &["The message says"]);
+    assert!(!screen(&mut app, (80, 24)).contains("In the message"));
+    assert_has(&screen(&mut app, (200, 55)), &["In the message"]);
 }
 
 #[test]

@@ -8,6 +8,7 @@ mod clients;
 mod course;
 mod driving;
 mod exercises;
+mod explained_parts;
 mod guidance;
 pub mod harness;
 mod hints;

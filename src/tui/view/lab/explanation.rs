@@ -249,12 +249,12 @@ fn add_step(cx: Context<'_>, step: &Step, rows: &mut TextRows) {
 
     // The account of the current step is cached.
     let Some(account) = shown.account.as_ref().or(lab.narration.last_step.as_ref()) else { return };
-    rows.spans(&account_spans(account, cx));
     if !account.actions.is_empty()
         && let Some(event) = account.event_in_full(catalog)
     {
         rows.paragraph(&event, theme.dim);
     }
+    rows.spans(&account_spans(account, cx));
 }
 
 /// Begins a new part of the pane.

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! AppendEntries from n2 to n4 ───────────────── ↑↓ message  1-5 node  esc close ─
-//! The message says  n4 has
+//! In the message    On n4
 //! term          2   currentTerm: 2      ✓ the same term
 //! prevLogTerm   2   term at index 2: 1  ✗ the terms differ
 //! If it arrives now: n4 rejects n2's entries.
