@@ -101,10 +101,10 @@ impl CompiledExpr {
         &self.names
     }
 
-    /// Whether it is only a string, or has one as an operand of a top-level `and`.
+    /// Whether a string literal stands in the place of a condition.
     #[cfg(feature = "screen")]
     pub(crate) fn has_quoted_condition(&self) -> bool {
-        self.root.conditions().iter().any(|condition| condition.as_string().is_some())
+        self.root.has_quoted_condition()
     }
 
     /// Evaluates the expression as a condition.

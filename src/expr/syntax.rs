@@ -199,6 +199,22 @@ impl Expression {
         }
     }
 
+    /// Whether this condition, or one that it is made of, is a string literal.
+    #[cfg(feature = "screen")]
+    pub fn has_quoted_condition(&self) -> bool {
+        match &self.operation {
+            Operation::Or(conditions)
+            | Operation::And(conditions)
+            | Operation::Call { function: Function::Not, arguments: conditions } => {
+                conditions.iter().any(Expression::has_quoted_condition)
+            }
+            Operation::If(parts) => [&parts.if_true, &parts.condition, &parts.if_false]
+                .into_iter()
+                .any(Expression::has_quoted_condition),
+            _ => self.as_string().is_some(),
+        }
+    }
+
     /// The operands of `or` and `and`, or the sides of a comparison, even under a `not`.
     pub fn operands(&self) -> &[Expression] {
         match &self.operation {

@@ -10,14 +10,31 @@ fn play(script: &str) -> ProcessOutput {
 
 #[test]
 fn a_condition_in_quotes_is_refused() {
-    for command in
-        ["expect \"step == 2\"", "expect “step == 2”", "expect step == 0 and 'n1.up'", "run until 'leaders'"]
-    {
+    for command in [
+        "expect \"step == 2\"",
+        "expect “step == 2”",
+        "expect step == 0 and 'n1.up'",
+        "run until 'leaders'",
+        "expect step == 2 or 'step == 3'",
+        "expect n1.up and not (n2.up and not 'step == 2')",
+        "expect 'step == 2' if n1.up else false",
+    ] {
         let done = play(&format!("cluster raft\n{command}\n"));
         assert_eq!(done.code, Some(2), "{command}");
         assert!(done.err.contains("Remove the quotes"), "{}", done.err);
     }
-    assert_eq!(play("cluster raft\nexpect 'follower' == n1.role\n").code, Some(0));
+}
+
+#[test]
+fn a_string_may_be_a_value_within_a_condition() {
+    for condition in [
+        "'follower' == n1.role",
+        "(n1.role or 'leader') == 'follower'",
+        "n1.role == ('follower' if n1.up else 'leader')",
+    ] {
+        let done = play(&format!("cluster raft\nexpect {condition}\n"));
+        assert_eq!(done.code, Some(0), "{}", done.err);
+    }
 }
 
 #[test]
