@@ -3,8 +3,8 @@
 //! Each lab session that changes something gets its own file, which stays locked while the lab is open. A new
 //! journal replaces the oldest unlocked file that this program can parse; any other file may come from a
 //! newer version. If a write fails, as on a full disk, the file keeps the commands that were
-//! written whole, and each later command tries to write the rest. If the file is deleted meanwhile, the whole run is
-//! written to a new one.
+//! written whole, and each later command tries to write the rest. If the file is deleted or replaced meanwhile, the
+//! whole run is written to a new one.
 
 use super::files::{self, File, Kind, modified};
 use super::settings::Settings;
@@ -211,10 +211,12 @@ impl Journal {
             .map(|error| files::io_error("kept.run-not-written", &folder.to_string_lossy(), &error).what);
     }
 
-    /// Whether the file was deleted. Writing to a deleted file would still succeed.
+    /// Whether the file was deleted or replaced. Writing to it would still succeed.
+    ///
+    /// Only the length is compared, because some file systems update the modification time late.
     fn is_file_lost(&self) -> bool {
         let Some((path, _)) = &self.file else { return false };
-        files::kind(path) != Some(Kind::File)
+        files::stamp(path).is_none_or(|(_, length)| length != self.written_bytes as u64)
     }
 
     fn write_rest(&mut self, folder: &Path) -> io::Result<()> {

@@ -113,6 +113,21 @@ fn a_journal_that_is_deleted_while_its_lab_is_open_is_written_again() {
 }
 
 #[test]
+#[cfg(unix)]
+fn a_journal_that_an_editor_replaces_continues_in_another_file() {
+    let place = tempfile::tempdir().unwrap();
+    let file = |name: &str| place.path().join(name);
+    let mut journal = lab(&settings(&place), "raft", &["step"]);
+    let edited = "cluster raft\n# look here\nstep\n";
+    std::fs::write(file("draft"), edited).unwrap();
+    std::fs::rename(file("draft"), file("lab-1.synod")).unwrap();
+    journal.line("crash n1");
+
+    assert_eq!(std::fs::read_to_string(file("lab-1.synod")).unwrap(), edited);
+    assert_eq!(std::fs::read_to_string(file("lab-2.synod")).unwrap(), "cluster raft\nstep\ncrash n1\n");
+}
+
+#[test]
 fn a_file_in_place_of_the_state_folder_is_named_as_the_cause() {
     let (_place, file) = folder("state", "");
     let error = synod::storage::files::make_folder(&file).unwrap_err();
