@@ -60,7 +60,7 @@ pub fn run(
 fn command_for_key(name: &str) -> Option<String> {
     let word = match name {
         "step" | "enter" => "deliver",
-        "down" | "up" => "?",
+        "down" | "up" => "FROM>TO",
         "node" => "n1 … n9",
         "time-out" => "fire",
         "links" => "cut",

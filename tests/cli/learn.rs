@@ -67,6 +67,12 @@ fn a_script_gets_the_exam_question_without_a_line_for_it() {
 }
 
 #[test]
+fn a_message_is_selected_in_the_way_that_the_task_describes() {
+    let done = synod("en", &["learn", "one-server", "--plain", "--task", "you-decide"], "deliver n1>n2\n");
+    assert_in_order(&done.out, &["Use `FROM>TO` to select a message", "n2 applies +20"]);
+}
+
+#[test]
 fn the_input_may_end_early() {
     for input in ["", "crash n3\n", "quit\n"] {
         let done = synod("en", &["learn", "kill-a-leader", "--plain", "--task", "successor"], input);
