@@ -36,9 +36,13 @@ impl ReadingNotes {
         self.columns.iter().any(|(known, column)| known == heading && *column == Some(role))
     }
 
+    pub(super) fn is_in_column(&self, status: &Status, role: Column) -> bool {
+        status.column.as_ref().is_some_and(|heading| self.has_role(heading, role))
+    }
+
     /// Whether a status is in a column for errors, where any text is expected.
     pub(crate) fn is_error_text(&self, status: &Status) -> bool {
-        status.column.as_ref().is_some_and(|heading| self.has_role(heading, Column::Error))
+        self.is_in_column(status, Column::Error)
     }
 
     pub(super) fn count(&mut self, status: Status) {

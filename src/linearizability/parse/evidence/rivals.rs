@@ -73,7 +73,7 @@ fn rival_status(
     }
 
     // Some encoders leave out a field that is false.
-    let is_missing_flag = status.word.is_empty() && is_in_column(status, Column::Flag, notes);
+    let is_missing_flag = status.word.is_empty() && notes.is_in_column(status, Column::Flag);
     (is_missing_flag && has_other_success(status, kind, successes)).then(|| Rival::silent_error(kind))
 }
 
@@ -83,15 +83,11 @@ fn has_other_success(status: &Status, kind: Kind, successes: &[(&Status, Kind)])
     of_same_kind.any(|(other, _)| other.column == status.column && *other != status)
 }
 
-fn is_in_column(status: &Status, role: Column, notes: &ReadingNotes) -> bool {
-    status.column.as_ref().is_some_and(|heading| notes.has_role(heading, role))
-}
-
 /// Unlike `ok: false`, the result `false` may come from the store, which has then declined a conditional write.
 fn has_returned_false(status: &Status, notes: &ReadingNotes) -> bool {
     status.outcome == Outcome::Error
         && truth(&status.word) == Some(false)
-        && is_in_column(status, Column::Result, notes)
+        && notes.is_in_column(status, Column::Result)
 }
 
 /// The answer that an unknown status may be. Beside another word for success, it is more likely an error.
