@@ -245,3 +245,10 @@ fn a_placeholder_in_a_question_is_singular() {
         assert!(!help.contains(plural), "{help}");
     }
 }
+
+#[test]
+fn paxos_and_multi_paxos_each_have_their_own_question_about_deciding() {
+    let help = Place::new().synod(&["help", "show"]).good();
+    assert!(help.contains("Why has NODE not learned the chosen value?"), "{help}");
+    assert!(help.contains("Why has NODE not learned the value of slot"), "{help}");
+}
