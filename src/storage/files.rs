@@ -12,12 +12,13 @@ mod disk;
 #[path = "files/no_disk.rs"]
 mod disk;
 
+#[cfg(feature = "screen")] // which reloads a lesson when its file changes
+pub(crate) use disk::WriteTime;
 pub use disk::{AtomicFile, make_folder, open_state_file, read, read_state_file};
 pub(crate) use disk::{
-    File, copy, home, is_taken, is_unlocked, kind, lines, lock, modified, read_prefix, rename, try_lock,
+    File, copy, home, is_taken, is_unlocked, kind, lines, lock, modified, read_prefix, rename, stamp,
+    try_lock,
 };
-#[cfg(feature = "screen")] // which reloads a lesson when its file changes
-pub(crate) use disk::{WriteTime, stamp};
 #[cfg(not(feature = "terminal"))]
 pub use disk::{all, put};
 
