@@ -165,7 +165,8 @@ impl Recording {
 
 /// The keys pressed so far, the newest one in white.
 fn caption(keys: &[&str], high: u32) -> String {
-    let (mut svg, mut x) = (String::new(), 0);
+    // At the very edge, the outline of the first key would reach into the previous frame.
+    let (mut svg, mut x) = (String::new(), CELL.0);
     for (at, name) in keys.iter().enumerate().skip(keys.len().saturating_sub(KEYS)) {
         let wide = CELL.0 * name.chars().count() as u32;
         let (color, line) =
