@@ -310,22 +310,27 @@ fn left(folder: &Path) -> BTreeSet<String> {
 #[cfg(target_os = "linux")]
 #[test]
 fn an_interrupt_stops_all_processes() {
+    use std::os::unix::process::ExitStatusExt;
+
     if !has("python3") {
         return;
     }
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("raft.py");
     // It ignores its input, so closing that does not end it.
-    std::fs::write(&file, "import time\nwhile True: time.sleep(1)").unwrap();
+    std::fs::write(&file, "import time\nopen('started', 'w')\nwhile True: time.sleep(1)").unwrap();
     let mut command = bare(&folder.path().join("state"), folder.path());
     command.args(["play", "raft", "--server", &format!("go () {{ python3 {}; }}; go", file.display())]);
     let mut child = command.stdin(Stdio::piped()).spawn().unwrap();
     std::io::Write::write_all(&mut child.stdin.take().unwrap(), b"fire n1 election\n").unwrap();
-    while left(folder.path()).is_empty() {
+
+    while !folder.path().join("started").exists() {
+        assert_eq!(child.try_wait().unwrap(), None, "synod ended before its server started");
         std::thread::sleep(std::time::Duration::from_millis(10));
     }
     Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap();
-    child.wait().unwrap();
+    assert_eq!(child.wait().unwrap().signal(), Some(signal_hook::consts::SIGINT));
+
     // A killed process may stay in the list for a moment.
     for _ in 0..100 {
         if left(folder.path()).is_empty() {
