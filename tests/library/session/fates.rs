@@ -1,8 +1,8 @@
 //! The fates of requests hold in every continuation of a run, and "may still commit" has a run that does it.
 
 use crate::common::random::Numbers;
-use crate::common::tier::by_tier;
-use std::collections::BTreeMap;
+use crate::common::tier::{by_tier, in_parallel};
+use std::collections::{BTreeMap, BTreeSet};
 use synod::catalog::{Setup, protocol};
 use synod::i18n::Language;
 use synod::model::{Activity, Datum, Event, Facts, NodeId, Request};
@@ -196,8 +196,8 @@ fn check(claim: Claim, request: &Request, session: &Session, random: &mut Number
 }
 
 fn check_random_runs(protocol: &str, expected: &[Claim]) {
-    let mut counts: BTreeMap<Claim, usize> = BTreeMap::new();
-    for seed in 0..by_tier(12, 400) {
+    let runs = in_parallel(0..by_tier(12, 400), |seed| {
+        let mut checked = Vec::new();
         let mut random = Numbers(seed);
         let nodes = [3, 5, 3, 4][seed as usize % 4];
         let options = if protocol == "raft" && seed % 3 == 2 { "option=leader_noop=on" } else { "" };
@@ -230,13 +230,16 @@ fn check_random_runs(protocol: &str, expected: &[Claim]) {
 
                 if before != Some(claim) || claim == Claim::MayCommit && random.below(by_tier(40, 4)) == 0 {
                     assert!(check(claim, request, &session, &mut random), "{claim:?} in {}", context());
-                    *counts.entry(claim).or_default() += 1;
+                    checked.push(claim);
                 }
                 known.insert(attempt, claim);
             }
         }
-    }
-    assert_eq!(counts.keys().copied().collect::<Vec<_>>(), expected, "{counts:?}");
+        checked
+    });
+
+    let checked: BTreeSet<Claim> = runs.into_iter().flatten().collect();
+    assert_eq!(Vec::from_iter(checked), expected);
 }
 
 const ALL_CLAIMS: [Claim; 3] = [Claim::Committed, Claim::MayCommit, Claim::NeverCommits];
