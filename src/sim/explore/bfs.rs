@@ -32,7 +32,6 @@ use crate::sim::cluster::Cluster;
 use crate::sim::threads::for_each_parallel;
 use std::ops::Range;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 
 /// The number of states that a thread expands in one go.
 const CHUNK_SIZE: usize = 1024;
@@ -140,7 +139,8 @@ impl<P: Protocol> BreadthFirstSearch<P> {
         }
 
         let mut visited = Visited::default();
-        visited.insert(generator.fingerprint(&start_state));
+        generator.draft.copy_from(&start_state);
+        visited.whole().visit(generator.draft_fingerprint());
         let mut level = Frontier::default();
         level.push(&start_state);
 
@@ -222,7 +222,7 @@ impl<P: Protocol> BreadthFirstSearch<P> {
 
         if is_sequential {
             let chunk = Chunk { level: &self.level, level_start: self.level_start, range };
-            self.workers[0].expand_chunk(chunk, wanted, Some(&mut self.visited), &mut self.batches[0]);
+            self.workers[0].expand_chunk(chunk, wanted, Some(self.visited.whole()), &mut self.batches[0]);
         } else {
             self.expand_in_parallel(range, wanted, batch_count);
         }
@@ -257,11 +257,8 @@ impl<P: Protocol> BreadthFirstSearch<P> {
         //    order, so the first of any duplicates is kept.
         let parts = self.visited.split(self.workers.len());
         for_each_parallel(&mut self.workers, parts, |_, mut part| {
-            for candidate in batches.iter().flat_map(|batch| &batch.candidates) {
-                let Some(is_new) = part.insert(candidate.fingerprint) else { continue };
-                if !is_new {
-                    candidate.is_known.store(true, Ordering::Relaxed);
-                }
+            for batch in batches.iter() {
+                batch.mark_known(&mut part);
             }
         });
 

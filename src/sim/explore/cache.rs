@@ -131,6 +131,7 @@ impl PendingTransition<'_> {
     }
 
     /// Only deliveries and events have an outcome, so a move with a message counts as its delivery.
+    #[inline]
     fn outcome_key(&self) -> OutcomeKey {
         let input = match self.action {
             Transition::Event(event) => InputKey::of_event(event),
@@ -141,6 +142,7 @@ impl PendingTransition<'_> {
         OutcomeKey { node: self.from.node_key(self.node_index), input }
     }
 
+    #[inline]
     fn history_key(&self, outcome: OutcomeNumber) -> HistoryKey {
         HistoryKey { history: state::history(self.from.row), outcome }
     }
@@ -227,16 +229,29 @@ pub struct KnownStates {
 }
 
 impl KnownStates {
+    #[inline]
     pub fn slot(&self, slot: SlotNumber) -> &SlotInfo {
         &self.slots[slot as usize]
     }
 
+    #[inline]
     pub fn message(&self, message: MessageNumber) -> &MessageInfo {
         &self.messages[message.index()]
     }
 
+    #[inline]
     pub fn outcome(&self, outcome: OutcomeNumber) -> &NodeOutcome {
         &self.outcomes[outcome.index()]
+    }
+
+    /// Returns the digest of a part, with the nodes under their own names.
+    #[inline]
+    pub fn digest(&self, part: StatePart) -> u128 {
+        match part {
+            StatePart::Slot(slot) => self.slot(slot).digest,
+            StatePart::Message(message) => self.message(message).digest,
+            StatePart::History(history) => self.histories[history.index()],
+        }
     }
 
     /// Returns the marks of a node state in a cluster of this size.
@@ -258,6 +273,7 @@ impl KnownStates {
     }
 
     /// Returns one digest of all these node states.
+    #[inline]
     pub fn nodes_digest(&self, slots: &[SlotNumber]) -> u128 {
         slots.iter().map(|slot| self.slot(*slot).digest).fold(0, u128::wrapping_add)
     }

@@ -7,7 +7,7 @@ use super::numbers::{HistoryNumber, MessageNumber, SlotNumber};
 use super::state::{CHAIN, Chain, Flight, HISTORY, SENT, SLOTS, Used, set_pending_reply};
 
 /// An encoded state that is being built.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug)]
 pub struct Draft {
     row: Vec<u32>,
     /// The offset of the messages in flight, which follow the nodes.
@@ -72,6 +72,12 @@ impl Draft {
     #[inline]
     pub fn add_flight(&mut self, flight: Flight) {
         self.row.push(flight.pack());
+    }
+
+    /// Puts messages in flight that are [packed](Flight::pack) already.
+    #[inline]
+    pub fn add_packed_flights(&mut self, flights: &[u32]) {
+        self.row.extend_from_slice(flights);
     }
 
     /// Removes and returns the message with this index among those in flight.

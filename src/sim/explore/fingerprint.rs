@@ -42,8 +42,9 @@ pub fn add_weighted(sum: &mut u128, value: u128, factor: u128) {
 }
 
 impl<P: Protocol> MoveGenerator<P> {
-    /// Returns a hash that identifies a state, up to the symmetry of the search.
-    pub fn fingerprint(&mut self, state: &[u32]) -> u128 {
+    /// Returns a hash that identifies the state in the draft, up to the symmetry of the search.
+    pub fn draft_fingerprint(&mut self) -> u128 {
+        let state = self.draft.row();
         let renaming = match self.symmetry {
             Symmetry::Nobody => NodeRenaming::OWN,
             Symmetry::Nodes => self.canonical_renaming(state),
@@ -51,25 +52,33 @@ impl<P: Protocol> MoveGenerator<P> {
         };
 
         let mut used = Used::of(state);
-        if renaming != NodeRenaming::OWN {
+        let mut sum = if renaming == NodeRenaming::OWN {
+            sum_of_parts(state, self.nodes, |part| self.tables.known.digest(part))
+        } else {
             used = used.renamed(renaming);
-        }
+            sum_of_parts(state, self.nodes, |part| self.tables.renamed_digest(part, renaming))
+        };
 
-        let mut sum = self.tables.digest(StatePart::History(state::history(state)), renaming);
         add_weighted(&mut sum, used.bits().into(), USED_FACTOR);
         if self.tracks_counts {
             let counts = u128::from(state[SENT]) | (u128::from(state[CHAIN]) << u32::BITS);
             add_weighted(&mut sum, counts, COUNT_FACTOR);
         }
-
-        // The digest of a node includes its name, so nodes need no weights.
-        for slot in self.slots(state) {
-            sum = sum.wrapping_add(self.tables.digest(StatePart::Slot(*slot), renaming));
-        }
-        for flight in flights(state, self.nodes) {
-            let digest = self.tables.digest(StatePart::Message(flight.message), renaming);
-            add_weighted(&mut sum, digest, delivery_factor(flight.delivery));
-        }
         sum
     }
+}
+
+/// Adds up the digests of the safety history, the nodes and the messages of a state with this many nodes.
+#[inline]
+fn sum_of_parts(state: &[u32], nodes: usize, mut digest: impl FnMut(StatePart) -> u128) -> u128 {
+    let mut sum = digest(StatePart::History(state::history(state)));
+
+    // The digest of a node includes its name, so nodes need no weights.
+    for slot in state::slots(state, nodes) {
+        sum = sum.wrapping_add(digest(StatePart::Slot(*slot)));
+    }
+    for flight in flights(state, nodes) {
+        add_weighted(&mut sum, digest(StatePart::Message(flight.message)), delivery_factor(flight.delivery));
+    }
+    sum
 }

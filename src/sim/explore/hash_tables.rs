@@ -72,11 +72,13 @@ impl Shard {
     }
 
     /// Returns the slot at which probing starts. It comes from the upper half of the fingerprint.
+    #[inline]
     fn home_slot(&self, fingerprint: u128) -> usize {
         (fingerprint >> u64::BITS) as usize & (self.slots.len() - 1)
     }
 
     /// Adds a fingerprint, and returns whether it is new.
+    #[inline]
     fn insert(&mut self, fingerprint: u128) -> bool {
         let mut index = self.home_slot(fingerprint);
         let fingerprint = fingerprint.max(FREE + 1);
@@ -111,6 +113,7 @@ impl Shard {
 }
 
 /// Returns the shard of a fingerprint, which its highest byte selects.
+#[inline]
 fn shard_of(fingerprint: u128) -> usize {
     (fingerprint >> (u128::BITS - u8::BITS)) as usize % SHARDS
 }
@@ -122,32 +125,38 @@ pub struct VisitedPart<'a> {
 }
 
 impl VisitedPart<'_> {
-    /// Adds a fingerprint and returns whether it is new, or `None` if it belongs to another part.
+    /// Adds a fingerprint, and returns whether it was there before. One that belongs to another part is ignored.
     #[inline]
-    pub fn insert(&mut self, fingerprint: u128) -> Option<bool> {
-        // An earlier shard wraps around to an index that is out of range.
-        let index = shard_of(fingerprint).wrapping_sub(self.first_shard);
-        Some(self.shards.get_mut(index)?.insert(fingerprint))
-    }
-}
-
-impl Visited {
-    /// Adds a fingerprint, and returns whether it is new.
-    #[inline]
-    pub fn insert(&mut self, fingerprint: u128) -> bool {
-        self.shards[shard_of(fingerprint)].insert(fingerprint)
+    pub fn visit(&mut self, fingerprint: u128) -> bool {
+        let index = self.shard_index(fingerprint);
+        self.shards.get_mut(index).is_some_and(|shard| !shard.insert(fingerprint))
     }
 
-    /// Loads the slots of these fingerprints into the processor's cache. The loads overlap, unlike those of `insert`.
+    /// Loads the slots of these fingerprints into the processor's cache. The loads overlap, unlike those of `visit`.
+    #[inline]
     pub fn prefetch(&self, fingerprints: impl Iterator<Item = u128>) {
         let mut sum = 0_u64;
         for fingerprint in fingerprints {
-            let shard = &self.shards[shard_of(fingerprint)];
-            sum = sum.wrapping_add(shard.slots[shard.home_slot(fingerprint)] as u64);
+            if let Some(shard) = self.shards.get(self.shard_index(fingerprint)) {
+                sum = sum.wrapping_add(shard.slots[shard.home_slot(fingerprint)] as u64);
+            }
         }
 
         // Using the sum keeps the compiler from removing the loads.
         std::hint::black_box(sum);
+    }
+
+    /// The index is out of range for the shards of other parts, because an earlier one wraps around.
+    #[inline]
+    fn shard_index(&self, fingerprint: u128) -> usize {
+        shard_of(fingerprint).wrapping_sub(self.first_shard)
+    }
+}
+
+impl Visited {
+    /// The whole set, for a thread that works alone.
+    pub fn whole(&mut self) -> VisitedPart<'_> {
+        VisitedPart { first_shard: 0, shards: &mut self.shards }
     }
 
     /// Divides the set into at most `count` parts, which threads can fill at the same time.

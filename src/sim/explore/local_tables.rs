@@ -53,22 +53,7 @@ impl<P: Protocol> LocalTables<P> {
     }
 
     /// Returns the digest of a part under a renaming of the nodes.
-    #[inline]
-    pub fn digest(&mut self, part: StatePart, renaming: NodeRenaming) -> u128 {
-        if renaming != NodeRenaming::OWN {
-            return self.renamed_digest(part, renaming);
-        }
-
-        match part {
-            StatePart::Slot(slot) => self.known.slot(slot).digest,
-            StatePart::Message(message) => self.known.message(message).digest,
-            StatePart::History(history) => self.known.histories[history.index()],
-        }
-    }
-
-    /// The slow case of [`LocalTables::digest`]. It is not inlined, so that the usual case stays small.
-    #[inline(never)]
-    fn renamed_digest(&mut self, part: StatePart, renaming: NodeRenaming) -> u128 {
+    pub fn renamed_digest(&mut self, part: StatePart, renaming: NodeRenaming) -> u128 {
         if let Some(digest) = self.renamed_digests.get(&(part, renaming)) {
             return digest;
         }
@@ -78,6 +63,7 @@ impl<P: Protocol> LocalTables<P> {
     }
 
     /// Returns the number of a move's outcome.
+    #[inline]
     pub fn outcome_of(&mut self, transition: &PendingTransition<'_>) -> OutcomeNumber {
         match self.known.outcome_of(transition) {
             Some(outcome) => outcome,
@@ -86,6 +72,7 @@ impl<P: Protocol> LocalTables<P> {
     }
 
     /// Returns the number of the safety history after a move with this outcome.
+    #[inline]
     pub fn history_after(
         &mut self,
         transition: &PendingTransition<'_>,

@@ -43,6 +43,17 @@ pub enum Trigger {
     Event,
 }
 
+impl Trigger {
+    /// The index of the message that arrives, if it is among those in flight.
+    #[inline]
+    pub fn flight_index(self) -> Option<usize> {
+        match self {
+            Trigger::InFlight(index) => Some(index),
+            Trigger::PendingReply | Trigger::Event => None,
+        }
+    }
+}
+
 /// Generates successors. Each thread has its own.
 #[derive(Clone, Debug)]
 pub struct MoveGenerator<P: Protocol> {

@@ -55,6 +55,7 @@ pub fn packed_flights(state: &[u32], nodes: usize) -> &[u32] {
 }
 
 /// Returns the reply that must be delivered next, if there is one.
+#[inline]
 pub fn pending_reply(state: &[u32]) -> Option<MessageNumber> {
     let word = state[REPLY].checked_sub(1)?;
     Some(MessageNumber { word })
@@ -200,6 +201,7 @@ impl Counter {
 
 impl Used {
     /// Reads the counters of a state.
+    #[inline]
     pub fn of(state: &[u32]) -> Used {
         Used(u64::from(state[USED]) | (u64::from(state[USED + 1]) << u32::BITS))
     }

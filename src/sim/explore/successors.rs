@@ -79,10 +79,18 @@ impl<P: Protocol> MoveGenerator<P> {
 
         // 2. Draft what all successors have in common.
         self.draft_nodes(step, history);
-        let reply = self.draft_messages(step);
 
-        // 3. The superseded requests and the reply can each have several fates.
-        self.emit_each_fate(step, reply);
+        // 3. Add the messages. In an exchange, the superseded requests and the reply can each have several fates.
+        match self.bounds.grain {
+            Grain::Message => {
+                self.draft_all_messages(step);
+                self.emit_step(step, transition.used);
+            }
+            Grain::Exchange => {
+                let reply = self.draft_certain_messages(step);
+                self.emit_each_fate(step, reply);
+            }
+        }
     }
 
     /// Whether a node has advanced to a term or round beyond the bound.
@@ -131,10 +139,23 @@ impl<P: Protocol> MoveGenerator<P> {
         }
     }
 
+    /// Adds the older messages except the delivered one to the draft, and then those that the node sends.
+    #[inline]
+    fn draft_all_messages(&mut self, step: NodeStep<'_>) {
+        let older_messages = packed_flights(step.transition.from.row, self.nodes);
+        let (before, after) = split_around(older_messages, step.trigger.flight_index());
+        self.draft.add_packed_flights(before);
+        self.draft.add_packed_flights(after);
+
+        for &message in self.tables.known.outcome(step.outcome).sends.iter() {
+            self.draft.add_flight(Flight::any_time(message));
+        }
+    }
+
     /// Adds the messages that are certainly in flight after a move to the draft. The others are left out: the requests
     /// that the move supersedes are collected in `self.superseded`, and its reply is returned.
     #[inline]
-    fn draft_messages(&mut self, step: NodeStep<'_>) -> Option<MessageNumber> {
+    fn draft_certain_messages(&mut self, step: NodeStep<'_>) -> Option<MessageNumber> {
         let known = &self.tables.known;
         let sends = &known.outcome(step.outcome).sends;
 
@@ -144,13 +165,9 @@ impl<P: Protocol> MoveGenerator<P> {
         let receivers: NodeSet = new_requests.clone().map(|request| known.message(request).to).collect();
 
         // 2. Keep the older messages, except the delivered one and those that are superseded.
-        let delivered_index = match step.trigger {
-            Trigger::InFlight(index) => Some(index),
-            Trigger::PendingReply | Trigger::Event => None,
-        };
         let older_messages = packed_flights(step.transition.from.row, self.nodes);
         self.superseded.clear();
-        for flight in all_except(older_messages, delivered_index).map(Flight::unpack) {
+        for flight in all_except(older_messages, step.trigger.flight_index()).map(Flight::unpack) {
             if self.is_superseded(flight, step, receivers) {
                 self.superseded.push(flight.message);
             } else {
@@ -159,12 +176,8 @@ impl<P: Protocol> MoveGenerator<P> {
         }
 
         // 3. Add the new requests.
-        let delivery = match self.bounds.grain {
-            Grain::Exchange => Delivery::UntilSuperseded,
-            Grain::Message => Delivery::AnyTime,
-        };
         for message in new_requests {
-            self.draft.add_flight(Flight { message, delivery });
+            self.draft.add_flight(Flight { message, delivery: Delivery::UntilSuperseded });
         }
 
         reply_index.map(|index| sends[index])
@@ -183,12 +196,12 @@ impl<P: Protocol> MoveGenerator<P> {
         is_from_acting_node && (step.has_moved_on || receivers.contains(request.to))
     }
 
-    /// Returns the index of the reply among the messages that a step sends. Replies exist only in the exchange grain:
-    /// when a request is delivered, the reply is the first message back to its sender.
+    /// Returns the index of the reply among the messages that a step sends. When a request is delivered, the reply is
+    /// the first message back to its sender.
     #[inline]
     fn reply_index(&self, step: NodeStep<'_>, sends: &[MessageNumber]) -> Option<usize> {
         let Transition::Deliver(request) = step.transition.action else { return None };
-        if self.bounds.grain != Grain::Exchange || step.trigger == Trigger::PendingReply {
+        if step.trigger == Trigger::PendingReply {
             return None;
         }
 
@@ -260,13 +273,9 @@ impl<P: Protocol> MoveGenerator<P> {
     /// Adds the draft as a successor. `outcome` is `None` if no node has acted.
     fn emit(&mut self, action: Transition, outcome: Option<OutcomeNumber>, used: Used) {
         self.draft.set_used(used);
+        let fingerprint = self.draft_fingerprint();
+
         self.states.push(self.draft.row());
-
-        // Fingerprinting needs `&mut self`, so the draft is moved out meanwhile.
-        let draft = std::mem::take(&mut self.draft);
-        let fingerprint = self.fingerprint(draft.row());
-        self.draft = draft;
-
         self.successors.push(NextState { action, outcome, fingerprint });
     }
 }
@@ -280,7 +289,13 @@ fn has_moved_on(before: &SlotInfo, after: &SlotInfo) -> bool {
 /// Iterates over all items except the one at the `skipped` index, if there is one.
 #[inline]
 fn all_except<T: Copy>(items: &[T], skipped: Option<usize>) -> impl Iterator<Item = T> + Clone {
-    let (before, rest) = items.split_at(skipped.unwrap_or(items.len()));
-    let after = rest.get(1..).unwrap_or_default();
+    let (before, after) = split_around(items, skipped);
     before.iter().chain(after).copied()
+}
+
+/// Returns the items before and after the `skipped` index. Without one, all of them come before.
+#[inline]
+fn split_around<T>(items: &[T], skipped: Option<usize>) -> (&[T], &[T]) {
+    let (before, rest) = items.split_at(skipped.unwrap_or(items.len()));
+    (before, rest.get(1..).unwrap_or_default())
 }

@@ -8,7 +8,7 @@
 //! It counts the transitions that lead up to each result, so that the search can cut a batch off at the exact point
 //! at which a single thread would have stopped.
 
-use super::hash_tables::{Memo, Visited};
+use super::hash_tables::{Memo, VisitedPart};
 use super::moves::{MoveGenerator, NextState};
 use super::numbers::HistoryNumber;
 use super::state::{self, Chain, Frontier, SENT};
@@ -21,6 +21,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The number of recent fingerprints that a thread caches.
 const RECENT_FINGERPRINTS: usize = 1 << 13;
+/// The number of candidates whose places in the visited set are loaded at a time.
+const PREFETCHED_CANDIDATES: usize = 128;
 
 /// How a state was reached. Following these links backward gives the path from the start.
 #[derive(Clone, Copy, Debug, Default)]
@@ -48,7 +50,7 @@ pub struct Candidate {
     /// The number of transitions in the batch up to this state.
     pub transition_count: u32,
     /// Set by the thread that finds the fingerprint in the visited set.
-    pub is_known: AtomicBool,
+    is_known: AtomicBool,
 }
 
 impl Candidate {
@@ -70,6 +72,7 @@ pub struct Hit {
 
 /// The results of expanding one chunk of a level.
 #[derive(Debug, Default)]
+#[repr(align(128))] // Threads fill neighboring batches, which must not share a cache line.
 pub struct Batch {
     pub candidates: Vec<Candidate>,
     /// The state of each candidate.
@@ -110,6 +113,20 @@ impl Batch {
         self.states.bytes() + self.kept.bytes() + self.candidates.capacity() * size_of::<Candidate>()
     }
 
+    /// Adds the candidates that belong to this part of the visited set to it, and marks those that it has already.
+    pub fn mark_known(&self, visited: &mut VisitedPart<'_>) {
+        for candidates in self.candidates.chunks(PREFETCHED_CANDIDATES) {
+            visited.prefetch(candidates.iter().map(|candidate| candidate.fingerprint));
+
+            for candidate in candidates {
+                let is_known = visited.visit(candidate.fingerprint);
+                if is_known {
+                    candidate.is_known.store(true, Ordering::Relaxed);
+                }
+            }
+        }
+    }
+
     /// Removes the candidates that turned out to be known.
     pub fn remove_known(&mut self) {
         self.kept.clear();
@@ -126,6 +143,7 @@ impl Batch {
 
 /// The state that one thread keeps throughout a search.
 #[derive(Clone, Debug)]
+#[repr(align(128))] // As for a batch.
 pub struct Worker<P: Protocol> {
     pub generator: MoveGenerator<P>,
     checker: GoalChecker,
@@ -147,7 +165,7 @@ impl<P: Protocol> Worker<P> {
         &mut self,
         chunk: Chunk<'_>,
         mut wanted: Targets,
-        mut visited: Option<&mut Visited>,
+        mut visited: Option<VisitedPart<'_>>,
         batch: &mut Batch,
     ) {
         self.generator.tables.sync();
@@ -167,7 +185,7 @@ impl<P: Protocol> Worker<P> {
                 batch.transition_count += 1;
 
                 let link = ParentLink { parent, move_index };
-                let is_new = self.add_if_new(link, visited.as_deref_mut(), batch);
+                let is_new = self.add_if_new(link, visited.as_mut(), batch);
 
                 // A known state is checked again if the goal depends on the step that led to it.
                 if is_new || self.checker.reads.last_rules {
@@ -180,7 +198,12 @@ impl<P: Protocol> Worker<P> {
 
     /// Adds a successor of the expanded state to the batch, unless it has been seen. Returns whether it was added.
     #[inline]
-    fn add_if_new(&mut self, link: ParentLink, visited: Option<&mut Visited>, batch: &mut Batch) -> bool {
+    fn add_if_new(
+        &mut self,
+        link: ParentLink,
+        visited: Option<&mut VisitedPart<'_>>,
+        batch: &mut Batch,
+    ) -> bool {
         let move_index = link.move_index as usize;
         let fingerprint = self.generator.successors[move_index].fingerprint;
 
@@ -221,17 +244,13 @@ impl<P: Protocol> Worker<P> {
 /// Remembers a fingerprint, and returns whether it may be new. Without the `visited` set, only a recent one is
 /// recognized.
 #[inline]
-fn mark_seen(fingerprint: u128, recent: &mut [u128], visited: Option<&mut Visited>) -> bool {
-    let cache_entry = &mut recent[fingerprint as usize % RECENT_FINGERPRINTS];
-    let previous = std::mem::replace(cache_entry, fingerprint);
-    if previous == fingerprint {
-        return false;
+fn mark_seen(fingerprint: u128, recent: &mut [u128], visited: Option<&mut VisitedPart<'_>>) -> bool {
+    if let Some(visited) = visited {
+        return !visited.visit(fingerprint);
     }
 
-    match visited {
-        Some(visited) => visited.insert(fingerprint),
-        None => true,
-    }
+    let cache_entry = &mut recent[fingerprint as usize % RECENT_FINGERPRINTS];
+    std::mem::replace(cache_entry, fingerprint) != fingerprint
 }
 
 /// Evaluates the goal, and caches the results for states whose relevant parts are equal.
