@@ -438,12 +438,15 @@ impl PlainLesson {
         }
     }
 
-    /// The next line of input. Returns `None` at its end, or if the learner quits.
+    /// The next line of input. Returns `None` at its end, if the learner quits, or if nobody reads the output.
     fn read_input(&mut self) -> Result<Option<String>, Failure> {
         if self.input.is_interactive {
             self.out.put("> ");
         }
         self.out.flush();
+        if self.out.is_closed() {
+            return Ok(None);
+        }
 
         let Some(line) = self.input.next_line()? else {
             let task = self.runner.record().task;

@@ -92,6 +92,20 @@ fn a_closed_pipe_ends_it_quietly() {
 }
 
 #[test]
+#[cfg(unix)]
+fn a_plain_lesson_stops_asking_when_its_output_is_closed() {
+    // The first waits for an answer, and the second for a move.
+    for lesson in ["quorum --task rooms", "raft-replicate"] {
+        let state = tempfile::tempdir().unwrap();
+        let pipeline = format!("yes junk | \"$0\" learn {lesson} --plain | head -n 100");
+        let mut command = Command::new("sh");
+        command.args(["-c", &pipeline, env!("CARGO_BIN_EXE_synod")]).env("SYNOD_STATE_DIR", state.path());
+        command.stdout(std::process::Stdio::piped());
+        assert_eq!(finish(command, "").out.lines().count(), 100, "{lesson}");
+    }
+}
+
+#[test]
 #[cfg(target_os = "linux")]
 fn a_full_disk_is_reported_and_stops_nothing() {
     let state = pty::folder();
