@@ -7,7 +7,7 @@ use super::contents::{Card, Diagram, TableColumn};
 use crate::i18n::MessageCatalog;
 use crate::model::{NOTHING, UiText};
 
-/// A line for each node that has changed: `n3  log 1:X → 2:Y`.
+/// A line for each node that has changed: `n3  log[1] 1:X → 2:Y`.
 pub fn lines(before: &Diagram, after: &Diagram, catalog: &MessageCatalog) -> Vec<String> {
     let mut lines = Vec::new();
     for new in &after.cards {
@@ -31,14 +31,38 @@ fn changes(old: &Card, new: &Card, columns: &[TableColumn], catalog: &MessageCat
         let Some(old_line) = old.lines.iter().find(|old_line| old_line.word == line.word) else { continue };
         // Skip values that were not shown before and values that a crash erased.
         if !old_line.value.is_empty() && !line.value.is_empty() {
-            changes.extend(describe_change(line.word, &old_line.value, &line.value, catalog));
+            let name = field_name(line.word, catalog);
+            changes.extend(describe_change(name, &old_line.value, &line.value, catalog));
         }
     }
 
     for (index, column) in columns.iter().enumerate() {
-        changes.extend(describe_change(column.word, cell_text(old, index), cell_text(new, index), catalog));
+        let name = column_name(column, catalog);
+        changes.extend(describe_change(name, cell_text(old, index), cell_text(new, index), catalog));
+    }
+
+    if new.up {
+        let name = catalog.get("picture.known-committed").to_string();
+        changes.extend(describe_change(name, &committed_count(old), &committed_count(new), catalog));
     }
     changes
+}
+
+fn field_name(word: &str, catalog: &MessageCatalog) -> String {
+    catalog.get(&format!("field.{word}")).to_string()
+}
+
+fn column_name(column: &TableColumn, catalog: &MessageCatalog) -> String {
+    let name = field_name(column.word, catalog);
+    match column.index {
+        Some(index) => format!("{name}[{index}]"),
+        None => name,
+    }
+}
+
+/// How many entries of its row a node knows to be committed.
+fn committed_count(card: &Card) -> String {
+    card.row.iter().filter(|cell| cell.done).count().to_string()
 }
 
 /// The catalog key of a node's role. If roles are not shown, a running node is simply up.
@@ -51,11 +75,10 @@ fn cell_text(card: &Card, column: usize) -> &str {
 }
 
 /// Says how a field has changed; `None` if it has not.
-fn describe_change(field: &str, old: &str, new: &str, catalog: &MessageCatalog) -> Option<String> {
+fn describe_change(name: String, old: &str, new: &str, catalog: &MessageCatalog) -> Option<String> {
     if old == new {
         return None;
     }
-    let name = catalog.get(&format!("field.{field}")).to_string();
     let change = UiText::plain("picture.change")
         .with("what", name)
         .with("was", or_nothing(old))

@@ -104,8 +104,26 @@ fn a_changed_entry_says_what_it_was() {
     ]);
     assert!(animation.rounds.len() <= 10, "{}", animation.rounds.len());
     let lines = change::lines(&apart, &run.picture(), Language::En.catalog());
-    assert!(lines[0].starts_with("n1  follower   term 1 → 2   log 1:X → 2:Y"), "{lines:?}");
+    assert!(lines[0].starts_with("n1  follower   term 1 → 2   log[1] 1:X → 2:Y"), "{lines:?}");
     assert!(run.picture().same_state_as(&animation.rounds.last().unwrap().picture));
+}
+
+#[test]
+fn plain_text_names_the_index_of_a_new_entry_and_who_knows_of_its_commit() {
+    let mut run = Run::raft(3, &["log", "commit_index"]);
+    run.animate(&["fire n1 election", "settle", "request n1 X", "settle", "fire n1 heartbeat", "settle"]);
+    let mut changes = |commands: &[&str]| {
+        let before = run.picture();
+        run.animate(commands);
+        change::lines(&before, &run.picture(), Language::En.catalog())
+    };
+
+    assert_eq!(changes(&["request n1 Y"]), ["n1  log[2] – → 1:Y"]);
+    assert_eq!(
+        changes(&["deliver n1>n2", "deliver n2>n1"]),
+        ["n1  entries known to be committed 1 → 2", "n2  log[2] – → 1:Y"]
+    );
+    assert_eq!(changes(&["kill n1"]), ["n1  crashed"]);
 }
 
 #[test]
