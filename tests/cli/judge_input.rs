@@ -159,7 +159,7 @@ fn a_directory_may_contain_the_traces_directly() {
         (done.code, done.out.as_str()),
         (
             Some(1),
-            "TestA  right\nTestB  violates: one_vote_per_term (one-vote)  TestB.log:3\n\n\
+            "TestA  right (partly checked)\nTestB  violates: one_vote_per_term (one-vote)  TestB.log:3\n\n\
                    violates: The trace violates a guarantee.\n"
         )
     );

@@ -289,7 +289,7 @@ fn the_logs_of_a_course_become_a_table() {
     log("bob", "3A.jsonl", &[CAMPAIGNS, YIELDS]);
     let synod = |arguments: &[&str]| run(&folder.path().join("state"), folder.path(), "en", arguments, "");
     let done = synod(&["judge", "logs"]);
-    let table = "     3A                3B\nada  right             unreadable\nbob  unsafe: one-vote  –\n\n\
+    let table = "     3A                      3B\nada  right (partly checked)  unreadable\nbob  unsafe: one-vote        –\n\n\
                  unsafe: A step breaks a rule that a guarantee depends on, but the trace shows no violation.\n";
     assert_eq!((done.code, done.out.as_str()), (Some(1), table), "{}", done.err);
     let done = synod(&["judge", "--json", "logs"]);
