@@ -156,7 +156,7 @@ fn a_hint_explains_how_to_select_another_node() {
     press(&mut app, "f");
     press(&mut app, "`member`");
     let seen = screen(&mut app, WIDE);
-    assert!(seen.contains("Make n4 a member") && seen.contains("Add a node"), "{seen}");
+    assert!(seen.contains("make n4 a member") && seen.contains("Add a node"), "{seen}");
     press(&mut app, "esc `:promote n4` enter `:settle` enter");
     assert!(!screen(&mut app, WIDE).contains("members 3"));
 }
