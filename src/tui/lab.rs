@@ -114,7 +114,7 @@ impl Lab {
             cache: Cache::new(&session, &facts),
             mode: Mode::Free { title: Vec::new() },
             selection: Selection { node: most_active_node(&facts), ..Selection::default() },
-            panes: Panes { focus: side.unwrap_or_default(), side, ..Panes::default() },
+            panes: Panes::new(side),
             clock: Clock::default(),
             phases: phases::Phases::default(),
             commands: CommandQueue { journal, ..CommandQueue::default() },
@@ -171,24 +171,24 @@ impl Lab {
     pub fn is_anything_open(&self) -> bool {
         self.has_open_pane()
             || self.clock.playing
-            || self.panes.sequence
-            || self.panes.inspector
-            || self.panes.timeline
+            || self.panes.has_sequence()
+            || self.panes.has_inspector()
+            || self.panes.has_timeline()
     }
 
     /// Whether the timeline is what `esc` would close.
     pub(crate) fn is_timeline_closed_next(&self) -> bool {
         let has_other_use = self.has_open_pane()
             || self.clock.playing
-            || self.panes.sequence
-            || self.panes.inspector
-            || self.panes.is_covered;
-        self.panes.timeline && !has_other_use
+            || self.panes.has_sequence()
+            || self.panes.has_inspector()
+            || self.panes.is_covered();
+        self.panes.has_timeline() && !has_other_use
     }
 
     /// Whether a search or a side pane is open, or the focus has left the list of pending events.
     pub fn has_open_pane(&self) -> bool {
-        self.searches.condition.is_some() || self.panes.side.is_some() || self.panes.focus != Pane::Next
+        self.searches.condition.is_some() || self.panes.side().is_some() || self.panes.focus() != Pane::Next
     }
 
     /// Identifies the current step across runs: its moment, and the number of runs that the session has started.

@@ -177,8 +177,7 @@ impl Screens {
         let is_typing_command =
             matches!(self.overlay(), Some(Overlay::Prompt(prompt)) if prompt.is_command());
         if let Some(lab) = self.lab_mut() {
-            lab.panes.is_covered = is_covered;
-            lab.panes.is_typing_command = is_typing_command;
+            lab.panes.set_covered(is_covered, is_typing_command);
         }
     }
 

@@ -94,7 +94,7 @@ impl Lab {
 
         self.explanation = Explanation::of(self.session.history());
         // Finding the links takes replays, which would slow down playback and long commands.
-        if self.panes.focus == Pane::Now && !self.clock.playing && !self.is_running() {
+        if self.panes.focus() == Pane::Now && !self.clock.playing && !self.is_running() {
             self.explanation.add_links(self.session.history());
         }
         self.panes.reset_scroll(Pane::Now);
@@ -233,7 +233,7 @@ impl Lab {
 
         self.clock.reset();
         self.forget_shown_branches();
-        self.panes.heading = 0;
+        self.panes.select_heading(0);
         self.panes.reset_scroll(Pane::Servers);
         self.selection.is_node_pinned = false;
         self.selection.node = NodeId::default();

@@ -186,7 +186,7 @@ impl Lab {
         // From a node, the inspector first returns to the message that is marked.
         let was_on_node = self.inspector.follows_node();
         self.inspector.follow_message();
-        let by = if was_on_node && self.panes.inspector { 0 } else { by };
+        let by = if was_on_node && self.panes.has_inspector() { 0 } else { by };
         self.panes.reset_scroll(Pane::Inspector);
 
         // A duplicated message is listed twice, and the selection could never pass its second copy.

@@ -275,7 +275,7 @@ impl Lab {
             let Some(action) = replayed_action_key(event) else { continue };
             let key = if steps_ahead > 0 {
                 "hint.replay-later"
-            } else if self.can_skip_recorded_action() && self.panes.focus == Pane::Next {
+            } else if self.can_skip_recorded_action() && self.panes.focus() == Pane::Next {
                 "hint.replay-or-skip"
             } else {
                 "hint.replay-next"

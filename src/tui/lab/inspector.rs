@@ -103,7 +103,7 @@ impl Lab {
     /// Whether the user has opened the inspector, and no other pane has taken its place.
     pub(crate) fn is_inspecting(&self) -> bool {
         let panes = &self.panes;
-        panes.inspector && panes.side.is_none() && panes.focus != Pane::Now && !panes.sequence
+        panes.has_inspector() && panes.side().is_none() && panes.focus() != Pane::Now && !panes.has_sequence()
     }
 
     /// Whether the user has just selected, killed or restarted the selected node.
@@ -124,8 +124,8 @@ impl Lab {
 
     /// Opens or closes the inspector. If another pane has taken its place, that closes instead.
     pub fn toggle_inspector(&mut self) {
-        self.panes.inspector = !self.is_inspecting();
-        self.panes.sequence = false;
+        self.panes.show_inspector(!self.is_inspecting());
+        self.panes.show_sequence(false);
         self.select_step(None);
         self.focus(Pane::Next);
 
@@ -135,7 +135,7 @@ impl Lab {
 
         // If a timer is next, the mark moves to the message that is inspected.
         let inspected = self.inspected();
-        if self.panes.inspector
+        if self.panes.has_inspector()
             && matches!(inspected, Target::Message(_))
             && self.current_event() != Some(inspected)
         {

@@ -146,7 +146,7 @@ impl LabLayout {
         let with_ring = Heights::with_ring(screen, needs, panes)
             .map(|heights| LabLayout::cut(screen, &heights, needs.nodes, panes));
         let has_seats = |layout: &LabLayout| {
-            panes.sequence || lab_seats(to_area(layout.map), needs.nodes, USUAL_CAPTION).is_some()
+            panes.has_sequence() || lab_seats(to_area(layout.map), needs.nodes, USUAL_CAPTION).is_some()
         };
         with_ring.filter(has_seats).unwrap_or_else(|| {
             LabLayout::cut(screen, &Heights::with_lanes(screen, needs, panes), needs.nodes, panes)
@@ -183,7 +183,7 @@ impl LabLayout {
 
         layout.place_panel(screen, middle, panes);
         layout.place_window(screen, middle, lists, panes);
-        if panes.sequence {
+        if panes.has_sequence() {
             layout.place_sequence(middle, is_framed);
         }
         layout
@@ -243,12 +243,12 @@ impl LabLayout {
     pub(super) fn inspector_width(&self, screen: Rect, panes: &Panes) -> Option<u16> {
         let (columns, rows) = INSPECTING_SCREEN;
         let has_spare_room = screen.width >= columns && screen.height >= rows;
-        if panes.sequence {
+        if panes.has_sequence() {
             None
         } else if self.lanes.is_some() {
-            panes.inspector.then_some(screen.width)
+            panes.has_inspector().then_some(screen.width)
         } else {
-            (panes.inspector || has_spare_room).then_some(self.in_flight.width)
+            (panes.has_inspector() || has_spare_room).then_some(self.in_flight.width)
         }
     }
 
@@ -334,7 +334,7 @@ impl LabLayout {
         self.panel = full_width_area(screen, middle, MIN_PANEL_ROWS.max(share_of_height));
 
         let fits_above_table = middle.bottom() > screen.y + MIN_PANEL_ROWS;
-        let covers_map = (panes.zoomed && panes.side.is_some()) || panes.side == Some(Pane::Map);
+        let covers_map = (panes.is_zoomed() && panes.side().is_some()) || panes.side() == Some(Pane::Map);
         if fits_above_table && screen.width >= WIDE && !self.map.is_empty() && !covers_map {
             self.panel.width = self.in_flight.width.max(MIN_PANEL_WIDTH);
             self.panel.x = screen.right() - self.panel.width;
@@ -343,7 +343,7 @@ impl LabLayout {
 
     /// A menu covers the lists or the lanes if they have room for it, and otherwise more of the screen.
     fn place_window(&mut self, screen: Rect, middle: Rect, column: Rect, panes: &Panes) {
-        self.window = if panes.side == Some(Pane::Algorithm) && self.panel.x > screen.x {
+        self.window = if panes.side() == Some(Pane::Algorithm) && self.panel.x > screen.x {
             // The menu is about a line of that pane, which must stay visible.
             Rect { width: self.panel.x - screen.x, ..middle }
         } else {

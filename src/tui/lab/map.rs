@@ -71,7 +71,7 @@ pub fn draw_lanes(painter: &mut Painter<'_>, area: Rect, rows: LaneRows, cx: Con
         next: next.filter(|_| !lab.selection.is_hidden),
         loss: lab.loss(),
         facts: Some(&lab.facts),
-        has_numbers: lab.panes.is_typing_command,
+        has_numbers: lab.panes.is_typing_command(),
         ..LaneScene::new(&map)
     };
     let drawn = lanes::draw(painter, to_area(area), &scene);

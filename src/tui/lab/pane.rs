@@ -95,38 +95,134 @@ impl CodeRow {
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Panes {
     /// The pane that receives the arrow keys and `enter`.
-    pub focus: Pane,
+    focus: Pane,
     /// The pane that is open over the right column.
-    pub side: Option<Pane>,
+    side: Option<Pane>,
     /// Whether the side pane also covers the map.
-    pub zoomed: bool,
+    zoomed: bool,
     /// Scroll offsets in rows. For the logs, in entries before the newest.
-    pub scrolled: [usize; Pane::Printed as usize + 1],
+    scrolled: [usize; Pane::Printed as usize + 1],
     /// The name of the view in `Pane::Printed`.
-    pub printed: &'static str,
+    printed: &'static str,
     /// Whether the sequence diagram replaces the map and the lists.
-    pub sequence: bool,
+    sequence: bool,
     /// Whether the user has opened the inspector.
-    pub inspector: bool,
+    inspector: bool,
     /// Whether the timeline is open.
-    pub timeline: bool,
+    timeline: bool,
     /// The index of the selected column heading in the node table.
-    pub heading: usize,
+    heading: usize,
     /// Whether a menu, a prompt or the help is open over the lab, and takes its keys.
-    pub is_covered: bool,
+    is_covered: bool,
     /// Whether that is the prompt for a command, which may need the numbers of messages.
-    pub is_typing_command: bool,
+    is_typing_command: bool,
 }
 
 impl Panes {
+    /// The panes of a new lab. A side pane has the focus.
+    pub(super) fn new(side: Option<Pane>) -> Panes {
+        Panes { focus: side.unwrap_or_default(), side, ..Panes::default() }
+    }
+
+    pub fn focus(&self) -> Pane {
+        self.focus
+    }
+
+    /// Focuses a pane, and opens or uncovers it.
+    pub(super) fn set_focus(&mut self, pane: Pane) {
+        self.focus = pane;
+        match pane {
+            Pane::Next | Pane::Now => self.side = None,
+            Pane::Time => self.timeline = true,
+            Pane::Servers | Pane::Inspector => {}
+            side_pane => self.side = Some(side_pane),
+        }
+    }
+
+    /// Moves the focus to the next open pane.
+    pub(super) fn focus_next(&mut self) {
+        let open = self.open();
+        let index = open.iter().position(|pane| *pane == self.focus).unwrap_or(0);
+        self.focus = open[(index + 1) % open.len()];
+    }
+
+    pub fn side(&self) -> Option<Pane> {
+        self.side
+    }
+
+    pub fn is_zoomed(&self) -> bool {
+        self.zoomed
+    }
+
+    pub(super) fn toggle_zoom(&mut self) {
+        self.zoomed = !self.zoomed;
+    }
+
+    pub fn printed(&self) -> &'static str {
+        self.printed
+    }
+
+    pub(super) fn set_printed(&mut self, name: &'static str) {
+        self.printed = name;
+    }
+
+    pub fn has_sequence(&self) -> bool {
+        self.sequence
+    }
+
+    pub(super) fn show_sequence(&mut self, is_shown: bool) {
+        self.sequence = is_shown;
+    }
+
+    pub fn has_inspector(&self) -> bool {
+        self.inspector
+    }
+
+    pub fn show_inspector(&mut self, is_shown: bool) {
+        self.inspector = is_shown;
+    }
+
+    pub fn has_timeline(&self) -> bool {
+        self.timeline
+    }
+
+    pub fn show_timeline(&mut self, is_shown: bool) {
+        self.timeline = is_shown;
+    }
+
+    pub fn heading(&self) -> usize {
+        self.heading
+    }
+
+    pub(super) fn select_heading(&mut self, index: usize) {
+        self.heading = index;
+    }
+
+    pub fn is_covered(&self) -> bool {
+        self.is_covered
+    }
+
+    pub fn is_typing_command(&self) -> bool {
+        self.is_typing_command
+    }
+
+    pub(crate) fn set_covered(&mut self, is_covered: bool, is_typing_command: bool) {
+        self.is_covered = is_covered;
+        self.is_typing_command = is_typing_command;
+    }
+
     /// How far a pane is scrolled.
     pub fn scroll(&self, pane: Pane) -> usize {
         self.scrolled[pane as usize]
     }
 
+    pub(super) fn scroll_to(&mut self, pane: Pane, offset: usize) {
+        self.scrolled[pane as usize] = offset;
+    }
+
     /// Scrolls a pane back to where it starts.
     pub(crate) fn reset_scroll(&mut self, pane: Pane) {
-        self.scrolled[pane as usize] = 0;
+        self.scroll_to(pane, 0);
     }
 
     /// The catalog key of the side pane's title.

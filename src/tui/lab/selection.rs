@@ -47,36 +47,28 @@ impl Lab {
 
     /// Focuses a pane and opens it if necessary.
     pub fn focus(&mut self, pane: Pane) {
-        self.panes.focus = pane;
+        self.panes.set_focus(pane);
         self.selection.previews_node = false;
-        match pane {
-            Pane::Next | Pane::Now => self.panes.side = None,
-            Pane::Time => self.panes.timeline = true,
-            Pane::Servers | Pane::Inspector => {}
-            side_pane => self.panes.side = Some(side_pane),
-        }
         self.load_focused_pane();
     }
 
     /// Computes what only the focused pane shows.
     fn load_focused_pane(&mut self) {
-        if self.panes.focus == Pane::Now {
+        if self.panes.focus() == Pane::Now {
             self.explanation.add_links(self.session.history());
         }
     }
 
     /// Moves the focus to the next open pane.
     pub fn next_pane(&mut self) {
-        let open = self.panes.open();
-        let index = open.iter().position(|pane| *pane == self.panes.focus).unwrap_or(0);
-        self.panes.focus = open[(index + 1) % open.len()];
+        self.panes.focus_next();
         self.load_focused_pane();
         self.describe_focus();
     }
 
     /// Describes the focused pane. The table and the timeline have their own descriptions.
     fn describe_focus(&mut self) {
-        let about = match self.panes.focus {
+        let about = match self.panes.focus() {
             Pane::Next => "pane.about-next",
             Pane::Now => "pane.about-now",
             _ => return,
@@ -95,9 +87,9 @@ impl Lab {
             self.close_sequence();
         } else if self.has_open_pane() {
             self.close_pane();
-        } else if self.panes.inspector {
-            self.panes.inspector = false;
-        } else if self.panes.timeline {
+        } else if self.panes.has_inspector() {
+            self.panes.show_inspector(false);
+        } else if self.panes.has_timeline() {
             self.toggle_timeline();
         } else {
             return false;
@@ -108,12 +100,12 @@ impl Lab {
     /// Takes one step out of the open pane: back to the earlier explanation, out of the zoom, or to the pending events.
     fn close_pane(&mut self) {
         let earlier = self.explanation.take_earlier();
-        if self.panes.focus == Pane::Now
+        if self.panes.focus() == Pane::Now
             && let Some(earlier) = earlier
         {
             self.return_to_explanation(earlier);
-        } else if self.panes.zoomed {
-            self.panes.zoomed = false;
+        } else if self.panes.is_zoomed() {
+            self.panes.toggle_zoom();
         } else {
             self.focus(Pane::Next);
         }
@@ -135,7 +127,7 @@ impl Lab {
     /// Selects the next or previous item in a pane, or scrolls it.
     pub fn move_selection(&mut self, pane: Pane, by: isize, hit_map: &HitMap) {
         match pane {
-            Pane::Next if self.panes.sequence => self.move_in_sequence(by),
+            Pane::Next if self.panes.has_sequence() => self.move_in_sequence(by),
             Pane::Next => self.move_among_events(by),
             Pane::Algorithm => self.move_in_code(by),
             Pane::Outlook => self.move_in_outlook(by),
@@ -163,17 +155,17 @@ impl Lab {
     fn move_in_table(&mut self, by: isize, hit_map: &HitMap) {
         let logs_heading = self.cache.overview.table.columns.len();
         let can_scroll = by > 0 || self.panes.scroll(Pane::Servers) > 0;
-        if self.panes.heading == logs_heading && can_scroll {
+        if self.panes.heading() == logs_heading && can_scroll {
             self.scroll(Pane::Servers, by, hit_map);
         } else {
-            self.panes.heading = step_clamped(self.panes.heading, by, logs_heading + 1);
+            self.panes.select_heading(step_clamped(self.panes.heading(), by, logs_heading + 1));
         }
     }
 
     /// Scrolls a pane, as far as the last frame has shown to be possible.
     pub(super) fn scroll(&mut self, pane: Pane, by: isize, hit_map: &HitMap) {
-        let scrolled = &mut self.panes.scrolled[pane as usize];
-        *scrolled = step_clamped(*scrolled, by, hit_map.max_scroll(pane) + 1);
+        let offset = step_clamped(self.panes.scroll(pane), by, hit_map.max_scroll(pane) + 1);
+        self.panes.scroll_to(pane, offset);
         if pane == Pane::Servers {
             self.update_overview();
         }
@@ -210,7 +202,7 @@ impl Lab {
             Target::Related(index) => self.explanation.select(index),
             Target::Code(row) => self.algorithm.select(row),
             Target::Prospect(index) => self.searches.outlook.select(index),
-            Target::Heading(index) => self.panes.heading = index,
+            Target::Heading(index) => self.panes.select_heading(index),
         }
     }
 
@@ -237,7 +229,7 @@ impl Lab {
         self.panes.reset_scroll(Pane::Beside);
         if self.session.twin().is_some() {
             self.focus(Pane::Beside);
-        } else if self.panes.side == Some(Pane::Beside) {
+        } else if self.panes.side() == Some(Pane::Beside) {
             self.focus(Pane::Next);
         }
     }

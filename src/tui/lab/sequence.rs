@@ -43,12 +43,12 @@ impl Lab {
     pub fn selected_step(&self) -> Option<MomentId> {
         let Selection { step, made_at } = self.sequence.selected?;
         let is_current = made_at == self.session.history().cursor() && self.selection.event.is_none();
-        if self.panes.sequence && is_current { Some(step) } else { None }
+        if self.panes.has_sequence() && is_current { Some(step) } else { None }
     }
 
     /// The step that is explained in the open pane, or else the selected one.
     pub(crate) fn marked_step(&self) -> Option<MomentId> {
-        if self.panes.focus == Pane::Now { self.explained().moment } else { self.selected_step() }
+        if self.panes.focus() == Pane::Now { self.explained().moment } else { self.selected_step() }
     }
 
     /// Selects a step of the diagram in place of a pending event, or with `None` clears that selection.
@@ -63,7 +63,7 @@ impl Lab {
 
     /// Brings an open diagram up to the current step and selection. `language` is `None` if it has not changed.
     pub(crate) fn update_sequence(&mut self, language: Option<Language>) {
-        if !self.panes.sequence {
+        if !self.panes.has_sequence() {
             return;
         }
 
@@ -128,8 +128,8 @@ impl Lab {
 
     /// Switches between the sequence diagram and the map. If a pane covers the diagram, that closes instead.
     pub fn toggle_sequence(&mut self) {
-        let is_covered = self.panes.side.is_some() || self.panes.focus == Pane::Now;
-        self.panes.sequence = !self.panes.sequence || is_covered;
+        let is_covered = self.panes.side().is_some() || self.panes.focus() == Pane::Now;
+        self.panes.show_sequence(!self.panes.has_sequence() || is_covered);
         self.select_step(None);
         self.focus(Pane::Next);
         self.update_sequence(None);
@@ -137,13 +137,13 @@ impl Lab {
 
     /// Whether the diagram is open, and no pane has taken the focus from it.
     pub(super) fn is_sequence_focused(&self) -> bool {
-        self.panes.sequence && self.panes.focus == Pane::Next && self.panes.side.is_none()
+        self.panes.has_sequence() && self.panes.focus() == Pane::Next && self.panes.side().is_none()
     }
 
     /// Clears the selected row, or closes the diagram if there is none.
     pub(super) fn close_sequence(&mut self) {
         if self.selected_step().is_none() {
-            self.panes.sequence = false;
+            self.panes.show_sequence(false);
         }
         self.select_step(None);
     }

@@ -29,7 +29,7 @@ pub fn rows(painter: &mut Painter<'_>, area: Rect, pane: Pane, cx: Context<'_>) 
         Pane::Verdicts => lab::verdicts::view::pane(cx, &mut rows),
         Pane::Clients => clients::table(cx, &mut rows),
         Pane::Guarantees => add_guarantees(cx, &mut rows),
-        Pane::Printed => add_printed(cx, cx.lab.panes.printed, &mut rows),
+        Pane::Printed => add_printed(cx, cx.lab.panes.printed(), &mut rows),
         // Only `Beside` is left: the lab draws the other panes itself.
         _ => add_comparison(painter, area, cx, &mut rows),
     }

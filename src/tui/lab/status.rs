@@ -113,7 +113,7 @@ impl StatusLine {
             right.push((catalog.get(key).into(), theme.accent));
         }
         // In a mission, branches are only a side effect of undoing, unless the learner looks at them.
-        let names_branch = lab.mode.mission().is_none() || lab.panes.timeline;
+        let names_branch = lab.mode.mission().is_none() || lab.panes.has_timeline();
         if squeeze < Squeeze::NoBranch && names_branch && lab.session.history().branches().len() > 1 {
             right.push((cut(&lab.branch(), MAX_NAME_WIDTH, theme.glyphs.more).to_string(), theme.strong));
         }
@@ -261,7 +261,7 @@ pub fn notice(cx: Context<'_>) -> Option<(String, Style)> {
 /// What the focused pane shows, the effect of the selection, or what to try next.
 pub fn hint(cx: Context<'_>, wording: Wording) -> Option<(String, Style)> {
     // The keys that a hint names do something else in a menu.
-    if cx.lab.panes.is_covered {
+    if cx.lab.panes.is_covered() {
         return None;
     }
     if let Some(remark) = goal(cx).or_else(|| remark(cx, wording)) {
@@ -274,7 +274,7 @@ pub fn hint(cx: Context<'_>, wording: Wording) -> Option<(String, Style)> {
 /// The current goal of a mission. It gives way to the legend of a focused table or timeline.
 fn goal(cx: Context<'_>) -> Option<(String, Style)> {
     let Context { theme, lab, .. } = cx;
-    let mission = lab.mode.mission().filter(|_| !matches!(lab.panes.focus, Pane::Servers | Pane::Time))?;
+    let mission = lab.mode.mission().filter(|_| !matches!(lab.panes.focus(), Pane::Servers | Pane::Time))?;
     Some(match mission.stage {
         Stage::Open => (mission.line.clone(), theme.strong),
         Stage::Missed => (mission.line.clone(), theme.warn),
@@ -285,7 +285,7 @@ fn goal(cx: Context<'_>) -> Option<(String, Style)> {
 /// The notice or, on a screen that is too small for the row of a mission's goal, that goal.
 fn notice_or_goal(cx: Context<'_>, screen: Rect) -> Option<(String, Style)> {
     let is_small = screen.width < GOAL_ROW_SIZE.0 || screen.height < GOAL_ROW_SIZE.1;
-    if cx.lab.notice.is_some() || !is_small || cx.lab.panes.is_covered || cx.lab.has_open_pane() {
+    if cx.lab.notice.is_some() || !is_small || cx.lab.panes.is_covered() || cx.lab.has_open_pane() {
         return notice(cx);
     }
     goal(cx).map(|(text, style)| (cx.theme.spell_arrows(&text).replace('`', ""), style))
@@ -294,7 +294,7 @@ fn notice_or_goal(cx: Context<'_>, screen: Rect) -> Option<(String, Style)> {
 /// A hint that takes priority over the suggestion of what to try next.
 pub fn remark(cx: Context<'_>, wording: Wording) -> Option<(String, Style)> {
     let Context { theme, lab, .. } = cx;
-    let about = match lab.panes.focus {
+    let about = match lab.panes.focus() {
         Pane::Servers => Some(about_selected_heading(cx, wording)),
         Pane::Time => Some(legend::text(cx, wording)),
         _ => events::view::preview(cx),
@@ -316,7 +316,7 @@ pub fn notice_lines(cx: Context<'_>, screen: Rect) -> Vec<String> {
 /// Explains the selected state column of the table, or its grid.
 fn about_selected_heading(cx: Context<'_>, wording: Wording) -> String {
     let table = &cx.lab.cache.overview.table;
-    if let Some(column) = table.columns.get(cx.lab.panes.heading) {
+    if let Some(column) = table.columns.get(cx.lab.panes.heading()) {
         return cx.catalog.format(&column.about);
     }
     let legend = TableView::new(table).legend(wording.is_short(), cx.theme, cx.catalog);

@@ -30,7 +30,7 @@ pub(super) struct Cards<'a> {
 
 /// The height of the table without its spare row. It does not depend on the run.
 pub(super) fn rows(has_card_bodies: bool, cx: Context<'_>) -> TableRows {
-    if has_ballots(cx) && has_card_bodies && cx.lab.panes.focus != Pane::Servers {
+    if has_ballots(cx) && has_card_bodies && cx.lab.panes.focus() != Pane::Servers {
         return BAND_ROWS;
     }
     let rows = cx.lab.facts.nodes.len() as u16 + 1;
@@ -41,7 +41,7 @@ pub(super) fn rows(has_card_bodies: bool, cx: Context<'_>) -> TableRows {
 pub(super) fn draw(painter: &mut Painter<'_>, area: Rect, cards: &Cards<'_>, cx: Context<'_>) {
     let lab = cx.lab;
     let table = &lab.cache.overview.table;
-    let has_focus = lab.panes.focus == Pane::Servers;
+    let has_focus = lab.panes.focus() == Pane::Servers;
     let has_all_rows = usize::from(area.height) > table.rows.len();
     let marks_selection = !lab.selection.is_hidden && (!cards.has_bodies || !has_all_rows);
     let columns = state_columns(cards, painter.buffer.area, cx);
@@ -50,7 +50,7 @@ pub(super) fn draw(painter: &mut Painter<'_>, area: Rect, cards: &Cards<'_>, cx:
         columns: (!has_focus).then_some(&columns[..]),
         nodes: (lab.is_inspecting() && !has_all_rows).then(|| inspector::view::nodes(cx)),
         selected: marks_selection.then_some(lab.selection.node),
-        heading: has_focus.then_some(lab.panes.heading),
+        heading: has_focus.then_some(lab.panes.heading()),
         ends_at_focus: lab.panes.scroll(Pane::Servers) > 0,
         shrinks: !has_focus,
         explains_itself: true,

@@ -77,8 +77,8 @@ impl Grid {
 
 impl Lab {
     pub fn toggle_timeline(&mut self) {
-        self.panes.timeline = !self.panes.timeline;
-        if self.panes.focus == Pane::Time {
+        self.panes.show_timeline(!self.panes.has_timeline());
+        if self.panes.focus() == Pane::Time {
             self.focus(Pane::Next);
         }
     }
@@ -111,7 +111,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     let (up, down) = theme.glyphs.scroll;
     let shown = tree::visible_rows(&grid.rows, current, lab.earlier_branch(), room);
     for (position, (&index, line)) in shown.iter().zip(area.rows()).enumerate() {
-        let is_selected = grid.rows[index].branch == current && lab.panes.focus == Pane::Time;
+        let is_selected = grid.rows[index].branch == current && lab.panes.focus() == Pane::Time;
         let has_hidden_above = position == 0 && index > 0;
         let has_hidden_below = position + 1 == room && index + 1 < grid.rows.len();
         let mark = if is_selected {

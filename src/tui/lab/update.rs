@@ -149,7 +149,7 @@ fn checkpoint_before(action: &Action, lab: &Lab) -> Option<Checkpoint> {
 /// Stores whether the timeline is open, and reports settings that cannot be written.
 fn remember_timeline(state: &mut State) {
     let Some(lab) = state.screens.lab_mut() else { return };
-    state.settings.remember_timeline(lab.panes.timeline);
+    state.settings.remember_timeline(lab.panes.has_timeline());
     if let Some(warning) = state.settings.take_warning() {
         lab.notice = Some(Notice::Info(warning));
     }
@@ -158,20 +158,20 @@ fn remember_timeline(state: &mut State) {
 /// Performs an action that selects, opens or explains something.
 fn perform_in_panes(lab: &mut Lab, action: Action, hit_map: &HitMap) {
     match action {
-        Action::MoveSelection(by) if lab.panes.focus == Pane::Now => lab.select_link(by, hit_map),
-        Action::MoveSelection(by) => lab.move_selection(lab.panes.focus, by, hit_map),
+        Action::MoveSelection(by) if lab.panes.focus() == Pane::Now => lab.select_link(by, hit_map),
+        Action::MoveSelection(by) => lab.move_selection(lab.panes.focus(), by, hit_map),
         Action::Select(pane, target) => lab.select(pane, target),
         Action::NextPane => lab.next_pane(),
         Action::TogglePane(Pane::Inspector) => lab.toggle_inspector(),
-        Action::TogglePane(pane) => lab.focus(if lab.panes.focus == pane { Pane::Next } else { pane }),
+        Action::TogglePane(pane) => lab.focus(if lab.panes.focus() == pane { Pane::Next } else { pane }),
         Action::ToggleSequence => lab.toggle_sequence(),
         Action::TogglePrintedView(name) => {
-            let is_open = lab.panes.side == Some(Pane::Printed) && lab.panes.printed == name;
-            lab.panes.printed = name;
+            let is_open = lab.panes.side() == Some(Pane::Printed) && lab.panes.printed() == name;
+            lab.panes.set_printed(name);
             lab.focus(if is_open { Pane::Next } else { Pane::Printed });
         }
         Action::Code(choice) => lab.choose_in_code(choice),
-        Action::Zoom => lab.panes.zoomed = !lab.panes.zoomed,
+        Action::Zoom => lab.panes.toggle_zoom(),
         Action::PlayFound => lab.play_found(),
         Action::PlayProspect => lab.play_selected_outcome(),
         Action::FollowLink => lab.follow_link(),
@@ -289,11 +289,11 @@ pub fn close(state: &mut State) {
         return;
     }
 
-    let had_timeline = lab.panes.timeline;
+    let had_timeline = lab.panes.has_timeline();
     let closed_something = lab.close();
     if !closed_something {
         leave(state);
-    } else if had_timeline && !lab.panes.timeline {
+    } else if had_timeline && !lab.panes.has_timeline() {
         remember_timeline(state);
     }
 }
@@ -397,7 +397,7 @@ pub fn open_from_lesson(state: &mut State) {
 /// Opens the timeline if it was open last time.
 fn restore_timeline(state: &mut State) {
     if let Some(lab) = state.screens.lab_mut() {
-        lab.panes.timeline = state.settings.shows_timeline();
+        lab.panes.show_timeline(state.settings.shows_timeline());
     }
 }
 

@@ -100,7 +100,7 @@ impl Lab {
 
     /// Whether the open pane shows verdicts.
     pub fn shows_verdicts(&self) -> bool {
-        let is_wanted = match self.panes.side {
+        let is_wanted = match self.panes.side() {
             Some(Pane::Algorithm) => !self.facts.broken.is_empty() && !self.is_watching(),
             side => side == Some(Pane::Verdicts),
         };

@@ -97,8 +97,8 @@ fn has_panel(cx: Context<'_>) -> bool {
 
     is_printing
         || lab.searches.condition.is_some()
-        || lab.panes.side.is_some()
-        || lab.panes.focus == Pane::Now
+        || lab.panes.side().is_some()
+        || lab.panes.focus() == Pane::Now
 }
 
 impl LabLayout {
@@ -109,7 +109,7 @@ impl LabLayout {
         let columns = usize::from(screen.inner(SIDES).width);
         let needs = Needs {
             nodes,
-            table: table::rows(!lab.panes.sequence && !has_panel(cx), cx),
+            table: table::rows(!lab.panes.has_sequence() && !has_panel(cx), cx),
             table_with_facts: table::rows(false, cx),
             violation: status::violation(cx).map_or(0, |text| wrap(&text, columns).len() as u16),
             has_long_explanation: lab.is_watching() || lab.phases.captions.is_some(),
@@ -117,7 +117,7 @@ impl LabLayout {
         let mut layout = LabLayout::of(screen, &needs, &lab.panes);
 
         // A menu over the lanes would cover half of the inspector.
-        let is_covered = has_panel(cx) || (lab.panes.is_covered && layout.lanes.is_some());
+        let is_covered = has_panel(cx) || (lab.panes.is_covered() && layout.lanes.is_some());
         if let Some(columns) = layout.inspector_width(screen, &lab.panes).filter(|_| !is_covered) {
             layout.place_inspector(
                 inspector::view::height(cx, columns, screen),
@@ -241,7 +241,7 @@ fn draw_panel(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
         return painter.click(area, Some(UiCommand::Close));
     }
 
-    let pane = cx.lab.panes.side.unwrap_or(Pane::Now);
+    let pane = cx.lab.panes.side().unwrap_or(Pane::Now);
     record_click(painter, area, pane, None);
     if let Some(task) = &cx.lab.searches.condition {
         let inner = painter.titled(area, &search::view::search_title(cx, task));
@@ -278,7 +278,7 @@ pub fn screen_reader_lines(cx: Context<'_>) -> Vec<String> {
         return search::view::search_lines(cx, task, usize::MAX).iter().map(ToString::to_string).collect();
     }
 
-    match cx.lab.panes.side {
+    match cx.lab.panes.side() {
         None | Some(Pane::Map) => cluster_lines(cx),
         Some(Pane::Algorithm) => algorithm::view::screen_reader_lines(cx, TEXT_ONLY_AREA.width.into()),
         Some(pane) => {
@@ -299,7 +299,7 @@ fn side_pane_rows(pane: Pane, cx: Context<'_>) -> Vec<TextRow> {
 /// The explanation of the last step, the newest round, the state of the cluster, and the notice or the hint.
 fn cluster_lines(cx: Context<'_>) -> Vec<String> {
     let Context { catalog, lab, .. } = cx;
-    let mut lines: Vec<String> = if lab.panes.focus == Pane::Now {
+    let mut lines: Vec<String> = if lab.panes.focus() == Pane::Now {
         explanation::view::full(cx, usize::MAX).iter().map(|(_, line)| line.to_string()).collect()
     } else {
         let text: String =

@@ -54,7 +54,7 @@ fn the_handler_of_the_last_step_is_open_and_the_lines_that_ran_are_marked() {
     assert!(row(&mut app, "append the command").contains("✓ append the command"));
     assert!(!screen(&mut app, NORMAL).contains("reply success"));
     press(&mut app, "a");
-    assert_eq!(lab(&app).panes.side, None);
+    assert_eq!(lab(&app).panes.side(), None);
 }
 
 #[test]
@@ -132,7 +132,7 @@ fn an_injected_bug_shows_its_verdict_and_g_plays_the_violation() {
     wait_for_failing_run(&mut app, "Unsafe: another run");
     app.size = NORMAL;
     press(&mut app, "g");
-    assert!(lab(&app).clock.playing && lab(&app).panes.side == Some(Pane::Algorithm));
+    assert!(lab(&app).clock.playing && lab(&app).panes.side() == Some(Pane::Algorithm));
     press(&mut app, "p");
     play_to_the_end(&mut app);
     assert!(!lab(&app).facts.ledger.violations.is_empty());
@@ -160,7 +160,7 @@ fn the_search_stops_with_its_pane_or_at_its_time_limit_and_then_the_lab_is_idle(
 #[test]
 fn the_first_search_uses_the_verdicts_and_a_typed_one_the_model_checker() {
     let mut app = open("paxos", &["break own-value"], "/ enter");
-    assert_eq!(lab(&app).panes.side, Some(Pane::Verdicts));
+    assert_eq!(lab(&app).panes.side(), Some(Pane::Verdicts));
     wait_for_failing_run(&mut app, "Unsafe: another run");
     press(&mut app, "enter p");
     play_to_the_end(&mut app);

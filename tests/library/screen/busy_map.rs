@@ -188,7 +188,7 @@ fn no_label_overlaps_anything() {
         for seed in 0..by_tier(2, 40) {
             let mut random = Numbers(seed + 100 * nodes as u64);
             let mut app = app(busy_run(name, nodes, seed, 40), [Language::En, Language::Zh][random.below(2)]);
-            app.screens.lab_mut().unwrap().panes.timeline = false;
+            app.screens.lab_mut().unwrap().panes.show_timeline(false);
             most = most.max(lab(&app).facts.messages.len());
             // The least height at which this many nodes stand in a ring, even above a violation.
             let rows = if nodes == 5 { 32 } else { 48 };
@@ -218,7 +218,7 @@ fn no_label_overlaps_anything() {
 
 pub fn opened(lines: &[&str]) -> App {
     let mut app = app(session("raft", &[], lines), Language::En);
-    app.screens.lab_mut().unwrap().panes.timeline = false;
+    app.screens.lab_mut().unwrap().panes.show_timeline(false);
     app
 }
 

@@ -52,11 +52,11 @@ fn clients_match_snapshots() {
 fn the_clients_key_toggles_the_clients_pane() {
     let mut app = app(lost(), Language::En);
     press(&mut app, "v [Clients]");
-    assert_eq!(lab(&app).panes.side, Some(Pane::Clients));
+    assert_eq!(lab(&app).panes.side(), Some(Pane::Clients));
     press(&mut app, "v [Clients]");
-    assert_eq!(lab(&app).panes.side, None);
+    assert_eq!(lab(&app).panes.side(), None);
     press(&mut app, "v [Clients] esc");
-    assert_eq!(lab(&app).panes.side, None);
+    assert_eq!(lab(&app).panes.side(), None);
 }
 
 #[test]

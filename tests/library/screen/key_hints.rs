@@ -34,11 +34,11 @@ impl Observed {
         Observed {
             cursor: history.cursor(),
             moments: history.len(),
-            focus: lab.panes.focus,
+            focus: lab.panes.focus(),
             told: lab.explained().moment,
             down: lab.facts.down().len(),
             branches: history.branches().len(),
-            sequence: lab.panes.sequence,
+            sequence: lab.panes.has_sequence(),
         }
     }
 }
@@ -91,7 +91,7 @@ fn did(name: &str, before: &Observed, app: &App) -> bool {
         "slower" => lab(app).clock.speed == -1,
         "next-pane" => now.focus != before.focus,
         "sequence" => now.moments == before.moments && now.sequence != before.sequence,
-        "inspect" => lab(app).panes.inspector && now.moments == before.moments,
+        "inspect" => lab(app).panes.has_inspector() && now.moments == before.moments,
         "play" => lab(app).clock.playing,
         // These select something, which is impossible at the end of a list.
         "node" | "up" | "down" => now.moments == before.moments && app.screens.overlay().is_none(),

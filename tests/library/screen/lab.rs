@@ -48,7 +48,7 @@ pub fn column(app: &App) -> String {
     let area = match app.screens.overlay() {
         Some(Overlay::Menu(_)) => layout.window,
         Some(_) => Rect::new(layout.panel.x, 1, layout.panel.width, WIDE.1 - 2),
-        None if panes.side.is_some() || panes.focus == Pane::Now => layout.panel,
+        None if panes.side().is_some() || panes.focus() == Pane::Now => layout.panel,
         None => Rect::new(0, 0, WIDE.0, WIDE.1),
     };
     let text = area.rows().map(|row| rows[usize::from(row.y)].chars().skip(row.x.into()).collect::<String>());
@@ -154,7 +154,7 @@ fn rare_panes_open_over_the_right_column_and_close_with_esc() {
                     if pane == Pane::Algorithm { "pseudocode.raft.title".into() } else { pane.title() };
                 assert!(seen.contains(app.catalog().get(&title)), "{size:?} {pane:?}\n{seen}");
                 press(&mut app, "↓ ↓ esc");
-                assert!(lab(&app).panes.side.is_none() && app.screens.lab().is_some());
+                assert!(lab(&app).panes.side().is_none() && app.screens.lab().is_some());
             }
         }
     }
@@ -167,7 +167,7 @@ fn tab_visits_every_pane() {
         let _ = screen(&mut app, size);
         for pane in [Pane::Now, Pane::Servers, Pane::Time, Pane::Next] {
             press(&mut app, "tab");
-            assert_eq!(lab(&app).panes.focus, pane);
+            assert_eq!(lab(&app).panes.focus(), pane);
             let seen = screen(&mut app, size);
             let shown = if pane == Pane::Now { app.catalog().get("pane.now") } else { "index 1" };
             assert!(seen.contains(shown), "{size:?} {pane:?}\n{seen}");
@@ -185,7 +185,7 @@ fn two_keys_explain_a_missing_vote() {
     assert!(column(&app).contains("already voted for n3 in term 1"), "{}", column(&app));
     // It returns to where the question came from, and the arrows select what `space` delivers.
     press(&mut app, "esc");
-    assert_eq!(lab(&app).panes.focus, Pane::Next);
+    assert_eq!(lab(&app).panes.focus(), Pane::Next);
     let before = lab(&app).current_event();
     press(&mut app, "↓");
     assert_ne!(lab(&app).current_event(), before);
@@ -330,7 +330,7 @@ fn the_palette_finds_every_action() {
     press(&mut app, "`时序`");
     assert!(column(&app).contains("Switch between the picture and the"), "{}", column(&app));
     press(&mut app, "enter");
-    assert!(lab(&app).panes.sequence);
+    assert!(lab(&app).panes.has_sequence());
     press(&mut app, "ctrl-p");
     press(&mut app, "`crash n2` enter");
     assert!(!lab(&app).facts.nodes[1].up, "lines are found, too");
@@ -356,7 +356,7 @@ fn a_click_selects_and_a_second_one_opens() {
         assert_eq!(lab(&app).selection.node.to_string(), "n4");
         let mut app = led(&[]);
         click(&mut app, size, "no violation");
-        assert_eq!(lab(&app).panes.side, Some(Pane::Guarantees));
+        assert_eq!(lab(&app).panes.side(), Some(Pane::Guarantees));
         for (x, y) in (0..size.0).step_by(7).flat_map(|x| (0..size.1).map(move |y| (x, y))) {
             let kind = MouseEventKind::Down(MouseButton::Left);
             let mouse = MouseEvent { kind, column: x, row: y, modifiers: KeyModifiers::NONE };
@@ -387,12 +387,12 @@ fn views_of_show_open_from_the_menu() {
         let is_it = |item: &MenuItem| item.command == UiCommand::Action(Action::TogglePrintedView(view.name));
         menu.selected = menu.items.iter().position(is_it).unwrap();
         press(&mut app, "enter");
-        assert_eq!(lab(&app).panes.side, Some(Pane::Printed));
+        assert_eq!(lab(&app).panes.side(), Some(Pane::Printed));
         let printed =
             lab(&app).session.show(Some(&Placed { text: view.name.into(), column: 1 }), app.catalog());
         let seen = screen(&mut app, SIZES[0]);
         assert!(seen.contains(printed.unwrap().lines().next().unwrap()), "{}\n{seen}", view.name);
         press(&mut app, "esc");
-        assert!(lab(&app).panes.side.is_none());
+        assert!(lab(&app).panes.side().is_none());
     }
 }

@@ -13,7 +13,7 @@ use synod::tui::app::State;
 /// A new lab without the timeline.
 fn fresh(lines: &[&str]) -> App {
     let mut app = led(lines);
-    app.screens.lab_mut().unwrap().panes.timeline = false;
+    app.screens.lab_mut().unwrap().panes.show_timeline(false);
     let _ = screen(&mut app, WIDE);
     app
 }
@@ -24,7 +24,7 @@ fn the_timeline_opens_and_closes_from_the_menu() {
     press(&mut app, "v [Timeline]");
     assert!(screen(&mut app, WIDE).lines().any(|row| row.starts_with(" main")));
     press(&mut app, "v [Timeline]");
-    assert!(!lab(&app).panes.timeline);
+    assert!(!lab(&app).panes.has_timeline());
 }
 
 #[test]
@@ -37,7 +37,7 @@ fn each_heading_says_what_it_means() {
         press(&mut app, "↓");
     }
     click(&mut app, WIDE, "votedFor");
-    assert_eq!(lab(&app).cache.overview.table.columns[lab(&app).panes.heading].id, "vote");
+    assert_eq!(lab(&app).cache.overview.table.columns[lab(&app).panes.heading()].id, "vote");
 }
 
 #[test]
@@ -135,7 +135,7 @@ fn another_protocol_can_follow_a_lesson() {
 
 fn typed(lines: &[&str]) -> App {
     let mut app = app(session("raft", &[], &[]), Language::En);
-    app.screens.lab_mut().unwrap().panes.timeline = false;
+    app.screens.lab_mut().unwrap().panes.show_timeline(false);
     lines.iter().for_each(|line| press(&mut app, &format!("`:{line}` enter")));
     app
 }
@@ -252,9 +252,9 @@ fn a_menu_never_hides_the_logs() {
 fn esc_closes_the_timeline_before_it_leaves_the_lab() {
     let mut app = home_lab("raft", "→ v");
     press(&mut app, "[Timeline]");
-    assert!(lab(&app).panes.timeline);
+    assert!(lab(&app).panes.has_timeline());
     press(&mut app, "esc");
-    assert!(!lab(&app).panes.timeline);
+    assert!(!lab(&app).panes.has_timeline());
 }
 
 #[test]

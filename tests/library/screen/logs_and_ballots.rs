@@ -14,7 +14,7 @@ const CHOSEN: &str = "cluster paxos nodes=5; partition n1,n2,n3 | n4,n5; propose
 
 fn open(script: &str, language: Language) -> App {
     let mut app = app(session("raft", &[], &script.split("; ").collect::<Vec<_>>()), language);
-    app.screens.lab_mut().unwrap().panes.timeline = false;
+    app.screens.lab_mut().unwrap().panes.show_timeline(false);
     app
 }
 

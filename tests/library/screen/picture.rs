@@ -163,7 +163,7 @@ fn in_random_runs_nothing_overlaps_moves_or_is_cut_off() {
         }
 
         let mut app = app(run, random.one_of(&[Language::En, Language::Zh]));
-        app.screens.lab_mut().unwrap().panes.timeline = false;
+        app.screens.lab_mut().unwrap().panes.show_timeline(false);
         app.theme =
             Theme::new(ThemeName::Dark, random.one_of(&[Depth::True, Depth::None]), random.below(4) == 0);
         let any_size = (80 + random.below(121) as u16, 24 + random.below(32) as u16);

@@ -191,7 +191,8 @@ fn a_sentence_says_that_the_old_future_is_kept_and_its_key_shows_it() {
         let new_future = place(&app);
 
         assert!(
-            shown(&mut app).contains("are kept as “main”; press B to see them") && !lab(&app).panes.timeline
+            shown(&mut app).contains("are kept as “main”; press B to see them")
+                && !lab(&app).panes.has_timeline()
         );
         app.language = Language::Zh;
         assert!(shown(&mut app).contains("保留在分支 main 中，按 B 查看"));

@@ -50,7 +50,7 @@ impl Lab {
     fn select_next_changeable(&mut self) {
         let listing = self.listing();
         let lines = listing.changeable_lines();
-        let is_open = self.panes.side == Some(Pane::Algorithm);
+        let is_open = self.panes.side() == Some(Pane::Algorithm);
         let selected = if is_open { self.algorithm.selected } else { None };
 
         let next = match selected {

@@ -135,7 +135,7 @@ fn range_of(rows: &[(CodeRow, Line<'_>)], matches: impl Fn(CodeRow) -> bool) -> 
 
 /// The pseudocode, wrapped. Each line comes with the row that a click on it selects.
 fn code_lines(listing: &Listing<'_>, cx: Context<'_>, columns: usize) -> Vec<(CodeRow, Line<'static>)> {
-    let selected = if cx.lab.panes.focus == Pane::Algorithm { listing.selected() } else { None };
+    let selected = if cx.lab.panes.focus() == Pane::Algorithm { listing.selected() } else { None };
     let mut lines = Vec::new();
     for row in listing.rows() {
         for entry in entries::of(row, listing, cx) {

@@ -100,7 +100,7 @@ pub fn draw_in_flight(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
 /// row. A typed command may need their numbers, so they do not while an overlay is open.
 fn row_groups(cx: Context<'_>, room: usize) -> Vec<Vec<Target>> {
     let targets = listed_events(cx.lab);
-    let may_share = targets.len() > room && !cx.lab.panes.is_covered;
+    let may_share = targets.len() > room && !cx.lab.panes.is_covered();
 
     let flights = cx.lab.facts.messages.iter().filter(|flight| may_share && is_blocked(cx.lab, flight));
     let shared_rows: BTreeMap<MessageId, RowOwner> =
@@ -155,7 +155,7 @@ fn event_row(cx: Context<'_>, group: &[Target], columns: u16) -> EventRow {
 
     // Only typed commands need the numbers, so a narrow list shows them only while an overlay is open.
     let mut row = plain_row(cx, text);
-    if columns >= NUMBERS_WIDTH || cx.lab.panes.is_covered {
+    if columns >= NUMBERS_WIDTH || cx.lab.panes.is_covered() {
         row.remark = flight.message().id().to_string();
     }
     row

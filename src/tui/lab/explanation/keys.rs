@@ -20,7 +20,7 @@ pub fn ask_why(lab: &Lab) -> ActionResult {
 /// Goes to the step that is selected in the sequence diagram, or to the one that is being explained.
 pub fn go_to_step(lab: &Lab) -> ActionResult {
     let current = lab.session.history().cursor();
-    let target = match lab.panes.focus {
+    let target = match lab.panes.focus() {
         Pane::Next => lab.selected_step(),
         Pane::Now => Some(lab.explanation.explained.moment.unwrap_or(current)),
         _ => None,

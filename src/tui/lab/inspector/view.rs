@@ -74,7 +74,7 @@ pub(crate) fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     let title = title(&inspection, cx.catalog);
 
     // On a large screen, the pane is also there without having been opened.
-    let inner = if panes.inspector {
+    let inner = if panes.has_inspector() {
         painter.titled(area, &title)
     } else {
         painter.pane(area, &title, &[]).inner(SIDES)
@@ -85,7 +85,7 @@ pub(crate) fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
         shown.retain(has_text);
     }
 
-    let is_abridged = shown.len() > inner.height.into() && panes.focus != Pane::Inspector;
+    let is_abridged = shown.len() > inner.height.into() && panes.focus() != Pane::Inspector;
     if is_abridged {
         for length in Length::SHORTER {
             shown = lines(&inspection, inner.width.into(), length, cx);
@@ -120,9 +120,9 @@ fn title(inspection: &Inspection, catalog: &MessageCatalog) -> String {
 
 fn keys(is_abridged: bool, cx: Context<'_>) -> UiText {
     let panes = &cx.lab.panes;
-    let key = if panes.focus == Pane::Inspector {
+    let key = if panes.focus() == Pane::Inspector {
         "inspect.keys-focused"
-    } else if !panes.inspector {
+    } else if !panes.has_inspector() {
         "inspect.keys"
     } else if is_abridged {
         "inspect.keys-abridged"

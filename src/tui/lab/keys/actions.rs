@@ -29,7 +29,7 @@ pub fn allow_if(is_possible: bool, action: Action, reason: &'static str) -> Acti
 
 /// Refuses an action that belongs to a pane while that pane does not have the focus.
 pub(crate) fn require_focus(lab: &Lab, pane: Pane) -> Result<(), UiText> {
-    if lab.panes.focus == pane { Ok(()) } else { refuse("notice.no-message") }
+    if lab.panes.focus() == pane { Ok(()) } else { refuse("notice.no-message") }
 }
 
 /// Refuses a command that the lesson forbids.
@@ -259,7 +259,7 @@ pub fn deliver(lab: &Lab) -> ActionResult {
 /// The catalog key of the refusal if `enter` belongs to another pane or to a selected step. Delivering is the last
 /// meaning of `enter` in the table, so it has to say why the earlier ones were impossible.
 fn reason_not_to_deliver(lab: &Lab) -> Option<&'static str> {
-    let focus = lab.panes.focus;
+    let focus = lab.panes.focus();
     if focus == Pane::Algorithm {
         Some("algorithm.fixed-line")
     } else if focus == Pane::Verdicts {
@@ -314,7 +314,7 @@ pub fn time_out(lab: &Lab) -> ActionResult {
 pub fn select_node(lab: &Lab, number: u8) -> ActionResult {
     let node = NodeId::new(number);
     if let Some(node) = node.filter(|node| lab.facts.node(*node).is_some()) {
-        return Ok(Action::Select(lab.panes.focus, Some(Target::Node(node))));
+        return Ok(Action::Select(lab.panes.focus(), Some(Target::Node(node))));
     }
 
     let can_be_added = node.is_some() && lab.session.members().is_ok() && lab.mode.task().is_none();

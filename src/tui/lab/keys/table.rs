@@ -218,7 +218,7 @@ pub static ROWS: &[KeyAction] = &[
     row("clients", |_| Ok(Action::TogglePane(Pane::Clients))),
     row("guarantees", |_| Ok(Action::TogglePane(Pane::Guarantees))),
     row("beside", |_| Ok(Action::Menu(MenuKind::Compare))),
-    row("zoom", |lab| allow_if(lab.panes.side.is_some(), Action::Zoom, "notice.close-first")),
+    row("zoom", |lab| allow_if(lab.panes.side().is_some(), Action::Zoom, "notice.close-first")),
     // Jumping to either end of the run, and copying it.
     row("first", |_| Ok(Action::Rewind)),
     row("newest", |lab| Ok(Action::Run(ScriptCommand::Switch(lab.branch())))),

@@ -89,7 +89,7 @@ impl Heights {
         let heights = Heights {
             tracker: free.take(1),
             explanation: free.take(1),
-            timeline: free.take(u16::from(panes.timeline || screen.height >= TIMELINE_HEIGHT)),
+            timeline: free.take(u16::from(panes.has_timeline() || screen.height >= TIMELINE_HEIGHT)),
             // A row of cards and one message.
             cluster: free.take(frame + 2),
             table: free.take(frame + table.least),
@@ -160,7 +160,7 @@ impl Heights {
         rows.table += free.take(table.wanted - table.least);
         rows.explanation += free.take(u16::from(!needs.has_long_explanation));
         messages += free.take(nodes);
-        if free.remaining >= MIN_HISTORY_ROWS && !panes.sequence {
+        if free.remaining >= MIN_HISTORY_ROWS && !panes.has_sequence() {
             rows.history = free.take(free.remaining);
         }
 
@@ -178,10 +178,10 @@ impl Heights {
 
 /// The rows that the timeline wants after its first one. Unless it has the focus, they grow with the screen.
 fn extra_branch_rows(screen: Rect, panes: &Panes) -> u16 {
-    if !panes.timeline {
+    if !panes.has_timeline() {
         // The user has not opened it. It is shown because the screen is high.
         1
-    } else if panes.focus == Pane::Time {
+    } else if panes.focus() == Pane::Time {
         FOCUSED_BRANCH_ROWS
     } else {
         (screen.height / 12).saturating_sub(1).min(MAX_BRANCH_ROWS)

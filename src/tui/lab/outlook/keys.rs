@@ -12,7 +12,7 @@ pub fn play_found(lab: &Lab) -> ActionResult {
     if let Some(task) = &lab.searches.condition {
         return allow_if(task.has_found(), Action::PlayFound, "notice.no-prospect");
     }
-    if lab.panes.focus == Pane::Verdicts {
+    if lab.panes.focus() == Pane::Verdicts {
         return watch(lab);
     }
 

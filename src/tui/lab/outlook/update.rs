@@ -81,7 +81,7 @@ impl Lab {
 
     /// Whether the outlook pane is open, and its list for the current step is not complete yet.
     pub(crate) fn needs_outlook(&self) -> bool {
-        if self.panes.side != Some(Pane::Outlook) || self.has_exact_outlook() {
+        if self.panes.side() != Some(Pane::Outlook) || self.has_exact_outlook() {
             return false;
         }
         let is_bounded_search_over = self.cached_outlook().is_some_and(|bounded| bounded.is_over);

@@ -9,7 +9,7 @@ use ratatui::text::Line;
 
 /// The selected row of the outlook, while the pane has the focus.
 fn selected_row(cx: Context<'_>) -> Option<usize> {
-    if cx.lab.panes.focus == Pane::Outlook { cx.lab.selected_outlook_row() } else { None }
+    if cx.lab.panes.focus() == Pane::Outlook { cx.lab.selected_outlook_row() } else { None }
 }
 
 /// The prospects, a sentence each; then a summary, and how much was searched.

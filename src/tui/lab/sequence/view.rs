@@ -385,7 +385,7 @@ pub fn draw_explanation(painter: &mut Painter<'_>, area: Rect, omits_violation: 
         painter.write((row.x, row.y), line, row.width, theme.strong);
     }
 
-    if cx.lab.panes.focus == Pane::Next
+    if cx.lab.panes.focus() == Pane::Next
         && let Some(row) = area.rows().nth(lines.len())
     {
         let mut x = row.x;

@@ -97,7 +97,7 @@ impl Lab {
         };
 
         // Beginning the new run closes the pane and may change the name, so both are read first.
-        let shows_code = has_room_for_code && self.panes.side == Some(Pane::Algorithm);
+        let shows_code = has_room_for_code && self.panes.side() == Some(Pane::Algorithm);
         let earlier_name = self.session.run_name();
 
         let recorded = self.record_finding(&finding);

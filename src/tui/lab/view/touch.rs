@@ -51,8 +51,8 @@ const TIMELINE_ROWS: u16 = 3;
 
 /// The pane that covers the picture, if one is open.
 fn open_pane(lab: &Lab) -> Option<Pane> {
-    match lab.panes.side {
-        None if lab.panes.focus == Pane::Now => Some(Pane::Now),
+    match lab.panes.side() {
+        None if lab.panes.focus() == Pane::Now => Some(Pane::Now),
         side => side,
     }
 }
@@ -71,7 +71,7 @@ pub fn draw(painter: &mut Painter<'_>, cx: Context<'_>) {
 
     // The table has a spare row.
     let mut table_rows = table::rows(true, cx).least.max(table::rows(false, cx).least) + 1;
-    if lab.panes.sequence && area.height < 2 * table_rows + SEQUENCE_ROWS {
+    if lab.panes.has_sequence() && area.height < 2 * table_rows + SEQUENCE_ROWS {
         table_rows = 0;
     }
 
@@ -80,7 +80,7 @@ pub fn draw(painter: &mut Painter<'_>, cx: Context<'_>) {
     let status = free.take(1);
     let table = free.take(table_rows);
     let rounds = free.take(1);
-    let timeline = free.take(if lab.panes.timeline { TIMELINE_ROWS } else { 0 });
+    let timeline = free.take(if lab.panes.has_timeline() { TIMELINE_ROWS } else { 0 });
     let map = free.take(area.height);
 
     let regions: [(u16, super::DrawRegion); 5] = [
@@ -98,7 +98,7 @@ pub fn draw(painter: &mut Painter<'_>, cx: Context<'_>) {
 }
 
 fn draw_map_or_sequence(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
-    if cx.lab.panes.sequence {
+    if cx.lab.panes.has_sequence() {
         sequence::view::draw(painter, area.inner(SIDES), cx);
     } else {
         super::draw_map(painter, area.inner(SIDES), cx);
@@ -334,9 +334,9 @@ fn run_controls(lab: &Lab, catalog: &MessageCatalog) -> Vec<Item> {
 /// its rows, and the selected row.
 fn add_sequence(panel: &mut Panel, cx: Context<'_>) {
     let Context { lab, catalog, .. } = cx;
-    let label = if lab.panes.sequence { "pane.map" } else { "sequence.title" };
+    let label = if lab.panes.has_sequence() { "pane.map" } else { "sequence.title" };
     let mut row = vec![button(lab, "sequence", catalog.get(label))];
-    if lab.panes.sequence {
+    if lab.panes.has_sequence() {
         row.extend(scroll_buttons(lab, catalog));
         row.extend(enter_button(lab, catalog));
     }

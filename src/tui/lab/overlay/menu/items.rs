@@ -44,9 +44,13 @@ pub fn views(lab: &Lab) -> Vec<MenuItem> {
         [Pane::Outlook, Pane::Verdicts, Pane::Clients, Pane::Guarantees, Pane::Beside, Pane::Map];
 
     let mut items = Vec::new();
-    items.extend(action_item(lab, "sequence").map(|item| MenuItem { checked: lab.panes.sequence, ..item }));
+    items.extend(
+        action_item(lab, "sequence").map(|item| MenuItem { checked: lab.panes.has_sequence(), ..item }),
+    );
     items.push(pane_item(lab, Pane::Algorithm));
-    items.extend(action_item(lab, "time-line").map(|item| MenuItem { checked: lab.panes.timeline, ..item }));
+    items.extend(
+        action_item(lab, "time-line").map(|item| MenuItem { checked: lab.panes.has_timeline(), ..item }),
+    );
     items.extend(PANES.map(|pane| pane_item(lab, pane)));
     items.extend(VIEWS.iter().filter(|view| view.in_lab).map(|view| printed_item(lab, view)));
     items
@@ -56,7 +60,7 @@ fn pane_item(lab: &Lab, pane: Pane) -> MenuItem {
     let action =
         if pane == Pane::Beside { Action::Menu(MenuKind::Compare) } else { Action::TogglePane(pane) };
     MenuItem {
-        checked: lab.panes.side == Some(pane),
+        checked: lab.panes.side() == Some(pane),
         description: vec![UiText::plain(pane.title().replace("pane.", "help."))],
         ..item(UiText::plain(pane.title()), action)
     }
@@ -64,7 +68,7 @@ fn pane_item(lab: &Lab, pane: Pane) -> MenuItem {
 
 fn printed_item(lab: &Lab, view: &PrintedView) -> MenuItem {
     MenuItem {
-        checked: lab.panes.side == Some(Pane::Printed) && lab.panes.printed == view.name,
+        checked: lab.panes.side() == Some(Pane::Printed) && lab.panes.printed() == view.name,
         description: vec![UiText::plain(format!("complete.show-{}", view.name))],
         ..item(UiText::plain(format!("pane.{}", view.name)), Action::TogglePrintedView(view.name))
     }

@@ -93,7 +93,7 @@ fn is_shadowed(row: &KeyAction, lab: &Lab) -> bool {
 fn node_items(lab: &Lab) -> Vec<MenuItem> {
     let mut items = Vec::new();
     for (node, key) in lab.facts.nodes.iter().zip(DIGITS) {
-        let select = Action::Select(lab.panes.focus, Some(Target::Node(node.id)));
+        let select = Action::Select(lab.panes.focus(), Some(Target::Node(node.id)));
         let label = UiText::plain("palette.node").with("node", node.id);
         items.push(MenuItem { key, ..item(label, select).described("help.node") });
     }
