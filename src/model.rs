@@ -61,10 +61,10 @@ pub(crate) use error_kind::{ErrorKind, ProgramError};
 pub use event::{AdminCommand, Backup, Ends, Event, Groups, Link, MessageKind, Timer, Verb};
 pub use facts::{Activity, AnyEnvelope, AnyInFlight, Facts, NodeFacts, Status};
 pub use field::{AnyNode, Field, FieldPart, Parts, PictureSlot, Selector, Storage};
-pub(crate) use id::NodeNamesGuard;
 #[cfg(feature = "screen")]
 pub(crate) use id::set_node_names;
 pub use id::{Ballot, MAX_NODES, MessageId, NodeId, NodeSet, PerNode};
+pub(crate) use id::{NodeNamesGuard, majority};
 pub(crate) use joint::JointConfiguration;
 pub use log::{Command, Entries, Entry, Log};
 pub use poll::{Poll, PollAnswer};

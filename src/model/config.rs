@@ -5,7 +5,7 @@
 //! messages is kept apart, because a `Config` is copied with every step.
 
 use super::text::{join, number};
-use super::{NodeId, NodeSet, UiText};
+use super::{NodeId, NodeSet, UiText, majority};
 use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::RangeInclusive;
@@ -112,7 +112,7 @@ impl Default for Config {
 impl Config {
     /// Returns the size of a majority of all nodes, or of the acceptors if Paxos has separate ones.
     pub fn quorum(&self) -> usize {
-        usize::from(self.acceptor_count.unwrap_or(self.nodes)) / 2 + 1
+        majority(self.acceptor_count.unwrap_or(self.nodes).into())
     }
 
     /// Whether each node is either an acceptor or a proposer.

@@ -189,7 +189,7 @@ impl NodeSet {
 
     /// Returns the size of a majority of the set.
     pub(crate) fn majority(self) -> usize {
-        self.len() / 2 + 1
+        majority(self.len())
     }
 
     /// Returns whether the set includes a majority of `voters`.
@@ -335,5 +335,10 @@ impl FromStr for Ballot {
 
 /// The highest round that a user may set. The limit keeps later rounds from overflowing.
 pub const MAX_ROUND: u64 = 1_000_000_000;
+
+/// Returns the size of a majority of this many nodes: more than half, so that any two majorities overlap.
+pub(crate) const fn majority(nodes: usize) -> usize {
+    nodes / 2 + 1
+}
 
 old_names!(model::id);

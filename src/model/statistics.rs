@@ -1,7 +1,7 @@
 //! Calculations that lessons use: the availability of a majority, the keys moved by resharding, and the
 //! distribution of a measured value.
 
-use super::NodeId;
+use super::{NodeId, majority};
 use serde::{Deserialize, Serialize};
 use siphasher::sip::SipHasher13;
 use std::collections::BTreeMap;
@@ -19,9 +19,8 @@ pub fn availability(nodes: u64, down: f64) -> Option<f64> {
         return None;
     }
 
-    let majority = nodes / 2 + 1;
     let mut probability = 0.0;
-    for up in majority..=nodes {
+    for up in majority(nodes.into()) as u8..=nodes {
         probability += binomial(nodes, up) * power(1.0 - down, up) * power(down, nodes - up);
     }
 

@@ -1,6 +1,6 @@
 //! The random choices that the generators of questions share.
 
-use crate::model::{Activity, NodeFacts, NodeId};
+use crate::model::{Activity, NodeFacts, NodeId, majority};
 use crate::sim::Simulation;
 
 pub(crate) use crate::sim::rng::Rng;
@@ -10,7 +10,7 @@ pub(crate) fn random_node(rng: &mut Rng, sim: &dyn Simulation) -> Option<NodeId>
     let up: Vec<NodeId> = sim.config().all().filter(|node| sim.node(*node).up).collect();
     let node = *rng.pick(&up)?;
 
-    let majority = usize::from(sim.config().nodes) / 2 + 1;
+    let majority = majority(sim.config().nodes.into());
     if up.len() > majority { Some(node) } else { None }
 }
 

@@ -1,7 +1,9 @@
 //! What a node knows when a message arrives: its own state, and the content of the message. Conditions of answers and
 //! traps may use nothing else.
 
-use crate::model::{AnyEnvelope, Ballot, Command, Datum, Entries, Event, Log, NodeFacts, NodeId, NodeSet};
+use crate::model::{
+    AnyEnvelope, Ballot, Command, Datum, Entries, Event, Log, NodeFacts, NodeId, NodeSet, majority,
+};
 
 /// A node just before it handles an event. A field that does not exist reads as nothing, 0, false or an empty set.
 pub(crate) struct NodeView<'a> {
@@ -83,7 +85,7 @@ impl NodeView<'_> {
     }
 
     pub(crate) fn majority(&self) -> usize {
-        self.node_count / 2 + 1
+        majority(self.node_count)
     }
 }
 

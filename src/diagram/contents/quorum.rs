@@ -9,7 +9,9 @@
 
 use super::{Bar, CardLine, Tally};
 use crate::diagram::Show;
-use crate::model::{Activity, Datum, Facts, Field, NodeFacts, NodeSet, PictureSlot, Poll, PollAnswer};
+use crate::model::{
+    Activity, Datum, Facts, Field, NodeFacts, NodeSet, PictureSlot, Poll, PollAnswer, majority,
+};
 
 /// The catalog key for a tally of the nodes that store an entry.
 const REPLICATED_KEY: &str = "tally.written";
@@ -78,7 +80,7 @@ fn completed_tally(node: &NodeFacts, facts: &Facts) -> Option<Tally> {
     };
 
     let members = nonempty_set(node, fields.members).map_or(facts.nodes.len(), NodeSet::len);
-    let needed = node.joint().map_or(members / 2 + 1, |joint| joint.needed(agreed));
+    let needed = node.joint().map_or(majority(members), |joint| joint.needed(agreed));
     Some(Tally { word, yes: agreed.len(), of: members, needed })
 }
 

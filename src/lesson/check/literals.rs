@@ -6,7 +6,7 @@
 
 use crate::expr::CompiledExpr;
 use crate::lesson::format::Lesson;
-use crate::model::{Diagnostic, NodeId};
+use crate::model::{Diagnostic, NodeId, majority};
 use std::collections::BTreeSet;
 use std::ops::Range;
 
@@ -77,7 +77,7 @@ impl Literals {
 }
 
 fn size_phrases(nodes: u8) -> Vec<String> {
-    let majority = nodes / 2 + 1;
+    let majority = majority(nodes.into());
     let mut phrases = vec![format!("{majority} of {nodes}"), format!("{majority} of the {nodes}")];
     phrases.extend([" nodes", " servers", "-node", " 个节点"].map(|noun| format!("{nodes}{noun}")));
     phrases.extend(["need ", "needs ", "majority of ", "需要 "].map(|words| format!("{words}{majority}")));

@@ -3,7 +3,7 @@
 //! Each acceptor is given by the last proposal that it has accepted, starting with n1. Promises do not matter, because a
 //! new proposer can always pick a higher ballot. No proposer is active and no message is in flight.
 
-use crate::model::{Ballot, Datum, UiText};
+use crate::model::{Ballot, Datum, UiText, majority};
 
 /// The last proposal that an acceptor has accepted, if any.
 pub type Accepted<V> = Option<(Ballot, V)>;
@@ -32,7 +32,7 @@ fn is_held_by_majority<V: Eq>(acceptors: &[Accepted<V>], proposal: &(Ballot, V))
 /// Whether more than half of the acceptors meet a condition.
 fn holds_for_majority<V>(acceptors: &[Accepted<V>], condition: impl Fn(&Accepted<V>) -> bool) -> bool {
     let count = acceptors.iter().filter(|accepted| condition(accepted)).count();
-    count > acceptors.len() / 2
+    count >= majority(acceptors.len())
 }
 
 /// Whether an acceptor has accepted nothing with a ballot above this one.

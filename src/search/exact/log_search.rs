@@ -22,7 +22,7 @@
 
 use super::log_tree::{EMPTY, LogEnd, LogTree, Position};
 use super::winners::{Move, Winner, Winners};
-use crate::model::{MAX_NODES, MessageId, NodeId, NodeSet};
+use crate::model::{MAX_NODES, MessageId, NodeId, NodeSet, majority};
 use std::collections::BTreeSet;
 
 /// The number of states after which a search that the user has asked for gives up.
@@ -248,7 +248,7 @@ impl<'a> LogSearch<'a> {
     }
 
     fn quorum(&self) -> usize {
-        usize::from(self.node_count) / 2 + 1
+        majority(self.node_count.into())
     }
 
     /// The least up-to-date log that wins an election. It gets the votes of the `quorum` least up-to-date nodes.

@@ -8,7 +8,7 @@
 use super::log_search::{LogSearch, MAX_STATES, Sender};
 use super::log_tree::LogEnd;
 use super::winners::{Move, Winner};
-use crate::model::{MAX_NODES, NodeId, NodeSet, UiText};
+use crate::model::{MAX_NODES, NodeId, NodeSet, UiText, majority};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// What can become of a log entry.
@@ -73,7 +73,10 @@ pub fn voters(logs: &[Vec<u64>], candidate: NodeId) -> NodeSet {
 
 /// The nodes that can win the next election.
 pub fn electable(logs: &[Vec<u64>]) -> NodeSet {
-    nodes(logs).map(|(node, _)| node).filter(|node| voters(logs, *node).len() > logs.len() / 2).collect()
+    nodes(logs)
+        .map(|(node, _)| node)
+        .filter(|node| voters(logs, *node).len() >= majority(logs.len()))
+        .collect()
 }
 
 /// The verdict of every entry, by index and term, if no node is leader or candidate and no message is in flight.
@@ -185,7 +188,7 @@ pub fn contradiction(logs: &[Vec<u64>]) -> Option<Contradiction> {
     for (term, start) in starts {
         let ahead = nodes_ahead_of_leader(logs, term, start.log_before);
         let possible_votes = logs.len() - ahead;
-        if possible_votes <= logs.len() / 2 {
+        if possible_votes < majority(logs.len()) {
             return Some(Contradiction::NoMajority { term, ahead });
         }
     }

@@ -15,7 +15,7 @@
 //! helps only as the highest report of a majority, and otherwise restricts later ballots. So the search tries at most
 //! one hidden acceptance per ballot, only of a value that is still needed, and in the lowest unused ballot.
 
-use crate::model::{Ballot, NodeId, NodeSet};
+use crate::model::{Ballot, NodeId, NodeSet, majority};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 
@@ -316,7 +316,7 @@ impl Search<'_> {
     }
 
     fn quorum(&self) -> usize {
-        self.acceptors.len() / 2 + 1
+        majority(self.acceptors.len())
     }
 }
 

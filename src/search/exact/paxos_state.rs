@@ -7,7 +7,7 @@
 
 use super::acceptors::Accepted;
 use super::{Value, runs_protocol, value_of};
-use crate::model::{Ballot, Command, Datum, Facts, NodeId, NodeSet};
+use crate::model::{Ballot, Command, Datum, Facts, NodeId, NodeSet, majority};
 use crate::protocol::multi_paxos::{self, MultiPaxos};
 use crate::protocol::paxos::message::PROPOSE;
 use crate::protocol::paxos::{Ballots, Paxos, ballots};
@@ -51,7 +51,7 @@ impl Instance {
     pub fn possibly_chosen(&self) -> Option<&Value> {
         let mut by_ballot: Vec<&Accepted<Value>> = self.acceptors.iter().collect();
         by_ballot.sort();
-        let quorum = by_ballot.len() / 2 + 1;
+        let quorum = majority(by_ballot.len());
         let majority = &by_ballot[by_ballot.len() - quorum..];
 
         // An acceptor without a proposal sorts first, so if the first has one, all have.

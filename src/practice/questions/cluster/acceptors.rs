@@ -2,7 +2,7 @@
 
 use super::{Draft, text};
 use crate::model::overview::StateCell;
-use crate::model::{Ballot, Datum, NodeId, NodeSet, UiText};
+use crate::model::{Ballot, Datum, NodeId, NodeSet, UiText, majority};
 use crate::practice::givens::Givens;
 use crate::practice::rng::{Rng, shuffle};
 use crate::search::exact::acceptors::{Verdict, adoptable, is_open, verdict};
@@ -22,7 +22,7 @@ fn random_run(rng: &mut Rng) -> Acceptors {
         // Phase 1: the proposer adopts the highest proposal that a random majority reports (P2c).
         shuffle(rng, &mut nodes);
         let ballot = Ballot { round, proposer: nodes[0] };
-        let majority = &nodes[..=nodes.len() / 2];
+        let majority = &nodes[..majority(nodes.len())];
         let reported = majority.iter().filter_map(|node| acceptors[node.index()]).max();
         let value = reported.map_or(client_value, |(_, value)| value);
 

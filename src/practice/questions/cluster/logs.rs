@@ -6,7 +6,7 @@
 
 use super::{Draft, text};
 use crate::model::overview::{StateCell, Tile};
-use crate::model::{NodeId, NodeSet, UiText};
+use crate::model::{NodeId, NodeSet, UiText, majority};
 use crate::practice::givens::Givens;
 use crate::practice::rng::Rng;
 use crate::search::exact::logs::{self, EntryVerdict, Verdict};
@@ -165,7 +165,7 @@ pub(super) fn safe_entries(rng: &mut Rng) -> Option<Draft> {
     }
     let (winner, voters) = tempting.overwritten_by()?;
 
-    let trap = if copies(&logs, tempting) > logs.len() / 2 {
+    let trap = if copies(&logs, tempting) >= majority(logs.len()) {
         "majority-at-risk"
     } else if last_safe.is_some() {
         "safe-prefix"

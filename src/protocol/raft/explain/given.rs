@@ -13,7 +13,7 @@
 
 use super::planting::parse_log;
 use crate::model::text::number;
-use crate::model::{NodeId, NodeSet, UiText};
+use crate::model::{NodeId, NodeSet, UiText, majority};
 use crate::protocol::Given;
 use std::cmp::Reverse;
 
@@ -117,7 +117,7 @@ pub(crate) fn complete(given: &mut Given, nodes: u8) -> Result<(), UiText> {
 }
 
 fn quorum(servers: &[PlantedServer]) -> usize {
-    servers.len() / 2 + 1
+    majority(servers.len())
 }
 
 /// The smallest majority that most likely voted in an election, or `None` if too few servers can have voted.
