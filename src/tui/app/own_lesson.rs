@@ -36,7 +36,7 @@ pub(super) fn check_id(own: &Lesson) -> Result<(), Diagnostic> {
     Ok(())
 }
 
-pub(super) fn read_stored(state: &State) -> Result<Lesson, Diagnostic> {
+pub(crate) fn read_stored(state: &State) -> Result<Lesson, Diagnostic> {
     read(state, stored(state).ok_or_else(not_stored)?.text.as_bytes())
 }
 
@@ -68,7 +68,7 @@ pub(super) fn read(state: &State, bytes: &[u8]) -> Result<Lesson, Diagnostic> {
 }
 
 /// Stores the lesson that has just been opened.
-pub(super) fn keep(state: &mut State, lesson: Arc<Lesson>) -> Result<(), Diagnostic> {
+pub(crate) fn keep(state: &mut State, lesson: Arc<Lesson>) -> Result<(), Diagnostic> {
     let Some(screen) = state.screens.lesson() else { return Ok(()) };
     let stored = StoredLesson { title: screen.runner.title(), text: lesson.file.text().into() };
     state.own_lesson = Some(lesson);
@@ -79,7 +79,7 @@ pub(super) fn keep(state: &mut State, lesson: Arc<Lesson>) -> Result<(), Diagnos
 }
 
 /// A mistake in a lesson, with its line number.
-pub(super) fn describe_fault(state: &State, fault: &Fault) -> Diagnostic {
+pub(crate) fn describe_fault(state: &State, fault: &Fault) -> Diagnostic {
     let problem = state.catalog().format(&fault.trouble.what);
     Diagnostic::plain("keys.fault").with("line", fault.line).with("what", problem)
 }

@@ -9,16 +9,17 @@ use crate::catalog::{Setup, protocol};
 use crate::diagram::{Animation, Show};
 use crate::lesson::course::{self, Next};
 use crate::lesson::lesson;
-use crate::model::UiText;
+use crate::model::{Diagnostic, UiText};
 use crate::practice::all_rules;
 use crate::session::Session;
 use crate::tui::action::{Action, UiCommand};
 use crate::tui::app::preferences::set_theme;
-use crate::tui::app::{Flow, State, address};
+use crate::tui::app::{Flow, State, own_lesson};
 use crate::tui::lesson::update::FRAME;
 use crate::tui::terminal::IN_BROWSER;
 use crate::tui::widgets::playback::Playback;
 use crate::tui::{lab, practice, tradeoffs};
+use std::sync::Arc;
 use std::time::Duration;
 
 /// The run in the animation: a node crashes, and then the network partitions.
@@ -191,7 +192,11 @@ fn open(state: &mut State, item: HomeItem) {
         HomeItem::Judge if IN_BROWSER => state.flow = Flow::ChooseFile,
         HomeItem::Judge => open_lesson(state, JUDGE),
         HomeItem::Write => state.notice = Some(UiText::plain("home.write-how")),
-        HomeItem::OwnLesson => address::open(state, address::OWN_LESSON),
+        HomeItem::OwnLesson => {
+            if let Err(error) = open_own_lesson(state) {
+                state.notice = Some(error.what);
+            }
+        }
         HomeItem::PreviousLab => lab::update::resume(state),
         HomeItem::BreakRule => lab::update::open_to_break_a_rule(state),
         HomeItem::FeaturedLab(entry) | HomeItem::Lab(entry) => lab::update::open(state, entry),
@@ -228,6 +233,14 @@ fn close(state: &mut State) {
         home.open = parent(section);
         select(state, |item| matches!(item, HomeItem::Section(name) if *name == section));
     }
+}
+
+/// Opens the last lesson that came from a file or a link.
+fn open_own_lesson(state: &mut State) -> Result<(), Diagnostic> {
+    let lesson = Arc::new(own_lesson::read_stored(state)?);
+    crate::tui::lesson::update::open(state, lesson.clone(), None)
+        .map_err(|fault| own_lesson::describe_fault(state, &fault))?;
+    own_lesson::keep(state, lesson)
 }
 
 fn open_lesson(state: &mut State, id: &str) {
