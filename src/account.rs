@@ -287,6 +287,11 @@ impl Account {
         self.step.change.as_ref().is_some_and(|(_, after)| Narrator::of(after.profile).sets(rule, field))
     }
 
+    /// Whether a learner is unlikely to expect a rule of the step's protocol.
+    pub fn is_surprise(&self, rule: &Rule) -> bool {
+        self.step.change.as_ref().is_some_and(|(_, after)| Narrator::of(after.profile).is_surprise(rule))
+    }
+
     /// Whether the node correctly applied this rule.
     fn follows(&self, rule: &Rule) -> bool {
         self.actions.iter().any(|action| action.follows(rule))

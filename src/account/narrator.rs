@@ -17,7 +17,11 @@ pub(crate) use paxos::is_late_report;
 
 /// The weights and the wording functions of one protocol.
 pub(super) struct Narrator {
-    /// The rules of each weight. A rule that is not listed has [`Weight::Change`].
+    /// The rules that a learner is least likely to expect, and is therefore first offered a question about. The
+    /// rejection of a client's request is not among them.
+    surprises: &'static [&'static Rule],
+    /// The rules of each weight. A rule that is not listed has [`Weight::Change`], or as one of the `surprises`,
+    /// [`Weight::Surprise`].
     weights: &'static [(Weight, &'static [&'static Rule])],
     /// The rules that set a field, for the fields that are set in steps with several rules.
     setters: &'static [(&'static Field, &'static [&'static Rule])],
@@ -31,8 +35,14 @@ pub(super) struct Narrator {
 
 impl Narrator {
     /// For a protocol of another crate, and for steps at no node.
-    const PLAIN: Narrator =
-        Narrator { weights: &[], setters: &[], refine: |_| {}, add_context: |_, _| {}, conclude: |_, _| {} };
+    const PLAIN: Narrator = Narrator {
+        surprises: &[],
+        weights: &[],
+        setters: &[],
+        refine: |_| {},
+        add_context: |_, _| {},
+        conclude: |_, _| {},
+    };
 
     /// The narrator of a protocol.
     pub fn of(profile: &'static Profile) -> &'static Narrator {
@@ -61,6 +71,10 @@ impl Narrator {
                 return *weight;
             }
         }
-        Weight::Change
+        if self.is_surprise(rule) { Weight::Surprise } else { Weight::Change }
+    }
+
+    pub fn is_surprise(&self, rule: &Rule) -> bool {
+        rule.is_among(self.surprises)
     }
 }

@@ -35,6 +35,11 @@ pub struct Rule {
 }
 
 impl Rule {
+    /// Whether one of these rules has its name. Multi-Paxos restates some rules of Paxos under the same names.
+    pub(crate) fn is_among(&self, rules: &[&Rule]) -> bool {
+        rules.iter().any(|rule| rule.name == self.name)
+    }
+
     /// The first injected bug that changes this rule.
     pub(crate) fn injected_bug(&self, facts: &Facts) -> Option<&'static InjectedBug> {
         self.breakages.iter().copied().find(|bug| facts.broken.contains(bug))

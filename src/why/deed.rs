@@ -6,41 +6,7 @@
 use super::{Findings, Past};
 use crate::model::rule::{RECORDED, SUSPECTED};
 use crate::model::{InjectedBug, Reason, UiText};
-
-/// The names of the rules that a learner is least likely to expect.
-const SURPRISES: [&str; 27] = [
-    // Raft
-    "one-vote",
-    "stale-vote",
-    "up-to-date",
-    "lease-holds",
-    "leads-itself",
-    "hears-leader",
-    "would-refuse",
-    "step-down",
-    "quorum-silent",
-    "stale-append",
-    "entry-missing",
-    "entry-differs",
-    "delete-conflict",
-    "back-up",
-    // Paxos and Multi-Paxos
-    "promise-reports",
-    "refuse-prepare",
-    "refuse-propose",
-    "adopt-highest",
-    "fill-hole",
-    "lead-ends",
-    // Primary-backup replication
-    "take-over",
-    "deposed",
-    "old-view",
-    // Two-phase commit
-    "locked",
-    "too-little",
-    "abort",
-    "presume-abort",
-];
+use crate::protocol::{multi_paxos, passive, raft};
 
 /// One thing that a node did.
 #[derive(Clone, Debug)]
@@ -53,17 +19,19 @@ pub(crate) struct Deed {
     pub(crate) answer: Vec<UiText>,
     /// Whether an injected bug acted in a way that can lead to a violation.
     pub(super) is_harmful: bool,
+    is_surprise: bool,
 }
 
 impl Deed {
     /// Whether a learner is unlikely to have expected the deed.
     pub(crate) fn is_surprise(&self) -> bool {
-        self.reason.broken.is_some() || SURPRISES.contains(&self.reason.rule.name)
+        self.is_surprise
     }
 
     /// Whether the node became leader or primary.
     pub(crate) fn becomes_leader(&self) -> bool {
-        ["majority-of-votes", "lead", "take-over"].contains(&self.reason.rule.name)
+        let rules = [&raft::rules::MAJORITY_OF_VOTES, &multi_paxos::rules::LEAD, &passive::rules::TAKE_OVER];
+        self.reason.rule.is_among(&rules)
     }
 
     /// The answer as a part of another one, with its step as evidence. It begins with the injected bug, if one acted.
@@ -96,6 +64,7 @@ impl Past<'_> {
                 question,
                 answer: action.answer(step_number),
                 is_harmful: action.is_bug && !action.is_harmless,
+                is_surprise: reason.broken.is_some() || account.is_surprise(reason.rule),
             });
         }
         deeds

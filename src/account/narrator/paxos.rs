@@ -5,9 +5,6 @@
 //! it has. Its arguments, such as `ballot`, are the values that the node recorded with the rule. `set` adds an
 //! argument, and `set_outcome`, `set_cause` and `set_consequence` replace one of its sentences with a more specific
 //! entry of the message catalog. Functions that take a [`Scene`] also look at the other nodes and at the past.
-//!
-//! `weights` ranks the rules by how much they matter to a learner, so that the explanation of a step can begin with
-//! the most important one. A rule that is not listed counts as an ordinary change.
 
 use super::Narrator;
 use crate::account::statement::Detail;
@@ -29,10 +26,12 @@ mod forgetting;
 
 #[rustfmt::skip]
 pub(super) static NARRATOR: Narrator = Narrator {
+    surprises: &[&PROMISE_REPORTS, &REFUSE_PREPARE, &REFUSE_PROPOSE, &ADOPT_HIGHEST],
     weights: &[
         (Weight::Loss, &[&DECISION_DIFFERS]),
         (Weight::Success, &[&CHOSEN, &LEARN]),
-        (Weight::Surprise, &[&REQUEST_BUSY, &REQUEST_DECIDED, &REFUSE_PREPARE, &REFUSE_PROPOSE, &ADOPT_HIGHEST]),
+        (Weight::Surprise, &[&REQUEST_BUSY, &REQUEST_DECIDED]),
+        (Weight::Change, &[&PROMISE_REPORTS]),
         (Weight::Tally, &[&PROMISES_MISSING, &ACCEPTED_MISSING, &RETRY, &NO_REFUSALS]),
         (Weight::Ignored, &[
             &NO_PROPOSER, &PROMISE_DECIDED, &STALE_PROMISE, &LATE_PROMISE, &SAME_PROMISE, &SAME_ACCEPTED,
@@ -47,10 +46,14 @@ pub(super) static NARRATOR: Narrator = Narrator {
 
 #[rustfmt::skip]
 pub(super) static MULTI_NARRATOR: Narrator = Narrator {
+    surprises: &[
+        &REFUSE_PREPARE, &multi::REFUSE_PROPOSE, &multi::ADOPT_HIGHEST, &multi::HOLE, &multi::FILL_HOLE,
+        &multi::LEAD_ENDS,
+    ],
     weights: &[
         (Weight::Loss, &[&multi::LEAD_ENDS]),
         (Weight::Success, &[&multi::LEAD, &multi::CHOSEN, &LEARN, &multi::READ]),
-        (Weight::Surprise, &[&REFUSE_PREPARE, &multi::REFUSE_PROPOSE, &multi::ADOPT_HIGHEST, &multi::HOLE]),
+        (Weight::Change, &[&multi::FILL_HOLE]),
         (Weight::Tally, &[&PROMISES_MISSING, &ACCEPTED_MISSING, &RETRY, &multi::EXECUTE]),
         (Weight::Ignored, &[&STALE_PROMISE, &DECISION_KNOWN, &STALE_REFUSAL, &multi::ALREADY_TOLD]),
     ],

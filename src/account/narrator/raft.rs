@@ -1,9 +1,6 @@
 //! Raft's steps: which rules matter most, and which ones go without saying.
 //!
 //! [`election`], [`log`] and [`reads`] choose the wordings that name the votes, entries and nodes which decided a step.
-//!
-//! `weights` ranks the rules by how much they matter to a learner, so that the explanation of a step can begin with
-//! the most important one. A rule that is not listed counts as an ordinary change.
 
 use super::Narrator;
 use crate::account::{Account, Scene, Statement, Weight};
@@ -17,6 +14,11 @@ mod reads;
 
 #[rustfmt::skip]
 pub(super) static NARRATOR: Narrator = Narrator {
+    surprises: &[
+        &STALE_VOTE, &ONE_VOTE, &UP_TO_DATE, &OUTSIDE_CANDIDATE, &LEASE_HOLDS, &LEADS_ITSELF, &HEARS_LEADER,
+        &WOULD_REFUSE, &STEP_DOWN, &QUORUM_SILENT, &STALE_APPEND, &ENTRY_MISSING, &ENTRY_DIFFERS,
+        &DELETE_CONFLICT, &BACK_UP, &COMMIT_OWN_TERM,
+    ],
     weights: &[
         (Weight::Loss, &[&DELETE_CONFLICT, &COMMITTED_DELETED, &QUORUM_SILENT, &FORCE_MEMBERS]),
         (Weight::Success, &[
@@ -24,10 +26,9 @@ pub(super) static NARRATOR: Narrator = Narrator {
             &READ_AFTER_ROUND, &READ_BY_LEASE,
         ]),
         (Weight::Surprise, &[
-            &STALE_VOTE, &ONE_VOTE, &UP_TO_DATE, &OUTSIDE_CANDIDATE, &LEASE_HOLDS, &LEADS_ITSELF, &HEARS_LEADER,
-            &WOULD_REFUSE, &NOT_LEADER, &NO_LEADER, &STALE_APPEND, &ENTRY_MISSING, &ENTRY_DIFFERS,
-            &COMMIT_OWN_TERM, &ONE_AT_A_TIME, &NO_LIST, &HANDING_OVER, &WITNESS_HAS_NO_DATA,
+            &NOT_LEADER, &NO_LEADER, &ONE_AT_A_TIME, &NO_LIST, &HANDING_OVER, &WITNESS_HAS_NO_DATA,
         ]),
+        (Weight::Change, &[&STEP_DOWN, &BACK_UP]),
         (Weight::Tally, &[&VOTE_DENIED, &VOTES_MISSING, &TOO_FEW_WOULD_VOTE, &MATCH, &SEND_THE_REST]),
         (Weight::Ignored, &[
             &TWO_RPCS, &STALE_REPLY, &STALE_REFUSAL, &NOT_CANDIDATE, &SAME_VOTE, &HEARTBEAT, &RIVAL_LEADER,

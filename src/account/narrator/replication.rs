@@ -4,9 +4,6 @@
 //! it has. Its arguments, such as `number`, are the values that the node recorded with the rule. `set` adds an
 //! argument, and `set_outcome`, `set_cause` and `set_consequence` replace one of its sentences with a more specific
 //! entry of the message catalog. Functions that take a [`Scene`] also look at the other nodes and at the past.
-//!
-//! `weights` ranks the rules by how much they matter to a learner, so that the explanation of a step can begin with
-//! the most important one. A rule that is not listed counts as an ordinary change.
 
 use super::Narrator;
 use crate::account::{Account, Scene, Statement, Weight, event, nodes_where};
@@ -18,10 +15,12 @@ use crate::protocol::passive::message::UPDATE;
 use crate::protocol::passive::rules::*;
 
 pub(super) static PASSIVE_NARRATOR: Narrator = Narrator {
+    surprises: &[&TAKE_OVER, &DEPOSED, &OLD_VIEW],
     weights: &[
         (Weight::Loss, &[&DEPOSED]),
         (Weight::Success, &[&TELL, &READ]),
         (Weight::Surprise, &[&NOT_PRIMARY]),
+        (Weight::Change, &[&TAKE_OVER]),
         (Weight::Tally, &[&WAIT]),
         (Weight::Ignored, &[&HEARTBEAT, &STATE_KNOWN, &OLD_VIEW, &OLD_REPLY, &BACKUP_HAS]),
     ],

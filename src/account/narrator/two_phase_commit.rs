@@ -4,9 +4,6 @@
 //! it has. Its arguments, such as `transaction`, are the values that the node recorded with the rule. `set` adds an
 //! argument, and `set_outcome`, `set_cause` and `set_consequence` replace one of its sentences with a more specific
 //! entry of the message catalog. Functions that take a [`Scene`] also look at the other nodes and at the past.
-//!
-//! `weights` ranks the rules by how much they matter to a learner, so that the explanation of a step can begin with
-//! the most important one. A rule that is not listed counts as an ordinary change.
 
 use super::Narrator;
 use crate::account::{Account, Scene, Weight};
@@ -18,10 +15,11 @@ use crate::protocol::two_phase_commit::message::INQUIRE;
 use crate::protocol::two_phase_commit::rules::*;
 
 pub(super) static NARRATOR: Narrator = Narrator {
+    surprises: &[&LOCKED, &TOO_LITTLE, &ABORT, &PRESUME_ABORT],
     weights: &[
         (Weight::Loss, &[&ABORT, &UNDO]),
         (Weight::Success, &[&COMMIT, &DO]),
-        (Weight::Surprise, &[&NOT_COORDINATOR, &NO_TRANSACTION, &LOCKED, &TOO_LITTLE, &PRESUME_ABORT]),
+        (Weight::Surprise, &[&NOT_COORDINATOR, &NO_TRANSACTION]),
         (Weight::Tally, &[&YES_MISSING, &DONE]),
         (Weight::Ignored, &[&ONCE]),
     ],
