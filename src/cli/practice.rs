@@ -29,7 +29,7 @@ const CLUSTERS: &str = "clusters";
 const COURSE: &str = "course";
 /// The rules that the course teaches. Raft and Paxos alternate, so that a short exam has both. Seeded exams depend on
 /// this list, so it must not change.
-const COURSE_RULES: [&str; 17] = [
+const COURSE_RULES: &[&str] = &[
     "up-to-date",
     "promises",
     "commit",

@@ -3,7 +3,7 @@
 //! A test *case* is one step of synod's own nodes, which the server must take as well. The cases are sorted into
 //! *levels*, which the learner passes one after another. The submodules say which steps belong to which level.
 
-use crate::model::Reason;
+use crate::model::{Reason, Rule};
 use crate::practice::ObservedStep;
 use crate::sim::{Simulation, Step};
 
@@ -44,8 +44,8 @@ pub(crate) fn of(protocol: &str) -> Option<&'static TestSuite> {
 
 impl ObservedStep<'_> {
     /// Whether the protocol's step followed one of these rules.
-    fn follows(&self, rules: &[&str]) -> bool {
-        self.step.reasons.iter().any(|reason| rules.contains(&reason.rule.name))
+    fn follows(&self, rules: &[&Rule]) -> bool {
+        self.step.reasons.iter().any(|reason| reason.rule.is_among(rules))
     }
 
     /// Whether practice mode could use the event for a question about this rule.

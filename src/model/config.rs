@@ -53,7 +53,7 @@ impl RunFormat {
     pub(crate) const ALL: [RunFormat; 5] =
         [RunFormat::V1, RunFormat::V2, RunFormat::V3, RunFormat::V4, RunFormat::V5];
     /// The injected bugs that also changed other rules before [`RunFormat::V4`].
-    pub(crate) const CORRECTED_BUGS: [&str; 6] = [
+    pub(crate) const CORRECTED_BUGS: &[&str] = &[
         "append-at-end",
         "confirm-unwritten",
         "lead-at-once",

@@ -200,7 +200,7 @@ impl PracticeCase {
         let explanation = self.ui_text(&format!("why-{}-{}", self.question_name(), right.name));
         if catalog.has(&explanation.key) {
             let sentence = catalog.format(&explanation);
-            let decisive = reasons.iter().find(|reason| right.rules.contains(&reason.rule.name));
+            let decisive = reasons.iter().find(|reason| reason.rule.is_among(right.rules));
             return match decisive.or(reasons.last()) {
                 Some(reason) => format!("{sentence} [{}]", source(reason.rule, catalog)),
                 None => sentence,
@@ -210,7 +210,7 @@ impl PracticeCase {
         // Otherwise, the node's own reasons explain it. If the answer names rules, only their reasons are given.
         let mut sentences = Vec::new();
         for reason in reasons {
-            if right.rules.is_empty() || right.rules.contains(&reason.rule.name) {
+            if right.rules.is_empty() || reason.rule.is_among(right.rules) {
                 let sentence = catalog.reason(self.setting().protocol, reason);
                 sentences.push(format!("{sentence} [{}]", source(reason.rule, catalog)));
             }

@@ -10,7 +10,7 @@ use crate::catalog::Setup;
 use crate::diagram::{Animation, Show};
 use crate::expr::CompiledExpr;
 use crate::history::MomentId;
-use crate::model::{Diagnostic, Event, UiText};
+use crate::model::{Diagnostic, Event, InjectedBug, UiText};
 use crate::session::Session;
 
 /// The maximum number of events in the animation of a delay.
@@ -122,16 +122,16 @@ impl ExampleRun {
     }
 
     /// Applies events while these bugs are enabled.
-    fn act_with_bugs(&mut self, bugs: &[&str], events: &[Event]) -> Option<()> {
+    fn act_with_bugs(&mut self, bugs: &[&InjectedBug], events: &[Event]) -> Option<()> {
         self.switch_bugs("break", bugs)?;
         self.act_all(events)?;
         self.switch_bugs("mend", bugs)
     }
 
     /// Runs the script command `break` or `mend` for each bug.
-    fn switch_bugs(&mut self, verb: &str, bugs: &[&str]) -> Option<()> {
+    fn switch_bugs(&mut self, verb: &str, bugs: &[&InjectedBug]) -> Option<()> {
         for bug in bugs {
-            self.session.read(&format!("{verb} {bug}"), &mut |_| {}).ok()?;
+            self.session.read(&format!("{verb} {}", bug.name), &mut |_| {}).ok()?;
         }
         Some(())
     }

@@ -21,7 +21,7 @@ use super::view::NodeView;
 use crate::diagram::Show;
 use crate::diagram::contents::Cell;
 use crate::model::config::RunFormat;
-use crate::model::{AnyEnvelope, Datum, Event, NodeId};
+use crate::model::{AnyEnvelope, Datum, Event, InjectedBug, NodeId, Rule};
 use crate::sim::cluster::InitialFields;
 use crate::sim::{Simulation, Step};
 
@@ -69,9 +69,9 @@ pub(crate) struct Setting {
     pub(crate) initial_disks: fn(&mut Rng, u8) -> Vec<(NodeId, InitialFields)>,
     /// Generates a random client request.
     pub(crate) random_request: fn(&mut Rng, &dyn Simulation) -> Option<Event>,
-    pub(crate) questions: &'static [PracticeQuestion],
+    pub(crate) questions: &'static [&'static PracticeQuestion],
     /// Rules that depend on more than the node and the message, so the learner could not know.
-    pub(crate) hidden_rules: &'static [&'static str],
+    pub(crate) hidden_rules: &'static [&'static Rule],
     /// Arguments for catalog messages, in addition to the fields of the arriving message.
     pub(crate) text_arguments: fn(&NodeView<'_>) -> Vec<(&'static str, Datum)>,
     /// The sender's log or value, as far as the message contains it.
@@ -91,7 +91,7 @@ impl Setting {
 
     /// Whether a step follows a rule that the learner could not know to apply.
     pub(crate) fn uses_hidden_rule(&self, step: &Step) -> bool {
-        step.reasons.iter().any(|reason| self.hidden_rules.contains(&reason.rule.name))
+        step.reasons.iter().any(|reason| reason.rule.is_among(self.hidden_rules))
     }
 }
 
@@ -197,9 +197,9 @@ pub(crate) enum AnswerEffect {
     /// Nothing, as if nothing had arrived.
     Nothing,
     /// The step with these injected bugs, one for each rule that the answer may violate.
-    WithBugs(&'static [&'static str]),
+    WithBugs(&'static [&'static InjectedBug]),
     /// The right step, followed by a restart in which these injected bugs lose data.
-    LosesData(&'static [&'static str]),
+    LosesData(&'static [&'static InjectedBug]),
     /// The right step, followed by a restart with the persistent state from before it.
     NotPersisted,
     /// No injected bug does this. The text with this key is shown instead of a run.
@@ -216,7 +216,7 @@ pub(crate) struct PossibleAnswer {
     /// When it is right.
     pub(crate) when: Condition,
     /// The rules of the protocol for this answer. Their sentences explain it.
-    pub(crate) rules: &'static [&'static str],
+    pub(crate) rules: &'static [&'static Rule],
     /// What happens if it is given although it is wrong.
     pub(crate) effect: AnswerEffect,
     /// Another effect, for states in which the answer is a different mistake.
@@ -247,7 +247,7 @@ impl PossibleAnswer {
     }
 
     /// Names the rules by which the protocol gives this answer.
-    const fn by_rules(self, rules: &'static [&'static str]) -> PossibleAnswer {
+    const fn by_rules(self, rules: &'static [&'static Rule]) -> PossibleAnswer {
         PossibleAnswer { rules, ..self }
     }
 
@@ -278,7 +278,7 @@ impl PossibleAnswer {
     pub(crate) fn matches_step(&self, view: &NodeView<'_>, step: &Step) -> bool {
         match self.recognizer {
             Some(recognizes) => recognizes(view, step),
-            None => step.reasons.iter().any(|reason| self.rules.contains(&reason.rule.name)),
+            None => step.reasons.iter().any(|reason| reason.rule.is_among(self.rules)),
         }
     }
 }

@@ -29,7 +29,7 @@ fn count_traps(runs: u64) -> BTreeMap<&'static str, usize> {
 }
 
 fn questions() -> impl Iterator<Item = (&'static str, &'static PracticeQuestion)> {
-    SETTINGS.iter().flat_map(|setting| setting.questions.iter().map(|question| (setting.protocol, question)))
+    SETTINGS.iter().flat_map(|setting| setting.questions.iter().map(|question| (setting.protocol, *question)))
 }
 
 #[test]
@@ -67,12 +67,12 @@ fn traps_and_answers_name_existing_rules_and_bugs() {
             }
             for answer in question.answers {
                 for rule in answer.rules {
-                    assert!(profile.rules.iter().any(|known| known.name == *rule), "{rule} is no rule");
+                    assert!(rule.is_among(profile.rules), "{} is of another protocol", rule.name);
                 }
                 let (AnswerEffect::WithBugs(bugs) | AnswerEffect::LosesData(bugs)) = answer.effect else {
                     continue;
                 };
-                assert!(bugs.iter().all(|name| profile.bug(name).is_some()), "{bugs:?}");
+                assert!(bugs.iter().all(|bug| profile.bug(bug.name).is_some()), "{bugs:?}");
             }
         }
     }

@@ -2,7 +2,7 @@
 //! traps may use nothing else.
 
 use crate::model::{
-    AnyEnvelope, Ballot, Command, Datum, Entries, Event, Log, NodeFacts, NodeId, NodeSet, majority,
+    AnyEnvelope, Ballot, Command, Datum, Entries, Event, Field, Log, NodeFacts, NodeId, NodeSet, majority,
 };
 
 /// A node just before it handles an event. A field that does not exist reads as nothing, 0, false or an empty set.
@@ -15,28 +15,28 @@ pub(crate) struct NodeView<'a> {
 }
 
 impl NodeView<'_> {
-    /// A field of the node, by its name in the facts.
-    pub(crate) fn own_field(&self, name: &str) -> Datum {
-        self.me.field(name).unwrap_or(Datum::Nothing)
+    /// A fact of the node. It is found by its name, so a condition of Paxos also works for Multi-Paxos.
+    pub(crate) fn own_field(&self, field: &Field) -> Datum {
+        self.me.field(field.name).unwrap_or(Datum::Nothing)
     }
 
-    pub(crate) fn own_number(&self, name: &str) -> u64 {
-        number(self.me.field(name))
+    pub(crate) fn own_number(&self, field: &Field) -> u64 {
+        number(self.me.field(field.name))
     }
 
-    pub(crate) fn own_nodes(&self, name: &str) -> NodeSet {
-        match self.own_field(name) {
+    pub(crate) fn own_nodes(&self, field: &Field) -> NodeSet {
+        match self.own_field(field) {
             Datum::Nodes(nodes) => nodes,
             _ => NodeSet::default(),
         }
     }
 
-    pub(crate) fn own_ballot(&self, name: &str) -> Option<Ballot> {
-        ballot(&self.own_field(name))
+    pub(crate) fn own_ballot(&self, field: &Field) -> Option<Ballot> {
+        ballot(&self.own_field(field))
     }
 
     pub(crate) fn has_role(&self, role: &'static str) -> bool {
-        self.own_field("role") == Datum::Word(role)
+        self.me.field("role") == Some(Datum::Word(role))
     }
 
     pub(crate) fn log(&self) -> Log {

@@ -12,7 +12,7 @@ use super::case::PracticeCase;
 use super::consequence::{Consequence, ExampleRun};
 use super::questions::{AnswerEffect, Setting};
 use crate::catalog::protocol;
-use crate::model::{AnyEnvelope, Event, UiText};
+use crate::model::{AnyEnvelope, Event, InjectedBug, UiText};
 use crate::search::{self, Search};
 use crate::session::Session;
 use crate::sim::Simulation;
@@ -167,9 +167,8 @@ pub(super) fn can_harm(setting: &Setting, effect: AnswerEffect) -> bool {
 }
 
 /// Whether an injected bug is known to violate a guarantee in some run.
-fn has_counterexample(setting: &Setting, bug_name: &str) -> bool {
+fn has_counterexample(setting: &Setting, bug: &InjectedBug) -> bool {
     let Ok(entry) = protocol(setting.protocol) else { return false };
-    let Some(bug) = entry.profile.bug(bug_name) else { return false };
     entry.profile.counterexamples_of(bug).next().is_some()
 }
 

@@ -6,7 +6,6 @@
 use super::{Findings, Past};
 use crate::model::rule::{RECORDED, SUSPECTED};
 use crate::model::{InjectedBug, Reason, UiText};
-use crate::protocol::{multi_paxos, passive, raft};
 
 /// One thing that a node did.
 #[derive(Clone, Debug)]
@@ -30,8 +29,7 @@ impl Deed {
 
     /// Whether the node became leader or primary.
     pub(crate) fn becomes_leader(&self) -> bool {
-        let rules = [&raft::rules::MAJORITY_OF_VOTES, &multi_paxos::rules::LEAD, &passive::rules::TAKE_OVER];
-        self.reason.rule.is_among(&rules)
+        ["majority-of-votes", "lead", "take-over"].contains(&self.reason.rule.name)
     }
 
     /// The answer as a part of another one, with its step as evidence. It begins with the injected bug, if one acted.

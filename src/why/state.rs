@@ -14,7 +14,7 @@ use crate::protocol::news;
 /// The number of slots that an answer about a whole log lists.
 const MAX_SLOTS: usize = 5;
 /// The fields that only some roles use. An answer about a whole node leaves them out if they have never had a value.
-const FIELDS_OF_ROLES: [&str; 7] = ["heard", "decision", "store", "balance", "locked", "open", "yes"];
+const FIELDS_OF_ROLES: &[&str] = &["heard", "decision", "store", "balance", "locked", "open", "yes"];
 
 impl Inquiry<'_, '_> {
     /// States the value of a location, and since which event it has had that value.

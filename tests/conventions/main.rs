@@ -7,6 +7,7 @@ mod catalog_keys;
 mod computed_keys;
 mod import_cycles;
 mod messages;
+mod names;
 mod screen_tests;
 mod source;
 mod views;

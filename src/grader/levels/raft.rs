@@ -8,26 +8,26 @@
 use super::{Level, TestSuite};
 use crate::conformance::spec::Breach;
 use crate::conformance::spec::requirements::{COMMIT, MAJORITY};
-use crate::model::{Datum, Event, NodeFacts, NodeId, Reason, Timer};
+use crate::model::{Datum, Event, NodeFacts, NodeId, Reason, Rule, Timer};
 use crate::practice::ObservedStep;
-use crate::protocol::raft::{ELECTION, HEARTBEAT, Raft, Role};
+use crate::protocol::raft::{ELECTION, HEARTBEAT, Raft, Role, rules};
 use crate::sim::{Simulation, Step};
 
 /// The rules for entries at an index that the follower already has.
-const CONFLICT_RULES: &[&str] = &["delete-conflict", "already-there"];
+const CONFLICT_RULES: &[&Rule] = &[&rules::DELETE_CONFLICT, &rules::ALREADY_THERE];
 /// The rules by which a leader decides whether to commit.
-const COMMIT_RULES: &[&str] = &["commit-by-majority", "commit-own-term"];
+const COMMIT_RULES: &[&Rule] = &[&rules::COMMIT_BY_MAJORITY, &rules::COMMIT_OWN_TERM];
 /// The rules for messages that arrive late or twice.
-const LATE_RULES: &[&str] = &[
-    "stale-vote",
-    "stale-append",
-    "stale-reply",
-    "not-candidate",
-    "same-vote",
-    "not-leading",
-    "match-known",
-    "vote-again",
-    "already-there",
+const LATE_RULES: &[&Rule] = &[
+    &rules::STALE_VOTE,
+    &rules::STALE_APPEND,
+    &rules::STALE_REPLY,
+    &rules::NOT_CANDIDATE,
+    &rules::SAME_VOTE,
+    &rules::NOT_LEADING,
+    &rules::MATCH_KNOWN,
+    &rules::VOTE_AGAIN,
+    &rules::ALREADY_THERE,
 ];
 
 pub(super) static SUITE: TestSuite = TestSuite {
@@ -111,7 +111,7 @@ fn after_timeout(sim: &mut dyn Simulation, node: NodeId, timer: &'static Timer) 
 
 /// Whether the event tests a follower's commitIndex.
 fn tests_follower_commit(case: &ObservedStep<'_>) -> bool {
-    case.follows(&["follow-commit"]) || case.practices("commit")
+    case.follows(&[&rules::FOLLOW_COMMIT]) || case.practices("commit")
 }
 
 /// Whether the candidate's log is shorter or older, so that a wrong comparison can be noticed.

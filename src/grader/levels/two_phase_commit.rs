@@ -7,6 +7,7 @@
 use super::{Level, TestSuite};
 use crate::model::NodeId;
 use crate::practice::ObservedStep;
+use crate::protocol::two_phase_commit::fields;
 
 pub(super) static SUITE: TestSuite = TestSuite {
     protocol: "two-phase-commit",
@@ -39,6 +40,6 @@ fn is_inquiry(case: &ObservedStep<'_>) -> bool {
 /// correct one to abort depends on how long each has waited.
 fn is_vote_timeout(case: &ObservedStep<'_>) -> bool {
     let coordinator = case.before.node(NodeId::FIRST);
-    let open_transactions = coordinator.field("open").map_or(0, |open| open.length());
+    let open_transactions = coordinator.field(fields::OPEN.name).map_or(0, |open| open.length());
     case.about == "patience" && open_transactions == 1
 }

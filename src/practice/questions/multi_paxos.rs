@@ -4,7 +4,7 @@
 //! The learner plays one node, whose knowledge is the `view`. A question is asked `about` one kind of event, `when`
 //! its condition holds. The quoted names select its texts in the catalog, and a comment quotes the text of each answer.
 //!
-//! - An answer is `right_if` its condition holds, and the protocol then acts `by_rules` of these names. If the
+//! - An answer is `right_if` its condition holds, and the protocol then acts `by_rules` that are listed. If the
 //!   learner gives it wrongly, the node acts out the effect in `if_wrong`, such as a step with injected bugs.
 //!   `if_wrong_when` replaces that effect in some states.
 //! - A *trap* is a situation that invites a common mistake. `Trap::new("all-slots", "reports-every-slot",
@@ -20,6 +20,8 @@ use super::{
 };
 use crate::model::{Datum, Event};
 use crate::practice::rng::{Rng, leader, random_amount, random_node};
+use crate::protocol::multi_paxos::{fields, rules};
+use crate::protocol::paxos::rules as paxos_rules;
 use crate::sim::Simulation;
 
 mod slots;
@@ -37,11 +39,11 @@ pub(super) static SETTING: Setting = Setting {
     options: &[NO_OPTION],
     initial_disks: |_, _| Vec::new(),
     random_request,
-    questions: &[PREPARE, PROPOSE, REQUEST, DECIDE, TAKEOVER],
+    questions: &[&PREPARE, &PROPOSE, &REQUEST, &DECIDE, &TAKEOVER],
     text_arguments: table::text_arguments,
     sender_log: |_, _| Vec::new(),
     fill_givens: table::fill_givens,
-    hidden_rules: &["request-known"],
+    hidden_rules: &[&rules::REQUEST_KNOWN],
     harm: "'agreement' in violated or 'same_order' in violated",
     immediate_harm: None,
 };
@@ -56,7 +58,7 @@ fn random_request(rng: &mut Rng, sim: &dyn Simulation) -> Option<Event> {
 }
 
 /// What an acceptor reports in its promise.
-const PREPARE: PracticeQuestion = PracticeQuestion {
+static PREPARE: PracticeQuestion = PracticeQuestion {
     name: "prepare",
     about: "prepare",
     when: |view| !own_proposals(view).is_empty(),
@@ -65,10 +67,12 @@ const PREPARE: PracticeQuestion = PracticeQuestion {
     answers: &[
         // "Promise. I report the accepted value of every slot."
         PossibleAnswer::right_if("all", is_above_promise)
-            .by_rules(&["promise"])
+            .by_rules(&[&rules::PROMISE])
             .if_wrong(Described("practice.described.broken-promise")),
         // "Reject. I have promised a higher ballot."
-        PossibleAnswer::right_if("higher", is_below_promise).by_rules(&["refuse-prepare"]).if_wrong(Nothing),
+        PossibleAnswer::right_if("higher", is_below_promise)
+            .by_rules(&[&paxos_rules::REFUSE_PREPARE])
+            .if_wrong(Nothing),
         // "Promise. Values are reported only for slots that Prepare names."
         PossibleAnswer::never_right("last").if_wrong(Described("practice.described.unreported")),
     ],
@@ -76,7 +80,7 @@ const PREPARE: PracticeQuestion = PracticeQuestion {
 };
 
 /// Whether an acceptor accepts a proposal for a slot that is new to it.
-const PROPOSE: PracticeQuestion = PracticeQuestion {
+static PROPOSE: PracticeQuestion = PracticeQuestion {
     name: "propose",
     about: "propose",
     when: |view| !has_accepted(view, slot(view)) && !is_decided(view, slot(view)),
@@ -85,10 +89,12 @@ const PROPOSE: PracticeQuestion = PracticeQuestion {
     answers: &[
         // "I accept the value in this slot."
         PossibleAnswer::right_if("yes", |view| !is_below_promise(view))
-            .by_rules(&["accept"])
+            .by_rules(&[&rules::ACCEPT])
             .if_wrong(Described("practice.described.broken-promise")),
         // "Reject. I have promised a higher ballot."
-        PossibleAnswer::right_if("higher", is_below_promise).by_rules(&["refuse-propose"]).if_wrong(Nothing),
+        PossibleAnswer::right_if("higher", is_below_promise)
+            .by_rules(&[&rules::REFUSE_PROPOSE])
+            .if_wrong(Nothing),
         // "Reject. Every slot needs a Prepare of its own."
         PossibleAnswer::never_right("unprepared").if_wrong(Nothing),
         // "Reject. An acceptor must fill its slots in order."
@@ -101,7 +107,7 @@ const PROPOSE: PracticeQuestion = PracticeQuestion {
 };
 
 /// Whether a node needs phase 1 for a client's request.
-const REQUEST: PracticeQuestion = PracticeQuestion {
+static REQUEST: PracticeQuestion = PracticeQuestion {
     name: "request",
     about: "request",
     // A proposer that has promised a higher ballot itself might as well give up.
@@ -115,15 +121,15 @@ const REQUEST: PracticeQuestion = PracticeQuestion {
     answers: &[
         // "I send Propose for the next free slot at once."
         PossibleAnswer::right_if("propose", leads)
-            .by_rules(&["free-choice"])
+            .by_rules(&[&paxos_rules::FREE_CHOICE])
             .if_wrong(Described("practice.described.no-phase-1")),
         // "I start phase 1 with a new ballot."
         PossibleAnswer::right_if("prepare", |view| !has_proposer(view))
-            .by_rules(&["new-ballot"])
+            .by_rules(&[&paxos_rules::NEW_BALLOT])
             .if_wrong(UNSIMULATED)
             .if_wrong_when(leads, Described("practice.described.extra-round")),
         // "I keep the request until my current phase 1 completes."
-        PossibleAnswer::right_if("wait", is_preparing).by_rules(&["request-waits"]).if_wrong(Nothing),
+        PossibleAnswer::right_if("wait", is_preparing).by_rules(&[&rules::REQUEST_WAITS]).if_wrong(Nothing),
     ],
     traps: &[
         Trap::new("stable-leader", "skips-phase-1", leads),
@@ -132,7 +138,7 @@ const REQUEST: PracticeQuestion = PracticeQuestion {
 };
 
 /// How many commands a node applies when it learns a decision.
-const DECIDE: PracticeQuestion = PracticeQuestion {
+static DECIDE: PracticeQuestion = PracticeQuestion {
     name: "decide",
     about: "decide",
     when: |view| !is_decided(view, slot(view)),
@@ -141,15 +147,15 @@ const DECIDE: PracticeQuestion = PracticeQuestion {
     answers: &[
         // "Only this slot."
         PossibleAnswer::right_if("one", is_only_next)
-            .by_rules(&["execute"])
+            .by_rules(&[&rules::EXECUTE])
             .if_wrong(UNSIMULATED)
             .if_wrong_when(|view| !is_next(view), Described("practice.described.out-of-order")),
         // "This slot, then at least one later slot."
         PossibleAnswer::right_if("more", closes_gap)
-            .by_rules(&["execute"])
+            .by_rules(&[&rules::EXECUTE])
             .if_wrong(Described("practice.described.out-of-order")),
         // "None. I do not know the decision for an earlier slot."
-        PossibleAnswer::right_if("none", |view| !is_next(view)).by_rules(&["hole"]).if_wrong(Nothing),
+        PossibleAnswer::right_if("none", |view| !is_next(view)).by_rules(&[&rules::HOLE]).if_wrong(Nothing),
     ],
     traps: &[
         Trap::new("slot-order", "next-slot", is_only_next),
@@ -159,7 +165,7 @@ const DECIDE: PracticeQuestion = PracticeQuestion {
 };
 
 /// What a new leader proposes in a slot that it does not know to be decided.
-const TAKEOVER: PracticeQuestion = PracticeQuestion {
+static TAKEOVER: PracticeQuestion = PracticeQuestion {
     name: "takeover",
     about: "promise",
     when: |view| is_current_ballot(view) && completes_phase_1(view) && open_slot(view).is_some(),
@@ -170,18 +176,18 @@ const TAKEOVER: PracticeQuestion = PracticeQuestion {
         PossibleAnswer::right_if("mine", |view| {
             open_slot(view).is_some_and(|open| open.own_ballot > open.reported_ballot)
         })
-        .by_rules(&["adopt-highest"])
+        .by_rules(&[&rules::ADOPT_HIGHEST])
         .if_wrong(UNSIMULATED),
         // "The value the sender accepted there. It has the highest ballot."
         PossibleAnswer::right_if("theirs", |view| {
             open_slot(view).is_some_and(|open| open.reported_ballot > open.own_ballot)
         })
-        .by_rules(&["adopt-highest"])
+        .by_rules(&[&rules::ADOPT_HIGHEST])
         .if_wrong(UNSIMULATED),
         // "A value of my choice, such as a no-op."
         PossibleAnswer::right_if("free", |view| open_slot(view).is_some_and(OpenSlot::is_gap))
-            .by_rules(&["fill-hole"])
-            .if_wrong(WithBugs(&["own-value"])),
+            .by_rules(&[&rules::FILL_HOLE])
+            .if_wrong(WithBugs(&[&paxos_rules::OWN_VALUE])),
         // "Nothing. A new leader uses only new slots."
         PossibleAnswer::never_right("skip").if_wrong(Described("practice.described.open-slot")),
     ],
@@ -195,7 +201,7 @@ const TAKEOVER: PracticeQuestion = PracticeQuestion {
 const SERVED: Objective = Objective {
     reached: |sim, _, _| {
         let up = sim.config().all().map(|node| sim.node(node)).filter(|node| node.up);
-        let last_applied: Vec<Option<Datum>> = up.map(|node| node.field("last_applied")).collect();
+        let last_applied: Vec<Option<Datum>> = up.map(|node| node.field(fields::APPLIED.name)).collect();
         is_last_request_answered(sim) && last_applied.windows(2).all(|pair| pair[0] == pair[1])
     },
     text_key: "practice.slower.applied",

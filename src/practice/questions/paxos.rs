@@ -4,7 +4,7 @@
 //! The learner plays one node, whose knowledge is the `view`. A question is asked `about` one kind of event, `when`
 //! its condition holds. The quoted names select its texts in the catalog, and a comment quotes the text of each answer.
 //!
-//! - An answer is `right_if` its condition holds, and the protocol then acts `by_rules` of these names. If the
+//! - An answer is `right_if` its condition holds, and the protocol then acts `by_rules` that are listed. If the
 //!   learner gives it wrongly, the node acts out the effect in `if_wrong`, such as a step with injected bugs.
 //!   `if_wrong_when` replaces that effect in some states.
 //! - A *trap* is a situation that invites a common mistake. `Trap::new("promises", "promised-another",
@@ -18,6 +18,7 @@ use super::{
 };
 use crate::model::{Datum, Event, NodeId};
 use crate::practice::rng::{Rng, random_node};
+use crate::protocol::paxos::{fields, rules};
 use crate::sim::Simulation;
 use crate::sim::cluster::InitialFields;
 use table::{fill_givens, sender_log, text_arguments};
@@ -38,7 +39,7 @@ pub(super) static SETTING: Setting = Setting {
     options: &[NO_OPTION],
     initial_disks,
     random_request,
-    questions: &[PREPARE, PROMISED, PROPOSE, ACCEPTED],
+    questions: &[&PREPARE, &PROMISED, &PROPOSE, &ACCEPTED],
     text_arguments,
     sender_log,
     fill_givens,
@@ -48,7 +49,7 @@ pub(super) static SETTING: Setting = Setting {
 };
 
 /// How an acceptor answers a Prepare (phase 1b).
-const PREPARE: PracticeQuestion = PracticeQuestion {
+static PREPARE: PracticeQuestion = PracticeQuestion {
     name: "prepare",
     about: "prepare",
     when: always,
@@ -57,20 +58,20 @@ const PREPARE: PracticeQuestion = PracticeQuestion {
     answers: &[
         // "Promise. I have not accepted a value."
         PossibleAnswer::right_if("free", |view| is_above_promise(view) && !has_accepted(view))
-            .by_rules(&["promise"])
-            .if_wrong(WithBugs(&["no-ballots", "report-nothing"])),
+            .by_rules(&[&rules::PROMISE])
+            .if_wrong(WithBugs(&[&rules::NO_BALLOTS, &rules::REPORT_NOTHING])),
         // "Promise. I report the value I have accepted."
         PossibleAnswer::right_if("report", |view| is_above_promise(view) && has_accepted(view))
-            .by_rules(&["promise-reports"])
-            .if_wrong(WithBugs(&["no-ballots"]))
+            .by_rules(&[&rules::PROMISE_REPORTS])
+            .if_wrong(WithBugs(&[&rules::NO_BALLOTS]))
             .if_wrong_when(|view| !has_accepted(view), UNSIMULATED),
         // "Reject. I have promised a higher ballot."
         PossibleAnswer::right_if("higher", is_below_promise)
-            .by_rules(&["refuse-prepare"])
-            .if_wrong(WithBugs(&["refuse-numbers"])),
+            .by_rules(&[&rules::REFUSE_PREPARE])
+            .if_wrong(WithBugs(&[&rules::REFUSE_NUMBERS])),
         // An acceptor that has accepted a value must still promise.
         // "Reject. An acceptor makes no promises after it has accepted a value."
-        PossibleAnswer::never_right("accepted").if_wrong(WithBugs(&["refuse-numbers"])),
+        PossibleAnswer::never_right("accepted").if_wrong(WithBugs(&[&rules::REFUSE_NUMBERS])),
     ],
     traps: &[
         Trap::new("promises", "first-question", |view| !has_promised(view)),
@@ -81,7 +82,7 @@ const PREPARE: PracticeQuestion = PracticeQuestion {
 };
 
 /// Whether an acceptor accepts a proposal (phase 2b).
-const PROPOSE: PracticeQuestion = PracticeQuestion {
+static PROPOSE: PracticeQuestion = PracticeQuestion {
     name: "propose",
     about: "propose",
     when: always,
@@ -90,17 +91,17 @@ const PROPOSE: PracticeQuestion = PracticeQuestion {
     answers: &[
         // "I accept the value."
         PossibleAnswer::right_if("yes", |view| !is_below_promise(view))
-            .by_rules(&["accept", "accept-raises-promise", "accept-again"])
-            .if_wrong(WithBugs(&["no-ballots"])),
+            .by_rules(&[&rules::ACCEPT, &rules::ACCEPT_RAISES, &rules::ACCEPT_AGAIN])
+            .if_wrong(WithBugs(&[&rules::NO_BALLOTS])),
         // "Reject. I have promised a higher ballot."
         PossibleAnswer::right_if("higher", is_below_promise)
-            .by_rules(&["refuse-propose"])
-            .if_wrong(WithBugs(&["refuse-numbers"])),
+            .by_rules(&[&rules::REFUSE_PROPOSE])
+            .if_wrong(WithBugs(&[&rules::REFUSE_NUMBERS])),
         // The next two answers state rules that Paxos does not have.
         // "Reject. An acceptor never replaces an accepted value."
-        PossibleAnswer::never_right("another").if_wrong(WithBugs(&["refuse-numbers"])),
+        PossibleAnswer::never_right("another").if_wrong(WithBugs(&[&rules::REFUSE_NUMBERS])),
         // "Reject. An acceptor accepts only a ballot that it has promised."
-        PossibleAnswer::never_right("unasked").if_wrong(WithBugs(&["refuse-numbers"])),
+        PossibleAnswer::never_right("unasked").if_wrong(WithBugs(&[&rules::REFUSE_NUMBERS])),
     ],
     traps: &[
         Trap::new("accepts", "promised-since", is_below_promise),
@@ -110,11 +111,11 @@ const PROPOSE: PracticeQuestion = PracticeQuestion {
 };
 
 /// The effect of proposing a reported value that is not the highest, or of proposing it too early.
-const ADOPTS_WRONGLY: AnswerEffect = WithBugs(&["adopt-lowest", "quorum-half"]);
+static ADOPTS_WRONGLY: AnswerEffect = WithBugs(&[&rules::ADOPT_LOWEST, &rules::QUORUM_HALF]);
 
 /// What a proposer may propose. Only asked if it has seen no promise except its own, so that the learner knows all
 /// reported values.
-const PROMISED: PracticeQuestion = PracticeQuestion {
+static PROMISED: PracticeQuestion = PracticeQuestion {
     name: "promised",
     about: "promise",
     when: |view| view.node_count == 3 && knows_all_reports(view),
@@ -123,26 +124,31 @@ const PROMISED: PracticeQuestion = PracticeQuestion {
     answers: &[
         // "My own value. No promise reports an accepted value."
         PossibleAnswer::right_if("wish", has_free_choice)
-            .by_rules(&["free-choice"])
-            .if_wrong(WithBugs(&["own-value", "quorum-half"]))
+            .by_rules(&[&rules::FREE_CHOICE])
+            .if_wrong(WithBugs(&[&rules::OWN_VALUE, &rules::QUORUM_HALF]))
             .if_wrong_when(|view| !is_current_ballot(view), UNSIMULATED),
         // "The value the sender accepted. It has the highest ballot."
         PossibleAnswer::right_if("theirs", adopts_sender_value)
-            .by_rules(&["adopt-highest"])
+            .by_rules(&[&rules::ADOPT_HIGHEST])
             .if_wrong(ADOPTS_WRONGLY)
             .if_wrong_when(|view| !is_current_ballot(view) || !sender_has_accepted(view), UNSIMULATED),
         // "The value I accepted. It has the highest ballot."
         PossibleAnswer::right_if("mine", adopts_own_value)
-            .by_rules(&["adopt-highest"])
+            .by_rules(&[&rules::ADOPT_HIGHEST])
             // A bug that is injected for this step sees only the sender's report, so none can pick the node's own.
             .if_wrong(UNSIMULATED),
         // "Nothing yet. I count this Promise, but I need more."
         PossibleAnswer::right_if("few", surely_lacks_promises)
-            .by_rules(&["promises-missing"])
+            .by_rules(&[&rules::PROMISES_MISSING])
             .if_wrong(Nothing),
         // "Nothing. I am not collecting promises for this ballot."
         PossibleAnswer::right_if("late", |view| !is_current_ballot(view))
-            .by_rules(&["stale-promise", "late-promise", "no-proposer", "promise-decided"])
+            .by_rules(&[
+                &rules::STALE_PROMISE,
+                &rules::LATE_PROMISE,
+                &rules::NO_PROPOSER,
+                &rules::PROMISE_DECIDED,
+            ])
             .if_wrong(Nothing),
     ],
     traps: &[
@@ -155,7 +161,7 @@ const PROMISED: PracticeQuestion = PracticeQuestion {
 };
 
 /// Whether a node, in its Paxos role as a learner, knows that a value is chosen.
-const ACCEPTED: PracticeQuestion = PracticeQuestion {
+static ACCEPTED: PracticeQuestion = PracticeQuestion {
     name: "accepted",
     about: "accepted",
     when: |view| view.node_count == 5,
@@ -168,14 +174,14 @@ const ACCEPTED: PracticeQuestion = PracticeQuestion {
     answers: &[
         // "I decide the value now. I know that a majority accepted this ballot."
         PossibleAnswer::right_if("yes", learns_decision)
-            .by_rules(&["chosen"])
-            .if_wrong(WithBugs(&["quorum-half", "count-values"])),
+            .by_rules(&[&rules::CHOSEN])
+            .if_wrong(WithBugs(&[&rules::QUORUM_HALF, &rules::COUNT_VALUES])),
         // "I wait. I do not know that a majority accepted this ballot."
         PossibleAnswer::right_if("few", lacks_acceptances)
-            .by_rules(&["accepted-missing", "same-accepted"])
+            .by_rules(&[&rules::ACCEPTED_MISSING, &rules::SAME_ACCEPTED])
             .if_wrong(Nothing),
         // "Nothing. I have already decided."
-        PossibleAnswer::right_if("known", has_decided).by_rules(&["accepted-known"]).if_wrong(Nothing),
+        PossibleAnswer::right_if("known", has_decided).by_rules(&[&rules::ACCEPTED_KNOWN]).if_wrong(Nothing),
     ],
     traps: &[
         Trap::new("counts", "enough-have-accepted", has_bare_majority),
@@ -187,7 +193,7 @@ const ACCEPTED: PracticeQuestion = PracticeQuestion {
 /// A node knows the chosen value.
 const CHOSEN: Objective = Objective {
     reached: |sim, _, _| {
-        let mut decisions = sim.config().all().filter_map(|node| sim.node(node).field("decided"));
+        let mut decisions = sim.config().all().filter_map(|node| sim.node(node).field(fields::DECIDED.name));
         decisions.any(|value| value != Datum::Nothing)
     },
     text_key: "practice.slower.chosen",
@@ -196,7 +202,7 @@ const CHOSEN: Objective = Objective {
 /// A request to a random node, unless that node is already proposing.
 fn random_request(rng: &mut Rng, sim: &dyn Simulation) -> Option<Event> {
     let node = random_node(rng, sim)?;
-    if sim.node(node).field("proposer") != Some(Datum::Nothing) {
+    if sim.node(node).field(fields::PROPOSER.name) != Some(Datum::Nothing) {
         return None;
     }
     let value = VALUES[rng.below(VALUES.len())];

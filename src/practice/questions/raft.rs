@@ -7,6 +7,7 @@
 use super::{NO_OPTION, Setting};
 use crate::model::Event;
 use crate::practice::rng::{Rng, leader, random_amount};
+use crate::protocol::raft::rules;
 use crate::sim::Simulation;
 use elections::{PERSIST, VOTE, VOTE_REPLY, YIELD};
 use replication::{APPEND, APPEND_REJECTED, APPEND_SUCCESS, FOLLOWER_COMMIT};
@@ -30,12 +31,21 @@ pub(super) static SETTING: Setting = Setting {
     options: &[NO_OPTION, "batch=1"],
     initial_disks: super::disks::random_disks,
     random_request: random_deposit,
-    questions: &[VOTE, PERSIST, VOTE_REPLY, YIELD, APPEND, FOLLOWER_COMMIT, APPEND_SUCCESS, APPEND_REJECTED],
+    questions: &[
+        &VOTE,
+        &PERSIST,
+        &VOTE_REPLY,
+        &YIELD,
+        &APPEND,
+        &FOLLOWER_COMMIT,
+        &APPEND_SUCCESS,
+        &APPEND_REJECTED,
+    ],
     text_arguments,
     sender_log,
     fill_givens,
     // The learner cannot tell from the node's state and the message that this rule applies.
-    hidden_rules: &["stale-refusal"],
+    hidden_rules: &[&rules::STALE_REFUSAL],
     harm: HARM,
     immediate_harm: None,
 };

@@ -3,7 +3,7 @@
 //! The learner plays one node, whose knowledge is the `view`. A question is asked `about` one kind of event, `when`
 //! its condition holds. The quoted names select its texts in the catalog, and a comment quotes the text of each answer.
 //!
-//! - An answer is `right_if` its condition holds, and the protocol then acts `by_rules` of these names. If the
+//! - An answer is `right_if` its condition holds, and the protocol then acts `by_rules` that are listed. If the
 //!   learner gives it wrongly, the node acts out the effect in `if_wrong`, such as a step with injected bugs.
 //!   `if_wrong_when` replaces that effect in some states.
 //! - A *trap* is a situation that invites a common mistake. `Trap::new("reads", "still-leads",
@@ -21,6 +21,7 @@ use crate::model::text::join;
 use crate::model::{Datum, Entry, Event, NodeFacts, NodeId, NodeSet};
 use crate::practice::rng::{Rng, leader};
 use crate::practice::view::NodeView;
+use crate::protocol::raft::{fields, rules};
 use crate::sim::Simulation;
 
 /// Three nodes whose clients read with ReadIndex.
@@ -31,7 +32,7 @@ pub(super) static READS: Setting = Setting {
     options: &[NO_OPTION],
     initial_disks: |_, _| Vec::new(),
     random_request: random_read_or_deposit,
-    questions: &[READ],
+    questions: &[&READ],
     text_arguments: raft::text_arguments,
     sender_log: raft::sender_log,
     fill_givens: raft::fill_givens,
@@ -48,7 +49,7 @@ pub(super) static MEMBERS: Setting = Setting {
     options: &["members=3"],
     initial_disks: |_, _| Vec::new(),
     random_request: random_change_or_deposit,
-    questions: &[CHANGE_MEMBERS],
+    questions: &[&CHANGE_MEMBERS],
     text_arguments: raft::text_arguments,
     sender_log: raft::sender_log,
     fill_givens: raft::fill_givens,
@@ -58,7 +59,7 @@ pub(super) static MEMBERS: Setting = Setting {
 };
 
 /// What a node does with a client's read (§8).
-const READ: PracticeQuestion = PracticeQuestion {
+static READ: PracticeQuestion = PracticeQuestion {
     name: "read",
     about: "read",
     when: always,
@@ -66,15 +67,17 @@ const READ: PracticeQuestion = PracticeQuestion {
     objective: ACKNOWLEDGED,
     answers: &[
         // "I record my commitIndex now, then confirm my leadership with a majority."
-        PossibleAnswer::right_if("ask", is_established_leader).by_rules(&["read-asks"]).if_wrong(UNSIMULATED),
+        PossibleAnswer::right_if("ask", is_established_leader)
+            .by_rules(&[&rules::READ_ASKS])
+            .if_wrong(UNSIMULATED),
         // "I first wait until an entry from my term is committed."
-        PossibleAnswer::right_if("wait", is_new_leader).by_rules(&["read-waits"]).if_wrong(UNSIMULATED),
+        PossibleAnswer::right_if("wait", is_new_leader).by_rules(&[&rules::READ_WAITS]).if_wrong(UNSIMULATED),
         // "I reject the read. I am not the leader."
         PossibleAnswer::right_if("name", |view| !view.has_role("leader"))
-            .by_rules(&["not-leader", "no-leader"])
+            .by_rules(&[&rules::NOT_LEADER, &rules::NO_LEADER])
             .if_wrong(Nothing),
         // "I reply at once with the balance from my local state."
-        PossibleAnswer::never_right("answer").if_wrong(WithBugs(&["leader-local-read"])),
+        PossibleAnswer::never_right("answer").if_wrong(WithBugs(&[&rules::LEADER_LOCAL_READ])),
     ],
     traps: &[
         Trap::new("reads", "still-leads", is_established_leader),
@@ -84,7 +87,7 @@ const READ: PracticeQuestion = PracticeQuestion {
 };
 
 /// Whether a leader starts a membership change.
-const CHANGE_MEMBERS: PracticeQuestion = PracticeQuestion {
+static CHANGE_MEMBERS: PracticeQuestion = PracticeQuestion {
     name: "members",
     about: "request",
     // An older uncommitted change also delays the new one, and no injected bug exists for that rule.
@@ -94,15 +97,15 @@ const CHANGE_MEMBERS: PracticeQuestion = PracticeQuestion {
     answers: &[
         // "I append the new configuration and use it immediately."
         PossibleAnswer::right_if("write", |view| has_own_commit(view) && changed_members(view) <= 1)
-            .by_rules(&["change-members"])
-            .if_wrong(WithBugs(&["direct-reconfig", "reconfig-no-barrier"])),
+            .by_rules(&[&rules::CHANGE_MEMBERS])
+            .if_wrong(WithBugs(&[&rules::DIRECT_RECONFIG, &rules::RECONFIG_NO_BARRIER])),
         // "I reject it. Only one node may change at a time."
         PossibleAnswer::right_if("one", |view| changed_members(view) > 1)
-            .by_rules(&["one-at-a-time"])
+            .by_rules(&[&rules::ONE_AT_A_TIME])
             .if_wrong(Nothing),
         // "I wait until an entry from my term is committed."
         PossibleAnswer::right_if("wait", |view| !has_own_commit(view))
-            .by_rules(&["change-waits"])
+            .by_rules(&[&rules::CHANGE_WAITS])
             .if_wrong(Nothing),
         // A change needs a majority in any case, so no node has to be asked before.
         // "I first ask every node in the new configuration."
@@ -167,11 +170,11 @@ fn is_new_leader(view: &NodeView<'_>) -> bool {
 
 /// Whether an entry of the leader's own term is committed.
 fn has_own_commit(view: &NodeView<'_>) -> bool {
-    view.log().term_at(view.own_number("commit_index")) == Some(view.own_number("current_term"))
+    view.log().term_at(view.own_number(&fields::COMMIT)) == Some(view.own_number(&fields::TERM))
 }
 
 fn members(node: &NodeFacts) -> NodeSet {
-    let Some(Datum::Nodes(members)) = node.field("members") else { return NodeSet::default() };
+    let Some(Datum::Nodes(members)) = node.field(fields::MEMBERS.name) else { return NodeSet::default() };
     members
 }
 
@@ -195,7 +198,7 @@ fn asks_for_change(view: &NodeView<'_>) -> bool {
 }
 
 fn has_uncommitted_change(view: &NodeView<'_>) -> bool {
-    view.log().last(is_config_entry) > view.own_number("commit_index")
+    view.log().last(is_config_entry) > view.own_number(&fields::COMMIT)
 }
 
 fn is_config_entry(entry: &Entry) -> bool {

@@ -4,7 +4,7 @@
 //! The learner plays one node, whose knowledge is the `view`. A question is asked `about` one kind of event, `when`
 //! its condition holds. The quoted names select its texts in the catalog, and a comment quotes the text of each answer.
 //!
-//! - An answer is `right_if` its condition holds, and the protocol then acts `by_rules` of these names. If the
+//! - An answer is `right_if` its condition holds, and the protocol then acts `by_rules` that are listed. If the
 //!   learner gives it wrongly, the node acts out the effect in `if_wrong`, such as a step with injected bugs.
 //!   `if_wrong_when` replaces that effect in some states.
 //! - A *trap* is a situation that invites a common mistake. `Trap::new("prepared", "can-do-it", can_vote_yes)` gives
@@ -21,6 +21,7 @@ use crate::model::{Datum, Event, NodeId, NodeSet, UiText, labels};
 use crate::practice::givens::{Givens, round_in_phase};
 use crate::practice::rng::Rng;
 use crate::practice::view::NodeView;
+use crate::protocol::two_phase_commit::{fields, rules};
 use crate::sim::Simulation;
 
 const PHASES: [&str; 4] = ["tracker.prepare", "tracker.vote", "tracker.outcome", "tracker.done"];
@@ -29,7 +30,8 @@ const PHASES: [&str; 4] = ["tracker.prepare", "tracker.vote", "tracker.outcome",
 pub(super) static SETTING: Setting = VOTING;
 
 /// The same cluster, for the questions about phase 2 at a participant.
-pub(super) static OUTCOMES: Setting = Setting { rules: &["outcome"], questions: &[COMMIT, ABORT], ..VOTING };
+pub(super) static OUTCOMES: Setting =
+    Setting { rules: &["outcome"], questions: &[&COMMIT, &ABORT], ..VOTING };
 
 /// A constant, so that both settings above can be built from it.
 const VOTING: Setting = Setting {
@@ -39,7 +41,7 @@ const VOTING: Setting = Setting {
     options: &[NO_OPTION],
     initial_disks: |_, _| Vec::new(),
     random_request: random_transfer,
-    questions: &[PREPARE, YES, DOUBT],
+    questions: &[&PREPARE, &YES, &DOUBT],
     text_arguments,
     sender_log: |_, _| Vec::new(),
     fill_givens,
@@ -52,7 +54,7 @@ const VOTING: Setting = Setting {
 const NEEDLESS_ABORT: AnswerEffect = Described("practice.described.needless-abort");
 
 /// How a participant votes.
-const PREPARE: PracticeQuestion = PracticeQuestion {
+static PREPARE: PracticeQuestion = PracticeQuestion {
     name: "prepare",
     about: "prepare",
     when: always,
@@ -61,21 +63,21 @@ const PREPARE: PracticeQuestion = PracticeQuestion {
     answers: &[
         // "Yes. I lock my account now and wait for the decision."
         PossibleAnswer::right_if("yes", can_vote_yes)
-            .by_rules(&["yes"])
-            .if_wrong(WithBugs(&["yes-always"]))
+            .by_rules(&[&rules::YES])
+            .if_wrong(WithBugs(&[&rules::YES_ALWAYS]))
             .if_wrong_when(has_record, UNSIMULATED),
         // "No. My balance is too low."
         PossibleAnswer::right_if("little", would_overdraw)
-            .by_rules(&["too-little"])
+            .by_rules(&[&rules::TOO_LITTLE])
             .if_wrong(UNSIMULATED)
             .if_wrong_when(can_vote_yes, NEEDLESS_ABORT),
         // "No. Another transaction has locked my account."
         PossibleAnswer::right_if("locked", |view| is_locked(view) && !is_in_doubt(view))
-            .by_rules(&["locked"])
+            .by_rules(&[&rules::LOCKED])
             .if_wrong(UNSIMULATED)
             .if_wrong_when(can_vote_yes, NEEDLESS_ABORT),
         // "The same as before. This is a repeated request."
-        PossibleAnswer::right_if("again", has_record).by_rules(&["once"]).if_wrong(Nothing),
+        PossibleAnswer::right_if("again", has_record).by_rules(&[&rules::ONCE]).if_wrong(Nothing),
     ],
     traps: &[
         Trap::new("prepared", "can-do-it", can_vote_yes),
@@ -86,32 +88,32 @@ const PREPARE: PracticeQuestion = PracticeQuestion {
 };
 
 /// What the coordinator does with a yes vote.
-const YES: PracticeQuestion = PracticeQuestion {
+static YES: PracticeQuestion = PracticeQuestion {
     name: "yes",
     about: "yes",
     // The learner sees the votes on only one transaction, and cannot see which nodes take part in it. Among three
     // nodes, both others do.
-    when: |view| view.own_field("open").length() <= 1 && view.node_count == 3,
+    when: |view| view.own_field(&fields::OPEN).length() <= 1 && view.node_count == 3,
     extra_facts: &[
         ExtraFact::new("heard-closed", |view| !is_open(view)),
-        ExtraFact::new("heard-first", |view| view.own_nodes("yes").is_empty()),
+        ExtraFact::new("heard-first", |view| view.own_nodes(&fields::YES).is_empty()),
         ExtraFact::new("heard-yes", always),
     ],
     objective: DECIDED,
     answers: &[
         // "Everyone voted yes. I persist the decision and send Commit."
         PossibleAnswer::right_if("commit", |view| is_open(view) && has_all_votes(view))
-            .by_rules(&["commit"])
-            .if_wrong(WithBugs(&["commit-early"])),
+            .by_rules(&[&rules::COMMIT])
+            .if_wrong(WithBugs(&[&rules::COMMIT_EARLY])),
         // "I wait. Some participants have not voted."
         PossibleAnswer::right_if("wait", |view| is_open(view) && !has_all_votes(view))
-            .by_rules(&["yes-missing"])
+            .by_rules(&[&rules::YES_MISSING])
             .if_wrong(Nothing),
         // "I reply Commit. The transaction has already committed."
-        PossibleAnswer::right_if("done", is_committed).by_rules(&["tell-commit"]).if_wrong(UNSIMULATED),
+        PossibleAnswer::right_if("done", is_committed).by_rules(&[&rules::TELL_COMMIT]).if_wrong(UNSIMULATED),
         // "I reply Abort. The transaction has already aborted."
         PossibleAnswer::right_if("given-up", |view| !is_open(view) && !is_committed(view))
-            .by_rules(&["presume-abort"])
+            .by_rules(&[&rules::PRESUME_ABORT])
             .if_wrong(UNSIMULATED),
     ],
     traps: &[
@@ -122,7 +124,7 @@ const YES: PracticeQuestion = PracticeQuestion {
 };
 
 /// A participant that has voted yes and heard nothing since.
-const DOUBT: PracticeQuestion = PracticeQuestion {
+static DOUBT: PracticeQuestion = PracticeQuestion {
     name: "doubt",
     about: "fire",
     when: |view| view.has_role("participant"),
@@ -130,10 +132,10 @@ const DOUBT: PracticeQuestion = PracticeQuestion {
     objective: DECIDED,
     answers: &[
         // "I ask for the decision and keep my account locked."
-        PossibleAnswer::right_if("ask", always).by_rules(&["in-doubt"]).if_wrong(Right),
+        PossibleAnswer::right_if("ask", always).by_rules(&[&rules::IN_DOUBT]).if_wrong(Right),
         // Any answer other than asking for the decision is wrong.
         // "I abort and unlock my account."
-        PossibleAnswer::never_right("forget").if_wrong(WithBugs(&["abort-alone"])),
+        PossibleAnswer::never_right("forget").if_wrong(WithBugs(&[&rules::ABORT_ALONE])),
         // "Nothing. I wait to be told."
         PossibleAnswer::never_right("wait").if_wrong(Nothing),
     ],
@@ -141,7 +143,7 @@ const DOUBT: PracticeQuestion = PracticeQuestion {
 };
 
 /// What a participant does when it is told to commit.
-const COMMIT: PracticeQuestion = PracticeQuestion {
+static COMMIT: PracticeQuestion = PracticeQuestion {
     name: "outcome",
     about: "commit",
     when: |view| view.has_role("participant"),
@@ -150,15 +152,17 @@ const COMMIT: PracticeQuestion = PracticeQuestion {
     answers: &[
         // "I apply the change and unlock the account."
         PossibleAnswer::right_if("apply", |view| is_in_doubt(view) && view.message_kind() == "commit")
-            .by_rules(&["do"])
+            .by_rules(&[&rules::DO])
             .if_wrong(Described("practice.described.applies-wrongly")),
         // "I discard the change and unlock the account."
         PossibleAnswer::right_if("discard", |view| is_in_doubt(view) && view.message_kind() == "abort")
-            .by_rules(&["undo"])
+            .by_rules(&[&rules::UNDO])
             .if_wrong(UNSIMULATED)
             .if_wrong_when(is_in_doubt, Described("practice.described.discards-wrongly")),
         // "Nothing. I am not waiting for this transaction's outcome."
-        PossibleAnswer::right_if("same", |view| !is_in_doubt(view)).by_rules(&["once"]).if_wrong(Nothing),
+        PossibleAnswer::right_if("same", |view| !is_in_doubt(view))
+            .by_rules(&[&rules::ONCE])
+            .if_wrong(Nothing),
     ],
     traps: &[
         Trap::new("outcome", "told-to-commit", is_in_doubt),
@@ -167,7 +171,7 @@ const COMMIT: PracticeQuestion = PracticeQuestion {
 };
 
 /// The same question when it is told to abort.
-const ABORT: PracticeQuestion = PracticeQuestion {
+static ABORT: PracticeQuestion = PracticeQuestion {
     about: "abort",
     traps: &[Trap::new("outcome", "told-to-abort", is_in_doubt)],
     ..COMMIT
@@ -177,9 +181,11 @@ const ABORT: PracticeQuestion = PracticeQuestion {
 const DECIDED: Objective = Objective {
     reached: |sim, _, _| {
         let has_open_transaction =
-            sim.node(NodeId::FIRST).field("open").is_some_and(|open| open.length() > 0);
-        let has_lock =
-            sim.config().all().any(|node| sim.node(node).field("locked") == Some(Datum::Flag(true)));
+            sim.node(NodeId::FIRST).field(fields::OPEN.name).is_some_and(|open| open.length() > 0);
+        let has_lock = sim
+            .config()
+            .all()
+            .any(|node| sim.node(node).field(fields::LOCKED.name) == Some(Datum::Flag(true)));
         !has_open_transaction && !has_lock
     },
     text_key: "practice.slower.decided",
@@ -219,7 +225,7 @@ impl TransactionState {
 fn transaction_state(view: &NodeView<'_>) -> Option<TransactionState> {
     // Each record has the form `3:commit`.
     let prefix = format!("{}:", view.message_number("transaction"));
-    for record in view.own_field("transactions").items()? {
+    for record in view.own_field(&fields::TRANSACTIONS).items()? {
         if let Some(state) = record.to_string().strip_prefix(&prefix) {
             return TransactionState::parse(state);
         }
@@ -249,34 +255,34 @@ fn is_committed(view: &NodeView<'_>) -> bool {
 }
 
 fn is_locked(view: &NodeView<'_>) -> bool {
-    view.own_field("locked") == Datum::Flag(true)
+    view.own_field(&fields::LOCKED) == Datum::Flag(true)
 }
 
 /// Whether the balance would become negative.
 fn would_overdraw(view: &NodeView<'_>) -> bool {
     let text = view.message_field("text").to_string();
     let withdrawal = text.strip_prefix("balance-=").and_then(|amount| amount.parse::<u64>().ok());
-    withdrawal.is_some_and(|amount| amount > view.own_number("balance"))
+    withdrawal.is_some_and(|amount| amount > view.own_number(&fields::AMOUNT))
 }
 
 /// Whether both participants have voted yes, counting this message.
 fn has_all_votes(view: &NodeView<'_>) -> bool {
-    let yes_votes: NodeSet = view.own_nodes("yes").iter().chain(view.sender()).collect();
+    let yes_votes: NodeSet = view.own_nodes(&fields::YES).iter().chain(view.sender()).collect();
     yes_votes.len() == 2
 }
 
 /// Arguments for the catalog messages about two-phase commit.
 fn text_arguments(view: &NodeView<'_>) -> Vec<(&'static str, Datum)> {
     let change = labels::command(&view.message_field("text").to_string());
-    vec![("yes", view.own_field("yes")), ("text", change.into())]
+    vec![("yes", view.own_field(&fields::YES)), ("text", change.into())]
 }
 
 /// Shows the node's account, and its record of the message's transaction.
 fn fill_givens(view: &NodeView<'_>, givens: &mut Givens) {
     let me = view.me.id;
-    givens.set_cell("role", me, StateCell::new(view.own_field("role")));
+    givens.set_cell("role", me, StateCell::new(view.own_field(&fields::ROLE)));
     if view.has_role("participant") {
-        givens.set_cell("balance", me, StateCell::new(view.own_field("balance")));
+        givens.set_cell("balance", me, StateCell::new(view.own_field(&fields::AMOUNT)));
         givens.set_cell("locked", me, StateCell::new(locked_change(view)));
     }
     let Some(sender) = view.sender() else { return };
@@ -320,9 +326,8 @@ fn record_key(view: &NodeView<'_>, givens: &Givens) -> &'static str {
 
 /// The change for which a participant has locked its account, or nothing.
 fn locked_change(view: &NodeView<'_>) -> Datum {
-    let lock = view.me.profile.fields.iter().find(|field| field.name == "lock");
-    match lock.map(|field| view.me.read(field.whole())) {
-        Some(Datum::Text(change)) => labels::command(&change).into(),
+    match view.me.read(fields::LOCK.whole()) {
+        Datum::Text(change) => labels::command(&change).into(),
         _ => Datum::Nothing,
     }
 }

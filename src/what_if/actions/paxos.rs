@@ -5,7 +5,7 @@
 
 use super::{Actions, receivers, sends};
 use crate::model::{Activity, AnyEnvelope, Datum, Event, NodeFacts, UiText};
-use crate::protocol::paxos::{Paxos, Proposal};
+use crate::protocol::paxos::{Paxos, Proposal, fields};
 use crate::sim::Step;
 
 /// Adds what the node did in each of its roles, and the messages that it sent.
@@ -36,8 +36,8 @@ pub fn describe_step(before: &NodeFacts, after: &NodeFacts, step: &Step, actions
 }
 
 fn describe_acceptor(before: &NodeFacts, after: &NodeFacts, actions: &mut Actions) {
-    let promised = after.field("promised");
-    if promised != before.field("promised") {
+    let promised = after.field(fields::PROMISED.name);
+    if promised != before.field(fields::PROMISED.name) {
         actions.add_detail(UiText::plain("what-if.sets-promise").with("ballot", promised));
     }
 
@@ -68,7 +68,7 @@ fn describe_phase_1(before: &Paxos, after: &Paxos, actions: &mut Actions) {
 
 /// Adds the acceptances that a node without a decision has counted, or else its new decision.
 fn describe_learner(before: &NodeFacts, after: &NodeFacts, actions: &mut Actions) {
-    let decided = after.field("decided").unwrap_or(Datum::Nothing);
+    let decided = after.field(fields::DECIDED.name).unwrap_or(Datum::Nothing);
     if decided == Datum::Nothing {
         let already_counted = before.of::<Paxos>().acceptances();
         for acceptor in after.of::<Paxos>().acceptances().iter() {
@@ -76,7 +76,7 @@ fn describe_learner(before: &NodeFacts, after: &NodeFacts, actions: &mut Actions
                 actions.add_main(UiText::plain("what-if.counts-acceptance").with("node", acceptor));
             }
         }
-    } else if before.field("decided").as_ref() != Some(&decided) {
+    } else if before.field(fields::DECIDED.name).as_ref() != Some(&decided) {
         actions.add_main(UiText::plain("what-if.decides").with("value", decided));
     }
 }
@@ -110,8 +110,10 @@ fn promise_text(promise: &dyn AnyEnvelope) -> UiText {
 
 /// Adds the state that a crash loses.
 pub fn describe_crash(before: &NodeFacts, after: &NodeFacts, actions: &mut Actions) {
-    if after.field("promised") != before.field("promised") {
-        actions.add_main(UiText::plain("what-if.loses-promise").with("ballot", before.field("promised")));
+    if after.field(fields::PROMISED.name) != before.field(fields::PROMISED.name) {
+        actions.add_main(
+            UiText::plain("what-if.loses-promise").with("ballot", before.field(fields::PROMISED.name)),
+        );
     }
 
     let accepted = before.of::<Paxos>().accepted();
@@ -127,13 +129,15 @@ pub fn describe_crash(before: &NodeFacts, after: &NodeFacts, actions: &mut Actio
 
     // The unchanged protocol also keeps the decision only in memory.
     if before.activity() == Activity::Knows {
-        actions.add_choice(UiText::plain("what-if.loses-decision").with("value", before.field("decided")));
+        actions.add_choice(
+            UiText::plain("what-if.loses-decision").with("value", before.field(fields::DECIDED.name)),
+        );
     }
 }
 
 /// The highest round that a node has used.
 fn highest_round(node: &NodeFacts) -> u64 {
-    match node.field("highest_round") {
+    match node.field(fields::ROUND.name) {
         Some(Datum::Number(round)) => round,
         _ => 0,
     }

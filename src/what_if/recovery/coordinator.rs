@@ -6,6 +6,7 @@
 
 use super::{Outcome, Recovery, TIMEOUTS_PER_TURN};
 use crate::model::{Activity, NodeSet};
+use crate::protocol::two_phase_commit::fields;
 use crate::what_if::failure::Obstacle;
 
 impl Recovery<'_> {
@@ -59,7 +60,7 @@ impl Recovery<'_> {
         let mut in_doubt = NodeSet::default();
         for id in self.group.iter() {
             let node = self.run.node(id);
-            let has_open_transactions = node.field("open").is_some_and(|open| open.length() > 0);
+            let has_open_transactions = node.field(fields::OPEN.name).is_some_and(|open| open.length() > 0);
             if has_open_transactions {
                 return Some(Obstacle::NoDecision);
             }

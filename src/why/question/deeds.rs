@@ -18,7 +18,7 @@ const RECENT_STEPS_PER_NODE: u64 = 4;
 /// How many steps are searched for deeds.
 const MAX_STEPS: u64 = 200;
 /// The rules with which a Paxos proposer picks its value, or ignores a promise because it has done so.
-const VALUE_PICKING_RULES: [&str; 3] = ["free-choice", "adopt-highest", "late-promise"];
+const VALUE_PICKING_RULES: &[&str] = &["free-choice", "adopt-highest", "late-promise"];
 
 impl Survey<'_> {
     /// The question about the steps that the screen explains: their last surprise, a new leader, or else their last deed.

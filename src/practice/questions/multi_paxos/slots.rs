@@ -2,6 +2,7 @@
 
 use crate::model::{Ballot, Datum};
 use crate::practice::view::{NodeView, record_field};
+use crate::protocol::multi_paxos::fields;
 use std::collections::BTreeMap;
 
 /// A proposal that an acceptor has accepted.
@@ -48,7 +49,7 @@ fn proposals_in(field: &Datum) -> Proposals {
 }
 
 pub(super) fn own_proposals(view: &NodeView<'_>) -> Proposals {
-    proposals_in(&view.own_field("accepted"))
+    proposals_in(&view.own_field(&fields::ACCEPTED))
 }
 
 /// The proposals that an arriving Promise reports.
@@ -62,7 +63,7 @@ pub(super) fn has_accepted(view: &NodeView<'_>, slot: u64) -> bool {
 
 /// The values that the node knows to be decided, by slot.
 pub(super) fn decided(view: &NodeView<'_>) -> BTreeMap<u64, Datum> {
-    match view.own_field("decided") {
+    match view.own_field(&fields::DECIDED) {
         Datum::Slots(slots) => slots.into_iter().collect(),
         _ => BTreeMap::new(),
     }
@@ -79,7 +80,7 @@ pub(super) fn slot(view: &NodeView<'_>) -> u64 {
 
 /// Whether the slot of the message is the next one to apply.
 pub(super) fn is_next(view: &NodeView<'_>) -> bool {
-    slot(view) == view.own_number("last_applied") + 1
+    slot(view) == view.own_number(&fields::APPLIED) + 1
 }
 
 /// Whether the slot of the message is the next one to apply, and the one after it is not decided.
@@ -100,7 +101,9 @@ pub(super) fn follows_gap(view: &NodeView<'_>) -> bool {
 
 /// The ballot of the node's proposer, if it has one.
 pub(super) fn proposer_ballot(view: &NodeView<'_>) -> Option<Ballot> {
-    let Datum::Ballot(ballot) = record_field(&view.own_field("proposer"), "ballot") else { return None };
+    let Datum::Ballot(ballot) = record_field(&view.own_field(&fields::PROPOSER), "ballot") else {
+        return None;
+    };
     Some(ballot)
 }
 
@@ -110,7 +113,7 @@ pub(super) fn has_proposer(view: &NodeView<'_>) -> bool {
 
 /// Whether the node has completed phase 1.
 pub(super) fn leads(view: &NodeView<'_>) -> bool {
-    record_field(&view.own_field("proposer"), "phase") == Datum::Word("lead")
+    record_field(&view.own_field(&fields::PROPOSER), "phase") == Datum::Word("lead")
 }
 
 pub(super) fn is_preparing(view: &NodeView<'_>) -> bool {
@@ -119,13 +122,13 @@ pub(super) fn is_preparing(view: &NodeView<'_>) -> bool {
 
 /// Whether the node has promised a higher ballot than that of its own proposer.
 pub(super) fn is_outbid(view: &NodeView<'_>) -> bool {
-    proposer_ballot(view).is_some_and(|ballot| view.own_ballot("promised") > Some(ballot))
+    proposer_ballot(view).is_some_and(|ballot| view.own_ballot(&fields::PROMISED) > Some(ballot))
 }
 
 /// Whether this Promise and the node's own make a majority, and the node has not promised a higher ballot since.
 pub(super) fn completes_phase_1(view: &NodeView<'_>) -> bool {
-    view.own_nodes("promises").iter().eq([view.me.id])
-        && view.own_ballot("promised") == view.message_ballot("ballot")
+    view.own_nodes(&fields::PROMISES).iter().eq([view.me.id])
+        && view.own_ballot(&fields::PROMISED) == view.message_ballot("ballot")
 }
 
 /// The slot to ask about: a gap if there is one, otherwise one with two reports, otherwise one with a single report.

@@ -6,6 +6,7 @@ use crate::model::overview::{Round, StateCell, Tile};
 use crate::model::{Ballot, Datum, NodeId, UiText};
 use crate::practice::givens::{Givens, NO_HUE, round_in_phase, uncommitted_tile};
 use crate::practice::view::NodeView;
+use crate::protocol::multi_paxos::fields;
 
 const BALLOT_PHASES: [&str; 3] = ["tracker.prepare", "tracker.promise", "tracker.leader"];
 const SLOT_PHASES: [&str; 2] = ["tracker.propose", "tracker.decide"];
@@ -40,9 +41,9 @@ fn label_in_slot(proposals: &Proposals, slot: Option<u64>) -> Option<String> {
 /// Shows the node's state, and a column for each slot that it or the message knows of.
 pub(super) fn fill_givens(view: &NodeView<'_>, givens: &mut Givens) {
     let me = view.me.id;
-    let promised = view.own_ballot("promised");
+    let promised = view.own_ballot(&fields::PROMISED);
     givens.set_cell("promise", me, StateCell::new(promised).hue(promised.map_or(NO_HUE, Ballot::hue)));
-    givens.set_cell("applied", me, StateCell::new(view.own_field("last_applied")));
+    givens.set_cell("applied", me, StateCell::new(view.own_field(&fields::APPLIED)));
 
     // A decision replaces the accepted proposal of its slot.
     set_proposals(givens, me, &own_proposals(view));

@@ -5,19 +5,20 @@
 
 use crate::model::{Ballot, Datum, NodeId, NodeSet};
 use crate::practice::view::{NodeView, record_field};
+use crate::protocol::paxos::fields;
 
 /// Whether the node has promised a higher ballot than that of the message.
 pub(crate) fn is_below_promise(view: &NodeView<'_>) -> bool {
-    view.own_ballot("promised") > view.message_ballot("ballot")
+    view.own_ballot(&fields::PROMISED) > view.message_ballot("ballot")
 }
 
 /// Whether the message's ballot is higher than the promise. An equal Prepare may be either answered or ignored.
 pub(crate) fn is_above_promise(view: &NodeView<'_>) -> bool {
-    view.own_ballot("promised") < view.message_ballot("ballot")
+    view.own_ballot(&fields::PROMISED) < view.message_ballot("ballot")
 }
 
 pub(super) fn has_promised(view: &NodeView<'_>) -> bool {
-    view.own_ballot("promised").is_some()
+    view.own_ballot(&fields::PROMISED).is_some()
 }
 
 pub(super) fn has_accepted(view: &NodeView<'_>) -> bool {
@@ -35,22 +36,22 @@ pub(super) fn has_only_promised_before(view: &NodeView<'_>) -> bool {
 
 /// Whether the node accepts a proposal although it has accepted another value before.
 pub(super) fn replaces_accepted_value(view: &NodeView<'_>) -> bool {
-    let is_other_value = view.own_field("accepted_value") != view.message_field("value");
+    let is_other_value = view.own_field(&fields::ACCEPTED_VALUE) != view.message_field("value");
     !is_below_promise(view) && has_accepted(view) && is_other_value
 }
 
 pub(super) fn has_decided(view: &NodeView<'_>) -> bool {
-    view.own_field("decided") != Datum::Nothing
+    view.own_field(&fields::DECIDED) != Datum::Nothing
 }
 
 /// Whether the node and the sender have accepted the same value.
 fn is_same_value(view: &NodeView<'_>) -> bool {
-    has_accepted(view) && view.own_field("accepted_value") == view.message_field("accepted_value")
+    has_accepted(view) && view.own_field(&fields::ACCEPTED_VALUE) == view.message_field("accepted_value")
 }
 
 /// The ballot of the node's accepted value.
 pub(super) fn own_accepted_ballot(view: &NodeView<'_>) -> Option<Ballot> {
-    view.own_ballot("accepted_ballot")
+    view.own_ballot(&fields::ACCEPTED_BALLOT)
 }
 
 /// The ballot of the sender's accepted value.
@@ -59,16 +60,17 @@ pub(super) fn sender_accepted_ballot(view: &NodeView<'_>) -> Option<Ballot> {
 }
 
 pub(super) fn promises(view: &NodeView<'_>) -> NodeSet {
-    view.own_nodes("promises")
+    view.own_nodes(&fields::PROMISES)
 }
 
 pub(super) fn is_preparing(view: &NodeView<'_>) -> bool {
-    record_field(&view.own_field("proposer"), "phase") == Datum::Word("prepare")
+    record_field(&view.own_field(&fields::PROPOSER), "phase") == Datum::Word("prepare")
 }
 
 /// Whether the node is collecting promises for this ballot.
 pub(crate) fn is_current_ballot(view: &NodeView<'_>) -> bool {
-    is_preparing(view) && record_field(&view.own_field("proposer"), "ballot") == view.message_field("ballot")
+    is_preparing(view)
+        && record_field(&view.own_field(&fields::PROPOSER), "ballot") == view.message_field("ballot")
 }
 
 /// Whether this promise completes a majority.
@@ -101,7 +103,7 @@ pub(super) fn adopts_own_value(view: &NodeView<'_>) -> bool {
 /// Whether the proposer has no majority yet. If it has promised this ballot itself, that Promise may still be in flight.
 /// It could then count itself and have a majority, so such a state is excluded.
 pub(super) fn surely_lacks_promises(view: &NodeView<'_>) -> bool {
-    let has_promised_this_ballot = view.own_ballot("promised") == view.message_ballot("ballot");
+    let has_promised_this_ballot = view.own_ballot(&fields::PROMISED) == view.message_ballot("ballot");
     is_current_ballot(view) && !completes_quorum(view) && !has_promised_this_ballot
 }
 
@@ -156,11 +158,8 @@ pub(super) fn earlier_acceptors(view: &NodeView<'_>) -> NodeSet {
     let mut acceptors = NodeSet::default();
 
     // The field `heard` has one flag for each ballot and node.
-    let Some(heard) = view.me.profile.fields.iter().copied().find(|field| field.name == "heard") else {
-        return acceptors;
-    };
     for node in NodeId::all(view.node_count as u8) {
-        if let Some(flag) = heard.nodes_in([node].into_iter().collect(), ballot_key).next()
+        if let Some(flag) = fields::HEARD.nodes_in([node].into_iter().collect(), ballot_key).next()
             && view.me.read(flag) == Datum::Flag(true)
         {
             acceptors.insert(node);

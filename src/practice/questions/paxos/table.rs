@@ -8,13 +8,14 @@ use crate::model::overview::{StateCell, Tile};
 use crate::model::{Ballot, Datum, NodeId, UiText};
 use crate::practice::givens::{Givens, NO_HUE, round_in_phase};
 use crate::practice::view::{NodeView, record_field};
+use crate::protocol::paxos::fields;
 
 const PHASES: [&str; 4] = ["tracker.prepare", "tracker.promise", "tracker.propose", "tracker.decide"];
 
 /// The values that the sentences of Paxos questions can mention, each under the name of its placeholder. `wish` is the
 /// value that the proposer's client requested, and `others` are the nodes whose Accepted arrived earlier.
 pub(super) fn text_arguments(view: &NodeView<'_>) -> Vec<(&'static str, Datum)> {
-    let proposer = view.own_field("proposer");
+    let proposer = view.own_field(&fields::PROPOSER);
     let promisers = promises(view);
     let promisers = if promisers.is_empty() { Datum::Word("practice.table.none") } else { promisers.into() };
     vec![
@@ -29,11 +30,11 @@ pub(super) fn text_arguments(view: &NodeView<'_>) -> Vec<(&'static str, Datum)> 
 /// Shows the node's state, and a column for each ballot that it or the message knows of.
 pub(super) fn fill_givens(view: &NodeView<'_>, givens: &mut Givens) {
     let me = view.me.id;
-    let promised = view.own_ballot("promised");
+    let promised = view.own_ballot(&fields::PROMISED);
     givens.set_cell("promise", me, StateCell::new(promised).hue(promised.map_or(NO_HUE, Ballot::hue)));
     givens.set_cell("accepted", me, accepted_cell(view));
     if view.message_kind() == "accepted" {
-        givens.set_cell("decided", me, StateCell::new(view.own_field("decided")));
+        givens.set_cell("decided", me, StateCell::new(view.own_field(&fields::DECIDED)));
     }
 
     if !givens.only_persistent {
@@ -43,7 +44,7 @@ pub(super) fn fill_givens(view: &NodeView<'_>, givens: &mut Givens) {
 
 fn accepted_cell(view: &NodeView<'_>) -> StateCell {
     let Some(ballot) = own_accepted_ballot(view) else { return StateCell::new(Datum::Nothing) };
-    let text = UiText::plain("table.proposal").with("value", view.own_field("accepted_value"));
+    let text = UiText::plain("table.proposal").with("value", view.own_field(&fields::ACCEPTED_VALUE));
     StateCell::of_text(text.with("ballot", ballot)).hue(ballot.hue())
 }
 
@@ -53,11 +54,17 @@ fn fill_ballots(view: &NodeView<'_>, givens: &mut Givens) {
     let Some(ballot) = view.message_ballot("ballot") else { return };
 
     // An acceptance replaces the promise of the same ballot.
-    if let Some(promised) = view.own_ballot("promised") {
+    if let Some(promised) = view.own_ballot(&fields::PROMISED) {
         set_ballot(givens, view.me.id, promised, "table.promised", Datum::Nothing);
     }
     if let Some(accepted) = own_accepted_ballot(view) {
-        set_ballot(givens, view.me.id, accepted, "table.accepted-value", view.own_field("accepted_value"));
+        set_ballot(
+            givens,
+            view.me.id,
+            accepted,
+            "table.accepted-value",
+            view.own_field(&fields::ACCEPTED_VALUE),
+        );
     }
 
     // Each message has a catalog key for the sender's tile, and one for the phase that it belongs to.

@@ -3,11 +3,12 @@
 //! The conditions of the questions restate the rules of Figure 2 independently of the protocol's handlers, and tests check
 //! that the two agree.
 
-use crate::model::{Datum, NodeSet};
+use crate::model::{Datum, Field, NodeSet};
 use crate::practice::view::NodeView;
+use crate::protocol::raft::fields;
 
 pub(super) fn own_term(view: &NodeView<'_>) -> u64 {
-    view.own_number("current_term")
+    view.own_number(&fields::TERM)
 }
 
 pub(super) fn is_stale_term(view: &NodeView<'_>) -> bool {
@@ -52,13 +53,13 @@ pub(super) fn last_sent_index(view: &NodeView<'_>) -> u64 {
 /// sender.
 pub(super) fn holders(view: &NodeView<'_>) -> NodeSet {
     let confirmed = view.message_number("match_index");
-    let Datum::PerNode(match_indexes) = view.own_field("match_index") else { return NodeSet::default() };
+    let Datum::PerNode(match_indexes) = view.own_field(&fields::MATCH) else { return NodeSet::default() };
     let followers = match_indexes.iter().filter(|(_, index)| *index >= confirmed).map(|(node, _)| node);
     followers.chain([view.me.id]).chain(view.sender()).collect()
 }
 
 /// The leader's nextIndex or matchIndex for the sender.
-pub(super) fn sender_progress(view: &NodeView<'_>, field: &str) -> u64 {
+pub(super) fn sender_progress(view: &NodeView<'_>, field: &Field) -> u64 {
     match (view.own_field(field), view.sender()) {
         (Datum::PerNode(indexes), Some(sender)) => indexes.get(sender),
         _ => 0,

@@ -3,7 +3,7 @@
 //! The learner plays one node, whose knowledge is the `view`. A question is asked `about` one kind of event, `when`
 //! its condition holds. The quoted names select its texts in the catalog, and a comment quotes the text of each answer.
 //!
-//! - An answer is `right_if` its condition holds, and the protocol then acts `by_rules` of these names. If the
+//! - An answer is `right_if` its condition holds, and the protocol then acts `by_rules` that are listed. If the
 //!   learner gives it wrongly, the node acts out the effect in `if_wrong`, such as a step with injected bugs.
 //!   `if_wrong_when` replaces that effect in some states. `recognized_by` tells from the protocol's step whether it
 //!   gave this answer.
@@ -21,10 +21,11 @@ use crate::practice::questions::AnswerEffect::{self, Described, LosesData, NotPe
 use crate::practice::questions::{ExtraFact, Objective, PossibleAnswer, PracticeQuestion, Trap, always};
 use crate::practice::rng::is_running_leader;
 use crate::practice::view::{NodeView, number};
+use crate::protocol::raft::{fields, rules};
 use crate::sim::Step;
 
 /// Whether a node grants its vote (§5.2, §5.4.1).
-pub(super) const VOTE: PracticeQuestion = PracticeQuestion {
+pub(super) static VOTE: PracticeQuestion = PracticeQuestion {
     name: "vote",
     about: "vote",
     when: always,
@@ -33,20 +34,20 @@ pub(super) const VOTE: PracticeQuestion = PracticeQuestion {
     answers: &[
         // "Grant. I vote for the sender."
         PossibleAnswer::right_if("yes", grants_vote)
-            .by_rules(&["grant-vote", "vote-again"])
-            .if_wrong(WithBugs(&["vote-for-all"])),
+            .by_rules(&[&rules::GRANT_VOTE, &rules::VOTE_AGAIN])
+            .if_wrong(WithBugs(&[&rules::VOTE_FOR_ALL])),
         // "Deny. I voted for another candidate in this term."
         PossibleAnswer::right_if("voted", has_voted_for_other)
-            .by_rules(&["one-vote"])
-            .if_wrong(WithBugs(&["refuse-all"])),
+            .by_rules(&[&rules::ONE_VOTE])
+            .if_wrong(WithBugs(&[&rules::REFUSE_ALL])),
         // "Deny. My log is more up-to-date."
         PossibleAnswer::right_if("newer", own_log_is_newer)
-            .by_rules(&["up-to-date"])
-            .if_wrong(WithBugs(&["refuse-all"])),
+            .by_rules(&[&rules::UP_TO_DATE])
+            .if_wrong(WithBugs(&[&rules::REFUSE_ALL])),
         // "Deny. Its term is lower than mine."
         PossibleAnswer::right_if("old", is_stale_term)
-            .by_rules(&["stale-vote"])
-            .if_wrong(WithBugs(&["refuse-all"])),
+            .by_rules(&[&rules::STALE_VOTE])
+            .if_wrong(WithBugs(&[&rules::REFUSE_ALL])),
     ],
     traps: &[
         Trap::new("terms", "old-candidate", is_stale_term),
@@ -66,7 +67,7 @@ fn grants_vote(view: &NodeView<'_>) -> bool {
 }
 
 fn voted_for(view: &NodeView<'_>) -> Option<NodeId> {
-    if let Datum::Node(node) = view.own_field("voted_for") { Some(node) } else { None }
+    if let Datum::Node(node) = view.own_field(&fields::VOTE) { Some(node) } else { None }
 }
 
 /// Whether the node has voted for another candidate in this term.
@@ -122,7 +123,7 @@ fn grants_to_equal_log(view: &NodeView<'_>) -> bool {
 }
 
 /// What must be on disk before the answer to a candidate.
-pub(super) const PERSIST: PracticeQuestion = PracticeQuestion {
+pub(super) static PERSIST: PracticeQuestion = PracticeQuestion {
     name: "kept",
     about: "vote",
     // For a repeated request, writing the same vote again and writing nothing would both be right.
@@ -132,17 +133,17 @@ pub(super) const PERSIST: PracticeQuestion = PracticeQuestion {
     answers: &[
         // "The sender's term and my vote for the sender."
         PossibleAnswer::right_if("vote", grants_vote)
-            .by_rules(&["grant-vote"])
-            .if_wrong(WithBugs(&["vote-for-all"]))
+            .by_rules(&[&rules::GRANT_VOTE])
+            .if_wrong(WithBugs(&[&rules::VOTE_FOR_ALL]))
             .recognized_by(persists_new_vote),
         // "The sender's term, with no vote."
         PossibleAnswer::right_if("term", refuses_in_newer_term)
-            .by_rules(&["newer-term", "step-down", "up-to-date"])
-            .if_wrong(LosesData(&["forget-vote"]))
+            .by_rules(&[&rules::NEWER_TERM, &rules::STEP_DOWN, &rules::UP_TO_DATE])
+            .if_wrong(LosesData(&[&rules::FORGET_VOTE]))
             .recognized_by(persists_only_term),
         // "Nothing. My term and vote are unchanged."
         PossibleAnswer::right_if("same", refuses_without_change)
-            .by_rules(&["stale-vote", "one-vote"])
+            .by_rules(&[&rules::STALE_VOTE, &rules::ONE_VOTE])
             .if_wrong(NotPersisted)
             .recognized_by(keeps_term_and_vote),
     ],
@@ -180,15 +181,15 @@ fn keeps_term_and_vote(view: &NodeView<'_>, step: &Step) -> bool {
 /// The term and the vote after the step.
 fn term_and_vote_after(view: &NodeView<'_>, step: &Step) -> (u64, Option<NodeId>) {
     let after = step.change.as_ref().map_or(view.me, |(_, after)| after);
-    let vote = if let Some(Datum::Node(node)) = after.field("voted_for") { Some(node) } else { None };
-    (number(after.field("current_term")), vote)
+    let vote = if let Some(Datum::Node(node)) = after.field(fields::VOTE.name) { Some(node) } else { None };
+    (number(after.field(fields::TERM.name)), vote)
 }
 
 /// The effect of counting a vote from an earlier term.
-const COUNTS_OLD_VOTE: AnswerEffect = WithBugs(&["late-vote"]);
+static COUNTS_OLD_VOTE: AnswerEffect = WithBugs(&[&rules::LATE_VOTE]);
 
 /// What a candidate does with the response to its RequestVote.
-pub(super) const VOTE_REPLY: PracticeQuestion = PracticeQuestion {
+pub(super) static VOTE_REPLY: PracticeQuestion = PracticeQuestion {
     name: "voted",
     about: "vote-reply",
     // Other nodes have several reasons to do nothing.
@@ -198,28 +199,28 @@ pub(super) const VOTE_REPLY: PracticeQuestion = PracticeQuestion {
     answers: &[
         // "I count the vote and become the leader."
         PossibleAnswer::right_if("lead", wins_election)
-            .by_rules(&["majority-of-votes"])
-            .if_wrong(WithBugs(&["lead-at-once"]))
+            .by_rules(&[&rules::MAJORITY_OF_VOTES])
+            .if_wrong(WithBugs(&[&rules::LEAD_AT_ONCE]))
             .if_wrong_when(|view| is_stale_term(view) && has_enough_votes(view), COUNTS_OLD_VOTE),
         // "I count the vote and remain a candidate."
         PossibleAnswer::right_if("wait", needs_more_votes)
-            .by_rules(&["votes-missing"])
+            .by_rules(&[&rules::VOTES_MISSING])
             .if_wrong(Nothing)
             .if_wrong_when(|view| is_stale_term(view) && !has_enough_votes(view), COUNTS_OLD_VOTE),
         // "Nothing. I have already counted its vote."
         PossibleAnswer::right_if("same", |view| !is_newer_term(view) && is_counted(view))
-            .by_rules(&["same-vote"])
+            .by_rules(&[&rules::SAME_VOTE])
             .if_wrong(Nothing),
         // "Nothing. I am already the leader."
         PossibleAnswer::right_if("over", |view| view.has_role("leader"))
-            .by_rules(&["not-candidate"])
+            .by_rules(&[&rules::NOT_CANDIDATE])
             .if_wrong(Nothing),
         // "Nothing. This reply is from an earlier term."
-        PossibleAnswer::right_if("old", is_stale_term).by_rules(&["stale-reply"]).if_wrong(Nothing),
+        PossibleAnswer::right_if("old", is_stale_term).by_rules(&[&rules::STALE_REPLY]).if_wrong(Nothing),
         // "I become a follower. There is a higher term."
         PossibleAnswer::right_if("follow", is_newer_term)
-            .by_rules(&["step-down", "newer-term"])
-            .if_wrong(WithBugs(&["give-up"])),
+            .by_rules(&[&rules::STEP_DOWN, &rules::NEWER_TERM])
+            .if_wrong(WithBugs(&[&rules::GIVE_UP])),
     ],
     traps: &[
         Trap::new("votes", "won-already", |view| view.has_role("leader")),
@@ -240,13 +241,13 @@ fn is_current_election(view: &NodeView<'_>) -> bool {
 
 /// Whether the message grants a vote that the node has already counted.
 fn is_counted(view: &NodeView<'_>) -> bool {
-    let counted = view.own_nodes("votes_granted");
+    let counted = view.own_nodes(&fields::VOTES);
     view.message_flag("vote_granted") && view.sender().is_some_and(|from| counted.contains(from))
 }
 
 /// The number of votes, including this one.
 fn vote_count(view: &NodeView<'_>) -> usize {
-    let mut voters = view.own_nodes("votes_granted");
+    let mut voters = view.own_nodes(&fields::VOTES);
     if view.message_flag("vote_granted")
         && let Some(sender) = view.sender()
     {
@@ -278,7 +279,7 @@ fn is_vote_for_earlier_election(view: &NodeView<'_>) -> bool {
 }
 
 /// How a candidate reacts to a leader.
-pub(super) const YIELD: PracticeQuestion = PracticeQuestion {
+pub(super) static YIELD: PracticeQuestion = PracticeQuestion {
     name: "yield",
     about: "append",
     when: |view| view.has_role("candidate"),
@@ -287,11 +288,11 @@ pub(super) const YIELD: PracticeQuestion = PracticeQuestion {
     answers: &[
         // "I become a follower of the sender."
         PossibleAnswer::right_if("follow", |view| !is_stale_term(view))
-            .by_rules(&["candidate-yields", "newer-term"])
+            .by_rules(&[&rules::CANDIDATE_YIELDS, &rules::NEWER_TERM])
             .if_wrong(Described("practice.described.follows-old-leader"))
             .recognized_by(|_, step| is_follower(step)),
         // "I remain a candidate. Its term is lower than mine."
-        PossibleAnswer::right_if("old", is_stale_term).by_rules(&["stale-append"]).if_wrong(Nothing),
+        PossibleAnswer::right_if("old", is_stale_term).by_rules(&[&rules::STALE_APPEND]).if_wrong(Nothing),
         // The leader has won this term, so it is no rival.
         // "I remain a candidate. Candidates ignore leaders."
         PossibleAnswer::never_right("rival").if_wrong(Nothing),
@@ -304,7 +305,7 @@ pub(super) const YIELD: PracticeQuestion = PracticeQuestion {
 
 /// Whether the node is a follower after the step.
 fn is_follower(step: &Step) -> bool {
-    let after = step.change.as_ref().and_then(|(_, after)| after.field("role"));
+    let after = step.change.as_ref().and_then(|(_, after)| after.field(fields::ROLE.name));
     after == Some(Datum::Word("follower"))
 }
 

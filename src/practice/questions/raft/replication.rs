@@ -4,7 +4,7 @@
 //! The learner plays one node, whose knowledge is the `view`. A question is asked `about` one kind of event, `when`
 //! its condition holds. The quoted names select its texts in the catalog, and a comment quotes the text of each answer.
 //!
-//! - An answer is `right_if` its condition holds, and the protocol then acts `by_rules` of these names. If the
+//! - An answer is `right_if` its condition holds, and the protocol then acts `by_rules` that are listed. If the
 //!   learner gives it wrongly, the node acts out the effect in `if_wrong`, such as a step with injected bugs.
 //!   `if_wrong_when` replaces that effect in some states. `recognized_by` tells from the protocol's step whether it
 //!   gave this answer.
@@ -23,10 +23,11 @@ use crate::practice::questions::{
     ExtraFact, Objective, PossibleAnswer, PracticeQuestion, Trap, UNSIMULATED, always,
 };
 use crate::practice::view::{NodeView, number};
+use crate::protocol::raft::{fields, rules};
 use crate::sim::Step;
 
 /// What a follower does with the entries that it receives (§5.3).
-pub(super) const APPEND: PracticeQuestion = PracticeQuestion {
+pub(super) static APPEND: PracticeQuestion = PracticeQuestion {
     name: "append",
     about: "append",
     when: |view| !view.has_role("candidate"),
@@ -35,24 +36,24 @@ pub(super) const APPEND: PracticeQuestion = PracticeQuestion {
     answers: &[
         // "Success. I append the new entries and delete nothing."
         PossibleAnswer::right_if("write", appends_entries)
-            .by_rules(&["append-entries"])
-            .if_wrong(WithBugs(&["append-at-end"])),
+            .by_rules(&[&rules::APPEND_ENTRIES])
+            .if_wrong(WithBugs(&[&rules::APPEND_AT_END])),
         // "Success. I delete the conflicting entries, then append."
         PossibleAnswer::right_if("replace", replaces_entries)
-            .by_rules(&["delete-conflict"])
-            .if_wrong(WithBugs(&["replace-all"])),
+            .by_rules(&[&rules::DELETE_CONFLICT])
+            .if_wrong(WithBugs(&[&rules::REPLACE_ALL])),
         // "Success. My log does not change."
         PossibleAnswer::right_if("have", keeps_log)
-            .by_rules(&["already-there", "nothing-new"])
-            .if_wrong(WithBugs(&["confirm-unwritten"])),
+            .by_rules(&[&rules::ALREADY_THERE, &rules::NOTHING_NEW])
+            .if_wrong(WithBugs(&[&rules::CONFIRM_UNWRITTEN])),
         // "Reject. My log does not contain the preceding entry."
         PossibleAnswer::right_if("lack", |view| !prev_entry_matches(view))
-            .by_rules(&["entry-missing", "entry-differs"])
-            .if_wrong(WithBugs(&["refuse-all"])),
+            .by_rules(&[&rules::ENTRY_MISSING, &rules::ENTRY_DIFFERS])
+            .if_wrong(WithBugs(&[&rules::REFUSE_ALL])),
         // "Reject. Its term is lower than mine."
         PossibleAnswer::right_if("old", is_stale_term)
-            .by_rules(&["stale-append"])
-            .if_wrong(WithBugs(&["refuse-all"])),
+            .by_rules(&[&rules::STALE_APPEND])
+            .if_wrong(WithBugs(&[&rules::REFUSE_ALL])),
     ],
     traps: &[
         Trap::new("terms", "old-leader", is_stale_term),
@@ -123,10 +124,10 @@ fn repeats_earlier_entries(view: &NodeView<'_>) -> bool {
 }
 
 /// The effect of not committing what could be committed.
-const NEVER_COMMITS: AnswerEffect = WithBugs(&["commit-never"]);
+static NEVER_COMMITS: AnswerEffect = WithBugs(&[&rules::COMMIT_NEVER]);
 
 /// How far a follower commits.
-pub(super) const FOLLOWER_COMMIT: PracticeQuestion = PracticeQuestion {
+pub(super) static FOLLOWER_COMMIT: PracticeQuestion = PracticeQuestion {
     name: "follow",
     about: "append",
     when: |view| accepts_entries(view) && has_distinct_commit_answers(view),
@@ -135,13 +136,13 @@ pub(super) const FOLLOWER_COMMIT: PracticeQuestion = PracticeQuestion {
     answers: &[
         // "The same as the leader's."
         PossibleAnswer::right_if("leader", commits_to_leader_commit)
-            .by_rules(&["follow-commit"])
-            .if_wrong(WithBugs(&["follower-commit-unbounded"]))
+            .by_rules(&[&rules::FOLLOW_COMMIT])
+            .if_wrong(WithBugs(&[&rules::FOLLOWER_COMMIT_UNBOUNDED]))
             .recognized_by(|view, step| commit_index_after(view, step) == leader_commit(view)),
         // "The last index that this message covers."
         PossibleAnswer::right_if("proven", commits_to_last_sent)
-            .by_rules(&["follow-commit"])
-            .if_wrong(WithBugs(&["commit-all-sent"]))
+            .by_rules(&[&rules::FOLLOW_COMMIT])
+            .if_wrong(WithBugs(&[&rules::COMMIT_ALL_SENT]))
             .recognized_by(|view, step| commit_index_after(view, step) == last_sent_index(view)),
         // "It stays the same."
         PossibleAnswer::right_if("stay", commits_nothing)
@@ -156,7 +157,7 @@ pub(super) const FOLLOWER_COMMIT: PracticeQuestion = PracticeQuestion {
 };
 
 fn own_commit(view: &NodeView<'_>) -> u64 {
-    view.own_number("commit_index")
+    view.own_number(&fields::COMMIT)
 }
 
 fn leader_commit(view: &NodeView<'_>) -> u64 {
@@ -197,12 +198,12 @@ fn commits_nothing(view: &NodeView<'_>) -> bool {
 
 /// The commit index after the step.
 fn commit_index_after(view: &NodeView<'_>, step: &Step) -> u64 {
-    let after = step.change.as_ref().map(|(_, after)| number(after.field("commit_index")));
+    let after = step.change.as_ref().map(|(_, after)| number(after.field(fields::COMMIT.name)));
     after.unwrap_or(own_commit(view))
 }
 
 /// Whether a leader commits the entry that a follower confirms.
-pub(super) const APPEND_SUCCESS: PracticeQuestion = PracticeQuestion {
+pub(super) static APPEND_SUCCESS: PracticeQuestion = PracticeQuestion {
     name: "copied",
     about: "append-reply",
     // Among three nodes, every confirmation makes a majority.
@@ -212,22 +213,22 @@ pub(super) const APPEND_SUCCESS: PracticeQuestion = PracticeQuestion {
     answers: &[
         // "Yes. The entry is on a majority and is from my term."
         PossibleAnswer::right_if("yes", can_commit)
-            .by_rules(&["commit-by-majority"])
-            .if_wrong(WithBugs(&["commit-at-once"]))
+            .by_rules(&[&rules::COMMIT_BY_MAJORITY])
+            .if_wrong(WithBugs(&[&rules::COMMIT_AT_ONCE]))
             .recognized_by(is_committed_after),
         // "No. I do not know that the entry is on a majority."
         PossibleAnswer::right_if("few", |view| !has_majority(view))
-            .by_rules(&["no-new-majority"])
+            .by_rules(&[&rules::NO_NEW_MAJORITY])
             .if_wrong(NEVER_COMMITS)
             .recognized_by(|view, step| !is_committed_after(view, step)),
         // "No. The entry is from an earlier term."
         PossibleAnswer::right_if("older", |view| !is_own_entry(view))
-            .by_rules(&["commit-own-term"])
+            .by_rules(&[&rules::COMMIT_OWN_TERM])
             .if_wrong(NEVER_COMMITS)
             .recognized_by(|view, step| !is_committed_after(view, step)),
         // "There is no need. My commitIndex is already that high."
         PossibleAnswer::right_if("known", |view| !is_uncommitted(view))
-            .by_rules(&["match-known", "match"])
+            .by_rules(&[&rules::MATCH_KNOWN, &rules::MATCH])
             .if_wrong(NEVER_COMMITS)
             .recognized_by(is_committed_after),
     ],
@@ -282,7 +283,7 @@ fn is_committed_after(view: &NodeView<'_>, step: &Step) -> bool {
 }
 
 /// How a leader reacts to a rejection of entries.
-pub(super) const APPEND_REJECTED: PracticeQuestion = PracticeQuestion {
+pub(super) static APPEND_REJECTED: PracticeQuestion = PracticeQuestion {
     name: "refused",
     about: "append-reply",
     when: |view| is_rejection(view) && (is_same_term(view) || view.has_role("leader")),
@@ -291,17 +292,19 @@ pub(super) const APPEND_REJECTED: PracticeQuestion = PracticeQuestion {
     answers: &[
         // "I decrement nextIndex and retry."
         PossibleAnswer::right_if("back", |view| leads_this_term(view) && can_back_up(view))
-            .by_rules(&["back-up"])
+            .by_rules(&[&rules::BACK_UP])
             .if_wrong(Nothing)
             .if_wrong_when(|view| !is_newer_term(view), UNSIMULATED),
         // "Nothing. I am not the leader."
-        PossibleAnswer::right_if("over", has_stopped_leading).by_rules(&["not-leading"]).if_wrong(Nothing),
+        PossibleAnswer::right_if("over", has_stopped_leading)
+            .by_rules(&[&rules::NOT_LEADING])
+            .if_wrong(Nothing),
         // "Nothing. This reply is from an earlier term."
-        PossibleAnswer::right_if("old", is_stale_term).by_rules(&["stale-reply"]).if_wrong(Nothing),
+        PossibleAnswer::right_if("old", is_stale_term).by_rules(&[&rules::STALE_REPLY]).if_wrong(Nothing),
         // "I step down. There is a higher term."
         PossibleAnswer::right_if("follow", is_newer_term)
-            .by_rules(&["step-down", "newer-term"])
-            .if_wrong(WithBugs(&["give-up"])),
+            .by_rules(&[&rules::STEP_DOWN, &rules::NEWER_TERM])
+            .if_wrong(WithBugs(&[&rules::GIVE_UP])),
     ],
     traps: &[
         Trap::new("terms", "leader-hears-newer", |view| is_newer_term(view) && view.has_role("leader")),
@@ -319,7 +322,7 @@ fn has_stopped_leading(view: &NodeView<'_>) -> bool {
 
 /// Whether a lower nextIndex is still above matchIndex. Otherwise a correct leader may also ignore the rejection.
 fn can_back_up(view: &NodeView<'_>) -> bool {
-    sender_progress(view, "next_index") > sender_progress(view, "match_index") + 1
+    sender_progress(view, &fields::NEXT) > sender_progress(view, &fields::MATCH) + 1
 }
 
 /// The node and the sender have the same log.
@@ -336,7 +339,7 @@ const COMMITTED: Objective = Objective {
     reached: |sim, me, message| {
         let match_index = number(message.and_then(|message| message.field("match_index")));
         let leader_commit = number(message.and_then(|message| message.field("leader_commit")));
-        number(sim.node(me).field("commit_index")) >= match_index.max(leader_commit)
+        number(sim.node(me).field(fields::COMMIT.name)) >= match_index.max(leader_commit)
     },
     text_key: "practice.slower.committed",
 };

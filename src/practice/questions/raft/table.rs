@@ -15,6 +15,7 @@ use crate::model::text::join;
 use crate::model::{Datum, Entry, NodeId, NodeSet, UiText};
 use crate::practice::givens::{Givens, NO_HUE, entry_tile, round_in_phase, uncommitted_tile};
 use crate::practice::view::NodeView;
+use crate::protocol::raft::fields;
 
 const ELECTION_PHASES: [&str; 4] =
     ["tracker.timeout", "tracker.request-vote", "tracker.votes", "tracker.leader"];
@@ -61,13 +62,13 @@ pub fn fill_givens(view: &NodeView<'_>, givens: &mut Givens) {
 
 fn fill_own_row(view: &NodeView<'_>, givens: &mut Givens) {
     let me = view.me.id;
-    givens.set_cell("role", me, StateCell::new(view.own_field("role")));
+    givens.set_cell("role", me, StateCell::new(view.own_field(&fields::ROLE)));
     givens.set_cell("term", me, StateCell::new(own_term(view)).hue(own_term(view)));
-    givens.set_cell("vote", me, StateCell::new(view.own_field("voted_for")));
+    givens.set_cell("vote", me, StateCell::new(view.own_field(&fields::VOTE)));
 
     let is_election = matches!(view.message_kind(), "vote" | "vote-reply");
     if !is_election {
-        givens.set_cell("commit", me, StateCell::new(view.own_field("commit_index")));
+        givens.set_cell("commit", me, StateCell::new(view.own_field(&fields::COMMIT)));
     }
 
     if own_last_index(view) == 0 {
@@ -145,10 +146,10 @@ pub fn text_arguments(view: &NodeView<'_>) -> Vec<(&'static str, Datum)> {
         ("last", last_sent_index(view).into()),
         ("asked", nodes_in_request(view).into()),
         // The node and its cluster.
-        ("members", view.own_field("members")),
+        ("members", view.own_field(&fields::MEMBERS)),
         ("copies", describe_match_indexes(view)),
-        ("commit", view.own_field("commit_index")),
-        ("votes", view.own_field("votes_granted")),
+        ("commit", view.own_field(&fields::COMMIT)),
+        ("votes", view.own_field(&fields::VOTES)),
         ("servers", (view.node_count as u64).into()),
         // This flag selects another wording for a message about index 0.
         ("first", is_about_index_zero(view).into()),
@@ -156,8 +157,8 @@ pub fn text_arguments(view: &NodeView<'_>) -> Vec<(&'static str, Datum)> {
         ("holders", holders(view).into()),
         ("count", (holders(view).len() as u64).into()),
         ("own_term", own_term(view).into()),
-        ("next", sender_progress(view, "next_index").into()),
-        ("matched", sender_progress(view, "match_index").into()),
+        ("next", sender_progress(view, &fields::NEXT).into()),
+        ("matched", sender_progress(view, &fields::MATCH).into()),
     ]
 }
 
@@ -174,7 +175,7 @@ fn nodes_in_request(view: &NodeView<'_>) -> NodeSet {
 
 /// How many entries the others have confirmed to the leader, such as `n2=3, n4=0`. They may have more.
 fn describe_match_indexes(view: &NodeView<'_>) -> Datum {
-    let Datum::PerNode(match_indexes) = view.own_field("match_index") else { return Datum::Nothing };
+    let Datum::PerNode(match_indexes) = view.own_field(&fields::MATCH) else { return Datum::Nothing };
     let followers = match_indexes.iter().filter(|(node, _)| *node != view.me.id);
     join(followers.map(|(node, index)| format!("{node}={index}")), ", ").into()
 }

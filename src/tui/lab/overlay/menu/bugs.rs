@@ -9,7 +9,7 @@ use crate::tui::lab::pane::CodeRow;
 
 /// The bugs to try first. Each breaks a rule of the basic algorithm, and a random search soon finds the harm. A protocol
 /// offers those that it has.
-const INSTRUCTIVE: [&str; 20] = [
+const INSTRUCTIVE: &[&str] = &[
     // Raft
     "vote-for-all",
     "forget-vote",
