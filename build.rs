@@ -16,9 +16,13 @@ fn main() -> io::Result<()> {
     for folder in ["lessons", "assets"] {
         println!("cargo::rerun-if-changed={folder}");
     }
+    // For `IS_OPTIMIZED` in `src/search/background.rs`.
+    let opt_level = env::var("OPT_LEVEL").expect("Cargo sets it");
+    println!("cargo::rustc-env=OPT_LEVEL={opt_level}");
+
     // Optimized builds run the tests at full size; see `tests/common/tier.rs`.
     println!("cargo::rustc-check-cfg=cfg(full_tests)");
-    if env::var("OPT_LEVEL").is_ok_and(|level| level != "0") {
+    if opt_level != "0" {
         println!("cargo::rustc-cfg=full_tests");
     }
     index_lessons()

@@ -7,9 +7,9 @@ use crate::sim::tasks::poll;
 
 pub use crate::sim::threads::Background;
 
-/// Whether this build is optimized, for which `build.rs` sets `full_tests`. Otherwise searches take about ten times as long.
+/// Whether this build is optimized. Otherwise searches take about ten times as long.
 #[cfg(feature = "screen")]
-pub(crate) const IS_OPTIMIZED: bool = cfg!(full_tests);
+pub(crate) const IS_OPTIMIZED: bool = !matches!(env!("OPT_LEVEL").as_bytes(), b"0");
 /// In an unoptimized build, a search that takes this many seconds mentions `--release`.
 #[cfg(feature = "screen")]
 pub(crate) const LONG_SEARCH_SECONDS: u64 = 3;

@@ -390,3 +390,10 @@ fn nothing_above_the_protocols_names_one() {
         }
     }
 }
+
+#[test]
+fn the_tier_of_the_tests_does_not_change_the_program() {
+    for (file, text) in library_sources() {
+        assert!(!without_tests(&text).contains("full_tests"), "{file} uses `full_tests` outside its tests");
+    }
+}
