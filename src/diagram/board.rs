@@ -205,7 +205,7 @@ impl Parts {
         round.previous = None;
         let has_terms = self.shows_field("term") || self.shows_logs();
         if round.kind == RoundKind::Election && round.node.is_some() && !has_terms {
-            round.title.key = "tracker.election-by".into();
+            round.title.key = "tracker.election-of-short".into();
             // Without terms, a color stands for a leader.
             let candidate = round.node.and_then(|node| facts.node(node));
             round.hue = candidate.map_or(0, |node| super::hue::of_node(node, &self.show));

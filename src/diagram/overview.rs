@@ -64,7 +64,7 @@ pub(crate) fn after_step(
     let sent = &recent.messages;
     let acting_node = last_step.and_then(|step| step.mark.node);
     let focus = focus.or_else(|| changed_log_end(acting_node?, before?.facts, facts));
-    let mut overview = catalog::overview(&Source { facts, sent, focus });
+    let mut overview = catalog::overview(&Source { facts, sent, focus, steps: &recent.steps });
     slots::fill(&mut overview.rounds, history, moment, recent);
     let (Some(before), Some(last_step)) = (before, last_step) else { return overview };
 
@@ -74,7 +74,8 @@ pub(crate) fn after_step(
         overview.table.mark_changes(table);
     } else {
         let sent_before = &sent[..sent.len() - last_step.mark.sent.len()];
-        let source = Source { facts: before.facts, sent: sent_before, focus: Some(focus) };
+        let steps = &recent.steps[..recent.steps.len() - 1];
+        let source = Source { facts: before.facts, sent: sent_before, focus: Some(focus), steps };
         overview.table.mark_changes(&catalog::overview(&source).table);
     }
     overview

@@ -9,7 +9,7 @@
 //! voters so far, and the [`NodeTable`] shows each node's role, term and log. A [`Headline`] is one line in the list
 //! of past events, such as "n1 became leader".
 
-use super::{AnyEnvelope, Facts, NodeId, NodeSet, Rule, UiText};
+use super::{AnyEnvelope, Event, Facts, MessageId, NodeId, NodeSet, Rule, UiText};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
@@ -20,10 +20,13 @@ mod status;
 mod table;
 
 pub(crate) use generic::{acknowledged, generic_changes, log_grid, store_line};
+pub(crate) use observation::LostEntry;
 pub use observation::Observation;
 pub use slots::{SlotGroup, Slots, SlotsState};
 pub use status::Missing;
 pub(crate) use status::{Exchange, Pattern, RoundStatus, Tally, Wanted};
+#[cfg(feature = "screen")]
+pub(crate) use table::ReplacedEntry;
 pub use table::{Band, Grid, GridColumn, NodeRow, NodeTable, StateCell, StateColumn, Tile};
 pub(crate) use table::{Brief, CardKind};
 
@@ -43,12 +46,35 @@ pub struct Source<'a> {
     pub sent: &'a [Arc<dyn AnyEnvelope>],
     /// The grid position to show, or `None` to let the protocol choose.
     pub focus: Option<u64>,
+    /// The steps that have sent those messages, oldest first.
+    pub(crate) steps: &'a [RecentStep],
+}
+
+/// One of the last steps of a run.
+#[derive(Clone, Debug)]
+pub(crate) struct RecentStep {
+    pub event: Event,
+    /// The number of messages that it has sent.
+    pub sent: usize,
 }
 
 impl<'a> Source<'a> {
     /// A state without a past.
     pub fn new(facts: &'a Facts) -> Source<'a> {
-        Source { facts, sent: &[], focus: None }
+        Source { facts, sent: &[], focus: None, steps: &[] }
+    }
+
+    /// The recent message that this one is a reply to.
+    pub(crate) fn cause_of(&self, reply: &dyn AnyEnvelope) -> Option<&'a dyn AnyEnvelope> {
+        let id = reply.reply_to()?;
+        let index = self.sent.binary_search_by_key(&id, |message| message.id()).ok()?;
+        Some(&*self.sent[index])
+    }
+
+    /// Whether a recent message was dropped, and has left no copy.
+    pub(crate) fn is_lost(&self, id: MessageId) -> bool {
+        let has_happened = |event: Event| self.steps.iter().any(|step| step.event == event);
+        has_happened(Event::Drop(id)) && !has_happened(Event::Duplicate(id))
     }
 
     /// Returns the focus of a grid with `len` positions, and the positions around it. `default_focus` is used
@@ -96,6 +122,10 @@ pub struct Round {
     pub(crate) passed: Option<(usize, Tally)>,
     /// The round that this one has replaced, which is shown while its slots have only just filled.
     pub(crate) previous: Option<Box<Round>>,
+    /// A preempted round as its node sees it, while its messages are still in flight.
+    pub(crate) awaiting: Option<Box<Round>>,
+    /// The phase in which the round began. Only a bug skips any.
+    pub(crate) first_phase: usize,
     /// The follower whose log is repaired.
     pub(crate) peer: Option<NodeId>,
     /// The color of the round's term or ballot, or 0.
@@ -171,9 +201,10 @@ impl Round {
     }
 
     /// The round that a tracker shows for this one. A node may begin its next round in the step that fills the last slot,
-    /// which would then never be seen.
+    /// which would then never be seen. A preempted proposer is shown waiting until its replies have arrived.
     pub fn shown(&self) -> &Round {
-        self.previous.as_deref().filter(|previous| previous.has_just_passed()).unwrap_or(self)
+        let just_passed = self.previous.as_deref().filter(|previous| previous.has_just_passed());
+        just_passed.or(self.awaiting.as_deref()).unwrap_or(self)
     }
 
     /// Says which nodes lack the `news` that the round's node sends. The sentence gets them as `names`.

@@ -1,8 +1,8 @@
 //! The messages of the last steps, which tell an overview what the nodes have since forgotten.
 
 use crate::history::{History, Moment, MomentId};
+use crate::model::overview::RecentStep;
 use crate::model::{AnyEnvelope, MessageId};
-use std::collections::VecDeque;
 use std::iter::successors;
 use std::sync::Arc;
 
@@ -13,8 +13,7 @@ const RECENT_STEPS: usize = 512;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RecentMessages {
     pub(super) messages: Vec<Arc<dyn AnyEnvelope>>,
-    /// How many of them each step has sent.
-    counts: VecDeque<usize>,
+    pub(super) steps: Vec<RecentStep>,
 }
 
 impl RecentMessages {
@@ -37,12 +36,11 @@ impl RecentMessages {
 
     /// Adds the messages of the next step, and forgets those of a step that is no longer recent.
     pub(crate) fn push(&mut self, step: &Moment) {
-        if self.counts.len() == RECENT_STEPS
-            && let Some(count) = self.counts.pop_front()
-        {
-            self.messages.drain(..count);
+        if self.steps.len() == RECENT_STEPS {
+            let oldest = self.steps.remove(0);
+            self.messages.drain(..oldest.sent);
         }
-        self.counts.push_back(step.mark.sent.len());
+        self.steps.push(RecentStep { event: step.event.clone(), sent: step.mark.sent.len() });
         self.messages.extend(step.mark.sent.iter().cloned());
     }
 }

@@ -20,8 +20,8 @@ pub(super) fn fill(rounds: &mut [Round], history: &History, moment: MomentId, se
 
     for round in rounds {
         past.fill(round);
-        if let Some(previous) = &mut round.previous {
-            past.fill(previous);
+        for other in round.previous.iter_mut().chain(&mut round.awaiting) {
+            past.fill(other);
         }
     }
 }

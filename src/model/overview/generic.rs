@@ -6,7 +6,7 @@
 
 use super::{
     Count, Grid, GridColumn, Headline, NodeRow, NodeTable, Overview, Round, SlotGroup, Slots, SlotsState,
-    Source, StateCell, StateColumn, Tile,
+    Source, StateCell, StateColumn, Tile, Wanted,
 };
 use crate::model::{ClientReply, Datum, Facts, Log, NodeFacts, NodeId, PollAnswer, UiText};
 
@@ -94,7 +94,8 @@ fn poll_round(node: &NodeFacts, facts: &Facts) -> Option<Round> {
     let agreeing = facts.config.all().zip(answers).filter(|(_, answer)| **answer == PollAnswer::Yes);
     let filled = agreeing.map(|(voter, _)| voter).take(poll.needed).collect();
     let groups = vec![SlotGroup { filled, needed: poll.needed }];
-    Some(Round { slots: Some(Slots { phase: REPLIES_PHASE, groups, state: SlotsState::Waiting }), ..round })
+    let slots = Slots { phase: REPLIES_PHASE, groups, state: SlotsState::Waiting, wanted: Wanted::Acks };
+    Some(Round { slots: Some(slots), ..round })
 }
 
 /// Builds the columns around the focus of a grid with `len` positions. The text `heading` takes the argument `index`.

@@ -20,12 +20,30 @@ pub struct Observation {
     pub position: Option<u64>,
     /// Whether it says that these nodes connect an earlier majority with a later round.
     pub(crate) is_overlap: bool,
+    /// The entry that it is about, if no log has that any more.
+    pub(crate) lost_entry: Option<LostEntry>,
+}
+
+/// The entry of a lost write.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct LostEntry {
+    pub index: u64,
+    /// The text of its tile.
+    pub text: UiText,
+    pub was_confirmed: bool,
 }
 
 impl Observation {
     /// Says what has become of what these nodes have at a position.
     pub(crate) fn fate(text: impl Into<UiText>, tone: Tone, nodes: NodeSet, position: u64) -> Observation {
-        Observation { text: text.into(), tone, nodes, position: Some(position), is_overlap: false }
+        Observation {
+            text: text.into(),
+            tone,
+            nodes,
+            position: Some(position),
+            is_overlap: false,
+            lost_entry: None,
+        }
     }
 
     /// Marks the nodes in which two majorities overlap. The text gets them as `names`.

@@ -13,6 +13,7 @@ pub struct Slots {
     pub groups: Vec<SlotGroup>,
     /// Whether the owner is still waiting.
     pub state: SlotsState,
+    pub(crate) wanted: Wanted,
 }
 
 /// The slots of one quorum.
@@ -61,7 +62,8 @@ impl Tally {
         } else {
             SlotsState::Waiting
         };
-        Slots { phase, groups: self.groups(voters.filter(|voter| self.counted.contains(*voter))), state }
+        let groups = self.groups(voters.filter(|voter| self.counted.contains(*voter)));
+        Slots { phase, groups, state, wanted: self.wanted }
     }
 
     /// The slots of a phase that these replies have ended; `None` if some of the replies are no longer known. The
@@ -69,7 +71,8 @@ impl Tally {
     pub fn passed_slots(&self, phase: usize, arrivals: &[NodeId]) -> Option<Slots> {
         let groups = self.groups(self.own_vote().into_iter().chain(arrivals.iter().copied()));
         let is_full = groups.iter().all(|group| group.missing() == 0);
-        (is_full || self.is_rule_changed).then_some(Slots { phase, groups, state: SlotsState::Passed })
+        let slots = Slots { phase, groups, state: SlotsState::Passed, wanted: self.wanted };
+        (is_full || self.is_rule_changed).then_some(slots)
     }
 
     /// The owner, if it counts itself without sending itself a message.

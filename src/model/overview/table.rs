@@ -141,6 +141,18 @@ pub struct Grid {
     pub(crate) snapshots: Vec<(NodeId, u64, Tile)>,
     /// The last position of each node's log. Empty unless the grid shows logs.
     pub(crate) ends: Vec<u64>,
+    /// Whether the same command with another prefix is another entry, as in Raft. Paxos accepts a value again.
+    pub(crate) has_terms: bool,
+    /// The entries that the last step has overwritten or cut off behind those, in the order of their positions.
+    pub(crate) replaced: Vec<ReplacedEntry>,
+}
+
+/// An entry that a node had before the last step.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct ReplacedEntry {
+    pub node: NodeId,
+    pub position: u64,
+    pub tile: Tile,
 }
 
 /// One log index, ballot or transaction.
@@ -315,9 +327,18 @@ impl Tile {
 
     /// Creates the tile of a log entry. An entry without a command is a no-op.
     pub fn entry(prefix: String, command: Option<&str>, hue: u64, committed: bool) -> Tile {
-        // A long log has hundreds of tiles, so their lists have no spare capacity.
-        let text = UiText { key: "table.value".into(), values: vec![("value", Tile::label(command).into())] };
+        let text = Tile::entry_text(command);
         Tile { prefix, text, hue, strong: committed, committed, brief: Brief::Number(hue), ..Tile::default() }
+    }
+
+    pub(crate) fn entry_text(command: Option<&str>) -> UiText {
+        // A long log has hundreds of tiles, so their lists have no spare capacity.
+        UiText { key: "table.value".into(), values: vec![("value", Tile::label(command).into())] }
+    }
+
+    /// Whether it is a log entry, and not a snapshot, a vote or a reply.
+    fn is_entry(&self) -> bool {
+        !self.prefix.is_empty() && matches!(self.brief, Brief::Number(_))
     }
 
     /// The short form of an entry's command.
@@ -539,6 +560,32 @@ impl NodeTable {
         self.mark_changed_cards(before);
         self.mark_changed_cells(before);
         self.mark_changed_tiles(before);
+        self.grid.replaced = self.replaced_entries(before);
+    }
+
+    fn replaced_entries(&self, before: &NodeTable) -> Vec<ReplacedEntry> {
+        let mut replaced: Vec<ReplacedEntry> = Vec::new();
+        for old_column in &before.grid.columns {
+            let position = old_column.position;
+            let column = self.grid.columns.iter().find(|column| column.position == position);
+
+            for (row, old) in self.rows.iter().zip(&old_column.tiles) {
+                let Some(old) = old.as_ref().filter(|old| row.up && old.is_entry()) else { continue };
+                let is_replaced = match column.and_then(|column| column.tiles[row.id.index()].as_ref()) {
+                    Some(new) if !new.changed || !new.is_entry() => false,
+                    Some(new) => new.text != old.text || (self.grid.has_terms && new.prefix != old.prefix),
+                    None => {
+                        let is_cut_off =
+                            self.grid.ends.get(row.id.index()).is_some_and(|end| *end < position);
+                        is_cut_off && replaced.iter().any(|earlier| earlier.node == row.id)
+                    }
+                };
+                if is_replaced {
+                    replaced.push(ReplacedEntry { node: row.id, position, tile: old.clone() });
+                }
+            }
+        }
+        replaced
     }
 
     fn mark_changed_cards(&mut self, before: &NodeTable) {

@@ -93,7 +93,7 @@ fn label(value: &SlotValue) -> String {
 /// Marks a round as stuck if too many acceptors have promised a higher ballot.
 fn mark_if_preempted(round: Round, ballot: Ballot, voters: NodeSet, facts: &Facts) -> Round {
     match blockers(ballot, voters, facts) {
-        Some(blockers) => preempted(round, ballot, blockers),
+        Some(blockers) => preempted(round, ballot, blockers, facts),
         None => round,
     }
 }

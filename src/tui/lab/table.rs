@@ -14,6 +14,8 @@ use ratatui::layout::Rect;
 
 /// The rows for the bands of two ballots, and for those of three.
 const BAND_ROWS: TableRows = TableRows { least: 5, wanted: 8 };
+/// The same for bands whose titles stand beside them: three ballots, or two and their overlap.
+const FLAT_BAND_ROWS: TableRows = TableRows { least: 3, wanted: 3 };
 /// The width of the screen from which commitIndex has a column.
 const WIDE: u16 = 100;
 /// The state columns that the bodies of the cards stand for, besides the role.
@@ -31,7 +33,11 @@ pub(super) struct Cards<'a> {
 /// The height of the table without its spare row. It does not depend on the run.
 pub(super) fn rows(has_card_bodies: bool, cx: Context<'_>) -> TableRows {
     if has_ballots(cx) && has_card_bodies && cx.lab.panes.focus() != Pane::Servers {
-        return BAND_ROWS;
+        // The titles need the room below the proposers, which is two fifths of the width in a textbook's cluster.
+        let config = &cx.lab.facts.config;
+        let has_room =
+            config.has_separate_roles() && 5 * config.proposers().len() >= 2 * usize::from(config.nodes);
+        return if has_room { FLAT_BAND_ROWS } else { BAND_ROWS };
     }
     let rows = cx.lab.facts.nodes.len() as u16 + 1;
     TableRows { least: rows, wanted: rows }

@@ -1,16 +1,19 @@
-//! Chooses the one round that the lab's tracker shows: that of a node which the user has just selected, or else the one
-//! that the explanation is about.
+//! Chooses the rounds that the lab's tracker shows. Two rival candidates or proposers have a row each. A single row has
+//! the round of a node which the user has just selected, or else the one that the explanation is about.
 
 use super::Lab;
 use super::context::Context;
 use crate::history::Moment;
 use crate::history::timeline::Timeline;
-use crate::model::overview::{Round, RoundState, RoundStatus};
-use crate::model::{AnyEnvelope, Datum};
+use crate::model::overview::{Round, RoundKind, RoundState, RoundStatus};
+use crate::model::{Activity, AnyEnvelope, Datum, NodeId};
 use crate::protocol::news::is_rejection;
 use crate::tui::widgets::paint::Painter;
 use crate::tui::widgets::tracker;
 use ratatui::layout::Rect;
+
+/// The most rounds that are shown.
+const MAX_ROWS: u16 = 2;
 
 /// The reasons to show a round. Earlier fields matter more.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -26,16 +29,65 @@ struct Relevance {
     is_selected: bool,
 }
 
+/// Draws a round on each row of the area, as far as there are any.
 pub(super) fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
-    // Before anything has happened, the phases show what is to come. Later they would pass for a request.
-    let is_shown = |round: &&Round| round.state != RoundState::Waiting || cx.lab.cache.requests.is_empty();
-    if let Some(round) = cx.lab.tracked_round().filter(is_shown) {
-        tracker::draw_one(painter, area, round);
-    }
+    tracker::draw_brief(painter, area, &cx.lab.tracked_rounds(area.height));
 }
 
 impl Lab {
-    /// The round in the tracker. Of equally relevant ones, it is the newest.
+    /// The number of rows that the tracker can fill, from 0 to 2.
+    pub fn tracker_rows(&self) -> u16 {
+        self.tracked_rounds(MAX_ROWS).len() as u16
+    }
+
+    /// The rounds for this many rows, in the order of their nodes, so that they do not change places.
+    pub fn tracked_rounds(&self, rows: u16) -> Vec<&Round> {
+        // Before anything has happened, the phases show what is to come. Later they would pass for a request.
+        let is_shown = |round: &&Round| round.state != RoundState::Waiting || self.cache.requests.is_empty();
+        let Some(tracked) = self.tracked_round().filter(is_shown) else { return Vec::new() };
+
+        let rivals = self.rival_rounds();
+        if rows < MAX_ROWS || rivals.len() < 2 {
+            return vec![tracked];
+        }
+
+        // Candidates that are cut off must not push out the leader's entry.
+        let rival_at = |node: Option<NodeId>| rivals.iter().copied().find(|round| round.node == node);
+        let first = match rival_at(tracked.node) {
+            None if !is_contest(tracked) => Some(tracked),
+            explained => rival_at(Some(self.selection.node)).or(explained),
+        };
+
+        let others =
+            rivals.iter().copied().filter(|round| first.is_none_or(|first| first.node != round.node));
+        let mut rounds: Vec<&Round> = first.into_iter().chain(others).take(MAX_ROWS.into()).collect();
+        rounds.sort_by_key(|round| round.node);
+        rounds
+    }
+
+    /// The latest round of each node that competes for a majority, the newest first.
+    fn rival_rounds(&self) -> Vec<&Round> {
+        if !self.facts.decides_by_majority() {
+            return Vec::new();
+        }
+
+        let mut latest: Vec<&Round> = Vec::new();
+        for round in self.cache.overview.rounds.iter().rev().map(Round::shown) {
+            if latest.iter().all(|later| later.node != round.node) {
+                latest.push(round);
+            }
+        }
+
+        latest.retain(|round| {
+            let node = round.node.and_then(|node| self.facts.node(node));
+            let is_active =
+                node.is_some_and(|node| matches!(node.activity(), Activity::Asks | Activity::Leads));
+            is_contest(round) && (round.has_just_passed() || (is_active && round.is_open()))
+        });
+        latest
+    }
+
+    /// The most relevant round. Of equally relevant ones, it is the newest.
     pub fn tracked_round(&self) -> Option<&Round> {
         let rounds = &self.cache.overview.rounds;
         if let [only] = &rounds[..] {
@@ -66,6 +118,11 @@ impl Lab {
             is_selected,
         }
     }
+}
+
+/// Whether a round is an election or a ballot, and not the work of an elected leader.
+fn is_contest(round: &Round) -> bool {
+    !matches!(round.kind, RoundKind::Entry(_) | RoundKind::Repair)
 }
 
 /// Whether a message is from or for the node of a round, in that role. It is also a voter in other rounds.

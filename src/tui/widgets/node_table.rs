@@ -4,7 +4,7 @@
 //! Log  index 1    index 2           ✓ known committed
 //! n1   t1 x=1 ✓   t1 x=2 ✗  can never commit
 //! n2   t1 x=1 ✓   t2 y=7    committed, but no
-//! n3   t1 x=1 ✓   t2 y=7    node knows yet
+//! n3   t1 x=1 ✓   t2 y=7    node knows it
 //! ```
 //!
 //! The *grid* has a column for each log index, and a *tile* for each entry. *State columns*, such as the term, may come
@@ -25,6 +25,7 @@ pub mod bands;
 mod fitting;
 mod grid;
 mod observations;
+mod replaced;
 mod tiles;
 
 /// The width below which columns are packed more tightly.

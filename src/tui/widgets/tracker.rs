@@ -1,24 +1,24 @@
 //! The round tracker: the phases of a round in order, with the current one highlighted, and a slot for each reply needed.
 //!
 //! ```text
-//! Election  Timeout ▸ RequestVote ▸ [Votes]  n5   n3  [  ] needs 1 more ▸ Leader
+//! Election of n5  Timeout ▸ RequestVote ▸ [Votes]  n5   n3  [  ] awaits 1 vote ▸ Leader
 //! ```
 //!
-//! A *round* is one attempt of a node to get something agreed, such as an election or the replication of an entry. The
-//! lab shows one, and a lesson may compare two. A row that is too long is shortened step by step; see [`Squeeze`].
+//! A *round* is one attempt of a node to get something agreed, such as an election or the replication of an entry. Two
+//! rivals have a row each. A row that is too long is shortened step by step; see [`Squeeze`].
 
-use super::paint::{Painter, widest};
+use super::paint::{Painter, Wording, widest};
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::pad;
 use crate::model::UiText;
-use crate::model::overview::{Round, RoundKind, RoundState, SlotGroup, Slots, SlotsState};
+use crate::model::overview::{Round, RoundKind, RoundState, SlotGroup, Slots, SlotsState, Wanted};
 use crate::tui::theme::Theme;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 use std::cmp::Ordering;
 
-/// The width from which the lab uses long titles. Below it, a title would grow and shrink from step to step.
-const LONG_TITLE_COLUMNS: u16 = 98;
+/// The width from which the lab uses long words. Below it, a word would grow and shrink from step to step.
+const LONG_WORD_COLUMNS: u16 = 98;
 /// The catalog keys for the two groups of slots in joint consensus.
 const GROUP_NAMES: [&str; 2] = ["tracker.old", "tracker.new"];
 
@@ -27,33 +27,40 @@ const GROUP_NAMES: [&str; 2] = ["tracker.old", "tracker.new"];
 enum Squeeze {
     Nothing,
     ShortWords,
+    /// Leaves out the first phase, if it is over.
+    NoFirstPhase,
     /// Leaves out the phases before the current one, unless they have slots.
     NoEarlierPhases,
     NoLaterPhases,
-    /// Leaves out “needs 1 more”.
+    /// Leaves out “awaits 1 vote”.
     NoRemainder,
     /// Draws each slot as a square.
     NoNames,
 }
 
-const SQUEEZES: [Squeeze; 6] = [
+const SQUEEZES: [Squeeze; 7] = [
     Squeeze::Nothing,
     Squeeze::ShortWords,
+    Squeeze::NoFirstPhase,
     Squeeze::NoEarlierPhases,
     Squeeze::NoLaterPhases,
     Squeeze::NoRemainder,
     Squeeze::NoNames,
 ];
 
-/// Draws the one round of the lab.
-pub fn draw_one(painter: &mut Painter<'_>, area: Rect, round: &Round) {
-    let least = if area.width < LONG_TITLE_COLUMNS { Squeeze::ShortWords } else { Squeeze::Nothing };
-    draw_rows(painter, area, &[round], least);
+/// Draws the rounds of the lab. Candidates and rivals have short titles, because their cards say the rest.
+pub fn draw_brief(painter: &mut Painter<'_>, area: Rect, rounds: &[&Round]) {
+    let least = if area.width < LONG_WORD_COLUMNS { Squeeze::ShortWords } else { Squeeze::Nothing };
+    let titles = match rounds {
+        [only] if only.kind != RoundKind::Election => Wording::Full,
+        _ => Wording::Short,
+    };
+    draw_rows(painter, area, rounds, least, titles);
 }
 
 /// Draws the most relevant rounds, one on each row of the area.
 pub fn draw(painter: &mut Painter<'_>, area: Rect, rounds: &[Round]) {
-    draw_rows(painter, area, &most_relevant(rounds, area.height.into()), Squeeze::Nothing);
+    draw_rows(painter, area, &most_relevant(rounds, area.height.into()), Squeeze::Nothing, Wording::Full);
 }
 
 /// The rounds that get one of `room` rows.
@@ -74,13 +81,13 @@ fn superseded_round(rounds: &[&Round]) -> Option<usize> {
     (first + 1..rounds.len() - 1).find(|index| matches!(rounds[*index].state, RoundState::Stuck(_)))
 }
 
-fn draw_rows(painter: &mut Painter<'_>, area: Rect, rounds: &[&Round], least: Squeeze) {
+fn draw_rows(painter: &mut Painter<'_>, area: Rect, rounds: &[&Round], least: Squeeze, titles: Wording) {
     let Painter { theme, catalog, .. } = *painter;
     let columns = usize::from(area.width);
 
     let mut lines = Vec::new();
     for squeeze in SQUEEZES.into_iter().filter(|squeeze| *squeeze >= least) {
-        lines = Writer { theme, catalog, squeeze }.lines(rounds, columns);
+        lines = Writer { theme, catalog, squeeze, titles }.lines(rounds, columns);
         if lines.iter().all(|line| line.width() <= columns) {
             break;
         }
@@ -109,11 +116,21 @@ fn current_phase(round: &Round) -> usize {
 fn remainder(slots: &Slots) -> Option<UiText> {
     let (key, group) = match (slots.state, &slots.groups[..]) {
         (SlotsState::Beaten, _) => return Some("tracker.beaten".into()),
-        (SlotsState::Waiting, [group]) => ("tracker.missing", group),
+        (SlotsState::Waiting, [group]) => (awaited_key(slots.wanted), group),
         (SlotsState::RuleChanged | SlotsState::Passed, [group]) => ("tracker.missing-with-bug", group),
         _ => return None,
     };
     (group.missing() > 0).then(|| UiText::plain(key).with("missing", group.missing()))
+}
+
+fn awaited_key(wanted: Wanted) -> &'static str {
+    match wanted {
+        Wanted::PreVotes => "tracker.awaits-pre-votes",
+        Wanted::Votes | Wanted::YesVotes => "tracker.awaits-votes",
+        Wanted::Promises => "tracker.awaits-promises",
+        Wanted::Acceptances => "tracker.awaits-acceptances",
+        Wanted::Copies | Wanted::Confirmations | Wanted::Acks => "tracker.awaits-acks",
+    }
 }
 
 /// Words rounds in one form.
@@ -121,18 +138,15 @@ struct Writer<'a> {
     theme: Theme,
     catalog: &'a MessageCatalog,
     squeeze: Squeeze,
+    /// The form of the titles while there is room.
+    titles: Wording,
 }
 
 impl Writer<'_> {
     /// One line for each round, with the titles aligned in a column.
     fn lines(&self, rounds: &[&Round], columns: usize) -> Vec<Line<'static>> {
         let theme = self.theme;
-        // Only their titles tell two rounds apart.
-        let shortened_at = if rounds.len() > 1 { Squeeze::NoNames } else { Squeeze::ShortWords };
-        let titles: Vec<String> = rounds
-            .iter()
-            .map(|round| self.catalog.format_as(&round.title, self.squeeze >= shortened_at))
-            .collect();
+        let titles = self.titles(rounds);
         let title_width = widest(&titles).min(columns / 2);
 
         let mut lines = Vec::new();
@@ -149,6 +163,18 @@ impl Writer<'_> {
         lines
     }
 
+    /// Titles are shortened only if they still tell the rounds apart.
+    fn titles(&self, rounds: &[&Round]) -> Vec<String> {
+        let worded = |wording: Wording| -> Vec<String> {
+            rounds.iter().map(|round| wording.format(&round.title, self.catalog)).collect()
+        };
+
+        // A lesson that compares two rounds refers to their full titles.
+        let shortened_at = if rounds.len() > 1 { Squeeze::NoNames } else { Squeeze::ShortWords };
+        let titles = worded(if self.squeeze >= shortened_at { Wording::Short } else { self.titles });
+        if titles.windows(2).any(|pair| pair[0] == pair[1]) { worded(Wording::Full) } else { titles }
+    }
+
     fn format(&self, text: &UiText) -> String {
         self.catalog.format_as(text, self.squeeze >= Squeeze::ShortWords)
     }
@@ -160,9 +186,10 @@ impl Writer<'_> {
         let is_stuck = matches!(round.state, RoundState::Stuck(_));
 
         let mut parts = Vec::new();
-        for index in 0..round.phases.len() {
+        for index in round.first_phase..round.phases.len() {
             let slots = round.slots.as_ref().filter(|slots| slots.phase == index);
             let is_shown = match index.cmp(&current) {
+                Ordering::Less if index == 0 => self.squeeze < Squeeze::NoFirstPhase,
                 Ordering::Less => self.squeeze < Squeeze::NoEarlierPhases,
                 Ordering::Equal => !is_stuck || self.squeeze < Squeeze::NoLaterPhases,
                 Ordering::Greater => !is_stuck && self.squeeze < Squeeze::NoLaterPhases,

@@ -300,7 +300,7 @@ fn the_round_of_a_doomed_entry_does_not_ask_for_more_copies() {
         press(app, "1");
         screen(app, (120, 36)).lines().nth(1).unwrap().to_string()
     };
-    assert!(round(&mut led(&rivals)).contains("needs 1 more"));
+    assert!(round(&mut led(&rivals)).contains("awaits 1 ack"));
     let doomed = round(&mut led(&[&rivals[..], &["settle"]].concat()));
     assert!(doomed.contains("✗ can never commit") && !doomed.contains("needs"), "{doomed}");
 }

@@ -73,7 +73,7 @@ fn entries_of_an_earlier_leader_do_not_look_lost() {
         ["fire n1 election", "settle", "request n1 x=1", "settle", "crash n1", "fire n2 election", "settle"];
     for size in [(80, 24), (120, 36)] {
         let seen = screen(&mut opened(run(&lines), Language::En), size);
-        assert!(seen.contains("committed, but no node knows yet"), "{seen}");
+        assert!(seen.contains("committed, but no node knows it"), "{seen}");
     }
     // Copies by a later leader commit nothing.
     let seen = screen(&mut opened(run(&[&FIGURE_7[..], &["settle"]].concat()), Language::En), (120, 36));

@@ -51,8 +51,8 @@ fn the_raft_screen_shows_votes_commits_and_the_phase() {
         "term 2 · leader n5",
         "n4 follower",
         "t1 x=1 ✓",
-        "committed, but no node knows yet",
-        "needs 1 more",
+        "committed, but no node knows it",
+        "awaits 1 ack",
         "AppendEntries [y=7]",
         "k kill",
         "c write",
@@ -61,7 +61,7 @@ fn the_raft_screen_shows_votes_commits_and_the_phase() {
     let lists = ["n5 → n4 AppendEntries [y=7]", "n1, n2 and n5 append y=7 at index 3 "];
     assert_shows_at(&mut opened(RAFT, Language::En), &[(120, 36)], &lists);
 
-    let chinese = ["任期 2 · Leader n5", "n4 Follower", "已知已提交", "还差 1", "c 写入"];
+    let chinese = ["任期 2 · Leader n5", "n4 Follower", "已知已提交", "等待 1 个确认", "c 写入"];
     assert_shows(&mut opened(RAFT, Language::Zh), &chinese);
 }
 

@@ -37,7 +37,7 @@ fn the_first_lesson_has_no_tracker_and_no_table() {
 #[test]
 fn an_election_is_tracked_with_its_term() {
     let seen = text("kill-a-leader", "vote", "space", NORMAL);
-    assert!(seen.contains("term 1") && seen.contains("Votes  n3  [  ] [  ] needs 2 more"), "{seen}");
+    assert!(seen.contains("term 1") && seen.contains("Votes  n3  [  ] [  ] awaits 2 votes"), "{seen}");
     assert_eq!(seen.matches("n5").count(), 1, "{seen}");
 }
 
@@ -204,7 +204,7 @@ fn the_page_before_a_question_does_not_count_for_the_learner() {
     assert!(before.contains("Propose Momo") && !before.contains("need"), "{before}");
     press(&mut state, "space 1 space");
     let after = screen(&mut state, WIDE).join("\n");
-    assert!(after.contains("needs 2 more") && after.contains("accepted Momo"), "{after}");
+    assert!(after.contains("awaits 2 acceptances") && after.contains("accepted Momo"), "{after}");
 }
 
 #[test]

@@ -2,7 +2,8 @@
 
 use crate::common::random::Numbers;
 use crate::common::tier::by_tier;
-use crate::screen::harness::{App, app, lab, screen, session};
+use crate::screen::driver::press;
+use crate::screen::harness::{App, NARROW, app, home_lab, lab, screen, session, words};
 use synod::i18n::Language;
 use synod::model::overview::Tone;
 use synod::tui::theme::{Depth, Theme, ThemeName};
@@ -11,6 +12,7 @@ const ELECTED: &str = "cluster raft nodes=5; timeout n1; settle";
 /// X is chosen by n1, n2 and n3, of which only n3 is left.
 const CHOSEN: &str = "cluster paxos nodes=5; partition n1,n2,n3 | n4,n5; propose n1 X; \
                       run until chosen|length > 0; kill n1,n2; settle; heal";
+const SEPARATE: &str = "cluster paxos nodes=5 option=acceptors=3";
 
 fn open(script: &str, language: Language) -> App {
     let mut app = app(session("raft", &[], &script.split("; ").collect::<Vec<_>>()), language);
@@ -50,7 +52,7 @@ fn each_fate_stands_once_beside_its_entry() {
             "Log index 1 index 2 index 3 index 4 index 5 ✓ known committed\n",
             "t1 x=5 ✗ can never commit\n",
             "t2 x=6 committed, but no\n",
-            "t2 x=6 node knows yet\n",
+            "t2 x=6 node knows it\n",
         ],
     );
 }
@@ -58,7 +60,7 @@ fn each_fate_stands_once_beside_its_entry() {
 #[test]
 fn an_entry_that_its_own_leader_replicated_stays_committed_under_the_next() {
     let script = format!("{ELECTED}; write n1 x=1; kill n1; settle; timeout n2; settle");
-    assert_shows_once(&script, &["t1 x=1 committed, but no node knows yet"]);
+    assert_shows_once(&script, &["t1 x=1 committed, but no node knows it"]);
     assert!(!seen_at(&script, (150, 42)).contains("may still commit"));
 }
 
@@ -113,9 +115,10 @@ fn the_voters_with_a_committed_entry_are_marked() {
 
 #[test]
 fn the_acceptor_in_both_majorities_is_marked() {
-    let script = format!("{CHOSEN}; propose n5 Y; deliver n5>n3; deliver n5>n4; deliver n5>n5");
+    let script =
+        format!("{CHOSEN}; propose n5 Y; deliver n5>n3; deliver n5>n4; deliver n5>n5; deliver n3,n4,n5>n5");
     let bands = "Ballot 1.n1 proposes X ✓ chosen\naccepted X accepted X accepted X\n┃ n3 is in both majorities\n\
-                 Ballot 1.n5 wants Y ┃\nreported X promised promised\n";
+                 Ballot 1.n5 proposes X instead of Y ┃\nreported X promised promised\n";
     assert_shows_once(&script, &[bands]);
     assert!(seen_at(&script, (150, 42)).contains("n3 reported X n4 promised"));
 }
@@ -123,17 +126,19 @@ fn the_acceptor_in_both_majorities_is_marked() {
 #[test]
 fn only_acceptors_count_toward_the_majorities_of_separate_proposers() {
     let script = "cluster paxos nodes=5 option=acceptors=3; kill n3; propose n4 X; settle; kill n1; restart n3; \
-                  propose n5 Y; deliver n5>n2,n3";
+                  propose n5 Y; deliver n5>n2,n3; deliver n2,n3>n5";
     assert_shows_once(
         script,
-        &["✓ chosen\naccepted X accepted X\n┃ n2 is in both majorities", "\nreported X promised\n"],
+        &[
+            "accepted X accepted X 1.n4 proposes X ✓ chosen\n┃ n2 is in both majorities\nreported X promised 1.n5",
+        ],
     );
 }
 
 #[test]
 fn nine_nodes_have_a_column_for_each_ballot() {
     let script = "cluster paxos nodes=9; propose n1 X; run until chosen|length > 0; kill n1; settle; \
-                  propose n9 Y; deliver n9>n2,n3,n4,n5,n6,n7,n8,n9 prepare";
+                  propose n9 Y; deliver n9>n2,n3,n4,n5,n6,n7,n8,n9 prepare; deliver n2,n3,n4,n5,n6>n9 promise";
     assert_shows_once(script, &["accepted X reported X ◂ in both", "ballot 1.n1: X"]);
 }
 
@@ -151,7 +156,7 @@ fn three_proposers_have_three_bands_with_their_rejections() {
     let prepares =
         [3, 2, 1].map(|from| [1, 2, 3].map(|to| format!("; deliver n{from}>n{to} prepare")).concat());
     let script = &format!("cluster paxos; propose n3 Z; propose n2 Y; propose n1 X{}", prepares.concat());
-    let rejected = "✗ preempted: 1.n3 is higher\n✗ rejected ✗ rejected ✗ rejected";
+    let rejected = "preempted\nrejected rejected rejected";
     assert_shows_once(
         script,
         &[&format!("wants X {rejected}"), &format!("wants Y {rejected}"), "wants Z\npromised"],
@@ -178,7 +183,10 @@ fn an_overwritten_write_and_a_stale_read_take_the_spare_row() {
         writes(1)
     );
     assert_shows_once(&format!("{split}; read n1 x local"), &["\n✗ stale read: n1 returned 1 for x"]);
-    assert_shows_once(&format!("{split}; heal; run 200ms"), &["\n✗ x=2 is lost, but was never confirmed"]);
+    assert_shows_once(
+        &format!("{split}; heal; run 200ms"),
+        &["\n✗ the request x=2 to n1 is lost, but was never confirmed"],
+    );
 }
 
 #[test]
@@ -203,4 +211,68 @@ fn the_loss_of_a_confirmed_write_is_never_hidden() {
             assert!(seen.contains(&text), "{seen}");
         }
     }
+}
+
+#[test]
+fn an_overwritten_entry_is_named_with_its_fate_until_the_next_key() {
+    let mut app = home_lab("raft", "→*4 c enter →*4 x 1 c enter →*7 c enter →*4 x enter →*3");
+    let seen = words(&mut app, NARROW);
+    assert_eq!(seen.matches("t2 x=3 ✓ ◂ replaced t1 x=2").count(), 2, "{seen}");
+    assert!(seen.contains("t1 x=2 lost, but never confirmed") && !seen.contains("is lost"), "{seen}");
+
+    press(&mut app, "space");
+    assert!(!words(&mut app, NARROW).contains("◂ replaced"));
+}
+
+#[test]
+fn entries_that_are_cut_off_are_named_too() {
+    let script = format!(
+        "{ELECTED}; isolate n1; write n1 x=1; write n1 x=2; settle; timeout n2; settle; heal; write n2 x=1; deliver n2>n1"
+    );
+    assert_shows_once(&script, &["replaced t1 x=1, t1 x=2"]);
+}
+
+#[test]
+fn a_band_is_one_row_beside_separate_proposers() {
+    let seen = words(&mut home_lab("paxos", "→*2 5 c enter →*3"), NARROW);
+    assert!(
+        seen.contains("rejected X 1.n4 proposes X preempted promised promised promised 1.n5 wants Y"),
+        "{seen}"
+    );
+}
+
+#[test]
+fn the_overlap_has_only_the_promises_that_the_proposer_has_counted() {
+    let asked =
+        format!("{SEPARATE}; kill n3; propose n4 X; settle; restart n3; propose n5 Y; deliver n5>n1,n2,n3");
+    assert_shows_once(
+        &format!("{asked}; drop n1>n5; deliver n2,n3>n5"),
+        &["┃ n2 is in both majorities", "report lost reported X promised"],
+    );
+    for script in [format!("{asked}; drop n1,n2>n5; deliver n3>n5"), asked] {
+        assert!(!seen_at(&script, NARROW).contains("in both"), "{script}");
+    }
+}
+
+#[test]
+fn two_chosen_values_do_not_look_like_failed_ballots() {
+    let script = format!("{SEPARATE} bug=skip-prepare; propose n4 X; settle; propose n5 Y; settle");
+    assert_shows_once(&script, &["proposes X chosen", "proposes Y chosen"]);
+}
+
+#[test]
+fn a_given_ballot_is_preempted_only_if_it_cannot_have_chosen() {
+    for (second, is_preempted) in [("7.n5:red", false), ("promised=7.n5", true)] {
+        let given = format!("given n1 5.n4:red;n2 {second};n3 promised=7.n5");
+        let seen = seen_at(&format!("{SEPARATE}; {given}"), NARROW);
+        assert_eq!(seen.contains("preempted"), is_preempted, "{seen}");
+    }
+}
+
+#[test]
+fn a_lost_request_is_told_apart_from_a_confirmed_one_with_the_same_command() {
+    let script = format!(
+        "{ELECTED}; isolate n1; write n1 x=1; settle; timeout n2; settle; write n2 x=1; settle; heal; run 200ms"
+    );
+    assert_shows_once(&script, &["x=1 to n1 is lost"]);
 }

@@ -82,7 +82,7 @@ fn a_request_is_not_blamed_for_a_leader_that_steps_down() {
 fn a_proposer_has_only_the_acceptances_that_have_reached_it() {
     let mut app = after("paxos nodes=5", "propose n1 X; step 10; deliver n1>n2 propose; isolate n1");
     assert_says(&stall(&mut app), "it has 1 of the 3 Accepted replies");
-    assert_says(&shown(&mut app), "n1  [  ] [  ] needs 2 more");
+    assert_says(&shown(&mut app), "n1  [  ] [  ] awaits 2 acceptances");
 }
 
 /// For each protocol that counts replies: the commands after which n1's requests to n2 and n3 are in flight.
@@ -215,7 +215,7 @@ fn only_members_get_an_entry_and_count_as_its_copies() {
     assert_says(&answer(&app, "not committed entry 1"), "n4 and n5 are not in n1's configuration");
 
     let mut app = after(cluster, &format!("{ELECTED}; write n1 x=1; deliver n1>n2; kill n1"));
-    assert_says(&shown(&mut app), "committed, but no node knows yet");
+    assert_says(&shown(&mut app), "committed, but no node knows it");
 }
 
 #[test]
@@ -320,7 +320,7 @@ fn last_total(app: &App) -> String {
 fn a_doomed_entry_is_not_said_to_need_more_copies() {
     let overtaken = "isolate n1; write n1 x=1; timeout n2; settle; write n2 x=2; settle; kill n2";
     let seen = shown(&mut after("raft", &format!("{ELECTED}; {overtaken}")));
-    assert!(seen.contains("can never commit") && !seen.contains("needs 1 more"), "{seen}");
+    assert!(seen.contains("can never commit") && !seen.contains("awaits"), "{seen}");
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! The round tracker: its slots, the round that it shows, and rounds that fail or are overtaken.
 
 use crate::screen::driver::press;
-use crate::screen::harness::{App, WIDE, app, home_lab, session, shown, words};
+use crate::screen::harness::{App, WIDE, app, home_lab, lab, session, shown, words};
 use crate::screen::picture::played;
 use synod::i18n::Language;
 
@@ -14,13 +14,14 @@ fn tracker(app: &mut App) -> String {
 fn slots_fill_in_the_order_of_the_replies_and_stay_for_their_phase() {
     let mut app = played("cluster raft nodes=5; timeout n3", "→");
     for (delivery, expected) in [
-        ("n5>n3", "Votes n3 n5 [ ] needs 1 more ▸ Leader"),
+        ("n5>n3", "Votes n3 n5 [ ] awaits 1 vote ▸ Leader"),
         ("n1>n3", "Votes n3 n5 n1 ▸ Leader ✓"),
         ("n2>n3", "Votes n3 n5 n1 ▸ Leader ✓"),
         ("n3>n1", "Votes ▸ Leader ✓"),
     ] {
         press(&mut app, &format!("`:deliver {delivery}` enter"));
-        assert_eq!(tracker(&mut app), format!("Election Timeout ▸ RequestVote ▸ {expected}"));
+        let row = tracker(&mut app).replace("Timeout ▸ ", "");
+        assert_eq!(row, format!("Election of n3 RequestVote ▸ {expected}"));
     }
 }
 
@@ -48,10 +49,10 @@ fn every_phase_that_counts_replies_is_seen_with_full_slots() {
 
 #[test]
 fn selecting_a_node_shows_its_own_round() {
-    let mut app = played("cluster paxos nodes=5", "→*2 5 c enter →*3");
+    let mut app = played("cluster paxos nodes=5", "→*2 5 c enter →*3 5");
     assert!(tracker(&mut app).starts_with("2.n5"));
     press(&mut app, "1");
-    assert!(tracker(&mut app).starts_with("1.n1") && tracker(&mut app).contains("preempted"));
+    assert!(tracker(&mut app).starts_with("1.n1"));
 }
 
 #[test]
@@ -100,7 +101,7 @@ fn a_candidate_for_a_term_that_has_a_leader_is_not_said_to_need_more_votes() {
         ["n1>n2", "n1>n4", "n2>n1", "n4>n1", "n3>n2", "n2>n3"].map(|link| format!("`:deliver {link}` enter"));
     let shown = words(&mut home_lab("raft", &format!("3 t 1 t {}", deliveries.join(" "))), (120, 36));
     assert!(shown.contains("n3 is still a candidate for term 1, which n1 has already won"), "{shown}");
-    assert!(!shown.contains("needs 2 more"), "{shown}");
+    assert!(!shown.contains("awaits 2 votes"), "{shown}");
 }
 
 #[test]
@@ -109,4 +110,43 @@ fn in_a_split_vote_the_tracker_follows_the_explanation() {
         played("cluster raft nodes=5; timeout n1; timeout n5; deliver n1>n2; deliver n5>n4; kill n3", "→*2");
     assert!(shown(&mut app).contains("n1 has 2 votes"));
     assert!(tracker(&mut app).contains("Votes n1 n2 [ ]"), "{}", shown(&mut app));
+}
+
+/// The numbers of the nodes whose rounds get two rows.
+fn tracked(app: &App) -> Vec<u8> {
+    let rounds = lab(app).tracked_rounds(2);
+    assert_eq!(rounds.len(), usize::from(lab(app).tracker_rows()));
+    rounds.iter().map(|round| round.node.unwrap().number()).collect()
+}
+
+#[test]
+fn two_rivals_have_a_row_each() {
+    assert_eq!(tracked(&home_lab("raft", "5 t")), [5]);
+    assert_eq!(tracked(&home_lab("raft", "1 t 5 t 3 k →")), [1, 5]);
+    assert_eq!(tracked(&home_lab("paxos", "→*2 5 c enter →*3")), [4, 5]);
+    assert_eq!(tracked(&played("cluster multi-paxos; write n1 x=1; write n3 x=2", "")), [1, 3]);
+}
+
+#[test]
+fn of_three_rivals_the_selected_and_the_newest_are_shown() {
+    let script = "cluster raft nodes=5; timeout n1; timeout n2; timeout n2; timeout n3";
+    assert_eq!(tracked(&played(script, "1")), [1, 2]);
+    assert_eq!(tracked(&played(script, "3")), [2, 3]);
+}
+
+#[test]
+fn a_preempted_proposer_waits_until_its_replies_have_arrived() {
+    let mut app = home_lab("paxos", "→*2 5 c enter →*3 4");
+    assert!(tracker(&mut app).contains("Propose X [ ] [ ] awaits 2 acceptances"), "{}", shown(&mut app));
+    press(&mut app, "`:deliver n1,n2,n3>n4` enter 4");
+    assert!(tracker(&mut app).contains("preempted"), "{}", shown(&mut app));
+}
+
+#[test]
+fn phases_that_a_bug_has_skipped_are_left_out() {
+    let script = "cluster paxos nodes=5 option=acceptors=3 bug=skip-prepare; propose n4 X";
+    for keys in ["", "→*3", "4 k"] {
+        let row = tracker(&mut played(script, keys));
+        assert!(row.starts_with("1.n4 Propose X"), "{row}");
+    }
 }

@@ -23,7 +23,7 @@ fn servers_where(facts: &Facts, test: impl Fn(&MultiPaxos) -> bool) -> NodeSet {
     facts.nodes.iter().filter(|node| test(node.of())).map(|node| node.id).collect()
 }
 
-/// The acceptors that chose a slot's value and have promised the newest ballot, whose proposer has yet to learn it.
+/// The acceptors that chose a slot's value and whose promises the newest proposer has counted, until it learns that value.
 fn overlap(slot: u64, facts: &Facts) -> Option<Observation> {
     let (server, proposer) = running_proposers(facts).pop()?;
     if server.decided.contains_key(&slot) {
@@ -32,14 +32,8 @@ fn overlap(slot: u64, facts: &Facts) -> Option<Observation> {
 
     let choices = choices(slots(facts.safety()).get(slot)?, facts);
     let choice = choices.first().filter(|choice| choice.ballot < proposer.ballot)?;
-    let promisers = if proposer.leads {
-        proposer.promises
-    } else {
-        servers_where(facts, |server| server.disk.promised == Some(proposer.ballot))
-    };
-
-    let in_both = promisers.among(choice.acceptors);
-    let has_overlap = promisers.len() >= facts.config.quorum() && facts.rules_hold();
+    let in_both = proposer.promises.among(choice.acceptors);
+    let has_overlap = proposer.promises.len() >= facts.config.quorum() && facts.rules_hold();
     has_overlap.then(|| Observation::overlap("observed.in-both".into(), in_both, slot))
 }
 

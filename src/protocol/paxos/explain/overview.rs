@@ -16,8 +16,10 @@ use crate::model::overview::{
     Count, Grid, GridColumn, NodeRow, NodeTable, Overview, Pattern, Round, RoundKind, RoundState, Source,
     StateCell, StateColumn, Tally, Tile, Tone,
 };
-use crate::model::{Activity, AnyEnvelope, Ballot, Command, Datum, Facts, NodeFacts, NodeSet, UiText};
-use crate::protocol::paxos::message::{ACCEPTED, DECIDE, PROMISE, PROPOSE, REFUSE};
+use crate::model::{
+    Activity, AnyEnvelope, Ballot, Command, Datum, Facts, MessageKind, NodeFacts, NodeSet, UiText,
+};
+use crate::protocol::paxos::message::{ACCEPTED, DECIDE, PREPARE, PROMISE, PROPOSE, REFUSE};
 use crate::protocol::paxos::{Paxos, Phase, Proposer, RETRY};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -45,7 +47,7 @@ pub(crate) fn overview(source: &Source<'_>) -> Overview {
     let replies = prepare_replies(source);
 
     let newest = &all_ballots[all_ballots.len().saturating_sub(MAX_ROUNDS)..];
-    let mut rounds: Vec<Round> = newest.iter().map(|ballot| round(*ballot, &replies, facts)).collect();
+    let mut rounds: Vec<Round> = newest.iter().map(|ballot| round(*ballot, &replies, source)).collect();
     if rounds.is_empty() {
         rounds.push(Round::new("tracker.first-ballot".into(), None, &PHASES).waiting());
     }
@@ -135,18 +137,32 @@ fn prepare_replies(source: &Source<'_>) -> Replies {
     }
 
     // Messages add the replies to earlier ballots, and the values that promises have reported.
+    let mut promisers = BTreeSet::new();
     for message in messages(source) {
         let Some(ballot) = ballot_of(message) else { continue };
         let key = (ballot, message.from().index());
         if *message.kind() == PROMISE {
-            let text = match message.field("accepted_value") {
-                _ if source.facts.broken.contains(&&NO_PROMISE) => UiText::plain("table.answered"),
-                Some(value @ Datum::Text(_)) => UiText::plain("table.reported").with("value", value),
-                _ => UiText::plain("table.promised"),
+            // Of the replies to a repeated Prepare, one is enough.
+            let is_first = promisers.insert(key);
+            let tile = match message.field("accepted_value") {
+                _ if source.facts.broken.contains(&&NO_PROMISE) => {
+                    reply_tile("table.answered".into(), ballot.hue())
+                }
+                Some(Datum::Text(_)) if is_first && source.is_lost(message.id()) => {
+                    reply_tile("table.report-lost".into(), NO_HUE)
+                }
+                Some(value @ Datum::Text(_)) => {
+                    reply_tile(UiText::plain("table.reported").with("value", value), ballot.hue())
+                }
+                _ => reply_tile("table.promised".into(), ballot.hue()),
             };
-            replies.insert(key, reply_tile(text, ballot.hue()));
+            replies.insert(key, tile);
         } else if *message.kind() == REFUSE {
-            replies.insert(key, Tile { is_rejection: true, ..reply_tile("table.rejected".into(), NO_HUE) });
+            let text = match source.cause_of(message).and_then(|request| request.field("value")) {
+                Some(value) => UiText::plain("table.rejected-value").with("value", value),
+                None => UiText::plain("table.rejected"),
+            };
+            replies.insert(key, Tile { is_rejection: true, ..reply_tile(text, ballot.hue()) });
         }
     }
     replies
@@ -177,10 +193,32 @@ pub(crate) fn blockers(ballot: Ballot, voters: NodeSet, facts: &Facts) -> Option
 }
 
 /// The blockers of a ballot, if one of them has promised another proposer. A proposer's own retry preempts nothing.
-fn preemptors(ballot: Ballot, voters: NodeSet, facts: &Facts) -> Option<NodeSet> {
-    let blockers = blockers(ballot, voters, facts)?;
+fn preemptors(ballot: Ballot, source: &Source<'_>) -> Option<NodeSet> {
+    let facts = source.facts;
+    let blockers = blockers(ballot, possible_voters(ballot, source), facts)?;
     let mut promises = blockers.iter().filter_map(|node| promised(facts.node(node)?));
     if promises.any(|higher| higher.proposer != ballot.proposer) { Some(blockers) } else { None }
+}
+
+/// The acceptors that have accepted a ballot. If it may be older than the run, as in a given state, any acceptor may
+/// have done so before it accepted a higher one.
+fn possible_voters(ballot: Ballot, source: &Source<'_>) -> NodeSet {
+    let facts = source.facts;
+    let voters = ballots(facts.safety()).voters(ballot);
+    if proposer_of(ballot, facts).is_some() || was_sent(&PREPARE, ballot, source) {
+        return voters;
+    }
+
+    let has_moved_on = |node: &&NodeFacts| {
+        node.of::<Paxos>().disk.accepted.as_ref().is_some_and(|(accepted, _)| *accepted > ballot)
+    };
+    voters.or(facts.nodes.iter().filter(has_moved_on).map(|node| node.id).collect())
+}
+
+/// Whether a recent step has sent this type of message for a ballot.
+fn was_sent(kind: &MessageKind, ballot: Ballot, source: &Source<'_>) -> bool {
+    let mut own = source.sent.iter().rev().filter(|message| message.from() == ballot.proposer);
+    own.any(|message| message.kind() == kind && ballot_of(&**message) == Some(ballot))
 }
 
 /// The ballot that a node of Paxos or Multi-Paxos has promised.
@@ -194,8 +232,12 @@ fn proposed_value(ballot: Ballot, facts: &Facts) -> Option<&Command> {
 }
 
 /// How far a ballot has come, and whether it can get any further.
-fn round(ballot: Ballot, replies: &Replies, facts: &Facts) -> Round {
-    let round = Round::new(title(ballot, facts), Some(ballot.proposer), &PHASES).colored(ballot.hue());
+fn round(ballot: Ballot, replies: &Replies, source: &Source<'_>) -> Round {
+    let facts = source.facts;
+    let mut round = Round::new(title(ballot, facts), Some(ballot.proposer), &PHASES).colored(ballot.hue());
+    if !facts.rules_hold() && !was_sent(&PREPARE, ballot, source) && was_sent(&PROPOSE, ballot, source) {
+        round.first_phase = PROPOSE_PHASE;
+    }
 
     // After a bug or a lost disk, a proposer may prepare a ballot that has had a value before.
     let is_preparing = proposer_of(ballot, facts).is_some_and(|proposer| proposer.phase == Phase::Prepare);
@@ -204,12 +246,13 @@ fn round(ballot: Ballot, replies: &Replies, facts: &Facts) -> Round {
         _ => in_phase_1(round, ballot, replies, facts),
     };
 
-    match tally(ballot, facts) {
+    let round = match tally(ballot, facts) {
         Some(tally) if round.state == RoundState::Running => {
             round.collecting(if is_preparing { PROMISE_PHASE } else { PROPOSE_PHASE }, tally)
         }
         _ => round,
-    }
+    };
+    if round.kind == RoundKind::Decision { round } else { mark_if_stuck(round, ballot, source) }
 }
 
 /// Counts the acceptors that have really accepted a proposal. Its proposer may know of fewer.
@@ -224,9 +267,14 @@ fn tally(ballot: Ballot, facts: &Facts) -> Option<Tally> {
 }
 
 /// Marks a round as stuck because these acceptors have promised a higher ballot.
-pub(crate) fn preempted(round: Round, ballot: Ballot, blockers: NodeSet) -> Round {
+pub(crate) fn preempted(round: Round, ballot: Ballot, blockers: NodeSet, facts: &Facts) -> Round {
+    let mut arriving = facts.messages.iter().filter(|flight| facts.can_arrive(flight));
+    let is_awaiting =
+        round.slots.is_some() && arriving.any(|flight| ballot_of(flight.message()) == Some(ballot));
+    let awaiting = is_awaiting.then(|| Box::new(round.clone()));
+
     let sentence = UiText::plain("round.preempted").with("ballot", ballot).with("names", blockers);
-    round.stopped("tracker.preempted", sentence)
+    Round { awaiting, ..round.stopped("tracker.preempted", sentence) }
 }
 
 /// Advances the round of a ballot without a value to its promises, once any acceptor has replied.
@@ -236,7 +284,7 @@ fn in_phase_1(mut round: Round, ballot: Ballot, replies: &Replies, facts: &Facts
         let count = tally(ballot, facts).map(|tally| tally.progress("tracker.count-promises", facts));
         round = round.at(PROMISE_PHASE, count);
     }
-    mark_if_stuck(round, ballot, facts)
+    round
 }
 
 /// Advances the round of a ballot with a value to its acceptances or, once it is chosen, to the decision.
@@ -271,7 +319,7 @@ fn after_phase_1(mut round: Round, ballot: Ballot, facts: &Facts) -> Round {
         Some((value, voters)) if voters.len() >= facts.config.quorum() => announcement(round, value, facts),
         leading => {
             let count = count_acceptors(leading.map(|(_, voters)| voters).unwrap_or_default(), facts);
-            mark_if_stuck(round.at(PROPOSE_PHASE, Some(count)), ballot, facts)
+            round.at(PROPOSE_PHASE, Some(count))
         }
     }
 }
@@ -296,10 +344,11 @@ fn announcement(mut round: Round, value: &Command, facts: &Facts) -> Round {
 }
 
 /// Marks a round as stuck if higher promises have preempted its ballot, or if its proposer has abandoned it.
-fn mark_if_stuck(round: Round, ballot: Ballot, facts: &Facts) -> Round {
+fn mark_if_stuck(round: Round, ballot: Ballot, source: &Source<'_>) -> Round {
+    let facts = source.facts;
     let voters = ballots(facts.safety()).voters(ballot);
-    if let Some(blockers) = preemptors(ballot, voters, facts) {
-        preempted(round, ballot, blockers)
+    if let Some(blockers) = preemptors(ballot, source) {
+        preempted(round, ballot, blockers, facts)
     } else if blockers(ballot, voters, facts).is_none() && is_alive(ballot, facts) {
         round
     } else {

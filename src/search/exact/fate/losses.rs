@@ -2,7 +2,7 @@
 
 use super::entries::node_has_request;
 use super::{Fate, Fates};
-use crate::model::overview::{Observation, Tile, Tone};
+use crate::model::overview::{LostEntry, Observation, Tile, Tone};
 use crate::model::{Datum, NodeSet, Request, UiText};
 use crate::protocol::{multi_paxos::MultiPaxos, passive::Passive, raft::Raft};
 use crate::search::exact::runs_protocol;
@@ -28,7 +28,7 @@ impl Fates<'_> {
         // In Paxos, a client may be told another value than its own.
         let confirmed = &request.reply()?.done.command;
         let text = match self.of(request, &request.last_attempt(), false)? {
-            Fate::Lost => UiText::plain("observed.lost"),
+            Fate::Lost => return Some(lost_write("observed.lost".into(), request)),
             Fate::MissingAt(node) => UiText::plain("observed.missing").with("node", node),
             Fate::Contradicted(other) => {
                 UiText::plain("observed.contradicted").with("other", Tile::label(other.as_deref()))
@@ -48,7 +48,8 @@ impl Fates<'_> {
 
         let fate = self.of(request, &request.last_attempt(), false)?;
         let has_vanished = fate == Fate::NeverCommits && self.holders(request).is_empty();
-        has_vanished.then(|| loss("observed.vanished".into(), &request.command))
+        has_vanished
+            .then(|| lost_write(UiText::plain("observed.vanished").with("node", request.node), request))
     }
 
     /// The nodes whose log has the entry of a request.
@@ -67,7 +68,24 @@ fn stale_read(request: &Request) -> Option<Observation> {
     Some(loss(UiText::plain(key).with("node", request.node).with("value", value), &request.command))
 }
 
+fn lost_write(text: UiText, request: &Request) -> Observation {
+    let command = request.reply().map_or(&request.command, |reply| &reply.done.command);
+    let entry = LostEntry {
+        index: request.ticket.index,
+        text: Tile::entry_text(Some(command)),
+        was_confirmed: request.reply().is_some(),
+    };
+    Observation { lost_entry: Some(entry), ..loss(text, command) }
+}
+
 fn loss(text: UiText, command: &str) -> Observation {
     let text = text.with("name", Tile::label(Some(command)));
-    Observation { text, tone: Tone::Bad, nodes: NodeSet::default(), position: None, is_overlap: false }
+    Observation {
+        text,
+        tone: Tone::Bad,
+        nodes: NodeSet::default(),
+        position: None,
+        is_overlap: false,
+        lost_entry: None,
+    }
 }

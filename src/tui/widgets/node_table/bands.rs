@@ -1,22 +1,34 @@
 //! The latest ballots as *bands*, in which each acceptor's reply stands below its card.
 //!
 //! ```text
+//!   accepted X      accepted X                    1.n4 proposes X   ✓ chosen
+//!                       ┃ n2 is in both majorities
+//!                   reported X       promised     1.n5 proposes X
+//! ```
+//!
+//! Where the acceptors leave no room beside them, each title takes a row of its own:
+//!
+//! ```text
 //! Ballot 1.n1  proposes X                               ✓ chosen
 //!   accepted X      accepted X
 //!                       ┃ n2 is in both majorities
-//! Ballot 1.n3  wants Y  ┃
+//! Ballot 1.n3           ┃
 //!                   reported X       promised
 //! ```
 
 use super::{TableView, observations};
 use crate::i18n::text_layout::{cut, pad, width};
-use crate::model::overview::{Band, GridColumn, Observation, Tile, Tone};
+use crate::model::overview::{Band, CardKind, GridColumn, Observation, Tile, Tone};
 use crate::model::{NodeId, UiText};
 use crate::tui::widgets::paint::{Painter, Wording};
 use ratatui::layout::Rect;
 use std::cmp::Reverse;
 
-/// The rows of a band: its title, and the replies.
+/// The least width of a title beside the replies, as in `1.n4 proposes X   preempted`.
+const MIN_TITLE_WIDTH: u16 = 27;
+/// The blanks before such a title, and before its outcome.
+const GAP: u16 = 2;
+/// The rows of a band whose title stands above its replies.
 const BAND_ROWS: u16 = 2;
 /// The least width of a card below which a reply has room.
 const MIN_CARD_WIDTH: u16 = 10;
@@ -35,6 +47,16 @@ impl Places {
         let needed = MIN_CARD_WIDTH + if self.is_below_cards { 0 } else { NAME_WIDTH };
         self.cells.iter().all(|(_, cell)| cell.width >= needed)
     }
+
+    /// The part of an area to the right of the acceptors, if titles fit there.
+    fn beside(&self, view: &TableView<'_>, area: Rect) -> Option<Rect> {
+        let is_acceptor = |node: NodeId| view.table.rows[node.index()].kind != CardKind::OnlyProposer;
+        let acceptors = self.cells.iter().filter(|(node, _)| is_acceptor(*node));
+
+        let x = acceptors.map(|(_, cell)| cell.right()).max()? + GAP;
+        let width = area.right().saturating_sub(x);
+        (width >= MIN_TITLE_WIDTH).then_some(Rect { x, width, ..area })
+    }
 }
 
 /// A band that has been drawn.
@@ -43,6 +65,8 @@ struct Drawn<'a> {
     band: &'a Band,
     /// The part of its first row that is still empty.
     free: Rect,
+    /// The screen row of its replies.
+    reply_row: u16,
 }
 
 /// Draws the bands that fit. The last row of the area stays empty, unless a ballot or a loss needs it.
@@ -59,36 +83,69 @@ pub fn draw(view: &TableView<'_>, painter: &mut Painter<'_>, area: Rect, places:
         &losses,
     );
 
-    let shown = choose(view, rows);
-    let has_blank_rows = shown.len() as u16 * (BAND_ROWS + 1) <= rows + 1;
-    let pitch = BAND_ROWS + u16::from(has_blank_rows);
-
-    let mut drawn = Vec::new();
-    for ((column, band), y) in shown.into_iter().zip((area.y..).step_by(pitch.into())) {
-        let title_row = Rect { x: area.x + 1, y, width: area.width.saturating_sub(2), height: 1 };
-        drawn.push(Drawn { column, band, free: draw_title(painter, title_row, band) });
+    let overlap = grid.observations.iter().find(|observation| observation.is_overlap);
+    let drawn = match places.beside(view, Rect { height: rows, ..area }) {
+        Some(beside) => draw_titles_beside(view, painter, beside, overlap),
+        None => draw_titles_above(view, painter, Rect { height: rows, ..area }),
+    };
+    for Drawn { column, reply_row, .. } in &drawn {
         for (node, card) in cards {
             if let Some(tile) = &column.tiles[node.index()] {
-                let cell = Rect { y: y + 1, height: 1, ..*card }.intersection(area);
+                let cell = Rect { y: *reply_row, height: 1, ..*card }.intersection(area);
                 draw_reply(view, painter, cell, tile, (!places.is_below_cards).then_some(*node));
             }
         }
     }
 
     let hidden = grid.len - drawn.len() as u64;
-    if let Some(Drawn { free, .. }) = drawn.first().filter(|_| hidden > 0) {
+    if let Some(Drawn { free, .. }) = drawn.iter().find(|drawn| hidden > 0 && drawn.free.width > GAP) {
         let count = painter.fitting(&UiText::plain("band.hidden").with("count", hidden), free.width.into());
         let indent = free.width.saturating_sub(width(&count) as u16) / 2;
         painter.put(*free, (free.x + indent, free.y), &count, painter.theme.dim);
     }
-    if let Some(overlap) = grid.observations.iter().find(|observation| observation.is_overlap) {
+    if let Some(overlap) = overlap {
         draw_overlap(painter, area, overlap, &drawn, cards);
     }
 }
 
-/// The ballots to show, in ascending order. Blank rows give way to the newest one, those that chose and those that
-/// still run.
-fn choose<'a>(view: &TableView<'a>, rows: u16) -> Vec<(&'a GridColumn, &'a Band)> {
+/// Gives each ballot one row. The label of an overlap gets another, above the later ballot.
+fn draw_titles_beside<'a>(
+    view: &TableView<'a>,
+    painter: &mut Painter<'_>,
+    area: Rect,
+    overlap: Option<&Observation>,
+) -> Vec<Drawn<'a>> {
+    let labeled = overlap.and_then(|overlap| overlap.position).filter(|_| area.height > 2);
+    let most = area.height - u16::from(labeled.is_some());
+
+    let mut drawn = Vec::new();
+    let mut y = area.y;
+    for (column, band) in choose(view, most.saturating_sub(1), most) {
+        y += u16::from(labeled == Some(column.position));
+        let free = draw_short_title(painter, Rect { y, height: 1, ..area }, band);
+        drawn.push(Drawn { column, band, free, reply_row: y });
+        y += 1;
+    }
+    drawn
+}
+
+/// Gives each ballot two rows, and a blank one if there is room.
+fn draw_titles_above<'a>(view: &TableView<'a>, painter: &mut Painter<'_>, area: Rect) -> Vec<Drawn<'a>> {
+    let with_blank_rows = (area.height + 1) / (BAND_ROWS + 1);
+    let shown = choose(view, with_blank_rows, area.height / BAND_ROWS);
+    let pitch = BAND_ROWS + u16::from(shown.len() <= with_blank_rows.into());
+
+    let mut drawn = Vec::new();
+    for ((column, band), y) in shown.into_iter().zip((area.y..).step_by(pitch.into())) {
+        let title_row = Rect { x: area.x + 1, y, width: area.width.saturating_sub(2), height: 1 };
+        drawn.push(Drawn { column, band, free: draw_title(painter, title_row, band), reply_row: y + 1 });
+    }
+    drawn
+}
+
+/// The ballots to show, in ascending order. Only the newest one, those that chose and those that still run may exceed
+/// the `usual` number.
+fn choose<'a>(view: &TableView<'a>, usual: u16, most: u16) -> Vec<(&'a GridColumn, &'a Band)> {
     let grid = &view.table.grid;
     let columns =
         grid.earlier_choices.iter().chain(&grid.columns).filter(|column| column.position <= grid.focus);
@@ -98,10 +155,9 @@ fn choose<'a>(view: &TableView<'a>, rows: u16) -> Vec<(&'a GridColumn, &'a Band)
         [band.is_first_choice, column.position == grid.focus, band.is_active]
     };
     let needed = bands.iter().filter(|(column, band)| merits(column, band).contains(&true)).count();
-    let with_blank_rows = (rows + 1) / (BAND_ROWS + 1);
 
     bands.sort_by_key(|(column, band)| Reverse((merits(column, band), band.ballot)));
-    bands.truncate(needed.max(with_blank_rows.into()).min((rows / BAND_ROWS).into()));
+    bands.truncate(needed.max(usual.into()).min(most.into()));
     bands.sort_by_key(|(_, band)| band.ballot);
     bands
 }
@@ -114,8 +170,7 @@ fn draw_title(painter: &mut Painter<'_>, row: Rect, band: &Band) -> Rect {
 
     let mut right = row.right();
     if let Some(outcome) = &band.outcome {
-        let mark = if outcome.tone == Tone::Good { theme.glyphs.yes } else { theme.glyphs.no };
-        let text = format!(" {mark} {}", painter.fitting(&outcome.text, usize::from(row.width) * 2 / 5));
+        let text = outcome_text(outcome, painter);
         right = right.saturating_sub(width(&text) as u16);
         painter.put(row, (right, row.y), &text, observations::style(outcome, theme));
     }
@@ -124,6 +179,37 @@ fn draw_title(painter: &mut Painter<'_>, row: Rect, band: &Band) -> Rect {
         left = painter.put(row, (left, row.y), &text, theme.text) + 1;
     }
     Rect { x: left, width: right.saturating_sub(left), ..row }
+}
+
+/// Draws a ballot's number, its aim and its outcome, one after the other. Returns the room after them.
+fn draw_short_title(painter: &mut Painter<'_>, row: Rect, band: &Band) -> Rect {
+    let theme = painter.theme;
+    let style = theme.term_text(band.ballot.hue()).bold();
+    let mut x = painter.put(row, (row.x, row.y), &band.ballot.to_string(), style);
+
+    let outcome = band
+        .outcome
+        .as_ref()
+        .map(|outcome| (outcome_text(outcome, painter), observations::style(outcome, theme)));
+    if let Some(aim) = &band.aim {
+        let reserved = outcome.as_ref().map_or(0, |(text, _)| GAP + width(text) as u16);
+        let text = painter.fitting(aim, row.right().saturating_sub(x + 1 + reserved).into());
+        x = painter.put(row, (x + 1, row.y), &text, theme.text);
+    }
+    if let Some((text, style)) = outcome {
+        x = painter.put(row, (x + GAP, row.y), &text, style);
+    }
+    Rect { x: x + 1, width: row.right().saturating_sub(x + 1), ..row }
+}
+
+/// An outcome after a blank. Bad news has no mark, because a second choice is bad news too, and is no failed ballot.
+fn outcome_text(outcome: &Observation, painter: &Painter<'_>) -> String {
+    let text = painter.catalog.format(&outcome.text);
+    if outcome.tone == Tone::Good {
+        format!(" {} {text}", painter.theme.glyphs.yes)
+    } else {
+        format!(" {text}")
+    }
 }
 
 fn draw_reply(
@@ -136,12 +222,10 @@ fn draw_reply(
     let theme = painter.theme;
     let text = Wording::Short.format(&tile.text, painter.catalog);
     let text = if let Some(name) = name { format!("{name} {text}") } else { text };
-    let (text, style) = if tile.is_rejection {
-        (format!("{} {text}", theme.glyphs.no), theme.bad.not_bold())
-    } else if tile.strong {
-        (text, theme.entry_style(tile.hue, true).bold())
-    } else {
-        (text, theme.entry_style(tile.hue, false))
+    let style = match tile.hue {
+        0 => theme.dim,
+        hue if tile.strong => theme.entry_style(hue, true).bold(),
+        hue => theme.entry_style(hue, false),
     };
 
     let text = cut(&text, cell.width.into(), theme.glyphs.more);
@@ -170,7 +254,7 @@ fn draw_overlap(
     // The lines cross the blank rows, and the empty parts of the titles.
     let mut crossed = Vec::new();
     for (upper, lower) in bands.iter().zip(bands.iter().skip(1)) {
-        let blank_rows = upper.free.y + BAND_ROWS..lower.free.y;
+        let blank_rows = upper.reply_row + 1..lower.free.y;
         crossed.extend(blank_rows.map(|y| Rect { y, height: 1, ..area }));
         crossed.push(lower.free);
     }

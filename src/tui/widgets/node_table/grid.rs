@@ -4,7 +4,7 @@
 use super::fitting::{Fitting, PlacedColumn};
 use super::observations::{self, Margin};
 use super::tiles::{self, Form, MARK_WIDTH, PADDING};
-use super::{NARROW, TableAreas, TableView};
+use super::{NARROW, TableAreas, TableView, replaced};
 use crate::i18n::text_layout::width;
 use crate::model::overview::{Grid, GridColumn, NodeRow, Tile};
 use crate::model::{NodeId, UiText};
@@ -48,7 +48,12 @@ pub(super) fn draw(
             follows: last_tile.map(|(placed, _)| placed.column.position),
         });
     }
-    let unplaced = observations::draw_beside(painter, grid, margins);
+    let (margins, unplaced) = if view.explains_itself {
+        replaced::draw(painter, grid, margins)
+    } else {
+        (margins, grid.observations.iter().collect())
+    };
+    let unplaced = observations::draw_beside(painter, grid, unplaced, margins);
 
     let spare_row =
         Rect { y: heading_row.bottom() + rows.len() as u16, height: 1, ..area }.intersection(area);
@@ -60,7 +65,7 @@ pub(super) fn draw(
         &columns,
     );
     if spare_row.is_empty() {
-        observations::cover_with_losses(painter, heading_row, grid, &unplaced);
+        observations::cover_with_losses(painter, heading_row, grid_end, grid, &unplaced);
     }
 
     for (PlacedColumn { column, .. }, area) in &columns {

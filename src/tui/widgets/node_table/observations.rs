@@ -36,12 +36,13 @@ pub(super) fn style(observation: &Observation, theme: Theme) -> Style {
 /// Draws the observations that fit beside their nodes, and returns the others.
 pub(super) fn draw_beside<'a>(
     painter: &mut Painter<'_>,
-    grid: &'a Grid,
+    grid: &Grid,
+    observations: Vec<&'a Observation>,
     mut margins: Vec<Margin>,
 ) -> Vec<&'a Observation> {
     let theme = painter.theme;
     let mut unplaced = Vec::new();
-    for observation in &grid.observations {
+    for observation in observations {
         let style = style(observation, theme);
         if observation.is_overlap {
             for Margin { area, .. } in
@@ -138,7 +139,8 @@ pub(super) fn draw_below(
 
         let [full, short] = Wording::LONGEST_FIRST.map(|wording| {
             let text = with_column(observation, wording, grid, painter.catalog);
-            if observation.tone == Tone::Bad {
+            // Before “X is chosen”, the mark would read as a denial.
+            if observation.tone == Tone::Bad && observation.position.is_none() {
                 format!("{} {text}", theme.glyphs.no)
             } else if observation.is_overlap {
                 format!("{} {text}", theme.glyphs.pointer)
@@ -157,16 +159,26 @@ pub(super) fn draw_below(
 }
 
 /// Writes the observations about requests that no node has over a row, because they matter more than what is there.
+/// They spare the headings, which end at the screen column `grid_end`, if they fit after them.
 pub(super) fn cover_with_losses(
     painter: &mut Painter<'_>,
     row: Rect,
+    grid_end: u16,
     grid: &Grid,
     observations: &[&Observation],
 ) {
     let losses: Vec<&Observation> =
         observations.iter().copied().filter(|observation| observation.nodes.is_empty()).collect();
-    if !losses.is_empty() {
-        painter.clear(row, painter.theme.background);
-        draw_below(painter, row, grid, &losses);
-    }
+    let after_grid = Rect { x: grid_end, width: row.right().saturating_sub(grid_end), ..row };
+    let fits = |loss: &Observation| {
+        width(&Wording::Short.format(&loss.text, painter.catalog)) + GAP <= after_grid.width.into()
+    };
+
+    let place = match losses[..] {
+        [] => return,
+        [loss] if fits(loss) => after_grid,
+        _ => row,
+    };
+    painter.clear(place, painter.theme.background);
+    draw_below(painter, place, grid, &losses);
 }

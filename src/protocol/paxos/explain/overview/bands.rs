@@ -1,6 +1,6 @@
 //! What each ballot is after, what has become of it, and which acceptors carry a chosen value into a later one.
 
-use super::{Replies, ballot_of, column, messages, preemptors, promised, proposer_of};
+use super::{Replies, ballot_of, column, messages, preemptors, proposer_of};
 use crate::model::overview::{Band, Grid, GridColumn, Observation, Source, Tile, Tone};
 use crate::model::{Ballot, Command, Datum, Facts, NodeSet, UiText};
 use crate::protocol::paxos::message::PROMISE;
@@ -47,7 +47,7 @@ pub(super) fn add(grid: &mut Grid, all_ballots: &[Ballot], replies: &Replies, so
         column.band = Some(Band {
             ballot,
             aim: aim(ballot, facts),
-            outcome: outcome(ballot, column.position, facts),
+            outcome: outcome(ballot, column.position, source),
             is_first_choice: choices.iter().any(|choice| choice.ballot == ballot),
             is_active: proposer_of(ballot, facts).is_some(),
         });
@@ -82,7 +82,8 @@ fn aim(ballot: Ballot, facts: &Facts) -> Option<UiText> {
     Some(text.with("values", proposed.iter().map(label).collect::<Vec<_>>()))
 }
 
-fn outcome(ballot: Ballot, position: u64, facts: &Facts) -> Option<Observation> {
+fn outcome(ballot: Ballot, position: u64, source: &Source<'_>) -> Option<Observation> {
+    let facts = source.facts;
     let history = ballots(facts.safety());
     if let Some((_, acceptors)) = history.most_accepted(ballot)
         && acceptors.len() >= facts.config.quorum()
@@ -90,39 +91,30 @@ fn outcome(ballot: Ballot, position: u64, facts: &Facts) -> Option<Observation> 
         return Some(Observation::fate("observed.ballot-chosen", tone_of_choice(facts), acceptors, position));
     }
 
-    let blockers = preemptors(ballot, history.voters(ballot), facts)?;
-    let promises = blockers.iter().filter_map(|node| promised(facts.node(node)?));
-    let higher = promises.filter(|higher| higher.proposer != ballot.proposer).max()?;
-    Some(Observation::fate(
-        UiText::plain("observed.preempted").with("higher", higher),
-        Tone::Bad,
-        blockers,
-        position,
-    ))
+    let blockers = preemptors(ballot, source)?;
+    Some(Observation::fate("observed.preempted", Tone::Bad, blockers, position))
 }
 
-/// The acceptors that took part in a choice, and have reported its value to a later ballot.
+/// The acceptors that took part in a choice, and have reported its value in the majority of promises that a later
+/// ballot's proposer has counted.
 fn overlap(
     choice: &Choice<Command>,
     later: Ballot,
     position: u64,
     source: &Source<'_>,
 ) -> Option<Observation> {
-    if later <= choice.ballot {
+    let owner = source.facts.node(later.proposer)?.of::<Paxos>();
+    let has_majority =
+        owner.proposer.as_ref()?.ballot == later && owner.promises.len() >= source.facts.config.quorum();
+    if later <= choice.ballot || !has_majority {
         return None;
     }
 
-    let mut promisers = NodeSet::default();
-    let mut reporters = NodeSet::default();
-    for promise in messages(source).filter(|sent| *sent.kind() == PROMISE && ballot_of(*sent) == Some(later))
-    {
-        promisers.insert(promise.from());
-        if promise.field("accepted_value") == Some(Datum::from(&choice.value)) {
-            reporters.insert(promise.from());
-        }
-    }
+    let promises = messages(source).filter(|sent| *sent.kind() == PROMISE && ballot_of(*sent) == Some(later));
+    let reports =
+        promises.filter(|promise| promise.field("accepted_value") == Some(Datum::from(&choice.value)));
+    let reporters: NodeSet = reports.map(|report| report.from()).collect();
 
-    let in_both = reporters.among(choice.acceptors);
-    let has_overlap = promisers.len() >= source.facts.config.quorum() && !in_both.is_empty();
-    has_overlap.then(|| Observation::overlap("observed.in-both".into(), in_both, position))
+    let in_both = reporters.among(owner.promises).among(choice.acceptors);
+    (!in_both.is_empty()).then(|| Observation::overlap("observed.in-both".into(), in_both, position))
 }

@@ -21,6 +21,7 @@ pub(super) fn table(source: &Source<'_>, repairs: &[Repair]) -> NodeTable {
     let facts = source.facts;
     let keys = ["table.logs", "table.legend-raft", "table.mark-committed"];
     let grid = Grid {
+        has_terms: true,
         name: Some("table.log".into()),
         observations: super::observations::observe(source),
         snapshots: facts.nodes.iter().filter_map(snapshot).collect(),

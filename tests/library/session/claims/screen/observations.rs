@@ -3,7 +3,7 @@
 use super::raw::{accepted, field, is_majority, last_index, part};
 use super::{Check, Claim};
 use synod::model::overview::{Grid, Observation};
-use synod::model::{AnyEnvelope, Datum, NodeFacts, NodeSet, Request, UiText, labels};
+use synod::model::{AnyEnvelope, Datum, Event, NodeFacts, NodeSet, Request, UiText, labels};
 
 /// The observations, and the texts of the bands. They get their nodes as `names`, and their column as `index` or `ballot`.
 pub fn texts(grid: &Grid) -> Vec<UiText> {
@@ -99,18 +99,33 @@ fn is_above(ballot: &Datum, other: &Datum) -> bool {
     matches!((ballot, other), (Datum::Ballot(ballot), Datum::Ballot(other)) if ballot > other)
 }
 
-/// Whether the nodes are in a majority that accepted a value, and in one that promised a later ballot.
+/// Whether the nodes are in a majority that accepted a value, and in the first majority of promises that the proposer of
+/// a later ballot has received.
 fn are_in_both(claim: Claim<'_>) -> bool {
     let promised =
         claim.raw.sent().filter(|it| it.kind().line == "promise").filter_map(|it| it.field("ballot"));
     let choices = majorities(claim);
     promised.filter(|later| [&Datum::Nothing, later].contains(&&claim.value("ballot"))).any(|later| {
-        let promisers: NodeSet = sent_in(claim, "promise", later.clone()).map(|it| it.from()).collect();
+        let promisers = counted_promises(claim, &later);
         let overlaps = |(ballot, _, acceptors): &(Datum, String, NodeSet)| {
             is_above(&later, ballot) && claim.each(|node| promisers.among(*acceptors).contains(node.id))
         };
         promisers.len() >= claim.now().config.quorum() && choices.iter().any(overlaps)
     })
+}
+
+fn counted_promises(claim: Claim<'_>, ballot: &Datum) -> NodeSet {
+    let Datum::Ballot(own) = ballot else { return NodeSet::default() };
+    let mut received: Vec<_> = claim.raw.remembered_by(own.proposer).collect();
+    received.retain(|it| it.kind().line == "promise" && it.field("ballot").as_ref() == Some(ballot));
+
+    let mut counted = NodeSet::default();
+    while counted.len() < claim.now().config.quorum()
+        && let Some(oldest) = received.pop()
+    {
+        counted.insert(oldest.from());
+    }
+    counted
 }
 
 fn choice(name: &str) -> Option<Check> {
@@ -130,8 +145,7 @@ fn choice(name: &str) -> Option<Check> {
         "preempted" => |claim| {
             let ballot = claim.value("ballot");
             let best_case = claim.raw.favoring(|it| it.field("ballot").as_ref() == Some(&ballot));
-            is_above(&claim.value("higher"), &ballot)
-                && claim.each(|node| is_above(&field(node, "promised"), &ballot))
+            claim.each(|node| is_above(&field(node, "promised"), &ballot))
                 && best_case.acceptances(&ballot, &Datum::Nothing) < claim.now().config.quorum()
         },
         "behind-gap" => |claim| {
@@ -171,7 +185,9 @@ fn loss(name: &str) -> Option<Check> {
         "contradicted" => |claim| was_confirmed(claim, |_| !claim.now().ledger.violations.is_empty()),
         // The tests of fates check that no run commits it.
         "vanished" => |claim| {
-            claim.now().clients.newest().any(|(_, it)| is_named(claim, &it.command) && it.reply().is_none())
+            let mut requests =
+                claim.now().clients.newest().filter(|(_, it)| it.node == claim.node("node").id);
+            requests.any(|(_, it)| is_named(claim, &it.command) && it.reply().is_none())
         },
         "stale-read" | "empty-read" => |claim| {
             let mut stale =
@@ -211,6 +227,17 @@ fn band(key: &str) -> Option<Check> {
         "band.proposes" => is_proposed,
         "band.adopts" => |claim| is_wanted(claim) && is_proposed(claim),
         "table.rejected" => |claim| has_replied(claim, "refuse", |_| true),
+        "table.rejected-value" => |claim| {
+            has_replied(claim, "refuse", |reply| {
+                let request = claim.raw.steps[reply.step() as usize - 1].letter.as_ref();
+                request.is_some_and(|it| it.field("value") == Some(claim.value("value")))
+            })
+        },
+        "table.report-lost" => |claim| {
+            let is_dropped =
+                |it: &dyn AnyEnvelope| claim.raw.steps.iter().any(|step| step.event == Event::Drop(it.id()));
+            has_replied(claim, "promise", is_dropped) && !has_replied(claim, "promise", |it| !is_dropped(it))
+        },
         "table.promised" | "table.answered" => |claim| {
             field(claim.node("node"), "promised") == claim.value("ballot")
                 || has_replied(claim, "promise", |_| true)
