@@ -9,6 +9,7 @@ use super::{Aftermath, Consequence, MasteryByRule, NightShift, Pool, Round, SHIF
 use crate::catalog::protocol;
 use crate::i18n::Language;
 use crate::model::Datum;
+use crate::protocol::raft::rules::LATE_VOTE;
 use crate::sim::tasks::finish;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -155,8 +156,10 @@ fn a_night_shift_without_mistakes_ends_without_harm() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn counting_a_vote_from_an_old_term_is_played_as_that_mistake() {
     let case = finish(super::pool::find_case(&mut Rng::new(1), "terms", "late-yes")).unwrap();
-    let counts =
-        |name| case.effect_of(case.index_of(name).unwrap()) == AnswerEffect::WithBugs(&["late-vote"]);
+    let counts = |name| {
+        let effect = case.effect_of(case.index_of(name).unwrap());
+        matches!(effect, AnswerEffect::WithBugs(bugs) if bugs == [&LATE_VOTE])
+    };
     let name = ["lead", "wait"].into_iter().find(|name| counts(name)).unwrap();
     let index = case.index_of(name).unwrap();
     let aftermath = Aftermath::of(&case, index);
