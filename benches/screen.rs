@@ -16,13 +16,16 @@ use portable_pty::CommandBuilder;
 use pty::Program;
 use ratatui::Terminal;
 use ratatui::backend::TestBackend;
+use ratatui::buffer::Buffer;
 use ratatui::crossterm::event::{self, Event, KeyCode};
+use ratatui::layout::Rect;
 use ratatui::widgets::Paragraph;
 use std::time::{Duration, Instant};
 use synod::catalog::{self, Setup};
 use synod::i18n::Language;
 use synod::session::Session;
 use synod::storage::settings::Settings;
+use synod::tui::app::update;
 use synod::tui::app::{State, view};
 use synod::tui::lab;
 use synod::tui::theme::{Depth, Theme, ThemeName};
@@ -45,10 +48,11 @@ fn main() {
     first_frame();
     frames();
     keys();
+    trail();
     phase_motion(SIZE);
-    phase_motion(LANES_SIZE);
+    phase_motion(SMALL_SIZE);
     motion(SIZE);
-    motion(LANES_SIZE);
+    motion(SMALL_SIZE);
     animation();
     restart();
     idle();
@@ -80,9 +84,9 @@ fn bare() {
     ratatui::restore();
 }
 
-/// The size of the terminal for most figures, and one at which the lab shows lanes.
+/// The size of the terminal for most figures, and that of a small one.
 const SIZE: (u16, u16) = (120, 40);
-const LANES_SIZE: (u16, u16) = (80, 24);
+const SMALL_SIZE: (u16, u16) = (80, 24);
 
 /// The time to the first complete frame.
 fn first_whole_frame(program: &Program) -> Duration {
@@ -199,6 +203,52 @@ fn frames() {
     }
 }
 
+/// An election and its undo, each key with its frame, after a short and a long series of elections.
+fn trail() {
+    let [short, long] = [1_000, 100_000].map(|steps| {
+        let mut session = Session::from_script("cluster raft nodes=5").unwrap().0;
+        while session.history().len() < steps {
+            for line in ["fire n2 election", "settle", "fire n1 election", "settle"] {
+                session.read(line, &mut |_| {}).unwrap();
+            }
+        }
+
+        let mut state =
+            State::new(Theme::new(ThemeName::Dark, Depth::True, false), Language::En, Settings::default());
+        lab::update::open_session(&mut state, session, None);
+        let mut buffer = Buffer::empty(Rect::new(0, 0, SIZE.0, SIZE.1));
+        let mut time = |key: KeyCode| {
+            let start = Instant::now();
+            update::key(&mut state, key.into());
+            update::skip_animations(&mut state);
+            view::render(&mut state, &mut buffer);
+            start.elapsed()
+        };
+
+        time(KeyCode::Char('3'));
+        let (mut keys, mut undos) = (Vec::new(), Vec::new());
+        for _ in 0..100 {
+            keys.push(time(KeyCode::Char('t')) + time(KeyCode::Right));
+            undos.push(time(KeyCode::Char('u')) + time(KeyCode::Char('u')));
+        }
+        [keys, undos].map(|times| milliseconds(median(times)) / 2.0)
+    });
+
+    for (index, what) in ["a key that adds to the trail", "its undo"].into_iter().enumerate() {
+        let yardstick = format!(
+            "{:.2} × the same after 1,000 steps ({:.2} ms)",
+            long[index] / short[index],
+            short[index]
+        );
+        row(
+            &format!("{what}, after 100,000 steps"),
+            &format!("{:.2} ms", long[index]),
+            "no growth",
+            &yardstick,
+        );
+    }
+}
+
 /// A run with 1,000 entries, in which the leader is cut off and 20 requests have no reply.
 fn long_run() -> String {
     let mut script = String::from("cluster raft nodes=5\nfire n1 election\nsettle\n");
@@ -223,8 +273,8 @@ fn keys() {
 
     key_to_screen("a key to the screen, 120x40", &new_lab, SIZE, "4 × bare");
     key_to_screen(long, &long_lab, SIZE, "5 × bare");
-    key_to_screen("a key to the screen with lanes, 80x24", &new_lab, LANES_SIZE, "no later than at 120x40");
-    key_to_screen(long, &long_lab, LANES_SIZE, "no later than at 120x40");
+    key_to_screen("a key to the screen with lanes, 80x24", &new_lab, SMALL_SIZE, "no later than at 120x40");
+    key_to_screen(long, &long_lab, SMALL_SIZE, "no later than at 120x40");
 }
 
 /// The time until `space` has an effect on the screen.

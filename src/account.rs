@@ -30,7 +30,7 @@ mod statement;
 
 pub(crate) use explanation::Explanation;
 pub(crate) use idle::is_idle;
-pub(crate) use scene::{AccountReader, Scene};
+pub(crate) use scene::{AccountReader, Scene, has_bug_acted};
 pub(crate) use sentence::Sentence;
 pub(crate) use statement::{Form, Statement, Weight};
 
@@ -220,6 +220,25 @@ impl Account {
         lines
     }
 
+    /// The step's most important outcome in its short form. It does not mention a bug or a violation.
+    pub fn result(&self) -> Sentence {
+        if let Some(chosen) = self.chosen.as_ref().filter(|_| !self.step.is_irregular()) {
+            return chosen.statement.outcome(Form::Short);
+        }
+
+        let mut lines = self.history();
+        lines.truncate(lines.len() - self.step.violations().len());
+        // What a node has achieved says more than the reply that follows from it.
+        let weightiest = lines.iter().map(|line| line.weight).max();
+        let mut candidates = lines.into_iter().filter(|line| Some(line.weight) == weightiest);
+        let line =
+            if weightiest >= Some(Weight::Success) { candidates.next() } else { candidates.next_back() };
+
+        let mut result = line.unwrap_or_else(|| self.main().outcome(Form::Short));
+        result.addition.take_if(|addition| *addition == sentence::Addition::Bug);
+        result
+    }
+
     /// Adds the replies to the lines of the history. A single one joins the last line if that names its command.
     fn add_replies(&self, lines: &mut Vec<Sentence>) {
         if let ([command], Some(last)) = (&self.replies[..], lines.last_mut())
@@ -320,6 +339,16 @@ impl Account {
     fn states<P: 'static>(step: &Step) -> Option<(&P, &P)> {
         step.change.as_ref().map(|(before, after)| (before.of(), after.of()))
     }
+}
+
+/// The weight of the most important rule of a step. Unlike an account, it takes no wording, so it suits a whole run.
+pub(crate) fn weight_of_rules(step: &Step) -> Weight {
+    let Some((before, after)) = &step.change else { return Weight::Ignored };
+    let narrator = Narrator::of(after.profile);
+    let weightiest = step.reasons.iter().map(|reason| narrator.weight(reason.rule)).max();
+
+    // A recorded node may change without giving a reason.
+    weightiest.unwrap_or_else(|| if before.has_same_state(after) { Weight::Ignored } else { Weight::Change })
 }
 
 /// Whether a learner would notice a step, whatever its event was.

@@ -5,7 +5,7 @@
 //! differences between two diagrams, [`animation`] groups the events between two moments into rounds, and
 //! [`chart`] draws measurements over many runs.
 //!
-//! [`overview`] computes the round tracker and the table of nodes, and [`recap`] the short history of a run.
+//! [`overview`] computes the round tracker and the table of nodes, `trail` the rows of the past, and [`recap`] a short history.
 //! `board` reduces the overview to what a lesson shows. `sequence` is the sequence diagram of a run and `logs` the
 //! figure of its logs; `export` writes either as text, SVG or Mermaid.
 //!
@@ -30,6 +30,8 @@ pub mod recap;
 #[cfg_attr(not(feature = "screen"), allow(dead_code, reason = "parts are only for the lab"))]
 pub(crate) mod sequence;
 pub mod show;
+#[cfg_attr(not(feature = "screen"), allow(dead_code, reason = "parts are only for the lab"))]
+pub(crate) mod trail;
 
 pub use animation::Animation;
 pub use contents::Diagram;

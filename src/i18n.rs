@@ -45,6 +45,7 @@
 //! | `-whole`, `-indefinite` | A message's label inside a sentence, and that form with an indefinite article |
 //! | `-without-log`, `-without-ballot` | In an exercise whose page does not show logs, or ballots |
 //! | `-gist` | A message's label on a crowded map: its name and its value |
+//! | `-lane`, `-field`, `-deciding` | A message's label in the lanes, and its details; see `src/tui/widgets/lanes/labels.rs` |
 //! | `-detail` | What the list of messages in flight adds to a label |
 
 mod arguments;

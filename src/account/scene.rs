@@ -124,7 +124,8 @@ impl<'a> Scene<'a> {
     }
 }
 
-fn has_bug_acted(step: &Step) -> bool {
+/// Whether a bug that is no secret has changed a step.
+pub(crate) fn has_bug_acted(step: &Step) -> bool {
     step.reasons.iter().any(|reason| reason.broken.is_some())
 }
 

@@ -73,6 +73,25 @@ impl Sentence {
         self.with_addition(self.catalog(catalog).format(&self.text), catalog)
     }
 
+    /// The clause without details. If it is wider than `columns`, a long list of nodes becomes their number.
+    #[cfg(feature = "screen")]
+    pub fn fitted(&self, columns: usize, catalog: &MessageCatalog) -> String {
+        let catalog = catalog.language.with_detail(false).catalog();
+        let text = self.clause(catalog);
+        let lists = NODE_ARGUMENTS.iter().map(|argument| nodes(&self.text.values, argument));
+        match lists.max_by_key(|list| list.len()) {
+            Some(list) if list.len() > 2 && crate::i18n::text_layout::width(&text) > columns => {
+                let named = catalog.fill("trail.named-nodes", &[("names", list.into())]);
+                text.replacen(
+                    &named,
+                    &catalog.fill("trail.counted-nodes", &[("count", list.len().into())]),
+                    1,
+                )
+            }
+            _ => text,
+        }
+    }
+
     /// The clause without its subject, if it begins with the acting node.
     pub fn predicate(&self, catalog: &MessageCatalog) -> Option<String> {
         let predicate = self.catalog(catalog).format_after("node", &self.text)?;

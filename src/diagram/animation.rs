@@ -297,11 +297,6 @@ impl Animation {
         done.filter_map(|(round, step)| round.moves.get(step.moved?)).collect()
     }
 
-    /// All messages that arrive or are lost, the oldest first.
-    pub(crate) fn moves(&self) -> impl Iterator<Item = &AnimatedMessage> {
-        self.rounds.iter().flat_map(|round| &round.moves)
-    }
-
     /// The last message on each link.
     pub fn last_moves(&self) -> Vec<&AnimatedMessage> {
         let mut last: Vec<&AnimatedMessage> = Vec::new();

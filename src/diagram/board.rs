@@ -10,6 +10,9 @@
 
 use super::animation::Extent;
 use super::contents::RECENT_REQUESTS;
+use super::sequence::NodeEvent;
+use super::trail::Trail;
+use super::trail::shown::{TrailRow, Viewpoint};
 use super::{Animation, Show, overview};
 use crate::history::{History, MomentId};
 use crate::model::labels::ACCOUNT;
@@ -46,6 +49,8 @@ pub struct BoardState {
     /// The state of the nodes.
     pub table: NodeTable,
     pub(crate) notes: Notes,
+    /// The rows of the events that the page is about.
+    pub(crate) trail: Vec<Arc<TrailRow>>,
 }
 
 /// What a page shows of a run.
@@ -126,7 +131,42 @@ impl Parts {
                 overview.table.mark_changes(&start.table);
             }
         }
+
+        for (overview, trail) in overviews.iter_mut().zip(self.trails(history, &states)) {
+            overview.trail = trail;
+        }
         (animation, overviews)
+    }
+
+    /// The trail that an animation of this part of a run would leave.
+    pub fn trail(&self, history: &History, range: (MomentId, MomentId)) -> Vec<Arc<TrailRow>> {
+        let extent = Extent { max_entries: MAX_ENTRIES, has_quiet_rounds: self.timeouts };
+        let (_, states) = Animation::with_states(history, range, &self.show, extent, &|_| usize::MAX);
+        self.trails(history, &states).pop().unwrap_or_default()
+    }
+
+    /// The trail from the first state of an animation to each of them. It has every message that the animation moves.
+    fn trails(&self, history: &History, states: &[(MomentId, Facts)]) -> Vec<Vec<Arc<TrailRow>>> {
+        let moments: Vec<MomentId> = states.iter().map(|(moment, _)| *moment).collect();
+        let Some(&start) = moments.first() else { return Vec::new() };
+        let mut trail = Trail::after(history, start).including(moments);
+
+        let mut trails = Vec::new();
+        let mut rows = Vec::new();
+        for (moment, facts) in states {
+            rows = trail.last_rows(Viewpoint { history, moment: *moment, facts, show: &self.show }, &rows);
+            trails.push(rows.iter().filter(|row| self.shows_row(row)).cloned().collect());
+        }
+        trails
+    }
+
+    /// A page has other places for its clients, its network and its bugs.
+    fn shows_row(&self, row: &TrailRow) -> bool {
+        let has_mark = row
+            .marks
+            .iter()
+            .any(|mark| mark.event != NodeEvent::Client && self.show.nodes.contains(mark.node));
+        has_mark || !row.arrows.is_empty()
     }
 
     /// Removes from the lab's overview what the page does not show.
@@ -166,7 +206,7 @@ impl Parts {
                 .filter(|_| !self.has_table())
                 .map(|story| StoryState::of(story, facts)),
         };
-        BoardState { rounds: overview.rounds, table: overview.table, notes }
+        BoardState { rounds: overview.rounds, table: overview.table, notes, trail: Vec::new() }
     }
 
     /// Removes the texts from a node's card, because the table has the values. A stale leader keeps its ordinary role

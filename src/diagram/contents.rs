@@ -261,6 +261,16 @@ impl ShownMessage {
     /// How a message is displayed in the given state.
     pub fn of(message: &dyn AnyEnvelope, facts: &Facts, show: &Show) -> ShownMessage {
         let is_later = facts.node(message.to()).is_some_and(|receiver| message.epoch() > receiver.epoch);
+        ShownMessage::labeled(message, facts, show, is_later)
+    }
+
+    /// Like [`ShownMessage::of`], given whether the message has a higher term than its receiver.
+    pub(super) fn labeled(
+        message: &dyn AnyEnvelope,
+        facts: &Facts,
+        show: &Show,
+        is_later: bool,
+    ) -> ShownMessage {
         // The term is the first field of the message that the cards show too.
         let from_term = message.fields().into_iter().find_map(|(name, value)| {
             let field = show.at(PictureSlot::Card).find(|field| field.word == name)?;
@@ -281,6 +291,20 @@ impl ShownMessage {
     /// The name of the message, with its most important contents.
     pub(crate) fn label(&self) -> &UiText {
         &self.word
+    }
+
+    /// Whether the labels of two messages differ only in their values.
+    #[cfg(feature = "screen")]
+    pub(crate) fn is_of_kind(&self, other: &ShownMessage) -> bool {
+        self.word.key == other.word.key
+    }
+
+    /// Whether the message is one of several that its receiver collects.
+    #[cfg(feature = "screen")]
+    pub(crate) fn is_reply(&self) -> bool {
+        let name = self.word.key.rsplit('.').next().unwrap_or_default();
+        let kind = ["-gist", "-later", "-yes", "-no"].into_iter().fold(name, str::trim_end_matches);
+        crate::account::event::is_reply_kind(kind)
     }
 
     /// Whether the message is a rejection.
@@ -408,7 +432,7 @@ fn card_line(node: &NodeFacts, field: &'static Field, show: &Show) -> CardLine {
 }
 
 /// Groups of nodes that are connected in some direction, directly or through others.
-fn connected_groups(nodes: NodeSet, facts: &Facts) -> Vec<NodeSet> {
+pub(super) fn connected_groups(nodes: NodeSet, facts: &Facts) -> Vec<NodeSet> {
     let mut groups: Vec<NodeSet> = Vec::new();
     for node in nodes.iter() {
         // The node joins all groups to which it has a link into one.

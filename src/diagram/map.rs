@@ -10,8 +10,7 @@
 //!    n4     n3         tier 2
 //! ```
 //!
-//! The ring is made squarer until any two cards leave room for a label between them. If that fails, or if the terminal
-//! is small, the cards form a row.
+//! The ring is made squarer until any two cards leave room for a label between them. If that fails, the cards form a row.
 
 use super::areas::Area;
 use crate::i18n::MessageCatalog;
@@ -19,8 +18,6 @@ use crate::i18n::text_layout::width;
 use crate::model::overview::NodeRow;
 use std::f32::consts::TAU;
 
-/// The columns and rows of the smallest terminal that shows a ring.
-const RING_TERMINAL: (u16, u16) = (120, 30);
 /// The height of a card with one line between its edges.
 pub(crate) const CARD_ROWS: u16 = 3;
 /// The height of a card in the lab, whose body has two lines.
@@ -35,6 +32,13 @@ const MIN_FRAMED_CARD: u16 = 12;
 /// The rows for messages that take priority over the height of the cards.
 pub(crate) const MIN_LANE_ROWS: u16 = 3;
 
+/// The distance between cards that have room for their usual texts.
+const USUAL_PITCH: u16 = 16;
+/// The least width of the results, and the width from which the cards grow instead.
+const MIN_RESULT_COLUMNS: u16 = 28;
+const AMPLE_RESULT_COLUMNS: u16 = 46;
+/// The width of a picture from which the cards narrow to keep the results. A terminal of 120 columns has this much.
+const NARROWING_COLUMNS: u16 = 116;
 /// The width of `n1 candidate`.
 pub(crate) const USUAL_CAPTION: u16 = 12;
 /// The widths of the cards in the lab's ring, from large to small.
@@ -61,12 +65,6 @@ struct CardSize {
     rows: u16,
 }
 
-/// Whether a terminal of this size shows the cluster as a ring. A smaller one shows a row of cards with lanes.
-pub(crate) fn ring_fits(columns: u16, rows: u16) -> bool {
-    let (min_columns, min_rows) = RING_TERMINAL;
-    columns >= min_columns && rows >= min_rows
-}
-
 /// Whether `count` cards in a row of this width have room for their bodies.
 pub(crate) fn bodies_fit(columns: u16, count: usize) -> bool {
     usize::from(columns) >= count * usize::from(MIN_FRAMED_CARD + 1)
@@ -76,6 +74,16 @@ pub(crate) fn bodies_fit(columns: u16, count: usize) -> bool {
 pub(crate) fn card_rows_in(area: Area, count: usize) -> u16 {
     let is_high = area.rows >= LAB_CARD_ROWS + MIN_LANE_ROWS;
     if is_high && bodies_fit(area.columns, count) { LAB_CARD_ROWS } else { 1 }
+}
+
+/// The width of `count` cards and their lanes if they share these columns with the results; `None` if there is no room.
+pub(crate) fn width_beside_results(columns: u16, count: usize) -> Option<u16> {
+    let pitch_beside = |results: u16| columns.saturating_sub(results) / count.max(1) as u16;
+    let widest = pitch_beside(MIN_RESULT_COLUMNS);
+    let narrowest = if columns >= NARROWING_COLUMNS { MIN_FRAMED_CARD + 1 } else { USUAL_PITCH };
+
+    let pitch = pitch_beside(AMPLE_RESULT_COLUMNS).clamp(USUAL_PITCH, MAX_PITCH).min(widest);
+    (pitch >= narrowest).then_some(pitch * count as u16)
 }
 
 /// The least height of a ring of `count` nodes, which has a free row between its tiers.

@@ -1,6 +1,6 @@
 //! The recent past of a run in the order of time, with one short line for each thing that matters.
 //!
-//! The lab lists these lines under History. They come from the *account* of each step, which says what its node did.
+//! They are for programs that use the library, and come from the *account* of each step, which says what its node did.
 //! Only neighbors are folded: nodes that do the same thing one after
 //! another share a line, and so do repeated events. Heartbeats are folded into one line, which the next event replaces.
 
@@ -74,19 +74,12 @@ impl RecapLine {
 impl Recap {
     /// The lines up to the current moment of a run.
     pub fn of(history: &History) -> Recap {
-        Recap::default().continued(history, 0)
-    }
-
-    /// Like [`Recap::of`], given these lines of an earlier step on the same path.
-    pub(crate) fn continued(self, history: &History, earlier_step: u64) -> Recap {
         let timeline = Timeline::of(history);
-        let oldest = first_step(&timeline);
-        let next = earlier_step + 1;
-        let mut recap = if next >= oldest { self } else { Recap::default() };
+        let mut recap = Recap::default();
         let mut reader = AccountReader::new(history);
 
         let current_step = timeline.here();
-        for number in next.max(oldest)..=current_step {
+        for number in first_step(&timeline)..=current_step {
             let Some(id) = timeline.id(number) else { break };
             let Some(moment) = timeline.moment(number) else { break };
 
@@ -119,7 +112,7 @@ impl Recap {
     }
 
     /// Adds the lines of the next step.
-    pub(crate) fn add_account(&mut self, account: &Account) {
+    fn add_account(&mut self, account: &Account) {
         let step = &account.step;
         if let Event::Fire(node, timer, _) = step.event
             && timer.beats

@@ -23,6 +23,72 @@ pub(crate) fn is_rejection(message: &dyn AnyEnvelope) -> bool {
     has_negative_outcome || *kind == REFUSE || *kind == NO
 }
 
+/// Whether a message is an AppendEntries without entries.
+pub(crate) fn is_heartbeat(message: &dyn AnyEnvelope) -> bool {
+    matches!(message.field("entries"), Some(Datum::Entries(entries)) if entries.is_empty())
+}
+
+/// Whether an acknowledgment covers no entry that its leader has yet to commit.
+pub(crate) fn acknowledges_only_committed(reply: &dyn AnyEnvelope, leader: &NodeFacts) -> bool {
+    matches!(reply.field("match_index"), Some(Datum::Number(index)) if index == 0 || leader.is_final(index))
+}
+
+/// Whether two messages of one type have the same fields. leaderCommit only travels along, and does not count.
+pub(crate) fn have_same_contents(one: &[(&str, Datum)], other: &[(&str, Datum)]) -> bool {
+    one.len() == other.len()
+        && one.iter().zip(other).all(|(ours, theirs)| ours == theirs || ours.0 == "leader_commit")
+}
+
+/// The ballot that an acceptor has promised, and the round of the node's own latest ballot.
+pub(crate) fn ballots(node: &NodeFacts) -> (Option<Datum>, u64) {
+    (node.field("promised"), node.status.epoch)
+}
+
+/// Which of a message's fields decide what its receiver does, so that its label should have them.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Qualifiers {
+    /// Its term is older than the receiver's, or it answers an earlier ballot of the receiver.
+    pub is_outdated: bool,
+    /// It describes a log that differs from the receiver's, or reports the values of slots.
+    pub has_deciding_field: bool,
+}
+
+impl Qualifiers {
+    pub fn of(message: &dyn AnyEnvelope, receiver: &NodeFacts) -> Qualifiers {
+        let fields = message.fields();
+        let field = |name: &str| fields.iter().find(|(field, _)| *field == name).map(|(_, value)| value);
+
+        let is_outdated = match field("ballot") {
+            Some(Datum::Ballot(ballot)) => {
+                ballot.proposer == receiver.id && ballot.round < receiver.status.epoch
+            }
+            _ => field("term").or(field("view")).is_some() && message.epoch() < receiver.epoch,
+        };
+
+        let entry = |index: &str, term: &str| match (field(index)?, field(term)?) {
+            (Datum::Number(index), Datum::Number(term)) => Some((*index, *term, receiver.log()?)),
+            _ => None,
+        };
+        let has_deciding_field = if let Some((index, term, log)) = entry("last_log_index", "last_log_term") {
+            (index, term) != (log.last_index(), log.last_term())
+        } else if let Some((index, term, log)) = entry("prev_log_index", "prev_log_term") {
+            index > 0 && log.term_at(index) != Some(term)
+        } else {
+            field("accepted").is_some_and(|slots| slots.length() > 0)
+        };
+        Qualifiers { is_outdated, has_deciding_field: has_deciding_field && !is_outdated }
+    }
+
+    /// What a label needs that stands for both messages.
+    #[must_use]
+    pub fn or(self, other: Qualifiers) -> Qualifiers {
+        Qualifiers {
+            is_outdated: self.is_outdated || other.is_outdated,
+            has_deciding_field: self.has_deciding_field || other.has_deciding_field,
+        }
+    }
+}
+
 /// Says that a node is preparing or leading with a ballot, if `field` is its proposer and has this `value`. Returns `None`
 /// for a proposer of single-decree Paxos that is past phase 1, because its proposal describes it better.
 pub(crate) fn proposer_phase(node: &NodeFacts, field: &Field, value: &Datum) -> Option<UiText> {

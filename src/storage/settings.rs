@@ -23,8 +23,9 @@ const DETAIL: &str = "words";
 /// The key that lists the lab's open panes.
 const LAB: &str = "lab";
 
-/// The name of the timeline among the open panes.
+/// The names of the timeline and of the ring among the open panes.
 const TIMELINE: &str = "time";
+const RING: &str = "ring";
 /// The name of the detailed level, in the file and on the command line.
 pub(crate) const FIELD: &str = "field";
 /// The name of the default level of detail.
@@ -131,13 +132,24 @@ impl Settings {
 
     /// Whether the lab's timeline was open.
     pub(crate) fn shows_timeline(&self) -> bool {
-        let open_panes = self.values.get(LAB).and_then(Value::as_str).unwrap_or_default();
-        open_panes.split(' ').any(|name| name == TIMELINE)
+        self.has_open_pane(TIMELINE)
     }
 
-    /// Saves whether the lab's timeline is open.
-    pub(crate) fn remember_timeline(&mut self, is_open: bool) {
-        self.store(LAB, if is_open { TIMELINE } else { "" });
+    /// Whether the lab showed its map in place of the lanes.
+    pub(crate) fn shows_map(&self) -> bool {
+        self.has_open_pane(RING)
+    }
+
+    fn has_open_pane(&self, pane: &str) -> bool {
+        let open_panes = self.values.get(LAB).and_then(Value::as_str).unwrap_or_default();
+        open_panes.split(' ').any(|name| name == pane)
+    }
+
+    /// Saves whether the lab shows its timeline and its map.
+    pub(crate) fn remember_views(&mut self, has_timeline: bool, has_map: bool) {
+        let names: Vec<&str> =
+            has_timeline.then_some(TIMELINE).into_iter().chain(has_map.then_some(RING)).collect();
+        self.store(LAB, &names.join(" "));
     }
 
     /// The state folder, if there is one.

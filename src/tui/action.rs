@@ -145,6 +145,8 @@ pub enum Action {
     /// Open or close a pane.
     TogglePane(Pane),
     ToggleTimeline,
+    /// Switches between the lanes and the ring.
+    ToggleMap,
     ToggleSequence,
     /// Open or close a view that is only printed.
     TogglePrintedView(&'static str),

@@ -60,6 +60,7 @@ pub(crate) mod status;
 mod table;
 pub mod timeline;
 mod tracker;
+mod trail;
 pub(crate) mod undo;
 pub mod update;
 pub mod verdicts;
@@ -97,6 +98,7 @@ pub struct Lab {
     pub phases: phases::Phases,
     pub commands: CommandQueue,
     pub notice: Option<Notice>,
+    trail: trail::RunTrail,
     undo_stack: undo::UndoStack,
     searches: background::Searches,
     pub sequence: sequence::SequenceView,
@@ -119,6 +121,7 @@ impl Lab {
             phases: phases::Phases::default(),
             commands: CommandQueue { journal, ..CommandQueue::default() },
             notice: None,
+            trail: trail::RunTrail::new(session.history()),
             undo_stack: undo::UndoStack::new(session.history()),
             searches: background::Searches::default(),
             sequence: sequence::SequenceView::default(),
@@ -130,6 +133,7 @@ impl Lab {
         };
 
         lab.follow_history(None);
+        lab.update_trail();
         lab.cache.hint = lab.suggestion();
         lab
     }

@@ -8,7 +8,6 @@
 //! *verbs* of the script language, such as `crash`.
 
 use crate::account::Explanation;
-use crate::diagram::animation::AnimatedMessage;
 use crate::diagram::board::BoardState;
 use crate::diagram::board::layout::BoardLayout;
 use crate::diagram::contents::ShownMessage;
@@ -54,8 +53,6 @@ pub struct LessonScreen {
     /// The diagram of the second run, if the page compares two.
     pub twin_diagram: Option<Diagram>,
     pub twin_overview: BoardState,
-    /// The messages that were delivered or lost on the way to this state, the oldest first.
-    pub past_messages: Vec<AnimatedMessage>,
     /// The text before the current animation.
     pub previous_text: Vec<Block>,
     /// The layout of the current task for this screen and language.

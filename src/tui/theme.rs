@@ -190,6 +190,16 @@ impl Theme {
         }
     }
 
+    /// The style of something that is no longer news.
+    pub fn faded(self, style: Style) -> Style {
+        const STRENGTH: f32 = 0.7;
+        match style.fg {
+            _ if self.name == ThemeName::Contrast => style,
+            Some(color @ Color::Rgb(..)) => style.fg(mix(self.colors.background, color, STRENGTH)),
+            _ => style.dim(),
+        }
+    }
+
     /// An entry in the color of its term: strong if it is known to be committed.
     pub fn entry_style(self, term: u64, is_committed: bool) -> Style {
         if self.has_backgrounds() {
@@ -506,8 +516,6 @@ glyphs! {
     half_gauge: Symbol = "╾", "="; // half a cell of remaining time
     moving: Symbol = "●", "*"; // a message in flight
     held: Symbol = "‖", "="; // a message that is held back
-    bundle: [Symbol; 3] = ["╰", "┴", "╯"], ["`", "+", "'"]; // where messages join a bundle, from left to right
-    receiver: Symbol = "△", "^"; // where a message of a bundle arrives
     client: Symbol = "▾", "v"; // points from a client to its node
     cut: Symbol = "╳", "X"; // a link that is cut
 

@@ -58,11 +58,11 @@ fn a_paxos_run_reads_like_a_textbook() {
     1  ◆         │         │    client request X           n1 starts ballot 1.n1
     2  ↺         │         │    Prepare(1.n1)              n1 promises ballot 1.n1
     3  ●────────▶│         │    Prepare(1.n1)              n2 promises ballot 1.n1
-    4  ●───────────────✗   │    Prepare(1.n1)              dropped on its way to n3
+    4  ●───────────────╳   │    Prepare(1.n1)              dropped on its way to n3
     5  ↺         │         │    Promise(1.n1)              n1 has 1 promise and needs 1 more
     6  │◀────────●         │    Promise(1.n1)              n1 proposes X
     7  ●────────▶│         │    Propose(1.n1, X)           n2 accepts X (1 of 3)
-    8  ✗         │         │    Propose(1.n1, X)           dropped on its way to n1
+    8  ╳         │         │    Propose(1.n1, X)           dropped on its way to n1
     9  ●╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌   │    Propose(1.n1, X)           delayed on its way to n3
    10  ⊗         │         │                               n1 crashes
    11  ┆         │         ◆    client request Y           n3 starts ballot 1.n3
@@ -76,7 +76,7 @@ fn a_paxos_run_reads_like_a_textbook() {
 ";
     let text = diagram(ADOPTS, &[]);
     assert!(text.starts_with(&expected[1..]), "{text}");
-    assert_in_order(&text, &["in flight to n1, which is down", "↺ to itself   ✗ dropped   ╌ delayed"]);
+    assert_in_order(&text, &["in flight to n1, which is down", "↺ to itself   ╳ dropped   ╌ delayed"]);
     assert!(diagram(ADOPTS, &["--ascii"]).is_ascii());
 }
 

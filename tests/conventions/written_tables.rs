@@ -17,6 +17,7 @@ pub const WRITTEN: &[&str] = &[
     "pane",
     "lab",
     "lanes",
+    "trail",
     "notice",
     "menu",
     "mission",

@@ -15,7 +15,7 @@ use super::sheet::{Heading, Sheet, Solution, StepContent};
 use crate::cli::learn::load_lesson;
 use crate::cli::report::Failure;
 use crate::diagram::Diagram;
-use crate::diagram::animation::{AnimatedMessage, Begins};
+use crate::diagram::animation::Begins;
 use crate::diagram::board::BoardState;
 use crate::diagram::board::Parts;
 use crate::diagram::board::layout::BoardLayout;
@@ -141,7 +141,6 @@ struct Illustration {
     has_twin: bool,
     playable: Option<PlayableTask>,
     clip: Option<Clip>,
-    past_messages: Vec<AnimatedMessage>,
     reserve: Reserve,
 }
 
@@ -185,7 +184,6 @@ impl Illustration {
             lesson: runner.lesson().clone(),
             task: runner.position().task,
             parts: runner.parts(),
-            past_messages: runner.past_messages(),
             reserve: runner.reserve(),
             runs,
             has_twin,
@@ -235,10 +233,7 @@ impl Illustration {
         let mut picture = PictureMarkup::default();
         for run in &self.runs {
             let name = if self.has_twin { Some(side_names.next().unwrap_or_default()) } else { None };
-            let scene = Scene {
-                past_messages: self.past_messages.iter().collect(),
-                ..Scene::of_diagram(&run.diagram)
-            };
+            let scene = Scene::of_diagram(&run.diagram);
             let svg = renderer.still(&run.board(room, catalog), &scene, &run.overview, catalog);
             picture.sides.push((name, svg));
         }

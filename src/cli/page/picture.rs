@@ -10,7 +10,7 @@
 
 use crate::diagram::areas::Area;
 use crate::diagram::board::BoardState;
-use crate::diagram::board::layout::{BoardLayout, NetworkStyle};
+use crate::diagram::board::layout::BoardLayout;
 use crate::diagram::board::sizes::{BoardSizes, Reserve};
 use crate::diagram::{Animation, Diagram};
 use crate::i18n::MessageCatalog;
@@ -129,13 +129,13 @@ pub(super) fn fit_board(
     let sizes = BoardSizes::new(has_table, diagrams, overviews, catalog).reserving(room.reserve);
     let whole = Area { columns: room.max.columns, rows: room.max.rows, ..Area::default() };
     if room.is_filled {
-        return sizes.layout(whole, NetworkStyle::Lanes);
+        return sizes.layout(whole);
     }
 
     let least =
         if has_table { MIN_TABLE_COLUMNS.max(sizes.table_width() + TABLE_MARGIN) } else { MIN_COLUMNS };
     let columns = least.max(sizes.node_count() * LANE_COLUMNS).min(whole.columns);
-    let mut board = sizes.layout(Area { columns, ..whole }, NetworkStyle::Lanes);
+    let mut board = sizes.layout(Area { columns, ..whole });
     board.area.rows -= board.unused_rows;
     board
 }
@@ -236,9 +236,7 @@ impl DiagramRenderer {
         let diagram = diagram_after_round.unwrap_or(&clip.animation.start);
         let overview = &clip.overviews[clip.overviews.len() - 1];
 
-        let past_messages = clip.animation.moves().collect();
-        let scene = Scene { past_messages, ..Scene::of_diagram(diagram) };
-
+        let scene = Scene::of_diagram(diagram);
         let rows = self.scene(layout, &scene, overview, catalog);
         let svg = image(to_rect(layout.area), &rows, &alt_text(diagram, overview, catalog));
         LastFrame { svg, rows }

@@ -20,15 +20,13 @@ use crate::diagram::map::{self, CARD_ROWS};
 use crate::diagram::placement::{Form, Placement};
 use crate::model::{NodeId, NodeSet};
 
-/// How many more rows the text of a page takes than that of the lab.
-const TEXT_ROWS: u16 = 6;
 /// The width below which a table is split rather than scrolled.
 const NARROW_COLUMNS: u16 = 70;
 /// The share of a table's width that the grid may take even if the state columns then do not fit.
 const GRID_SHARE_PERCENT: u32 = 55;
 /// The rows below the cards for one message, and for the note on partitions and hidden messages.
 const MIN_LANE_ROWS: u16 = 2;
-/// The rows for messages that come before a legend: enough for a broadcast and the replies to it, as two bundles.
+/// The rows for messages that come before a legend: enough for two broadcasts and their replies.
 const ESSENTIAL_LANE_ROWS: u16 = 4;
 /// The rows above the cards of a story: a request, and an arrow to its node.
 const CALLER_ROWS: u16 = 2;
@@ -56,17 +54,6 @@ pub(crate) enum NetworkStyle {
     #[default]
     Lanes,
     Ring,
-}
-
-impl NetworkStyle {
-    /// The style of a board in a terminal of this size.
-    pub fn for_terminal(columns: u16, rows: u16) -> NetworkStyle {
-        if map::ring_fits(columns, rows.saturating_sub(TEXT_ROWS)) {
-            NetworkStyle::Ring
-        } else {
-            NetworkStyle::Lanes
-        }
-    }
 }
 
 /// How much of a board fits into its area, from the least to the most.
@@ -207,15 +194,13 @@ enum StatePlace {
 }
 
 impl BoardSizes<'_> {
-    /// Lays out a board in this style. A ring that has no room for its labels gives way to lanes.
-    pub fn layout(&self, area: Area, style: NetworkStyle) -> BoardLayout {
+    /// Lays out a board with lanes.
+    pub fn layout(&self, area: Area) -> BoardLayout {
         if self.shard_rows > 0 {
             return self.with_shards(area);
         }
 
-        let ring = if style == NetworkStyle::Ring { self.with_ring(area) } else { None };
-        let mut layout = ring.unwrap_or_else(|| self.with_lanes(area));
-
+        let mut layout = self.with_lanes(area);
         let bars = self.chart_bars();
         if bars > 0 && area.rows < bars + CHART_LEGEND_ROWS {
             layout.fit = Fit::Cut;
@@ -224,11 +209,11 @@ impl BoardSizes<'_> {
     }
 
     /// The rows that the board needs at this width.
-    pub fn needs(&self, columns: u16, style: NetworkStyle) -> Needs {
+    pub fn needs(&self, columns: u16) -> Needs {
         if self.shard_rows > 0 {
             return Needs::all(self.shard_rows);
         }
-        let needs = self.layout(Area { columns, rows: AMPLE_ROWS, ..Area::default() }, style).needs;
+        let needs = self.layout(Area { columns, rows: AMPLE_ROWS, ..Area::default() }).needs;
         needs.combine(Needs::all(self.chart_bars() + CHART_LEGEND_ROWS), u16::max)
     }
 
@@ -242,18 +227,16 @@ impl BoardSizes<'_> {
         )
     }
 
-    fn with_ring(&self, area: Area) -> Option<BoardLayout> {
+    /// Lays out the ring of the home screen; `None` if it has no room for its labels.
+
+    pub fn with_ring(&self, area: Area) -> Option<BoardLayout> {
         let card_columns = RING_CARD_COLUMNS.min(area.columns / 4).max(self.card_columns + 1);
-        let place = if self.has_table() { StatePlace::Table } else { self.on_cards(card_columns) };
-        let (mut heights, mut free) = self.heights(area, place);
+        let (mut heights, mut free) = self.heights(area, self.on_cards(card_columns));
         free.count += heights.links;
 
         // One or two nodes fit in a single tier.
         let lower_tiers = if self.node_count() < 3 { 0 } else { self.node_count() / 2 };
         let lower_rows = lower_tiers * heights.card;
-        let without_gaps = area.rows - free.count + lower_rows;
-        heights.needs =
-            Needs { whole: without_gaps + RING_GAP_ROWS, ..Needs::all(without_gaps + MIN_RING_GAP_ROWS) };
         heights.links = free.take_up_to(lower_rows + RING_GAP_ROWS);
         heights.gap = free.take(1);
         if heights.links < lower_rows + MIN_RING_GAP_ROWS {
@@ -264,15 +247,11 @@ impl BoardSizes<'_> {
         layout.network.column += RING_MARGIN;
         layout.network.columns = area.columns.checked_sub(2 * RING_MARGIN)?;
 
-        // The cards keep their columns on pages where they are lower, or have fewer rows between them.
-        let tallest_card = heights.card.max(self.reserve.card_lines + EDGE_ROWS);
-        let nominal_height =
-            if self.is_lesson { lower_tiers * tallest_card + RING_GAP_ROWS } else { heights.links };
         let seats =
-            map::ring_seats(layout.network, self.nodes.len(), (card_columns, heights.card), nominal_height)?;
+            map::ring_seats(layout.network, self.nodes.len(), (card_columns, heights.card), heights.links)?;
         Some(BoardLayout {
             style: NetworkStyle::Ring,
-            omits_roles: self.is_lesson,
+
             seats: self.nodes.iter().zip(seats).collect(),
             ..layout
         })

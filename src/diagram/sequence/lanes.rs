@@ -4,7 +4,7 @@
 //!
 //! ```text
 //! ●────▶│     │    n1's message reaches n2
-//! │     ●───✗ │    n2's message to n3 is dropped
+//! │     ●───╳ │    n2's message to n3 is dropped
 //! ```
 
 use super::{Arrow, Fate, Mark, NodeEvent, Row};
@@ -18,10 +18,12 @@ pub(crate) enum Symbol {
     Blank,
     Lane,
     Sender,
+    SentEarlier,
     Line,
     Right,
     Left,
     ToSelf,
+    Refused,
     Dropped,
     Delayed,
     Duplicated,
@@ -48,13 +50,15 @@ impl Symbol {
             Symbol::Blank => (' ', ' '),
             Symbol::Lane => ('│', '|'),
             Symbol::Sender => ('●', 'o'),
+            Symbol::SentEarlier => ('○', '*'),
             Symbol::Line => ('─', '-'),
             Symbol::Right => ('▶', '>'),
             Symbol::Left => ('◀', '<'),
             Symbol::ToSelf => ('↺', '@'),
 
             // A message that does not simply arrive.
-            Symbol::Dropped => ('✗', 'x'),
+            Symbol::Refused => ('✗', '!'),
+            Symbol::Dropped => ('╳', 'x'),
             Symbol::Delayed => ('╌', '~'),
             Symbol::Duplicated => ('+', '+'),
             Symbol::InFlight => ('·', '.'),

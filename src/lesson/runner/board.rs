@@ -6,10 +6,10 @@
 //! `parts.at` from a state and the history that led to it.
 
 use super::{Page, Runner};
-use crate::diagram::animation::AnimatedMessage;
 use crate::diagram::board::BoardState;
 use crate::diagram::board::Parts;
 use crate::diagram::board::sizes::{BoardSizes, Reserve};
+use crate::diagram::trail::shown::TrailRow;
 use crate::diagram::{Animation, Diagram};
 use crate::history::MomentId;
 use crate::i18n::MessageCatalog;
@@ -105,6 +105,7 @@ impl Runner {
             overview.table.mark_changes(&overview_before.table);
         }
 
+        overview.trail = self.still_trail(&parts);
         let mut views = vec![RunView { diagram: Diagram::of(&facts, &parts.show), overview }];
         if let Some(twin) = &facts.twin {
             let twin_parts = parts_for_twin(&parts, &facts, twin);
@@ -128,7 +129,8 @@ impl Runner {
         if parts.timeouts
             && let Some(last) = overviews.last_mut()
         {
-            *last = parts.at(range.history, range.to, &self.checkpoint().facts);
+            let trail = std::mem::take(&mut last.trail);
+            *last = BoardState { trail, ..parts.at(range.history, range.to, &self.checkpoint().facts) };
         }
         Some((animation, overviews))
     }
@@ -171,16 +173,15 @@ impl Runner {
 
     /// The messages that have led to a still picture: those of the learner's last move, or on a page with a conclusion
     /// those of the last beat. Two runs that are compared show none, because the twin's past is unknown.
-    pub(crate) fn past_messages(&self) -> Vec<AnimatedMessage> {
+    fn still_trail(&self, parts: &Parts) -> Vec<Arc<TrailRow>> {
         if self.page_event_count() == 0 || self.animated_part().is_some() || self.facts().twin.is_some() {
             return Vec::new();
         }
 
-        let show = self.lesson.show(self.task_index);
-        let animation = if let Some(turn) = self.displayed_turn() {
+        if let Some(turn) = self.displayed_turn() {
             let history = turn.run.history();
             let before = self.moment_before_last_key().unwrap_or(history.cursor());
-            Animation::between(history, before, history.cursor(), show)
+            parts.trail(history, (before, history.cursor()))
         } else {
             let history = self.playthrough.run.history();
             let start = self.played().before(self.task().beats.len() - 1).moment;
@@ -188,9 +189,8 @@ impl Runner {
 
             let (_, events) = history.route(start, end);
             let recent_start = events.iter().rev().nth(MAX_PAST_EVENTS).copied().unwrap_or(start);
-            Animation::between(history, recent_start, end, show)
-        };
-        animation.moves().cloned().collect()
+            parts.trail(history, (recent_start, end))
+        }
     }
 
     /// The headings of all columns that the tables of the current task have.

@@ -9,7 +9,7 @@
 use super::guidance::Guidance;
 use super::{Page, Runner};
 use crate::diagram::areas::Area;
-use crate::diagram::board::layout::{BoardLayout, Needs, NetworkStyle};
+use crate::diagram::board::layout::{BoardLayout, Needs};
 use crate::diagram::placement::Placement;
 use crate::diagram::{Animation, Diagram, Show};
 use crate::i18n::text_layout::wrap;
@@ -111,7 +111,7 @@ impl Runner {
         }
 
         let diagrams = self.still_diagrams();
-        let picture = self.picture(&diagrams, frame.style);
+        let picture = self.picture(&diagrams);
         let needs = picture.needs(size.0);
 
         // An exercise is played on its arrows.
@@ -127,7 +127,7 @@ impl Runner {
     /// The layout of the current task in an area without any text, which a touch screen shows elsewhere.
     pub(crate) fn diagram_layout(&self, area: Area) -> TaskLayout {
         let diagrams = self.still_diagrams();
-        let picture = self.picture(&diagrams, self.preferred_style((area.columns, area.rows)));
+        let picture = self.picture(&diagrams);
         TaskLayout::new(area, picture.place(area), Area::default())
     }
 
@@ -139,43 +139,26 @@ impl Runner {
             return frame;
         }
 
-        let mut style = self.preferred_style(size);
-        let mut needs = self.largest_needs(size.0, style);
-        if style == NetworkStyle::Ring && !Frame::has_room(size, needs) {
-            style = NetworkStyle::Lanes;
-            needs = self.largest_needs(size.0, style);
-        }
-
-        let frame = Frame::new(size, style, needs, self.lesson.story().is_some());
+        let needs = self.largest_needs(size.0);
+        let frame = Frame::new(size, needs, self.lesson.story().is_some());
         self.frame = Some((size, self.language, frame));
         frame
     }
 
     /// The rows that the pictures of all tasks need at most.
-    fn largest_needs(&mut self, columns: u16, style: NetworkStyle) -> Needs {
+    fn largest_needs(&mut self, columns: u16) -> Needs {
         let current_task = self.task_index;
         let mut largest = Needs::default();
         for task in 0..self.playthrough.played_tasks().len() {
             self.task_index = task;
-            largest = largest.combine(self.picture(&self.still_diagrams(), style).needs(columns), u16::max);
+            largest = largest.combine(self.picture(&self.still_diagrams()).needs(columns), u16::max);
         }
         self.task_index = current_task;
         largest
     }
 
-    /// An excerpt leaves no room for a ring, and a story has its clients above a row of cards.
-    fn preferred_style(&self, (columns, rows): (u16, u16)) -> NetworkStyle {
-        let has_excerpts = (0..self.lesson.tasks.len()).any(|task| self.lesson.quote(task).is_some());
-        if has_excerpts || self.lesson.story().is_some() {
-            NetworkStyle::Lanes
-        } else {
-            NetworkStyle::for_terminal(columns, rows)
-        }
-    }
-
-    fn picture<'a>(&self, diagrams: &'a [Vec<Diagram>], style: NetworkStyle) -> Picture<'a> {
+    fn picture<'a>(&self, diagrams: &'a [Vec<Diagram>]) -> Picture<'a> {
         Picture {
-            style,
             language: self.language,
             boards: self.board_sizes(diagrams),
             excerpt: self.lesson.quote(self.task_index).map(|quote| quote.excerpt),

@@ -25,8 +25,6 @@ pub(crate) struct AttemptRow {
     pub number: u64,
     pub request: Request,
     pub attempt: Attempt,
-    /// Whether the client has sent the request before.
-    pub is_retry: bool,
     /// Whether the client has sent the request again since.
     pub is_retried: bool,
     /// What has become of the write, if the client's reply does not say it.
@@ -80,7 +78,6 @@ fn add_attempts(rows: &mut Vec<AttemptRow>, number: u64, request: &Request, fate
             number: number + 1,
             request: Request { earlier: Vec::new(), ..request.clone() },
             attempt,
-            is_retry: position > 0,
             is_retried: position < request.earlier.len(),
             fate: None,
             chooses_values: fates.chooses_values(),

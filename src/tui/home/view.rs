@@ -3,7 +3,6 @@
 use super::lines::{HomeLine, lines, path};
 use super::{ARTICLE, Home, REVIEW, article, course_pages, review};
 use crate::diagram::board::BoardState;
-use crate::diagram::board::layout::NetworkStyle;
 use crate::diagram::board::sizes::BoardSizes;
 use crate::i18n::text_layout::{cut, width, wrap};
 use crate::lesson::{index, markup};
@@ -101,7 +100,10 @@ fn list_columns(area: Rect, lines: &[HomeLine], home: &Home) -> u16 {
 }
 
 fn has_ring(terminal: Rect) -> bool {
-    NetworkStyle::for_terminal(terminal.width, terminal.height) == NetworkStyle::Ring
+    const RING_TERMINAL: (u16, u16) = (120, 36);
+
+    let (columns, rows) = RING_TERMINAL;
+    terminal.width >= columns && terminal.height >= rows
 }
 
 /// Draws the animation and the logo where they fit, and returns the room for a list of this size. A ring goes to the
@@ -202,7 +204,8 @@ pub fn draw_animation(painter: &mut Painter<'_>, area: Rect, home: &Home) {
     let terminal = painter.buffer.area;
     let has_table = false;
     let sizes = BoardSizes::new(has_table, playback.diagrams(), &[], painter.catalog);
-    let layout = sizes.layout(to_area(area), NetworkStyle::for_terminal(terminal.width, terminal.height));
+    let ring = if has_ring(terminal) { sizes.with_ring(to_area(area)) } else { None };
+    let layout = ring.unwrap_or_else(|| sizes.layout(to_area(area)));
     board::draw_network(painter, &layout, &Scene::of_playback(playback), &BoardState::default());
 }
 

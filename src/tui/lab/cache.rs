@@ -12,10 +12,9 @@ use super::narration::Narration;
 use super::pane::Pane;
 use crate::diagram::contents::ShownMessage;
 use crate::diagram::overview::{self, Before, RecentMessages};
-use crate::diagram::recap::Recap;
+use crate::diagram::trail::shown::TrailRow;
 use crate::diagram::{Diagram, Show};
 use crate::history::MomentId;
-use crate::history::timeline::Timeline;
 use crate::model::overview::{NodeTable, Overview};
 use crate::model::{Facts, NodeId, PictureSlot, UiText};
 use crate::session::Session;
@@ -23,7 +22,7 @@ use crate::session::clients::attempts::{self, AttemptRow};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// The number of attempts from which the *Clients* pane chooses its rows.
+/// The number of attempts from which the clients above the cards are chosen.
 const RECENT_ATTEMPTS: usize = 8;
 
 /// What [`Lab::refresh`] has computed from the current step.
@@ -46,12 +45,23 @@ pub struct Cache {
     /// Set only in the copy that a transition shows.
     pub(super) held_lanes: Option<HeldLanes>,
     pub(super) narration: Narration,
-    /// The History list.
-    pub recap: Recap,
+    pub trail: ShownTrail,
     /// What to try next.
     pub hint: Option<UiText>,
     /// The first client command that was not used before on this path.
     pub unused_value: String,
+}
+
+/// The end of the trail at one step.
+#[derive(Clone, Debug, Default)]
+pub struct ShownTrail {
+    /// `None` until the rows have been computed.
+    pub(super) moment: Option<MomentId>,
+    pub rows: Vec<Arc<TrailRow>>,
+    /// The step at which the last key began.
+    pub recent_after: u64,
+    /// The rows below the cards that the last key and the messages in flight need.
+    pub(super) least_height: u16,
 }
 
 impl Cache {
@@ -67,7 +77,7 @@ impl Cache {
             diagram: map_diagram(facts),
             held_lanes: None,
             narration: Narration::default(),
-            recap: Recap::default(),
+            trail: ShownTrail::default(),
             hint: None,
             unused_value: String::new(),
         }
@@ -92,6 +102,7 @@ impl Lab {
         }
         self.follow_history(if is_comparable { Some(earlier_facts) } else { None });
 
+        self.update_trail();
         self.explanation = Explanation::of(self.session.history());
         // Finding the links takes replays, which would slow down playback and long commands.
         if self.panes.focus() == Pane::Now && !self.clock.playing && !self.is_running() {
@@ -152,29 +163,12 @@ impl Lab {
         self.update_fates();
     }
 
-    /// Updates the History list and the facts before the current step. After a jump, both need a replay.
+    /// Updates the facts before the current step. After a jump, they need a replay.
     fn update_past(&mut self, earlier_facts: Option<Arc<Facts>>, is_next_step: bool) {
         let history = self.session.history();
-        if is_next_step
-            && earlier_facts.is_some()
-            && let Some(account) = &self.cache.narration.last_step
-        {
-            self.cache.recap.add_account(account);
-            self.cache.facts_before = earlier_facts;
-            return;
-        }
-
-        let is_on_path =
-            |step: u64| step < self.facts.step && Timeline::of(history).id(step) == Some(self.cache.moment);
-        self.cache.recap = match earlier_facts {
-            Some(earlier) if is_on_path(earlier.step) => {
-                std::mem::take(&mut self.cache.recap).continued(history, earlier.step)
-            }
-            _ => Recap::of(history),
-        };
-        self.cache.facts_before = history.moment(history.cursor()).map(|moment| {
-            let (cluster, _) = history.replay(moment.parent);
-            Arc::new(cluster.facts())
+        self.cache.facts_before = earlier_facts.filter(|_| is_next_step).or_else(|| {
+            let (cluster, _) = history.replay(history.moment(history.cursor())?.parent);
+            Some(Arc::new(cluster.facts()))
         });
     }
 
@@ -223,6 +217,7 @@ impl Lab {
     /// Resets the selection and the results of the previous run.
     fn reset_for_new_run(&mut self) {
         self.cache.start = self.session.starts();
+        self.reset_trail();
         self.searches.condition = None;
         self.selection.event = None;
         self.stop_watching();
@@ -255,14 +250,17 @@ pub fn map_diagram(facts: &Facts) -> Diagram {
 
 /// Like [`map_diagram`], but takes over the labels of the messages that the map showed one step earlier.
 pub(crate) fn map_diagram_reusing(facts: &Facts, earlier_messages: Vec<ShownMessage>) -> Diagram {
-    let mut show = Show { clients: false, ..Show::all(facts.profile, facts.config.nodes) };
-    // A node on the map has room for only one field, such as its term.
-    show.fields.retain(|field| field.spot == PictureSlot::Card);
-    show.fields.truncate(1);
-
-    let mut diagram = Diagram::reusing_labels(facts, &show, earlier_messages);
+    let mut diagram = Diagram::reusing_labels(facts, &map_show(facts), earlier_messages);
     for (card, node) in diagram.cards.iter_mut().zip(&facts.nodes) {
         card.status = Some(node.status);
     }
     diagram
+}
+
+/// The fields of that diagram. A node has room for only one, such as its term.
+pub(super) fn map_show(facts: &Facts) -> Show {
+    let mut show = Show { clients: false, ..Show::all(facts.profile, facts.config.nodes) };
+    show.fields.retain(|field| field.spot == PictureSlot::Card);
+    show.fields.truncate(1);
+    show
 }

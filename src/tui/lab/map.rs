@@ -1,6 +1,6 @@
 //! Turns the state of the lab into a picture of the cluster, and records the clicks on it.
 //!
-//! The picture is a [ring](crate::tui::widgets::map) on a large screen, and [lanes](crate::tui::widgets::lanes) otherwise.
+//! The picture is made of [lanes](crate::tui::widgets::lanes), unless the user has chosen the [ring](crate::tui::widgets::map).
 //! It is also used for a second run that is compared with the lab's, and then nothing in it is selected or moves.
 
 use super::clients::above_cards;
@@ -10,75 +10,95 @@ use super::pane::{Pane, Target};
 use super::playback::motion::Motion;
 use super::{Lab, events};
 use crate::diagram::contents::ShownMessage;
-use crate::diagram::{Diagram, Show, map as seating};
-use crate::history::Moment;
+use crate::diagram::sequence::lanes::Symbol;
+use crate::diagram::{Diagram, map as seating};
+use crate::model::Event;
+use crate::model::MessageId;
+use crate::model::UiText;
 use crate::model::overview::NodeTable;
-use crate::model::{Event, MessageId};
-use crate::tui::widgets::lanes::{self, Drawn, LaneScene, NextTimer};
+use crate::model::overview::Tile;
+use crate::tui::widgets::lanes::{self, Drawn, LaneScene, NextEvent};
 use crate::tui::widgets::map::{self, Flight, MapScene};
 use crate::tui::widgets::paint::{Painter, to_area, to_rect};
 use ratatui::layout::Rect;
-use std::iter::successors;
 
-/// The width of the smallest ring in which the contents of messages leave their lines visible. The list always has them.
+/// The width of the smallest ring in which the contents of messages leave their lines visible.
 const CONTENTS_WIDTH: u16 = 90;
 
-/// Draws a ring if the screen and the area have room for one, and otherwise lanes. With a lab, it marks the selection,
-/// shows the motion of a playback and records clicks.
-pub fn draw(painter: &mut Painter<'_>, area: Rect, diagram: &Diagram, table: &NodeTable, lab: Option<&Lab>) {
-    let Painter { theme, catalog, .. } = *painter;
-    let screen = painter.buffer.area;
-    let count = table.rows.len();
-    let ring = seating::lab_seats(to_area(area), count, seating::caption_width(&table.rows, catalog));
+/// Draws the ring if the user has chosen it and the area has room for it, and otherwise the lanes.
+pub fn draw(painter: &mut Painter<'_>, area: Rect, rows: LaneRows, cx: Context<'_>) {
+    let lab = cx.lab;
+    let table = &lab.cache.overview.table;
+    let ring = || {
+        seating::lab_seats(to_area(area), table.rows.len(), seating::caption_width(&table.rows, cx.catalog))
+    };
+    let Some(seats) = lab.panes.has_map().then(ring).flatten() else {
+        return draw_lanes(painter, area, rows, cx);
+    };
 
-    if let Some(seats) = ring.filter(|_| seating::ring_fits(screen.width, screen.height)) {
-        let seats: Vec<_> = table.rows.iter().map(|row| row.id).zip(seats).collect();
-        let scene = MapScene { has_contents: area.width >= CONTENTS_WIDTH, ..scene(diagram, table, lab) };
-        let labels = map::draw(painter, to_area(area), &seats, &scene);
-        record_clicks(painter, Drawn { seats, labels, next: None });
-    } else if let Some(lab) = lab {
-        draw_lanes(painter, area, LaneRows::within(area, count), Context { theme, catalog, lab });
-    } else {
-        let card_rows = seating::card_rows_in(to_area(area), count);
-        let scene = scene(diagram, table, None);
-        lanes::draw(painter, to_area(area), &LaneScene { card_rows, ..LaneScene::new(&scene) });
-    }
+    let seats: Vec<_> = table.rows.iter().map(|row| row.id).zip(seats).collect();
+    let scene = MapScene {
+        has_contents: area.width >= CONTENTS_WIDTH,
+        ..scene(&lab.cache.diagram, table, Some(lab))
+    };
+    let labels = map::draw(painter, to_area(area), &seats, &scene);
+    record_clicks(painter, Drawn { seats, labels, ..Drawn::default() });
+}
 
-    // The picture of another run swallows clicks, since nothing in it can be selected.
-    if lab.is_none() {
-        painter.click(area, None);
+/// Draws the cards and lanes of another run. They swallow clicks, since nothing in them can be selected.
+pub fn draw_other_run(painter: &mut Painter<'_>, area: Rect, diagram: &Diagram, table: &NodeTable) {
+    let card_rows = seating::card_rows_in(to_area(area), table.rows.len());
+    let scene = scene(diagram, table, None);
+    lanes::draw(painter, to_area(area), &LaneScene { card_rows, ..LaneScene::new(&scene) });
+    painter.click(area, None);
+}
+
+/// The rows below the cards that the last key and the messages in flight need.
+pub(super) fn least_lane_rows(lab: &Lab) -> u16 {
+    let map = scene(&lab.cache.diagram, &lab.cache.overview.table, None);
+    u16::try_from(lane_scene(&map, lab).least_rows()).unwrap_or(u16::MAX)
+}
+
+fn lane_scene<'a>(map: &'a MapScene<'a>, lab: &'a Lab) -> LaneScene<'a> {
+    LaneScene {
+        trail: &lab.cache.trail.rows,
+        recent_after: lab.cache.trail.recent_after,
+        has_results: true,
+        loss: lab.loss(),
+        facts: Some(&lab.facts),
+        has_numbers: lab.panes.is_typing_command(),
+        ..LaneScene::new(map)
     }
 }
 
 /// Draws the lab's clients, cards and lanes.
-pub fn draw_lanes(painter: &mut Painter<'_>, area: Rect, rows: LaneRows, cx: Context<'_>) {
+fn draw_lanes(painter: &mut Painter<'_>, area: Rect, rows: LaneRows, cx: Context<'_>) {
     let lab = cx.lab;
     let mut map = scene(&lab.cache.diagram, &lab.cache.overview.table, Some(lab));
-    let (next, dropped) = if let Some(held) = &lab.cache.held_lanes {
+    let next = if let Some(held) = &lab.cache.held_lanes {
         map.messages = held.flights(lab);
-        (held.timer.clone(), Vec::new())
+        held.timer.clone()
     } else {
         let listed = events::view::listed_events(lab);
         map.messages = in_listed_order(map.messages, &listed);
-        (next_timer(&listed, lab), just_dropped(lab))
+        next_timer(&listed, lab)
     };
 
     let scene = LaneScene {
         card_rows: rows.cards,
         top_margin: rows.clients,
         bottom_margin: rows.margin,
-        dropped: &dropped,
         next: next.filter(|_| !lab.selection.is_hidden),
-        loss: lab.loss(),
-        facts: Some(&lab.facts),
-        has_numbers: lab.panes.is_typing_command(),
-        ..LaneScene::new(&map)
+        ..lane_scene(&map, lab)
     };
     let drawn = lanes::draw(painter, to_area(area), &scene);
 
     if rows.clients > 0 {
         let cards: Vec<_> = drawn.seats.iter().map(|(node, seat)| (*node, to_rect(*seat))).collect();
         above_cards::draw(painter, Rect { height: 1, ..area }, &cards, cx);
+    }
+    if let Some(cell) = drawn.beside_selection.filter(|_| !lab.has_open_pane() && !lab.panes.is_covered()) {
+        painter.keys_if_fitting(cell, cx.catalog.get("lab.in-flight-keys"));
     }
     if let Some(row) = drawn.next {
         record_click(painter, row, Pane::Next, lab.current_event());
@@ -140,11 +160,23 @@ fn in_listed_order<'a>(mut flights: Vec<Flight<'a>>, listed: &[Target]) -> Vec<F
     ordered.collect()
 }
 
-/// The timer among the listed events.
-fn next_timer(listed: &[Target], lab: &Lab) -> Option<NextTimer> {
+/// The timer among the listed events or, if there are none, the request that opens the run.
+fn next_timer(listed: &[Target], lab: &Lab) -> Option<NextEvent> {
+    if listed.is_empty()
+        && let Some(Event::Request(node, command)) = lab.opening_request()
+    {
+        let text = UiText::plain("sequence.request").with("text", Tile::label(Some(&command)));
+        return Some(NextEvent { node, symbol: Symbol::Client, text, position: 0 });
+    }
+
     listed.iter().enumerate().find_map(|(position, target)| {
         let Target::Timer(node, _) = *target else { return None };
-        Some(NextTimer { node, text: events::view::describe_timer(lab, *target)?, position })
+        Some(NextEvent {
+            node,
+            symbol: Symbol::Timer,
+            text: events::view::describe_timer(lab, *target)?,
+            position,
+        })
     })
 }
 
@@ -152,7 +184,7 @@ fn next_timer(listed: &[Target], lab: &Lab) -> Option<NextTimer> {
 #[derive(Clone, Debug)]
 pub(super) struct HeldLanes {
     messages: Vec<ShownMessage>,
-    timer: Option<NextTimer>,
+    timer: Option<NextEvent>,
     /// The messages that the transition drops.
     lost: Vec<MessageId>,
 }
@@ -164,10 +196,6 @@ impl HeldLanes {
         let messages =
             in_listed_order(flights, &listed).iter().map(|flight| flight.message.clone()).collect();
         HeldLanes { messages, timer: next_timer(&listed, lab), lost }
-    }
-
-    pub(super) fn event_count(&self) -> usize {
-        self.messages.len() + usize::from(self.timer.is_some())
     }
 
     pub(super) fn has(&self, id: MessageId) -> bool {
@@ -185,25 +213,4 @@ impl HeldLanes {
         });
         flights.collect()
     }
-}
-
-/// The messages that the last key has dropped. Those that could not arrive were marked before, and are left out if the
-/// key has done anything else.
-fn just_dropped(lab: &Lab) -> Vec<ShownMessage> {
-    let history = lab.session.history();
-    let newest_first = successors(history.moment(lab.cache.moment), |step| history.moment(step.parent));
-    let is_drop = |step: &&Moment| matches!(step.event, Event::Drop(_));
-    let steps = match lab.explained_phase() {
-        Some(phase) => phase.steps.len(),
-        None => newest_first.clone().take_while(|step| is_drop(step) && !step.scheduled).count().max(1),
-    };
-
-    let drops: Vec<&Moment> = newest_first.take(steps).filter(is_drop).collect();
-    let messages = drops.iter().filter_map(|step| lab.cache.recent_messages.find(step.event.message()?));
-    let notable =
-        messages.filter(|message| drops.len() == steps || lab.facts.arrives(message.from(), message.to()));
-
-    // Without the log among the fields, entries are labeled as they are in flight.
-    let show = || Show { fields: Vec::new(), ..Show::all(lab.facts.profile, lab.facts.config.nodes) };
-    notable.map(|message| ShownMessage::of(message, &lab.facts, &show())).collect()
 }

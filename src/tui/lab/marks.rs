@@ -9,7 +9,7 @@ use crate::tui::widgets::paint::HelpRow;
 pub(crate) fn help_sections(theme: Theme, catalog: &MessageCatalog) -> [Vec<HelpRow>; 2] {
     let glyphs = theme.glyphs;
     let symbol = |symbol: Symbol| symbol.character(!glyphs.is_unicode).to_string();
-    let arrow = |head| symbol(Symbol::Sender) + &symbol(Symbol::InFlight).repeat(3) + &symbol(head);
+    let arrow = |tail, line, head| symbol(tail) + &symbol(line).repeat(3) + &symbol(head);
     let (timer_bar, _) = glyphs.gauge;
 
     let nodes = vec![
@@ -30,12 +30,14 @@ pub(crate) fn help_sections(theme: Theme, catalog: &MessageCatalog) -> [Vec<Help
     let messages = vec![
         (String::new(), "map.mark-messages"),
         ("[  ]".into(), "map.mark-slot"),
-        (arrow(Symbol::InFlightRight), "map.mark-in-flight"),
-        (arrow(Symbol::Dropped), "map.mark-blocked"),
-        (arrow(Symbol::Waiting), "map.mark-waiting"),
-        (glyphs.bundle.join(&symbol(Symbol::InFlight)), "map.mark-bundle"),
-        (format!("{} {}", symbol(Symbol::Sender), glyphs.receiver), "map.mark-ends"),
-        (glyphs.overwritten.into(), "map.mark-differs"),
+        (arrow(Symbol::Sender, Symbol::Line, Symbol::Right), "map.mark-arrived"),
+        (arrow(Symbol::SentEarlier, Symbol::Line, Symbol::Right), "map.mark-sent-earlier"),
+        (symbol(Symbol::Right) + &symbol(Symbol::Refused), "map.mark-refused"),
+        (arrow(Symbol::Sender, Symbol::Line, Symbol::Dropped), "map.mark-blocked"),
+        (arrow(Symbol::Sender, Symbol::InFlight, Symbol::InFlightRight), "map.mark-in-flight"),
+        (arrow(Symbol::Sender, Symbol::InFlight, Symbol::Waiting), "map.mark-waiting"),
+        (symbol(Symbol::ToSelf), "map.mark-to-itself"),
+        (symbol(Symbol::Client), "map.mark-request"),
         (symbol(Symbol::Timer), "map.mark-timer"),
         (symbol(Symbol::Wall), "map.mark-wall"),
         ("A B".into(), "map.mark-groups"),

@@ -89,6 +89,7 @@ impl Lab {
         // A trace opens at the one step that its verdict is about.
         if has_news && self.session.setup().recording.is_none() {
             self.cache.narration.news = Explanation::of_last_steps(history, steps as usize);
+            self.mark_recent_after(self.facts.step - steps);
         }
     }
 

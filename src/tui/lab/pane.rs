@@ -18,7 +18,6 @@ pub enum Pane {
     Time,
     /// The inside of the selected message or node. It takes the focus only to be scrolled.
     Inspector,
-    Map,
     /// What can still happen.
     Outlook,
     /// The pseudocode.
@@ -35,9 +34,9 @@ pub enum Pane {
 
 impl Pane {
     /// The panes with a fixed title, in tab order.
-    pub const ALL: [Pane; 11] = {
+    pub const ALL: [Pane; 10] = {
         use Pane::*;
-        [Next, Now, Servers, Time, Map, Outlook, Algorithm, Verdicts, Clients, Guarantees, Beside]
+        [Next, Now, Servers, Time, Outlook, Algorithm, Verdicts, Clients, Guarantees, Beside]
     };
 
     /// Whether it opens over the right column.
@@ -104,10 +103,12 @@ pub struct Panes {
     scrolled: [usize; Pane::Printed as usize + 1],
     /// The name of the view in `Pane::Printed`.
     printed: &'static str,
-    /// Whether the sequence diagram replaces the map and the lists.
+    /// Whether the sequence diagram replaces the picture.
     sequence: bool,
     /// Whether the user has opened the inspector.
     inspector: bool,
+    /// Whether a ring replaces the lanes.
+    map: bool,
     /// Whether the timeline is open.
     timeline: bool,
     /// The index of the selected column heading in the node table.
@@ -180,6 +181,14 @@ impl Panes {
 
     pub fn show_inspector(&mut self, is_shown: bool) {
         self.inspector = is_shown;
+    }
+
+    pub fn has_map(&self) -> bool {
+        self.map
+    }
+
+    pub fn show_map(&mut self, is_shown: bool) {
+        self.map = is_shown;
     }
 
     pub fn has_timeline(&self) -> bool {

@@ -140,7 +140,6 @@ impl Lab {
             Pane::Servers => self.move_in_table(by, hit_map),
             Pane::Now
             | Pane::Inspector
-            | Pane::Map
             | Pane::Verdicts
             | Pane::Guarantees
             | Pane::Clients

@@ -88,7 +88,7 @@ fn add_comparison(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>, rows: 
     let map_rows = area.height.saturating_sub(rows.all.len() as u16).max(area.height / 2);
     let facts = other.facts();
     let map_area = Rect { height: map_rows - 1, ..area };
-    map::draw(painter, map_area, &map_diagram(&facts), &overview::of(&facts).table, None);
+    map::draw_other_run(painter, map_area, &map_diagram(&facts), &overview::of(&facts).table);
 
     // Empty rows push the text below the map.
     let empty_rows = std::iter::repeat_n((None, Line::default()), map_rows.into());

@@ -30,12 +30,6 @@ pub fn draw(painter: &mut Painter<'_>, lab: &Lab) {
     tracker::draw(painter, top.inner(SIDES), cx);
     let below_tracker = Rect { y: top.bottom(), ..top };
     painter.paragraph(below_tracker.inner(SIDES), &status::injected_bugs(cx, Wording::Full), cx.theme.warn);
-    map::draw_lanes(painter, lanes, rows, cx);
+    map::draw(painter, lanes, rows, cx);
     view::draw_table(painter, logs, cx);
-
-    // A class that has never seen the lab would read the lanes as a sequence diagram.
-    if !lab.facts.messages.is_empty() {
-        let gap = Rect { y: lanes.bottom(), height: 1, ..lanes };
-        painter.paragraph(gap.inner(SIDES), cx.catalog.get("page.arrows"), cx.theme.dim);
-    }
 }

@@ -16,6 +16,8 @@ use ratatui::layout::Rect;
 const BAND_ROWS: TableRows = TableRows { least: 5, wanted: 8 };
 /// The same for bands whose titles stand beside them: three ballots, or two and their overlap.
 const FLAT_BAND_ROWS: TableRows = TableRows { least: 3, wanted: 3 };
+/// So few cards leave room for the titles below the results.
+const MAX_NODES_BESIDE_TITLES: u8 = 3;
 /// The width of the screen from which commitIndex has a column.
 const WIDE: u16 = 100;
 /// The state columns that the bodies of the cards stand for, besides the role.
@@ -37,10 +39,24 @@ pub(super) fn rows(has_card_bodies: bool, cx: Context<'_>) -> TableRows {
         let config = &cx.lab.facts.config;
         let has_room =
             config.has_separate_roles() && 5 * config.proposers().len() >= 2 * usize::from(config.nodes);
-        return if has_room { FLAT_BAND_ROWS } else { BAND_ROWS };
+        let leaves_room = config.nodes <= MAX_NODES_BESIDE_TITLES;
+        return if has_room || leaves_room { FLAT_BAND_ROWS } else { BAND_ROWS };
     }
     let rows = cx.lab.facts.nodes.len() as u16 + 1;
     TableRows { least: rows, wanted: rows }
+}
+
+/// Whether there is no entry or ballot yet, and nothing else that cards with bodies do not show.
+pub(super) fn is_blank(screen: Rect, cx: Context<'_>) -> bool {
+    let grid = &cx.lab.cache.overview.table.grid;
+    let has_tiles = grid.columns.iter().any(|column| column.tiles.iter().any(Option::is_some));
+    if has_tiles || grid.len > 0 || !grid.observations.is_empty() || cx.lab.panes.focus() == Pane::Servers {
+        return false;
+    }
+
+    // The commit index and the store follow from the log.
+    let columns = state_columns(&Cards { columns: &[], has_bodies: true }, screen, cx);
+    has_ballots(cx) || columns.iter().all(|id| matches!(*id, "commit" | "store"))
 }
 
 /// Draws the table. A row more than it needs takes a lost write or a stale read.

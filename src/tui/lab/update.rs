@@ -53,6 +53,7 @@ pub fn perform(state: &mut State, action: Action) {
     let was_playing = lab.clock.playing;
     let checkpoint = checkpoint_before(&action, lab);
     lab.end_transition();
+    lab.trail.begin_key();
     let earlier_view = if is_animated(&action) && !*reduced_motion { lab.view_before_key() } else { None };
 
     match action {
@@ -97,9 +98,15 @@ pub fn perform(state: &mut State, action: Action) {
         },
         Action::RunText(line) => lab.run_text(line, catalog),
         Action::Refuse(why) => lab.refuse(why),
+        Action::ToggleMap => {
+            lab.panes.show_map(!lab.panes.has_map());
+            lab.panes.show_sequence(false);
+            lab.focus(Pane::Next);
+            remember_views(state);
+        }
         Action::ToggleTimeline => {
             lab.toggle_timeline();
-            remember_timeline(state);
+            remember_views(state);
         }
         Action::Trigger(target) => trigger(lab, target),
         Action::RunToChange => lab.run_to_change(),
@@ -146,10 +153,10 @@ fn checkpoint_before(action: &Action, lab: &Lab) -> Option<Checkpoint> {
     }
 }
 
-/// Stores whether the timeline is open, and reports settings that cannot be written.
-fn remember_timeline(state: &mut State) {
+/// Stores whether the timeline and the map are shown, and reports settings that cannot be written.
+fn remember_views(state: &mut State) {
     let Some(lab) = state.screens.lab_mut() else { return };
-    state.settings.remember_timeline(lab.panes.has_timeline());
+    state.settings.remember_views(lab.panes.has_timeline(), lab.panes.has_map());
     if let Some(warning) = state.settings.take_warning() {
         lab.notice = Some(Notice::Info(warning));
     }
@@ -294,7 +301,7 @@ pub fn close(state: &mut State) {
     if !closed_something {
         leave(state);
     } else if had_timeline && !lab.panes.has_timeline() {
-        remember_timeline(state);
+        remember_views(state);
     }
 }
 
@@ -390,14 +397,15 @@ pub fn open_from_lesson(state: &mut State) {
     }
     lab.cache.hint = None;
     state.screens.open(Screen::Lab(Box::new(lab)));
-    restore_timeline(state);
+    restore_views(state);
     mission::update::follow(state);
 }
 
-/// Opens the timeline if it was open last time.
-fn restore_timeline(state: &mut State) {
+/// Shows the timeline and the map if they were shown last time.
+fn restore_views(state: &mut State) {
     if let Some(lab) = state.screens.lab_mut() {
         lab.panes.show_timeline(state.settings.shows_timeline());
+        lab.panes.show_map(state.settings.shows_map());
     }
 }
 
@@ -449,7 +457,7 @@ pub fn open_with_prompt(state: &mut State) {
 pub fn open_session(state: &mut State, session: Session, notice: Option<Notice>) {
     let journal = Journal::start(&state.settings, &session.script());
     state.screens.open(Screen::Lab(Box::new(Lab { notice, ..Lab::new(session, journal) })));
-    restore_timeline(state);
+    restore_views(state);
 }
 
 /// Reopens the lab that was left last, or else the run in the journal.

@@ -2,7 +2,7 @@
 //! the last step. [`layout`] places them, and panes open over them.
 //!
 //! The *panel* is the area in which one pane at a time opens over the others, such as the pseudocode or a search.
-//! `Pane::Next` is the lanes or the list of messages, `Pane::Now` the full explanation, and `Pane::Servers` the node
+//! `Pane::Next` is the picture with its messages, `Pane::Now` the full explanation, and `Pane::Servers` the node
 //! table.
 //!
 //! Nothing here knows a protocol. Everything that depends on the run is computed once per step, in
@@ -10,14 +10,11 @@
 
 use super::context::{Context, draw_scrolled, record_click, record_pane};
 use super::inspector::view::text;
-use super::layout::{self, LabLayout, LaneRows, Needs};
+use super::layout::{self, LabLayout, LaneRows, Needs, TableRows};
 use super::pane::Pane;
 use super::timeline::{self, legend};
 use super::tracker;
-use super::{
-    Notice, algorithm, clients, events, explanation, inspector, map, search, sequence, side_panes, status,
-    table,
-};
+use super::{Notice, algorithm, explanation, inspector, map, search, sequence, side_panes, status, table};
 use crate::i18n::text_layout::wrap;
 use crate::tui::action::UiCommand;
 use crate::tui::widgets::frame::{SIDES, has_frames};
@@ -45,9 +42,7 @@ pub fn draw(painter: &mut Painter<'_>, cx: Context<'_>) {
         (layout.tracker.inner(SIDES), tracker::draw),
         (layout.violation.inner(SIDES), draw_violation),
         (layout.sequence, sequence::view::draw),
-        (layout.in_flight, events::view::draw_in_flight),
-        (layout.clients, clients::draw),
-        (layout.history, events::view::draw_history),
+        (layout.algorithm, algorithm::view::draw_unfocused),
         (layout.inspector, inspector::view::draw),
         (layout.timeline, draw_timeline),
     ];
@@ -61,7 +56,7 @@ pub fn draw(painter: &mut Painter<'_>, cx: Context<'_>) {
 
     let cluster = left_of(layout.cluster, covered);
     if !cluster.is_empty() {
-        draw_cluster(painter, cluster, layout.lanes, cx);
+        draw_cluster(painter, cluster, &layout, cx);
     }
     let logs = left_of(layout.logs, covered);
     if !logs.is_empty() {
@@ -102,14 +97,23 @@ fn has_panel(cx: Context<'_>) -> bool {
 }
 
 impl LabLayout {
-    /// The layout as it is drawn, in which regions have taken over the rows that others leave empty.
+    /// The layout of a lab on this screen.
     pub fn of_lab(screen: Rect, cx: Context<'_>) -> LabLayout {
         let lab = cx.lab;
         let nodes = lab.facts.nodes.len();
         let columns = usize::from(screen.inner(SIDES).width);
+        let has_cards = !lab.panes.has_sequence() && !has_panel(cx);
         let needs = Needs {
             nodes,
-            table: table::rows(!lab.panes.has_sequence() && !has_panel(cx), cx),
+            trackers: lab.tracker_rows(),
+            // During playback, the cards would jump with every message.
+            lanes: if lab.clock.playing { 0 } else { lab.cache.trail.least_height },
+            has_observations: !lab.cache.overview.table.grid.observations.is_empty(),
+            table: if has_cards && table::is_blank(screen, cx) {
+                TableRows::NONE
+            } else {
+                table::rows(has_cards, cx)
+            },
             table_with_facts: table::rows(false, cx),
             violation: status::violation(cx).map_or(0, |text| wrap(&text, columns).len() as u16),
             has_long_explanation: lab.is_watching() || lab.phases.captions.is_some(),
@@ -117,7 +121,7 @@ impl LabLayout {
         let mut layout = LabLayout::of(screen, &needs, &lab.panes);
 
         // A menu over the lanes would cover half of the inspector.
-        let is_covered = has_panel(cx) || (lab.panes.is_covered() && layout.lanes.is_some());
+        let is_covered = has_panel(cx) || (lab.panes.is_covered() && layout.algorithm.is_empty());
         if let Some(columns) = layout.inspector_width(screen, &lab.panes).filter(|_| !is_covered) {
             layout.place_inspector(
                 inspector::view::height(cx, columns, screen),
@@ -126,14 +130,6 @@ impl LabLayout {
             );
         }
 
-        if layout.lanes.is_none() && !lab.clock.playing {
-            // During playback, the panes would jump with every message.
-            let events = match &lab.cache.held_lanes {
-                Some(held) => held.event_count(),
-                None => events::view::listed_count(lab),
-            };
-            layout.lengthen_history(events, lab.cache.requests.len(), screen);
-        }
         layout
     }
 }
@@ -178,30 +174,24 @@ pub fn draw_covered_notice(painter: &mut Painter<'_>, window: Rect, hint: Rect, 
     }
 }
 
-/// Draws the ring, or the lanes.
-fn draw_cluster(painter: &mut Painter<'_>, area: Rect, lanes: Option<LaneRows>, cx: Context<'_>) {
+/// Draws the picture in its frame.
+fn draw_cluster(painter: &mut Painter<'_>, area: Rect, layout: &LabLayout, cx: Context<'_>) {
     let screen = painter.buffer.area;
-    let inner = layout::map_inside(area, screen);
-    let title = cx.catalog.get("map.title");
-    let Some(rows) = lanes else {
-        painter.pane(area, title, &[]);
-        return draw_map(painter, inner, cx);
-    };
-
     if has_frames(screen) {
-        painter.pane(area, title, &[]);
+        painter.pane(area, cx.catalog.get("map.title"), &[]);
     }
     record_click(painter, area, Pane::Next, None);
     record_pane(painter, area, Pane::Next, 0);
 
     // Beside an open pane, the cards are narrower than the layout has assumed.
-    let is_narrowed = area.width < screen.width;
-    let rows = if is_narrowed { LaneRows::within(inner, cx.lab.facts.nodes.len()) } else { rows };
-    map::draw_lanes(painter, inner, rows, cx);
+    let inner = layout::map_inside(area, screen);
+    let rows =
+        if area == layout.cluster { layout.lanes } else { LaneRows::within(inner, cx.lab.facts.nodes.len()) };
+    map::draw(painter, inner, rows, cx);
 }
 
 fn draw_map(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
-    map::draw(painter, area, &cx.lab.cache.diagram, &cx.lab.cache.overview.table, Some(cx.lab));
+    map::draw(painter, area, LaneRows::within(area, cx.lab.facts.nodes.len()), cx);
 }
 
 /// Draws the table to match the cards that have been drawn above it.
@@ -258,10 +248,6 @@ fn draw_panel(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     };
     let inner = painter.titled(area, &title);
     let rows = match pane {
-        Pane::Map => {
-            draw_map(painter, inner, cx);
-            Vec::new()
-        }
         Pane::Now => explanation::view::full(cx, inner.width.into()),
         _ => side_panes::rows(painter, inner, pane, cx),
     };
@@ -279,7 +265,7 @@ pub fn screen_reader_lines(cx: Context<'_>) -> Vec<String> {
     }
 
     match cx.lab.panes.side() {
-        None | Some(Pane::Map) => cluster_lines(cx),
+        None => cluster_lines(cx),
         Some(Pane::Algorithm) => algorithm::view::screen_reader_lines(cx, TEXT_ONLY_AREA.width.into()),
         Some(pane) => {
             let mut lines = vec![cx.catalog.get(&pane.title()).into()];

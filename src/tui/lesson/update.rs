@@ -116,7 +116,7 @@ pub fn new_screen(mut runner: Runner) -> LessonScreen {
         twin_diagram: None,
         twin_overview: BoardState::default(),
         executed_lines: Vec::new(),
-        past_messages: Vec::new(),
+
         playback: None,
         rewound: false,
         autoplay_in: None,
@@ -179,9 +179,6 @@ fn prepare_animation(screen: &mut LessonScreen, reduced_motion: bool) {
     }
     screen.animated_overviews = overviews;
     screen.rewound = animation.begins == Begins::Earlier;
-    if is_single_run {
-        screen.past_messages = animation.moves().cloned().collect();
-    }
 
     if is_single_run && !reduced_motion && !animation.rounds.is_empty() {
         screen.playback = Some(Playback { animation, time: Duration::ZERO });
@@ -209,7 +206,6 @@ pub fn refresh(screen: &mut LessonScreen) {
         screen.cached_layout.take_if(lacks_alert_row);
     }
 
-    screen.past_messages = screen.runner.past_messages();
     screen.executed_lines = screen.runner.executed_lines();
     screen.last_move = if screen.has_acted() {
         screen.runner.explain_moves(screen.runner.moves_of_last_key())

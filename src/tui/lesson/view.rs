@@ -234,10 +234,9 @@ fn draw_code(painter: &mut Painter<'_>, area: Rect, screen: &LessonScreen, task:
     }
 }
 
-/// The current state with the last messages and, during the learner's turn, the selection.
+/// The current state and, during the learner's turn, the selection.
 fn static_scene(screen: &LessonScreen) -> Scene<'_> {
     let mut scene = Scene::of_diagram(&screen.diagram);
-    scene.past_messages.extend(&screen.past_messages);
 
     if screen.runner.is_mission() {
         scene.order = message_order(&screen.runner.facts());

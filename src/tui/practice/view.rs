@@ -5,7 +5,6 @@
 //! picture of the cluster, shows what goes wrong.
 
 use super::{Mistake, Phase, Practice, PracticeMode};
-use crate::diagram::board::layout::NetworkStyle;
 use crate::diagram::board::sizes::BoardSizes;
 use crate::diagram::contents::Card;
 use crate::i18n::MessageCatalog;
@@ -283,8 +282,8 @@ pub fn draw_picture(painter: &mut Painter<'_>, area: Rect, practice: &Practice) 
 fn draw_animation(painter: &mut Painter<'_>, area: Rect, mistake: &Mistake) {
     let playback = &mistake.playback;
     let sizes = BoardSizes::new(mistake.has_table, playback.diagrams(), &mistake.overviews, painter.catalog);
-    let terminal = painter.buffer.area;
-    let layout = sizes.layout(to_area(area), NetworkStyle::for_terminal(terminal.width, terminal.height));
+
+    let layout = sizes.layout(to_area(area));
 
     let scene = Scene { node: Some(mistake.node), ..Scene::of_playback(playback) };
     if let Some(overview) = mistake.overviews.get(playback.steps_done()) {

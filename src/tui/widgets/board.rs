@@ -117,7 +117,7 @@ pub(crate) fn draw_network(
         }
         NetworkStyle::Lanes => {
             let lanes = LaneScene {
-                past: scene.past(),
+                trail: &state.trail,
                 follows_newest: true,
                 story: state.notes.story.as_ref().map(|state| &*state.story),
                 card_rows: layout.card().rows,

@@ -8,18 +8,21 @@
 //! On a small screen, where a frame would cost contents, a pane has only the rule with its title.
 
 use super::paint::{Painter, below};
-use crate::diagram::map::ring_fits;
+
 use crate::i18n::text_layout::{cut, width};
 use ratatui::layout::{Margin, Rect};
 use ratatui::style::Style;
 use ratatui::symbols::border;
 
+/// The columns and rows of the smallest screen with frames.
+const FRAMED_SCREEN: (u16, u16) = (120, 30);
 /// One column on each side.
 pub const SIDES: Margin = Margin::new(1, 0);
 
 /// Whether the panes on this screen have frames.
 pub fn has_frames(screen: Rect) -> bool {
-    ring_fits(screen.width, screen.height)
+    let (columns, rows) = FRAMED_SCREEN;
+    screen.width >= columns && screen.height >= rows
 }
 
 /// The room for the contents of a pane on this screen.
@@ -154,8 +157,18 @@ impl Painter<'_> {
         // The line continues for one column behind the note, if there is room.
         let spare = line.width - self.note_width(note) - 1;
         let tail = if spare > 2 { 2 } else { 0 };
-        let mut x = self.put(line, (line.x + spare - tail, line.y), " ", self.theme.dim);
+        let x = self.put(line, (line.x + spare - tail, line.y), " ", self.theme.dim);
+        self.keys(line, x, note);
+    }
 
+    /// Names keys at the start of a line, unless it is too short for them. A word in backticks is a key.
+    pub fn keys_if_fitting(&mut self, line: Rect, keys: &str) {
+        if self.note_width(keys) <= line.width {
+            self.keys(line, line.x, keys);
+        }
+    }
+
+    fn keys(&mut self, line: Rect, mut x: u16, note: &str) {
         // The parts between backticks are keys. Each can be clicked, together with the words after it.
         let mut parts = note.split('`');
         x = self.put(line, (x, line.y), parts.next().unwrap_or_default(), self.theme.dim);

@@ -52,6 +52,12 @@ pub fn map(app: &mut App, size: (u16, u16)) -> Map {
     map
 }
 
+/// The same with the ring in place of the lanes.
+pub fn ring(app: &mut App, size: (u16, u16)) -> Map {
+    app.screens.lab_mut().unwrap().panes.show_map(true);
+    map(app, size)
+}
+
 impl Map {
     pub fn text(&self, part: Rect) -> String {
         let mut copy = Buffer::empty(Rect { x: 0, y: 0, ..part });
@@ -200,7 +206,8 @@ fn no_label_overlaps_anything() {
                 app.theme = Theme::new(ThemeName::Dark, depth, false);
                 let selected = random.pick(&lab(&app).facts.messages).map(|flight| flight.letter.id());
                 app.screens.lab_mut().unwrap().selection.event = selected.map(Target::Message);
-                let (map, case) = (map(&mut app, size), format!("{name} nodes={nodes} seed={seed} {size:?}"));
+                let (map, case) =
+                    (ring(&mut app, size), format!("{name} nodes={nodes} seed={seed} {size:?}"));
                 labels += check_labels(&app, &map, &case);
                 let is_labeled = selected.is_none_or(|id| map.labels.iter().any(|(other, _)| *other == id));
                 let is_blocked =
@@ -232,9 +239,9 @@ pub fn led(lines: &[&str]) -> App {
 #[test]
 fn a_line_is_drawn_only_while_a_message_travels_on_it() {
     for size in [(160, 45), (120, 36)] {
-        assert!(!map(&mut led(&[]), size).has_lines());
+        assert!(!ring(&mut led(&[]), size).has_lines());
 
-        let map = map(&mut led(&["request n1 a", "drop n1>n2", "drop n1>n3", "drop n1>n5"]), size);
+        let map = ring(&mut led(&["request n1 a", "drop n1>n2", "drop n1>n3", "drop n1>n5"]), size);
         let link = map.link(map.cards[0].0, map.cards[3].0);
         let dotted = map.area.positions().filter(|at| map.buffer[*at].symbol().contains(is_braille));
         let dotted: Vec<Position> = dotted.collect();
@@ -244,7 +251,7 @@ fn a_line_is_drawn_only_while_a_message_travels_on_it() {
 
 #[test]
 fn a_label_counts_the_messages_behind_it() {
-    let map = map(&mut led(&["request n1 a", "request n1 b"]), (160, 45));
+    let map = ring(&mut led(&["request n1 a", "request n1 b"]), (160, 45));
     assert_eq!(map.whole().matches(" +1 more ").count(), 4, "{}", map.whole());
 }
 
@@ -256,7 +263,7 @@ fn each_state_has_its_own_shape_without_color_and_in_ascii() {
         let mut shapes = Vec::new();
         for (mut app, numbers) in [(led(&raft), vec![1, 2, 3, 5]), (opened(&paxos), vec![2])] {
             app.theme = Theme::new(ThemeName::Dark, Depth::None, is_ascii);
-            let map = map(&mut app, (120, 36));
+            let map = ring(&mut app, (120, 36));
             for number in numbers {
                 let card = map.cards[number - 1].1;
                 let side = &map.buffer[(card.x, card.y + 1)];
@@ -271,8 +278,8 @@ fn each_state_has_its_own_shape_without_color_and_in_ascii() {
 #[test]
 fn the_lower_edge_of_a_follower_is_its_timer() {
     for size in SIZES {
-        let before = map(&mut led(&["crash n1"]), size);
-        let after = map(&mut led(&["crash n1", "run 100ms"]), size);
+        let before = ring(&mut led(&["crash n1"]), size);
+        let after = ring(&mut led(&["crash n1", "run 100ms"]), size);
         for number in 2..=5 {
             let [long, short] = [&before, &after].map(|map| map.card_text(number).matches('━').count());
             assert!(long > short, "{}\n{}", before.whole(), after.whole());
@@ -283,12 +290,12 @@ fn the_lower_edge_of_a_follower_is_its_timer() {
 #[test]
 fn only_a_leader_of_an_earlier_term_is_stale() {
     let mut app = led(&["isolate n1", "fire n2 election", "settle"]);
-    let seen = map(&mut app, (120, 36));
+    let seen = ring(&mut app, (120, 36));
     assert!(seen.card_text(1).contains("term 1, stale") && !seen.card_text(2).contains("stale"));
 
     let mut app = led(&["break vote-for-all", "fire n2 election", "fire n3 election", "settle"]);
     assert_eq!(lab(&app).facts.leaders().count(), 2);
-    assert!(!map(&mut app, (120, 36)).whole().contains("stale"));
+    assert!(!ring(&mut app, (120, 36)).whole().contains("stale"));
     let seen = screen(&mut app, (160, 45));
     assert!(!seen.contains("stale leader") && seen.contains("leaders n2 and n3"), "{seen}");
 }
@@ -322,7 +329,7 @@ fn a_partition_of_neighbors_is_a_line_with_the_sizes_of_its_sides() {
             let cut = format!("cut {} | {}", few.join(","), many.join(","));
             let mut app = opened(&[&format!("cluster raft nodes={nodes}"), &cut]);
 
-            let large = map(&mut app, (120, if nodes == 7 { 42 } else { 36 }));
+            let large = ring(&mut app, (120, if nodes == 7 { 42 } else { 36 }));
             let minority = format!("minority: {} of {nodes}", few.len());
             let majority = format!("majority: {} of {nodes}", many.len());
             for text in ["partition", &minority, &majority] {
@@ -336,7 +343,7 @@ fn a_partition_of_neighbors_is_a_line_with_the_sizes_of_its_sides() {
 #[test]
 fn groups_that_no_line_separates_have_letters() {
     for size in SIZES {
-        let map = map(&mut led(&["cut n1,n3 | n2,n4,n5"]), size);
+        let map = ring(&mut led(&["cut n1,n3 | n2,n4,n5"]), size);
         let letters = (1..=5).map(|number| map.card_text(number).chars().find(char::is_ascii_uppercase));
         assert_eq!(letters.flatten().collect::<String>(), "ABABB", "{}", map.whole());
         assert!(!map.has_lines());
@@ -346,13 +353,13 @@ fn groups_that_no_line_separates_have_letters() {
 #[test]
 fn a_side_is_not_called_a_majority_once_the_members_have_changed() {
     let mut app = led(&["remove n5", "settle", "remove n4", "settle", "cut n1,n2 | n3,n4,n5"]);
-    let seen = map(&mut app, (120, 36)).whole();
+    let seen = ring(&mut app, (120, 36)).whole();
     assert!(seen.contains("partition") && !seen.contains("ority"), "{seen}");
 }
 
 #[test]
 fn a_cut_link_is_marked_with_its_direction() {
-    let seen = map(&mut led(&["cut n5>n2"]), (120, 36)).whole();
+    let seen = ring(&mut led(&["cut n5>n2"]), (120, 36)).whole();
     assert!(seen.contains("⊗ cut →"), "{seen}");
 }
 
@@ -398,7 +405,7 @@ fn supporters_name_their_rival_and_have_the_color_of_its_term_or_ballot() {
     ] {
         let mut app = opened(&[&[cluster][..], &lines].concat());
         for size in [(120, 36), (100, 24)] {
-            let map = map(&mut app, size);
+            let map = ring(&mut app, size);
             // The color is that of the term or the promise.
             let color = |index: usize| {
                 let card = map.cards[index].1;
@@ -441,7 +448,7 @@ fn an_acceptor_shows_what_it_accepted_and_a_choice_is_reported_first() {
         for steps in 7..=9 {
             let mut app = opened(&lines[..steps]);
             for size in [(120, 36), (80, 24)] {
-                let map = map(&mut app, size);
+                let map = ring(&mut app, size);
                 assert!(
                     map.text(map.buffer.area).contains(if protocol == "paxos" {
                         "has X in 1.n1"

@@ -32,8 +32,8 @@ fn a_ballot_has_one_color_and_its_rival_another() {
     let buffer = drawn(&app, NARROW);
     let colors_of = |ballot: &str| {
         let mut colors = Vec::new();
-        // The tracker, the cards and the lanes.
-        for (y, row) in (0..13).zip(rows(&buffer)) {
+        // The trackers and the cards. The trail fades.
+        for (y, row) in (0..8).zip(rows(&buffer)) {
             let columns = row.match_indices(ballot).map(|(at, _)| row[..at].chars().count() as u16);
             colors.extend(columns.map(|x| buffer[(x, y)].fg));
         }
@@ -45,10 +45,10 @@ fn a_ballot_has_one_color_and_its_rival_another() {
 }
 
 #[test]
-fn separate_proposers_are_filled_and_have_no_acceptor_state() {
+fn separate_proposers_have_frames_and_no_acceptor_state() {
     let mut app = home_lab("paxos", "<send-proposal>");
-    assert_shows(&mut app, "│promised 1.n4│ ballot 1.n4 no ballot");
-    assert_shows(&mut app, "│no value │ proposes X");
+    assert_shows(&mut app, "│promised 1.n4│ │ballot 1.n4 │ │no ballot");
+    assert_shows(&mut app, "│no value │ │proposes X");
 }
 
 #[test]

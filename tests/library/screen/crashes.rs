@@ -57,13 +57,13 @@ fn r_restarts_the_killed_leader_after_the_selection_has_moved_on() {
 }
 
 #[test]
-fn messages_that_cannot_arrive_share_a_row_in_a_full_list() {
+fn messages_that_cannot_arrive_share_a_row_in_full_lanes() {
     let shown = words(&mut home_lab("raft", "<elect-leader> x [in the minority] c enter c enter"), WIDE);
-    assert!(shown.contains("messages to n3, n4, n5 link down"), "{shown}");
+    assert_eq!(shown.matches("╳┃").count(), 3, "{shown}");
 }
 
 #[test]
-fn the_history_counts_the_messages_that_a_second_k_drops() {
+fn the_trail_has_the_messages_that_a_second_k_drops() {
     let shown = words(&mut home_lab("raft", "<elect-leader> c enter k k"), WIDE);
-    assert!(shown.contains("of n1's messages are dropped"), "{shown}");
+    assert_eq!(shown.matches('╳').count(), 8, "{shown}");
 }

@@ -49,7 +49,7 @@ fn an_entry_that_an_earlier_leader_committed_is_not_in_doubt() {
 #[test]
 fn a_label_names_the_entry_that_repairs_a_log() {
     let mut app = home_lab("raft", "N [Log repair] →*4");
-    assert_shows(&mut app, "● AppendEntries [y=2,z=3] ·");
+    assert_shows(&mut app, "● Append y=2,z=3 ·");
     press(&mut app, "tab");
     assert!(screen_reader_lines(&app).join(" ").contains("n1 sends AppendEntries [y=2,z=3] to n3."));
     let app = home_lab("raft", "<elect-leader> c enter c enter c enter c enter tab");
@@ -141,7 +141,7 @@ fn a_rejection_keeps_its_reason_when_its_receiver_stops_leading() {
     let rejected = "crash n2; wipe n2; restart n2; fire n1 heartbeat; deliver n1>n2; crash n1; restart n1";
     let shown =
         after_commands("raft", &format!("{commands}; settle; fire n1 heartbeat; settle; {rejected}"), "");
-    assert!(shown.contains("n2 → n1 rejected") && !shown.contains("stale term"), "{shown}");
+    assert!(shown.contains("✗ rejected ●") && !shown.contains("stale term"), "{shown}");
 }
 
 #[test]

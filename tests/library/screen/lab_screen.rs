@@ -53,13 +53,13 @@ fn the_raft_screen_shows_votes_commits_and_the_phase() {
         "t1 x=1 ✓",
         "committed, but no node knows it",
         "awaits 1 ack",
-        "AppendEntries [y=7]",
+        "Append y=7",
         "k kill",
         "c write",
     ];
     assert_shows(&mut opened(RAFT, Language::En), &english);
-    let lists = ["n5 → n4 AppendEntries [y=7]", "n1, n2 and n5 append y=7 at index 3 "];
-    assert_shows_at(&mut opened(RAFT, Language::En), &[(120, 36)], &lists);
+    let results = ["n1 and n2 append y=7 at index 3 "];
+    assert_shows_at(&mut opened(RAFT, Language::En), &[(120, 36)], &results);
 
     let chinese = ["任期 2 · Leader n5", "n4 Follower", "已知已提交", "等待 1 个确认", "c 写入"];
     assert_shows(&mut opened(RAFT, Language::Zh), &chinese);
@@ -74,10 +74,10 @@ fn the_paxos_screen_shows_both_ballots_and_their_acceptors() {
         "proposes X instead of Y",
         "accepted X",
         "reported X",
-        "Propose(1.n1, X)",
+        "Propose X (1.n1)",
     ];
     assert_shows(&mut opened(PAXOS, Language::En), &english);
-    let chinese = ["尚未选定值", "抢占", "Propose X", "报告 X", "Propose(1.n1, X)"];
+    let chinese = ["尚未选定值", "抢占", "Propose X", "报告 X", "Propose X (1.n1)"];
     assert_shows(&mut opened(PAXOS, Language::Zh), &chinese);
 }
 
@@ -86,11 +86,15 @@ const PARTITION: &str =
     "cluster raft nodes=5; fire n1 election; settle; cut n1,n2 | n3,n4,n5; fire n5 election; settle";
 
 #[test]
-fn heartbeats_share_one_line_until_something_else_happens() {
+fn in_a_recap_heartbeats_share_one_line_until_something_else_happens() {
     let beats = format!("{PARTITION}{}", "; fire n1 heartbeat; fire n5 heartbeat; settle".repeat(3));
-    let history = ["n5 becomes leader of term 2", "n1 and n5 send heartbeats (3 times)"];
-    assert_shows_at(&mut opened(&beats, Language::En), &[(120, 36), (120, 30)], &history);
-    let seen = screen(&mut opened(&format!("{beats}; crash n3"), Language::En), (120, 36));
+    let recap = |script: &str| {
+        let app = opened(script, Language::En);
+        let recap = synod::diagram::recap::Recap::of(super::harness::lab(&app).session.history());
+        recap.lines().map(|line| line.text(app.catalog())).collect::<Vec<_>>().join("\n")
+    };
+    assert!(recap(&beats).ends_with("n1 and n5 send heartbeats (3 times)"));
+    let seen = recap(&format!("{beats}; crash n3"));
     assert!(seen.contains("n3 crashes") && !seen.contains("heartbeats"), "{seen}");
 }
 
@@ -129,13 +133,13 @@ fn narrow_screens_still_say_what_is_missing_and_who_is_down() {
     let narrow = screen(&mut app, (40, 12));
     assert!(narrow.contains("[  ]"), "{narrow}");
     press(&mut app, "↓ ↓");
-    assert!(screen(&mut app, (80, 24)).contains("┆✗"));
+    assert!(screen(&mut app, (80, 24)).contains(" ╳·"));
 }
 
 #[test]
 fn a_ballot_without_a_proposal_shows_the_value_that_it_wants() {
     let script = "cluster paxos nodes=3; request n1 X; deliver n1>n2; deliver n2>n1";
-    assert_shows(&mut opened(script, Language::En), &["has 1 promise", "Ballot 1.n1 wants X"]);
+    assert_shows(&mut opened(script, Language::En), &["has 1 promise", "promised 1.n1 wants X"]);
 }
 
 #[test]
@@ -156,7 +160,7 @@ fn regions_are_dropped_in_order_and_never_overlap() {
             let area = Rect::new(0, 0, width, height);
             let it = layout(&app, area);
             check_regions(&it, area, &format!("{nodes} {area}"));
-            assert!(it.map.height >= 2 && it.lanes.is_some() == it.in_flight.is_empty(), "{nodes} {area}");
+            assert!(it.map.height >= 2, "{nodes} {area}");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The lab below 120x30: a row of cards, an arrow for each message, and the table below them.
+//! The lab's row of cards, an arrow for each message in flight, and the table below them.
 
 use crate::common::random::Numbers;
 use crate::common::tier::by_tier;
@@ -27,12 +27,6 @@ fn lane(map: &Map, node: NodeId) -> u16 {
     card.x + card.width / 2
 }
 
-fn name(app: &App, message: &ShownMessage) -> String {
-    let label = app.catalog().format(&message.word);
-    let name = label.split(['(', '[', ':', '：']).next().unwrap().trim();
-    app.theme.ascii_fallback(name).into()
-}
-
 /// The messages in each row, according to the places that can be clicked.
 fn messages_by_row<'a>(app: &'a App, map: &Map) -> BTreeMap<u16, Vec<&'a ShownMessage>> {
     let mut rows: BTreeMap<u16, Vec<&ShownMessage>> = BTreeMap::new();
@@ -47,48 +41,45 @@ fn messages_by_row<'a>(app: &'a App, map: &Map) -> BTreeMap<u16, Vec<&'a ShownMe
 /// Whether a row shows the sender, the receiver and the kind of a message as an arrow, with none of them covered.
 fn has_arrow(app: &App, map: &Map, y: u16, message: &ShownMessage) -> bool {
     let text = map.text(Rect { y, height: 1, ..map.area });
-    let is_one_of = |x: u16, symbols: &str| symbols.contains(map.buffer[(x, y)].symbol());
+    let is_within = |distance: u16, lane: u16, symbols: &str| {
+        let mut cells =
+            (lane.saturating_sub(distance)..=lane + distance).filter_map(|x| map.buffer.cell((x, y)));
+        cells.any(|cell| symbols.contains(cell.symbol()))
+    };
     let from = lane(map, message.from);
     let to = lane(map, message.to);
-
-    let (head, tips) = match from.cmp(&to) {
-        std::cmp::Ordering::Less => (to - 1, "▷>"),
-        std::cmp::Ordering::Equal => (to, "●o"),
-        std::cmp::Ordering::Greater => (to + 1, "◁<"),
+    let (distance, tips) = match from.cmp(&to) {
+        std::cmp::Ordering::Less => (1, "▷>"),
+        std::cmp::Ordering::Equal => (3, "↺@"),
+        std::cmp::Ordering::Greater => (1, "◁<"),
     };
-    let has_tail = is_one_of(from, if message.arrives { "●o" } else { "●o✗x‖=" });
-    let has_head = is_one_of(head, if message.arrives { tips } else { "✗x‖=" });
-    let ends_at_wall = !message.arrives
-        && ["✗┃", "┃✗", "x#", "#x"].iter().any(|end| text.contains(end))
-        && text.contains(&message.to.to_string());
 
-    has_tail && (has_head || ends_at_wall) && has_name(app, &text, message)
+    let has_head = is_within(distance, to, if message.arrives { tips } else { "╳x‖=" });
+    let ends_at_wall = !message.arrives && ["╳┃", "┃╳", "x#", "#x"].iter().any(|end| text.contains(end));
+    is_within(0, from, "●o") && (has_head || ends_at_wall) && has_name(app, &text, message)
 }
 
 fn has_name(app: &App, text: &str, message: &ShownMessage) -> bool {
-    let gist = app.catalog().fill(&format!("{}-gist", message.word.key), &message.word.values);
-    text.contains(&name(app, message)) || text.contains(&gist)
+    ["lane", "gist"].iter().any(|form| {
+        let label = app.catalog().fill(&format!("{}-{form}", message.word.key), &message.word.values);
+        let name = label.split(['(', '[', ':', '：']).next().unwrap().trim();
+        text.contains(&*app.theme.ascii_fallback(name))
+    })
 }
 
-/// Whether the upper row of a bundle marks both ends of a message.
-fn has_marks(map: &Map, y: u16, message: &ShownMessage) -> bool {
-    let is_at = |node, symbols: &str| {
-        (0..3).any(|offset| {
-            map.buffer.cell((lane(map, node) + offset, y)).is_some_and(|cell| symbols.contains(cell.symbol()))
-        })
-    };
-    if message.arrives {
-        is_at(message.from, "●o") && is_at(message.to, "△^")
-    } else {
-        is_at(message.from, "✗x‖=") || is_at(message.to, "✗x‖=")
-    }
+/// Whether a row names the sender of a message before its arrow, and the receiver after it.
+fn has_route(text: &str, message: &ShownMessage) -> bool {
+    let sides = text.split_once(" ·▷ ").or(text.split_once(" .> "));
+    sides.is_some_and(|(from, to)| {
+        from.contains(message.from.name()) && (to.contains(message.to.name()) || to.contains(['…', '~']))
+    })
 }
 
 /// How often the checks have met each way of saving room.
 #[derive(Debug, Default)]
 pub struct Seen {
     single: usize,
-    pub bundled: usize,
+    pub shared: usize,
     written_out: usize,
     scrolled: usize,
 }
@@ -112,20 +103,15 @@ pub fn check(app: &App, map: &Map, seen: &mut Seen, case: &str) {
 
         // Of two copies with one number, only one may be delayed.
         let copies = |id: u64| lab(app).cache.diagram.notes.iter().filter(move |copy| copy.id == id);
-        let ShownMessage { id, from, to, .. } = messages[0];
-        if map.labels.iter().any(|(_, area)| area.y == y && area.height == 2) {
-            assert!(
-                messages.iter().all(|it| copies(it.id).any(|copy| has_marks(map, y, copy))),
-                "{text}: {case}"
-            );
-            seen.bundled += 1;
-        } else if copies(*id).any(|copy| has_arrow(app, map, y, copy)) {
-            seen.single += 1;
+        assert!(
+            messages.iter().all(|it| it.word.key == messages[0].word.key),
+            "{text} has unlike messages: {case}"
+        );
+        if messages.iter().all(|it| copies(it.id).any(|copy| has_arrow(app, map, y, copy))) {
+            seen.single += usize::from(messages.len() == 1);
+            seen.shared += usize::from(messages.len() > 1);
         } else {
-            assert!(
-                text.trim_start().starts_with(&format!("{from} {} {to} ", app.theme.glyphs.arrow)),
-                "{text}: {case}"
-            );
+            assert!(messages.iter().all(|it| has_route(&text, it)), "{text}: {case}");
             seen.written_out += 1;
         }
     }
@@ -182,7 +168,7 @@ fn in_random_runs_nothing_overlaps_and_no_message_is_hidden_without_a_count() {
         }
     }
     assert!(
-        [seen.single, seen.bundled, seen.written_out, seen.scrolled].iter().all(|count| *count > 0),
+        [seen.single, seen.shared, seen.written_out, seen.scrolled].iter().all(|count| *count > 0),
         "{seen:?}"
     );
 }
@@ -219,7 +205,7 @@ fn the_small_side_of_a_partition_has_arrows_too() {
 }
 
 #[test]
-fn each_message_of_a_bundle_can_be_clicked_and_dropped() {
+fn each_message_of_a_shared_row_can_be_clicked_and_dropped() {
     let mut app = led(&["request n1 a", "request n1 b"]);
     let map = map(&mut app, SMALL);
     let rows = messages_by_row(&app, &map);
@@ -235,7 +221,7 @@ fn each_message_of_a_bundle_can_be_clicked_and_dropped() {
     let Some(Target::Message(selected)) = lab(&app).current_event() else { panic!("no message is selected") };
     press(&mut app, "d");
     assert!(lab(&app).in_flight(selected).is_none() && lab(&app).facts.messages.len() == 7);
-    assert!(lanes(&mut app).contains("dropped"));
+    assert!(lanes(&mut app).contains('╳'));
 }
 
 #[test]
@@ -249,7 +235,7 @@ fn the_arrow_keys_reach_every_message_even_behind_a_duplicate() {
         let is_shaded =
             |row: &Rect| row.positions().any(|at| Some(map.buffer[at].bg) == app.theme.selected.bg);
         assert_eq!(
-            map.area.rows().filter(is_shaded).count() + map.whole().matches('◷').count(),
+            map.area.rows().filter(is_shaded).count() + map.whole().matches(" ms").count(),
             1,
             "{}",
             map.whole()
@@ -268,7 +254,7 @@ fn a_label_travels_along_its_arrow_during_playback() {
     while lab(&app).in_flight(last).is_some() {
         let map = map(&mut app, SMALL);
         let row = map.text(map.labels.iter().find(|(id, _)| *id == last).unwrap().1);
-        let (behind, ahead) = row.split_once("AppendEntries").unwrap();
+        let (behind, ahead) = row.split_once("Append").unwrap();
         assert!(!behind.contains('·') && !ahead.contains('─'), "{row}");
         columns.push(behind.chars().count());
         let time = app.wake_in().unwrap();
@@ -278,25 +264,25 @@ fn a_label_travels_along_its_arrow_during_playback() {
 }
 
 #[test]
-fn idle_lanes_show_only_the_next_timer() {
+fn idle_lanes_have_the_next_timer_below_the_trail() {
     let mut app = opened(&["fire n1 election", "fire n3 election", "drop n1>n2", "drop n3>n2", "settle"]);
     let seen = lanes(&mut app);
-    assert!(!seen.contains("vote denied"), "{seen}");
-    assert!(seen.lines().any(|row| row.contains('◷') && row.contains("election timeout in")), "{seen}");
+    assert!(seen.contains("✗ denied") && !seen.contains('·'), "{seen}");
+    assert!(seen.lines().any(|row| row.contains('◷') && row.contains("timeout in")), "{seen}");
 }
 
 #[test]
 fn faults_of_the_network_are_named() {
     for (fault, texts) in [
-        ("cut n1,n2 | n3,n4,n5", &["minority  partition  majority", "✗┃"][..]),
+        ("cut n1,n2 | n3,n4,n5", &["minority  partition  majority", "╳┃"][..]),
         ("isolate n5", &["majority  partition  minority", "to n5"]),
         ("cut n1 | n2,n3 | n4,n5", &["minority ┃ minority ┃ minority"]),
-        ("cut n1,n3 | n2,n4,n5", &["A = minority ┃ B = majority", "✗│"]),
-        ("cut n3,n4 | n1,n2,n5", &["A = majority", "✗┃", "╮┃╭n3", "╮┃╭n5"]),
-        ("cut n1>n3", &["cut: n1 → n3", "✗│"]),
+        ("cut n1,n3 | n2,n4,n5", &["A = minority ┃ B = majority", "╳│"]),
+        ("cut n3,n4 | n1,n2,n5", &["A = majority", "╳┃"]),
+        ("cut n1>n3", &["cut: n1 → n3", "╳│"]),
         ("slow n5 400ms", &["slow (400 ms): n5 ↔ n1, n2, n3, n4"]),
         ("loss 20%", &["20% message loss"]),
-        ("crash n3", &["✗┆"]),
+        ("crash n3", &["·╳ "]),
         ("pause n3", &["‖│"]),
     ] {
         let seen = lanes(&mut led(&["fire n1 heartbeat", fault]));
@@ -307,27 +293,30 @@ fn faults_of_the_network_are_named() {
 #[test]
 fn like_messages_of_two_terms_name_their_terms() {
     let seen = lanes(&mut led(&["fire n2 election", "fire n2 election"]));
-    assert!(seen.contains("RequestVote, term 2") && seen.contains("RequestVote, term 3"), "{seen}");
+    assert!(seen.contains("(term 2)") && seen.contains("(term 3)"), "{seen}");
 }
 
 #[test]
-fn a_reply_that_differs_from_its_bundle_is_marked() {
+fn a_granted_vote_never_shares_a_row_with_a_denied_one() {
     let script = "cluster raft nodes=5; timeout n1; timeout n3; deliver n1>n2; deliver n1>n3; deliver n1>n4; deliver n1>n5";
     let seen = lanes(&mut played(script, ""));
-    assert!(seen.contains("● vote denied") && seen.matches("vote granted").count() == 1, "{seen}");
+    let senders = |label: &str| -> usize {
+        seen.lines().filter(|row| row.contains(label)).map(|row| row.matches('●').count()).sum()
+    };
+    assert_eq!((senders("vote granted"), senders("denied")), (3, 1), "{seen}");
 }
 
 #[test]
-fn a_dropped_message_stays_until_the_next_step() {
+fn a_dropped_message_stays_in_the_trail() {
     let mut app = led(&["request n1 a"]);
     press(&mut app, "d");
-    assert!(lanes(&mut app).contains("dropped"));
+    assert!(lanes(&mut app).contains('╳'));
     press(&mut app, "space");
-    assert!(!lanes(&mut app).contains("dropped"));
+    assert!(lanes(&mut app).contains('╳'));
 
     let mut lossy = led(&["loss 100%", "request n1 a"]);
     press(&mut lossy, "→");
-    assert_eq!(lanes(&mut lossy).matches("dropped").count(), 4);
+    assert_eq!(lanes(&mut lossy).matches('╳').count(), 4);
 }
 
 /// Five Raft nodes with `count` committed entries. n5 has crashed after the second one.

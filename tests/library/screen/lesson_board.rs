@@ -134,7 +134,7 @@ fn a_caption_does_not_outlive_its_picture() {
 #[test]
 fn a_lost_message_does_not_look_like_one_in_flight() {
     let seen = text("raft-commit", "two-down", "space", WIDE);
-    assert_eq!(seen.matches("⊗ success").count(), 1, "{seen}");
+    assert_eq!(seen.lines().filter(|row| row.contains("╳─") && row.contains("success")).count(), 1, "{seen}");
 }
 
 #[test]

@@ -100,8 +100,10 @@ fn a_snapshot_is_one_bar() {
 
 #[test]
 fn columns_show_only_what_the_cards_do_not() {
-    assert!(!seen_at(ELECTED, (99, 24)).contains("commitIndex index"));
-    let wide = seen_at(ELECTED, (100, 24));
+    let written = format!("{ELECTED}; request n1 x=1");
+    assert!(!seen_at(ELECTED, (100, 24)).contains("index 1"), "empty logs take no rows");
+    assert!(!seen_at(&written, (99, 24)).contains("commitIndex index"));
+    let wide = seen_at(&written, (100, 24));
     assert!(wide.contains("commitIndex index 1") && !wide.contains("votedFor"), "{wide}");
     assert_shows_once("cluster raft nodes=9; timeout n1; settle", &["term votedFor index 1"]);
 }
@@ -120,7 +122,7 @@ fn the_acceptor_in_both_majorities_is_marked() {
     let bands = "Ballot 1.n1 proposes X ✓ chosen\naccepted X accepted X accepted X\n┃ n3 is in both majorities\n\
                  Ballot 1.n5 proposes X instead of Y ┃\nreported X promised promised\n";
     assert_shows_once(&script, &[bands]);
-    assert!(seen_at(&script, (150, 42)).contains("n3 reported X n4 promised"));
+    assert!(seen_at(&script, (150, 42)).contains("reported X promised promised"));
 }
 
 #[test]
@@ -156,10 +158,14 @@ fn three_proposers_have_three_bands_with_their_rejections() {
     let prepares =
         [3, 2, 1].map(|from| [1, 2, 3].map(|to| format!("; deliver n{from}>n{to} prepare")).concat());
     let script = &format!("cluster paxos; propose n3 Z; propose n2 Y; propose n1 X{}", prepares.concat());
-    let rejected = "preempted\nrejected rejected rejected";
+    let rejected = "rejected rejected rejected";
     assert_shows_once(
         script,
-        &[&format!("wants X {rejected}"), &format!("wants Y {rejected}"), "wants Z\npromised"],
+        &[
+            &format!("{rejected} 1.n1 wants X preempted"),
+            &format!("{rejected} 1.n2 wants Y preempted"),
+            "promised 1.n3 wants Z",
+        ],
     );
 }
 

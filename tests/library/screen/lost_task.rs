@@ -282,7 +282,10 @@ fn the_exam_question_keeps_the_learners_own_run() {
 #[test]
 fn the_first_task_lists_all_its_messages_on_a_small_screen() {
     let text = after(&mut open("one-server", "you-decide"), "");
-    assert!(text.matches("×2 ●").count() == 2 && text.matches("● +20").count() == 3, "{text}");
+    assert!(
+        text.matches("×2 ●").count() == 2 && text.matches("● +20").count() == 2 && text.contains("●↺ +20"),
+        "{text}"
+    );
 }
 
 #[test]

@@ -351,7 +351,7 @@ fn the_page_of_a_mission_lists_messages_in_the_order_of_the_lab() {
     for keys in ["", "esc"] {
         press(&mut app, keys);
         let seen = screen(&mut app, NORMAL);
-        assert!(seen.rfind("▷").unwrap() < seen.find("to itself").unwrap(), "{seen}");
+        assert!(seen.rfind("▷").unwrap() < seen.rfind('↺').unwrap(), "{seen}");
     }
 }
 

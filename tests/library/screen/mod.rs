@@ -76,6 +76,7 @@ mod touch;
 mod tour;
 mod tracker;
 mod tradeoffs;
+mod trail;
 mod tree;
 mod undo;
 mod widgets;

@@ -131,12 +131,12 @@ fn arrows_keep_their_rows_while_others_arrive() {
 }
 
 #[test]
-fn the_panes_beside_the_ring_stay_in_place_while_messages_travel() {
+fn the_divider_stays_in_place_while_messages_travel() {
     let mut app = home_lab("raft", "→ →");
     app.size = (160, 45);
     let (mut frames, _) = frames_after(&mut app, "→");
     frames.pop();
-    let history_rows =
-        frames.iter().map(|frame| frame.iter().position(|row| row.contains("History")).unwrap());
-    assert_eq!(changes(history_rows), 0);
+    let divider_rows =
+        frames.iter().map(|frame| frame.iter().position(|row| row.contains("in flight ╌")).unwrap());
+    assert_eq!(changes(divider_rows), 0);
 }

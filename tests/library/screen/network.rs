@@ -212,6 +212,7 @@ fn the_items_of_the_network_menu_keep_their_digits() {
 #[test]
 fn a_side_is_not_called_a_majority_if_too_few_of_its_nodes_are_up() {
     let mut app = home_lab("raft", "<elect-leader> x [in the minority]");
+    app.act("map");
     assert!(words(&mut app, (120, 36)).contains("majority: 3 of 5"));
     press(&mut app, "4 k");
     let shown = words(&mut app, (120, 36));

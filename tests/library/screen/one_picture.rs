@@ -60,13 +60,15 @@ fn find(rows: &[String], text: &str) -> (i32, i32) {
 }
 
 #[test]
-fn the_size_of_the_terminal_chooses_between_lanes_and_a_ring() {
-    for mut state in [home(Language::En), at("kill-a-leader", "vote", Page::Film(0))] {
+fn only_the_home_screen_of_a_large_terminal_has_a_ring() {
+    for (mut state, is_lesson) in
+        [(home(Language::En), false), (at("kill-a-leader", "vote", Page::Film(0)), true)]
+    {
         for (size, has_lanes) in [((80, 24), true), ((120, 35), true), ((119, 50), true), ((120, 36), false)]
         {
             let rows = screen(&mut state, size);
             let [(_, first), (_, last)] = ["n1 follower", "n5 follower"].map(|card| find(&rows, card));
-            assert_eq!(first == last, has_lanes, "{rows:#?}");
+            assert_eq!(first == last, has_lanes || is_lesson, "{rows:#?}");
         }
     }
 }
@@ -370,7 +372,7 @@ pub fn turn_page(state: &mut State) -> bool {
 #[test]
 fn tight_lanes_show_the_newest_message() {
     let seen = picture(&mut at("mystery-c", "again", Page::Answer), SIZES[0]);
-    assert!(seen.contains('↑') && !seen.contains('↓'), "{seen}");
+    assert!(seen.contains("● heartbeat") && !seen.contains('↓'), "{seen}");
 }
 
 #[test]
@@ -383,7 +385,7 @@ fn a_read_is_shown_as_an_entry_or_with_its_heartbeats() {
     assert_shows(&mut at("three-reads", "two-ways", Page::Film(0)), &["t1 read"]);
 
     let seen = picture(&mut at("three-reads", "two-ways", Page::Film(1)), SIZES[0]);
-    assert_eq!(seen.matches("heartbeat").count(), 2, "{seen}");
+    assert_eq!(seen.lines().find(|row| row.contains("heartbeat")).unwrap().matches('▶').count(), 2, "{seen}");
 }
 
 #[test]

@@ -4,7 +4,7 @@ use crate::common::random::Numbers;
 use crate::common::tier::by_tier;
 use crate::screen::harness::{app, screen, session};
 use synod::catalog::PROTOCOLS;
-use synod::diagram::{overview, recap::Recap};
+use synod::diagram::overview;
 use synod::i18n::Language;
 use synod::model::overview::{Overview, Round, RoundState, Tone};
 use synod::model::{Activity, Ballot, Datum, Event, Facts, NodeFacts, NodeSet, PollAnswer, UiText, labels};
@@ -145,18 +145,17 @@ fn tracker_and_table_agree_with_the_facts() {
             }
         }
         assert!(counts > 0 || seed > 1, "{name}: no count was checked");
-        let newest = |recap: &Recap| recap.lines().rev().take(10).cloned().collect::<Vec<_>>();
-        let rebuilt = Recap::of(run.history());
 
-        // Stepping through the run gives the same history as jumping to its end.
+        // Stepping through the run gives the same trail as jumping to its end.
         let steps = run.facts().step.min(by_tier(20, 120));
         let mut app = app(run, Language::En);
         let lab = app.screens.lab_mut().unwrap();
+        let after_jump = lab.cache.trail.rows.clone();
         lab.run(ScriptCommand::Back(steps));
         for _ in 0..steps {
             lab.run(ScriptCommand::Forward(1));
         }
-        assert_eq!(newest(&rebuilt), newest(&lab.cache.recap), "{name} {seed}");
+        assert_eq!(after_jump, lab.cache.trail.rows, "{name} {seed}");
     }
 }
 

@@ -45,11 +45,13 @@ fn four_typical_moments_match_their_snapshots() {
 
 /// Checks that the regions are on the screen and apart.
 pub fn check_regions(it: &LabLayout, screen: Rect, case: &str) {
-    let always = [it.status, it.tracker, it.cluster, it.logs, it.explanation];
+    let always = [it.status, it.tracker, it.cluster, it.explanation];
     assert!(always.iter().all(|region| !region.is_empty()), "{case}");
     assert!(always.is_sorted_by_key(|region| region.y), "the words are not below the picture: {case}");
 
-    let others = [it.in_flight, it.clients, it.history, it.timeline, it.violation, it.hint];
+    assert!(it.cluster.y < it.logs.y && it.logs.y <= it.explanation.y, "{case}");
+
+    let others = [it.logs, it.inspector, it.algorithm, it.timeline, it.violation, it.hint];
     let shown: Vec<Rect> = always.into_iter().chain(others).filter(|region| !region.is_empty()).collect();
     for (index, region) in shown.iter().enumerate() {
         assert!(region.bottom() < screen.height && region.right() <= screen.width, "{case}");
@@ -83,8 +85,8 @@ struct Audit {
     lanes: Seen,
     violations: usize,
     lost_writes: usize,
-    /// The places of the parts in the last frame, and the rows of its violation.
-    last: Option<(Vec<Rect>, u16)>,
+    /// The places of the parts in the last frame.
+    last: Option<Places>,
 }
 
 impl Audit {
@@ -96,11 +98,7 @@ impl Audit {
         check_regions(&layout, area, &case);
 
         let map = map(app, size);
-        if layout.lanes.is_some() {
-            lanes::check(app, &map, &mut self.lanes, &case);
-        } else {
-            check_list(app, &map.text(layout.in_flight), &case);
-        }
+        lanes::check(app, &map, &mut self.lanes, &case);
 
         if let Some(violation) = lab(app).facts.ledger.violations.last() {
             let sentence = describe::broken(violation, app.catalog());
@@ -121,30 +119,31 @@ impl Audit {
             self.lost_writes += 1;
         }
 
-        let mut places = vec![layout.tracker, layout.cluster, layout.logs, layout.explanation, layout.hint];
-        places.extend(map.cards.iter().map(|(_, card)| *card));
-        if let Some((earlier, violation_rows)) = &self.last {
-            assert!(
-                *earlier == places || *violation_rows != layout.violation.height,
-                "a row has moved: {case}"
-            );
+        // Cards and logs may give up a blank row. Otherwise only a violation or the first entry moves anything.
+        let places = Places {
+            words: [layout.explanation, layout.hint],
+            cards: map.cards.iter().map(|(_, card)| *card).collect(),
+            logs: layout.logs,
+            violation_rows: layout.violation.height,
+        };
+        if let Some(earlier) = self.last.as_ref().filter(|it| {
+            it.violation_rows == places.violation_rows && it.logs.is_empty() == places.logs.is_empty()
+        }) {
+            let stays =
+                |(old, new): (&Rect, &Rect)| old.y.abs_diff(new.y) <= 1 && *old == Rect { y: old.y, ..*new };
+            assert_eq!(earlier.words, places.words, "the words have moved: {case}");
+            assert!(earlier.cards.iter().zip(&places.cards).all(stays), "the cards have moved: {case}");
+            assert!(earlier.logs.y.abs_diff(places.logs.y) <= 1, "the logs have moved: {case}");
         }
-        self.last = Some((places, layout.violation.height));
+        self.last = Some(places);
     }
 }
 
-/// Checks that the list beside a ring has a row for each message, or a number for those that have none.
-fn check_list(app: &App, list: &str, case: &str) {
-    if lab(app).facts.messages.is_empty() {
-        return;
-    }
-    let rows = list.matches(&format!(" {} n", app.theme.glyphs.arrow)).count();
-    let counting_rows = list
-        .lines()
-        .filter(|row| !row.contains(&format!(" {} n", app.theme.glyphs.arrow)) && !row.contains("ms"));
-    let words = counting_rows.flat_map(|row| row.split(|ch: char| !ch.is_ascii_alphanumeric()));
-    let counted: usize = words.filter_map(|word| word.parse::<usize>().ok()).sum();
-    assert_eq!(rows + counted, lab(app).facts.messages.len(), "{case}");
+struct Places {
+    words: [Rect; 2],
+    cards: Vec<Rect>,
+    logs: Rect,
+    violation_rows: u16,
 }
 
 #[test]
@@ -175,7 +174,7 @@ fn in_random_runs_nothing_overlaps_moves_or_is_cut_off() {
             audit.check(&mut app, size);
         }
     }
-    assert!(audit.lanes.bundled > 0);
+    assert!(audit.lanes.shared > 0);
 }
 
 #[test]

@@ -33,18 +33,18 @@ fn line_with(seen: &str, text: &str) -> String {
 }
 
 #[test]
-fn s_switches_the_diagram_with_the_map_and_the_lists() {
+fn s_switches_the_diagram_with_the_picture() {
     let mut app = proposed();
     let seen = screen(&mut app, WIDE);
     assert!(line_with(&seen, "n2 promises").contains("─▶│"), "{seen}");
     assert!(
-        seen.contains("Ballot 1.n1") && seen.contains("ballot 1.n1") && !seen.contains("History"),
+        seen.contains("Ballot 1.n1") && seen.contains("ballot 1.n1") && !seen.contains("╭ Cluster"),
         "{seen}"
     );
     press(&mut app, "s");
-    assert!(screen(&mut app, WIDE).contains("History"));
+    assert!(screen(&mut app, WIDE).contains("╭ Cluster"));
     press(&mut app, "s esc");
-    assert!(screen(&mut app, WIDE).contains("History"), "esc closes the diagram, not the lab");
+    assert!(screen(&mut app, WIDE).contains("╭ Cluster"), "esc closes the diagram, not the lab");
 }
 
 #[test]
@@ -57,7 +57,7 @@ fn messages_in_flight_are_selected_delivered_and_dropped_in_the_diagram() {
     assert!(screen(&mut app, WIDE).contains("n2 accepts X (1 of 3)"));
     click(&mut app, WIDE, "in flight to n3");
     press(&mut app, "d");
-    assert!(line_with(&screen(&mut app, WIDE), "dropped on its way to n3").contains("─✗"));
+    assert!(line_with(&screen(&mut app, WIDE), "dropped on its way to n3").contains("─╳"));
 }
 
 #[test]

@@ -6,7 +6,7 @@
 //! ```
 
 use crate::diagram::areas::Area;
-use crate::diagram::board::layout::{BoardLayout, Needs, NetworkStyle};
+use crate::diagram::board::layout::{BoardLayout, Needs};
 use crate::diagram::board::sizes::BoardSizes;
 use crate::i18n::Language;
 use crate::lesson::article::Excerpt;
@@ -17,7 +17,6 @@ const NODE_COLUMNS: u16 = 16;
 
 /// Everything that the picture of one task has to show.
 pub(super) struct Picture<'a> {
-    pub style: NetworkStyle,
     pub language: Language,
     /// The board of the lesson's run, and that of its twin if it has one.
     pub boards: Vec<BoardSizes<'a>>,
@@ -39,7 +38,7 @@ impl Picture<'_> {
             if self.has_twin() && !is_stacked { (columns / 2).saturating_sub(1) } else { columns };
 
         let boards = self.aligned_boards(is_stacked);
-        let each = boards.iter().map(|board| board.needs(board_columns, self.board_style()));
+        let each = boards.iter().map(|board| board.needs(board_columns));
         let mut needs = each.fold(Needs::default(), |most, needs| most.combine(needs, u16::max));
         needs = needs.combine(Needs::all(self.board_title_rows()), u16::saturating_add);
         if is_stacked {
@@ -75,30 +74,23 @@ impl Picture<'_> {
         let height = area.rows / board_count;
         let min_rows = self.min_board_rows();
         let is_stacked = self.wants_stacking(area.columns) && height > min_rows;
-        let style = self.board_style();
 
         let mut boards = Vec::new();
         for (index, board) in (0..).zip(self.aligned_boards(is_stacked)) {
             let share = if is_stacked {
-                let gap =
-                    u16::from(height > board.needs(area.columns, style).parts + self.board_title_rows());
+                let gap = u16::from(height > board.needs(area.columns).parts + self.board_title_rows());
                 Area { row: area.row + index * height, rows: height - gap, ..area }
             } else {
                 let gap = u16::from(self.has_twin());
                 Area { column: area.column + index * width, columns: width.saturating_sub(gap), ..area }
             };
-            boards.push(board.layout(without_top_rows(share, self.board_title_rows()), style));
+            boards.push(board.layout(without_top_rows(share, self.board_title_rows())));
         }
         boards
     }
 
     fn wants_stacking(&self, columns: u16) -> bool {
         self.has_twin() && self.boards.iter().any(|board| board.is_cut_at(columns / 2))
-    }
-
-    /// Two runs must look alike, and one of them may have no room for a ring.
-    fn board_style(&self) -> NetworkStyle {
-        if self.has_twin() { NetworkStyle::Lanes } else { self.style }
     }
 
     fn aligned_boards(&self, is_stacked: bool) -> Vec<BoardSizes<'_>> {

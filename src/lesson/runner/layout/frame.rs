@@ -4,7 +4,7 @@
 //! can [continue on another page](crate::lesson::sheet::pages).
 
 use crate::diagram::areas::Area;
-use crate::diagram::board::layout::{Needs, NetworkStyle};
+use crate::diagram::board::layout::Needs;
 
 /// The maximum width of text. Longer lines are hard to read.
 pub(super) const MAX_TEXT_COLUMNS: u16 = 72;
@@ -25,7 +25,6 @@ const MIN_TEXT_ROWS: u16 = 4;
 /// The division of the screen for all tasks of a lesson.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Frame {
-    pub(super) style: NetworkStyle,
     /// The area of the picture and the text together.
     pub(super) body: Area,
     /// The rows above the text.
@@ -34,7 +33,7 @@ pub(crate) struct Frame {
 
 impl Frame {
     /// The frame for pictures with these needs. The clients of a story keep a distance from the title.
-    pub(super) fn new(size: (u16, u16), style: NetworkStyle, needs: Needs, is_story: bool) -> Frame {
+    pub(super) fn new(size: (u16, u16), needs: Needs, is_story: bool) -> Frame {
         let body = body(size);
         // An empty row sets the text apart.
         let (essential, whole) = (needs.parts + 1, needs.whole + 1);
@@ -44,12 +43,7 @@ impl Frame {
         let spare_rows = body.rows.saturating_sub(picture_rows + AMPLE_TEXT_ROWS);
         let room_with_margin = if is_story { rows_above(body, TIGHT_TEXT_ROWS) } else { usual_room };
         let margin = (spare_rows / 2).max(u16::from(picture_rows < room_with_margin));
-        Frame { style, body: Area { row: body.row + margin, rows: body.rows - margin, ..body }, picture_rows }
-    }
-
-    /// Whether pictures with these needs leave the text its usual rows.
-    pub(super) fn has_room(size: (u16, u16), needs: Needs) -> bool {
-        needs.parts < rows_above(body(size), USUAL_TEXT_ROWS)
+        Frame { body: Area { row: body.row + margin, rows: body.rows - margin, ..body }, picture_rows }
     }
 
     /// The rows above the text of one page. They differ from the lesson's only if the picture would lose a part, or if

@@ -22,6 +22,7 @@ use crate::tui::lab::context::{Context, record_click, record_pane, with_keys};
 use crate::tui::lab::pane::{CodeRow, Pane, Target};
 use crate::tui::lab::verdicts;
 use crate::tui::theme::Theme;
+use crate::tui::widgets::frame::SIDES;
 use crate::tui::widgets::paint::{Painter, TextRows, below};
 use entries::{Diff, Effect, Entry};
 use ratatui::layout::Rect;
@@ -59,14 +60,29 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     let room = height - bottom.len();
     painter.lines(below(inner, room as u16), &bottom);
 
-    let rows = code_lines(&listing, cx, columns);
-    let first = first_visible(&rows, &listing, room);
-    for ((row, line), at) in rows.iter().skip(first).take(room).zip(inner.rows()) {
+    let max_scroll = draw_code(painter, Rect { height: room as u16, ..inner }, &listing, cx);
+    record_pane(painter, area, Pane::Algorithm, max_scroll);
+}
+
+/// Draws only the pseudocode, for a screen that has room for it while the keys act on the cluster.
+pub fn draw_unfocused(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
+    let listing = cx.lab.listing();
+    let inner = painter.pane(area, &ascii_signs(&entries::title(&listing, cx), cx.theme), &[]);
+    draw_code(painter, inner.inner(SIDES), &listing, cx);
+}
+
+/// Draws the lines around the selection. Returns how many others there are.
+fn draw_code(painter: &mut Painter<'_>, area: Rect, listing: &Listing<'_>, cx: Context<'_>) -> usize {
+    let room = usize::from(area.height);
+    let rows = code_lines(listing, cx, area.width.into());
+    let first = first_visible(&rows, listing, room);
+    for ((row, line), at) in rows.iter().skip(first).zip(area.rows()) {
         painter.lines(at, [line]);
         record_click(painter, at, Pane::Algorithm, Some(Target::Code(*row)));
     }
-    painter.scroll_marks(Rect { height: room as u16, ..inner }, first > 0, first + room < rows.len());
-    record_pane(painter, area, Pane::Algorithm, rows.len().saturating_sub(room));
+
+    painter.scroll_marks(area, first > 0, first + room < rows.len());
+    rows.len().saturating_sub(room)
 }
 
 /// The lines below the pseudocode in a pane of this height: the verdicts, the legend if there is room, and the keys.

@@ -106,6 +106,10 @@ fn is_outcome_cut_off(explanation: &Explanation, area: Rect, catalog: &MessageCa
 /// The sentences of the explanation, in the order of events.
 pub fn sentences(cx: Context<'_>) -> Vec<Spans> {
     let Context { theme, catalog, lab, .. } = cx;
+    // The words wait for the messages that they describe.
+    if lab.cache.held_lanes.is_some() {
+        return Vec::new();
+    }
     if let Some(text) = lab.introduction() {
         return vec![with_keys(&catalog.format(&text), theme.text, theme)];
     }

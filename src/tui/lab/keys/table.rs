@@ -212,7 +212,7 @@ pub static ROWS: &[KeyAction] = &[
     row("compact", |lab| run_admin_command(lab, lab.selection.node, AdminCommand::Compact)),
     row("transfer", transfer),
     // Panes.
-    row("map", |_| Ok(Action::TogglePane(Pane::Map))),
+    row("map", |_| Ok(Action::ToggleMap)),
     row("outlook", |lab| unless_in_mission(lab, Action::TogglePane(Pane::Outlook))),
     row("verdicts", |lab| lab.check_verdicts_apply().map(|()| Action::TogglePane(Pane::Verdicts))),
     row("clients", |_| Ok(Action::TogglePane(Pane::Clients))),

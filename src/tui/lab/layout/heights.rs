@@ -1,28 +1,32 @@
-//! Hands out the rows of the lab's screen, the most important first. Blank rows come last, so they are given up first.
+//! Hands out the rows of the lab's screen, the most important first. What is left over lengthens the trail.
 
 use super::LaneRows;
-use crate::diagram::map::{LAB_CARD_ROWS, MIN_LANE_ROWS, bodies_fit, ring_height};
+use crate::diagram::areas::Area;
+use crate::diagram::map::{LAB_CARD_ROWS, MIN_LANE_ROWS, USUAL_CAPTION, bodies_fit, lab_seats, ring_height};
 use crate::tui::lab::pane::{Pane, Panes};
 use crate::tui::widgets::frame::has_frames;
 use ratatui::layout::Rect;
 
 /// The upper and the lower edge of a pane.
 const FRAME_ROWS: u16 = 2;
-/// The rows beyond its least height that a ring gets before there are blank ones.
-const RING_SLACK: u16 = 4;
-/// The rows for messages that take priority over blank ones. They hold two bundles.
+/// The rows for messages that take priority over blank ones, even while they are empty.
 const USUAL_LANE_ROWS: u16 = 4;
-/// The least height of History below the lanes.
-const MIN_HISTORY_ROWS: u16 = 5;
+/// The rows that the lanes keep before the table gets more than it needs.
+const AMPLE_LANE_ROWS: u16 = 12;
+/// The height of the screen from which the explanation has a third row.
+const TALL_SCREEN: u16 = 40;
 /// The most rows that the timeline gets for further branches, with the focus and without it.
 const FOCUSED_BRANCH_ROWS: u16 = 7;
 const MAX_BRANCH_ROWS: u16 = 3;
-/// The minimum height at which the timeline is always shown.
-const TIMELINE_HEIGHT: u16 = 42;
 
 /// What a lab has to show.
 pub(in crate::tui::lab) struct Needs {
     pub nodes: usize,
+    pub trackers: u16,
+    /// The rows below the cards for the last key and the messages in flight.
+    pub lanes: u16,
+    /// Whether the table may need its spare row, as for a lost write.
+    pub has_observations: bool,
     pub table: TableRows,
     /// The same if the table also has the facts of the cards' bodies.
     pub table_with_facts: TableRows,
@@ -35,6 +39,10 @@ pub(in crate::tui::lab) struct Needs {
 pub(in crate::tui::lab) struct TableRows {
     pub least: u16,
     pub wanted: u16,
+}
+
+impl TableRows {
+    pub const NONE: TableRows = TableRows { least: 0, wanted: 0 };
 }
 
 /// Rows that are handed out in the order of their importance.
@@ -71,13 +79,13 @@ pub(super) struct Heights {
     pub gap: u16,
     pub cluster: u16,
     pub table: u16,
-    pub history: u16,
+
     pub timeline: u16,
     pub violation: u16,
     pub explanation: u16,
     pub hint: u16,
-    /// How `cluster` is divided, unless it is a ring.
-    pub lanes: Option<LaneRows>,
+    /// How `cluster` is divided.
+    pub lanes: LaneRows,
 }
 
 impl Heights {
@@ -89,83 +97,74 @@ impl Heights {
         let heights = Heights {
             tracker: free.take(1),
             explanation: free.take(1),
-            timeline: free.take(u16::from(panes.has_timeline() || screen.height >= TIMELINE_HEIGHT)),
+            timeline: free.take(u16::from(panes.has_timeline())),
             // A row of cards and one message.
             cluster: free.take(frame + 2),
-            table: free.take(frame + table.least),
+            table: free.take(if table.least > 0 { frame + table.least } else { 0 }),
             violation: free.take_all_or_none(needs.violation),
             ..Heights::default()
         };
         (heights, free)
     }
 
-    /// `None` if the screen is too small for a ring.
-    pub fn with_ring(screen: Rect, needs: &Needs, panes: &Panes) -> Option<Heights> {
-        let (mut rows, mut free) = Heights::least(screen, needs.table, needs, panes);
-        // A violation may take the second row of the explanation, so that it does not turn the ring into lanes.
-        rows.explanation += free.take(u16::from(rows.violation == 0));
-        rows.hint = free.take(1);
-
-        let missing = (ring_height(needs.nodes) + FRAME_ROWS).saturating_sub(rows.cluster);
-        if !has_frames(screen) || missing > free.remaining {
-            return None;
+    /// The heights around a picture of this width. The cards keep their bodies if that leaves a few rows for messages.
+    pub fn of(screen: Rect, columns: u16, needs: &Needs, panes: &Panes) -> Heights {
+        if panes.has_map()
+            && !panes.has_sequence()
+            && let Some(rows) = Heights::with_ring(screen, columns, needs, panes)
+        {
+            return rows;
         }
-        rows.cluster += free.take(missing);
-        rows.explanation += free.take(u16::from(rows.violation > 0));
-        rows.table += free.take(1);
-        rows.explanation += free.take(needs.has_long_explanation.into());
-        rows.lengthen_timeline(&mut free, screen, panes);
-
-        rows.cluster += free.take(RING_SLACK);
-        rows.table += free.take(needs.table.wanted - needs.table.least);
-        rows.gap = free.take(1);
-        rows.cluster += free.remaining;
-        Some(rows)
-    }
-
-    /// The cards keep their bodies if that leaves a few rows for messages.
-    pub fn with_lanes(screen: Rect, needs: &Needs, panes: &Panes) -> Heights {
-        let columns = super::map_inside(screen, screen).width;
         if bodies_fit(columns, needs.nodes) {
             let rows = Heights::with_cards(LAB_CARD_ROWS, needs.table, screen, needs, panes);
-            if rows.lanes.is_some_and(|lanes| lanes.cards == LAB_CARD_ROWS) {
+            if rows.lanes.cards == LAB_CARD_ROWS {
                 return rows;
             }
         }
         Heights::with_cards(1, needs.table_with_facts, screen, needs, panes)
     }
 
+    /// A ring takes the table's rows if it must. `None` if even those are too few.
+    fn with_ring(screen: Rect, columns: u16, needs: &Needs, panes: &Panes) -> Option<Heights> {
+        let needs = Needs { lanes: ring_height(needs.nodes) - LAB_CARD_ROWS, ..*needs };
+        let frame = if has_frames(screen) { FRAME_ROWS } else { 0 };
+        let mut choices = [needs.table, TableRows::NONE]
+            .into_iter()
+            .map(|table| Heights::with_cards(LAB_CARD_ROWS, table, screen, &needs, panes));
+        choices.find(|rows| {
+            let area = Area { columns, rows: rows.cluster - frame, ..Area::default() };
+            lab_seats(area, needs.nodes, USUAL_CAPTION).is_some()
+        })
+    }
+
     fn with_cards(card_rows: u16, table: TableRows, screen: Rect, needs: &Needs, panes: &Panes) -> Heights {
-        let nodes = needs.nodes as u16;
         let (mut rows, mut free) = Heights::least(screen, table, needs, panes);
         let frame = rows.cluster.saturating_sub(2);
+        let has_bare_table = rows.table > 0 && !has_frames(screen);
 
         let mut messages = 1 + free.take(1);
         rows.explanation += free.take(1);
-        // The spare row below the table, for a lost write.
-        rows.table += free.take(1);
+        rows.table += free.take(u16::from(has_bare_table && needs.has_observations));
         let clients = free.take(1);
         rows.hint = free.take(1);
         messages += free.take(MIN_LANE_ROWS - messages);
         let cards = 1 + free.take_all_or_none(card_rows - 1);
-
-        rows.explanation += free.take(needs.has_long_explanation.into());
+        rows.explanation += free.take(u16::from(needs.has_long_explanation || screen.height >= TALL_SCREEN));
         rows.lengthen_timeline(&mut free, screen, panes);
-        messages += free.take(USUAL_LANE_ROWS - messages);
-        let margin = free.take(1);
-        rows.gap = free.take(1);
+        rows.table += free.take_keeping(table.wanted - table.least, AMPLE_LANE_ROWS);
+        messages += free.take(needs.lanes.max(USUAL_LANE_ROWS) - messages);
 
-        // One broadcast should fit without a bundle, and then a second one.
-        messages += free.take(nodes.saturating_sub(messages));
-        rows.table += free.take(table.wanted - table.least);
-        rows.explanation += free.take(u16::from(!needs.has_long_explanation));
-        messages += free.take(nodes);
-        if free.remaining >= MIN_HISTORY_ROWS && !panes.has_sequence() {
-            rows.history = free.take(free.remaining);
+        // A second tracker takes the blank row above the clients. The other blank row is above the words.
+        let below_tracker = free.take(1);
+        rows.table += free.take(u16::from(has_bare_table && !needs.has_observations));
+        if needs.trackers > 1 {
+            rows.tracker += below_tracker;
+        } else {
+            rows.gap = below_tracker;
         }
 
-        rows.cluster = frame + clients + cards + messages + margin + free.remaining;
-        Heights { lanes: Some(LaneRows { clients, cards, margin }), ..rows }
+        rows.cluster = frame + clients + cards + messages + free.remaining;
+        Heights { lanes: LaneRows { clients, cards, margin: u16::from(frame == 0) }, ..rows }
     }
 
     /// Gives an open timeline its further branches and its legend.
@@ -178,10 +177,7 @@ impl Heights {
 
 /// The rows that the timeline wants after its first one. Unless it has the focus, they grow with the screen.
 fn extra_branch_rows(screen: Rect, panes: &Panes) -> u16 {
-    if !panes.has_timeline() {
-        // The user has not opened it. It is shown because the screen is high.
-        1
-    } else if panes.focus() == Pane::Time {
+    if panes.focus() == Pane::Time {
         FOCUSED_BRANCH_ROWS
     } else {
         (screen.height / 12).saturating_sub(1).min(MAX_BRANCH_ROWS)

@@ -83,6 +83,7 @@ impl Lab {
 
     /// Plays one step or phase, and pauses if there is a reason to look at it or nothing is left to do.
     fn play_next(&mut self) {
+        self.trail.begin_key();
         let from = self.cache.moment;
         if self.plays_by_phase() {
             self.play_beat();

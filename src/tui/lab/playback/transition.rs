@@ -146,7 +146,7 @@ impl Lab {
         swap(&mut self.phases.is_stepping, &mut view.is_stepping);
     }
 
-    /// Brings the view up to its position and time. Its words are those of the whole key, so that they can be read.
+    /// Brings the view up to its position and time. Its tracker follows the explanation of the whole key.
     fn update_view(&mut self, transition: &mut Transition) {
         let explanation = self.shown_explanation().cloned();
         self.swap_view(&mut transition.view);
@@ -177,6 +177,7 @@ impl Lab {
         let lost =
             events.filter(|event| matches!(event, Event::Drop(_))).filter_map(Event::message).collect();
         self.cache.held_lanes = Some(HeldLanes::of(self, lost));
+        self.update_trail();
     }
 
     /// Each message travels from the step that sent it, or else from the key, to the step in which it arrives.

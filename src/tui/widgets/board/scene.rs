@@ -64,16 +64,12 @@ impl<'a> Scene<'a> {
         flights
     }
 
-    pub(super) fn past(&self) -> Vec<Flight<'a>> {
-        self.past_messages.iter().map(|moved| flight(moved)).collect()
-    }
-
     /// The lost messages and the rejections after which nothing has used their link. A ring keeps only these.
     pub(super) fn last_setbacks(&self) -> Vec<Flight<'a>> {
         let mut used_links: Vec<NodeSet> =
             self.in_flight().iter().map(|flight| link(flight.message)).collect();
         let mut setbacks = Vec::new();
-        for past in self.past().into_iter().rev() {
+        for past in self.past_messages.iter().rev().map(|moved| flight(moved)) {
             if used_links.contains(&link(past.message)) {
                 continue;
             }

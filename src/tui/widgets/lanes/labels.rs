@@ -1,57 +1,74 @@
 //! Words the messages in the lanes.
 //!
-//! The *label* is the kind of message with its contents. The catalog may have a form `-lane` with the contents that the
-//! lab needs, and a `-gist` for a short arrow. The *ending* says what the arrow cannot, such as the receiver behind a wall.
+//! A label names the kind of message, and has in parentheses the fields that decide what it does. Besides a message's
+//! usual label, the catalog may have these forms:
+//!
+//! | Ending | Contents |
+//! |---|---|
+//! | `-lane` | The label without its details, such as `Propose X` |
+//! | `-field` | A detail that always matters, such as a Promise's report |
+//! | `-deciding` | A detail that matters only if the receiver's state differs, such as a candidate's last entry |
+//! | `-gist` | A label for a short arrow |
 
 use super::Lanes;
-use super::rows::{Arrow, Fate};
+use super::rows::{Arrow, Fan, Fate};
+use super::texts::{Label, LabelForm};
 use crate::diagram::contents::ShownMessage;
+use crate::diagram::sequence::lanes::Symbol;
 use crate::i18n::text_layout::{cut, width};
+use crate::model::text::join;
 use crate::model::{MessageId, UiText};
+use crate::protocol::news::{Qualifiers, have_same_contents};
 use crate::tui::widgets::map::message_name;
 
-/// The forms of a message's label.
-pub(super) struct Label {
-    pub whole: String,
-    /// A shorter form that is just as good, or else the whole label again.
-    pub sufficient: String,
-    pub gist: String,
-    pub name: String,
-}
-
-impl Label {
-    pub fn longest_first(&self) -> [&String; 3] {
-        [&self.whole, &self.gist, &self.name]
-    }
-}
-
 impl Lanes<'_, '_> {
-    pub(super) fn label(&self, message: &ShownMessage) -> Label {
+    pub(super) fn label(&self, fan: &Fan<'_>, qualifiers: Qualifiers) -> Label {
         let catalog = self.painter.catalog;
-        let label = message.label();
-        let form = |ending: &str| {
-            let key = format!("{}-{ending}", label.key);
-            catalog.has(&key).then(|| catalog.fill(&key, &label.values))
+        let message = fan.first().message;
+        let usual = message.label();
+        let variant = |ending: &str| {
+            let key = format!("{}-{ending}", usual.key);
+            catalog.has(&key).then(|| catalog.fill(&key, &usual.values))
         };
 
-        let detailed = self.scene.facts.and_then(|_| form("lane"));
-        let gist = form("gist");
-        // A gist names no ballot, which will do while there is only one.
-        let has_one_hue = self.scene.map.messages.iter().all(|flight| flight.message.hue == message.hue);
-        let may_use_gist = self.scene.facts.is_some() && detailed.is_none() && has_one_hue;
+        let text = variant("lane").unwrap_or_else(|| self.label_text(usual));
+        let authority = if qualifiers.is_outdated { self.authority(message) } else { None };
+        let deciding = if qualifiers.has_deciding_field { variant("deciding") } else { None };
+        let fields: Vec<String> = variant("field").into_iter().chain(deciding).collect();
 
-        let text = detailed.unwrap_or_else(|| self.label_text(label));
-        // A label without a name is only a value.
-        let name = Some(message_name(&text)).filter(|name| !name.is_empty()).unwrap_or(&text).to_string();
-        // Beside its whole form, a gist with another name would look like another message.
-        let sufficient = gist.clone().filter(|gist| may_use_gist && gist.starts_with(&name));
-        let whole = text + &self.term_if_ambiguous(message).unwrap_or_default();
-        Label {
-            sufficient: sufficient.unwrap_or_else(|| whole.clone()),
-            gist: gist.unwrap_or_else(|| name.clone()),
-            whole,
-            name,
+        let sign = if message.is_rejection() {
+            format!("{} ", self.character(Symbol::Refused))
+        } else {
+            String::new()
+        };
+        let ending = self.ending(fan);
+        let form = |text: &str, fields: &[String], authority: Option<&String>| {
+            let details = join(
+                authority.into_iter().filter(|name| !text.contains(*name)).chain(fields),
+                &catalog.comma(),
+            );
+            let details = if details.is_empty() { details } else { format!("({details})") };
+            LabelForm { text: format!("{sign}{text}{ending}"), details }
+        };
+
+        // The text of a lesson calls a message by its usual label.
+        let mut forms = Vec::new();
+        if self.scene.facts.is_none() {
+            forms.push(form(&self.label_text(usual), &[], authority.as_ref()));
         }
+        forms.push(form(&text, &fields, authority.as_ref()));
+        if authority.is_some() && !fields.is_empty() {
+            forms.push(form(&text, &fields, None));
+        }
+        forms.extend(variant("gist").map(|gist| form(&gist, &[], None)));
+        forms.push(form(&text, &[], None));
+
+        // A label without a name is only a value.
+        let name = message_name(&text);
+        if !name.is_empty() && name != text {
+            forms.push(form(name, &[], None));
+        }
+        Label { forms }
     }
 
     /// A protocol of another crate may have no labels. The last part of their keys is the kind of message.
@@ -65,56 +82,99 @@ impl Lanes<'_, '_> {
         }
     }
 
-    /// The term of a message, if others of its kind are in flight with another one.
-    fn term_if_ambiguous(&self, message: &ShownMessage) -> Option<String> {
-        let catalog = self.painter.catalog;
-        let (field, term) = message.from_term.as_ref()?;
-        let mut others = self.scene.map.messages.iter().map(|flight| flight.message);
-        let is_ambiguous =
-            others.any(|other| other.from_term != message.from_term && kind(other) == kind(message));
-        is_ambiguous.then(|| format!("{}{} {term}", catalog.comma(), catalog.get(&format!("field.{field}"))))
+    /// The term or the ballot of a message, if the picture shows those.
+    fn authority(&self, message: &ShownMessage) -> Option<String> {
+        if let Some((field, term)) = &message.from_term {
+            return Some(format!("{} {term}", self.painter.catalog.get(&format!("field.{field}"))));
+        }
+        let ballot = message.label().values.iter().find(|(name, _)| *name == "ballot");
+        self.scene.facts.and(ballot).map(|(_, ballot)| ballot.to_string())
     }
 
-    /// What follows the label of a message in a row of its own.
-    pub(super) fn ending(&self, arrow: &Arrow<'_>) -> String {
-        let catalog = self.painter.catalog;
-        let message = arrow.message;
+    /// What the label of messages in flight needs, for their receivers and to tell them from others of their kind.
+    pub(super) fn qualifiers_in_flight(&self, fan: &Fan<'_>) -> Qualifiers {
+        let message = fan.first().message;
+        let mut qualifiers = Qualifiers::default();
+        for other in self
+            .scene
+            .map
+            .messages
+            .iter()
+            .map(|flight| flight.message)
+            .filter(|other| other.is_of_kind(message))
+        {
+            if other.hue != message.hue {
+                qualifiers.is_outdated = true;
+            } else if (other.from, other.to) == (message.from, message.to) && message.is_reply() {
+                qualifiers.has_deciding_field |=
+                    !have_same_contents(&other.label().values, &message.label().values);
+            }
+        }
+
+        let Some(facts) = self.scene.facts else { return qualifiers };
+        for message in facts.messages.iter().map(|flight| flight.message()) {
+            if fan.arrows.iter().any(|arrow| MessageId(arrow.message.id) == message.id())
+                && let Some(receiver) = facts.node(message.to()).filter(|receiver| receiver.up)
+            {
+                qualifiers = qualifiers.or(Qualifiers::of(message, receiver));
+            }
+        }
+        qualifiers
+    }
+
+    /// What the arrows cannot say: the receiver behind a wall, and the number that a typed command needs.
+    fn ending(&self, fan: &Fan<'_>) -> String {
+        let single = if let [only] = &fan.arrows[..] { Some(only) } else { fan.selected() };
+        let Some(arrow) = single.filter(|arrow| !arrow.fate.is_past()) else { return String::new() };
+
         let mut ending = String::new();
-        if message.from == message.to {
-            ending = format!(" {}", catalog.get("lanes.to-itself"));
-        } else if self.wall_before(arrow).is_some() {
-            ending = format!(" {}", catalog.fill("lanes.to", &[("node", message.to.into())]));
+        if self.wall_before(arrow).is_some() {
+            ending =
+                format!(" {}", self.painter.catalog.fill("lanes.to", &[("node", arrow.message.to.into())]));
         }
-        ending + &self.tag(arrow).map_or(String::new(), |tag| format!(" {tag}"))
+        if self.scene.has_numbers && fan.arrows.len() == 1 {
+            ending = format!("{ending} {}", MessageId(arrow.message.id));
+        }
+        ending
     }
 
-    /// That a message was dropped, or its number while a command is typed.
-    pub(super) fn tag(&self, arrow: &Arrow<'_>) -> Option<String> {
-        if matches!(arrow.fate, Fate::Dropped | Fate::GetsLost) {
-            return Some(self.painter.catalog.get("lanes.dropped").into());
-        }
-        self.scene.has_numbers.then(|| MessageId(arrow.message.id).to_string())
-    }
-
-    /// A message as text of at most this width: its route, its label and its fate.
-    pub(super) fn written_out(&self, arrow: &Arrow<'_>, columns: usize) -> String {
+    /// The messages of a row as text of at most this width: their routes with their fates, and their label.
+    pub(super) fn written_out(&self, fan: &Fan<'_>, label: &Label, columns: usize) -> String {
         let glyphs = self.painter.theme.glyphs;
-        let ending = match arrow.fate {
-            Fate::Arrives => String::new(),
-            Fate::Delivered => format!(" {}", glyphs.yes),
-            Fate::Waits => format!(" {}", glyphs.held),
-            Fate::Blocked | Fate::GetsLost | Fate::Dropped => format!(" {}", glyphs.no),
+        let mut arrows = fan.arrows.clone();
+        arrows.sort_by_key(|arrow| fan.peer(arrow));
+        let peers = join(arrows.iter().map(|arrow| self.peer_text(fan, arrow)), " ");
+
+        let [stroke, head] = match fan.first().fate {
+            Fate::Past(_) => [Symbol::Line, Symbol::Right],
+            _ => [Symbol::InFlight, Symbol::InFlightRight],
+        }
+        .map(|symbol| self.character(symbol));
+        let hub = fan.hub();
+        let route = if fan.has_one_sender() {
+            format!("{hub} {stroke}{head} {peers}")
+        } else {
+            format!("{peers} {stroke}{head} {hub}")
         };
 
-        let route = format!("{} {} {} ", arrow.message.from, glyphs.arrow, arrow.message.to);
-        let room = columns.saturating_sub(width(&route) + width(&ending));
-        let label = self.label(arrow.message);
-        let text = label.longest_first().into_iter().find(|text| width(text) <= room).unwrap_or(&label.name);
-        format!("{route}{}{ending}", cut(text, room, glyphs.more))
+        let room = columns.saturating_sub(width(&route) + 1);
+        let texts: Vec<String> = label.forms.iter().map(LabelForm::whole).collect();
+        let text = texts.iter().find(|text| width(text) <= room).unwrap_or(&texts[texts.len() - 1]);
+        format!("{route} {}", cut(text, room, glyphs.more))
     }
-}
 
-/// Messages are of one kind if their labels differ only in their values.
-fn kind(message: &ShownMessage) -> &str {
-    &message.label().key
+    /// The node that stands for a message in a written row.
+    fn peer_text(&self, fan: &Fan<'_>, arrow: &Arrow<'_>) -> String {
+        let mut text = fan.peer(arrow).to_string();
+        text.extend(arrow.fate.symbol().map(|symbol| self.character(symbol)));
+        if fan.arrows.len() == 1 || arrow.fate.is_past() {
+            text
+        } else if self.scene.has_numbers {
+            format!("{text} ({})", MessageId(arrow.message.id))
+        } else if arrow.is_selected {
+            format!("[{text}]")
+        } else {
+            text
+        }
+    }
 }

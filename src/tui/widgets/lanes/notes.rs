@@ -7,7 +7,7 @@
 //! ```
 
 use super::Lanes;
-use super::rows::Window;
+use super::rows::{Note, Window};
 use crate::diagram::sequence::lanes::Symbol;
 use crate::i18n::text_layout::{cut, width};
 use crate::model::text::{distinct, grouped, join};
@@ -20,30 +20,7 @@ use ratatui::layout::Rect;
 /// The blanks between two parts of a row.
 const GAP: u16 = 3;
 
-/// What a row below the lanes is about.
-#[derive(Clone, Copy)]
-pub(super) enum Note {
-    Partition,
-    Links,
-    /// There is only the number of hidden messages.
-    OnlyCount,
-}
-
 impl Lanes<'_, '_> {
-    /// The notes to show, the most important first.
-    pub(super) fn notes(&self) -> Vec<Note> {
-        let scene = self.scene;
-        let diagram = scene.map.diagram;
-        let mut notes = Vec::new();
-        if self.is_partitioned() {
-            notes.push(Note::Partition);
-        }
-        if !diagram.cuts.is_empty() || !diagram.slow.is_empty() || scene.loss > 0 {
-            notes.push(Note::Links);
-        }
-        notes
-    }
-
     /// Draws a note in each row. The last one also counts the hidden messages.
     pub(super) fn draw_notes(&mut self, area: Rect, notes: &[Note], window: &Window<'_>) {
         for (note, line) in notes.iter().zip(area.rows()) {
@@ -78,7 +55,7 @@ impl Lanes<'_, '_> {
     fn name_partition(&mut self, line: Rect) {
         let theme = self.painter.theme;
         let name = format!(" {} ", self.painter.catalog.get("map.partition"));
-        let groups = distinct(self.scene.nodes.iter().map(|node| self.group_of(*node)));
+        let groups = self.shown_groups();
         let sizes: Vec<[String; 3]> = groups.iter().map(|group| self.size_forms(*group)).collect();
         if self.name_wall(line, &name, &sizes) {
             return;

@@ -1,16 +1,20 @@
-//! Assigns the messages in flight to rows.
+//! Divides the rows below the cards among the trail, the pending events and the notes.
 //!
-//! Each message has its own row if there are enough. Otherwise a broadcast, or the replies to one, becomes a [`Bundle`]
-//! of two rows. If that is not enough either, the rows scroll.
+//! When rows are short, these are given up in order: the older rows of the trail, the divider, separate rows for like
+//! messages, and the recent rows of the trail. If that is not enough, the pending events scroll.
 
-use super::NextTimer;
+use super::{LaneScene, NextEvent};
 use crate::diagram::contents::ShownMessage;
+use crate::diagram::sequence::lanes::Symbol;
+use crate::diagram::trail::End;
+use crate::diagram::trail::shown::TrailRow;
 use crate::model::NodeId;
-use crate::model::text::grouped;
-use std::cmp::Reverse;
+use crate::protocol::news::have_same_contents;
+use crate::tui::widgets::map::Flight;
+use std::sync::Arc;
 
-/// The height of a bundle.
-const BUNDLE_ROWS: usize = 2;
+/// More events than this share rows rather than push any of the trail out of view.
+const MAX_SEPARATE_ROWS: usize = 8;
 
 /// What becomes of a message, or has become of it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -18,17 +22,28 @@ pub(super) enum Fate {
     Arrives,
     /// It is delayed, or its receiver is paused.
     Waits,
-    /// Its link or its receiver is down.
+    /// Its link or its receiver is down, or an animation shows how it is dropped.
     Blocked,
-    /// An animation shows how it is dropped.
-    GetsLost,
-    Delivered,
-    Dropped,
+    Past(End),
 }
 
 impl Fate {
     pub fn is_past(self) -> bool {
-        matches!(self, Fate::Delivered | Fate::Dropped)
+        matches!(self, Fate::Past(_))
+    }
+
+    /// The symbol for a message that is not simply received.
+    pub fn symbol(self) -> Option<Symbol> {
+        match self {
+            Fate::Arrives | Fate::Past(End::Received) => None,
+            Fate::Waits => Some(Symbol::Waiting),
+            Fate::Blocked | Fate::Past(End::Lost) => Some(Symbol::Dropped),
+            Fate::Past(End::Refused) => Some(Symbol::Refused),
+        }
+    }
+
+    pub fn is_loss(self) -> bool {
+        matches!(self, Fate::Blocked | Fate::Past(End::Lost))
     }
 }
 
@@ -36,47 +51,73 @@ impl Fate {
 #[derive(Clone, Copy)]
 pub(super) struct Arrow<'a> {
     pub message: &'a ShownMessage,
-    /// How far it has come, from 0 to 1, unless it waits at its sender.
+    /// How far it has come, from 0 to 1, while it moves.
     pub progress: Option<f32>,
     pub fate: Fate,
-    /// Its place in the order of the scene.
-    pub position: usize,
+    pub is_sent_earlier: bool,
     pub is_selected: bool,
 }
 
-/// Messages that one node, the *hub*, has sent or will receive. Each has another *peer* at its other end.
-pub(super) struct Bundle<'a> {
-    pub hub: NodeId,
-    /// Whether the hub is the sender.
-    pub is_broadcast: bool,
+/// The like messages of one row. All have the same sender, or all have the same receiver. There is at least one.
+pub(super) struct Fan<'a> {
     pub arrows: Vec<Arrow<'a>>,
 }
 
-impl Bundle<'_> {
+impl<'a> Fan<'a> {
+    pub fn first(&self) -> &Arrow<'a> {
+        &self.arrows[0]
+    }
+
+    pub fn has_one_sender(&self) -> bool {
+        self.arrows.iter().all(|arrow| arrow.message.from == self.first().message.from)
+    }
+
+    /// The node that all messages have in common.
+    pub fn hub(&self) -> NodeId {
+        if self.has_one_sender() { self.first().message.from } else { self.first().message.to }
+    }
+
+    /// The node that sets a message apart from the others.
     pub fn peer(&self, arrow: &Arrow<'_>) -> NodeId {
-        if self.is_broadcast { arrow.message.to } else { arrow.message.from }
+        if self.has_one_sender() { arrow.message.to } else { arrow.message.from }
+    }
+
+    pub fn selected(&self) -> Option<&Arrow<'a>> {
+        self.arrows.iter().find(|arrow| arrow.is_selected)
+    }
+
+    /// Whether a message can share the row. Replies share one arrowhead, so they must also have the same fate.
+    fn admits(&self, arrow: &Arrow<'_>) -> bool {
+        let new = arrow.message;
+        let is_sibling = |other: &Arrow<'_>| other.message.from == new.from && other.message.to != new.to;
+        let is_fellow_reply = |other: &Arrow<'_>| {
+            other.message.to == new.to && other.message.from != new.from && other.fate == arrow.fate
+        };
+
+        let first = self.first().message;
+        let has_same_hub = || {
+            if new.is_reply() {
+                self.arrows.iter().all(is_fellow_reply)
+            } else {
+                self.arrows.iter().all(is_sibling)
+            }
+        };
+        first.is_of_kind(new)
+            && have_same_contents(&first.label().values, &new.label().values)
+            && has_same_hub()
     }
 }
 
+/// A row of pending events.
 pub(super) enum Row<'a> {
-    Message(Arrow<'a>),
-    Bundle(Bundle<'a>),
-    Timer(&'a NextTimer),
+    Messages(Fan<'a>),
+    Timer(&'a NextEvent),
 }
 
 impl Row<'_> {
-    pub fn is_bundle(&self) -> bool {
-        matches!(self, Row::Bundle(_))
-    }
-
-    pub fn height(&self) -> usize {
-        if self.is_bundle() { BUNDLE_ROWS } else { 1 }
-    }
-
-    pub fn arrows(&self) -> &[Arrow<'_>] {
+    fn arrows(&self) -> &[Arrow<'_>] {
         match self {
-            Row::Message(arrow) => std::slice::from_ref(arrow),
-            Row::Bundle(bundle) => &bundle.arrows,
+            Row::Messages(fan) => &fan.arrows,
             Row::Timer(_) => &[],
         }
     }
@@ -85,137 +126,170 @@ impl Row<'_> {
     fn is_selected(&self) -> bool {
         matches!(self, Row::Timer(_)) || self.arrows().iter().any(|arrow| arrow.is_selected)
     }
+}
 
-    /// Rows are in the order of their first pending events, after those that have none.
-    fn order(&self) -> Option<usize> {
-        match self {
-            Row::Timer(timer) => Some(timer.position),
-            _ => self.in_flight().map(|arrow| arrow.position).min(),
+/// What a row below the lanes is about.
+#[derive(Clone, Copy)]
+pub(super) enum Note {
+    Partition,
+    Links,
+    /// There is only the number of hidden messages.
+    OnlyCount,
+}
+
+/// Whether like messages in flight share a row.
+#[derive(Clone, Copy, PartialEq)]
+enum Density {
+    Separate,
+    Shared,
+}
+
+impl<'a> LaneScene<'a> {
+    /// The rows below the cards with which no recent row, pending event or note is left out.
+    pub fn least_rows(&self) -> usize {
+        self.recent_rows() + self.pending_rows(Density::Shared).len() + self.notes().len()
+    }
+
+    /// The number of rows from the first recent one to the end of the trail.
+    fn recent_rows(&self) -> usize {
+        self.trail.iter().skip_while(|row| !row.is_after(self.recent_after)).count()
+    }
+
+    /// The notes to show, the most important first.
+    fn notes(&self) -> Vec<Note> {
+        let diagram = self.map.diagram;
+        let mut notes = Vec::new();
+        if diagram.groups().len() > 1 {
+            notes.push(Note::Partition);
         }
-    }
-
-    fn in_flight(&self) -> impl Iterator<Item = &Arrow<'_>> {
-        self.arrows().iter().filter(|arrow| !arrow.fate.is_past())
-    }
-}
-
-pub(super) fn height(rows: &[Row<'_>]) -> usize {
-    rows.iter().map(Row::height).sum()
-}
-
-/// The first row in which a message moves, or else the row of the message that was sent last.
-pub(super) fn latest_activity(rows: &[Row<'_>]) -> usize {
-    let moving = rows.iter().position(|row| row.arrows().iter().any(|arrow| arrow.progress.is_some()));
-    let newest_in = |index: &usize| rows[*index].arrows().iter().map(|arrow| arrow.message.id).max();
-    moving.or_else(|| (0..rows.len()).max_by_key(newest_in)).unwrap_or(0)
-}
-
-/// The rows of these messages and of the timer. No more messages are bundled than `room` requires.
-pub(super) fn arrange<'a>(arrows: &[Arrow<'a>], timer: Option<&'a NextTimer>, room: usize) -> Vec<Row<'a>> {
-    let mut rows = Vec::from_iter(timer.map(Row::Timer));
-    let mut excess = (rows.len() + arrows.len()).saturating_sub(room);
-
-    let mut bundles = possible_bundles(arrows);
-    bundles.sort_by_key(|bundle| Reverse(bundle.arrows.len()));
-    for bundle in bundles {
-        let saved_rows = bundle.arrows.len().saturating_sub(BUNDLE_ROWS);
-        if excess > 0 && saved_rows > 0 && room >= BUNDLE_ROWS {
-            excess = excess.saturating_sub(saved_rows);
-            rows.push(Row::Bundle(bundle));
-        } else {
-            rows.extend(bundle.arrows.into_iter().map(Row::Message));
+        if !diagram.cuts.is_empty() || !diagram.slow.is_empty() || self.loss > 0 {
+            notes.push(Note::Links);
         }
+        notes
     }
 
-    // The sort is stable, so the timer stays before the message that has its position.
-    rows.sort_by_key(Row::order);
-    rows
-}
+    /// The rows of the messages in flight and of the timer, in the order of their first events.
+    fn pending_rows(&self, density: Density) -> Vec<Row<'_>> {
+        let flights = &self.map.messages;
+        // The copies of a duplicated message have one number, and only the first is marked.
+        let selected = flights.iter().position(|flight| Some(flight.message.id) == self.map.selected_message);
 
-/// Divides messages into broadcasts, and the rest by their receiver and their term or ballot.
-fn possible_bundles<'a>(arrows: &[Arrow<'a>]) -> Vec<Bundle<'a>> {
-    let mut sent = arrows.to_vec();
-    sent.sort_by_key(|arrow| arrow.message.id);
+        let mut rows = Vec::new();
+        let mut timer = self.next.as_ref();
+        for (position, flight) in flights.iter().enumerate() {
+            rows.extend(timer.take_if(|timer| timer.position == position).map(Row::Timer));
+            let arrow = Arrow {
+                message: flight.message,
+                progress: flight.progress,
+                fate: self.fate_of(flight),
+                is_sent_earlier: false,
+                is_selected: selected == Some(position),
+            };
 
-    let mut bundles = Vec::new();
-    let mut replies = Vec::new();
-    for together in sent.chunk_by(|earlier, later| are_sent_together(earlier.message, later.message)) {
-        // Two messages may as well be the replies to two rivals, and would save no row.
-        if together.len() > BUNDLE_ROWS {
-            bundles.push(Bundle {
-                hub: together[0].message.from,
-                is_broadcast: true,
-                arrows: together.to_vec(),
+            let like_row = rows.iter_mut().find_map(|row| match row {
+                Row::Messages(fan) if density == Density::Shared && fan.admits(&arrow) => Some(fan),
+                _ => None,
             });
-        } else {
-            replies.extend_from_slice(together);
+            match like_row {
+                Some(fan) => fan.arrows.push(arrow),
+                None => rows.push(Row::Messages(Fan { arrows: vec![arrow] })),
+            }
         }
+        rows.extend(timer.map(Row::Timer));
+        rows
     }
 
-    let by_receiver =
-        grouped(replies.into_iter().map(|arrow| ((arrow.message.to, arrow.message.hue), arrow)));
-    for ((hub, _), replies) in by_receiver {
-        bundles.extend(one_from_each(replies).into_iter().map(|arrows| Bundle {
-            hub,
-            is_broadcast: false,
-            arrows,
-        }));
-    }
-    bundles
-}
-
-/// A node sends a broadcast to its peers in their order, so the numbers of its messages rise no faster than theirs.
-fn are_sent_together(earlier: &ShownMessage, later: &ShownMessage) -> bool {
-    let are_alike = earlier.from == later.from && earlier.hue == later.hue;
-    let distance = u64::from(later.to.number().saturating_sub(earlier.to.number()));
-    are_alike
-        && (1..=distance).contains(&(later.id - earlier.id))
-        && !earlier.is_rejection()
-        && !later.is_rejection()
-}
-
-/// Splits replies into the first of each sender, the second of each sender, and so on.
-fn one_from_each(replies: Vec<Arrow<'_>>) -> Vec<Vec<Arrow<'_>>> {
-    let mut parts: Vec<Vec<Arrow<'_>>> = Vec::new();
-    for reply in replies {
-        let index =
-            parts.partition_point(|part| part.iter().any(|other| other.message.from == reply.message.from));
-        match parts.get_mut(index) {
-            Some(part) => part.push(reply),
-            None => parts.push(vec![reply]),
+    fn fate_of(&self, flight: &Flight<'a>) -> Fate {
+        let ShownMessage { from, to, arrives, .. } = *flight.message;
+        if arrives && !flight.is_lost {
+            return Fate::Arrives;
         }
+
+        let diagram = self.map.diagram;
+        let crosses_partition =
+            diagram.groups().iter().any(|group| group.contains(from) != group.contains(to));
+        let is_cut = crosses_partition || diagram.cuts.contains(&(from, to));
+        if flight.is_lost || is_cut || self.down().contains(to) { Fate::Blocked } else { Fate::Waits }
     }
-    parts
 }
 
-/// The rows that are visible, and the numbers of messages in flight in the others.
-pub(super) struct Window<'a> {
-    pub rows: &'a [Row<'a>],
-    pub hidden_above: usize,
-    pub hidden_below: usize,
+/// What the rows below the cards show, from top to bottom.
+pub(super) struct Plan<'a> {
+    pub trail: &'a [Arc<TrailRow>],
+    /// The rows with nothing but lanes above the divider.
+    pub gap: usize,
+    pub has_divider: bool,
+    pending: Vec<Row<'a>>,
+    pub notes: Vec<Note>,
+    pub bottom_margin: usize,
 }
 
-impl<'a> Window<'a> {
-    /// Scrolls just far enough to show the selected row, or else `default_row`.
-    pub fn of(rows: &'a [Row<'a>], room: usize, default_row: usize) -> Window<'a> {
+impl<'a> Plan<'a> {
+    pub fn of(scene: &'a LaneScene<'a>, height: usize) -> Plan<'a> {
+        // Notes leave at least one row for what is pending.
+        let events = scene.map.messages.len() + usize::from(scene.next.is_some());
+        let mut notes = scene.notes();
+        notes.truncate(height.saturating_sub(events.min(1)));
+
+        let recent_rows = scene.recent_rows();
+        // Several bright rows directly above the pending ones would be hard to tell from them.
+        let spacing = if recent_rows > 1 { 1 + usize::from(scene.bottom_margin) } else { 0 };
+        let kept_rows = if events > MAX_SEPARATE_ROWS { scene.trail.len() } else { recent_rows };
+        let is_crowded = kept_rows + spacing + events + notes.len() > height;
+        let pending = scene.pending_rows(if is_crowded { Density::Shared } else { Density::Separate });
+        if notes.is_empty() && pending.len() > height && height > 1 {
+            notes.push(Note::OnlyCount);
+        }
+
+        let mut free = height.saturating_sub(notes.len() + pending.len());
+        let mut take = |wanted: usize| {
+            let taken = wanted.min(free);
+            free -= taken;
+            taken
+        };
+        let mut trail_rows = take(recent_rows);
+        let bottom_margin = take(scene.bottom_margin.into());
+        let has_both_parts = events > 0 && (scene.has_results || !scene.trail.is_empty());
+        let divider = take(has_both_parts.into());
+        trail_rows += take(scene.trail.len() - trail_rows);
+        let gap = take(divider);
+
+        let trail = &scene.trail[scene.trail.len() - trail_rows..];
+        Plan { trail, gap, has_divider: divider > 0, pending, notes, bottom_margin }
+    }
+
+    /// The pending events that fit into `room` rows. They scroll just far enough to show the selected one.
+    pub fn window(&self, room: usize, follows_newest: bool) -> Window<'_> {
+        let rows = &self.pending[..];
+        let default_row = if follows_newest { latest_activity(rows) } else { 0 };
         let selected = rows.iter().position(Row::is_selected).unwrap_or(default_row);
-        let mut end = (selected + 1).min(rows.len());
-        let mut first = end;
-        while first > 0 && height(&rows[first - 1..end]) <= room {
-            first -= 1;
-        }
-        while end < rows.len() && height(&rows[first..=end]) <= room {
-            end += 1;
-        }
+        let end = (selected + 1).max(room).min(rows.len());
+        let first = end.saturating_sub(room);
 
-        let count = |rows: &[Row<'_>]| rows.iter().flat_map(Row::in_flight).count();
+        let count = |rows: &[Row<'_>]| rows.iter().map(|row| row.arrows().len()).sum();
         Window {
             rows: &rows[first..end],
             hidden_above: count(&rows[..first]),
             hidden_below: count(&rows[end..]),
         }
     }
+}
 
+/// The first row in which a message moves, or else the row of the message that was sent last.
+fn latest_activity(rows: &[Row<'_>]) -> usize {
+    let moving = rows.iter().position(|row| row.arrows().iter().any(|arrow| arrow.progress.is_some()));
+    let newest_in = |index: &usize| rows[*index].arrows().iter().map(|arrow| arrow.message.id).max();
+    moving.or_else(|| (0..rows.len()).max_by_key(newest_in)).unwrap_or(0)
+}
+
+/// The pending rows that are visible, and the numbers of messages in the others.
+pub(super) struct Window<'a> {
+    pub rows: &'a [Row<'a>],
+    pub hidden_above: usize,
+    pub hidden_below: usize,
+}
+
+impl Window<'_> {
     pub fn hidden(&self) -> usize {
         self.hidden_above + self.hidden_below
     }

@@ -39,11 +39,11 @@ const ROOMY_WIDTH: u16 = 18;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Shape {
     Outline,
-    /// A candidate or proposer that collects votes.
+    /// A candidate or a proposer.
     Asking,
     /// A leader.
     Filled,
-    /// A stale leader, or a proposer that is no acceptor.
+    /// A stale leader.
     Dimmed,
     /// A node that is down.
     Dashed,
@@ -90,7 +90,7 @@ fn shape(card: &Card, row: &NodeRow) -> Shape {
         return Shape::Dashed;
     }
     match card.activity() {
-        _ if row.kind == CardKind::OnlyProposer => Shape::Dimmed,
+        _ if row.kind == CardKind::OnlyProposer => Shape::Asking,
         Activity::Leads if row.kind == CardKind::AlsoProposer => Shape::Asking,
         Activity::Leads if row.stale_role.is_some() => Shape::Dimmed,
         Activity::Leads => Shape::Filled,

@@ -18,6 +18,7 @@ use synod::sim::script::ScriptCommand;
 
 mod paxos;
 mod raft;
+mod trail;
 
 /// The number of phases that are played after each random run.
 const PHASES: usize = 6;

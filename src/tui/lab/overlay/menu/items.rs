@@ -40,8 +40,7 @@ pub fn row_item(lab: &Lab, row: &KeyAction) -> MenuItem {
 
 /// The panes and diagrams that can be opened. Those that are open are checked.
 pub fn views(lab: &Lab) -> Vec<MenuItem> {
-    const PANES: [Pane; 6] =
-        [Pane::Outlook, Pane::Verdicts, Pane::Clients, Pane::Guarantees, Pane::Beside, Pane::Map];
+    const PANES: [Pane; 5] = [Pane::Outlook, Pane::Verdicts, Pane::Clients, Pane::Guarantees, Pane::Beside];
 
     let mut items = Vec::new();
     items.extend(
@@ -52,6 +51,11 @@ pub fn views(lab: &Lab) -> Vec<MenuItem> {
         action_item(lab, "time-line").map(|item| MenuItem { checked: lab.panes.has_timeline(), ..item }),
     );
     items.extend(PANES.map(|pane| pane_item(lab, pane)));
+    items.extend(action_item(lab, "map").map(|item| MenuItem {
+        checked: lab.panes.has_map(),
+        label: "pane.map".into(),
+        ..item
+    }));
     items.extend(VIEWS.iter().filter(|view| view.in_lab).map(|view| printed_item(lab, view)));
     items
 }

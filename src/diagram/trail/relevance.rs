@@ -1,0 +1,124 @@
+//! Which steps deserve a row of the [trail](super), and which attempts are so futile that only the last is shown.
+
+use crate::account::event::{Obstacle, is_acknowledgment, is_reply};
+use crate::account::{Weight, has_bug_acted, is_idle, weight_of_rules};
+use crate::history::timeline::Timeline;
+use crate::model::{Activity, AnyEnvelope, Event};
+use crate::protocol::news::{self, Qualifiers, is_rejection};
+use crate::sim::Step;
+
+/// Whether a step gets a row even if it can join none. `is_cause_drawn` is about the step that sent its message.
+pub(super) fn matters(step: &Step, is_cause_drawn: bool, timeline: &Timeline<'_>) -> bool {
+    if is_remarkable(step) {
+        return true;
+    }
+
+    match (&step.event, step.message()) {
+        (Event::Deliver(_), Some(message)) => {
+            !is_idle(timeline, step.number) && arrival_matters(step, message, is_cause_drawn, timeline)
+        }
+        (Event::Drop(_), Some(message)) => {
+            let is_deliberate = Obstacle::of(step).is_none();
+            is_deliberate || (is_cause_drawn && !belongs_to_heartbeat(message, timeline))
+        }
+        (Event::Fire(..), _) if !is_due(step) => true,
+        (Event::Fire(_, timer, _), _) => {
+            let sends_news = !timer.is_heartbeat() && !step.sent.is_empty();
+            sends_news || (has_changed(step) && weight_of_rules(step) >= Weight::Change)
+        }
+        _ => true,
+    }
+}
+
+fn arrival_matters(
+    step: &Step,
+    message: &dyn AnyEnvelope,
+    is_cause_drawn: bool,
+    timeline: &Timeline<'_>,
+) -> bool {
+    let Some((receiver, _)) = &step.change else { return true };
+    let weight = weight_of_rules(step);
+
+    let is_counted = weight == Weight::Tally && !news::acknowledges_only_committed(message, receiver);
+    let provokes_answer = step.sent.iter().any(|answer| !is_acknowledgment(&**answer));
+    if weight >= Weight::Change || is_counted || provokes_answer || is_rejection(message) {
+        return true;
+    }
+
+    is_cause_drawn
+        && is_reply(message)
+        && (Qualifiers::of(message, receiver).is_outdated || answers_read(message, timeline))
+}
+
+/// Whether a reply answers a request that a client's read has caused. It then counts toward the read's quorum.
+fn answers_read(reply: &dyn AnyEnvelope, timeline: &Timeline<'_>) -> bool {
+    let origin = timeline.message(reply.step()).and_then(|request| timeline.moment(request.step()));
+    origin.is_some_and(|origin| matches!(origin.event, Event::Read(..)))
+}
+
+/// Whether a message is a heartbeat, or acknowledges one.
+fn belongs_to_heartbeat(message: &dyn AnyEnvelope, timeline: &Timeline<'_>) -> bool {
+    if is_acknowledgment(message) {
+        timeline.message(message.step()).is_some_and(|request| news::is_heartbeat(&**request))
+    } else {
+        news::is_heartbeat(message)
+    }
+}
+
+/// Whether a step answers a client, violates a guarantee, or is that of a bug that is no secret.
+fn is_remarkable(step: &Step) -> bool {
+    !step.acknowledged().is_empty() || !step.is_correct() || has_bug_acted(step)
+}
+
+/// Whether a timer has fired because its time was up, and not because the user has forced it.
+fn is_due(step: &Step) -> bool {
+    let (Event::Fire(_, fired, _), Some((before, _))) = (&step.event, &step.change) else { return false };
+    // A recorded node has no timers.
+    before.timers.iter().all(|(timer, due)| timer != fired || *due <= step.time)
+}
+
+fn has_changed(step: &Step) -> bool {
+    step.change.as_ref().is_some_and(|(before, after)| !before.has_same_state(after))
+}
+
+/// Whether a step's node crashes, or changes its term or ballot.
+pub(super) fn is_turning_point(step: &Step) -> bool {
+    step.change.as_ref().is_some_and(|(before, after)| {
+        before.up != after.up || before.epoch != after.epoch || news::ballots(before) != news::ballots(after)
+    })
+}
+
+/// Why an *attempt*, which is a timeout with all the messages that follow from it, has achieved nothing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Futility {
+    /// A candidate or proposer cannot reach a majority.
+    Outnumbered,
+    /// A message is sent again, and no node changes.
+    Repeated,
+}
+
+impl Futility {
+    pub fn of_timeout(step: &Step, reaches_majority: bool) -> Option<Futility> {
+        let (_, node) = step.change.as_ref().filter(|_| is_due(step))?;
+        let is_outnumbered = !reaches_majority && node.activity() == Activity::Asks;
+        let futility =
+            if is_outnumbered && has_changed(step) { Futility::Outnumbered } else { Futility::Repeated };
+        futility.lasts_through(step).then_some(futility)
+    }
+
+    /// Whether an attempt is still futile after one of its steps.
+    pub fn lasts_through(self, step: &Step) -> bool {
+        let Some((before, _)) = &step.change else {
+            // A message is lost, and not because the user has dropped it.
+            return Obstacle::of(step).is_some();
+        };
+
+        let is_uneventful = match self {
+            Futility::Outnumbered => {
+                weight_of_rules(step) < Weight::Success && before.activity() != Activity::Leads
+            }
+            Futility::Repeated => !has_changed(step),
+        };
+        is_uneventful && !is_remarkable(step)
+    }
+}

@@ -1,0 +1,101 @@
+//! Draws what has yet to happen, below a divider: the messages in flight, and the next timer.
+
+use super::arrows::Look;
+use super::rows::{Fan, Fate, Row, Window};
+use super::{Drawn, Lanes, NextEvent};
+use crate::diagram::sequence::lanes::Symbol;
+use crate::tui::widgets::map::MessageLabel;
+use crate::tui::widgets::paint::Wording;
+use ratatui::layout::Rect;
+
+impl Lanes<'_, '_> {
+    pub(super) fn draw_divider(&mut self, line: Rect) {
+        let theme = self.painter.theme;
+        let line = self.result_cell(line).map_or(line, |cell| line.union(cell));
+        let key = if self.scene.map.messages.is_empty() { "lanes.next" } else { "lanes.in-flight" };
+
+        self.fill(line, line.x..line.right() - 1, Symbol::Delayed, theme.border);
+        self.draw_walls(line);
+        self.write(line.x, line, &format!(" {} ", self.painter.catalog.get(key)), theme.dim);
+    }
+
+    /// Draws the visible rows. Without a note below it, a single row must itself count the hidden messages.
+    pub(super) fn draw_pending(&mut self, area: Rect, window: &Window<'_>, lacks_note: bool) -> Drawn {
+        let mut drawn = Drawn::default();
+        for (row, mut line) in window.rows.iter().zip(area.rows()) {
+            if lacks_note && window.hidden() > 0 {
+                self.painter.clear(line, self.painter.theme.background);
+                line = self.draw_hidden_count(line, window);
+            }
+
+            match row {
+                Row::Messages(fan) => {
+                    self.draw_in_flight(line, fan);
+                    self.record_clicks(line, fan, &mut drawn);
+                }
+                Row::Timer(timer) => {
+                    self.draw_timer(line, timer);
+                    drawn.next = Some(line);
+                }
+            }
+        }
+        drawn
+    }
+
+    fn draw_in_flight(&mut self, line: Rect, fan: &Fan<'_>) {
+        let theme = self.painter.theme;
+        let first = fan.first();
+        let can_arrive = fan.arrows.iter().any(|arrow| arrow.fate == Fate::Arrives);
+        let color = if can_arrive { self.color_of(first) } else { theme.dim };
+
+        // In an exercise, only the selected message has a background.
+        let label_style = match self.tile_hue(first) {
+            Some(hue) if self.scene.map.selected_message.is_none() => theme.entry_style(hue, true).bold(),
+            _ if first.is_selected && fan.arrows.len() == 1 => theme.strong.patch(theme.selected),
+            _ => color,
+        };
+
+        let label = self.label(fan, self.qualifiers_in_flight(fan));
+        let lists_numbers = self.scene.has_numbers && fan.arrows.len() > 1;
+        if lists_numbers || line.width < self.area.width {
+            self.draw_as_text(line, fan, &label, label_style);
+        } else {
+            self.draw_fan(
+                line,
+                fan,
+                &[],
+                &label,
+                Look { line: color, label: label_style, setback: theme.bad },
+            );
+        }
+    }
+
+    /// A click on a row selects its message. In a shared row, a click below a card selects that node's.
+    fn record_clicks(&self, line: Rect, fan: &Fan<'_>, drawn: &mut Drawn) {
+        for arrow in &fan.arrows {
+            let below_peer = Rect { y: line.y, height: 1, ..self.seat(fan.peer(arrow)) };
+            let area = if fan.arrows.len() == 1 { line } else { below_peer };
+            drawn.labels.push(MessageLabel { message: arrow.message.id, area });
+        }
+        if fan.selected().is_some() {
+            drawn.beside_selection = self.result_cell(line);
+        }
+    }
+
+    /// Draws the symbol of a timer on its node's lane, with its text beside it.
+    fn draw_timer(&mut self, line: Rect, timer: &NextEvent) {
+        let style = self.painter.theme.text;
+        let x = self.lane(timer.node);
+        let texts = Wording::LONGEST_FIRST.map(|wording| wording.format(&timer.text, self.painter.catalog));
+
+        let mut gaps = self.gaps(&[(x, timer.symbol)], &[]);
+        let best = texts.iter().find(|text| gaps.has_room_next_to_mark(text)).unwrap_or(&texts[0]);
+        let beside = gaps.place_beside(best, x);
+        if let Some(label) = beside.filter(|_| line.width == self.area.width) {
+            self.put_symbol(x, line, timer.symbol, style);
+            self.write(label.columns.start, line, &label.text, style);
+        } else {
+            self.draw_text(line, &texts[0], style);
+        }
+    }
+}

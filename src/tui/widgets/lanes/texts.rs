@@ -1,0 +1,225 @@
+//! Finds room for the texts in a row of the lanes.
+//!
+//! The ends of the arrows and the walls divide a row into *gaps*. A text stays within one gap, so it covers none of them.
+//!
+//! ```text
+//! ●─ Propose x=1 (slot 2) ────────▶                 on its arrow
+//! ●───────────────▶ Propose x=1 (slot 2)            beside a short arrow
+//! ●─ Propose x=1 ─▶─ (slot 2) ────▶─────────────▶   in two gaps
+//! ```
+
+use super::Lanes;
+use crate::diagram::sequence::lanes::Symbol;
+use crate::i18n::text_layout::{cut, width};
+use ratatui::layout::Rect;
+use ratatui::style::Style;
+use std::ops::Range;
+
+/// The blank on each side of a text.
+const PADDING: usize = 2;
+
+/// A symbol in a column, such as the head or the tail of an arrow.
+pub(super) type Point = (u16, Symbol);
+
+/// The forms of a row's label, from the best to the shortest. There is at least one.
+pub(super) struct Label {
+    pub forms: Vec<LabelForm>,
+}
+
+pub(super) struct LabelForm {
+    pub text: String,
+    /// What follows in parentheses, with them. It may be empty.
+    pub details: String,
+}
+
+impl LabelForm {
+    pub fn whole(&self) -> String {
+        if self.details.is_empty() { self.text.clone() } else { format!("{} {}", self.text, self.details) }
+    }
+}
+
+/// The columns of the two ends of an arrow. They are the same for a message to its own sender.
+#[derive(Clone, Copy)]
+pub(super) struct Span {
+    pub tail: u16,
+    pub head: u16,
+}
+
+impl Span {
+    pub fn points_left(self) -> bool {
+        self.head < self.tail
+    }
+
+    pub fn columns(self) -> Range<u16> {
+        self.tail.min(self.head)..self.tail.max(self.head) + 1
+    }
+
+    /// The column at this share of the way.
+    pub fn at(self, share: f32) -> u16 {
+        let length = f32::from(self.head) - f32::from(self.tail);
+        (f32::from(self.tail) + length * share.clamp(0.0, 1.0)).round() as u16
+    }
+}
+
+/// A text with its blanks, and the columns that it takes.
+pub(super) struct Placed {
+    pub text: String,
+    pub columns: Range<u16>,
+}
+
+/// Where a gap is, from the best place for a label to the worst.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Site {
+    OnArrow,
+    Beside,
+    BeyondWall,
+}
+
+#[derive(Clone)]
+struct Gap {
+    columns: Range<u16>,
+    site: Site,
+}
+
+/// The free parts of a row, from left to right.
+pub(super) struct Gaps(Vec<Gap>);
+
+impl Gap {
+    fn fits(&self, text: &str, padding: usize) -> bool {
+        width(text) + padding <= self.columns.len()
+    }
+
+    fn distance(&self, anchor: u16) -> u16 {
+        self.columns.start.abs_diff(anchor).min(self.columns.end.abs_diff(anchor + 1))
+    }
+
+    /// Takes the room for a text that fits, at the end nearest to `anchor`. `offset` chooses how many of the spare
+    /// columns come before it.
+    fn take(&mut self, text: &str, anchor: u16, offset: impl Fn(u16) -> u16) -> Placed {
+        let text = match self.columns.len() - width(text) {
+            0 => text.into(),
+            1 => format!(" {text}"),
+            _ => format!(" {text} "),
+        };
+        let length = width(&text) as u16;
+        let offset = if self.site == Site::OnArrow { offset(self.columns.len() as u16 - length) } else { 0 };
+
+        let start;
+        if self.columns.start > anchor {
+            start = self.columns.start + offset;
+            self.columns.start = start + length;
+        } else {
+            start = self.columns.end - offset - length;
+            self.columns.end = start;
+        }
+        Placed { text, columns: start..start + length }
+    }
+}
+
+impl Gaps {
+    /// The index of the best gap that passes a test. Beside the arrows, the right side is better.
+    fn best(&self, anchor: u16, test: impl Fn(&Gap) -> bool) -> Option<usize> {
+        let candidates = self.0.iter().enumerate().rev().filter(|(_, gap)| test(gap));
+        candidates
+            .min_by_key(|(_, gap)| (gap.site, (gap.site != Site::Beside).then(|| gap.distance(anchor))))
+            .map(|(index, _)| index)
+    }
+
+    /// Places the best form of a label that fits, near the column `anchor`. On a solid line, a piece of the line stays
+    /// visible before it. With `progress`, it has covered that share of its gap.
+    pub fn place_label(
+        &mut self,
+        label: &Label,
+        anchor: u16,
+        progress: Option<f32>,
+        is_solid: bool,
+    ) -> Option<Vec<Placed>> {
+        let offset = |spare: u16| match progress {
+            Some(share) => Span { tail: 0, head: spare }.at(share),
+            None => u16::from(is_solid && spare > 1),
+        };
+
+        for form in &label.forms {
+            let whole = form.whole();
+            let in_one_gap = self
+                .best(anchor, |gap| gap.site != Site::BeyondWall && gap.fits(&whole, PADDING))
+                .or_else(|| self.best(anchor, |gap| gap.fits(&whole, 0)));
+            if let Some(index) = in_one_gap {
+                return Some(vec![self.0[index].take(&whole, anchor, offset)]);
+            }
+
+            let pairs = (1..self.0.len()).filter(|right| {
+                self.0[right - 1].fits(&form.text, 0) && self.0[*right].fits(&form.details, 0)
+            });
+            let rank = |right: &usize| {
+                (self.0[right - 1].site.max(self.0[*right].site), self.0[*right].distance(anchor))
+            };
+            if let Some(right) = pairs.min_by_key(rank) {
+                let between = self.0[right - 1].columns.end;
+                let text = self.0[right - 1].take(&form.text, between, |_| 0);
+                return Some(vec![text, self.0[right].take(&form.details, between, |_| 0)]);
+            }
+        }
+        None
+    }
+
+    /// Whether a text fits beside the symbols of the row, on their side of every wall.
+    pub fn has_room_next_to_mark(&self, text: &str) -> bool {
+        self.0.iter().any(|gap| gap.site == Site::Beside && gap.fits(text, PADDING))
+    }
+
+    /// Places a text near the column `anchor`: beside the arrows if possible, and otherwise on them.
+    pub fn place_beside(&mut self, text: &str, anchor: u16) -> Option<Placed> {
+        let beside = self.best(anchor, |gap| gap.site != Site::OnArrow && gap.fits(text, PADDING));
+        let index = beside.or_else(|| self.best(anchor, |gap| gap.fits(text, PADDING)))?;
+        Some(self.0[index].take(text, anchor, |spare| spare / 2))
+    }
+}
+
+impl Lanes<'_, '_> {
+    /// The gaps of a row with these symbols and arrows.
+    pub(super) fn gaps(&self, points: &[Point], spans: &[Span]) -> Gaps {
+        // The lane that an arrow points at stays visible.
+        let lanes = self.scene.nodes.iter().map(|node| self.lane(*node));
+        let targets = lanes.filter(|lane| spans.iter().any(|span| span.head.abs_diff(*lane) == 1));
+        let ends: Vec<u16> = points
+            .iter()
+            .filter(|(_, symbol)| *symbol != Symbol::Wall)
+            .map(|(x, _)| *x)
+            .chain(targets)
+            .collect();
+
+        let is_on_arrow = |x: &u16| spans.iter().any(|span| span.columns().contains(x));
+        let walls =
+            self.walls.iter().filter(|wall| !is_on_arrow(wall) || points.contains(&(**wall, Symbol::Wall)));
+        let mut limits: Vec<u16> = ends.iter().chain(walls).map(|x| (*x).min(self.area.right())).collect();
+        limits.push(self.area.right());
+        limits.sort_unstable();
+
+        let mut gaps = Vec::new();
+        let mut start = self.area.x;
+        for limit in limits {
+            let site = if is_on_arrow(&start) {
+                Site::OnArrow
+            } else if ends.iter().any(|end| *end == limit || end + 1 == start) {
+                Site::Beside
+            } else {
+                Site::BeyondWall
+            };
+            if start < limit {
+                gaps.push(Gap { columns: start..limit, site });
+            }
+            start = start.max(limit + 1);
+        }
+        Gaps(gaps)
+    }
+
+    /// Replaces the lanes in a row by a text. Returns the room after it.
+    pub(super) fn draw_text(&mut self, line: Rect, text: &str, style: Style) -> Gaps {
+        let theme = self.painter.theme;
+        self.painter.clear(line, theme.background);
+        let text = cut(text, line.width.saturating_sub(1).into(), theme.glyphs.more);
+        let end = self.write(line.x + 1, line, &text, style);
+        Gaps(vec![Gap { columns: end..line.right(), site: Site::Beside }])
+    }
+}
