@@ -73,14 +73,20 @@ impl Sentence {
         self.with_addition(self.catalog(catalog).format(&self.text), catalog)
     }
 
-    /// The clause without details. If it is wider than `columns`, a long list of nodes becomes their number.
+    /// The clause without details. If it is wider than `columns`, a long list of nodes becomes their number,
+    /// or an addition is left out.
     #[cfg(feature = "screen")]
     pub fn fitted(&self, columns: usize, catalog: &MessageCatalog) -> String {
         let catalog = catalog.language.with_detail(false).catalog();
         let text = self.clause(catalog);
+        if crate::i18n::text_layout::width(&text) <= columns {
+            return text;
+        }
+
+        let text = catalog.format(&self.text);
         let lists = NODE_ARGUMENTS.iter().map(|argument| nodes(&self.text.values, argument));
         match lists.max_by_key(|list| list.len()) {
-            Some(list) if list.len() > 2 && crate::i18n::text_layout::width(&text) > columns => {
+            Some(list) if list.len() > 2 => {
                 let named = catalog.fill("trail.named-nodes", &[("names", list.into())]);
                 text.replacen(
                     &named,

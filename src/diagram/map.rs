@@ -34,6 +34,12 @@ pub(crate) const MIN_LANE_ROWS: u16 = 3;
 
 /// The distance between cards that have room for their usual texts.
 const USUAL_PITCH: u16 = 16;
+/// The distance between lanes that leaves room for `RequestVote`, and between cards that have room for `[n1]`.
+const LABELED_PITCH: u16 = 12;
+const MIN_PITCH: u16 = 5;
+/// The least width of a column of labels, and the width from which the cards grow instead.
+const MIN_LABEL_COLUMNS: u16 = 13;
+const AMPLE_LABEL_COLUMNS: u16 = 17;
 /// The least width of the results, and the width from which the cards grow instead.
 const MIN_RESULT_COLUMNS: u16 = 28;
 const AMPLE_RESULT_COLUMNS: u16 = 46;
@@ -84,6 +90,14 @@ pub(crate) fn width_beside_results(columns: u16, count: usize) -> Option<u16> {
 
     let pitch = pitch_beside(AMPLE_RESULT_COLUMNS).clamp(USUAL_PITCH, MAX_PITCH).min(widest);
     (pitch >= narrowest).then_some(pitch * count as u16)
+}
+
+/// The width of `count` cards whose lanes would be too close for labels, so that those need a column at the right.
+/// `None` if the labels fit between the lanes, or there is no room for that column either.
+pub(crate) fn width_beside_labels(columns: u16, count: usize) -> Option<u16> {
+    let count = count.max(1) as u16;
+    let pitch = (columns.saturating_sub(AMPLE_LABEL_COLUMNS) / count).max(MIN_PITCH);
+    (columns / count < LABELED_PITCH && pitch * count + MIN_LABEL_COLUMNS <= columns).then_some(pitch * count)
 }
 
 /// The least height of a ring of `count` nodes, which has a free row between its tiers.

@@ -200,7 +200,7 @@ impl Trail {
             }
         } else if let Some(node) = step.event.node() {
             let mark = Subject::Mark(node, NodeEvent::of(&step.event));
-            matters.then(|| (self.place_mark(node, futility.is_some()), mark))
+            matters.then(|| (self.place_mark(step, node, futility.is_some()), mark))
         } else {
             Some((self.open_row(Network::of(cluster), None), Subject::Cluster))
         };
@@ -300,11 +300,12 @@ impl Trail {
         })
     }
 
-    fn place_mark(&mut self, node: NodeId, is_futile: bool) -> usize {
+    fn place_mark(&mut self, step: &Step, node: NodeId, is_futile: bool) -> usize {
         if is_futile {
             return self.open_row(self.network().clone(), self.futile_rows());
         }
-        if self.rows.last().is_some_and(|last| last.has_room_for_mark(node)) {
+        // The label of a broadcast would replace the words of the marks before it.
+        if step.sent.is_empty() && self.rows.last().is_some_and(|last| last.has_room_for_mark(node)) {
             return self.rows.len() - 1;
         }
         self.open_row(self.network().clone(), None)

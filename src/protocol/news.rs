@@ -49,7 +49,7 @@ pub(crate) fn ballots(node: &NodeFacts) -> (Option<Datum>, u64) {
 pub(crate) struct Qualifiers {
     /// Its term is older than the receiver's, or it answers an earlier ballot of the receiver.
     pub is_outdated: bool,
-    /// It describes a log that differs from the receiver's, or reports the values of slots.
+    /// It describes a log that differs from the receiver's, or reports accepted values.
     pub has_deciding_field: bool,
 }
 
@@ -74,7 +74,8 @@ impl Qualifiers {
         } else if let Some((index, term, log)) = entry("prev_log_index", "prev_log_term") {
             index > 0 && log.term_at(index) != Some(term)
         } else {
-            field("accepted").is_some_and(|slots| slots.length() > 0)
+            matches!(field("accepted"), Some(Datum::Slots(slots)) if !slots.is_empty())
+                || field("accepted_value").is_some_and(Datum::is_truthy)
         };
         Qualifiers { is_outdated, has_deciding_field: has_deciding_field && !is_outdated }
     }

@@ -452,9 +452,10 @@ fn every_sentence_is_used() {
     let is_other = |key: &String| others.iter().any(|table| key.starts_with(table));
     // The other forms of a message label are used wherever the label is.
     let all = all.map(|key| {
-        let label = ["-whole", "-whole-indefinite", "-gist", "-lane", "-field", "-deciding"]
-            .iter()
-            .find_map(|form| key.strip_suffix(form));
+        let label =
+            ["-whole", "-whole-indefinite", "-gist", "-lane", "-field", "-deciding", "-deciding-short"]
+                .iter()
+                .find_map(|form| key.strip_suffix(form));
         label.filter(|_| key.starts_with("message.")).map_or(key.clone(), String::from)
     });
     // The usual parts of a wording are used wherever the wording is.

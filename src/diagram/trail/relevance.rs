@@ -45,9 +45,9 @@ fn arrival_matters(
         return true;
     }
 
-    is_cause_drawn
-        && is_reply(message)
-        && (Qualifiers::of(message, receiver).is_outdated || answers_read(message, timeline))
+    // A reply that is outdated, or whose report comes too late, explains why its receiver does not act on it.
+    let is_passed_over = || Qualifiers::of(message, receiver) != Qualifiers::default();
+    is_cause_drawn && is_reply(message) && (is_passed_over() || answers_read(message, timeline))
 }
 
 /// Whether a reply answers a request that a client's read has caused. It then counts toward the read's quorum.

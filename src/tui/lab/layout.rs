@@ -197,7 +197,7 @@ impl LabLayout {
 
         let mut free = FreeRows::new(room.height);
         let mut inspector = free.take(wanted.min(LANES_INSPECTOR_ROWS));
-        let mut table = free.take_all_or_none(INSPECTED_TABLE_ROWS);
+        let mut table = free.take_all_or_none(INSPECTED_TABLE_ROWS.min(self.logs.height));
         inspector += free.take(LANES_INSPECTOR_ROWS - inspector);
         let mut lanes = free.take_all_or_none(least_lanes);
         if lanes == 0 {
@@ -206,7 +206,7 @@ impl LabLayout {
             lanes += free.take(self.cluster.height.min(USUAL_LANES_HEIGHT).saturating_sub(lanes));
             inspector += free.take(wanted.saturating_sub(inspector));
             // The table gets its other nodes back, and then its frame.
-            table += free.take_all_or_none((nodes as u16 + 1).saturating_sub(table));
+            table += free.take_all_or_none((nodes as u16 + 1).min(self.logs.height).saturating_sub(table));
             table += free.take_all_or_none(self.logs.height.saturating_sub(table));
             lanes += free.remaining;
         }

@@ -20,7 +20,7 @@ use super::map::{MapScene, MessageLabel, cards, letter_of};
 use super::paint::{Painter, below, to_area, to_rect};
 use crate::diagram::areas::Area;
 use crate::diagram::board::story::Story;
-use crate::diagram::map::{CARD_ROWS, row_seats, width_beside_results};
+use crate::diagram::map::{CARD_ROWS, row_seats, width_beside_labels, width_beside_results};
 use crate::diagram::sequence::lanes::Symbol;
 use crate::diagram::trail::shown::TrailRow;
 use crate::model::text::distinct;
@@ -131,6 +131,8 @@ struct Lanes<'a, 'p> {
     area: Rect,
     /// The column of the results, if there is one.
     results: Option<Rect>,
+    /// Where all labels begin, if the lanes are too close for them.
+    label_column: Option<u16>,
     seats: Vec<(NodeId, Area)>,
     /// The sides of the partition in the row that is being drawn.
     groups: &'a [NodeSet],
@@ -145,13 +147,18 @@ pub fn draw(painter: &mut Painter<'_>, area: Area, scene: &LaneScene<'_>) -> Dra
     let area = Rect { width: narrowed.unwrap_or(whole.width), ..whole };
     let results = narrowed.map(|width| Rect { x: area.right() + 1, width: whole.width - width - 1, ..whole });
 
-    let seats = row_seats(to_area(below(area, scene.top_margin)), scene.nodes.len(), scene.card_rows);
+    let beside_labels = width_beside_labels(area.width, scene.nodes.len()).filter(|_| scene.has_results);
+    let cards = Rect { width: beside_labels.unwrap_or(area.width), ..area };
+    let label_column = beside_labels.map(|_| cards.right());
+
+    let seats = row_seats(to_area(below(cards, scene.top_margin)), scene.nodes.len(), scene.card_rows);
     if area.is_empty() || seats.is_empty() {
         return Drawn::default();
     }
 
     let seats = scene.nodes.iter().copied().zip(seats).collect();
-    let mut lanes = Lanes { painter, scene, area, results, seats, groups: &[], walls: Vec::new() };
+    let mut lanes =
+        Lanes { painter, scene, area, results, label_column, seats, groups: &[], walls: Vec::new() };
     let drawn = lanes.draw_parts();
     Drawn { seats: lanes.seats, ..drawn }
 }

@@ -2,6 +2,7 @@
 
 use super::driver::press;
 use super::harness::{App, NARROW, WIDE, home_lab, lab, look, screen, shown, until_quiet};
+use super::picture::played;
 use std::time::Duration;
 use synod::tui::terminal::KeyCode;
 
@@ -83,10 +84,31 @@ fn the_sentence_waits_for_its_messages() {
 fn a_label_has_the_field_that_decides() {
     let mut app = home_lab("raft", "→*4 5 k 1 c enter →*4 5 r t →");
     let text = screen(&mut app, WIDE);
-    assert!(text.contains("(last: #0 t0)") && text.contains("─ RequestVote ─▶"), "{text}");
+    assert!(
+        text.contains("(empty log)") && text.contains("restarted ⊕") && text.contains("─ RequestVote ─▶"),
+        "{text}"
+    );
 
     let text = screen(&mut home_lab("paxos", "→*4 4 k 5 c enter →*4"), WIDE);
     assert!(text.contains("Promise (X in 1.n4)"), "{text}");
+}
+
+#[test]
+fn a_promise_shows_its_report_even_if_it_is_late_or_long() {
+    let late = "cluster paxos nodes=5 option=acceptors=3; request n4 X; deliver n4>n2,n3; deliver n2,n3>n4; deliver n4>n3 propose; \
+                request n5 Y; deliver n5>n1,n2,n3; deliver n1,n2,n3>n5";
+    let text = screen(&mut played(late, ""), WIDE);
+    assert!(text.contains("─ Promise (X in 1.n4) ─"), "{text}");
+
+    let long =
+        "cluster multi-paxos nodes=5; request n1 x=1; settle; request n1 x=2; settle; request n3 x=3; settle";
+    let text = screen(&mut played(long, ""), (120, 50));
+    assert!(text.contains("(with values)"), "{text}");
+}
+
+#[test]
+fn on_a_narrow_screen_the_labels_have_a_column() {
+    look("trail-votes", &home_lab("raft", &format!("{WRITTEN} k →*2 space")), (44, 30));
 }
 
 #[test]

@@ -33,7 +33,13 @@ impl Lanes<'_, '_> {
 
         let text = variant("lane").unwrap_or_else(|| self.label_text(usual));
         let authority = if qualifiers.is_outdated { self.authority(message) } else { None };
-        let deciding = if qualifiers.has_deciding_field { variant("deciding") } else { None };
+        let has_empty_log =
+            || usual.values.iter().any(|(name, index)| *name == "last_log_index" && index.to_string() == "0");
+        let deciding = match qualifiers.has_deciding_field {
+            true if has_empty_log() => Some(catalog.get("lanes.empty-log").into()),
+            true => variant("deciding"),
+            false => None,
+        };
         let fields: Vec<String> = variant("field").into_iter().chain(deciding).collect();
 
         let sign = if message.is_rejection() {
@@ -59,6 +65,9 @@ impl Lanes<'_, '_> {
         forms.push(form(&text, &fields, authority.as_ref()));
         if authority.is_some() && !fields.is_empty() {
             forms.push(form(&text, &fields, None));
+        }
+        if qualifiers.has_deciding_field {
+            forms.extend(variant("deciding-short").map(|field| form(&text, &[field], None)));
         }
         forms.extend(variant("gist").map(|gist| form(&gist, &[], None)));
         forms.push(form(&text, &[], None));

@@ -251,8 +251,8 @@ impl<'a> Plan<'a> {
         let bottom_margin = take(scene.bottom_margin.into());
         let has_both_parts = events > 0 && (scene.has_results || !scene.trail.is_empty());
         let divider = take(has_both_parts.into());
-        trail_rows += take(scene.trail.len() - trail_rows);
         let gap = take(divider);
+        trail_rows += take(scene.trail.len() - trail_rows);
 
         let trail = &scene.trail[scene.trail.len() - trail_rows..];
         Plan { trail, gap, has_divider: divider > 0, pending, notes, bottom_margin }

@@ -179,6 +179,11 @@ impl Gaps {
 impl Lanes<'_, '_> {
     /// The gaps of a row with these symbols and arrows.
     pub(super) fn gaps(&self, points: &[Point], spans: &[Span]) -> Gaps {
+        if let Some(column) = self.label_column.filter(|_| !spans.is_empty()) {
+            let start = points.iter().map(|(x, _)| x + 1).fold(column - 1, u16::max);
+            return Gaps(vec![Gap { columns: start..self.area.right(), site: Site::Beside }]);
+        }
+
         // The lane that an arrow points at stays visible.
         let lanes = self.scene.nodes.iter().map(|node| self.lane(*node));
         let targets = lanes.filter(|lane| spans.iter().any(|span| span.head.abs_diff(*lane) == 1));

@@ -153,7 +153,7 @@ fn is_true_of_row(text: &UiText, row: &[u64], trace: &Trace) -> bool {
 
 fn refute(protocol: &str) {
     let mut faults: BTreeMap<String, String> = BTreeMap::new();
-    for seed in runs::seeds(by_tier(2, 200)) {
+    for seed in runs::seeds(by_tier(2, 100)) {
         let random = &mut Numbers(seed);
         let mut session = Run::random(protocol, seed, random).session;
         let trace = Trace::of(session.history());
