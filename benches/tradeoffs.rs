@@ -29,6 +29,10 @@ fn main() {
     }
     measure("leader-reads with nine nodes", &largest);
 
+    // A leader without a majority takes every retry.
+    let link = "leader-reads/a.nodes=9/a.read=log/b.nodes=9/500=kill-n2.n3.n4.n5.n6/end";
+    measure("the same without a majority", &question("leader-reads").unwrap().read_link(link).unwrap());
+
     if let Some(megabytes) = peak_megabytes() {
         println!("| peak memory | {megabytes} MB | < 100 MB | |");
     }

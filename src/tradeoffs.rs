@@ -12,19 +12,23 @@ mod clients;
 mod design;
 mod fault;
 mod figures;
+mod link;
+mod loss;
 pub(crate) mod moment;
 mod question;
 mod record;
 mod run;
+mod sites;
 
 pub use clients::{Kind, Reply, Request};
 pub use design::{Design, Setting};
 pub use fault::{Fault, FaultAction, Target};
 pub(crate) use figures::Figure;
-pub use figures::{Figures, Period};
-pub use question::{Question, question, questions};
-pub use record::Record;
+pub use figures::{Figures, Period, Span};
+pub use question::{Question, Variation, question, questions};
+pub use record::{Outage, Record};
 pub use run::Run;
+pub use sites::Site;
 
 use crate::i18n::MessageCatalog;
 use crate::model::UiText;
@@ -37,7 +41,7 @@ const FIRST_REQUEST_MS: u64 = 200;
 const INTERVAL_MS: u64 = 50;
 /// The time from a client to any node, and back from it.
 const DISTANCE_MS: u64 = 5;
-/// How long a client waits before it retries.
+/// How long a client waits for a node that has not refused its request.
 const TIMEOUT_MS: u64 = 250;
 /// When a run ends. The last request has had a whole timeout by then.
 const END_MS: u64 = DURATION_MS + TIMEOUT_MS;
@@ -68,9 +72,9 @@ impl Experiment {
         self.start().map(|run| run.finish().0)
     }
 
-    /// The requests that the experiment is about: the reads if there is a reader.
+    /// The requests that the experiment is about. Either both designs have a reader, or neither.
     pub(crate) fn subject(&self) -> Kind {
-        if self.designs.iter().any(|design| design.read_mode().is_some()) { Kind::Read } else { Kind::Write }
+        self.designs[0].subject()
     }
 
     /// What the clients do.
@@ -82,11 +86,24 @@ impl Experiment {
         UiText::plain(key).with("interval", INTERVAL_MS).with("timeout", TIMEOUT_MS)
     }
 
-    /// What the model leaves out, as far as it can matter in these designs.
-    pub(crate) fn limits(&self, catalog: &MessageCatalog) -> String {
+    /// What the model leaves out, as far as it can matter in these runs.
+    pub(crate) fn limits(&self, records: &[Record; 2], catalog: &MessageCatalog) -> String {
         let mut keys = vec![String::from("tradeoffs.limits")];
         keys.extend(self.designs.iter().map(|design| format!("tradeoffs.limits-{}", design.protocol())));
         keys.dedup();
+        if self.designs.iter().any(|design| !design.sites().is_empty()) {
+            keys.push("tradeoffs.limits-sites".into());
+        }
+        let had_election =
+            |record: &Record| record.outages.iter().any(|(outage, _)| *outage == Outage::NoLeader);
+        if self
+            .designs
+            .iter()
+            .zip(records)
+            .any(|(design, record)| design.delays_elections() && had_election(record))
+        {
+            keys.insert(0, "tradeoffs.limits-elections".into());
+        }
         catalog.join_sentences(keys.iter().filter(|key| catalog.has(key)).map(|key| catalog.get(key).into()))
     }
 }

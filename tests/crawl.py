@@ -404,6 +404,7 @@ def tradeoffs_by_thumb(reader: Reader) -> None:
     thumb.tap("crash")
     thumb.tap("option-1")
     reader.reads("Your own experiment")
+    reader.has_address("^wait-or-not/.*=kill-n2/.*end$")
     thumb.tap("undo")
     reader.reads("Not waiting was faster")
 

@@ -4,7 +4,7 @@ use super::report::{self, CommandResult};
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{pad, width, wrap};
 use crate::model::UiText;
-use crate::tradeoffs::{Figure, Figures, Question, seconds};
+use crate::tradeoffs::{Fault, Figure, Question, Record, seconds};
 
 pub(super) fn print(question: &Question, catalog: &MessageCatalog) -> CommandResult {
     let language = catalog.language;
@@ -14,13 +14,17 @@ pub(super) fn print(question: &Question, catalog: &MessageCatalog) -> CommandRes
     let mut lines = vec![question.title.get(language).to_string()];
     lines.push(format!("  {}", catalog.format(&experiment.workload())));
     for fault in &experiment.faults {
-        lines.push(format!("  {} s  {}", seconds(fault.at), fault.label(catalog)));
+        lines.push(format!(
+            "  {} s  {}",
+            seconds(fault.at),
+            Fault::joint_label(&[*fault], &records, catalog)
+        ));
     }
 
-    let shown = question.shown_figures(&records);
+    let shown = question.shown_figures(&experiment);
     for (name, record) in question.design_names(&experiment, catalog).into_iter().zip(&records) {
         lines.extend([String::new(), name]);
-        lines.extend(figure_lines(&shown, &record.figures, catalog));
+        lines.extend(figure_lines(&shown, record, catalog));
     }
 
     lines.push(String::new());
@@ -37,14 +41,13 @@ pub(super) fn print(question: &Question, catalog: &MessageCatalog) -> CommandRes
     report::print(lines.join("\n") + "\n")
 }
 
-fn figure_lines(shown: &[Figure], figures: &Figures, catalog: &MessageCatalog) -> Vec<String> {
+fn figure_lines(shown: &[Figure], record: &Record, catalog: &MessageCatalog) -> Vec<String> {
+    let figures = &record.figures;
     let mut rows: Vec<(String, String)> =
-        shown.iter().map(|figure| (figure.label(figures, catalog), figure.value(figures, catalog))).collect();
-    for period in &figures.after {
-        let label = UiText::plain("tradeoffs.gap-after").with("time", seconds(period.from));
-        let value = period.gap.map_or(catalog.get("tradeoffs.no-recovery").into(), |gap| format!("{gap} ms"));
-        rows.push((catalog.format(&label), value));
-    }
+        shown.iter().map(|figure| (figure.label(figures, catalog), figure.value(figures))).collect();
+    let outages = record.outages.iter().map(|(outage, span)| (outage.key(), span));
+    let gaps = figures.gaps.iter().map(|gap| ("tradeoffs.mark-gap", gap));
+    rows.extend(outages.chain(gaps).map(|(key, span)| (catalog.get(key).into(), span.describe(catalog))));
 
     let label_width = rows.iter().map(|(label, _)| width(label)).max().unwrap_or(0);
     rows.iter().map(|(label, value)| format!("  {}  {value}", pad(label, label_width, ""))).collect()

@@ -1,4 +1,4 @@
-//! Settings that persist between runs: the language, the level of detail, the theme and the lab's panes.
+//! Settings that persist between runs: the language, the level of detail, the theme, the lab's panes and edited trade-offs.
 //!
 //! Users may edit `settings.toml` by hand, so each change rewrites only its own key. A problem with the file never stops
 //! the program. It becomes a warning, which the front end takes and shows.
@@ -22,6 +22,8 @@ const THEME: &str = "theme";
 const DETAIL: &str = "words";
 /// The key that lists the lab's open panes.
 const LAB: &str = "lab";
+/// Precedes the id of a trade-off.
+const TRADEOFF_PREFIX: &str = "tradeoff-";
 
 /// The names of the timeline and of the ring among the open panes.
 const TIMELINE: &str = "time";
@@ -150,6 +152,15 @@ impl Settings {
         let names: Vec<&str> =
             has_timeline.then_some(TIMELINE).into_iter().chain(has_map.then_some(RING)).collect();
         self.store(LAB, &names.join(" "));
+    }
+
+    /// The link to the user's own experiment for a trade-off.
+    pub(crate) fn tradeoff(&self, id: &str) -> Option<&str> {
+        self.values.get(&format!("{TRADEOFF_PREFIX}{id}"))?.as_str()
+    }
+
+    pub(crate) fn remember_tradeoff(&mut self, id: &str, link: &str) {
+        self.store(&format!("{TRADEOFF_PREFIX}{id}"), link);
     }
 
     /// The state folder, if there is one.

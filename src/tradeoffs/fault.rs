@@ -1,8 +1,12 @@
 //! A fault or a repair that happens to both designs at the same time, and the events that it stands for in one run.
 
+use super::sites::{Site, Sites};
+use super::{Record, with_commas};
 use crate::i18n::MessageCatalog;
+use crate::model::text::join;
 use crate::model::{Ends, Event, Facts, Groups, NodeId, NodeSet, TimeRange, UiText};
 use serde::Deserialize;
+use std::fmt;
 
 /// A fault or a repair. It follows the requests that arrive at the same time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
@@ -38,14 +42,27 @@ pub enum Target {
     /// The newest leader or primary at that time, which may be another node in each run.
     Leader,
     Nodes(NodeSet),
+    Site(Site),
+}
+
+impl fmt::Display for Target {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Target::All => f.write_str("all"),
+            Target::Leader => f.write_str(Facts::LEADER_KEYWORD),
+            Target::Nodes(nodes) => write!(f, "{nodes}"),
+            Target::Site(site) => write!(f, "{site}"),
+        }
+    }
 }
 
 impl TryFrom<String> for Target {
     type Error = String;
 
     fn try_from(text: String) -> Result<Target, String> {
-        if text == Facts::LEADER_KEYWORD {
-            return Ok(Target::Leader);
+        let mut named = [Target::All, Target::Leader].into_iter().chain(Site::ALL.map(Target::Site));
+        if let Some(target) = named.find(|target| target.to_string() == text) {
+            return Ok(target);
         }
         let nodes: Result<NodeSet, _> = text.split(',').map(str::parse::<NodeId>).collect();
         nodes.map(Target::Nodes).map_err(|_| format!("{text} is not a list of nodes"))
@@ -58,27 +75,59 @@ impl Target {
             Target::All => catalog.get("tradeoffs.all-nodes").into(),
             Target::Leader => catalog.get("tradeoffs.the-leader").into(),
             Target::Nodes(nodes) => nodes.to_string(),
+            Target::Site(site) => {
+                catalog.format(&UiText::plain("tradeoffs.site").with("name", site.to_string()))
+            }
         }
     }
 }
 
 impl Fault {
-    /// A few words for the time axis, such as "n1 cut off".
+    /// A few words, such as "n1 cut off".
     pub(crate) fn label(&self, catalog: &MessageCatalog) -> String {
-        let key = match (self.action, self.target) {
+        Fault::joint_label(&[*self], &[], catalog)
+    }
+
+    /// One label for several faults, such as "n1,n2 killed, n3 slow". The records tell who the leader was.
+    pub(crate) fn joint_label(faults: &[Fault], records: &[Record], catalog: &MessageCatalog) -> String {
+        let mut labels = Vec::new();
+        for alike in faults.chunk_by(|one, next| one.label_key() == next.label_key()) {
+            let mut names: Vec<String> =
+                alike.iter().map(|fault| fault.target_name(records, catalog)).collect();
+            names.dedup();
+            labels.push(catalog.format(&UiText::plain(alike[0].label_key()).with("name", names.join(","))));
+        }
+        with_commas(labels, catalog)
+    }
+
+    /// Names the leader of each run if they differ: "leader n2/n1".
+    fn target_name(&self, records: &[Record], catalog: &MessageCatalog) -> String {
+        let name = self.target.name(catalog);
+        let applied = records.iter().flat_map(|record| &record.applied);
+        let mut hit: Vec<NodeSet> =
+            applied.filter(|(fault, _)| fault == self).map(|(_, nodes)| *nodes).collect();
+        hit.dedup();
+        if self.target == Target::Leader && !hit.is_empty() {
+            format!("{name} {}", join(hit, "/"))
+        } else {
+            name
+        }
+    }
+
+    fn label_key(&self) -> &'static str {
+        match (self.action, self.target) {
             (FaultAction::Kill, _) => "tradeoffs.killed",
             (FaultAction::Restart, _) => "tradeoffs.restarted",
             (FaultAction::Isolate, _) => "tradeoffs.isolated",
             (FaultAction::Slow(..), Target::All) => "tradeoffs.slowed-all",
             (FaultAction::Slow(..), _) => "tradeoffs.slowed",
             (FaultAction::Heal, _) => "tradeoffs.healed",
-        };
-        catalog.format(&UiText::plain(key).with("name", self.target.name(catalog)))
+        }
     }
 
     /// The events that make it happen in this state, or the reason why it cannot happen.
-    pub(super) fn events(&self, facts: &Facts) -> Result<Vec<Event>, UiText> {
-        let nodes = self.nodes(facts)?;
+    pub(super) fn events(&self, facts: &Facts, sites: &Sites) -> Result<Vec<Event>, UiText> {
+        let nodes = self.nodes(facts, sites)?;
         let down = facts.down();
 
         let (events, if_none): (Vec<Event>, _) = match self.action {
@@ -101,10 +150,13 @@ impl Fault {
         if events.is_empty() { Err(UiText::plain(if_none).with("names", nodes)) } else { Ok(events) }
     }
 
-    fn nodes(&self, facts: &Facts) -> Result<NodeSet, UiText> {
+    pub(super) fn nodes(&self, facts: &Facts, sites: &Sites) -> Result<NodeSet, UiText> {
         let all = NodeSet::full(facts.config.nodes);
         match self.target {
             Target::All => Ok(all),
+            Target::Site(site) => sites
+                .nodes_of(site)
+                .ok_or_else(|| UiText::plain("tradeoffs.no-site").with("name", site.to_string())),
             Target::Leader => {
                 let newest = facts.leaders().filter(|node| node.up).max_by_key(|node| node.epoch);
                 newest

@@ -1,10 +1,15 @@
 //! The figures of a run, computed from its requests. Conclusions and claims refer to them by their field names.
+//!
+//! A *gap* is the time between two replies. If there is a reader, gaps and unanswered requests are those of the reader.
 
-use super::{DURATION_MS, END_MS, FIRST_REQUEST_MS, Fault, INTERVAL_MS, Kind, Request, TIMEOUT_MS, seconds};
+use super::{DURATION_MS, END_MS, Fault, INTERVAL_MS, Kind, Record, Request, TIMEOUT_MS, seconds};
 use crate::i18n::MessageCatalog;
 use crate::model::{NOTHING, UiText};
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
+
+/// A shorter gap needs no outage: a redirect or a rise in latency is enough.
+const NOTABLE_GAP_MS: u64 = 3 * INTERVAL_MS;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Figures {
@@ -12,8 +17,10 @@ pub struct Figures {
     pub write: Option<u64>,
     /// The same for reads.
     pub read: Option<u64>,
-    /// The longest time without a confirmed write, or `None` if the cluster did not recover.
+    /// The longest gap, or `None` if the run ended in a gap.
     pub gap: Option<u64>,
+    /// The gaps that are long, or that contain a whole outage.
+    pub gaps: Vec<Span>,
     /// The requests without a reply at the end. Without this figure, a dead cluster would look fast.
     pub unanswered: usize,
     /// The confirmed writes that no node has after the cluster was repaired and left to settle.
@@ -22,46 +29,56 @@ pub struct Figures {
     pub stale: usize,
     /// The messages between nodes for each write before the first fault, including heartbeats.
     pub messages: Option<u64>,
+    /// The period before the first fault.
+    pub before: Period,
     /// The period after each fault. Faults at the same time share one.
     pub after: Vec<Period>,
 }
 
 /// The figures from a fault until the next one.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Period {
     pub from: u64,
     pub until: u64,
     pub write: Option<u64>,
+    pub stale: usize,
     /// A gap that lasts through several periods counts in each of them, with its whole length.
     pub gap: Option<u64>,
 }
 
 impl Figures {
-    pub(super) fn of(requests: &[Request], faults: &[Fault], healthy_messages: u64) -> Figures {
-        let of_kind = |kind| requests.iter().filter(move |request| request.kind == kind);
+    pub(super) fn of(record: &Record, subject: Kind, faults: &[Fault], healthy_messages: u64) -> Figures {
+        let of_kind = |kind| record.requests.iter().filter(move |request| request.kind == kind);
         let writes_in =
             |period: Range<u64>| of_kind(Kind::Write).filter(move |write| period.contains(&write.time()));
-        let gaps = gaps(of_kind(Kind::Write));
+        let gaps = gaps(of_kind(subject));
+        let stale_reads = || of_kind(Kind::Read).filter(|read| read.is_wrong);
 
         let mut bounds: Vec<u64> = faults.iter().map(|fault| fault.at).chain([DURATION_MS]).collect();
         bounds.dedup();
-        let periods = bounds.iter().zip(&bounds[1..]).map(|(&from, &until)| Period {
+        let period = |from: u64, until: u64| Period {
             from,
             until,
             write: median_latency(writes_in(from..until)),
+            stale: stale_reads().filter(|read| (from..until).contains(&read.time())).count(),
             gap: longest(gaps.iter().filter(|gap| gap.counts_in(from..until))),
-        });
+        };
 
+        let is_notable = |gap: &Span| {
+            gap.length() > NOTABLE_GAP_MS || record.outages.iter().any(|(_, outage)| gap.contains(*outage))
+        };
         let healthy_writes = writes_in(0..bounds[0]).count() as u64;
         Figures {
             write: median_latency(of_kind(Kind::Write)),
             read: median_latency(of_kind(Kind::Read)),
             gap: longest(gaps.iter()),
-            unanswered: requests.iter().filter(|request| request.reply.is_none()).count(),
+            gaps: gaps.iter().copied().filter(is_notable).collect(),
+            unanswered: of_kind(subject).filter(|request| request.reply.is_none()).count(),
             lost: of_kind(Kind::Write).filter(|write| write.is_wrong).count(),
-            stale: of_kind(Kind::Read).filter(|read| read.is_wrong).count(),
+            stale: stale_reads().count(),
             messages: (healthy_messages + healthy_writes / 2).checked_div(healthy_writes),
-            after: periods.collect(),
+            before: period(0, bounds[0]),
+            after: bounds.windows(2).map(|pair| period(pair[0], pair[1])).collect(),
         }
     }
 }
@@ -72,16 +89,42 @@ fn median_latency<'a>(requests: impl Iterator<Item = &'a Request>) -> Option<u64
     latencies.get(latencies.len() / 2).copied()
 }
 
-/// The time from one confirmation to the next, if there is a next.
-struct Gap {
-    start: u64,
-    end: Option<u64>,
+/// The time that a gap or an outage takes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub struct Span {
+    pub start: u64,
+    /// `None` if the run ended first, which says nothing about what would have happened next.
+    pub end: Option<u64>,
 }
 
-impl Gap {
+impl Span {
+    /// Its length within the run.
+    pub fn length(self) -> u64 {
+        self.end.unwrap_or(END_MS) - self.start
+    }
+
+    fn contains(self, other: Span) -> bool {
+        self.start <= other.start && other.end.unwrap_or(END_MS) <= self.end.unwrap_or(END_MS)
+    }
+
+    pub(super) fn overlaps(self, times: &Range<u64>) -> bool {
+        self.start < times.end && self.end.is_none_or(|end| end > times.start)
+    }
+
+    /// "300 ms", or "300+ ms" if the run ended first.
+    pub(crate) fn label(self) -> String {
+        format!("{}{} ms", self.length(), if self.end.is_some() { "" } else { "+" })
+    }
+
+    /// When it was, as part of a sentence.
+    pub(crate) fn describe(self, catalog: &MessageCatalog) -> String {
+        let key = if self.end.is_some() { "tradeoffs.span" } else { "tradeoffs.span-open" };
+        catalog.format(&UiText::plain(key).with("start", seconds(self.start)).with("time", self.length()))
+    }
+
     /// The last confirmation before an outage precedes its fault, so a gap that begins just before the end of a period
     /// is left to the next one.
-    fn counts_in(&self, period: Range<u64>) -> bool {
+    fn counts_in(self, period: Range<u64>) -> bool {
         let end = self.end.unwrap_or(u64::MAX);
         let is_left_to_next =
             end > period.end && self.start + 2 * INTERVAL_MS > period.end && period.end < DURATION_MS;
@@ -89,26 +132,26 @@ impl Gap {
     }
 }
 
-fn gaps<'a>(writes: impl Iterator<Item = &'a Request> + Clone) -> Vec<Gap> {
-    let mut confirmations: Vec<u64> = writes.clone().filter_map(|write| Some(write.reply?.at)).collect();
-    confirmations.sort_unstable();
+fn gaps<'a>(requests: impl Iterator<Item = &'a Request> + Clone) -> Vec<Span> {
+    let Some(mut start) = requests.clone().next().map(Request::time) else { return Vec::new() };
+    let mut replies: Vec<u64> = requests.clone().filter_map(|request| Some(request.reply?.at)).collect();
+    replies.sort_unstable();
 
     let mut gaps = Vec::new();
-    let mut start = FIRST_REQUEST_MS;
-    for &end in &confirmations {
-        gaps.push(Gap { start, end: Some(end) });
+    for &end in &replies {
+        gaps.push(Span { start, end: Some(end) });
         start = end;
     }
 
-    // The cluster has not recovered if writes are still waiting, and it has confirmed none for a whole timeout.
-    if confirmations.len() < writes.count() && start + TIMEOUT_MS <= END_MS {
-        gaps.push(Gap { start, end: None });
+    // The run ends in a gap if requests are still waiting, and none was answered for a whole timeout.
+    if replies.len() < requests.count() && start + TIMEOUT_MS <= END_MS {
+        gaps.push(Span { start, end: None });
     }
     gaps
 }
 
-/// `None` if one of the gaps never ends.
-fn longest<'a>(mut gaps: impl Iterator<Item = &'a Gap>) -> Option<u64> {
+/// `None` if the run ended in one of the gaps.
+fn longest<'a>(mut gaps: impl Iterator<Item = &'a Span>) -> Option<u64> {
     gaps.try_fold(0, |longest, gap| Some(longest.max(gap.end? - gap.start)))
 }
 
@@ -117,6 +160,8 @@ fn longest<'a>(mut gaps: impl Iterator<Item = &'a Gap>) -> Option<u64> {
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum Figure {
     Write,
+    /// The median latency of writes before the first fault.
+    WriteBeforeFault,
     /// The median latency of writes from the first fault until the second.
     WriteAfterFault,
     Read,
@@ -128,32 +173,46 @@ pub(crate) enum Figure {
 }
 
 impl Figure {
+    /// The part of the run that it covers, unless that is the whole.
+    fn period(self, figures: &Figures) -> Option<&Period> {
+        match self {
+            Figure::WriteBeforeFault => Some(&figures.before),
+            Figure::WriteAfterFault => figures.after.first(),
+            _ => None,
+        }
+    }
+
     pub fn label(self, figures: &Figures, catalog: &MessageCatalog) -> String {
-        let text = match (self, figures.after.first()) {
-            (Figure::WriteAfterFault, Some(period)) => UiText::plain("tradeoffs.write-between")
-                .with("start", seconds(period.from))
-                .with("end", seconds(period.until)),
-            (Figure::Write | Figure::WriteAfterFault, _) => UiText::plain("tradeoffs.write"),
-            (Figure::Read, _) => UiText::plain("tradeoffs.read"),
-            (Figure::Gap, _) => UiText::plain("tradeoffs.gap"),
-            (Figure::Unanswered, _) => UiText::plain("tradeoffs.unanswered"),
-            (Figure::Lost, _) => UiText::plain("tradeoffs.lost"),
-            (Figure::Stale, _) => UiText::plain("tradeoffs.stale"),
-            (Figure::Messages, _) => UiText::plain("tradeoffs.messages"),
+        let text = match self {
+            Figure::Write | Figure::WriteBeforeFault | Figure::WriteAfterFault => {
+                match self.period(figures) {
+                    Some(period) => UiText::plain("tradeoffs.write-between")
+                        .with("start", seconds(period.from))
+                        .with("end", seconds(period.until)),
+                    None => UiText::plain("tradeoffs.write"),
+                }
+            }
+            Figure::Read => UiText::plain("tradeoffs.read"),
+            Figure::Gap => UiText::plain("tradeoffs.gap"),
+            Figure::Unanswered => UiText::plain("tradeoffs.unanswered"),
+            Figure::Lost => UiText::plain("tradeoffs.lost"),
+            Figure::Stale => UiText::plain("tradeoffs.stale"),
+            Figure::Messages => UiText::plain("tradeoffs.messages"),
         };
         catalog.format(&text)
     }
 
-    pub fn value(self, figures: &Figures, catalog: &MessageCatalog) -> String {
-        let time =
-            |time: Option<u64>, otherwise: &str| time.map_or(otherwise.into(), |time| format!("{time} ms"));
+    pub fn value(self, figures: &Figures) -> String {
+        let time = |time: Option<u64>| time.map_or(NOTHING.into(), |time| format!("{time} ms"));
         match self {
-            Figure::Write => time(figures.write, NOTHING),
-            Figure::WriteAfterFault => {
-                time(figures.after.first().map_or(figures.write, |period| period.write), NOTHING)
+            Figure::Write | Figure::WriteBeforeFault | Figure::WriteAfterFault => {
+                time(self.period(figures).map_or(figures.write, |period| period.write))
             }
-            Figure::Read => time(figures.read, NOTHING),
-            Figure::Gap => time(figures.gap, catalog.get("tradeoffs.ongoing")),
+            Figure::Read => time(figures.read),
+            Figure::Gap => match figures.gaps.iter().map(|gap| gap.length()).max() {
+                Some(longest) if figures.gap.is_none() => format!("{longest}+ ms"),
+                _ => time(figures.gap),
+            },
             Figure::Unanswered => figures.unanswered.to_string(),
             Figure::Lost => figures.lost.to_string(),
             Figure::Stale => figures.stale.to_string(),
@@ -168,7 +227,11 @@ impl Figure {
             Figure::Unanswered => figures.unanswered > 0,
             Figure::Lost => figures.lost > 0,
             Figure::Stale => figures.stale > 0,
-            Figure::Write | Figure::WriteAfterFault | Figure::Read | Figure::Messages => false,
+            Figure::Write
+            | Figure::WriteBeforeFault
+            | Figure::WriteAfterFault
+            | Figure::Read
+            | Figure::Messages => false,
         }
     }
 }

@@ -1,7 +1,7 @@
 //! What happened in a short span of a run: the sentences about it, and the step at which the lab opens.
 
 use super::record::{ClusterState, Overwrite};
-use super::{Kind, Record, Request, seconds};
+use super::{Kind, Outage, Record, Request, Span, seconds};
 use crate::history::{History, MomentId};
 use crate::i18n::MessageCatalog;
 use crate::model::{NodeSet, UiText};
@@ -33,16 +33,27 @@ impl<'a> Moment<'a> {
         self.record.states.iter().filter(|state| self.span.contains(&state.since))
     }
 
-    /// The last step of the span in which a node discarded writes that count as lost, and their number.
-    fn loss(&self) -> Option<(&'a Overwrite, usize)> {
+    /// The last step of the span in which a node discarded writes that count as lost, and those writes.
+    fn loss(&self) -> Option<(&'a Overwrite, Vec<&'a Request>)> {
         let overwrites =
             self.record.overwrites.iter().filter(|overwrite| self.span.contains(&overwrite.time));
-        let counted = overwrites.map(|overwrite| {
+        let losses = overwrites.map(|overwrite| {
             let is_lost_here =
                 |write: &&Request| write.is_wrong && overwrite.commands.contains(&write.command);
-            (overwrite, self.record.requests.iter().filter(is_lost_here).count())
+            (overwrite, self.record.requests.iter().filter(is_lost_here).collect::<Vec<_>>())
         });
-        counted.rev().find(|(_, count)| *count > 0)
+        losses.rev().find(|(_, writes)| !writes.is_empty())
+    }
+
+    /// A lost write that was made in the span, or else the last one that was discarded in it.
+    pub fn lost_write(&self) -> Option<&'a Request> {
+        let made_here = self.worst().filter(|request| request.kind == Kind::Write && request.is_wrong);
+        made_here.or_else(|| self.loss()?.1.pop())
+    }
+
+    /// The outages that overlap the span.
+    pub fn outages(&self) -> impl Iterator<Item = (Outage, Span)> {
+        self.record.outages.iter().copied().filter(|(_, span)| span.overlaps(&self.span))
     }
 
     /// The step that says most about the span: a loss of writes, a change of leader, or else the worst request.
@@ -61,15 +72,31 @@ impl<'a> Moment<'a> {
     /// The state of the cluster, how it changed, and what became of the worst request.
     pub fn describe(&self, catalog: &MessageCatalog) -> String {
         let mut texts = self.describe_cluster(catalog);
-        if let Some((overwrite, count)) = self.loss() {
-            texts.push(about_overwrite("tradeoffs.discards", overwrite).with("count", count));
+        if let Some((overwrite, writes)) = self.loss() {
+            texts.push(overwrite.text("tradeoffs.discards").with("count", writes.len()));
         } else if let Some(request) = self.worst() {
             texts.extend(self.describe_request(request));
         }
 
-        let period = self.record.figures.after.iter().find(|period| self.span.contains(&period.from));
-        if let Some(gap) = period.and_then(|period| period.gap) {
-            texts.push(UiText::plain("tradeoffs.gap-here").with("time", gap));
+        let longest = self.outages().max_by_key(|(_, span)| span.length());
+        if let Some((outage, span)) = longest {
+            let key = match outage {
+                Outage::NoMajority => "tradeoffs.no-majority-here",
+                Outage::NoLeader => "tradeoffs.no-leader-here",
+                Outage::NoPrimary => "tradeoffs.no-primary-here",
+            };
+            texts.push(UiText::plain(key).with("time", span.describe(catalog)));
+        }
+        let gaps = self.record.figures.gaps.iter().filter(|gap| gap.overlaps(&self.span));
+        // An outage that lasts to the end already tells how long the gap is.
+        if let Some(gap) = gaps.max_by_key(|gap| gap.length())
+            && longest.is_none_or(|(_, span)| span.end.is_some())
+        {
+            let key = match self.kind {
+                Kind::Write => "tradeoffs.write-gap-here",
+                Kind::Read => "tradeoffs.read-gap-here",
+            };
+            texts.push(UiText::plain(key).with("time", gap.describe(catalog)));
         }
         catalog.join_sentences(texts.iter().map(|text| catalog.format(text)))
     }
@@ -91,10 +118,7 @@ impl<'a> Moment<'a> {
         } else {
             texts.extend(about("tradeoffs.is-slow", first.slow.without(first.down)));
         }
-        texts.push(match about("tradeoffs.leads", first.leaders) {
-            Some(text) => with_role(text, first),
-            None => UiText::plain("tradeoffs.no-leader"),
-        });
+        texts.extend(about("tradeoffs.leads", first.leaders).map(|text| with_role(text, first)));
 
         let mut leaders = first.leaders;
         for state in self.changes().filter(|state| state.since > self.span.start) {
@@ -130,18 +154,10 @@ impl<'a> Moment<'a> {
             .with("count", request.tried.len())
             .with("start", request.tried.first().copied());
 
-        let harm = request.is_wrong.then(|| match (request.kind, self.record.overwrite_of(request)) {
-            (Kind::Read, _) => UiText::plain("tradeoffs.was-stale"),
-            (Kind::Write, Some(overwrite)) => about_overwrite("tradeoffs.was-lost", overwrite),
-            (Kind::Write, None) => UiText::plain("tradeoffs.was-lost-later"),
+        let harm = request.is_wrong.then(|| match request.kind {
+            Kind::Read => UiText::plain("tradeoffs.was-stale"),
+            Kind::Write => self.record.describe_loss(request),
         });
         [outcome].into_iter().chain(harm).collect()
     }
-}
-
-fn about_overwrite(key: &'static str, overwrite: &Overwrite) -> UiText {
-    UiText::plain(key)
-        .with("time", seconds(overwrite.time))
-        .with("node", overwrite.node)
-        .with("sender", overwrite.sender)
 }

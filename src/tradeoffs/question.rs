@@ -2,8 +2,9 @@
 //!
 //! The conclusion and the claims are written in Jinja's syntax, where `a` and `b` are the [`Figures`] of the two designs.
 
-use super::{Design, Experiment, Fault, Figure, Figures, Record};
+use super::{Design, Experiment, Fault, Figure, Figures, Record, Target};
 use crate::i18n::{Language, MessageCatalog};
+use crate::model::NodeId;
 use include_dir::{Dir, include_dir};
 use minijinja::{Environment, UndefinedBehavior, Value, context};
 use serde::Deserialize;
@@ -36,6 +37,36 @@ pub struct Question {
     explanation: Text,
     /// Where the result depends on the model.
     caveat: Text,
+    #[serde(default)]
+    pub variations: Vec<Variation>,
+}
+
+/// A changed experiment that the conclusion says something about.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Variation {
+    /// Changed settings, as in a link: `a.nodes=5`.
+    #[serde(default)]
+    settings: Vec<String>,
+    /// These replace the question's faults.
+    faults: Option<Vec<Fault>>,
+    claims: Vec<String>,
+    /// For how many of 50 seeds the claims hold, if not for nearly all. The caveat must give this number.
+    pub seeds: Option<usize>,
+}
+
+impl Variation {
+    pub fn experiment(&self, question: &Question) -> Experiment {
+        let mut experiment = question.experiment();
+        for setting in &self.settings {
+            experiment.apply(setting).expect(TESTED);
+        }
+        Experiment { faults: self.faults.clone().unwrap_or(experiment.faults), ..experiment }
+    }
+
+    pub fn failed_claims(&self, records: &[Record; 2]) -> Vec<&str> {
+        failed(&self.claims, records)
+    }
 }
 
 #[derive(Debug, Deserialize)]
@@ -43,10 +74,8 @@ pub struct Question {
 struct DesignSource {
     name: Text,
     protocol: String,
-    nodes: u8,
-    options: Vec<String>,
-    /// The read mode of a second client, which reads.
-    reader: Option<String>,
+    /// Each is `name=value`. With `read` there is a reader, and `sites` takes the place of `nodes`.
+    settings: Vec<String>,
 }
 
 /// A text by the code of its language.
@@ -79,16 +108,21 @@ pub fn question(id: &str) -> Option<&'static Question> {
     questions().iter().find(|question| question.id == id)
 }
 
-impl DesignSource {
-    fn design(&self) -> Design {
-        Design::new(&self.protocol, self.nodes, &self.options, self.reader.as_deref()).expect(TESTED)
-    }
-}
-
 impl Question {
+    fn design(&self, source: &DesignSource) -> Design {
+        // A single node has no network that could fail.
+        let mut min_nodes = 2;
+        for fault in &self.faults {
+            if let Target::Nodes(nodes) = fault.target {
+                min_nodes = nodes.iter().map(NodeId::number).fold(min_nodes, u8::max);
+            }
+        }
+        Design::new(&source.protocol, &source.settings, min_nodes).expect(TESTED)
+    }
+
     pub fn experiment(&self) -> Experiment {
         Experiment {
-            designs: [self.a.design(), self.b.design()],
+            designs: [self.design(&self.a), self.design(&self.b)],
             faults: self.faults.clone(),
             seed: self.seed,
         }
@@ -98,33 +132,30 @@ impl Question {
     pub fn design_names(&self, experiment: &Experiment, catalog: &MessageCatalog) -> [String; 2] {
         let [a, b] = &experiment.designs;
         [(&self.a, a), (&self.b, b)].map(|(source, design)| {
-            let original = source.design();
-            if *design == original {
+            let original = self.design(source);
+            let name = if *design == original {
                 source.name.get(catalog.language).into()
             } else {
                 design.describe(&original, catalog)
-            }
+            };
+            if design.sites().is_empty() { name } else { format!("{name}  {}", design.sites()) }
         })
     }
 
-    /// The question's own figures, and lost writes if there are any.
-    pub(crate) fn shown_figures(&self, records: &[Record; 2]) -> Vec<Figure> {
-        let mut shown = self.figures.clone();
-        if !shown.contains(&Figure::Lost) && records.iter().any(|record| record.figures.lost > 0) {
-            shown.push(Figure::Lost);
-        }
-        shown
+    /// The figures of an experiment. One about the time before or after a fault needs the question's own times.
+    pub(crate) fn shown_figures(&self, experiment: &Experiment) -> Vec<Figure> {
+        let has_same_times =
+            experiment.faults.iter().map(|fault| fault.at).eq(self.faults.iter().map(|fault| fault.at));
+        let adapt = |figure| match figure {
+            Figure::WriteBeforeFault | Figure::WriteAfterFault if !has_same_times => Figure::Write,
+            other => other,
+        };
+        self.figures.iter().copied().map(adapt).collect()
     }
 
     /// The claims that do not hold for these runs, or cannot be evaluated.
     pub fn failed_claims(&self, records: &[Record; 2]) -> Vec<&str> {
-        let environment = environment();
-        let variables = variables(records);
-        let holds = |claim| {
-            let value = environment.compile_expression(claim).and_then(|claim| claim.eval(&variables));
-            value.is_ok_and(|value| value.is_true())
-        };
-        self.claims.iter().map(String::as_str).filter(|claim| !holds(*claim)).collect()
+        failed(&self.claims, records)
     }
 
     /// The conclusion, unless the experiment was changed.
@@ -147,6 +178,16 @@ impl Question {
             caveat: fill(&self.caveat),
         })
     }
+}
+
+fn failed<'a>(claims: &'a [String], records: &[Record; 2]) -> Vec<&'a str> {
+    let environment = environment();
+    let variables = variables(records);
+    let holds = |claim| {
+        let value = environment.compile_expression(claim).and_then(|claim| claim.eval(&variables));
+        value.is_ok_and(|value| value.is_true())
+    };
+    claims.iter().map(String::as_str).filter(|claim| !holds(*claim)).collect()
 }
 
 fn environment<'a>() -> Environment<'a> {

@@ -1,6 +1,6 @@
 //! What a finished run leaves behind: its requests, its faults, and the changes of the cluster that explain them.
 
-use super::{Fault, Figures, Request};
+use super::{Design, END_MS, FIRST_REQUEST_MS, Fault, Figures, Request, Span, seconds};
 use crate::history::MomentId;
 use crate::model::{Activity, Command, Facts, Log, NodeFacts, NodeId, NodeSet, UiText};
 use crate::sim::Step;
@@ -10,11 +10,38 @@ pub struct Record {
     /// In the order in which they were first sent.
     pub requests: Vec<Request>,
     pub figures: Figures,
+    /// From the first request on, in order of time.
+    pub outages: Vec<(Outage, Span)>,
+    /// The faults that happened, each with the nodes of its target.
+    pub(super) applied: Vec<(Fault, NodeSet)>,
     /// The faults that were impossible in this run, each with the reason.
     pub skipped: Vec<(Fault, UiText)>,
     /// The state at the start, and after each fault and each change of a role.
     pub(super) states: Vec<ClusterState>,
+    /// These include the ones after the end, in the repaired copy of the cluster.
     pub(super) overwrites: Vec<Overwrite>,
+}
+
+/// What a cluster lacks to take writes, whatever its clients do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Outage {
+    /// No majority of the nodes is running and connected.
+    NoMajority,
+    /// The majority has no leader. One that is cut off from it does not count.
+    NoLeader,
+    /// No running node acts as the primary.
+    NoPrimary,
+}
+
+impl Outage {
+    /// The catalog key of its name.
+    pub(crate) fn key(self) -> &'static str {
+        match self {
+            Outage::NoMajority => "tradeoffs.mark-no-majority",
+            Outage::NoLeader => "tradeoffs.mark-no-leader",
+            Outage::NoPrimary => "tradeoffs.mark-no-primary",
+        }
+    }
 }
 
 /// Who leads and what is broken, from a time on.
@@ -69,9 +96,39 @@ impl ClusterState {
             nodes: facts.config.nodes,
         }
     }
+
+    fn outage(&self, design: &Design) -> Option<Outage> {
+        if !design.elects() {
+            return self.leaders.is_empty().then_some(Outage::NoPrimary);
+        }
+
+        let all = NodeSet::full(self.nodes);
+        let connected = all.without(self.cut_off).without(self.down);
+        if connected.is_majority_of(all) {
+            self.leaders.among(connected).is_empty().then_some(Outage::NoLeader)
+        } else {
+            Some(Outage::NoMajority)
+        }
+    }
 }
 
 impl Record {
+    pub(super) fn find_outages(&self, design: &Design) -> Vec<(Outage, Span)> {
+        let mut changes: Vec<_> = self
+            .states
+            .iter()
+            .map(|state| (state.since.max(FIRST_REQUEST_MS), state.outage(design)))
+            .collect();
+        changes.dedup_by_key(|(_, outage)| *outage);
+
+        let mut outages = Vec::new();
+        for (index, &(start, outage)) in changes.iter().enumerate() {
+            let span = Span { start, end: changes.get(index + 1).map(|(next, _)| *next) };
+            outages.extend(outage.filter(|_| span.length() > 0).map(|outage| (outage, span)));
+        }
+        outages
+    }
+
     /// Notes what a scheduled step has changed. `facts` gives the state after it.
     pub(super) fn observe(&mut self, step: &Step, moment: MomentId, facts: impl FnOnce() -> Facts) {
         let Some((before, after)) = &step.change else { return };
@@ -82,9 +139,13 @@ impl Record {
             let deposed = sender.filter(|_| has_led).map(|sender| (after.id, sender));
             self.states.push(ClusterState { deposed, ..ClusterState::of(&facts(), moment) });
         }
+        self.note_overwrite(step, moment);
+    }
 
+    pub(super) fn note_overwrite(&mut self, step: &Step, moment: MomentId) {
         // A confirmed write can only be discarded together with the view in which the node got it.
-        if let Some(sender) = sender
+        if let Some((before, after)) = &step.change
+            && let Some(sender) = step.message().map(|message| message.from())
             && before.epoch != after.epoch
         {
             let old = writes(before);
@@ -93,9 +154,26 @@ impl Record {
         }
     }
 
-    /// The last time that a node discarded this write during the run.
-    pub(super) fn overwrite_of(&self, write: &Request) -> Option<&Overwrite> {
-        self.overwrites.iter().rfind(|overwrite| overwrite.commands.contains(&write.command))
+    /// Each time that a node discarded this write.
+    pub(super) fn overwrites_of(&self, write: &Request) -> impl DoubleEndedIterator<Item = &Overwrite> {
+        self.overwrites.iter().filter(|overwrite| overwrite.commands.contains(&write.command))
+    }
+
+    /// How the last copy of a lost write disappears.
+    pub(super) fn describe_loss(&self, write: &Request) -> UiText {
+        match self.overwrites_of(write).next_back().filter(|overwrite| overwrite.time <= END_MS) {
+            Some(overwrite) => overwrite.text("tradeoffs.was-lost"),
+            None => UiText::plain("tradeoffs.was-lost-later"),
+        }
+    }
+}
+
+impl Overwrite {
+    pub fn text(&self, key: &'static str) -> UiText {
+        UiText::plain(key)
+            .with("time", seconds(self.time))
+            .with("node", self.node)
+            .with("sender", self.sender)
     }
 }
 

@@ -19,6 +19,7 @@ const POSSIBLE: &str = "events are derived from the present state, and happen in
 /// A run in progress.
 #[derive(Debug)]
 pub struct Run {
+    design: Design,
     session: Session,
     clients: Clients,
     faults: Vec<Fault>,
@@ -48,8 +49,9 @@ impl Run {
 
         let states = vec![ClusterState::of(&session.facts(), session.history().cursor())];
         Run {
+            design: design.clone(),
             session,
-            clients: Clients::new(design.read_mode()),
+            clients: Clients::new(design),
             faults: faults.to_vec(),
             faults_done: 0,
             record: Record { states, ..Record::default() },
@@ -68,7 +70,8 @@ impl Run {
             let Some((event, time)) = repaired.next().filter(|(_, time)| *time <= END_MS + SETTLE_MS) else {
                 return true;
             };
-            repaired.apply(&event, time).expect(POSSIBLE);
+            let step = repaired.apply(&event, time).expect(POSSIBLE);
+            self.record.note_overwrite(&step, self.session.history().cursor());
         }
         false
     }
@@ -120,8 +123,11 @@ impl Run {
         let fault = self.faults[self.faults_done];
         self.faults_done += 1;
 
-        match fault.events(&self.session.facts()) {
+        let facts = self.session.facts();
+        let sites = self.design.sites();
+        match fault.events(&facts, sites) {
             Ok(events) => {
+                self.record.applied.extend(fault.nodes(&facts, sites).map(|nodes| (fault, nodes)));
                 for event in &events {
                     self.session.act(event, &mut |_| {}).expect(POSSIBLE);
                 }
@@ -137,7 +143,7 @@ impl Run {
         for action in [FaultAction::Heal, FaultAction::Restart] {
             let repair = Fault { at: END_MS, action, target: Target::All };
             // A repair is refused if nothing is broken.
-            for event in repair.events(&copy.facts()).unwrap_or_default() {
+            for event in repair.events(&copy.facts(), self.design.sites()).unwrap_or_default() {
                 copy.apply(&event, END_MS).expect(POSSIBLE);
             }
         }
@@ -147,7 +153,7 @@ impl Run {
     /// Completes the run. Returns what the clients experienced, and the session that has every step.
     pub fn finish(mut self) -> (Record, Session) {
         self.advance(usize::MAX);
-        let Run { session, clients, faults, mut record, healthy_messages, repaired, .. } = self;
+        let Run { design, session, clients, faults, mut record, healthy_messages, repaired, .. } = self;
 
         let nodes = repaired.into_iter().flat_map(|cluster| cluster.facts().nodes);
         let kept: BTreeSet<Command> = nodes.flat_map(|node| commands_after(&writes(&node), 0)).collect();
@@ -156,7 +162,8 @@ impl Run {
             write.is_wrong = write.reply.is_some() && !kept.contains(&write.command);
         }
 
-        record.figures = Figures::of(&record.requests, &faults, healthy_messages);
+        record.outages = record.find_outages(&design);
+        record.figures = Figures::of(&record, design.subject(), &faults, healthy_messages);
         (record, session)
     }
 }

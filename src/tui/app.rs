@@ -129,7 +129,7 @@ impl State {
     }
 
     /// The warning that progress is not being saved, for as long as that is so. The lab has one of its own, about its run,
-    /// and a trade-off saves nothing.
+    /// and a trade-off has no progress.
     pub(crate) fn unsaved_warning(&self) -> Option<&UiText> {
         self.store
             .as_ref()?

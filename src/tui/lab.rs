@@ -13,6 +13,7 @@ use crate::model::{AnyInFlight, Event, Facts, UiText};
 use crate::session::{Session, Stop};
 use crate::sim::{Simulation, Step};
 use crate::storage::journal::Journal;
+use crate::why::question::Question;
 use cache::Cache;
 use commands::CommandQueue;
 use explanation::Explanation;
@@ -99,6 +100,8 @@ pub struct Lab {
     pub commands: CommandQueue,
     pub notice: Option<Notice>,
     trail: trail::RunTrail,
+    /// A question about the run as it was opened, and the size of its history then. `w` offers it until the run changes.
+    pub(crate) opening_question: Option<(Question, usize)>,
     undo_stack: undo::UndoStack,
     searches: background::Searches,
     pub sequence: sequence::SequenceView,
@@ -122,6 +125,7 @@ impl Lab {
             commands: CommandQueue { journal, ..CommandQueue::default() },
             notice: None,
             trail: trail::RunTrail::new(session.history()),
+            opening_question: None,
             undo_stack: undo::UndoStack::new(session.history()),
             searches: background::Searches::default(),
             sequence: sequence::SequenceView::default(),

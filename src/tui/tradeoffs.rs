@@ -3,10 +3,11 @@
 //! The time axis has [`SLOTS`] *slots* at every size of the screen, and the cursor moves by one of them. After a change,
 //! both runs are recomputed in slices, one on each tick, so keys never wait and a web page needs no thread.
 
+use crate::i18n::MessageCatalog;
 use crate::session::Session;
 use crate::sim::script::ScriptCommand;
 use crate::tradeoffs::moment::Moment;
-use crate::tradeoffs::{DURATION_MS, Experiment, Question, Record, Run};
+use crate::tradeoffs::{DURATION_MS, Experiment, Fault, Question, Record, Run};
 use command::{Command, MenuKind};
 use std::ops::Range;
 use std::time::Duration;
@@ -81,6 +82,10 @@ impl Tradeoffs {
         self.question
     }
 
+    pub(crate) fn link(&self) -> String {
+        self.question.link(&self.experiment)
+    }
+
     fn cursor_ms(&self) -> u64 {
         self.cursor * SLOT_MS
     }
@@ -92,6 +97,11 @@ impl Tradeoffs {
     /// The results of the present experiment, once the charts show all of them.
     fn results(&self) -> Option<&[Record; 2]> {
         self.records.as_ref().filter(|_| self.are_records_current && self.growth.is_none())
+    }
+
+    /// One label for faults of the experiment. It names the leader once the results tell who that was.
+    fn fault_label(&self, faults: &[Fault], catalog: &MessageCatalog) -> String {
+        Fault::joint_label(faults, self.results().map_or(&[], |records| records.as_slice()), catalog)
     }
 
     fn grown_slots(&self) -> u64 {

@@ -209,7 +209,7 @@ fn a_trade_off_prints_its_figures_and_its_conclusion() {
     let parts = [
         "4 s  n3 killed",
         "All: sync",
-        "did not recover",
+        "until the run ends",
         "A majority: Raft",
         "delay every write",
         "learn quorum",

@@ -285,6 +285,7 @@ fn made_keys() -> Vec<String> {
         RECORDED_TEXTS.split_whitespace().map(|name_part| format!("bug.{}.{name_part}", RECORDED.name)),
     );
     keys.extend(["home.paxos-topics", "home.raft-topics", "tradeoffs.limits-passive"].map(String::from));
+    keys.extend(synod::protocol::raft::PROFILE.reads.iter().map(|mode| format!("tradeoffs.mode-{mode}")));
     keys.extend(pseudocode_keys());
     keys.extend(search_keys());
     keys.extend(own_keys());

@@ -354,8 +354,9 @@ fn no_todo_is_left() {
 /// Files above the protocols that may name one: the list of all protocols, the featured labs, the chapters of lessons, the questions
 /// of practice and for programs, and the exact outlook, which reasons about Raft and Paxos and runs their clusters. What-if knows how
 /// the nodes of each protocol come to lead, and when a request is complete. The narrators know the rules of each protocol, and
-/// so does the table of the checks that their causes cite. The inspector knows what each receiver compares.
-const MAY_NAME: [&str; 10] = [
+/// so does the table of the checks that their causes cite. The inspector knows what each receiver compares, and a
+/// design of a trade-off knows which options are unsafe.
+const MAY_NAME: [&str; 11] = [
     "src/inspect",
     "src/account/narrator",
     "src/pseudocode/changed_checks.rs",
@@ -366,6 +367,7 @@ const MAY_NAME: [&str; 10] = [
     "src/lesson/format.rs",
     "src/practice/questions/",
     "src/grader/levels/",
+    "src/tradeoffs/design.rs",
 ];
 
 #[test]

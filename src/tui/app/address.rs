@@ -47,7 +47,7 @@ pub fn of(state: &State) -> String {
     match (state.screens.below_lab(), state.screens.lab()) {
         (Screen::Practice(practice), _) => of_practice(practice),
         (Screen::Lesson(screen), _) => of_lesson(state, screen),
-        (Screen::Tradeoffs(screen), _) => screen.question().id.clone(),
+        (Screen::Tradeoffs(screen), _) => screen.link(),
         (_, Some(lab)) => of_lab(lab),
         (_, None) if state.home.filter.is_some() => FIND.into(),
         (_, None) => state.home.open.filter(|section| SCREENS.contains(section)).unwrap_or_default().into(),
@@ -140,9 +140,8 @@ fn open_from_home(state: &mut State, address: &str) -> Result<(), Diagnostic> {
         open_round(state, protocol);
         return Ok(());
     }
-    if let Some(question) = question(address) {
-        tradeoffs::update::open(state, question);
-        return Ok(());
+    if let Some(question) = address.split('/').next().and_then(question) {
+        return tradeoffs::update::open_link(state, question, address);
     }
 
     match address {

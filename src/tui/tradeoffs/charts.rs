@@ -5,15 +5,14 @@
 //! ▸ Name of the design
 //!  300 ms│        █    ┊                         the slowest request of each slot, and the cursor
 //!       0│▁▁▁▁▁▁▁▁█▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁
-//!                 ✗✗✗✗✗✗✗✗ confirmed, then lost  the requests that went wrong
-//!                 gap 299 ms      gap 60 ms      the gap after each fault
+//!                 ✗✗✗✗✗✗✗✗ confirmed, then lost  the requests that went wrong, and the outages
+//!                 gap 299 ms                     the gaps, except for healthy ones
 //!         0 s     2 s             4 s
 //! ```
 
 use super::command::Command;
 use super::{SLOT_MS, SLOTS, Tradeoffs};
 use crate::i18n::text_layout::{cut, width};
-use crate::model::UiText;
 use crate::tradeoffs::{DURATION_MS, Kind, Record, Request, seconds};
 use crate::tui::action::UiCommand;
 use crate::tui::theme::Theme;
@@ -24,6 +23,8 @@ use ratatui::symbols::bar;
 use ratatui::widgets::{Sparkline, Widget};
 use std::ops::Range;
 
+mod labels;
+
 /// The columns of the vertical axis with its labels.
 const AXIS_COLUMNS: u16 = 8;
 /// The height from which the faults have two rows, and the gaps are shown.
@@ -31,8 +32,6 @@ const ROOMY_ROWS: u16 = 13;
 const MAX_BAR_ROWS: u16 = 14;
 /// The top of the scale is a multiple of this.
 const SCALE_STEP_MS: u64 = 50;
-/// A gap from this length on stands out.
-const NOTABLE_GAP_MS: u64 = 150;
 
 const ASCII_BARS: bar::Set<'static> = bar::Set {
     full: "#",
@@ -120,46 +119,11 @@ impl<'a> Charts<'a> {
             if let Some(records) = &screen.records {
                 let requests = self.requests(&records[design]);
                 self.draw_bars(painter, design, &requests);
-                self.draw_marks(painter, design, &requests);
+                self.draw_cursor(painter, design);
+                self.draw_labels(painter, design, &records[design], &requests);
             }
-            if let Some(records) = screen.results().filter(|_| self.label_rows > 1) {
-                self.draw_gaps(painter, design, &records[design]);
-            }
-            self.draw_cursor(painter, design);
         }
         self.draw_time_axis(painter);
-        if screen.results().is_some() && self.label_rows > 1 {
-            self.explain_gaps(painter);
-        }
-    }
-
-    /// Says what a gap is, in one of the rows that marks and faults leave free.
-    fn explain_gaps(&self, painter: &mut Painter<'_>) {
-        let text = painter.catalog.get("tradeoffs.about-gap");
-        let places = [self.axis_y() - 1, self.bars(0).bottom() + 1, self.area.y].map(|y| (self.bars(0).x, y));
-        if let Some(place) = places.into_iter().find(|place| is_free(painter, self.area, *place, text)) {
-            painter.put(self.area, place, text, painter.theme.dim);
-        }
-    }
-
-    /// Every fault gets a marker. A label that would run into the next one moves up a row, or else is cut.
-    fn draw_faults(&self, painter: &mut Painter<'_>) {
-        let theme = painter.theme;
-        let marker = if theme.glyphs.is_unicode { "▼" } else { "v" };
-        let lowest = self.area.y + self.label_rows - 1;
-
-        // The rows are filled from the right, the lowest first.
-        let mut ends = vec![self.area.right() + 1; self.label_rows.into()];
-        for fault in self.screen.experiment.faults.iter().rev() {
-            let x = self.x_of(fault.at);
-            let label = format!("{marker} {}", fault.label(painter.catalog));
-            let room = |row: usize| usize::from(ends[row].saturating_sub(x + 1)).min(width(&label));
-            let row = (0..ends.len()).rev().max_by_key(|row| room(*row)).unwrap_or(0);
-
-            let text = if room(row) > 3 { cut(&label, room(row), theme.glyphs.more) } else { marker.into() };
-            painter.put(self.area, (x, lowest - row as u16), &text, theme.warn);
-            ends[row] = x;
-        }
     }
 
     /// Draws the name and the vertical axis, and makes each column clickable.
@@ -216,78 +180,6 @@ impl<'a> Charts<'a> {
             .absent_value_symbol(unanswered_shade(theme))
             .absent_value_style(theme.dim)
             .render(self.bars(design).intersection(self.area), painter.buffer);
-    }
-
-    /// Marks the lost or stale requests and the unanswered ones, and names each kind beside its marks.
-    fn draw_marks(&self, painter: &mut Painter<'_>, design: usize, columns: &[Vec<&Request>]) {
-        let theme = painter.theme;
-        let bars = self.bars(design);
-        let y = bars.bottom();
-        let places = |is_marked: fn(&&Request) -> bool| -> Vec<u16> {
-            (bars.x..)
-                .zip(columns)
-                .filter(|(_, requests)| requests.iter().any(is_marked))
-                .map(|(x, _)| x)
-                .collect()
-        };
-        let wrong_key = match self.screen.experiment.subject() {
-            Kind::Write => "tradeoffs.mark-lost",
-            Kind::Read => "tradeoffs.stale",
-        };
-        let kinds = [
-            (places(|request| request.reply.is_none()), theme.glyphs.line, theme.bad, "tradeoffs.unanswered"),
-            (places(|request| request.is_wrong), theme.glyphs.no, theme.alert(), wrong_key),
-        ];
-
-        for (places, mark, style, _) in &kinds {
-            for x in places {
-                painter.put(self.area, (*x, y), mark, *style);
-            }
-        }
-        for (places, _, style, key) in kinds.iter().rev() {
-            let (Some(first), Some(last)) = (places.first(), places.last()) else { continue };
-            let label = painter.catalog.get(key);
-            let columns = width(label) as u16;
-            let has_room = |x: &u16| is_free(painter, self.area, (*x, y), label);
-            let is_unbroken = usize::from(last - first) < places.len();
-
-            // Before the marks, a label could be taken for that of the bars above it.
-            let after = Some(last + 2).filter(|x| *x < bars.right()).filter(has_room);
-            if after.is_none() && is_unbroken && last - first > columns + 2 {
-                painter.put(self.area, ((first + last - columns) / 2, y), &format!(" {label} "), *style);
-            } else if let Some(x) = after.or(first.checked_sub(columns + 1).filter(has_room)) {
-                painter.put(self.area, (x, y), label, theme.bad.not_bold());
-            }
-        }
-    }
-
-    /// Writes the gap below each fault. Where two would overlap, the longer one is shown.
-    fn draw_gaps(&self, painter: &mut Painter<'_>, design: usize, record: &Record) {
-        let theme = painter.theme;
-        let worst = self.screen.moment(record, 0..SLOTS).worst();
-        let has_marks = worst.is_some_and(|request| request.is_wrong || request.reply.is_none());
-        let y = self.bars(design).bottom() + u16::from(has_marks);
-
-        let mut periods: Vec<_> = record.figures.after.iter().collect();
-        // An outage that lasts beyond the next fault is named where it begins.
-        periods.dedup_by(|later, earlier| {
-            later.gap == earlier.gap && later.gap.is_none_or(|gap| gap >= NOTABLE_GAP_MS)
-        });
-        periods.sort_by_key(|period| period.gap.map(std::cmp::Reverse));
-        for period in periods {
-            let (text, style) = match period.gap {
-                None => (UiText::plain("tradeoffs.no-recovery"), theme.bad),
-                Some(gap) => (
-                    UiText::plain("tradeoffs.gap-of").with("time", gap),
-                    if gap < NOTABLE_GAP_MS { theme.dim } else { theme.strong },
-                ),
-            };
-            let label = painter.catalog.format(&text);
-            let x = self.x_of(period.from).min(self.area.right().saturating_sub(width(&label) as u16));
-            if is_free(painter, self.area, (x, y), &label) {
-                painter.put(self.area, (x, y), &label, style);
-            }
-        }
     }
 
     fn draw_cursor(&self, painter: &mut Painter<'_>, design: usize) {

@@ -4,7 +4,7 @@ use super::command::{Command, MenuKind};
 use super::{SLOT_MS, Tradeoffs};
 use crate::i18n::MessageCatalog;
 use crate::tradeoffs::FaultAction;
-use crate::tui::action::{Binding, UiCommand, bind, digit_index, step_wrapping};
+use crate::tui::action::{Binding, UiCommand, bind, step_wrapping};
 use crate::tui::terminal::KeyCode;
 
 const SLOTS_PER_SECOND: u64 = 1000 / SLOT_MS;
@@ -51,7 +51,9 @@ fn in_menu(screen: &Tradeoffs, kind: MenuKind, code: KeyCode, catalog: &MessageC
         KeyCode::Up => ("keys.choose", move_by(-1)),
         KeyCode::Down => ("keys.choose", move_by(1)),
         KeyCode::Enter | KeyCode::Char(' ') => ("tradeoffs.key-confirm", command_at(menu.selected)?),
-        KeyCode::Char(digit @ '1'..='9') => ("tradeoffs.key-confirm", command_at(digit_index(digit))?),
+        KeyCode::Char(digit @ '1'..='9') => {
+            ("tradeoffs.key-confirm", command_at(menu.index_of_digit(digit)?)?)
+        }
         KeyCode::Esc => return bind("keys.close", UiCommand::Close),
         _ => return None,
     };

@@ -4,7 +4,8 @@ use super::Tradeoffs;
 use super::command::{Command, MenuKind};
 use crate::i18n::MessageCatalog;
 use crate::model::{NodeId, NodeSet, UiText};
-use crate::tradeoffs::{Design, Experiment, Fault, FaultAction, Setting, Target, seconds};
+use crate::tradeoffs::{Design, Experiment, Fault, FaultAction, Setting, Site, Target, seconds};
+use crate::tui::action::digit_index;
 
 /// The latency of a link that the user slows down.
 const SLOW_MS: (u64, u64) = (60, 80);
@@ -14,6 +15,17 @@ pub(super) struct Menu {
     pub title: String,
     pub entries: Vec<Entry>,
     pub selected: usize,
+}
+
+impl Menu {
+    /// The index that a digit chooses. Among numbers, it stands for itself and not for a position.
+    pub fn index_of_digit(&self, digit: char) -> Option<usize> {
+        if self.entries.iter().all(|entry| entry.label.parse::<u64>().is_ok()) {
+            self.entries.iter().position(|entry| entry.label == digit.to_string())
+        } else {
+            Some(digit_index(digit))
+        }
+    }
 }
 
 pub(super) struct Entry {
@@ -63,7 +75,7 @@ impl Tradeoffs {
             }
             MenuKind::Values(index) => {
                 let setting = *self.selected_design().settings().get(index)?;
-                (setting_name(setting, catalog).into(), self.value_entries(setting))
+                (setting_name(setting, catalog).into(), self.value_entries(setting, catalog))
             }
             MenuKind::Seeds => {
                 let entry =
@@ -96,6 +108,13 @@ impl Tradeoffs {
         NodeId::all(first.nodes().max(second.nodes()))
     }
 
+    /// The sites that either design has.
+    fn sites(&self) -> impl Iterator<Item = Target> {
+        let designs = &self.experiment.designs;
+        let exists = |site: &Site| designs.iter().any(|design| design.sites().nodes_of(*site).is_some());
+        Site::ALL.into_iter().filter(exists).map(Target::Site)
+    }
+
     fn change(&self, edit: impl FnOnce(&mut Experiment)) -> Command {
         let mut changed = self.experiment.clone();
         edit(&mut changed);
@@ -109,6 +128,7 @@ impl Tradeoffs {
     fn target_entries(&self, action: FaultAction, catalog: &MessageCatalog) -> Vec<Entry> {
         let mut targets: Vec<Target> =
             self.nodes().map(|node| Target::Nodes(NodeSet::from_iter([node]))).collect();
+        targets.extend(self.sites());
         if action != FaultAction::Restart {
             targets.push(Target::Leader);
         }
@@ -118,7 +138,27 @@ impl Tradeoffs {
 
         let note = if action == FaultAction::Kill { catalog.get("tradeoffs.about-kill") } else { "" };
         let entry = |target: Target| Entry::new(target.name(catalog), self.add_fault(action, target));
-        targets.into_iter().map(|target| Entry { note: note.into(), ..entry(target) }).collect()
+        let mut entries: Vec<Entry> = targets.into_iter().map(entry).collect();
+        let after_nodes = self.nodes().count();
+        entries.splice(after_nodes..after_nodes, self.other_site_entries(action, catalog));
+        entries.into_iter().map(|entry| Entry { note: note.into(), ..entry }).collect()
+    }
+
+    /// If this has already happened to a site, lets it happen to another one instead.
+    fn other_site_entries(&self, action: FaultAction, catalog: &MessageCatalog) -> Vec<Entry> {
+        let faults = &self.experiment.faults;
+        let hits_site = |fault: &Fault| fault.action == action && matches!(fault.target, Target::Site(_));
+        let Some(index) = faults.iter().position(hits_site) else { return Vec::new() };
+        let fault = faults[index];
+
+        let entry = |site: Target| {
+            let label = UiText::plain("tradeoffs.instead")
+                .with("name", site.name(catalog))
+                .with("old", fault.target.name(catalog));
+            let command = self.change(|changed| changed.faults[index].target = site);
+            Entry { aside: format!("{} s", seconds(fault.at)), ..Entry::new(catalog.format(&label), command) }
+        };
+        self.sites().filter(|site| *site != fault.target).map(entry).collect()
     }
 
     fn network_entries(&self, catalog: &MessageCatalog) -> Vec<Entry> {
@@ -159,7 +199,7 @@ impl Tradeoffs {
             });
             entries.push(Entry {
                 aside: format!("{} s", seconds(fault.at)),
-                ..Entry::new(fault.label(catalog), remove)
+                ..Entry::new(self.fault_label(&[*fault], catalog), remove)
             });
         }
         entries
@@ -172,8 +212,10 @@ impl Tradeoffs {
             let value = design.get(setting);
             let current = design.values(setting).iter().position(|offered| *offered == value).unwrap_or(0);
             let note = match setting {
+                Setting::Option(option) if option.spans => catalog.get("tradeoffs.about-timeouts").into(),
                 Setting::Option(option) => catalog.get(&format!("option.{}", option.name)).into(),
-                Setting::Nodes | Setting::ReadMode => String::new(),
+                Setting::Sites => catalog.get("tradeoffs.about-sites").into(),
+                Setting::Nodes | Setting::ReadMode => value_note(setting, &value, catalog),
             };
             let command = Command::Menu(MenuKind::Values(index), current);
             entries.push(Entry { label: setting_name(setting, catalog).into(), aside: value, note, command });
@@ -189,19 +231,28 @@ impl Tradeoffs {
         entries
     }
 
-    fn value_entries(&self, setting: Setting) -> Vec<Entry> {
+    fn value_entries(&self, setting: Setting, catalog: &MessageCatalog) -> Vec<Entry> {
         let entry = |value: String| {
             let mut changed = self.experiment.clone();
-            changed.designs[self.design].set(setting, &value).ok()?;
-            Some(Entry::new(value, Command::Change(Box::new(changed))))
+            changed.designs[self.design].set(setting, &value)?;
+            let note = value_note(setting, &value, catalog);
+            Some(Entry { note, ..Entry::new(value, Command::Change(Box::new(changed))) })
         };
         self.selected_design().values(setting).into_iter().filter_map(entry).collect()
+    }
+}
+
+fn value_note(setting: Setting, value: &str, catalog: &MessageCatalog) -> String {
+    match setting {
+        Setting::ReadMode => catalog.get(&format!("tradeoffs.mode-{value}")).into(),
+        Setting::Nodes | Setting::Sites | Setting::Option(_) => String::new(),
     }
 }
 
 fn setting_name(setting: Setting, catalog: &MessageCatalog) -> &str {
     match setting {
         Setting::Nodes => catalog.get("tradeoffs.nodes"),
+        Setting::Sites => catalog.get("tradeoffs.sites"),
         Setting::ReadMode => catalog.get("tradeoffs.read-mode"),
         Setting::Option(option) => option.name,
     }

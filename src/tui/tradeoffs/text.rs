@@ -3,7 +3,8 @@
 use super::Tradeoffs;
 use crate::i18n::MessageCatalog;
 use crate::model::UiText;
-use crate::tradeoffs::{seconds, with_commas};
+use crate::model::text::join;
+use crate::tradeoffs::{Design, Figures, seconds, with_commas};
 
 pub(super) struct Paragraph {
     /// Its first words, which stand out.
@@ -44,7 +45,7 @@ pub(super) fn at_cursor(screen: &Tradeoffs, catalog: &MessageCatalog) -> Option<
     Some(Paragraph { lead, text: moment.describe(catalog), role: Role::Design(screen.design) })
 }
 
-/// The conclusion. A changed experiment has its impossible faults and the limits of the model instead.
+/// The conclusion. A changed experiment has its risks, its impossible faults and the limits of the model instead.
 pub(super) fn summary(screen: &Tradeoffs, catalog: &MessageCatalog) -> Vec<Paragraph> {
     let Tradeoffs { question, experiment, .. } = screen;
     let Some(records) = screen.results() else {
@@ -60,33 +61,52 @@ pub(super) fn summary(screen: &Tradeoffs, catalog: &MessageCatalog) -> Vec<Parag
         ];
     }
 
-    let mut paragraphs = Vec::new();
-    for (key, record) in ["tradeoffs.skipped-upper", "tradeoffs.skipped-lower"].into_iter().zip(records) {
+    let mut warnings = Vec::new();
+    for (index, key) in ["tradeoffs.upper", "tradeoffs.lower"].into_iter().enumerate() {
+        let record = &records[index];
+        let about_design = |text: UiText| catalog.format(&text.with("design", catalog.get(key).to_string()));
+        warnings.extend(risk(&experiment.designs[index], &record.figures).map(about_design));
         for (fault, reason) in &record.skipped {
-            let lead = UiText::plain(key).with("name", fault.label(catalog)).with("time", seconds(fault.at));
-            paragraphs.push(Paragraph {
-                lead: catalog.format(&lead),
-                text: catalog.format(reason),
-                role: Role::Warning,
-            });
+            let skipped = UiText::plain("tradeoffs.skipped").with("name", fault.label(catalog));
+            warnings.extend([about_design(skipped.with("time", seconds(fault.at))), catalog.format(reason)]);
         }
     }
+
     let lead = catalog.format(&UiText::plain("tradeoffs.changed").with("seed", experiment.seed));
-    paragraphs.push(Paragraph { lead, text: experiment.limits(catalog), role: Role::Caveat });
-    paragraphs
+    vec![
+        Paragraph { lead, text: catalog.join_sentences(warnings.into_iter()), role: Role::Warning },
+        Paragraph::new(Role::Caveat, experiment.limits(records, catalog)),
+    ]
+}
+
+/// What can go wrong in a design, whether or not it did in this run.
+fn risk(design: &Design, figures: &Figures) -> Option<UiText> {
+    let critical_sites = design.sites().critical();
+    let key = if design.can_lose_writes() {
+        if figures.lost > 0 { "tradeoffs.risk-lost" } else { "tradeoffs.risk-lost-unseen" }
+    } else if design.can_read_stale() {
+        if figures.stale > 0 { "tradeoffs.risk-stale" } else { "tradeoffs.risk-stale-unseen" }
+    } else if design.read_mode() == Some("lease") {
+        "tradeoffs.risk-lease"
+    } else if critical_sites.is_empty() {
+        return None;
+    } else {
+        "tradeoffs.risk-site"
+    };
+    Some(UiText::plain(key).with("names", join(critical_sites, ", ")))
 }
 
 /// The figures of each design and what the clients do, for a screen that has no room for them beside the charts.
 pub(super) fn figures(screen: &Tradeoffs, catalog: &MessageCatalog) -> Vec<Paragraph> {
     let Some(records) = screen.results() else { return Vec::new() };
-    let shown = screen.question.shown_figures(records);
+    let shown = screen.question.shown_figures(&screen.experiment);
 
     let mut paragraphs = Vec::new();
     for (design, name) in screen.question.design_names(&screen.experiment, catalog).into_iter().enumerate() {
         let figures = &records[design].figures;
         let parts: Vec<String> = shown
             .iter()
-            .map(|figure| format!("{} {}", figure.label(figures, catalog), figure.value(figures, catalog)))
+            .map(|figure| format!("{} {}", figure.label(figures, catalog), figure.value(figures)))
             .collect();
         let text = with_commas(parts, catalog);
         paragraphs.push(Paragraph { lead: format!("{name} – "), text, role: Role::Design(design) });
@@ -108,7 +128,7 @@ pub(crate) fn screen_reader_lines(screen: &Tradeoffs, catalog: &MessageCatalog) 
 
     let mut lines = vec![screen.question.title.get(catalog.language).to_string()];
     for fault in &screen.experiment.faults {
-        lines.push(format!("{} s: {}", seconds(fault.at), fault.label(catalog)));
+        lines.push(format!("{} s: {}", seconds(fault.at), screen.fault_label(&[*fault], catalog)));
     }
     lines.push(screen.question.design_names(&screen.experiment, catalog)[screen.design].clone());
     lines.extend(all(screen, catalog).map(|paragraph| paragraph.whole()));

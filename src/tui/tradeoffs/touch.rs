@@ -76,5 +76,7 @@ fn menu_panel(screen: &Tradeoffs, menu: Menu, catalog: &MessageCatalog) -> Panel
 }
 
 pub(crate) fn draw(painter: &mut Painter<'_>, area: Rect, screen: &Tradeoffs) {
-    Charts::new(screen, area, 0).draw(painter);
+    let charts = Charts::new(screen, area, 0);
+    charts.draw(painter);
+    charts.explain_gaps(painter);
 }

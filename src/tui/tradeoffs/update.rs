@@ -1,6 +1,8 @@
 //! Handles commands and elapsed time in a trade-off, and the ways to and from the home screen, the lab and a lesson.
 
 use super::Tradeoffs;
+use super::command::Command;
+use crate::model::Diagnostic;
 use crate::storage::journal::Journal;
 use crate::tradeoffs::Question;
 use crate::tui::action::UiCommand;
@@ -11,8 +13,29 @@ use crate::tui::lab::mode::Mode;
 use crate::tui::lab::{Lab, Notice};
 use std::time::Duration;
 
+/// Opens a question as the user left it.
 pub fn open(state: &mut State, question: &'static Question) {
-    state.screens.open(Screen::Tradeoffs(Box::new(Tradeoffs::new(question))));
+    let mut screen = Tradeoffs::new(question);
+    match state.settings.tradeoff(&question.id).map(|link| question.read_link(link)) {
+        Some(Ok(edited)) => screen.perform(Command::Change(Box::new(edited))),
+        Some(Err(_)) => state.notice = Some("tradeoffs.edits-damaged".into()),
+        None => {}
+    }
+    state.screens.open(Screen::Tradeoffs(Box::new(screen)));
+}
+
+/// Opens the experiment of a link. The user's own one stays saved, and undoing leads to it.
+pub(crate) fn open_link(
+    state: &mut State,
+    question: &'static Question,
+    link: &str,
+) -> Result<(), Diagnostic> {
+    let experiment = question.read_link(link)?;
+    open(state, question);
+    if let Some(screen) = state.screens.tradeoffs_mut() {
+        screen.perform(Command::Change(Box::new(experiment)));
+    }
+    Ok(())
 }
 
 /// Goes from a lesson to its trade-off. If the lesson was opened from there, the changes are still in place.
@@ -32,12 +55,12 @@ pub(crate) fn perform(state: &mut State, command: UiCommand) {
     screen.wants_lab = command == UiCommand::Lab;
 
     match command {
-        UiCommand::Tradeoff(command) => screen.perform(command),
+        UiCommand::Tradeoff(command) => perform_and_save(state, command),
         UiCommand::Choose(index) => {
             if let Some(entry) =
                 screen.open_menu(catalog).and_then(|menu| menu.entries.into_iter().nth(index))
             {
-                screen.perform(entry.command);
+                perform_and_save(state, entry.command);
             }
         }
         UiCommand::ScrollDown if !was_growing => screen.page += 1,
@@ -46,6 +69,17 @@ pub(crate) fn perform(state: &mut State, command: UiCommand) {
         UiCommand::Close if screen.menu.is_some() => screen.menu = None,
         UiCommand::Close => leave_tradeoffs(state),
         _ => {}
+    }
+}
+
+fn perform_and_save(state: &mut State, command: Command) {
+    let Some(screen) = state.screens.tradeoffs_mut() else { return };
+    let is_edit = matches!(command, Command::Change(_) | Command::Undo);
+    screen.perform(command);
+
+    if is_edit {
+        state.settings.remember_tradeoff(&screen.question.id, &screen.link());
+        state.notice = state.settings.take_warning();
     }
 }
 
@@ -62,8 +96,13 @@ pub(crate) fn tick(state: &mut State, time: Duration) -> bool {
 }
 
 fn open_lab_if_ready(state: &mut State) {
-    let Some(session) = state.screens.tradeoffs_mut().and_then(Tradeoffs::take_run_for_lab) else { return };
+    let Some(screen) = state.screens.tradeoffs_mut() else { return };
+    let Some(session) = screen.take_run_for_lab() else { return };
+    let design = &screen.experiment.designs[screen.design];
+    let why_lost = screen.at_cursor().and_then(|moment| moment.record.why_lost(moment.lost_write()?, design));
+
     let mut lab = Lab::new(session, Journal::default());
+    lab.opening_question = why_lost.map(|question| (question, lab.session.history().len()));
     lab.mode = Mode::Timed;
     lab.notice = Some(Notice::Info("tradeoffs.lab-keys".into()));
     state.screens.open(Screen::Lab(Box::new(lab)));

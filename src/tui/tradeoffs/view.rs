@@ -20,6 +20,8 @@ const FIGURE_GAP: u16 = 2;
 /// The columns and rows from which the figures are beside the charts.
 const ROOMY_SIZE: (u16, u16) = (70, 22);
 const MAX_TEXT_COLUMNS: u16 = 120;
+/// The room for the key that turns the page, if labels leave it none at the right.
+const PAGE_KEY_COLUMNS: u16 = 15;
 const MENU_COLUMNS: u16 = 46;
 
 pub(crate) fn draw(painter: &mut Painter<'_>, terminal: Rect, screen: &Tradeoffs) {
@@ -51,8 +53,19 @@ pub(crate) fn draw(painter: &mut Painter<'_>, terminal: Rect, screen: &Tradeoffs
             draw_key(painter, picture, charts.axis_y() - 1, 'r', screen);
         }
     } else if has_pages {
-        draw_key(painter, picture, charts.axis_y() - 1, last_key, screen);
+        let left_edge = Rect { width: PAGE_KEY_COLUMNS.min(picture.width), ..picture };
+        for (area, y) in [
+            (picture, charts.axis_y() - 1),
+            (picture, charts.bars(0).bottom()),
+            (left_edge, picture.y),
+            (left_edge, charts.axis_y() - 1),
+        ] {
+            if draw_key(painter, area, y, last_key, screen) {
+                break;
+            }
+        }
     }
+    charts.explain_gaps(painter);
 
     if let Some(menu) = screen.open_menu(painter.catalog) {
         painter.click(area, Some(UiCommand::Close));
@@ -79,17 +92,26 @@ fn draw_figures(painter: &mut Painter<'_>, area: Rect, charts: &Charts<'_>, scre
     let Painter { theme, catalog, .. } = *painter;
 
     for (design, record) in records.iter().enumerate() {
-        for (figure, y) in screen.question.shown_figures(records).into_iter().zip(charts.bars(design).y..) {
+        for (figure, y) in
+            screen.question.shown_figures(&screen.experiment).into_iter().zip(charts.bars(design).y..)
+        {
             let is_better = figure != Figure::Gap && figure.is_failure(&records[1 - design].figures);
+            let is_at_risk = match figure {
+                Figure::Lost => screen.experiment.designs[design].can_lose_writes(),
+                Figure::Stale => screen.experiment.designs[design].can_read_stale(),
+                _ => false,
+            };
             let style = if figure.is_failure(&record.figures) {
                 theme.bad
+            } else if is_at_risk {
+                theme.warn
             } else if is_better {
                 theme.good().bold()
             } else {
                 theme.strong
             };
 
-            let value = figure.value(&record.figures, catalog);
+            let value = figure.value(&record.figures);
             painter.put(
                 area,
                 (area.right() - FIGURE_COLUMNS, y),
@@ -101,19 +123,21 @@ fn draw_figures(painter: &mut Painter<'_>, area: Rect, charts: &Charts<'_>, scre
     }
 }
 
-/// Names a key at the right end of a row, if it does something and there is room.
-fn draw_key(painter: &mut Painter<'_>, area: Rect, y: u16, key: char, screen: &Tradeoffs) {
+/// Names a key at the right end of a row, if it does something and there is room. Returns whether it did.
+fn draw_key(painter: &mut Painter<'_>, area: Rect, y: u16, key: char, screen: &Tradeoffs) -> bool {
     let binding = keys::binding(screen, KeyCode::Char(key), painter.catalog);
-    let Some((label, command)) = binding.filter(|_| screen.menu.is_none()) else { return };
+    let Some((label, command)) = binding.filter(|_| screen.menu.is_none()) else { return false };
     let name = if key == ' ' { String::from("space") } else { key.to_string() };
     let text = format!("{name} {}", painter.catalog.format(&label));
 
     let x = area.right().saturating_sub(width(&text) as u16);
-    if is_free(painter, area, (x, y), &text) {
+    let has_room = is_free(painter, area, (x, y), &text);
+    if has_room {
         painter.put(area, (x, y), &text, painter.theme.dim);
         painter.put(area, (x, y), &name, painter.theme.strong.not_dim());
         painter.click(Rect::new(x, y, area.right() - x, 1), Some(command));
     }
+    has_room
 }
 
 /// Draws all of the text if it fits. Otherwise each part begins a page. Returns whether there are other pages.
@@ -146,7 +170,7 @@ fn lines(paragraphs: &[Paragraph], columns: u16, theme: Theme) -> Vec<Line<'stat
         let (lead_style, style) = match paragraph.role {
             Role::Plain => (theme.strong, theme.text),
             Role::Design(design) => (design_style(theme, design).bold(), theme.text),
-            Role::Warning => (theme.warn, theme.warn),
+            Role::Warning => (theme.strong, theme.warn),
             Role::Caveat => (theme.strong, theme.dim),
         };
         rows.spans(&[(paragraph.spaced_lead(), lead_style), (paragraph.text.clone(), style)]);

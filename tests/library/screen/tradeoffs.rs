@@ -41,6 +41,12 @@ fn open(id: &str, keys: &str) -> App {
     app
 }
 
+/// Looks at the whole text, whatever its lines and pages.
+fn assert_says(app: &App, text: &str) {
+    let all = screen_reader_lines(app).join("\n");
+    assert!(all.contains(text), "{all}");
+}
+
 #[test]
 fn the_first_question_in_both_languages_in_ascii_and_on_a_small_screen() {
     let mut app = open("wait-or-not", "");
@@ -94,6 +100,13 @@ fn a_lost_write_is_traced_to_its_step_in_the_lab() {
     press(&mut app, "enter");
     assert!(shown(&mut app).lines().next().unwrap().trim_end().ends_with(" 3 s"));
     assert!(holds(&app, "n1.store.x == 57 and n2.store.x == 36 and primaries|length == 2"));
+    press(&mut app, "w enter");
+    for text in
+        ["Why is x=57 lost", "a partition separates n1 from n2", "At 3 s, n1 confirms x=57 without waiting"]
+    {
+        assert_shows(&mut app, text);
+    }
+    press(&mut app, "esc");
     let (saved, stop) = Session::from_script(&lab(&app).session.script()).unwrap();
     assert!(stop.is_none());
     assert_eq!(saved.present().fingerprint(), lab(&app).session.present().fingerprint());
@@ -104,7 +117,7 @@ fn a_lost_write_is_traced_to_its_step_in_the_lab() {
     compute(&mut app);
     assert!(holds(&app, "n1.store.x == 36 and n1.role == 'backup'"));
     press(&mut app, "w");
-    assert_shows(&mut app, "Why");
+    assert_shows(&mut app, "Why is x=77 lost");
 }
 
 #[test]
@@ -116,6 +129,7 @@ fn a_change_replaces_the_conclusion_until_it_is_undone() {
     assert!(!shown(&mut app).contains("writes lost"), "the old figures are still shown");
     compute(&mut app);
     assert_shows(&mut app, "Primary-backup, 3 nodes, ack=majority");
+    assert_says(&app, "The upper design can lose confirmed writes, although this run lost none.");
     assert_shows(&mut app, "CPU, disks and bandwidth are free");
     assert!(!shown(&mut app).contains(CONCLUSION));
 
@@ -127,20 +141,70 @@ fn a_change_replaces_the_conclusion_until_it_is_undone() {
 fn faults_are_added_and_removed_and_an_impossible_one_is_reported() {
     let mut app = open("wait-or-not", "d enter d enter x 2 2 3 4 pgup*3 k enter pgdn r 1");
     assert_shows(&mut app, "n2,n3 cut off");
-    assert_shows(&mut app, "The lower run skipped “leader killed” at 0 s. There is no leader.");
-    assert_shows(&mut app, "n1 is already running.");
+    assert_says(&app, "The lower run skipped “leader killed” at 0 s. There is no leader.");
+    assert_says(&app, "n1 is already running.");
     let text = shown(&mut app);
     assert!(!text.contains("healed") && !text.contains("upper run"), "{text}");
 }
 
 #[test]
+fn the_sites_are_shown_and_another_one_can_fail_instead() {
+    let mut app = open("data-centers", "");
+    look("tradeoffs-sites", &app, NARROW);
+
+    play(&mut app, "k enter");
+    let text = shown(&mut app);
+    assert!(
+        text.contains("site B killed") && !text.contains("site A killed") && !text.contains("no majority"),
+        "{text}"
+    );
+    assert_says(&app, "The upper design needs site A for a majority.");
+}
+
+#[test]
+fn faults_at_one_time_share_a_label_that_names_the_leader() {
+    let mut app = open("three-or-four", "o 1 7 pgup*2 k enter k 4 k 5");
+    assert_shows(&mut app, "Raft, 7 nodes");
+    assert_shows(&mut app, "▼ leader n1,n4,n5 killed");
+}
+
+#[test]
+fn a_design_that_allows_stale_reads_says_so_without_one() {
+    let app = open("leader-reads", "d 1 d 1 ↓ o 2 5");
+    assert_says(&app, "The upper design allows stale reads, although this run had none.");
+    assert_says(&app, "The lower design allows stale reads if clocks drift");
+}
+
+#[test]
+fn edits_stay_until_they_are_reset_and_are_in_the_link() {
+    let mut app = App(touch::open("wait-or-not", Language::En));
+    press(&mut app, "o 2 2 d 2 esc enter");
+    let link = "wait-or-not/seed=2/a.ack=majority/2000=isolate-n1/end";
+    assert_eq!(address::to_share(&app).unwrap(), link);
+    assert_says(&open(link, ""), "ack=majority");
+
+    // Somebody else's link leaves the user's own experiment alone.
+    address::open(&mut app, "wait-or-not");
+    assert_eq!(address::of(&app), "wait-or-not");
+    press(&mut app, "esc enter");
+    assert_eq!(address::of(&app), link);
+    press(&mut app, "R esc enter");
+    assert_eq!(address::of(&app), "wait-or-not");
+
+    address::open(&mut app, "wait-or-not/seed=2/a.ack=maj");
+    assert_shows(&mut app, "The link to this trade-off is cut off.");
+}
+
+#[test]
 fn a_question_and_its_lesson_lead_to_each_other() {
     for question in sample(questions(), 4) {
+        // A lesson leads to the first of its questions.
+        let question = questions().iter().find(|first| first.lesson == question.lesson).unwrap();
         let mut app = App(touch::open(&question.lesson, Language::En));
         press(&mut app, "T k 3 l");
         assert_eq!(address::of(&app), question.lesson);
         press(&mut app, "esc");
-        assert_eq!(address::of(&app), question.id);
+        assert!(address::of(&app).starts_with(&question.id));
         assert_shows(&mut app, "u undo");
     }
 }
@@ -176,18 +240,18 @@ fn taps_move_the_cursor_change_the_experiment_and_open_the_lab() {
     tap(&mut app, &["next"]);
     assert_eq!(panel(&app).screen, ScreenKind::Lab);
     assert!(panel(&app).position.ends_with(" s"));
-    tap(&mut app, &["leave", "crash", "option-1", "options", "option-0", "option-4"]);
+    tap(&mut app, &["leave", "crash", "option-1", "options", "option-0", "option-3"]);
     compute(&mut app);
     assert!(says(&app, "Primary-backup, 5 nodes") && picture(&mut app, (48, 18)).contains("n2 killed"));
 
     tap(&mut app, &["leave"]);
-    assert!(panel(&app).button("question-6").is_some());
+    assert!(panel(&app).button("question-9").is_some());
 }
 
 #[test]
 fn random_keys_at_random_sizes_cause_no_panic() {
     let keys: Vec<&str> = "← → pgup pgdn ↑ ↓ k r x d o u 1 2 3 4 9 space space L ?".split(' ').collect();
-    in_parallel(0..by_tier(1, 7), |seed| {
+    in_parallel(0..by_tier(1, 10), |seed| {
         let mut random = Numbers(seed);
         let id = &questions()[seed as usize % questions().len()].id;
         let mut app = open(id, "");
@@ -201,6 +265,6 @@ fn random_keys_at_random_sizes_cause_no_panic() {
             screen(&mut app, size);
             assert!(!screen_reader_lines(&app).is_empty());
         }
-        assert_eq!(address::of(&app), *id);
+        assert!(address::of(&app).starts_with(id));
     });
 }

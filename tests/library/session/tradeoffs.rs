@@ -1,12 +1,15 @@
 //! The experiments of the trade-offs: their claims, their figures, and random changes to them.
 
 use crate::common::random::Numbers;
-use crate::common::tier::{by_tier, in_parallel, sample};
+use crate::common::tier::{FULL, by_tier, in_parallel, sample};
 use std::collections::{BTreeMap, BTreeSet};
 use synod::i18n::Language;
-use synod::model::{Datum, NodeId};
+use synod::model::{Datum, Facts, NodeId};
 use synod::session::Session;
-use synod::tradeoffs::{Experiment, Fault, FaultAction, Kind, Record, Run, Target, question, questions};
+use synod::tradeoffs::{
+    Experiment, Fault, FaultAction, Kind, Outage, Record, Run, Site, Target, question, questions,
+};
+use synod::why::question::Part;
 
 fn run(session: &mut Session, line: &str) {
     session.read(line, &mut |_| {}).unwrap_or_else(|error| panic!("{line}: {error}"));
@@ -20,9 +23,14 @@ fn with_faults(id: &str, faults: &[Fault]) -> [Record; 2] {
     Experiment { faults: faults.to_vec(), ..question(id).unwrap().experiment() }.records()
 }
 
+/// The experiment of a link, without its last word.
+fn edited(link: &str) -> Experiment {
+    question(link.split('/').next().unwrap()).unwrap().read_link(&format!("{link}/end")).unwrap()
+}
+
 #[test]
 fn each_conclusion_holds_and_exists_in_both_languages() {
-    assert_eq!(questions().len(), 7);
+    assert_eq!(questions().len(), 10);
     in_parallel(questions(), |question| {
         let experiment = question.experiment();
         let records = experiment.records();
@@ -33,6 +41,9 @@ fn each_conclusion_holds_and_exists_in_both_languages() {
 
         let [english, chinese] = [Language::En, Language::Zh].map(|language| {
             let conclusion = question.conclusion(&experiment, &records, language).unwrap();
+            for seeds in question.variations.iter().filter_map(|variation| variation.seeds) {
+                assert!(conclusion.caveat.contains(&format!(" {seeds} ")), "{}", conclusion.caveat);
+            }
             let [a, b] = question.design_names(&experiment, language.catalog());
             let [title, about] =
                 [&question.title, &question.about].map(|text| text.get(language).to_string());
@@ -60,17 +71,114 @@ fn the_claims_hold_for_48_of_50_seeds() {
     assert!(failures.iter().all(|seeds| seeds.len() <= 2));
 }
 
+#[test]
+fn what_a_conclusion_says_about_other_experiments_holds_as_often_as_it_says() {
+    in_parallel(sample(questions(), 7), |question| {
+        for variation in &question.variations {
+            let experiment = variation.experiment(question);
+            let holds = |seed: &u64| {
+                variation
+                    .failed_claims(&Experiment { seed: *seed, ..experiment.clone() }.records())
+                    .is_empty()
+            };
+            assert!(holds(&experiment.seed), "{}: {variation:?}", question.id);
+            if FULL {
+                let count = (1..=50).filter(holds).count();
+                let expected = variation.seeds.map_or(48..=50, |seeds| seeds..=seeds);
+                assert!(expected.contains(&count), "{}: {count} seeds for {variation:?}", question.id);
+            }
+        }
+    });
+}
+
+/// Each experiment in which one setting differs, with the index of its design.
+fn single_changes(original: &Experiment) -> Vec<(usize, Experiment)> {
+    let mut changes = Vec::new();
+    for (index, design) in original.designs.iter().enumerate() {
+        for setting in design.settings() {
+            for value in design.values(setting).into_iter().filter(|value| *value != design.get(setting)) {
+                let mut changed = original.clone();
+                changed.designs[index].set(setting, &value).unwrap();
+                changes.push((index, changed.clone()));
+
+                changed.designs[index].set(setting, &design.get(setting)).unwrap();
+                assert_eq!(changed, *original, "changing {setting:?} back restores the question");
+            }
+        }
+    }
+    changes
+}
+
+#[test]
+fn no_change_of_a_setting_escapes_a_fault_or_fails_without_a_reason() {
+    let changes = questions().iter().flat_map(|question| {
+        single_changes(&question.experiment()).into_iter().map(move |(index, changed)| {
+            let link = question.link(&changed);
+            assert_eq!(question.read_link(&link).unwrap(), changed);
+            (link, index, changed)
+        })
+    });
+    in_parallel(sample(changes, 70), |(link, index, changed)| {
+        let design = &changed.designs[index];
+        let (record, _) = changed.start().into_iter().nth(index).unwrap().finish();
+        let lacks_majority =
+            record.outages.iter().any(|(outage, span)| *outage == Outage::NoMajority && span.end.is_none());
+        let waits_for_all = design.protocol() == "passive" && !design.can_lose_writes();
+
+        // Two nodes elect no second leader that could be killed.
+        assert!(record.skipped.is_empty() || lacks_majority, "{link}");
+        assert!(record.figures.unanswered == 0 || lacks_majority || waits_for_all, "{link}");
+        assert!(record.figures.lost == 0 || design.can_lose_writes(), "{link}");
+        assert!(record.figures.stale == 0 || design.can_read_stale(), "{link}");
+    });
+}
+
 fn median(mut values: Vec<u64>) -> Option<u64> {
     values.sort_unstable();
     values.get(values.len() / 2).copied()
+}
+
+fn outage(facts: &Facts) -> Option<Outage> {
+    let running = || facts.nodes.iter().filter(|node| node.up).map(|node| node.id);
+    let reaches_majority = |from: NodeId| {
+        2 * running().filter(|to| !facts.cuts[from.index()].contains(*to)).count() > facts.nodes.len()
+    };
+    let mut leaders = facts.leaders().filter(|node| node.up).map(|node| node.id);
+
+    if facts.profile.name == "passive" {
+        leaders.next().is_none().then_some(Outage::NoPrimary)
+    } else if running().any(reaches_majority) {
+        (!leaders.any(reaches_majority)).then_some(Outage::NoLeader)
+    } else {
+        Some(Outage::NoMajority)
+    }
+}
+
+/// When a write is first sent. Its value is its serial number, and next to a reader it is delayed.
+fn sent(command: &str) -> u64 {
+    let (key, value) = command.split_once('=').unwrap();
+    let interval = value.parse::<u64>().unwrap() + 3;
+    let delay = if key == "x" { 0 } else { interval * 7 % 50 };
+    interval * 50 - 5 + delay
 }
 
 /// Recomputes the figures from a replay of the saved run.
 fn check_figures(record: &Record, original: &Session) {
     let mut replay = Session::new(original.setup().clone()).unwrap();
     let mut confirmed = BTreeMap::new();
+    let mut outages = BTreeMap::new();
     for line in original.script().lines() {
         run(&mut replay, line);
+        outages.insert(replay.now(), outage(&replay.facts()));
+    }
+    for now in 200..6250 {
+        let recorded =
+            record.outages.iter().find(|(_, span)| (span.start..span.start + span.length()).contains(&now));
+        assert_eq!(
+            recorded.map(|(outage, _)| *outage),
+            *outages.range(..=now).next_back().unwrap().1,
+            "at {now} ms"
+        );
     }
     assert_eq!(replay.present().fingerprint(), original.present().fingerprint());
 
@@ -80,44 +188,57 @@ fn check_figures(record: &Record, original: &Session) {
         confirmed.insert(write.command.to_string(), reply.when.time + 5);
     }
 
-    // The value of a write is its serial number, and the first one is sent at 195 ms.
-    let sent = |command: &str| 145 + 50 * command.split_once('=').unwrap().1.parse::<u64>().unwrap();
     let figures = &record.figures;
-    assert_eq!(figures.write, median(confirmed.iter().map(|(command, at)| at - sent(command)).collect()));
+    let median_write = |from, until| {
+        let writes = confirmed.iter().filter(|(command, _)| (from..until).contains(&(sent(command) + 5)));
+        median(writes.map(|(command, at)| at - sent(command)).collect())
+    };
+    assert_eq!(figures.write, median_write(0, 6000));
+    for period in figures.after.iter().chain([&figures.before]) {
+        assert_eq!(period.write, median_write(period.from, period.until));
+    }
 
-    let mut stale = 0;
+    let mut stale = Vec::new();
+    let mut read_replies = Vec::new();
     let mut read_latencies = Vec::new();
     for (read, reply) in answered().filter(|(request, _)| request.mode.is_some()) {
         assert!(confirmed[&format!("{}={}", read.command, &read.command[1..])] < read.asked.time - 5);
-        stale += usize::from(reply.done.held == Datum::Nothing);
+        stale.extend((reply.done.held == Datum::Nothing).then_some(read.asked.time));
+        read_replies.push(reply.when.time + 5);
         read_latencies.push(reply.when.time - read.asked.time + 10);
     }
-    assert_eq!(figures.stale, stale);
-    assert!(stale == 0 || clients.contradiction().is_some(), "the linearizability check disagrees");
+    assert_eq!(figures.stale, stale.len());
+    assert_eq!(figures.before.stale, stale.iter().filter(|time| **time < figures.before.until).count());
+    assert!(stale.is_empty() || clients.contradiction().is_some(), "the linearizability check disagrees");
 
-    let reads = record.requests.iter().filter(|request| request.kind == Kind::Read).count();
-    assert_eq!(figures.unanswered, 116 + reads - answered().count());
+    if record.requests[0].command.starts_with('x') {
+        assert_eq!(figures.unanswered, 116 - confirmed.len());
+        check_gaps(record, 200, confirmed.values().copied());
+    } else if let Some(first) = record.requests.iter().find(|request| request.kind == Kind::Read) {
+        let reads = 120 - first.time() as usize / 50;
+        assert_eq!(figures.unanswered, reads - read_replies.len());
+        check_gaps(record, first.time(), read_replies.into_iter());
+    }
     // An attempt at a dead node leaves no trace in the run.
     if !original.script().contains("crash") {
         assert_eq!(figures.read, median(read_latencies));
     }
 
-    check_gaps(record, &confirmed);
     let kept = writes_after_repair(replay);
     assert_eq!(figures.lost, confirmed.keys().filter(|command| !kept.contains(*command)).count());
 }
 
 /// Looks up the silence around each millisecond.
-fn check_gaps(record: &Record, confirmed: &BTreeMap<String, u64>) {
-    let times: BTreeSet<u64> = confirmed.values().copied().chain([200]).collect();
+fn check_gaps(record: &Record, start: u64, replies: impl Iterator<Item = u64>) {
+    let times: BTreeSet<u64> = replies.chain([start]).collect();
     let longest = |from: u64, until: u64| {
         let mut longest = 0;
         for now in from..until {
-            let last = *times.range(..=now.max(200)).next_back().unwrap();
+            let last = *times.range(..=now.max(start)).next_back().unwrap();
             match times.range(last + 1..).next() {
                 next if next.is_none_or(|next| *next > until) && last + 100 > until => {}
                 Some(next) => longest = longest.max(next - last),
-                None if confirmed.len() < 116 && last <= 6000 => return None,
+                None if record.figures.unanswered > 0 && last <= 6000 => return None,
                 None => {}
             }
         }
@@ -174,25 +295,29 @@ fn edit(experiment: &mut Experiment, random: &mut Numbers) {
     experiment.add_fault(Fault {
         at: 125 * random.below(48) as u64,
         action: random.one_of(&[Kill, Restart, Isolate, Slow(80, 120), Heal]),
-        target: random.one_of(&[Target::All, Target::Leader, one, two]),
+        target: random.one_of(&[Target::All, Target::Leader, Target::Site(Site::B), one, two]),
     });
 }
 
 #[test]
-fn under_random_edits_runs_end_with_true_figures_and_raft_loses_nothing() {
-    in_parallel(0..by_tier(2, 28), |seed| {
+fn under_random_edits_runs_end_with_true_figures_and_only_the_announced_failures() {
+    in_parallel(0..by_tier(2, 40), |seed| {
         let mut random = Numbers(seed + 1);
-        let mut experiment = Experiment { seed, ..questions()[seed as usize % 7].experiment() };
+        let question = &questions()[seed as usize % questions().len()];
+        let mut experiment = Experiment { seed, ..question.experiment() };
         for _ in 0..=random.below(14) {
             edit(&mut experiment, &mut random);
         }
+        assert_eq!(question.read_link(&question.link(&experiment)).unwrap(), experiment);
 
         for (design, mut run) in experiment.designs.iter().zip(experiment.start()) {
             assert!(run.advance(200_000), "seed {seed} does not end");
             let (record, session) = run.finish();
             check_figures(&record, &session);
-            assert!(design.protocol() != "raft" || record.figures.lost == 0, "seed {seed}");
-            assert!(design.read_mode() != Some("index") || record.figures.stale == 0, "seed {seed}");
+            assert!(design.can_lose_writes() || record.figures.lost == 0, "seed {seed}");
+            assert!(design.can_read_stale() || record.figures.stale == 0, "seed {seed}");
+            let explained = record.requests.iter().filter_map(|request| record.why_lost(request, design));
+            assert_eq!(explained.count(), record.figures.lost, "seed {seed}");
         }
     });
 }
@@ -218,4 +343,87 @@ fn a_fault_that_is_impossible_in_one_run_still_happens_in_the_other() {
 fn a_healthy_write_costs_an_update_and_a_heartbeat_for_each_backup_with_their_replies() {
     let [primary_backup, _] = with_faults("wait-or-not", &[]);
     assert_eq!(primary_backup.figures.messages, Some(8));
+}
+
+#[test]
+fn after_a_crash_the_gap_follows_the_election_whichever_nodes_are_dead() {
+    for dead in ["n1.n2.n3", "n1.n6.n7"] {
+        for record in
+            edited(&format!("more-nodes/seed=2/a.nodes=7/a.timeouts=60..120/2000=kill-{dead}")).records()
+        {
+            let [(Outage::NoLeader, election)] = record.outages[..] else { panic!("{:?}", record.outages) };
+            assert!(record.figures.gap.unwrap() < election.length() + 120, "{:?}", record.figures);
+        }
+    }
+}
+
+#[test]
+fn redirects_do_not_trap_the_client_in_a_minority() {
+    let [_, seven] = edited("more-nodes/2000=isolate-n1.n2").records();
+    assert_eq!(seven.figures.unanswered, 0);
+}
+
+#[test]
+fn a_lease_saves_the_round_trip_and_a_local_read_goes_to_a_follower() {
+    let [lease, local] = edited("leader-reads/a.read=lease/b.read=local").records();
+    assert_eq!((lease.figures.read, lease.figures.stale), (Some(10), 0));
+    assert!(local.figures.stale > 30);
+}
+
+#[test]
+fn a_lost_write_has_its_own_causes_in_order_of_time() {
+    let cases = [
+        (
+            "wait-or-not/2000=kill-n1",
+            "x=37",
+            [
+                "n1 confirms x=37 without waiting",
+                "n1 is down",
+                "n2 takes over",
+                "once the cluster is repaired",
+            ],
+        ),
+        (
+            "why-elect/2000=isolate-n3/4000=heal-all",
+            "x=57",
+            ["separates n1 from n3", "n3 takes over", "a majority but not n3", "takes n3's state"],
+        ),
+    ];
+    for (link, command, causes) in cases {
+        let experiment = edited(link);
+        let [record, _] = experiment.records();
+        let write = record.requests.iter().find(|write| &*write.command == command).unwrap();
+        let answer = record.why_lost(write, &experiment.designs[0]).unwrap().parts;
+
+        assert_eq!(answer.len(), causes.len(), "{answer:?}");
+        for (part, cause) in answer.iter().zip(causes) {
+            let Part::Sentence(text) = part else { panic!("{part:?}") };
+            assert!(Language::En.catalog().format(text).contains(cause), "{text:?}");
+        }
+    }
+}
+
+#[test]
+fn a_link_that_is_cut_off_or_damaged_is_refused() {
+    let question = question("data-centers").unwrap();
+    let link = "data-centers/seed=12/a.sites=2-2-1/500=slow-n1.n2-60-80/3000=kill-B/4000=heal-all/end";
+    assert_eq!(question.link(&question.read_link(link).unwrap()), link);
+
+    let error = |link: &str| Language::En.catalog().format(&question.read_link(link).unwrap_err().what);
+    for length in question.id.len() + 1..link.len() {
+        assert!(error(&link[..length]).contains("cut off"));
+    }
+    for part in [
+        "seed=x",
+        "c.prevote=on",
+        "a.batch=1",
+        "a.nodes=3",
+        "a.sites=9-9",
+        "6000=kill-A",
+        "0=kill-n0",
+        "0=slow-all-80-60",
+        "0=kill-",
+    ] {
+        assert!(error(&format!("data-centers/{part}/end")).contains(part));
+    }
 }

@@ -8,7 +8,14 @@ use crate::why::question::{self, Focus, Question};
 
 /// The few questions that matter most now, and the way to all others.
 pub fn offered(lab: &Lab) -> Vec<MenuItem> {
-    let questions = question::offered(lab.session.history(), &lab.facts, focus(lab));
+    let history = lab.session.history();
+    let mut questions = question::offered(history, &lab.facts, focus(lab));
+    if let Some((opening, moments)) = &lab.opening_question
+        && *moments == history.len()
+    {
+        questions.insert(0, opening.clone());
+        questions.truncate(question::MAX_OFFERED);
+    }
     let mut items: Vec<MenuItem> = questions.into_iter().map(question_item).collect();
 
     let search = item(UiText::plain("question.find"), Action::Menu(MenuKind::FindQuestion));
