@@ -150,6 +150,8 @@ pub enum Action {
     ToggleSequence,
     /// Open or close a view that is only printed.
     TogglePrintedView(&'static str),
+    /// Opens or closes the timeline together with the past leaders.
+    ToggleHistory,
     /// Extend the open pane over the map, or shrink it again.
     Zoom,
     /// Open a prompt with this prefix and this initial text.

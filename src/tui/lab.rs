@@ -45,6 +45,7 @@ pub(crate) mod narration;
 pub(crate) mod network;
 pub(crate) mod outlook;
 pub mod overlay;
+mod pages;
 pub mod pane;
 pub mod phases;
 pub mod playback;

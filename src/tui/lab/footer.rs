@@ -24,7 +24,7 @@ enum Room {
     /// Every text has its short form.
     Tight,
     Narrow,
-    /// Some keys have longer texts.
+    /// There is room for more of the keys that come and go.
     Wide,
 }
 
@@ -61,17 +61,16 @@ struct ShownKey {
 impl ShownKey {
     fn new(offer: FooterKey, room: Room, state: &State, lab: &Lab) -> ShownKey {
         let (key, key_label) = offer.key;
-        let is_wide = room == Room::Wide;
         let format = |word: UiText| state.catalog().format_as(&word, room == Room::Tight);
         let text = match offer.row.name {
             // Where `esc` leads depends on the screens below the lab.
             "close" => binding(state, key).map(|(description, _)| format(description)).unwrap_or_default(),
             "help" if room == Room::Tight => String::new(),
-            _ => format(offer.word(lab, is_wide)),
+            _ => format(offer.word(lab)),
         };
 
         let label = label(state, lab, key_label);
-        let reserved = offer.reserved_word(lab, is_wide).map_or(0, |word| width(&format(word)));
+        let reserved = offer.reserved_word(lab).map_or(0, |word| width(&format(word)));
         let width = width(&label) + usize::from(!text.is_empty()) + width(&text).max(reserved);
         ShownKey { offer, label, text, width, column: 0 }
     }
@@ -127,11 +126,12 @@ fn placed_keys(columns: usize, state: &State, lab: &Lab) -> Vec<ShownKey> {
     let mut items = Vec::new();
     // In ASCII, the arrow of the first key takes the margin.
     let mut column = if state.theme.glyphs.is_unicode { MARGIN } else { 0 };
-    for offer in main {
-        let item = ShownKey { column, ..ShownKey::new(*offer, Room::for_width(columns), state, lab) };
-        if column + item.width > end {
-            break;
-        }
+    let room = Room::for_width(columns);
+    // In a tight row, the digits would push out the keys that act.
+    for offer in main.iter().filter(|offer| room != Room::Tight || offer.row.label() != Some(DIGITS)) {
+        let mut forms = [room, Room::Tight].into_iter().map(|room| ShownKey::new(*offer, room, state, lab));
+        let Some(item) = forms.find(|item| column + item.width <= end) else { break };
+        let item = ShownKey { column, ..item };
         column += item.width + gap;
         right.retain(|other| other.offer.key != offer.key);
         items.push(item);

@@ -72,24 +72,25 @@ impl Mode {
 /// A group of keys in the help.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Group {
+    /// The ten keys that a beginner needs.
+    First,
     Run,
     Understand,
-    Nodes,
-    Network,
+    Events,
     Program,
 }
 
 impl Group {
     /// All groups, in the order of the help. At 80x24, the first two fill its left column.
-    pub const ALL: [Group; 5] = [Group::Run, Group::Understand, Group::Nodes, Group::Network, Group::Program];
+    pub const ALL: [Group; 5] = [Group::First, Group::Run, Group::Events, Group::Understand, Group::Program];
 
     /// The catalog key of the group's heading.
     pub fn title(self) -> &'static str {
         match self {
+            Group::First => "lab.keys-first",
             Group::Run => "lab.keys-run",
             Group::Understand => "lab.keys-understand",
-            Group::Nodes => "lab.keys-nodes",
-            Group::Network => "lab.keys-network",
+            Group::Events => "lab.keys-events",
             Group::Program => "lab.keys-program",
         }
     }
@@ -142,8 +143,8 @@ pub(crate) enum ExerciseKey {
     Off(&'static str),
 }
 
-/// Chooses the catalog key of a text in the footer. The second argument says whether the footer is wide.
-type FooterWord = fn(&Lab, bool) -> &'static str;
+/// Chooses the catalog key of a text in the footer.
+type FooterWord = fn(&Lab) -> &'static str;
 
 /// A row of [`ROWS`]. Its label is the catalog entry `keys.<name>`, and its description is `help.<name>`.
 #[derive(Clone, Copy, Debug)]

@@ -109,6 +109,10 @@ pub fn perform(state: &mut State, action: Action) {
             remember_views(state);
         }
         Action::Trigger(target) => trigger(lab, target),
+        Action::ToggleHistory => {
+            lab.toggle_history_pages();
+            return perform(state, Action::ToggleTimeline);
+        }
         Action::RunToChange => lab.run_to_change(),
         Action::Play => lab.toggle_play(),
         Action::Watch => {

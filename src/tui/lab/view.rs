@@ -70,6 +70,7 @@ pub fn draw(painter: &mut Painter<'_>, cx: Context<'_>) {
 
     if has_panel {
         draw_panel(painter, layout.panel, cx);
+        super::pages::draw_list(painter, layout.panel, cx);
     }
 
     // Without a row for hints, a notice covers the explanation, or the last row of an open pane.

@@ -7,7 +7,7 @@ use std::time::Duration;
 fn unfinished_work_shows_the_same_progress_every_time() {
     for keys in [
         "`/violated|length > 0 --crashes 2` enter",
-        "`:break vote-once` enter v [Safety and progress]",
+        "`:break vote-once` enter v [Guarantees] tab",
         "`:step 5000` enter",
     ] {
         let [first, second] = [(); 2].map(|()| {

@@ -27,7 +27,7 @@ fn the_footer_has_the_main_keys_at_eighty_columns() {
         let mut app = home_lab(entry.profile.name, "");
         let shown = screen(&mut app, NARROW);
         let footer = shown.lines().last().unwrap();
-        for key in ["→ phase", "space step", "u undo", "k kill", "x network", "i inspect", "? help"] {
+        for key in ["→ phase", "space step", "u undo", "1-5 node", "k kill n", " x ", "? help"] {
             assert!(footer.contains(key), "{key}: {footer}");
         }
         assert!(footer.contains(if entry.profile.name == "paxos" { "c propose" } else { "c write" }));
@@ -74,7 +74,7 @@ fn the_ascii_footer_has_the_same_keys() {
     let mut app = home_lab("paxos", "");
     app.theme = Theme::new(ThemeName::Dark, Depth::None, true);
     let footer = footer_cells(&app, NARROW).concat();
-    assert!(footer.starts_with("-> phase") && footer.contains("i inspect"), "{footer}");
+    assert!(footer.starts_with("-> phase") && footer.contains("x links"), "{footer}");
 }
 
 #[test]
@@ -82,4 +82,12 @@ fn the_footer_does_not_say_that_the_network_menu_heals() {
     let mut app = home_lab("raft", "`:isolate n1` enter");
     let shown = words(&mut app, WIDE);
     assert!(shown.contains("x network") && !shown.contains("x heal"), "{shown}");
+}
+
+#[test]
+fn the_footer_names_the_selected_node() {
+    for (keys, expected) in [("3", "k kill n3"), ("3 k", "r restart n3")] {
+        let footer = footer_cells(&home_lab("raft", keys), NARROW).concat();
+        assert!(footer.contains(expected) && footer.contains("x network"), "{footer}");
+    }
 }

@@ -31,3 +31,9 @@ fn a_command_can_be_typed_while_the_help_is_open() {
     assert!(app.screens.help().is_none());
     assert!(words(&mut app, NARROW).contains("n2 crashes"));
 }
+
+#[test]
+fn the_help_begins_with_the_keys_of_a_beginner() {
+    let first: Vec<&str> = help_lines().take(10).map(|line| line.label).collect();
+    assert_eq!(first, ["→", "space", "u", "1-9", "k", "r", "c", "x", "i", "w"]);
+}

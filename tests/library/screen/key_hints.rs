@@ -89,7 +89,7 @@ fn did(name: &str, before: &Observed, app: &App) -> bool {
         "new-run" => asks(app, MenuKind::NewRun),
         "faster" => lab(app).clock.speed == 1,
         "slower" => lab(app).clock.speed == -1,
-        "next-pane" => now.focus != before.focus,
+        "next-pane" | "next-page" => now.focus != before.focus,
         "sequence" => now.moments == before.moments && now.sequence != before.sequence,
         "inspect" => lab(app).panes.has_inspector() && now.moments == before.moments,
         "play" => lab(app).clock.playing,
@@ -130,7 +130,7 @@ const SCENES: [Scene; 15] = [
     ("another run beside", || raft("v [Compare runs] enter")),
     ("the servers", || raft("tab tab")),
     ("what can still happen", || {
-        let mut app = raft("v [Possible outcomes]");
+        let mut app = raft("f [possible outcomes]");
         until_quiet(&mut app);
         app
     }),

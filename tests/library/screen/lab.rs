@@ -12,10 +12,8 @@ use synod::model::Event;
 use synod::session::{Session, show::VIEWS};
 use synod::sim::script::Placed;
 use synod::storage::settings::Settings;
-use synod::tui::action::{Action, UiCommand};
 use synod::tui::app::State;
 use synod::tui::lab::overlay::Overlay;
-use synod::tui::lab::overlay::menu::MenuItem;
 use synod::tui::lab::pane::{Pane, Target};
 
 pub const WIDE: (u16, u16) = (120, 36);
@@ -381,13 +379,11 @@ fn the_run_matches_snapshots() {
 
 #[test]
 fn views_of_show_open_from_the_menu() {
-    for view in VIEWS.iter().filter(|view| view.in_lab) {
+    for (page, view) in VIEWS.iter().filter(|view| view.in_lab).enumerate() {
         let mut app = led(&[]);
-        press(&mut app, "v");
-        let Some(Overlay::Menu(menu)) = app.screens.overlay_mut() else { panic!("the menu is not open") };
-        let is_it = |item: &MenuItem| item.command == UiCommand::Action(Action::TogglePrintedView(view.name));
-        menu.selected = menu.items.iter().position(is_it).unwrap();
-        press(&mut app, "enter");
+        app.screens.lab_mut().unwrap().panes.show_timeline(false);
+        press(&mut app, &format!("v [Timeline] tab*{page}"));
+        assert!(lab(&app).panes.has_timeline());
         assert_eq!(lab(&app).panes.side(), Some(Pane::Printed));
         let printed =
             lab(&app).session.show(Some(&Placed { text: view.name.into(), column: 1 }), app.catalog());

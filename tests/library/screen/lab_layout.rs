@@ -21,9 +21,9 @@ fn fresh(lines: &[&str]) -> App {
 #[test]
 fn the_timeline_opens_and_closes_from_the_menu() {
     let mut app = fresh(&["request n1 x"]);
-    press(&mut app, "v [Timeline]");
+    press(&mut app, "f [Timeline]");
     assert!(screen(&mut app, WIDE).lines().any(|row| row.starts_with(" main")));
-    press(&mut app, "v [Timeline]");
+    press(&mut app, "f [Timeline]");
     assert!(!lab(&app).panes.has_timeline());
 }
 

@@ -79,4 +79,5 @@ mod tradeoffs;
 mod trail;
 mod tree;
 mod undo;
+mod views;
 mod widgets;

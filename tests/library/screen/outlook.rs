@@ -310,7 +310,7 @@ fn an_unfinished_outlook_is_open() {
         session("paxos", &["own-value"], &["request n1 X", "request n2 Y", "request n3 Z"]),
         Language::En,
     );
-    press(&mut app, "v [Possible outcomes]");
+    press(&mut app, "f [possible outcomes]");
     let _ = app.pass(std::time::Duration::from_millis(1));
     let seen = screen(&mut app, WIDE);
     assert!(seen.contains("Z: …") && app.wake_in().is_some(), "{seen}");
@@ -320,7 +320,7 @@ fn an_unfinished_outlook_is_open() {
 fn the_pane_is_computed_while_it_is_open_and_thrown_away_when_the_state_changes() {
     let mut app = app(session("paxos", &[], &["request n1 X", "request n2 Y"]), Language::En);
     assert!(app.wake_in().is_none(), "nothing is looked at before the pane is open");
-    press(&mut app, "v [Possible outcomes]");
+    press(&mut app, "f [possible outcomes]");
     assert!(app.wake_in().is_some());
     until_quiet(&mut app);
     let seen = screen(&mut app, WIDE);
@@ -330,14 +330,14 @@ fn the_pane_is_computed_while_it_is_open_and_thrown_away_when_the_state_changes(
     press(&mut app, "u");
     until_quiet(&mut app);
     // Closing the pane stops the search.
-    press(&mut app, "space v [Possible outcomes]");
+    press(&mut app, "space f [possible outcomes]");
     assert!(app.wake_in().is_none());
 }
 
 #[test]
 fn enter_plays_the_path_to_the_selected_row() {
     let mut app = app(session("paxos", &[], &["request n1 X", "request n2 Y"]), Language::En);
-    press(&mut app, "v [Possible outcomes]");
+    press(&mut app, "f [possible outcomes]");
     until_quiet(&mut app);
     press(&mut app, "↓ enter");
     let history = lab(&app).session.history();
@@ -354,7 +354,7 @@ fn enter_plays_the_path_to_the_selected_row() {
 /// Selects a row of the outlook and plays its run to the end.
 fn play_row(lines: &[&str], row: usize) -> Session {
     let mut app = app(session("raft", &[], lines), Language::En);
-    press(&mut app, "v [Possible outcomes]");
+    press(&mut app, "f [possible outcomes]");
     until_quiet(&mut app);
     press(&mut app, &format!("↓*{row} enter f [last step]"));
     let (session, stop) = Session::from_script(&lab(&app).session.script()).unwrap();
@@ -404,7 +404,7 @@ fn matches_snapshots() {
         [("outlook-80x24-en", Language::En, (80, 24)), ("outlook-120x36-zh", Language::Zh, WIDE)]
     {
         let mut app = app(session("raft", &[], &elected), language);
-        press(&mut app, "v [Possible outcomes]");
+        press(&mut app, "f [possible outcomes]");
         until_quiet(&mut app);
         press(&mut app, "↓");
         let picture = screen(&mut app, size);
@@ -418,7 +418,7 @@ fn a_pane_without_rows_says_why() {
         [("paxos", Language::En, "No value has been proposed"), ("raft", Language::Zh, "所有日志都还是空的")]
     {
         let mut app = app(session(protocol, &[], &[]), language);
-        press(&mut app, "v [Possible outcomes]");
+        press(&mut app, "f [possible outcomes]");
         until_quiet(&mut app);
         for size in [WIDE, (80, 24), (40, 12)] {
             let seen = screen(&mut app, size);

@@ -19,8 +19,9 @@ fn new_runs_keep_the_roles_apart_until_the_other_form_is_chosen() {
         ("N [number of nodes] 1", 1, 1),
         ("N [Two proposers compete]", 5, 2),
         ("N [adopts a value]", 5, 2),
-        ("N [both roles]", 5, 3),
-        ("N [both roles] N [separate proposers]", 5, 2),
+        ("N [Options] [both roles]", 5, 3),
+        ("N [Options] [both roles] N [Options] [separate proposers]", 5, 2),
+        ("N [Switch to] [Raft] N [Switch to] [Paxos]", 5, 2),
     ] {
         let config = lab(&home_lab("paxos", keys)).facts.config;
         assert_eq!((config.nodes, config.quorum()), (nodes, quorum), "{keys}");

@@ -155,7 +155,7 @@ fn scenes(language: Language) -> Vec<(&'static str, App)> {
         ("why", open("tab")),
         ("the servers", open("tab tab")),
         ("the whole run", open("s")),
-        ("a zoomed pane", open("v [Possible outcomes] f [zoom]")),
+        ("a zoomed pane", open("f [possible outcomes] f [zoom]")),
         ("help", open("? ↓ ↓")),
         ("network", open("x ↓")),
         ("links", open("x [Single links] ↓")),

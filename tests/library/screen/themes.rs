@@ -267,7 +267,7 @@ fn scenes() -> Vec<(&'static str, App)> {
         ("help", lab("?")),
         ("prompt", lab("`:deliver `")),
         ("search", lab("/")),
-        ("outlook", lab("v [Possible outcomes]")),
+        ("outlook", lab("f [possible outcomes]")),
     ]
 }
 

@@ -239,7 +239,7 @@ fn a_saved_run_keeps_its_last_wait_after_a_later_run_was_undone() {
 #[test]
 fn a_new_branch_is_named_and_shown_beside_the_one_that_was_left() {
     for size in [NARROW, WIDE] {
-        let mut app = home_lab("raft", "<elect-leader> k ← c enter → → ← ← t v [Timeline]");
+        let mut app = home_lab("raft", "<elect-leader> k ← c enter → → ← ← t f [Timeline]");
         let shown = screen(&mut app, size);
         assert!(shown.lines().next().unwrap().contains("branch-3"), "{shown}");
         let has_row =

@@ -35,18 +35,18 @@ pub struct FooterKey {
 
 impl FooterKey {
     /// What the key does, in a word or two.
-    pub fn word(&self, lab: &Lab, is_wide: bool) -> UiText {
+    pub fn word(&self, lab: &Lab) -> UiText {
         let node = if self.row.name == "restart" { lab.restart_target() } else { lab.selection.node };
         match self.row.footer_word {
-            Some(word) => UiText::plain(word(lab, is_wide)).with("node", node),
+            Some(word) => UiText::plain(word(lab)).with("node", node),
             None => action_label(lab, self.row.name),
         }
     }
 
     /// The text that takes this key's place at other times.
-    pub fn reserved_word(&self, lab: &Lab, is_wide: bool) -> Option<UiText> {
+    pub fn reserved_word(&self, lab: &Lab) -> Option<UiText> {
         let word = self.row.reserved_word?;
-        Some(UiText::plain(word(lab, is_wide)).with("node", lab.selection.node))
+        Some(UiText::plain(word(lab)).with("node", lab.selection.node))
     }
 }
 

@@ -4,9 +4,9 @@
 //!
 //! ```text
 //! row("crash", |lab| run_if_up(…))    its name, and a function that gives the action or why it is impossible
-//!     .key("k", Group::Nodes)         its key, and the group of the help that lists it
-//!     .footer(|lab| Main(4)…)         whether the footer shows it now, and where
-//!     .footer_text(|lab, is_wide| …)  the catalog key of its text in the footer, if menus have another
+//!     .key("k", Group::First)         its key, and the group of the help that lists it
+//!     .footer(|lab| Main(5)…)         whether the footer shows it now, and where
+//!     .footer_text(|lab| …)           the catalog key of its text in the footer, if menus have another
 //!     .exercise_move("crash")         the script verb that the key runs in an exercise
 //! ```
 //!
@@ -36,6 +36,7 @@ use crate::tui::lab::Lab;
 use crate::tui::lab::algorithm::keys::{break_rule, change_line, find_bug};
 use crate::tui::lab::explanation::keys::{ask_why, follow_link, go_to_step};
 use crate::tui::lab::outlook::keys::play_found;
+use crate::tui::lab::pages;
 use crate::tui::lab::pane::Pane;
 use crate::tui::lab::verdicts::keys::watch;
 
@@ -46,13 +47,13 @@ const NO_CLOCK: ExerciseKey = ExerciseKey::Off("exercise.no-clock");
 pub static ROWS: &[KeyAction] = &[
     // Moving through the run. A phase is a group of steps that belong together, such as all votes of an election.
     row("phase", phase)
-        .key("→", Group::Run)
+        .key("→", Group::First)
         .footer(|_| Main(1))
-        .footer_text(|_, _| "footer.phase")
+        .footer_text(|_| "footer.phase")
         .in_exercises(ExerciseKey::Phase),
-    row("step", step).key("space", Group::Run).footer(|_| Main(2)).in_exercises(ExerciseKey::Deliver),
+    row("step", step).key("space", Group::First).footer(|_| Main(2)).in_exercises(ExerciseKey::Deliver),
     row("undo", |lab| allow_if(lab.can_undo(), Action::Undo, "notice.no-undo"))
-        .key("u", Group::Run)
+        .key("u", Group::First)
         .footer(|_| Main(3))
         .in_exercises(ExerciseKey::Undo),
     row("back", |lab| unless_at_start(lab, Action::Run(ScriptCommand::Back(1))))
@@ -75,8 +76,8 @@ pub static ROWS: &[KeyAction] = &[
     row("play", |lab| unless_in_exercise(lab, Action::Play))
         .key("p", Group::Run)
         .footer(|lab| Main(12).only_if(!lab.is_exercise()))
-        .footer_text(|lab, _| if lab.clock.playing { "footer.pause" } else { "keys.play" })
-        .room_for(|lab, _| if lab.clock.playing { "keys.play" } else { "footer.pause" })
+        .footer_text(|lab| if lab.clock.playing { "footer.pause" } else { "keys.play" })
+        .room_for(|lab| if lab.clock.playing { "keys.play" } else { "footer.pause" })
         .in_exercises(NO_CLOCK),
     row("faster", |lab| unless_in_exercise(lab, Action::Speed(1)))
         .key("+", Group::Run)
@@ -89,31 +90,32 @@ pub static ROWS: &[KeyAction] = &[
         .in_exercises(NO_CLOCK),
     // The selected node. Once it is down, `k` drops the messages that it has sent, and `r` takes its place in the footer.
     row("node", |lab| select_node(lab, 1))
-        .key(DIGITS, Group::Nodes)
-        .footer(|_| Main(13))
+        .key(DIGITS, Group::First)
+        .footer(|_| Main(4))
+        .footer_text(|_| "keys.server")
         .in_exercises(ExerciseKey::SelectNode),
     row("drop-sent", drop_sent).unlisted_key("k").footer(|lab| Extra(2).only_if(!lab.is_selected_up())),
     row("crash", |lab| run_if_up(lab, Event::Crash(lab.selection.node)))
-        .key("k", Group::Nodes)
-        .footer(|lab| Main(4).only_if(lab.is_selected_up()))
-        .footer_text(crash_footer_text)
-        .room_for(restart_footer_text)
+        .key("k", Group::First)
+        .footer(|lab| Main(5).only_if(lab.is_selected_up()))
+        .footer_text(|_| "footer.crash")
+        .room_for(|_| "footer.restart")
         .exercise_move("crash"),
     row("restart", restart)
-        .key("r", Group::Nodes)
-        .footer(|lab| if lab.is_selected_up() { Extra(3) } else { Main(4) })
-        .footer_text(restart_footer_text)
-        .room_for(crash_footer_text)
+        .key("r", Group::First)
+        .footer(|lab| if lab.is_selected_up() { Extra(3) } else { Main(5) })
+        .footer_text(|_| "footer.restart")
+        .room_for(|_| "footer.crash")
         .exercise_move("restart"),
     row("request", request)
-        .key("c", Group::Nodes)
-        .footer(|_| Main(5))
-        .footer_text(|lab, _| request_footer_text(lab))
+        .key("c", Group::First)
+        .footer(|_| Main(6))
+        .footer_text(request_footer_text)
         .exercise_move("request"),
-    row("time-out", time_out).key("t", Group::Nodes).footer(|_| Main(20)).exercise_move("fire"),
+    row("time-out", time_out).key("t", Group::Events).footer(|_| Main(20)).exercise_move("fire"),
     // Moving the selection.
     row("down", |_| Ok(Action::MoveSelection(1)))
-        .key("↓", Group::Network)
+        .key("↓", Group::Events)
         .listed_as("↑↓", "lab.keys-select")
         .in_exercises(ExerciseKey::SelectMessage(1)),
     row("up", |_| Ok(Action::MoveSelection(-1)))
@@ -125,15 +127,15 @@ pub static ROWS: &[KeyAction] = &[
     row("walk", follow_link).unlisted_key("enter").footer(|_| Urgent(2)),
     row("go-there", go_to_step).unlisted_key("enter").footer(|_| Urgent(2)),
     row("enter", deliver)
-        .key("enter", Group::Network)
+        .key("enter", Group::Events)
         .listed_as("enter", "lab.keys-enter")
         .in_exercises(ExerciseKey::Deliver),
     // Faults of the network.
-    row("drop", |lab| on_selected_message(lab, Verb::Drop)).key("d", Group::Network).exercise_move("drop"),
+    row("drop", |lab| on_selected_message(lab, Verb::Drop)).key("d", Group::Events).exercise_move("drop"),
     row("links", |_| Ok(Action::Menu(MenuKind::Network)))
-        .key("x", Group::Network)
-        .footer(|_| Main(6))
-        .footer_text(|_, _| "footer.network")
+        .key("x", Group::First)
+        .footer(|_| Main(7))
+        .footer_text(|_| "footer.network")
         .exercise_move("cut"),
     row("hint", |lab| for_open_goal(lab, Action::GoalHint))
         .key("H", Group::Understand)
@@ -141,27 +143,28 @@ pub static ROWS: &[KeyAction] = &[
         .footer(|_| Urgent(5))
         .in_exercises(ExerciseKey::Hint),
     row("inspect", |_| Ok(Action::TogglePane(Pane::Inspector)))
-        .key("i", Group::Understand)
+        .key("i", Group::First)
         .footer(|_| Main(9))
         .in_exercises(ExerciseKey::Inspect),
     // Bugs and searches.
     row("break", break_rule)
-        .key("b", Group::Understand)
+        .key("b", Group::Run)
         .listed_in(Mode::Free)
-        .footer(|lab| Main(10).only_if(lab.has_bugs() && lab.mode.task().is_none()))
-        .footer_text(|_, _| "footer.break"),
-    row("watch", watch).key("g", Group::Understand).listed_in(Mode::Free).footer(|_| Extra(0)),
+        .footer(|lab| Main(13).only_if(lab.has_bugs() && lab.mode.task().is_none()))
+        .footer_text(|_| "footer.break"),
+    row("watch", watch).key("g", Group::Run).listed_in(Mode::Free).footer(|_| Extra(0)),
     row("find-bug", find_bug).unlisted_key("/").listed_in(Mode::Free),
     row("search", |lab| unless_in_mission(lab, Action::Prompt("/".into(), String::new())))
         .key("/", Group::Understand)
         .listed_in(Mode::Free),
+    row("next-page", pages::next).unlisted_key("tab").footer(|_| Urgent(4)),
     row("next-pane", |_| Ok(Action::NextPane)).key("tab", Group::Understand),
     // Questions and views.
-    row("why", ask_why).key("w", Group::Understand).footer(|_| Main(11)).in_exercises(ExerciseKey::Why),
+    row("why", ask_why).key("w", Group::First).footer(|_| Main(11)).in_exercises(ExerciseKey::Why),
     row("sequence", |_| Ok(Action::ToggleSequence))
         .key("s", Group::Understand)
         .footer(|_| Main(16))
-        .footer_text(|_, _| "footer.sequence"),
+        .footer_text(|_| "footer.sequence"),
     row("algorithm", |_| Ok(Action::TogglePane(Pane::Algorithm)))
         .key("a", Group::Understand)
         .footer(|_| Main(17)),
@@ -171,7 +174,7 @@ pub static ROWS: &[KeyAction] = &[
         .key("N", Group::Run)
         .listed_in(Mode::Free)
         .footer(|_| Main(14))
-        .footer_text(|_, _| "footer.new-run")
+        .footer_text(|_| "footer.new-run")
         .in_exercises(ExerciseKey::Off("exercise.no-new-run")),
     global_row("close", &UiCommand::Close)
         .key("esc", Group::Program)
@@ -233,14 +236,6 @@ const fn row(name: &'static str, action: fn(&Lab) -> Result<Action, UiText>) -> 
 /// A row for a command that every screen has.
 const fn global_row(name: &'static str, command: &'static UiCommand) -> KeyAction {
     KeyAction::new(name, Effect::Anywhere(command))
-}
-
-fn crash_footer_text(_: &Lab, is_wide: bool) -> &'static str {
-    if is_wide { "keys.crash" } else { "footer.crash" }
-}
-
-fn restart_footer_text(_: &Lab, is_wide: bool) -> &'static str {
-    if is_wide { "keys.restart" } else { "footer.restart" }
 }
 
 /// A client proposes a value to a protocol that decides only one, and otherwise writes.

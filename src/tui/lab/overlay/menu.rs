@@ -66,7 +66,7 @@ fn items_of(kind: MenuKind, lab: &Lab) -> Vec<MenuItem> {
         MenuKind::Palette => palette::action_items(lab),
         MenuKind::View => items::views(lab),
         MenuKind::NewRun => items::new_runs(lab),
-        MenuKind::Options => options::items(lab),
+        MenuKind::Options => items::options(lab),
         MenuKind::Network => network::items(lab),
         MenuKind::BreakRule => bugs::instructive(lab),
         MenuKind::FindBug => bugs::all(lab),

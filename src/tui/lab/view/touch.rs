@@ -16,6 +16,7 @@ use crate::tui::lab::algorithm::view;
 use crate::tui::lab::context::Context;
 use crate::tui::lab::layout::FreeRows;
 use crate::tui::lab::mission::Stage;
+use crate::tui::lab::pages;
 use crate::tui::lab::pane::{Pane, Target};
 use crate::tui::lab::search::{self, SearchTask};
 use crate::tui::lab::table;
@@ -137,6 +138,11 @@ pub fn panel(state: &State, cx: Context<'_>) -> Panel {
             Some(Pane::Verdicts) => show_verdicts(&mut panel, cx),
             Some(pane) => show_pane(&mut panel, pane, cx),
             None => show_cluster(&mut panel, cx),
+        }
+
+        let pages = pages::buttons(cx);
+        if !pages.is_empty() {
+            panel.controls.insert(0, pages);
         }
     }
     panel

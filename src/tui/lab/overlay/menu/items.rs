@@ -8,13 +8,14 @@ use super::{MenuItem, item, options};
 use crate::catalog::{PROTOCOLS, ProtocolEntry, Setup};
 use crate::model::config::ACCEPTORS;
 use crate::model::{Event, MAX_NODES, UiText};
-use crate::session::show::{PrintedView, VIEWS};
+use crate::session::show::PrintedView;
 use crate::session::situations::{self, Situation};
 use crate::session::{Comparison, OtherRun};
 use crate::sim::script::{ClusterCommand, ScriptCommand};
 use crate::tui::action::{Action, MenuKind, UiCommand};
 use crate::tui::lab::Lab;
 use crate::tui::lab::keys::{self, KeyAction};
+use crate::tui::lab::pages;
 use crate::tui::lab::pane::Pane;
 
 /// The column of an argument in a command that was never typed. Only error messages use it.
@@ -40,23 +41,25 @@ pub fn row_item(lab: &Lab, row: &KeyAction) -> MenuItem {
 
 /// The panes and diagrams that can be opened. Those that are open are checked.
 pub fn views(lab: &Lab) -> Vec<MenuItem> {
-    const PANES: [Pane; 5] = [Pane::Outlook, Pane::Verdicts, Pane::Clients, Pane::Guarantees, Pane::Beside];
+    let panes = &lab.panes;
+    let timeline =
+        item(UiText::plain(Pane::Time.title()), Action::ToggleHistory).described("menu.timeline-about");
+
+    // Whichever page is open, the item closes it.
+    let open_page = panes.side().filter(|side| pages::GUARANTEES.contains(side));
+    let guarantees = pane_item(lab, open_page.unwrap_or(Pane::Guarantees)).described("menu.guarantees-about");
 
     let mut items = Vec::new();
-    items.extend(
-        action_item(lab, "sequence").map(|item| MenuItem { checked: lab.panes.has_sequence(), ..item }),
-    );
+    items.extend(action_item(lab, "sequence").map(|item| MenuItem { checked: panes.has_sequence(), ..item }));
     items.push(pane_item(lab, Pane::Algorithm));
-    items.extend(
-        action_item(lab, "time-line").map(|item| MenuItem { checked: lab.panes.has_timeline(), ..item }),
-    );
-    items.extend(PANES.map(|pane| pane_item(lab, pane)));
+    items.push(MenuItem { checked: panes.has_timeline(), ..timeline });
+    items.push(MenuItem { label: UiText::plain(Pane::Guarantees.title()), ..guarantees });
+    items.extend([Pane::Clients, Pane::Beside].map(|pane| pane_item(lab, pane)));
     items.extend(action_item(lab, "map").map(|item| MenuItem {
-        checked: lab.panes.has_map(),
+        checked: panes.has_map(),
         label: "pane.map".into(),
         ..item
     }));
-    items.extend(VIEWS.iter().filter(|view| view.in_lab).map(|view| printed_item(lab, view)));
     items
 }
 
@@ -70,7 +73,7 @@ fn pane_item(lab: &Lab, pane: Pane) -> MenuItem {
     }
 }
 
-fn printed_item(lab: &Lab, view: &PrintedView) -> MenuItem {
+pub fn printed_item(lab: &Lab, view: &PrintedView) -> MenuItem {
     MenuItem {
         checked: lab.panes.side() == Some(Pane::Printed) && lab.panes.printed() == view.name,
         description: vec![UiText::plain(format!("complete.show-{}", view.name))],
@@ -88,9 +91,15 @@ pub fn new_runs(lab: &Lab) -> Vec<MenuItem> {
     items.extend(action_item(lab, "protocol").map(|item| MenuItem { label: switch, ..item }));
     items.extend(action_item(lab, "logs"));
     items.extend(situations::offered(lab.facts.profile.name).map(|situation| situation_item(lab, situation)));
-    items.extend(other_roles_item(lab));
     items.extend(action_item(lab, "choose-options").map(|item| MenuItem { key: "0", ..item }));
     items
+}
+
+/// The options of the protocol. The other form of Paxos comes first, in words.
+pub fn options(lab: &Lab) -> Vec<MenuItem> {
+    let same_form = options::label(&ACCEPTORS, ACCEPTORS.default_value());
+    let others = options::items(lab).into_iter().filter(|item| item.label != same_form);
+    other_roles_item(lab).into_iter().chain(others).collect()
 }
 
 /// One item for each number of nodes, so that the number is its key. Each starts a new run.
@@ -117,19 +126,21 @@ fn size_item(lab: &Lab, nodes: usize) -> MenuItem {
 /// In Paxos, the item that separates proposers from acceptors, or combines them again.
 fn other_roles_item(lab: &Lab) -> Option<MenuItem> {
     if !lab.facts.config.has_separate_roles() {
-        return separate_roles_item(lab.session.setup().clone(), None);
+        let action = separate_roles(lab.session.setup().clone(), None)?;
+        return Some(
+            item(UiText::plain("menu.separate-roles"), action).described("menu.separate-roles-about"),
+        );
     }
     let action = new_cluster(None, lab.facts.nodes.len(), Some(ACCEPTORS.default_value()));
     Some(item(UiText::plain("menu.combined-roles"), action).described("menu.combined-roles-about"))
 }
 
-/// The item for a textbook's cluster, if the setup's protocol has one.
-fn separate_roles_item(mut setup: Setup, protocol: Option<&str>) -> Option<MenuItem> {
+/// Starts a textbook's cluster, if the setup's protocol has one.
+fn separate_roles(mut setup: Setup, protocol: Option<&str>) -> Option<Action> {
     if !setup.separate_roles() {
         return None;
     }
-    let action = new_cluster(protocol, setup.config.nodes.into(), Some(&ACCEPTORS.get(&setup.config)));
-    Some(item(UiText::plain("menu.separate-roles"), action).described("menu.separate-roles-about"))
+    Some(new_cluster(protocol, setup.config.nodes.into(), Some(&ACCEPTORS.get(&setup.config))))
 }
 
 /// Runs a `cluster` command. Without a protocol, it keeps the other settings.
@@ -164,17 +175,17 @@ fn action_item(lab: &Lab, name: &str) -> Option<MenuItem> {
     keys::by_name(name).map(|row| row_item(lab, row))
 }
 
-/// One item per protocol, and one for the other form of Paxos. Each starts a new run.
+/// One item per protocol. Each starts a new run, and Paxos has the same form as on the home screen.
 pub fn protocols() -> Vec<MenuItem> {
-    let with_separate_roles =
-        PROTOCOLS.iter().filter_map(|entry| separate_roles_item(Setup::new(entry), Some(entry.profile.name)));
-    PROTOCOLS.iter().map(protocol_item).chain(with_separate_roles).collect()
+    PROTOCOLS.iter().map(protocol_item).collect()
 }
 
-fn protocol_item(entry: &ProtocolEntry) -> MenuItem {
+fn protocol_item(entry: &'static ProtocolEntry) -> MenuItem {
     let name = entry.profile.name;
     let command = ClusterCommand { protocol: Some((name.into(), NO_COLUMN)), pairs: Vec::new() };
-    item(UiText::plain(format!("protocol.{name}")), Action::Run(ScriptCommand::Cluster(command)))
+    let action =
+        separate_roles(Setup::new(entry), Some(name)).unwrap_or(Action::Run(ScriptCommand::Cluster(command)));
+    item(UiText::plain(format!("protocol.{name}")), action)
         .described(UiText::plain(format!("home.about-{name}")))
 }
 

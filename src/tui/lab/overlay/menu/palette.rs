@@ -1,11 +1,12 @@
 //! The items of the palette, which finds any action, node, question, situation, command or lesson by name.
 
-use super::items::{literal, row_item, situation_item, sizes};
+use super::items::{literal, printed_item, row_item, situation_item, sizes};
 use super::{DIGITS, MenuItem, item, network, options, questions};
 use crate::i18n::Language;
 use crate::lesson::library::LessonCard;
 use crate::model::UiText;
 use crate::session::complete::{self, Suggestion};
+use crate::session::show::VIEWS;
 use crate::session::situations;
 use crate::sim::parse;
 use crate::sim::script::ScriptCommand;
@@ -44,6 +45,7 @@ const ON_SELECTION: [&str; 16] = [
 pub fn other_items(lab: &Lab) -> Vec<MenuItem> {
     let mut items: Vec<MenuItem> = ThemeName::all().map(theme_item).collect();
     items.extend(node_items(lab));
+    items.extend(VIEWS.iter().filter(|view| view.in_lab).map(|view| printed_item(lab, view)));
 
     items.extend(questions::all(lab));
     if lab.forbidden(&ScriptCommand::Reset).is_none() {
