@@ -356,9 +356,11 @@ fn about_link(key: &'static str, link: Link) -> UiText {
     UiText::plain(key).with("from", link.from).with("to", link.to)
 }
 
-/// The first built-in protocol that has a message's type.
+/// The built-in protocol that a message belongs to. Multi-Paxos shares the types of Paxos, and adds a slot.
 fn built_in_profile(message: &dyn AnyEnvelope) -> Option<&'static Profile> {
-    let mut profiles = PROTOCOLS.iter().map(|entry| entry.profile);
+    let has_slot = message.field("slot").is_some();
+    let mut profiles =
+        PROTOCOLS.iter().map(|entry| entry.profile).filter(|profile| !(has_slot && profile.purpose.one));
     profiles.find(|profile| profile.kinds.iter().any(|listed| std::ptr::eq(*listed, message.kind())))
 }
 

@@ -171,6 +171,7 @@ impl Clients {
             mode: None,
             stale: false,
             is_consistent: true,
+            is_aborted: false,
         };
         self.admit(number, request, admission);
     }
@@ -235,6 +236,7 @@ impl Clients {
         request.earlier.push(replaced);
         request.node = node;
         request.last_sent = sent;
+        request.is_aborted = false;
 
         // The request may now be answered after all, but the summary of its key assumes that it never will
         // be.
@@ -250,7 +252,7 @@ impl Clients {
     /// Records that a node accepted or refused a request that it had left undecided.
     pub(crate) fn record_admission(&mut self, number: u64, admission: Admission) {
         if let Some(request) = self.get(number).cloned() {
-            self.admit(number, request, admission);
+            self.admit(number, Request { is_aborted: admission.is_err(), ..request }, admission);
             self.skip_settled();
         }
     }

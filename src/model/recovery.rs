@@ -57,11 +57,11 @@ impl Facts {
             })
         })?;
 
+        // Healing comes last, so that it is advised only when it is enough.
         match revived.iter().next() {
-            _ if heals => Some(Recovery::Heal),
             Some(node) if self.down().contains(node) => Some(Recovery::Restart(node)),
             Some(node) => Some(Recovery::Resume(node)),
-            None => None,
+            None => heals.then_some(Recovery::Heal),
         }
     }
 }

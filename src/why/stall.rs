@@ -14,6 +14,8 @@ pub(crate) struct Stall {
     pub sentences: Vec<UiText>,
     /// Whether a missing node is behind a cut link that a message may still try to cross.
     pub has_cut: bool,
+    /// Whether too few of its voters are running, so that healing the network is not enough.
+    pub lacks_nodes: bool,
     /// The node whose round it is.
     pub owner: NodeId,
 }
@@ -36,9 +38,16 @@ impl Stall {
     }
 
     fn of(round: &Round, owner: NodeId, past: &Past<'_>, facts: &Facts) -> Stall {
-        let mut stall = Stall { sentences: Vec::from_iter(round.sentence.clone()), has_cut: false, owner };
+        let mut stall = Stall {
+            sentences: Vec::from_iter(round.sentence.clone()),
+            has_cut: false,
+            lacks_nodes: false,
+            owner,
+        };
         match &round.status {
             Some(RoundStatus::Collecting(tally)) => {
+                let running = tally.voters.all().without(facts.down().or(facts.paused()));
+                stall.lacks_nodes = !tally.voters.is_quorum(tally.counted.or(running));
                 stall.sentences.push(tally.sentence());
                 stall.add_standings(&tally.missing(), past, facts);
             }

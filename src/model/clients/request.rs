@@ -128,6 +128,8 @@ pub struct Request {
     pub stale: bool,
     /// False for a read that failed its check or exceeded the budget. Later checks leave such a read out.
     pub(crate) is_consistent: bool,
+    /// Whether the node gave up the last attempt after it had begun to work on it, as with an aborted transaction.
+    pub(crate) is_aborted: bool,
 }
 
 /// One sending of a request. Each retry is a new attempt.

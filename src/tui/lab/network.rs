@@ -1,7 +1,7 @@
 //! What is wrong with the lab's network, and the command that repairs all of it.
 
 use super::Lab;
-use crate::model::{Ends, Event, Link, NodeId, TimeRange, UiText};
+use crate::model::{Activity, Ends, Event, Link, NodeFacts, NodeId, TimeRange, UiText};
 use crate::sim::Step;
 use crate::sim::script::ScriptCommand;
 
@@ -33,12 +33,18 @@ impl Lab {
     /// If a phase is a timeout that came before its node's messages on slow links, says how far those still have to go.
     pub(crate) fn overtaken_by(&self, phase: &[Step]) -> Option<UiText> {
         let [timeout @ Step { event: Event::Fire(node, ..), .. }] = phase else { return None };
+        let (before, _) = timeout.change.as_ref()?;
+        let drives_round = |node: &NodeFacts| matches!(node.activity(), Activity::Asks | Activity::Leads);
 
         let overtaken = self.facts.messages.iter().filter(|flight| {
             let message = flight.message();
             let was_under_way = message.step() < timeout.number && flight.due > timeout.time;
-            // The node may be waiting for this message, or for the reply to it.
-            let is_awaited = message.to() == *node || message.from() == *node;
+            // A node with a round of its own waits for replies, and any other for the node that has one.
+            let is_awaited = if message.to() == *node {
+                drives_round(before) || self.facts.node(message.from()).is_some_and(drives_round)
+            } else {
+                message.from() == *node && drives_round(before) && self.facts.arrives(message.to(), *node)
+            };
             was_under_way && is_awaited && self.arrives(flight) && self.is_slow(message.from(), message.to())
         });
         let first_due = overtaken.map(|flight| flight.due).min()?;

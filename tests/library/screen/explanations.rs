@@ -38,7 +38,7 @@ fn an_explanation_never_repeats_a_sentence() {
 fn an_entry_that_an_earlier_leader_committed_is_not_in_doubt() {
     let mut app =
         home_lab("raft", "<elect-leader> <commit-write> x [in the minority] c enter →*5 x [Heal] → →");
-    assert_shows(&mut app, "The entry was committed in an earlier term, but n4 does not know that.");
+    assert_shows(&mut app, "The entry is already committed, but n4 does not know that.");
     press(&mut app, "c enter");
     assert!(screen_reader_lines(&app)[0].starts_with("n4 appends x=3 at index 2."));
 

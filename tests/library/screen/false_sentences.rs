@@ -52,7 +52,7 @@ fn a_restarted_node_is_not_said_to_have_missed_a_commit() {
 #[test]
 fn a_leader_that_forgot_its_own_commit_has_no_predecessor() {
     let script = "cluster raft; timeout n1; settle; write n1 x=1; settle; kill n1; restart n1; timeout n1";
-    check(script, "`:settle` enter `:back 2` enter →", "committed in an earlier term", "earlier leader");
+    check(script, "`:settle` enter `:back 2` enter →", "is already committed", "earlier leader");
 }
 
 #[test]

@@ -78,6 +78,7 @@ mod tracker;
 mod tradeoffs;
 mod trail;
 mod tree;
+mod true_words;
 mod undo;
 mod views;
 mod widgets;

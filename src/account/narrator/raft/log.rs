@@ -24,7 +24,7 @@ pub(super) fn refine(account: &mut Account, before: &Raft, after: &Raft) {
 
     // What a leader does.
     refine_resending(account);
-    refine_match(account, before, after);
+    refine_match(account, before);
     refine_commit(account, &after.disk.log);
 }
 
@@ -114,12 +114,16 @@ fn refine_resending(account: &mut Account) {
 }
 
 /// Says why a follower's confirmation commits nothing: the entry is already committed, or has too few copies.
-fn refine_match(account: &mut Account, before: &Raft, after: &Raft) {
+fn refine_match(account: &mut Account, before: &Raft) {
+    let sender = account.step.message().map(|reply| reply.from());
     let Some(confirmation) = account.action_mut(&MATCH) else { return };
     let index = confirmation.number("match");
-    let members = &after.extensions.members;
-    let holders =
-        nodes_where(members.voters, |node| after.known_last_index(node, &after.match_index) >= index);
+
+    // A leader that commits its own removal steps down, and has forgotten its count after the step.
+    let members = &before.extensions.members;
+    let holders = nodes_where(members.voters, |node| {
+        Some(node) == sender || before.known_last_index(node, &before.match_index) >= index
+    });
 
     if index <= before.commit_index {
         confirmation.set_cause("rule.raft.match.committed");
@@ -219,7 +223,7 @@ fn name_doomed_request(commit: &mut Statement, leader_log: &Log, scene: &Scene<'
     }
 }
 
-/// Says so if an entry that the leader may not commit by counting copies was committed in an earlier term.
+/// Says so if an entry that the leader may not commit by counting copies is already committed.
 fn explain_old_entry(wait: &mut Statement, scene: &Scene<'_>) {
     let index = wait.number("index");
     let committed = committed_log(scene.cluster.safety()).entry(index);

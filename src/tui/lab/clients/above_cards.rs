@@ -5,8 +5,9 @@
 //! ```
 
 use super::{MAX_SUBJECT_WIDTH, knowledge};
+use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::cut;
-use crate::model::{Activity, Answer, NodeId};
+use crate::model::{Activity, Answer, NodeId, UiText};
 use crate::session::clients::attempts::AttemptRow;
 use crate::tui::lab::Lab;
 use crate::tui::lab::context::Context;
@@ -46,22 +47,34 @@ pub(in crate::tui::lab) fn draw(
     }
 }
 
-/// The latest request to a node. A client that has its answer leaves when the node crashes or stops leading, and one that
-/// was refused leaves when the next request is sent.
+/// The latest request to a node. A rejection is shown only in its own step, so that it hides no other client. A client
+/// with an answer from a former leader leaves when another node takes a request.
 fn request_at(node: NodeId, lab: &Lab) -> Option<&AttemptRow> {
-    let requests = &lab.cache.requests;
-    let index = requests.iter().rposition(|request| request.node() == node)?;
-    let is_newest = index + 1 == requests.len();
-    let node = lab.facts.node(node)?;
+    let facts = &lab.facts;
+    let newest_first = || lab.cache.requests.iter().rev();
+    let is_rejected =
+        |row: &AttemptRow| row.attempt.is_refused() && (row.is_retried || !row.request.is_aborted);
+    let is_current = |request: &AttemptRow| !is_rejected(request) || request.attempt.sent.step == facts.step;
+    let request = newest_first().find(|request| request.node() == node && is_current(request))?;
 
-    let is_present = match requests[index].attempt.answer {
-        Answer::Nothing | Answer::Unknown => !requests[index].is_retried,
-        Answer::Refused(_) => is_newest,
-        Answer::Told(_) => {
-            node.up && (is_newest || !lab.facts.has_leaders() || node.activity() == Activity::Leads)
+    let is_present = match request.attempt.answer {
+        Answer::Nothing | Answer::Unknown => !request.is_retried,
+        Answer::Refused(_) if is_rejected(request) => true,
+        Answer::Refused(_) | Answer::Told(_) => {
+            let last_taken = newest_first().find(|request| !is_rejected(request))?;
+            last_taken.node() == node
+                || !facts.has_leaders()
+                || facts.node(node)?.activity() == Activity::Leads
         }
     };
-    is_present.then_some(&requests[index])
+    is_present.then_some(request)
+}
+
+impl Lab {
+    /// The number of the request above a node's card, from 1, and what its client knows.
+    pub fn client_at(&self, node: NodeId, catalog: &MessageCatalog) -> Option<(u64, UiText)> {
+        request_at(node, self).map(|request| (request.number, request.knowledge_text(catalog)))
+    }
 }
 
 /// A request in at most `room` columns. It gives up the word “client” first, and then shortens what the client knows.

@@ -25,7 +25,7 @@ pub(super) fn node_hint(key: &'static str, node: NodeId) -> UiText {
 }
 
 /// Offers the first step toward a connected majority.
-fn recovery_hint(recovery: Recovery) -> UiText {
+pub(super) fn recovery_hint(recovery: Recovery) -> UiText {
     match recovery {
         Recovery::Restart(node) => node_hint("hint.no-majority", node),
         Recovery::Resume(node) => node_hint("hint.resume", node),

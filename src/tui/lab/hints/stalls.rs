@@ -1,5 +1,6 @@
 //! Decides when the lab reports a stalled round, and which keys it offers then.
 
+use super::experiments::recovery_hint;
 use crate::model::NodeId;
 use crate::sim::Step;
 use crate::tui::lab::{Lab, Notice};
@@ -26,7 +27,9 @@ impl Lab {
 
         let mut stall =
             Stall::find(&self.cache.overview.rounds, matters, self.session.history(), &self.facts)?;
-        if stall.has_cut {
+        if stall.has_cut && stall.lacks_nodes {
+            stall.sentences.extend(self.facts.recovery().map(recovery_hint));
+        } else if stall.has_cut {
             stall.sentences.push(advice.into());
         } else if self.is_stall_of_tour(stall.owner) {
             // The notice covers the hint.

@@ -17,7 +17,7 @@ const MAX_STEPS: u64 = 2_000;
 struct Tried {
     crash: bool,
     partition: bool,
-    /// Whether there has been a request since the last crash or partition, or else since the start.
+    /// Whether a node has taken a write since the last crash or partition, or else since the start.
     request: bool,
 }
 
@@ -27,10 +27,16 @@ impl Tried {
             return Tried { crash: true, partition: true, request: true };
         }
 
+        let mut requests = history.clients().newest().map(|(_, request)| request);
+        let last_write = requests
+            .find(|request| !request.is_read() && (request.may_have_executed() || request.is_aborted));
+
         let mut tried = Tried::default();
-        for moment in history.moments_to(history.cursor()) {
+        for (step, moment) in (1..).zip(history.moments_to(history.cursor())) {
             match moment.event {
-                Event::Request(..) => tried.request = true,
+                Event::Request(..) if last_write.is_some_and(|write| write.asked.step == step) => {
+                    tried.request = true
+                }
                 Event::Crash(_) => tried = Tried { crash: true, request: false, ..tried },
                 Event::Partition(_) | Event::Cut(_) => {
                     tried = Tried { partition: true, request: false, ..tried }

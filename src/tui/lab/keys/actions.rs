@@ -7,7 +7,7 @@
 //! Some actions depend on the focused pane: `Next` is the list of pending messages, `Now` the explanation of a step,
 //! and `Outlook` the list of outcomes that can still happen.
 
-use crate::model::{AdminCommand, Event, NodeId, UiText};
+use crate::model::{AdminCommand, Event, NodeId, UiText, store};
 use crate::sim::script::resolve::on_message;
 use crate::sim::script::{MemberChange, ScriptCommand, Verb};
 use crate::tui::action::{Action, MenuKind};
@@ -207,9 +207,12 @@ pub fn run_if_possible(lab: &Lab, event: Event) -> ActionResult {
 /// Opens the prompt for a read from the selected node.
 pub fn read(lab: &Lab) -> ActionResult {
     let has_reads = !lab.facts.profile.reads.is_empty();
+    let mut requests = lab.facts.clients.newest();
+    let last_written = requests.find_map(|(_, request)| store::split(&request.command));
+    let key = last_written.map_or("x", |(key, ..)| key);
     allow_if(
         has_reads,
-        Action::Prompt(":".into(), format!("read {} ", lab.selection.node)),
+        Action::Prompt(format!("read {} ", lab.selection.node), key.into()),
         "notice.no-reads",
     )
 }

@@ -274,9 +274,19 @@ impl LogForm {
         self.row = self.row.min(count - 1);
     }
 
+    /// Pastes each line into a row of its own, from the selected cell down. Rows are added as far as that is possible.
     pub fn paste(&mut self, text: &str) {
-        if let Some(cell) = self.cell() {
-            cell.insert(text);
+        let text = text.replace("\r\n", "\n").replace('\t', " ");
+        let lines = text.trim_end_matches(['\r', '\n']).split(['\r', '\n']);
+
+        for (row, line) in (self.row..MAX_NODES.into()).zip(lines) {
+            if row == self.nodes.len() {
+                self.resize(1);
+            }
+            self.row = row;
+            if let Some(cell) = self.cell() {
+                cell.insert(line);
+            }
         }
     }
 

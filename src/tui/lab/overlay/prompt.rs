@@ -6,6 +6,7 @@
 //! `tab` switches there between the selected node and one that would serve the request.
 
 use crate::i18n::MessageCatalog;
+use crate::model::labels::READ;
 use crate::model::{Diagnostic, NodeId, UiText};
 use crate::session::complete::{ANY_VIOLATION, Completion, Suggestion, complete, complete_search};
 use crate::session::{Session, describe};
@@ -256,6 +257,15 @@ impl Prompt {
         }
         self.pasted.push(self.input.text());
         let text = std::mem::take(&mut self.pasted).join("\n");
+
+        // As a write, `read x` would be confirmed without a value.
+        if let Some(route) = self.request
+            && let Some(key) = text.trim().strip_prefix(READ)
+            && !session.setup().profile().reads.is_empty()
+        {
+            return format!("read {} {key}", route.node());
+        }
+
         // The start of a command belongs to the text, but `:` and `/` do not.
         let needs_prefix = !self.is_search() && !self.is_command() && !text.trim().is_empty();
         if needs_prefix { format!("{}{text}", self.prefix) } else { text }

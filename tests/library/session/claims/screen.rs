@@ -1,4 +1,4 @@
-//! Tries to refute what the lab's screen says: its status line, tracker, cards, table, hint and stall notice.
+//! Tries to refute what the lab's screen says: its status line, tracker, clients, cards, table, hint and stall notice.
 //!
 //! Random runs continue in the lab, by `→` and `space`, with further faults in between. After each action, every text is
 //! compared with the [`raw`] run, by code that shares nothing with the lab's. The keys of a hint are also pressed, and
@@ -19,6 +19,7 @@ use synod::session::Session;
 use synod::tui::lab::Notice;
 
 mod cards;
+mod clients;
 mod exchange;
 mod hints;
 mod observations;
@@ -185,6 +186,25 @@ impl Audit<'_> {
         for (name, verdict) in stalls::verdicts(&stall, &rounds, raw) {
             self.record(&name, &stall, verdict);
         }
+        self.check_clients(raw);
+    }
+
+    fn check_clients(&mut self, raw: &Raw) {
+        for node in raw.now.config.all() {
+            let shown = lab(&self.app).client_at(node, Language::En.catalog());
+            if let Some(required) = clients::required(node, raw) {
+                let is_shown = shown.as_ref().is_some_and(|(number, _)| *number == required);
+                self.record(
+                    "client shown",
+                    &[UiText::plain("lanes.client").with("node", node)],
+                    Some(is_shown),
+                );
+            }
+            if let Some((number, text)) = shown {
+                let is_true = clients::is_true(&text, raw.now.clients.get(number - 1).unwrap(), node, raw);
+                self.record(&text.key, std::slice::from_ref(&text), Some(is_true));
+            }
+        }
     }
 
     /// Takes one random action.
@@ -309,6 +329,25 @@ fn the_hints_that_guide_a_newcomer_do_what_they_say() {
         &results,
         &["hint.write: Request", "hint.kill: Kill", "hint.restart: Restart", "hint.minority: Request"],
     );
+}
+
+#[test]
+fn the_overlap_and_the_clients_are_true_whichever_promises_are_lost() {
+    for protocol in ["paxos", "multi-paxos"] {
+        let mut results = Results::default();
+        for lost in ["n1", "n2", "n3", "n1,n2"] {
+            let chosen = ["kill n3", "request n1 X", "request n1 Z", "settle", "restart n3", "request n3 Y"];
+            let mut audit = Audit::new(session(protocol, &[], &chosen), &mut results);
+            let drop = format!("drop {lost}>n3 promise");
+            for command in
+                ["deliver n3>n1,n2,n3 prepare", &drop, "step", "step", "kill n1", "settle", "kill n3"]
+            {
+                audit.command(command);
+                audit.check_screen();
+            }
+        }
+        conclude(&results, &["observed.in-both", "client shown", "fate.confirmed", "fate.waiting"]);
+    }
 }
 
 #[test]

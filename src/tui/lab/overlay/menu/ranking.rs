@@ -155,7 +155,8 @@ fn describe(item: &MenuItem, catalog: &MessageCatalog) -> Document {
 /// The script command that an item runs or begins.
 fn line(item: &MenuItem) -> Option<&str> {
     match &item.command {
-        UiCommand::Action(Action::RunText(line) | Action::Prompt(_, line)) => Some(line),
+        UiCommand::Action(Action::RunText(line)) => Some(line),
+        UiCommand::Action(Action::Prompt(prefix, line)) if prefix == ":" => Some(line),
         _ => None,
     }
 }

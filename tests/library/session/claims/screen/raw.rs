@@ -5,7 +5,7 @@ use super::super::future::{self, Freedom};
 use crate::common::options;
 use crate::common::random::Numbers;
 use synod::history::History;
-use synod::model::{Activity, AnyEnvelope, Datum, Event, Facts, NodeFacts, NodeId, NodeSet};
+use synod::model::{Activity, Answer, AnyEnvelope, Datum, Event, Facts, NodeFacts, NodeId, NodeSet};
 use synod::protocol::raft::terms;
 use synod::sim::{Simulation, Step};
 
@@ -13,6 +13,8 @@ use synod::sim::{Simulation, Step};
 pub struct Raw {
     pub start: Facts,
     pub steps: Vec<Step>,
+    /// The steps in which a node has rejected a new request at once.
+    pub rejections: Vec<u64>,
     pub now: Facts,
     pub cluster: Box<dyn Simulation>,
     /// The events that are recorded after the current moment.
@@ -25,10 +27,29 @@ impl Raw {
         let mut cluster = history.start();
         let start = cluster.facts();
         let moments = history.path(history.cursor()).into_iter().map(|id| history.moment(id).unwrap());
-        let steps = moments.map(|moment| cluster.apply(&moment.event, moment.time).unwrap()).collect();
+
+        let mut steps = Vec::new();
+        let mut rejections = Vec::new();
+        for moment in moments {
+            let step = cluster.apply(&moment.event, moment.time).unwrap();
+            let new_request =
+                cluster.clients().newest().next().filter(|(_, it)| it.asked.step == step.number);
+            if new_request.is_some_and(|(_, it)| matches!(it.answer, Answer::Refused(_))) {
+                rejections.push(step.number);
+            }
+            steps.push(step);
+        }
 
         let ahead = history.ahead().into_iter().map(|id| history.moment(id).unwrap().event.clone()).collect();
-        Raw { start, steps, now: cluster.facts(), cluster, ahead, branch: history.branch().name.clone() }
+        Raw {
+            start,
+            steps,
+            rejections,
+            now: cluster.facts(),
+            cluster,
+            ahead,
+            branch: history.branch().name.clone(),
+        }
     }
 
     pub fn node(&self, node: NodeId) -> &NodeFacts {
@@ -91,6 +112,7 @@ impl Raw {
         Raw {
             start: self.start.clone(),
             steps,
+            rejections: self.rejections.clone(),
             now: cluster.facts(),
             cluster,
             ahead: Vec::new(),

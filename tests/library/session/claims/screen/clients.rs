@@ -1,0 +1,62 @@
+//! Checks the clients above the cards: what each is said to know, and that none who matters is hidden.
+
+use super::raw::Raw;
+use crate::screen::overview::argument;
+use synod::model::{Answer, Event, NodeId, Request, UiText};
+
+/// The screen looks only at the latest requests.
+const RECENT_REQUESTS: usize = 8;
+
+/// Whether the client of a request to a node knows what a text says.
+pub fn is_true(text: &UiText, request: &Request, node: NodeId, raw: &Raw) -> bool {
+    // The run keeps the answer only of the last attempt.
+    if request.node != node {
+        return has_retries(raw);
+    }
+
+    match (&request.answer, &*text.key) {
+        (Answer::Nothing, "fate.waiting") => raw.node(node).up,
+        (Answer::Nothing | Answer::Unknown, "fate.no-reply") => true,
+        (Answer::Told(reply), "fate.confirmed") => {
+            request.mode.is_none() && reply.done.command == request.command
+        }
+        (Answer::Told(reply), "fate.got-other") => argument(text, "value").to_string() == *reply.done.command,
+        (Answer::Told(reply), "clients.got" | "clients.got-stale") => {
+            argument(text, "value") == reply.done.held && request.stale == (text.key == "clients.got-stale")
+        }
+        (Answer::Refused(_), key) => {
+            !key.starts_with("fate.")
+                && (is_just_asked(node, raw) || has_retries(raw) || was_taken(request, raw))
+        }
+        _ => false,
+    }
+}
+
+/// The number of the request that must stand above a node: its last one that was not rejected, if that has no answer or
+/// is the newest of all.
+pub fn required(node: NodeId, raw: &Raw) -> Option<u64> {
+    if has_retries(raw) || is_just_asked(node, raw) {
+        return None;
+    }
+
+    let recent = raw.now.clients.newest().take(RECENT_REQUESTS);
+    let taken = recent.filter(|(_, it)| was_taken(it, raw));
+    let (age, (index, request)) = taken.enumerate().find(|(_, (_, it))| it.node == node)?;
+    (age == 0 || matches!(request.answer, Answer::Nothing | Answer::Unknown)).then_some(index + 1)
+}
+
+/// Whether a request was not rejected in the step in which it was made.
+fn was_taken(request: &Request, raw: &Raw) -> bool {
+    !raw.rejections.contains(&request.asked.step)
+}
+
+fn has_retries(raw: &Raw) -> bool {
+    raw.steps.iter().any(|step| matches!(step.event, Event::Again(..)))
+}
+
+fn is_just_asked(node: NodeId, raw: &Raw) -> bool {
+    raw.steps.last().is_some_and(|step| {
+        matches!(step.event, Event::Request(..) | Event::Read(..) | Event::Again(..))
+            && step.event.node() == Some(node)
+    })
+}
