@@ -238,6 +238,10 @@ impl LabLayout {
         // On a tall and narrow screen, the lanes are short, and a pane should not scroll above many empty rows.
         let share_of_height = if screen.width < WIDE { screen.height / 4 } else { 0 };
         self.panel = full_width_area(screen, middle, MIN_PANEL_ROWS.max(share_of_height));
+        // The past leaders open together with the timeline.
+        if panes.side() == Some(Pane::Printed) && !self.timeline.is_empty() {
+            self.panel.height = self.panel.height.min(self.timeline.y.saturating_sub(self.panel.y));
+        }
 
         let fits_above_table = middle.bottom() > screen.y + MIN_PANEL_ROWS;
         let covers_map = panes.is_zoomed() && panes.side().is_some();

@@ -1,7 +1,7 @@
 //! The round tracker: its slots, the round that it shows, and rounds that fail or are overtaken.
 
 use crate::screen::driver::press;
-use crate::screen::harness::{App, WIDE, app, home_lab, lab, session, shown, words};
+use crate::screen::harness::{App, WIDE, app, home_lab, lab, node, session, shown, words};
 use crate::screen::picture::played;
 use synod::i18n::Language;
 
@@ -50,9 +50,9 @@ fn every_phase_that_counts_replies_is_seen_with_full_slots() {
 #[test]
 fn selecting_a_node_shows_its_own_round() {
     let mut app = played("cluster paxos nodes=5", "→*2 5 c enter →*3 5");
-    assert!(tracker(&mut app).starts_with("2.n5"));
+    assert_eq!(lab(&app).tracked_rounds(1)[0].node, Some(node(5)));
     press(&mut app, "1");
-    assert!(tracker(&mut app).starts_with("1.n1"));
+    assert_eq!(lab(&app).tracked_rounds(1)[0].node, Some(node(1)));
 }
 
 #[test]
@@ -85,7 +85,7 @@ fn participants_that_all_abort_a_committed_transaction_violate_atomicity() {
 fn a_ballot_that_its_own_proposer_replaced_is_not_called_preempted() {
     let lines = ["request n1 X", "step 3", "fire n1 retry", "deliver n1>n2 prepare", "deliver n1>n3 prepare"];
     let shown = words(&mut app(session("paxos", &[], &lines), Language::En), WIDE);
-    assert!(shown.contains("Ballot 1.n1") && !shown.contains("preempted"), "{shown}");
+    assert!(shown.contains("promised promised promised 1.n1") && !shown.contains("preempted"), "{shown}");
 }
 
 #[test]

@@ -30,3 +30,10 @@ fn the_search_finds_each_page_by_its_title() {
         assert_eq!(app.catalog().get(&lab(&app).panes.title().expect(title)), title);
     }
 }
+
+#[test]
+fn the_timeline_is_seen_below_the_past_leaders() {
+    let mut app = home_lab("raft", "<elect-leader> v [Timeline]");
+    assert_shows(&mut app, "Past leaders");
+    assert_shows(&mut app, " main ");
+}
