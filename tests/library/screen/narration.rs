@@ -298,7 +298,7 @@ fn abandoned_ballots_do_not_hide_a_running_one() {
     let script = "isolate n1; request n1 X; fire n1 retry; fire n1 retry; request n2 Y";
     let mut app = app(session("paxos", &[], &script.split("; ").collect::<Vec<_>>()), Language::En);
     let shown = screen(&mut app, (120, 36));
-    assert!(shown.contains("Ballot 1.n2") && !shown.contains("abandoned"), "{shown}");
+    assert!(shown.contains("\n 1.n2 ") && !shown.contains("abandoned"), "{shown}");
 }
 
 #[test]
