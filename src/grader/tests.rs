@@ -328,19 +328,19 @@ fn mistakes_in_voting_fail_the_first_level() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn correct_rafts_pass() {
+fn heavy_correct_rafts_pass() {
     Grading::new("raft").check(CORRECT_RAFTS, &[]);
 }
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn wrong_rafts_fail_at_their_level() {
+fn heavy_wrong_rafts_fail_at_their_level() {
     Grading::new("raft").check("", WRONG_RAFTS);
 }
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn only_correct_variants_of_paxos_pass() {
+fn heavy_only_correct_variants_of_paxos_pass() {
     let wrong = [
         "no-promise forgets-promise reports-nothing promises-lower",
         "keeps-promise accepts-all",
@@ -354,7 +354,7 @@ fn only_correct_variants_of_paxos_pass() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn only_correct_variants_of_two_phase_commit_pass() {
+fn heavy_only_correct_variants_of_two_phase_commit_pass() {
     let wrong = ["no-lock always-yes", "", "aborts-alone", "", "one-yes commits-late-yes"];
     Grading::new("two-phase-commit").check("plain remembers-abort ignores-late-yes", &wrong);
 }

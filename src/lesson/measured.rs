@@ -99,7 +99,7 @@ mod tests {
 
     #[test]
     #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-    fn precomputed_measurements_are_current() {
+    fn heavy_precomputed_measurements_are_current() {
         let mut counted = BTreeMap::new();
         for card in library() {
             let lesson = card.lesson();

@@ -35,7 +35,7 @@ fn questions() -> impl Iterator<Item = (&'static str, &'static PracticeQuestion)
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn the_true_answer_is_what_the_protocol_does() {
+fn heavy_the_true_answer_is_what_the_protocol_does() {
     let traps = count_traps(600);
     let all = questions().flat_map(|(_, question)| question.traps).map(|trap| trap.name);
     let missing: Vec<&str> = all.filter(|name| !traps.contains_key(name)).collect();
@@ -45,7 +45,7 @@ fn the_true_answer_is_what_the_protocol_does() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn the_true_answer_is_what_the_protocol_does_in_100_000_cases() {
+fn heavy_the_true_answer_is_what_the_protocol_does_in_100_000_cases() {
     let traps = count_traps(6_000);
     println!("{traps:#?}");
     assert!(traps.values().sum::<usize>() >= 100_000);
@@ -154,7 +154,7 @@ fn a_night_shift_without_mistakes_ends_without_harm() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn counting_a_vote_from_an_old_term_is_played_as_that_mistake() {
+fn heavy_counting_a_vote_from_an_old_term_is_played_as_that_mistake() {
     let case = finish(super::pool::find_case(&mut Rng::new(1), "terms", "late-yes")).unwrap();
     let counts = |name| {
         let effect = case.effect_of(case.index_of(name).unwrap());
@@ -207,7 +207,7 @@ fn tally_wrong_answers(protocol: &str, cases: usize) -> Tally {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn an_entry_of_an_older_term_that_is_committed_by_counting_gets_lost() {
+fn heavy_an_entry_of_an_older_term_that_is_committed_by_counting_gets_lost() {
     let mut rng = Rng::new(1);
     let harms = |_| {
         let case = finish(super::pool::find_case(&mut rng, "commit", "older-term")).unwrap();
@@ -226,7 +226,7 @@ fn precomputed_cases_are_harmful() {
 
 #[test]
 #[ignore = "a table to read: CASES=200 cargo test-full --lib practice -- --ignored --nocapture shares"]
-fn shares_of_wrong_answers_that_hurt() {
+fn heavy_shares_of_wrong_answers_that_hurt() {
     for protocol in ["raft", "paxos", "multi-paxos", "two-phase-commit"] {
         let Tally { harmful, slower, harmful_elsewhere, unexplained } =
             tally_wrong_answers(protocol, number("CASES", 50));
@@ -329,7 +329,7 @@ fn possible_mistakes(candidate: &Candidate) -> Vec<Mistake<'static>> {
 
 #[test]
 #[ignore = "minutes: it looks for the stories of harmful-cases.txt, and writes them if UPDATE_GOLDENFILES is set"]
-fn elsewhere_is_found_again() {
+fn heavy_elsewhere_is_found_again() {
     let only = std::env::var("ONLY").unwrap_or_default();
     let runs = number("RUNS", 300) as u64;
     let max_tries = number("TRIES", 6);

@@ -58,12 +58,12 @@ const LANGUAGES: [(&str, &str, &str, [&str; 3]); 5] = [
 macro_rules! server_tests {
     ($($name:ident: $language:literal, $protocol:literal, $tier:ident;)*) => {
         $(mod $name {
-            server_tests!(full fn solution_passes() { super::solution_passes($language, $protocol, "1000") });
+            server_tests!(full fn heavy_solution_passes() { super::solution_passes($language, $protocol, "1000") });
             server_tests!($tier fn template_runs_and_passes_no_level() { super::template_fails($language, $protocol) });
 
             #[test]
             #[ignore = "minutes: cargo test-full --test cli million -- --ignored"]
-            fn solution_passes_a_search_of_a_million_steps() {
+            fn heavy_solution_passes_a_search_of_a_million_steps() {
                 super::solution_passes($language, $protocol, "1000000");
             }
         })*
@@ -180,7 +180,7 @@ const MISTAKES: [(&str, &[&str]); 9] = [
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn extra_fields_and_debug_prints_do_no_harm() {
+fn heavy_extra_fields_and_debug_prints_do_no_harm() {
     for variant in ["right-fast-backup", "right-echo", "prints"].into_iter().filter(|_| has("python3")) {
         let done = tried(&format!("python3 {} {variant}", solution("raft.py").display()), "4000");
         assert_eq!(done.code, Some(0), "{variant}: {}{}", done.out, done.err);
@@ -247,7 +247,7 @@ fn common_mistakes_are_found() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn a_program_that_leaves_everything_to_synod_does_not_pass() {
+fn heavy_a_program_that_leaves_everything_to_synod_does_not_pass() {
     let done = tried("while read -r line; do echo null; done", "1");
     assert_eq!(done.code, Some(1), "{}", done.out);
     assert_in_order(&done.out, &["your raft server", "--seed 1", "nothing was checked"]);
@@ -443,7 +443,7 @@ fn a_step_is_narrated_as_the_server_took_it() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn a_search_with_a_server_widens_its_bounds() {
+fn heavy_a_search_with_a_server_widens_its_bounds() {
     if !has("python3") {
         return;
     }

@@ -108,7 +108,7 @@ fn help_answers_for_script_commands_bugs_and_protocols() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn every_command_has_examples_that_run() {
+fn heavy_every_command_has_examples_that_run() {
     let needs_terminal =
         ["error.terminal", "error.lesson-terminal"].map(|key| Language::En.catalog().get(key));
     in_parallel(page_names(&Place::new()), |name| {

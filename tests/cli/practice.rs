@@ -47,7 +47,7 @@ fn raft_keys_follow_from_what_is_shown() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn paxos_keys_follow_from_what_is_shown() {
+fn heavy_paxos_keys_follow_from_what_is_shown() {
     examine("paxos", 200);
 }
 
@@ -74,13 +74,13 @@ fn keys_about_clusters_and_histories_follow_from_what_is_shown() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn keys_about_possible_logs_agree_with_playing_every_run() {
+fn heavy_keys_about_possible_logs_agree_with_playing_every_run() {
     examine("possible-logs", 30);
 }
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn every_key_of_a_sheet_follows_from_the_printed_question() {
+fn heavy_every_key_of_a_sheet_follows_from_the_printed_question() {
     let page = practice(&["--sheet", "48", "raft,paxos,multi-paxos,two-phase-commit"]).out;
     let questions = of_sheet(&page);
     for (shown, key) in &questions {
@@ -96,7 +96,7 @@ fn every_key_of_a_sheet_follows_from_the_printed_question() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn the_run_in_a_solution_shows_its_first_state_and_names_no_message_ids() {
+fn heavy_the_run_in_a_solution_shows_its_first_state_and_names_no_message_ids() {
     for topic in ["entries", "adopts", "in-doubt"] {
         let page = practice(&["--sheet", "1", topic]).out;
         let run = between(&page, "that starts in the following state.", "</article>")[0];
@@ -119,7 +119,7 @@ fn sheets_and_the_revision_page_begin_in_the_chosen_language() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn a_sheet_obeys_the_level_of_detail_and_prints_the_command_that_makes_it() {
+fn heavy_a_sheet_obeys_the_level_of_detail_and_prints_the_command_that_makes_it() {
     for (words, has_fields) in [("plain", false), ("field", true)] {
         let page = practice(&["--sheet", "2", "--about", "up-to-date", "--words", words]).out;
         let questions = between(&page, "<div class=\"question\">", "<dl>");
@@ -163,7 +163,7 @@ fn an_exam_includes_the_data_for_its_questions_and_depends_on_its_seed() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn each_case_as_json_has_one_right_answer_and_a_trace_that_raft_allows() {
+fn heavy_each_case_as_json_has_one_right_answer_and_a_trace_that_raft_allows() {
     let cases =
         practice(&["--json", "--count", "40", "--about", "terms,votes,up-to-date,entries,commit"]).out;
     assert_eq!(cases.lines().count(), 40);

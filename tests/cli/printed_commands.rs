@@ -138,7 +138,7 @@ fn commands_are_found_in_every_form_in_which_they_are_printed() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn every_printed_command_runs() {
+fn heavy_every_printed_command_runs() {
     let folder = tempfile::tempdir().unwrap();
     let (folder, subcommands) = (folder.path(), crate::help::commands(&crate::commands::Place::new()));
     prepare(folder);

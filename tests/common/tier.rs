@@ -4,8 +4,11 @@
 //! them at full size; `build.rs` sets `cfg(full_tests)` in every optimized build.
 //!
 //! A test that needs more than about a second unoptimized shrinks its work with [`by_tier`] or [`sample`]. If it has no
-//! smaller size, mark it with `#[cfg_attr(not(full_tests), ignore = "cargo test-full")]`. The core always runs in both
-//! tiers: the transcripts, the safety of each protocol, and the claims of the lessons.
+//! smaller size, mark it with `#[cfg_attr(not(full_tests), ignore = "cargo test-full")]`. Such a *slow* test still runs
+//! unoptimized in `.ci/run`. If it needs many runs or a long search, also begin its name with `heavy_`, which leaves it
+//! to `.ci/run soak`. A test with a plain `#[ignore]` needs that prefix too.
+//!
+//! The core always runs in both tiers: the transcripts, the safety of each protocol, and the claims of the lessons.
 
 use std::sync::Mutex;
 use std::time::Duration;

@@ -112,7 +112,7 @@ fn check_mutants(name: &str, harmful: &str) {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn harmful_mutants_of_raft_fail_a_level() {
+fn heavy_harmful_mutants_of_raft_fail_a_level() {
     if has_python() {
         check_mutants("raft", "is_majority: 2 * count > len(nodes)  =>  True");
     }
@@ -120,7 +120,7 @@ fn harmful_mutants_of_raft_fail_a_level() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn harmful_mutants_of_paxos_fail_a_level() {
+fn heavy_harmful_mutants_of_paxos_fail_a_level() {
     if has_python() {
         check_mutants("paxos", "is_majority: 2 * count > len(nodes)  =>  True");
     }

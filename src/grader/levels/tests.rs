@@ -78,7 +78,7 @@ fn handled(case: &TestCase, variant: &str, subject: &Subject<'_>) -> Option<Step
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn try_and_judge_agree_on_every_step() {
+fn heavy_try_and_judge_agree_on_every_step() {
     if !has_python() {
         return;
     }

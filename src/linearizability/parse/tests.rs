@@ -232,7 +232,7 @@ fn cut_and_deeply_nested_input_never_panics() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn a_history_has_a_size_limit() {
+fn heavy_a_history_has_a_size_limit() {
     for (operation, lines) in [("A 0 1 read x 1\n", 1), ("0 :invoke :read nil\n0 :ok :read 1\n", 2)] {
         assert_eq!(parse(&operation.repeat(MAX_OPERATIONS)).unwrap().operations.len(), MAX_OPERATIONS);
         let error = parse(&operation.repeat(MAX_OPERATIONS + 1)).unwrap_err();

@@ -6,7 +6,7 @@
 
 use super::shown::{Shown, between, of_sheet};
 use super::{practice, synod};
-use crate::common::tier::{in_parallel, sample};
+use crate::common::tier::in_parallel;
 use serde_json::Value;
 use std::collections::BTreeSet;
 
@@ -54,24 +54,32 @@ fn outline_of_json(line: &str) -> String {
     format!("{} {right}/{} {run} {shown}", json["trap"], answers.len())
 }
 
-#[test]
-fn questions_as_json_are_those_of_the_release() {
-    let exams = released_exams().filter(|exam| exam.arguments.contains(&"--json"));
-    in_parallel(sample(exams, 9), |exam| {
-        let outlines: Vec<String> = practice(&exam.arguments).out.lines().map(outline_of_json).collect();
-        assert_eq!(outlines, exam.outlines, "{:?}", exam.arguments);
-    });
+impl Exam {
+    fn assert_unchanged(self) {
+        let printed = practice(&self.arguments).out;
+        let mut outlines = Vec::new();
+        if self.arguments.contains(&"--json") {
+            outlines.extend(printed.lines().map(outline_of_json));
+        } else {
+            outlines.push(format!("fingerprint {}", fingerprint(&printed)));
+            outlines.extend(of_sheet(&printed).iter().map(|(shown, key)| outline(shown, key)));
+        }
+        assert_eq!(outlines, self.outlines, "{:?}", self.arguments);
+    }
 }
 
 #[test]
-fn printed_exams_are_those_of_the_release() {
-    let exams = released_exams().filter(|exam| exam.arguments.contains(&"--sheet"));
-    in_parallel(sample(exams, 13), |exam| {
-        let page = practice(&exam.arguments).out;
-        let mut outlines = vec![format!("fingerprint {}", fingerprint(&page))];
-        outlines.extend(of_sheet(&page).iter().map(|(shown, key)| outline(shown, key)));
-        assert_eq!(outlines, exam.outlines, "{:?}", exam.arguments);
-    });
+fn some_exams_of_each_format_are_those_of_the_release() {
+    for (format, step) in [("--json", 9), ("--sheet", 13)] {
+        let exams = released_exams().filter(|exam| exam.arguments.contains(&format));
+        in_parallel(exams.step_by(step), Exam::assert_unchanged);
+    }
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn all_exams_are_those_of_the_release() {
+    in_parallel(released_exams(), Exam::assert_unchanged);
 }
 
 #[test]

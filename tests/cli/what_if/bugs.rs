@@ -77,7 +77,7 @@ fn the_table_has_every_bug_and_agrees_with_the_rules() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn every_bug_gets_its_verdict() {
+fn heavy_every_bug_gets_its_verdict() {
     let quick = ["no-up-to-date", "own-value", "give-up", "abort-alone", "vote-once"];
     let cases = cases().filter(|(_, bug, _)| by_tier(quick.contains(bug), true));
     let lengths = in_parallel(cases, |(protocol, bug, expected)| {

@@ -10,7 +10,7 @@ fn answer(script: &str) -> String {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn a_cluster_that_has_lost_its_leader_is_no_dead_end() {
+fn heavy_a_cluster_that_has_lost_its_leader_is_no_dead_end() {
     for (nodes, fault) in
         [(5, "crash n1"), (3, "crash n1\nrestart n1"), (5, "cut n1,n2 | n3,n4,n5"), (3, "pause n1")]
     {

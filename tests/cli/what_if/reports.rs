@@ -63,7 +63,7 @@ fn a_stuck_run_includes_the_step_in_which_the_change_acts() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn a_change_that_acts_late_in_a_recovery_is_still_shown() {
+fn heavy_a_change_that_acts_late_in_a_recovery_is_still_shown() {
     if has_python() {
         let out = text("commit-loop-stops", "20000");
         assert_in_order(&out, &["CHANGE: ", "would also commit", "End "]);
@@ -73,7 +73,7 @@ fn a_change_that_acts_late_in_a_recovery_is_still_shown() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn a_server_is_described_by_what_it_did() {
+fn heavy_a_server_is_described_by_what_it_did() {
     if has_python() {
         let out = text("vote-of-earlier-term", "500000");
         assert_in_order(&out, &["CHANGE: n", "; the unchanged node would"]);
@@ -133,7 +133,7 @@ fn an_impossible_state_names_the_nodes_that_were_taken_as_empty() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn a_change_that_alters_only_the_records_of_a_node_is_marked() {
+fn heavy_a_change_that_alters_only_the_records_of_a_node_is_marked() {
     if !has_python() {
         return;
     }

@@ -40,7 +40,7 @@ fn check(change: &Change) {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn a_changed_server_gets_the_right_verdict() {
+fn heavy_a_changed_server_gets_the_right_verdict() {
     let is_quick = |change: &&Change| {
         ["commit-on-all", "one-entry-per-request", "half-decides", "overdraft", "always-no"]
             .contains(&change.name)

@@ -14,7 +14,7 @@ use synod::session::incidents::incidents;
 #[test]
 fn the_claims_of_all_lessons_are_proved() {
     for (name, bytes) in library::files() {
-        // `synod check` proves the searches with an optimised program.
+        // `.ci/run soak-lessons` proves the searches with an optimized program.
         let faults = check::read(bytes, 0).1.faults.into_iter().map(|fault| {
             let said = describe::diagnostic(&fault.trouble, Language::En.catalog());
             format!("{name}:{}: {said} {:?}", fault.line, fault.evidence)

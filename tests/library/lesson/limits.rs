@@ -1,6 +1,6 @@
 //! Malicious lessons: each is refused or shown without harm, in less than a second and 100 MB.
 
-use crate::common::tier::is_in_time;
+use crate::common::tier::{by_tier, is_in_time};
 use std::fs::File;
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -140,11 +140,12 @@ fn the_valid_lesson_stays_within_the_limits() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn lessons_that_require_each_other() {
+    let count = by_tier(2, 30);
     let lesson = |id: usize| {
         let text = BASE.replacen("id = \"base\"", &format!("id = \"c{id}\""), 1);
-        text.replacen("raft-election", &format!("c{}", (id + 1) % 30), 1).into_bytes()
+        text.replacen("raft-election", &format!("c{}", (id + 1) % count), 1).into_bytes()
     };
-    let names: Vec<String> = (0..30).map(|id| format!("{id}.toml")).collect();
+    let names: Vec<String> = (0..count).map(|id| format!("{id}.toml")).collect();
     let files: Vec<(&str, Vec<u8>)> =
         names.iter().enumerate().map(|(id, name)| (name.as_str(), lesson(id))).collect();
     let folder = tempfile::tempdir().unwrap();

@@ -134,7 +134,7 @@ fn each_bug_breaks_a_guarantee_or_leads_to_a_dead_end_and_the_correct_protocol_n
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn each_guarantee_is_broken_by_an_injected_bug() {
+fn heavy_each_guarantee_is_broken_by_an_injected_bug() {
     // In a protocol without injected bugs, the normal rules violate the guarantees, as the transcripts show.
     let can_break = |profile: &&Profile| profile.bugs().next().is_some();
     for profile in PROTOCOLS.iter().map(|entry| entry.profile).filter(can_break) {

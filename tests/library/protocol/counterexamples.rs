@@ -143,7 +143,7 @@ fn the_search_finds_what_the_table_says() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn a_search_for_any_violation_needs_no_bounds() {
+fn heavy_a_search_for_any_violation_needs_no_bounds() {
     let violations = rows_of_tier().filter(|(_, row)| matches!(row.damage, BugEffect::Guarantee(_)));
     in_parallel(sample(violations, 3), |(profile, row)| {
         let (setup, _) = setting(profile, row);
@@ -158,7 +158,7 @@ fn a_search_for_any_violation_needs_no_bounds() {
 
 #[test]
 #[ignore = "up to a minute each: cargo test-full --test library long_rows -- --ignored"]
-fn the_search_finds_what_the_table_says_in_the_long_rows() {
+fn heavy_the_search_finds_what_the_table_says_in_the_long_rows() {
     for (profile, row) in rows().filter(|(_, row)| is_long(row)) {
         let start = Instant::now();
         check(profile, row);

@@ -180,7 +180,7 @@ fn is_reachable(from: &Session, condition: &str) -> bool {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn the_search_finds_a_violation_only_if_the_joint_configuration_is_skipped() {
+fn heavy_the_search_finds_a_violation_only_if_the_joint_configuration_is_skipped() {
     for (settings, is_unsafe) in [("", false), ("break=direct-reconfig", true)] {
         let mut session = cluster(settings);
         run(&mut session, &["cut n1,n4,n5 | n2,n3", "members n1,n4,n5"]);
@@ -190,7 +190,7 @@ fn the_search_finds_a_violation_only_if_the_joint_configuration_is_skipped() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn the_search_completes_a_change_only_with_both_majorities() {
+fn heavy_the_search_completes_a_change_only_with_both_majorities() {
     let partitioned = |cut: &str| {
         let mut session = cluster("");
         run(&mut session, &[cut, "members n3,n4,n5"]);

@@ -54,7 +54,7 @@ fn same(progress: SearchProgress) -> SearchProgress {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn every_run_of_two_phase_commit_within_the_bounds_is_all_or_nothing() {
+fn heavy_every_run_of_two_phase_commit_within_the_bounds_is_all_or_nothing() {
     let setup = setup("two-phase-commit", &[]);
     let late = bounds(&setup, &[("requests", "2"), ("crashes", "1"), ("drops", "any"), ("late", "1")]);
     let copies =
@@ -83,7 +83,7 @@ fn own_value_breaks_agreement_by_the_shortest_run() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn commit_old_term_loses_a_committed_entry_in_the_shortest_run() {
+fn heavy_commit_old_term_loses_a_committed_entry_in_the_shortest_run() {
     // The first five of its twenty-two events.
     let setup = self::setup("raft", &["commit-old-term"]);
     let mut session = Session::new(setup.clone()).unwrap();
@@ -161,7 +161,7 @@ fn clients_send_meaningful_requests() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn an_exhaustive_search_finds_no_violation_in_the_correct_protocols() {
+fn heavy_an_exhaustive_search_finds_no_violation_in_the_correct_protocols() {
     let cases = [
         ("paxos", vec![("max-round", "1")]),
         ("paxos", vec![("max-round", "1"), ("crashes", "1")]),
@@ -179,7 +179,7 @@ fn an_exhaustive_search_finds_no_violation_in_the_correct_protocols() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn threads_and_slices_change_nothing() {
+fn heavy_threads_and_slices_change_nothing() {
     let broken = setup("paxos", &["own-value"]);
     let right = setup("raft", &[]);
     let cases = [
@@ -208,7 +208,7 @@ fn relation(broken: &[&str], requests: usize) -> Relation {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn stateright_finds_the_same_shortest_run_for_a_raft_bug() {
+fn heavy_stateright_finds_the_same_shortest_run_for_a_raft_bug() {
     for (broken, guarantee, crashes) in [
         ("article-request-vote", "one_vote_per_term", 0),
         ("article-request-vote", "election_safety", 0),
@@ -369,7 +369,7 @@ fn bounds_are_respected() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn unspecified_bounds_are_widened() {
+fn heavy_unspecified_bounds_are_widened() {
     let from = setup("raft", &[]).start().unwrap();
     for (until, events) in [("down|length == 1", 1), ("'heartbeat' in rules", 4), ("n1.current_term == 4", 4)]
     {
@@ -409,7 +409,7 @@ type Setting<'a> = (&'a str, &'a str, &'a [(&'a str, &'a str)]);
 /// An expression about single nodes switches symmetry reduction off; the result must be the same.
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn symmetry_reduction_changes_no_result() {
+fn heavy_symmetry_reduction_changes_no_result() {
     let one_round = [("timeouts", "0"), ("max-round", "1")];
     let paxos: &[Setting<'_>] = &[
         ("3", "", &[("requests", "1"), ("drops", "any"), ("timeouts", "1")]),

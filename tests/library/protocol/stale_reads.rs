@@ -75,7 +75,7 @@ fn shortest_violation(protocol: &str) -> Vec<String> {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn the_shortest_contradiction_is_found() {
+fn heavy_the_shortest_contradiction_is_found() {
     assert_eq!(shortest_violation("active"), ["request n1 x=1", "deliver n1>n1 command", "read n2 x local"]);
     // The server that completes the majority does not know it yet.
     let lines = shortest_violation("raft");
@@ -109,7 +109,7 @@ fn what_clients_asked_for_is_found() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn a_read_with_a_quorum_is_never_stale() {
+fn heavy_a_read_with_a_quorum_is_never_stale() {
     for mode in ["index", "log"] {
         let (search, _) = sought(mode, &[], &[]);
         assert_eq!((search.progress().end, search.found()), (Some(SearchEnd::Exhausted), None), "{mode}");

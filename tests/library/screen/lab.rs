@@ -1,5 +1,6 @@
 //! The lab on the screen: keys and clicks in, text out.
 
+use crate::common::tier::sample;
 use crate::screen::busy_map::layout;
 use crate::screen::driver::press;
 use crate::screen::harness::{App, app, drawn, lab, look, new_state, rows, screen, session};
@@ -356,7 +357,8 @@ fn a_click_selects_and_a_second_one_opens() {
         let mut app = led(&[]);
         click(&mut app, size, "no violation");
         assert_eq!(lab(&app).panes.side(), Some(Pane::Guarantees));
-        for (x, y) in (0..size.0).step_by(7).flat_map(|x| (0..size.1).map(move |y| (x, y))) {
+        let cells = (0..size.0).step_by(7).flat_map(|x| (0..size.1).map(move |y| (x, y)));
+        for (x, y) in sample(cells, 23) {
             let kind = MouseEventKind::Down(MouseButton::Left);
             let mouse = MouseEvent { kind, column: x, row: y, modifiers: KeyModifiers::NONE };
             let mut app = led(&[]);

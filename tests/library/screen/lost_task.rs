@@ -123,7 +123,7 @@ fn go_astray(state: &mut State, seed: u64, length: usize) -> usize {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn random_moves_in_every_task_of_the_route_always_leave_a_way_on() {
+fn heavy_random_moves_in_every_task_of_the_route_always_leave_a_way_on() {
     let mut losses = 0;
     for card in course::route() {
         let lesson = card.lesson();

@@ -193,7 +193,7 @@ fn an_entry_of_the_leader_alone_can_be_committed_or_lost_and_a_committed_one_can
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn committed_entries_are_safe_unless_a_disk_was_erased() {
+fn heavy_committed_entries_are_safe_unless_a_disk_was_erased() {
     let elected = ["fire n1 election", "settle", "request n1 x"];
     let stored = [
         "deliver n1>n2 append",

@@ -180,7 +180,7 @@ fn read(card: &LessonCard) -> Vec<String> {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn every_word_of_a_lesson_is_visible_at_every_size() {
+fn heavy_every_word_of_a_lesson_is_visible_at_every_size() {
     let mut wrong = in_parallel(sample(library(), 30), read).concat();
     wrong.sort();
     assert!(wrong.is_empty(), "{} pages:\n{}", wrong.len(), wrong.join("\n"));

@@ -50,7 +50,7 @@ fn route() -> Vec<&'static str> {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn random_answers_skip_at_most_one_lesson_on_average() {
+fn heavy_random_answers_skip_at_most_one_lesson_on_average() {
     const SEEDS: u64 = 200;
     let mut number: u64 = 1;
     let mut lessons = 0;
@@ -67,7 +67,7 @@ fn random_answers_skip_at_most_one_lesson_on_average() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn right_answers_skip_the_route_and_nothing_else() {
+fn heavy_right_answers_skip_the_route_and_nothing_else() {
     for seed in 0..10 {
         let mut state = take_test(seed, |_, _| true);
         assert_eq!(skipped(&state), route());

@@ -62,7 +62,7 @@ fn answer(state: &mut State, right: bool) {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn no_case_of_any_protocol_shows_the_key_of_a_sentence() {
+fn heavy_no_case_of_any_protocol_shows_the_key_of_a_sentence() {
     for rule in all_rules("") {
         let mut state = State { reduced_motion: true, ..home(Language::En) };
         practice::update::open(&mut state, vec![rule], false);
@@ -145,7 +145,7 @@ fn a_round_ends_with_the_mastered_rules() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn the_saboteur_finds_one_harmful_answer_in_each_case() {
+fn heavy_the_saboteur_finds_one_harmful_answer_in_each_case() {
     let mut state = State { reduced_motion: true, ..home(Language::En) };
     practice::update::open_sabotage(&mut state);
     for number in 0..5 {
@@ -170,7 +170,7 @@ fn the_saboteur_finds_one_harmful_answer_in_each_case() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn every_case_fits_the_smallest_supported_screen() {
+fn heavy_every_case_fits_the_smallest_supported_screen() {
     for language in Language::all() {
         let mut state = begin(language);
         for place in 0..CASES {
@@ -209,7 +209,7 @@ fn play_round(topic: &str, today: u64, right: bool) -> Vec<(&'static str, Vec<St
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn a_round_has_ten_different_questions_about_at_least_four_rules() {
+fn heavy_a_round_has_ten_different_questions_about_at_least_four_rules() {
     for topic in ["raft", "paxos", "multi-paxos", "two-phase-commit"] {
         for today in 0..8 {
             let (rules, questions): (BTreeSet<_>, Vec<_>) =
@@ -226,7 +226,7 @@ fn a_round_has_ten_different_questions_about_at_least_four_rules() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn a_round_about_one_rule_repeats_no_question() {
+fn heavy_a_round_about_one_rule_repeats_no_question() {
     for rule in all_rules("") {
         let questions: BTreeSet<_> = play_round(rule.name, 0, true).into_iter().collect();
         assert_eq!(questions.len(), CASES, "{}", rule.name);
@@ -256,7 +256,7 @@ fn the_table_has_rows_only_for_the_learner_and_the_sender() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn every_rule_fits_80_by_24_with_its_explanation() {
+fn heavy_every_rule_fits_80_by_24_with_its_explanation() {
     for (rule, language) in all_rules("").flat_map(|rule| Language::all().map(move |it| (rule, it))) {
         let mut state = State { reduced_motion: true, ..home(language) };
         practice::update::open(&mut state, vec![rule], false);
@@ -274,7 +274,7 @@ fn every_rule_fits_80_by_24_with_its_explanation() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn a_wrong_answer_is_marked_in_words_and_replayed_only_if_it_does_harm() {
+fn heavy_a_wrong_answer_is_marked_in_words_and_replayed_only_if_it_does_harm() {
     let (mut state, mut replays) = (begin(Language::En), 0);
     for _ in 0..CASES {
         let wrong = (practice(&state).case().right() + 1) % practice(&state).case().answers().count();

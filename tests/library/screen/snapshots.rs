@@ -3,7 +3,7 @@
 //! They are in `tests/golden/screens/`. `tests/regenerate` regenerates them. Look
 //! at every changed one before you commit it.
 
-use crate::common::tier::sample;
+use crate::common::tier::{by_tier, sample};
 use crate::screen::driver::press;
 use crate::screen::harness::{self, App, drawn, look, look_at, rows};
 use ratatui::backend::CrosstermBackend;
@@ -204,7 +204,7 @@ fn torn(buffer: &Buffer) -> Option<(u16, u16)> {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn every_scene_can_be_drawn_at_every_size() {
+fn heavy_every_scene_can_be_drawn_at_every_size() {
     for language in [Language::En, Language::Zh] {
         for (name, app) in scenes(language) {
             for size in sample(sizes(), 61) {
@@ -254,7 +254,8 @@ fn the_down_key_scrolls_lists_and_tears_no_scene_where_there_is_no_room() {
 fn pasted_lines_run_as_separate_commands() {
     let mut app = lab("raft", &[], Language::En);
     press(&mut app, ":");
-    app.paste("crash n1\r\ncrash n2\nrun 999999ms\nrestart n1\ncrahs n4\ncrash n5");
+    let duration = by_tier(30_000, 999_999);
+    app.paste(&format!("crash n1\r\ncrash n2\nrun {duration}ms\nrestart n1\ncrahs n4\ncrash n5"));
     assert!(
         rows(&drawn(&app, (80, 24))).join("\n").contains(":crash n2"),
         "they are seen before they are done"

@@ -70,7 +70,7 @@ fn last_command(state: &State) -> String {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn buttons_lead_through_every_lesson_and_offer_every_action_that_it_needs() {
+fn heavy_buttons_lead_through_every_lesson_and_offer_every_action_that_it_needs() {
     for (card, language) in library().iter().zip([Language::En, Language::Zh].into_iter().cycle()) {
         let mut state = open(&card.id, language);
         for _ in 0..500 {

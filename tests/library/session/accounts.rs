@@ -106,7 +106,7 @@ fn bugs() -> impl Iterator<Item = (&'static str, &'static InjectedBug)> {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn every_view_gives_the_same_cause_for_each_injected_bug() {
+fn heavy_every_view_gives_the_same_cause_for_each_injected_bug() {
     for (protocol, bug) in bugs() {
         assert_told_everywhere(until_it_acts(protocol, bug), |text, _| {
             text.key.starts_with("bug.") || text.key == "rule.raft.grant-vote.despite"

@@ -58,7 +58,7 @@ fn each_conclusion_holds_and_exists_in_both_languages() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn the_claims_hold_for_48_of_50_seeds() {
+fn heavy_the_claims_hold_for_48_of_50_seeds() {
     let failures = in_parallel(questions(), |question| {
         let failed = (1..=50).filter_map(|seed| {
             let records = Experiment { seed, ..question.experiment() }.records();
