@@ -3,7 +3,8 @@ install_tools python node actionlint
 export CARGO_TARGET_DIR=target/lint
 
 github_runs_every_stage() {
-    diff <(ls .ci/stages | sed 's/\.sh$//' | sort) <(sed -n 's/^ *stages: //p' .github/workflows/ci.yml | grep -oE '[a-z-]+' | sort)
+    diff <(ls .ci/stages | sed '/^soak-/d; s/\.sh$//' | sort) \
+        <(sed -n 's/.*inputs.stages || //p' .github/workflows/ci.yml | grep -oE '[a-z-]+' | sort)
 }
 
 check github_runs_every_stage

@@ -1,7 +1,7 @@
 # Each file that `synod write` makes, with and without its solution, passes the checkers of its language.
 install_tools python node languages oldest-python
-prepare build cargo build --locked --profile test-full
-synod=$PWD/target/test-full/synod
+prepare build cargo build --locked
+synod=$PWD/target/debug/synod
 
 lint_template() {
     case $1 in

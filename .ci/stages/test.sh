@@ -1,7 +1,7 @@
-# The README's `cargo test`: unoptimized, with searches and random runs at a small size.
+# The README's `cargo test`, and then the slow tests that it ignores. Both are unoptimized; see tests/common/tier.rs.
 export INSTA_SNAPSHOT_REFERENCES_FILE=$scratch/snapshots
 
-# A snapshot that is listed here is left over, or its test runs only in an optimized build.
+# A snapshot that is listed here is left over, or `cargo test` ignores its test.
 every_snapshot_is_read() {
     diff <(ls tests/golden/screens | sort) <(sed 's|.*/||' "$INSTA_SNAPSHOT_REFERENCES_FILE" | sort -u)
 }
@@ -10,3 +10,4 @@ prepare build cargo test --locked --no-run
 check build .ci/no-rebuild
 install_tools python languages
 check_alone cargo test --locked --no-fail-fast && check every_snapshot_is_read
+check_alone cargo test --locked --no-fail-fast --lib --test library --test cli -- --ignored --skip heavy_

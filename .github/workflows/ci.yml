@@ -1,10 +1,14 @@
-# Runs every check on each push and pull request, and before a release.
+# Runs .ci/run on each pull request, on each push to main, and before a release.
 name: ci
 on:
   push:
-    branches: ["**"]
+    branches: [main]
   pull_request:
   workflow_call:
+    inputs:
+      stages:
+        description: A JSON list with the arguments of .ci/run for each job
+        type: string
 permissions:
   contents: read
 jobs:
@@ -14,7 +18,7 @@ jobs:
       fail-fast: false
       matrix:
         # `lessons` and `templates` share one build of the program.
-        stages: [lint, oldest-rust, test, test-full, lessons templates, web]
+        stages: ${{ fromJSON(inputs.stages || '["lint", "oldest-rust", "test", "lessons templates", "web"]') }}
     runs-on: ubuntu-24.04
     # Debian, because .ci/run installs its packages. Ubuntu has Chromium only as a snap.
     container: { image: "rust:1-bookworm", options: --init }

@@ -1,0 +1,3 @@
+# Every lesson, including those with long searches.
+prepare build cargo build --locked --profile test-full
+check_alone target/test-full/synod check lessons

@@ -1,0 +1,3 @@
+# The unit tests at full size.
+install_tools python languages
+soak_tests --lib
