@@ -1,6 +1,9 @@
 # Compiles every change on Windows and macOS, and runs the tests that need no terminal.
 name: platforms
-on: [push, pull_request]
+on:
+  push:
+    branches: [main]
+  pull_request:
 permissions:
   contents: read
 jobs:
@@ -16,4 +19,5 @@ jobs:
         with: { persist-credentials: false }
       - run: rustup toolchain install stable --profile minimal && rustup default stable
       - run: cargo check --locked --all-targets
-      - run: "cargo test --locked --lib --test library -- --skip screen::"
+      - run: .ci/portable-tests
+        shell: bash

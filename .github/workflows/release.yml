@@ -8,8 +8,10 @@ permissions:
 jobs:
   ci:
     uses: ./.github/workflows/ci.yml
+  soak:
+    uses: ./.github/workflows/soak.yml
   check:
-    needs: ci
+    needs: [ci, soak]
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v7
@@ -24,15 +26,10 @@ jobs:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - run: rustup toolchain install stable --profile minimal && rustup default stable
-      - run: npx --yes --package typescript@5 tsc --project web/page
-      - run: web/build
-      - run: tests/crawl.py web/dist/synod.html
-      - run: |
-          gh release view "$GITHUB_REF_NAME" || gh release create "$GITHUB_REF_NAME" --generate-notes || true
-          gh release upload "$GITHUB_REF_NAME" web/dist/synod.html --clobber
+      - run: .ci/release-page
+      - run: .ci/release-upload "$GITHUB_REF_NAME" web/dist/synod.html
         env:
           GH_TOKEN: ${{ github.token }}
-      - run: cp web/dist/synod.html web/dist/index.html
       - uses: actions/upload-pages-artifact@v5
         with: { path: web/dist }
   pages: # needs GitHub Pages with the source "GitHub Actions", and tags allowed in its environment
@@ -61,19 +58,9 @@ jobs:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - run: rustup toolchain install stable --profile minimal && rustup default stable
-      - run: rustup target add ${{ matrix.target }}
-      - run: cargo build --profile dist --locked --target ${{ matrix.target }}
-      - run: target/${{ matrix.target }}/dist/synod check lessons/agree
-      - if: runner.os == 'Linux' # static, so that it runs on any distribution
-        run: file target/${{ matrix.target }}/dist/synod | grep -E 'static(ally|-pie) linked'
-      - if: runner.os != 'Linux' # which the job `ci` has tested
-        run: "cargo test --profile dist --locked --target ${{ matrix.target }} --lib --test library -- --skip screen::"
-      - if: runner.os == 'Windows'
-        run: 7z a synod-${{ matrix.target }}.zip ./target/${{ matrix.target }}/dist/synod.exe LICENSE-APACHE LICENSE-MIT
-      - if: runner.os != 'Windows'
-        run: tar -czf synod-${{ matrix.target }}.tar.gz LICENSE-APACHE LICENSE-MIT -C target/${{ matrix.target }}/dist synod
-      - run: |
-          gh release view "$GITHUB_REF_NAME" || gh release create "$GITHUB_REF_NAME" --generate-notes || true
-          gh release upload "$GITHUB_REF_NAME" synod-${{ matrix.target }}.* --clobber
+      - run: .ci/release-binary ${{ matrix.target }}
+      - if: runner.os != 'Linux' # which the jobs `ci` and `soak` have tested
+        run: .ci/portable-tests --profile dist --target ${{ matrix.target }}
+      - run: .ci/release-upload "$GITHUB_REF_NAME" target/synod-${{ matrix.target }}.*
         env:
           GH_TOKEN: ${{ github.token }}
