@@ -15,6 +15,7 @@ use crate::diagram::sequence::lanes::Symbol;
 use crate::diagram::trail::End;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
+use std::ops::Range;
 
 /// The styles of a row.
 #[derive(Clone, Copy)]
@@ -49,8 +50,8 @@ impl Lanes<'_, '_> {
         };
 
         let stroke = if first.fate.is_past() { Symbol::Line } else { Symbol::InFlight };
-        for span in &spans {
-            self.fill(line, span.columns(), stroke, look.line);
+        for columns in covered_columns(&spans) {
+            self.fill(line, columns, stroke, look.line);
         }
         if let Some(progress) = progress {
             let label_start = texts[0].columns.start;
@@ -190,6 +191,19 @@ impl Lanes<'_, '_> {
         }
         theme.term_text(self.tile_hue(arrow).unwrap_or(arrow.message.hue))
     }
+}
+
+/// The columns that arrows cover, each only once.
+fn covered_columns(spans: &[Span]) -> Vec<Range<u16>> {
+    let mut ranges: Vec<Range<u16>> = spans.iter().map(|span| span.columns()).collect();
+    ranges.sort_by_key(|range| range.start);
+
+    let mut covered_until = 0;
+    for range in &mut ranges {
+        range.start = range.start.max(covered_until);
+        covered_until = covered_until.max(range.end);
+    }
+    ranges
 }
 
 fn is_to_self(arrow: &Arrow<'_>) -> bool {

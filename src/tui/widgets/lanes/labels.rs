@@ -103,32 +103,28 @@ impl Lanes<'_, '_> {
     /// What the label of messages in flight needs, for their receivers and to tell them from others of their kind.
     pub(super) fn qualifiers_in_flight(&self, fan: &Fan<'_>) -> Qualifiers {
         let message = fan.first().message;
-        let mut qualifiers = Qualifiers::default();
-        for other in self
-            .scene
-            .map
-            .messages
-            .iter()
-            .map(|flight| flight.message)
-            .filter(|other| other.is_of_kind(message))
-        {
-            if other.hue != message.hue {
-                qualifiers.is_outdated = true;
-            } else if (other.from, other.to) == (message.from, message.to) && message.is_reply() {
-                qualifiers.has_deciding_field |=
-                    !have_same_contents(&other.label().values, &message.label().values);
-            }
-        }
+        let mut others = self.scene.map.messages.iter().map(|flight| flight.message);
+        let is_lookalike = |other: &ShownMessage| {
+            (other.from, other.to, other.hue) == (message.from, message.to, message.hue)
+                && other.is_of_kind(message)
+                && !have_same_contents(&other.label().values, &message.label().values)
+        };
+        let among_others = Qualifiers {
+            is_outdated: others.clone().any(|other| other.hue != message.hue && other.is_of_kind(message)),
+            has_deciding_field: message.is_reply() && others.any(is_lookalike),
+        };
 
-        let Some(facts) = self.scene.facts else { return qualifiers };
-        for message in facts.messages.iter().map(|flight| flight.message()) {
-            if fan.arrows.iter().any(|arrow| MessageId(arrow.message.id) == message.id())
-                && let Some(receiver) = facts.node(message.to()).filter(|receiver| receiver.up)
-            {
-                qualifiers = qualifiers.or(Qualifiers::of(message, receiver));
-            }
-        }
-        qualifiers
+        // The messages are alike, so the first stands for all.
+        let Some(facts) = self.scene.facts else { return among_others };
+        let Some(first) = facts.messages.iter().find(|flight| flight.message().id().0 == message.id) else {
+            return among_others;
+        };
+        let receivers = fan
+            .arrows
+            .iter()
+            .filter(|arrow| !arrow.fate.is_loss())
+            .filter_map(|arrow| facts.node(arrow.message.to));
+        receivers.map(|receiver| Qualifiers::of(first.message(), receiver)).fold(among_others, Qualifiers::or)
     }
 
     /// What the arrows cannot say: the receiver behind a wall, and the number that a typed command needs.

@@ -8,7 +8,7 @@ use crate::diagram::contents::ShownMessage;
 use crate::diagram::sequence::lanes::Symbol;
 use crate::diagram::trail::End;
 use crate::diagram::trail::shown::TrailRow;
-use crate::model::NodeId;
+use crate::model::{MAX_NODES, NodeId};
 use crate::protocol::news::have_same_contents;
 use crate::tui::widgets::map::Flight;
 use std::sync::Arc;
@@ -88,23 +88,16 @@ impl<'a> Fan<'a> {
 
     /// Whether a message can share the row. Replies share one arrowhead, so they must also have the same fate.
     fn admits(&self, arrow: &Arrow<'_>) -> bool {
-        let new = arrow.message;
-        let is_sibling = |other: &Arrow<'_>| other.message.from == new.from && other.message.to != new.to;
-        let is_fellow_reply = |other: &Arrow<'_>| {
-            other.message.to == new.to && other.message.from != new.from && other.fate == arrow.fate
-        };
+        // Every message is compared with every row, so the cheap tests come first.
+        let (first, new) = (self.first().message, arrow.message);
+        let is_same_broadcast = first.from == new.from && first.id.abs_diff(new.id) < u64::from(MAX_NODES);
+        let is_fellow_reply = first.from != new.from && first.to == new.to && self.first().fate == arrow.fate;
 
-        let first = self.first().message;
-        let has_same_hub = || {
-            if new.is_reply() {
-                self.arrows.iter().all(is_fellow_reply)
-            } else {
-                self.arrows.iter().all(is_sibling)
-            }
-        };
-        first.is_of_kind(new)
+        (is_same_broadcast || is_fellow_reply)
+            && self.arrows.iter().all(|other| (other.message.from, other.message.to) != (new.from, new.to))
+            && first.is_of_kind(new)
             && have_same_contents(&first.label().values, &new.label().values)
-            && has_same_hub()
+            && new.is_reply() == is_fellow_reply
     }
 }
 
