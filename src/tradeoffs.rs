@@ -86,6 +86,15 @@ impl Experiment {
         UiText::plain(key).with("interval", INTERVAL_MS).with("timeout", TIMEOUT_MS)
     }
 
+    /// The shortest possible round trip over the slowest links, or 0 if none is slowed.
+    pub(crate) fn slow_round_trip_ms(&self) -> u64 {
+        let latencies = self.faults.iter().filter_map(|fault| match fault.action {
+            fault::FaultAction::Slow(lowest, _) => Some(lowest),
+            _ => None,
+        });
+        2 * latencies.max().unwrap_or(0)
+    }
+
     /// What the model leaves out, as far as it can matter in these runs.
     pub(crate) fn limits(&self, records: &[Record; 2], catalog: &MessageCatalog) -> String {
         let mut keys = vec![String::from("tradeoffs.limits")];
@@ -93,6 +102,9 @@ impl Experiment {
         keys.dedup();
         if self.designs.iter().any(|design| !design.sites().is_empty()) {
             keys.push("tradeoffs.limits-sites".into());
+        }
+        if self.designs.iter().any(Design::reads_at_follower) {
+            keys.insert(0, "tradeoffs.limits-reader".into());
         }
         let had_election =
             |record: &Record| record.outages.iter().any(|(outage, _)| *outage == Outage::NoLeader);

@@ -129,6 +129,17 @@ impl Design {
         matches!(self.read_mode, Some("local" | "leader"))
     }
 
+    pub(super) fn reads_at_follower(&self) -> bool {
+        self.read_mode == Some("local")
+    }
+
+    /// Whether even the longest election timeout is shorter than this.
+    pub(crate) fn times_out_within(&self, time_ms: u64) -> bool {
+        let range = self.elects().then(|| self.get(Setting::Option(&TIMEOUTS)));
+        let longest = range.and_then(|range| range.split_once("..")?.1.parse::<u64>().ok());
+        longest.is_some_and(|longest| longest < time_ms)
+    }
+
     pub fn settings(&self) -> Vec<Setting> {
         let mut settings = vec![if self.sites.is_empty() { Setting::Nodes } else { Setting::Sites }];
         settings.extend(self.read_mode.map(|_| Setting::ReadMode));
@@ -203,7 +214,15 @@ impl Design {
                 Setting::Sites => {}
                 Setting::Option(option)
                     if self.elects() && self.is_default(option) && value == original.get(setting) => {}
-                Setting::ReadMode | Setting::Option(_) => parts.push(format!("{}={value}", setting.name())),
+                Setting::ReadMode => {
+                    let key = if self.reads_at_follower() {
+                        "tradeoffs.read-at-follower"
+                    } else {
+                        "tradeoffs.read-at-leader"
+                    };
+                    parts.push(catalog.format(&UiText::plain(key).with("text", value)));
+                }
+                Setting::Option(_) => parts.push(format!("{}={value}", setting.name())),
             }
         }
         with_commas(parts, catalog)

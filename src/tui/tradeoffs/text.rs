@@ -66,6 +66,9 @@ pub(super) fn summary(screen: &Tradeoffs, catalog: &MessageCatalog) -> Vec<Parag
         let record = &records[index];
         let about_design = |text: UiText| catalog.format(&text.with("design", catalog.get(key).to_string()));
         warnings.extend(risk(&experiment.designs[index], &record.figures).map(about_design));
+        if experiment.designs[index].times_out_within(experiment.slow_round_trip_ms()) {
+            warnings.push(about_design("tradeoffs.risk-timeouts".into()));
+        }
         for (fault, reason) in &record.skipped {
             let skipped = UiText::plain("tradeoffs.skipped").with("name", fault.label(catalog));
             warnings.extend([about_design(skipped.with("time", seconds(fault.at))), catalog.format(reason)]);

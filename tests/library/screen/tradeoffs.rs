@@ -176,6 +176,19 @@ fn a_design_that_allows_stale_reads_says_so_without_one() {
 }
 
 #[test]
+fn prevote_does_not_make_too_short_timeouts_look_safe() {
+    let app = open("short-or-long", "o ↓*2 enter ↑ enter");
+    assert_says(&app, "prevote=on");
+    assert_says(&app, "In the upper design, an election over the slow links times out");
+}
+
+#[test]
+fn an_edited_design_says_who_answers_its_reads_and_what_is_read() {
+    assert_says(&open("follower-reads", "o ↓ enter ↑ enter"), "read=index at the leader");
+    assert_says(&open("follower-reads", "d enter"), "The reader always asks for the newest write.");
+}
+
+#[test]
 fn edits_stay_until_they_are_reset_and_are_in_the_link() {
     let mut app = App(touch::open("wait-or-not", Language::En));
     press(&mut app, "o 2 2 d 2 esc enter");
