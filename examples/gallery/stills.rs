@@ -32,12 +32,13 @@ const STALE_CANDIDATE: &str =
 /// A text on the screen, and the label of the first row that has it.
 type Label = (&'static str, &'static str);
 
-const LAB_LABELS: [Label; 8] = [
+const LAB_LABELS: [Label; 9] = [
     ("step ", "Status line"),
     ("Timeout", "Round tracker"),
     ("client:", "Clients"),
     ("n3 follower", "Cards"),
-    ("RequestVote ●", "Lanes"),
+    ("timeout ◷", "Trail"),
+    ("◁·", "In flight"),
     ("index 1", "Logs"),
     ("election", "Explanation"),
     ("? help", "Footer"),

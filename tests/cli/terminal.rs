@@ -229,7 +229,7 @@ fn resizing_to_any_size_loses_nothing() {
     let state = folder();
     let mut terminal = Terminal::lab(state.path(), &["raft"]);
     terminal.get("  3", "step 2");
-    through_all_sizes(&mut terminal, ["no violation", "vote granted", "n1", "In flight"]);
+    through_all_sizes(&mut terminal, ["no violation", "vote granted", "n1", "in flight"]);
     terminal.get("k", "n3 crashes");
     terminal.see("step 3");
     terminal.quit();
