@@ -378,14 +378,16 @@ def lab_by_thumb(reader: Reader) -> None:
 
 
 def break_a_rule_by_thumb(reader: Reader) -> None:
-    """From the home screen to a run with two leaders, which plays with the cluster in view."""
+    """From the home screen to a run with two leaders, and on to the same moves without the bug."""
     thumb = Thumb(reader)
     thumb.tap(r"break-\d+")
     thumb.tap("option-0")
     thumb.tap("watch")
-    reader.reads("the bug acts here")
-    thumb.tap("play")
-    reader.reads("The bug acted in step")
+    reader.reads("although it has already voted")
+    thumb.tap("watch")
+    reader.reads("Election Safety")
+    thumb.tap("watch")
+    reader.reads("the same moves do not violate")
     assert reader.place("n3 ")
 
 

@@ -43,8 +43,7 @@ pub const SCENES: &[Scene] = &[
             NEXT_PHASE,
             NEXT_PHASE,
             // The first bug in the menu grants every vote.
-            Press { key: KeyCode::Char('b'), caption: "b", seconds: 1.25 },
-            Press { key: KeyCode::Enter, caption: "enter", seconds: 2.25 },
+            Press { key: KeyCode::Char('b'), caption: "b", seconds: 3.0 },
             // The failing run stops where the bug acts, and again at the second leader.
             Press { key: KeyCode::Char('g'), caption: "g", seconds: 3.0 },
             Press { key: KeyCode::Char('g'), caption: "g", seconds: 4.0 },

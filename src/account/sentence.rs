@@ -132,6 +132,12 @@ impl Sentence {
         self.weight = self.weight.max(Weight::Success);
     }
 
+    /// The sentence without its remark about a reply or a bug.
+    #[must_use]
+    pub fn without_addition(self) -> Sentence {
+        Sentence { addition: None, ..self }
+    }
+
     /// Whether the wording prints this command.
     pub(super) fn names_command(&self, command: &Datum) -> bool {
         let mut arguments = self.text.values.iter();

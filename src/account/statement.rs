@@ -205,7 +205,7 @@ impl Statement {
     /// The outcome, the cause and the consequence, as far as the catalog's level of detail shows them.
     pub fn sentences(&self, catalog: &MessageCatalog) -> Vec<String> {
         // The outcome need not be marked as a bug here, because the consequence names the rule that is broken.
-        let mut outcome = Sentence { addition: None, ..self.outcome(Form::Full) }.render(catalog);
+        let mut outcome = self.outcome(Form::Full).without_addition().render(catalog);
         if let Source::Expected(protocol) = self.source {
             outcome = catalog.expected(protocol, outcome);
         }

@@ -37,6 +37,8 @@ pub(crate) mod shown;
 const MAX_JOIN_DISTANCE: usize = 16;
 /// The most marks that share a row.
 const MAX_MARKS: usize = 3;
+/// More rows than a tall screen has room for.
+const USUAL_SHOWN_ROWS: usize = 48;
 
 /// The rows of a path through a history.
 #[derive(Debug)]
@@ -52,6 +54,8 @@ pub(crate) struct Trail {
     end: MomentId,
     /// The moments, in ascending order, whose messages are drawn even if they change nothing.
     wanted: Vec<MomentId>,
+    /// How many of the last rows are described for a picture.
+    shown_rows: usize,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -134,6 +138,7 @@ impl Trail {
             first_network: Network::of(&*history.cluster_at(start)),
             end: start,
             wanted: Vec::new(),
+            shown_rows: USUAL_SHOWN_ROWS,
         }
     }
 
@@ -141,6 +146,13 @@ impl Trail {
     #[must_use]
     pub fn including(self, wanted: Vec<MomentId>) -> Trail {
         Trail { wanted, ..self }
+    }
+
+    /// Describes this many rows, even if no screen has room for them.
+    #[must_use]
+    #[cfg(feature = "screen")]
+    pub fn showing_at_least(self, rows: usize) -> Trail {
+        Trail { shown_rows: self.shown_rows.max(rows), ..self }
     }
 
     /// Makes the trail reach a moment. The cost depends only on the number of steps that it gains or gives up.

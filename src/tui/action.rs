@@ -133,6 +133,12 @@ pub enum Action {
     Request,
     /// Inject a bug or undo it, and show its line in the pseudocode.
     ToggleBug(&'static InjectedBug),
+    /// Inject a bug, or with `false` fix it, and show the cluster.
+    TryBug(&'static InjectedBug, bool),
+    /// Play the story of a featured bug.
+    WatchBug(&'static InjectedBug),
+    /// Open a new lab of the protocol with this name, with the menu of its featured bugs.
+    BreakRuleOf(&'static str),
     /// Run to the next important change.
     RunToChange,
     /// Run event by event, or stop.
@@ -170,7 +176,7 @@ pub enum Action {
     Copy,
     /// Play the run that the search has found.
     PlayFound,
-    /// Play the run in which the injected bugs fail.
+    /// Play a run in which the injected bugs fail, or the next part of its story.
     Watch,
     /// Play a run that leads to the selected row of the outlook.
     PlayProspect,
@@ -192,7 +198,7 @@ pub enum MenuKind {
     /// Start a new run with another value of one option.
     Options,
     Network,
-    /// Inject one of the most instructive bugs.
+    /// Watch or inject one of the featured bugs.
     BreakRule,
     /// Search all bugs by name or description.
     FindBug,

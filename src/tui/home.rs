@@ -42,7 +42,7 @@ pub const NODES: u8 = 5;
 /// The seed of such a lab. With it, the first Raft election has one candidate, n1.
 pub(crate) const SEED: u64 = 4;
 /// The protocols whose labs are in the top-level list.
-const FEATURED_LABS: [&str; 2] = ["paxos", "raft"];
+pub(crate) const FEATURED_LABS: [&str; 2] = ["paxos", "raft"];
 
 /// A row of one of the home screen's lists.
 #[derive(Clone, Copy, Debug)]

@@ -29,6 +29,7 @@ pub mod cache;
 pub(crate) mod captions;
 pub(crate) mod clients;
 pub mod commands;
+mod comparison;
 pub mod context;
 pub mod events;
 pub mod explanation;
@@ -59,6 +60,7 @@ pub(crate) mod side_panes;
 #[cfg(feature = "terminal")]
 pub(crate) mod slide;
 pub(crate) mod status;
+pub mod story;
 mod table;
 pub mod timeline;
 mod tracker;
@@ -103,6 +105,8 @@ pub struct Lab {
     trail: trail::RunTrail,
     /// A question about the run as it was opened, and the size of its history then. `w` offers it until the run changes.
     pub(crate) opening_question: Option<(Question, usize)>,
+    stories: story::Stories,
+    compared_run: Option<comparison::ComparedRun>,
     undo_stack: undo::UndoStack,
     searches: background::Searches,
     pub sequence: sequence::SequenceView,
@@ -127,6 +131,8 @@ impl Lab {
             notice: None,
             trail: trail::RunTrail::new(session.history()),
             opening_question: None,
+            stories: story::Stories::default(),
+            compared_run: None,
             undo_stack: undo::UndoStack::new(session.history()),
             searches: background::Searches::default(),
             sequence: sequence::SequenceView::default(),
@@ -139,6 +145,7 @@ impl Lab {
 
         lab.follow_history(None);
         lab.update_trail();
+        lab.update_compared_run();
         lab.cache.hint = lab.suggestion();
         lab
     }

@@ -3,6 +3,7 @@
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::tui::lab::keys::help_lines;
+use synod::tui::lab::story::featured;
 
 /// The keys for prepared situations, variants of texts, short help lines, and the harm that bugs do.
 pub fn of_lab() -> Vec<String> {
@@ -28,6 +29,8 @@ pub fn of_lab() -> Vec<String> {
     keys.extend(catalog.all().map(|(key, _)| key).filter(has_text));
     let short_help = help_lines().map(|line| format!("{}-short", line.description));
     keys.extend(short_help.filter(|key| catalog.has(key)));
+    let featured_bugs = PROTOCOLS.iter().flat_map(|entry| featured::of(entry.profile));
+    keys.extend(featured_bugs.map(|bug| bug.consequence().key.into_owned()));
     let guarantees =
         PROTOCOLS.iter().flat_map(|entry| entry.profile.guarantees).map(|guarantee| guarantee.id);
     let harms = guarantees.chain(["linearizability"]).map(|id| format!("algorithm.harm-{id}"));

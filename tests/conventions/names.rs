@@ -51,7 +51,7 @@ const KINDS: &[Kind] = &[
     },
     Kind {
         names: |profile| profile.bugs().map(|bug| bug.name).collect(),
-        after: &["CORRECTED_BUGS:&[&str]=&", "INSTRUCTIVE:&[&str]=&"],
+        after: &["CORRECTED_BUGS:&[&str]=&", "bug_names:&"],
         held_by: &["bug.name"],
     },
     Kind {

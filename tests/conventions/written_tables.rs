@@ -13,6 +13,7 @@ pub const WRITTEN: &[&str] = &[
     "error",
     "show",
     "role",
+    "failure",
     "field",
     "pane",
     "lab",

@@ -12,9 +12,6 @@ use crate::model::{Activity, Event, Facts, NodeId, NodeSet, UiText};
 use crate::protocol::news::Qualifiers;
 use std::sync::Arc;
 
-/// More rows than a tall screen has room for.
-const MAX_ROWS: usize = 48;
-
 /// A row of the trail. One without arrows and marks concerns the whole cluster, and its result says what happened.
 #[derive(Clone, Debug, PartialEq)]
 pub struct TrailRow {
@@ -126,11 +123,18 @@ impl Trail {
         rows.collect()
     }
 
+    /// The number of rows that are shown at a moment.
+    #[cfg(feature = "screen")]
+    pub fn height(&mut self, history: &History, moment: MomentId) -> usize {
+        self.follow(history, moment);
+        self.last_parts(history.depth(moment)).len()
+    }
+
     /// The last rows that are not hidden at a step, from the bottom up.
     fn last_parts(&self, step: u64) -> Vec<RowPart> {
         let mut parts = Vec::new();
         let mut end = self.rows.partition_point(|row| row.entries[0].step <= step);
-        while end > 0 && parts.len() < MAX_ROWS {
+        while end > 0 && parts.len() < self.shown_rows {
             let index = end - 1;
             let row = &self.rows[index];
             parts.push(RowPart { index, entries: row.entries.partition_point(|entry| entry.step <= step) });

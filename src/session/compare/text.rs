@@ -96,7 +96,7 @@ fn describe_first(first: &First, run: &History, catalog: &MessageCatalog) -> Str
 }
 
 /// Introduces one of the two runs by its name, its injected bugs, and the options in which it differs from the other.
-fn describe_run(name: &str, facts: &Facts, other: &Facts, catalog: &MessageCatalog) -> String {
+pub(crate) fn describe_run(name: &str, facts: &Facts, other: &Facts, catalog: &MessageCatalog) -> String {
     let mut parts = vec![rules(facts, catalog)];
     for option in facts.profile.choices {
         let value = option.get(&facts.config);

@@ -6,7 +6,7 @@
 use super::bindings::binding_of;
 use super::screens::Screen;
 use super::{State, own_lesson};
-use crate::tui::action::UiCommand;
+use crate::tui::action::{MenuKind, UiCommand};
 use crate::tui::lab::overlay::Overlay;
 use crate::tui::lab::view;
 use crate::tui::lesson::touch::next_button;
@@ -64,8 +64,13 @@ fn back_and_forward(state: &State) -> Vec<Item> {
         Screen::Lesson(screen) => vec![back("←"), next_button(state, screen)],
         Screen::Practice(_) => vec![back("←"), main("space", "keys.go-on")],
         Screen::Lab(lab) => {
-            let forward =
-                if lab.is_task_solved() { main("space", "keys.go-on") } else { main("→", "keys.phase") };
+            let forward = if lab.is_task_solved() {
+                main("space", "keys.go-on")
+            } else if lab.is_watching() {
+                main("g", "keys.go-on")
+            } else {
+                main("→", "keys.phase")
+            };
             vec![key_button(state, "back", "u", "keys.undo"), forward]
         }
         Screen::Overlay(overlay) => match overlay.as_ref() {
@@ -73,6 +78,9 @@ fn back_and_forward(state: &State) -> Vec<Item> {
                 vec![back("esc"), Item::main(catalog.get("keys.confirm"), [UiCommand::Open])]
             }
             Overlay::Links(_) | Overlay::Form(_) => vec![back("esc"), main("enter", "keys.confirm")],
+            Overlay::Menu(menu) if menu.kind == MenuKind::BreakRule => {
+                vec![back("esc"), main("g", "failure.key-watch")]
+            }
             Overlay::Menu(_) => vec![back("esc")],
         },
         Screen::Home if state.home.course_page().is_some() => vec![back("esc"), main("space", "keys.go-on")],

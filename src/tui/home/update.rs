@@ -198,7 +198,7 @@ fn open(state: &mut State, item: HomeItem) {
             }
         }
         HomeItem::PreviousLab => lab::update::resume(state),
-        HomeItem::BreakRule => lab::update::open_to_break_a_rule(state),
+        HomeItem::BreakRule => lab::update::open_to_break_a_rule(state, crate::catalog::DEFAULT_PROTOCOL),
         HomeItem::FeaturedLab(entry) | HomeItem::Lab(entry) => lab::update::open(state, entry),
         HomeItem::Round(protocol) => practice::update::open_round(state, all_rules(protocol).collect()),
         HomeItem::Rules(protocol) => {

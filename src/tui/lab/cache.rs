@@ -103,6 +103,7 @@ impl Lab {
         self.follow_history(if is_comparable { Some(earlier_facts) } else { None });
 
         self.update_trail();
+        self.update_compared_run();
         self.explanation = Explanation::of(self.session.history());
         // Finding the links takes replays, which would slow down playback and long commands.
         if self.panes.focus() == Pane::Now && !self.clock.playing && !self.is_running() {
@@ -217,10 +218,11 @@ impl Lab {
     /// Resets the selection and the results of the previous run.
     fn reset_for_new_run(&mut self) {
         self.cache.start = self.session.starts();
+        self.find_story();
         self.reset_trail();
         self.searches.condition = None;
         self.selection.event = None;
-        self.stop_watching();
+        self.compared_run = None;
         self.searches.outlook = Default::default();
         self.phases = Default::default();
         self.sequence = Default::default();

@@ -136,12 +136,14 @@ pub(crate) fn paragraphs(comments: &[String]) -> Vec<String> {
 }
 
 impl Lab {
-    /// Shows the captions of the script that has made the run, if it has any.
+    /// Shows the captions of the script that has made the run, if it has any. Otherwise the run may be a story.
     pub(crate) fn show_captions(&mut self, mut captions: Captions) {
         captions.conclude(self.cache.moment);
         if captions.passages.iter().any(|passage| !passage.text.is_empty()) {
             self.phases.captions = Some(Arc::new(captions));
             self.cache.hint = self.suggestion();
+        } else {
+            self.make_story_of_violation();
         }
     }
 

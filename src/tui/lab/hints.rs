@@ -10,7 +10,6 @@
 use super::Lab;
 use super::pane::Pane;
 use super::requests::serves;
-use super::verdicts::WatchedRun;
 use crate::account::Account;
 use crate::model::{Datum, Event, NodeId, UiText};
 use experiments::node_hint;
@@ -33,16 +32,6 @@ fn replayed_action_key(event: &Event) -> Option<&'static str> {
         Event::Heal(_) => Some("hint.replays-heal"),
         _ => Some("hint.replays-other"),
     }
-}
-
-/// A text for the end of a failing run, which begins with the step in which the bug acted.
-fn with_bug_step(key: &'static str, run: &WatchedRun) -> UiText {
-    let cause = match run.bug_step {
-        Some(step) if step == run.last_step() => "hint.harm-here",
-        Some(_) => "hint.harm-earlier",
-        None => "hint.harm-end",
-    };
-    UiText::plain(key).with("kind", String::from(cause)).with("step", run.bug_step)
 }
 
 impl Lab {
@@ -163,8 +152,8 @@ impl Lab {
         if let Some(conclusion) = self.conclusion() {
             return Some(conclusion);
         }
-        if let Some(run) = self.watched_run() {
-            return Some(self.watching_hint(run));
+        if let Some(story) = self.story() {
+            return Some(self.story_hint(story));
         }
         if self.failing_run().is_some() {
             return Some("hint.watch-failure".into());
@@ -195,7 +184,7 @@ impl Lab {
 
     /// The hint at the end of a branch: a remark on what the user has just done, or else something new to try.
     fn newest_step_hint(&self) -> Option<UiText> {
-        if let Some(hint) = self.messages_after_crash_hint() {
+        if let Some(hint) = self.injection_hint().or_else(|| self.messages_after_crash_hint()) {
             return Some(hint);
         }
         if let Some(acceptor) = self.cache.narration.last_step.as_ref().and_then(Account::late_reporter) {
@@ -238,23 +227,13 @@ impl Lab {
         }
     }
 
-    /// While a failing run is shown: where its bug acts, and where the harm is done.
-    fn watching_hint(&self, run: &WatchedRun) -> UiText {
-        let step = self.facts.step;
-        if step < run.last_step() {
-            let key = if Some(step) == run.bug_step { "hint.bug-acts" } else { "hint.watch-on" };
-            return UiText::plain(key).with("step", step);
+    /// Right after a bug is injected, offers its story. After the story, offers the way back to a healthy cluster.
+    fn injection_hint(&self) -> Option<UiText> {
+        let is_injection = matches!(self.session.history().last()?.event, Event::Break(_));
+        if !is_injection || self.shows_verdicts() || self.check_verdicts_apply().is_err() {
+            return None;
         }
-
-        let key = if run.earlier_run.is_some() { "hint.watched-return" } else { "hint.watched" };
-        with_bug_step(key, run).with("name", run.earlier_run.clone())
-    }
-
-    /// What `→` says at the violation that ends a failing run. It stops there, so that the violation stays on the screen.
-    pub(crate) fn violation_advice(&self) -> Option<UiText> {
-        let run = self.watched_run()?;
-        let is_at_violation = self.facts.step == run.last_step() && !self.facts.ledger.violations.is_empty();
-        if is_at_violation { Some(with_bug_step("phase.violated", run)) } else { None }
+        Some(UiText::plain(if self.has_seen_bugs_fail() { "hint.remove-bug" } else { "hint.injected" }))
     }
 
     /// Whether the next recorded step is something that the user did, and the cluster could continue without it.

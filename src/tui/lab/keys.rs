@@ -2,7 +2,7 @@
 //! footer, and what it does. Key handling, the footer, the help, the palette and the touch screen all read it, and so
 //! do missions and exercises.
 
-use super::Lab;
+use super::{Lab, story};
 use crate::i18n::Language;
 use crate::model::UiText;
 use crate::tui::action::{Action, UiCommand};
@@ -347,7 +347,8 @@ pub fn action_label(lab: &Lab, name: &'static str) -> UiText {
         "step" if lab.is_task_solved() => "keys.go-on".into(),
         "time-out" => "keys.time-out-of".into(),
         "writes" if lab.clock.is_writing_off => "keys.writes-on".into(),
-        "watch" if lab.is_watching() => "keys.go-on".into(),
+        "watch" => story::keys::watch_label(lab).into(),
+        "undo" if lab.can_leave_story() => "failure.key-return".into(),
         "up" | "down" => "keys.choose".into(),
         _ => format!("keys.{name}"),
     };

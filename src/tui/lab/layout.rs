@@ -28,7 +28,7 @@ use ratatui::layout::Rect;
 
 mod heights;
 
-pub(super) use heights::{FreeRows, Needs, TableRows};
+pub(super) use heights::{FreeRows, Needs, StoryNeeds, TableRows};
 
 /// The minimum width at which a pane is beside the map.
 const WIDE: u16 = 100;
@@ -235,6 +235,12 @@ impl LabLayout {
 
     /// A side pane is at the right if the map can stay visible, and otherwise has the whole width.
     fn place_panel(&mut self, screen: Rect, middle: Rect, panes: &Panes) {
+        // Two pictures need all the room above the words.
+        if panes.side() == Some(Pane::Beside) {
+            self.panel = full_width_area(screen, self.logs, MIN_PANEL_ROWS);
+            return;
+        }
+
         // On a tall and narrow screen, the lanes are short, and a pane should not scroll above many empty rows.
         let share_of_height = if screen.width < WIDE { screen.height / 4 } else { 0 };
         self.panel = full_width_area(screen, middle, MIN_PANEL_ROWS.max(share_of_height));

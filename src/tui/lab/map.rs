@@ -1,13 +1,13 @@
 //! Turns the state of the lab into a picture of the cluster, and records the clicks on it.
 //!
 //! The picture is made of [lanes](crate::tui::widgets::lanes), unless the user has chosen the [ring](crate::tui::widgets::map).
-//! It is also used for a second run that is compared with the lab's, and then nothing in it is selected or moves.
 
 use super::clients::above_cards;
 use super::context::{Context, record_click};
 use super::layout::LaneRows;
 use super::pane::{Pane, Target};
 use super::playback::motion::Motion;
+use super::story::Story;
 use super::{Lab, events};
 use crate::diagram::contents::ShownMessage;
 use crate::diagram::sequence::lanes::Symbol;
@@ -45,14 +45,6 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, rows: LaneRows, cx: Context<'
     record_clicks(painter, Drawn { seats, labels, ..Drawn::default() });
 }
 
-/// Draws the cards and lanes of another run. They swallow clicks, since nothing in them can be selected.
-pub fn draw_other_run(painter: &mut Painter<'_>, area: Rect, diagram: &Diagram, table: &NodeTable) {
-    let card_rows = seating::card_rows_in(to_area(area), table.rows.len());
-    let scene = scene(diagram, table, None);
-    lanes::draw(painter, to_area(area), &LaneScene { card_rows, ..LaneScene::new(&scene) });
-    painter.click(area, None);
-}
-
 /// The rows below the cards that the last key and the messages in flight need.
 pub(super) fn least_lane_rows(lab: &Lab) -> u16 {
     let map = scene(&lab.cache.diagram, &lab.cache.overview.table, None);
@@ -64,6 +56,7 @@ fn lane_scene<'a>(map: &'a MapScene<'a>, lab: &'a Lab) -> LaneScene<'a> {
         trail: &lab.cache.trail.rows,
         recent_after: lab.cache.trail.recent_after,
         has_results: true,
+        retrospect: lab.pictured_story().map(Story::retrospect),
         loss: lab.loss(),
         facts: Some(&lab.facts),
         has_numbers: lab.panes.is_typing_command(),
@@ -106,7 +99,8 @@ fn draw_lanes(painter: &mut Painter<'_>, area: Rect, rows: LaneRows, cx: Context
     record_clicks(painter, drawn);
 }
 
-fn scene<'a>(diagram: &'a Diagram, table: &'a NodeTable, lab: Option<&Lab>) -> MapScene<'a> {
+/// Without a lab, nothing is selected or moves.
+pub(super) fn scene<'a>(diagram: &'a Diagram, table: &'a NodeTable, lab: Option<&Lab>) -> MapScene<'a> {
     let motion = lab.and_then(Lab::motion);
     let messages = diagram.messages().iter().map(|message| Flight {
         progress: motion.and_then(|motion| motion.progress(MessageId(message.id))),

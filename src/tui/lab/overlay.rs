@@ -4,7 +4,7 @@
 
 use super::Lab;
 use crate::i18n::MessageCatalog;
-use crate::tui::action::{Binding, UiCommand, bind};
+use crate::tui::action::{Binding, MenuKind, UiCommand, bind};
 use crate::tui::terminal::KeyCode;
 use crate::tui::widgets::frame::has_frames;
 use crate::tui::widgets::input::TextInput;
@@ -52,13 +52,14 @@ impl Overlay {
         match self {
             Overlay::Links(_) => &links::KEYS,
             Overlay::Form(_) => &form::KEYS,
+            Overlay::Menu(menu) if menu.kind == MenuKind::BreakRule => &["g", "enter", "↓", "tab"],
             Overlay::Menu(_) | Overlay::Prompt(_) => &["enter", "1-9", "↓"],
         }
     }
 
     /// Whether it names its keys in its own frame on this screen, and so needs no footer.
     pub(crate) fn shows_its_keys(&self, screen: Rect) -> bool {
-        matches!(self, Overlay::Menu(_)) && has_frames(screen)
+        matches!(self, Overlay::Menu(menu) if menu.kind != MenuKind::BreakRule) && has_frames(screen)
     }
 
     /// The selection or the typed text, for screen readers.
@@ -74,7 +75,7 @@ impl Overlay {
     /// The overlay on a touch screen. Its last row of buttons begins with one that closes it.
     pub fn touch_panel(&self, lab: &Lab, catalog: &MessageCatalog) -> Panel {
         let mut panel = match self {
-            Overlay::Menu(menu) => menu.touch_panel(catalog),
+            Overlay::Menu(menu) => menu.touch_panel(lab, catalog),
             Overlay::Links(links) => links.touch_panel(lab, catalog),
             Overlay::Form(form) => form.touch_panel(catalog),
             Overlay::Prompt(prompt) => prompt.touch_panel(catalog),
@@ -103,6 +104,7 @@ impl Overlay {
         let outside = if matches!(self, Overlay::Prompt(_)) { None } else { Some(UiCommand::Close) };
         painter.click(painter.buffer.area, outside);
         match self {
+            Overlay::Menu(menu) if menu.kind == MenuKind::BreakRule => menu.draw_featured(painter, lab),
             Overlay::Menu(menu) => menu.draw(painter, place),
             Overlay::Links(links) => links.draw(painter, lab, place),
             Overlay::Form(form) => {

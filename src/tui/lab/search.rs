@@ -142,6 +142,7 @@ impl Lab {
         for command in commands {
             self.run_silently(command.clone())?;
         }
+        self.make_story_of_violation();
         self.run_silently(ScriptCommand::Goto(start as u64))?;
         Ok(name)
     }

@@ -225,7 +225,8 @@ impl Lab {
         if let Err(error) = self.session.compare(other) {
             return self.refuse(error);
         }
-        self.panes.reset_scroll(Pane::Beside);
+        self.compared_run = None;
+        self.update_compared_run();
         if self.session.twin().is_some() {
             self.focus(Pane::Beside);
         } else if self.panes.side() == Some(Pane::Beside) {

@@ -1,29 +1,23 @@
 //! The texts of the panes that open over the lab's right column.
 //!
 //! - The guarantees are the protocol's safety properties, each with its violation if there is one.
-//! - The comparison shows another run, the *twin*, beside this one.
+//! - The comparison of two runs is a picture, and has a text only for screen readers.
 //!
 //! Each pane adds its text to a [`TextRows`], which wraps it and remembers what a click on each row selects.
 
-use super::cache::map_diagram;
+use super::clients;
 use super::context::Context;
 use super::outlook::view::add_outlook;
 use super::pane::Pane;
-use super::{clients, map};
-use crate::diagram::overview;
 use crate::session::describe;
 use crate::sim::script::Placed;
 use crate::tui::lab;
-use crate::tui::widgets::paint::{Painter, TextRow, TextRows};
-use ratatui::layout::Rect;
+use crate::tui::widgets::paint::{TextRow, TextRows};
 use ratatui::text::Line;
 
-/// The minimum height at which there is room for a map of the other run.
-const MIN_MAP_ROWS: u16 = 16;
-
-/// The text of a side pane. The comparison of two runs also draws a map, and leaves empty rows for it.
-pub fn rows(painter: &mut Painter<'_>, area: Rect, pane: Pane, cx: Context<'_>) -> Vec<TextRow> {
-    let mut rows = TextRows::new(area.width.into());
+/// The text of a side pane.
+pub fn rows(columns: u16, pane: Pane, cx: Context<'_>) -> Vec<TextRow> {
+    let mut rows = TextRows::new(columns.into());
     match pane {
         Pane::Outlook => add_outlook(cx, &mut rows),
         Pane::Verdicts => lab::verdicts::view::pane(cx, &mut rows),
@@ -31,7 +25,7 @@ pub fn rows(painter: &mut Painter<'_>, area: Rect, pane: Pane, cx: Context<'_>) 
         Pane::Guarantees => add_guarantees(cx, &mut rows),
         Pane::Printed => add_printed(cx, cx.lab.panes.printed(), &mut rows),
         // Only `Beside` is left: the lab draws the other panes itself.
-        _ => add_comparison(painter, area, cx, &mut rows),
+        _ => add_printed(cx, "twin", &mut rows),
     }
     rows.all
 }
@@ -73,24 +67,4 @@ fn add_guarantees(cx: Context<'_>, rows: &mut TextRows) {
         }
         rows.paragraph(catalog.get(&format!("guarantee.{id}.statement")), theme.dim);
     }
-}
-
-/// The other run on a map if there is room, and the differences below it.
-fn add_comparison(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>, rows: &mut TextRows) {
-    let Some(other) = cx.lab.session.twin() else {
-        return rows.paragraph(cx.catalog.get("pane.beside-about"), cx.theme.text);
-    };
-    add_printed(cx, "twin", rows);
-    if area.height < MIN_MAP_ROWS {
-        return;
-    }
-
-    let map_rows = area.height.saturating_sub(rows.all.len() as u16).max(area.height / 2);
-    let facts = other.facts();
-    let map_area = Rect { height: map_rows - 1, ..area };
-    map::draw_other_run(painter, map_area, &map_diagram(&facts), &overview::of(&facts).table);
-
-    // Empty rows push the text below the map.
-    let empty_rows = std::iter::repeat_n((None, Line::default()), map_rows.into());
-    rows.all.splice(0..0, empty_rows);
 }

@@ -11,7 +11,7 @@ use super::context::{Context, with_keys};
 use super::mission::Stage;
 use super::pane::Pane;
 use super::timeline::{MAX_NAME_WIDTH, legend};
-use super::{Notice, events};
+use super::{Notice, events, story};
 use crate::i18n::text_layout::{cut, width};
 use crate::model::text::join;
 use crate::model::{Config, UiText};
@@ -97,13 +97,17 @@ impl StatusLine {
             let name = if catalog.has(&key) { catalog.get(&key) } else { lab.facts.profile.name };
             left.push((name.into(), theme.strong));
         }
-        left.push((summary(cx, squeeze), theme.text));
+        let title = story::view::title(cx);
+        let has_title = title.is_some();
+        left.push(title.unwrap_or_else(|| (summary(cx, squeeze), theme.text)));
 
         let mut right = Vec::new();
-        if squeeze < Squeeze::NoOptions {
+        if squeeze < if has_title { Squeeze::NoSeed } else { Squeeze::NoOptions } {
             right.push((setup(cx, squeeze), theme.dim));
         }
-        right.push((injected_bugs(cx, wording), theme.warn));
+        if !has_title {
+            right.push((injected_bugs(cx, wording), theme.warn));
+        }
         let is_safe = lab.facts.safety().violations.is_empty();
         right.push((verdict(cx, wording), if is_safe { theme.good() } else { theme.bad }));
         // The hints of a failing run cite step numbers, which then matter more than that the run is paused.
@@ -173,9 +177,13 @@ fn summary(cx: Context<'_>, squeeze: Squeeze) -> String {
 pub fn verdict(cx: Context<'_>, wording: Wording) -> String {
     let catalog = cx.catalog;
     let glyphs = cx.theme.glyphs;
-    let [first, others @ ..] = &cx.lab.facts.safety().violations[..] else {
+    let violations = match cx.lab.named_violation() {
+        Some(named) if cx.lab.is_watching() => std::slice::from_ref(named),
+        _ => &cx.lab.facts.safety().violations[..],
+    };
+    let [first, others @ ..] = violations else {
         // With an injected bug, other runs may well be unsafe, so the text says that it is only about this one.
-        let key = if cx.lab.is_watching() {
+        let key = if cx.lab.story().is_some_and(story::Story::is_failing) {
             "status.safe-so-far"
         } else if cx.lab.facts.broken.is_empty() {
             "status.safe"
@@ -302,9 +310,9 @@ pub fn remark(cx: Context<'_>, wording: Wording) -> Option<(String, Style)> {
     about.map(|about| (about, theme.text))
 }
 
-/// The latest violation, with its evidence.
+/// The violation that the screen names, with its evidence.
 pub fn violation(cx: Context<'_>) -> Option<String> {
-    Some(describe::broken(cx.lab.facts.safety().violations.last()?, cx.catalog))
+    Some(describe::broken(cx.lab.named_violation()?, cx.catalog))
 }
 
 /// The rows of the notice on this screen.

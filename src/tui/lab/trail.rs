@@ -4,7 +4,7 @@ use super::cache::{ShownTrail, map_show};
 use super::{Lab, map};
 use crate::diagram::trail::Trail;
 use crate::diagram::trail::shown::Viewpoint;
-use crate::history::History;
+use crate::history::{History, MomentId};
 
 /// The trail of the whole run.
 #[derive(Debug)]
@@ -25,10 +25,19 @@ impl RunTrail {
     }
 }
 
+/// An empty trail that will keep all rows of a story, and draw its marked step even if that changes nothing.
+pub(super) fn story_trail(history: &History, end: MomentId, marked_step: Option<u64>) -> Trail {
+    let marked = marked_step.and_then(|step| history.moment_at(history.branch_of(end), step));
+    Trail::after(history, 0).including(Vec::from_iter(marked)).showing_at_least(history.depth(end) as usize)
+}
+
 impl Lab {
     /// Forgets the trail of the previous run.
     pub(super) fn reset_trail(&mut self) {
         self.trail = RunTrail::new(self.session.history());
+        if let Some(story) = self.story_of_run() {
+            self.trail.trail = story_trail(self.session.history(), story.end(), story.marked_step);
+        }
         self.cache.trail = ShownTrail::default();
     }
 

@@ -41,6 +41,7 @@ pub(crate) struct Checkpoint {
     pub situation: Option<OpenSituation>,
     pub captions: Option<Arc<Captions>>,
     pub selected_node: NodeId,
+    pub is_in_story: bool,
 }
 
 /// The ways back from the current step.
@@ -93,6 +94,11 @@ impl Lab {
         self.has_key_to_undo() || self.session.history().cursor() > 0
     }
 
+    /// Whether `u` leads from a story back to the user's own run.
+    pub(crate) fn can_leave_story(&self) -> bool {
+        self.is_watching() && self.undo_stack.checkpoints.iter().any(|checkpoint| !checkpoint.is_in_story)
+    }
+
     /// The number of recorded steps ahead.
     pub(crate) fn steps_to_replay(&self) -> u64 {
         let history = self.session.history();
@@ -139,6 +145,7 @@ impl Lab {
             situation: self.phases.situation,
             captions: self.phases.captions.clone(),
             selected_node: self.selection.node,
+            is_in_story: self.is_watching(),
         }
     }
 
@@ -154,11 +161,18 @@ impl Lab {
     }
 
     /// Goes back to before the last key that changed the run. Steps from before the lab was opened go phase by phase.
+    /// All keys within stories count as one.
     pub fn undo(&mut self) {
         self.pause();
         let here = self.position();
+        let leaves_story = self.can_leave_story();
+        let removes_bug =
+            self.session.history().last().is_some_and(|step| matches!(step.event, Event::Break(_)));
+        let is_target = |checkpoint: &Checkpoint| {
+            checkpoint.position != here && !(leaves_story && checkpoint.is_in_story)
+        };
         let mut latest_first = std::iter::from_fn(|| self.undo_stack.checkpoints.pop());
-        let Some(checkpoint) = latest_first.find(|checkpoint| checkpoint.position != here) else {
+        let Some(checkpoint) = latest_first.find(is_target) else {
             return if here.moment > 0 {
                 self.back_one_phase()
             } else {
@@ -179,6 +193,11 @@ impl Lab {
         self.show_explanation(checkpoint.explanation);
         self.cache.hint = self.suggestion();
 
+        // After a story, the hint says how the tour goes on, and a notice would cover it.
+        if (leaves_story || removes_bug) && self.has_seen_story() && self.cache.hint.is_some() {
+            self.notice = None;
+            return;
+        }
         let text = self.describe_undone(&here, &checkpoint.position);
         self.notice = Some(Notice::Info(text.with("step", self.facts.step)));
     }

@@ -29,23 +29,25 @@ use crate::tui::action::{Action, FormChoice, LinkChoice, MenuKind, UiCommand};
 use crate::tui::app::screens::{Screen, Screens};
 use crate::tui::app::{Flow, State};
 use crate::tui::home::navigation::leave_lab;
-use crate::tui::home::{NODES, SEED};
+use crate::tui::home::{FEATURED_LABS, NODES, SEED};
 use crate::tui::lesson;
 use crate::tui::terminal::{KeyCode, KeyEvent};
 use crate::tui::widgets::hit_map::HitMap;
 
 /// The commands that bring a new cluster to its first leader.
 const FIRST_ELECTION: [&str; 2] = ["run until leaders|length == 1", "settle"];
-/// The width from which the algorithm opens beside the cluster, and not over it.
-const SIDE_BY_SIDE_COLUMNS: u16 = 100;
 
 /// Performs an action in the open lab.
 pub fn perform(state: &mut State, action: Action) {
     let language = state.language;
     let catalog = state.catalog();
-    let (columns, _) = state.size;
     let State { screens, hit_map, flow, reduced_motion, .. } = state;
     let Some(lab) = screens.lab_mut() else { return };
+
+    // The user tries a bug in their own run.
+    if matches!(action, Action::TryBug(_, true)) && lab.can_leave_story() {
+        lab.undo();
+    }
 
     // Every action ends the notice, and the wait for a failing run.
     let last_notice = lab.notice.take();
@@ -115,10 +117,13 @@ pub fn perform(state: &mut State, action: Action) {
         }
         Action::RunToChange => lab.run_to_change(),
         Action::Play => lab.toggle_play(),
-        Action::Watch => {
-            let has_room_for_code = columns >= SIDE_BY_SIDE_COLUMNS;
-            lab.watch(has_room_for_code);
+        Action::Watch => lab.watch(),
+        Action::WatchBug(bug) => {
+            lab.watch_bug(bug);
+            screens.close_overlay();
         }
+        Action::TryBug(bug, is_wanted) => lab.try_bug(bug, is_wanted),
+        Action::BreakRuleOf(protocol) => return open_to_break_a_rule(state, protocol),
         other => perform_in_panes(lab, other, hit_map),
     }
 
@@ -430,18 +435,22 @@ pub fn open(state: &mut State, entry: &'static ProtocolEntry) {
     }
 }
 
-/// Opens the Raft lab with a leader, and the choice of a rule to break.
-pub fn open_to_break_a_rule(state: &mut State) {
-    let mut session = match catalog::protocol(catalog::DEFAULT_PROTOCOL).and_then(home_session) {
+/// Opens a lab with the choice of a rule to break. If the protocol elects a leader, it has done so.
+pub fn open_to_break_a_rule(state: &mut State, protocol: &str) {
+    let mut session = match catalog::protocol(protocol).and_then(home_session) {
         Ok(session) => session,
         Err(error) => {
             state.notice = Some(error.what);
             return;
         }
     };
-    let election = FIRST_ELECTION.iter().try_for_each(|line| session.read(line, &mut |_| {}).map(drop));
+    let opening: &[&str] = if session.facts().has_leaders() { &FIRST_ELECTION } else { &[] };
+    let election = opening.iter().try_for_each(|line| session.read(line, &mut |_| {}).map(drop));
     open_session(state, session, election.err().map(Notice::Stopped));
     perform(state, Action::Menu(MenuKind::BreakRule));
+    if let Some(Overlay::Menu(menu)) = state.screens.overlay_mut() {
+        menu.tabs = FEATURED_LABS.into_iter().rev().flat_map(catalog::protocol).collect();
+    }
 }
 
 /// Opens the prompt of the last lab, or else of a new one, so that `:open FILE` also works on the home screen.

@@ -2,7 +2,7 @@
 //!
 //! A search in the background tries many runs of the protocol. Its *verdicts* say whether the protocol is still safe
 //! and still makes progress, and a [`Finding`] is a run in which it fails. The user can *watch* that run, which then
-//! becomes the lab's.
+//! becomes a [story](super::story).
 
 use super::Lab;
 use super::pane::Pane;
@@ -13,18 +13,15 @@ use crate::what_if::{Finding, Report};
 use std::sync::Arc;
 use std::time::Duration;
 
-pub(super) mod keys;
 pub(super) mod update;
 pub(super) mod view;
 
-/// The verdicts, and the failing run that the user watches or waits for.
+/// The verdicts, and whether the user waits for their failing run.
 #[derive(Debug, Default)]
 pub(super) struct VerdictsPane {
     latest: Option<Verdicts>,
-    /// The failing run that `g` has opened.
-    watched: Option<WatchedRun>,
-    /// Set while `g` waits for the search. The flag says whether the algorithm has room beside the cluster.
-    queued_watch: Option<bool>,
+    /// Set while `g` waits for the search.
+    is_awaited: bool,
 }
 
 impl VerdictsPane {
@@ -36,11 +33,11 @@ impl VerdictsPane {
 
     /// Whether a failing run will be played as soon as the search has one.
     pub fn is_awaited(&self) -> bool {
-        self.queued_watch.is_some()
+        self.is_awaited
     }
 
     pub fn stop_waiting(&mut self) {
-        self.queued_watch = None;
+        self.is_awaited = false;
     }
 }
 
@@ -55,41 +52,7 @@ pub struct Verdicts {
     search: Option<Background<Report>>,
 }
 
-/// A failing run that the lab has opened to show it.
-#[derive(Debug)]
-pub(crate) struct WatchedRun {
-    pub finding: Arc<Finding>,
-    /// The step in which the bug acted, if one did.
-    pub bug_step: Option<u64>,
-    /// The name of the run that was left for it, unless that was empty.
-    pub earlier_run: Option<String>,
-}
-
-impl WatchedRun {
-    pub fn last_step(&self) -> u64 {
-        self.finding.events.len() as u64
-    }
-
-    /// Whether playback pauses after this step.
-    pub fn stops_at(&self, step: u64) -> bool {
-        Some(step) == self.bug_step || step == self.last_step()
-    }
-}
-
 impl Lab {
-    /// The failing run, while the current step is a part of it.
-    pub(crate) fn watched_run(&self) -> Option<&WatchedRun> {
-        let watched = self.searches.verdicts.watched.as_ref()?;
-        // The failing run was recorded into a new history, so the id of each of its moments is the number of its step.
-        let is_inside = self.session.history().cursor() as u64 <= watched.last_step();
-        let is_first_branch = self.session.history().branch_index() == 0;
-        if is_inside && is_first_branch { Some(watched) } else { None }
-    }
-
-    pub(crate) fn is_watching(&self) -> bool {
-        self.watched_run().is_some()
-    }
-
     /// Fails if verdicts would give away a secret, leave a lesson's task, or describe something other than this run.
     pub fn check_verdicts_apply(&self) -> Result<(), UiText> {
         let is_special = self.facts.config.secret
@@ -143,9 +106,5 @@ impl Lab {
         let may_be_replaced = finding.is_baseline && verdicts.report.has_change;
         let is_provisional = verdicts.search.is_some() && (may_be_replaced || verdicts.report.is_shrinking);
         if is_provisional { None } else { Some(finding) }
-    }
-
-    pub(super) fn stop_watching(&mut self) {
-        self.searches.verdicts.watched = None;
     }
 }

@@ -10,18 +10,20 @@
 
 use super::context::{Context, draw_scrolled, record_click, record_pane};
 use super::inspector::view::text;
-use super::layout::{self, LabLayout, LaneRows, Needs, TableRows};
+use super::layout::{self, LabLayout, LaneRows, Needs, StoryNeeds, TableRows};
 use super::pane::Pane;
+use super::story::view::Ending;
 use super::timeline::{self, legend};
 use super::tracker;
-use super::{Notice, algorithm, explanation, inspector, map, search, sequence, side_panes, status, table};
+use super::{
+    Notice, algorithm, comparison, explanation, inspector, map, search, sequence, side_panes, status, table,
+};
 use crate::i18n::text_layout::wrap;
 use crate::tui::action::UiCommand;
 use crate::tui::widgets::frame::{SIDES, has_frames};
-use crate::tui::widgets::paint::{Painter, TextRow, Wording, to_rect};
+use crate::tui::widgets::paint::{Painter, TextRow, Wording, below, to_rect};
 use crate::tui::widgets::tracker::describe_round;
 use crate::why::health;
-use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
 pub(crate) mod touch;
@@ -64,7 +66,9 @@ pub fn draw(painter: &mut Painter<'_>, cx: Context<'_>) {
     }
 
     let words = left_of(explanation_area(&layout, screen, cx).inner(SIDES), covered);
-    if !words.is_empty() {
+    if let Some(ending) = Ending::of(cx) {
+        ending.draw(painter, words, cx);
+    } else if !words.is_empty() {
         sequence::view::draw_explanation(painter, words, !layout.violation.is_empty(), cx);
     }
 
@@ -80,6 +84,9 @@ pub fn draw(painter: &mut Painter<'_>, cx: Context<'_>) {
         last_panel_row
     } else if layout.explanation.is_empty() {
         layout.logs
+    } else if cx.lab.pictured_story().is_some() {
+        // The first row has the verdict.
+        below(layout.explanation, layout.explanation.height - 1)
     } else {
         layout.explanation
     };
@@ -104,6 +111,7 @@ impl LabLayout {
         let nodes = lab.facts.nodes.len();
         let columns = usize::from(screen.inner(SIDES).width);
         let has_cards = !lab.panes.has_sequence() && !has_panel(cx);
+        let ending = Ending::of(cx);
         let needs = Needs {
             nodes,
             trackers: lab.tracker_rows(),
@@ -116,8 +124,15 @@ impl LabLayout {
                 table::rows(has_cards, cx)
             },
             table_with_facts: table::rows(false, cx),
-            violation: status::violation(cx).map_or(0, |text| wrap(&text, columns).len() as u16),
-            has_long_explanation: lab.is_watching() || lab.phases.captions.is_some(),
+            violation: status::violation(cx)
+                .filter(|_| ending.is_none())
+                .map_or(0, |text| wrap(&text, columns).len() as u16),
+            has_long_explanation: lab.phases.captions.is_some(),
+            story: lab.pictured_story().map(|story| StoryNeeds {
+                trail: u16::try_from(story.height).unwrap_or(u16::MAX),
+                ending: ending.map(|ending| ending.lines(columns, cx).len() as u16),
+                has_logs: !lab.facts.profile.purpose.one,
+            }),
         };
         let mut layout = LabLayout::of(screen, &needs, &lab.panes);
 
@@ -250,7 +265,11 @@ fn draw_panel(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     let inner = painter.titled(area, &title);
     let rows = match pane {
         Pane::Now => explanation::view::full(cx, inner.width.into()),
-        _ => side_panes::rows(painter, inner, pane, cx),
+        Pane::Beside => {
+            comparison::draw(painter, inner, cx);
+            Vec::new()
+        }
+        _ => side_panes::rows(inner.width, pane, cx),
     };
     let max_scroll = draw_scrolled(painter, inner, pane, cx, rows);
     record_pane(painter, area, pane, max_scroll);
@@ -278,9 +297,7 @@ pub fn screen_reader_lines(cx: Context<'_>) -> Vec<String> {
 
 /// The rows of a side pane, without drawing it on the screen.
 fn side_pane_rows(pane: Pane, cx: Context<'_>) -> Vec<TextRow> {
-    let mut buffer = Buffer::empty(TEXT_ONLY_AREA);
-    let mut painter = Painter::new(&mut buffer, cx.theme, cx.catalog);
-    side_panes::rows(&mut painter, TEXT_ONLY_AREA, pane, cx)
+    side_panes::rows(TEXT_ONLY_AREA.width, pane, cx)
 }
 
 /// The explanation of the last step, the newest round, the state of the cluster, and the notice or the hint.
@@ -293,6 +310,7 @@ fn cluster_lines(cx: Context<'_>) -> Vec<String> {
             explanation::view::sentences(cx).into_iter().flatten().map(|(text, _)| text).collect();
         vec![text.trim_end().into()]
     };
+    lines.extend(Ending::of(cx).into_iter().flat_map(|ending| [ending.verdict, ending.reason]));
     lines.extend(lab.caption());
     lines.extend(sequence::view::selected_text(cx));
     if lab.is_inspecting() {

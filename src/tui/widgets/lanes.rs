@@ -38,10 +38,12 @@ mod labels;
 mod notes;
 mod past;
 mod pending;
+mod retrospect;
 mod rows;
 mod texts;
 
 pub(crate) use notes::list_links;
+pub use retrospect::{Retrospect, Tag};
 
 /// What the lanes show.
 pub struct LaneScene<'a> {
@@ -56,6 +58,8 @@ pub struct LaneScene<'a> {
     pub recent_after: u64,
     /// Whether the results of the rows get a column, if there is room.
     pub has_results: bool,
+    /// Set if the picture is about the whole run, and not about what comes next.
+    pub retrospect: Option<Retrospect>,
     pub next: Option<NextEvent>,
     /// Whether rows without a selection scroll to the latest activity. Otherwise they stay at the top.
     pub follows_newest: bool,
@@ -83,6 +87,7 @@ impl<'a> LaneScene<'a> {
             trail: &[],
             recent_after: 0,
             has_results: false,
+            retrospect: None,
             next: None,
             follows_newest: false,
             loss: 0,
@@ -175,9 +180,18 @@ impl<'a> Lanes<'a, '_> {
         let scene = self.scene;
         let mut rest = self.area;
         let head = cut_top(&mut rest, (scene.top_margin + scene.card_rows).into());
-        let plan = Plan::of(scene, rest.height.into());
+        if let Some(cell) = self.result_cell(Rect { y: head.bottom() - 1, ..head }) {
+            self.write(cell.x, cell, self.painter.catalog.get("trail.result"), self.painter.theme.strong);
+        }
+        if scene.retrospect.is_some() {
+            self.draw_retrospect(rest);
+            return Drawn::default();
+        }
 
-        self.draw_trail(cut_top(&mut rest, plan.trail.len()), plan.trail);
+        let plan = Plan::of(scene, rest.height.into());
+        for row in plan.trail {
+            self.draw_past_row(cut_top(&mut rest, 1), row);
+        }
 
         self.set_groups(scene.map.diagram.groups());
         self.draw_cards();

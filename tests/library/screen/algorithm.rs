@@ -132,7 +132,7 @@ fn an_injected_bug_shows_its_verdict_and_g_plays_the_violation() {
     wait_for_failing_run(&mut app, "Unsafe: another run");
     app.size = NORMAL;
     press(&mut app, "g");
-    assert!(lab(&app).clock.playing && lab(&app).panes.side() == Some(Pane::Algorithm));
+    assert!(lab(&app).clock.playing && lab(&app).panes.side().is_none());
     press(&mut app, "p");
     play_to_the_end(&mut app);
     assert!(!lab(&app).facts.ledger.violations.is_empty());

@@ -142,7 +142,7 @@ fn a_bug_is_injected_by_line_and_its_violation_is_played() {
         assert!(update::wake_in(&state).is_some());
         update::tick(&mut state, std::time::Duration::ZERO);
     }
-    tap(&mut state, &["watch", "play"]);
+    tap(&mut state, &["watch", "watch"]);
     assert!(state.screens.lab().unwrap().session.history().has_future());
     tap(&mut state, &["more", "algorithm", "line-vote-one-vote"]);
     assert!(state.screens.lab().unwrap().facts.broken.is_empty());

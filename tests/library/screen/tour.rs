@@ -1,7 +1,7 @@
 //! A user who obeys the row of hints, and otherwise presses `→`, gets a tour of the protocol.
 
 use crate::screen::driver::{key, press};
-use crate::screen::harness::{App, NARROW, home_lab, lab, screen};
+use crate::screen::harness::{App, NARROW, home_lab, lab, screen, until_quiet};
 use synod::model::Event;
 
 /// Five minutes, at five seconds for each screen.
@@ -80,10 +80,33 @@ fn multi_paxos_loses_its_leader_and_is_partitioned() {
 #[test]
 fn the_second_proposer_of_paxos_adopts_the_chosen_value() {
     let mut app = home_lab("paxos", "");
-    assert_eq!(follow(&mut app), "request kill request b");
+    assert_eq!(follow(&mut app), "request kill request restart b");
     let answers: Vec<String> =
         lab(&app).facts.clients.newest().map(|(_, request)| format!("{:?}", request.answer)).collect();
     assert!(answers.iter().all(|answer| answer.contains("\"X\"")), "{answers:?}");
+}
+
+#[test]
+fn after_a_broken_rule_the_hints_lead_back_to_a_healthy_cluster() {
+    for protocol in ["raft", "paxos"] {
+        let mut app = home_lab(protocol, "");
+        follow(&mut app);
+        let own_actions = actions(&app);
+
+        press(&mut app, "b enter");
+        for key in ["g", "g", "g", "u", "u"] {
+            let shown = screen(&mut app, NARROW);
+            assert_eq!(keys_in(shown.lines().nth(22).unwrap()), [key], "{shown}");
+            press(&mut app, key);
+            until_quiet(&mut app);
+        }
+
+        assert!(screen(&mut app, NARROW).contains("Press N"), "{}", screen(&mut app, NARROW));
+        let facts = &lab(&app).facts;
+        assert!(facts.broken.is_empty() && facts.ledger.violations.is_empty());
+        assert_eq!(facts.nodes.iter().filter(|node| node.up).count(), 5);
+        assert_eq!(actions(&app), own_actions);
+    }
 }
 
 #[test]

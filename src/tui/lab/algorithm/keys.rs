@@ -11,7 +11,7 @@ pub fn change_line(lab: &Lab) -> ActionResult {
     lab.listing().selected_action().map(|(_, action)| action)
 }
 
-/// Offers the most instructive bugs. In the algorithm, and in a lesson's task, goes to a line that a bug can change.
+/// Offers the featured bugs. In the algorithm, and in a lesson's task, goes to a line that a bug can change.
 pub fn break_rule(lab: &Lab) -> ActionResult {
     let action = if lab.panes.side() == Some(Pane::Algorithm) || lab.mode.task().is_some() {
         Action::Code(CodeChoice::NextChangeable)

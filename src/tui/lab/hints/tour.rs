@@ -84,9 +84,11 @@ impl Lab {
         let can_fail = has_server && facts.nodes.len() > 2;
         match facts.down().iter().next() {
             None if can_fail && !tried.crash => self.kill_hint(),
-            Some(node) if !decides_one_value => Some(node_hint("hint.restart", node)),
+            Some(node) => Some(node_hint("hint.restart", node)),
             None if can_fail && !tried.partition && !decides_one_value => Some("hint.partition".into()),
-            _ if self.has_bugs() && facts.broken.is_empty() => Some("hint.break".into()),
+            _ if self.has_bugs() && facts.broken.is_empty() && !self.has_seen_story() => {
+                Some("hint.break".into())
+            }
             _ => Some("hint.situations".into()),
         }
     }

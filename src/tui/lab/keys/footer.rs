@@ -2,7 +2,8 @@
 
 use super::{Key, KeyAction, Mode, action_label, bound_rows};
 use crate::model::UiText;
-use crate::tui::lab::Lab;
+use crate::tui::action::Action;
+use crate::tui::lab::{Lab, story};
 
 /// Where the footer shows a key. The order is that from left to right.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -52,9 +53,11 @@ impl FooterKey {
 
 /// All keys that the footer may show, from left to right.
 pub fn footer_keys(lab: &Lab) -> Vec<FooterKey> {
+    let shows_story = lab.pictured_story().is_some();
     let mut offered = Vec::new();
     for &(key, row) in bound_rows() {
-        let place = (row.place)(lab).only_if(row.is_listed_in(Mode::of(lab)));
+        let place = if shows_story { place_in_story(row.name, lab) } else { (row.place)(lab) };
+        let place = place.only_if(row.is_listed_in(Mode::of(lab)));
         let is_offered = match place {
             Place::Main(_) | Place::Last => true,
             Place::Urgent(_) | Place::Extra(_) => row.command(lab).is_ok(),
@@ -77,4 +80,19 @@ pub fn footer_keys(lab: &Lab) -> Vec<FooterKey> {
 
     offered.sort_by_key(|offer| offer.place);
     offered
+}
+
+/// The place of an action in the footer of a story, which has only a few keys.
+fn place_in_story(name: &str, lab: &Lab) -> Place {
+    match name {
+        "watch" if story::keys::watch(lab) == Ok(Action::Watch) => Place::Main(1),
+        "break" if lab.has_bugs() => Place::Main(2),
+        "undo" => Place::Main(3),
+        "back" => Place::Main(4),
+        "why" => Place::Main(5),
+        "step" => Place::Main(6),
+        "algorithm" => Place::Main(7),
+        "help" => Place::Last,
+        _ => Place::Hidden,
+    }
 }

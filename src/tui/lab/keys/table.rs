@@ -38,7 +38,7 @@ use crate::tui::lab::explanation::keys::{ask_why, follow_link, go_to_step};
 use crate::tui::lab::outlook::keys::play_found;
 use crate::tui::lab::pages;
 use crate::tui::lab::pane::Pane;
-use crate::tui::lab::verdicts::keys::watch;
+use crate::tui::lab::story::keys::watch;
 
 const NO_CLOCK: ExerciseKey = ExerciseKey::Off("exercise.no-clock");
 
@@ -151,7 +151,7 @@ pub static ROWS: &[KeyAction] = &[
         .key("b", Group::Run)
         .listed_in(Mode::Free)
         .footer(|lab| Main(13).only_if(lab.has_bugs() && lab.mode.task().is_none()))
-        .footer_text(|_| "footer.break"),
+        .footer_text(|lab| if lab.is_watching() { "failure.key-another" } else { "footer.break" }),
     row("watch", watch).key("g", Group::Run).listed_in(Mode::Free).footer(|_| Extra(0)),
     row("find-bug", find_bug).unlisted_key("/").listed_in(Mode::Free),
     row("search", |lab| unless_in_mission(lab, Action::Prompt("/".into(), String::new())))

@@ -31,8 +31,20 @@ pub(in crate::tui::lab) struct Needs {
     /// The same if the table also has the facts of the cards' bodies.
     pub table_with_facts: TableRows,
     pub violation: u16,
-    /// Whether the explanation also says what a bug has changed.
+    /// Whether the explanation comes with a caption.
     pub has_long_explanation: bool,
+    pub story: Option<StoryNeeds>,
+}
+
+/// What the picture of a story has to show.
+#[derive(Clone, Copy)]
+pub(in crate::tui::lab) struct StoryNeeds {
+    /// The rows of the whole trail, including those that are still to be played.
+    pub trail: u16,
+    /// The rows of the words at its end, once that is reached.
+    pub ending: Option<u16>,
+    /// Whether the table has logs. Bands of ballots say little that the trail does not.
+    pub has_logs: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -109,6 +121,9 @@ impl Heights {
 
     /// The heights around a picture of this width. The cards keep their bodies if that leaves a few rows for messages.
     pub fn of(screen: Rect, columns: u16, needs: &Needs, panes: &Panes) -> Heights {
+        if let Some(story) = needs.story {
+            return Heights::of_story(story, screen, columns, needs);
+        }
         if panes.has_map()
             && !panes.has_sequence()
             && let Some(rows) = Heights::with_ring(screen, columns, needs, panes)
@@ -122,6 +137,39 @@ impl Heights {
             }
         }
         Heights::with_cards(1, needs.table_with_facts, screen, needs, panes)
+    }
+
+    /// A story has no tracker, and its trail comes before the bands and the hint.
+    fn of_story(story: StoryNeeds, screen: Rect, columns: u16, needs: &Needs) -> Heights {
+        let frame = if has_frames(screen) { FRAME_ROWS } else { 0 };
+        let mut free = FreeRows::new(screen.height.saturating_sub(2));
+        let mut rows = Heights { cluster: free.take(frame), ..Heights::default() };
+
+        let mut cards = free.take(1);
+        let mut trail = free.take(USUAL_LANE_ROWS);
+        rows.explanation = free.take(story.ending.unwrap_or(2));
+        rows.violation = free.take_all_or_none(needs.violation);
+        if bodies_fit(columns, needs.nodes) {
+            cards += free.take_all_or_none(LAB_CARD_ROWS - 1);
+        }
+        let clients = free.take(1);
+
+        let table = if cards > 1 { needs.table } else { needs.table_with_facts };
+        let table_rows = if table.least > 0 { frame + table.least } else { 0 };
+        if story.has_logs {
+            rows.table = free.take_all_or_none(table_rows);
+        }
+        trail += free.take(story.trail.saturating_sub(trail));
+        if !story.has_logs {
+            rows.table = free.take_all_or_none(table_rows);
+        }
+
+        // The table's spare row, and the count of the messages in flight.
+        rows.table += free.take(u16::from(rows.table > 0 && frame == 0));
+        trail += free.take(1);
+        rows.hint = free.take(1);
+        rows.cluster += clients + cards + trail + free.remaining;
+        Heights { lanes: LaneRows { clients, cards, margin: 0 }, ..rows }
     }
 
     /// A ring takes the table's rows if it must. `None` if even those are too few.

@@ -5,7 +5,7 @@ use crate::tui::action::Action;
 use crate::tui::lab::Lab;
 use crate::tui::lab::keys::actions::{ActionResult, allow_if, require_focus, unless_in_mission};
 use crate::tui::lab::pane::Pane;
-use crate::tui::lab::verdicts::keys::watch;
+use crate::tui::lab::story::keys::watch;
 
 /// Plays the run that a search, a verdict or the selected outcome leads to.
 pub fn play_found(lab: &Lab) -> ActionResult {

@@ -5,7 +5,7 @@
 //! typed.
 
 use super::links::Links;
-use crate::catalog::PROTOCOLS;
+use crate::catalog::{PROTOCOLS, ProtocolEntry};
 use crate::i18n::{Language, MessageCatalog};
 use crate::lesson::index::ItemIndex;
 use crate::model::UiText;
@@ -18,6 +18,7 @@ use crate::tui::widgets::touch::{Item, Look, Panel};
 
 mod bugs;
 mod draw;
+mod featured;
 mod items;
 mod network;
 mod options;
@@ -37,6 +38,8 @@ pub struct MenuItem {
     pub checked: bool,
     /// Whether the item is impossible now.
     pub disabled: bool,
+    /// The catalog key of the heading above it, if it begins a group.
+    pub heading: Option<&'static str>,
     pub label: UiText,
     pub description: Vec<UiText>,
     pub command: UiCommand,
@@ -48,6 +51,7 @@ fn item(label: UiText, action: Action) -> MenuItem {
         key: "",
         checked: false,
         disabled: false,
+        heading: None,
         label,
         description: Vec::new(),
         command: UiCommand::Action(action),
@@ -68,7 +72,7 @@ fn items_of(kind: MenuKind, lab: &Lab) -> Vec<MenuItem> {
         MenuKind::NewRun => items::new_runs(lab),
         MenuKind::Options => items::options(lab),
         MenuKind::Network => network::items(lab),
-        MenuKind::BreakRule => bugs::instructive(lab),
+        MenuKind::BreakRule => bugs::featured(lab),
         MenuKind::FindBug => bugs::all(lab),
         MenuKind::LineBugs => bugs::of_selected_line(lab),
         MenuKind::Leader => items::leaders(lab),
@@ -93,6 +97,7 @@ fn assign_digits(items: &mut [MenuItem]) {
 fn preselected(kind: MenuKind, items: &[MenuItem], lab: &Lab) -> Option<usize> {
     match kind {
         MenuKind::Compare => items.iter().position(|item| item.checked),
+        MenuKind::BreakRule => bugs::next_featured(lab),
         MenuKind::Size => Some(lab.facts.nodes.len() - 1),
         MenuKind::Protocol => {
             PROTOCOLS.iter().position(|entry| entry.profile.name == items::other_protocol(lab))
@@ -124,6 +129,8 @@ pub struct Menu {
     index: ItemIndex,
     /// The language in which lessons are shown, if the menu offers them.
     lesson_language: Option<Language>,
+    /// The protocols between which `tab` switches. That replaces the lab, so only a new one offers it.
+    pub(crate) tabs: Vec<&'static ProtocolEntry>,
 }
 
 impl Menu {
@@ -150,6 +157,7 @@ impl Menu {
             input: if has_filter { Some(TextInput::default()) } else { None },
             matching_items: Vec::new(),
             index: ItemIndex::default(),
+            tabs: Vec::new(),
             lesson_language: if offers_lessons { Some(language) } else { None },
         };
         menu.apply_filter();
@@ -215,6 +223,11 @@ impl Menu {
     }
 
     pub fn binding(&self, lab: &Lab, code: KeyCode) -> Option<Binding> {
+        if self.kind == MenuKind::BreakRule
+            && let Some(binding) = self.featured_binding(lab, code)
+        {
+            return Some(binding);
+        }
         match code {
             KeyCode::Char(key @ ('0'..='9' | '/')) if self.input.is_none() => {
                 let index = self.items.iter().position(|item| item.key.chars().eq([key]))?;
@@ -227,8 +240,7 @@ impl Menu {
             KeyCode::Up => bind("keys.choose", UiCommand::MoveSelection(-1)),
             KeyCode::Down => bind("keys.choose", UiCommand::MoveSelection(1)),
             KeyCode::Enter => {
-                let injects_bug =
-                    matches!(self.kind, MenuKind::BreakRule | MenuKind::FindBug | MenuKind::LineBugs);
+                let injects_bug = matches!(self.kind, MenuKind::FindBug | MenuKind::LineBugs);
                 bind(if injects_bug { "keys.break-it" } else { "keys.confirm" }, UiCommand::Open)
             }
             _ => None,
@@ -259,6 +271,10 @@ impl Menu {
         match *command {
             UiCommand::Choose(index) => self.command_of(index),
             UiCommand::Open => self.command_of(self.selected),
+            UiCommand::SelectIndex(index) if index < self.visible_items().len() => {
+                self.selected = index;
+                None
+            }
             UiCommand::MoveSelection(by) => {
                 self.selected = step_wrapping(self.selected, by, self.visible_items().len());
                 None
@@ -273,7 +289,10 @@ impl Menu {
     }
 
     /// The menu on a touch screen, where one tap opens an item.
-    pub fn touch_panel(&self, catalog: &MessageCatalog) -> Panel {
+    pub fn touch_panel(&self, lab: &Lab, catalog: &MessageCatalog) -> Panel {
+        if self.kind == MenuKind::BreakRule {
+            return self.featured_touch_panel(lab, catalog);
+        }
         let input = self.input.as_ref().map(TextInput::text);
         let mut panel = Panel { title: catalog.get(self.title()).into(), input, ..Panel::default() };
         let shown = self.visible_items();

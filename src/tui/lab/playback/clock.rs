@@ -103,10 +103,10 @@ impl Lab {
         }
     }
 
-    /// Whether a step deserves a look: a violation, or in a failing run that is being watched, one of its key steps.
+    /// Whether a step deserves a look: a violation, or in a story, one of its key steps.
     pub(super) fn stops_playback(&self, step: &Step) -> bool {
-        match self.watched_run() {
-            Some(watched) => watched.stops_at(step.number),
+        match self.story() {
+            Some(story) => story.stops_at(step.number),
             None => !step.violations().is_empty(),
         }
     }

@@ -1,20 +1,13 @@
-//! Runs the what-if search in the background while a pane shows its verdicts, and plays the run that it finds.
-//!
-//! The search tries many runs of the protocol with the bugs that the user has injected. Its *verdicts* say whether the
-//! protocol is still safe and still makes progress. A *finding* is a run in which it fails, and `g` *watches* that run:
-//! it becomes the lab's run and is played from its start.
+//! Runs the what-if search in the background while a pane shows its verdicts.
 
-use super::{Verdicts, WatchedRun};
+use super::Verdicts;
 use crate::model::UiText;
-use crate::search::{self, Background};
-use crate::session::Stop;
-use crate::sim::script::ScriptCommand;
+use crate::search::Background;
 use crate::sim::threads::slice;
 use crate::tui::lab::pane::Pane;
 use crate::tui::lab::poll::Poll;
 use crate::tui::lab::{Lab, Notice};
-use crate::what_if::{Budget, Finding, Report, WhatIf};
-use crate::why::Past;
+use crate::what_if::{Budget, Report, WhatIf};
 use std::time::Duration;
 
 /// After this time, the verdicts report the runs that were checked so far.
@@ -62,9 +55,8 @@ impl Lab {
 
         // The user may have asked to watch the failing run before there was one.
         let has_answer = has_ended || self.failing_run().is_some();
-        if has_answer && let Some(has_room_for_code) = self.searches.verdicts.queued_watch {
-            self.searches.verdicts.queued_watch = None;
-            self.watch(has_room_for_code);
+        if has_answer && std::mem::take(&mut self.searches.verdicts.is_awaited) {
+            self.watch();
             return Poll::Finished;
         }
         Poll::after_turn(has_ended)
@@ -83,74 +75,15 @@ impl Lab {
         self.searches.verdicts.latest = Some(Verdicts { subject, report, elapsed: Duration::ZERO, search });
     }
 
-    /// Begins a new run with the failing one as its future and plays it, or plays on after a stop. The algorithm stays
-    /// open only if it leaves room for the cluster.
-    pub fn watch(&mut self, has_room_for_code: bool) {
-        if self.is_watching() {
-            return self.toggle_play();
-        }
+    /// Answers a `g` that comes before the search has found a failing run.
+    pub(crate) fn wait_for_finding(&mut self) {
         if !self.shows_verdicts() {
             self.focus(Pane::Algorithm);
         }
-        let Some(finding) = self.failing_run().cloned() else {
-            return self.wait_for_finding(has_room_for_code);
-        };
-
-        // Beginning the new run closes the pane and may change the name, so both are read first.
-        let shows_code = has_room_for_code && self.panes.side() == Some(Pane::Algorithm);
-        let earlier_name = self.session.run_name();
-
-        let recorded = self.record_finding(&finding);
-        self.refresh();
-        let bug_step = match recorded {
-            Ok(bug_step) => bug_step,
-            Err(stop) => return self.refuse(stop),
-        };
-
-        let text = UiText::plain("algorithm.watching").with("nodes", u64::from(finding.setup.config.nodes));
-        self.notice = Some(Notice::Info(text.with("count", finding.events.len())));
-
-        let earlier_run = if earlier_name == self.session.run_name() { None } else { Some(earlier_name) };
-        self.searches.verdicts.watched = Some(WatchedRun { finding, bug_step, earlier_run });
-        if shows_code {
-            self.focus(Pane::Algorithm);
-        }
-        self.toggle_play();
-    }
-
-    /// Answers a `g` that comes before the search has found a failing run.
-    fn wait_for_finding(&mut self, has_room_for_code: bool) {
         let is_searching = self.current_verdicts().is_none_or(|verdicts| verdicts.search.is_some());
-        if is_searching {
-            self.searches.verdicts.queued_watch = Some(has_room_for_code);
-        }
+        self.searches.verdicts.is_awaited = is_searching;
         let key = if is_searching { "algorithm.still-searching" } else { "algorithm.none-found" };
         self.notice = Some(Notice::Info(UiText::plain(key)));
-    }
-
-    /// Records the run and goes back to its start. Returns the step in which the bug acted.
-    fn record_finding(&mut self, finding: &Finding) -> Result<Option<u64>, Stop> {
-        self.begin_run(finding.setup.clone())?;
-
-        let mut last_bug_step = None;
-        for command in search::lines(self.session.present(), &finding.events) {
-            self.run_silently(command)?;
-            if let Some(step) = self.session.history().last()
-                && step.reasons.iter().any(|reason| reason.broken.is_some())
-            {
-                last_bug_step = Some(step.number);
-            }
-        }
-
-        // A run that gets stuck has no violation whose causes could be followed.
-        let history = self.session.history();
-        let bug_step = match history.last().and_then(|step| step.violations().first()) {
-            Some(violation) => Past::new(history).culprit(violation).map(|culprit| culprit.step),
-            None => last_bug_step,
-        };
-
-        self.run_silently(ScriptCommand::Goto(0))?;
-        Ok(bug_step)
     }
 }
 

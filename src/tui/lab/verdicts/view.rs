@@ -23,10 +23,11 @@ pub fn rows(cx: Context<'_>) -> Vec<Row> {
     let catalog = cx.catalog;
     if !cx.lab.shows_verdicts() {
         // While a failing run is played, the only verdict is about that run.
-        let Some(watched) = cx.lab.watched_run() else { return Vec::new() };
-        let is_over = cx.lab.facts.step >= watched.last_step();
+        let Some(story) = cx.lab.story().filter(|story| story.is_failing()) else { return Vec::new() };
+        let Some(finding) = &story.subject.finding else { return Vec::new() };
+        let is_over = cx.lab.facts.step >= story.last_step;
         let run = if is_over { "algorithm.this-run" } else { "algorithm.rest-of-run" };
-        let text = failure_text(run, &watched.finding, cx);
+        let text = failure_text(run, finding, cx);
         return vec![Row { label: None, text, has_failed: true }];
     }
 

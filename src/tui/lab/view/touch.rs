@@ -6,6 +6,7 @@
 //! and `Pane::Now` the full explanation of a step.
 
 use super::{MIN_SIZE, TEXT_ONLY_AREA};
+use crate::diagram::map::LAB_CARD_ROWS;
 use crate::i18n::MessageCatalog;
 use crate::model::AnyInFlight;
 use crate::sim::script::ScriptCommand;
@@ -19,6 +20,7 @@ use crate::tui::lab::mission::Stage;
 use crate::tui::lab::pages;
 use crate::tui::lab::pane::{Pane, Target};
 use crate::tui::lab::search::{self, SearchTask};
+use crate::tui::lab::story::view::Ending;
 use crate::tui::lab::table;
 use crate::tui::lab::tracker;
 use crate::tui::lab::{Lab, Notice, events, explanation, inspector, keys, sequence, status, verdicts};
@@ -49,6 +51,8 @@ const OTHER_ACTIONS: [&str; 13] = [
 /// The sequence diagram replaces the table unless the picture has this many rows more than twice the table's.
 const SEQUENCE_ROWS: u16 = 9;
 const TIMELINE_ROWS: u16 = 3;
+/// The status line, the clients and the cards.
+const ROWS_ABOVE_TRAIL: u16 = 2 + LAB_CARD_ROWS;
 
 /// The pane that covers the picture, if one is open.
 fn open_pane(lab: &Lab) -> Option<Pane> {
@@ -76,11 +80,18 @@ pub fn draw(painter: &mut Painter<'_>, cx: Context<'_>) {
         table_rows = 0;
     }
 
+    // A story has no tracker, and its trail comes before the bands of ballots.
+    let story = lab.pictured_story();
+    let story_rows = story.map_or(0, |story| story.height + usize::from(ROWS_ABOVE_TRAIL + table_rows));
+    if lab.facts.profile.purpose.one && story_rows > area.height.into() {
+        table_rows = 0;
+    }
+
     // Rows are handed out in the order of their importance, and the map gets the rest.
     let mut free = FreeRows::new(area.height);
     let status = free.take(1);
     let table = free.take(table_rows);
-    let rounds = free.take(1);
+    let rounds = free.take(story.is_none().into());
     let timeline = free.take(if lab.panes.has_timeline() { TIMELINE_ROWS } else { 0 });
     let map = free.take(area.height);
 
@@ -137,6 +148,7 @@ pub fn panel(state: &State, cx: Context<'_>) -> Panel {
             Some(Pane::Algorithm) => show_algorithm(&mut panel, cx),
             Some(Pane::Verdicts) => show_verdicts(&mut panel, cx),
             Some(pane) => show_pane(&mut panel, pane, cx),
+            None if lab.pictured_story().is_some() => show_story(&mut panel, cx),
             None => show_cluster(&mut panel, cx),
         }
 
@@ -196,7 +208,9 @@ fn show_pane(panel: &mut Panel, pane: Pane, cx: Context<'_>) {
         add_pane(panel, pane, cx);
     } else {
         panel.picture = Picture::Full;
-        buttons.extend(scroll_buttons(lab, catalog));
+        if pane != Pane::Beside {
+            buttons.extend(scroll_buttons(lab, catalog));
+        }
     }
     buttons.extend(enter_button(lab, catalog));
     panel.controls = vec![buttons, run_controls(lab, catalog)];
@@ -210,6 +224,23 @@ fn show_cluster(panel: &mut Panel, cx: Context<'_>) {
     add_sequence(panel, cx);
     add_step(panel, cx);
     panel.controls = vec![node_buttons(lab), node_actions(lab, catalog), run_controls(lab, catalog)];
+}
+
+/// Shows the picture of a story. The main button leads through it.
+fn show_story(panel: &mut Panel, cx: Context<'_>) {
+    let Context { lab, catalog, .. } = cx;
+    panel.picture = Picture::Tall;
+    if let Some(Ending { verdict, has_failed, reason, .. }) = Ending::of(cx) {
+        panel.add([Item::text(if has_failed { Look::Wrong } else { Look::Right }, verdict)]);
+        panel.add((!reason.is_empty()).then(|| Item::text(Look::Plain, reason)));
+    } else {
+        panel.add([explanation_item(cx)]);
+    }
+    add_messages(panel, cx);
+
+    let labeled = |name| button(lab, name, &catalog.format(&keys::action_label(lab, name)));
+    let watch = Item { look: Look::Main, ..labeled("watch") };
+    panel.controls = vec![["back", "step", "why"].map(labeled).into(), vec![labeled("undo"), watch]];
 }
 
 /// The current goal of a mission, with the buttons for a hint and for going back to its start.
@@ -390,9 +421,7 @@ fn explanation_item(cx: Context<'_>) -> Item {
 
 /// A remark on the selection or on a violation, or else what to try next.
 fn hint_item(cx: Context<'_>) -> Option<Item> {
-    // In a failing run that is being shown, the hint says which step did the harm.
-    let violation =
-        || status::violation(cx).filter(|_| !cx.lab.is_watching()).map(|text| (text, cx.theme.bad));
+    let violation = || status::violation(cx).map(|text| (text, cx.theme.bad));
     let (look, text) = match status::remark(cx, Wording::Full).or_else(violation) {
         Some((text, style)) if style == cx.theme.bad => (Look::Wrong, text),
         Some((text, _)) => (Look::Hint, text),
@@ -447,6 +476,9 @@ fn message_actions(lab: &Lab, flight: &AnyInFlight, catalog: &MessageCatalog) ->
 /// The buttons for what a hint offers by a key or a command that has no button of its own.
 fn add_offers(panel: &mut Panel, cx: Context<'_>) {
     let Context { lab, catalog, .. } = cx;
+    if let Some(watch) = command(lab, "watch") {
+        panel.add([Item::button("watch", catalog.get("keys.watch"), [watch])]);
+    }
     if let Some(drop) = command(lab, "drop-sent") {
         panel.add([Item::button("drop-sent", catalog.get("keys.drop-sent"), [drop])]);
     }
@@ -460,8 +492,7 @@ fn add_offers(panel: &mut Panel, cx: Context<'_>) {
 
     let earlier_branch =
         lab.earlier_branch().map(|index| lab.session.history().branches()[index].name.clone());
-    let earlier_run = lab.watched_run().and_then(|watched| watched.earlier_run.clone());
-    if let Some(name) = earlier_run.or(earlier_branch) {
+    if let Some(name) = earlier_branch {
         let label = catalog.fill("browser.switch-to", &[("name", name.clone().into())]);
         let switch = UiCommand::Action(Action::Run(ScriptCommand::Switch(name)));
         panel.add([Item::button("switch", &label, [switch])]);

@@ -1,9 +1,9 @@
 //! Draws the rows of the [trail](crate::diagram::trail), each with its result. Recent rows are bright, and older ones pale.
 
-use super::Lanes;
 use super::arrows::Look;
 use super::rows::{Arrow, Fan, Fate};
 use super::texts::{Gaps, Point};
+use super::{Lanes, Tag};
 use crate::diagram::sequence::NodeEvent;
 use crate::diagram::sequence::lanes::{Symbol, node_symbol};
 use crate::diagram::trail::shown::{TrailMark, TrailRow};
@@ -14,34 +14,28 @@ use crate::model::text::join;
 use crate::tui::widgets::paint::Wording;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
-use std::sync::Arc;
+
+/// The blanks around the word of a tag, and the one after it.
+const TAG_BLANKS: usize = 3;
 
 impl<'a> Lanes<'a, '_> {
-    /// Draws a row into each line of an area, and the heading of the results above it.
-    pub(super) fn draw_trail(&mut self, area: Rect, rows: &'a [Arc<TrailRow>]) {
-        if let Some(cell) = self.result_cell(Rect { y: area.y - 1, ..area }) {
-            self.write(cell.x, cell, self.painter.catalog.get("trail.result"), self.painter.theme.strong);
-        }
+    pub(super) fn draw_past_row(&mut self, line: Rect, row: &'a TrailRow) {
+        self.set_groups(&row.groups);
+        self.draw_lanes(line, row.down);
 
-        for (row, line) in rows.iter().zip(area.rows()) {
-            self.set_groups(&row.groups);
-            self.draw_lanes(line, row.down);
-
-            let (gaps, node) = if let Some(arrow) = row.arrows.first() {
-                (self.draw_messages(line, row), arrow.message.from)
-            } else if let Some(mark) = row.marks.last() {
-                (self.draw_marks(line, row, mark), mark.node)
-            } else {
-                self.draw_cluster_event(line, row);
-                continue;
-            };
-            self.draw_remarks(line, row, gaps, self.lane(node));
-            self.draw_result(line, row);
-        }
+        let (gaps, node) = if let Some(arrow) = row.arrows.first() {
+            (self.draw_messages(line, row), arrow.message.from)
+        } else if let Some(mark) = row.marks.last() {
+            (self.draw_marks(line, row, mark), mark.node)
+        } else {
+            return self.draw_cluster_event(line, row);
+        };
+        self.draw_remarks(line, row, gaps, self.lane(node));
+        self.draw_result(line, row);
     }
 
     fn is_recent(&self, row: &TrailRow) -> bool {
-        row.is_after(self.scene.recent_after)
+        self.scene.retrospect.is_none() && row.is_after(self.scene.recent_after)
     }
 
     fn look_of(&self, row: &TrailRow, color: Style) -> Look {
@@ -49,7 +43,7 @@ impl<'a> Lanes<'a, '_> {
         if self.is_recent(row) {
             return Look { line: color, label: color.bold(), setback: theme.bad };
         }
-        let pale = theme.faded(color);
+        let pale = if self.scene.retrospect.is_some() { color } else { theme.faded(color) };
         Look { line: pale, label: pale, setback: theme.bad.not_bold() }
     }
 
@@ -112,15 +106,14 @@ impl<'a> Lanes<'a, '_> {
         self.write(line.x + line.width.saturating_sub(width(&text) as u16) / 2, line, &text, look.label);
     }
 
-    /// Tags the step of a bug unless its result does, and counts the timeouts that are left out.
+    /// Tags a row unless its result does, and counts the timeouts that are left out.
     fn draw_remarks(&mut self, line: Rect, row: &TrailRow, mut gaps: Gaps, anchor: u16) {
         let theme = self.painter.theme;
         let catalog = self.painter.catalog;
-        if row.has_bug
-            && self.results.is_none()
-            && let Some(tag) = gaps.place_beside(catalog.get("trail.bug"), anchor)
-        {
-            self.write(tag.columns.start, line, &tag.text, theme.warn.reversed().bold());
+        if let Some(tag) = self.tag_of(row).filter(|tag| !self.result_has_room_for(*tag, row)) {
+            // An arrow across all lanes leaves only the margin.
+            let place = gaps.place_beside(tag.word(catalog), anchor);
+            self.draw_tag(place.map_or(line.x, |place| place.columns.start), line, tag);
         }
 
         if row.earlier_timeouts > 0 {
@@ -132,24 +125,39 @@ impl<'a> Lanes<'a, '_> {
         }
     }
 
+    /// Whether a tag can stand before the result of a row without cutting it off.
+    fn result_has_room_for(&self, tag: Tag, row: &TrailRow) -> bool {
+        let Some(column) = self.results else { return false };
+        let catalog = self.painter.catalog;
+        let room = usize::from(column.width).saturating_sub(width(tag.word(catalog)) + TAG_BLANKS);
+        row.result.as_ref().is_none_or(|sentence| width(&sentence.fitted(room, catalog)) <= room)
+    }
+
+    /// Returns the column after the tag.
+    fn draw_tag(&mut self, x: u16, line: Rect, tag: Tag) -> u16 {
+        let text = format!(" {} ", tag.word(self.painter.catalog));
+        self.write(x, line, &text, tag.style(self.painter.theme).reversed())
+    }
+
     fn draw_result(&mut self, line: Rect, row: &TrailRow) {
-        let (Some(cell), Some(sentence)) = (self.result_cell(line), &row.result) else { return };
+        let Some(cell) = self.result_cell(line) else { return };
         let theme = self.painter.theme;
         let catalog = self.painter.catalog;
 
-        let mut x = cell.x;
-        if row.has_bug {
-            x = self.write(x, cell, &format!(" {} ", catalog.get("trail.bug")), theme.warn.reversed().bold())
-                + 1;
-        }
+        let tag = self.tag_of(row);
+        let x = tag
+            .filter(|tag| self.result_has_room_for(*tag, row))
+            .map_or(cell.x, |tag| self.draw_tag(cell.x, cell, tag) + 1);
+        let Some(sentence) = &row.result else { return };
 
-        let style = match sentence.tone() {
-            _ if row.has_violation => theme.bad,
-            _ if row.has_bug => theme.warn.bold(),
+        let usual_style = match sentence.tone() {
+            _ if self.scene.retrospect.is_some() => theme.dim,
             Tone::Neutral if self.is_recent(row) => theme.strong,
             tone if self.is_recent(row) => theme.tone(tone).bold(),
             tone => theme.tone(tone),
         };
+        let style =
+            if row.has_violation { theme.bad } else { tag.map_or(usual_style, |tag| tag.style(theme)) };
         let room = usize::from(cell.right() - x);
         self.write(x, cell, &cut(&sentence.fitted(room, catalog), room, theme.glyphs.more), style);
     }

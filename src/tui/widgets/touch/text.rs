@@ -48,7 +48,7 @@ const LAB_BUTTONS: [(&str, &str); 10] = [
     ("space", "keys.step"),
     ("→", "keys.phase"),
     ("N", "footer.new-run"),
-    ("g", "keys.play"),
+    ("g", "keys.watch"),
     ("b", "browser.to-break"),
 ];
 

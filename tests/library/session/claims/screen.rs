@@ -364,7 +364,6 @@ fn what_is_said_about_a_late_promise_is_true() {
 }
 
 #[test]
-#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_hints_of_a_failing_run_are_true() {
     let mut results = Results::default();
     let mut audit = Audit::new(session("paxos", &["own-value"], &[]), &mut results);

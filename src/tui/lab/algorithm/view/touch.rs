@@ -56,8 +56,7 @@ pub fn add_verdicts(panel: &mut Panel, cx: Context<'_>) {
         panel.add([Item::text(look, text)]);
     }
 
-    // The pane would hide the cluster, so it closes.
-    let commands = [Action::Watch, Action::TogglePane(Pane::Next)].map(UiCommand::Action);
+    let commands = [UiCommand::Action(Action::Watch)];
     panel.add(verdicts::view::watch_label(cx).map(|label| Item::button("watch", &label, commands)));
 }
 

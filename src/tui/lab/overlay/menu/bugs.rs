@@ -1,4 +1,4 @@
-//! The menus that inject a bug: the most instructive ones, those of one line, and all of them.
+//! The menus that inject a bug: the featured ones, those of one line, and all of them.
 
 use super::{MenuItem, item};
 use crate::model::{InjectedBug, UiText};
@@ -6,46 +6,37 @@ use crate::pseudocode::{Line, Pseudocode};
 use crate::tui::action::{Action, CodeChoice, MenuKind};
 use crate::tui::lab::Lab;
 use crate::tui::lab::pane::CodeRow;
+use crate::tui::lab::story::featured;
 
-/// The bugs to try first. Each breaks a rule of the basic algorithm, and a random search soon finds the harm. A protocol
-/// offers those that it has.
-const INSTRUCTIVE: &[&str] = &[
-    // Raft
-    "vote-for-all",
-    "forget-vote",
-    "late-vote",
-    "no-up-to-date",
-    "length-only",
-    "commit-at-once",
-    "append-at-end",
-    "forget-suffix",
-    // Paxos and Multi-Paxos
-    "own-value",
-    "adopt-lowest",
-    "no-promise",
-    "forget-promise",
-    "accept-keeps-promise",
-    "reuse-number",
-    "count-old-promise",
-    "quorum-half",
-    // Two-phase commit
-    "commit-early",
-    "abort-alone",
-    "forget-yes",
-    "tell-before-write",
-];
-
-/// The instructive bugs by their titles, and two items that lead to the others: by line, and by name.
-pub fn instructive(lab: &Lab) -> Vec<MenuItem> {
-    let bugs = INSTRUCTIVE.iter().filter_map(|name| lab.facts.profile.bug(name));
-    let mut items: Vec<MenuItem> =
-        bugs.map(|bug| MenuItem { label: title(bug), ..bug_item(bug, lab) }).collect();
+/// The featured bugs by their titles, and two items that lead to the others: by line, and by name.
+pub fn featured(lab: &Lab) -> Vec<MenuItem> {
+    let mut items = Vec::new();
+    let mut last_heading = None;
+    for featured in featured::of(lab.facts.profile) {
+        let bug = featured.bug;
+        // The bug of a story is not in the user's own run, where `enter` leads.
+        let checked = lab.facts.broken.contains(&bug) && !lab.can_leave_story();
+        items.push(MenuItem {
+            heading: Some(featured.heading).filter(|heading| last_heading != Some(*heading)),
+            checked,
+            description: std::iter::once(featured.consequence()).chain(sources(bug)).collect(),
+            ..item(title(bug), Action::TryBug(bug, !checked))
+        });
+        last_heading = Some(featured.heading);
+    }
 
     let by_line = item("algorithm.other-line".into(), Action::Code(CodeChoice::NextChangeable));
     items.push(by_line.described("algorithm.other-line-about"));
     let by_name = item("algorithm.other-name".into(), Action::Menu(MenuKind::FindBug));
     items.push(MenuItem { key: "/", ..by_name.described("help.find-bug") });
     items
+}
+
+/// The index of the featured bug after that of the story.
+pub fn next_featured(lab: &Lab) -> Option<usize> {
+    let watched = &lab.story()?.subject.bugs;
+    let index = featured::of(lab.facts.profile).position(|featured| watched.contains(&featured.bug))?;
+    Some((index + 1) % featured::of(lab.facts.profile).count())
 }
 
 /// Every bug of the protocol.
@@ -90,12 +81,15 @@ fn title(bug: &InjectedBug) -> UiText {
     UiText::plain(format!("bug.{}.title", bug.name))
 }
 
-/// An item that injects or undoes a bug, and lists the real systems that had it.
+/// The real systems that had a bug, if any.
+fn sources(bug: &InjectedBug) -> Option<UiText> {
+    (!bug.sources.is_empty()).then(|| UiText::plain("menu.seen-in").with("sources", bug.sources.join("; ")))
+}
+
+/// An item that injects or undoes a bug.
 fn bug_item(bug: &'static InjectedBug, lab: &Lab) -> MenuItem {
     let mut description = vec![UiText::plain(format!("bug.{}.about", bug.name))];
-    if !bug.sources.is_empty() {
-        description.push(UiText::plain("menu.seen-in").with("sources", bug.sources.join("; ")));
-    }
+    description.extend(sources(bug));
 
     let label = UiText::plain("algorithm.bug").with("kind", title(bug).key.into_owned());
     let label = label.with("name", String::from(bug.name));

@@ -30,6 +30,7 @@ pub fn literal(text: impl Into<String>) -> UiText {
 pub fn row_item(lab: &Lab, row: &KeyAction) -> MenuItem {
     let command = row.command(lab);
     MenuItem {
+        heading: None,
         key: "",
         checked: false,
         disabled: command.is_err(),

@@ -126,6 +126,7 @@ fn command_item(suggestion: Suggestion) -> MenuItem {
 fn theme_item(theme: ThemeName) -> MenuItem {
     let (label, about) = theme_texts(theme);
     MenuItem {
+        heading: None,
         key: "",
         checked: false,
         disabled: false,

@@ -97,9 +97,11 @@ fn history(name: &str) -> Option<Row> {
         }
         "replay-later" => (phrase_holds, &[Advance]),
         "script-end" => (NO_PREMISE, &[]),
-        "watch-failure" => (|claim| !claim.now().broken.is_empty(), &[]),
+        "watch-failure" | "injected" | "remove-bug" | "correct" | "correct-or-return" => {
+            (|claim| !claim.now().broken.is_empty(), &[])
+        }
         "bug-acts" => (has_bug_acted_here, &[]),
-        "watched" | "watched-return" => (phrase_holds, &[]),
+        "watched" | "watched-return" => (NO_PREMISE, &[]),
         _ => return None,
     })
 }
@@ -108,7 +110,8 @@ fn idle(name: &str) -> Option<Row> {
     Some(match name {
         "idle" => (phrase_holds, &[Request]),
         "idle-restart" => (phrase_holds, &[Restart]),
-        "over" | "violated" => (phrase_holds, &[]),
+        "over" => (phrase_holds, &[]),
+        "violated" => (|claim| !claim.now().ledger.violations.is_empty(), &[]),
         "idle-surplus" => (has_surplus, &[Request]),
         "idle-earlier-term" => (|claim| is_old_entry_committed(claim) == Some(false), &[Request]),
         "idle-unknown-commit" => (
@@ -135,9 +138,6 @@ fn phrase(key: &str) -> Option<Check> {
         "hint.replays-cut" => |claim| matches!(next_action(claim), Some(Event::Cut(_) | Event::Partition(_))),
         "hint.replays-heal" => |claim| matches!(next_action(claim), Some(Event::Heal(_))),
         "hint.replays-other" => |claim| next_action(claim).is_some(),
-        "hint.harm-here" => has_bug_acted_here,
-        "hint.harm-earlier" => has_bug_acted,
-        "hint.harm-end" => |claim| claim.raw.ahead.is_empty(),
         _ => return None,
     })
 }

@@ -1,0 +1,124 @@
+//! The menu of the featured bugs, which shows a bug, its changed line and the consequence together.
+
+use super::Menu;
+use crate::catalog::ProtocolEntry;
+use crate::i18n::MessageCatalog;
+use crate::model::text::join;
+use crate::model::{InjectedBug, UiText};
+use crate::pseudocode::{Handler, Pseudocode};
+use crate::tui::action::{Action, Binding, UiCommand, bind};
+use crate::tui::lab::Lab;
+use crate::tui::terminal::KeyCode;
+use crate::tui::widgets::touch::{Item, Look, Panel};
+
+mod draw;
+
+/// What a bug does to a line of the pseudocode.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Edit {
+    Kept,
+    Removed,
+    Added,
+}
+
+/// A handler as a bug changes it.
+struct Excerpt {
+    handler: &'static Handler,
+    /// Each text begins with the sign of its edit.
+    lines: Vec<(Edit, String)>,
+}
+
+impl Excerpt {
+    /// Of several handlers that a bug changes, the first one for a message says the most.
+    fn of(bug: &InjectedBug, lab: &Lab, catalog: &MessageCatalog) -> Option<Excerpt> {
+        let (profile, config) = (lab.facts.profile, &lab.facts.config);
+        let code = Pseudocode::of(profile);
+        let changed = code.lines().filter(|(_, line)| line.change(bug.name).is_some());
+        let (handler, _) = changed.map(|((index, _), line)| (&code.handlers[index], line)).min_by_key(
+            |(handler, line)| {
+                let is_usual = handler.is_usual(profile, config) && line.is_usual(profile, config);
+                (!is_usual, !handler.on.iter().any(|event| event.starts_with("receive")))
+            },
+        )?;
+
+        let mut lines = Vec::new();
+        for line in &handler.lines {
+            let indent = if line.indented { "  " } else { "" };
+            let text = |sign: char, key: String| format!("{sign} {indent}{}", catalog.get(&key));
+            let change = line.change(bug.name);
+            if change.is_some_and(|change| change.removes) {
+                lines.push((Edit::Removed, text('−', code.line_key(line))));
+            } else if line.is_usual(profile, config) {
+                lines.push((Edit::Kept, text(' ', code.line_key(line))));
+            }
+            if let Some(change) = change.filter(|change| change.adds) {
+                lines.push((Edit::Added, text('+', code.change_key(line, change))));
+            }
+        }
+        Some(Excerpt { handler, lines })
+    }
+}
+
+fn protocol_name(entry: &ProtocolEntry) -> UiText {
+    UiText::plain(format!("protocol.{}", entry.profile.name))
+}
+
+impl Menu {
+    fn selected_bug(&self) -> Option<&'static InjectedBug> {
+        match self.items.get(self.selected)?.command {
+            UiCommand::Action(Action::TryBug(bug, _)) => Some(bug),
+            _ => None,
+        }
+    }
+
+    /// The keys that only this menu has, or that it names differently.
+    pub(super) fn featured_binding(&self, lab: &Lab, code: KeyCode) -> Option<Binding> {
+        match code {
+            KeyCode::Char('g') if lab.check_verdicts_apply().is_ok() => {
+                bind("failure.key-watch", UiCommand::Action(Action::WatchBug(self.selected_bug()?)))
+            }
+            KeyCode::Enter if self.selected_bug().is_some() => {
+                let is_injected = self.items[self.selected].checked;
+                bind(if is_injected { "failure.key-fix" } else { "failure.key-try" }, UiCommand::Open)
+            }
+            KeyCode::Tab => {
+                let other = self.tabs.iter().find(|entry| entry.profile.name != lab.facts.profile.name)?;
+                Some((protocol_name(other), UiCommand::Action(Action::BreakRuleOf(other.profile.name))))
+            }
+            _ => None,
+        }
+    }
+
+    /// On a touch screen, a tap selects a bug and shows its change below it.
+    pub(super) fn featured_touch_panel(&self, lab: &Lab, catalog: &MessageCatalog) -> Panel {
+        let mut panel = Panel { title: catalog.get(self.title()).into(), ..Panel::default() };
+        for (index, item) in self.items.iter().enumerate() {
+            let is_bug = matches!(item.command, UiCommand::Action(Action::TryBug(..)));
+            let command = if is_bug { UiCommand::SelectIndex(index) } else { UiCommand::Choose(index) };
+            panel.add(item.heading.map(|key| Item::text(Look::Heading, catalog.get(key))));
+            panel.add([Item {
+                mark: if item.checked { "●" } else { "" },
+                selected: index == self.selected,
+                ..Item::choice(format!("option-{index}"), &catalog.format(&item.label), [command])
+            }]);
+
+            if index == self.selected
+                && let Some(excerpt) = self.selected_bug().and_then(|bug| Excerpt::of(bug, lab, catalog))
+            {
+                let changes = excerpt.lines.iter().filter(|(edit, _)| *edit != Edit::Kept);
+                panel.add([Item::text(Look::Preformatted, join(changes.map(|(_, text)| text), "\n"))]);
+                let texts = item.description.iter().zip([Look::Strong, Look::Dim]);
+                panel.add(texts.map(|(text, look)| Item::text(look, catalog.format(text))));
+            }
+        }
+
+        let button = |name: &str, code: KeyCode| {
+            let (label, command) = self.featured_binding(lab, code)?;
+            Some(Item::button(name, &catalog.format(&label), [command]))
+        };
+        let others = button("protocol", KeyCode::Tab).into_iter().chain(button("try", KeyCode::Enter));
+        let watch = button("watch", KeyCode::Char('g')).map(|watch| Item { look: Look::Main, ..watch });
+        panel.controls = vec![others.collect(), Vec::from_iter(watch)];
+        panel
+    }
+}

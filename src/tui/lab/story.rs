@@ -1,0 +1,177 @@
+//! A *story*: a failing run, or its moves under the correct rules, which the lab shows whole in one picture.
+//!
+//! A [featured] bug has a stored story. Others come from a search, or from a script that ends in a violation. [`update`]
+//! opens and plays them, and [`view`] has their words. A story is an ordinary run of the session, so every key works in
+//! it, and a step of the user's own leaves it.
+
+use super::Lab;
+use crate::account::Sentence;
+use crate::catalog::Setup;
+use crate::history::MomentId;
+use crate::model::{InjectedBug, UiText, Violation};
+use crate::sim::script::ScriptCommand;
+use crate::what_if::Finding;
+use featured::FeaturedBug;
+use std::sync::Arc;
+
+pub mod featured;
+pub(super) mod keys;
+mod update;
+pub(super) mod view;
+
+/// The stories that the lab has opened.
+#[derive(Debug, Default)]
+pub(super) struct Stories {
+    /// At most one for each run.
+    opened: Vec<Story>,
+    /// The index of the current run's.
+    current: Option<usize>,
+}
+
+#[derive(Debug)]
+pub struct Story {
+    /// The name and the setup of its run.
+    run: String,
+    setup: Setup,
+    moves: Vec<ScriptCommand>,
+    /// The moment of its last step.
+    end: MomentId,
+    pub last_step: u64,
+    /// The number of rows of its trail.
+    pub(super) height: usize,
+    /// The step in which the bug acts, or the rule prevents the harm.
+    pub marked_step: Option<u64>,
+    /// What happens in that step, and why.
+    marked_sentences: Vec<Sentence>,
+    pub version: Version,
+    pub subject: Subject,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Version {
+    Failing,
+    /// The same moves without the bugs, except for this many that are then impossible.
+    Correct {
+        skipped: u64,
+    },
+}
+
+/// What both versions of a story are about.
+#[derive(Clone, Debug, Default)]
+pub struct Subject {
+    pub bugs: Vec<&'static InjectedBug>,
+    /// The guarantee that the failing run violates. A run that only stalls has none.
+    pub guarantee: Option<&'static str>,
+    /// The moment of the failing run whose move the correct rule answers differently. Only a stored story names it.
+    prevention: Option<MomentId>,
+    pub(crate) finding: Option<Arc<Finding>>,
+}
+
+impl Story {
+    pub(super) fn is_failing(&self) -> bool {
+        self.version == Version::Failing
+    }
+
+    /// Whether playback pauses after this step.
+    pub(super) fn stops_at(&self, step: u64) -> bool {
+        step == self.last_step || (self.is_failing() && Some(step) == self.marked_step)
+    }
+
+    fn has_correct_version(&self) -> bool {
+        self.is_failing() && !self.subject.bugs.is_empty()
+    }
+
+    pub(super) fn end(&self) -> MomentId {
+        self.end
+    }
+}
+
+impl Lab {
+    /// Looks up the story of a run that has just become the current one.
+    pub(super) fn find_story(&mut self) {
+        let run = self.session.run_name();
+        self.stories.opened.retain(|story| story.run != run || story.setup == *self.session.setup());
+        self.stories.current = self.stories.opened.iter().position(|story| story.run == run);
+    }
+
+    /// The story in the current run, wherever the user is.
+    pub(super) fn story_of_run(&self) -> Option<&Story> {
+        let story = self.stories.opened.get(self.stories.current?)?;
+        let is_in_history =
+            self.cache.start == self.session.starts() && story.end <= self.session.history().len();
+        is_in_history.then_some(story)
+    }
+
+    /// The story, while the current step is a part of it.
+    pub fn story(&self) -> Option<&Story> {
+        let history = self.session.history();
+        self.story_of_run().filter(|story| {
+            history.leads_to(history.cursor(), story.end) && history.leads_to(story.end, history.branch().tip)
+        })
+    }
+
+    pub(crate) fn is_watching(&self) -> bool {
+        self.story().is_some()
+    }
+
+    /// The story, unless the user has asked for something that its picture leaves out, such as a message in flight.
+    pub(super) fn pictured_story(&self) -> Option<&Story> {
+        let panes = &self.panes;
+        let has_other_view = panes.has_map() || panes.has_sequence() || panes.has_timeline();
+        let needs_messages =
+            self.selection.event.is_some() || panes.has_inspector() || panes.is_typing_command();
+        self.story().filter(|_| !has_other_view && !needs_messages && !self.has_open_pane())
+    }
+
+    pub(super) fn has_seen_story(&self) -> bool {
+        !self.stories.opened.is_empty()
+    }
+
+    /// Whether a story about exactly the injected bugs has been opened.
+    pub(super) fn has_seen_bugs_fail(&self) -> bool {
+        self.stories.opened.iter().any(|story| story.subject.bugs == self.facts.broken)
+    }
+
+    /// The one violation that the screen names: that of the story's guarantee, or else the latest.
+    pub(super) fn named_violation(&self) -> Option<&Violation> {
+        let violations = &self.facts.safety().violations;
+        let guarantee = self.story().and_then(|story| story.subject.guarantee);
+        violations.iter().find(|violation| Some(violation.guarantee) == guarantee).or(violations.last())
+    }
+
+    /// The featured bug whose stored story is about the protocol as it is now.
+    fn injected_featured_bug(&self) -> Option<FeaturedBug> {
+        let [bug] = self.facts.broken[..] else { return None };
+        featured::find(self.facts.profile, bug).filter(|_| self.runs_basic_algorithm())
+    }
+
+    /// Whether no option or external server changes the algorithm. The roles of Paxos do not.
+    fn runs_basic_algorithm(&self) -> bool {
+        let config = &self.facts.config;
+        let mut changed = self.facts.profile.choices.iter().filter(|option| !config.is(option, option.usual));
+        changed.all(|option| option.name == crate::model::config::ACCEPTORS.name)
+            && self.session.setup().program.is_none()
+    }
+
+    /// What to press next in a story.
+    pub(super) fn story_hint(&self, story: &Story) -> UiText {
+        let step = self.facts.step;
+        if step < story.last_step {
+            let key = if story.stops_at(step) { "hint.bug-acts" } else { "hint.watch-on" };
+            return UiText::plain(key).with("step", step);
+        }
+
+        UiText::plain(match (story.has_correct_version(), self.can_leave_story()) {
+            (true, true) => "hint.correct-or-return",
+            (true, false) => "hint.correct",
+            (false, true) => "hint.watched-return",
+            (false, false) => "hint.watched",
+        })
+    }
+
+    /// What `→` says at the violation that ends a story. It stops there, so that the picture stays on the screen.
+    pub(super) fn violation_advice(&self) -> Option<UiText> {
+        let is_at_end = self.facts.step == self.story()?.last_step;
+        (is_at_end && self.named_violation().is_some()).then(|| "phase.violated".into())
+    }
+}

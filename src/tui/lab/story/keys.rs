@@ -1,0 +1,31 @@
+//! The key that leads through a story.
+
+use crate::tui::action::{Action, MenuKind};
+use crate::tui::lab::Lab;
+use crate::tui::lab::keys::actions::{ActionResult, allow_if};
+
+/// Opens a failing run, plays on, replays it without the bug, and finally offers the next bug.
+pub fn watch(lab: &Lab) -> ActionResult {
+    if let Some(story) = lab.story() {
+        if lab.facts.step < story.last_step || story.has_correct_version() {
+            return Ok(Action::Watch);
+        }
+        return allow_if(!story.is_failing(), Action::Menu(MenuKind::BreakRule), "algorithm.watched");
+    }
+    let can_search = !lab.facts.broken.is_empty() && lab.check_verdicts_apply().is_ok();
+    let reason = if lab.has_bugs() { "algorithm.nothing-to-watch" } else { "algorithm.no-bugs" };
+    allow_if(can_search || lab.failing_run().is_some(), Action::Watch, reason)
+}
+
+/// The catalog key of the words for what [`watch`] does.
+pub fn watch_label(lab: &Lab) -> &'static str {
+    match lab.story() {
+        None => "keys.watch",
+        Some(_) if lab.clock.playing => "footer.pause",
+        Some(story) if story.has_correct_version() && lab.facts.step == story.last_step => {
+            "failure.key-replay"
+        }
+        Some(story) if story.is_failing() || lab.facts.step < story.last_step => "keys.go-on",
+        Some(_) => "failure.key-another",
+    }
+}

@@ -1,0 +1,232 @@
+//! Opens a story as a run of its own, plays it, and replays its moves without the bug.
+
+use super::featured::{self, FeaturedBug};
+use super::{Story, Subject, Version};
+use crate::account::{AccountReader, Form, Sentence, Statement};
+use crate::catalog::Setup;
+use crate::history::{History, MomentId};
+use crate::model::{Event, InjectedBug};
+use crate::pseudocode::Pseudocode;
+use crate::session::compare::Comparison;
+use crate::session::{OtherRun, Session, Stop};
+use crate::sim::script::ScriptCommand;
+use crate::tui::lab::Lab;
+use crate::tui::lab::pane::Pane;
+use crate::tui::lab::trail::story_trail;
+use crate::what_if::Finding;
+use crate::why::Past;
+use std::sync::Arc;
+
+/// A run of the user's that is longer than this keeps the usual picture.
+const MAX_STEPS: u64 = 500;
+
+impl Lab {
+    /// Plays the next part of the story, or else opens one about the injected bugs.
+    pub fn watch(&mut self) {
+        let opened = if let Some(story) = self.story() {
+            if self.facts.step < story.last_step {
+                return self.toggle_play();
+            }
+            self.open_correct_version(story.subject.clone())
+        } else if let Some(finding) = self.failing_run().cloned() {
+            self.open_finding(finding)
+        } else if let Some(featured) = self.injected_featured_bug().filter(|_| !self.shows_verdicts()) {
+            self.open_featured(featured)
+        } else {
+            return self.wait_for_finding();
+        };
+        self.play_opened(opened);
+    }
+
+    /// Plays the stored story of a bug. Where options change the algorithm, injects the bug and searches instead.
+    pub(crate) fn watch_bug(&mut self, bug: &'static InjectedBug) {
+        let is_stored_apt = self.runs_basic_algorithm() || self.is_watching();
+        if let Some(featured) = featured::find(self.facts.profile, bug).filter(|_| is_stored_apt) {
+            let opened = self.open_featured(featured);
+            return self.play_opened(opened);
+        }
+
+        if !self.facts.broken.contains(&bug) {
+            self.toggle_bug(bug);
+        }
+        if !self.has_refused() {
+            self.watch();
+        }
+    }
+
+    /// Shows the way to the current step as a story, if that step violates a guarantee.
+    pub(crate) fn make_story_of_violation(&mut self) {
+        let last_step = self.session.history().last();
+        let is_failure =
+            last_step.is_some_and(|step| !step.violations().is_empty() && step.number <= MAX_STEPS);
+        if is_failure && self.check_verdicts_apply().is_ok() {
+            self.add_failing_story(Subject::default());
+        }
+    }
+
+    /// Plays a story that was just added from its start.
+    fn play_opened(&mut self, opened: Result<(), Stop>) {
+        let rewound = opened.and_then(|()| self.run_silently(ScriptCommand::Goto(0)));
+        self.clock.playing = false;
+        self.selection.event = None;
+        self.notice = None;
+        self.refresh();
+        if let Err(stop) = rewound {
+            return self.refuse(stop);
+        }
+        self.focus(Pane::Next);
+        self.toggle_play();
+    }
+
+    fn open_featured(&mut self, featured: FeaturedBug) -> Result<(), Stop> {
+        let (session, subject) = featured.run()?;
+        self.copy_run(session.setup(), session.history())?;
+        self.add_failing_story(subject);
+        Ok(())
+    }
+
+    fn open_finding(&mut self, finding: Arc<Finding>) -> Result<(), Stop> {
+        let session = Session::of_finding(&finding)?;
+        self.copy_run(session.setup(), session.history())?;
+        let guarantee = finding.failure.guarantee();
+        self.add_failing_story(Subject { guarantee, finding: Some(finding), ..Subject::default() });
+        Ok(())
+    }
+
+    /// From the end of a failing run, opens its twin without bugs.
+    fn open_correct_version(&mut self, subject: Subject) -> Result<(), Stop> {
+        let mut setup = self.session.setup().clone();
+        let twin = Comparison::new(OtherRun::exactly(&[], setup.profile()), &setup, self.session.history())?;
+        let history = twin.history();
+        let skipped = self.facts.step - history.depth(history.cursor());
+        let prevention = subject.prevention.filter(|moment| twin.refusal(*moment).is_none());
+        let marked_step =
+            prevention.and_then(|moment| twin.moment(moment)).map(|moment| history.depth(moment));
+
+        setup.broken.clear();
+        self.copy_run(&setup, history)?;
+        self.add_story(subject, Version::Correct { skipped }, marked_step);
+        Ok(())
+    }
+
+    /// Repeats the way to a history's current step in a new run. A session has room for only so many runs, so a story
+    /// that was opened before gets its old one.
+    fn copy_run(&mut self, setup: &Setup, history: &History) -> Result<(), Stop> {
+        let moves = moves_of(history);
+        let known = self.stories.opened.iter().find(|story| story.setup == *setup && story.moves == moves);
+        let commands = if let Some(story) = known {
+            let switch =
+                (story.run != self.session.run_name()).then(|| ScriptCommand::Switch(story.run.clone()));
+            switch.into_iter().chain([ScriptCommand::Goto(story.end as u64)]).collect()
+        } else {
+            self.begin_run(setup.clone())?;
+            moves
+        };
+        commands.into_iter().try_for_each(|command| self.run_silently(command).map(drop))
+    }
+
+    /// Adds the story that ends at the current step, and finds the step of its bug.
+    fn add_failing_story(&mut self, subject: Subject) {
+        let history = self.session.history();
+        let facts = self.session.facts();
+        let violation = facts.safety().violations.iter().rfind(|violation| match subject.guarantee {
+            Some(guarantee) => violation.guarantee == guarantee,
+            None => subject.finding.is_none(),
+        });
+
+        let marked_step = match violation {
+            Some(violation) => Past::new(history).culprit(violation).map(|culprit| culprit.step),
+            None => last_step_of_bug(history),
+        };
+        let guarantee = violation.map(|violation| violation.guarantee);
+        self.add_story(
+            Subject { bugs: facts.broken.clone(), guarantee, ..subject },
+            Version::Failing,
+            marked_step,
+        );
+    }
+
+    fn add_story(&mut self, subject: Subject, version: Version, marked_step: Option<u64>) {
+        let history = self.session.history();
+        let end = history.cursor();
+        let marked = marked_step.and_then(|step| history.moment_at(history.branch_index(), step));
+        let story = Story {
+            run: self.session.run_name(),
+            setup: self.session.setup().clone(),
+            moves: moves_of(history),
+            end,
+            last_step: history.depth(end),
+            height: story_trail(history, end, marked_step).height(history, end),
+            marked_step,
+            marked_sentences: marked
+                .and_then(|moment| outcome_and_cause(history, moment, &subject.bugs))
+                .unwrap_or_default(),
+            version,
+            subject,
+        };
+
+        self.stories.opened.retain(|earlier| earlier.run != story.run);
+        self.stories.opened.push(story);
+        self.find_story();
+        self.reset_trail();
+        self.refresh();
+    }
+
+    /// Injects a bug or fixes it, and shows the cluster.
+    pub(crate) fn try_bug(&mut self, bug: &'static InjectedBug, is_wanted: bool) {
+        self.pause();
+        self.notice = None;
+        self.focus(Pane::Next);
+
+        // A story from a file may have been about another protocol than this run.
+        let Some(bug) = self.facts.profile.bug(bug.name) else { return };
+        if self.facts.broken.contains(&bug) != is_wanted {
+            self.run(if is_wanted { Event::Break(bug) } else { Event::Mend(bug) }.into());
+        }
+    }
+}
+
+/// The commands that lead to a history's current step.
+fn moves_of(history: &History) -> Vec<ScriptCommand> {
+    let mut moves = Vec::new();
+    let mut time = 0;
+    for moment in history.moments_to(history.cursor()) {
+        if moment.time > time {
+            time = moment.time;
+            moves.push(ScriptCommand::At(time));
+        }
+        moves.push(match moment.line {
+            // Without the other branches, the id of a moment is the number of its step.
+            ScriptCommand::Restore(node, backup) => {
+                ScriptCommand::Restore(node, history.depth(backup) as MomentId)
+            }
+            _ => moment.line.clone(),
+        });
+    }
+    moves
+}
+
+/// For a run that has no violation whose causes could be followed.
+fn last_step_of_bug(history: &History) -> Option<u64> {
+    let mut reader = AccountReader::new(history);
+    let accounts = history.path(history.cursor()).into_iter().filter_map(|moment| reader.read(moment));
+    accounts.filter(|account| account.step.is_irregular()).map(|account| account.step.number).max()
+}
+
+/// What a node did in a step, and why. The tag beside these sentences already says if that was a bug.
+fn outcome_and_cause(history: &History, moment: MomentId, bugs: &[&InjectedBug]) -> Option<Vec<Sentence>> {
+    let account = AccountReader::new(history).read(moment)?;
+    let harmful = account.actions.iter().find(|action| action.is_bug && !action.is_harmless);
+
+    // Without the bug, the point is the line that it had changed, even if the step has bigger news.
+    let lines = || Pseudocode::of(history.present().profile()).lines().map(|(_, line)| line);
+    let follows_changed_line = |statement: &&Statement| {
+        let mut changed = lines().filter(|line| bugs.iter().any(|bug| line.change(bug.name).is_some()));
+        changed.any(|line| statement.rule.is_some_and(|rule| line.has_rule(rule.name)))
+    };
+    let restored = std::iter::once(account.main()).chain(account.main_actions()).find(follows_changed_line);
+
+    let statement = harmful.or(restored).unwrap_or_else(|| account.main());
+    let outcome = statement.outcome(Form::Full).without_addition();
+    Some(std::iter::once(outcome).chain(statement.cause()).collect())
+}

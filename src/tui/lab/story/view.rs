@@ -1,0 +1,110 @@
+//! The words around the picture of a story: its title, and at its end the verdict and the marked step.
+
+use super::{Story, Version};
+use crate::i18n::text_layout::wrap_looks;
+use crate::model::UiText;
+use crate::model::text::join;
+use crate::session::what_if;
+use crate::tui::lab::context::{Context, record_click};
+use crate::tui::lab::pane::Pane;
+use crate::tui::lab::status;
+use crate::tui::widgets::lanes::{Retrospect, Tag};
+use crate::tui::widgets::paint::Painter;
+use ratatui::layout::Rect;
+use ratatui::style::Style;
+
+/// The words at the end of a story.
+pub struct Ending {
+    pub verdict: String,
+    pub has_failed: bool,
+    tag: Tag,
+    /// What happened in the marked step. Empty if there is none.
+    pub reason: String,
+}
+
+impl Story {
+    fn tag(&self) -> Tag {
+        if self.is_failing() { Tag::Bug } else { Tag::Rule }
+    }
+
+    pub(crate) fn retrospect(&self) -> Retrospect {
+        Retrospect { marked: self.marked_step.map(|step| (step, self.tag())) }
+    }
+}
+
+/// Names the bugs of the story, for the status line.
+pub fn title(cx: Context<'_>) -> Option<(String, Style)> {
+    let Context { theme, catalog, lab } = cx;
+    let story = lab.story()?;
+    let names = match &story.subject.bugs[..] {
+        [] => return None,
+        [bug] => catalog.get(&format!("bug.{}.title", bug.name)).to_string(),
+        bugs => join(bugs.iter().map(|bug| bug.name), ", "),
+    };
+    let (key, style) = if story.is_failing() {
+        ("failure.title", theme.warn)
+    } else {
+        ("failure.title-correct", theme.good())
+    };
+    Some((catalog.fill(key, &[("name", names.into())]), style))
+}
+
+impl Ending {
+    /// `None` unless the picture shows the last step of a story.
+    pub fn of(cx: Context<'_>) -> Option<Ending> {
+        let Context { catalog, lab, .. } = cx;
+        let story = lab.pictured_story().filter(|story| story.last_step == lab.facts.step)?;
+
+        let verdict = match (story.version, &story.subject.finding, status::violation(cx)) {
+            (Version::Failing, Some(finding), _) if story.subject.guarantee.is_none() => {
+                what_if::failure(finding, catalog)
+            }
+            (Version::Failing, _, violation) => violation?,
+            (Version::Correct { .. }, _, Some(violation)) => {
+                catalog.fill("algorithm.baseline", &[("verdict", violation.into())])
+            }
+            (Version::Correct { skipped }, _, None) => {
+                catalog.join_sentences(correct_verdict(story, skipped).map(|text| catalog.format(&text)))
+            }
+        };
+        Some(Ending {
+            verdict,
+            has_failed: story.is_failing() || lab.named_violation().is_some(),
+            tag: story.tag(),
+            reason: catalog
+                .join_sentences(story.marked_sentences.iter().map(|sentence| sentence.render(catalog))),
+        })
+    }
+
+    /// The rows in an area of this width, each as its styled parts.
+    pub fn lines(&self, columns: usize, cx: Context<'_>) -> Vec<Vec<(String, Style)>> {
+        let theme = cx.theme;
+        let style = if self.has_failed { theme.bad } else { theme.good().bold() };
+        let mut lines = wrap_looks(&[(self.verdict.clone(), style)], columns);
+        if !self.reason.is_empty() {
+            let tag = (self.tag.word(cx.catalog).to_string(), self.tag.style(theme).reversed());
+            lines.extend(wrap_looks(&[tag, (format!(" {}", self.reason), theme.text)], columns));
+        }
+        lines
+    }
+
+    pub fn draw(&self, painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
+        for (line, row) in self.lines(area.width.into(), cx).iter().zip(area.rows()) {
+            let mut x = row.x;
+            for (text, style) in line {
+                x = painter.write((x, row.y), text, row.right() - x, *style);
+            }
+        }
+        record_click(painter, area, Pane::Now, None);
+    }
+}
+
+/// The sentences about a replay without a violation. Progress and linearizability are not checked in it.
+fn correct_verdict(story: &Story, skipped: u64) -> impl Iterator<Item = UiText> {
+    let verdict = match story.subject.guarantee {
+        Some(guarantee) => UiText::plain("failure.holds").with("kind", format!("guarantee.{guarantee}.name")),
+        None => UiText::plain("failure.same-moves"),
+    };
+    let skipped = (skipped > 0).then(|| UiText::plain("failure.skipped").with("count", skipped));
+    std::iter::once(verdict).chain(skipped)
+}
