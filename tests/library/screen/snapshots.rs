@@ -163,7 +163,8 @@ fn scenes(language: Language) -> Vec<(&'static str, App)> {
         ("groups", open("x g 1 2")),
         ("algorithm", open("a ↓*3")),
         ("algorithm and servers", open("a tab")),
-        ("breakages", open("b enter")),
+        ("breakages", open("b enter a")),
+        ("featured bugs", open("b ↓")),
         ("rules of a twin", open("v [Compare runs] ↓")),
         ("a twin", open("v [Compare runs] enter space t t space space")),
         (

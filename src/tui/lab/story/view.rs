@@ -10,6 +10,7 @@ use crate::tui::lab::pane::Pane;
 use crate::tui::lab::status;
 use crate::tui::widgets::lanes::{Retrospect, Tag};
 use crate::tui::widgets::paint::Painter;
+use crate::tui::widgets::touch::capitalized;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 
@@ -57,7 +58,7 @@ impl Ending {
 
         let verdict = match (story.version, &story.subject.finding, status::violation(cx)) {
             (Version::Failing, Some(finding), _) if story.subject.guarantee.is_none() => {
-                what_if::failure(finding, catalog)
+                capitalized(&what_if::failure(finding, catalog))
             }
             (Version::Failing, _, violation) => violation?,
             (Version::Correct { .. }, _, Some(violation)) => {
