@@ -23,9 +23,9 @@ pub fn diagram(arguments: &DiagramArguments, ascii: bool, catalog: &MessageCatal
         external_server::show_errors();
     }
 
-    let mut lines = LineReader::open(script.as_deref())?;
-    report::notices(&lines.notice, catalog);
+    let mut lines = LineReader::open_whole(script.as_deref())?;
     let mut session = lines.start(protocol, &arguments.cluster)?;
+    report::notices(&lines.notice, catalog);
     lines.run_to_end(&mut session)?;
     lines.mention_other_formats(catalog);
 

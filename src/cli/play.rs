@@ -31,12 +31,12 @@ pub fn play(arguments: &PlayArguments, catalog: &'static MessageCatalog) -> Comm
     }
 
     let mut lines = LineReader::open(script.as_deref())?;
-    report::notices(&lines.notice, catalog);
     let mut session = lines.start(protocol, &arguments.run.cluster)?;
+    report::notices(&lines.notice, catalog);
     start_twin(&mut session, arguments.run.twin.as_deref())?;
 
     let mut player = ScriptPlayer { catalog, out: Output::new(), quiet: arguments.quiet };
-    let result = player.run_script(&mut session, &mut lines);
+    let result = player.run_script(&mut session, &mut lines, arguments.run.twin.as_deref());
 
     // The trace is written even if the script has failed.
     if let Some(file) = trace_file {
@@ -67,7 +67,12 @@ impl ScriptPlayer {
 
     /// Runs all lines. An error ends a script, but not a session at a terminal. A closed output ends only the latter,
     /// because the rest of a script decides the exit status.
-    fn run_script(&mut self, session: &mut Session, lines: &mut LineReader) -> Result<(), Failure> {
+    fn run_script(
+        &mut self,
+        session: &mut Session,
+        lines: &mut LineReader,
+        twin: Option<&str>,
+    ) -> Result<(), Failure> {
         while !(lines.is_interactive && self.out.is_closed()) {
             if lines.needs_prompt() {
                 self.out.put(&format!("{} {}> ", session.setup().profile().name, session.history().cursor()));
@@ -79,6 +84,11 @@ impl ScriptPlayer {
             self.flush();
 
             let Err(stop) = result else { continue };
+            if let Some(older) = lines.retry_in_format_4(twin) {
+                *session = older;
+                report::notices(&lines.notice, self.catalog);
+                continue;
+            }
             if !lines.is_interactive {
                 lines.suggest_format(self.catalog);
                 return Err(self.with_cluster_health(lines.fail(stop), session));

@@ -13,7 +13,9 @@ use crate::catalog::{self, ProtocolEntry, Recording, Setup};
 use crate::i18n::MessageCatalog;
 use crate::judge::{input, verdict};
 use crate::model::{Diagnostic, UiText, text};
-use crate::session::migrate::{mention_other_formats, migrate, suggest_format};
+use crate::session::migrate::{
+    format_4_notice, in_format_4, mention_other_formats, migrate, names_format, suggest_format,
+};
 use crate::session::{Session, Stop, compare, incidents};
 use crate::sim::parse;
 use crate::sim::script::ClusterCommand;
@@ -104,7 +106,7 @@ pub fn play_with(
     mut after_line: impl FnMut(&str, &Session),
 ) -> Result<(Session, Option<UiText>), Failure> {
     let mut lines = match script {
-        Some(_) => LineReader::open(script)?,
+        Some(_) => LineReader::open_whole(script)?,
         None => LineReader::new(STDIN, std::io::empty()),
     };
     let is_trace = lines.is_trace();
@@ -151,6 +153,30 @@ pub struct LineReader {
     pub notice: Option<UiText>,
     /// The lines read so far, if they come from a pipe. Unlike a file, a pipe cannot be migrated before it runs.
     piped: Option<String>,
+    /// The whole script, if it is known before it runs.
+    whole_text: Option<String>,
+    /// How to run piped lines again if one of them fails.
+    older_start: Option<Start>,
+}
+
+/// How a script begins, after the command line has had its say.
+struct Start {
+    setup: Setup,
+    /// The number of lines that the setup replaces.
+    lines: usize,
+}
+
+impl Start {
+    /// The session after a script; `None` if a command fails.
+    fn replay(&self, script: &str, twin: Option<&str>) -> Option<Session> {
+        let mut session = Session::new(self.setup.clone()).ok()?;
+        start_twin(&mut session, twin).ok()?;
+        for line in script.lines().skip(self.lines) {
+            session.read(line, &mut |_| {}).ok()?;
+        }
+        session.take_differences();
+        Some(session)
+    }
 }
 
 impl LineReader {
@@ -174,7 +200,20 @@ impl LineReader {
             return Ok(LineReader::new(path, Cursor::new(bytes)));
         };
         let (script, notice) = migrate(script);
-        Ok(LineReader { notice, ..LineReader::new(path, Cursor::new(script.into_owned())) })
+        let whole_text = Some(script.to_string());
+        Ok(LineReader { notice, whole_text, ..LineReader::new(path, Cursor::new(script.into_owned())) })
+    }
+
+    /// Like [`Self::open`], but reads a pipe to its end first. It suits a command that prints nothing until then.
+    pub fn open_whole(script: Option<&str>) -> Result<LineReader, Failure> {
+        let mut reader = LineReader::open(script)?;
+        if reader.piped.is_none() {
+            return Ok(reader);
+        }
+
+        while reader.next_line()?.is_some() {}
+        let text = reader.piped.unwrap_or_default();
+        Ok(LineReader { whole_text: Some(text.clone()), ..LineReader::new(STDIN, Cursor::new(text)) })
     }
 
     /// Opens a trace, which may consist of several files with commas between their names.
@@ -203,6 +242,8 @@ impl LineReader {
             skipped: Vec::new(),
             recording: None,
             notice: None,
+            whole_text: None,
+            older_start: None,
             piped: if name == STDIN { Some(String::new()) } else { None },
         }
     }
@@ -258,7 +299,36 @@ impl LineReader {
             None => self.peeked = first_line,
         }
         apply_arguments(&mut setup, arguments)?;
-        Ok(Session::new(setup)?)
+
+        let lines = if cluster.is_some() { self.number } else { 0 };
+        Ok(Session::new(self.choose_format(Start { setup, lines }))?)
+    }
+
+    /// Falls back to format 4 if a script passes only there. [`migrate`] cannot see that if the script depends on the
+    /// command line.
+    fn choose_format(&mut self, start: Start) -> Setup {
+        let Some(setup) = in_format_4(&start.setup) else { return start.setup };
+        let older = Start { setup, lines: start.lines };
+        let Some(script) = self.whole_text.take() else {
+            self.older_start = Some(older);
+            return start.setup;
+        };
+
+        let passes = |start: &Start| start.replay(&script, None).is_some();
+        if names_format(&script) || passes(&start) || !passes(&older) {
+            return start.setup;
+        }
+        self.notice = Some(format_4_notice());
+        older.setup
+    }
+
+    /// After a piped command has failed, the session in format 4 if all lines so far pass there. A pipe is not read
+    /// ahead, because its writer may be waiting for output.
+    pub fn retry_in_format_4(&mut self, twin: Option<&str>) -> Option<Session> {
+        let script = self.piped.as_deref().filter(|script| !names_format(script))?;
+        let session = self.older_start.take()?.replay(script, twin)?;
+        self.notice = Some(format_4_notice());
+        Some(session)
     }
 
     /// The protocol that the script's `cluster` command names.

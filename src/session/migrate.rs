@@ -3,8 +3,12 @@
 //! The same commands can give different runs in different releases. So the script is replayed in every format, and one
 //! of those in which it runs to its end is chosen. If they do not all give the same run, the user is told. The file
 //! itself is never changed: the version is added to the text that is executed.
+//!
+//! A script that somebody has written runs in format 5, unless it is about Multi-Paxos and passes only in format 4.
 
 use super::Session;
+#[cfg(feature = "terminal")]
+use crate::catalog::Setup;
 use crate::model::config::RunFormat;
 use crate::model::{Datum, UiText};
 use crate::sim::{Step, parse};
@@ -28,7 +32,7 @@ struct Replay {
 /// Returns the script to execute, and a notice if its meaning depends on the release that saved it.
 pub(crate) fn migrate(script: &str) -> (Cow<'_, str>, Option<UiText>) {
     if !may_be_old_run(script) {
-        return (script.into(), None);
+        return migrate_written(script);
     }
     let replays = replays(script);
     let Some(preferred) = replays.first() else { return (script.into(), None) };
@@ -53,6 +57,38 @@ pub(crate) fn migrate(script: &str) -> (Cow<'_, str>, Option<UiText>) {
     // Of the formats that give the same run, the newest is best for continuing it.
     let script = with_format(script, newest_of(&chosen_formats));
     (script.into(), notice)
+}
+
+/// Like [`migrate`], for a script that does not begin like a saved run.
+fn migrate_written(script: &str) -> (Cow<'_, str>, Option<UiText>) {
+    let may_differ = RunFormat::candidates(commands(script)).contains(&RunFormat::V4);
+    if may_differ && !names_format(script) && fingerprint(script).is_none() {
+        let older = with_format(script, RunFormat::V4);
+        if fingerprint(&older).is_some() {
+            return (older.into(), Some(format_4_notice()));
+        }
+    }
+    (script.into(), None)
+}
+
+pub(crate) fn format_4_notice() -> UiText {
+    UiText::plain("kept.old-run-format").with("formats", numbers(&[RunFormat::V4]))
+}
+
+/// Whether a `cluster` command of the script chooses its format.
+pub(crate) fn names_format(script: &str) -> bool {
+    commands(script).any(|line| verb(line) == "cluster" && line.contains(" format="))
+}
+
+/// The same setup in format 4, if commands can have another result there. An external server is never run twice.
+#[cfg(feature = "terminal")]
+pub(crate) fn in_format_4(setup: &Setup) -> Option<Setup> {
+    if setup.program.is_some() || !RunFormat::candidates([setup.profile().name]).contains(&RunFormat::V4) {
+        return None;
+    }
+    let mut older = setup.clone();
+    older.set("format", "4").ok()?;
+    Some(older)
 }
 
 /// Says that the script is a different run in these other formats.

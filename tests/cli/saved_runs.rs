@@ -258,3 +258,26 @@ fn a_compact_trace_grows_linearly_and_is_judged_like_the_full_one() {
     assert!(long.0 < 3 * short.0 && long.0 < full.0 / 2, "{} {} {}", short.0, long.0, full.0);
     assert_eq!(long.1, full.1);
 }
+
+#[test]
+fn a_written_script_that_passes_only_in_format_4_still_passes() {
+    let script = include_str!("../fixtures/catch-up.synod");
+    let (_, commands) = script.split_once('\n').unwrap();
+    let place = Place::new();
+    place.write("commands", commands);
+    for output in [
+        place.play(script, &[]),
+        place.fed(&["play"], script),
+        place.fed(&["diagram", "-"], script),
+        place.synod(&["play", "multi-paxos", "commands", "--nodes", "3"]),
+    ] {
+        assert!(output.code == Some(0) && output.err.contains("as in format 4"), "{output:?}");
+    }
+
+    let versioned = script.replace("nodes=3", "nodes=3 format=5");
+    for failing in [versioned, format!("{script}expect false\n")] {
+        assert_ne!(place.play(&failing, &[]).code, Some(0));
+        assert_ne!(place.fed(&["play"], &failing).code, Some(0));
+    }
+    place.play("cluster multi-paxos\nwrite n1 x=1\nsettle\n", &[]).good();
+}

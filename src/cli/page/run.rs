@@ -64,7 +64,7 @@ struct Deck<'a> {
 
 /// Plays a script. The first step shows the initial cluster with the comments before the first line.
 pub fn sheet(script: &str, renderer: &mut DiagramRenderer, with_detail: bool) -> Result<Sheet, Failure> {
-    let mut lines = LineReader::open(Some(script))?;
+    let mut lines = LineReader::open_whole(Some(script))?;
     let is_trace = lines.is_trace();
     let mut session = lines.start(None, &ClusterArguments::default())?;
     // While this guard lives, nodes are printed with the names that a trace gives them.
