@@ -16,8 +16,8 @@ mod disk;
 pub(crate) use disk::WriteTime;
 pub use disk::{AtomicFile, make_folder, open_state_file, read, read_state_file};
 pub(crate) use disk::{
-    File, copy, home, is_taken, is_unlocked, kind, lines, lock, modified, read_prefix, rename, stamp,
-    try_lock, unlock,
+    File, copy, home, is_taken, is_unlocked, kind, lines, lock, modified, open_for_update, read_opened,
+    read_prefix, rename, stamp, truncate, try_lock, unlock,
 };
 #[cfg(not(feature = "terminal"))]
 pub use disk::{all, put};

@@ -114,20 +114,23 @@ fn claim(folder: &Path) -> io::Result<(PathBuf, File)> {
 
 /// Locks and empties a file, unless it is in use or must be kept.
 fn claim_file(path: &Path) -> io::Result<Option<File>> {
-    let file = files::open_state_file(path)?;
+    let mut file = files::open_for_update(path)?;
     let has_lock = files::try_lock(&file);
-    if !has_lock || !is_replaceable(path) {
+    if !has_lock || !files::read_opened(&mut file).is_ok_and(has_only_a_run) {
         files::unlock(&file);
         return Ok(None);
     }
 
-    file.set_len(0)?;
+    files::truncate(&mut file, 0)?;
     Ok(Some(file))
 }
 
 /// Whether a file can be replaced: it has no complete line, or holds a run written by this version.
 pub(super) fn is_replaceable(path: &Path) -> bool {
-    let Ok(bytes) = files::read_state_file(path) else { return false };
+    files::read_state_file(path).is_ok_and(has_only_a_run)
+}
+
+fn has_only_a_run(bytes: Vec<u8>) -> bool {
     let Ok(text) = String::from_utf8(bytes) else { return false };
     complete_lines(&text).is_none_or(Session::is_saved_run)
 }
@@ -238,7 +241,7 @@ impl Journal {
         };
 
         // Cut the file back to its last whole command. If that fails too, nothing may be appended, so recording stops.
-        let truncated = file.set_len(self.written_bytes as u64);
+        let truncated = files::truncate(file, self.written_bytes as u64);
         if truncated.is_err() {
             self.folder = None;
         }

@@ -4,7 +4,7 @@ use super::{Kind, MAX_BYTES, read_error, too_large, write_error};
 use crate::model::Diagnostic;
 use etcetera::BaseStrategy;
 use std::fs::TryLockError;
-use std::io::{self, ErrorKind, Read, Write};
+use std::io::{self, ErrorKind, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant, SystemTime};
 use tempfile::NamedTempFile;
@@ -79,7 +79,27 @@ pub fn read_state_file(path: &Path) -> io::Result<Vec<u8>> {
 /// Opens one of the program's files to append to it.
 pub fn open_state_file(path: &Path) -> io::Result<File> {
     check_regular_file(path)?;
-    File::options().create(true).append(true).open(path)
+    // Windows cannot lock a file that is open only for appending.
+    File::options().create(true).read(true).append(true).open(path)
+}
+
+/// Opens one of the program's files to read, write and [`truncate`] it. Windows cannot truncate in append mode.
+pub fn open_for_update(path: &Path) -> io::Result<File> {
+    check_regular_file(path)?;
+    File::options().create(true).truncate(false).read(true).write(true).open(path)
+}
+
+/// Reads a file that has just been opened. On Windows, no other handle can read it while this one has the lock.
+pub fn read_opened(file: &mut File) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    file.read_to_end(&mut bytes)?;
+    Ok(bytes)
+}
+
+/// Shortens a file. The next write continues at its new end.
+pub fn truncate(file: &mut File, length: u64) -> io::Result<()> {
+    file.set_len(length)?;
+    file.seek(SeekFrom::Start(length)).map(drop)
 }
 
 /// What a path refers to; `None` if it does not exist.
@@ -239,6 +259,11 @@ fn write_and_rename(path: &Path, text: &str, overwrite: bool) -> io::Result<()> 
     let mut temporary = create_temporary_beside(path)?;
     // The lock shows that the file is in use. Where locks fail, no file counts as abandoned.
     let _ = temporary.as_file().try_lock();
+    // The umask has narrowed the old file's permissions. Some file systems cannot set any.
+    #[cfg(unix)]
+    if let Ok(existing) = std::fs::metadata(path) {
+        let _ = temporary.as_file().set_permissions(existing.permissions());
+    }
     temporary.write_all(text.as_bytes())?;
     temporary.as_file().sync_all()?;
 

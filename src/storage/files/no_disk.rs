@@ -148,6 +148,21 @@ pub fn open_state_file(path: &Path) -> io::Result<File> {
     Ok(File { path: path.into() })
 }
 
+/// Opens a file to read, write and [`truncate`] it.
+pub fn open_for_update(path: &Path) -> io::Result<File> {
+    open_state_file(path)
+}
+
+/// Reads a file that has just been opened.
+pub fn read_opened(file: &mut File) -> io::Result<Vec<u8>> {
+    read_state_file(&file.path)
+}
+
+/// Shortens a file. The next write continues at its new end.
+pub fn truncate(file: &mut File, length: u64) -> io::Result<()> {
+    file.set_len(length)
+}
+
 /// Always succeeds, because no other process can access these files.
 pub fn try_lock(_: &File) -> bool {
     true
