@@ -17,14 +17,14 @@ use crossterm::{cursor, execute, queue};
 use ratatui::backend::{Backend, CrosstermBackend};
 use ratatui::buffer::{Buffer, Cell, CellWidth};
 use ratatui::layout::{Rect, Size};
-use std::io::{self, Stdout, Write};
+use std::io::{self, IsTerminal, Stdout, Write};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, Once, PoisonError};
 use std::time::{Duration, Instant};
 
 mod basic_colors;
 pub(super) mod event_loop;
-mod incoming;
+pub(crate) mod incoming;
 pub(crate) mod process_one;
 
 pub use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
@@ -235,8 +235,13 @@ impl Screen {
         Ok(true)
     }
 
-    /// Restores the terminal, stops until the shell continues the program, and takes the terminal over again.
+    /// Restores the terminal, stops until the shell continues the program, and takes the terminal over again. It does
+    /// nothing if no shell could continue the program.
     pub fn suspend(&mut self) -> io::Result<()> {
+        #[cfg(unix)]
+        if !is_job_of_shell() {
+            return Ok(());
+        }
         leave();
         #[cfg(unix)]
         signal_hook::low_level::emulate_default_handler(signal_hook::consts::SIGTSTP)?;
@@ -263,6 +268,19 @@ impl Drop for Screen {
     fn drop(&mut self) {
         leave();
     }
+}
+
+/// A shell with job control gives each job its own process group. Under `ssh -t`, the program stays in the group of the
+/// session's leader. The system ignores SIGTSTP there, but signal-hook emulates that signal with SIGSTOP.
+#[cfg(unix)]
+fn is_job_of_shell() -> bool {
+    use rustix::process::{getpgrp, getsid};
+    getsid(None).is_ok_and(|leader| leader != getpgrp())
+}
+
+/// Whether the terminal has gone away. SIGHUP may never arrive, and crossterm takes the end of the input for a pause.
+fn is_closed() -> bool {
+    !io::stdin().is_terminal() && !io::stdout().is_terminal()
 }
 
 fn write_test_glyph() -> io::Result<()> {
@@ -351,9 +369,17 @@ pub(crate) fn survive_file_size_limit() {
 
 /// Takes the terminal over. If that fails halfway, the terminal is restored.
 fn enter(mouse: bool) -> io::Result<()> {
-    enable_raw_mode()?;
+    enter_raw_mode()?;
     ACTIVE.store(true, Ordering::Relaxed);
     enable_modes(mouse).inspect_err(|_| leave())
+}
+
+/// Prepares the terminal for an [`incoming::Reader`].
+pub(crate) fn enter_raw_mode() -> io::Result<()> {
+    enable_raw_mode()?;
+    #[cfg(unix)]
+    never_block_on_reads().inspect_err(|_| drop(disable_raw_mode()))?;
+    Ok(())
 }
 
 /// Makes a read return at once if there is no input. After bytes that it cannot parse, crossterm reads again whatever
@@ -373,9 +399,6 @@ fn never_block_on_reads() -> io::Result<()> {
 }
 
 fn enable_modes(mouse: bool) -> io::Result<()> {
-    #[cfg(unix)]
-    never_block_on_reads()?;
-
     let mut out = RetryingStdout(io::stdout());
     execute!(out, EnterAlternateScreen, cursor::Hide)?;
     // crossterm does not read bracketed paste on Windows.
@@ -417,8 +440,8 @@ fn restore_on_panic() {
     });
 }
 
-/// Records signals for the event loop. The loop can hang: crossterm reads a closed terminal forever, and a
-/// write blocks if nobody reads the output. In that case the program exits here. Nothing is lost, because
+/// Records signals for the event loop. The loop can hang, because a write blocks if nobody reads the output.
+/// In that case the program exits here. Nothing is lost, because
 /// commands and progress are saved as they happen.
 #[cfg(unix)]
 fn watch_signals(received: &Signals) -> io::Result<()> {

@@ -179,16 +179,26 @@ fn the_lab_of_a_killed_program_is_found_later() {
 #[cfg(target_os = "linux")]
 fn a_suspended_program_continues_where_it_was() {
     let state = folder();
-    for (mut terminal, (key, text)) in
-        places(state.path()).into_iter().zip([(" ", "step 1"), ("H", "What makes a follower")])
-    {
+    open_all(state.path());
+    // Like a shell, this runs its job in a process group of its own.
+    let shell =
+        "use POSIX; if ($job = fork) { $SIG{$_} = sub { kill $_[0], $job } for qw(TSTP CONT); wait; exit }
+        open PID, '>pid'; print PID $$; close PID;
+        $SIG{TTOU} = 'IGNORE'; setpgid(0, 0); tcsetpgrp(0, $$); exec @ARGV";
+    for (arguments, key, text) in [
+        (&["lab", "raft"][..], " ", "step 1"),
+        (&["learn", "kill-a-leader", "--task", "successor"], "H", "What makes a follower"),
+    ] {
+        let mut terminal = launched_by(shell, state.path(), arguments);
+        terminal.see("? help");
+        let job = std::fs::read_to_string(state.path().join("pid")).unwrap();
         for by_key in [true, false] {
             if by_key {
                 terminal.press(CTRL_Z);
             } else {
                 terminal.signal("TSTP");
             }
-            let stat = format!("/proc/{}/stat", terminal.pid());
+            let stat = format!("/proc/{job}/stat");
             terminal
                 .wait("the program to stop", |_| std::fs::read_to_string(&stat).unwrap().contains(") T "));
             terminal.given_back();
@@ -198,6 +208,31 @@ fn a_suspended_program_continues_where_it_was() {
         }
         terminal.get(key, text);
     }
+}
+
+/// synod as the child of a Perl program.
+fn launched_by(launcher: &str, state: &Path, arguments: &[&str]) -> Terminal {
+    let start = ["-e", launcher, env!("CARGO_BIN_EXE_synod"), "--state-dir", ".", "--lang", "en"];
+    Terminal::of("perl", state, &[&start, arguments].concat(), &[])
+}
+
+#[test]
+fn ctrl_z_does_nothing_without_a_shell() {
+    let state = folder();
+    let mut terminal = Terminal::lab(state.path(), &["raft"]);
+    terminal.press(CTRL_Z);
+    terminal.get("2k", "n2 crashes");
+    terminal.quit();
+}
+
+#[test]
+fn a_closed_terminal_ends_the_program_without_a_signal() {
+    let state = folder();
+    let launcher = "$SIG{HUP} = sub {}; system @ARGV; exit($? >> 8)";
+    let mut terminal = launched_by(launcher, state.path(), &["lab", "raft"]);
+    terminal.see("? help");
+    terminal.close();
+    assert_eq!(terminal.end(), 129);
 }
 
 /// This test is started again in a terminal of its own, where it panics.

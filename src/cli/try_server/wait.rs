@@ -2,8 +2,10 @@
 
 use crate::cli::external_server;
 use crate::storage::files::{self, WriteTime};
-use crossterm::event::{Event, KeyCode, KeyEvent, KeyEventKind, KeyModifiers, poll, read};
-use crossterm::terminal::{Clear, ClearType, disable_raw_mode, enable_raw_mode};
+use crate::tui::terminal::enter_raw_mode;
+use crate::tui::terminal::incoming::{Incoming, Reader};
+use crossterm::event::{Event, KeyCode, KeyEvent, KeyModifiers};
+use crossterm::terminal::{Clear, ClearType, disable_raw_mode};
 use crossterm::{cursor, execute};
 use std::path::PathBuf;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
@@ -110,7 +112,7 @@ pub fn clear_screen() {
 
 /// Waits until a file is saved or a key is pressed.
 pub fn next_action(files: &WatchedFiles) -> UserAction {
-    if enable_raw_mode().is_err() {
+    if enter_raw_mode().is_err() {
         return UserAction::Quit;
     }
     let action = poll_until_action(files);
@@ -119,17 +121,14 @@ pub fn next_action(files: &WatchedFiles) -> UserAction {
 }
 
 fn poll_until_action(files: &WatchedFiles) -> UserAction {
+    let mut reader = Reader::new(false, false);
     loop {
         if files.have_changed() {
             return UserAction::Retest;
         }
 
-        let Ok(has_event) = poll(POLL_INTERVAL) else { return UserAction::Quit };
-        if !has_event {
-            continue;
-        }
-
-        let Ok(Event::Key(key)) = read() else { continue };
+        let Ok(incoming) = reader.next(POLL_INTERVAL) else { return UserAction::Quit };
+        let Some(Incoming::Input(Event::Key(key))) = incoming else { continue };
         if let Some(action) = action_of(key) {
             return action;
         }
@@ -137,9 +136,6 @@ fn poll_until_action(files: &WatchedFiles) -> UserAction {
 }
 
 fn action_of(key: KeyEvent) -> Option<UserAction> {
-    if key.kind == KeyEventKind::Release {
-        return None;
-    }
     match key.code {
         KeyCode::Char('c' | 'd') if key.modifiers.contains(KeyModifiers::CONTROL) => Some(UserAction::Quit),
         KeyCode::Char('q') | KeyCode::Esc => Some(UserAction::Quit),

@@ -4,7 +4,7 @@
 //! can advance animations and searches. A frame is drawn only after input, or after a tick that has changed something.
 
 use super::incoming::{BACKGROUND_QUERY, Incoming, Reader};
-use super::{Screen, follow_panic};
+use super::{Screen, follow_panic, is_closed};
 use crate::tui::app::{Flow, State, update, view};
 use crate::tui::lesson::reload;
 use crate::tui::theme;
@@ -18,6 +18,8 @@ const MAX_SLEEP: Duration = Duration::from_millis(250);
 const MAX_TIME_WITHOUT_FRAME: Duration = Duration::from_millis(50);
 /// How long to wait after an error for the signal that explains it.
 const SIGNAL_WAIT: Duration = Duration::from_millis(100);
+/// The number of SIGHUP. A closed terminal counts as that signal, even if a launcher has caught it.
+const HANGUP: i32 = 1;
 
 /// Why [`run`] returned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -57,7 +59,7 @@ pub(crate) fn run_until(state: &mut State, mouse: bool, should_quit: &dyn Fn() -
     result.or_else(|error| {
         // A closing terminal first rejects output, and then sends a signal.
         std::thread::sleep(SIGNAL_WAIT);
-        screen.signal().map(Ended::Signal).ok_or(error)
+        screen.signal().or(is_closed().then_some(HANGUP)).map(Ended::Signal).ok_or(error)
     })
 }
 

@@ -72,7 +72,7 @@ impl Reader {
         }
     }
 
-    /// Waits at most this long for the next thing. It may return `None` earlier.
+    /// Waits at most this long for the next thing. It may return `None` earlier. Fails if the terminal is closed.
     pub(crate) fn next(&mut self, mut timeout: Duration) -> io::Result<Option<Incoming>> {
         if let Some(time) = self.escape_at {
             timeout = timeout.min(ESCAPE_WAIT.saturating_sub(time.elapsed()));
@@ -90,6 +90,9 @@ impl Reader {
             self.read(timeout)?;
         }
 
+        if self.ready.is_empty() && super::is_closed() {
+            return Err(io::ErrorKind::UnexpectedEof.into());
+        }
         if self.escape_at.take_if(|time| time.elapsed() >= ESCAPE_WAIT).is_some() {
             self.accept_key(KeyCode::Esc.into());
         }
