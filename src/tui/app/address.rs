@@ -117,7 +117,11 @@ fn of_lab(lab: &Lab) -> String {
         return LAST_LAB.into();
     }
     let script = lab.session.script();
-    if script.len() > MAX_BYTES { LAST_LAB.into() } else { format!("{LAB_PREFIX}{}", script.trim_end()) }
+    let captions = lab.phases.captions.as_ref().map(|captions| captions.to_comments()).unwrap_or_default();
+
+    // A link without captions is better than none.
+    let fitting = [format!("{script}{captions}"), script].into_iter().find(|text| text.len() <= MAX_BYTES);
+    fitting.map_or(LAST_LAB.into(), |text| format!("{LAB_PREFIX}{}", text.trim_end()))
 }
 
 /// Opens an address. An invalid one opens the home screen with a message.
@@ -243,6 +247,9 @@ fn has_stopped_at(state: &mut State, lesson: &Lesson, task_id: &str) -> bool {
 pub(super) fn open_script(state: &mut State, script: &str) -> Result<(), Diagnostic> {
     let (script, notice) = migrate(script);
     let (session, stop, captions) = lab::captions::Captions::of_script(&script)?;
+
+    // A lesson below the lab would take this run for its own.
+    close(state);
     lab::update::open_session(state, session, stop.map(Notice::Stopped).or(notice.map(Notice::Info)));
     if let Some(lab) = state.screens.lab_mut() {
         lab.show_captions(captions);

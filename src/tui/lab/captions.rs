@@ -5,12 +5,16 @@
 use super::Lab;
 use crate::history::MomentId;
 use crate::lesson::from_script;
-use crate::model::text::plain;
+use crate::model::text::{join, plain};
 use crate::model::{Diagnostic, UiText};
 use crate::session::{Session, Stop};
 use crate::sim::parse;
 use crate::sim::script::ScriptCommand;
 use std::sync::Arc;
+
+/// Begins a comment at the end of an address that holds a [`Passage`]. An ordinary comment would also caption the steps
+/// that the user has added.
+const STORED_PASSAGE: &str = "# caption=";
 
 /// Consecutive steps with one caption. If its commands took no step, `first` is greater than `last`.
 #[derive(Debug)]
@@ -23,6 +27,19 @@ struct Passage {
 }
 
 impl Passage {
+    fn to_comment(&self) -> String {
+        format!("{STORED_PASSAGE}{}\n", serde_json::json!([self.from, self.first, self.last, self.text]))
+    }
+
+    /// Reads a stored passage, if it lies within a run of this many steps.
+    fn from_comment(comment: &str, steps: usize) -> Option<Passage> {
+        let json = comment.strip_prefix(STORED_PASSAGE)?;
+        let (from, first, last, text): (MomentId, MomentId, MomentId, String) =
+            serde_json::from_str(json).ok()?;
+        let text = join(text.lines().map(plain), "\n");
+        (from <= last && last <= steps).then_some(Passage { text, from, first, last })
+    }
+
     fn has_steps(&self) -> bool {
         self.first <= self.last
     }
@@ -51,7 +68,19 @@ impl Captions {
         let mut captions = Captions::default();
         let (session, stop) =
             Session::from_script_with(script, |line, session| captions.note(line, session))?;
+
+        let steps = session.history().len();
+        let stored: Vec<Passage> =
+            captions.comments.iter().filter_map(|comment| Passage::from_comment(comment, steps)).collect();
+        if !stored.is_empty() {
+            captions.passages = stored;
+        }
         Ok((session, stop, captions))
+    }
+
+    /// The lines that restore these captions if they follow the saved run.
+    pub fn to_comments(&self) -> String {
+        self.passages.iter().map(Passage::to_comment).collect()
     }
 
     /// Takes note of a line that the session has just run.

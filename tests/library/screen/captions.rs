@@ -3,7 +3,7 @@
 use crate::screen::driver::press;
 use crate::screen::harness::{App, home_lab, lab, words};
 use synod::tui::action::{Action, UiCommand};
-use synod::tui::app::update;
+use synod::tui::app::{address, update};
 
 const DUEL: &str = include_str!("../../../examples/scripts/duel.synod");
 /// It changes its caption within a phase, has one for mere heartbeats, and goes back.
@@ -61,4 +61,17 @@ fn an_experiment_has_no_caption_and_rewinding_returns_to_the_script() {
     press(&mut app, "f enter → → k");
     assert!(shown_captions(&mut app, DUEL).is_empty());
     assert_eq!(lecture(&mut app, DUEL, "→"), captions(DUEL));
+}
+
+#[test]
+fn a_reload_keeps_the_captions() {
+    let mut app = open(BRANCHES);
+    let link = address::of(&app);
+    let mut reloaded = home_lab("raft", "");
+    address::open(&mut reloaded, &link);
+    assert_eq!(address::of(&reloaded), link);
+    assert_eq!(lecture(&mut reloaded, BRANCHES, "→"), lecture(&mut app, BRANCHES, "→"));
+
+    address::open(&mut reloaded, "lab=cluster raft\n# caption=[0,1,99,\"Beyond the run.\"]");
+    assert!(!address::of(&reloaded).contains("Beyond"));
 }
