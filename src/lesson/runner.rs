@@ -303,6 +303,12 @@ impl Runner {
         self.task_index + 1 == self.lesson.tasks.len()
     }
 
+    /// Whether this is the last page of the last task, and it asks nothing more of the learner.
+    fn is_last_task_done(&self) -> bool {
+        let last_page = self.pages().into_iter().rfind(|page| *page != Page::Exam);
+        self.is_last_task() && last_page == Some(self.page) && (self.page != Page::Turn || self.is_solved())
+    }
+
     fn go_to_next_page(&mut self) -> Result<(), UiText> {
         let pages = self.pages();
         let Some(index) = pages.iter().position(|page| *page == self.page) else {

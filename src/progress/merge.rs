@@ -7,7 +7,7 @@ use crate::practice::{Mastery, MasteryByRule};
 
 impl Progress {
     /// Adds the results of another copy. Where both have an answer to the same question, this one keeps its own.
-    pub(super) fn merge(&mut self, other: Progress) {
+    pub(crate) fn merge(&mut self, other: Progress) {
         self.merge_practice(other.practice());
         for (name, record) in other.lessons {
             let existing = self.lessons.remove(&name).unwrap_or_default();

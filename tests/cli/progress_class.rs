@@ -187,3 +187,15 @@ fn no_cell_is_a_formula_whether_a_spreadsheet_splits_at_commas_or_semicolons() {
     let names: Vec<&str> = csv.lines().skip(1).map(|row| row.split(',').next().unwrap()).collect();
     assert_eq!(names, ["' =2+2", "\"dee;'=1+1\"", "\"fay;' @x\""]);
 }
+
+#[test]
+fn a_students_downloads_are_merged() {
+    let place = Place::new();
+    std::fs::create_dir_all(place.path("class/eve")).unwrap();
+    for (file, id) in
+        [("progress", "quorum"), ("progress (1)", "paxos-duel"), ("progress.backup-1", "one-server")]
+    {
+        place.write(&format!("class/eve/{file}.toml"), progress(&[(id, true, &[])]).text());
+    }
+    assert_in_order(&report(&place, &["--lessons", "quorum,paxos-duel,one-server"]), &["eve", "2 of 3"]);
+}

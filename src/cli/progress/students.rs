@@ -93,13 +93,28 @@ fn student_of_directory(folder: &Path) -> Student {
         .or_else(|| candidates.iter().find(|file| read(file).is_ok()));
 
     match best_file {
-        Some(file) => Student { name, file: file.display().to_string(), progress: read(file) },
+        Some(file) => {
+            Student { name, file: file.display().to_string(), progress: read_with_copies(file, &candidates) }
+        }
         None => {
             let file = folder.display().to_string();
             let progress = Err(Diagnostic::plain("class.no-file").with("file", file.clone()));
             Student { name, file, progress }
         }
     }
+}
+
+/// Reads a file, and adds the later downloads beside it, which browsers name `progress (1).toml` or `progress-2.toml`.
+fn read_with_copies(file: &Path, candidates: &[PathBuf]) -> Result<Progress, Diagnostic> {
+    let mut progress = read(file)?;
+    for other in candidates.iter().filter(|other| *other != file && other.parent() == file.parent()) {
+        let name = lowercase_name(other);
+        let is_copy = name.strip_prefix("progress").is_some_and(|rest| !rest.starts_with('.'));
+        if is_copy && let Ok(copy) = read(other) {
+            progress.merge(copy);
+        }
+    }
+    Ok(progress)
 }
 
 fn read(path: &Path) -> Result<Progress, Diagnostic> {

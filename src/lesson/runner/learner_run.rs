@@ -208,7 +208,8 @@ impl Runner {
     /// The progress to save.
     pub fn record(&self) -> LessonRecord {
         let task_id = if self.is_past_tasks() { "end" } else { self.task().id.get_ref() };
-        LessonRecord { task: Some(task_id.into()), ..self.record.clone() }
+        let finished = self.record.finished || self.is_last_task_done();
+        LessonRecord { task: Some(task_id.into()), finished, ..self.record.clone() }
     }
 
     /// Resumes a lesson from a saved record. A finished lesson, or one seen only in a test, starts over. Tasks and

@@ -6,7 +6,7 @@ use crate::lesson::runner::Page;
 use crate::model::UiText;
 use crate::progress::status::rules_of_lesson;
 use crate::tui::action::{Binding, UiCommand, bind, digit_index};
-use crate::tui::app::State;
+use crate::tui::app::{State, own_lesson};
 use crate::tui::lab::keys::rows_of;
 use crate::tui::terminal::{KeyCode, KeyEvent};
 
@@ -80,6 +80,9 @@ fn page_binding(state: &State, screen: &LessonScreen, code: KeyCode) -> Option<B
         }
         KeyCode::Char('T') if screen.tradeoff().is_some() => {
             bind("tradeoffs.key-open", UiCommand::OpenTradeoff)
+        }
+        KeyCode::Char('S') if screen.is_last() && own_lesson::is_open(state) => {
+            bind("browser.take-along", UiCommand::ExportProgress)
         }
         KeyCode::Tab => bind("keys.lab", UiCommand::Lab),
 
@@ -175,7 +178,7 @@ pub(crate) fn lesson_footer_keys(screen: &LessonScreen, has_more_text: bool) -> 
         keys.extend(["H", "R"]);
     }
     if screen.page() == Page::End {
-        keys.extend(["T", "p"]);
+        keys.extend(["S", "T", "p"]);
     }
     keys.extend(if screen.is_exercise() { ["u", "w", "i"] } else { ["←", "r", "w"] });
     keys

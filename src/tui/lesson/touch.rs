@@ -86,10 +86,13 @@ fn picture_size(screen: &LessonScreen, items: &[SheetItem]) -> Picture {
     }
 }
 
-/// The button between Back and Next: practice at the end, a hint during a turn, and otherwise an explanation.
+/// The button between Back and Next: the export or practice at the end, a hint during a turn, and otherwise an
+/// explanation.
 fn middle_button(state: &State, screen: &LessonScreen) -> Item {
     let catalog = state.catalog();
-    if screen.runner.position().page == Page::End {
+    if let export @ Some(_) = binding_of(state, "S") {
+        Item::bound("export", export, "browser.take-along", catalog)
+    } else if screen.runner.position().page == Page::End {
         Item::bound("practice", binding_of(state, "p"), "keys.practise", catalog)
     } else if screen.is_inspecting {
         Item::bound("why", binding_of(state, "i"), "keys.close", catalog)

@@ -1,11 +1,13 @@
 //! What the web page needs: addresses, saved settings, screen reader text, files, clicks and narrow windows.
 
+use crate::screen::driver::press;
 use crate::screen::harness::{new_state, rows, session};
 use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use synod::i18n::Language;
 use synod::lesson::markup::Text;
+use synod::lesson::runner::Page;
 use synod::lesson::sheet::{Compactness, SheetItem, Tone, lay_out};
 use synod::model::NodeId;
 use synod::storage::settings::Settings;
@@ -154,4 +156,47 @@ fn a_recorded_run_keeps_its_own_node_names_until_it_is_closed() {
     heard(&recorded);
     drop(recorded);
     assert_eq!(NodeId::FIRST.to_string(), "n1");
+}
+
+fn drop_file(state: &mut State, folder: &tempfile::TempDir, name: &str, text: &str) {
+    let file = folder.path().join(name);
+    std::fs::write(&file, text).unwrap();
+    files::open(state, &[file.display().to_string()]);
+}
+
+#[test]
+fn a_dropped_script_closes_the_open_screen() {
+    for place in ["raft-replicate/stop-writes/lab", "one-server", "practice=paxos"] {
+        let folder = tempfile::tempdir().unwrap();
+        let mut state = home(&folder);
+        address::open(&mut state, place);
+        drop_file(&mut state, &folder, "run.synod", "cluster raft nodes=3\ntimeout n1\n");
+        assert!(address::of(&state).starts_with("lab=cluster raft nodes=3"), "{place}");
+        press(&mut state, "→ esc");
+        assert!(state.screens.lesson().is_none());
+    }
+}
+
+#[test]
+fn the_last_task_finishes_a_lesson_and_the_last_page_offers_the_export() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut state = home(&folder);
+    let lesson =
+        include_str!("../../../lessons/agree/quorum.toml").replacen("id = \"quorum\"", "id = \"mine\"", 1);
+    drop_file(&mut state, &folder, "mine.toml", &lesson);
+
+    let mut finished_pages = 0;
+    for _ in 0..100 {
+        if state.screens.lesson().unwrap().runner.position().page == Page::End {
+            break;
+        }
+        let records = state.store.as_ref().unwrap().progress().lessons.values();
+        finished_pages += records.filter(|record| record.finished).count();
+        update::perform(&mut state, UiCommand::SkipPage);
+    }
+    assert_eq!(finished_pages, 1);
+    let mut buffer = Buffer::empty(Rect::new(0, 0, 80, 24));
+    view::render(&mut state, &mut buffer);
+    let shown = rows(&buffer).join("\n").to_lowercase();
+    assert!(shown.contains("export progress"), "{shown}");
 }
