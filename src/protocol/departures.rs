@@ -7,6 +7,9 @@ use super::external::{ExternalServer, blame, main_rule, sent_by};
 use super::{Effect, Effects, Message, Protocol};
 use crate::model::{NodeId, Reason};
 
+/// The rule whose result is the server's choice: a Raft leader may lower nextIndex by more than one (§5.3).
+const FREE_CHOICE: &str = "back-up";
+
 /// The result of a step of the built-in node.
 pub(crate) struct BuiltInStep<P: Protocol> {
     /// The node after the step.
@@ -34,8 +37,11 @@ impl<P: Protocol> BuiltInStep<P> {
             return;
         }
 
-        let departure = self.state_difference(server, actual, out).or_else(|| self.omitted_message(out));
-        if let Some(departure) = departure {
+        let difference = self.state_difference(server, actual, out);
+        if let Some(departure) = difference.or_else(|| self.omitted_message(out)) {
+            if departure.rule.name == FREE_CHOICE {
+                out.all.retain(|effect| !matches!(effect, Effect::Because(_)));
+            }
             blame(departure, out);
         }
     }

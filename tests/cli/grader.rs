@@ -468,3 +468,29 @@ fn no_script_can_start_a_command() {
     );
     assert_eq!((done.code, made.exists()), (Some(2), false), "{}", done.out);
 }
+
+#[test]
+fn skipping_back_several_entries_is_no_mistake() {
+    if !has("python3") {
+        return;
+    }
+    let (command, _folder) = changed_solution("raft", r#"max(1, state["next_index"][peer] - 1)"#, "1");
+    let script = "cluster nodes=3\ngiven n1 1,1,1; n2 1,1,1; n3 1\ntimeout n1\nsettle\n";
+    let out = synod(&["play", "raft", "--server", &command], script).0.out;
+    assert!(out.contains("`next_index`") && !out.contains("Expected in"), "{out}");
+}
+
+#[cfg(unix)]
+#[test]
+fn a_save_is_noticed_after_an_unknown_key() {
+    const KEYPAD_5: &str = "\x1b[E";
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("server.sh");
+    std::fs::write(&file, "while read -r line; do echo {}; done").unwrap();
+    let mut terminal = crate::common::pty::Terminal::start(folder.path(), &["try", "sh server.sh"], &[]);
+    terminal.wait("raw mode", |terminal| terminal.is_raw());
+    terminal.press(KEYPAD_5);
+    terminal.rest();
+    std::fs::write(&file, "echo saved again").unwrap();
+    terminal.see("saved again");
+}
