@@ -173,3 +173,11 @@ fn a_directory_without_a_readable_trace_is_an_error() {
         assert_eq!(synod(&[(name, "PASS".as_bytes())], &["judge", "--json", "d"], "").code, Some(2));
     }
 }
+
+#[test]
+fn debug_prints_are_refused_with_the_way_to_a_trace() {
+    let place = crate::commands::Place::new();
+    place.write("debug.log", "0012 node 0 campaigns in term 1\n0016 node 0 leads term 1\n");
+    let error = place.synod(&["judge", "debug.log"]).refused();
+    assert!(error.contains("debug prints") && error.contains("synod trace-lines"), "{error}");
+}
