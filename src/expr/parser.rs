@@ -338,7 +338,8 @@ impl<'t> Parser<'t> {
             return Ok(Operation::Fact { state, name: fact.name, arguments });
         }
 
-        if let Some(node) = NodeId::all(self.nodes).find(|node| node.name() == token.text) {
+        let name = NodeId::from_exam_name(token.text).map_or(token.text, |node| node.name());
+        if let Some(node) = NodeId::all(self.nodes).find(|node| node.name() == name) {
             return Ok(Operation::Fact { state, name: node.name(), arguments: Vec::new() });
         }
 
@@ -409,7 +410,7 @@ impl<'t> Parser<'t> {
 
     /// The fields that may follow this name. The list is empty if they are not known.
     fn fields_of(&self, name: &str) -> Vec<&'static str> {
-        let is_node = name.parse::<NodeId>().is_ok();
+        let is_node = name.parse::<NodeId>().is_ok() || NodeId::from_exam_name(name).is_some();
         if is_node { names_of(fact_table::node(self.profile)) } else { fact_table::parts(name).to_vec() }
     }
 

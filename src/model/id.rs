@@ -100,6 +100,14 @@ impl Drop for NodeNamesGuard {
 
 const NAMES: [&str; MAX_NODES as usize] = ["n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8", "n9"];
 
+impl NodeId {
+    /// Reads `S1` or `A1`, as papers and exams name servers and acceptors.
+    pub(crate) fn from_exam_name(name: &str) -> Option<NodeId> {
+        let number = name.strip_prefix(['S', 's', 'A', 'a'])?;
+        format!("n{number}").parse().ok()
+    }
+}
+
 impl FromStr for NodeId {
     type Err = ();
 

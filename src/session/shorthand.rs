@@ -48,7 +48,7 @@ impl Session {
         let facts = self.facts();
         let node = match name {
             Facts::LEADER_KEYWORD => facts.newest_leader(),
-            _ => name.parse().ok().and_then(|node| facts.node(node)),
+            _ => name.parse().ok().or_else(|| NodeId::from_exam_name(name)).and_then(|node| facts.node(node)),
         };
 
         node?.timers.first().map(|(timer, _)| timer.name)

@@ -40,6 +40,7 @@ mod progress;
 mod progress_class;
 mod progress_merge;
 mod saved_runs;
+mod script_notations;
 mod script_status;
 mod search;
 mod settings;

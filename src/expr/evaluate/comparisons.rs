@@ -1,6 +1,7 @@
 //! Comparisons and tests, such as `a < b`, `a in b` and `a is none`.
 //!
-//! Values of different types are never equal, and asking for their order is an error.
+//! Values of different types are never equal, and asking for their order is an error. But a client's value is a string
+//! even if it is `42`, so a string that spells a number is compared with numbers as that number.
 //!
 //! Each comparison spends units of work from the budget of the evaluation, and fails once that is used up.
 
@@ -91,6 +92,12 @@ impl<'a> Evaluation<'a> {
         }
 
         match (left, right) {
+            (Value::Text(text), Value::Whole(_) | Value::Fraction(_)) => {
+                self.try_compare(&spelled_number(text)?, right)
+            }
+            (Value::Whole(_) | Value::Fraction(_), Value::Text(text)) => {
+                self.try_compare(left, &spelled_number(text)?)
+            }
             (Value::Ballot(_), _) | (_, Value::Ballot(_)) => Some(left.ballot()?.cmp(&right.ballot()?)),
             (Value::Node(_), _) | (_, Value::Node(_)) => Some(left.node()?.cmp(&right.node()?)),
             (Value::Message(left), Value::Message(right)) => {
@@ -130,4 +137,10 @@ impl<'a> Evaluation<'a> {
         }
         Some(left_items.len().cmp(&right_items.len()))
     }
+}
+
+/// The number that is printed as this text. `042` is a different value than `42`, so it spells none.
+fn spelled_number<'a>(text: &str) -> Option<Value<'a>> {
+    let number = text.parse().map(Value::Whole).or_else(|_| text.parse().map(Value::Fraction)).ok()?;
+    (number.to_string() == text).then_some(number)
 }

@@ -98,7 +98,7 @@ impl Grammar {
         for part in arguments.text.split(';') {
             if !part.trim().is_empty() {
                 let mut words = CommandWords::new(part, column);
-                let node = grammar.exam_node(words.need("node")?)?;
+                let node = grammar.node(words.need("node")?)?;
                 states.push((node, grammar.given_fields(words)?));
             }
             column += part.chars().count() + 1;
@@ -109,16 +109,6 @@ impl Grammar {
     /// Returns a grammar that accepts nodes beyond the current cluster size.
     pub(super) fn with_all_nodes(&self) -> Grammar {
         Grammar { nodes: MAX_NODES, ..*self }
-    }
-
-    /// Parses `n1` or `S1`.
-    fn exam_node(&self, word: Word<'_>) -> Result<NodeId, Diagnostic> {
-        if let Some(number) = word.text.strip_prefix(['S', 's'])
-            && let Ok(node) = self.node(Word { text: &format!("n{number}"), ..word })
-        {
-            return Ok(node);
-        }
-        self.node(word)
     }
 
     /// Parses the words that describe one node in a `given` command.
@@ -188,9 +178,9 @@ impl Grammar {
         }
 
         if value.is_empty() {
-            self.exam_node(words.need("node")?).map(Some)
-        } else if value.starts_with(['S', 's']) {
-            self.exam_node(Word { text: value, ..word }).map(Some)
+            self.node(words.need("node")?).map(Some)
+        } else if value.starts_with(['S', 's', 'A', 'a']) {
+            self.node(Word { text: value, ..word }).map(Some)
         } else {
             Ok(None)
         }

@@ -352,7 +352,7 @@ fn is_link(word: Word<'_>) -> bool {
 
 /// Parses a node name in a cluster of this size.
 pub fn node(name: &str, nodes: u8) -> Result<NodeId, Diagnostic> {
-    if let Ok(node) = name.parse::<NodeId>()
+    if let Some(node) = name.parse().ok().or_else(|| NodeId::from_exam_name(name))
         && node.number() <= nodes
     {
         return Ok(node);

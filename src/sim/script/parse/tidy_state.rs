@@ -5,9 +5,9 @@
 //!
 //! - A colon ends a node's name, or else begins a client's value, as in the entry `1:Tea`. A value is kept as it is.
 //! - A comma separates the items of a list, or else two fields.
-//! - Brackets and a final period are dropped.
+//! - Brackets and a final period are dropped, but an acceptor's `A1: (4, tea)` is the proposal `4:tea`.
 
-use super::chars::{Char, folded, pop_spaces, text, trim_start, value_follows};
+use super::chars::{Char, folded, pop_spaces, text, trim_end, trim_start, value_follows};
 use crate::model::NodeId;
 use crate::model::lookalike::{fold, fold_char};
 
@@ -44,6 +44,7 @@ impl Tidier<'_> {
             ':' => self.rewrite_colon(typed),
             '=' => self.rewrite_equals_sign(typed),
             ',' => self.rewrite_comma(typed),
+            '(' if self.follows_acceptor() => self.rewrite_proposal(typed),
             '[' | '(' => self.drop_opening_bracket(typed),
             ']' | ')' => {}
             '.' if trim_start(self.rest).is_empty() => {}
@@ -78,6 +79,24 @@ impl Tidier<'_> {
         let separator = if separates_fields(comma, self.rest) { ' ' } else { ',' };
         self.tidied.push(comma.replaced_by(separator));
         self.rest = trim_start(self.rest);
+    }
+
+    fn follows_acceptor(&self) -> bool {
+        let name = last_word(trim_end(&self.tidied));
+        name.starts_with('a') && is_node_name(&name)
+    }
+
+    /// Rewrites `(4, tea)` as `4:tea`.
+    fn rewrite_proposal(&mut self, bracket: Char) {
+        self.drop_opening_bracket(bracket);
+        let chars = self.rest;
+        let find = |sign| chars.iter().position(|typed| fold_char(typed.ch) == sign);
+        let Some((comma, end)) = find(',').zip(find(')')).filter(|(comma, end)| comma < end) else { return };
+
+        self.tidied.extend(folded(trim_end(&chars[..comma])));
+        self.tidied.push(chars[comma].replaced_by(':'));
+        self.tidied.extend_from_slice(trim_start(&chars[comma + 1..end]));
+        self.rest = &chars[end..];
     }
 
     /// Drops a bracket. One that directly follows a word, as in `n1[1,2]`, still separates it from the next.
@@ -173,7 +192,7 @@ fn last_word(chars: &[Char]) -> String {
     text(word.unwrap_or_default())
 }
 
-/// Whether a lowercase word names a node, as `n1` or as `s1`.
+/// Whether a lowercase word names a node, as `n1`, `s1` or `a1`.
 fn is_node_name(word: &str) -> bool {
-    word.replace('s', "n").parse::<NodeId>().is_ok()
+    word.parse::<NodeId>().is_ok() || NodeId::from_exam_name(word).is_some()
 }
