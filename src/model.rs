@@ -18,6 +18,7 @@
 mod assumptions;
 pub mod clients;
 pub mod config;
+pub(crate) mod dates;
 pub mod datum;
 mod diagnostic;
 pub(crate) mod error_kind;

@@ -9,8 +9,8 @@ use super::report::{self, CommandResult};
 use crate::i18n::MessageCatalog;
 use crate::linearizability::{
     Dispute, Doubt, FailingPrefix, History, Initial, InitialValue, Limit, MAX_SEQUENTIAL, MAX_UNTIMED,
-    OpenRead, Operation, Override, Overrides, Verdict, check, check_rivals, open_reads, sequential_order,
-    unwritten,
+    OpenRead, Operation, Override, Overrides, Verdict, check, check_rivals, doubt_about_spelling, open_reads,
+    sequential_order, unwritten,
 };
 use crate::model::Diagnostic;
 use source::Source;
@@ -63,12 +63,18 @@ enum Conclusion<'a> {
 
 impl Findings {
     /// Runs all checks. They give up once `is_expired` returns true.
-    fn of(history: History, source: &Source<'_>, is_expired: &dyn Fn() -> bool) -> Findings {
+    fn of(mut history: History, source: &Source<'_>, is_expired: &dyn Fn() -> bool) -> Findings {
         let verdict = if history.is_untimed {
             None
         } else {
             Some(check(&history.operations, &history.initial, is_expired))
         };
+        if let Some(Verdict::NotLinearizable(prefix)) = &verdict
+            && let Some(doubt) = doubt_about_spelling(prefix, &history)
+        {
+            history.notes.doubt = Some(doubt);
+        }
+
         let rivals = match verdict.as_ref().and_then(Verdict::passes) {
             Some(passes)
                 if !history.notes.doubt.as_ref().is_some_and(|doubt| doubt.can_change(Some(passes))) =>

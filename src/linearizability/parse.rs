@@ -8,7 +8,6 @@ mod arguments;
 mod call;
 mod cells;
 mod columns;
-mod dates;
 mod edn;
 mod entry;
 mod error;

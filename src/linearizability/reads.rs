@@ -9,7 +9,7 @@
 
 use super::check::FailingPrefix;
 use super::operation::{Action, Initial, Operation};
-use super::parse::History;
+use super::parse::{Doubt, History};
 use crate::model::linearizability::budget::Limit;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -135,6 +135,34 @@ pub(crate) fn overwriter<'a>(prefix: &'a FailingPrefix, initial: &Initial) -> Op
     other_writes.retain(|write| precedes(write, read));
     let latest = other_writes.into_iter().max_by_key(|write| write.start)?;
     if sources.iter().all(|source| precedes(source, latest)) { Some(latest) } else { None }
+}
+
+/// If a prefix ends with a read of an unwritten value: the doubt that a logger has only printed it differently.
+pub(crate) fn doubt_about_spelling(prefix: &FailingPrefix, history: &History) -> Option<Doubt> {
+    let read = &prefix.operations[prefix.last];
+    let Action::Read(Some(result)) = &read.action else { return None };
+    let end = read.end.filter(|_| history.has_untyped_values)?;
+    let writes = Writes::of(history);
+    if writes.can_explain(&read.key, Some(result), end) {
+        return None;
+    }
+
+    let mut values = writes.first_sent.keys().filter_map(|(_, value)| *value);
+    let written = values.find(|value| {
+        bare_value(value) == bare_value(result) && writes.is_available(&read.key, Some(value), end)
+    })?;
+
+    // A stale read is wrong in either spelling.
+    let mut respelled = prefix.clone();
+    respelled.operations[prefix.last].action = Action::Read(Some(written.into()));
+    let is_stale = overwriter(&respelled, &history.initial).is_some();
+    (!is_stale).then(|| Doubt::Spellings { read: result.clone(), written: written.into() })
+}
+
+/// A value without Python's `b''` around it, and without the `.0` of a whole number.
+fn bare_value(value: &str) -> &str {
+    let text = value.strip_prefix("b'").and_then(|rest| rest.strip_suffix('\'')).unwrap_or(value);
+    text.strip_suffix(".0").filter(|whole| whole.parse::<i128>().is_ok()).unwrap_or(text)
 }
 
 /// Whether a read of a value may return this result. An empty result also stands for `nil`.

@@ -468,7 +468,7 @@ fn there_is_no_verdict_while_the_results_of_reads_may_be_ignored() {
 
 #[test]
 fn values_are_compared_as_text_and_objects_by_their_fields() {
-    for (written, read) in [("a", "b'a'"), ("1.50", "1.5"), ("true", "True"), ("7", "Some(7)")] {
+    for (written, read) in [("1.50", "1.5"), ("true", "True"), ("7", "Some(7)")] {
         assert_result(&table("value", &format!("put,{written};get,{read}")), &[], 1, "compared as text");
     }
     assert_result(&table("value", "put,1;get,10"), &[], 1, "nobody had written");

@@ -67,7 +67,15 @@ fn logs_may_be_incomplete() {
 #[test]
 fn a_time_zone_may_be_written_in_any_way() {
     let at = |line: &str, time: &str| line.replacen('{', &format!(r#"{{"time":"2026-01-05T{time}","#), 1);
-    for time in ["11:00:01+0100", "11:00:01+01:00", "11:00:01+1", "11:00:01 +0100 CET", "04:30:01-0530"] {
+    for time in [
+        "11:00:01+0100",
+        "11:00:01+01:00",
+        "11:00:01+1",
+        "11:00:01 UTC +01:00",
+        "9:0:1-1",
+        "11:00:01 +0100 CET",
+        "04:30:01-0530",
+    ] {
         // Only the times show the order of these lines.
         assert_judged(&[&at(LEADS, time), &at(CAMPAIGNS, "10:00:00Z")], 0, " 2 steps");
         let in_utc = judged(&[&at(LEADS, "10:00:02Z"), &at(CAMPAIGNS, "10:00:01Z")]);

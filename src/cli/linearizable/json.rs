@@ -21,6 +21,7 @@ struct Report<'a> {
     limit: Option<&'static str>,
     failed: usize,
     unknown: usize,
+    skipped_lines: usize,
     ignored_columns: Vec<&'a String>,
     open_reads: Vec<PossibleValues<'a>>,
     unwritten: Option<Row<'a>>,
@@ -54,6 +55,7 @@ struct StatusCount<'a> {
 enum Ambiguity<'a> {
     Status(&'a str),
     Columns(Vec<&'a String>),
+    Values([&'a String; 2]),
 }
 
 impl Ambiguity<'_> {
@@ -62,6 +64,7 @@ impl Ambiguity<'_> {
             Doubt::UnknownStatuses(word) => Ambiguity::Status(word),
             Doubt::DurationUnit { heading, .. } => Ambiguity::Columns(vec![heading]),
             Doubt::NoResults(headings) => Ambiguity::Columns(headings.iter().collect()),
+            Doubt::Spellings { read, written } => Ambiguity::Values([read, written]),
             Doubt::MixedUnits(first, second) => Ambiguity::Columns(vec![first, second]),
         }
     }
@@ -121,6 +124,7 @@ pub(super) fn render(findings: &Findings) -> String {
         operations: operations.len(),
         failed: history.failed,
         unknown: history.unanswered(),
+        skipped_lines: history.notes.skipped_lines,
         ignored_columns: history.notes.ignored_columns.iter().collect(),
         open_reads: findings.open_reads.iter().map(|read| PossibleValues::of(read, operations)).collect(),
         columns: column_roles(&history.notes),

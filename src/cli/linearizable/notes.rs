@@ -3,7 +3,7 @@
 use super::{Conclusion, Findings};
 use crate::i18n::MessageCatalog;
 use crate::linearizability::{
-    Column, Dispute, Doubt, History, Outcome, Override, ReadingNotes, Status, abbreviate,
+    Action, Column, Dispute, Doubt, History, Outcome, Override, ReadingNotes, Status, abbreviate,
 };
 use crate::model::UiText;
 use crate::model::text::{grouped, join};
@@ -26,6 +26,16 @@ pub(super) fn describe(findings: &Findings, lists_all: bool, catalog: &MessageCa
         let unknown = history.unanswered();
         let text = UiText::plain("linearizable.outcomes").with("count", history.operations.len() - unknown);
         texts.push(text.with("failed", history.failed).with("unknown", unknown));
+    }
+
+    if let Conclusion::NotLinearizable(prefix) = findings.conclusion()
+        && prefix.operations[prefix.last].action == Action::Read(None)
+        && !history.has_untyped_values
+    {
+        texts.push(UiText::plain("linearizable.nil-in-knossos"));
+    }
+    if notes.skipped_lines > 0 {
+        texts.push(UiText::plain("linearizable.skipped-lines").with("count", notes.skipped_lines));
     }
 
     texts.extend(columns(history, catalog));
@@ -153,6 +163,9 @@ pub(super) fn describe_doubt(doubt: &Doubt) -> UiText {
             .with("name", quoted(heading))
             .with("option", shell_word(&format!("{heading}=duration"))),
         Doubt::NoResults(headings) => about_columns("linearizable.doubt-results", headings.iter()),
+        Doubt::Spellings { read, written } => UiText::plain("linearizable.doubt-spelling")
+            .with("word", quoted(read))
+            .with("other", quoted(written)),
         Doubt::MixedUnits(first, second) => UiText::plain("linearizable.doubt-units")
             .with("name", quoted(first))
             .with("other", quoted(second)),

@@ -1,11 +1,7 @@
 //! Converts the times in a trace to milliseconds, whether they are numbers in any unit or dates as text.
 
+use crate::model::dates::{self, EPOCH};
 use jiff::civil::Date;
-use jiff::fmt::temporal::Pieces;
-
-const EPOCH: Date = Date::constant(1970, 1, 1);
-/// The characters with which the time zone of a timestamp can begin.
-const ZONE_SIGNS: [char; 4] = ['Z', 'z', '+', '-'];
 
 /// Converts a time to milliseconds. The size of a time since 1970 shows its unit; small numbers are milliseconds.
 pub(super) fn milliseconds(time: f64) -> f64 {
@@ -20,8 +16,14 @@ pub(super) fn milliseconds(time: f64) -> f64 {
 /// Reads the format of RFC 3339, `2026-12-24T10:00:00.123+01:00`, in milliseconds since 1970, or since midnight without
 /// a date.
 pub(super) fn parse_timestamp(text: &str) -> Option<f64> {
+    dates::read(text).map(|time| time.milliseconds()).or_else(|| parse_unpadded(text))
+}
+
+/// Reads a time whose numbers may have any length, such as the elapsed time `0:00:01.5`.
+fn parse_unpadded(text: &str) -> Option<f64> {
     let (date, clock) = text.split_once(['T', ' ']).unwrap_or(("", text));
-    let (clock, zone) = clock.split_at(clock.find(ZONE_SIGNS).unwrap_or(clock.len()));
+    let (clock, zone) = clock.split_at(clock.find(['Z', 'z', '+', '-']).unwrap_or(clock.len()));
+    let offset = if zone.is_empty() { 0 } else { dates::seconds_ahead_of_utc(zone)? };
 
     let [hour, minute, second] = split_numbers(clock, ':')?.try_into().ok()?;
     let date = match split_numbers(&date.replace('/', "-"), '-').as_deref() {
@@ -31,19 +33,8 @@ pub(super) fn parse_timestamp(text: &str) -> Option<f64> {
     };
 
     let hours = date.duration_since(EPOCH).as_hours() as f64 + hour;
-    let minutes = hours * 60.0 + minute - minutes_ahead_of_utc(zone).unwrap_or(0.0);
+    let minutes = hours * 60.0 + minute - offset as f64 / 60.0;
     Some((minutes * 60.0 + second) * 1e3)
-}
-
-/// Reads a time zone such as `+01:00`, `+0100 CET` or `+1`.
-fn minutes_ahead_of_utc(zone: &str) -> Option<f64> {
-    let (sign, digits) = zone.split_whitespace().next()?.split_at_checked(1)?;
-    let padding = if digits.split(':').next()?.len() == 1 { "0" } else { "" };
-
-    // jiff reads an offset only as a part of a timestamp.
-    let timestamp = format!("1970-01-01T00:00{sign}{padding}{digits}");
-    let offset = Pieces::parse(&timestamp).ok()?.to_numeric_offset()?;
-    Some(f64::from(offset.seconds()) / 60.0)
 }
 
 fn split_numbers(text: &str, separator: char) -> Option<Vec<f64>> {

@@ -3,7 +3,6 @@
 //! A failed operation had no effect, so it is only counted.
 
 use super::call::{Call, Kind, Reply};
-use super::dates::Clock;
 use super::history::{History, MAX_OPERATIONS, Status};
 use super::input::{Parsed, Problem};
 use super::layout::Layout;
@@ -12,6 +11,7 @@ use super::questions;
 use super::times::{Span, align, count_from_first_start};
 use super::words::is_one_of;
 use crate::linearizability::operation::{Action, Operation};
+use crate::model::dates::Clock;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// In seconds. Times of day that are further apart may lie on both sides of midnight.

@@ -3,6 +3,7 @@
 use super::call::{Kind, kind_of};
 use super::columns::Column;
 use super::input::{Parsed, Problem};
+use super::layout::{Layout, letters};
 use super::record::{Cell, Row};
 use std::collections::BTreeMap;
 
@@ -12,21 +13,58 @@ const CALLS: &str =
 const RETURNS: &str = "return returned ret end finish finished complete completion response resp res reply recv \
                        receive received 返回 结束 响应";
 
-/// The calls that have not returned, by their clients and the IDs of their requests.
+/// Headings of a column that may hold the ID of a request, but may also just number the rows.
+const POSSIBLE_IDS: &str = "id uuid seq seqno sequence req msgid messageid correlationid traceid";
+
+/// The calls that have not returned.
 #[derive(Default)]
-pub(super) struct OpenCalls<'a, 'l>(BTreeMap<(&'a str, &'a str), Row<'a, 'l>>);
+pub(super) struct OpenCalls<'a, 'l> {
+    /// By their clients and the IDs of their requests.
+    calls: BTreeMap<(&'a str, &'a str), Row<'a, 'l>>,
+    /// The position of a column among [`POSSIBLE_IDS`], if no column is known to hold the IDs.
+    possible_ids: Option<usize>,
+    /// What that column has in each client's latest call.
+    latest_ids: BTreeMap<&'a str, &'a str>,
+    /// The same position, once it has paired a return with an earlier call than the latest.
+    pub used_ids: Option<usize>,
+}
 
 impl<'a, 'l> OpenCalls<'a, 'l> {
-    /// Returns the operation that this row ends, if any. A client that calls again has given up its previous call.
+    pub(super) fn new(layout: &Layout) -> Self {
+        let mut columns = layout.columns.iter();
+        let position =
+            columns.position(|(heading, role)| role.is_none() && is_among(&letters(heading), POSSIBLE_IDS));
+        OpenCalls { possible_ids: position.filter(|_| !layout.has(Column::Request)), ..Self::default() }
+    }
+
+    /// The client and the request that a row belongs to. A possible ID counts only if an open call has it too.
+    fn caller(&mut self, row: &Row<'a, 'l>, is_call: bool) -> (&'a str, &'a str) {
+        let client = word(row, Column::Client);
+        let Some(position) = self.possible_ids else { return (client, word(row, Column::Request)) };
+        let id = row.cells.iter().find(|cell| cell.position == position).map_or("", |cell| cell.content.at);
+
+        let latest = self.latest_ids.entry(client).or_default();
+        if is_call {
+            *latest = id;
+        } else if id != *latest && self.calls.contains_key(&(client, id)) {
+            self.used_ids = Some(position);
+            return (client, id);
+        }
+        (client, *latest)
+    }
+
+    /// Returns the operation that this row ends, if any. A client that calls again has given up its previous call,
+    /// unless their IDs differ.
     pub(super) fn add(&mut self, row: Row<'a, 'l>) -> Parsed<'a, Option<Row<'a, 'l>>> {
-        let caller = (word(&row, Column::Client), word(&row, Column::Request));
         let event = word(&row, Column::Event);
-        if is_among(event, CALLS) {
-            return Ok(self.0.insert(caller, row).map(without_return));
+        let is_call = is_among(event, CALLS);
+        let caller = self.caller(&row, is_call);
+        if is_call {
+            return Ok(self.calls.insert(caller, row).map(without_return));
         }
 
         let agrees = |call: &Row<'_, '_>, role| ["", word(call, role)].contains(&word(&row, role));
-        match self.0.remove(&caller) {
+        match self.calls.remove(&caller) {
             Some(call) if agrees(&call, Column::Operation) && agrees(&call, Column::Key) => {
                 join(call, row).map(Some)
             }
@@ -35,7 +73,7 @@ impl<'a, 'l> OpenCalls<'a, 'l> {
     }
 
     pub(super) fn unanswered(self) -> impl Iterator<Item = Row<'a, 'l>> {
-        self.0.into_values().map(without_return)
+        self.calls.into_values().map(without_return)
     }
 }
 

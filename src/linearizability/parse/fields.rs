@@ -16,7 +16,7 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Every record gets a cell for each name in the file, so their number must be bounded.
-const MAX_NAMES: usize = 1_000;
+pub(super) const MAX_NAMES: usize = 1_000;
 
 /// A field's name, and the source text of its value.
 pub(super) struct Field<'a> {

@@ -39,6 +39,8 @@ pub(crate) struct ReadingNotes {
     pub ignored_columns: BTreeSet<String>,
     /// The columns that may hold results which the check does not use, such as the previous value of a write.
     pub unchecked_columns: Vec<String>,
+    /// The number of lines that are other messages of a logger.
+    pub skipped_lines: usize,
     /// How often each status occurs.
     pub statuses: BTreeMap<Status, usize>,
     /// A status such as `false` that has left the outcome of a compare-and-set unknown, but may mean a refusal.
@@ -94,6 +96,8 @@ pub(crate) enum Doubt {
     MixedUnits(String, String),
     /// No read has a result, while these columns are ignored.
     NoResults(Vec<String>),
+    /// The read that no order explains may have returned a written value in another spelling.
+    Spellings { read: String, written: String },
 }
 
 impl Doubt {
@@ -102,7 +106,7 @@ impl Doubt {
             // An unknown outcome allows everything that any other one does, so a violation stands.
             Doubt::UnknownStatuses(_) => verdict != Some(false),
             Doubt::DurationUnit { passes, .. } => verdict != Some(!passes),
-            Doubt::MixedUnits(..) | Doubt::NoResults(_) => true,
+            Doubt::MixedUnits(..) | Doubt::NoResults(_) | Doubt::Spellings { .. } => true,
         }
     }
 }

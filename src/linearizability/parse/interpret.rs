@@ -30,12 +30,11 @@ pub(super) struct Interpreter<'a, 'l> {
 
 impl<'a, 'l> Interpreter<'a, 'l> {
     pub(super) fn new(layout: &'l Layout, overrides: &'l Overrides) -> Self {
-        let (entries, open_calls) = Default::default();
         Interpreter {
             layout,
             overrides,
-            entries,
-            open_calls,
+            entries: Entries::default(),
+            open_calls: OpenCalls::new(layout),
             ignored: IgnoredColumns::of(layout),
             units: None,
         }
@@ -58,12 +57,17 @@ impl<'a, 'l> Interpreter<'a, 'l> {
 
     /// Returns the history. `text` is where the rows were read.
     pub(super) fn finish(mut self, text: &'a str) -> Parsed<'a, History> {
+        let used_ids = self.open_calls.used_ids;
         for call in std::mem::take(&mut self.open_calls).unanswered() {
             self.add_operation(call)?;
         }
 
         let mut history = self.entries.finish(text, self.layout)?;
         self.ignored.report(self.layout, &mut history);
+        if let Some(position) = used_ids {
+            history.notes.columns[position].1 = Some(Column::Request);
+            history.notes.ignored_columns.remove(self.layout.heading(position));
+        }
         questions::about_end(self.layout, &mut history);
         if let (Some(units), Some(heading)) = (self.units, self.layout.heading_of(Column::Duration))
             && self.overrides.column(heading).is_none()

@@ -37,6 +37,7 @@ fn map_event(form: &str) -> Parsed<'_, Event<'_>> {
         let field = forms.next()?.ok_or(Problem { key: "linearizable.no-value", at: keyword })?;
         match name(keyword) {
             "process" => process = Some(field),
+            "client" => process = process.or(Some(field)),
             "type" => kind = Some(field),
             "f" => function = Some(field),
             "key" => key = Some(field),

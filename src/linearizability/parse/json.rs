@@ -60,7 +60,14 @@ fn first_layout(list: &str, overrides: &Overrides) -> Option<Layout> {
 
 fn is_from_jepsen(layout: &Layout) -> bool {
     let has_field = |name: &str| layout.columns.iter().any(|(heading, _)| heading == name);
-    ["process", "type", "f"].into_iter().all(has_field) && !layout.has(Column::Start)
+
+    // With `client` in place of `process`, any other field could be a time, which would take precedence over the order.
+    let is_known = |heading: &str| ["client", "type", "f", "key", "value", "index"].contains(&heading);
+    let has_only_events = has_field("client") && layout.columns.iter().all(|(heading, _)| is_known(heading));
+    (has_field("process") || has_only_events)
+        && has_field("type")
+        && has_field("f")
+        && !layout.has(Column::Start)
 }
 
 fn read_fields(object: &str) -> Parsed<'_, Vec<Field<'_>>> {

@@ -27,7 +27,10 @@ const SYNONYMS: [(Column, &str); 14] = [
     (Column::Operation, "action type f function method"),
     (Column::Status, "status outcome statuscode httpstatus httpcode 状态"),
     (Column::Flag, "ok isok success successful succeeded ack acked acknowledged 成功 是否成功"),
-    (Column::Error, "error err errormessage errormsg errmsg errorcode exception timedout 错误 错误信息 异常"),
+    (
+        Column::Error,
+        "error err errormessage errormsg errmsg errorcode exception timedout unknown 错误 错误信息 异常",
+    ),
     (Column::Found, "found exists"),
     (Column::Swapped, "swapped"),
     (Column::Key, "register variable object"),
@@ -37,7 +40,7 @@ const SYNONYMS: [(Column, &str); 14] = [
     (Column::Result, "result output returned returnvalue 结果 返回值"),
 ];
 
-const FALLBACKS: [(Column, &str); 8] = [
+const FALLBACKS: [(Column, &str); 10] = [
     (Column::Client, "worker session"),
     (Column::Start, "started began tstart starts"),
     (Column::End, "ended finished stop tend ends"),
@@ -45,6 +48,8 @@ const FALLBACKS: [(Column, &str); 8] = [
     (Column::Key, "k"),
     (Column::Expected, "expect compare"),
     (Column::Value, "val v writevalue writtenvalue"),
+    (Column::New, "inputvalue"),
+    (Column::Read, "outputvalue"),
     (Column::Result, "got observed ret readvalue"),
 ];
 
@@ -147,7 +152,7 @@ impl Layout {
     pub(super) fn of(headings: Vec<String>, overrides: &Overrides) -> Layout {
         let mut claims: Vec<Option<Claim>> =
             headings.iter().map(|heading| claim(heading, overrides)).collect();
-        let layout = Layout::from_claims(headings.clone(), &claims);
+        let mut layout = Layout::from_claims(headings.clone(), &claims);
         if layout.has(Column::Start) {
             return layout;
         }
@@ -164,7 +169,18 @@ impl Layout {
             }
         }
         let events = Layout::from_claims(headings, &claims);
-        if events.has_events() && events.has(Column::Operation) { events } else { layout }
+        if events.has_events() && events.has(Column::Operation) {
+            return events;
+        }
+
+        // Beside a duration, the only time of a row is its start.
+        let time = events.columns.iter().position(|(_, role)| *role == Some(Column::Time));
+        if let Some(position) =
+            time.filter(|at| layout.has(Column::Duration) && layout.columns[*at].1.is_none())
+        {
+            layout.assign(position, Column::Start);
+        }
+        layout
     }
 
     fn from_claims(headings: Vec<String>, claims: &[Option<Claim>]) -> Layout {
@@ -308,7 +324,7 @@ fn claim_by_name(name: &str) -> Option<Claim> {
 }
 
 /// The letters of a heading before its unit in brackets, in lower case.
-fn letters(heading: &str) -> String {
+pub(super) fn letters(heading: &str) -> String {
     let heading = fold(heading).to_lowercase();
     let before_unit = heading.split(['(', '[']).next().unwrap_or_default();
     before_unit.chars().filter(|ch| ch.is_alphabetic()).collect()

@@ -6,8 +6,10 @@ use super::error::ParseError;
 use super::fields::{self, Field};
 use super::history::History;
 use super::input::{Parsed, Problem, split_string};
+use super::layout::{self, Layout};
 use super::overrides::Overrides;
 use super::words::{is_blank, text_of};
+use std::collections::BTreeSet;
 
 /// Whether one of the first lines has enough pairs for an operation.
 pub(super) fn is_log(text: &str) -> bool {
@@ -17,7 +19,41 @@ pub(super) fn is_log(text: &str) -> bool {
 
 pub(super) fn read(text: &str, overrides: &Overrides) -> Result<History, ParseError> {
     let lines: Vec<&str> = text.lines().filter(|line| !is_blank(line)).collect();
-    fields::read(text, &lines, split, to_cell, overrides)
+    fields::read(text, &lines, split, to_cell, overrides).or_else(|error| {
+        let operations = lines_of_operations(&lines, overrides);
+        if operations.is_empty() || operations.len() == lines.len() {
+            return Err(error);
+        }
+
+        let mut history = fields::read(text, &operations, split, to_cell, overrides)?;
+        history.notes.skipped_lines = lines.len() - operations.len();
+        Ok(history)
+    })
+}
+
+/// Leaves out a logger's other messages. A line with any part of an operation stays, so that a damaged one is reported.
+fn lines_of_operations<'a>(lines: &[&'a str], overrides: &Overrides) -> Vec<&'a str> {
+    let all_names: BTreeSet<&str> = lines.iter().flat_map(|line| names(line)).collect();
+    if all_names.len() > fields::MAX_NAMES {
+        return lines.to_vec();
+    }
+
+    let layout = Layout::of(all_names.into_iter().map(String::from).collect(), overrides);
+    let is_part = |role: Column| {
+        role.is_argument() || matches!(role, Column::Client | Column::Operation | Column::Event | Column::End)
+    };
+    let mut parts = BTreeSet::new();
+    for (name, role) in &layout.columns {
+        if role.or_else(|| layout::role(name, overrides)).is_some_and(is_part) {
+            parts.insert(name.as_str());
+        }
+    }
+    lines.iter().copied().filter(|line| names(line).any(|name| parts.contains(name))).collect()
+}
+
+/// The words before equals signs, even in a line that does not consist of pairs.
+fn names(line: &str) -> impl Iterator<Item = &str> {
+    line.split_whitespace().filter_map(|word| word.split_once('=')).map(|(name, _)| name)
 }
 
 fn split(line: &str) -> Parsed<'_, Vec<Field<'_>>> {

@@ -23,7 +23,7 @@ const NO: [&str; 6] = ["0", "false", "no", "n", "f", "否"];
 
 /// Whole statuses, in lower case and with only their letters.
 const PHRASES: [(Outcome, &str); 3] = [
-    (Outcome::Succeeded, "ok completed committed successful created nocontent noerror"),
+    (Outcome::Succeeded, "ok found completed committed successful created nocontent noerror"),
     (
         Outcome::NotFound,
         "notfound keynotfound nokey nosuchkey errnokey errnotfound errkeynotfound keydoesnotexist 不存在 键不存在 未找到",

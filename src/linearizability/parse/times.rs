@@ -4,11 +4,11 @@
 //! them the same decimal places, so that they can be compared as integers: beside `0.001`, `1.25` becomes 1250. It drops
 //! digits that do not fit, but only if all different times stay different.
 
-use super::dates::{self, Clock};
 use super::hints::last_word;
 use super::input::{Parsed, Problem, is_number, offset};
 use super::words::{Words, is_one_of, is_space, strip_sign};
 use crate::linearizability::operation::{MAX_TIME, Operation};
+use crate::model::dates::{self, Clock};
 use crate::model::lookalike::{fold, fold_char};
 
 /// The most decimal places of a time as it is written.

@@ -1,0 +1,73 @@
+//! `synod linearizable` on logs that are easy to misread.
+
+use crate::history_notations::{check, report};
+
+fn fixture(name: &str) -> String {
+    std::fs::read_to_string(format!("{}/tests/fixtures/client_logs/{name}", env!("CARGO_MANIFEST_DIR")))
+        .unwrap()
+}
+
+#[track_caller]
+fn assert_verdict(log: &str, status: i32, text: &str) {
+    let output = check(log.as_bytes(), &[]);
+    let printed = (output.out + &output.err).replace('\n', " ");
+    assert!(output.code == Some(status) && printed.contains(text), "{log}\n{printed}");
+}
+
+#[test]
+fn common_logs_need_no_options() {
+    assert_verdict(&fixture("unknown.jsonl"), 0, "`Output.Unknown` (error)");
+    assert_verdict(&fixture("timestamp.csv"), 0, "`timestamp` (start)");
+    assert_verdict(&fixture("events.jsonl"), 1, "stale");
+    assert_verdict(&fixture("input-value-and-found.jsonl"), 1, "stale");
+}
+
+#[test]
+fn only_jepsens_reads_of_nil_mention_knossos() {
+    assert_verdict(&fixture("nil-read.edn"), 1, "Knossos");
+    for typed in ["A 0 1 put x 1\nB 2 3 get x nil", "A: |-W(x)1-|\nB:             |-R(x)nil-|"] {
+        let output = check(typed.as_bytes(), &[]);
+        assert!(output.code == Some(1) && !output.out.contains("Knossos"), "{output:?}");
+    }
+}
+
+#[test]
+fn an_id_pairs_rows_unless_it_only_numbers_them() {
+    assert_verdict(&fixture("request-id.csv"), 1, "`id` (request)");
+    let numbered = "time,client,id,event,op,key,value\n1,A,1,call,put,x,1\n2,A,2,call,put,y,2\n3,A,3,return,,,\n\
+        7,B,4,call,get,x,\n8,B,5,return,,,nil";
+    assert_verdict(numbered, 0, "Ignored column: `id`");
+}
+
+#[test]
+fn other_messages_are_skipped_but_damaged_operations_are_not() {
+    let log = fixture("noise.log");
+    assert_verdict(&log, 1, "Skipped 2 lines");
+    assert_eq!(report(&format!("{log}shutting down\n"), &[])["skipped_lines"], 3);
+    assert_verdict(&format!("{log}client=3 sta\n"), 2, "history:5");
+}
+
+#[test]
+fn two_spellings_of_a_value_leave_the_verdict_open() {
+    let log =
+        |written, read| format!("client,start,end,op,key,value\nA,0,1,put,x,{written}\nA,4,5,get,x,{read}\n");
+    for (written, read) in [("1.0", "1"), ("1", "1.0"), ("tea", "b'tea'")] {
+        assert_verdict(
+            &log(written, read),
+            3,
+            &format!("`{read}`, but the value that was written is `{written}`"),
+        );
+    }
+    assert_verdict(&log("1.10", "1.1"), 1, "nobody had written");
+    assert_verdict(&(log("1.0", "1") + "A,2,3,put,x,2"), 1, "Not linearizable");
+}
+
+#[test]
+fn a_time_zone_counts_or_is_refused() {
+    for (zone, status) in [(" UTC", 0), (" UTC +01:00", 1), (" GMT+1", 1), ("[Europe/Paris]", 2)] {
+        let write = format!("A,2026-03-01 10:00:00{zone},2026-03-01 10:00:01{zone},put,1");
+        let read = "B,2026-03-01T09:30:00Z,2026-03-01T09:30:01Z,get,nil";
+        let text = if status == 2 { "needs an offset" } else { "" };
+        assert_verdict(&format!("client,start,end,op,value\n{write}\n{read}"), status, text);
+    }
+}
