@@ -102,10 +102,10 @@ fn ascii_mode_shows_only_ascii() {
     lab.get("s", "result");
     look(&lab, "sequence");
     lab.press(ESCAPE);
-    lab.get("?", "Messages and links");
+    lab.get("?", "Look closer");
     look(&lab, "help");
     lab.press(ESCAPE);
-    lab.miss("Messages and links");
+    lab.miss("Look closer");
     lab.get("x", "Single links");
     look(&lab, "menu");
     lab.get("5", "Messages from n3 reach n1.");

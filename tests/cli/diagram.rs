@@ -72,7 +72,7 @@ fn a_paxos_run_reads_like_a_textbook() {
    15  ┆         ●────────▶│    Promise(1.n3, accepted X)  n3 must propose X instead of Y
 16–17  ┆╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌▶│    Propose(1.n1, X)           arrives late from n1; n3 rejects X, having promised 1.n3
    18  ┆         │◀────────●    Propose(1.n3, X)           n2 accepts X (1 of 3)
-   19  ┆         │         ↺    Propose(1.n3, X)           n3 accepts X (2 of 3): X is chosen, though no node knows it
+   19  ┆         │         ↺    Propose(1.n3, X)           n3 accepts X (2 of 3): X is chosen, though no node knows yet
 ";
     let text = diagram(ADOPTS, &[]);
     assert!(text.starts_with(&expected[1..]), "{text}");

@@ -98,9 +98,9 @@ fn output_waits_for_a_nonblocking_terminal() {
     terminal.get("crash n1\r", "n1 crashes");
     let mut terminal = start("lab");
     for _ in 0..20 {
-        terminal.get("?", "Messages and links");
+        terminal.get("?", "Look closer");
         terminal.press(ESCAPE);
-        terminal.miss("Messages and links");
+        terminal.miss("Look closer");
     }
     terminal.get("2k", "n2 crashes");
     terminal.quit();
