@@ -192,10 +192,9 @@ impl Theme {
 
     /// The style of something that is no longer news.
     pub fn faded(self, style: Style) -> Style {
-        const STRENGTH: f32 = 0.7;
         match style.fg {
             _ if self.name == ThemeName::Contrast => style,
-            Some(color @ Color::Rgb(..)) => style.fg(mix(self.colors.background, color, STRENGTH)),
+            Some(color @ Color::Rgb(..)) => style.fg(faded_color(color, self.colors)),
             _ => style.dim(),
         }
     }
@@ -266,17 +265,24 @@ fn term_color(colors: &[Color; 5], term: u64) -> Option<Color> {
     term.checked_sub(1).map(|index| colors[(index % 5) as usize])
 }
 
-/// The faintest shade that still stands out from the background. Frames should not compete with what is in them.
+/// The color of frames: the faint color, mixed with the background as far as it stays visible.
 fn border_color(colors: &Palette) -> Color {
-    let ground = luminance(colors.background) + FLARE;
-    for share in [0.5, 0.6, 0.7, 0.8, 0.9] {
-        let shade = mix(colors.background, colors.faint, share);
-        let line = luminance(shade) + FLARE;
-        if line.max(ground) / line.min(ground) >= MIN_FRAME_CONTRAST {
-            return shade;
-        }
-    }
-    colors.faint
+    weakest_shade(colors.faint, colors.background, MIN_FRAME_CONTRAST).unwrap_or(colors.faint)
+}
+
+/// A paler color for text. One that has no contrast to spare turns grayer instead.
+fn faded_color(color: Color, colors: &Palette) -> Color {
+    const MIN_TEXT_CONTRAST: f32 = 4.8;
+    weakest_shade(color, colors.background, MIN_TEXT_CONTRAST).unwrap_or_else(|| mix(color, colors.dim, 0.5))
+}
+
+/// The mix of a color with the most background that still has this contrast.
+fn weakest_shade(color: Color, background: Color, contrast: f32) -> Option<Color> {
+    let ground = luminance(background) + FLARE;
+    [0.5, 0.6, 0.7, 0.8, 0.9].into_iter().map(|share| mix(background, color, share)).find(|shade| {
+        let ink = luminance(*shade) + FLARE;
+        ink.max(ground) / ink.min(ground) >= contrast
+    })
 }
 
 /// A color between two others. Colors of a fixed palette do not mix, so the nearer one is taken.
