@@ -463,7 +463,7 @@ fn the_lab_opens_at_the_first_wrong_step() {
     let state = folder();
     std::fs::write(state.path().join("run.jsonl"), mistaken("any-message-restarts-timer")).unwrap();
     let mut terminal = Terminal::start(state.path(), &["--lang", "en", "lab", "run.jsonl"], &[]);
-    terminal.see_all(&["The first step that Raft does not allow is at", "s0 → s2"]);
+    terminal.see_all(&["The first step that Raft does not allow is at", "s1 becomes leader of term 1"]);
     terminal.get("1k", "s0 crashes");
     terminal.get(":restart s0\r", "s0 restarts");
     terminal.quit();

@@ -17,7 +17,7 @@ fn the_raft_lab_opens_from_home_at_its_start() {
     terminal.get("\x1b[C", "n2, n3, n4 and n5 vote for n1");
     terminal.get("\x1b[C", "step 9");
     terminal.get("\x1b[1;2D", "step 5");
-    terminal.get("2k", "[n2] ⊗ crashed");
+    terminal.get("2k", "[n2] crashed");
     terminal.get("r", "n2 restarts");
     terminal.quit();
 }
@@ -30,7 +30,7 @@ fn a_learner_moves_a_cluster_by_keys() {
     terminal.get(" ", "step 1");
     terminal.get(" ", "step 2");
     terminal.get("2k", "n2 crashes");
-    terminal.see("[n2] ⊗ crashed");
+    terminal.see("[n2] crashed");
     terminal.get("r", "n2 restarts");
     terminal.get("t", "step 5");
     terminal.get("c", "client:  x=1");
@@ -103,7 +103,7 @@ fn typed_commands_run_and_misspelled_ones_are_rejected() {
 fn messages_are_held_duplicated_dropped_and_delivered() {
     let state = folder();
     let mut terminal = Terminal::lab(state.path(), &["paxos"]);
-    terminal.get("cA\r", "A client sends A to n1");
+    terminal.get("cA\r", "client request A");
     terminal.press(DOWN);
     terminal.choose("delay", "n3 is delayed.");
     terminal.choose("duplicate", "Use `release` first");
@@ -194,9 +194,9 @@ fn the_events_of_an_interrupted_command_are_stored() {
 fn help_opens_and_closes() {
     let state = folder();
     let mut terminal = Terminal::lab(state.path(), &["raft"]);
-    terminal.get("?", "Understand");
+    terminal.get("?", "First keys");
     terminal.press(ESCAPE);
-    terminal.miss("Understand");
+    terminal.miss("First keys");
 }
 
 /// Shrinks the window to nothing and enlarges it again. `seen` must be visible at each size with enough room.
@@ -269,10 +269,10 @@ fn resizing_keeps_a_partly_typed_command() {
 fn resizing_keeps_help_open() {
     let state = folder();
     let mut terminal = Terminal::lab(state.path(), &["raft"]);
-    terminal.get("?", "Understand");
-    through_all_sizes(&mut terminal, ["Understand", "Understand", "", "Understand"]);
+    terminal.get("?", "First keys");
+    through_all_sizes(&mut terminal, ["First keys", "First keys", "", "First keys"]);
     terminal.press(ESCAPE);
-    terminal.miss("Understand");
+    terminal.miss("First keys");
     terminal.see("Every node starts as a follower");
     terminal.quit();
 }

@@ -345,12 +345,16 @@ fn a_click_selects_and_a_second_one_opens() {
             panic!("four messages are on their way")
         };
         let (id, step) = (second.to_string(), lab(&app).facts.step);
-        let receiver = lab(&app).in_flight(second).unwrap().letter.to();
-        // In the lanes, the messages form a bundle, whose label covers the junction of the first.
-        let row = if size == WIDE { format!("n1 → {receiver}  Append") } else { "┴".into() };
-        click(&mut app, size, &row);
+        let click_second = |app: &mut App| {
+            let labels = super::busy_map::map(app, size).labels;
+            let (_, area) = labels.iter().find(|(id, _)| *id == second).unwrap();
+            let kind = MouseEventKind::Down(MouseButton::Left);
+            let mouse = MouseEvent { kind, column: area.x, row: area.y, modifiers: KeyModifiers::NONE };
+            let _ = app.mouse(mouse, Rect::new(0, 0, size.0, size.1));
+        };
+        click_second(&mut app);
         assert_eq!(lab(&app).selected_message().unwrap().letter.id().to_string(), id);
-        click(&mut app, size, &row);
+        click_second(&mut app);
         assert_eq!(lab(&app).facts.step, step + 1, "{size:?}");
         click(&mut app, size, "n4 follower");
         assert_eq!(lab(&app).selection.node.to_string(), "n4");

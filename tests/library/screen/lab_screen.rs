@@ -167,12 +167,11 @@ fn regions_are_dropped_in_order_and_never_overlap() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn nothing_moves_during_a_run() {
+fn during_a_run_the_cards_and_the_table_give_up_at_most_a_blank_row() {
     let places = |app: &mut App| {
         // A long notice covers the row below it.
         app.screens.lab_mut().unwrap().notice = None;
         screen(app, (80, 24));
-        // The lanes lose their last row to the first client, but no pane moves.
         let panes: Vec<_> = app.hit_map.panes.iter().map(|pane| (pane.area.column, pane.area.row)).collect();
         let cards = app
             .hit_map
@@ -183,11 +182,29 @@ fn nothing_moves_during_a_run() {
     };
     for entry in PROTOCOLS {
         let mut app = opened(&format!("cluster {} nodes=5", entry.profile.name), Language::En);
-        let first = places(&mut app);
-        assert_eq!(first.1.len(), 5);
+        let (mut earlier_panes, first_cards) = places(&mut app);
+        assert_eq!(first_cards.len(), 5);
         for keys in ["n n", "c enter space", "k space", "`:cut n1,n2 | n3,n4,n5` enter", "← ← 2 k", "n"] {
             press(&mut app, keys);
-            assert_eq!(places(&mut app), first, "{} after {keys}", entry.profile.name);
+            let (panes, cards) = places(&mut app);
+            let case = format!("{} after {keys}", entry.profile.name);
+            for (card, first) in cards.iter().zip(&first_cards) {
+                assert_eq!(
+                    (card.column, card.columns, card.rows),
+                    (first.column, first.columns, first.rows),
+                    "{case}"
+                );
+                assert!(card.row.abs_diff(first.row) <= 1, "{case}");
+            }
+            // The table appears with its first entry.
+            assert!(
+                panes
+                    .iter()
+                    .zip(&earlier_panes)
+                    .all(|(new, old)| new.0 == old.0 && new.1.abs_diff(old.1) <= 1),
+                "{case}"
+            );
+            earlier_panes = panes;
         }
     }
 }
