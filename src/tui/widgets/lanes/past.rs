@@ -8,9 +8,9 @@ use crate::diagram::sequence::NodeEvent;
 use crate::diagram::sequence::lanes::{Symbol, node_symbol};
 use crate::diagram::trail::shown::{TrailMark, TrailRow};
 use crate::i18n::text_layout::{cut, width};
-use crate::model::UiText;
 use crate::model::overview::Tone;
 use crate::model::text::join;
+use crate::model::{NodeId, UiText};
 use crate::tui::widgets::paint::Wording;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -112,7 +112,10 @@ impl<'a> Lanes<'a, '_> {
         let catalog = self.painter.catalog;
         if let Some(tag) = self.tag_of(row).filter(|tag| !self.result_has_room_for(*tag, row)) {
             // An arrow across all lanes leaves only the margin.
-            let place = gaps.place_beside(tag.word(catalog), anchor);
+            let place = gaps.place_near(
+                tag.word(catalog),
+                self.tagged_receiver(row).map_or(anchor, |node| self.lane(node)),
+            );
             self.draw_tag(place.map_or(line.x, |place| place.columns.start), line, tag);
         }
 
@@ -123,6 +126,14 @@ impl<'a> Lanes<'a, '_> {
                 self.write(count.columns.start, line, &count.text, theme.dim);
             }
         }
+    }
+
+    /// The node that has received the message of the marked step, or else the row's last one. `None` for a mark's step.
+    fn tagged_receiver(&self, row: &TrailRow) -> Option<NodeId> {
+        let marked = self.scene.retrospect.and_then(|retrospect| retrospect.marked);
+        let mut newest_first = row.steps.iter().rev().zip(row.arrows.iter().rev());
+        let (_, arrow) = newest_first.find(|(step, _)| marked.is_none_or(|(marked, _)| marked == **step))?;
+        Some(arrow.message.to)
     }
 
     /// Whether a tag can stand before the result of a row without cutting it off.

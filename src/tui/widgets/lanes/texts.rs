@@ -163,6 +163,13 @@ impl Gaps {
         None
     }
 
+    /// Places a text as near to the column `anchor` as possible, even on an arrow.
+    pub fn place_near(&mut self, text: &str, anchor: u16) -> Option<Placed> {
+        let fitting = self.0.iter_mut().filter(|gap| gap.fits(text, PADDING));
+        let nearest = fitting.min_by_key(|gap| (gap.distance(anchor), gap.site == Site::OnArrow))?;
+        Some(nearest.take(text, anchor, |spare| spare.min(1)))
+    }
+
     /// Whether a text fits beside the symbols of the row, on their side of every wall.
     pub fn has_room_next_to_mark(&self, text: &str) -> bool {
         self.0.iter().any(|gap| gap.site == Site::Beside && gap.fits(text, PADDING))
