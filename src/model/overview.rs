@@ -20,6 +20,7 @@ mod status;
 mod table;
 
 pub(crate) use generic::{acknowledged, generic_changes, log_grid, store_line};
+#[cfg(feature = "screen")]
 pub(crate) use observation::LostEntry;
 pub use observation::Observation;
 pub use slots::{SlotGroup, Slots, SlotsState};

@@ -29,7 +29,7 @@ fn without_colors_reverse_video_and_bold_are_used() {
         let arguments = [&["--lang", "en", "lab", "paxos"], arguments].concat();
         let mut terminal = Terminal::start(state.path(), &arguments, names);
         terminal.see("step 0");
-        terminal.get("c\r", "client request X");
+        terminal.get("c\r", "in flight");
         let styles = styles(&terminal.bytes());
         let colour = |number: &u16| matches!(number, 30..=38 | 40..=48 | 90..=97 | 100..=107);
         assert_eq!(styles.iter().any(colour), coloured, "{names:?}: {styles:?}");

@@ -30,7 +30,7 @@ fn a_learner_moves_a_cluster_by_keys() {
     terminal.get(" ", "step 1");
     terminal.get(" ", "step 2");
     terminal.get("2k", "n2 crashes");
-    terminal.see("[n2] crashed");
+    terminal.see("[n2] ⊗ crashed");
     terminal.get("r", "n2 restarts");
     terminal.get("t", "step 5");
     terminal.get("c", "client:  x=1");

@@ -228,7 +228,6 @@ impl BoardSizes<'_> {
     }
 
     /// Lays out the ring of the home screen; `None` if it has no room for its labels.
-
     pub fn with_ring(&self, area: Area) -> Option<BoardLayout> {
         let card_columns = RING_CARD_COLUMNS.min(area.columns / 4).max(self.card_columns + 1);
         let (mut heights, mut free) = self.heights(area, self.on_cards(card_columns));

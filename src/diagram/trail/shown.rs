@@ -88,7 +88,6 @@ impl TrailRow {
 
 impl Trail {
     /// Finds the results of the last rows at the present step. That step's account saves a replay.
-
     pub fn find_results(&mut self, history: &History, present: Option<&Account>) {
         self.follow(history, history.cursor());
 
