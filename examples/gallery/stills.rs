@@ -34,7 +34,7 @@ type Label = (&'static str, &'static str);
 
 const LAB_LABELS: [Label; 9] = [
     ("step ", "Status line"),
-    ("Timeout", "Round tracker"),
+    ("Election of", "Round tracker"),
     ("client:", "Clients"),
     ("n3 follower", "Cards"),
     ("timeout ◷", "Trail"),
