@@ -15,7 +15,7 @@ use crate::session::compare::text::{describe_impossible, describe_run};
 use crate::tui::widgets::lanes::{self, LaneScene, Retrospect};
 use crate::tui::widgets::node_table::TableView;
 use crate::tui::widgets::paint::{Painter, below, shortened, to_area};
-use ratatui::layout::{Constraint, Layout, Rect};
+use ratatui::layout::Rect;
 use std::sync::Arc;
 
 /// The columns for each node from which the runs stand side by side.
@@ -102,15 +102,18 @@ pub(super) fn draw(painter: &mut Painter<'_>, mut area: Rect, cx: Context<'_>) {
     ];
 
     let nodes = lab.facts.config.nodes.max(other.facts.config.nodes);
-    let halves = [Constraint::Fill(1); 2];
-    let is_wide = area.width >= 2 * MIN_LANE_COLUMNS * u16::from(nodes);
-    let layout = if is_wide { Layout::horizontal(halves).spacing(2) } else { Layout::vertical(halves) };
-    let [first, second] = layout.areas(area);
 
-    // Halves of one height show the same parts.
-    let height = first.height.min(second.height);
-    for (side, half) in sides.iter().zip([first, second]).filter(|_| height > 1) {
-        side.draw(painter, Rect { height, ..half });
+    let is_wide = area.width >= 2 * MIN_LANE_COLUMNS * u16::from(nodes);
+
+    // ratatui's `Layout` needs a lock that a browser does not provide. Halves of one height show the same parts.
+    let half = if is_wide {
+        Rect { width: area.width / 2 - 1, ..area }
+    } else {
+        Rect { height: area.height / 2, ..area }
+    };
+    let other_half = Rect { x: area.right() - half.width, y: area.bottom() - half.height, ..half };
+    for (side, half) in sides.iter().zip([half, other_half]).filter(|_| half.height > 1) {
+        side.draw(painter, half);
     }
     painter.click(area, None);
 }
