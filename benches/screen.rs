@@ -273,7 +273,7 @@ fn keys() {
 
     key_to_screen("a key to the screen, 120x40", &new_lab, SIZE, "4 × bare");
     key_to_screen(long, &long_lab, SIZE, "5 × bare");
-    key_to_screen("a key to the screen with lanes, 80x24", &new_lab, SMALL_SIZE, "no later than at 120x40");
+    key_to_screen("a key to the screen, 80x24", &new_lab, SMALL_SIZE, "no later than at 120x40");
     key_to_screen(long, &long_lab, SMALL_SIZE, "no later than at 120x40");
 }
 
