@@ -88,10 +88,11 @@ impl OtherRun {
     fn setup(&self, main: &Setup) -> Setup {
         match self {
             OtherRun::Cluster(cluster) => {
-                // The given initial state carries over only to a cluster of the same protocol.
+                // The given initial state carries over only to a cluster of the same protocol that has its nodes.
+                let has_nodes = main.plants.iter().all(|(node, _)| node.number() <= cluster.config.nodes);
                 let is_same_protocol = cluster.profile() == main.profile();
                 let mut setup = Setup::clone(cluster);
-                setup.plants = if is_same_protocol { main.plants.clone() } else { Vec::new() };
+                setup.plants = if is_same_protocol && has_nodes { main.plants.clone() } else { Vec::new() };
                 setup
             }
             OtherRun::Rules(settings) => {

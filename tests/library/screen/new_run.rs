@@ -171,3 +171,13 @@ fn in_a_situation_that_shows_timers_they_fire_when_they_expire() {
         assert!(fired > 0);
     }
 }
+
+#[test]
+fn a_situation_may_have_more_nodes_than_the_run_that_it_is_compared_with() {
+    let mut app = home_lab("raft", "");
+    let smaller = synod::session::OtherRun::Cluster(Box::new(lab(&app).session.setup().clone()));
+    app.screens.lab_mut().unwrap().compare(Some(smaller));
+
+    press(&mut app, "N [Figure 7]");
+    assert_eq!(lab(&app).facts.nodes.len(), 7);
+}
