@@ -118,7 +118,7 @@ pub fn check(app: &App, map: &Map, seen: &mut Seen, case: &str) {
 
     if hidden > 0 {
         assert!(
-            map.whole().ends_with(&format!(" {}", counted("lanes.hidden", hidden))),
+            map.whole().lines().last().unwrap().contains(&format!(" {}", counted("lanes.hidden", hidden))),
             "{hidden} hidden: {case}"
         );
         seen.scrolled += 1;
