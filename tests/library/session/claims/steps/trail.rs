@@ -147,8 +147,27 @@ fn is_true_of_row(text: &UiText, row: &[u64], trace: &Trace) -> bool {
     let text = &UiText { key: text.key.trim_end_matches("-short").to_string().into(), ..text.clone() };
     row.iter().any(|last| {
         let shown = Shown { from: row[0] as usize - 1, to: *last as usize, texts: Vec::new() };
-        holds(Claim { trace, shown: &shown, text }) == Some(true)
+        let claim = Claim { trace, shown: &shown, text };
+        refusal_holds(claim).or_else(|| holds(claim)) == Some(true)
     })
+}
+
+/// Voters that refuse by different rules share a sentence, which names no reason. `None` for any other sentence.
+fn refusal_holds(claim: Claim<'_>) -> Option<bool> {
+    let (kind, term) = match claim.text.key.strip_prefix("rule.raft.")? {
+        "one-vote.short" | "one-vote-own.short" | "up-to-date.short" => ("vote", Some(claim.number("term"))),
+        "stale-vote.short" => ("vote", Some(claim.number("old"))),
+        "hears-leader.outcome" | "would-refuse.outcome" => ("prevote", None),
+        _ => return None,
+    };
+    Some(claim.each_step(|step, _, _| {
+        let is_named = |request: &dyn AnyEnvelope| {
+            request.kind().line == kind
+                && request.from() == claim.node("from")
+                && term.is_none_or(|it| it == request.epoch())
+        };
+        moved(step).is_some_and(is_named) && step.sent.iter().any(|reply| is_refusal(&**reply))
+    }))
 }
 
 fn refute(protocol: &str) {
