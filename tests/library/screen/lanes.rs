@@ -111,7 +111,9 @@ pub fn check(app: &App, map: &Map, seen: &mut Seen, case: &str) {
             seen.single += usize::from(messages.len() == 1);
             seen.shared += usize::from(messages.len() > 1);
         } else {
-            assert!(messages.iter().all(|it| has_route(&text, it)), "{text}: {case}");
+            let named = messages.iter().filter(|it| has_route(&text, it)).count();
+            let counts_others = named > 0 && text.contains(&format!(" +{} ", messages.len() - 1));
+            assert!(named == messages.len() || counts_others, "{text}: {case}");
             seen.written_out += 1;
         }
     }

@@ -21,6 +21,9 @@ use crate::model::{MessageId, UiText};
 use crate::protocol::news::{Qualifiers, have_same_contents};
 use crate::tui::widgets::map::message_name;
 
+/// The room that a written row keeps for its hub and its label. To keep it, all peers but one are only counted.
+const HUB_AND_LABEL_COLUMNS: usize = 12;
+
 impl Lanes<'_, '_> {
     pub(super) fn label(&self, fan: &Fan<'_>, qualifiers: Qualifiers) -> Label {
         let catalog = self.painter.catalog;
@@ -148,7 +151,11 @@ impl Lanes<'_, '_> {
         let glyphs = self.painter.theme.glyphs;
         let mut arrows = fan.arrows.clone();
         arrows.sort_by_key(|arrow| fan.peer(arrow));
-        let peers = join(arrows.iter().map(|arrow| self.peer_text(fan, arrow)), " ");
+        let mut peers = join(arrows.iter().map(|arrow| self.peer_text(fan, arrow)), " ");
+        if arrows.len() > 2 && !self.scene.has_numbers && width(&peers) + HUB_AND_LABEL_COLUMNS > columns {
+            let named = fan.selected().unwrap_or(&arrows[0]);
+            peers = format!("{} +{}", self.peer_text(fan, named), arrows.len() - 1);
+        }
 
         let [stroke, head] = match fan.first().fate {
             Fate::Past(_) => [Symbol::Line, Symbol::Right],
