@@ -61,7 +61,7 @@ fn the_raft_screen_shows_votes_commits_and_the_phase() {
     let results = ["n1 and n2 append y=7 at index 3 "];
     assert_shows_at(&mut opened(RAFT, Language::En), &[(120, 36)], &results);
 
-    let chinese = ["任期 2 · Leader n5", "n4 Follower", "已知已提交", "等待 1 个确认", "c 写入"];
+    let chinese = ["任期 2 · Leader n5", "n4 Follower", "已得知提交", "等待 1 个确认", "c 写入"];
     assert_shows(&mut opened(RAFT, Language::Zh), &chinese);
 }
 
