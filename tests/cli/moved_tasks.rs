@@ -9,6 +9,7 @@ use synod::progress::record::Progress;
 const BEGUN: &str = include_str!("../fixtures/progress/unsplit-begun.toml");
 const FINISHED: &str = include_str!("../fixtures/progress/unsplit-finished.toml");
 const RELEASED_TASKS: &str = include_str!("../fixtures/progress/released-tasks.txt");
+const RELEASED_OUTAGES: &str = include_str!("../fixtures/progress/released-outages.txt");
 
 fn synod(folder: &Path, arguments: &[&str]) -> ProcessOutput {
     run(folder, folder, "en", arguments, "")
@@ -90,6 +91,19 @@ fn every_position_of_every_release_resumes_at_a_task_and_in_the_same_order() {
             (lesson, index.unwrap_or_else(|| panic!("{id}/{task} is lost")))
         };
         assert!(tasks.split(' ').map(place).is_sorted(), "{id}");
+    }
+}
+
+#[test]
+fn every_released_outage_keeps_its_pages_and_the_place_of_its_question() {
+    for line in RELEASED_OUTAGES.lines().skip(1) {
+        let (name, pages) = line.split_once(' ').unwrap();
+        let outage = synod::lesson::lesson(name).unwrap();
+        for page in pages.split(' ') {
+            let index = outage.task(page.trim_end_matches('?'));
+            let is_question = index.map(|index| !outage.tasks[index].options.is_empty());
+            assert_eq!(is_question, Some(page.ends_with('?')), "{name}/{page}");
+        }
     }
 }
 
