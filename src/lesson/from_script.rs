@@ -49,6 +49,7 @@ struct DraftLesson<'a> {
     languages: Vec<&'a str>,
     title: Translations,
     objective: Translations,
+    rule: Option<Translations>,
     source: Vec<BTreeMap<&'a str, String>>,
     task: Vec<DraftTask<'a>>,
 }
@@ -116,7 +117,8 @@ pub fn lesson_toml(name: &str, script: &str) -> String {
     let mut script = ParsedScript::parse(script);
     let start = script.take_start_commands();
     script.finish_pages();
-    if let Some(outage) = tracks::outage(name) {
+    let outage = tracks::outage(name);
+    if let Some(outage) = outage {
         let text = translate(|catalog| outage.preface(catalog));
         let preface = DraftTask { id: "preface".into(), kind: "read", text, ..DraftTask::default() };
         script.pages.insert(0, preface);
@@ -127,6 +129,7 @@ pub fn lesson_toml(name: &str, script: &str) -> String {
         languages: Language::codes().collect(),
         title: translate(|catalog| catalog.get(&format!("incident.{name}")).into()),
         objective: translate(|catalog| catalog.get("home.incident").into()),
+        rule: outage.map(|_| translate(|catalog| catalog.get(&format!("outage.rule-{name}")).into())),
         source: script.sources,
         task: script.pages,
     };

@@ -307,7 +307,7 @@ fn made_keys() -> Vec<String> {
     keys.extend(in_lab.map(|view| format!("pane.{}", view.name)));
     keys.extend(why_keys());
     keys.extend(Pane::ALL.iter().map(|pane| pane.title()));
-    keys.extend(incidents().map(|name| format!("incident.{name}")));
+    keys.extend(incidents().flat_map(|name| [format!("incident.{name}"), format!("outage.rule-{name}")]));
     keys.extend(ThemeName::all().map(|tone| format!("theme.{}", tone.name())));
     keys
 }

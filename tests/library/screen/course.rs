@@ -34,14 +34,18 @@ fn open_lesson(state: &State) -> Option<String> {
     state.screens.lesson().map(|lesson| lesson.id().into())
 }
 
-/// Skips through the open lesson, and continues to what follows it.
-fn finish(state: &mut State) {
+fn skip_to_end(state: &mut State) {
     let lesson = state.screens.lesson_mut().unwrap();
     lesson.runner.go_to(usize::MAX);
     while !lesson.is_last() {
         lesson.runner.show_solution();
         lesson.runner.skip().unwrap();
     }
+}
+
+/// Skips through the open lesson, and continues to what follows it.
+fn finish(state: &mut State) {
+    skip_to_end(state);
     lesson::update::save_progress(state);
     lesson::update::open_next(state);
 }
@@ -130,6 +134,14 @@ fn the_outages_begin_in_production_and_each_says_what_it_needs() {
         let lesson = synod::lesson::from_script::lesson_toml(name, script);
         assert!(lesson.contains("It builds on the lesson “") && !lesson.contains("“”"), "{name}");
     }
+}
+
+#[test]
+fn an_outage_ends_with_its_own_rule() {
+    let mut state = touch::open("tikv-8381", Language::En);
+    skip_to_end(&mut state);
+    let seen = text(&mut state);
+    assert!(seen.contains("A node must persist its vote before it replies."), "{seen}");
 }
 
 #[test]
