@@ -15,6 +15,7 @@ const FILE: &str = include_str!("../../assets/curriculum/course.toml");
 struct CourseFile {
     /// The ids of the lessons on the route, in order.
     route: Vec<String>,
+    sequel: String,
     /// For a chapter that is also a part of the route, the section that lists its optional lessons.
     #[serde(rename = "remainder")]
     optional_sections: BTreeMap<String, String>,
@@ -63,6 +64,11 @@ fn course() -> &'static CourseFile {
 /// The lessons of the course, in order.
 pub fn route() -> impl Iterator<Item = &'static LessonCard> {
     course().route.iter().filter_map(|id| card(id))
+}
+
+/// The optional lesson to which the finished course leads. It does not count toward the course.
+pub(crate) fn sequel() -> Option<&'static LessonCard> {
+    card(&course().sequel)
 }
 
 pub(crate) fn is_on_route(id: &str) -> bool {

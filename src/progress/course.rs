@@ -15,6 +15,8 @@ pub(crate) struct CourseProgress {
     lessons: Vec<(&'static LessonCard, LessonStatus)>,
     /// The part of the most recently opened lesson.
     current_part: Option<&'static str>,
+    /// The [sequel](course::sequel), if the learner has yet to take it.
+    pub sequel: Option<&'static LessonCard>,
 }
 
 impl CourseProgress {
@@ -52,7 +54,7 @@ impl CourseProgress {
 
     /// What follows the score of a part. The other parts come next, and lessons that were skipped in this one come last.
     pub fn after_part(&self, part: &str) -> Next {
-        let mut other_parts = CourseProgress { lessons: self.lessons.clone(), current_part: None };
+        let mut other_parts = CourseProgress { current_part: None, ..self.clone() };
         other_parts.lessons.retain(|(card, _)| card.chapter != part);
         match other_parts.next() {
             Next::Closing => self.next(),
@@ -74,7 +76,9 @@ impl Progress {
     pub(crate) fn course(&self) -> CourseProgress {
         let lessons = self.lessons_with_status().filter(|(card, _)| course::is_on_route(&card.id)).collect();
         let latest = course::route().find(|card| self.latest.as_ref() == Some(&card.id));
-        CourseProgress { lessons, current_part: latest.map(|card| card.chapter) }
+        let sequel =
+            course::sequel().filter(|card| LessonStatus::of_record(self.lessons.get(&card.id)).is_open());
+        CourseProgress { lessons, current_part: latest.map(|card| card.chapter), sequel }
     }
 }
 

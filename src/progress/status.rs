@@ -166,7 +166,7 @@ impl Progress {
     }
 
     /// The next lesson: the most recently opened one if it is in progress, otherwise the next of the course. After the
-    /// course, it is the first that is neither finished nor known.
+    /// course, it is its sequel, and then the first that is neither finished nor known.
     pub fn next(&self) -> Option<&'static LessonCard> {
         if let Some(card) = self.in_progress() {
             return Some(card);
@@ -177,7 +177,8 @@ impl Progress {
             Next::Lesson(card) => Some(card),
             Next::Score(_) | Next::Choice => course.remaining().next(),
             Next::Closing => {
-                self.lessons_with_status().find(|(_, status)| status.is_open()).map(|(card, _)| card)
+                let first_open = self.lessons_with_status().find(|(_, status)| status.is_open());
+                course.sequel.or(first_open.map(|(card, _)| card))
             }
         }
     }

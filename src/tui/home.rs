@@ -214,7 +214,8 @@ impl Home {
         let course = progress.course();
         let next_in_course = match course.next() {
             Next::Lesson(card) => Some(card),
-            Next::Score(_) | Next::Choice | Next::Closing => None,
+            Next::Closing => course.sequel,
+            Next::Score(_) | Next::Choice => None,
         };
         let next = progress.in_progress().or(next_in_course).map(|card| {
             let position = TaskPosition::of(card, progress).unwrap_or_default();
@@ -309,12 +310,20 @@ impl Home {
                 let retry = self.retry_item(Some(self.scored_part));
                 retry.into_iter().chain([HomeItem::AfterPart(self.scored_part)]).collect()
             }
-            Some(CLOSING) => {
-                let others = featured_labs().chain([HomeItem::Section(PRACTICE), HomeItem::Optional]);
-                self.retry_item(None).into_iter().chain(others).collect()
-            }
+            Some(CLOSING) => self.closing_items(),
             Some(chapter) => self.chapter_items(chapter),
         }
+    }
+
+    /// The ways on from the end of the course. The page has no room for both the sequel and the labs.
+    fn closing_items(&self) -> Vec<HomeItem> {
+        let mut items = Vec::from_iter(self.course.sequel.map(HomeItem::Continue));
+        items.extend(self.retry_item(None));
+        if self.course.sequel.is_none() {
+            items.extend(featured_labs());
+        }
+        items.extend([HomeItem::Section(PRACTICE), HomeItem::Optional]);
+        items
     }
 
     fn retry_item(&self, part: Option<&'static str>) -> Option<HomeItem> {

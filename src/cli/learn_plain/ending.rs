@@ -42,6 +42,9 @@ impl PlainLesson {
             Next::Closing => {
                 let completion = self.store.progress().scores().completion(self.catalog);
                 self.print_course_page(&pages::closing(completion, self.catalog));
+                if let Some(sequel) = self.store.progress().course().sequel {
+                    self.print_link(sequel);
+                }
             }
         }
         Ok(())

@@ -74,7 +74,7 @@ fn line(item: HomeItem, state: &State) -> HomeLine {
         HomeItem::Continue(card) => {
             let title = card.title(catalog.language).to_string();
             let text = catalog.fill("home.go-on", &[("title", title.into())]);
-            let detail = task_position(state).unwrap_or_else(|| minutes(card, state));
+            let detail = task_position(card, state).unwrap_or_else(|| minutes(card, state));
             HomeLine { text, detail, description: objective(card, state) }
         }
         HomeItem::Lesson(card) => {
@@ -268,10 +268,10 @@ fn objective(card: &LessonCard, state: &State) -> Vec<String> {
     vec![catalog.get("home.objective").into(), card.objective(catalog.language).into()]
 }
 
-/// The position in the next lesson, if it was begun.
-fn task_position(state: &State) -> Option<String> {
-    let (_, task, tasks) = state.home.next?;
-    if task == 0 {
+/// The position in a lesson, if it is the next one and was begun.
+fn task_position(card: &LessonCard, state: &State) -> Option<String> {
+    let (next, task, tasks) = state.home.next?;
+    if next.id != card.id || task == 0 {
         return None;
     }
     Some(position_text(task + 1, tasks, state.catalog()))

@@ -8,8 +8,10 @@ use synod::lesson::format::TaskKind;
 use synod::lesson::{course, library};
 use synod::progress::record::Progress;
 use synod::tui::app::{State, address};
-use synod::tui::home::{Home, navigation};
+use synod::tui::home::{CLOSING, Home, navigation};
 use synod::tui::lesson;
+
+const SEQUEL: &str = "paxos-stable-leader";
 
 /// The home screen of a learner who has finished these lessons.
 fn after(finished: &[&str], language: Language) -> State {
@@ -24,6 +26,10 @@ fn after(finished: &[&str], language: Language) -> State {
 
 fn ids(parts: &[&str]) -> Vec<&'static str> {
     course::route().filter(|card| parts.contains(&card.chapter)).map(|card| card.id.as_str()).collect()
+}
+
+fn course_and_sequel() -> Vec<&'static str> {
+    [ids(&["agree", "raft", "paxos"]), vec![SEQUEL]].concat()
 }
 
 fn text(state: &mut State) -> String {
@@ -66,6 +72,8 @@ fn the_course_leads_through_both_parts_in_either_order_and_ends() {
         }
         assert_eq!(taken, [ids(&["agree"]), ids(&[first]), ids(&[second])].concat());
         assert!(text(&mut state).contains("The course is complete: "));
+        press(&mut state, "enter");
+        assert_eq!(open_lesson(&state).as_deref(), Some(SEQUEL));
     }
 }
 
@@ -89,9 +97,22 @@ fn a_part_that_was_begun_is_continued() {
 }
 
 #[test]
+fn the_finished_course_leads_to_its_sequel_and_is_complete_without_it() {
+    for page in [None, Some(CLOSING)] {
+        let mut state = after(&ids(&["agree", "raft", "paxos"]), Language::En);
+        assert_eq!(state.store.as_ref().unwrap().progress().next().unwrap().id, SEQUEL);
+
+        state.home.open = page;
+        assert!(text(&mut state).contains("The course is complete: "));
+        press(&mut state, "enter");
+        assert_eq!(open_lesson(&state).as_deref(), Some(SEQUEL));
+    }
+}
+
+#[test]
 fn the_closing_page_fits_and_leads_to_the_optional_chapters() {
     for language in [Language::Zh, Language::En] {
-        let mut state = after(&ids(&["agree", "raft", "paxos"]), language);
+        let mut state = after(&course_and_sequel(), language);
         press(&mut state, "enter");
         let seen = text(&mut state);
         let heading = |line: &str| line.split_whitespace().eq(["Raft", "Paxos"]);
@@ -228,7 +249,7 @@ fn a_score_locks_nothing_and_works_by_touch() {
 
 #[test]
 fn the_course_is_called_complete_with_its_score_in_which_removed_questions_count() {
-    let mut state = after(&ids(&["agree", "raft", "paxos"]), Language::En);
+    let mut state = after(&course_and_sequel(), Language::En);
     state.store.as_mut().unwrap().change("quorum", |record| {
         record.answer("last-three", "a", true);
         record.answer("rooms", "a", false);
