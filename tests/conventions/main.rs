@@ -4,6 +4,7 @@
 
 mod architecture;
 mod catalog_keys;
+mod chinese_terms;
 mod computed_keys;
 mod import_cycles;
 mod messages;
