@@ -12,11 +12,13 @@ mod pty;
 mod recording;
 mod script;
 mod stills;
+#[path = "../../tests/cli/manual/walk.rs"]
+mod walk;
 
 fn main() {
     let program = std::env::args().nth(1).expect("the argument is the path of the synod program");
     for (name, picture) in stills::all(&std::fs::canonicalize(program).unwrap()) {
-        save(name, &picture);
+        save(&name, &picture);
     }
     save("lab", &recording::record().svg());
 }

@@ -1,33 +1,32 @@
-//! The manual's pictures of single screens, 80 columns wide, with labels beside their parts.
+//! The manual's pictures of single screens, with labels beside their parts.
 
 use crate::pty::Program;
-use crossterm::event::KeyCode;
+use crate::walk;
 use portable_pty::CommandBuilder;
 use ratatui::buffer::Buffer;
-use ratatui::layout::Rect;
 use ratatui::style::{Color, Style};
 use std::fmt::Write as _;
 use std::path::Path;
-use std::time::Duration;
-use synod::i18n::Language;
-use synod::session::Session;
-use synod::storage::settings::Settings;
-use synod::tui::app::{State, address, update, view};
-use synod::tui::lab;
+use std::process::Command;
 use synod::tui::svg::{self, CELL, FONTS, Rows, SIZE};
-use synod::tui::theme::{Depth, Theme, ThemeName};
 
-const SCREEN: Rect = Rect::new(0, 0, 80, 24);
+const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 /// The margin around the screen, and the width of the labels, in pixels.
 const EDGE: u32 = 10;
 const LABEL_WIDTH: u32 = 190;
 
 /// A leader is cut off with a write, and the other side has begun an election.
-const PARTITION: &str = "cluster raft nodes=5\ntimeout n1\nsettle\nwrite n1 x=1\nsettle\npartition n1,n2 | n3,n4,n5\n\
+const PARTITION: &str = "lab=cluster raft nodes=5\ntimeout n1\nsettle\nwrite n1 x=1\nsettle\npartition n1,n2 | n3,n4,n5\n\
                          write n1 x=2\nsettle\ntimeout n5";
-/// A node that has missed a write asks for votes.
-const STALE_CANDIDATE: &str =
-    "cluster raft nodes=3\ntimeout n1\nsettle\nkill n3\nwrite n1 x=1\nsettle\nrestart n3\ntimeout n3";
+
+/// Shell commands that make the files for a picture.
+const FAULTY_TRACE: &str = r#"synod search raft --bug forget-vote --until "'election_safety' in violated" > bug.synod
+synod play bug.synod --quiet --trace run.jsonl"#;
+const CHANGED_SERVER: &str = "synod write python --solved\nsed -i.old 's/ and is_up_to_date//' raft.py";
+const SUBMISSIONS: &str = r#"mkdir submissions
+cp "$FIXTURES/v0.2.0/progress.toml" submissions/ada.toml
+cp "$FIXTURES/v0.6.0/progress.toml" submissions/ben.toml
+cp "$FIXTURES/v0.7.0/progress.toml" submissions/chen.toml"#;
 
 /// A text on the screen, and the label of the first row that has it.
 type Label = (&'static str, &'static str);
@@ -53,84 +52,63 @@ const WHAT_IF_LABELS: [Label; 5] = [
 ];
 
 /// The name and the SVG of each picture. `program` is the path of `synod`.
-pub fn all(program: &Path) -> Vec<(&'static str, String)> {
-    let mut inspector = lab(STALE_CANDIDATE);
-    update::key(&mut inspector, KeyCode::Char('i').into());
+pub fn all(program: &Path) -> Vec<(String, String)> {
+    let what_if = printed(program, CHANGED_SERVER, r#"what-if raft --server "python3 raft.py" -o run.synod"#);
+    let judge = printed(program, FAULTY_TRACE, "judge run.jsonl | fold -s -w 100");
+    let server = printed(program, "synod write python", r#"try --once "python3 raft.py""#);
+    let class = printed(program, SUBMISSIONS, "progress submissions/ --lessons agree");
 
-    let report = printed(program, "what-if raft --bug forget-vote");
-
-    vec![
-        ("lab-parts", picture(&drawn(lab(PARTITION)), &LAB_LABELS)),
-        ("inspector", picture(&drawn(inspector), &[])),
-        ("mission", picture(&drawn(mission()), &[])),
-        ("practice", picture(&drawn(practice()), &[])),
-        ("tradeoff", picture(&drawn(tradeoff()), &[])),
-        ("what-if", picture(&report, &WHAT_IF_LABELS)),
-    ]
-}
-
-fn new_state() -> State {
-    let theme = Theme::new(ThemeName::Dark, Depth::True, false);
-    State { reduced_motion: true, ..State::new(theme, Language::En, Settings::default()) }
-}
-
-fn lab(script: &str) -> State {
-    let mut state = new_state();
-    lab::update::open_session(&mut state, Session::from_script(script).unwrap().0, None);
-    state
-}
-
-fn mission() -> State {
-    let mut state = new_state();
-    address::open(&mut state, "raft-replicate/stop-writes");
-    for key in [KeyCode::Char(' '), KeyCode::Right, KeyCode::Right] {
-        update::key(&mut state, key.into());
+    let mut pictures = vec![
+        ("lab-parts".into(), picture(&opened(PARTITION), &LAB_LABELS)),
+        ("what-if".into(), picture(&what_if, &WHAT_IF_LABELS)),
+        ("judge".into(), picture(&judge, &[])),
+        ("server".into(), picture(&server, &[])),
+        ("class-report".into(), picture(&class, &[])),
+    ];
+    for guide in guides() {
+        let screens = walk::follow(&guide);
+        pictures.extend(screens.iter().map(|(name, screen)| (name.to_string(), picture(screen, &[]))));
     }
-    assert!(state.screens.lab().is_some(), "the mission has not begun");
-    state
+    pictures
 }
 
-fn practice() -> State {
-    let mut state = new_state();
-    address::open(&mut state, "practice=raft");
-    while state.screens.practice().unwrap().is_finding_case() {
-        update::tick(&mut state, Duration::ZERO);
-    }
-    state
+fn guides() -> impl Iterator<Item = String> {
+    let paths = std::fs::read_dir(format!("{ROOT}/docs")).unwrap().map(|entry| entry.unwrap().path());
+    paths.filter(|path| path.is_file()).map(|path| std::fs::read_to_string(path).unwrap())
 }
 
-fn tradeoff() -> State {
-    let mut state = new_state();
-    address::open(&mut state, "wait-or-not");
-    while let Some(time) = update::wake_in(&state) {
-        update::tick(&mut state, time);
-    }
-    state
+fn opened(address: &str) -> Buffer {
+    walk::draw(&mut walk::open(address))
 }
 
-fn drawn(mut state: State) -> Buffer {
-    state.notice = None;
-    let mut screen = Buffer::empty(SCREEN);
-    view::render(&mut state, &mut screen);
-    screen
-}
-
-/// A command, and what it leaves in a terminal.
-fn printed(program: &Path, arguments: &str) -> Buffer {
+/// A command, and what it leaves in a terminal. It runs in a new folder, after the shell commands of `setup`.
+fn printed(program: &Path, setup: &str, arguments: &str) -> Buffer {
+    const COLUMNS: u16 = 100;
     const ROWS: u16 = 100;
 
-    let mut command = CommandBuilder::new(program);
-    command.args(["--lang", "en"]);
-    command.args(arguments.split(' '));
-    let running = Program::start(&command, (SCREEN.width, ROWS));
+    let folder = tempfile::tempdir().unwrap();
+    let prelude = format!(
+        r#"FIXTURES='{ROOT}/tests/fixtures'; synod() {{ '{}' --lang en --state-dir state "$@"; }}"#,
+        program.display()
+    );
+    let mut shell = Command::new("sh");
+    shell.args(["-ec", &format!("{prelude}\n{setup}")]).current_dir(folder.path());
+    let output = shell.output().unwrap();
+    assert!(output.status.success(), "{setup}: {output:?}");
 
-    let mut terminal = vt100::Parser::new(ROWS.try_into().unwrap(), SCREEN.width.try_into().unwrap(), 0);
+    let mut command = CommandBuilder::new("sh");
+    command.args(["-c", &format!("{prelude}\nsynod {arguments}")]);
+    command.cwd(folder.path());
+    let running = Program::start(&command, (COLUMNS, ROWS));
+
+    let mut terminal = vt100::Parser::new(ROWS.try_into().unwrap(), COLUMNS.try_into().unwrap(), 0);
     terminal.process(format!("$ synod {arguments}\r\n").as_bytes());
     for bytes in &running.output {
         terminal.process(&bytes);
     }
 
-    let mut screen = Buffer::with_lines(terminal.screen().contents().trim_end().lines());
+    let rows: Vec<String> = terminal.screen().rows(0, COLUMNS).collect();
+    let mut screen = Buffer::with_lines(rows.join("\n").trim_end().lines());
     screen.set_style(screen.area, Style::new().fg(Color::Rgb(220, 223, 230)).bg(Color::Rgb(22, 24, 33)));
     screen
 }
@@ -140,7 +118,7 @@ fn picture(screen: &Buffer, labels: &[Label]) -> String {
     let mut rows = Rows::new([background]);
     let mut body = svg::uses(&rows.add([screen.clone()]));
 
-    let right = u32::from(SCREEN.width) * CELL.0 + 2 * EDGE;
+    let right = u32::from(screen.area.width) * CELL.0 + 2 * EDGE;
     for (text, label) in labels {
         let baseline = row_with(screen, text) * CELL.1 + CELL.1 * 3 / 4;
         let _ = writeln!(body, r##"<text x="{right}" y="{baseline}" fill="#c9a0ff">◂ {label}</text>"##);
@@ -163,8 +141,7 @@ fn picture(screen: &Buffer, labels: &[Label]) -> String {
 }
 
 fn row_with(screen: &Buffer, text: &str) -> u32 {
-    let rows = screen.content.chunks(usize::from(screen.area.width));
-    let lines: Vec<String> = rows.map(|row| row.iter().map(|cell| cell.symbol()).collect()).collect();
+    let lines = walk::lines(screen);
     let row = lines.iter().position(|line| line.contains(text));
     row.unwrap_or_else(|| panic!("no row has `{text}`: {lines:#?}")) as u32
 }

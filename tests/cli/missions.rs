@@ -2,13 +2,14 @@
 
 use crate::commands::Place;
 use crate::common::program::{ProcessOutput, run};
+use crate::progress_class::own_lesson;
 
-const MANUAL: &str = include_str!("../../docs/lesson-format.md");
+const MANUAL: &str = include_str!("../../docs/write-a-mission.md");
 
 /// The manual's lesson, with its mission as the only task.
 pub fn example() -> String {
     let mut blocks = MANUAL.split("```toml\n").skip(1).filter_map(|rest| rest.split("```").next());
-    let (head, _) = blocks.next().unwrap().split_once("[[task]]").unwrap();
+    let (head, _) = own_lesson().split_once("[[task]]").unwrap();
     let mission = blocks.find(|block| block.contains("kind = \"mission\"")).unwrap();
     format!("{head}{mission}")
 }

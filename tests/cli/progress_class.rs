@@ -9,7 +9,7 @@ use synod::progress::record::{LessonRecord, Progress};
 
 /// A teacher's own lesson: the example of the manual.
 pub fn own_lesson() -> &'static str {
-    include_str!("../../docs/lesson-format.md")
+    include_str!("../../docs/write-a-lesson.md")
         .split("```toml\n")
         .nth(1)
         .unwrap()

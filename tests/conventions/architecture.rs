@@ -37,6 +37,18 @@ fn the_table_of_modules_has_the_groups_of_lib_rs() {
 }
 
 #[test]
+fn the_table_and_the_diagram_list_the_groups_in_one_order() {
+    let page = read("docs/architecture.md");
+    let rows = page.lines().skip_while(|line| !line.starts_with("| Module | Group |")).skip(2);
+    let mut in_table: Vec<&str> = rows.map_while(|row| row.split(" | ").nth(1)).collect();
+    in_table.dedup();
+
+    let boxes = page.lines().filter_map(|line| line.strip_suffix("\"]")?.split_once("[\""));
+    let in_diagram: Vec<&str> = boxes.filter_map(|(_, label)| label.split(':').next()).collect();
+    assert_eq!(in_table, in_diagram);
+}
+
+#[test]
 fn the_diagram_is_a_chain_of_imports_and_none_goes_against_it() {
     // The diagram knows a group by the first word of its name.
     let id = |group: &String| group.split(' ').next().unwrap().to_lowercase();

@@ -7,11 +7,11 @@ use std::path::{Path, PathBuf};
 const LAYERS: &[&[&str]] = &[
     &["model"],
     &["expr", "i18n"],
-    &["linearizability"],
     &["protocol"],
     &["sim"],
     &["conformance"],
     &["catalog"],
+    &["linearizability"],
     &["what_if"],
     &["history", "trace", "search"],
     &["pseudocode"],
@@ -23,13 +23,14 @@ const LAYERS: &[&[&str]] = &[
     &["diagram"],
     &["lesson"],
     &["practice"],
-    &["grader"],
     &["storage"],
-    &["progress", "judge"],
+    &["progress"],
+    &["grader"],
+    &["judge"],
     &["tui", "cli"],
 ];
 
-/// Only `storage` and the layers above it may use these.
+/// Only `storage` and the layers above it, except `grader`, may use these.
 const ABOVE_ONLY: [&str; 7] =
     ["ratatui", "crossterm", "std::time", "std::fs", "std::io", "std::env", "std::process"];
 

@@ -1,4 +1,4 @@
-//! The output of `synod linearizable --json`. `docs/linearizability.md` describes the fields.
+//! The output of `synod linearizable --json`. `docs/reference/histories.md` describes the fields.
 
 use super::notes::flag_and_value;
 use super::{Conclusion, Findings};

@@ -8,6 +8,7 @@ use crate::commands::Place;
 use crate::common::program::{ProcessOutput, finish};
 use crate::common::pty::{CTRL_C, Terminal};
 use crate::common::tier::{FULL, in_parallel};
+use crate::progress_class::own_lesson;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
@@ -42,8 +43,8 @@ fn readers_folder() -> Place {
     for name in ["progress.toml", "other.toml"] {
         place.write(name, include_str!("../../fixtures/v0.2.0/progress.toml"));
     }
-    std::fs::create_dir(place.path("class")).unwrap();
-    place.write("class/student.toml", include_str!("../../fixtures/v0.2.0/progress.toml"));
+    std::fs::create_dir(place.path("submissions")).unwrap();
+    place.write("submissions/student.toml", include_str!("../../fixtures/v0.2.0/progress.toml"));
     std::fs::create_dir_all(place.path("store/latest")).unwrap();
     place.write("store/latest/history.edn", JEPSEN_HISTORY);
     place
@@ -119,11 +120,12 @@ fn run_block(place: &Place, block: &Block<'_>) {
             let (line, expected) = block.code.strip_prefix("$ ").unwrap().split_once('\n').unwrap();
             assert_eq!(shell(place, line).out, expected, "{line}");
         }
-        // A further task continues the lesson above it.
+        // A further task continues the lesson of the guide.
         "toml" if FULL && block.code.starts_with("[[task]]") => {
-            succeeds(format!("cat {name} >> lesson.toml && synod check lesson.toml"));
+            place.write("lesson.toml", [own_lesson(), block.code].concat());
+            succeeds("synod check lesson.toml".into());
         }
-        "toml" if FULL => succeeds(format!("mv {name} lesson.toml && synod check lesson.toml")),
+        "toml" if FULL => succeeds(format!("cp {name} lesson.toml && synod check lesson.toml")),
         "sh" if FULL => block
             .code
             .lines()

@@ -149,13 +149,14 @@ fn a_run_is_saved_as_a_script_or_as_a_lesson_that_is_proved() {
 }
 
 #[test]
-fn the_guide_names_every_key_and_misconception() {
-    let guide =
-        std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/docs/lesson-format.md")).unwrap();
+fn the_reference_names_every_key_and_misconception() {
+    let reference =
+        std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/docs/reference/lesson-format.md"))
+            .unwrap();
     for (name, _) in synod::lesson::markup::KEYS {
-        assert!(guide.contains(&format!("`{name}`")), "the guide has no key `{name}`");
+        assert!(reference.contains(&format!("`{name}`")), "the reference has no key `{name}`");
     }
     for number in 1..=synod::lesson::check::MISCONCEPTIONS {
-        assert!(guide.contains(&format!("\n| M{number:02} | ")), "the guide has no row M{number:02}");
+        assert!(reference.contains(&format!("\n| M{number:02} | ")), "the reference has no row M{number:02}");
     }
 }

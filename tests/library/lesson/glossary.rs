@@ -75,10 +75,10 @@ fn a_model_answer_uses_only_terms_that_the_course_has_introduced() {
 
 #[test]
 fn the_manual_lists_every_term() {
-    let page = read("docs/glossary.md");
+    let page = read("docs/reference/glossary.md");
     for Term { en, zh, meaning, .. } in terms() {
         let row = format!("| {en} | {zh} | {} | {} |", meaning["en"], meaning["zh"]);
-        assert!(page.contains(&row), "docs/glossary.md lacks the row {row}");
+        assert!(page.contains(&row), "docs/reference/glossary.md lacks the row {row}");
     }
 }
 

@@ -153,7 +153,7 @@ fn the_notice_names_the_losing_move_and_one_key_goes_back_to_before_it() {
 
 /// The manual's lesson, at an added goal that allows these verbs.
 pub fn goal_allowing(verbs: &str) -> State {
-    let manual = include_str!("../../../docs/lesson-format.md");
+    let manual = include_str!("../../../docs/write-a-lesson.md");
     let example = manual.split("```toml\n").nth(1).unwrap().split("```").next().unwrap();
     let file = format!(
         r#"{example}
