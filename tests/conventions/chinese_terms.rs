@@ -25,7 +25,7 @@ fn check(path: &Path) {
 
 #[test]
 fn no_text_has_a_rejected_spelling() {
-    for name in ["assets", "lessons", "docs/glossary.md", "README.zh.md"] {
+    for name in ["assets", "lessons", "docs/reference/glossary.md", "README.zh.md"] {
         check(&Path::new(env!("CARGO_MANIFEST_DIR")).join(name));
     }
 }
@@ -33,5 +33,8 @@ fn no_text_has_a_rejected_spelling() {
 #[test]
 fn agreement_is_named_as_in_the_glossary() {
     let name = Language::Zh.catalog().get("guarantee.agreement.name");
-    assert!(include_str!("../../docs/glossary.md").contains(&format!("| agreement | {name} |")), "{name}");
+    assert!(
+        include_str!("../../docs/reference/glossary.md").contains(&format!("| agreement | {name} |")),
+        "{name}"
+    );
 }
