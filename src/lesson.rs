@@ -8,7 +8,7 @@
 //! route through them, [`from_script`] turns incident scripts into lessons, and [`template`] generates starter templates.
 
 pub mod article;
-mod cards;
+pub(crate) mod cards;
 pub mod check;
 pub mod course;
 pub(crate) mod exam;

@@ -217,6 +217,8 @@ pub struct Statement {
     pub source: String,
     /// The id of the lesson that demonstrates the fact, if any.
     pub lesson: Option<String>,
+    /// The name of the script that settles it, if any.
+    run: Option<String>,
 }
 
 impl Statement {
@@ -229,6 +231,30 @@ impl Statement {
     pub fn fact(&self, language: Language) -> &str {
         self.fact.get(language.code()).map_or("", String::as_str)
     }
+
+    /// The script that settles the statement, with its comments in this language if it has them.
+    pub(crate) fn script(&self, language: Language) -> Option<String> {
+        let script = FILES.get_file(format!("runs/{}.synod", self.run.as_ref()?))?.contents_utf8()?;
+        let tag = format!("#{} ", language.code());
+        if !script.contains(&tag) {
+            return Some(script.into());
+        }
+
+        let without_english: Vec<&str> = script.lines().filter(|line| !line.starts_with("# ")).collect();
+        Some(without_english.join("\n").replace(&tag, "# "))
+    }
+
+    /// Its index among the [`claims`], if it is one.
+    pub(crate) fn claim_index(&self) -> Option<usize> {
+        claims().iter().position(|claim| claim.run == self.run)
+    }
+}
+
+/// The statements that a run settles, in the order in which the learner judges them.
+pub(crate) fn claims() -> Vec<&'static Statement> {
+    let mut claims: Vec<_> = statements().iter().filter(|statement| statement.run.is_some()).collect();
+    claims.sort_by_key(|claim| &claim.run);
+    claims
 }
 
 /// All statements, in the tutorial's order.

@@ -219,7 +219,7 @@ pub(super) fn chapter_index(name: &str) -> Option<usize> {
 }
 
 /// The card of the built-in lesson with this id.
-pub(super) fn card(id: &str) -> Option<&'static LessonCard> {
+pub(crate) fn card(id: &str) -> Option<&'static LessonCard> {
     library().iter().find(|card| card.id == id)
 }
 

@@ -6,7 +6,7 @@
 use crate::catalog;
 use crate::catalog::ProtocolEntry;
 use crate::i18n::Language;
-use crate::lesson::article::{Statement, statements};
+use crate::lesson::article::{Statement, StatementVerdict, statements};
 use crate::lesson::course::{self, Next};
 use crate::lesson::library::{LessonCard, library};
 use crate::lesson::tracks::{self, TrackStep};
@@ -24,6 +24,7 @@ use std::collections::VecDeque;
 
 pub(crate) mod article;
 pub(crate) mod course_pages;
+mod fact_check;
 pub(crate) mod keys;
 pub(crate) mod lines;
 pub(crate) mod missions;
@@ -92,8 +93,15 @@ pub enum HomeItem {
     /// Opens a lab with a prepared situation.
     Situation(&'static Situation),
     Theme(ThemeName),
-    /// A statement of the article, which may lead to a lesson.
+    /// A statement of the article, which may lead to its page of the fact-check or to a lesson.
     Statement(&'static Statement),
+    /// An answer in the fact-check, with its key.
+    Verdict(char, StatementVerdict),
+    /// Opens the run that settles the current claim.
+    ClaimRun,
+    /// Shows the claim with this index.
+    NextClaim(usize),
+    RelatedLesson(&'static LessonCard),
     /// An answer to review.
     Answer(&'static LessonCard),
 }
@@ -146,6 +154,7 @@ pub struct Home {
     pub(crate) scored_part: &'static str,
     /// The missed questions that are yet to be asked again.
     pub(crate) retries: VecDeque<QuestionId>,
+    fact_check: fact_check::FactCheck,
     /// Results of practice.
     pub mastery: MasteryByRule,
     /// The number of rules that are due for review today.
@@ -165,7 +174,10 @@ pub const MORE: &str = "more";
 pub const LESSONS: &str = "lessons";
 pub const LABS: &str = "labs";
 pub const INCIDENTS: &str = "incidents";
+/// The page of the fact-check.
 pub const ARTICLE: &str = "article";
+/// All statements of the tutorial.
+pub const STATEMENTS: &str = "claims";
 /// The short track, which prepares for an exam.
 pub const SHORT: &str = "short";
 /// The review of model answers.
@@ -185,6 +197,7 @@ pub fn parent(section: &str) -> Option<&'static str> {
     match section {
         TRADEOFFS | MISSIONS | PRACTICE | MORE | SCORE | CHOICE | CLOSING => None,
         LESSONS | SHORT | INCIDENTS | LABS | ARTICLE => Some(MORE),
+        STATEMENTS => Some(ARTICLE),
         REVIEW => Some(SHORT),
         _chapter => Some(LESSONS),
     }
@@ -259,12 +272,12 @@ impl Home {
         course::lessons_of(section).map(|card| self.lesson_status(card)).collect()
     }
 
-    /// The page of the course that is shown instead of the list, if any.
+    /// The page of the course or the fact-check that is shown instead of the list, if any.
     pub fn course_page(&self) -> Option<&'static str> {
         if self.filter.is_some() {
             return None;
         }
-        self.open.filter(|section| [SCORE, CHOICE, CLOSING].contains(section))
+        self.open.filter(|section| [SCORE, CHOICE, CLOSING, ARTICLE].contains(section))
     }
 
     /// The page of the course that comes next, if any.
@@ -303,7 +316,8 @@ impl Home {
             Some(SHORT) => exam_items(),
             Some(INCIDENTS) => outages().map(HomeItem::Incident).collect(),
             Some(LABS) => catalog::PROTOCOLS.iter().map(HomeItem::Lab).collect(),
-            Some(ARTICLE) => statements().iter().map(HomeItem::Statement).collect(),
+            Some(ARTICLE) => self.fact_check.items(),
+            Some(STATEMENTS) => statements().iter().map(HomeItem::Statement).collect(),
             Some(REVIEW) => tracks::answers().iter().map(|answer| HomeItem::Answer(answer.card)).collect(),
             Some(CHOICE) => course::choices().map(HomeItem::Part).collect(),
             Some(SCORE) => {

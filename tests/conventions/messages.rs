@@ -6,7 +6,7 @@ use synod::catalog::PROTOCOLS;
 
 use synod::expr::fact_table;
 use synod::i18n::{Language, MessageCatalog};
-use synod::lesson::article::StatementVerdict;
+use synod::lesson::article::{StatementVerdict, statements};
 use synod::lesson::format::{CHAPTERS, Level};
 use synod::model::rule::RECORDED;
 use synod::model::{Config, PictureSlot, QuestionArgument};
@@ -153,6 +153,8 @@ fn own_keys() -> Vec<String> {
 
 fn lesson_keys() -> impl Iterator<Item = String> {
     let verdicts = StatementVerdict::ALL.map(|(verdict, _)| format!("article.{verdict}"));
+    let sections =
+        statements().iter().map(|claim| format!("article.section-{}", claim.section.replace('.', "-")));
     let chapters =
         CHAPTERS.iter().chain(&["more-raft", "more-paxos"]).map(|chapter| format!("chapter.{chapter}"));
     let states = ["finished", "known", "begun", "new"].map(|state| format!("learn.{state}"));
@@ -162,7 +164,8 @@ fn lesson_keys() -> impl Iterator<Item = String> {
         .filter_map(|line| line.strip_prefix("name = "));
     let subjects = ways.map(|name| format!("exam.subject-{}", name.trim_matches('"')));
     let seen = ["production", "test", "report", "code", "question"].map(|kind| format!("outage.seen-{kind}"));
-    let keys = chapters.chain(seen).chain(verdicts).chain(states).chain(levels).chain(subjects);
+    let keys =
+        chapters.chain(seen).chain(verdicts).chain(sections).chain(states).chain(levels).chain(subjects);
     keys.chain(skeleton_keys().map(|name| format!("skeleton.{name}")))
 }
 

@@ -12,7 +12,7 @@ use crate::session::migrate::migrate;
 use crate::tradeoffs::question;
 use crate::tui::action::UiCommand;
 use crate::tui::home::navigation::{go_home, leave_lab, leave_practice, leave_tradeoffs};
-use crate::tui::home::{self, ARTICLE, PRACTICE, REVIEW};
+use crate::tui::home::{self, ARTICLE, PRACTICE, REVIEW, STATEMENTS};
 use crate::tui::lab::{self, Lab, Notice};
 use crate::tui::lesson::{self as lesson_screen, LessonScreen};
 use crate::tui::practice::{self, Practice};
@@ -36,7 +36,7 @@ const ALONE: &str = "/alone";
 /// The search on the home screen.
 const FIND: &str = "find";
 /// The sections of the home screen that fill it, and therefore have an address of their own.
-const SCREENS: [&str; 2] = [ARTICLE, REVIEW];
+const SCREENS: [&str; 3] = [ARTICLE, STATEMENTS, REVIEW];
 /// The maximum script length. Longer runs can be saved as files.
 const MAX_BYTES: usize = 8_000;
 /// A run with this many events never fits into an address.
@@ -151,6 +151,7 @@ fn open_from_home(state: &mut State, address: &str) -> Result<(), Diagnostic> {
     match address {
         PRACTICE => home::update::open_section(&mut state.home, PRACTICE),
         ARTICLE => home::update::open_section(&mut state.home, ARTICLE),
+        STATEMENTS => home::update::open_section(&mut state.home, STATEMENTS),
         REVIEW => home::update::open_section(&mut state.home, REVIEW),
         FIND => home::update::perform(state, &UiCommand::Find),
         LAST_LAB => lab::update::resume(state),

@@ -131,6 +131,7 @@ fn close_label(state: &State, lab: &Lab) -> &'static str {
         // Closing returns to the practice case that the run belongs to.
         Screen::Practice(_) => "keys.close",
         Screen::Tradeoffs(_) => "tradeoffs.key-return",
+        _ if lab.is_fact_check() => "article.key-return",
         _ => "keys.home",
     }
 }
@@ -163,7 +164,7 @@ pub fn footer_keys(state: &State) -> Vec<Key> {
         Screen::Home if state.hit_map.has_more_text() => {
             vec!["space", "enter", "↓", "/", "?", "q", "O"]
         }
-        Screen::Home => vec!["enter", "↓", "/", "?", "q", "O", "S"],
+        Screen::Home => vec!["1-9", "enter", "↓", "/", "?", "q", "O", "S"],
     };
 
     labels.into_iter().map(keys::key).filter(|(event, _)| binding(state, *event).is_some()).collect()

@@ -9,7 +9,7 @@ use super::{State, footer};
 use crate::i18n::MessageCatalog;
 use crate::lesson::markup::plain;
 use crate::lesson::sheet::{SheetItem, Tone};
-use crate::tui::home::{self, ARTICLE, REVIEW, article, course_pages, review};
+use crate::tui::home::{self, REVIEW, STATEMENTS, article, course_pages, review};
 use crate::tui::lab;
 use crate::tui::lab::context::Context;
 use crate::tui::lesson::LessonScreen;
@@ -54,7 +54,7 @@ fn help_line(row: &HelpRow) -> String {
 fn home_lines(state: &State, catalog: &'static MessageCatalog) -> Vec<String> {
     if state.home.filter.is_none() {
         match state.home.open {
-            Some(ARTICLE) => return sheet_lines(&article::details(state)),
+            Some(STATEMENTS) => return sheet_lines(&article::details(state)),
             Some(REVIEW) => return sheet_lines(&review::details(catalog, state.home.selected)),
             _ => {}
         }

@@ -49,7 +49,7 @@ impl Toolbar {
 /// Whether `esc` leads somewhere that neither Home nor the main button does.
 fn returns_elsewhere(state: &State) -> bool {
     match state.screens.below_help() {
-        Screen::Lab(lab) if lab.is_anything_open() => true,
+        Screen::Lab(lab) if lab.is_anything_open() || lab.is_fact_check() => true,
         Screen::Lab(lab) => !lab.is_task_solved() && !matches!(state.screens.below_lab(), Screen::Home),
         _ => false,
     }

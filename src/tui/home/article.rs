@@ -2,9 +2,10 @@
 //!
 //! The review of exam answers has the same layout, and shares [`draw_list`].
 
+use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::width;
 use crate::lesson::article::{Statement, StatementVerdict, statements};
-use crate::lesson::library::library;
+use crate::lesson::cards::{LessonCard, card};
 use crate::lesson::sheet::{Click, Compactness, SheetItem, SheetRow, Tone, lay_out};
 use crate::tui::app::State;
 use crate::tui::widgets::paint::{Painter, position_text};
@@ -19,14 +20,17 @@ const GAP: u16 = 4;
 /// Longer lines are hard to read.
 const MAX_WIDTH: u16 = 72;
 
-/// Draws the statements, each with the symbol of its verdict.
+/// Draws the statements by section, each with the symbol of its verdict unless the learner has yet to judge it.
 pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
     let catalog = painter.catalog;
 
     let mut items = Vec::new();
     for (index, statement) in statements().iter().enumerate() {
+        items.extend(heading_above(index, catalog).map(|heading| SheetItem::plain(Tone::Say, heading)));
+
         let tone = Tone::Open(index == state.home.selected);
         let (mark, _) = verdict_mark(state, statement.verdict);
+        let mark = if state.home.fact_check.is_open(statement) { "?" } else { mark };
         let item = SheetItem::plain(tone, statement.text(catalog.language));
         items.push(item.keyed(mark, Click::Option(index)));
     }
@@ -36,7 +40,40 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
 
 /// The details of the selected statement.
 pub fn details(state: &State) -> Vec<SheetItem> {
-    verdict(state, &statements()[state.home.selected])
+    let statement = &statements()[state.home.selected];
+    if state.home.fact_check.is_open(statement) {
+        return vec![SheetItem::plain(Tone::Tell, state.catalog().get("article.unjudged"))];
+    }
+    verdict(state, statement)
+}
+
+/// The title of the section that begins with the statement at this index, if one does.
+pub fn heading_above(index: usize, catalog: &MessageCatalog) -> Option<String> {
+    let statement = &statements()[index];
+    let is_first = index == 0 || statements()[index - 1].section != statement.section;
+    is_first.then(|| section_title(statement, catalog))
+}
+
+/// The number and the subject of a statement's section.
+pub fn section_title(statement: &Statement, catalog: &MessageCatalog) -> String {
+    let key = format!("article.section-{}", statement.section.replace('.', "-"));
+    format!("§{} {}", statement.section, catalog.get(&key))
+}
+
+pub fn verdict_name(verdict: StatementVerdict, catalog: &MessageCatalog) -> String {
+    catalog.get(&format!("article.{}", verdict.name())).into()
+}
+
+/// A verdict as an answer to choose.
+pub fn option(key: char, verdict: StatementVerdict, catalog: &MessageCatalog) -> String {
+    format!(
+        "{key}  {}",
+        catalog.fill("article.option", &[("verdict", verdict_name(verdict, catalog).into())])
+    )
+}
+
+pub fn lesson_link(card: &LessonCard, catalog: &MessageCatalog) -> String {
+    catalog.fill("article.lesson", &[("title", card.title(catalog.language).to_string().into())])
 }
 
 /// Draws a list under a title, and the details of its selected item.
@@ -51,7 +88,8 @@ pub fn draw_list(
     let theme = painter.theme;
     let selected = state.home.selected;
 
-    let position = position_text(selected + 1, items.len(), painter.catalog);
+    let count = items.iter().filter(|item| item.click != Click::None).count();
+    let position = position_text(selected + 1, count, painter.catalog);
     let position_x = area.right().saturating_sub(width(&position) as u16 + 1);
     painter.put(area, (1, 0), title, theme.dim);
     painter.put(area, (position_x, 0), &position, theme.dim);
@@ -100,23 +138,23 @@ fn first_visible_row(rows: &[SheetRow], selected: usize, room: usize, earlier: u
 
     let min_scroll = (item_start + item_height).saturating_sub(room);
     let max_scroll = rows.len().saturating_sub(room);
-    earlier.max(min_scroll).min(max_scroll).min(item_start)
+    let heading_rows = rows[..item_start].iter().rev().take_while(|row| row.click == Click::None).count();
+    earlier.min(item_start - heading_rows).max(min_scroll).min(max_scroll).min(item_start)
 }
 
 /// The verdict on a statement, the correct fact, its source, and the lesson that shows it.
 fn verdict(state: &State, statement: &Statement) -> Vec<SheetItem> {
     let catalog = state.catalog();
     let (mark, tone) = verdict_mark(state, statement.verdict);
-    let name = catalog.get(&format!("article.{}", statement.verdict.name())).to_string();
+    let name = verdict_name(statement.verdict, catalog);
 
     let mut items = vec![
         SheetItem::plain(tone, name).keyed(mark, Click::None),
         SheetItem::plain(Tone::Say, statement.fact(catalog.language)),
         SheetItem::plain(Tone::Was, format!("§{}   {}", statement.section, statement.source)),
     ];
-    if let Some(card) = library().iter().find(|card| Some(&card.id) == statement.lesson.as_ref()) {
-        let values = [("title", card.title(catalog.language).to_string().into())];
-        items.push(SheetItem::plain(Tone::Keep, catalog.fill("article.lesson", &values)));
+    if let Some(card) = statement.lesson.as_deref().and_then(card) {
+        items.push(SheetItem::plain(Tone::Keep, lesson_link(card, catalog)));
     }
     items
 }

@@ -1,6 +1,7 @@
-//! The course on the home screen: the learner's position, and the pages that replace the list.
+//! The course on the home screen: the learner's position, and the pages that replace the list. The fact-check is
+//! such a page too.
 
-use super::{CLOSING, SCORE};
+use super::{ARTICLE, CLOSING, SCORE};
 use crate::i18n::MessageCatalog;
 use crate::lesson::course::pages;
 use crate::lesson::library::LessonCard;
@@ -35,11 +36,20 @@ pub fn length(lessons: impl Iterator<Item = &'static LessonCard>, catalog: &Mess
     catalog.fill("course.length", &[("count", durations.len().into()), ("minutes", minutes.into())])
 }
 
+/// The title of the open page.
+pub fn title(state: &State) -> String {
+    match state.home.course_page() {
+        Some(ARTICLE) => state.home.fact_check.title(state.catalog()),
+        _ => state.catalog().get("course.title").into(),
+    }
+}
+
 /// The text of the open page.
 pub fn text(state: &State) -> Vec<SheetItem> {
     let home = &state.home;
     let catalog = state.catalog();
     match home.course_page() {
+        Some(ARTICLE) => home.fact_check.text(catalog),
         Some(SCORE) => home.scores.page(home.scored_part, catalog),
         Some(CLOSING) => pages::closing(home.scores.completion(catalog), catalog),
         _ => pages::choice(catalog),
@@ -49,7 +59,7 @@ pub fn text(state: &State) -> Vec<SheetItem> {
 /// Draws the open page: its text, which scrolls if necessary. Returns the area below it, for this many choices.
 pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State, choices: usize) -> Rect {
     let theme = painter.theme;
-    painter.put(area, (1, 0), painter.catalog.get("course.title"), theme.dim);
+    painter.put(area, (1, 0), &title(state), theme.dim);
 
     let columns = area.width.saturating_sub(2).min(MAX_COLUMNS);
     let mut page = Rect::new((area.width - columns) / 2, 2, columns, area.height.saturating_sub(3));

@@ -14,11 +14,17 @@ pub(crate) fn in_home(state: &State, code: KeyCode) -> Option<Binding> {
         KeyCode::Enter | KeyCode::Char(' ') => {
             let label = match home.items(state.language).get(home.selected)? {
                 HomeItem::Continue(_) if home.is_new() => "keys.begin",
+                HomeItem::Verdict(..) => "keys.confirm",
+                HomeItem::Statement(statement) if statement.claim_index().is_some() => "keys.open",
                 HomeItem::Statement(statement) if statement.lesson.is_none() => return None,
                 HomeItem::Statement(_) | HomeItem::Answer(_) => "keys.lesson",
                 _ => "keys.open",
             };
             bind(label, UiCommand::Open)
+        }
+        KeyCode::Char(digit @ '1'..='9') => {
+            let has_key = |item: &HomeItem| matches!(item, HomeItem::Verdict(key, _) if *key == digit);
+            bind("keys.answer", UiCommand::Choose(home.items(state.language).iter().position(has_key)?))
         }
         KeyCode::Char('/' | 'f') => bind("keys.find", UiCommand::Find),
         KeyCode::Char(':') => bind("keys.lab-command", UiCommand::Lab),

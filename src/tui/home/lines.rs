@@ -6,8 +6,9 @@
 
 use super::{
     ARTICLE, CHOICE, CLOSING, HomeItem, INCIDENTS, LABS, LESSONS, MISSIONS, MORE, MissionCard, PRACTICE,
-    REVIEW, SCORE, SHORT, TRADEOFFS, course_pages, parent, situation_texts, theme_texts,
+    REVIEW, SCORE, SHORT, STATEMENTS, TRADEOFFS, article, course_pages, parent, situation_texts, theme_texts,
 };
+use crate::lesson::article::statements;
 use crate::lesson::course::{lessons_of, route, section_title};
 use crate::lesson::library::{LessonCard, library};
 use crate::lesson::tracks;
@@ -148,6 +149,12 @@ fn line(item: HomeItem, state: &State) -> HomeLine {
             catalog_line("home.test", "home.about-test", state).detail(questions)
         }
 
+        // The fact-check.
+        HomeItem::Verdict(key, verdict) => HomeLine::new(article::option(key, verdict, catalog)),
+        HomeItem::ClaimRun => HomeLine::new(catalog.get("article.run")),
+        HomeItem::NextClaim(_) => HomeLine::new(catalog.get("article.next")),
+        HomeItem::RelatedLesson(card) => HomeLine::new(article::lesson_link(card, catalog)),
+
         // Sections, and the items of those that draw their own lists.
         HomeItem::Answer(card) => HomeLine::new(card.heading(catalog.language)),
         HomeItem::Statement(_) => section_line(ARTICLE, state),
@@ -182,6 +189,7 @@ fn section_line(section: &'static str, state: &State) -> HomeLine {
         INCIDENTS => catalog_line("home.incidents", "home.about-incidents", state),
         ARTICLE => catalog_line("home.article", "home.about-article", state)
             .detail(catalog.get("home.article-about")),
+        STATEMENTS => HomeLine::new(count_text("article.all", statements().len(), state)),
         chapter => {
             let statuses = state.home.section_statuses(chapter);
             let marks: String = statuses.into_iter().map(|status| status_glyph(status, state)).collect();

@@ -1,20 +1,23 @@
 //! Returns to the home screen from the others, with a fitting item selected.
 
-use super::{Home, HomeItem, PRACTICE, TRADEOFFS};
+use super::{ARTICLE, Home, HomeItem, PRACTICE, TRADEOFFS};
 use crate::storage::journal;
 use crate::tui::app::{State, own_lesson, store};
 use crate::tui::lab::Lab;
 
 /// Goes from the lab to the home screen. If the lab has a run, the item that resumes it is selected.
 pub(crate) fn leave_lab(state: &mut State, lab: Option<Box<Lab>>) {
+    if lab.as_deref().is_some_and(Lab::is_fact_check) {
+        return;
+    }
+
     // A lab in which nothing has happened does not replace the last one.
     let has_run = lab.as_deref().is_some_and(is_worth_resuming);
     if has_run {
         state.previous_lab = lab;
     }
 
-    let earlier = std::mem::take(&mut state.home);
-    show_home(state);
+    let earlier = rebuild_home(state);
     if has_run {
         select(state, |item| matches!(item, HomeItem::PreviousLab));
     } else if is_list(&earlier) {
@@ -32,7 +35,7 @@ fn is_worth_resuming(lab: &Lab) -> bool {
 fn is_list(home: &Home) -> bool {
     // If the program started on another screen, the home screen was never built, and has no statuses.
     let was_shown = !home.statuses.is_empty();
-    was_shown && home.filter.is_none() && home.course_page().is_none()
+    was_shown && home.filter.is_none() && home.course_page().is_none_or(|page| page == ARTICLE)
 }
 
 /// Shows the list from which a screen was opened, with the same selection.
@@ -60,12 +63,19 @@ pub(crate) fn leave_tradeoffs(state: &mut State) {
 
 /// Rebuilds the home screen from the learner's progress.
 pub fn show_home(state: &mut State) {
+    rebuild_home(state);
+}
+
+/// Returns the home screen as it was. Only the fact-check is carried over.
+fn rebuild_home(state: &mut State) -> Home {
+    let earlier = std::mem::take(&mut state.home);
     let has_previous_lab = state.previous_lab.is_some() || journal::last(&state.settings).is_some();
     let own_lesson = own_lesson::stored_title(state);
     let today = state.today;
     state.home = Home {
         has_previous_lab,
         own_lesson,
+        fact_check: earlier.fact_check.clone(),
         needs_animation: true,
         ..Home::of(store(state).progress(), today)
     };
@@ -74,6 +84,7 @@ pub fn show_home(state: &mut State) {
     if !state.home.is_new() {
         select_course(state);
     }
+    earlier
 }
 
 /// Selects the item that continues the course, which is the first one apart from those that reopen something else.
@@ -84,8 +95,7 @@ fn select_course(state: &mut State) {
 /// Goes from a lesson to the section that it was opened from, or else to the course in the main list.
 pub(crate) fn go_home(state: &mut State) {
     state.screens.close_lesson();
-    let earlier = std::mem::take(&mut state.home);
-    show_home(state);
+    let earlier = rebuild_home(state);
 
     if is_list(&earlier) {
         return_to_list(state, &earlier);

@@ -3,13 +3,13 @@
 //! The host, a web page, lays out the text and the buttons itself from the description in a [`Panel`]. Two sections are
 //! lists with details below the selected item: the statements of a tutorial, and the questions for an exam.
 
-use super::{ARTICLE, CHOICE, CLOSING, REVIEW, SCORE, article, course_pages, lines, review};
+use super::{ARTICLE, CHOICE, CLOSING, REVIEW, SCORE, STATEMENTS, article, course_pages, lines, review};
 use crate::lesson::article::statements;
 use crate::lesson::sheet::{SheetItem, Tone};
 use crate::lesson::{index, tracks};
 use crate::tui::action::UiCommand;
 use crate::tui::app::State;
-use crate::tui::app::bindings::command_of;
+use crate::tui::app::bindings::{binding_of, command_of};
 use crate::tui::widgets::touch::{Item, Look, Panel, Picture, ScreenKind, text};
 
 /// The list that is open: the results of a search, a page of the course, a section, or the main list.
@@ -31,8 +31,8 @@ pub fn panel(state: &State) -> Panel {
         return panel;
     }
     match home.open {
-        Some(section @ (ARTICLE | REVIEW)) => add_details_list(&mut panel, state, section),
-        Some(page @ (SCORE | CHOICE | CLOSING)) => show_course_page(&mut panel, state, page),
+        Some(section @ (STATEMENTS | REVIEW)) => add_details_list(&mut panel, state, section),
+        Some(page @ (SCORE | CHOICE | CLOSING | ARTICLE)) => show_course_page(&mut panel, state, page),
         Some(section) => show_section(&mut panel, state, section),
         None => show_main_list(&mut panel, state),
     }
@@ -52,11 +52,12 @@ fn show_search(panel: &mut Panel, state: &State, query: String) {
     panel.needs_typing = true;
 }
 
-/// Shows a page between the parts of the course: its text, and the choices of how to continue.
+/// Shows a page of the course or the fact-check: its text, and the choices of how to continue.
 fn show_course_page(panel: &mut Panel, state: &State, page: &str) {
     let catalog = state.catalog();
-    panel.title = catalog.get("course.title").into();
-    panel.page = page.into();
+    panel.title = course_pages::title(state);
+    panel.page =
+        if page == ARTICLE { format!("{page}/{}", state.home.fact_check.current) } else { page.into() };
     panel.add(course_pages::text(state).into_iter().filter_map(|item| text::of_sheet(item, catalog)));
     add_items(panel, state);
 }
@@ -105,7 +106,7 @@ fn add_details_list(panel: &mut Panel, state: &State, section: &str) {
     let selected = state.home.selected;
 
     let mut items = Vec::new();
-    let details = if section == ARTICLE {
+    let details = if section == STATEMENTS {
         panel.title = catalog.get("home.article").into();
         for statement in statements() {
             items.push(SheetItem::plain(Tone::Open(false), statement.text(catalog.language)));
@@ -121,6 +122,10 @@ fn add_details_list(panel: &mut Panel, state: &State, section: &str) {
     panel.page = section.into();
 
     for (index, item) in items.into_iter().enumerate() {
+        if section == STATEMENTS {
+            panel
+                .add(article::heading_above(index, catalog).map(|heading| Item::text(Look::Strong, heading)));
+        }
         let is_open = index == selected;
         let select = if is_open { None } else { Some(UiCommand::SelectIndex(index)) };
         panel.add([Item {
@@ -135,6 +140,7 @@ fn add_details_list(panel: &mut Panel, state: &State, section: &str) {
         }
     }
 
-    let open = command_of(state, "enter");
-    panel.controls = vec![vec![Item::main(catalog.get("keys.lesson"), open)]];
+    let (label, open) = binding_of(state, "enter").unzip();
+    let label = catalog.format(&label.unwrap_or_else(|| "keys.lesson".into()));
+    panel.controls = vec![vec![Item::main(&label, open)]];
 }

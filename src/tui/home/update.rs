@@ -4,7 +4,7 @@
 //! results of a search. Its animation plays a fixed script a few times, and then stays at its end.
 
 use super::navigation::select;
-use super::{Home, HomeItem, HomeSearch, JUDGE, LESSONS, NODES, SHORT, parent};
+use super::{ARTICLE, Home, HomeItem, HomeSearch, JUDGE, LESSONS, NODES, SHORT, fact_check, parent};
 use crate::catalog::{Setup, protocol};
 use crate::diagram::{Animation, Show};
 use crate::lesson::course::{self, Next};
@@ -157,14 +157,26 @@ fn open(state: &mut State, item: HomeItem) {
             open_lesson(state, &card.id);
             crate::tui::lesson::update::follow_track(state);
         }
-        HomeItem::Continue(card) | HomeItem::Part(card) | HomeItem::Lesson(card) | HomeItem::Answer(card) => {
+        HomeItem::Continue(card)
+        | HomeItem::Part(card)
+        | HomeItem::Lesson(card)
+        | HomeItem::Answer(card)
+        | HomeItem::RelatedLesson(card) => {
             open_lesson(state, &card.id);
         }
         HomeItem::Statement(statement) => {
-            if let Some(id) = &statement.lesson {
+            if let Some(index) = statement.claim_index() {
+                show_claim(home, index);
+            } else if let Some(id) = &statement.lesson {
                 open_lesson(state, id);
             }
         }
+        HomeItem::Verdict(_, verdict) => {
+            home.fact_check.judge(verdict);
+            open_section(home, ARTICLE);
+        }
+        HomeItem::ClaimRun => fact_check::open_run(state),
+        HomeItem::NextClaim(index) => show_claim(home, index),
         HomeItem::Mission(mission) => {
             crate::tui::lesson::update::open_alone(state, mission.lesson.lesson(), &mission.task)
         }
@@ -210,6 +222,11 @@ fn open(state: &mut State, item: HomeItem) {
         HomeItem::Saboteur => practice::update::open_sabotage(state),
         HomeItem::Test => practice::update::open_test(state),
     }
+}
+
+fn show_claim(home: &mut Home, index: usize) {
+    home.fact_check.current = index;
+    open_section(home, ARTICLE);
 }
 
 pub(crate) fn open_section(home: &mut Home, section: &'static str) {

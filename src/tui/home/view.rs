@@ -1,7 +1,7 @@
 //! The home screen: a list, the description of its selected item, and an animated cluster where there is room.
 
 use super::lines::{HomeLine, lines, path};
-use super::{ARTICLE, Home, REVIEW, article, course_pages, review};
+use super::{Home, REVIEW, STATEMENTS, article, course_pages, review};
 use crate::diagram::board::BoardState;
 use crate::diagram::board::sizes::BoardSizes;
 use crate::i18n::text_layout::{cut, width, wrap};
@@ -46,7 +46,7 @@ const MIN_RING_COLUMNS: u16 = 60;
 /// Draws the open list, or the page that takes its place.
 pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
     let home = &state.home;
-    if home.open == Some(ARTICLE) && home.filter.is_none() {
+    if home.open == Some(STATEMENTS) && home.filter.is_none() {
         return article::draw(painter, area, state);
     }
     if home.open == Some(REVIEW) && home.filter.is_none() {

@@ -185,10 +185,11 @@ impl Lab {
         if texts.is_empty() { None } else { Some(texts.join("\n")) }
     }
 
-    /// At the end of a script, the way to its start.
+    /// At the end of a script, the way to its start, or back to the fact-check.
     pub(super) fn script_hint(&self) -> Option<UiText> {
         let last = self.phases.captions.as_ref()?.with_steps().next_back()?.last;
-        (self.cache.moment == last).then(|| "hint.script-end".into())
+        let key = if self.is_fact_check() { "hint.claim-end" } else { "hint.script-end" };
+        (self.cache.moment == last).then(|| key.into())
     }
 
     /// The number of recorded steps that one phase may take, so that it passes over no caption.

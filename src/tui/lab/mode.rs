@@ -16,6 +16,8 @@ pub enum Mode {
     },
     /// Free play in a run that was opened from a chart, so its time is shown.
     Timed,
+    /// Free play in the run that settles a claim of the fact-check, to which it returns.
+    FactCheck,
     Exercise(Task),
     Mission(Task, MissionStatus),
 }
@@ -39,14 +41,14 @@ impl Task {
 impl Mode {
     pub fn task(&self) -> Option<&Task> {
         match self {
-            Mode::Free { .. } | Mode::Timed => None,
+            Mode::Free { .. } | Mode::Timed | Mode::FactCheck => None,
             Mode::Exercise(task) | Mode::Mission(task, _) => Some(task),
         }
     }
 
     pub fn mission(&self) -> Option<&MissionStatus> {
         match self {
-            Mode::Free { .. } | Mode::Timed | Mode::Exercise(_) => None,
+            Mode::Free { .. } | Mode::Timed | Mode::FactCheck | Mode::Exercise(_) => None,
             Mode::Mission(_, status) => Some(status),
         }
     }
@@ -54,12 +56,16 @@ impl Mode {
     pub(super) fn title(&self) -> &[UiText] {
         match self {
             Mode::Free { title } => title,
-            Mode::Timed | Mode::Exercise(_) | Mode::Mission(..) => &[],
+            Mode::Timed | Mode::FactCheck | Mode::Exercise(_) | Mode::Mission(..) => &[],
         }
     }
 }
 
 impl Lab {
+    pub(crate) fn is_fact_check(&self) -> bool {
+        matches!(self.mode, Mode::FactCheck)
+    }
+
     /// The simulated time, if it is shown.
     pub(super) fn shown_time(&self) -> Option<String> {
         matches!(self.mode, Mode::Timed).then(|| format!("{} s", seconds(self.session.now())))

@@ -35,7 +35,7 @@ fn every_screen_has_an_address_and_the_empty_one_leads_home() {
     let folder = tempfile::tempdir().unwrap();
     let mut state = home(&folder);
     let run = "lab=cluster raft nodes=3 seed=1 format=5\nfire n1 election";
-    for address in ["raft-figure-8", run, "practice=paxos", "find", "article", "revise"] {
+    for address in ["raft-figure-8", run, "practice=paxos", "find", "article", "claims", "revise"] {
         address::open(&mut state, address);
         assert_eq!(address::of(&state), address);
         address::open(&mut state, "");

@@ -15,7 +15,7 @@ use synod::storage::settings::Settings;
 use synod::tui::action::UiCommand;
 use synod::tui::app::bindings::{binding, footer_keys};
 use synod::tui::app::{State, update};
-use synod::tui::home::{ARTICLE, navigation};
+use synod::tui::home::{STATEMENTS, navigation};
 
 const SIZES: [(u16, u16); 4] = [(160, 45), (120, 36), (80, 24), (40, 12)];
 pub const NORMAL: (u16, u16) = SIZES[2];
@@ -244,7 +244,8 @@ fn each_statement_of_the_article_can_be_read_at_every_size() {
     for size in SIZES {
         for language in Language::all() {
             let mut state = home(language);
-            (state.home.open, state.size) = (Some(ARTICLE), size);
+            super::fact_check::judge_all(&mut state);
+            state.size = size;
             for place in 0..statements().len() {
                 // The details are on the right if there is room.
                 let left = if size.0 < 100 { 0 } else { usize::from(size.0) - 52 };
@@ -279,11 +280,11 @@ fn each_statement_of_the_article_can_be_read_at_every_size() {
 #[test]
 fn a_statement_of_the_article_opens_its_lesson_and_stays_selected() {
     let mut state = home(Language::En);
-    state.home.open = Some(ARTICLE);
+    state.home.open = Some(STATEMENTS);
     press(&mut state, "↓*12 enter");
     assert_eq!(state.screens.lesson().unwrap().runner.lesson().id.get_ref(), "paxos-four-messages");
     press(&mut state, "esc");
-    assert_eq!((state.home.open, state.home.selected), (Some(ARTICLE), 12), "back where one has read");
+    assert_eq!((state.home.open, state.home.selected), (Some(STATEMENTS), 12), "back where one has read");
     look("article", &mut state, NORMAL);
     look("article", &mut State { language: Language::Zh, ..state }, SMALL);
 }

@@ -17,6 +17,7 @@ pub mod driver;
 mod exercises;
 mod explained_parts;
 mod explanations;
+mod fact_check;
 mod false_sentences;
 mod footer;
 pub mod harness;

@@ -1,0 +1,111 @@
+//! The fact-check: the learner judges one of the tutorial's [`claims`], reads the verdict, and opens the run that
+//! settles it. The answers last until the program ends.
+
+use super::{HomeItem, STATEMENTS, article};
+use crate::i18n::MessageCatalog;
+use crate::lesson::article::{Statement, StatementVerdict, claims};
+use crate::lesson::cards::card;
+use crate::lesson::sheet::{Click, SheetItem, Tone};
+use crate::storage::journal::Journal;
+use crate::tui::action::Action;
+use crate::tui::app::State;
+use crate::tui::app::screens::Screen;
+use crate::tui::lab::captions::Captions;
+use crate::tui::lab::mode::Mode;
+use crate::tui::lab::{self, Lab};
+use std::collections::BTreeMap;
+
+/// The possible answers, each with its key.
+const OPTIONS: [(char, StatementVerdict); 3] =
+    [('1', StatementVerdict::Right), ('2', StatementVerdict::Half), ('3', StatementVerdict::Wrong)];
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct FactCheck {
+    /// The index of the claim that is shown.
+    pub current: usize,
+    /// The learner's answers, by the index of their claims.
+    answers: BTreeMap<usize, StatementVerdict>,
+}
+
+impl FactCheck {
+    fn claim(&self) -> &'static Statement {
+        claims()[self.current]
+    }
+
+    pub fn judge(&mut self, answer: StatementVerdict) {
+        self.answers.insert(self.current, answer);
+    }
+
+    /// Whether the learner has yet to judge a statement, so that its verdict must not show.
+    pub fn is_open(&self, statement: &Statement) -> bool {
+        statement.claim_index().is_some_and(|index| !self.answers.contains_key(&index))
+    }
+
+    /// The next claim to judge. Those that the learner has skipped come last.
+    fn next(&self) -> Option<usize> {
+        (self.current..claims().len()).chain(0..self.current).find(|index| !self.answers.contains_key(index))
+    }
+
+    /// The choices below the text.
+    pub fn items(&self) -> Vec<HomeItem> {
+        let whole_list = HomeItem::Section(STATEMENTS);
+        if self.is_open(self.claim()) {
+            let options = OPTIONS.map(|(key, verdict)| HomeItem::Verdict(key, verdict));
+            return options.into_iter().chain([whole_list]).collect();
+        }
+
+        let mut items = vec![HomeItem::ClaimRun, self.next().map_or(whole_list, HomeItem::NextClaim)];
+        items.extend(self.claim().lesson.as_deref().and_then(card).map(HomeItem::RelatedLesson));
+        items
+    }
+
+    pub fn title(&self, catalog: &MessageCatalog) -> String {
+        catalog
+            .fill("article.title", &[("number", (self.current + 1).into()), ("count", claims().len().into())])
+    }
+
+    /// The claim, the verdict once it is judged, and the score once all are.
+    pub fn text(&self, catalog: &MessageCatalog) -> Vec<SheetItem> {
+        let claim = self.claim();
+        let heading =
+            catalog.fill("article.says", &[("section", article::section_title(claim, catalog).into())]);
+        let mut items = vec![
+            SheetItem::plain(Tone::Was, heading),
+            SheetItem::plain(Tone::Say, claim.text(catalog.language)),
+        ];
+        let Some(&answer) = self.answers.get(&self.current) else { return items };
+
+        let is_right = answer == claim.verdict;
+        let values = [("verdict", claim.verdict), ("answer", answer)]
+            .map(|(name, verdict)| (name, article::verdict_name(verdict, catalog).into()));
+        let result = catalog.fill(if is_right { "article.agreed" } else { "article.disagreed" }, &values);
+        let tone = if is_right { Tone::Aim(true) } else { Tone::BrokenAim };
+        items.push(SheetItem::plain(tone, result).keyed("-", Click::None));
+        items.push(SheetItem::plain(Tone::Tell, claim.fact(catalog.language)));
+        items.push(SheetItem::plain(Tone::Was, claim.source.clone()));
+
+        if self.next().is_none() {
+            let right = self.answers.iter().filter(|(index, answer)| claims()[**index].verdict == **answer);
+            let values = [("right", right.count().into()), ("count", self.answers.len().into())];
+            items.push(SheetItem::plain(Tone::Say, catalog.fill("article.score", &values)));
+        }
+        items
+    }
+}
+
+/// Opens the run of the current claim at its start. It has no journal, so the learner's own last run stays.
+pub(super) fn open_run(state: &mut State) {
+    let script = state.home.fact_check.claim().script(state.language).unwrap_or_default();
+    let Ok((session, None, captions)) = Captions::of_script(&script) else {
+        unreachable!("a test opens every run: {script}")
+    };
+
+    let mut lab = Lab::new(session, Journal::default());
+    lab.mode = Mode::FactCheck;
+    lab.show_captions(captions);
+    state.screens.open(Screen::Lab(Box::new(lab)));
+    lab::update::perform(state, Action::Rewind);
+
+    // After the run, `enter` leads on.
+    state.home.selected += 1;
+}
