@@ -640,6 +640,13 @@ def homework(reader: Reader) -> None:
     reader.has_address("^lesson=")
 
 
+def released_lesson_link(reader: Reader) -> None:
+    """The link holds `my-own.toml`, packed as version 0.8.0 packs it."""
+    link = (ROOT / "tests/fixtures/v0.8.0/lesson-link.txt").read_text(encoding="utf-8").strip()
+    reader.open(link, LAPTOP)
+    reader.hears("Three nodes store your bank balance.")
+
+
 def lesson_link(text: str) -> str:
     """Packs a lesson as the manual describes, without the page's help."""
     return "#lesson=" + base64.urlsafe_b64encode(zlib.compress(text.encode())).decode().rstrip("=")
@@ -693,7 +700,8 @@ def lesson_text_stays_text(reader: Reader) -> None:
 TESTS: list[Callable[[Reader], None]] = [
     home_by_thumb, lab_by_thumb, break_a_rule_by_thumb, tradeoffs_by_thumb, practice_by_thumb, back_button, zoom,
     keyboard, mouse, links, address_limit, missing_features, search, trace, progress,
-    first_lesson_by_mouse, mission_by_mouse, labs_by_mouse, homework, bad_lesson_links, lesson_text_stays_text,
+    first_lesson_by_mouse, mission_by_mouse, labs_by_mouse, homework,
+    released_lesson_link, bad_lesson_links, lesson_text_stays_text,
 ]
 
 

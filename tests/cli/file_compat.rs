@@ -1,8 +1,9 @@
-//! Files of versions 0.2.0 (commit `bf05e922`), 0.6.0 (`164cae70`) and 0.7.0 (`96775ffb`), and the names of 0.2.0: they
-//! can still be opened, and mean the same. Those releases wrote the files in `tests/fixtures`. Never regenerate them,
-//! because users have such files.
+//! Files of versions 0.2.0 (commit `bf05e922`), 0.6.0 (`164cae70`), 0.7.0 (`96775ffb`) and 0.8.0 (`a71dec76`), and the
+//! names of 0.2.0: they can still be opened, and mean the same. Those releases wrote the files in `tests/fixtures`.
+//! Never regenerate them, because users have such files.
 
 use crate::commands::Place;
+use crate::common::tier::in_parallel;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use synod::catalog::{self, PROTOCOLS, Setup};
@@ -20,7 +21,7 @@ macro_rules! kept {
     };
 }
 
-const VERSIONS: [&str; 3] = ["0.2.0", "0.6.0", "0.7.0"];
+const VERSIONS: [&str; 4] = ["0.2.0", "0.6.0", "0.7.0", "0.8.0"];
 
 /// A file that this version wrote.
 fn stored(version: &str, name: &str) -> String {
@@ -41,9 +42,20 @@ fn learner(version: &str) -> Place {
     place
 }
 
+/// Asserts that nothing is missing of what `synod progress --json` once printed.
+fn assert_has_progress(place: &Place, expected: &str) {
+    let printed = place.synod(&["progress", "--json"]).good();
+    let [new, old]: [Value; 2] = [&printed, expected].map(|json| serde_json::from_str(json).unwrap());
+    for (id, old) in old["lessons"].as_object().unwrap() {
+        let new = &new["lessons"][id];
+        assert!(has(new, old), "{id}: {new}\nhas not all of\n{old}");
+    }
+    assert_eq!(new["practice"], old["practice"]);
+}
+
 #[test]
 fn settings_load_completely() {
-    for (version, is_detailed) in VERSIONS.into_iter().zip([false, true, true]) {
+    for (version, is_detailed) in VERSIONS.into_iter().zip([false, true, true, true]) {
         let place = learner(version);
         let chinese = place.bare().env("LANG", "en_US.UTF-8").arg("progress").output().unwrap();
         assert!(
@@ -67,10 +79,7 @@ fn progress_with_practice_loads_completely_and_survives_a_save() {
 
     // The learner was at an exercise that has since been removed, and continues with the task after it.
     let expected = stored("0.6.0", "progress.json").replace(r#""task": "no-cats""#, r#""task": "how-long""#);
-    let printed = [place.synod(&["progress", "--json"]).good(), expected];
-    let [new, old]: [Value; 2] = printed.map(|json| serde_json::from_str(&json).unwrap());
-    assert!(has(&new["lessons"], &old["lessons"]), "{new}\nhas not all of\n{old}");
-    assert_eq!(new["practice"], old["practice"]);
+    assert_has_progress(&place, &expected);
     assert!(line(&place, "terms").unwrap().contains("1 of 1 correct"));
 }
 
@@ -98,15 +107,43 @@ fn half_done_missions_resume_with_their_goals_and_a_state_that_fits_them() {
         assert!(shown.contains(restored), "{shown}");
     }
 
-    let printed = [place.synod(&["progress", "--json"]).good(), stored("0.7.0", "progress.json")];
-    let [new, old]: [Value; 2] = printed.map(|json| serde_json::from_str(&json).unwrap());
-    assert!(has(&new["lessons"], &old["lessons"]), "{new}\nhas not all of\n{old}");
-    assert_eq!(new["practice"], old["practice"]);
+    assert_has_progress(&place, &stored("0.7.0", "progress.json"));
 
     for (lesson, task, _, moves, goal) in missions {
         let shown = play(lesson, task, moves);
         assert!(shown.contains(&format!("Goal {goal} reached.")), "{shown}");
     }
+}
+
+#[test]
+fn progress_of_0_8_loads_completely_and_survives_a_save() {
+    let place = learner("0.8.0");
+    place.synod(&["learn", "--plain", "one-decides"]).good();
+    assert_has_progress(&place, &stored("0.8.0", "progress.json"));
+
+    for (lesson, summary) in [
+        ("which-design", "finished  2 of 5 answers correct"),
+        ("raft-split-vote", "finished  1 of 3 answers correct  2 hints used"),
+        ("paxos-stable-leader", "in progress  at task behind  0 of 1 answer correct"),
+    ] {
+        let line = line(&place, lesson).unwrap();
+        assert!(line.contains(summary), "{line}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn half_done_missions_of_0_8_need_only_their_remaining_moves() {
+    let endings = stored("0.8.0", "mission-endings.txt");
+    in_parallel(endings.lines().skip(1), |line| {
+        let (mission, moves) = line.split_once(": ").unwrap();
+        let (lesson, task) = mission.split_once(' ').unwrap();
+        let input = format!("{}\n", moves.replace("; ", "\n"));
+
+        let place = learner("0.8.0");
+        let shown = place.fed(&["learn", "--plain", lesson, "--task", task], &input).good();
+        assert!(place.read("state/progress.toml").contains(&format!("solved-{task} = true")), "{shown}");
+    });
 }
 
 #[test]
@@ -203,20 +240,38 @@ fn has(new: &Value, old: &Value) -> bool {
     }
 }
 
+/// Asserts that a stored run still has all that its stored trace says.
+fn assert_replays(version: &str, run: &str, trace: &str) {
+    let place = Place::new();
+    place.write("run.synod", stored(version, run));
+    place.synod(&["play", "run.synod", "--trace", "t"]).good();
+
+    let new = place.read("t");
+    let old = stored(version, trace).replace(&format!("\"version\":\"{version}\","), "");
+    assert_eq!(new.lines().count(), old.lines().count(), "{run}");
+    for (new, old) in new.lines().zip(old.lines()) {
+        let [new, old]: [Value; 2] = [new, old].map(|line| serde_json::from_str(line).unwrap());
+        assert!(has(&new, &old), "{run}: {new}\nhas not all of\n{old}");
+    }
+}
+
+#[test]
+fn saved_runs_and_journals_of_every_protocol_replay_to_the_same_states() {
+    assert_replays("0.8.0", "lab-1.synod", "saved.trace.jsonl");
+    for protocol in ["paxos", "multi-paxos", "primary-backup", "active-replication", "two-phase-commit"] {
+        let trace = format!("runs/{protocol}.trace.jsonl");
+        assert_replays("0.8.0", &format!("runs/{protocol}.synod"), &trace);
+        assert_replays("0.8.0", &format!("runs/{protocol}.journal.synod"), &trace);
+    }
+}
+
 #[test]
 fn a_saved_run_replays_to_the_same_states_and_trace_fields() {
     for (version, last_step) in
-        VERSIONS.into_iter().zip(["  28    309 ms", "  24    307 ms", "  33    477 ms"])
+        VERSIONS.into_iter().zip(["  28    309 ms", "  24    307 ms", "  33    477 ms", "  43    493 ms"])
     {
         let place = learner(version);
-        place.synod(&["play", "saved.synod", "--trace", "t"]).good();
-        let new = place.read("t");
-        let old = place.read("saved.trace.jsonl").replace(&format!("\"version\":\"{version}\","), "");
-        assert_eq!(new.lines().count(), old.lines().count());
-        for (new, old) in new.lines().zip(old.lines()) {
-            let [new, old]: [Value; 2] = [new, old].map(|line| serde_json::from_str(line).unwrap());
-            assert!(has(&new, &old), "{new}\nhas not all of\n{old}");
-        }
+        assert_replays(version, "saved.synod", "saved.trace.jsonl");
 
         let journal = place.synod(&["play", "state/lab-1.synod"]).good();
         assert!(journal.lines().last().unwrap().starts_with(last_step), "{journal}");
@@ -225,7 +280,7 @@ fn a_saved_run_replays_to_the_same_states_and_trace_fields() {
 
 #[test]
 fn every_step_of_a_stored_trace_is_judged() {
-    for (version, steps) in VERSIONS.into_iter().zip(["22 steps", "19 steps", "32 steps"]) {
+    for (version, steps) in VERSIONS.into_iter().zip(["22 steps", "19 steps", "32 steps", "42 steps"]) {
         let verdict = learner(version).synod(&["judge", "saved.trace.jsonl"]).good();
         assert!(verdict.contains(steps), "{verdict}");
     }

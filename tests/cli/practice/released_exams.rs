@@ -1,4 +1,4 @@
-//! A seed and options give the same questions and answers as in synod 0.7.0.
+//! A seed and options give the same questions and answers as in synod 0.7.0 and 0.8.0.
 //!
 //! `tests/fixtures/v0.7.0/exams.txt` has commands, each with an outline of every question that this release printed for it.
 //! Never regenerate it, because teachers have printed such exams. An outline has names and numbers, but no wording.
@@ -101,6 +101,16 @@ fn fingerprint(page: &str) -> String {
         assert!(label.contains(env!("CARGO_PKG_VERSION")) && label.ends_with(fingerprint), "{labels:?}");
     }
     fingerprint.into()
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn exams_have_the_fingerprints_that_0_8_printed() {
+    in_parallel(include_str!("../../fixtures/v0.8.0/exams.txt").lines(), |line| {
+        let (arguments, printed) = line.split_once(": ").unwrap();
+        let arguments: Vec<&str> = arguments.split(' ').collect();
+        assert_eq!(fingerprint(&practice(&arguments).out), printed, "{line}");
+    });
 }
 
 #[test]
