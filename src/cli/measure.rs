@@ -35,6 +35,7 @@ pub fn measure(arguments: &MeasureArguments, ascii: bool, catalog: &'static Mess
     let (protocol, file) = script::protocol_and_script(&arguments.protocol_and_script)?;
     let mut reader = LineReader::open(file.as_deref())?;
     let setup = reader.start(protocol, &arguments.cluster)?.setup().clone();
+    report::notices(&reader.notice, catalog);
 
     let mut lines = Vec::new();
     let mut line_numbers = Vec::new();

@@ -59,7 +59,7 @@ pub fn page(arguments: &PageArguments, theme: Option<ThemeName>, catalog: &Messa
         let mut sheet = if source.ends_with(".toml") || is_built_in_lesson(source) {
             lesson::sheet(source, &mut renderer, arguments.handout, with_detail)?
         } else {
-            run::sheet(source, &mut renderer, with_detail)?
+            run::sheet(source, &mut renderer, catalog)?
         };
         if sources.len() > 1 {
             sheet.number = Some(number);

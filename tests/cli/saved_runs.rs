@@ -265,7 +265,10 @@ fn a_written_script_that_passes_only_in_format_4_still_passes() {
     let (_, commands) = script.split_once('\n').unwrap();
     let place = Place::new();
     place.write("commands", commands);
+    place.write("catch-up.synod", script);
     for output in [
+        place.synod(&["page", "catch-up.synod", "-o", "page.html"]),
+        place.synod(&["measure", "catch-up.synod", "--value", "time", "--runs", "1"]),
         place.play(script, &[]),
         place.fed(&["play"], script),
         place.fed(&["diagram", "-"], script),

@@ -9,8 +9,9 @@ use super::picture::{DiagramRenderer, PictureMarkup};
 use super::sheet::{Heading, Sheet, StepContent};
 use crate::account::{Account, AccountReader, Explanation};
 use crate::catalog::Recording;
+use crate::cli::args::ClusterArguments;
+use crate::cli::report::{self, Failure};
 use crate::cli::script::LineReader;
-use crate::cli::{args::ClusterArguments, report::Failure};
 use crate::history::MomentId;
 use crate::i18n::text_layout::width;
 use crate::i18n::{Language, MessageCatalog};
@@ -63,10 +64,16 @@ struct Deck<'a> {
 }
 
 /// Plays a script. The first step shows the initial cluster with the comments before the first line.
-pub fn sheet(script: &str, renderer: &mut DiagramRenderer, with_detail: bool) -> Result<Sheet, Failure> {
+pub fn sheet(
+    script: &str,
+    renderer: &mut DiagramRenderer,
+    catalog: &MessageCatalog,
+) -> Result<Sheet, Failure> {
+    let with_detail = catalog.language.is_detailed();
     let mut lines = LineReader::open_whole(Some(script))?;
     let is_trace = lines.is_trace();
     let mut session = lines.start(None, &ClusterArguments::default())?;
+    report::notices(&lines.notice, catalog);
     // While this guard lives, nodes are printed with the names that a trace gives them.
     let _names = NodeNamesGuard::new(session.own_names());
 
