@@ -237,15 +237,26 @@ impl Screen {
 
     /// Restores the terminal, stops until the shell continues the program, and takes the terminal over again. It does
     /// nothing if no shell could continue the program.
+    #[cfg(unix)]
     pub fn suspend(&mut self) -> io::Result<()> {
-        #[cfg(unix)]
+        use rustix::process::{Signal, kill_current_process_group};
+
         if !is_job_of_shell() {
             return Ok(());
         }
         leave();
-        #[cfg(unix)]
+
+        // In raw mode, the terminal does not signal the job. The shell may be waiting for a script that started us.
+        kill_current_process_group(Signal::TSTP)?;
+        // This process catches SIGTSTP, and only unsafe code could restore the default action.
         signal_hook::low_level::emulate_default_handler(signal_hook::consts::SIGTSTP)?;
+        self.signals.stopped.store(false, Ordering::Relaxed);
         self.reenter()
+    }
+
+    #[cfg(not(unix))]
+    pub fn suspend(&mut self) -> io::Result<()> {
+        Ok(())
     }
 
     /// Discards the current frame, so that everything is redrawn.

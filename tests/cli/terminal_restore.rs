@@ -210,6 +210,20 @@ fn a_suspended_program_continues_where_it_was() {
     }
 }
 
+#[test]
+fn ctrl_z_also_stops_the_script_that_started_the_program() {
+    let state = folder();
+    let shell = "use POSIX; if ($job = fork) {
+            waitpid $job, WUNTRACED; print qq(Stopped\\n) if WSTOPSIG(${^CHILD_ERROR_NATIVE}) == SIGTSTP;
+            wait; exit
+        }
+        $SIG{TTOU} = 'IGNORE'; setpgid(0, 0); tcsetpgrp(0, $$); system @ARGV";
+    let mut terminal = launched_by(shell, state.path(), &["lab", "raft"]);
+    terminal.see("? help");
+    terminal.get(CTRL_Z, "Stopped");
+    terminal.given_back();
+}
+
 /// synod as the child of a Perl program.
 fn launched_by(launcher: &str, state: &Path, arguments: &[&str]) -> Terminal {
     let start = ["-e", launcher, env!("CARGO_BIN_EXE_synod"), "--state-dir", ".", "--lang", "en"];
