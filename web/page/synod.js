@@ -51,6 +51,8 @@ const FIRST_NAMED_KEY = 0x110000;
 /** How many screen reader announcements stay on the page. */
 const MAX_ANNOUNCEMENTS = 30;
 const DAY = 24 * 60 * 60 * 1000;
+/** The digits in which `web/build` writes the program. */
+const BASE_85 = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz!#$%&()*+-;,=>?@^_`{|}~";
 
 const told = /** @type {HTMLElement} */ (document.getElementById("told"));
 const chooser = /** @type {HTMLInputElement} */ (document.getElementById("files"));
@@ -247,9 +249,23 @@ async function openFiles(files) {
   act("files", () => (give(names.join("\n")), program.take()));
 }
 
+/** Five digits make four bytes. A shorter last group is padded with the highest digit. @param {string} text */
+function fromBase85(text) {
+  const values = new Uint8Array(128);
+  [...BASE_85].forEach((digit, value) => (values[digit.charCodeAt(0)] = value));
+
+  const groups = Math.ceil(text.length / 5), padded = text.padEnd(groups * 5, "~");
+  const decoded = new DataView(new ArrayBuffer(groups * 4));
+  for (let group = 0; group < groups; group++) {
+    let number = 0;
+    for (let digit = 0; digit < 5; digit++) number = number * 85 + values[padded.charCodeAt(group * 5 + digit)];
+    decoded.setUint32(group * 4, number);
+  }
+  return new Uint8Array(decoded.buffer, 0, text.length - groups);
+}
+
 async function load() {
-  const packed = byId("program"), letters = atob(packed.textContent ?? ""), whole = new Uint8Array(letters.length);
-  for (let at = 0; at < letters.length; at++) whole[at] = letters.charCodeAt(at);
+  const packed = byId("program"), whole = fromBase85(packed.textContent ?? "");
   packed.remove();
   const unpacked = new Blob([whole]).stream().pipeThrough(new DecompressionStream("gzip"));
   const answer = new Response(unpacked, { headers: { "Content-Type": "application/wasm" } });
