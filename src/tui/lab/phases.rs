@@ -149,12 +149,24 @@ impl Lab {
 
     /// Explains the steps that have just been played as one phase. Going back by phase returns to `from`.
     pub(super) fn remember_phase(&mut self, from: MomentId, steps: Vec<Step>) {
+        let steps = [self.interrupted_part(from, &steps), &steps[..]].concat();
         let explanation = Explanation::of_last_steps(self.session.history(), steps.len());
         if !steps.is_empty() {
             self.show_explanation(explanation.clone());
         }
         self.phases.played.insert(self.cache.moment, PlayedPhase { from, steps, explanation });
         self.phases.is_stepping = true;
+    }
+
+    /// If these steps only finish a phase that a violation has stopped at `from`, the earlier steps of that phase.
+    /// Without them, a side issue would lead the explanation.
+    fn interrupted_part(&self, from: MomentId, rest: &[Step]) -> &[Step] {
+        let Some(earlier) = self.phases.played.get(&from) else { return &[] };
+        let (Some(last), Some(next)) = (earlier.steps.last(), rest.first()) else { return &[] };
+
+        let follows_violation = !last.is_correct() && next.number == last.number + 1;
+        let is_rest = follows_violation && self.session.steps_in_phase() > rest.len() as u64;
+        if is_rest && rest.iter().all(Step::is_correct) { &earlier.steps } else { &[] }
     }
 
     /// Takes and journals the steps of a plan. If they are recorded already, it only moves forward.
