@@ -148,6 +148,17 @@ fn is_bound(state: &State, code: KeyCode) -> bool {
     screen_binding(state, KeyEvent::from(code)).is_some()
 }
 
+/// Whether a command is the natural thing to do next, which the footer highlights.
+fn is_next_step(command: &UiCommand, state: &State) -> bool {
+    let is_lost =
+        matches!(state.screens.top(), Screen::Lesson(screen) if screen.runner.lost_moves().is_some());
+    match command {
+        UiCommand::Undo => is_lost,
+        UiCommand::Deliver => !is_lost,
+        _ => matches!(command, UiCommand::Continue | UiCommand::NextLesson | UiCommand::ScrollDown),
+    }
+}
+
 /// Draws a key with its description at the left of a row. Returns the column after it.
 fn draw_key(
     painter: &mut Painter<'_>,
@@ -157,12 +168,7 @@ fn draw_key(
     command: &UiCommand,
     state: &State,
 ) -> u16 {
-    // White marks the next step.
-    let is_next_step = matches!(
-        command,
-        UiCommand::Continue | UiCommand::Deliver | UiCommand::NextLesson | UiCommand::ScrollDown
-    );
-    let style = if is_next_step {
+    let style = if is_next_step(command, state) {
         painter.theme.highlight
     } else if state.screens.lab().is_some() {
         painter.theme.key

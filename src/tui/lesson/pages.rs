@@ -33,7 +33,7 @@ impl LessonScreen {
 
         let mut items = self.text_items(language.catalog());
         if self.is_under_way(&items) && total_rows(&items, columns) > area.rows.into() {
-            items = without_instructions(&items).to_vec();
+            shorten(&mut items, columns, area.rows.into());
             // The space bar delivers messages now, so there is only one page, with the latest news.
             let rows = paginate(&items, columns, total_rows(&items, columns)).concat();
             return vec![rows[rows.len().saturating_sub(area.rows.into())..].to_vec()];
@@ -56,11 +56,8 @@ impl LessonScreen {
             return unbroken_rows(&[SheetItem::new(Tone::Tell, caption)], columns);
         }
         let items = self.versions(self.runner.language.catalog()).pop().unwrap_or_default();
-        // A mission is played in the lab, and a lost exercise is not played on, so their pictures can give way.
-        if self.runner.is_mission() || (self.has_acted() && self.runner.lost_moves().is_some()) {
+        if self.runner.is_mission() || self.is_under_way(&items) {
             total_rows(&items, columns)
-        } else if self.is_under_way(&items) {
-            total_rows(without_instructions(&items), columns)
         } else {
             unbroken_rows(&items, columns)
         }
@@ -88,8 +85,14 @@ impl LessonScreen {
     }
 }
 
-/// The text of an exercise from its conditions on, which say enough once the learner has begun.
-fn without_instructions(items: &[SheetItem]) -> &[SheetItem] {
-    let first_aim = items.iter().position(|item| matches!(item.tone, Tone::Aim(_) | Tone::BrokenAim));
-    &items[first_aim.unwrap_or(0)..]
+/// Makes room for the instructions of an exercise by leaving out conditions, first those that are met. If that is not
+/// enough, all of them stay.
+fn shorten(items: &mut Vec<SheetItem>, columns: usize, room: usize) {
+    let mut kept = items.clone();
+    while total_rows(&kept, columns) > room {
+        let last_with = |tone| kept.iter().rposition(|item| item.tone == tone);
+        let Some(index) = last_with(Tone::Aim(true)).or_else(|| last_with(Tone::Aim(false))) else { return };
+        kept.remove(index);
+    }
+    *items = kept;
 }

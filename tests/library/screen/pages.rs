@@ -48,7 +48,7 @@ fn seen(buffer: &Buffer, area: Area) -> String {
     letters(&cells.map(|cell| buffer[cell].symbol()).collect::<String>())
 }
 
-/// All texts of a page, except the answers that nobody chose, and instructions that were on the screen before.
+/// All texts of a page, except the answers that nobody chose, and conditions that were on the screen before.
 fn required_texts(story: &LessonScreen) -> Vec<String> {
     let caption = story.runner.caption();
     if !caption.is_empty() {
@@ -58,9 +58,7 @@ fn required_texts(story: &LessonScreen) -> Vec<String> {
     let mut items = story.items(story.runner.language.catalog());
     let has_begun = story.has_acted() || items.iter().any(|item| item.tone == Tone::Hint);
     if has_begun && !story.runner.aims().is_empty() && !story.awaits_mission() {
-        items.drain(
-            ..items.iter().position(|item| matches!(item.tone, Tone::Aim(_) | Tone::BrokenAim)).unwrap(),
-        );
+        items.retain(|item| !matches!(item.tone, Tone::Aim(_)));
     }
     items.iter().filter(|item| item.tone != Tone::Past).map(|item| plain(&item.blocks).join(" ")).collect()
 }
