@@ -223,8 +223,8 @@ fn expressions(lesson: &Lesson) -> Vec<&SpannedExpr> {
     found.extend(lesson.measures().map(|measure| &measure.value));
     if let Some(goal) = lesson.goal() {
         found.push(&goal.reach);
-        found.extend(&goal.avoid);
     }
+    found.extend((0..lesson.tasks.len()).filter_map(|task| lesson.avoid(task)));
     found.extend(lesson.explores.iter().filter_map(Explore::expression));
     if let Some(exam) = lesson.exam() {
         found.extend(exam.answer.iter().filter_map(|sentence| sentence.holds.as_ref()));

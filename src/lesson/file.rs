@@ -103,6 +103,8 @@ pub(super) struct TaskExtras {
     /// Whether the task is a question that comes before its rule is taught.
     pub is_guess: bool,
     pub mission: Option<Arc<Mission>>,
+    /// The condition that loses an exercise.
+    pub avoid: Option<Arc<SpannedExpr>>,
 }
 
 /// What a mission has beyond an exercise.
@@ -115,6 +117,8 @@ pub(crate) struct Mission {
     pub is_replayed: bool,
     /// Whether each goal belongs to the step that reached it.
     pub is_chained: bool,
+    /// Whether the last goal, which is a second ending, may be reached first.
+    pub has_any_order: bool,
 }
 
 #[derive(Debug)]

@@ -7,7 +7,7 @@
 //! The last task may be the *goal*, a final exercise. A *twin* is a second run of the same commands, for comparison.
 
 use super::file::Fault;
-use super::format::{Beat, Lesson, Since, SpannedCommand, Task, TwinSpec};
+use super::format::{Beat, Lesson, Since, SpannedCommand, SpannedExpr, Task, TwinSpec};
 use super::mission::MissionProgress;
 use crate::history::{HistoryReader, MomentId};
 use crate::model::{Diagnostic, Facts, Measured, UiText};
@@ -298,6 +298,14 @@ fn opening_goto(task: &Task) -> Option<&SpannedCommand> {
 }
 
 impl Lesson {
+    /// The condition that loses the exercise or the goal with this index, if it holds before that is solved.
+    pub(crate) fn avoid(&self, task: usize) -> Option<&SpannedExpr> {
+        match &self.tasks[task].goal {
+            Some(goal) => goal.avoid.as_ref(),
+            None => self.extras(task)?.avoid.as_deref(),
+        }
+    }
+
     /// Checks that the learner may use a command in the task with this index.
     pub(crate) fn allows(&self, task: usize, command: &ScriptCommand) -> Result<(), UiText> {
         if !self.is_mission(task) {
@@ -357,8 +365,10 @@ pub struct Attempt {
     reader: HistoryReader,
     /// The number of events after which the conditions first held.
     pub reached: Option<u64>,
-    /// Whether the goal's `avoid` condition held first.
+    /// Whether the `avoid` condition held first.
     pub spoiled: bool,
+    /// That condition, if the task is an exercise. A goal's is part of its [`Task`].
+    avoid: Option<Arc<SpannedExpr>>,
     /// The goals that were reached, if the task is a mission.
     pub(super) mission: Option<MissionProgress>,
 }
@@ -368,7 +378,16 @@ impl Attempt {
     pub fn begin(session: &Session) -> Attempt {
         let from = session.history().cursor();
         let reader = HistoryReader::new(session.history(), from);
-        Attempt { from, path: Vec::new(), reader, reached: None, spoiled: false, mission: None }
+        Attempt { from, path: Vec::new(), reader, reached: None, spoiled: false, avoid: None, mission: None }
+    }
+
+    /// Starts an attempt at the task with this index.
+    pub(super) fn at_task(lesson: &Lesson, task: usize, session: &Session) -> Attempt {
+        Attempt {
+            avoid: lesson.extras(task).and_then(|extras| extras.avoid.clone()),
+            mission: MissionProgress::begin(lesson, task, session),
+            ..Attempt::begin(session)
+        }
     }
 
     /// The number of events since the start.
@@ -421,7 +440,7 @@ impl Attempt {
     /// Notes whether the state that the reader is at spoils the attempt or else meets all conditions.
     fn check_newest_state(&mut self, task: &Task) {
         let facts = Arc::new(self.reader.sim().facts());
-        if task.is_spoiled_in(&facts) {
+        if task.is_spoiled_in(&facts) || self.avoid.as_ref().is_some_and(|avoid| avoid.is_true(&facts)) {
             self.spoiled = true;
         } else if task.is_solved_in(&facts) {
             self.reached = Some(self.events());

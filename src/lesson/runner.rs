@@ -14,7 +14,6 @@
 use super::course::Next;
 use super::explore::SearchNumbers;
 use super::format::{Lesson, Task, TaskKind};
-use super::mission::MissionProgress;
 use super::playthrough::{Attempt, Checkpoint, PlayedTask, Playthrough};
 use super::record::{LearnerAnswer, LessonRecord};
 use super::{file::Fault, library, markup};
@@ -421,8 +420,7 @@ impl Runner {
     /// A run for the learner, at the start of the task with this index.
     fn new_turn(&self, task: usize) -> Turn {
         let run = self.playthrough.run.past(self.playthrough.played_tasks()[task].begin.moment);
-        let mut attempt = Attempt::begin(&run);
-        attempt.mission = MissionProgress::begin(&self.lesson, task, &run);
+        let attempt = Attempt::at_task(&self.lesson, task, &run);
         Turn { run, attempt }
     }
 }

@@ -36,9 +36,8 @@ impl PlainLesson {
 
     /// Says what has changed since the start, if the mission was resumed.
     fn print_restored_run(&mut self) {
-        let reached = self.runner.goals_reached();
-        if reached > 0 {
-            self.print_message(&UiText::plain("mission.resumed").with("number", reached));
+        if let Some(last) = self.runner.aims().iter().rposition(|(_, is_reached)| *is_reached) {
+            self.print_message(&UiText::plain("mission.resumed").with("number", last + 1));
             let start = self.runner.checkpoint().facts.clone();
             self.print_changes(&start);
         }
@@ -47,18 +46,20 @@ impl PlainLesson {
     /// Makes a move, and prints its effects, the goals that it has reached and the next one.
     fn report_move(&mut self, command: &str, undo_stack: &mut Vec<MomentId>) {
         let facts_before = self.runner.facts();
-        let reached_before = self.runner.goals_reached();
+        let goals_before = self.runner.aims();
 
         match self.make_move(command, undo_stack) {
             Ok(()) => self.print_changes(&facts_before),
             Err(stop) => self.out.line(describe::stop(&stop, self.catalog)),
         }
         self.print_new_notes();
-        if self.runner.goals_reached() > reached_before {
-            self.save_progress();
-        }
-        for index in reached_before..self.runner.goals_reached() {
-            self.print_message(&UiText::plain("mission.reached").with("number", index + 1));
+        for (index, ((_, is_reached), (_, was_reached))) in
+            self.runner.aims().into_iter().zip(goals_before).enumerate()
+        {
+            if is_reached && !was_reached {
+                self.save_progress();
+                self.print_message(&UiText::plain("mission.reached").with("number", index + 1));
+            }
         }
         self.print_current_goal();
     }
@@ -110,7 +111,7 @@ impl PlainLesson {
 
     fn print_current_goal(&mut self) {
         let goals = self.runner.aims();
-        let index = self.runner.goals_reached();
+        let index = self.runner.goal_index();
         let Some((goal, _)) = goals.get(index) else {
             return self.print_message(&UiText::plain("mission.solved-plain"));
         };

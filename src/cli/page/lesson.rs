@@ -247,7 +247,7 @@ fn playable_task(runner: &Runner) -> Option<PlayableTask> {
     if runner.position().page != Page::Turn || runner.is_mission() {
         return None;
     }
-    PlayableTask::explore(runner.turn()?.run.present().fork(), runner.task())
+    PlayableTask::explore(runner.turn()?.run.present().fork(), runner.lesson(), runner.position().task)
 }
 
 /// The animation of the current page, unless it is empty or a chart takes its place.

@@ -7,7 +7,7 @@ use super::picture::{DiagramRenderer, PictureMarkup, Room, fit_board};
 use crate::diagram::Diagram;
 use crate::diagram::board::Parts;
 use crate::i18n::MessageCatalog;
-use crate::lesson::format::Task;
+use crate::lesson::format::{Lesson, Task};
 use crate::model::{Event, Facts, MessageId};
 use crate::sim::Simulation;
 use crate::tui::widgets::board::Scene;
@@ -38,13 +38,13 @@ struct Delivery {
 
 impl PlayableTask {
     /// Explores a task. Returns `None` if it has too many states, or cannot be solved or checked on the page.
-    pub fn explore(start: Box<dyn Simulation>, task: &Task) -> Option<PlayableTask> {
-        let states = reachable_states(start, task)?;
-
+    pub fn explore(start: Box<dyn Simulation>, lesson: &Lesson, task: usize) -> Option<PlayableTask> {
         // The page cannot check a condition that the run must avoid.
-        let has_restriction = task.goal.as_ref().is_some_and(|goal| goal.avoid.is_some());
-        let is_solvable = states.iter().any(|state| state.is_solved);
-        if is_solvable && !has_restriction { Some(PlayableTask { states }) } else { None }
+        if lesson.avoid(task).is_some() {
+            return None;
+        }
+        let states = reachable_states(start, &lesson.tasks[task])?;
+        states.iter().any(|state| state.is_solved).then_some(PlayableTask { states })
     }
 
     /// The diagram of the first state, followed by the data of all states for the page's script.

@@ -9,7 +9,7 @@ use super::mission::check_mission;
 use crate::diagram::Diagram;
 use crate::history::HistoryReader;
 use crate::lesson::article::Excerpt;
-use crate::lesson::format::{Choice, Task, TaskKind};
+use crate::lesson::format::{Choice, SpannedExpr, Task, TaskKind};
 use crate::lesson::playthrough::{PlayedTask, Playthrough};
 use crate::model::{AnyEnvelope, Diagnostic, Event, Facts, MessageId, UiText, text::join};
 use crate::sim::Simulation;
@@ -40,7 +40,7 @@ pub(super) fn check_tasks(checker: &mut Checker<'_>, playthrough: &Playthrough) 
                 TaskKind::Act if checker.lesson.is_mission(index) => {
                     check_mission(checker, index, playthrough)
                 }
-                TaskKind::Act => check_exercise(checker, task, played, playthrough),
+                TaskKind::Act => check_exercise(checker, index, played, playthrough),
                 TaskKind::Read => {}
             }
         }
@@ -95,7 +95,9 @@ fn ids(options: &[&Choice]) -> String {
 
 /// Checks an exercise: its condition is false at the start, its solution reaches it, and merely delivering messages
 /// does not.
-fn check_exercise(checker: &mut Checker<'_>, task: &Task, played: &PlayedTask, playthrough: &Playthrough) {
+fn check_exercise(checker: &mut Checker<'_>, index: usize, played: &PlayedTask, playthrough: &Playthrough) {
+    let lesson = checker.lesson;
+    let task = &lesson.tasks[index];
     let Some(first_condition) = task.expect.first() else { return };
     let descriptions = &task.aims;
     if descriptions.is_empty() {
@@ -103,7 +105,7 @@ fn check_exercise(checker: &mut Checker<'_>, task: &Task, played: &PlayedTask, p
     }
 
     let starts_solved = task.is_solved_in(&played.begin.facts);
-    // A goal has checks of its own for these two mistakes.
+    // A goal has checks of its own for these mistakes.
     if task.goal.is_none() {
         if starts_solved {
             return checker.report_expr(
@@ -121,20 +123,54 @@ fn check_exercise(checker: &mut Checker<'_>, task: &Task, played: &PlayedTask, p
                 );
             }
         }
+        check_avoid(checker, index, played, playthrough);
     }
 
     let start = playthrough.cluster_at(played.begin.moment);
     let orders = [DeliveryOrder::OldestFirst, DeliveryOrder::RepliesFirst];
-    if !starts_solved && orders.into_iter().any(|order| step_key_solves(task, start.fork(), order)) {
+    if !starts_solved
+        && orders.into_iter().any(|order| step_key_solves(task, lesson.avoid(index), start.fork(), order))
+    {
         checker.report(&task.id.span(), UiText::plain("check.act-by-space"));
     }
 }
 
+/// Checks that an exercise's `avoid` condition holds neither at its start nor before its solution has solved it.
+fn check_avoid(checker: &mut Checker<'_>, index: usize, played: &PlayedTask, playthrough: &Playthrough) {
+    let lesson = checker.lesson;
+    let Some(avoid) = lesson.avoid(index) else { return };
+    if checker.holds(avoid, &played.begin.facts) == Some(true) {
+        return checker.report_expr(avoid, &played.begin.facts, UiText::plain("check.avoid-done"));
+    }
+
+    let history = playthrough.run.history();
+    let (fork, path) = history.route(played.begin.moment, played.end().moment);
+    let mut reader = HistoryReader::new(history, fork);
+    for moment in path {
+        reader.read(history, moment);
+        let facts = Arc::new(reader.sim().facts());
+        if avoid.is_true(&facts) {
+            return checker.report_expr(avoid, &facts, UiText::plain("check.solution-spoiled"));
+        }
+        if lesson.tasks[index].is_solved_in(&facts) {
+            return;
+        }
+    }
+}
+
 /// Whether the step key alone solves the task, by delivering one message after another.
-fn step_key_solves(task: &Task, mut run: Box<dyn Simulation>, order: DeliveryOrder) -> bool {
+fn step_key_solves(
+    task: &Task,
+    avoid: Option<&SpannedExpr>,
+    mut run: Box<dyn Simulation>,
+    order: DeliveryOrder,
+) -> bool {
     let mut replies: Vec<Arc<dyn AnyEnvelope>> = Vec::new();
     for _ in 0..MAX_DELIVERED {
         let facts = Arc::new(run.facts());
+        if avoid.is_some_and(|avoid| avoid.is_true(&facts)) {
+            return false;
+        }
         if task.is_solved_in(&facts) {
             return true;
         }

@@ -3,6 +3,9 @@
 //! The states on the path to the learner's position are checked in order. Each goal has a [`Stretch`] of that path,
 //! which begins where the previous goal was reached. Going back to before that step ends the stretch, and so reopens
 //! the previous goal. A goal that [keeps](MissionGoal::keeps_earlier) the earlier ones has the whole path as its stretch.
+//!
+//! Such a goal asks for a second *ending*. If the mission allows any order, that ending is watched from the start, and
+//! may be reached *early*.
 
 use crate::expr::Past;
 use crate::history::{HistoryReader, MomentId};
@@ -25,8 +28,16 @@ pub(crate) struct MissionProgress {
     next_step: u64,
     /// The stretches of the goals that going back can reopen, and then that of the current one.
     stretches: Vec<Stretch>,
-    /// The number of goals that have been reached, which is also the index of the current one.
+    /// The number of goals that have been reached in order.
     pub reached: usize,
+    /// The stretch of the second ending, while that may come early.
+    early_stretch: Option<Stretch>,
+    /// Whether the second ending was reached early, on any path.
+    pub has_early_ending: bool,
+    /// Whether the run has missed the first ending, but can still reach the second one early.
+    is_diverted: bool,
+    /// The step at which the path has reached one ending, while the other one is left.
+    ending_step: Option<u64>,
     /// How often the learner has asked for a hint about the current goal.
     pub hints_asked: usize,
 }
@@ -41,6 +52,22 @@ struct Stretch {
 }
 
 impl Stretch {
+    fn begin(index: usize, reach: &SpannedExpr, goal: &MissionGoal, before: &Arc<Facts>) -> Stretch {
+        let mut stretch = Stretch {
+            goal: index,
+            first_step: before.step,
+            reach: Past::begin(reach.compiled(), before),
+            misses: goal.misses.iter().map(|miss| Past::begin(miss.when.compiled(), before)).collect(),
+        };
+        stretch.observe(reach, goal, before);
+        stretch
+    }
+
+    fn miss<'a>(&self, mission: &'a Mission, facts: &Facts) -> Option<&'a Miss> {
+        let mut misses = mission.goals[self.goal].misses.iter().zip(&self.misses);
+        misses.find(|(miss, past)| past.holds(miss.when.compiled(), facts)).map(|(miss, _)| miss)
+    }
+
     fn observe(&mut self, reach: &SpannedExpr, goal: &MissionGoal, facts: &Facts) {
         self.reach.observe(reach.compiled(), facts);
         for (past, miss) in self.misses.iter_mut().zip(&goal.misses) {
@@ -62,6 +89,11 @@ impl MissionProgress {
         let mission = lesson.extras(task)?.mission.clone()?;
         let start = run.history().cursor();
         let start_facts = Arc::new(run.facts());
+        let conditions = &lesson.tasks[task].expect;
+        let early_goal = conditions.len().checked_sub(1).filter(|_| mission.has_any_order);
+        let early_stretch = early_goal
+            .map(|goal| Stretch::begin(goal, &conditions[goal], &mission.goals[goal], &start_facts));
+
         let mut progress = MissionProgress {
             mission,
             start,
@@ -70,25 +102,55 @@ impl MissionProgress {
             start_facts: start_facts.clone(),
             stretches: Vec::new(),
             reached: 0,
+            early_stretch,
+            has_early_ending: false,
+            is_diverted: false,
+            ending_step: None,
             hints_asked: 0,
         };
-        progress.open_goal(0, &start_facts, &lesson.tasks[task].expect);
+        progress.open_goal(0, &start_facts, conditions);
         Some(progress)
     }
 
-    /// Checks a restored run, which had reached this many goals. Those that it need not show are taken on trust.
-    pub fn resume(&mut self, run: &Session, reached: usize, conditions: &[SpannedExpr]) {
+    /// Checks a restored run, and the goals that were saved with it. Those that it need not show are taken on trust.
+    pub fn resume(&mut self, run: &Session, reached: usize, early: bool, conditions: &[SpannedExpr]) {
         let start_facts = self.start_facts.clone();
-        if self.mission.is_chained {
+        self.has_early_ending = early && self.mission.has_any_order;
+        if self.has_early_ending {
+            self.follow(run, conditions);
+        } else if self.mission.is_chained {
             let kept = self.mission.goals.iter().take(reached + 1).rposition(|goal| goal.keeps_earlier);
             self.stretches.clear();
             self.open_goal(kept.unwrap_or(0), &start_facts, conditions);
             self.follow(run, conditions);
+            if kept == Some(reached) {
+                self.ending_step = Some(run.history().depth(self.followed));
+            }
         } else {
             self.open_goal(reached, &start_facts, conditions);
             self.followed = run.history().cursor();
             self.next_step = run.history().depth(self.followed) + 1;
         }
+    }
+
+    /// Whether the goal with this index is reached.
+    pub fn is_reached(&self, goal: usize) -> bool {
+        goal < self.reached || (self.has_early_ending && goal + 1 == self.mission.goals.len())
+    }
+
+    /// The number of goals that are reached, in order or early.
+    pub fn reached_count(&self) -> usize {
+        (0..self.mission.goals.len()).filter(|goal| self.is_reached(*goal)).count()
+    }
+
+    /// The index of the goal that the learner is working on.
+    pub fn current_goal(&self) -> usize {
+        self.early_stretch.as_ref().filter(|_| self.is_diverted).map_or(self.reached, |stretch| stretch.goal)
+    }
+
+    /// Whether the path has reached one ending. That it misses the other one is then no mistake.
+    pub fn is_past_ending(&self) -> bool {
+        self.ending_step.is_some()
     }
 
     /// The state after the move that reached the last goal.
@@ -111,6 +173,7 @@ impl MissionProgress {
     pub fn rewind(&mut self) {
         self.go_back(self.start_facts.step);
         self.followed = self.start;
+        self.set_diverted(false);
     }
 
     /// Forgets the states after a step, and reopens the goals that were reached in them.
@@ -119,9 +182,10 @@ impl MissionProgress {
             self.reached -= 1;
             self.hints_asked = 0;
         }
-        if let Some(stretch) = self.stretches.last_mut() {
+        for stretch in self.stretches.last_mut().into_iter().chain(&mut self.early_stretch) {
             stretch.go_back(step);
         }
+        self.ending_step.take_if(|ending| *ending > step);
         self.next_step = step + 1;
     }
 
@@ -168,16 +232,44 @@ impl MissionProgress {
                 // The same state may reach the next goal too.
                 self.open_goal(self.reached + 1, &Arc::new(facts), conditions);
             } else {
+                self.check_early_ending(&facts, conditions);
                 self.next_step += 1;
             }
         }
+    }
+
+    fn check_early_ending(&mut self, facts: &Facts, conditions: &[SpannedExpr]) {
+        let Some(stretch) = &mut self.early_stretch else { return };
+        let reach = &conditions[stretch.goal];
+        stretch.observe(reach, &self.mission.goals[stretch.goal], facts);
+
+        if stretch.reach.holds(reach.compiled(), facts) {
+            self.has_early_ending = true;
+            self.ending_step.get_or_insert(facts.step);
+        }
+        self.set_diverted(self.miss_in_order(facts).is_some() && self.can_end_early(facts));
+    }
+
+    fn set_diverted(&mut self, is_diverted: bool) {
+        if self.is_diverted != is_diverted {
+            self.is_diverted = is_diverted;
+            self.hints_asked = 0;
+        }
+    }
+
+    fn can_end_early(&self, facts: &Facts) -> bool {
+        let stretch = self.early_stretch.as_ref().filter(|_| !self.has_early_ending);
+        stretch.is_some_and(|stretch| stretch.miss(&self.mission, facts).is_none())
     }
 
     /// Makes the goal with this index the current one, in the state that has reached the one before it.
     fn open_goal(&mut self, index: usize, facts: &Arc<Facts>, conditions: &[SpannedExpr]) {
         self.reached = index;
         self.hints_asked = 0;
-        let Some(goal) = self.mission.goals.get(index) else { return self.stretches.clear() };
+        if self.early_stretch.take_if(|stretch| stretch.goal == index).is_some() && self.has_early_ending {
+            self.reached += 1;
+        }
+        let Some(goal) = self.mission.goals.get(self.reached) else { return self.stretches.clear() };
 
         let before = if goal.keeps_earlier { &self.start_facts } else { facts };
         if goal.keeps_earlier {
@@ -185,23 +277,21 @@ impl MissionProgress {
         }
         if self.mission.is_chained {
             self.next_step = before.step;
+            if facts.step > before.step {
+                self.ending_step = Some(facts.step);
+            }
         }
 
-        let mut stretch = Stretch {
-            goal: index,
-            first_step: before.step,
-            reach: Past::begin(conditions[index].compiled(), before),
-            misses: goal.misses.iter().map(|miss| Past::begin(miss.when.compiled(), before)).collect(),
-        };
-        stretch.observe(&conditions[index], goal, before);
-        self.stretches.push(stretch);
+        self.stretches.push(Stretch::begin(index, &conditions[index], goal, before));
     }
 
     /// Why the learner should go back from a state on the checked path, if they should.
     pub fn miss(&self, facts: &Facts) -> Option<&Miss> {
-        let stretch = self.stretches.iter().rfind(|stretch| stretch.first_step <= facts.step)?;
-        let mut misses = self.mission.goals[stretch.goal].misses.iter().zip(&stretch.misses);
-        misses.find(|(miss, past)| past.holds(miss.when.compiled(), facts)).map(|(miss, _)| miss)
+        self.miss_in_order(facts).filter(|_| !self.can_end_early(facts))
+    }
+
+    fn miss_in_order(&self, facts: &Facts) -> Option<&Miss> {
+        self.stretches.iter().rfind(|stretch| stretch.first_step <= facts.step)?.miss(&self.mission, facts)
     }
 
     /// The last state on the path of a followed run in which no goal was missed, or else the start.

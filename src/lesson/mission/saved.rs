@@ -15,8 +15,11 @@ pub(crate) struct SavedMission {
     /// How often the mission had been completed before. A later play replaces an earlier one, however far that came.
     #[serde(default)]
     pub play: u32,
-    /// The number of goals that were reached.
+    /// The number of goals that were reached in order.
     pub reached: usize,
+    /// Whether the second ending was reached before the first.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub early: bool,
     /// The commands since the start of the mission.
     pub moves: Vec<String>,
 }
@@ -36,7 +39,10 @@ impl SavedMission {
 /// Whether two values under a key of a record are saved missions, of which the first has come further.
 pub(crate) fn is_further_mission(key: &str, one: &toml::Value, other: &toml::Value) -> bool {
     let rank = |saved: &toml::Value| {
-        ["play", "reached"].map(|name| saved.get(name).and_then(toml::Value::as_integer).unwrap_or(0))
+        let [play, reached] =
+            ["play", "reached"].map(|name| saved.get(name).and_then(toml::Value::as_integer).unwrap_or(0));
+        let is_early = saved.get("early").and_then(toml::Value::as_bool).unwrap_or(false);
+        (play, reached.saturating_add(is_early.into()), is_early)
     };
     key.starts_with(KEY_PREFIX) && rank(one) > rank(other)
 }

@@ -6,6 +6,7 @@ use crate::diagram::board::notes::Group;
 use crate::diagram::board::shards::{MAX_SHARDS, Resharding};
 use crate::lesson::file::TaskExtras;
 use crate::model::{NodeId, UiText};
+use std::sync::Arc;
 
 /// The groups that a task can compare.
 const MAX_GROUPS: usize = 2;
@@ -20,6 +21,7 @@ impl LessonReader {
             self.report(id, UiText::plain("board.too-many-groups").with("most", MAX_GROUPS));
         }
 
+        let avoid: Option<SpannedText> = fields.optional("avoid");
         TaskExtras {
             groups,
             shards: fields
@@ -29,6 +31,7 @@ impl LessonReader {
             start: self.read_commands(fields.optional("start")),
             is_guess: fields.optional("guess"),
             mission: None,
+            avoid: avoid.and_then(|source| self.read_expression(source)).map(Arc::new),
         }
     }
 

@@ -27,9 +27,15 @@ impl LessonReader {
             self.report(&task.id, UiText::plain("mission.exercise-keys"));
         }
 
-        let (conditions, goals) = parsed_goals.into_iter().flatten().unzip();
+        let (conditions, goals): (_, Vec<MissionGoal>) = parsed_goals.into_iter().flatten().unzip();
         task.expect = conditions;
-        Arc::new(Mission { title, goals, is_replayed: fields.optional("replay"), is_chained })
+
+        let has_any_order: bool = fields.optional("any_order");
+        let second_ending = goals.iter().position(|goal| goal.keeps_earlier);
+        if has_any_order && second_ending.is_none_or(|goal| goal == 0 || goal + 1 < goals.len()) {
+            self.report(&task.id, UiText::plain("mission.no-second-ending"));
+        }
+        Arc::new(Mission { title, goals, is_replayed: fields.optional("replay"), is_chained, has_any_order })
     }
 
     /// Parses a goal with its condition. `None` if the condition is invalid.

@@ -76,6 +76,9 @@ impl LessonReader {
         if extras.is_guess && kind.is_some_and(|kind| kind != TaskKind::Predict) {
             self.report(&task.id, UiText::plain("lesson.guess-predict"));
         }
+        if extras.avoid.is_some() && conditions.is_empty() {
+            self.report(&task.id, UiText::plain("lesson.avoid-act"));
+        }
         self.task_extras.push(extras);
 
         // An unknown kind has been reported, and says nothing about the fields that the task needs.

@@ -25,8 +25,13 @@ impl Runner {
         self.progress_mut().turn.as_mut()?.attempt.mission.as_mut()
     }
 
+    /// The index of the goal that the learner is working on, or the number of goals once all are reached.
+    pub(crate) fn goal_index(&self) -> usize {
+        self.mission_progress().map_or(0, MissionProgress::current_goal)
+    }
+
     fn current_goal(&self) -> Option<&MissionGoal> {
-        self.mission()?.goals.get(self.mission_progress()?.reached)
+        self.mission()?.goals.get(self.mission_progress()?.current_goal())
     }
 
     /// The title of the mission with this index.
@@ -43,11 +48,11 @@ impl Runner {
 
     /// The text of each goal, and whether it has been reached. `None` outside a mission.
     pub(super) fn mission_goals(&self) -> Option<Vec<(Vec<Block>, bool)>> {
-        let reached = self.goals_reached();
+        let is_reached = |goal| self.mission_progress().is_some_and(|progress| progress.is_reached(goal));
         let goals = self.mission()?.goals.iter().enumerate();
         Some(
             goals
-                .map(|(index, goal)| (self.fill(&goal.text, self.initial_facts()), index < reached))
+                .map(|(index, goal)| (self.fill(&goal.text, self.initial_facts()), is_reached(index)))
                 .collect(),
         )
     }
@@ -64,7 +69,11 @@ impl Runner {
 
     /// Why the learner should go back from this state of their run in a mission, if they should.
     pub fn why_missed(&self, facts: &Facts) -> Option<String> {
-        let miss = self.mission_progress()?.miss(facts)?;
+        let progress = self.mission_progress()?;
+        let miss = progress.miss(facts)?;
+        if progress.is_past_ending() {
+            return Some(self.language.catalog().get("mission.one-ending").into());
+        }
         if miss.why.is_empty() {
             return Some(self.language.catalog().get("mission.passed").into());
         }

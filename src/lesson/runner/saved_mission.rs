@@ -5,7 +5,7 @@
 
 use super::{Runner, Turn};
 use crate::lesson::mission::saved::{SavedMission, moves_since};
-use crate::lesson::mission::solved_key;
+use crate::lesson::mission::{MissionProgress, solved_key};
 use crate::lesson::record::LessonRecord;
 use crate::session::Session;
 use crate::sim::script::ScriptCommand;
@@ -19,12 +19,17 @@ impl Runner {
     /// Records the mission if more goals are reached than before. The learner's run may be lent to the lab.
     pub(super) fn record_new_goals(&mut self, reached_before: usize, lent_run: Option<&Session>) {
         let (Some(turn), Some(progress)) = (self.turn(), self.mission_progress()) else { return };
-        if progress.reached <= reached_before {
+        if progress.reached_count() <= reached_before {
             return;
         }
 
         let moves = moves_since(progress.start, lent_run.unwrap_or(&turn.run).history());
-        let saved = SavedMission { play: self.progress().mission_play, reached: progress.reached, moves };
+        let saved = SavedMission {
+            play: self.progress().mission_play,
+            reached: progress.reached,
+            early: progress.has_early_ending,
+            moves,
+        };
         let task_id = self.lesson.tasks[self.task_index].id.get_ref();
         saved.write(&mut self.record, task_id);
         if self.is_solved() {
@@ -47,7 +52,7 @@ impl Runner {
         for (index, task) in self.lesson.tasks.iter().enumerate() {
             let Some(saved) = SavedMission::read(record, task.id.get_ref()) else { continue };
             self.progress[index].mission_play = saved.play;
-            if saved.reached == 0 || !self.lesson.is_mission(index) {
+            if (saved.reached == 0 && !saved.early) || !self.lesson.is_mission(index) {
                 continue;
             }
 
@@ -66,7 +71,7 @@ impl Runner {
     /// `None` if the saved moves are impossible or do not reach the saved goals.
     fn saved_turn(&self, index: usize, saved: &SavedMission) -> Option<Turn> {
         let task = &self.lesson.tasks[index];
-        let last_goal = task.expect.get(saved.reached - 1)?;
+        let last_goal = task.expect.get(saved.reached.saturating_sub(1))?;
         let mut turn = self.new_turn(index);
 
         // Version 0.7 saved the goals of a long run without its moves.
@@ -79,7 +84,7 @@ impl Runner {
             turn.run.run(command, &mut |_| {}).ok()?;
         }
 
-        turn.attempt.mission.as_mut()?.resume(&turn.run, saved.reached, &task.expect);
+        turn.attempt.mission.as_mut()?.resume(&turn.run, saved.reached, saved.early, &task.expect);
         turn.attempt.check_new_states(&turn.run, task);
         (turn.goals_reached() >= saved.reached).then_some(turn)
     }
@@ -114,6 +119,6 @@ impl Runner {
 
 impl Turn {
     fn goals_reached(&self) -> usize {
-        self.attempt.mission.as_ref().map_or(0, |progress| progress.reached)
+        self.attempt.mission.as_ref().map_or(0, MissionProgress::reached_count)
     }
 }

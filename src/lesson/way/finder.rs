@@ -67,7 +67,7 @@ struct Trial<'a> {
 enum Outcome {
     Open,
     Solved,
-    /// The goal's `avoid` condition has held.
+    /// The `avoid` condition has held.
     Spoiled,
 }
 

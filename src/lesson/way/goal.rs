@@ -10,10 +10,6 @@ use crate::model::{Diagnostic, Facts, NodeId, NodeSet};
 use crate::search::{Reads, SearchGoal, Targets};
 
 impl Exercise {
-    fn avoid(&self) -> Option<&SpannedExpr> {
-        self.task().goal.as_ref()?.avoid.as_ref()
-    }
-
     /// The conditions that must all hold.
     fn conditions(&self) -> impl Iterator<Item = &CompiledExpr> {
         self.task().expect.iter().map(SpannedExpr::compiled)
@@ -21,7 +17,7 @@ impl Exercise {
 
     /// Whether the state fails the attempt for good.
     pub(super) fn is_spoiled(&self, facts: &Facts) -> bool {
-        self.avoid().is_some_and(|avoid| holds(avoid.compiled(), facts))
+        self.lesson.avoid(self.task_index).is_some_and(|avoid| holds(avoid.compiled(), facts))
     }
 
     pub(super) fn is_met(&self, facts: &Facts) -> bool {
@@ -48,7 +44,7 @@ fn holds(condition: &CompiledExpr, facts: &Facts) -> bool {
     condition.holds(facts).unwrap_or(false)
 }
 
-/// The search ignores the goal's `avoid` condition. It can then only find more runs, so a proof that there is none still
+/// The search ignores the `avoid` condition. It can then only find more runs, so a proof that there is none still
 /// holds. A run that it finds is played afterward, which checks `avoid`.
 impl SearchGoal for Exercise {
     fn reads(&self) -> Reads {

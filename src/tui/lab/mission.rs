@@ -19,6 +19,8 @@ pub enum Stage {
     Open,
     /// The learner should go back in order to reach the current goal.
     Missed,
+    /// The run has reached one ending, and the other one needs a new run.
+    Ended,
     Solved,
 }
 

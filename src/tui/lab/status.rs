@@ -284,7 +284,7 @@ fn goal(cx: Context<'_>) -> Option<(String, Style)> {
     let Context { theme, lab, .. } = cx;
     let mission = lab.mode.mission().filter(|_| !matches!(lab.panes.focus(), Pane::Servers | Pane::Time))?;
     Some(match mission.stage {
-        Stage::Open => (mission.line.clone(), theme.strong),
+        Stage::Open | Stage::Ended => (mission.line.clone(), theme.strong),
         Stage::Missed => (mission.line.clone(), theme.warn),
         Stage::Solved => (format!("{} {}", theme.glyphs.yes, mission.line), theme.good()),
     })

@@ -252,7 +252,7 @@ impl Run<'_> {
     fn judge(&mut self) -> Flow {
         let task = self.game.task;
         let facts = Arc::new(self.sim.facts());
-        if task.is_spoiled_in(&facts) {
+        if self.game.lesson.avoid(self.game.task_index).is_some_and(|avoid| avoid.is_true(&facts)) {
             return Break(None);
         }
 

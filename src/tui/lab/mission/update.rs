@@ -4,6 +4,7 @@ use super::{MissionStatus, Stage};
 use crate::i18n::MessageCatalog;
 use crate::lesson::Runner;
 use crate::lesson::markup::Block;
+use crate::lesson::mission::MissionProgress;
 use crate::model::UiText;
 use crate::sim::script::ScriptCommand;
 use crate::tui::app::State;
@@ -21,12 +22,12 @@ pub fn follow(state: &mut State) {
         lab.run(ScriptCommand::Goto(before.start as u64));
         lab.refuse(UiText::plain("mission.at-start"));
     }
-    let reached_before = before.reached;
+    let (reached_before, in_order_before) = (before.reached_count(), before.reached);
     runner.judge(&lab.session);
 
-    let reached = runner.goals_reached();
-    let status = status(runner, reached, lab);
-    let has_advanced = reached > reached_before;
+    let in_order = runner.mission_progress().map_or(0, |progress| progress.reached);
+    let status = status(runner, lab);
+    let has_advanced = runner.goals_reached() > reached_before;
     let was_open = lab.mode.mission().is_some_and(|earlier| earlier.stage == Stage::Open);
 
     // The lab's advice on how to end a stall may lead away from the goal.
@@ -37,10 +38,10 @@ pub fn follow(state: &mut State) {
         lab.pause();
         lab.notice = None;
     }
-    let needs_rewind = status.stage == Stage::Missed && runner.keeps_goals();
-    if has_advanced && (status.stage == Stage::Open || needs_rewind) {
+    let needs_rewind = matches!(status.stage, Stage::Missed | Stage::Ended) && runner.keeps_goals();
+    if in_order > in_order_before && (status.stage == Stage::Open || needs_rewind) {
         let key = if needs_rewind { "mission.next-rewind" } else { "mission.next" };
-        let values = [("number", reached.into()), ("text", goal_text(runner, reached).into())];
+        let values = [("number", in_order.into()), ("text", goal_text(runner).into())];
         lab.notice = Some(Notice::GoalReached(runner.language.catalog().fill(key, &values)));
     }
 
@@ -50,11 +51,14 @@ pub fn follow(state: &mut State) {
     }
 }
 
-fn status(runner: &Runner, reached: usize, lab: &Lab) -> MissionStatus {
+fn status(runner: &Runner, lab: &Lab) -> MissionStatus {
+    let current = runner.goal_index();
     let goals = runner.task().expect.len();
     let why = runner.why_missed(&lab.facts);
-    let (stage, key) = if reached == goals {
+    let (stage, key) = if current == goals {
         (Stage::Solved, "mission.solved")
+    } else if why.is_some() && runner.mission_progress().is_some_and(MissionProgress::is_past_ending) {
+        (Stage::Ended, "mission.ended")
     } else if why.is_some() {
         (Stage::Missed, "mission.missed")
     } else {
@@ -62,15 +66,15 @@ fn status(runner: &Runner, reached: usize, lab: &Lab) -> MissionStatus {
     };
 
     let text = UiText::plain(key)
-        .with("number", reached + 1)
+        .with("number", current + 1)
         .with("count", goals)
         .with("why", why.unwrap_or_default())
-        .with("text", goal_text(runner, reached));
+        .with("text", goal_text(runner));
     MissionStatus { line: runner.language.catalog().format(&text), stage }
 }
 
-fn goal_text(runner: &Runner, index: usize) -> String {
-    runner.aims().get(index).map(|(blocks, _)| with_backticks(blocks)).unwrap_or_default()
+fn goal_text(runner: &Runner) -> String {
+    runner.aims().get(runner.goal_index()).map(|(blocks, _)| with_backticks(blocks)).unwrap_or_default()
 }
 
 /// A text of the lesson in the notation of the lab's hints, which have their keys between backticks.

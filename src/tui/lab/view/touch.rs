@@ -248,7 +248,7 @@ fn add_mission(panel: &mut Panel, cx: Context<'_>) {
     let Context { lab, catalog, .. } = cx;
     let Some(mission) = lab.mode.mission() else { return };
     let look = match mission.stage {
-        Stage::Open => Look::Strong,
+        Stage::Open | Stage::Ended => Look::Strong,
         Stage::Missed => Look::Warning,
         Stage::Solved => Look::Right,
     };
