@@ -100,10 +100,10 @@ fn a_handout_has_its_answers_on_the_last_page() {
     let english = &page[..page.find("<article lang=\"zh\"").unwrap()];
     let (paper, answers) = english.split_once("class=\"key\"").unwrap();
     assert!(
-        paper.contains("They do not all have the same balance.") && !paper.contains("The replicas disagree")
+        paper.contains("It depends, and they may even disagree.") && !paper.contains("The replicas disagree")
     );
     assert!(
-        answers.contains("✓ They do not all have the same balance.")
+        answers.contains("✓ It depends, and they may even disagree.")
             && answers.contains("The replicas disagree")
     );
 }

@@ -160,3 +160,23 @@ fn the_reference_names_every_key_and_misconception() {
         assert!(reference.contains(&format!("\n| M{number:02} | ")), "the reference has no row M{number:02}");
     }
 }
+
+#[test]
+fn a_wrong_avoid_or_any_order_is_reported() {
+    let guides =
+        [include_str!("../../../docs/write-a-lesson.md"), include_str!("../../../docs/write-a-mission.md")];
+    let examples = guides.map(|guide| guide.split("```toml\n").nth(1).unwrap().split("```").next().unwrap());
+    let lesson = examples.concat();
+
+    for (kind, key, mistake) in [
+        ("act", r#"avoid = "n1.up""#, None),
+        ("act", r#"avoid = "n2.up""#, Some("check.avoid-done")),
+        ("act", r#"avoid = "n2.role == 'candidate'""#, Some("check.solution-spoiled")),
+        ("mission", r#"avoid = "n1.up""#, Some("lesson.avoid-act")),
+        ("mission", "any_order = true", Some("mission.no-second-ending")),
+    ] {
+        let line = format!("kind = \"{kind}\"\n");
+        let found = super::edits::found(&lesson.replace(&line, &format!("{line}{key}\n")));
+        assert_eq!(found.first().map(|(key, _)| key.as_str()), mistake, "{key}");
+    }
+}

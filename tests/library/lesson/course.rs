@@ -1,7 +1,9 @@
 //! The route of the course: its length, its order, and the terms that it uses in either order.
 
+use synod::i18n::Language;
 use synod::lesson::course;
 use synod::lesson::library::LessonCard;
+use synod::lesson::markup::plain;
 
 /// The route with the Raft part first, and with the Paxos part first.
 pub fn both_orders() -> [Vec<&'static LessonCard>; 2] {
@@ -44,5 +46,41 @@ fn a_lesson_of_the_route_requires_only_earlier_ones_in_either_order() {
             let is_earlier = |id: &String| order[..index].iter().any(|earlier| earlier.id == *id);
             assert!(card.requires.iter().all(is_earlier), "{} requires {:?}", card.id, card.requires);
         }
+    }
+}
+
+/// The beats of a question play between the learner's answer and the verdict, whatever the answer was.
+#[test]
+fn no_beat_of_a_question_reads_as_praise() {
+    let praise = [
+        "That was",
+        "That’s right",
+        "Correct",
+        "Exactly.",
+        "Indeed",
+        "Yes",
+        "是对的",
+        "没错",
+        "果然",
+        "确实",
+    ];
+    for card in synod::lesson::library() {
+        let path = format!("{}/lessons/{}/{}.toml", env!("CARGO_MANIFEST_DIR"), card.chapter, card.id);
+        let file: toml::Table = std::fs::read_to_string(path).unwrap().parse().unwrap();
+        let tasks = file.get("task").and_then(toml::Value::as_array).into_iter().flatten();
+        for beats in tasks.filter(|task| task.get("option").is_some()).filter_map(|task| task.get("beat")) {
+            let text = beats.to_string();
+            assert_eq!(praise.iter().find(|words| text.contains(**words)), None, "{}", card.id);
+        }
+    }
+}
+
+/// Each of the two balances does result from some order of deliveries.
+#[test]
+fn the_first_question_marks_a_balance_wrong_only_as_a_certainty() {
+    let mut runner = super::missions::open(&synod::lesson::lesson("one-server").unwrap(), "good-year");
+    for (language, certainty) in [(Language::En, "Always"), (Language::Zh, "一定")] {
+        runner.language = language;
+        assert!(runner.options()[..2].iter().all(|option| plain(option)[0].starts_with(certainty)));
     }
 }

@@ -5,16 +5,16 @@
 
 use crate::common::random::Numbers;
 use crate::common::tier::{by_tier, in_parallel};
-use scene::Scene;
+use scene::{Scene, Scenes};
 use std::sync::Arc;
-use synod::history::{History, HistoryReader, MomentId};
+use synod::history::History;
 use synod::i18n::Language;
 use synod::lesson::library::LessonCard;
 use synod::lesson::{Lesson, Runner};
 use synod::tui::home::missions;
 use texts::{Endings, Goal};
 
-mod scene;
+pub mod scene;
 mod texts;
 
 /// A mission of version 0.7.0, as the only task of a lesson.
@@ -32,13 +32,13 @@ fn alone(card: &LessonCard, mission: &str) -> Arc<Lesson> {
     Arc::new(Lesson::read(file.to_string().as_bytes()).unwrap())
 }
 
-fn open(lesson: &Arc<Lesson>, mission: &str) -> Runner {
+pub fn open(lesson: &Arc<Lesson>, mission: &str) -> Runner {
     let mut runner = Runner::new(lesson.clone(), Language::En).unwrap();
     runner.go_to(lesson.task(mission).unwrap());
     runner
 }
 
-fn history(runner: &Runner) -> &History {
+pub fn history(runner: &Runner) -> &History {
     runner.turn().unwrap().run.history()
 }
 
@@ -49,45 +49,27 @@ fn ticks(runner: &Runner) -> usize {
 /// Follows a run, and counts the goals that it fulfills.
 struct Referee {
     endings: Endings,
-    /// The number of endings that some path has fulfilled.
-    endings_done: usize,
-    start: usize,
-    path: Vec<MomentId>,
-    /// The initial state, and one for each moment of the path.
-    scenes: Vec<Scene>,
+    has_any_order: bool,
+    /// For each ending, whether some path has fulfilled it.
+    done: Vec<bool>,
+    scenes: Scenes,
 }
 
 impl Referee {
-    fn new(endings: Endings, history: &History) -> Referee {
-        let scenes = vec![Scene::new(history.start().facts())];
-        Referee {
-            endings,
-            endings_done: 0,
-            start: history.path(history.cursor()).len(),
-            path: Vec::new(),
-            scenes,
-        }
+    fn new(endings: Endings, has_any_order: bool, history: &History) -> Referee {
+        Referee { done: vec![false; endings.len()], endings, has_any_order, scenes: Scenes::new(history) }
     }
 
     fn goals_fulfilled(&mut self, history: &History) -> usize {
-        let path = history.path(history.cursor());
-        let shared = path.iter().zip(&self.path).take_while(|(new, old)| new == old).count();
-        self.scenes.truncate(shared + 1);
-        let mut reader = HistoryReader::new(history, path[..shared].last().copied().unwrap_or(0));
-        for moment in &path[shared..] {
-            let step = reader.read(history, *moment).unwrap();
-            self.scenes.push(self.scenes.last().unwrap().after(&step, reader.sim().facts()));
-        }
-        self.path = path;
-
-        let mut count = self.endings[..self.endings_done].concat().len();
-        for goals in &self.endings[self.endings_done..] {
-            let fulfilled = fulfilled_in_order(goals, &self.scenes[self.start..]);
+        let scenes = self.scenes.follow(history);
+        let mut count = 0;
+        for (goals, is_done) in self.endings.iter().zip(&mut self.done) {
+            let fulfilled = if *is_done { goals.len() } else { fulfilled_in_order(goals, scenes) };
             count += fulfilled;
-            if fulfilled < goals.len() {
+            *is_done = fulfilled == goals.len();
+            if !*is_done && !self.has_any_order {
                 break;
             }
-            self.endings_done += 1;
         }
         count
     }
@@ -155,6 +137,15 @@ fn variation(runner: &Runner, seed: u64, undoes: bool) -> Vec<String> {
     moves
 }
 
+/// Puts the solution's second ending and a rewind before these moves.
+fn with_second_ending_first(runner: &Runner, moves: Vec<String>) -> Vec<String> {
+    let beats = &runner.task().beats;
+    let fork = beats.iter().position(|beat| beat.lines[0].line.to_string().starts_with("back")).unwrap();
+    let ending = beats[fork..].iter().flat_map(|beat| &beat.lines).skip(1);
+    let lines = beats[0].lines.iter().chain(ending).map(|command| command.line.to_string());
+    lines.chain([format!("goto {}", history(runner).cursor())]).chain(moves).collect()
+}
+
 /// The goals after one move.
 #[derive(Debug)]
 struct Count {
@@ -164,8 +155,8 @@ struct Count {
 }
 
 /// Plays moves until the mission is solved. Impossible moves change nothing.
-fn play(runner: &mut Runner, moves: &[String], endings: Endings) -> Vec<Count> {
-    let mut referee = Referee::new(endings, history(runner));
+fn play(runner: &mut Runner, moves: &[String], endings: Endings, has_any_order: bool) -> Vec<Count> {
+    let mut referee = Referee::new(endings, has_any_order, history(runner));
     let mut counts = Vec::new();
     for line in moves {
         runner.act(line, &mut |_| {}).ok();
@@ -195,12 +186,16 @@ fn each_goal_is_ticked_exactly_when_its_text_is_fulfilled_and_is_saved_with_its_
     in_parallel(missions(), |mission| {
         let lesson = alone(mission.lesson, &mission.task);
         let mut resumed = open(&lesson, &mission.task);
+        let has_any_order = texts::has_any_order(&mission.task);
         let runs = by_tier(10, 250);
         let mut wins = 0;
         for seed in 0..runs {
             let mut runner = open(&lesson, &mission.task);
-            let moves = variation(&runner, seed, true);
-            let counts = play(&mut runner, &moves, texts::of_course(&mission.task));
+            let mut moves = variation(&runner, seed, true);
+            if has_any_order && seed % 2 == 1 {
+                moves = with_second_ending_first(&runner, moves);
+            }
+            let counts = play(&mut runner, &moves, texts::of_course(&mission.task), has_any_order);
             for (index, count) in counts.iter().enumerate() {
                 assert_eq!(count.ticked, count.fulfilled, "{}: {:?}", mission.task, &moves[..=index]);
             }
@@ -229,7 +224,7 @@ fn the_check_refutes_the_missions_of_version_0_7() {
         let has_wrong_verdict = |seed: u64| {
             let mut runner = open(&lesson, mission);
             let moves = variation(&runner, seed, false);
-            let last = play(&mut runner, &moves, texts::of_release(mission)).pop().unwrap();
+            let last = play(&mut runner, &moves, texts::of_release(mission), false).pop().unwrap();
             let is_wrong = (last.ticked == goals) != (last.fulfilled == goals);
             if is_wrong {
                 println!("{mission}, seed {seed}: {last:?} after {moves:?}");

@@ -7,6 +7,7 @@ mod check_reports;
 mod conclusions;
 pub mod course;
 mod edits;
+mod exercises;
 mod fixed_words;
 mod glossary;
 mod index;

@@ -30,14 +30,12 @@ fn assert_explained(state: &mut State) {
     assert!(items.iter().any(|item| item.tone == Tone::Tell && !own_items.contains(item)), "{items:?}");
 
     items.retain(|item| item.tone != Tone::Was);
-    // The conditions stand in for the instructions if there is no room for both.
+    // Conditions give way to the instructions if there is no room for both.
     let area = page(state).cached_layout.as_ref().unwrap().layout.words;
     if lay_out(&page(state).items(state.catalog()), area.columns.into(), Compactness::None, 0).len()
         > area.rows.into()
     {
-        items.drain(
-            ..items.iter().position(|item| matches!(item.tone, Tone::Aim(_) | Tone::BrokenAim)).unwrap_or(0),
-        );
+        items.retain(|item| !matches!(item.tone, Tone::Aim(_)));
     }
     let texts: Vec<String> = items.iter().flat_map(|item| plain(&item.blocks)).collect();
     assert_shows(state, &texts);
@@ -67,6 +65,7 @@ fn solve_and_rewind(state: &mut State) {
         for hint in hints.drain(..) {
             press(state, "H");
             assert_shows(state, &plain(&hint));
+            assert_explained(state);
         }
     }
 
@@ -136,4 +135,23 @@ fn a_lesson_is_finished_without_its_exam_question_which_is_one_key_away() {
         answer += &after(&mut state, "space");
     }
     assert!(answer.contains("Next lesson") && !answer.contains("The rule:"), "{answer}");
+}
+
+#[test]
+fn the_longest_exercise_of_the_course_keeps_its_instructions_and_aims() {
+    let text = after(&mut open("raft-figure-8", "goal"), "1 t → →");
+    for part in ["get n1 elected", "two tries.", "✓ n2 has only", "leader of term 3"] {
+        assert!(text.contains(part), "no {part} in: {text}");
+    }
+}
+
+#[test]
+fn an_exercise_is_not_won_by_a_state_that_only_looks_like_its_solution() {
+    for (id, task, keys) in
+        [("raft-election", "step-down", "→ 2 t →"), ("kill-a-leader", "riddle", "1 t → space 3 k 4 k 5 k")]
+    {
+        let mut state = open(id, task);
+        press(&mut state, keys);
+        assert!(!page(&state).is_reached(), "{task}");
+    }
 }

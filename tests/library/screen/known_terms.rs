@@ -19,13 +19,13 @@ fn play(id: &str, task: &str, keys: &str, language: Language) -> (String, bool) 
 }
 
 #[test]
-fn the_learner_breaks_both_schemes_before_seeing_a_ballot_or_a_prepare() {
-    let solutions =
-        [("first-value", "↑ space space 2 k"), ("every-value", "↑ ↑ space space space*2 space*2")];
+fn one_scheme_is_shown_and_the_learner_breaks_the_other_before_seeing_a_ballot_or_a_prepare() {
+    let solutions = [("first-value", "space space"), ("every-value", "↑ ↑ space space space*2 space*2")];
     for (task, keys) in solutions {
         for language in Language::all() {
             let (seen, is_solved) = play("paxos-four-messages", task, keys, language);
-            assert!(is_solved && seen.contains("Propose Kiki"), "{seen}");
+            assert_eq!(is_solved, task == "every-value", "{seen}");
+            assert!(seen.contains("Propose Kiki"), "{seen}");
             assert!(seen.contains("accepts Kiki") || seen.contains("接受了 Kiki"), "{seen}");
             for term in [".n4", ".n5", " ballot", "Ballot", "编号", "Prepare", "Promise"] {
                 assert!(!seen.contains(term), "{term}\n{seen}");

@@ -2,6 +2,7 @@
 
 use crate::common::tier::by_tier;
 use crate::screen::driver::press;
+use crate::screen::harness::render;
 use crate::screen::lesson::{NORMAL, home, learn, screen};
 use std::sync::Arc;
 use std::time::Duration;
@@ -304,4 +305,17 @@ fn on_a_detour_the_written_hints_lead_to_one_from_the_learners_state() {
     let first = after(&mut state, "H");
     assert!(!first.contains(HINT), "{first}");
     assert!((0..3).any(|_| after(&mut state, "H").contains(HINT)));
+}
+
+#[test]
+fn after_a_loss_the_highlighted_key_is_undo() {
+    let mut state = open("paxos-four-messages", "every-value");
+    for (keys, expected) in [("space", "space"), ("space", "u"), ("u", "space")] {
+        after(&mut state, keys);
+        let buffer = render(&mut state);
+        let (columns, rows) = NORMAL;
+        let footer = (0..columns).map(|column| &buffer[(column, rows - 1)]);
+        let highlighted = footer.filter(|cell| cell.style().patch(state.theme.highlight) == cell.style());
+        assert_eq!(highlighted.map(|cell| cell.symbol()).collect::<String>(), expected);
+    }
 }

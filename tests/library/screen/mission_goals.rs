@@ -2,7 +2,7 @@
 
 use crate::lesson::missions::released;
 use crate::screen::driver::{press, press_without_frames};
-use crate::screen::harness::{App, lab};
+use crate::screen::harness::{App, lab, words};
 use crate::screen::lesson::{NORMAL, home};
 use crate::screen::missions::{assert_shows, is_solved, open, solutions};
 use std::path::Path;
@@ -90,18 +90,20 @@ fn missions_written_for_version_0_7_play_as_before() {
     assert_shows(&mut app, "→ → u space k u R", "Goal 2/3");
 }
 
-/// A new window in the lab of `both-sides`, within its lesson or alone.
-fn window(folder: &Path, is_alone: bool) -> App {
+fn home_with_progress(folder: &Path) -> App {
     let mut app = App(home(Language::En));
     (app.size, app.reduced_motion) = (NORMAL, true);
     app.store = Some(Progress::open(Some(folder)).0);
-    if is_alone {
-        press(&mut app, "/ `Write on both sides` enter");
-    } else {
-        let lesson = lesson("raft-commit").unwrap();
-        update::open(&mut app, lesson.clone(), lesson.task("both-sides")).unwrap();
+    app
+}
+
+/// A new window in the lab of `both-sides`, within its lesson or alone.
+fn window(folder: &Path, is_alone: bool) -> App {
+    if !is_alone {
+        return reopen(folder, "raft-commit", "both-sides");
     }
-    press(&mut app, "tab");
+    let mut app = home_with_progress(folder);
+    press(&mut app, "/ `Write on both sides` enter tab");
     app
 }
 
@@ -134,4 +136,68 @@ fn a_solved_mission_stays_solved_until_its_conclusion_is_read_and_can_then_be_pl
         assert_shows(&mut reopen(), "x [in the minority]", "Goal 1 reached");
         assert_shows(&mut reopen(), "", "Goal 2/4");
     }
+}
+
+/// A new window in the lab of a mission, with the progress in this folder.
+fn reopen(folder: &Path, id: &str, task: &str) -> App {
+    let mut app = home_with_progress(folder);
+    let lesson = lesson(id).unwrap();
+    update::open(&mut app, lesson.clone(), lesson.task(task)).unwrap();
+    press(&mut app, "tab");
+    app
+}
+
+const ONE_ENDING: &str = "You have reached one ending. Press R";
+
+#[test]
+fn a_mission_that_is_reopened_after_one_ending_reports_no_miss() {
+    for (id, task) in [("paxos-adopt", "half-accepted"), ("raft-figure-8", "mid-write")] {
+        let folder = tempfile::tempdir().unwrap();
+        let solution = solutions(task).remove(0);
+        let (first, second) = solution.split_once(" R ").unwrap();
+        press_without_frames(&mut reopen(folder.path(), id, task), first);
+
+        let mut app = reopen(folder.path(), id, task);
+        assert_shows(&mut app, "", ONE_ENDING);
+        assert_shows(&mut app, &format!("R {second}"), "Solved!");
+    }
+}
+
+#[test]
+fn the_second_ending_counts_if_it_comes_first() {
+    for kill in ["", "4 k"] {
+        let folder = tempfile::tempdir().unwrap();
+        let window = || reopen(folder.path(), "paxos-adopt", "half-accepted");
+        let mut app = window();
+        let goal = if kill.is_empty() { "Goal 1/3" } else { "Goal 3/3" };
+        assert_shows(&mut app, &format!("space d d {kill} 2 k → 5 c enter →*2"), goal);
+        assert_shows(&mut app, "→*2", ONE_ENDING);
+
+        let mut app = window();
+        assert_shows(&mut app, "", ONE_ENDING);
+        assert_shows(&mut app, "R", "Goal 1/3");
+        assert_shows(&mut app, "space 4 k d d 1 k 5 c enter →*3", "Solved!");
+        assert_shows(&mut window(), "", "Solved!");
+    }
+}
+
+#[test]
+fn the_hints_for_the_third_acceptor_still_apply_once_its_decide_is_gone() {
+    let mut app = open("one-down", Language::En);
+    assert_shows(&mut app, "3 k 4 c enter →*5 H H", "Once an acceptor knows the name");
+    assert_shows(&mut app, "1 k 3 r H", "If no Decide is left");
+    assert_shows(&mut app, "5 c enter →*5", "Solved!");
+}
+
+#[test]
+fn the_goal_that_needs_a_timeout_names_its_key() {
+    assert_shows(&mut open("duel", Language::En), "3 c enter → →", "time out n1 (t)");
+}
+
+#[test]
+fn the_main_change_of_a_phase_still_leads_after_a_violation_has_interrupted_it() {
+    let mut app = open("lose-a-write", Language::En);
+    press(&mut app, "3 k c enter →*2 3 r t →*2 c enter →*2");
+    let text = words(&mut app, (120, 36));
+    assert!(text.contains("replace +50 with +20 at index 1.") && !text.contains("keep entry"), "{text}");
 }

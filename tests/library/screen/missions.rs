@@ -340,7 +340,7 @@ fn a_goal_asks_for_a_rewind_only_while_it_needs_one() {
         }
         assert!(seen.contains("Goal 2 reached. Press R to rewind"), "{seen}");
 
-        assert_shows(&mut app, "R", "Goal 3/3: This time");
+        assert_shows(&mut app, "R", "Goal 3/3: ");
         assert_shows(&mut app, "→ →", "Press u to retry goal 3/3");
     }
 }

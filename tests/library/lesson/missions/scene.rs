@@ -1,8 +1,40 @@
 //! What has happened in a run, worked out from its messages and the nodes' logs. No expression or guarantee is used.
 
 use std::collections::BTreeSet;
-use synod::model::{Ballot, Datum, Entry, Event, Facts, NodeId};
+use std::sync::Arc;
+use synod::history::{History, HistoryReader, MomentId};
+use synod::model::{AnyEnvelope, Ballot, Datum, Entry, Event, Facts, NodeId};
 use synod::sim::Step;
+
+/// The scenes on the path to a run's current state.
+pub struct Scenes {
+    start: usize,
+    path: Vec<MomentId>,
+    /// The initial state, and one for each moment of the path.
+    scenes: Vec<Scene>,
+}
+
+impl Scenes {
+    /// Begins where a task starts.
+    pub fn new(history: &History) -> Scenes {
+        let scenes = vec![Scene::new(history.start().facts())];
+        Scenes { start: history.path(history.cursor()).len(), path: Vec::new(), scenes }
+    }
+
+    /// The scenes from the start of the task to the current state.
+    pub fn follow(&mut self, history: &History) -> &[Scene] {
+        let path = history.path(history.cursor());
+        let shared = path.iter().zip(&self.path).take_while(|(new, old)| new == old).count();
+        self.scenes.truncate(shared + 1);
+        let mut reader = HistoryReader::new(history, path[..shared].last().copied().unwrap_or(0));
+        for moment in &path[shared..] {
+            let step = reader.read(history, *moment).unwrap();
+            self.scenes.push(self.scenes.last().unwrap().after(&step, reader.sim().facts()));
+        }
+        self.path = path;
+        &self.scenes[self.start..]
+    }
+}
 
 /// A write that a leader has appended.
 #[derive(Clone)]
@@ -20,6 +52,7 @@ pub struct Sent {
     pub kind: String,
     pub from: NodeId,
     pub ballot: Ballot,
+    pub slot: Option<Datum>,
     pub value: String,
     pub step: u64,
 }
@@ -29,6 +62,8 @@ pub struct Sent {
 pub struct Scene {
     pub facts: Facts,
     pub event: Option<Event>,
+    /// The message that the last step has delivered.
+    pub received: Option<Arc<dyn AnyEnvelope>>,
     pub writes: Vec<Write>,
     /// Each entry that a node has committed, with its index.
     pub applied: BTreeSet<(u64, Entry)>,
@@ -46,6 +81,7 @@ impl Scene {
         Scene {
             facts,
             event: None,
+            received: None,
             writes: Vec::new(),
             applied: BTreeSet::new(),
             elections: Vec::new(),
@@ -56,7 +92,8 @@ impl Scene {
     }
 
     pub fn after(&self, step: &Step, facts: Facts) -> Scene {
-        let mut next = Scene { facts, event: Some(step.event.clone()), ..self.clone() };
+        let received = step.letter.clone().filter(|_| matches!(step.event, Event::Deliver(_)));
+        let mut next = Scene { facts, received, event: Some(step.event.clone()), ..self.clone() };
         match step.node {
             Some(node) if self.facts.profile.name == "raft" => next.note_raft(node, step, self.leads(node)),
             Some(node) => next.note_paxos(node, step),
@@ -92,6 +129,7 @@ impl Scene {
                 kind: message.kind().line.into(),
                 from: node,
                 ballot,
+                slot: message.field("slot"),
                 value,
                 step: step.number,
             });
@@ -102,8 +140,7 @@ impl Scene {
             self.wishes.push((node, value.to_string()));
         }
 
-        let received = step.letter.iter().filter(|_| matches!(step.event, Event::Deliver(_)));
-        if received.chain(&step.sent).any(|message| message.kind().line == "decide") {
+        if self.received.iter().chain(&step.sent).any(|message| message.kind().line == "decide") {
             self.informed.insert(node);
         }
     }
@@ -148,7 +185,12 @@ impl Scene {
 
     /// The values that two of the three acceptors have accepted in one ballot.
     pub fn chosen(&self) -> BTreeSet<&str> {
-        let all = self.sent("accepted");
+        self.chosen_in(None)
+    }
+
+    pub fn chosen_in(&self, slot: Option<u64>) -> BTreeSet<&str> {
+        let mut all = self.sent("accepted");
+        all.retain(|sent| sent.slot == slot.map(Datum::Number));
         let is_seconded =
             |one: &Sent| all.iter().any(|other| other.ballot == one.ballot && other.from != one.from);
         all.iter().filter(|one| is_seconded(one)).map(|one| one.value.as_str()).collect()

@@ -23,6 +23,11 @@ pub fn of_course(mission: &str) -> Endings {
     }
 }
 
+/// Whether the text asks for two endings without saying which comes first.
+pub fn has_any_order(mission: &str) -> bool {
+    mission == "half-accepted"
+}
+
 /// The missions of version 0.7 are held only to their own texts, where those differ.
 pub fn of_release(mission: &str) -> Endings {
     let mut endings = of_course(mission);
