@@ -86,12 +86,16 @@ impl LessonScreen {
 }
 
 /// Makes room for the instructions of an exercise by leaving out conditions, first those that are met. If that is not
-/// enough, all of them stay.
+/// enough, as on a very small screen, the conditions take the place of the instructions.
 fn shorten(items: &mut Vec<SheetItem>, columns: usize, room: usize) {
     let mut kept = items.clone();
     while total_rows(&kept, columns) > room {
         let last_with = |tone| kept.iter().rposition(|item| item.tone == tone);
-        let Some(index) = last_with(Tone::Aim(true)).or_else(|| last_with(Tone::Aim(false))) else { return };
+        let Some(index) = last_with(Tone::Aim(true)).or_else(|| last_with(Tone::Aim(false))) else {
+            let first_aim = items.iter().position(|item| matches!(item.tone, Tone::Aim(_) | Tone::BrokenAim));
+            items.drain(..first_aim.unwrap_or(0));
+            return;
+        };
         kept.remove(index);
     }
     *items = kept;
