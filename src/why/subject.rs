@@ -13,7 +13,7 @@ use crate::model::{
     Datum, Diagnostic, Earlier, Facts, FieldPart, MessageId, NodeId, Profile, Reading, SafetyHistory, UiText,
     Verb,
 };
-use crate::sim::parse::{CommandWords, Grammar, Word, wrong};
+use crate::sim::parse::{CommandWords, Grammar, Word, need_number, wrong};
 use crate::sim::script::{Address, ScriptCommand};
 
 /// The subject of a `why` question.
@@ -223,12 +223,6 @@ fn chosen_value(choice: &Datum) -> Datum {
 pub(super) fn chosen_values_reader(profile: &Profile) -> Option<fn(&SafetyHistory) -> Datum> {
     let fact = profile.facts.iter().find(|fact| fact.name.name == "chosen")?;
     if let Reading::Outcome(read) = fact.read { Some(read) } else { None }
-}
-
-/// Reads the next word as a number.
-fn need_number(words: &mut CommandWords<'_>) -> Result<u64, Diagnostic> {
-    let word = words.need("number")?;
-    number(word.text).ok_or_else(|| wrong("error.number", word))
 }
 
 /// Reads the next word as a 1-based index.

@@ -18,6 +18,7 @@ mod time;
 mod words;
 
 pub use self::grammar::{Grammar, injected_bug, node};
+pub(crate) use self::words::need_number;
 pub use self::words::{CommandWords, Word, rest, wrong};
 
 pub(crate) use self::hints::{verb_named, with_bugs};
@@ -27,7 +28,7 @@ pub(crate) use self::tidy::{leniently, verb as first_word};
 use self::comments::without_comment;
 use self::hints::{unknown_verb, with_syntax};
 use self::time::{at, run};
-use self::words::{count_or_one, need_number};
+use self::words::count_or_one;
 use super::{ClusterCommand, MemberChange, Placed, ScriptCommand, Verb};
 use crate::model::lookalike::{fold_char, is_invisible};
 use crate::model::text::{FENCE, number};

@@ -110,7 +110,7 @@ pub(super) fn ordinal(word: Word<'_>) -> Result<u64, Diagnostic> {
 }
 
 /// Parses the next word as a number.
-pub(super) fn need_number(words: &mut CommandWords<'_>) -> Result<u64, Diagnostic> {
+pub(crate) fn need_number(words: &mut CommandWords<'_>) -> Result<u64, Diagnostic> {
     let word = words.need("number")?;
     number(word.text).ok_or_else(|| wrong("error.number", word))
 }
