@@ -257,3 +257,9 @@ fn a_new_lesson_may_be_named_by_its_file() {
     assert!(place.read("mine.toml").contains("id = \"mine\""));
     assert!(error(&place, "new-lesson mine").contains("mine.toml"));
 }
+
+#[test]
+fn a_lesson_that_contains_a_trace_is_checked_as_a_lesson() {
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/lessons/work/judge-a-raft.toml");
+    Place::new().synod(&["check", file]).good();
+}

@@ -87,12 +87,13 @@ pub fn file_kind(name: &str) -> Option<Kind> {
     let extension = Path::new(name).extension().unwrap_or_default();
 
     // The extension alone is not enough: JSON may be a trace or a history, and TOML a lesson or a progress file.
-    if start.contains(SCHEMA) || start.contains("\"states\"") {
-        Some(Kind::Trace)
-    } else if extension == "toml" && start.contains("\n[lessons.") {
+    // A lesson may contain a trace.
+    if extension == "toml" && start.contains("\n[lessons.") {
         Some(Kind::Progress)
     } else if extension == "toml" && start.contains("\nchapter = ") {
         Some(Kind::LessonFile)
+    } else if start.contains(SCHEMA) || start.contains("\"states\"") {
+        Some(Kind::Trace)
     } else if extension == "synod" || first_word(first_line) == "cluster" {
         Some(Kind::Script)
     } else if start.contains(":invoke") || is_operation(first_line) {
