@@ -4,6 +4,7 @@ use super::{Guide, Prediction, ValueWriter, Variable};
 use crate::history::History;
 use crate::i18n::MessageCatalog;
 use crate::model::text::join;
+use crate::model::text::{camel_case, capitalized};
 use crate::model::{AnyEnvelope, AnyInFlight, Datum, NodeSet, Profile, UiText};
 use std::sync::Arc;
 
@@ -148,20 +149,6 @@ fn title(message: &dyn AnyEnvelope, receivers: NodeSet, catalog: &MessageCatalog
         other => join(other.split('-').map(capitalized), ""),
     };
     catalog.format(&UiText::plain(key).with("name", name).with("from", message.from()).with("to", receivers))
-}
-
-/// Turns `prev_log_index` into `prevLogIndex`.
-fn camel_case(name: &str) -> String {
-    let mut words = name.split('_');
-    let mut text = String::from(words.next().unwrap_or_default());
-    text.extend(words.map(capitalized));
-    text
-}
-
-fn capitalized(word: &str) -> String {
-    let mut chars = word.chars();
-    let first = chars.next().map(|first| first.to_ascii_uppercase());
-    first.into_iter().chain(chars).collect()
 }
 
 /// The fields of a message, of which some get another name than they have in traces.

@@ -1,5 +1,6 @@
 //! The programming languages in which learners can write a server: how its file is named, and how it is run.
 
+use crate::model::text::{camel_case, capitalized};
 /// A language with its name on the command line.
 #[derive(Debug)]
 pub struct ProgramLanguage {
@@ -75,7 +76,7 @@ impl ProgramLanguage {
         if !self.is_class {
             return protocol.replace('-', "_");
         }
-        protocol.split('-').map(capitalize).collect()
+        protocol.split('-').map(capitalized).collect()
     }
 
     /// The file name of a protocol's server, such as `multi_paxos.py` or `MultiPaxos.java`.
@@ -108,20 +109,5 @@ impl ProgramLanguage {
 
         let words = text.split_inclusive(|ch: char| !ch.is_ascii_alphanumeric() && ch != '_');
         words.map(|word| if word.starts_with("on_") { camel_case(word) } else { word.into() }).collect()
-    }
-}
-
-fn camel_case(snake_case: &str) -> String {
-    let mut words = snake_case.split('_');
-    let mut name = words.next().unwrap_or_default().to_owned();
-    name.extend(words.map(capitalize));
-    name
-}
-
-fn capitalize(word: &str) -> String {
-    let mut chars = word.chars();
-    match chars.next() {
-        Some(first) => first.to_uppercase().chain(chars).collect(),
-        None => String::new(),
     }
 }
