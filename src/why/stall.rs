@@ -102,7 +102,8 @@ fn may_resume(owner: NodeId, other: NodeId, facts: &Facts) -> bool {
 fn way_to_learn(missing: &Missing, facts: &Facts) -> Option<UiText> {
     let is_single_decree = facts.profile.purpose.one;
     let is_silent = facts.messages.is_empty() && facts.nodes.iter().all(|node| node.timers.is_empty());
-    if !is_single_decree || !is_silent {
+    // After a violation, a node may have decided on another value, and will not learn this one.
+    if !is_single_decree || !is_silent || !facts.safety().violations.is_empty() {
         return None;
     }
 

@@ -24,7 +24,9 @@ pub(crate) fn in_home(state: &State, code: KeyCode) -> Option<Binding> {
         }
         KeyCode::Char(digit @ '1'..='9') => {
             let has_key = |item: &HomeItem| matches!(item, HomeItem::Verdict(key, _) if *key == digit);
-            bind("keys.answer", UiCommand::Choose(home.items(state.language).iter().position(has_key)?))
+            let index = home.items(state.language).iter().position(has_key)?;
+            // As in a lesson, a digit only selects.
+            bind("keys.choose", UiCommand::MoveSelection(index as isize - home.selected as isize))
         }
         KeyCode::Char('/' | 'f') => bind("keys.find", UiCommand::Find),
         KeyCode::Char(':') => bind("keys.lab-command", UiCommand::Lab),

@@ -161,7 +161,10 @@ impl Lab {
     /// If these steps only finish a phase that a violation has stopped at `from`, the earlier steps of that phase.
     /// Without them, a side issue would lead the explanation.
     fn interrupted_part(&self, from: MomentId, rest: &[Step]) -> &[Step] {
-        let Some(earlier) = self.phases.played.get(&from) else { return &[] };
+        // The passages of a script are explained one by one.
+        let Some(earlier) = self.phases.played.get(&from).filter(|_| self.phases.captions.is_none()) else {
+            return &[];
+        };
         let (Some(last), Some(next)) = (earlier.steps.last(), rest.first()) else { return &[] };
 
         let follows_violation = !last.is_correct() && next.number == last.number + 1;

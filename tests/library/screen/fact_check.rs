@@ -15,7 +15,7 @@ const MAX_PHASES: usize = 20;
 /// Calls every claim correct, which leads to the whole list.
 pub fn judge_all(state: &mut State) {
     address::open(state, "article");
-    (0..CLAIMS).for_each(|_| press(state, "1 ↓ enter"));
+    (0..CLAIMS).for_each(|_| press(state, "1 enter ↓ enter"));
     assert_eq!(address::of(state), "claims");
 }
 
@@ -38,8 +38,9 @@ fn a_verdict_shows_only_after_the_answer() {
         let mut app = App(open("article", language));
         for _ in 0..CLAIMS {
             let fact = shown_claim(&mut app).fact(language);
-            assert!(!shows(&mut app, fact));
             press(&mut app, "3");
+            assert!(!shows(&mut app, fact));
+            press(&mut app, "enter");
             assert!(shows(&mut app, fact), "{fact}");
             press(&mut app, "↓ enter");
         }
@@ -61,7 +62,7 @@ fn each_run_shows_all_its_captions_and_returns_to_its_claim() {
             assert!(script.lines().last().unwrap().starts_with("expect "), "{file:?}");
             assert_eq!(script.matches("# ").count(), script.matches("#zh ").count(), "{file:?}");
 
-            press(&mut app, "1 enter");
+            press(&mut app, "1 enter enter");
             let mut phases = 0;
             for caption in script.lines().filter_map(|line| line.strip_prefix(tag)) {
                 while !shows(&mut app, caption) {
@@ -89,7 +90,7 @@ fn the_whole_list_keeps_back_the_verdicts_that_are_yet_to_be_judged() {
     assert_shows(&mut app, "§1 Background");
     assert!(shows(&mut app, "? Performance and consistency") && !shows(&mut app, fact));
 
-    press(&mut app, "enter 1");
+    press(&mut app, "enter 1 enter");
     address::open(&mut app, "claims");
     press(&mut app, "↓");
     assert!(shows(&mut app, "✓ Performance and consistency") && shows(&mut app, fact));
@@ -118,4 +119,22 @@ fn it_is_played_by_mouse_and_by_touch() {
     assert_shows(&mut app, "You said “partly correct”, but the claim is correct.");
     tap(&mut app, &["item-1", "claims-3"]);
     assert_eq!(address::of(&app), "claims");
+}
+
+#[test]
+fn a_passage_after_a_violation_is_explained_by_its_own_steps() {
+    let mut app = App(open("article", Language::En));
+    press(&mut app, "1 enter enter");
+    while !shows(&mut app, "Redundancy alone") {
+        press(&mut app, "→");
+    }
+    assert!(!shows(&mut app, "n1 and n2 apply x=1"));
+}
+
+#[test]
+fn a_node_that_has_decided_on_another_value_is_not_told_to_find_out() {
+    let mut app = App(open("article", Language::En));
+    (0..4).for_each(|_| press(&mut app, "1 enter ↓ enter"));
+    press(&mut app, "1 enter enter →*20");
+    assert!(shows(&mut app, "X and Y") && !shows(&mut app, "finds out"));
 }

@@ -96,7 +96,7 @@ fn history(name: &str) -> Option<Row> {
             (|claim| next_action(claim) == claim.raw.ahead.first() && phrase_holds(claim), &[Advance])
         }
         "replay-later" => (phrase_holds, &[Advance]),
-        "script-end" => (NO_PREMISE, &[]),
+        "script-end" | "claim-end" => (NO_PREMISE, &[]),
         "watch-failure" | "injected" | "remove-bug" | "correct" | "correct-or-return" => {
             (|claim| !claim.now().broken.is_empty(), &[])
         }
