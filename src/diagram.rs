@@ -20,6 +20,7 @@ pub mod chart;
 pub mod contents;
 pub(crate) mod export;
 pub mod hue;
+pub(crate) mod links;
 pub(crate) mod logs;
 #[cfg_attr(not(feature = "screen"), allow(dead_code, reason = "parts are only for the lab"))]
 pub(crate) mod map;

@@ -416,6 +416,17 @@ impl Route {
     }
 }
 
+/// The moment at which an animation between these two begins.
+pub(crate) fn first_shown(history: &History, from: MomentId, to: MomentId) -> MomentId {
+    if history.leads_to(from, to) { from } else { last_episode(history, from, to) }
+}
+
+/// The moment before the last group of timeouts, requests and the like on the way between two moments.
+pub(crate) fn last_episode(history: &History, from: MomentId, to: MomentId) -> MomentId {
+    let (shared, path) = history.route(from, to);
+    path[..setup_len(history, &path)].last().copied().unwrap_or(shared)
+}
+
 /// The number of leading events to skip after a jump back in time, because they only prepare what a lesson describes.
 ///
 /// What remains is the last group of events such as timeouts and requests, and the messages that follow it.

@@ -8,26 +8,35 @@
 //! `Done` the commit index, `Status` the role, and `Bare` a value without a name, such as the store. A *verdict* is
 //! anything that would answer a question for the learner, such as a count of votes.
 
+use super::Diagram;
 use super::animation::Extent;
 use super::contents::RECENT_REQUESTS;
-use super::sequence::NodeEvent;
-use super::trail::Trail;
-use super::trail::shown::{TrailRow, Viewpoint};
+use super::contents::ShownMessage;
+use super::trail::shown::TrailRow;
 use super::{Animation, Show, overview};
+use crate::history::timeline::Timeline;
 use crate::history::{History, MomentId};
+use crate::model::Activity;
 use crate::model::labels::ACCOUNT;
 use crate::model::overview::{
     Grid, GridColumn, NodeRow, NodeTable, Overview, Round, RoundKind, RoundState, StateCell, StateColumn,
+    Tone,
 };
 use crate::model::{Datum, Facts, Field, NodeFacts, NodeSet, PictureSlot, UiText};
+use focus::{Focus, Part};
+use labels::Label;
 use notes::{Group, Notes};
+use past::TrailSpan;
 use shards::Resharding;
 use std::sync::Arc;
 use story::{Story, StoryState};
 
 pub(crate) mod cards;
+pub(crate) mod focus;
+pub(crate) mod labels;
 pub(crate) mod layout;
 pub(crate) mod notes;
+pub(crate) mod past;
 pub(crate) mod shards;
 pub(crate) mod sizes;
 pub(crate) mod story;
@@ -51,7 +60,35 @@ pub struct BoardState {
     pub(crate) notes: Notes,
     /// The rows of the events that the page is about.
     pub(crate) trail: Vec<Arc<TrailRow>>,
+    /// The rows of the steps after this one are bright.
+    pub(crate) recent_after: u64,
+    /// The numbers of the messages in flight that the page leaves out.
+    pub(crate) hidden_messages: Vec<u64>,
+    pub(crate) look: Look,
+    pub(crate) focus: Focus,
 }
+
+impl BoardState {
+    /// The messages in flight that the page shows of its diagram.
+    pub fn in_flight<'a>(&self, diagram: &'a Diagram) -> impl Iterator<Item = &'a ShownMessage> {
+        diagram.messages().iter().filter(|message| !self.hidden_messages.contains(&message.id))
+    }
+}
+
+/// How a board with logs or ballots divides the state of the nodes, if it has room for cards.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Look {
+    /// A table has all of it, because the text may name its columns.
+    #[default]
+    Table,
+    /// As in the lab, the cards have all but the logs.
+    Logs,
+    /// As in the lab, the cards have it, and each ballot is a band below them.
+    Bands,
+}
+
+/// The state columns that no card shows.
+pub(crate) const NOT_ON_CARDS: [&str; 2] = ["next", "match"];
 
 /// What a page shows of a run.
 #[derive(Clone, Debug, Default)]
@@ -66,6 +103,11 @@ pub(crate) struct Parts {
     pub groups: Vec<Group>,
     pub shards: Option<Resharding>,
     pub story: Option<Arc<Story>>,
+    /// Whether the board may have a [`Look`] other than the table.
+    pub is_like_lab: bool,
+    pub focus: Focus,
+    pub span: TrailSpan,
+    pub labels: Vec<Arc<Label>>,
 }
 
 impl Parts {
@@ -111,7 +153,14 @@ impl Parts {
 
     /// The overview at a moment of a run, given its facts.
     pub fn at(&self, history: &History, moment: MomentId, facts: &Facts) -> BoardState {
-        self.select(overview::between(history, moment, None, facts, None), facts)
+        let timeline = Timeline::through(history, moment);
+        let messages = facts.messages.iter().map(|flight| flight.message());
+        let hidden = messages.filter(|message| !self.focus.shows_in_flight(*message, &timeline));
+
+        BoardState {
+            hidden_messages: hidden.map(|message| message.id().0).collect(),
+            ..self.select(overview::between(history, moment, None, facts, None), facts)
+        }
     }
 
     /// Animates a part of a run. Also returns an overview for the start and for each step, with everything marked that
@@ -132,41 +181,13 @@ impl Parts {
             }
         }
 
-        for (overview, trail) in overviews.iter_mut().zip(self.trails(history, &states)) {
+        let states: Vec<(MomentId, &Facts)> = states.iter().map(|(moment, facts)| (*moment, facts)).collect();
+        for (overview, trail) in
+            overviews.iter_mut().zip(self.trails(history, &states, &animation.moves_until(u64::MAX)))
+        {
             overview.trail = trail;
         }
         (animation, overviews)
-    }
-
-    /// The trail that an animation of this part of a run would leave.
-    pub fn trail(&self, history: &History, range: (MomentId, MomentId)) -> Vec<Arc<TrailRow>> {
-        let extent = Extent { max_entries: MAX_ENTRIES, has_quiet_rounds: self.timeouts };
-        let (_, states) = Animation::with_states(history, range, &self.show, extent, &|_| usize::MAX);
-        self.trails(history, &states).pop().unwrap_or_default()
-    }
-
-    /// The trail from the first state of an animation to each of them. It has every message that the animation moves.
-    fn trails(&self, history: &History, states: &[(MomentId, Facts)]) -> Vec<Vec<Arc<TrailRow>>> {
-        let moments: Vec<MomentId> = states.iter().map(|(moment, _)| *moment).collect();
-        let Some(&start) = moments.first() else { return Vec::new() };
-        let mut trail = Trail::after(history, start).including(moments);
-
-        let mut trails = Vec::new();
-        let mut rows = Vec::new();
-        for (moment, facts) in states {
-            rows = trail.last_rows(Viewpoint { history, moment: *moment, facts, show: &self.show }, &rows);
-            trails.push(rows.iter().filter(|row| self.shows_row(row)).cloned().collect());
-        }
-        trails
-    }
-
-    /// A page has other places for its clients, its network and its bugs.
-    fn shows_row(&self, row: &TrailRow) -> bool {
-        let has_mark = row
-            .marks
-            .iter()
-            .any(|mark| mark.event != NodeEvent::Client && self.show.nodes.contains(mark.node));
-        has_mark || !row.arrows.is_empty()
     }
 
     /// Removes from the lab's overview what the page does not show.
@@ -186,34 +207,82 @@ impl Parts {
         let table = &mut overview.table;
         table.columns = self.state_columns(table, facts);
         self.select_grid(table, facts, awaits_leader);
-        for row in &mut table.rows {
-            self.simplify_row(row);
+        for (row, node) in table.rows.iter_mut().zip(&facts.nodes) {
+            self.simplify_row(row, node);
         }
 
-        let violations = if self.hides_verdicts { &[][..] } else { &facts.safety().violations };
+        let hides_violations = self.hides_verdicts || self.focus.hides(Part::Violation);
+        let violations = if hides_violations { &[][..] } else { &facts.safety().violations };
         for violation in violations {
             notes::mark_violation(&mut overview, violation, facts);
         }
+        let hides_bugs = self.focus.hides(Part::Bug) || (self.is_like_lab && self.hides_verdicts);
         let notes = Notes {
-            bugs: notes::injected_bugs(facts, self.hides_verdicts),
+            bugs: notes::injected_bugs(facts, self.hides_verdicts).filter(|_| !hides_bugs),
+            bug_titles: facts.broken.iter().map(|bug| bug.title()).collect(),
             violated: violations.iter().rev().map(|violation| violation.guarantee).collect(),
-            stale_readers: if self.hides_verdicts { Default::default() } else { notes::stale_readers(facts) },
+            requests: notes::latest_requests(facts),
+            hides_verdicts: self.hides_verdicts,
+            labels: self
+                .labels
+                .iter()
+                .filter_map(|label| Some((label.node, label.text_in(facts)?)))
+                .collect(),
             groups: self.groups.clone(),
             shards: self.shards.clone(),
+            has_story_width: self.story.is_some() && (self.is_like_lab || !self.has_table()),
             story: self
                 .story
                 .as_ref()
                 .filter(|_| !self.has_table())
                 .map(|story| StoryState::of(story, facts)),
         };
-        BoardState { rounds: overview.rounds, table: overview.table, notes, trail: Vec::new() }
+        BoardState {
+            rounds: overview.rounds,
+            table: overview.table,
+            notes,
+            recent_after: self.span.recent_after,
+            look: self.look(facts),
+            focus: self.focus.clone(),
+            ..BoardState::default()
+        }
     }
 
-    /// Removes the texts from a node's card, because the table has the values. A stale leader keeps its ordinary role
+    fn look(&self, facts: &Facts) -> Look {
+        if !self.is_like_lab {
+            Look::Table
+        } else if facts.profile.purpose.one && self.shows_logs() {
+            Look::Bands
+        } else {
+            Look::Logs
+        }
+    }
+
+    /// Keeps the shape of the lab's card for a node with ballots, and those of its lines that the page shows.
+    fn keep_ballot_lines(&self, row: &mut NodeRow, node: &NodeFacts) {
+        let hides_decision = !self.shows_field("decided");
+        let is_hidden = hides_decision && node.activity() == Activity::Knows;
+        row.activity = Some(if is_hidden { Activity::Rests } else { node.activity() });
+
+        // The first line is the promise, and the only good news is a decision.
+        if !node.profile.purpose.one || !self.shows_logs() {
+            row.body.truncate(1);
+        } else if hides_decision {
+            row.body.retain(|line| line.tone != Tone::Good);
+        }
+    }
+
+    /// Removes the texts from a node's card, which gets those of the fields shown. A stale leader keeps its ordinary role
     /// name, because the page explains it.
-    fn simplify_row(&self, row: &mut NodeRow) {
+    fn simplify_row(&self, row: &mut NodeRow, node: &NodeFacts) {
+        let shows_ballots = ["promise", "accepted", "decided"].iter().any(|field| self.shows_field(field));
+        if self.is_like_lab && shows_ballots && !self.show.hides_ballots() {
+            self.keep_ballot_lines(row, node);
+        } else {
+            row.body.clear();
+        }
+
         row.caption = None;
-        row.body.clear();
         row.remark.clear();
         if self.hides_verdicts {
             row.stale_role = None;
@@ -231,13 +300,16 @@ impl Parts {
             RoundKind::Repair => shows_commits && self.shows_repairs(),
             _ => shows_commits,
         };
-        let is_node_shown = round.node.is_none_or(|node| self.show.nodes.contains(node));
+        let is_node_shown = round.node.map_or(!self.is_like_lab, |node| self.show.nodes.contains(node));
 
         // That a round is stuck is a verdict. It may also be wrong, because a node with an injected bug may continue.
         let is_stuck = matches!(round.state, RoundState::Stuck(_));
         let hides_stuck_rounds = self.hides_verdicts || !facts.broken.is_empty();
 
-        is_introduced && is_node_shown && !(is_stuck && hides_stuck_rounds)
+        is_introduced
+            && is_node_shown
+            && !self.focus.hides(Part::Tracker)
+            && !(is_stuck && hides_stuck_rounds)
     }
 
     /// Rewords a round so that it names nothing that the page has not introduced, and gives away no answer.
@@ -365,6 +437,9 @@ impl Parts {
         for column in &mut table.grid.columns {
             if hides_totals {
                 column.total = None;
+            }
+            if let Some(band) = column.band.as_mut().filter(|_| hides_totals) {
+                band.outcome = None;
             }
             self.select_tiles(column, hides_commits);
         }

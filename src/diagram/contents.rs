@@ -10,9 +10,10 @@ use super::hue;
 use super::show::{self, Show};
 use crate::i18n::MessageCatalog;
 use crate::model::{
-    Activity, Answer, AnyEnvelope, Distribution, Facts, Field, MessageId, NodeFacts, NodeId, NodeSet,
-    PictureSlot, Status, UiText,
+    Activity, Answer, AnyEnvelope, Distribution, Facts, Field, MAX_NODES, MessageId, NodeFacts, NodeId,
+    NodeSet, PictureSlot, Status, UiText,
 };
+use crate::protocol::news::have_same_contents;
 
 mod quorum;
 mod table;
@@ -294,17 +295,29 @@ impl ShownMessage {
     }
 
     /// Whether the labels of two messages differ only in their values.
-    #[cfg(feature = "screen")]
     pub(crate) fn is_of_kind(&self, other: &ShownMessage) -> bool {
         self.word.key == other.word.key
     }
 
     /// Whether the message is one of several that its receiver collects.
-    #[cfg(feature = "screen")]
     pub(crate) fn is_reply(&self) -> bool {
         let name = self.word.key.rsplit('.').next().unwrap_or_default();
         let kind = ["-gist", "-later", "-yes", "-no"].into_iter().fold(name, str::trim_end_matches);
         crate::account::event::is_reply_kind(kind)
+    }
+
+    /// Whether two messages can share a row of the lanes, as parts of one broadcast or as like replies to one node.
+    pub(crate) fn can_share_row(&self, other: &ShownMessage) -> bool {
+        // Every message is compared with every row, so the cheap tests come first.
+        let is_same_broadcast = self.from == other.from
+            && self.to != other.to
+            && self.id.abs_diff(other.id) < u64::from(MAX_NODES);
+        let is_fellow_reply = self.from != other.from && self.to == other.to;
+
+        (is_same_broadcast || is_fellow_reply)
+            && self.is_of_kind(other)
+            && have_same_contents(&self.label().values, &other.label().values)
+            && other.is_reply() == is_fellow_reply
     }
 
     /// Whether the message is a rejection.

@@ -28,7 +28,9 @@ const MAX_ROW_CARD: u16 = 25;
 /// The distance from which the cards in a row have three columns between them, and not one.
 const AIRY_PITCH: u16 = 21;
 /// The width of a card whose upper edge has room for `n1 follower`.
-const MIN_FRAMED_CARD: u16 = 12;
+pub(super) const MIN_FRAMED_CARD: u16 = 12;
+/// The least room beside the acceptors for a gap and a ballot's title, such as `1.n4 proposes X   preempted`.
+pub(crate) const BAND_TITLE_COLUMNS: u16 = 29;
 /// The rows for messages that take priority over the height of the cards.
 pub(crate) const MIN_LANE_ROWS: u16 = 3;
 

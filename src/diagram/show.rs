@@ -8,6 +8,7 @@
 
 use crate::i18n::Language;
 use crate::model::labels::{self, ACCOUNT};
+use crate::model::text::join;
 use crate::model::{
     AnyEnvelope, Datum, Diagnostic, Entry, Facts, Field, NOTHING, NodeId, NodeSet, PictureSlot, Profile,
     Request, UiText,
@@ -131,7 +132,20 @@ impl Show {
 
     /// Like [`Show::brief`], but an entry is written as in the node table: `t1 +50` instead of `1:+50`.
     fn brief_in_label(&self, value: &Datum) -> String {
-        let text = self.brief(value);
+        if let Datum::Slots(slots) = value
+            && !slots.is_empty()
+        {
+            return join(
+                slots.iter().map(|(slot, proposal)| format!("#{slot} {}", proposal_label(proposal))),
+                ", ",
+            );
+        }
+
+        let mut text = self.brief(value);
+        if matches!(value, Datum::Entries(entries) if entries.last().is_some_and(|entry| entry.command.is_none()))
+        {
+            text = text.replace(NOTHING, labels::NO_OP);
+        }
         let has_term = matches!(value, Datum::Entries(_)) && self.has_table() && !text.is_empty();
         if has_term { format!("t{}", text.replacen(':', " ", 1)) } else { text }
     }
@@ -155,11 +169,24 @@ impl Show {
     }
 }
 
-/// The field of another protocol that has the same name. Paxos has no log, and shows its accepted values instead.
+/// A proposal that a Promise of Multi-Paxos reports, as in `1.n1 +20`.
+fn proposal_label(proposal: &Datum) -> String {
+    let Datum::Record(fields) = proposal else { return labels::brief(proposal) };
+    let parts = fields
+        .iter()
+        .map(|(_, part)| if *part == Datum::Nothing { labels::NO_OP.into() } else { labels::brief(part) });
+    join(parts, " ")
+}
+
+/// The field of another protocol that has the same name. Paxos has accepted values for a log, and promises for terms.
 fn counterpart(field: &Field, profile: &'static Profile) -> Option<&'static Field> {
     let named = |word| drawn_fields(profile).find(|other| other.word == word);
     match named(field.word) {
         None if field.word == "log" => named("accepted"),
+        None if field.word == "term" => named("promise"),
+        None if field.spot == PictureSlot::Done => {
+            drawn_fields(profile).find(|other| other.spot == field.spot)
+        }
         same_name => same_name,
     }
 }

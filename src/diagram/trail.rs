@@ -33,6 +33,8 @@ use std::sync::Arc;
 mod relevance;
 pub(crate) mod shown;
 
+pub(super) use relevance::belongs_to_heartbeat;
+
 /// How many rows a message looks back for one to join. This bounds the cost of a step.
 const MAX_JOIN_DISTANCE: usize = 16;
 /// The most marks that share a row.
@@ -150,7 +152,6 @@ impl Trail {
 
     /// Describes this many rows, even if no screen has room for them.
     #[must_use]
-    #[cfg(feature = "screen")]
     pub fn showing_at_least(self, rows: usize) -> Trail {
         Trail { shown_rows: self.shown_rows.max(rows), ..self }
     }

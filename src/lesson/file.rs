@@ -6,6 +6,8 @@
 
 use super::exam::Exam;
 use super::spanned::{Prose, SpannedCommand, SpannedExpr, Translated};
+use crate::diagram::board::focus::Part;
+use crate::diagram::board::labels::Label;
 use crate::diagram::board::notes::Group;
 use crate::diagram::board::shards::Resharding;
 use crate::diagram::board::story::Story;
@@ -89,11 +91,28 @@ pub(super) struct LateFields {
     /// The extras of each task but the goal, in order.
     pub extras: Vec<TaskExtras>,
     pub story: Option<Arc<Story>>,
+    /// Whether the pages have the lab's cards and bands, and leave out what their texts are not about.
+    pub is_focused: bool,
+    /// The settings for all tasks.
+    pub picture: PictureSpec,
+}
+
+/// What a picture leaves out and adds.
+#[derive(Debug)]
+pub(super) struct PictureSpec {
+    pub hidden: Vec<Part>,
+    /// The messages that are shown in flight in any case.
+    pub in_flight: Vec<Part>,
+    pub message_fields: Vec<&'static str>,
+    /// The number of rows that the trail keeps from before the task's first page.
+    pub earlier_rows: Option<usize>,
+    pub labels: Vec<Arc<Label>>,
 }
 
 /// What a task adds to its pages.
 #[derive(Debug)]
 pub(super) struct TaskExtras {
+    pub picture: PictureSpec,
     pub groups: Vec<Group>,
     pub shards: Option<Resharding>,
     /// The full argument behind the task's text, which is shown on request.

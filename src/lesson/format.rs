@@ -4,6 +4,7 @@
 //! and the sentence that explains them. `docs/reference/lesson-format.md` describes the file format. [`read`](super::read) parses
 //! it, [`check`](super::check) verifies a lesson, and a [`Runner`](super::Runner) presents it.
 
+use super::file::PictureSpec;
 use super::file::{LessonFile, TaskExtras};
 use super::{article::Excerpt, exam::Exam};
 use crate::catalog::Setup;
@@ -361,6 +362,16 @@ impl Lesson {
     /// The words for the clients and the stored number, if the picture tells a story.
     pub(super) fn story(&self) -> Option<&Arc<Story>> {
         self.file.late.get()?.story.as_ref()
+    }
+
+    pub(super) fn is_focused(&self) -> bool {
+        self.file.late.get().is_some_and(|late| late.is_focused)
+    }
+
+    /// The settings of the picture in the task with this index: its own, and then those of the whole lesson.
+    pub(super) fn picture_specs(&self, task: usize) -> impl Iterator<Item = &PictureSpec> {
+        let own = self.extras(task).map(|extras| &extras.picture);
+        own.into_iter().chain(self.file.late.get().map(|late| &late.picture))
     }
 
     /// What the task with this index adds to its pages.

@@ -18,7 +18,7 @@
 //! ```
 //!
 //! `#twin cluster …` adds a second run to a page, `#expect …` proves something about it, and `#show …` sets what the
-//! diagrams show. For `synod play` these are comments.
+//! diagrams show. `#page KEY = VALUE` gives a page any key of a task. For `synod play` these are comments.
 //!
 //! The script is collected into drafts that have the structure of a lesson file. They are written as TOML, which is
 //! then read like any other lesson. Each page becomes a *task*, and each sentence with its commands a *beat*. The
@@ -68,6 +68,9 @@ struct DraftTask<'a> {
     beats: Vec<DraftBeat<'a>>,
     #[serde(rename = "option")]
     answers: Vec<DraftAnswer>,
+    /// The keys of its `#page` directives.
+    #[serde(flatten)]
+    settings: toml::Table,
 }
 
 /// A beat under construction: a sentence with its commands and claims.
@@ -103,13 +106,13 @@ pub fn lesson(name: &str) -> Option<Arc<Lesson>> {
     }
 }
 
-/// Whether a comment is only for the lesson: a translation, or a `#twin`, `#expect` or `#show` directive.
+/// Whether a comment is only for the lesson: a translation, or a `#twin`, `#expect`, `#show` or `#page` directive.
 pub fn is_own(comment: &str) -> bool {
     let first_word = comment.split(' ').next().unwrap_or_default();
     let Some(tag) = first_word.strip_prefix('#') else { return false };
 
     let is_translation = Language::all().any(|language| language != Language::En && language.code() == tag);
-    is_translation || ["twin", "expect", "show"].contains(&tag)
+    is_translation || ["twin", "expect", "show", "page"].contains(&tag)
 }
 
 /// The TOML text of the lesson made from an incident's script.
@@ -120,7 +123,8 @@ pub fn lesson_toml(name: &str, script: &str) -> String {
     let outage = tracks::outage(name);
     if let Some(outage) = outage {
         let text = translate(|catalog| outage.preface(catalog));
-        let preface = DraftTask { id: "preface".into(), kind: "read", text, ..DraftTask::default() };
+        let mut preface = DraftTask { id: "preface".into(), kind: "read", text, ..DraftTask::default() };
+        preface.settings.insert("hide".into(), vec!["cluster"].into());
         script.pages.insert(0, preface);
     }
 
@@ -137,7 +141,7 @@ pub fn lesson_toml(name: &str, script: &str) -> String {
 
     let (run, _) = Session::from_script(script.cluster).expect("a test plays every incident");
     let cluster = template::cluster_table(run.setup(), &start);
-    format!("{HEADER}{body}\n{cluster}show = {}\n", template::toml_array(&script.show))
+    format!("{HEADER}{body}\n{cluster}focused = true\nshow = {}\n", template::toml_array(&script.show))
 }
 
 /// A text in every language.
@@ -219,8 +223,17 @@ impl<'a> DraftTask<'a> {
         match Language::all().find(|language| language.code() == code) {
             Some(language) => self.add_text(language, text.trim()),
             None if word == "twin" => self.twin = Some(text),
+            None if word == "page" => self.add_setting(text),
             // The remaining directive is `#expect`.
             None => self.current_beat().expectations.push(text),
+        }
+    }
+
+    /// A line that is not TOML becomes an unknown key, which is reported when the lesson is read.
+    fn add_setting(&mut self, line: &str) {
+        match line.parse::<toml::Table>() {
+            Ok(table) => self.settings.extend(table),
+            Err(_) => self.settings.extend([(line.into(), true.into())]),
         }
     }
 

@@ -9,6 +9,7 @@
 use super::file::Fault;
 use super::format::{Beat, Lesson, Since, SpannedCommand, SpannedExpr, Task, TwinSpec};
 use super::mission::MissionProgress;
+use crate::history::History;
 use crate::history::{HistoryReader, MomentId};
 use crate::model::{Diagnostic, Facts, Measured, UiText};
 use crate::session::Session;
@@ -16,6 +17,7 @@ use crate::sim::Simulation;
 use crate::sim::script::ScriptCommand;
 use budget::Budget;
 use std::sync::Arc;
+use twin::PlayedTwin;
 use twin::{PlayedCommand, Twin};
 
 mod budget;
@@ -89,6 +91,9 @@ pub struct Playthrough {
     pub scenes: Vec<PlayedTask>,
     /// The events that are left for solutions to the goal.
     budget: Budget,
+    twin_runs: Vec<Session>,
+    /// For each task that the run has reached, its twin if it has one.
+    twins: Vec<Option<PlayedTwin>>,
 }
 
 impl Playthrough {
@@ -96,16 +101,30 @@ impl Playthrough {
     /// be created.
     pub fn play(lesson: &Lesson) -> Result<(Playthrough, Option<Fault>), Fault> {
         let run = Session::new(lesson.setup.clone()).map_err(|error| Fault::new(1, error))?;
-        let playthrough = Playthrough { run, begin: None, scenes: Vec::new(), budget: Budget::full() };
+        let playthrough = Playthrough {
+            run,
+            begin: None,
+            scenes: Vec::new(),
+            budget: Budget::full(),
+            twin_runs: Vec::new(),
+            twins: Vec::new(),
+        };
 
         let mut player = Player { lesson, playthrough, twin: None, played: Vec::new(), measured: Vec::new() };
         let stopped = player.play_lesson().err();
+        player.end_twin();
         Ok((player.playthrough, stopped))
     }
 
     /// The tasks that the run has reached, in order.
     pub(super) fn played_tasks(&self) -> &[PlayedTask] {
         &self.scenes
+    }
+
+    /// The history of the twin in the task with this index, and its moments there.
+    pub(super) fn twin_in(&self, task: usize) -> Option<(&History, &PlayedTwin)> {
+        let played = self.twins.get(task)?.as_ref()?;
+        Some((self.twin_runs[played.run].history(), played))
     }
 
     /// The cluster of the lesson's run at a moment.
@@ -201,19 +220,43 @@ impl<'a> Player<'a> {
 
             let begin = self.checkpoint();
             self.playthrough.scenes.push(PlayedTask { begin, beats: Vec::new() });
+            self.begin_twin_task();
             for beat in &task.beats {
                 let end = self.play_beat(beat)?;
                 self.playthrough.scenes[index].beats.push(end);
+                if let (Some(twin), Some(played)) = (&self.twin, &mut self.playthrough.twins[index]) {
+                    played.moments.push(twin.run.history().cursor());
+                }
             }
         }
         Ok(())
+    }
+
+    /// Notes where the twin is on the first page of a task.
+    fn begin_twin_task(&mut self) {
+        let run = self.playthrough.twin_runs.len();
+        let previous =
+            self.playthrough.twins.last().and_then(Option::as_ref).filter(|previous| previous.run == run);
+        let before_start = previous.and_then(|previous| previous.moments.last().copied()).unwrap_or(0);
+
+        let played = self.twin.as_ref().map(|twin| PlayedTwin {
+            run,
+            before_start,
+            moments: vec![twin.run.history().cursor()],
+        });
+        self.playthrough.twins.push(played);
+    }
+
+    /// Keeps the run of the twin, from which its trail is drawn.
+    fn end_twin(&mut self) {
+        self.playthrough.twin_runs.extend(self.twin.take().map(|twin| twin.run));
     }
 
     /// Returns to the state before the first task.
     fn rewind(&mut self, start: &Checkpoint) {
         let goto = ScriptCommand::Goto(start.moment as u64);
         self.playthrough.run.run(goto, &mut |_| {}).expect("the run has been there");
-        self.twin = None;
+        self.end_twin();
         self.played.truncate(self.lesson.start.len());
     }
 
@@ -240,13 +283,14 @@ impl<'a> Player<'a> {
     /// Gives a task the twin that it asks for. A new twin first repeats all commands so far.
     fn switch_twin(&mut self, spec: Option<&'a TwinSpec>, task: &'a Task) -> Result<(), Fault> {
         let Some(spec) = spec else {
-            self.twin = None;
+            self.end_twin();
             return Ok(());
         };
         if self.twin.as_ref().is_some_and(|twin| twin.is_made_from(spec)) {
             return Ok(());
         }
 
+        self.end_twin();
         let twin = self.twin.insert(Twin::new(spec)?);
         for played in &self.played {
             twin.repeat(played, &mut self.playthrough.budget, &self.lesson.file)?;

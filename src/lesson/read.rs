@@ -27,6 +27,7 @@ mod exam;
 mod extras;
 mod fields;
 mod mission;
+mod picture;
 mod search;
 mod story;
 mod task;
@@ -194,6 +195,8 @@ impl LessonReader {
         let mut show = self.read_show(cluster.optional("show"));
         let twin = self.read_twin(&mut cluster);
         let article = self.read_quote(&mut cluster);
+        let is_focused = cluster.optional("focused");
+        let picture = self.read_picture(&mut cluster);
         self.finish_table(cluster);
 
         let sources = self.read_tables(fields.tables("source"), LessonReader::read_source);
@@ -230,7 +233,7 @@ impl LessonReader {
         let extras = std::mem::take(&mut self.task_extras);
         self.file
             .late
-            .set(LateFields { topic, rule, exam, timeouts, extras, story })
+            .set(LateFields { topic, rule, exam, timeouts, extras, story, is_focused, picture })
             .expect("a file is read once");
 
         Some(Lesson {

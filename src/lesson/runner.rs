@@ -44,10 +44,13 @@ mod replay;
 mod reveal;
 mod saved_mission;
 mod screen_reader;
+mod subject;
 
+#[cfg(feature = "screen")]
+pub(crate) use board::RunView;
 pub use layout::{LONGEST, PageLayout, ROOMY};
 #[cfg(feature = "screen")]
-pub(crate) use layout::{TaskLayout, frame::text_columns};
+pub(crate) use layout::{TaskLayout, frame::TextRows, frame::text_columns};
 pub use learner_run::Turn;
 pub use page_text::{Paragraph, ParagraphKind};
 

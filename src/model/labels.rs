@@ -198,8 +198,16 @@ fn node_list_label(command: &str) -> Option<String> {
         return None;
     }
 
-    let nodes: Option<NodeSet> = value.split(',').map(|name| name.parse::<NodeId>().ok()).collect();
-    nodes.map(format_nodes)
+    let (mut voters, mut learners) = (NodeSet::default(), NodeSet::default());
+    for name in value.split(',') {
+        match name.strip_suffix(":learner") {
+            Some(learner) => learners.insert(learner.parse::<NodeId>().ok()?),
+            None => voters.insert(name.parse::<NodeId>().ok()?),
+        };
+    }
+
+    let voters = format_nodes(voters);
+    Some(if learners.is_empty() { voters } else { format!("{voters}, learner {}", format_nodes(learners)) })
 }
 
 /// Formats the update of a named key: `socks*=2` is `socks ×2`. Returns `None` for a command that is best shown as it

@@ -67,6 +67,13 @@ pub struct InjectedBug {
     pub also: &'static [&'static str],
 }
 
+impl InjectedBug {
+    /// What the bug does, in a few words.
+    pub(crate) fn title(&self) -> super::UiText {
+        super::UiText::plain(format!("bug.{}.title", self.name))
+    }
+}
+
 /// Marks a step in which a recorded node violated a rule. It cannot be injected.
 pub static RECORDED: InjectedBug =
     InjectedBug { name: "recorded", bit: 63, sources: &[], kinds: &[], also: &[] };

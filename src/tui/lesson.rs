@@ -16,6 +16,7 @@ use crate::i18n::{Language, MessageCatalog};
 use crate::lesson::format::TaskKind;
 use crate::lesson::markup::Block;
 use crate::lesson::runner::{Page, PageLayout, Runner};
+use crate::lesson::runner::{RunView, TextRows};
 use crate::lesson::sheet::SheetItem;
 use crate::lesson::way::moves::{request_value, solution_verbs};
 use crate::model::{NodeId, NodeSet};
@@ -115,15 +116,17 @@ pub struct WatchedFile {
     pub stamp: Option<(WriteTime, u64)>,
 }
 
-/// The layout of a whole task, which stays the same from page to page.
+/// The layout of a page.
 #[derive(Clone, Debug)]
 pub struct CachedLayout {
     /// The index of the task, the size of the screen and the language for which the layout was computed.
     pub key: (usize, (u16, u16), Language),
     pub layout: PageLayout,
     pub(crate) boards: Vec<BoardLayout>,
-    /// The rows of text that it keeps together.
-    pub(crate) unbroken_rows: usize,
+    /// The height of the text that it was computed for.
+    pub(crate) text_rows: TextRows,
+    /// Whether the picture has changed since then.
+    pub(crate) is_outdated: bool,
 }
 
 impl LessonScreen {
@@ -131,6 +134,16 @@ impl LessonScreen {
     pub fn shown_overview(&self) -> &BoardState {
         let Some(playback) = &self.playback else { return &self.overview };
         self.animated_overviews.get(playback.steps_done()).unwrap_or(&self.overview)
+    }
+
+    /// The runs as they are once the page's animation has ended.
+    fn views(&self) -> Vec<RunView> {
+        let main = RunView { diagram: self.diagram.clone(), overview: self.overview.clone() };
+        let twin = self
+            .twin_diagram
+            .clone()
+            .map(|diagram| RunView { diagram, overview: self.twin_overview.clone() });
+        [main].into_iter().chain(twin).collect()
     }
 
     /// The text from before the animation, for as long as the picture is the one that it describes.
@@ -225,9 +238,9 @@ impl LessonScreen {
         self.is_exercise() && self.events_done() > 0
     }
 
-    /// The messages in flight that can arrive, the oldest first.
+    /// The messages in flight that are shown and can arrive, the oldest first.
     pub fn deliverable(&self) -> impl Iterator<Item = &ShownMessage> {
-        self.diagram.messages().iter().filter(|message| message.arrives)
+        self.overview.in_flight(&self.diagram).filter(|message| message.arrives)
     }
 
     /// The message that `space` delivers: the selected one, or the oldest that can arrive, preferably of those that the

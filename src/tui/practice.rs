@@ -222,7 +222,7 @@ impl Mistake {
         reduced_motion: bool,
     ) -> Option<Mistake> {
         let example = source.example_run()?;
-        let parts = Parts::new(shown_state(&example.session.facts()));
+        let parts = Parts { is_like_lab: true, ..Parts::new(shown_state(&example.session.facts())) };
 
         let history = example.session.history();
         // There is no caption to reveal step by step, so every step reveals all of it.

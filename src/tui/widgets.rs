@@ -2,6 +2,7 @@
 
 pub(crate) mod board;
 pub(crate) mod chart;
+pub(crate) mod clients;
 pub mod frame;
 pub mod hit_map;
 pub mod input;

@@ -162,7 +162,7 @@ impl ShownRun {
 
 impl Illustration {
     fn of(runner: &Runner) -> Illustration {
-        let views = runner.views();
+        let views = if runner.has_cluster() { runner.views() } else { Vec::new() };
         let has_twin = views.len() > 1;
 
         let mut runs = Vec::new();

@@ -1,8 +1,10 @@
-//! The texts on the cards of a board without a table, where the cards hold all of the nodes' state.
+//! The texts on the cards of a board.
 
 use crate::diagram::contents::Card;
+use crate::diagram::contents::Tally;
+use crate::diagram::map::MIN_FRAMED_CARD;
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::width;
+use crate::i18n::text_layout::{width, wrap};
 use crate::model::overview::NodeTable;
 
 /// The columns that a card needs besides a line of text: its left and its right edge.
@@ -10,11 +12,17 @@ const EDGE_COLUMNS: u16 = 2;
 /// The upper and the lower edge of a card.
 pub(crate) const EDGE_ROWS: u16 = 2;
 
-/// The lines inside a card of this width: its fields, and then its timer if the table has one.
+/// The lines inside a card of this width: the fields that its row of the table has no line for, and then its timer.
 pub(crate) fn lines(card: &Card, table: &NodeTable, columns: u16, catalog: &MessageCatalog) -> Vec<String> {
     let room = usize::from(columns.saturating_sub(EDGE_COLUMNS)).max(1);
 
     let mut texts = card.facts(catalog);
+    let has_own_promise = table.rows.iter().any(|row| row.id == card.id && !row.body.is_empty());
+    if has_own_promise {
+        let lines = card.lines.iter().filter(|line| line.word != "promise").cloned().collect();
+        texts = Card { lines, ..card.clone() }.facts(catalog);
+    }
+
     if let Some(number) = card.main_number()
         && let Some(text) = texts.iter_mut().find(|text| text.strip_prefix("= ") == Some(number))
     {
@@ -25,6 +33,11 @@ pub(crate) fn lines(card: &Card, table: &NodeTable, columns: u16, catalog: &Mess
     let timer = table.timers().and_then(|column| column.cells.get(card.id.index()));
     texts.extend(timer.filter(|cell| cell.gauge.is_some()).map(|cell| catalog.format(&cell.text)));
     texts.iter().flat_map(|text| wrap_words(text, room)).collect()
+}
+
+/// The lines of a lesson's label inside a card of this width.
+pub(crate) fn label_lines(label: &str, columns: u16) -> Vec<String> {
+    wrap(label, usize::from(columns.saturating_sub(EDGE_COLUMNS)).max(1))
 }
 
 /// Breaks a text only at its blanks, so that a value such as `n1–n3` stays whole.
@@ -46,11 +59,18 @@ fn main_heading(card: &Card, table: &NodeTable, catalog: &MessageCatalog) -> Opt
     Some(catalog.format(&column.heading))
 }
 
-/// The least width of a card that has its name and role in full, and breaks no word.
+/// The votes or copies that a node is still collecting.
+pub(crate) fn open_tally(card: &Card) -> Option<Tally> {
+    card.tally.filter(|tally| tally.yes < tally.needed)
+}
+
+/// The least width of a card that has its name and a form of its role, and breaks no word.
 pub(super) fn min_columns(card: &Card, catalog: &MessageCatalog) -> usize {
     // A title may cover the right corner, but not the left one.
     let title_with_corner = width(&format!("{} {}", card.id, card.role_text(catalog))) + 1;
     let fields = card.facts(catalog);
     let words = fields.iter().flat_map(|field| field.split_whitespace());
-    words.map(|word| width(word) + usize::from(EDGE_COLUMNS)).fold(title_with_corner, usize::max)
+    words
+        .map(|word| width(word) + usize::from(EDGE_COLUMNS))
+        .fold(title_with_corner.min(MIN_FRAMED_CARD.into()), usize::max)
 }

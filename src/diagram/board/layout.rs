@@ -2,19 +2,20 @@
 //!
 //! ```text
 //! round tracker
-//! clients of a story
+//! clients
 //! network: the cards, in a ring or above their lanes
 //! legend
-//! node table
+//! node table, or bands
 //! groups
-//! clients
 //! alert: violations and injected bugs
 //! ```
 //!
 //! The rows are handed out in the order of importance, and the areas are then cut off the board from top to bottom.
 
+use super::Look;
 use super::cards::EDGE_ROWS;
 use super::sizes::BoardSizes;
+use super::sizes::MAX_LANE_ROWS;
 use crate::diagram::areas::Area;
 use crate::diagram::map::{self, CARD_ROWS};
 use crate::diagram::placement::{Form, Placement};
@@ -26,8 +27,8 @@ const NARROW_COLUMNS: u16 = 70;
 const GRID_SHARE_PERCENT: u32 = 55;
 /// The rows below the cards for one message, and for the note on partitions and hidden messages.
 const MIN_LANE_ROWS: u16 = 2;
-/// The rows for messages that come before a legend: enough for two broadcasts and their replies.
-const ESSENTIAL_LANE_ROWS: u16 = 4;
+/// The ballots that come before any message: enough for two rivals.
+const ESSENTIAL_BANDS: u16 = 2;
 /// The rows above the cards of a story: a request, and an arrow to its node.
 const CALLER_ROWS: u16 = 2;
 /// The least height of a card in a story, if there is room.
@@ -101,8 +102,8 @@ impl Needs {
 pub(crate) struct BoardLayout {
     pub area: Area,
     pub tracker: Area,
-    /// The clients of a story, above their nodes.
-    pub callers: Area,
+    /// The clients, above their nodes.
+    pub clients: Area,
     pub network: Area,
     pub style: NetworkStyle,
     /// The area of each node's card. All have the same size.
@@ -112,13 +113,18 @@ pub(crate) struct BoardLayout {
     pub states: Area,
     pub table: Area,
     pub groups: Area,
-    pub clients: Area,
     pub alert: Area,
     /// The empty rows at the bottom of the area.
     pub unused_rows: u16,
     pub nodes: NodeSet,
     pub table_nodes: NodeSet,
     pub has_headings: bool,
+    /// Whether the cards show the state of their nodes.
+    pub has_bodies: bool,
+    /// Whether the table's area has bands.
+    pub has_bands: bool,
+    /// Whether the board is one of two, which do not move.
+    pub is_compared: bool,
     /// Whether the table leaves the roles to the cards.
     pub omits_roles: bool,
     /// Whether the page shows logs or ballots. Otherwise a table only stands in for cards that are too small.
@@ -156,6 +162,11 @@ impl FreeRows {
         self.take_up_to(if rows <= self.count { rows } else { 0 })
     }
 
+    /// Makes a part this high, as far as there are free rows.
+    fn grow(&mut self, part: &mut u16, rows: u16) {
+        *part += self.take_up_to(rows.saturating_sub(*part));
+    }
+
     /// Takes as many of these rows as are free.
     fn take_up_to(&mut self, rows: u16) -> u16 {
         self.has_run_out |= rows > self.count;
@@ -169,7 +180,7 @@ impl FreeRows {
 #[derive(Default)]
 struct Heights {
     tracker: u16,
-    callers: u16,
+    clients: u16,
     card: u16,
     /// The rows of the network besides those of one card.
     links: u16,
@@ -179,7 +190,6 @@ struct Heights {
     headings: u16,
     table: u16,
     groups: u16,
-    clients: u16,
     alert: u16,
     fit: Fit,
     needs: Needs,
@@ -189,7 +199,7 @@ struct Heights {
 #[derive(Clone, Copy)]
 enum StatePlace {
     Table,
-    /// On cards with this many rows.
+    /// On cards with this many rows. Logs or bands may follow below the lanes.
     Cards(u16),
 }
 
@@ -214,7 +224,9 @@ impl BoardSizes<'_> {
             return Needs::all(self.shard_rows);
         }
         let needs = self.layout(Area { columns, rows: AMPLE_ROWS, ..Area::default() }).needs;
-        needs.combine(Needs::all(self.chart_bars() + CHART_LEGEND_ROWS), u16::max)
+        // With few rows, a table takes the place of the cards.
+        let state = if self.has_table() { needs.state.min(self.min_rows()) } else { needs.state };
+        Needs { state, ..needs }.combine(Needs::all(self.chart_bars() + CHART_LEGEND_ROWS), u16::max)
     }
 
     /// The picture of shards takes the place of the network, and there is nothing else.
@@ -230,7 +242,7 @@ impl BoardSizes<'_> {
     /// Lays out the ring of the home screen; `None` if it has no room for its labels.
     pub fn with_ring(&self, area: Area) -> Option<BoardLayout> {
         let card_columns = RING_CARD_COLUMNS.min(area.columns / 4).max(self.card_columns + 1);
-        let (mut heights, mut free) = self.heights(area, self.on_cards(card_columns));
+        let (mut heights, mut free) = self.heights(area, StatePlace::Cards(self.card_rows(card_columns)));
         free.count += heights.links;
 
         // One or two nodes fit in a single tier.
@@ -250,53 +262,82 @@ impl BoardSizes<'_> {
             map::ring_seats(layout.network, self.nodes.len(), (card_columns, heights.card), heights.links)?;
         Some(BoardLayout {
             style: NetworkStyle::Ring,
-
+            has_bodies: true,
             seats: self.nodes.iter().zip(seats).collect(),
             ..layout
         })
     }
 
     fn with_lanes(&self, mut area: Area) -> BoardLayout {
-        if self.is_story {
+        if self.has_story_width {
             let columns = area.columns.min(self.node_count().max(3) * STORY_PITCH);
             area = Area { column: area.column + (area.columns - columns).div_ceil(2), columns, ..area };
         }
 
-        let (mut heights, mut free) = self.heights(area, self.place_above_lanes(area));
-        // Spare rows keep the messages of the previous phase in view.
-        heights.links += free.take_up_to(self.node_count());
-        heights.gap = free.take(1);
+        let place = self.place_above_lanes(area);
+        let (mut heights, mut free) = self.heights(area, place);
+
+        // Logs stay just above the text. Otherwise the lanes get only the spare rows that an animation may need.
+        let wanted = if heights.table > 0 {
+            MAX_LANE_ROWS + 1
+        } else if self.lanes.all > 0 {
+            self.lanes.all + self.node_count()
+        } else {
+            0
+        };
+        heights.links += free.take_up_to(wanted.saturating_sub(heights.links));
 
         let layout = self.cut_areas(area, &heights);
         if heights.card == 0 {
             return layout;
         }
+
         let seats = map::row_seats(layout.network, self.nodes.len(), heights.card);
-        let has_wide_cards = seats.first().is_some_and(|seat| seat.columns >= ROLE_CARD_COLUMNS);
-        let omits_roles = self.is_lesson && self.has_table() && has_wide_cards;
-        BoardLayout { seats: self.nodes.iter().zip(seats).collect(), omits_roles, ..layout }
+        let has_bodies = matches!(place, StatePlace::Cards(_));
+        BoardLayout {
+            seats: self.nodes.iter().zip(seats).collect(),
+            omits_roles: self.has_table() && self.card_width(area.columns) >= ROLE_CARD_COLUMNS,
+            has_bodies,
+            has_bands: has_bodies && self.look == Look::Bands,
+            is_compared: self.twin.is_some(),
+            ..layout
+        }
     }
 
-    fn on_cards(&self, card_columns: u16) -> StatePlace {
-        StatePlace::Cards(CARD_ROWS.max(self.card_lines(card_columns) + EDGE_ROWS))
+    fn card_rows(&self, card_columns: u16) -> u16 {
+        CARD_ROWS.max(self.card_lines(card_columns) + EDGE_ROWS)
     }
 
-    /// Logs need a table. Other state is on the cards, unless they are too small for it.
+    /// The state is on the cards, unless they are too small for it in one of the runs.
     fn place_above_lanes(&self, area: Area) -> StatePlace {
-        let seats = map::row_seats(area, self.nodes.len(), CARD_ROWS);
-        let card_columns = seats.first().map_or(0, |seat| seat.columns);
-        let is_too_low =
-            area.rows < self.card_lines(card_columns) + EDGE_ROWS && area.rows > self.node_count();
-        let is_too_small = card_columns < self.card_columns || is_too_low;
+        let runs = || [self].into_iter().chain(self.twin.as_deref());
+        let card_rows =
+            runs().map(|run| run.card_rows(run.card_width(area.columns))).max().unwrap_or(CARD_ROWS);
+        let on_cards = StatePlace::Cards(card_rows);
 
-        let wants_table = self.has_table() || (is_too_small && self.has_state_columns());
+        let is_too_narrow = runs().any(|run| !run.has_wide_cards(area.columns));
+        let wants_table = if self.has_table() {
+            self.look == Look::Table || is_too_narrow || self.saves_messages_with_table(area, on_cards)
+        } else {
+            let is_too_low = area.rows < card_rows && area.rows > self.node_count();
+            (is_too_narrow || is_too_low) && self.has_state_columns()
+        };
+
         if !wants_table {
-            self.on_cards(card_columns)
+            on_cards
         } else if area.rows >= self.table_rows() {
             StatePlace::Table
         } else {
             StatePlace::Cards(1)
         }
+    }
+
+    /// Whether cards with frames leave no room for the messages, and a table below cards of one row leaves more.
+    fn saves_messages_with_table(&self, area: Area, on_cards: StatePlace) -> bool {
+        let needed = |place: StatePlace| self.heights(Area { rows: AMPLE_ROWS, ..area }, place).0.needs;
+        let with_cards = needed(on_cards);
+        area.rows < with_cards.state
+            || (area.rows < with_cards.messages && needed(StatePlace::Table).messages < with_cards.messages)
     }
 
     /// Hands out the rows of an area in the order of importance, and returns those that are left.
@@ -305,50 +346,58 @@ impl BoardSizes<'_> {
         let mut rows = self.take_state_rows(&mut free, area.columns, place);
         let is_cut = rows.table == 0 && (free.has_run_out || rows.card < CARD_ROWS);
         rows.needs.state = area.rows - free.count;
+
         let is_story = self.is_story && rows.table == 0;
-
         rows.groups = free.take(self.group_rows);
-        if !is_story {
-            rows.clients = free.take_up_to(self.client_rows(area.columns));
-        }
         rows.alert = free.take(self.has_alert.into());
-        rows.tracker = free.take(self.tracker_rows.min(1));
         rows.card += free.take(u16::from(rows.card == 0));
-        rows.links = free.take_up_to(MIN_LANE_ROWS);
+        rows.clients = free.take(u16::from(self.has_clients || is_story));
+        rows.links = free.take_up_to(self.lanes.least.max(1));
         rows.needs.messages = area.rows - free.count;
+        let has_messages = rows.links >= self.lanes.least.clamp(1, MIN_LANE_ROWS);
 
+        let card_rows = if let StatePlace::Cards(wanted) = place { wanted } else { CARD_ROWS };
+        let has_bodies = matches!(place, StatePlace::Cards(_));
+        let has_bands = has_bodies && self.look == Look::Bands && rows.table > 0;
+        let has_observations = self.has_observations && rows.table > 0 && !has_bands;
+
+        // State columns leave little room for observations beside the entries.
+        rows.table += free.take(u16::from(has_observations && !has_bodies));
         if is_story {
-            rows.callers = free.take_up_to(CALLER_ROWS);
-            rows.card += free.take_up_to(STORY_CARD_ROWS.saturating_sub(rows.card));
+            free.grow(&mut rows.clients, CALLER_ROWS);
         }
-
-        rows.table += free.take(u16::from(rows.table > 0 && self.has_observations));
-        rows.tracker += free.take(self.tracker_rows - rows.tracker);
-        rows.links += free.take_up_to(self.lane_rows.min(ESSENTIAL_LANE_ROWS).saturating_sub(rows.links));
+        if has_bands {
+            rows.table += self.take_further_bands(&mut free, area.columns);
+        }
+        let tracker_rows = if self.has_rounds { self.tracker_rows } else { 0 };
+        free.grow(&mut rows.tracker, tracker_rows.min(1));
+        free.grow(&mut rows.links, self.lanes.recent);
+        if !is_cut {
+            rows.card += free.take(card_rows.saturating_sub(rows.card));
+        }
+        if is_story {
+            free.grow(&mut rows.card, STORY_CARD_ROWS);
+        }
+        free.grow(&mut rows.tracker, tracker_rows);
         rows.needs.parts = area.rows - free.count;
         let has_all_parts = !free.has_run_out;
 
-        rows.legend = free.take(u16::from(rows.table > 0 && self.has_table()));
-        rows.links += free.take_up_to(self.lane_rows.saturating_sub(rows.links));
-        rows.tracker += free.take_up_to(self.reserve.tracker_rows.saturating_sub(rows.tracker));
+        rows.legend = free.take(u16::from(rows.table > 0 && self.has_table() && self.look == Look::Table));
+        free.grow(&mut rows.tracker, self.tracker_rows.max(self.reserve.tracker_rows));
+        rows.gap = free.take(u16::from(rows.table + rows.groups > 0));
+        free.grow(&mut rows.links, self.lanes.separate.max(MIN_LANE_ROWS));
 
-        if self.is_lesson {
-            rows.links += free.take_up_to(ESSENTIAL_LANE_ROWS.saturating_sub(rows.links));
+        rows.table += free.take(u16::from(has_observations && has_bodies));
+
+        if !is_cut && rows.table == 0 {
+            free.grow(&mut rows.card, self.reserve.card_lines + EDGE_ROWS);
         }
-
-        // Messages can share rows, so the frames of the cards come before all but one of the further lanes.
-        let further_lanes = self.node_count().saturating_sub(rows.links);
-        rows.links += free.take(further_lanes.min(1));
-        if !is_cut {
-            let reserved = if rows.table > 0 { 0 } else { self.reserve.card_lines + EDGE_ROWS };
-            rows.card += free.take(CARD_ROWS.max(reserved).saturating_sub(rows.card));
-        }
-        rows.links += free.take_up_to(further_lanes.saturating_sub(1));
-
+        free.grow(&mut rows.links, self.lanes.all);
         rows.needs.whole = area.rows - free.count;
+
         rows.fit = if is_cut {
             Fit::Cut
-        } else if rows.links < MIN_LANE_ROWS {
+        } else if !has_messages {
             Fit::State
         } else if !has_all_parts {
             Fit::Messages
@@ -362,17 +411,39 @@ impl BoardSizes<'_> {
 
     /// Takes the rows for the nodes' state on a board of this width.
     fn take_state_rows(&self, free: &mut FreeRows, columns: u16, place: StatePlace) -> Heights {
-        if let StatePlace::Cards(wanted) = place {
-            let framed = if free.count >= CARD_ROWS { wanted } else { 1 };
-            return Heights { card: free.take_up_to(framed), ..Heights::default() };
-        }
+        let mut rows = Heights::default();
+        match place {
+            StatePlace::Cards(wanted) if !self.has_table() || wanted < CARD_ROWS => {
+                rows.card = free.take_up_to(if free.count >= CARD_ROWS { wanted } else { 1 });
+            }
+            StatePlace::Cards(wanted) if self.look == Look::Bands => {
+                rows.card = free.take_up_to(wanted);
+                rows.table = free.take_up_to(self.bands.min(ESSENTIAL_BANDS) * self.rows_per_band(columns));
+            }
+            StatePlace::Cards(wanted) => {
+                // The last line of a card can stand in its lower edge.
+                rows.card = free.take_up_to(CARD_ROWS.max(wanted - 1));
+                rows.table = free.take_up_to(self.table_rows());
+                rows.headings = free.take(1);
+            }
+            StatePlace::Table => {
+                rows.table = free.take_up_to(self.table_rows());
+                rows.headings = free.take(1);
 
-        let table = free.take_up_to(self.table_rows());
-        let headings = free.take(1);
-        // On a narrow board, the state columns become a table of their own, with headings.
-        let is_split = columns < NARROW_COLUMNS && self.table_width() > columns && self.grid_width > 0;
-        let states = if is_split { free.take(self.table_rows() + 1) } else { 0 };
-        Heights { table, headings, states, ..Heights::default() }
+                // On a narrow board, the state columns become a table of their own, with headings.
+                if columns < NARROW_COLUMNS && self.table_width() > columns && self.grid_width > 0 {
+                    rows.states = free.take(self.table_rows() + 1);
+                }
+            }
+        }
+        rows
+    }
+
+    /// Takes the rows for the ballots beyond the essential ones, and for the label of an overlap.
+    fn take_further_bands(&self, free: &mut FreeRows, columns: u16) -> u16 {
+        let band_rows = self.rows_per_band(columns);
+        let further: u16 = (ESSENTIAL_BANDS..self.bands).map(|_| free.take(band_rows)).sum();
+        further + free.take(self.has_overlap.into())
     }
 
     /// The areas of the parts, without the seats.
@@ -382,20 +453,20 @@ impl BoardSizes<'_> {
 
         let mut rest = area;
         let tracker = cut_top(&mut rest, rows.tracker);
-        let callers = cut_top(&mut rest, rows.callers);
+        let clients = cut_top(&mut rest, rows.clients);
         let network = cut_top(&mut rest, rows.card + rows.links);
         cut_top(&mut rest, rows.gap);
         BoardLayout {
             area,
             // A row that is only reserved stays empty.
             tracker: if self.tracker_rows > 0 { tracker } else { Area::default() },
-            callers,
+            clients,
             network,
             legend: cut_top(&mut rest, rows.legend),
             states: cut_top(&mut rest, rows.states),
             table: cut_top(&mut rest, rows.headings + rows.table),
             groups: cut_top(&mut rest, rows.groups),
-            clients: cut_top(&mut rest, rows.clients),
+
             alert: cut_top(&mut rest, rows.alert),
             unused_rows: if self.chart_bars() > 0 { 0 } else { rest.rows },
             nodes: self.nodes,

@@ -7,6 +7,7 @@ use crate::i18n::MessageCatalog;
 use crate::model::overview::{Overview, RoundKind, RoundState, Tone};
 use crate::model::text::join;
 use crate::model::{Datum, Facts, NodeSet, UiText, Violation};
+use crate::model::{NodeId, Request};
 
 /// Some nodes that a lesson names together, such as a majority.
 #[derive(Clone, Debug)]
@@ -24,18 +25,43 @@ impl Group {
 /// What a board shows besides the cluster.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Notes {
+    /// That bugs are injected. The text may take their titles as `names`.
     pub bugs: Option<UiText>,
+    pub bug_titles: Vec<UiText>,
     /// The ids of the violated guarantees, the newest first.
     pub violated: Vec<&'static str>,
-    /// The nodes whose latest request was a read that returned a stale value.
-    pub stale_readers: NodeSet,
+    /// The latest request to each node.
+    pub requests: Vec<Request>,
+    pub hides_verdicts: bool,
+    /// The lines that the lesson adds to the cards.
+    pub labels: Vec<(NodeId, Phrase)>,
     pub groups: Vec<Group>,
     /// The picture that takes the place of the cluster.
     pub shards: Option<Resharding>,
     pub story: Option<StoryState>,
+    /// Whether the cards stand where those of a story do, even if this page has logs.
+    pub has_story_width: bool,
 }
 
 impl Notes {
+    pub fn request_at(&self, node: NodeId) -> Option<&Request> {
+        self.requests.iter().find(|request| request.node == node)
+    }
+
+    /// Whether a request is shown as a read that has returned a stale value.
+    pub fn is_stale(&self, request: &Request) -> bool {
+        request.stale && !self.hides_verdicts
+    }
+
+    pub fn labels_of(&self, node: NodeId) -> impl Iterator<Item = &Phrase> {
+        self.labels.iter().filter(move |(owner, _)| *owner == node).map(|(_, text)| text)
+    }
+
+    pub fn bugs_text(&self, catalog: &MessageCatalog) -> Option<UiText> {
+        let titles = join(self.bug_titles.iter().map(|title| catalog.format(title)), "; ");
+        Some(self.bugs.clone()?.with("names", titles))
+    }
+
     /// Whether there is a bug or a violation to report.
     pub fn has_alert(&self) -> bool {
         self.bugs.is_some() || !self.violated.is_empty()
@@ -70,7 +96,8 @@ impl Notes {
     pub fn describe(&self, catalog: &MessageCatalog) -> Vec<String> {
         let mut lines: Vec<String> =
             self.violated.iter().map(|guarantee| describe_violation(guarantee, catalog)).collect();
-        lines.extend(self.bugs.iter().map(|bugs| catalog.format(bugs)));
+        lines.extend(self.bugs_text(catalog).map(|bugs| catalog.format(&bugs)));
+        lines.extend(self.labels.iter().map(|(node, text)| format!("{node}: {}", text.get(catalog))));
         for group in &self.groups {
             let name = String::from(group.name(catalog));
             let nodes = join(group.nodes.iter(), &catalog.comma());
@@ -102,8 +129,7 @@ pub(super) fn injected_bugs(facts: &Facts, hides_names: bool) -> Option<UiText> 
     }
 
     let key = if hides_names { "board.unnamed-bugs" } else { "status.bugs" };
-    let names = join(facts.broken.iter().map(|bug| bug.name), ", ");
-    Some(UiText::plain(key).with("names", names).with("count", facts.broken.len()))
+    Some(UiText::plain(key).with("count", facts.broken.len()))
 }
 
 /// Shows as failures the successes that make up a violation: the elections of two leaders, or two chosen values.
@@ -140,9 +166,8 @@ fn rival_leaders(violation: &Violation, facts: &Facts) -> NodeSet {
     leaders.among(in_term.map(|node| node.id).collect())
 }
 
-pub(super) fn stale_readers(facts: &Facts) -> NodeSet {
+pub(super) fn latest_requests(facts: &Facts) -> Vec<Request> {
     let mut seen = NodeSet::default();
     let requests = facts.clients.newest().take(RECENT_REQUESTS).map(|(_, request)| request);
-    let latest = requests.filter(|request| seen.insert(request.node));
-    latest.filter(|request| request.stale).map(|request| request.node).collect()
+    requests.filter(|request| seen.insert(request.node)).cloned().collect()
 }

@@ -1,9 +1,15 @@
 //! Measures what the states on a board need at most, so that they can share one [layout](super::layout).
 
+use super::Look;
+use super::focus::Part;
 use super::shards::Resharding;
 use super::{BoardState, Parts, cards};
 use crate::diagram::Diagram;
+use crate::diagram::areas::Area;
 use crate::diagram::contents::Card;
+use crate::diagram::contents::ShownMessage;
+use crate::diagram::links;
+use crate::diagram::map;
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::width;
 use crate::model::overview::{CardKind, GridColumn, NodeTable, RoundState, StateColumn};
@@ -11,7 +17,13 @@ use crate::model::{Facts, NodeId, NodeSet};
 
 const MAX_TRACKER_ROWS: u16 = 2;
 /// More messages than this share rows, or scroll.
-const MAX_LANE_ROWS: u16 = 8;
+pub(super) const MAX_LANE_ROWS: u16 = 10;
+/// The most rows of a trail that come before the frames of the cards.
+const URGENT_TRAIL_ROWS: u16 = 2;
+/// The number of ballots that a layout tries to make room for.
+const MAX_BANDS: u16 = 4;
+/// The lines of a Paxos node inside its card. A third one stands in the lower edge.
+const BALLOT_LINES: usize = 2;
 /// The number of log entries or ballots that a layout tries to make room for.
 const MAX_GRID_COLUMNS: usize = 6;
 /// The state columns that a symbol or a mark can stand for.
@@ -38,8 +50,63 @@ impl Reserve {
             self.card_lines = self.card_lines.max(lines);
         }
         if self.tracker_rows < MAX_TRACKER_ROWS {
-            let rounds = begun_rounds(&parts.of(facts)) as u16;
-            self.tracker_rows = rounds.clamp(self.tracker_rows, MAX_TRACKER_ROWS);
+            let state = parts.of(facts);
+            let rounds = begun_rounds(&state) as u16;
+            self.tracker_rows = rounds.min(max_tracker_rows(&state)).max(self.tracker_rows);
+        }
+    }
+}
+
+/// The rows that one state asks for below its cards.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct LaneRows {
+    /// For the messages in flight, the faults of the network, and the newest rows of the trail.
+    pub least: u16,
+    /// With all rows that the page is about.
+    pub recent: u16,
+    /// With a divider, and a row for each message in flight.
+    pub separate: u16,
+    /// With the whole trail.
+    pub all: u16,
+}
+
+impl LaneRows {
+    /// For states that are not known yet: two broadcasts and their replies, and more if there is room.
+    const USUAL: LaneRows = LaneRows { least: 2, recent: 4, separate: 4, all: 7 };
+
+    fn of(diagram: &Diagram, state: &BoardState) -> LaneRows {
+        let mut shared: Vec<&ShownMessage> = Vec::new();
+        for message in state.in_flight(diagram) {
+            if !shared.iter().any(|first| first.can_share_row(message)) {
+                shared.push(message);
+            }
+        }
+
+        let has_faulty_links = !diagram.cuts.is_empty() || !diagram.slow.is_empty();
+        let notes = usize::from(diagram.groups().len() > 1)
+            + links::drawn(diagram).len().max(has_faulty_links.into());
+        let notes = if state.focus.hides(Part::Links) { 0 } else { notes };
+
+        let older = state.trail.iter().take_while(|row| !row.is_after(state.recent_after)).count();
+        let recent = state.trail.len() - older;
+        let divider = usize::from(!shared.is_empty() && !state.trail.is_empty());
+        let separate = notes + recent + divider + state.in_flight(diagram).count();
+
+        let limited = |rows: usize| rows.min(MAX_LANE_ROWS.into()) as u16;
+        LaneRows {
+            least: limited(notes + shared.len() + recent.min(URGENT_TRAIL_ROWS.into())),
+            recent: limited(notes + shared.len() + recent),
+            separate: limited(separate),
+            all: limited(separate + older),
+        }
+    }
+
+    fn max(self, other: LaneRows) -> LaneRows {
+        LaneRows {
+            least: self.least.max(other.least),
+            recent: self.recent.max(other.recent),
+            separate: self.separate.max(other.separate),
+            all: self.all.max(other.all),
         }
     }
 }
@@ -54,13 +121,21 @@ pub(crate) struct BoardSizes<'a> {
     has_table: bool,
     pub(super) nodes: NodeSet,
     pub(super) tracker_rows: u16,
+    /// Whether the state that is shown has a round. Otherwise the tracker only keeps its place.
+    pub(super) has_rounds: bool,
     pub(super) has_observations: bool,
     pub(super) has_alert: bool,
     pub(super) is_story: bool,
-    /// The rows below the cards that the messages ask for.
-    pub(super) lane_rows: u16,
-    /// On a lesson's page, delivered messages come before the frames of the cards, and roles are not repeated.
-    pub(super) is_lesson: bool,
+    pub(super) has_story_width: bool,
+    pub(super) has_clients: bool,
+    pub(super) look: Look,
+    pub(super) lanes: LaneRows,
+    pub(super) bands: u16,
+    pub(super) has_overlap: bool,
+    /// What each card has besides its fields, in each state.
+    added_lines: Vec<AddedLines>,
+    /// The other run of a comparison, which must be drawn alike.
+    pub(super) twin: Option<Box<BoardSizes<'a>>>,
     /// The nodes that have a row in the table.
     pub(super) table_nodes: NodeSet,
     pub(super) group_rows: u16,
@@ -90,22 +165,36 @@ impl<'a> BoardSizes<'a> {
         let name_width = largest(&cards, |card| width(&card.id.to_string())) + 3;
 
         // An election may begin and end within one animation, so the diagrams count as well.
-        let elections =
-            if states.is_empty() { 0 } else { largest(&diagrams, |diagram| count_elections(&diagram.cards)) };
+        let elections = largest(&diagrams, |diagram| count_elections(&diagram.cards));
         let rounds = largest(states, begun_rounds).max(elections);
 
         let all_columns = largest(states, |state| state_width(&state.table, &[], catalog));
         let essential_columns =
             largest(states, |state| state_width(&state.table, &REPLACEABLE_COLUMNS, catalog));
 
+        let look = states.first().map(|state| state.look).unwrap_or_default();
+
         BoardSizes {
             table: states.first().map(|state| state.table.clone()).unwrap_or_default(),
-            tracker_rows: rounds.min(MAX_TRACKER_ROWS),
+            tracker_rows: rounds.min(states.first().map_or(0, max_tracker_rows)),
             has_observations: states.iter().any(|state| !state.table.grid.observations.is_empty()),
             has_alert: states.iter().any(|state| state.notes.has_alert()),
             is_story: states.iter().any(|state| state.notes.story.is_some()),
-            lane_rows: 0,
-            is_lesson: false,
+            has_story_width: states.iter().any(|state| state.notes.has_story_width),
+            has_clients: diagrams.iter().any(|diagram| !diagram.clients.is_empty()),
+            look,
+            lanes: LaneRows::USUAL,
+            bands: largest(states, |state| state.table.grid.len as usize).clamp(1, MAX_BANDS),
+            has_overlap: states
+                .iter()
+                .flat_map(|state| &state.table.grid.observations)
+                .any(|observation| observation.is_overlap),
+            added_lines: states
+                .iter()
+                .flat_map(|state| nodes.iter().map(|node| AddedLines::of(state, node, catalog)))
+                .collect(),
+            twin: None,
+            has_rounds: true,
             table_nodes: nodes
                 .iter()
                 .filter(|node| !states.first().is_some_and(|state| has_empty_row(&state.table, *node)))
@@ -130,23 +219,28 @@ impl<'a> BoardSizes<'a> {
         BoardSizes { reserve, ..self }
     }
 
-    /// The board of a lesson's page, which asks for a row for each message in flight, and for at least `least` rows.
-    #[must_use]
-    pub fn for_lesson(self, least: u16) -> BoardSizes<'a> {
-        let busiest = largest(&self.diagrams, |diagram| {
-            let has_faulty_links = !diagram.cuts.is_empty() || !diagram.slow.is_empty();
-            diagram.messages().len() + usize::from(diagram.groups().len() > 1) + usize::from(has_faulty_links)
-        });
-        BoardSizes { lane_rows: busiest.max(least).min(MAX_LANE_ROWS), is_lesson: true, ..self }
+    /// Makes room for the messages of the state that is shown, and none for the verdicts that it hides.
+    pub fn fit_to(&mut self, diagram: &Diagram, state: &BoardState) {
+        if state.notes.hides_verdicts {
+            self.has_alert = state.notes.has_alert();
+            self.has_observations = false;
+            self.has_overlap = false;
+        }
+        self.has_rounds = !state.rounds.is_empty();
+        self.lanes = LaneRows::of(diagram, state);
     }
 
-    /// Makes room for all that another board needs, so that two runs side by side look alike.
+    /// Makes room for all that another board needs, so that two runs look alike.
     pub fn align_with(&mut self, other: &BoardSizes<'a>) {
-        self.diagrams.extend(&other.diagrams);
+        self.twin = Some(Box::new(BoardSizes { twin: None, ..other.clone() }));
         self.tracker_rows = self.tracker_rows.max(other.tracker_rows);
-        self.card_columns = self.card_columns.max(other.card_columns);
-        self.lane_rows = self.lane_rows.max(other.lane_rows);
+        self.reserve = Reserve::NONE;
+        self.lanes = self.lanes.max(other.lanes);
+        self.bands = self.bands.max(other.bands);
+        self.has_rounds |= other.has_rounds;
         self.has_alert |= other.has_alert;
+        self.has_clients |= other.has_clients;
+        self.has_overlap |= other.has_overlap;
         self.has_observations |= other.has_observations;
     }
 
@@ -166,7 +260,9 @@ impl<'a> BoardSizes<'a> {
 
     /// Whether a board of this width would lose some of the nodes' state.
     pub fn is_cut_at(&self, columns: u16) -> bool {
-        if self.has_table {
+        if self.has_table && self.look != Look::Table {
+            !self.has_wide_cards(columns)
+        } else if self.has_table {
             self.essential_width + self.grid_width > columns
         } else {
             columns < MIN_SHARED_COLUMNS
@@ -186,20 +282,27 @@ impl<'a> BoardSizes<'a> {
         self.nodes.len() as u16
     }
 
-    /// The rows that the clients need on a board of this width: one for all, or else one each.
-    pub(super) fn client_rows(&self, columns: u16) -> u16 {
-        largest(&self.diagrams, |diagram| {
-            let label_width = width(self.catalog.get("diagram.client"));
-            let requests = diagram.clients.iter().map(|client| {
-                width(&format!(
-                    "  {} {}",
-                    self.catalog.format(&client.command),
-                    self.catalog.format(&client.status())
-                ))
-            });
-            let fits_one_row = label_width + requests.sum::<usize>() + 2 <= usize::from(columns);
-            if fits_one_row { diagram.clients.len().min(1) } else { diagram.clients.len() }
-        })
+    /// The cards on a board of this width.
+    pub(super) fn seats(&self, columns: u16) -> Vec<Area> {
+        map::row_seats(Area { columns, ..Area::default() }, self.nodes.len(), 0)
+    }
+
+    pub(super) fn card_width(&self, columns: u16) -> u16 {
+        self.seats(columns).first().map_or(0, |seat| seat.columns)
+    }
+
+    /// Whether the cards on a board of this width can hold their nodes' state.
+    pub(super) fn has_wide_cards(&self, columns: u16) -> bool {
+        let least = if self.has_table { map::MIN_FRAMED_CARD } else { 0 };
+        self.card_width(columns) >= self.card_columns.max(least)
+    }
+
+    /// The rows of a ballot on a board of this width: one if its title has room beside the acceptors, and otherwise two.
+    pub(super) fn rows_per_band(&self, columns: u16) -> u16 {
+        let is_proposer = |node: NodeId| self.table.rows[node.index()].kind == CardKind::OnlyProposer;
+        let acceptors = self.nodes.iter().zip(self.seats(columns)).filter(|(node, _)| !is_proposer(*node));
+        let end = acceptors.last().map_or(columns, |(_, seat)| seat.column + seat.columns);
+        if end + map::BAND_TITLE_COLUMNS <= columns { 1 } else { 2 }
     }
 
     /// The number of bars of the largest chart, which takes the place of the board.
@@ -210,7 +313,15 @@ impl<'a> BoardSizes<'a> {
     /// The most lines inside a card of this width, including its tally.
     pub(super) fn card_lines(&self, columns: u16) -> u16 {
         largest(&distinct_cards(&self.diagrams), |card| {
-            cards::lines(card, &self.table, columns, self.catalog).len() + meter_lines(card)
+            let added = self
+                .added_lines
+                .iter()
+                .filter(|added| added.node == card.id)
+                .map(|added| added.count(columns))
+                .max()
+                .unwrap_or(0);
+            let meter = if self.has_table { 0 } else { meter_lines(card) };
+            cards::lines(card, &self.table, columns, self.catalog).len() + added + meter
         })
     }
 }
@@ -224,6 +335,38 @@ fn distinct_cards<'a>(diagrams: &[&'a Diagram]) -> Vec<&'a Card> {
         previous = &diagram.cards;
     }
     cards
+}
+
+/// Bands say what has become of each ballot, so above them the tracker has only the phases of one.
+fn max_tracker_rows(state: &BoardState) -> u16 {
+    if state.focus.hides(Part::Tracker) {
+        0
+    } else if state.look == Look::Bands {
+        1
+    } else {
+        MAX_TRACKER_ROWS
+    }
+}
+
+/// The lines that a card has from the lab's card and from the lesson's labels.
+#[derive(Clone, Debug)]
+struct AddedLines {
+    node: NodeId,
+    from_lab: usize,
+    labels: Vec<String>,
+}
+
+impl AddedLines {
+    fn of(state: &BoardState, node: NodeId, catalog: &MessageCatalog) -> AddedLines {
+        let from_lab = state.table.rows.get(node.index()).map_or(0, |row| row.body.len());
+        let labels = state.notes.labels_of(node).map(|label| label.get(catalog).into()).collect();
+        AddedLines { node, from_lab: from_lab.min(BALLOT_LINES), labels }
+    }
+
+    fn count(&self, card_columns: u16) -> usize {
+        self.from_lab
+            + self.labels.iter().map(|label| cards::label_lines(label, card_columns).len()).sum::<usize>()
+    }
 }
 
 /// A proposer that is no acceptor promises and accepts nothing.
@@ -250,7 +393,7 @@ fn count_elections(cards: &[Card]) -> usize {
 
 /// The lines that a card needs for its tally. The tracker has the votes of an election.
 fn meter_lines(card: &Card) -> usize {
-    usize::from(card.tally.is_some()) - count_elections(std::slice::from_ref(card))
+    usize::from(cards::open_tally(card).is_some() && count_elections(std::slice::from_ref(card)) == 0)
 }
 
 /// The width of the state columns, except those with these ids.

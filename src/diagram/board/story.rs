@@ -42,6 +42,11 @@ pub(crate) struct StoryRequest {
 }
 
 impl Story {
+    /// The label of a story's request that reads a key.
+    pub fn label_of_read(key: &str) -> String {
+        labels::command(&format!("{}{key}", labels::READ))
+    }
+
     pub fn request(&self, label: &str) -> Option<&StoryRequest> {
         self.requests.iter().find(|request| request.label == label)
     }

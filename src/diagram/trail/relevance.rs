@@ -57,7 +57,7 @@ fn answers_read(reply: &dyn AnyEnvelope, timeline: &Timeline<'_>) -> bool {
 }
 
 /// Whether a message is a heartbeat, or acknowledges one.
-fn belongs_to_heartbeat(message: &dyn AnyEnvelope, timeline: &Timeline<'_>) -> bool {
+pub(crate) fn belongs_to_heartbeat(message: &dyn AnyEnvelope, timeline: &Timeline<'_>) -> bool {
     if is_acknowledgment(message) {
         timeline.message(message.step()).is_some_and(|request| news::is_heartbeat(&**request))
     } else {

@@ -7,6 +7,7 @@ use crate::diagram::contents::ShownMessage;
 use crate::diagram::sequence::NodeEvent;
 use crate::history::timeline::Timeline;
 use crate::history::{History, Moment, MomentId};
+use crate::model::AdminCommand;
 use crate::model::overview::Tile;
 use crate::model::{Activity, Event, Facts, NodeId, NodeSet, UiText};
 use crate::protocol::news::Qualifiers;
@@ -257,6 +258,10 @@ fn mark_label(moment: &Moment) -> UiText {
         Event::Resume(_) => "trail.resumed".into(),
         Event::Wipe(_) => "trail.wiped".into(),
         Event::Restore(..) => "trail.restored".into(),
+        Event::Timeouts(..) => "trail.timeouts".into(),
+        Event::Order(_, AdminCommand::Compact) => "trail.compact".into(),
+        Event::Order(_, AdminCommand::Transfer(heir)) => UiText::plain("trail.transfer").with("node", *heir),
+        Event::Order(_, AdminCommand::Force(members)) => UiText::plain("trail.force").with("names", *members),
         _ => UiText::plain("picture.command").with("text", moment.line.to_string()),
     }
 }

@@ -124,7 +124,7 @@ fn shows(runner: &Runner, part: Part, name: Option<&str>, catalog: &MessageCatal
 
 /// Whether the nodes are drawn with their links, even on a phone.
 fn has_map(runner: &Runner) -> bool {
-    let boards = runner.diagram_layout(PHONE_PICTURE).boards;
+    let boards = runner.diagram_layout(PHONE_PICTURE, &[]).boards;
     boards.iter().all(|board| board.fit >= Fit::Messages)
 }
 

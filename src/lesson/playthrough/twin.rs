@@ -24,6 +24,17 @@ pub(super) struct PlayedCommand<'a> {
     pub after: MomentId,
 }
 
+/// The moments of the twin in one task.
+#[derive(Debug)]
+pub(in crate::lesson) struct PlayedTwin {
+    /// The index of its run among the twins of the lesson.
+    pub run: usize,
+    /// The moment before the task's `start` commands.
+    pub before_start: MomentId,
+    /// The moment of the first page, and the one after each beat.
+    pub moments: Vec<MomentId>,
+}
+
 #[derive(Debug)]
 pub(super) struct Twin<'a> {
     spec: &'a TwinSpec,

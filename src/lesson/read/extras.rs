@@ -5,7 +5,7 @@ use super::fields::{Fields, SpannedText};
 use crate::diagram::board::notes::Group;
 use crate::diagram::board::shards::{MAX_SHARDS, Resharding};
 use crate::lesson::file::TaskExtras;
-use crate::model::{NodeId, UiText};
+use crate::model::{NodeId, NodeSet, UiText};
 use std::sync::Arc;
 
 /// The groups that a task can compare.
@@ -23,6 +23,7 @@ impl LessonReader {
 
         let avoid: Option<SpannedText> = fields.optional("avoid");
         TaskExtras {
+            picture: self.read_picture(fields),
             groups,
             shards: fields
                 .table("shards")
@@ -35,14 +36,16 @@ impl LessonReader {
         }
     }
 
-    fn read_group(&mut self, fields: &mut Fields<'_>) -> Group {
+    pub(super) fn read_nodes(&mut self, listed: Vec<SpannedText>) -> NodeSet {
         let all_nodes: Vec<(String, NodeId)> =
             NodeId::all(self.grammar.nodes).map(|node| (node.to_string(), node)).collect();
         let known: Vec<(&str, NodeId)> =
             all_nodes.iter().map(|(name, node)| (name.as_str(), *node)).collect();
-        let listed: Vec<SpannedText> = fields.required("nodes");
-        let nodes = listed.iter().filter_map(|name| self.look_up(name, &known)).collect();
+        listed.iter().filter_map(|name| self.look_up(name, &known)).collect()
+    }
 
+    fn read_group(&mut self, fields: &mut Fields<'_>) -> Group {
+        let nodes = self.read_nodes(fields.required("nodes"));
         Group { nodes, name: self.read_phrase(fields.required("name"), &fields.empty_string()) }
     }
 

@@ -5,20 +5,22 @@
 //! [`Parts`] of a page say what its boards include, and compute the overviews: `parts.of` from a state alone, and
 //! `parts.at` from a state and the history that led to it.
 
+use super::subject::TaskPath;
 use super::{Page, Runner};
 use crate::diagram::board::BoardState;
 use crate::diagram::board::Parts;
+use crate::diagram::board::focus::{Focus, OwnMessages, Part};
+use crate::diagram::board::labels::Label;
+use crate::diagram::board::past::TrailSpan;
 use crate::diagram::board::sizes::{BoardSizes, Reserve};
-use crate::diagram::trail::shown::TrailRow;
+use crate::diagram::board::{Look, NOT_ON_CARDS};
 use crate::diagram::{Animation, Diagram};
 use crate::history::MomentId;
 use crate::i18n::MessageCatalog;
+use crate::lesson::article::Excerpt;
 use crate::lesson::format::TaskKind;
 use crate::model::Facts;
 use std::sync::Arc;
-
-/// The number of events of a long beat that are replayed for the few messages that stay in view.
-const MAX_PAST_EVENTS: usize = 32;
 
 /// The diagram and the overview of one run.
 #[derive(Clone, Debug)]
@@ -34,30 +36,103 @@ struct RunOverviews {
 }
 
 impl Runner {
-    /// The parts that the current page shows.
+    /// The parts that the current page shows of the lesson's run, or of the learner's.
     pub(crate) fn parts(&self) -> Parts {
-        Parts { hides_verdicts: self.precedes_answer(), ..self.task_parts() }
+        let mut parts = self.page_parts(self.task_parts(self.task_index), &self.main_path());
+        let Some(turn) = self.displayed_turn() else { return parts };
+
+        let history = turn.run.history();
+        let recent_after = history.depth(self.moment_before_last_key().unwrap_or(history.cursor()));
+        let is_untouched = turn.attempt.events() == 0;
+        if !is_untouched {
+            let has_all_steps = !self.lesson.is_mission(self.task_index);
+            parts.span =
+                TrailSpan { after: self.initial_facts().step, recent_after, has_all_steps, ..parts.span };
+        }
+
+        if self.page == Page::Turn {
+            // The learner must see every message that can be chosen.
+            parts.focus.own_messages = None;
+            parts
+                .focus
+                .hidden
+                .retain(|part| !matches!(part, Part::InFlight | Part::Heartbeats | Part::Messages(_)));
+        } else if let Some(own) = &mut parts.focus.own_messages {
+            *own = OwnMessages { sent_after: recent_after, awaited: Vec::new() };
+        }
+        parts
+    }
+
+    /// Narrows the parts of a task to its current page.
+    fn page_parts(&self, mut parts: Parts, path: &TaskPath<'_>) -> Parts {
+        let (span, own_messages) = self.subject_in(path);
+        parts.focus.own_messages = self.lesson.is_focused().then_some(own_messages);
+        Parts { hides_verdicts: self.precedes_answer(), span, ..parts }
+    }
+
+    /// Whether the page draws the nodes, or a chart or shards in their place.
+    pub(crate) fn has_cluster(&self) -> bool {
+        if self.is_past_tasks() && self.lesson.is_focused() {
+            return false;
+        }
+        let is_needed = self.task().kind == TaskKind::Act || self.facts().chart.is_some();
+        is_needed || !(self.hides_cluster() || self.is_about_timeline())
+    }
+
+    pub(super) fn hides_cluster(&self) -> bool {
+        self.lesson.picture_specs(self.task_index).any(|spec| spec.hidden.contains(&Part::Cluster))
+    }
+
+    /// The tutorial excerpt on the page.
+    pub(crate) fn excerpt(&self) -> Option<&'static Excerpt> {
+        let is_over = self.is_past_tasks() && self.lesson.is_focused();
+        self.lesson
+            .quote(self.task_index)
+            .filter(|_| !is_over && !self.is_about_timeline())
+            .map(|quote| quote.excerpt)
     }
 
     /// Whether the task only shows a history of clients, for which the nodes do not matter.
-    pub(crate) fn is_about_timeline(&self) -> bool {
+    fn is_about_timeline(&self) -> bool {
         let task = self.task();
         let has_timeline = task.text.all().any(|(_, prose)| prose.text.has_timeline());
         has_timeline && task.beats.is_empty() && task.kind != TaskKind::Act && !self.is_exam_page()
     }
 
-    /// The parts that the pages of the current task can show.
-    fn task_parts(&self) -> Parts {
-        let extras = self.lesson.extras(self.task_index);
+    /// The parts that the pages of a task can show.
+    fn task_parts(&self, task: usize) -> Parts {
+        let extras = self.lesson.extras(task);
         let shards = extras.and_then(|extras| extras.shards.as_ref());
+
+        let mut focus = Focus::default();
+        for spec in self.lesson.picture_specs(task) {
+            focus.hidden.extend(&spec.hidden);
+            focus.in_flight.extend(&spec.in_flight);
+            focus.message_fields.extend(&spec.message_fields);
+        }
+
         Parts {
             groups: extras.map_or(Vec::new(), |extras| extras.groups.clone()),
             shards: shards
                 .map(|shards| if self.page == Page::Text { shards.before() } else { shards.clone() }),
             story: self.lesson.story().cloned(),
-            timeouts: self.lesson.shows_timeouts(self.task_index),
-            ..Parts::new(self.lesson.show(self.task_index).clone())
+            timeouts: self.lesson.shows_timeouts(task),
+            is_like_lab: self.lesson.is_focused(),
+            focus,
+            labels: self.labels(task).filter(|label| !label.is_for_twin).collect(),
+            ..Parts::new(self.lesson.show(task).clone())
         }
+    }
+
+    /// The parts to show of the twin, which correspond to those of the main run.
+    fn twin_parts(&self, main: &Facts, twin: &Facts) -> Parts {
+        let parts = self.task_parts(self.task_index);
+        let labels = self.labels(self.task_index).filter(|label| label.is_for_twin).collect();
+        Parts { show: parts.show.beside(main, twin), labels, ..parts }
+    }
+
+    fn labels(&self, task: usize) -> impl Iterator<Item = Arc<Label>> {
+        self.lesson.picture_specs(task).flat_map(|spec| spec.labels.iter().cloned())
     }
 
     /// Whether a question about the displayed state is open or still to come, which a verdict would give away.
@@ -92,34 +167,37 @@ impl Runner {
             None => (self.playthrough.run.history(), self.checkpoint().moment),
         };
 
-        // The twin's past is unknown, and both runs must be shown alike.
-        let mut overview =
-            if facts.twin.is_some() { parts.of(&facts) } else { parts.at(history, moment, &facts) };
+        let mut overview = parts.with_trail(history, moment, &facts);
 
-        // Highlight what the learner's last move has changed.
-        if self.page == Page::Turn
-            && let Some(start) = self.moment_before_last_key()
-        {
+        if let Some(start) = self.start_of_last_change().filter(|start| history.leads_to(*start, moment)) {
             let (before, _) = history.replay(start);
             let overview_before = parts.at(history, start, &before.facts());
             overview.table.mark_changes(&overview_before.table);
         }
 
-        overview.trail = self.still_trail(&parts);
         let mut views = vec![RunView { diagram: Diagram::of(&facts, &parts.show), overview }];
-        if let Some(twin) = &facts.twin {
-            let twin_parts = parts_for_twin(&parts, &facts, twin);
-            views.push(RunView {
-                diagram: Diagram::of(twin, &twin_parts.show),
-                overview: twin_parts.of(twin),
-            });
+        if let (Some(twin), Some(path)) = (&facts.twin, self.twin_path()) {
+            let parts = self.page_parts(self.twin_parts(&facts, twin), &path);
+            let overview = parts.with_trail(path.history, path.moments[self.beats_done()], twin);
+            views.push(RunView { diagram: Diagram::of(twin, &parts.show), overview });
         }
         views
     }
 
+    /// The moment before the learner's last move or, on a page with a conclusion, before the last beat.
+    fn start_of_last_change(&self) -> Option<MomentId> {
+        match self.page {
+            Page::Turn => self.moment_before_last_key(),
+            Page::Answer if self.displayed_turn().is_none() && self.facts().twin.is_none() => {
+                Some(self.played().before(self.beats_done().checked_sub(1)?).moment)
+            }
+            Page::Text | Page::Film(_) | Page::Answer | Page::Exam | Page::End => None,
+        }
+    }
+
     /// The animation of the page, with an overview for its start and for each of its steps.
     pub(crate) fn animation(&self) -> Option<(Animation, Vec<BoardState>)> {
-        let range = self.animated_part()?;
+        let range = self.animated_part().filter(|_| self.has_cluster())?;
         let parts = self.parts();
         let caption = self.caption();
         let revealed = |facts: Facts| self.revealed_chars_of(&caption, &Arc::new(facts));
@@ -138,18 +216,11 @@ impl Runner {
     /// What each board of the current task needs, given the task's [diagrams](Runner::diagrams).
     pub(super) fn board_sizes<'a>(&self, diagrams: &'a [Vec<Diagram>]) -> Vec<BoardSizes<'a>> {
         let catalog = self.language.catalog();
-        // The learner's moves are not known in advance, and cause at least a broadcast and a reply.
-        let is_exercise = self.task().kind == TaskKind::Act
-            && self.lesson.extras(self.task_index).is_none_or(|extras| extras.mission.is_none());
-        let least_lanes =
-            if is_exercise { self.lesson.show(self.task_index).nodes.len() as u16 + 1 } else { 0 };
-
         let mut sizes = Vec::new();
         for (run_diagrams, run) in diagrams.iter().zip(self.overviews_by_run()) {
             sizes.push(
                 BoardSizes::new(run.has_table, run_diagrams.iter().collect(), &run.overviews, catalog)
-                    .reserving(self.reserve())
-                    .for_lesson(least_lanes),
+                    .reserving(self.reserve()),
             );
         }
         sizes
@@ -160,7 +231,7 @@ impl Runner {
         *self.reserve.get_or_init(|| {
             let mut reserve = Reserve::NONE;
             for (index, played) in self.playthrough.played_tasks().iter().enumerate() {
-                let parts = Parts::new(self.lesson.show(index).clone());
+                let parts = self.task_parts(index);
                 // A task usually begins with the picture that the one before it ended with.
                 let repeats_picture = index > 0 && self.lesson.tasks[index].show.is_none();
                 for checkpoint in played.checkpoints().skip(repeats_picture.into()) {
@@ -171,34 +242,18 @@ impl Runner {
         })
     }
 
-    /// The messages that have led to a still picture: those of the learner's last move, or on a page with a conclusion
-    /// those of the last beat. Two runs that are compared show none, because the twin's past is unknown.
-    fn still_trail(&self, parts: &Parts) -> Vec<Arc<TrailRow>> {
-        if self.page_event_count() == 0 || self.animated_part().is_some() || self.facts().twin.is_some() {
-            return Vec::new();
-        }
-
-        if let Some(turn) = self.displayed_turn() {
-            let history = turn.run.history();
-            let before = self.moment_before_last_key().unwrap_or(history.cursor());
-            parts.trail(history, (before, history.cursor()))
-        } else {
-            let history = self.playthrough.run.history();
-            let start = self.played().before(self.task().beats.len() - 1).moment;
-            let end = self.checkpoint().moment;
-
-            let (_, events) = history.route(start, end);
-            let recent_start = events.iter().rev().nth(MAX_PAST_EVENTS).copied().unwrap_or(start);
-            parts.trail(history, (recent_start, end))
-        }
-    }
-
     /// The headings of all columns that the tables of the current task have.
     pub(crate) fn headings(&self, catalog: &MessageCatalog) -> Vec<String> {
         let mut headings = Vec::new();
         for run in self.overviews_by_run().into_iter().filter(|run| run.has_table) {
-            for BoardState { table, .. } in run.overviews {
-                headings.extend(table.columns.iter().map(|column| catalog.format(&column.heading)));
+            for BoardState { table, look, .. } in
+                run.overviews.into_iter().filter(|state| state.look != Look::Bands)
+            {
+                let columns = table
+                    .columns
+                    .iter()
+                    .filter(|column| look == Look::Table || NOT_ON_CARDS.contains(&column.id));
+                headings.extend(columns.map(|column| catalog.format(&column.heading)));
                 headings.extend(table.grid.columns.iter().map(|column| catalog.format(&column.heading)));
             }
         }
@@ -212,7 +267,7 @@ impl Runner {
 
     /// The overviews of the lesson's run, followed by those of its twin if it has one.
     fn overviews_by_run(&self) -> Vec<RunOverviews> {
-        let parts = self.task_parts();
+        let parts = self.task_parts(self.task_index);
         let history = self.playthrough.run.history();
 
         let mut main_overviews = Vec::new();
@@ -221,7 +276,7 @@ impl Runner {
         for checkpoint in self.played().checkpoints() {
             main_overviews.push(parts.at(history, checkpoint.moment, &checkpoint.facts));
             if let Some(twin) = &checkpoint.facts.twin {
-                let twin_parts = parts_for_twin(&parts, &checkpoint.facts, twin);
+                let twin_parts = self.twin_parts(&checkpoint.facts, twin);
                 // The first state decides for the whole task.
                 twin_has_table.get_or_insert(twin_parts.has_table());
                 twin_overviews.push(twin_parts.of(twin));
@@ -236,9 +291,4 @@ impl Runner {
         }
         runs
     }
-}
-
-/// The parts to show of the twin, which correspond to those of the main run.
-fn parts_for_twin(main_parts: &Parts, main: &Facts, twin: &Facts) -> Parts {
-    Parts { show: main_parts.show.beside(main, twin), ..main_parts.clone() }
 }

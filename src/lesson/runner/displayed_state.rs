@@ -117,6 +117,10 @@ impl Runner {
     /// The 1-based numbers of the excerpt's most recently executed lines.
     pub fn executed_lines(&self) -> Vec<usize> {
         let Some(quote) = self.lesson.quote(self.task_index) else { return Vec::new() };
+        // The marks of an earlier call would look like the answer to a question.
+        if self.page == Page::Text && self.task().kind == TaskKind::Predict {
+            return Vec::new();
+        }
         article::executed_lines(quote.excerpt, &self.past())
     }
 }

@@ -162,7 +162,7 @@ impl Runner {
     /// The exam question, or its answer. The question is about the correct protocol, which the picture may not show.
     fn exam_items(&self) -> Vec<SheetItem> {
         let mut items = Vec::new();
-        if self.page == Page::Exam && !self.facts().broken.is_empty() {
+        if self.page == Page::Exam && self.has_cluster() && !self.facts().broken.is_empty() {
             items.push(SheetItem::plain(Tone::Was, self.language.catalog().get("exam.broken-run")));
         }
         items.extend(self.exam().into_iter().map(|(tone, blocks)| SheetItem::new(tone, blocks)));

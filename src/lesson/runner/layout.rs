@@ -6,6 +6,7 @@
 //! A *board* is the diagram of one run with its table. A task has a second board if it has a *twin*, which is another
 //! run of the same commands. A *caption* is the sentence below an animation.
 
+use super::board::RunView;
 use super::guidance::Guidance;
 use super::{Page, Runner};
 use crate::diagram::areas::Area;
@@ -15,10 +16,12 @@ use crate::diagram::{Animation, Diagram, Show};
 use crate::i18n::text_layout::wrap;
 use crate::lesson::format::TaskKind;
 use crate::lesson::markup;
+use crate::lesson::sheet::pages::total_rows;
 use crate::lesson::sheet::pages::unbroken_rows;
 use crate::lesson::sheet::{Compactness, SheetItem, UNLIMITED_ROWS, lay_out};
 use crate::model::Facts;
 use arrange::Picture;
+use frame::TextRows;
 use frame::{Frame, text_columns};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -30,6 +33,9 @@ pub(super) mod frame;
 pub const LONGEST: u16 = frame::MAX_TEXT_COLUMNS;
 /// The minimum screen height that gets an empty row above the footer.
 pub const ROOMY: u16 = frame::MIN_ROWS_FOR_FOOTER_GAP;
+
+/// The rows that a picture gets for its tracker and a long trail before an empty row sets the text apart.
+const ROWS_BEFORE_GAP: u16 = 4;
 
 /// Where the diagram and the text of a task go on the screen.
 #[derive(Clone, Debug)]
@@ -96,42 +102,50 @@ impl Runner {
         size: (u16, u16),
         page_items: &dyn Fn(&Runner) -> Vec<SheetItem>,
     ) -> PageLayout {
-        let unbroken_rows = unbroken_rows(&page_items(self), text_columns(size.0).into());
+        let (items, columns) = (page_items(self), text_columns(size.0).into());
+        let text = TextRows {
+            total: total_rows(&items, columns),
+            unbroken: unbroken_rows(&items, columns),
+            instructions: 0,
+        };
         PageLayout {
             surplus: self.overflow_rows(size, page_items),
-            ..self.task_layout(size, unbroken_rows).page
+            ..self.task_layout(size, text, &self.views()).page
         }
     }
 
-    /// The layout of the current page, whose text has this many rows that must be seen together.
-    pub(crate) fn task_layout(&mut self, size: (u16, u16), unbroken_rows: usize) -> TaskLayout {
+    /// The layout of the current page, which has this text and these [views](Runner::views).
+    pub(crate) fn task_layout(&mut self, size: (u16, u16), text: TextRows, views: &[RunView]) -> TaskLayout {
         let frame = self.frame(size);
-        if self.is_about_timeline() {
-            return TaskLayout::new(Area::default(), Default::default(), frame.text_area(0));
-        }
-
         let diagrams = self.still_diagrams();
-        let picture = self.picture(&diagrams);
+        let picture = self.page_picture(&diagrams, views);
         let needs = picture.needs(size.0);
 
+        // An answer shares the screen with its explanation if it can, and an exercise with its conditions.
+        let belongs_together =
+            matches!((self.page, self.task().kind), (Page::Answer, TaskKind::Predict) | (Page::Turn, _));
+        let text = TextRows { unbroken: text.unbroken.max(belongs_together.into()), ..text };
         // An exercise is played on its arrows.
         let least_rows = if self.page == Page::Turn { needs.messages } else { needs.state };
-        let rows = frame.picture_rows(needs, u16::try_from(unbroken_rows).unwrap_or(u16::MAX), least_rows);
-        let gap = u16::from(rows > needs.parts);
+        let mut rows = frame.picture_rows(needs, text, least_rows);
+        if picture.boards.is_empty() {
+            rows = rows.min(needs.whole + 1);
+        }
 
+        let gap = u16::from(rows > needs.parts.min(needs.messages + ROWS_BEFORE_GAP));
         let columns = picture.columns(size.0);
         let area = Area { column: (size.0 - columns) / 2, row: frame.body.row, columns, rows: rows - gap };
         TaskLayout::new(area, picture.place(area), frame.text_area(rows))
     }
 
     /// The layout of the current task in an area without any text, which a touch screen shows elsewhere.
-    pub(crate) fn diagram_layout(&self, area: Area) -> TaskLayout {
+    pub(crate) fn diagram_layout(&self, area: Area, views: &[RunView]) -> TaskLayout {
         let diagrams = self.still_diagrams();
-        let picture = self.picture(&diagrams);
+        let picture = self.page_picture(&diagrams, views);
         TaskLayout::new(area, picture.place(area), Area::default())
     }
 
-    /// How the lesson divides a screen of this size. It has rings only if there is room for all of them.
+    /// How the lesson divides a screen of this size.
     fn frame(&mut self, size: (u16, u16)) -> Frame {
         if let Some((known_size, language, frame)) = self.frame
             && (known_size, language) == (size, self.language)
@@ -151,10 +165,23 @@ impl Runner {
         let mut largest = Needs::default();
         for task in 0..self.playthrough.played_tasks().len() {
             self.task_index = task;
+            if self.hides_cluster() {
+                continue;
+            }
+
             largest = largest.combine(self.picture(&self.still_diagrams()).needs(columns), u16::max);
         }
         self.task_index = current_task;
         largest
+    }
+
+    /// The picture of the task, with room for what its current page shows.
+    fn page_picture<'a>(&self, diagrams: &'a [Vec<Diagram>], views: &[RunView]) -> Picture<'a> {
+        let mut boards = if self.has_cluster() { self.board_sizes(diagrams) } else { Vec::new() };
+        for (board, view) in boards.iter_mut().zip(views) {
+            board.fit_to(&view.diagram, &view.overview);
+        }
+        Picture { language: self.language, boards, excerpt: self.excerpt() }
     }
 
     fn picture<'a>(&self, diagrams: &'a [Vec<Diagram>]) -> Picture<'a> {
@@ -183,7 +210,7 @@ impl Runner {
             longest = longest.max(rows);
         });
 
-        let node_rows = if self.is_about_timeline() { 0 } else { min_node_rows(&self.still_diagrams()[0]) };
+        let node_rows = if self.has_cluster() { min_node_rows(&self.still_diagrams()[0]) } else { 0 };
         (longest + node_rows).saturating_sub(frame::body(size).rows.into())
     }
 

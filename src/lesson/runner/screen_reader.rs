@@ -39,6 +39,10 @@ impl Runner {
 
     /// The violations, injected bugs and groups that the picture names. With a twin, each follows the name of its run.
     pub(crate) fn notes(&self) -> Vec<String> {
+        if !self.has_cluster() {
+            return Vec::new();
+        }
+
         let mut lines = Vec::new();
         for (run, view) in self.views().iter().enumerate() {
             let prefix = self.run_name(run).map_or(String::new(), |name| format!("{name}: "));

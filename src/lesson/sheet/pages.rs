@@ -89,5 +89,7 @@ fn rows_of(group: &[SheetItem], columns: usize) -> Passage {
         let rows = rows_of(&[SheetItem { tone: Tone::Tell, ..conclusion.clone() }], columns);
         return rows.into_iter().map(|row| SheetRow { tone: Tone::Keep, ..row }).collect();
     }
-    wrap_items(&Vec::from_iter(group), columns, Compactness::NO_EMPTY_ROWS)
+    // An empty row sets a table off from the paragraph before it.
+    let compactness = if group.iter().all(is_table) { Compactness::Some } else { Compactness::NO_EMPTY_ROWS };
+    wrap_items(&Vec::from_iter(group), columns, compactness)
 }

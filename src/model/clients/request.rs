@@ -148,6 +148,13 @@ impl Attempt {
 }
 
 impl Request {
+    /// The value that the client of a Paxos proposer was told is chosen, if it is not its own.
+    pub(crate) fn other_value(&self) -> Option<&Command> {
+        let result = &self.reply()?.done;
+        let has_log_index = result.place.is_some();
+        (self.mode.is_none() && !has_log_index && result.command != self.command).then_some(&result.command)
+    }
+
     /// Returns the key that the request reads or writes.
     pub(crate) fn key(&self) -> &str {
         if self.is_read() { &self.command } else { Store::key(&self.command) }

@@ -62,6 +62,8 @@ pub struct NodeRow {
     /// The lines of the node's card. One that finds no row inside the card stands in its lower edge.
     pub body: Vec<StateCell>,
     pub(crate) kind: CardKind,
+    /// What shapes the card on a board, if the protocol has no role that a lesson could show.
+    pub(crate) activity: Option<Activity>,
     /// What a card with a single line says instead of the role.
     pub(crate) summary: Option<UiText>,
     /// The votes that the node collects, on a board whose tracker lacks them. The key of the count names them.
@@ -279,6 +281,7 @@ impl NodeRow {
             remark: Vec::new(),
             body: Vec::new(),
             kind: CardKind::Usual,
+            activity: None,
             summary: None,
             meter: None,
             stale_role: None,

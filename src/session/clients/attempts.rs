@@ -146,10 +146,7 @@ impl AttemptRow {
 
     /// Whether the client of a Paxos proposer was told that another value is chosen.
     fn got_other_value(&self) -> bool {
-        let Answer::Told(reply) = &self.attempt.answer else { return false };
-        let result = &reply.done;
-        let has_log_index = result.place.is_some();
-        !self.is_read() && !has_log_index && result.command != self.request.command
+        matches!(self.attempt.answer, Answer::Told(_)) && self.as_request().other_value().is_some()
     }
 
     /// What is true, if the client does not know it. Nothing is said about a request that is waiting and may still

@@ -13,9 +13,6 @@ use ratatui::text::Line;
 
 pub(super) mod above_cards;
 
-/// A longer command is cut if its outcome needs the room.
-const MAX_SUBJECT_WIDTH: usize = 14;
-
 /// What the client knows. An answer that is wrong, or names another value, does not look like a success.
 fn knowledge(request: &AttemptRow, cx: Context<'_>) -> (String, Style) {
     let theme = cx.theme;

@@ -22,6 +22,7 @@
 use super::pane::{Pane, Panes};
 use crate::diagram::map::card_rows_in;
 use crate::tui::widgets::frame::{SIDES, has_frames, inside};
+use crate::tui::widgets::paint::cut_top;
 use crate::tui::widgets::paint::{below, to_area};
 use heights::Heights;
 use ratatui::layout::Rect;
@@ -114,13 +115,6 @@ fn full_width_area(screen: Rect, middle: Rect, min_rows: u16) -> Rect {
 /// The room for the map in its pane.
 pub(super) fn map_inside(pane: Rect, screen: Rect) -> Rect {
     if has_frames(screen) { inside(pane, screen).inner(SIDES) } else { pane }
-}
-
-/// Cuts rows off the top of an area.
-fn cut_top(area: &mut Rect, rows: u16) -> Rect {
-    let top = Rect { height: rows, ..*area };
-    *area = below(*area, rows);
-    top
 }
 
 impl LabLayout {

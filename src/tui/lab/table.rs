@@ -107,7 +107,8 @@ fn band_places(area: Rect, cards: &Cards<'_>, cx: Context<'_>) -> Option<bands::
         let seats = row_seats(to_area(area), cx.lab.facts.nodes.len(), 1);
         cx.lab.facts.config.all().zip(seats.into_iter().map(to_rect)).collect()
     };
-    Some(bands::Places { cells, is_below_cards }).filter(bands::Places::are_wide_enough)
+    Some(bands::Places { cells, is_below_cards, prefers_blank_rows: true })
+        .filter(bands::Places::are_wide_enough)
 }
 
 /// The ids of the state columns that say what no card does.

@@ -63,6 +63,16 @@ impl LessonScreen {
         }
     }
 
+    /// The rows of an exercise's text without the conditions that [`shorten`] may leave out.
+    pub(super) fn instruction_rows(&self, columns: usize) -> usize {
+        if !self.is_exercise() {
+            return 0;
+        }
+        let mut items = self.versions(self.runner.language.catalog()).pop().unwrap_or_default();
+        items.retain(|item| !matches!(item.tone, Tone::Aim(_)));
+        total_rows(&items, columns)
+    }
+
     /// Whether the learner has made a move in an exercise, or has asked for a hint.
     fn is_under_way(&self, items: &[SheetItem]) -> bool {
         self.has_acted() || (self.awaits_action() && items.iter().any(|item| item.tone == Tone::Hint))

@@ -6,6 +6,7 @@
 
 use super::{CachedLayout, LessonScreen, view};
 use crate::lesson::markup::Block;
+use crate::lesson::runner::TextRows;
 use crate::lesson::runner::{Page, TaskLayout};
 use crate::lesson::sheet::{SheetItem, Tone};
 use crate::tui::action::{Action, CodeChoice, UiCommand};
@@ -75,7 +76,9 @@ fn picture_size(screen: &LessonScreen, items: &[SheetItem]) -> Picture {
     let position = runner.position();
     let has_table = items.iter().flat_map(|item| &item.blocks).any(|block| !block.cells().is_empty());
 
-    if matches!(position.page, Page::Exam | Page::End) || runner.is_about_timeline() {
+    if matches!(position.page, Page::Exam | Page::End)
+        || (!runner.has_cluster() && runner.excerpt().is_none())
+    {
         Picture::Hidden
     } else if has_table {
         Picture::Small
@@ -208,9 +211,15 @@ fn node_buttons(screen: &LessonScreen) -> Vec<Item> {
 pub fn update_layout(screen: &mut LessonScreen, area: Rect) {
     let task_index = screen.runner.scene();
     let key = (task_index, (area.width, area.height), screen.runner.language);
-    if screen.cached_layout.as_ref().is_none_or(|cached| cached.key != key) {
-        let TaskLayout { page, boards } = screen.runner.diagram_layout(to_area(area));
-        screen.cached_layout = Some(CachedLayout { key, layout: page, boards, unbroken_rows: 0 });
+    if screen.cached_layout.as_ref().is_none_or(|cached| cached.key != key || cached.is_outdated) {
+        let TaskLayout { page, boards } = screen.runner.diagram_layout(to_area(area), &screen.views());
+        screen.cached_layout = Some(CachedLayout {
+            key,
+            layout: page,
+            boards,
+            text_rows: TextRows::default(),
+            is_outdated: false,
+        });
     }
 }
 

@@ -8,7 +8,7 @@
 //! background checks whether the task can still be solved. If it cannot, the task is *lost*. A *notice* is a message in
 //! the footer.
 
-use super::{CachedLayout, LessonScreen};
+use super::LessonScreen;
 use crate::diagram::Diagram;
 use crate::diagram::animation::Begins;
 use crate::diagram::board::BoardState;
@@ -200,10 +200,8 @@ pub fn refresh(screen: &mut LessonScreen) {
         screen.twin_overview = BoardState::default();
     }
 
-    // A learner can cause a violation that the lesson has not kept a row for.
-    let lacks_alert_row = |cached: &mut CachedLayout| cached.boards.iter().all(|board| board.alert.rows == 0);
-    if screen.overview.notes.has_alert() {
-        screen.cached_layout.take_if(lacks_alert_row);
+    if let Some(cached) = &mut screen.cached_layout {
+        cached.is_outdated = true;
     }
 
     screen.executed_lines = screen.runner.executed_lines();
@@ -278,14 +276,17 @@ pub fn perform(state: &mut State, command: UiCommand) {
 /// Shows the next page, or returns why it is not possible yet.
 fn turn_forward(screen: &mut LessonScreen, reduced_motion: bool) -> Option<UiText> {
     let learners_diagram = screen.runner.turn().map(|_| screen.diagram.clone());
+    let solution = screen.runner.playthrough().scenes[screen.runner.position().task].end().clone();
     let notice = enter_page_if_turned(screen.runner.advance(), screen, reduced_motion);
 
     // After an exercise, the lesson continues from its own solution, which the learner must not take for theirs.
     if let Some(learners_diagram) = learners_diagram
         && screen.runner.turn().is_none()
     {
-        let animation = screen.runner.animation();
-        let start = animation.as_ref().map_or(&screen.diagram, |(animation, _)| &animation.start);
+        let history = screen.runner.playthrough().run.history();
+        let continues_solution = history.leads_to(solution.moment, screen.runner.checkpoint().moment);
+        let start =
+            if continues_solution { &Diagram::of(&solution.facts, &screen.show) } else { &screen.diagram };
         screen.rewound |= has_other_terms(start, &learners_diagram);
     }
     notice

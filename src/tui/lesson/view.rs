@@ -4,14 +4,17 @@
 //! plays, its *caption* is revealed in the place of the text. The names of nodes are written in their *hue*, the color
 //! that they have in the diagram.
 
+use super::page_items;
 use super::{CachedLayout, LessonScreen};
 use crate::diagram::Diagram;
 use crate::diagram::board::layout::BoardLayout;
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{cut, width};
 use crate::lesson::article::MARK;
+use crate::lesson::runner::TextRows;
 use crate::lesson::runner::{TaskLayout, text_columns};
 use crate::lesson::sheet::pages::paginate;
+use crate::lesson::sheet::pages::total_rows;
 use crate::lesson::sheet::{SheetItem, SheetRow, Tone};
 use crate::tui::action::UiCommand;
 use crate::tui::lab::events::message_order;
@@ -30,17 +33,34 @@ const DOTS_DIVISOR: u16 = 5;
 /// Computes the layout of the current page for a screen of this size, if it is missing.
 pub fn update_layout(screen: &mut LessonScreen, size: (u16, u16)) {
     let key = (screen.runner.scene(), size, screen.runner.language);
-    let unbroken_rows = screen.unbroken_rows(text_columns(size.0).into());
+    let text_rows = text_rows(screen, text_columns(size.0).into());
     if screen
         .cached_layout
         .as_ref()
-        .is_none_or(|cached| cached.key != key || cached.unbroken_rows != unbroken_rows)
+        .is_none_or(|cached| cached.key != key || cached.text_rows != text_rows || cached.is_outdated)
     {
-        let TaskLayout { page, boards } = screen.runner.task_layout(size, unbroken_rows);
-        screen.cached_layout = Some(CachedLayout { key, layout: page, boards, unbroken_rows });
+        let TaskLayout { page, boards } = screen.runner.task_layout(size, text_rows, &screen.views());
+        screen.cached_layout =
+            Some(CachedLayout { key, layout: page, boards, text_rows, is_outdated: false });
     }
     if screen.scroll > 0 {
         screen.scroll = screen.scroll.min(screen.text_pages().len().saturating_sub(1));
+    }
+}
+
+fn text_rows(screen: &LessonScreen, columns: usize) -> TextRows {
+    let caption = screen.runner.caption();
+    let mut items = if caption.is_empty() {
+        page_items(&screen.runner)
+    } else {
+        vec![SheetItem::new(Tone::Tell, caption)]
+    };
+    // A page leaves these options out if it is short of room.
+    items.retain(|item| item.tone != Tone::Past);
+    TextRows {
+        total: total_rows(&items, columns),
+        unbroken: screen.unbroken_rows(columns),
+        instructions: screen.instruction_rows(columns),
     }
 }
 
@@ -95,7 +115,9 @@ fn draw_text(painter: &mut Painter<'_>, area: Rect, screen: &LessonScreen, usual
     }
 
     let diagram = shown_diagram(screen);
-    sheet::draw(painter, text_area, &rows, &|name| hue_of(diagram, name));
+    // Beside a twin, a name could mean either of two nodes.
+    let has_colors = screen.twin_diagram.is_none() && screen.runner.has_cluster();
+    sheet::draw(painter, text_area, &rows, &|name| if has_colors { hue_of(diagram, name) } else { 0 });
     if rows_to_come > 0 {
         let (_, down) = theme.glyphs.scroll;
         painter.put(area, (text_area.right(), text_area.bottom() - 1), down, theme.strong);
@@ -162,7 +184,7 @@ pub fn draw_diagram(painter: &mut Painter<'_>, screen: &LessonScreen, cached: &C
         draw_code(painter, to_rect(layout.code), screen, task);
     }
     let measurements = &screen.diagram.spreads;
-    if !measurements.is_empty() {
+    if !measurements.is_empty() && !boards.is_empty() {
         return chart::draw_chart(painter, to_rect(layout.area), measurements);
     }
 
@@ -180,12 +202,6 @@ pub fn draw_diagram(painter: &mut Painter<'_>, screen: &LessonScreen, cached: &C
         board::draw_heading(painter, board, titles.get(index), scene.diagram, &overview.notes);
         board::draw(painter, board, &scene, overview);
     }
-
-    if let [left, right] = &boards[..]
-        && left.area.column != right.area.column
-    {
-        draw_divider(painter, Rect { x: right.area.column - 1, width: 1, ..to_rect(right.area) });
-    }
 }
 
 /// The titles of the two runs that a task compares; empty if it has only one.
@@ -202,16 +218,6 @@ fn run_titles(screen: &LessonScreen, boards: &[BoardLayout], catalog: &MessageCa
         titles.push(if is_stacked { catalog.fill(key, &[("name", name.into())]) } else { name });
     }
     titles
-}
-
-/// Draws a vertical line through the empty cells of a column.
-fn draw_divider(painter: &mut Painter<'_>, column: Rect) {
-    let theme = painter.theme;
-    for at in column.positions() {
-        if painter.buffer.cell(at).is_some_and(|cell| cell.symbol() == " ") {
-            painter.put(column, at, theme.glyphs.border.vertical_left, theme.faint);
-        }
-    }
 }
 
 /// Draws an excerpt of the tutorial above the nodes, scrolled to the lines that were executed last.

@@ -11,12 +11,20 @@ use super::paint::{Painter, to_rect};
 use super::tracker;
 use crate::diagram::Diagram;
 use crate::diagram::areas::Area;
+use crate::diagram::board::focus::Part;
 use crate::diagram::board::layout::{BoardLayout, NetworkStyle};
 use crate::diagram::board::{BoardState, cards};
+use crate::diagram::board::{Look, NOT_ON_CARDS};
+use crate::diagram::contents::Card;
 use crate::i18n::MessageCatalog;
+use crate::i18n::text_layout::width;
 use crate::model::UiText;
+use crate::model::overview::StateColumn;
 use crate::model::overview::{Count, NodeRow, NodeTable, StateCell};
+use crate::model::text::join;
 use crate::tui::action::UiCommand;
+use crate::tui::widgets::node_table::bands;
+use std::borrow::Cow;
 
 mod notes;
 mod scene;
@@ -77,11 +85,15 @@ pub(crate) fn draw_state(
     }
 
     tracker::draw(painter, to_rect(layout.tracker).inner(SIDES), &state.rounds);
-    if layout.has_table() {
+    if layout.has_bands {
+        draw_bands(painter, layout, state);
+    } else if layout.has_table() {
         draw_table(painter, layout, scene, state);
     }
     notes::draw_groups(painter, layout, &state.notes);
-    notes::draw_clients(painter, to_rect(layout.clients), scene.diagram, &state.notes);
+    if state.notes.story.is_none() || layout.has_table() {
+        notes::draw_clients(painter, layout, scene.diagram, &state.notes);
+    }
     notes::draw_alert(painter, to_rect(layout.alert), &state.notes);
 }
 
@@ -100,11 +112,11 @@ pub(crate) fn draw_network(
     let mut map_scene = MapScene {
         diagram: scene.diagram,
         table: &cards,
-        messages: scene.in_flight(),
+        messages: scene.in_flight(state),
         selected_node: scene.node,
         selected_message: scene.message,
         elapsed_ms: 0.0,
-        has_captions: !layout.has_table(),
+        has_captions: layout.has_bodies,
         has_contents: true,
         has_all_loops: scene.message.is_some(),
         has_table_colors: layout.has_grid,
@@ -112,12 +124,16 @@ pub(crate) fn draw_network(
 
     let labels = match layout.style {
         NetworkStyle::Ring => {
-            map_scene.messages.extend(scene.last_setbacks());
+            map_scene.messages.extend(scene.last_setbacks(state));
             map::draw(painter, layout.network, &layout.seats, &map_scene)
         }
         NetworkStyle::Lanes => {
             let lanes = LaneScene {
                 trail: &state.trail,
+                recent_after: state.recent_after,
+                is_compared: layout.is_compared,
+                has_notes: !state.focus.hides(Part::Links),
+                message_fields: &state.focus.message_fields,
                 follows_newest: true,
                 story: state.notes.story.as_ref().map(|state| &*state.story),
                 card_rows: layout.card().rows,
@@ -147,8 +163,12 @@ fn card_table(
     catalog: &MessageCatalog,
 ) -> NodeTable {
     let table = &state.table;
-    let mut rows =
-        if layout.has_grid { table.rows.clone() } else { card_rows(layout, state, diagram, catalog) };
+    let mut rows: Vec<NodeRow> =
+        diagram.cards.iter().map(|card| card_row(layout, state, card, catalog)).collect();
+    // A side of a partition is counted among all nodes.
+    if layout.has_grid {
+        rows.extend(table.rows.iter().filter(|row| diagram.card(row.id).is_none()).cloned());
+    }
 
     // A card counts only the votes that the tracker does not.
     let tracked = tracker::most_relevant(&state.rounds, layout.tracker.rows.into());
@@ -160,46 +180,95 @@ fn card_table(
     NodeTable { rows, columns: Vec::from_iter(table.timers().cloned()), ..NodeTable::default() }
 }
 
-/// The texts for cards that show only what the page has introduced.
-fn card_rows(
+/// The texts of a card, which shows only what the page has introduced.
+fn card_row(layout: &BoardLayout, state: &BoardState, card: &Card, catalog: &MessageCatalog) -> NodeRow {
+    let in_lab = state.table.rows.get(card.id.index()).cloned().unwrap_or_else(|| NodeRow::named(card.id));
+    let mut body = Vec::new();
+    if layout.has_bodies {
+        body = [in_lab.body.clone(), card_lines(layout, state, card, catalog)].concat();
+    }
+    if layout.has_grid || in_lab.activity.is_some() {
+        return NodeRow { body, ..in_lab };
+    }
+
+    // Only the lab's name for a role has a short form.
+    let role = card.role_text(catalog);
+    let is_too_long =
+        state.look != Look::Table && width(&format!("{} {role}", card.id)) > layout.card().columns.into();
+    // A card of one row that has no role to show has room for its number.
+    let summary = card.main_number().filter(|_| role.is_empty() && layout.card().rows == 1);
+    // The tiles of a story take the row of the meter.
+    let has_tiles =
+        state.notes.story.as_ref().is_some_and(|state| state.tiles.is_some()) && story::fills(card);
+
+    NodeRow {
+        up: card.up,
+        role: if is_too_long { in_lab.role } else { literal(role) },
+        summary: summary.map(|number| literal(number.into())),
+        body,
+        meter: cards::open_tally(card)
+            .filter(|_| !has_tiles)
+            .map(|tally| Count::new(tally.word, tally.yes, tally.needed)),
+        voter_sets: in_lab.voter_sets,
+        ..NodeRow::named(card.id)
+    }
+}
+
+/// The fields and the labels inside a card.
+fn card_lines(
     layout: &BoardLayout,
     state: &BoardState,
-    diagram: &Diagram,
+    card: &Card,
     catalog: &MessageCatalog,
-) -> Vec<NodeRow> {
-    let table = &state.table;
-    let mut rows = Vec::new();
-    for card in &diagram.cards {
-        let lines = if layout.has_table() {
-            Vec::new()
-        } else if state.notes.story.is_some() && story::fills(card) {
-            // Empty lines leave room for the value, and put a meter below it.
-            vec![String::new(); usize::from(layout.card().rows.saturating_sub(1) / 2)]
-        } else {
-            cards::lines(card, table, layout.card().columns, catalog)
-        };
-        let body = lines.into_iter().map(|line| StateCell::of_text(literal(line)).hue(card.hue)).collect();
-        // A card of one row that has no role to show has room for its number.
-        let summary = card.main_number().filter(|_| card.role_key().is_empty() && layout.card().rows == 1);
-        // The tiles of a story take the row of the meter.
-        let has_tiles =
-            state.notes.story.as_ref().is_some_and(|state| state.tiles.is_some()) && story::fills(card);
-        let table_row = table.rows.iter().find(|row| row.id == card.id);
+) -> Vec<StateCell> {
+    let Area { columns, rows, .. } = layout.card();
+    let mut lines = match state.notes.story.as_ref().filter(|_| story::fills(card)) {
+        // Empty lines leave room for the value and the tiles.
+        Some(story) if story.tiles.is_some() => {
+            vec![String::new(); rows.saturating_sub(cards::EDGE_ROWS).into()]
+        }
+        Some(_) => vec![String::new(); usize::from(rows.saturating_sub(1) / 2)],
+        None => cards::lines(card, &state.table, columns, catalog),
+    };
 
-        rows.push(NodeRow {
-            up: card.up,
-            role: literal(card.role_text(catalog)),
-            summary: summary.map(|number| literal(number.into())),
-            body,
-            meter: card
-                .tally
-                .filter(|_| !has_tiles)
-                .map(|tally| Count::new(tally.word, tally.yes, tally.needed)),
-            voter_sets: table_row.map(|row| row.voter_sets.clone()).unwrap_or_default(),
-            ..NodeRow::named(card.id)
-        });
+    lines.extend(
+        state.notes.labels_of(card.id).flat_map(|label| cards::label_lines(label.get(catalog), columns)),
+    );
+    lines.into_iter().map(|line| StateCell::of_text(literal(line)).hue(card.hue)).collect()
+}
+
+fn draw_bands(painter: &mut Painter<'_>, layout: &BoardLayout, state: &BoardState) {
+    let cells = layout.seats.iter().map(|(node, seat)| (*node, to_rect(*seat))).collect();
+    let places = bands::Places { cells, is_below_cards: true, prefers_blank_rows: false };
+    let view = TableView { underlines: !painter.theme.has_backgrounds(), ..TableView::new(&state.table) };
+    bands::draw(&view, painter, to_rect(layout.table), &places);
+}
+
+/// The table of a state. It has a column for the labels, if the cards have no room for them.
+fn table_with_labels<'a>(
+    layout: &BoardLayout,
+    state: &'a BoardState,
+    catalog: &MessageCatalog,
+) -> Cow<'a, NodeTable> {
+    let mut table = Cow::Borrowed(&state.table);
+    if layout.has_bodies || state.notes.labels.is_empty() {
+        return table;
     }
-    rows
+
+    let cells = state.table.rows.iter().map(|row| {
+        let labels = state.notes.labels_of(row.id).map(|label| label.get(catalog));
+        StateCell::of_text(literal(join(labels, &catalog.comma())))
+    });
+    let blank = literal(String::new());
+    table.to_mut().columns.push(StateColumn {
+        id: "label",
+        heading: blank.clone(),
+        about: blank,
+        priority: 0,
+        min_width: 0,
+        cells: cells.collect(),
+    });
+    table
 }
 
 /// Wraps a text that is already translated.
@@ -209,15 +278,25 @@ fn literal(text: String) -> UiText {
 
 /// Draws the legend and the node table, and makes its rows select their nodes.
 fn draw_table(painter: &mut Painter<'_>, layout: &BoardLayout, scene: &Scene<'_>, state: &BoardState) {
-    let without_roles: Vec<&str> =
-        state.table.columns.iter().map(|column| column.id).filter(|id| *id != "role").collect();
+    let table = table_with_labels(layout, state, painter.catalog);
+    let mut columns: Vec<&str> = table.columns.iter().map(|column| column.id).collect();
+    if layout.has_bodies {
+        columns.retain(|id| NOT_ON_CARDS.contains(id));
+    } else if layout.omits_roles {
+        columns.retain(|id| *id != "role");
+    }
+
+    let is_like_lab = state.look != Look::Table;
     let whole_view = TableView {
-        columns: layout.omits_roles.then_some(&without_roles[..]),
+        columns: Some(&columns),
+        explains_itself: is_like_lab,
+        shrinks: layout.has_bodies && layout.is_compared,
+        underlines: !is_like_lab || !painter.theme.has_backgrounds(),
         nodes: Some(layout.table_nodes),
-        selected: scene.node,
+        selected: scene.node.filter(|_| !layout.has_bodies),
         headings: layout.has_headings,
         grid_width: Some(layout.grid_width),
-        ..TableView::new(&state.table)
+        ..TableView::new(&table)
     };
     if layout.has_legend() {
         whole_view.draw_legend(painter, to_rect(layout.legend).inner(SIDES));
@@ -229,7 +308,7 @@ fn draw_table(painter: &mut Painter<'_>, layout: &BoardLayout, scene: &Scene<'_>
     }
 
     let shows_roles = parts.iter().any(|part| has_role_column(&state.table, part));
-    if !shows_roles {
+    if !shows_roles && !layout.has_bodies {
         for part in &parts {
             draw_role_symbols(painter, part, scene);
         }

@@ -26,6 +26,7 @@ use crate::diagram::trail::shown::TrailRow;
 use crate::model::text::distinct;
 use crate::model::{Facts, NodeId, NodeSet, UiText};
 use crate::tui::action::UiCommand;
+use crate::tui::widgets::paint::cut_top;
 use ratatui::buffer::Cell;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -69,6 +70,12 @@ pub struct LaneScene<'a> {
     pub facts: Option<&'a Facts>,
     /// Whether messages show their numbers, which typed commands need.
     pub has_numbers: bool,
+    /// Whether the picture is one of two. It then has short labels, and blank rows between its round trips if there is room.
+    pub is_compared: bool,
+    /// Whether rows below the lanes name the faults of the network.
+    pub has_notes: bool,
+    /// The fields that the labels of messages spell out.
+    pub message_fields: &'a [&'static str],
     /// The rows above the cards, which stay empty except for the walls.
     pub top_margin: u16,
     /// The rows at the bottom that stay empty unless messages need them.
@@ -93,6 +100,9 @@ impl<'a> LaneScene<'a> {
             loss: 0,
             facts: None,
             has_numbers: false,
+            is_compared: false,
+            has_notes: true,
+            message_fields: &[],
             top_margin: 0,
             bottom_margin: 0,
             story: None,
@@ -168,18 +178,11 @@ pub fn draw(painter: &mut Painter<'_>, area: Area, scene: &LaneScene<'_>) -> Dra
     Drawn { seats: lanes.seats, ..drawn }
 }
 
-/// Cuts rows off the top of an area.
-fn cut_top(area: &mut Rect, rows: usize) -> Rect {
-    let top = Rect { height: (rows as u16).min(area.height), ..*area };
-    *area = below(*area, top.height);
-    top
-}
-
 impl<'a> Lanes<'a, '_> {
     fn draw_parts(&mut self) -> Drawn {
         let scene = self.scene;
         let mut rest = self.area;
-        let head = cut_top(&mut rest, (scene.top_margin + scene.card_rows).into());
+        let head = cut_top(&mut rest, scene.top_margin + scene.card_rows);
         if let Some(cell) = self.result_cell(Rect { y: head.bottom() - 1, ..head }) {
             self.write(cell.x, cell, self.painter.catalog.get("trail.result"), self.painter.theme.strong);
         }
@@ -189,7 +192,10 @@ impl<'a> Lanes<'a, '_> {
         }
 
         let plan = Plan::of(scene, rest.height.into());
-        for row in plan.trail {
+        for (index, row) in plan.trail.iter().enumerate() {
+            if plan.is_spaced && index > 0 && rows::is_between_round_trips(&plan.trail[index - 1], row) {
+                self.draw_lanes(cut_top(&mut rest, 1), plan.trail[index - 1].down);
+            }
             self.draw_past_row(cut_top(&mut rest, 1), row);
         }
 
@@ -201,15 +207,15 @@ impl<'a> Lanes<'a, '_> {
         }
 
         let present_rows = usize::from(rest.height) - plan.notes.len() - plan.bottom_margin;
-        let mut present = cut_top(&mut rest, present_rows);
+        let mut present = cut_top(&mut rest, present_rows as u16);
         self.draw_lanes(present, scene.down());
-        cut_top(&mut present, plan.gap);
+        cut_top(&mut present, plan.gap as u16);
         if plan.has_divider {
             self.draw_divider(cut_top(&mut present, 1));
         }
 
         let window = plan.window(present.height.into(), scene.follows_newest);
-        self.draw_notes(cut_top(&mut rest, plan.notes.len()), &plan.notes, &window);
+        self.draw_notes(cut_top(&mut rest, plan.notes.len() as u16), &plan.notes, &window);
         self.draw_pending(present, &window, plan.notes.is_empty())
     }
 

@@ -280,6 +280,13 @@ pub fn to_area(rect: Rect) -> Area {
     Area { column: rect.x, row: rect.y, columns: rect.width, rows: rect.height }
 }
 
+/// Cuts rows off the top of an area.
+pub fn cut_top(area: &mut Rect, rows: u16) -> Rect {
+    let top = Rect { height: rows.min(area.height), ..*area };
+    *area = below(*area, top.height);
+    top
+}
+
 /// The part of an area below its first rows.
 pub fn below(area: Rect, rows: u16) -> Rect {
     Rect { y: area.y + rows, height: area.height.saturating_sub(rows), ..area }

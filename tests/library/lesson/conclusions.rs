@@ -32,6 +32,9 @@ fn warnings(source: &str, variants: usize) -> Vec<Fault> {
 /// Types the commands of a warning as a learner, who must win with them while the conclusion is false.
 fn assert_wins_falsely(source: &str, warning: &Fault) {
     let mut runner = Runner::new(Arc::new(Lesson::read(source.as_bytes()).unwrap()), Language::En).unwrap();
+    if let Some(goal) = runner.lesson().task("goal") {
+        runner.go_to(goal);
+    }
     for command in &warning.evidence {
         assert!(runner.act(command, &mut |_| {}).is_ok(), "{command} in {:?}", warning.evidence);
     }

@@ -231,8 +231,9 @@ fn a_lesson_continues_where_it_was_left() {
 #[test]
 fn an_exam_question_says_when_its_picture_shows_a_bug() {
     for (name, has_bug) in [("raft-commit", true), ("raft-log-repair", false)] {
-        let file = std::fs::read(format!("{}/lessons/raft/{name}.toml", env!("CARGO_MANIFEST_DIR"))).unwrap();
-        let lesson = Arc::new(Lesson::read(&file).unwrap());
+        // A focused lesson has no picture on that page.
+        let file = synod::lesson::lesson(name).unwrap().file.text().replace("focused = true", "");
+        let lesson = Arc::new(Lesson::read(file.as_bytes()).unwrap());
         let mut runner = Runner::new(lesson.clone(), Language::En).unwrap();
         runner.go_to(lesson.tasks.len() - 1);
         while runner.position().page != Page::Exam {

@@ -258,7 +258,7 @@ fn told(meaning: &UiCommand, before: &App, now: &App) -> bool {
         UiCommand::Undo | UiCommand::StepBack => events(now) < events(before),
         UiCommand::SelectIndex(option) => now.screens.lesson().unwrap().runner.chosen() == Some(*option),
         UiCommand::SelectNode(node) => now.screens.lesson().unwrap().node == *node,
-        UiCommand::Why | UiCommand::Inspect => {
+        UiCommand::Why | UiCommand::Inspect | UiCommand::Fields => {
             now.screens.lesson().unwrap().why.is_some() || now.notice.is_some()
         }
         UiCommand::Play => now.screens.lesson().unwrap().autoplay_in.is_some(),

@@ -141,7 +141,8 @@ fn two_runs_begin_with_their_own_story_and_show_all_client_responses() {
     assert!(
         right.len() == 2
             && right.iter().all(|name| seen.contains(name.as_str()))
-            && seen.matches(": confirmed").count() > 1,
+            && seen.matches('✓').count() == 3
+            && seen.contains("Anna waiting"),
         "{seen}"
     );
 }

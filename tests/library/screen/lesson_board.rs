@@ -144,14 +144,14 @@ fn commits_and_timers_appear_when_they_are_taught() {
     for part in ["commitIndex", "✓", "Replicate ▸ Commit"] {
         assert!(!early.contains(part) && late.contains(part), "{part}\n{early}\n{late}");
     }
-    assert_eq!(text("raft-split-vote", "timers", "", NORMAL).matches(" ms").count(), 4);
+    assert_eq!(text("raft-split-vote", "timers", "", NORMAL).matches(" ms").count(), 5);
 }
 
 #[test]
 fn paxos_lessons_show_phases_and_ballots() {
     let seen = text("paxos-four-messages", "decide", "", NORMAL);
     for part in
-        ["Prepare ▸ Promise ▸ Propose Momo", "Decide Momo", "ballot 1.n4", "accepted Momo", "Momo is chosen"]
+        ["Prepare ▸ Promise ▸ Propose Momo", "Decide Momo", "ballot 1.n4", "accepted Momo", "Momo   ✓ chosen"]
     {
         assert!(seen.contains(part), "{part}\n{seen}");
     }
@@ -198,7 +198,7 @@ fn an_open_question_shows_no_count_and_no_verdict() {
 #[test]
 fn the_page_before_a_question_does_not_count_for_the_learner() {
     // The next task asks how many acceptances make a value final.
-    let mut state = open("paxos-four-messages", "name", "");
+    let mut state = super::one_picture::unfocused("paxos-four-messages", "name");
     press(&mut state, "space space");
     let before = screen(&mut state, WIDE).join("\n");
     assert!(before.contains("Propose Momo") && !before.contains("need"), "{before}");

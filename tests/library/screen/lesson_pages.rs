@@ -103,12 +103,12 @@ fn a_long_text_continues_below_the_same_picture() {
 fn a_digit_turns_to_the_question_with_all_its_options() {
     let options = "option = [{ id = 'a', holds = 'n1.up', text.en = 'It is up.' }, \
         { id = 'b', holds = 'not n1.up', text.en = 'It is down.', why.en = 'No.' }]";
-    let text = long_text().replace("Paragraph 12.", "Is n1 up?");
+    let text = long_text().replace("Paragraph 12.", r"One.\n\nTwo.\n\nThree.\n\nIs n1 up?");
     let mut state = open_source(&format!("{SHOP}kind = 'predict'\n{text}{options}"));
 
     let first = after(&mut state, "");
     assert!(first.contains("space more") && !first.contains("It is up."), "{first}");
-    assert!(after(&mut state, "→").contains("It is up."));
+    assert!(after(&mut state, "→ →").contains("It is up."));
     let last = after(&mut state, "← 2");
     assert!(
         ["Is n1 up?", "It is up.", "It is down.", "space answer"].iter().all(|part| last.contains(part)),
@@ -140,8 +140,11 @@ fn the_text_begins_at_one_place_throughout_a_lesson() {
         let mut places = BTreeSet::new();
         while turn_page(&mut state) {
             screen(&mut state, size);
-            let area = state.screens.lesson().unwrap().cached_layout.as_ref().unwrap().layout.words;
-            places.insert((area.column, area.row));
+            let layout = &state.screens.lesson().unwrap().cached_layout.as_ref().unwrap().layout;
+            // A text without a picture begins at the top.
+            if !layout.stages.is_empty() {
+                places.insert((layout.words.column, layout.words.row));
+            }
         }
         assert_eq!(places.len(), 1, "{id}: {places:?}");
     }

@@ -51,6 +51,7 @@ mod one_picture;
 mod outlook;
 pub mod overview;
 mod page_contents;
+mod page_subject;
 mod pages;
 mod palette;
 mod phases;

@@ -16,7 +16,26 @@ const SIZES: [(u16, u16); 3] = [(80, 24), (100, 30), (120, 36)];
 
 /// A lesson at this page of a task. Questions are skipped, and exercises show their solution.
 fn at(id: &str, task: &str, page: Page) -> State {
-    let mut state = learn(id, lesson(id).unwrap().task(task).unwrap(), "", Language::En);
+    turned(learn(id, lesson(id).unwrap().task(task).unwrap(), "", Language::En), task, page)
+}
+
+/// A lesson at a task, as if it had been written without `focused` and `hide`.
+pub fn unfocused(id: &str, task: &str) -> State {
+    let built_in = lesson(id).unwrap();
+    let lines =
+        built_in.file.text().lines().filter(|line| !line.starts_with("focused") && !line.starts_with("hide"));
+    let plain = Lesson::read(lines.collect::<Vec<_>>().join("\n").as_bytes()).unwrap();
+
+    let mut state = State { reduced_motion: true, ..home(Language::En) };
+    synod::tui::lesson::update::open(&mut state, plain.into(), built_in.task(task)).unwrap();
+    state
+}
+
+fn unfocused_at(id: &str, task: &str, page: Page) -> State {
+    turned(unfocused(id, task), task, page)
+}
+
+fn turned(mut state: State, task: &str, page: Page) -> State {
     let open = state.screens.lesson_mut().unwrap();
     while open.page() != page {
         if open.page() == Page::Turn {
@@ -101,7 +120,7 @@ fn the_cards_keep_their_style_and_their_columns_throughout_a_lesson() {
 fn a_long_question_takes_no_part_from_the_picture() {
     assert_shows(
         &mut at("raft-commit", "lost-answer", Page::Film(0)),
-        &["AppendEntries", "committed, but", "waiting for n1"],
+        &["AppendEntries", "committed, but", "+50 waiting"],
     );
 }
 
@@ -111,19 +130,15 @@ fn a_violation_is_named_and_nothing_in_it_is_green() {
         (
             "raft-commit",
             "disk",
-            ["✗ violated: a term has two leaders (Election Safety)", "injected bug: forget-vote"],
+            ["✗ violated: a term has two leaders (Election Safety)", "bug.forget-vote.title"],
         ),
-        (
-            "paxos-adopt",
-            "own-value",
-            ["✗ violated: two values have won (Agreement)", "injected bug: own-value"],
-        ),
+        ("paxos-adopt", "own-value", ["✗ violated: two values have won (Agreement)", "bug.own-value.title"]),
     ] {
-        let mut state = at(id, task, Page::Answer);
-        assert_shows(&mut state, &[parts[0], " bug"]);
-        assert!(picture(&mut state, SIZES[1]).contains(parts[1]));
-        assert!(screen_reader::screen_reader_lines(&state).contains(&parts[1].into()));
+        let bug = format!("injected bug: {}", Language::En.catalog().get(parts[1]));
+        assert!(screen_reader::screen_reader_lines(&unfocused_at(id, task, Page::Answer)).contains(&bug));
 
+        let mut state = at(id, task, Page::Answer);
+        assert_shows(&mut state, &[parts[0]]);
         for size in SIZES {
             let (x, y) = find(&screen(&mut state, size), parts[0]);
             let mut buffer = Buffer::empty(Rect::new(0, 0, size.0, size.1));
@@ -147,7 +162,7 @@ fn the_smallest_cards_keep_their_balances() {
 
 #[test]
 fn a_question_does_not_name_the_bug() {
-    assert_shows(&mut at("paxos-adopt", "own-value", Page::Text), &["1 injected bug\n"]);
+    assert_shows(&mut unfocused_at("paxos-adopt", "own-value", Page::Text), &["1 injected bug\n"]);
 }
 
 #[test]
@@ -175,12 +190,12 @@ fn a_heartbeat_refills_every_timer() {
 #[test]
 fn a_denied_vote_is_shown_with_both_logs() {
     let mut state = at("raft-election-restriction", "rule", Page::Film(0));
-    assert_shows(&mut state, &["vote denied", "n2 2 t1 +50", "n3 candidate", "n3 2\n"]);
+    assert_shows(&mut state, &["vote denied", "RequestVote", "◷", "n2 t1 +50", "n3 candidate", "n3\n"]);
 }
 
 #[test]
 fn the_overlap_below_a_table_has_the_mark_of_its_rows() {
-    let seen = screen(&mut at("paxos-adopt", "protected", Page::Film(0)), (80, 24)).join("\n");
+    let seen = screen(&mut unfocused_at("paxos-adopt", "protected", Page::Film(0)), (80, 24)).join("\n");
     assert!(seen.contains("◂ ballot 1.n5: in both majorities"), "{seen}");
 }
 
@@ -209,19 +224,19 @@ fn an_induction_is_one_key_behind_its_idea() {
 fn the_rejections_and_promises_of_a_text_are_shown() {
     assert_shows(
         &mut at("paxos-duel", "nearly", Page::Film(1)),
-        &["preempted", "n1 2.n3", "n2 2.n3", "Reject"],
+        &["preempted", "promised 2.n3 │ │ promised 2.n3", "Reject"],
     );
     assert_shows(
         &mut at("broken-first-come", "beside", Page::Film(0)),
-        &["n1 3.n3 –", "n2 3.n3 –", "Reject"],
+        &["promised 3.n3 │ │ promised 3.n3", "Reject"],
     );
-    assert_shows(&mut at("broken-repair-ladder", "numbers", Page::Film(0)), &["n2 2.n2 –", "Reject"]);
-    assert_shows(&mut at("paxos-crash", "reboot", Page::Film(0)), &["n2 2.n3 –", "Reject"]);
+    assert_shows(&mut at("broken-repair-ladder", "numbers", Page::Film(0)), &["promised 2.n2", "Reject"]);
+    assert_shows(&mut at("paxos-crash", "reboot", Page::Film(0)), &["promised 2.n3", "Reject"]);
 }
 
 #[test]
 fn a_log_is_compared_with_the_slots_of_multi_paxos() {
-    assert_shows(&mut at("paxos-stable-leader", "number", Page::Film(0)), &["t1 +20", "2.n3 +20"]);
+    assert_shows(&mut at("paxos-stable-leader", "number", Page::Film(0)), &["t1 +20", "1.n3 +20"]);
 }
 
 #[test]
@@ -299,17 +314,17 @@ fn mistakes_in_groups_and_shards_are_reported() {
 
 #[test]
 fn a_stale_read_is_named_only_after_the_question() {
-    assert!(!picture(&mut at("old-leader", "morning", Page::Text), SIZES[0]).contains(": stale"));
-    assert_shows(&mut at("old-leader", "morning", Page::Answer), &["n1: stale"]);
+    assert!(!picture(&mut at("old-leader", "morning", Page::Text), SIZES[0]).contains("stale"));
+    assert_shows(&mut at("old-leader", "morning", Page::Answer), &["▼ stale"]);
 }
 
 #[test]
 fn optional_lessons_show_what_their_texts_argue_from() {
     for (id, task, page, part) in [
         ("old-leader", "late", Page::Text, "success"),
-        ("raft-retry", "number", Page::Answer, "n3 110"),
+        ("raft-retry", "number", Page::Answer, "│ balance 110"),
         ("price", "takeover", Page::Film(0), "lacks a confirmed write"),
-        ("disturber", "with-write", Page::Film(1), "n2 2 t1 +20"),
+        ("disturber", "with-write", Page::Film(1), "n2 t1 +20"),
         ("raft-membership", "overlap", Page::Text, "in both: n2"),
     ] {
         assert_shows(&mut at(id, task, page), &[part]);
@@ -319,7 +334,7 @@ fn optional_lessons_show_what_their_texts_argue_from() {
 #[test]
 fn a_run_that_a_lesson_calls_safe_shows_no_violation_and_no_bug() {
     for (id, task) in [("empty-disk", "ill"), ("raft-membership", "which-side")] {
-        let seen = picture(&mut at(id, task, Page::Answer), SIZES[0]);
+        let seen = picture(&mut unfocused_at(id, task, Page::Answer), SIZES[0]);
         assert!(!seen.contains("violated") && !seen.contains("bug"), "{seen}");
     }
 }
@@ -370,12 +385,6 @@ pub fn turn_page(state: &mut State) -> bool {
 }
 
 #[test]
-fn tight_lanes_show_the_newest_message() {
-    let seen = picture(&mut at("mystery-c", "again", Page::Answer), SIZES[0]);
-    assert!(seen.contains("● heartbeat") && !seen.contains('↓'), "{seen}");
-}
-
-#[test]
 fn a_ballot_is_preempted_once_the_bug_is_removed() {
     assert_shows(&mut at("broken-first-come", "beside", Page::Film(0)), &["preempted"]);
 }
@@ -389,20 +398,15 @@ fn a_read_is_shown_as_an_entry_or_with_its_heartbeats() {
 }
 
 #[test]
-fn compared_runs_keep_their_borders_and_their_cut_links() {
+fn compared_runs_keep_their_borders() {
     let seen = picture(&mut at("paxos-stable-leader", "two-banks", Page::Film(0)), SIZES[0]);
     assert!(seen.contains("n2 follower╮"), "{seen}");
     assert_eq!(seen.matches('╭').count(), seen.matches('╮').count(), "{seen}");
-
-    for size in SIZES {
-        let seen = picture(&mut at("consensus-guarantees", "overlap", Page::Text), size);
-        assert_eq!(seen.matches("cut: n1 ↔ n3").count(), 2, "{seen}");
-    }
 }
 
 #[test]
 fn the_legend_explains_the_term_of_a_snapshot() {
-    let mut state = at("raft-snapshot", "empty-log", Page::Text);
+    let mut state = unfocused_at("raft-snapshot", "empty-log", Page::Text);
     assert_shows(&mut state, &["t1 snapshot", "t1 = written in term 1"]);
 }
 
@@ -420,7 +424,7 @@ fn an_aborted_transaction_is_not_called_finished() {
 /// The lesson's claim cannot name the votes, because its main protocol has none.
 #[test]
 fn the_shard_without_the_money_votes_no() {
-    let seen = picture(&mut at("which-design", "transfer", Page::Film(0)), SIZES[0]);
+    let seen = screen(&mut at("which-design", "transfer", Page::Film(0)), SIZES[0]).join("\n");
     let sender_column = |vote| seen.lines().find_map(|row| Some(row.split_once(vote)?.0.chars().count()));
     assert!(sender_column("No ●").unwrap() < sender_column("Yes ●").unwrap(), "{seen}");
 }

@@ -37,7 +37,12 @@ fn a_lesson_ends_with_the_run_of_the_learner() {
 
 #[test]
 fn a_new_node_is_not_shown_as_restarted() {
-    let mut state = learn("one-server", 1, "w", Language::En);
+    let first = synod::lesson::lesson("one-server").unwrap();
+    let (head, _) = first.file.text().split_once("[[task]]").unwrap();
+    let mut state = super::lesson_pages::open_source(&format!(
+        "{head}[[task]]\nid = 'new'\nshow = ['store']\nbeat = [{{ do = ['restart n3'], say.en = 'New.' }}]"
+    ));
+    super::driver::press(&mut state, "w");
     let seen = screen(&mut state, (120, 36)).join("\n");
     assert!(seen.contains("n3 starts up") && !seen.contains("n3 restarts"), "{seen}");
 }

@@ -13,6 +13,7 @@ use synod::diagram::placement::Form;
 use synod::i18n::{Language, MessageCatalog};
 use synod::lesson::library;
 use synod::model::overview::NodeTable;
+use synod::model::overview::StateColumn;
 use synod::model::{NOTHING, UiText};
 use synod::tui::lesson::LessonScreen;
 
@@ -38,31 +39,44 @@ fn node_parts(card: &Card, table: &NodeTable, catalog: &MessageCatalog) -> Vec<F
         roles.push(card.role_text(catalog));
         parts.push(roles);
     }
-    if table.grid.columns.is_empty() {
-        let values = card.lines.iter().filter(|line| line.value != NOTHING);
-        parts.extend(values.flat_map(|line| line.value.split([' ', '/'])).map(|word| vec![word.into()]));
+    // A node with ballots has the lines of its card in the lab.
+    let own_lines = &table.rows[card.id.index()].body;
+    let values = card.lines.iter().filter(|line| line.value != NOTHING);
+    parts.extend(values.flat_map(|line| line.value.split([' ', '/'])).map(|word| vec![word.into()]));
+    if has_bands(table) {
+        parts.extend(own_lines.iter().map(|line| forms(&line.text, catalog)));
         return parts;
     }
 
-    let columns = table.columns.iter().filter(|column| column.id != "role");
-    let cells = columns.map(|column| forms(&column.cells[card.id.index()].text, catalog));
+    let cells = leader_columns(table).map(|column| forms(&column.cells[card.id.index()].text, catalog));
     parts.extend(cells.filter(|forms| forms[0] != NOTHING));
-    // Logs are shown whole. Older ballots may scroll away, because the accepted proposal has its own column.
-    let has_ballots = table.columns.iter().any(|column| column.id == "accepted");
-    let required = table.grid.columns.iter().rev().take(if has_ballots { 3 } else { usize::MAX });
-    for tile in required.filter_map(|column| column.tiles[card.id.index()].as_ref()) {
+
+    // Logs are shown whole.
+    for tile in table.grid.columns.iter().filter_map(|column| column.tiles[card.id.index()].as_ref()) {
         parts.push(forms(&tile.text, catalog));
     }
     parts
 }
 
+fn has_bands(table: &NodeTable) -> bool {
+    table.grid.columns.iter().any(|column| column.band.is_some())
+}
+
+/// The columns that no card stands for.
+fn leader_columns(table: &NodeTable) -> impl Iterator<Item = &StateColumn> {
+    table.columns.iter().filter(|column| ["next", "match"].contains(&column.id))
+}
+
 /// What must be anywhere in the picture of a run.
 fn shared_parts(diagram: &Diagram, table: &NodeTable, catalog: &MessageCatalog) -> Vec<Forms> {
-    let mut parts = Vec::new();
-    if !table.grid.columns.is_empty() {
-        let columns = table.columns.iter().filter(|column| column.id != "role");
-        parts.extend(columns.map(|column| forms(&column.heading, catalog)));
+    let mut parts: Vec<Forms> = leader_columns(table).map(|column| forms(&column.heading, catalog)).collect();
+
+    // Older ballots may scroll away, because the accepted proposal is on the card.
+    if has_bands(table) {
+        let replies = table.grid.columns.iter().rev().take(3).flat_map(|column| &column.tiles).flatten();
+        parts.extend(replies.map(|tile| forms(&tile.text, catalog)));
     }
+
     for client in &diagram.clients {
         // A story has its own words for a request, above an arrow.
         parts.push(vec![catalog.format(&client.command), "▼".into()]);
@@ -109,10 +123,16 @@ fn missing_parts(screen: &LessonScreen, buffer: &Buffer) -> Vec<String> {
             missing.extend(parts.iter().map(|part| format!("{}: {part}", card.id)));
         }
 
-        // An excerpt of code takes the rows of the messages.
-        let lane_rows = stage.area.rows - stage.seats.first().map_or(0, |(_, seat)| seat.rows);
-        if layout.code.rows == 0 && usize::from(lane_rows) < diagram.notes.len().min(4) {
-            missing.push(format!("rows for {} messages", diagram.notes.len()));
+        if stage.seats.iter().any(|(_, seat)| seat.rows < 3) {
+            missing.push("the frames of the cards".into());
+        }
+
+        // The lanes count the messages that they have no row for.
+        if overview.in_flight(diagram).next().is_some() {
+            let lanes = lines(buffer, stage.area).concat();
+            if lanes.contains(['↑', '↓']) || !lanes.contains(['·', '▷', '◁', '╌', '↺']) {
+                missing.push("rows for the messages in flight".into());
+            }
         }
     }
     missing
@@ -120,7 +140,6 @@ fn missing_parts(screen: &LessonScreen, buffer: &Buffer) -> Vec<String> {
 
 /// The parts that the text of the page names and the picture lacks. `synod check` covers columns and timers.
 fn missing_named_parts(screen: &LessonScreen, buffer: &Buffer) -> Vec<String> {
-    let catalog = screen.runner.language.catalog();
     let layout = &screen.cached_layout.as_ref().unwrap().layout;
     let picture = lines(buffer, layout.area);
     let text = lines(buffer, layout.words).concat().to_lowercase();
@@ -129,7 +148,7 @@ fn missing_named_parts(screen: &LessonScreen, buffer: &Buffer) -> Vec<String> {
     let parts = [
         (["topline", "最上面一行"], picture.first().is_some_and(|row| row.contains('▸'))),
         (["thetable", "表格"], layout.stages.iter().any(|stage| stage.form == Form::Rows)),
-        (["clientrow", "“客户端”"], picture.iter().any(|row| row.starts_with(catalog.get("diagram.client")))),
+        (["clientrow", "“客户端”"], false),
         (["thearrows", "箭头"], has(&['●'])),
         (["checkmark", "对勾"], has(&['✓'])),
         (["thebars", "进度条"], has(&['━'])),

@@ -14,6 +14,8 @@ use crate::lesson::article::Excerpt;
 /// The width of a board on a wide screen, unless it has so many nodes that each needs [`NODE_COLUMNS`].
 const BOARD_COLUMNS: u16 = 100;
 const NODE_COLUMNS: u16 = 16;
+/// The rows that an excerpt keeps before the boards get more than the state of their nodes.
+const MIN_EXCERPT_ROWS: u16 = 3;
 
 /// Everything that the picture of one task has to show.
 pub(super) struct Picture<'a> {
@@ -27,7 +29,7 @@ impl Picture<'_> {
     /// The width of the picture on a screen of this width.
     pub fn columns(&self, screen_columns: u16) -> u16 {
         let widths = self.boards.iter().map(|board| BOARD_COLUMNS.max(board.node_count() * NODE_COLUMNS));
-        screen_columns.min(widths.sum())
+        screen_columns.min(BOARD_COLUMNS.max(widths.sum()))
     }
 
     /// The rows that the picture needs on a screen of this width.
@@ -37,7 +39,7 @@ impl Picture<'_> {
         let board_columns =
             if self.has_twin() && !is_stacked { (columns / 2).saturating_sub(1) } else { columns };
 
-        let boards = self.aligned_boards(is_stacked);
+        let boards = self.aligned_boards();
         let each = boards.iter().map(|board| board.needs(board_columns));
         let mut needs = each.fold(Needs::default(), |most, needs| most.combine(needs, u16::max));
         needs = needs.combine(Needs::all(self.board_title_rows()), u16::saturating_add);
@@ -47,8 +49,13 @@ impl Picture<'_> {
 
         let Some(excerpt) = self.excerpt else { return needs };
         let excerpt_rows = excerpt.rows(self.language, columns).len() as u16 + 1;
-        // An excerpt can scroll, and beside it the nodes' state will do.
-        Needs { parts: excerpt_rows + needs.state, whole: excerpt_rows + needs.whole, ..needs }
+        // An excerpt can scroll.
+        Needs {
+            messages: excerpt_rows.min(MIN_EXCERPT_ROWS + 1) + needs.messages,
+            parts: excerpt_rows + needs.messages,
+            whole: excerpt_rows + needs.whole,
+            ..needs
+        }
     }
 
     /// The area of the excerpt, and the boards below it.
@@ -62,27 +69,36 @@ impl Picture<'_> {
     fn excerpt_rows(&self, area: Area) -> u16 {
         let Some(excerpt) = self.excerpt else { return 0 };
         let full_rows = excerpt.rows(self.language, area.columns).len() as u16;
-        let reserved_rows = 1 + self.board_title_rows() + self.min_board_rows();
-        full_rows.min(area.rows.saturating_sub(reserved_rows))
+        let room = area.rows.saturating_sub(1 + self.board_title_rows());
+        let board_columns = area.columns / self.boards.len().max(1) as u16;
+        let with_messages =
+            self.boards.iter().map(|board| board.needs(board_columns).messages).max().unwrap_or(0);
+
+        let wanted = room.saturating_sub(with_messages).max(MIN_EXCERPT_ROWS);
+        full_rows.min(wanted).min(room.saturating_sub(self.min_board_rows()))
     }
 
     /// Divides an area equally among the boards. Two boards are side by side, unless that would cut them and there is
     /// room for one above the other.
     fn place_boards(&self, area: Area) -> Vec<BoardLayout> {
-        let board_count = self.boards.len() as u16;
+        let board_count = self.boards.len().max(1) as u16;
         let width = area.columns / board_count;
         let height = area.rows / board_count;
         let min_rows = self.min_board_rows();
         let is_stacked = self.wants_stacking(area.columns) && height > min_rows;
 
         let mut boards = Vec::new();
-        for (index, board) in (0..).zip(self.aligned_boards(is_stacked)) {
+        for (index, board) in (0..).zip(self.aligned_boards()) {
             let share = if is_stacked {
                 let gap = u16::from(height > board.needs(area.columns).parts + self.board_title_rows());
                 Area { row: area.row + index * height, rows: height - gap, ..area }
             } else {
                 let gap = u16::from(self.has_twin());
-                Area { column: area.column + index * width, columns: width.saturating_sub(gap), ..area }
+                Area {
+                    column: area.column + index * (width + gap),
+                    columns: width.saturating_sub(gap),
+                    ..area
+                }
             };
             boards.push(board.layout(without_top_rows(share, self.board_title_rows())));
         }
@@ -93,9 +109,9 @@ impl Picture<'_> {
         self.has_twin() && self.boards.iter().any(|board| board.is_cut_at(columns / 2))
     }
 
-    fn aligned_boards(&self, is_stacked: bool) -> Vec<BoardSizes<'_>> {
+    fn aligned_boards(&self) -> Vec<BoardSizes<'_>> {
         let mut boards = self.boards.clone();
-        if !is_stacked && let [left, right] = &mut boards[..] {
+        if let [left, right] = &mut boards[..] {
             left.align_with(right);
             right.align_with(left);
         }

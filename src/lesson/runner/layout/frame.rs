@@ -21,6 +21,21 @@ const USUAL_TEXT_ROWS: u16 = 7;
 const TIGHT_TEXT_ROWS: u16 = 6;
 /// The rows that it keeps in a task whose picture is larger still.
 const MIN_TEXT_ROWS: u16 = 4;
+/// The rows that an exercise keeps besides the state of its nodes: for clients, cards and two messages.
+const MIN_NETWORK_ROWS: u16 = 4;
+/// The rows that the longest trail has beyond a usual one, and the room for a picture from which they are kept free.
+const LONG_TRAIL_ROWS: u16 = 3;
+const TALL_PICTURE_ROWS: u16 = 20;
+
+/// The height of a page's text.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct TextRows {
+    pub total: usize,
+    /// The most rows that must be seen together, such as a question with its options.
+    pub unbroken: usize,
+    /// In an exercise, the rows without its conditions. For these, a long list of messages scrolls.
+    pub instructions: usize,
+}
 
 /// The division of the screen for all tasks of a lesson.
 #[derive(Clone, Copy, Debug)]
@@ -38,7 +53,9 @@ impl Frame {
         // An empty row sets the text apart.
         let (essential, whole) = (needs.parts + 1, needs.whole + 1);
         let usual_room = rows_above(body, USUAL_TEXT_ROWS);
-        let picture_rows = whole.min(usual_room).max(essential.min(rows_above(body, TIGHT_TEXT_ROWS)));
+        let long_trail = if usual_room >= TALL_PICTURE_ROWS { LONG_TRAIL_ROWS } else { 0 };
+        let picture_rows =
+            (whole + long_trail).min(usual_room).max(essential.min(rows_above(body, TIGHT_TEXT_ROWS)));
 
         let spare_rows = body.rows.saturating_sub(picture_rows + AMPLE_TEXT_ROWS);
         let room_with_margin = if is_story { rows_above(body, TIGHT_TEXT_ROWS) } else { usual_room };
@@ -47,11 +64,18 @@ impl Frame {
     }
 
     /// The rows above the text of one page. They differ from the lesson's only if the picture would lose a part, or if
-    /// `unbroken_rows` of text would not fit. For those, the picture shrinks to no less than `least_rows`.
-    pub(super) fn picture_rows(&self, needs: Needs, unbroken_rows: u16, least_rows: u16) -> u16 {
-        let for_picture = self.picture_rows.max(needs.parts.min(rows_above(self.body, MIN_TEXT_ROWS)));
-        let left_by_text = self.body.rows.saturating_sub(unbroken_rows);
-        for_picture.min(left_by_text.max(least_rows))
+    /// a text would be divided that must be seen together. For that, the picture shrinks to no less than `least_rows`.
+    pub(super) fn picture_rows(&self, needs: Needs, text: TextRows, least_rows: u16) -> u16 {
+        let left_by = |rows: usize| self.body.rows.saturating_sub(u16::try_from(rows).unwrap_or(u16::MAX));
+
+        // Only the messages are worth another page of text.
+        let wanted = (needs.parts + 1).min(left_by(text.total)).max(needs.messages);
+        let for_picture = self.picture_rows.max(wanted.min(rows_above(self.body, MIN_TEXT_ROWS)));
+
+        let keeps_introduction = text.unbroken > 0 && left_by(text.total) >= needs.messages;
+        let kept_together = if keeps_introduction { text.total.max(text.unbroken) } else { text.unbroken };
+        let least_rows = least_rows.min(left_by(text.instructions).max(needs.state + MIN_NETWORK_ROWS));
+        for_picture.min(left_by(kept_together).max(least_rows))
     }
 
     /// The area of the text below a picture of this height.

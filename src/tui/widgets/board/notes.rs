@@ -3,14 +3,16 @@
 //! ```text
 //! n1 needs   n1  n2 [n3]
 //! n5 needs          [n3] n4  n5   in both: n3
-//! Client  +50 n1: confirmed
-//! ✗ violated: Election Safety   injected bug: forget-vote
+//! ✗ violated: Election Safety
 //! ```
 
 use crate::diagram::Diagram;
 use crate::diagram::board::layout::BoardLayout;
 use crate::diagram::board::notes::Notes;
+use crate::diagram::contents::Client;
 use crate::i18n::text_layout::{cut, pad, width};
+use crate::model::{Answer, Request};
+use crate::tui::widgets::clients::{self, ShownClient};
 use crate::tui::widgets::frame::SIDES;
 use crate::tui::widgets::lanes::list_links;
 use crate::tui::widgets::paint::{Painter, to_rect, widest};
@@ -35,7 +37,7 @@ pub(crate) fn draw_heading(
     let Some(y) = layout.area.row.checked_sub(1) else { return };
     let row = Rect { y, height: 1, ..to_rect(layout.area) };
     let room = usize::from(row.inner(SIDES).width);
-    let mut spans = Vec::from_iter(name.map(|name| (name.clone(), theme.accent.bold())));
+    let mut spans = Vec::from_iter(name.map(|name| (name.clone(), theme.strong)));
 
     if let Some(violations) =
         notes.violation(room.saturating_sub(MARK_COLUMNS), catalog).filter(|_| layout.alert.rows == 0)
@@ -84,29 +86,51 @@ pub(super) fn draw_groups(painter: &mut Painter<'_>, layout: &BoardLayout, notes
     }
 }
 
-/// Draws the latest client requests with their replies: in one row, or one below the other if there are more rows.
-pub(super) fn draw_clients(painter: &mut Painter<'_>, area: Rect, diagram: &Diagram, notes: &Notes) {
+/// Draws the latest requests above their nodes.
+pub(super) fn draw_clients(
+    painter: &mut Painter<'_>,
+    layout: &BoardLayout,
+    diagram: &Diagram,
+    notes: &Notes,
+) {
     let Painter { theme, catalog, .. } = *painter;
-    let per_row = if area.height > 1 { 1 } else { diagram.clients.len().max(1) };
 
-    for (clients, row) in diagram.clients.chunks(per_row).zip(area.rows()) {
-        let mut spans = vec![(format!("{}  ", catalog.get("diagram.client")), theme.dim)];
-        for (index, client) in clients.iter().enumerate() {
-            let gap = if index == 0 { "" } else { "  " };
-            spans.push((format!("{gap}{}", catalog.format(&client.command)), theme.strong));
-            let (status, style) = if notes.stale_readers.contains(client.node) {
-                (catalog.fill("board.stale-read", &[("node", client.node.into())]), theme.bad)
-            } else {
-                (catalog.format(&client.status()), theme.text)
-            };
-            spans.push((format!(" {status}"), style));
+    let mut shown = Vec::new();
+    for &(node, seat) in &layout.seats {
+        let Some(client) = diagram.clients.iter().find(|client| client.node == node) else { continue };
+        let (mut outcome, outcome_style) = reply(painter, client, notes);
+        let mut short_outcome = outcome.clone();
+        if notes.request_at(node).is_some_and(|request| {
+            request.reply().is_some() && !notes.is_stale(request) && request.other_value().is_none()
+        }) {
+            short_outcome = theme.glyphs.yes.into();
+            outcome = format!("{short_outcome} {outcome}");
         }
 
-        // The reply matters more than the label.
-        let is_too_long =
-            spans.iter().map(|(text, _)| width(text)).sum::<usize>() > row.inner(SIDES).width.into();
-        draw_line(painter, row, &spans[usize::from(is_too_long)..]);
+        let subject = catalog.format(&client.command);
+        shown.push(ShownClient { card: to_rect(seat), subject, outcome, short_outcome, outcome_style });
     }
+    clients::draw(painter, to_rect(layout.clients), &shown);
+}
+
+/// What a client has been told, or that it was stale.
+pub(super) fn reply(painter: &Painter<'_>, client: &Client, notes: &Notes) -> (String, Style) {
+    let Painter { theme, catalog, .. } = *painter;
+    let request = notes.request_at(client.node);
+    if request.is_some_and(|request| notes.is_stale(request)) {
+        return (catalog.get("board.stale-read").into(), theme.bad);
+    }
+
+    if let Some(chosen) = request.and_then(Request::other_value) {
+        return (catalog.fill("fate.got-other-short", &[("value", chosen.clone().into())]), theme.warn);
+    }
+
+    let style = match request.map(|request| &request.answer) {
+        Some(Answer::Told(_)) => theme.good(),
+        Some(Answer::Refused(_)) => theme.bad.not_bold(),
+        Some(Answer::Nothing | Answer::Unknown) | None => theme.dim,
+    };
+    (catalog.format_as(&client.status(), true), style)
 }
 
 /// Describes the newest violation, and then names the injected bugs as far as there is room.
@@ -122,10 +146,10 @@ pub(super) fn draw_alert(painter: &mut Painter<'_>, area: Rect, notes: &Notes) {
         room = room.saturating_sub(width(&text) + gap.len());
         spans.push((text, theme.bad));
     }
-    if let Some(bugs) = &notes.bugs
-        && width(&catalog.format_as(bugs, true)) <= room
+    if let Some(bugs) = notes.bugs_text(catalog).map(|bugs| catalog.format(&bugs))
+        && (spans.is_empty() || width(&bugs) <= room)
     {
-        spans.push((format!("{gap}{}", painter.fitting(bugs, room)), theme.warn));
+        spans.push((format!("{gap}{bugs}"), theme.warn));
     }
     draw_line(painter, area, &spans);
 }

@@ -1,6 +1,7 @@
 //! One instant on a board: a diagram, with the messages that move or have just arrived, and the selection.
 
 use crate::diagram::animation::AnimatedMessage;
+use crate::diagram::board::BoardState;
 use crate::diagram::contents::ShownMessage;
 use crate::diagram::{Animation, Diagram};
 use crate::model::{MessageId, NodeId, NodeSet};
@@ -49,12 +50,12 @@ impl<'a> Scene<'a> {
         Scene::at(&playback.animation, playback.time.as_millis() as u64)
     }
 
-    /// The messages that move or wait.
-    pub(super) fn in_flight(&self) -> Vec<Flight<'a>> {
+    /// The messages that move, and those that wait unless the page leaves them out.
+    pub(super) fn in_flight(&self, state: &BoardState) -> Vec<Flight<'a>> {
         let moving =
             self.flying.iter().map(|(moved, progress)| Flight { progress: Some(*progress), ..flight(moved) });
         let mut flights: Vec<Flight<'a>> =
-            moving.chain(self.diagram.messages().iter().map(Flight::at_rest)).collect();
+            moving.chain(state.in_flight(self.diagram).map(Flight::at_rest)).collect();
 
         // A moving message is in the diagram, too. The sort is stable, so the moving one stays.
         flights.sort_by_key(|flight| flight.message.id);
@@ -65,9 +66,9 @@ impl<'a> Scene<'a> {
     }
 
     /// The lost messages and the rejections after which nothing has used their link. A ring keeps only these.
-    pub(super) fn last_setbacks(&self) -> Vec<Flight<'a>> {
+    pub(super) fn last_setbacks(&self, state: &BoardState) -> Vec<Flight<'a>> {
         let mut used_links: Vec<NodeSet> =
-            self.in_flight().iter().map(|flight| link(flight.message)).collect();
+            self.in_flight(state).iter().map(|flight| link(flight.message)).collect();
         let mut setbacks = Vec::new();
         for past in self.past_messages.iter().rev().map(|moved| flight(moved)) {
             if used_links.contains(&link(past.message)) {

@@ -13,10 +13,12 @@
 use crate::diagram::Diagram;
 use crate::diagram::board::layout::BoardLayout;
 use crate::diagram::board::notes::Notes;
+use crate::diagram::board::story::Story;
 use crate::diagram::board::story::StoryState;
 use crate::diagram::contents::{Card, Client};
 use crate::i18n::text_layout::{cut, width};
 use crate::model::NOTHING;
+use crate::model::{Datum, Request};
 use crate::tui::widgets::paint::{Painter, to_rect};
 use ratatui::layout::{Margin, Rect};
 use ratatui::style::Style;
@@ -27,8 +29,8 @@ pub(super) fn draw(painter: &mut Painter<'_>, layout: &BoardLayout, diagram: &Di
     for &(node, seat) in &layout.seats {
         let seat = to_rect(seat);
         if let Some(client) = diagram.clients.iter().find(|client| client.node == node) {
-            let above = Rect { y: layout.callers.row, height: layout.callers.rows, ..seat };
-            draw_client(painter, above, client, state, notes.stale_readers.contains(node));
+            let above = Rect { y: layout.clients.row, height: layout.clients.rows, ..seat };
+            draw_client(painter, above, client, state, notes);
         }
         if let Some(card) = diagram.card(node) {
             draw_inside(painter, seat.inner(Margin::new(1, 1)), card, state);
@@ -42,16 +44,26 @@ pub(super) fn fills(card: &Card) -> bool {
     line.bare && (card.main_number().is_some() || line.value.is_empty() || line.value == NOTHING)
 }
 
-fn draw_client(painter: &mut Painter<'_>, area: Rect, client: &Client, state: &StoryState, is_stale: bool) {
+fn draw_client(painter: &mut Painter<'_>, area: Rect, client: &Client, state: &StoryState, notes: &Notes) {
     let Painter { theme, catalog, .. } = *painter;
     let room = usize::from(area.width);
-    let label = catalog.format(&client.command);
+    let command = catalog.format(&client.command);
+    let read = notes.request_at(client.node).filter(|request| request.mode.is_some());
+    let label = read.map_or_else(|| command.clone(), |read| Story::label_of_read(&read.command));
     let request = state.story.request(&label);
     // Without tiles, colors stand for terms.
     let color = theme.term_text(state.story.hue(&label).filter(|_| state.tiles.is_some()).unwrap_or(0));
 
-    let text = request.map(|request| request.text.get(catalog)).filter(|text| width(text) <= room);
-    let text = cut(text.unwrap_or(&label), room, theme.glyphs.more);
+    let mut text = request.map(|request| request.text.get(catalog).to_string());
+    if let (Some(text), Some(reply)) = (&mut text, read.and_then(Request::reply)) {
+        let value = match &reply.done.held {
+            Datum::Nothing => catalog.get("board.no-data").into(),
+            value => state.story.format_value(&value.to_string(), catalog),
+        };
+        *text = format!("{text} {value}");
+    }
+    let text = cut(&text.filter(|text| width(text) <= room).unwrap_or(command), room, theme.glyphs.more);
+
     let name = request.map_or(catalog.get("diagram.client"), |request| request.client.get(catalog));
     let mut name = catalog.fill("board.caller", &[("name", String::from(name).into())]);
     // A Chinese colon includes its blank.
@@ -64,9 +76,8 @@ fn draw_client(painter: &mut Painter<'_>, area: Rect, client: &Client, state: &S
     let x = painter.put(area, (centered(area, width(&name) + width(&text)), area.y), &name, color.bold());
     painter.put(area, (x, area.y), &text, theme.text);
 
-    let (status, style) =
-        if is_stale { ("board.stale-read".into(), theme.bad) } else { (client.status(), theme.dim) };
-    let reply = format!(" {}", catalog.format_as(&status, true));
+    let (status, style) = super::notes::reply(painter, client, notes);
+    let reply = format!(" {status}");
     let indent = (room / 2).min(room.saturating_sub(width(&reply) + 1)) as u16;
     let arrow = if theme.glyphs.is_unicode { "▼" } else { "v" };
     let x = painter.put(area, (area.x + indent, area.y + 1), arrow, color);
@@ -91,12 +102,12 @@ fn draw_inside(painter: &mut Painter<'_>, area: Rect, card: &Card, state: &Story
     if let Some(tiles) = tiles
         && area.height > 1
     {
-        draw_tiles(painter, Rect { y: area.bottom() - 1, height: 1, ..area }, tiles, state);
+        draw_tiles(painter, Rect { y: area.bottom() - 1, height: 1, ..area }, tiles, card, state);
     }
 }
 
 /// Draws as many of the last commands as fit.
-fn draw_tiles(painter: &mut Painter<'_>, row: Rect, mut tiles: &[String], state: &StoryState) {
+fn draw_tiles(painter: &mut Painter<'_>, row: Rect, mut tiles: &[String], card: &Card, state: &StoryState) {
     let theme = painter.theme;
     let mut x = row.x + 1;
     // A tile has a blank on each side, and a gap after it.
@@ -107,7 +118,9 @@ fn draw_tiles(painter: &mut Painter<'_>, row: Rect, mut tiles: &[String], state:
         x = painter.put(row, row.as_position(), theme.glyphs.more, theme.dim);
     }
     for tile in tiles {
-        let style = theme.entry_style(state.story.hue(tile).unwrap_or(0), true).bold();
+        let hue = state.story.hue(tile).unwrap_or(0);
+        let has_color_of_card = card.is_leader() && theme.hue(hue) == theme.hue(card.hue);
+        let style = theme.entry_style(hue, !has_color_of_card).bold();
         x = painter.put(row, (x, row.y), &format!(" {tile} "), style) + 1;
     }
 }

@@ -16,6 +16,7 @@ use super::texts::{Label, LabelForm};
 use crate::diagram::contents::ShownMessage;
 use crate::diagram::sequence::lanes::Symbol;
 use crate::i18n::text_layout::{cut, width};
+use crate::model::text::camel_case;
 use crate::model::text::join;
 use crate::model::{MessageId, UiText};
 use crate::protocol::news::{Qualifiers, have_same_contents};
@@ -38,12 +39,17 @@ impl Lanes<'_, '_> {
         let authority = if qualifiers.is_outdated { self.authority(message) } else { None };
         let has_empty_log =
             || usual.values.iter().any(|(name, index)| *name == "last_log_index" && index.to_string() == "0");
-        let deciding = match qualifiers.has_deciding_field {
-            true if has_empty_log() => Some(catalog.get("lanes.empty-log").into()),
-            true => variant("deciding"),
-            false => None,
+        let deciding = || {
+            if has_empty_log() { Some(catalog.get("lanes.empty-log").into()) } else { variant("deciding") }
         };
-        let fields: Vec<String> = variant("field").into_iter().chain(deciding).collect();
+        let mut fields: Vec<String> = variant("field")
+            .into_iter()
+            .chain(qualifiers.has_deciding_field.then(deciding).flatten())
+            .collect();
+        if self.scene.is_compared && self.scene.map.diagram.columns.is_empty() {
+            // The details are about logs and ballots, which these pictures lack.
+            fields.clear();
+        }
 
         let sign = if message.is_rejection() {
             format!("{} ", self.character(Symbol::Refused))
@@ -60,9 +66,23 @@ impl Lanes<'_, '_> {
             LabelForm { text: format!("{sign}{text}{ending}"), details }
         };
 
+        // Rather than lose a field that a lesson explains, the row is written out.
+        let explained = self.explained_fields(usual);
+        if !explained.is_empty() {
+            // The reason for a rejection would seem to be about these fields.
+            let names = [&self.label_text(usual), &text, message_name(&text)];
+            let names = if message.is_rejection() { &names[2..] } else { &names };
+
+            let mut forms: Vec<LabelForm> = names.iter().map(|name| form(name, &explained, None)).collect();
+            if self.explains_only_deciding_fields(usual) {
+                forms.extend(deciding().map(|field| form(&text, &[field], None)));
+            }
+            return Label { forms };
+        }
+
         // The text of a lesson calls a message by its usual label.
         let mut forms = Vec::new();
-        if self.scene.facts.is_none() {
+        if self.scene.facts.is_none() && !self.scene.is_compared {
             forms.push(form(&self.label_text(usual), &[], authority.as_ref()));
         }
         forms.push(form(&text, &fields, authority.as_ref()));
@@ -81,6 +101,27 @@ impl Lanes<'_, '_> {
             forms.push(form(name, &[], None));
         }
         Label { forms }
+    }
+
+    /// The fields of a message that the page spells out, as in `leaderCommit 1`.
+    fn explained_fields(&self, label: &UiText) -> Vec<String> {
+        let explained = label.values.iter().filter(|(name, _)| self.scene.message_fields.contains(name));
+        explained.map(|(name, value)| format!("{} {value}", self.field_name(name))).collect()
+    }
+
+    /// A name of one word is translated. The others are those of the papers.
+    fn field_name(&self, name: &str) -> String {
+        let catalog = self.painter.catalog;
+        let key = format!("field.{name}");
+        if !name.contains('_') && catalog.has(&key) { catalog.get(&key).into() } else { camel_case(name) }
+    }
+
+    /// Whether the label's deciding detail has all of those fields, and so can stand for them.
+    fn explains_only_deciding_fields(&self, label: &UiText) -> bool {
+        let key = format!("{}-deciding", label.key);
+        let pattern = self.painter.catalog.get(&key);
+        let mut explained = label.values.iter().filter(|(name, _)| self.scene.message_fields.contains(name));
+        explained.all(|(name, _)| pattern.contains(&format!(" {name} ")))
     }
 
     /// A protocol of another crate may have no labels. The last part of their keys is the kind of message.

@@ -8,13 +8,16 @@
 
 use super::Lanes;
 use super::rows::{Note, Window};
+use super::texts::Span;
+use crate::diagram::links::{FaultyLinks, LinkGroup, each_link_once, groups};
 use crate::diagram::sequence::lanes::Symbol;
 use crate::i18n::text_layout::{cut, width};
-use crate::model::text::{distinct, grouped, join};
-use crate::model::{NodeId, NodeSet, UiText};
+use crate::model::text::{distinct, join};
+use crate::model::{NodeId, UiText};
 use crate::tui::theme::Theme;
 use crate::tui::widgets::frame::SIDES;
 use crate::tui::widgets::map::{letter_of, size_text};
+use crate::tui::widgets::paint::Wording;
 use ratatui::layout::Rect;
 
 /// The blanks between two parts of a row.
@@ -29,6 +32,7 @@ impl Lanes<'_, '_> {
             match note {
                 Note::Partition => self.name_partition(rest.inner(SIDES)),
                 Note::Links => self.name_links(rest.inner(SIDES)),
+                Note::Drawn(links) => self.draw_links(rest, *links),
                 Note::OnlyCount => {}
             }
         }
@@ -76,8 +80,10 @@ impl Lanes<'_, '_> {
         let start = wall.saturating_sub(width(name) as u16 / 2);
         let end = start + width(name) as u16;
 
-        let left = left.iter().find(|size| width(size) < start.saturating_sub(line.x).into());
-        let right = right.iter().find(|size| width(size) < line.right().saturating_sub(end).into());
+        // Beside another run, a bare number would not be understood.
+        let forms = if self.scene.is_compared { 2 } else { 3 };
+        let left = left[..forms].iter().find(|size| width(size) < start.saturating_sub(line.x).into());
+        let right = right[..forms].iter().find(|size| width(size) < line.right().saturating_sub(end).into());
         let (Some(left), Some(right)) = (left, right) else { return false };
 
         self.write(start - 1 - width(left) as u16, line, left, theme.bad.not_bold());
@@ -96,6 +102,38 @@ impl Lanes<'_, '_> {
         let named = size_text(self.scene.map.table, all, members).map(|text| catalog.format_as(&text, true));
         let forms = [named.unwrap_or_else(|| share.clone()), share, members.len().to_string()];
         if self.has_letters() { forms.map(|size| format!("{} = {size}", letter_of(group))) } else { forms }
+    }
+
+    /// Draws faulty links as a dashed line. It has a mark at each end that their messages do not reach in time.
+    fn draw_links(&mut self, line: Rect, links: FaultyLinks) {
+        let theme = self.painter.theme;
+        let (group, key, mark, style) = match links {
+            FaultyLinks::Cut(group) => (group, "lanes.cut", Symbol::Dropped, theme.bad.not_bold()),
+            FaultyLinks::Slow(group) => (group, "lanes.slow", Symbol::Waiting, theme.warn),
+        };
+        let named = UiText::plain(key).with("links", name_group(group, theme));
+        let [text, short] =
+            Wording::LONGEST_FIRST.map(|wording| wording.format(&named, self.painter.catalog));
+
+        let tail = self.lane(group.start);
+        let spans: Vec<Span> = group.ends.iter().map(|end| Span { tail, head: self.lane(end) }).collect();
+        let mut points = vec![(tail, if group.is_mutual { mark } else { Symbol::Sender })];
+        points.extend(spans.iter().map(|span| (span.head, mark)));
+
+        let mut gaps = self.gaps(&points, &spans);
+        let label = gaps.place_beside(&text, tail).or_else(|| gaps.place_beside(&short, tail));
+        let Some(label) = label.filter(|_| line.width == self.area.width) else {
+            self.draw_text(line, &text, style);
+            return;
+        };
+
+        for span in spans {
+            self.fill(line, span.columns(), Symbol::Delayed, style);
+        }
+        for (x, symbol) in points {
+            self.put_symbol(x, line, symbol, style);
+        }
+        self.write(label.columns.start, line, &label.text, style);
     }
 
     /// Names the cut and the slow links and the rate of loss. If the links do not fit, they are counted.
@@ -135,28 +173,13 @@ impl Lanes<'_, '_> {
     }
 }
 
-/// Lists links as `n1 → n2; n5 ↔ n3, n4`. One in both directions is listed at the end that has more of them.
+/// Lists links as `n1 → n2; n5 ↔ n3, n4`.
 pub(crate) fn list_links(links: &[(NodeId, NodeId)], theme: Theme) -> String {
-    let glyphs = theme.glyphs;
-    let both_ways = if glyphs.is_unicode { "↔" } else { "<>" };
-    let degree = |node: NodeId| links.iter().filter(|(from, _)| *from == node).count();
-
-    let by_start = grouped(each_link_once(links).map(|(from, to)| {
-        if !links.contains(&(to, from)) {
-            ((from, glyphs.arrow), to)
-        } else if degree(to) > degree(from) {
-            ((to, both_ways), from)
-        } else {
-            ((from, both_ways), to)
-        }
-    }));
-    let parts = by_start.into_iter().map(|((start, arrow), ends)| {
-        format!("{start} {arrow} {}", join(NodeSet::from_iter(ends).iter(), ", "))
-    });
-    join(parts, "; ")
+    join(groups(links).into_iter().map(|group| name_group(group, theme)), "; ")
 }
 
-/// The links, without the second direction of those that are listed in both.
-fn each_link_once(links: &[(NodeId, NodeId)]) -> impl Iterator<Item = (NodeId, NodeId)> {
-    links.iter().copied().filter(|&(from, to)| from < to || !links.contains(&(to, from)))
+fn name_group(group: LinkGroup, theme: Theme) -> String {
+    let both_ways = if theme.glyphs.is_unicode { "↔" } else { "<>" };
+    let arrow = if group.is_mutual { both_ways } else { theme.glyphs.arrow };
+    format!("{} {arrow} {}", group.start, join(group.ends.iter(), ", "))
 }

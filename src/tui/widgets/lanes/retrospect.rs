@@ -96,7 +96,7 @@ impl Lanes<'_, '_> {
         self.draw_cards();
         let in_flight = scene.map.messages.len();
         let lane_rows = usize::from(area.height).saturating_sub(in_flight.min(1));
-        self.draw_lanes(cut_top(&mut area, lane_rows), scene.down());
+        self.draw_lanes(cut_top(&mut area, lane_rows as u16), scene.down());
         if !area.is_empty() {
             let theme = self.painter.theme;
             let (_, down) = theme.glyphs.scroll;

@@ -5,11 +5,11 @@
 
 use super::{LaneScene, NextEvent};
 use crate::diagram::contents::ShownMessage;
+use crate::diagram::links::{self, FaultyLinks};
 use crate::diagram::sequence::lanes::Symbol;
 use crate::diagram::trail::End;
 use crate::diagram::trail::shown::TrailRow;
-use crate::model::{MAX_NODES, NodeId};
-use crate::protocol::news::have_same_contents;
+use crate::model::NodeId;
 use crate::tui::widgets::map::Flight;
 use std::sync::Arc;
 
@@ -88,16 +88,10 @@ impl<'a> Fan<'a> {
 
     /// Whether a message can share the row. Replies share one arrowhead, so they must also have the same fate.
     fn admits(&self, arrow: &Arrow<'_>) -> bool {
-        // Every message is compared with every row, so the cheap tests come first.
         let (first, new) = (self.first().message, arrow.message);
-        let is_same_broadcast = first.from == new.from && first.id.abs_diff(new.id) < u64::from(MAX_NODES);
-        let is_fellow_reply = first.from != new.from && first.to == new.to && self.first().fate == arrow.fate;
-
-        (is_same_broadcast || is_fellow_reply)
+        first.can_share_row(new)
+            && (first.from == new.from || self.first().fate == arrow.fate)
             && self.arrows.iter().all(|other| (other.message.from, other.message.to) != (new.from, new.to))
-            && first.is_of_kind(new)
-            && have_same_contents(&first.label().values, &new.label().values)
-            && new.is_reply() == is_fellow_reply
     }
 }
 
@@ -125,7 +119,10 @@ impl Row<'_> {
 #[derive(Clone, Copy)]
 pub(super) enum Note {
     Partition,
+    /// The faults of the network, in words.
     Links,
+    /// Some faulty links, drawn between their lanes.
+    Drawn(FaultyLinks),
     /// There is only the number of hidden messages.
     OnlyCount,
 }
@@ -150,12 +147,21 @@ impl<'a> LaneScene<'a> {
 
     /// The notes to show, the most important first.
     fn notes(&self) -> Vec<Note> {
+        if !self.has_notes {
+            return Vec::new();
+        }
+
         let diagram = self.map.diagram;
         let mut notes = Vec::new();
         if diagram.groups().len() > 1 {
             notes.push(Note::Partition);
         }
-        if !diagram.cuts.is_empty() || !diagram.slow.is_empty() || self.loss > 0 {
+
+        // The lab's trail has a row for each change of the network.
+        let drawn = if self.has_results { Vec::new() } else { links::drawn(diagram) };
+        if !drawn.is_empty() {
+            notes.extend(drawn.into_iter().map(Note::Drawn));
+        } else if !diagram.cuts.is_empty() || !diagram.slow.is_empty() || self.loss > 0 {
             notes.push(Note::Links);
         }
         notes
@@ -212,6 +218,7 @@ pub(super) struct Plan<'a> {
     /// The rows with nothing but lanes above the divider.
     pub gap: usize,
     pub has_divider: bool,
+    pub is_spaced: bool,
     pending: Vec<Row<'a>>,
     pub notes: Vec<Note>,
     pub bottom_margin: usize,
@@ -248,7 +255,9 @@ impl<'a> Plan<'a> {
         trail_rows += take(scene.trail.len() - trail_rows);
 
         let trail = &scene.trail[scene.trail.len() - trail_rows..];
-        Plan { trail, gap, has_divider: divider > 0, pending, notes, bottom_margin }
+        let spaces = trail.windows(2).filter(|pair| is_between_round_trips(&pair[0], &pair[1])).count();
+        let is_spaced = scene.is_compared && take(spaces) == spaces;
+        Plan { trail, is_spaced, gap, has_divider: divider > 0, pending, notes, bottom_margin }
     }
 
     /// The pending events that fit into `room` rows. They scroll just far enough to show the selected one.
@@ -266,6 +275,11 @@ impl<'a> Plan<'a> {
             hidden_below: count(&rows[end..]),
         }
     }
+}
+
+pub(super) fn is_between_round_trips(upper: &TrailRow, lower: &TrailRow) -> bool {
+    let has_replies = |row: &TrailRow| row.arrows.first().is_some_and(|arrow| arrow.message.is_reply());
+    has_replies(upper) && !has_replies(lower)
 }
 
 /// The first row in which a message moves, or else the row of the message that was sent last.

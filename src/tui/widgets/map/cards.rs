@@ -89,7 +89,7 @@ fn shape(card: &Card, row: &NodeRow) -> Shape {
     if !card.up {
         return Shape::Dashed;
     }
-    match card.activity() {
+    match row.activity.unwrap_or(card.activity()) {
         _ if row.kind == CardKind::OnlyProposer => Shape::Asking,
         Activity::Leads if row.kind == CardKind::AlsoProposer => Shape::Asking,
         Activity::Leads if row.stale_role.is_some() => Shape::Dimmed,

@@ -17,6 +17,7 @@
 //! ```
 
 use super::{TableView, observations};
+use crate::diagram::map::BAND_TITLE_COLUMNS;
 use crate::i18n::text_layout::{cut, pad, width};
 use crate::model::overview::{Band, CardKind, GridColumn, Observation, Tile, Tone};
 use crate::model::{NodeId, UiText};
@@ -24,9 +25,7 @@ use crate::tui::widgets::paint::{Painter, Wording};
 use ratatui::layout::Rect;
 use std::cmp::Reverse;
 
-/// The least width of a title beside the replies, as in `1.n4 proposes X   preempted`.
-const MIN_TITLE_WIDTH: u16 = 27;
-/// The blanks before such a title, and before its outcome.
+/// The blanks before a title beside the replies, and before its outcome.
 const GAP: u16 = 2;
 /// The rows of a band whose title stands above its replies.
 const BAND_ROWS: u16 = 2;
@@ -40,6 +39,8 @@ pub struct Places {
     pub cells: Vec<(NodeId, Rect)>,
     /// Whether each is below its node's card. Otherwise a reply names its node.
     pub is_below_cards: bool,
+    /// Whether blank rows come before the ballots that no longer matter.
+    pub prefers_blank_rows: bool,
 }
 
 impl Places {
@@ -55,7 +56,7 @@ impl Places {
 
         let x = acceptors.map(|(_, cell)| cell.right()).max()? + GAP;
         let width = area.right().saturating_sub(x);
-        (width >= MIN_TITLE_WIDTH).then_some(Rect { x, width, ..area })
+        (width + GAP >= BAND_TITLE_COLUMNS).then_some(Rect { x, width, ..area })
     }
 }
 
@@ -69,7 +70,7 @@ struct Drawn<'a> {
     reply_row: u16,
 }
 
-/// Draws the bands that fit. The last row of the area stays empty, unless a ballot or a loss needs it.
+/// Draws the bands that fit.
 pub fn draw(view: &TableView<'_>, painter: &mut Painter<'_>, area: Rect, places: &Places) {
     let cards = &places.cells;
     let grid = &view.table.grid;
@@ -85,8 +86,8 @@ pub fn draw(view: &TableView<'_>, painter: &mut Painter<'_>, area: Rect, places:
 
     let overlap = grid.observations.iter().find(|observation| observation.is_overlap);
     let drawn = match places.beside(view, Rect { height: rows, ..area }) {
-        Some(beside) => draw_titles_beside(view, painter, beside, overlap),
-        None => draw_titles_above(view, painter, Rect { height: rows, ..area }),
+        Some(beside) => draw_titles_beside(view, painter, beside, overlap, places),
+        None => draw_titles_above(view, painter, Rect { height: rows, ..area }, places),
     };
     for Drawn { column, reply_row, .. } in &drawn {
         for (node, card) in cards {
@@ -114,13 +115,14 @@ fn draw_titles_beside<'a>(
     painter: &mut Painter<'_>,
     area: Rect,
     overlap: Option<&Observation>,
+    places: &Places,
 ) -> Vec<Drawn<'a>> {
     let labeled = overlap.and_then(|overlap| overlap.position).filter(|_| area.height > 2);
     let most = area.height - u16::from(labeled.is_some());
 
     let mut drawn = Vec::new();
     let mut y = area.y;
-    for (column, band) in choose(view, most.saturating_sub(1), most) {
+    for (column, band) in choose(view, most.saturating_sub(places.prefers_blank_rows.into()), most) {
         y += u16::from(labeled == Some(column.position));
         let free = draw_short_title(painter, Rect { y, height: 1, ..area }, band);
         drawn.push(Drawn { column, band, free, reply_row: y });
@@ -130,9 +132,15 @@ fn draw_titles_beside<'a>(
 }
 
 /// Gives each ballot two rows, and a blank one if there is room.
-fn draw_titles_above<'a>(view: &TableView<'a>, painter: &mut Painter<'_>, area: Rect) -> Vec<Drawn<'a>> {
+fn draw_titles_above<'a>(
+    view: &TableView<'a>,
+    painter: &mut Painter<'_>,
+    area: Rect,
+    places: &Places,
+) -> Vec<Drawn<'a>> {
     let with_blank_rows = (area.height + 1) / (BAND_ROWS + 1);
-    let shown = choose(view, with_blank_rows, area.height / BAND_ROWS);
+    let most = area.height / BAND_ROWS;
+    let shown = choose(view, if places.prefers_blank_rows { with_blank_rows } else { most }, most);
     let pitch = BAND_ROWS + u16::from(shown.len() <= with_blank_rows.into());
 
     let mut drawn = Vec::new();

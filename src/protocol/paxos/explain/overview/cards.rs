@@ -31,13 +31,17 @@ fn acceptor_body(paxos: &Paxos) -> Vec<StateCell> {
     body
 }
 
-/// A separate proposer has its ballot, and the value that it proposes or has decided on.
+/// A separate proposer has its ballot, and the value that it wants, proposes or has decided on.
 fn proposer_body(paxos: &Paxos) -> Vec<StateCell> {
     let Some(proposer) = &paxos.proposer else { return vec![StateCell::of_text("map.no-ballot".into())] };
     let mut body = vec![StateCell::of_text(UiText::plain("map.ballot").with("ballot", proposer.ballot))];
     if proposer.phase == Phase::Propose {
         body.push(StateCell::of_text(
             UiText::plain("map.proposes").with("value", Tile::label(Some(&proposer.value))),
+        ));
+    } else if proposer.phase == Phase::Prepare && paxos.decided.is_none() {
+        body.push(StateCell::of_text(
+            UiText::plain("map.wants").with("value", Tile::label(Some(&proposer.wish))),
         ));
     }
     body.extend(decision_line(paxos));

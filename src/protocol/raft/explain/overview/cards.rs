@@ -1,5 +1,6 @@
 //! What the card of a Raft server says: its role, its term and its vote.
 
+use crate::model::Activity;
 use crate::model::overview::{NodeRow, StateCell};
 use crate::model::{Facts, NodeFacts, UiText};
 use crate::protocol::raft::explain::status::voters;
@@ -30,13 +31,17 @@ pub(super) fn row(node: &NodeFacts, facts: &Facts) -> NodeRow {
     row.with_body(lines.into_iter().map(|line| StateCell::of_text(line).hue(node.epoch)).collect())
 }
 
-/// What a server is, if it does not vote in the configuration of the leader or else of the most up-to-date log. A removed
+/// What a server is, if it does not vote in the configuration of its leader or else of the most up-to-date log. A removed
 /// server may never hear of its removal.
 fn standing_outside(node: &NodeFacts, facts: &Facts) -> Option<UiText> {
     let first_members = facts.config.number(&SIZE)?;
     let servers = facts.nodes.iter().map(NodeFacts::of::<Raft>);
     let most_up_to_date = servers.max_by_key(|raft| (raft.disk.log.last_term(), raft.last_index()))?;
-    let authority = facts.newest_leader().map_or(most_up_to_date, NodeFacts::of::<Raft>);
+    // After a forced change of the members, two clusters may each have a leader.
+    let own_leader = facts.nodes.iter().find(|other| {
+        other.id != node.id && other.epoch == node.epoch && other.activity() == Activity::Leads
+    });
+    let authority = own_leader.or(facts.newest_leader()).map_or(most_up_to_date, NodeFacts::of::<Raft>);
     if voters(authority).all().contains(node.id) {
         return None;
     }

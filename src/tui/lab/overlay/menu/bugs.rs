@@ -20,7 +20,7 @@ pub fn featured(lab: &Lab) -> Vec<MenuItem> {
             heading: Some(featured.heading).filter(|heading| last_heading != Some(*heading)),
             checked,
             description: std::iter::once(featured.consequence()).chain(sources(bug)).collect(),
-            ..item(title(bug), Action::TryBug(bug, !checked))
+            ..item(bug.title(), Action::TryBug(bug, !checked))
         });
         last_heading = Some(featured.heading);
     }
@@ -77,10 +77,6 @@ fn describe_change(code: &Pseudocode, line: &Line, bug: &InjectedBug) -> Vec<UiT
     texts
 }
 
-fn title(bug: &InjectedBug) -> UiText {
-    UiText::plain(format!("bug.{}.title", bug.name))
-}
-
 /// The real systems that had a bug, if any.
 fn sources(bug: &InjectedBug) -> Option<UiText> {
     (!bug.sources.is_empty()).then(|| UiText::plain("menu.seen-in").with("sources", bug.sources.join("; ")))
@@ -91,7 +87,7 @@ fn bug_item(bug: &'static InjectedBug, lab: &Lab) -> MenuItem {
     let mut description = vec![UiText::plain(format!("bug.{}.about", bug.name))];
     description.extend(sources(bug));
 
-    let label = UiText::plain("algorithm.bug").with("kind", title(bug).key.into_owned());
+    let label = UiText::plain("algorithm.bug").with("kind", bug.title().key.into_owned());
     let label = label.with("name", String::from(bug.name));
     MenuItem { checked: lab.facts.broken.contains(&bug), description, ..item(label, Action::ToggleBug(bug)) }
 }

@@ -69,6 +69,10 @@ fn line(name: &str) -> Option<Check> {
         },
         "no-value" => |claim| field(card(claim), "accepted_ballot") == Datum::Nothing,
         "ballot" | "no-ballot" => |claim| own_ballot(card(claim)) == claim.value("ballot"),
+        "wants" => |claim| {
+            let mut requests = claim.now().clients.newest().filter(|(_, it)| it.node == card(claim).id);
+            requests.any(|(_, it)| *it.command == claim.value("value").to_string())
+        },
         "proposes" => |claim| {
             claim.raw.sent().any(|it| {
                 it.kind().line == "propose"

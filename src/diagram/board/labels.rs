@@ -1,0 +1,34 @@
+//! The lines that a lesson adds to the cards, for what no field shows: whose account a node has, or how long its lease lasts.
+
+use super::story::{Phrase, VALUE_MARK};
+use crate::expr::CompiledExpr;
+use crate::model::{Facts, NodeId};
+
+/// A `[[task.label]]`, for one of its nodes.
+#[derive(Debug)]
+pub(crate) struct Label {
+    pub node: NodeId,
+    pub text: Phrase,
+    /// What takes the place of the [`VALUE_MARK`] in the text.
+    pub value: Option<CompiledExpr>,
+    /// The condition under which the label is shown.
+    pub when: Option<CompiledExpr>,
+    /// Whether it is on a card of the twin, whose facts its expressions then read.
+    pub is_for_twin: bool,
+}
+
+impl Label {
+    /// The text in a state; `None` if the condition is false there, or if the value cannot be evaluated.
+    pub fn text_in(&self, facts: &Facts) -> Option<Phrase> {
+        if let Some(condition) = &self.when
+            && !condition.holds(facts).ok()?
+        {
+            return None;
+        }
+
+        let Some(value) = &self.value else { return Some(self.text.clone()) };
+        let value = value.value(facts).ok()?;
+        let texts = self.text.0.iter().map(|(language, text)| (*language, text.replace(VALUE_MARK, &value)));
+        Some(Phrase(texts.collect()))
+    }
+}
