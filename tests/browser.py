@@ -156,9 +156,9 @@ def lesson(browser: Browser, page: str) -> None:
     browser.press("L")
     sees(browser, "Die Replikate weichen voneinander ab")
     browser.press("L")
-    # The map shows both branches, and leads to each.
+    # The map shows all branches, and leads to each.
     rows = browser.run("new Set([...document.querySelectorAll('.open .map a')].map(dot => dot.offsetTop)).size")
-    assert rows == 2, f"{rows} branches"
+    assert rows == 3, f"{rows} branches"
     browser.run("document.querySelector('.open .map .fork').click()")
     sees(browser, "Could this have been avoided?", not_=[why])
 
