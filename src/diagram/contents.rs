@@ -344,6 +344,11 @@ const MAX_CLIENTS: usize = 2;
 /// Without this limit, a long run would be searched to its start for every diagram.
 pub(super) const RECENT_REQUESTS: usize = 100;
 
+/// The index of the side of a partition that has this node; 0 if none has it.
+pub(crate) fn group_of(groups: &[NodeSet], node: NodeId) -> usize {
+    groups.iter().position(|group| group.contains(node)).unwrap_or(0)
+}
+
 /// The latest request to each of the last nodes that received one, newest last.
 fn clients(facts: &Facts) -> Vec<Client> {
     let mut clients = Vec::new();

@@ -5,6 +5,7 @@
 //! apart.
 
 use crate::diagram::areas::Area;
+use crate::diagram::contents::group_of;
 use crate::model::{NodeId, NodeSet};
 use std::f32::consts::TAU;
 
@@ -40,10 +41,7 @@ fn is_contiguous(group: NodeSet, ring: &[NodeId]) -> bool {
 /// Sorts the nodes by their group, and then by their number.
 pub(super) fn sorted_by_group(nodes: &[NodeId], groups: &[NodeSet]) -> Vec<NodeId> {
     let mut sorted = nodes.to_vec();
-    sorted.sort_by_key(|node| {
-        let group_index = groups.iter().position(|group| group.contains(*node)).unwrap_or(0);
-        (group_index, node.index())
-    });
+    sorted.sort_by_key(|node| (group_of(groups, *node), node.index()));
     sorted
 }
 

@@ -20,6 +20,7 @@ use super::map::{MapScene, MessageLabel, cards, letter_of};
 use super::paint::{Painter, below, to_area, to_rect};
 use crate::diagram::areas::Area;
 use crate::diagram::board::story::Story;
+use crate::diagram::contents::group_of;
 use crate::diagram::map::{CARD_ROWS, row_seats, width_beside_labels, width_beside_results};
 use crate::diagram::sequence::lanes::Symbol;
 use crate::diagram::trail::shown::TrailRow;
@@ -222,7 +223,7 @@ impl<'a> Lanes<'a, '_> {
     fn draw_cards(&mut self) {
         let has_letters = self.has_letters();
         for &(node, seat) in &self.seats {
-            let letter = has_letters.then(|| letter_of(self.group_of(node)));
+            let letter = has_letters.then(|| letter_of(group_of(&self.groups, node)));
             cards::draw(self.painter, self.scene.map, node, to_rect(seat), letter);
             self.painter.click(to_rect(seat), Some(UiCommand::SelectNode(node)));
         }
@@ -256,7 +257,7 @@ impl<'a> Lanes<'a, '_> {
 
         let mut walls = Vec::new();
         for ((left, left_seat), (right, right_seat)) in self.seats.iter().zip(&self.seats[1..]) {
-            if self.group_of(*left) != self.group_of(*right) {
+            if group_of(&self.groups, *left) != group_of(&self.groups, *right) {
                 walls.push(to_rect(*left_seat).right().midpoint(right_seat.column));
             }
         }
@@ -268,16 +269,12 @@ impl<'a> Lanes<'a, '_> {
 
     /// The indexes of the groups that have a card, from left to right.
     fn shown_groups(&self) -> Vec<usize> {
-        distinct(self.scene.nodes.iter().map(|node| self.group_of(*node)))
+        distinct(self.scene.nodes.iter().map(|node| group_of(&self.groups, *node)))
     }
 
     /// Whether the cards name their groups, because walls alone do not show who belongs together.
     fn has_letters(&self) -> bool {
         self.groups.len() > 1 && self.walls.len() + 1 != self.groups.len()
-    }
-
-    fn group_of(&self, node: NodeId) -> usize {
-        self.groups.iter().position(|group| group.contains(node)).unwrap_or(0)
     }
 
     fn seat(&self, node: NodeId) -> Rect {

@@ -11,6 +11,7 @@
 use super::Lanes;
 use super::rows::{Arrow, Fan, Fate};
 use super::texts::{Gaps, Label, Point, Span};
+use crate::diagram::contents::group_of;
 use crate::diagram::sequence::lanes::Symbol;
 use crate::diagram::trail::End;
 use ratatui::layout::Rect;
@@ -124,7 +125,8 @@ impl Lanes<'_, '_> {
     /// The column of the wall that stops a message. Within its own group, a message passes over any walls.
     pub(super) fn wall_before(&self, arrow: &Arrow<'_>) -> Option<u16> {
         let message = arrow.message;
-        if !arrow.fate.is_loss() || self.group_of(message.from) == self.group_of(message.to) {
+        if !arrow.fate.is_loss() || group_of(&self.groups, message.from) == group_of(&self.groups, message.to)
+        {
             return None;
         }
 

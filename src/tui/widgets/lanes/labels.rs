@@ -27,80 +27,120 @@ const HUB_AND_LABEL_COLUMNS: usize = 12;
 
 impl Lanes<'_, '_> {
     pub(super) fn label(&self, fan: &Fan<'_>, qualifiers: Qualifiers) -> Label {
-        let catalog = self.painter.catalog;
         let message = fan.first().message;
-        let usual = message.label();
-        let variant = |ending: &str| {
-            let key = format!("{}-{ending}", usual.key);
-            catalog.has(&key).then(|| catalog.fill(&key, &usual.values))
-        };
-
-        let text = variant("lane").unwrap_or_else(|| self.label_text(usual));
-        let authority = if qualifiers.is_outdated { self.authority(message) } else { None };
-        let has_empty_log =
-            || usual.values.iter().any(|(name, index)| *name == "last_log_index" && index.to_string() == "0");
-        let deciding = || {
-            if has_empty_log() { Some(catalog.get("lanes.empty-log").into()) } else { variant("deciding") }
-        };
-        let mut fields: Vec<String> = variant("field")
-            .into_iter()
-            .chain(qualifiers.has_deciding_field.then(deciding).flatten())
-            .collect();
-        if self.scene.is_compared && self.scene.map.diagram.columns.is_empty() {
-            // The details are about logs and ballots, which these pictures lack.
-            fields.clear();
-        }
-
-        let sign = if message.is_rejection() {
-            format!("{} ", self.character(Symbol::Refused))
+        let mut forms = if self.explained_fields(message.label()).is_empty() {
+            self.usual_forms(message, qualifiers)
         } else {
-            String::new()
+            self.explained_forms(message)
         };
+
         let ending = self.ending(fan);
-        let form = |text: &str, fields: &[String], authority: Option<&String>| {
-            let details = join(
-                authority.into_iter().filter(|name| !text.contains(*name)).chain(fields),
-                &catalog.comma(),
-            );
-            let details = if details.is_empty() { details } else { format!("({details})") };
-            LabelForm { text: format!("{sign}{text}{ending}"), details }
-        };
-
-        // Rather than lose a field that a lesson explains, the row is written out.
-        let explained = self.explained_fields(usual);
-        if !explained.is_empty() {
-            // The reason for a rejection would seem to be about these fields.
-            let names = [&self.label_text(usual), &text, message_name(&text)];
-            let names = if message.is_rejection() { &names[2..] } else { &names };
-
-            let mut forms: Vec<LabelForm> = names.iter().map(|name| form(name, &explained, None)).collect();
-            if self.explains_only_deciding_fields(usual) {
-                forms.extend(deciding().map(|field| form(&text, &[field], None)));
+        for form in &mut forms {
+            if message.is_rejection() {
+                form.text = format!("{} {}", self.character(Symbol::Refused), form.text);
             }
-            return Label { forms };
+            form.text += &ending;
         }
+        Label { forms }
+    }
+
+    /// The forms of a label, from the longest to the shortest.
+    fn usual_forms(&self, message: &ShownMessage, qualifiers: Qualifiers) -> Vec<LabelForm> {
+        let label = message.label();
+        let text = self.lane_text(label);
+        let authority = if qualifiers.is_outdated { self.authority(message) } else { None };
+        let details = self.details(label, qualifiers);
 
         // The text of a lesson calls a message by its usual label.
         let mut forms = Vec::new();
         if self.scene.facts.is_none() && !self.scene.is_compared {
-            forms.push(form(&self.label_text(usual), &[], authority.as_ref()));
+            forms.push(self.form(&self.label_text(label), &[], authority.as_ref()));
         }
-        forms.push(form(&text, &fields, authority.as_ref()));
-        if authority.is_some() && !fields.is_empty() {
-            forms.push(form(&text, &fields, None));
+        forms.push(self.form(&text, &details, authority.as_ref()));
+        if authority.is_some() && !details.is_empty() {
+            forms.push(self.form(&text, &details, None));
         }
-        if qualifiers.has_deciding_field {
-            forms.extend(variant("deciding-short").map(|field| form(&text, &[field], None)));
+        if qualifiers.has_deciding_field
+            && let Some(detail) = self.variant(label, "deciding-short")
+        {
+            forms.push(self.form(&text, &[detail], None));
         }
-        forms.extend(variant("gist").map(|gist| form(&gist, &[], None)));
-        forms.push(form(&text, &[], None));
+        if let Some(gist) = self.variant(label, "gist") {
+            forms.push(self.form(&gist, &[], None));
+        }
+        forms.push(self.form(&text, &[], None));
 
         // A label without a name is only a value.
         let name = message_name(&text);
         if !name.is_empty() && name != text {
-            forms.push(form(name, &[], None));
+            forms.push(self.form(name, &[], None));
         }
-        Label { forms }
+        forms
+    }
+
+    /// The forms that have every field that a lesson explains. If none of them fits, the row is written out.
+    fn explained_forms(&self, message: &ShownMessage) -> Vec<LabelForm> {
+        let label = message.label();
+        let text = self.lane_text(label);
+        let fields = self.explained_fields(label);
+
+        // The reason for a rejection would seem to be about these fields.
+        let mut forms = Vec::new();
+        if !message.is_rejection() {
+            forms.push(self.form(&self.label_text(label), &fields, None));
+            forms.push(self.form(&text, &fields, None));
+        }
+        forms.push(self.form(message_name(&text), &fields, None));
+
+        if self.explains_only_deciding_fields(label)
+            && let Some(detail) = self.deciding_detail(label)
+        {
+            forms.push(self.form(&text, &[detail], None));
+        }
+        forms
+    }
+
+    /// A text with its details. They begin with the term or the ballot, unless the text already has it.
+    fn form(&self, text: &str, details: &[String], authority: Option<&String>) -> LabelForm {
+        let authority = authority.filter(|name| !text.contains(*name));
+        let details = join(authority.into_iter().chain(details), &self.painter.catalog.comma());
+        let details = if details.is_empty() { details } else { format!("({details})") };
+        LabelForm { text: text.into(), details }
+    }
+
+    /// The details that matter to the receivers.
+    fn details(&self, label: &UiText, qualifiers: Qualifiers) -> Vec<String> {
+        // The details are about logs and ballots, which these pictures lack.
+        if self.scene.is_compared && self.scene.map.diagram.columns.is_empty() {
+            return Vec::new();
+        }
+
+        let mut details = Vec::from_iter(self.variant(label, "field"));
+        if qualifiers.has_deciding_field {
+            details.extend(self.deciding_detail(label));
+        }
+        details
+    }
+
+    fn deciding_detail(&self, label: &UiText) -> Option<String> {
+        let has_empty_log =
+            label.values.iter().any(|(name, index)| *name == "last_log_index" && index.to_string() == "0");
+        if has_empty_log {
+            Some(self.painter.catalog.get("lanes.empty-log").into())
+        } else {
+            self.variant(label, "deciding")
+        }
+    }
+
+    fn lane_text(&self, label: &UiText) -> String {
+        self.variant(label, "lane").unwrap_or_else(|| self.label_text(label))
+    }
+
+    /// The form of a label whose key has this ending, if the catalog has one.
+    fn variant(&self, label: &UiText, ending: &str) -> Option<String> {
+        let catalog = self.painter.catalog;
+        let key = format!("{}-{ending}", label.key);
+        catalog.has(&key).then(|| catalog.fill(&key, &label.values))
     }
 
     /// The fields of a message that the page spells out, as in `leaderCommit 1`.
@@ -119,9 +159,9 @@ impl Lanes<'_, '_> {
     /// Whether the label's deciding detail has all of those fields, and so can stand for them.
     fn explains_only_deciding_fields(&self, label: &UiText) -> bool {
         let key = format!("{}-deciding", label.key);
-        let pattern = self.painter.catalog.get(&key);
+
         let mut explained = label.values.iter().filter(|(name, _)| self.scene.message_fields.contains(name));
-        explained.all(|(name, _)| pattern.contains(&format!(" {name} ")))
+        explained.all(|(name, _)| self.painter.catalog.prints(&key, name))
     }
 
     /// A protocol of another crate may have no labels. The last part of their keys is the kind of message.

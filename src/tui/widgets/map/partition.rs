@@ -8,6 +8,7 @@
 
 use super::lines::{Dot, Lines, Owners, Stroke, between};
 use super::{Map, Seat};
+use crate::diagram::contents::group_of;
 use crate::diagram::placement::Placement;
 use crate::model::overview::NodeTable;
 use crate::model::{NodeId, NodeSet, UiText};
@@ -77,22 +78,19 @@ impl Partition {
     /// card can leave the map, and then looks like two walls between the others.
     fn divides_a_group(&self, seats: &[Seat]) -> bool {
         seats.iter().any(|seat| {
-            let group = self.group_of(seat.node);
-            let mates =
-                seats.iter().filter(|other| other.node != seat.node && self.group_of(other.node) == group);
+            let group = group_of(&self.groups, seat.node);
+            let mates = seats
+                .iter()
+                .filter(|other| other.node != seat.node && group_of(&self.groups, other.node) == group);
             let paths = mates.map(|mate| between(Dot::middle_of(seat.area), Dot::middle_of(mate.area)));
             paths.min_by_key(Vec::len).is_some_and(|path| self.crossing(&path, seat.node).is_some())
         })
     }
 
-    fn group_of(&self, node: NodeId) -> usize {
-        self.groups.iter().position(|group| group.contains(node)).unwrap_or(0)
-    }
-
     fn grouped_card(&self, seat: &Seat) -> GroupedCard {
         let end = Dot::corner_of(Position::new(seat.area.right(), seat.area.bottom()));
         GroupedCard {
-            group: self.group_of(seat.node),
+            group: group_of(&self.groups, seat.node),
             first: Dot::corner_of(seat.area.as_position()),
             last: Dot { x: end.x - 1, y: end.y - 1 },
         }
@@ -106,7 +104,8 @@ impl Partition {
         ring.sort_by(|a, b| angle(a, center).total_cmp(&angle(b, center)));
 
         let neighbors = ring.iter().zip(ring.iter().cycle().skip(1));
-        let changes = neighbors.filter(|(seat, next)| self.group_of(seat.node) != self.group_of(next.node));
+        let changes = neighbors
+            .filter(|(seat, next)| group_of(&self.groups, seat.node) != group_of(&self.groups, next.node));
         changes.count() == self.groups.len()
     }
 
@@ -126,14 +125,14 @@ impl Partition {
 
     /// The number of dots of a path before it crosses the line; `None` if it does not.
     pub(super) fn crossing(&self, path: &[Dot], sender: NodeId) -> Option<usize> {
-        let sender_group = self.group_of(sender);
+        let sender_group = group_of(&self.groups, sender);
         path.iter().position(|dot| self.side_of(*dot).is_some_and(|side| side != sender_group))
     }
 
     /// The letter of a node's group, if no line separates the groups.
     pub(super) fn letter(&self, node: NodeId) -> Option<char> {
         match self.border {
-            Border::Letters => Some(letter_of(self.group_of(node))),
+            Border::Letters => Some(letter_of(group_of(&self.groups, node))),
             _ => None,
         }
     }
