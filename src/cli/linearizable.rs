@@ -70,7 +70,7 @@ impl Findings {
             Some(check(&history.operations, &history.initial, is_expired))
         };
         if let Some(Verdict::NotLinearizable(prefix)) = &verdict
-            && let Some(doubt) = doubt_about_spelling(prefix, &history)
+            && let Some(doubt) = doubt_about_spelling(prefix, &history, is_expired)
         {
             history.notes.doubt = Some(doubt);
         }

@@ -7,7 +7,7 @@
 //! A value of `None` is `nil`. A *valid order* is a sequence of operations in which every result is right, and a
 //! *failing prefix* is a beginning of the history that has none.
 
-use super::check::FailingPrefix;
+use super::check::{FailingPrefix, check};
 use super::operation::{Action, Initial, Operation};
 use super::parse::{Doubt, History};
 use crate::model::linearizability::budget::Limit;
@@ -138,7 +138,12 @@ pub(crate) fn overwriter<'a>(prefix: &'a FailingPrefix, initial: &Initial) -> Op
 }
 
 /// If a prefix ends with a read of an unwritten value: the doubt that a logger has only printed it differently.
-pub(crate) fn doubt_about_spelling(prefix: &FailingPrefix, history: &History) -> Option<Doubt> {
+/// There is no doubt if the history also fails with one spelling for each value.
+pub(crate) fn doubt_about_spelling(
+    prefix: &FailingPrefix,
+    history: &History,
+    is_expired: &dyn Fn() -> bool,
+) -> Option<Doubt> {
     let read = &prefix.operations[prefix.last];
     let Action::Read(Some(result)) = &read.action else { return None };
     let end = read.end.filter(|_| history.has_untyped_values)?;
@@ -152,11 +157,30 @@ pub(crate) fn doubt_about_spelling(prefix: &FailingPrefix, history: &History) ->
         bare_value(value) == bare_value(result) && writes.is_available(&read.key, Some(value), end)
     })?;
 
-    // A stale read is wrong in either spelling.
-    let mut respelled = prefix.clone();
-    respelled.operations[prefix.last].action = Action::Read(Some(written.into()));
-    let is_stale = overwriter(&respelled, &history.initial).is_some();
-    (!is_stale).then(|| Doubt::Spellings { read: result.clone(), written: written.into() })
+    let bare = with_bare_values(history.clone());
+    let still_fails = check(&bare.operations, &bare.initial, is_expired).passes() == Some(false);
+    (!still_fails).then(|| Doubt::Spellings { read: result.clone(), written: written.into() })
+}
+
+fn with_bare_values(mut history: History) -> History {
+    let Initial { others, keys } = &mut history.initial;
+    let initial_values = keys.values_mut().chain([others]).flatten();
+    let logged_values = history.operations.iter_mut().flat_map(|operation| values_of(&mut operation.action));
+    for value in initial_values.chain(logged_values) {
+        *value = bare_value(value).into();
+    }
+    history
+}
+
+/// Every value that an action names, except `nil`.
+fn values_of(action: &mut Action) -> Vec<&mut String> {
+    match action {
+        Action::Read(value) | Action::Write(value) => value.iter_mut().collect(),
+        Action::OpenRead(excluded) => excluded.iter_mut().flatten().collect(),
+        Action::Append(text) => vec![text],
+        Action::Cas { expected, new, .. } => expected.iter_mut().chain(new).collect(),
+        Action::Transaction(steps) => steps.iter_mut().flat_map(|(_, step)| values_of(step)).collect(),
+    }
 }
 
 /// A value without Python's `b''` around it, and without the `.0` of a whole number.

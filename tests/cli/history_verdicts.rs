@@ -63,6 +63,22 @@ fn two_spellings_of_a_value_leave_the_verdict_open() {
 }
 
 #[test]
+fn two_spellings_hide_no_violation_elsewhere() {
+    let log = "client,start,end,op,key,value\nA,0,1,put,x,1.0\nB,2,3,get,x,1\n";
+    for key in ["x", "y"] {
+        for (read, status) in [("nil", 1), ("b'milk'", 1), ("tea", 3), ("b'tea'", 3)] {
+            assert_verdict(&format!("{log}A,4,5,put,{key},tea\nB,6,7,get,{key},{read}"), status, "");
+        }
+    }
+}
+
+#[test]
+fn a_row_without_a_time_is_reported_as_that() {
+    assert_verdict(&(fixture("noise.log") + "level=warn msg=retry client=1"), 2, "has no start time");
+    assert_verdict(&(fixture("unknown.jsonl") + r#"{"msg":"retry"}"#), 2, "has no start time");
+}
+
+#[test]
 fn a_time_zone_counts_or_is_refused() {
     for (zone, status) in [(" UTC", 0), (" UTC +01:00", 1), (" GMT+1", 1), ("[Europe/Paris]", 2)] {
         let write = format!("A,2026-03-01 10:00:00{zone},2026-03-01 10:00:01{zone},put,1");

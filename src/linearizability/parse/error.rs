@@ -38,6 +38,7 @@ impl ParseError {
     /// An error in a log with named columns. Advice on the typed notation would not help there.
     pub(super) fn in_log(text: &str, problem: Problem<'_>, layout: &Layout) -> ParseError {
         let key = match problem.key {
+            "linearizable.start" if problem.at.is_empty() => "linearizable.no-time",
             "linearizable.start" | "linearizable.end" => "linearizable.time-cell",
             "linearizable.incomplete" => "linearizable.no-argument",
             key if Kind::all().any(|kind| kind.usage() == key) => "linearizable.no-argument",
