@@ -305,10 +305,11 @@ impl Runner {
         self.task_index + 1 == self.lesson.tasks.len()
     }
 
-    /// Whether this is the last page of the last task, and it asks nothing more of the learner.
+    /// Whether the learner has solved the last task, or has reached its last page.
     fn is_last_task_done(&self) -> bool {
         let last_page = self.pages().into_iter().rfind(|page| *page != Page::Exam);
-        self.is_last_task() && last_page == Some(self.page) && (self.page != Page::Turn || self.is_solved())
+        let is_done = if self.page == Page::Turn { self.is_solved() } else { last_page == Some(self.page) };
+        self.is_last_task() && is_done
     }
 
     fn go_to_next_page(&mut self) -> Result<(), UiText> {

@@ -200,3 +200,23 @@ fn the_last_task_finishes_a_lesson_and_the_last_page_offers_the_export() {
     let shown = rows(&buffer).join("\n").to_lowercase();
     assert!(shown.contains("export progress"), "{shown}");
 }
+
+#[test]
+fn solving_the_last_exercise_finishes_a_lesson_before_its_conclusion() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut state = home(&folder);
+    let lesson = "schema = 2\nid = 'mine'\nchapter = 'raft'\norder = 9\nlevel = 'easy'\nminutes = 1\n\
+                  languages = ['en']\ntitle.en = 'Mine'\nobjective.en = 'Kill a node.'\n\
+                  [cluster]\nprotocol = 'raft'\n\
+                  [[task]]\nid = 'kill'\nkind = 'act'\ntext.en = 'Kill n1.'\nexpect = ['not n1.up']\n\
+                  aim.en = ['n1 is down.']\nbeat = [{ do = ['crash n1'], say.en = 'Like this.' }]\nso.en = 'Done.'";
+    drop_file(&mut state, &folder, "mine.toml", lesson);
+    let is_finished = |state: &State| {
+        state.store.as_ref().unwrap().progress().lessons.values().any(|record| record.finished)
+    };
+    assert!(!is_finished(&state));
+
+    press(&mut state, "1 k");
+    assert_eq!(state.screens.lesson().unwrap().page(), Page::Turn);
+    assert!(is_finished(&state));
+}
