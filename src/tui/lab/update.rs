@@ -397,7 +397,9 @@ pub fn open_from_lesson(state: &mut State) {
     // The lab keeps the lesson's selection, unless that message has been dropped since.
     let selected = screen.message.map(MessageId).filter(|id| lab.in_flight(*id).is_some());
     lab.selection.event = selected.map(Target::Message);
-    if !screen.runner.is_mission() {
+    if screen.runner.is_mission() {
+        lab.explain_last_phase();
+    } else {
         lab.selection.node = screen.node;
         lab.selection.is_node_pinned = is_turn;
     }

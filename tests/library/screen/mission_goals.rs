@@ -201,3 +201,11 @@ fn the_main_change_of_a_phase_still_leads_after_a_violation_has_interrupted_it()
     let text = words(&mut app, (120, 36));
     assert!(text.contains("replace +50 with +20 at index 1.") && !text.contains("keep entry"), "{text}");
 }
+
+#[test]
+fn a_reopened_mission_explains_its_last_phase_and_not_only_its_last_step() {
+    let mut app = open("lose-a-write", Language::En);
+    press(&mut app, "3 k c enter →*2 3 r t →*2 c enter →*2 esc space");
+    let text = words(&mut app, (120, 36));
+    assert!(text.contains("+50 with +20 at index 1.") && !text.contains("keeps entry"), "{text}");
+}
