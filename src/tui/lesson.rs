@@ -146,6 +146,11 @@ impl LessonScreen {
         [main].into_iter().chain(twin).collect()
     }
 
+    /// Whether the names in the text have the colors of their cards. Beside a twin, a name could mean either of two nodes.
+    fn has_colored_names(&self) -> bool {
+        self.twin_diagram.is_none() && self.runner.has_cluster()
+    }
+
     /// The text from before the animation, for as long as the picture is the one that it describes.
     pub fn lingering_text(&self) -> &[Block] {
         let is_unchanged = self.playback.as_ref().is_some_and(|playback| playback.steps_done() == 0);

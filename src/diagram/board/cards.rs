@@ -1,10 +1,12 @@
 //! The texts on the cards of a board.
 
+use super::notes::Notes;
 use crate::diagram::contents::Card;
 use crate::diagram::contents::Tally;
 use crate::diagram::map::MIN_FRAMED_CARD;
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{width, wrap};
+use crate::model::NodeId;
 use crate::model::overview::NodeTable;
 
 /// The columns that a card needs besides a line of text: its left and its right edge.
@@ -33,6 +35,11 @@ pub(crate) fn lines(card: &Card, table: &NodeTable, columns: u16, catalog: &Mess
     let timer = table.timers().and_then(|column| column.cells.get(card.id.index()));
     texts.extend(timer.filter(|cell| cell.gauge.is_some()).map(|cell| catalog.format(&cell.text)));
     texts.iter().flat_map(|text| wrap_words(text, room)).collect()
+}
+
+/// The lines of all labels of a node inside a card of this width.
+pub(crate) fn labels(notes: &Notes, node: NodeId, columns: u16, catalog: &MessageCatalog) -> Vec<String> {
+    notes.labels_of(node).flat_map(|label| label_lines(label.get(catalog), columns)).collect()
 }
 
 /// The lines of a lesson's label inside a card of this width.

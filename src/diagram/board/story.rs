@@ -93,4 +93,9 @@ impl StoryState {
         let tiles = facts.profile.log.map(|_| facts.nodes.iter().map(|node| story.tiles(node)).collect());
         StoryState { story: story.clone(), tiles }
     }
+
+    /// The rows of a card for its value and its tiles.
+    pub fn min_rows(&self) -> u16 {
+        1 + u16::from(self.tiles.is_some())
+    }
 }

@@ -83,6 +83,15 @@ impl Runner {
         self.lesson.picture_specs(self.task_index).any(|spec| spec.hidden.contains(&Part::Cluster))
     }
 
+    /// Whether the page shows what a secret bug has done, but not the moves that the learner is about to look for.
+    pub(crate) fn hides_past(&self) -> bool {
+        let has_no_trail =
+            self.lesson.picture_specs(self.task_index).find_map(|spec| spec.earlier_rows) == Some(0);
+        let precedes_exercise =
+            self.lesson.tasks.get(self.task_index + 1).is_some_and(|next| next.kind == TaskKind::Act);
+        self.page == Page::Text && has_no_trail && precedes_exercise && self.facts().config.secret
+    }
+
     /// The tutorial excerpt on the page.
     pub(crate) fn excerpt(&self) -> Option<&'static Excerpt> {
         let is_over = self.is_past_tasks() && self.lesson.is_focused();
@@ -175,10 +184,18 @@ impl Runner {
             overview.table.mark_changes(&overview_before.table);
         }
 
-        let mut views = vec![RunView { diagram: Diagram::of(&facts, &parts.show), overview }];
+        self.views_with(overview)
+    }
+
+    /// The [views](Runner::views), given the overview of the lesson's run.
+    pub(crate) fn views_with(&self, overview: BoardState) -> Vec<RunView> {
+        let facts = self.facts();
+        let diagram = Diagram::of(&facts, self.lesson.show(self.task_index));
+        let mut views = vec![RunView { diagram, overview }];
         if let (Some(twin), Some(path)) = (&facts.twin, self.twin_path()) {
             let parts = self.page_parts(self.twin_parts(&facts, twin), &path);
-            let overview = parts.with_trail(path.history, path.moments[self.beats_done()], twin);
+            let mut overview = parts.with_trail(path.history, path.moments[self.beats_done()], twin);
+            overview.table.share_timer_scale(&mut views[0].overview.table);
             views.push(RunView { diagram: Diagram::of(twin, &parts.show), overview });
         }
         views

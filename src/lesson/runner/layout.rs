@@ -102,15 +102,24 @@ impl Runner {
         size: (u16, u16),
         page_items: &dyn Fn(&Runner) -> Vec<SheetItem>,
     ) -> PageLayout {
-        let (items, columns) = (page_items(self), text_columns(size.0).into());
-        let text = TextRows {
-            total: total_rows(&items, columns),
-            unbroken: unbroken_rows(&items, columns),
-            instructions: 0,
-        };
+        let text = self.text_rows(&page_items(self), text_columns(size.0).into());
         PageLayout {
             surplus: self.overflow_rows(size, page_items),
             ..self.task_layout(size, text, &self.views()).page
+        }
+    }
+
+    /// Measures the text of the current page, which has these items.
+    pub(crate) fn text_rows(&self, items: &[SheetItem], columns: usize) -> TextRows {
+        let unbroken = unbroken_rows(items, columns);
+        // An answer shares the screen with its explanation if it can, and an exercise with its conditions.
+        let belongs_together =
+            matches!((self.page, self.task().kind), (Page::Answer, TaskKind::Predict) | (Page::Turn, _));
+        TextRows {
+            total: total_rows(items, columns),
+            unbroken,
+            instructions: 0,
+            prefers_one_page: belongs_together || unbroken > 0,
         }
     }
 
@@ -121,10 +130,6 @@ impl Runner {
         let picture = self.page_picture(&diagrams, views);
         let needs = picture.needs(size.0);
 
-        // An answer shares the screen with its explanation if it can, and an exercise with its conditions.
-        let belongs_together =
-            matches!((self.page, self.task().kind), (Page::Answer, TaskKind::Predict) | (Page::Turn, _));
-        let text = TextRows { unbroken: text.unbroken.max(belongs_together.into()), ..text };
         // An exercise is played on its arrows.
         let least_rows = if self.page == Page::Turn { needs.messages } else { needs.state };
         let mut rows = frame.picture_rows(needs, text, least_rows);

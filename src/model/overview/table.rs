@@ -558,6 +558,18 @@ impl NodeTable {
         self.columns.iter().find(|column| column.id == TIMER_COLUMN)
     }
 
+    /// Gives the timers of two tables one scale, so that a longer bar always means more time.
+    pub(crate) fn share_timer_scale(&mut self, other: &mut NodeTable) {
+        let columns = self.columns.iter_mut().chain(&mut other.columns);
+        let cells = columns.flat_map(|column| &mut column.cells);
+        let gauges: Vec<&mut (u64, u64)> = cells.filter_map(|cell| cell.gauge.as_mut()).collect();
+
+        let longest_ms = gauges.iter().map(|(_, total_ms)| *total_ms).max().unwrap_or(0);
+        for (_, total_ms) in gauges {
+            *total_ms = longest_ms;
+        }
+    }
+
     /// Marks the cells and tiles that differ from those of the table before the last step.
     pub fn mark_changes(&mut self, before: &NodeTable) {
         self.mark_changed_cards(before);

@@ -84,7 +84,7 @@ fn page_binding(state: &State, screen: &LessonScreen, code: KeyCode) -> Option<B
         KeyCode::Char('S') if screen.is_last() && own_lesson::is_open(state) => {
             bind("browser.take-along", UiCommand::ExportProgress)
         }
-        KeyCode::Tab => bind("keys.lab", UiCommand::Lab),
+        KeyCode::Tab if !runner.hides_past() => bind("keys.lab", UiCommand::Lab),
 
         _ => on_page(screen, code),
     }

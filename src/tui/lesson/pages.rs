@@ -1,9 +1,11 @@
 //! The pages of a text that is too long for the rows below the picture.
 
 use super::LessonScreen;
+use super::text::page_items;
 use crate::i18n::MessageCatalog;
+use crate::lesson::runner::TextRows;
 
-use crate::lesson::sheet::pages::{paginate, total_rows, unbroken_rows};
+use crate::lesson::sheet::pages::{paginate, total_rows};
 use crate::lesson::sheet::{SheetItem, SheetRow, Tone};
 
 /// The rows of the screen that an explanation leaves: those of the title, a notice and the keys.
@@ -49,28 +51,30 @@ impl LessonScreen {
         }
     }
 
-    /// The rows of text that must be seen together, at this width.
-    pub(super) fn unbroken_rows(&self, columns: usize) -> usize {
+    /// Measures the text at this width.
+    pub(super) fn text_rows(&self, columns: usize) -> TextRows {
         let caption = self.runner.caption();
         if !caption.is_empty() {
-            return unbroken_rows(&[SheetItem::new(Tone::Tell, caption)], columns);
+            return self.runner.text_rows(&[SheetItem::new(Tone::Tell, caption)], columns);
         }
-        let items = self.versions(self.runner.language.catalog()).pop().unwrap_or_default();
-        if self.runner.is_mission() || self.is_under_way(&items) {
-            total_rows(&items, columns)
-        } else {
-            unbroken_rows(&items, columns)
-        }
-    }
 
-    /// The rows of an exercise's text without the conditions that [`shorten`] may leave out.
-    pub(super) fn instruction_rows(&self, columns: usize) -> usize {
-        if !self.is_exercise() {
-            return 0;
+        let mut items = page_items(&self.runner);
+        // A page leaves these options out if it is short of room.
+        items.retain(|item| item.tone != Tone::Past);
+        let mut rows = self.runner.text_rows(&items, columns);
+
+        let mut shortest =
+            self.with_last_move(items, self.runner.language.catalog()).pop().unwrap_or_default();
+        if self.runner.is_mission() || self.is_under_way(&shortest) {
+            rows.unbroken = total_rows(&shortest, columns);
+            rows.prefers_one_page = true;
         }
-        let mut items = self.versions(self.runner.language.catalog()).pop().unwrap_or_default();
-        items.retain(|item| !matches!(item.tone, Tone::Aim(_)));
-        total_rows(&items, columns)
+        if self.is_exercise() {
+            // `shorten` may leave out the conditions.
+            shortest.retain(|item| !matches!(item.tone, Tone::Aim(_)));
+            rows.instructions = total_rows(&shortest, columns);
+        }
+        rows
     }
 
     /// Whether the learner has made a move in an exercise, or has asked for a hint.

@@ -22,7 +22,15 @@ impl LessonScreen {
 
     /// The text of the page with each version of the last move's explanation, from the longest to the shortest.
     pub(crate) fn versions(&self, catalog: &MessageCatalog) -> Vec<Vec<SheetItem>> {
-        let items = page_items(&self.runner);
+        self.with_last_move(page_items(&self.runner), catalog)
+    }
+
+    /// The [versions](Self::versions) of a page with these items.
+    pub(super) fn with_last_move(
+        &self,
+        items: Vec<SheetItem>,
+        catalog: &MessageCatalog,
+    ) -> Vec<Vec<SheetItem>> {
         let Some(explanation) = &self.last_move else { return vec![items] };
 
         // What has happened precedes the hint and the result.

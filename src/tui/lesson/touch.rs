@@ -38,9 +38,11 @@ pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
             vec![UiCommand::Close; close_count],
         )),
         picture: picture_size(screen, &items),
-        node_colors: text::node_colors(view::shown_diagram(screen), state.theme),
         ..Panel::default()
     };
+    if screen.has_colored_names() {
+        panel.node_colors = text::node_colors(view::shown_diagram(screen), state.theme);
+    }
 
     let next = next_button(state, screen);
     if !screen.is_question() && !screen.awaits_action() {

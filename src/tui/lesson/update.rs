@@ -14,6 +14,7 @@ use crate::diagram::animation::Begins;
 use crate::diagram::board::BoardState;
 use crate::lesson::course::Next;
 use crate::lesson::file::Fault;
+use crate::lesson::runner::RunView;
 use crate::lesson::runner::{Page, Runner};
 use crate::lesson::{Lesson, tracks};
 use crate::model::{MessageId, NodeId, UiText};
@@ -158,36 +159,42 @@ pub fn enter_page(screen: &mut LessonScreen, reduced_motion: bool) {
     screen.message = None;
     screen.since = 0;
     screen.is_node_in_focus = false;
-    refresh(screen);
 
     // The page's search runs in the background, and `tick` notices when it ends.
     screen.runner.prove(DO_NOT_WAIT);
     screen.is_searching = screen.runner.is_proving();
 
-    prepare_animation(screen, reduced_motion);
+    // The last overview marks what the animation has changed, and those marks stay after it.
+    let views = match prepare_animation(screen, reduced_motion) {
+        Some(last) => screen.runner.views_with(last),
+        None => screen.runner.views(),
+    };
+    show_views(screen, views);
 }
 
-/// Starts the animation of the page, if it has one, and keeps what stays visible after it.
-fn prepare_animation(screen: &mut LessonScreen, reduced_motion: bool) {
-    let Some((animation, overviews)) = screen.runner.animation() else { return };
-    // Two runs side by side are not animated. Only their results are shown.
-    let is_single_run = screen.twin_diagram.is_none();
-
-    // The last overview marks what the animation has changed, and those marks stay after it.
-    if is_single_run && let Some(last) = overviews.last() {
-        screen.overview = last.clone();
-    }
+/// Starts the animation of the page, if it has one, and returns its last overview.
+fn prepare_animation(screen: &mut LessonScreen, reduced_motion: bool) -> Option<BoardState> {
+    let (animation, overviews) = screen.runner.animation()?;
     screen.animated_overviews = overviews;
     screen.rewound = animation.begins == Begins::Earlier;
 
-    if is_single_run && !reduced_motion && !animation.rounds.is_empty() {
+    // Two runs side by side are not animated. Only their results are shown.
+    if screen.runner.facts().twin.is_some() {
+        return None;
+    }
+    if !reduced_motion && !animation.rounds.is_empty() {
         screen.playback = Some(Playback { animation, time: Duration::ZERO });
     }
+    screen.animated_overviews.last().cloned()
 }
 
 /// Rebuilds the diagram from the runner, and starts to assess the learner's moves.
 pub fn refresh(screen: &mut LessonScreen) {
-    let mut views = screen.runner.views().into_iter();
+    show_views(screen, screen.runner.views());
+}
+
+fn show_views(screen: &mut LessonScreen, views: Vec<RunView>) {
+    let mut views = views.into_iter();
     if let Some(view) = views.next() {
         screen.diagram = view.diagram;
         screen.overview = view.overview;

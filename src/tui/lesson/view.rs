@@ -4,17 +4,14 @@
 //! plays, its *caption* is revealed in the place of the text. The names of nodes are written in their *hue*, the color
 //! that they have in the diagram.
 
-use super::page_items;
 use super::{CachedLayout, LessonScreen};
 use crate::diagram::Diagram;
 use crate::diagram::board::layout::BoardLayout;
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{cut, width};
 use crate::lesson::article::MARK;
-use crate::lesson::runner::TextRows;
 use crate::lesson::runner::{TaskLayout, text_columns};
 use crate::lesson::sheet::pages::paginate;
-use crate::lesson::sheet::pages::total_rows;
 use crate::lesson::sheet::{SheetItem, SheetRow, Tone};
 use crate::tui::action::UiCommand;
 use crate::tui::lab::events::message_order;
@@ -33,7 +30,7 @@ const DOTS_DIVISOR: u16 = 5;
 /// Computes the layout of the current page for a screen of this size, if it is missing.
 pub fn update_layout(screen: &mut LessonScreen, size: (u16, u16)) {
     let key = (screen.runner.scene(), size, screen.runner.language);
-    let text_rows = text_rows(screen, text_columns(size.0).into());
+    let text_rows = screen.text_rows(text_columns(size.0).into());
     if screen
         .cached_layout
         .as_ref()
@@ -45,22 +42,6 @@ pub fn update_layout(screen: &mut LessonScreen, size: (u16, u16)) {
     }
     if screen.scroll > 0 {
         screen.scroll = screen.scroll.min(screen.text_pages().len().saturating_sub(1));
-    }
-}
-
-fn text_rows(screen: &LessonScreen, columns: usize) -> TextRows {
-    let caption = screen.runner.caption();
-    let mut items = if caption.is_empty() {
-        page_items(&screen.runner)
-    } else {
-        vec![SheetItem::new(Tone::Tell, caption)]
-    };
-    // A page leaves these options out if it is short of room.
-    items.retain(|item| item.tone != Tone::Past);
-    TextRows {
-        total: total_rows(&items, columns),
-        unbroken: screen.unbroken_rows(columns),
-        instructions: screen.instruction_rows(columns),
     }
 }
 
@@ -115,8 +96,7 @@ fn draw_text(painter: &mut Painter<'_>, area: Rect, screen: &LessonScreen, usual
     }
 
     let diagram = shown_diagram(screen);
-    // Beside a twin, a name could mean either of two nodes.
-    let has_colors = screen.twin_diagram.is_none() && screen.runner.has_cluster();
+    let has_colors = screen.has_colored_names();
     sheet::draw(painter, text_area, &rows, &|name| if has_colors { hue_of(diagram, name) } else { 0 });
     if rows_to_come > 0 {
         let (_, down) = theme.glyphs.scroll;

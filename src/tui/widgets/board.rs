@@ -222,18 +222,13 @@ fn card_lines(
     catalog: &MessageCatalog,
 ) -> Vec<StateCell> {
     let Area { columns, rows, .. } = layout.card();
+    let labels = cards::labels(&state.notes, card.id, columns, catalog);
     let mut lines = match state.notes.story.as_ref().filter(|_| story::fills(card)) {
         // Empty lines leave room for the value and the tiles.
-        Some(story) if story.tiles.is_some() => {
-            vec![String::new(); rows.saturating_sub(cards::EDGE_ROWS).into()]
-        }
-        Some(_) => vec![String::new(); usize::from(rows.saturating_sub(1) / 2)],
+        Some(story) => vec![String::new(); story::own_rows(rows, labels.len(), story).into()],
         None => cards::lines(card, &state.table, columns, catalog),
     };
-
-    lines.extend(
-        state.notes.labels_of(card.id).flat_map(|label| cards::label_lines(label.get(catalog), columns)),
-    );
+    lines.extend(labels);
     lines.into_iter().map(|line| StateCell::of_text(literal(line)).hue(card.hue)).collect()
 }
 

@@ -4,6 +4,7 @@ use super::driver::press;
 use super::harness::look_at;
 use super::lesson::{NORMAL, learn, screen};
 use super::lesson_pages::open_source;
+use super::touch;
 use synod::i18n::Language;
 use synod::lesson::{Lesson, lesson};
 
@@ -226,4 +227,60 @@ fn tight_lanes_show_the_newest_message() {
 fn a_long_label_is_wrapped() {
     let task = "label = [{ nodes = ['n2'], text.en = 'the copy that is kept in the cellar' }]";
     assert_has(&page(RAFT, task, ""), &["the copy", "cellar"], &["…"]);
+}
+
+#[test]
+fn a_story_keeps_its_value_its_tiles_and_every_line_of_a_label() {
+    let words = ["grants", "nobody", "anything", "whatever"];
+    for count in 1..=words.len() {
+        let task = format!(
+            "start = ['request n1 balance+=20', 'settle']\nshow = ['role', 'store']\n\
+             label = [{{ nodes = ['n1'], text.en = '{}' }}]\n[story]\nvalue.en = '${{}}'",
+            words[..count].join(" ")
+        );
+        for size in [(44, 14), (60, 14), (80, 14)] {
+            let seen = touch::picture(&mut open_source(&source(RAFT, &task)), size);
+            let cards: Vec<&str> = seen.lines().take_while(|row| !row.contains("Append")).collect();
+            assert_has(&cards.join("\n"), &[&words[..count], &["$20", "+20"]].concat(), &[]);
+        }
+    }
+}
+
+#[test]
+fn a_client_names_its_node_if_that_has_no_card() {
+    let task = format!("{WRITE}show = ['n2', 'n3', 'role', 'clients']");
+    for cluster in [RAFT, &RAFT.replace("focused = true", "")] {
+        assert_has(&page(cluster, &task, ""), &["client of n1: x=1 confirmed"], &["n1 leader", "▾"]);
+    }
+}
+
+#[test]
+fn a_touch_screen_colors_a_name_only_if_it_means_one_card() {
+    let colors = |task: &str| touch::panel(&open_source(&source(RAFT, task))).node_colors.len();
+    let twin = "twin = 'cluster raft nodes=4'\nsides.en = ['A', 'B']";
+    assert_eq!(["", twin, "hide = ['cluster']"].map(colors), [3, 0, 0]);
+}
+
+#[test]
+fn the_timers_of_compared_runs_have_one_scale() {
+    let task = lesson("raft-split-vote").unwrap().task("thousand").unwrap();
+    let state = learn("raft-split-vote", task, "", Language::En);
+    let page = state.screens.lesson().unwrap();
+
+    let [left, right] = [&page.overview, &page.twin_overview].map(|overview| {
+        let cells = overview.table.columns.iter().flat_map(|column| &column.cells);
+        cells.filter_map(|cell| cell.gauge).map(|(_, total_ms)| total_ms).collect::<Vec<_>>()
+    });
+    assert!(!left.is_empty());
+    assert_eq!(left, right);
+}
+
+#[test]
+fn a_mystery_opens_no_lab_with_the_moves_that_its_exercise_asks_for() {
+    for letter in 'a'..='f' {
+        let id = format!("mystery-{letter}");
+        let failure = lesson(&id).unwrap().task("failure").unwrap();
+        assert!(learn(&id, failure, "tab", Language::En).screens.lab().is_none(), "{id}");
+        assert!(learn(&id, failure + 1, "tab", Language::En).screens.lab().is_some(), "{id}");
+    }
 }

@@ -35,6 +35,8 @@ pub(crate) struct TextRows {
     pub unbroken: usize,
     /// In an exercise, the rows without its conditions. For these, a long list of messages scrolls.
     pub instructions: usize,
+    /// Whether the picture gives up all but its messages to keep the whole text on one page.
+    pub prefers_one_page: bool,
 }
 
 /// The division of the screen for all tasks of a lesson.
@@ -72,8 +74,8 @@ impl Frame {
         let wanted = (needs.parts + 1).min(left_by(text.total)).max(needs.messages);
         let for_picture = self.picture_rows.max(wanted.min(rows_above(self.body, MIN_TEXT_ROWS)));
 
-        let keeps_introduction = text.unbroken > 0 && left_by(text.total) >= needs.messages;
-        let kept_together = if keeps_introduction { text.total.max(text.unbroken) } else { text.unbroken };
+        let has_one_page = text.prefers_one_page && left_by(text.total) >= needs.messages;
+        let kept_together = if has_one_page { text.total.max(text.unbroken) } else { text.unbroken };
         let least_rows = least_rows.min(left_by(text.instructions).max(needs.state + MIN_NETWORK_ROWS));
         for_picture.min(left_by(kept_together).max(least_rows))
     }

@@ -93,44 +93,72 @@ pub(super) fn draw_clients(
     diagram: &Diagram,
     notes: &Notes,
 ) {
-    let Painter { theme, catalog, .. } = *painter;
+    let row = to_rect(layout.clients);
+    if diagram.clients.iter().any(|client| diagram.card(client.node).is_none()) {
+        return list_clients(painter, row, diagram, notes);
+    }
 
     let mut shown = Vec::new();
     for &(node, seat) in &layout.seats {
         let Some(client) = diagram.clients.iter().find(|client| client.node == node) else { continue };
-        let (mut outcome, outcome_style) = reply(painter, client, notes);
-        let mut short_outcome = outcome.clone();
-        if notes.request_at(node).is_some_and(|request| {
-            request.reply().is_some() && !notes.is_stale(request) && request.other_value().is_none()
-        }) {
-            short_outcome = theme.glyphs.yes.into();
-            outcome = format!("{short_outcome} {outcome}");
-        }
+        let Reply { text, style, is_success } = reply(painter, client, notes);
+        let mark = painter.theme.glyphs.yes;
+        let (outcome, short_outcome) =
+            if is_success { (format!("{mark} {text}"), mark.into()) } else { (text.clone(), text) };
 
-        let subject = catalog.format(&client.command);
-        shown.push(ShownClient { card: to_rect(seat), subject, outcome, short_outcome, outcome_style });
+        let subject = painter.catalog.format(&client.command);
+        shown.push(ShownClient {
+            card: to_rect(seat),
+            subject,
+            outcome,
+            short_outcome,
+            outcome_style: style,
+        });
     }
-    clients::draw(painter, to_rect(layout.clients), &shown);
+    clients::draw(painter, row, &shown);
+}
+
+/// Lists the latest requests with the names of their nodes, newest first, for a page that leaves one of those nodes out.
+fn list_clients(painter: &mut Painter<'_>, row: Rect, diagram: &Diagram, notes: &Notes) {
+    let Painter { theme, catalog, .. } = *painter;
+    let mut spans = Vec::new();
+    for client in diagram.clients.iter().rev() {
+        let gap = if spans.is_empty() { "" } else { GAP };
+        let name = catalog.fill("board.client-of", &[("node", client.node.into())]);
+        let Reply { text, style, .. } = reply(painter, client, notes);
+
+        spans.push((format!("{gap}{name} "), theme.dim));
+        spans.push((catalog.format(&client.command), theme.text));
+        spans.push((format!(" {text}"), style));
+    }
+    draw_line(painter, row, &spans);
 }
 
 /// What a client has been told, or that it was stale.
-pub(super) fn reply(painter: &Painter<'_>, client: &Client, notes: &Notes) -> (String, Style) {
+pub(super) struct Reply {
+    pub text: String,
+    pub style: Style,
+    /// Whether the client has got what it asked for.
+    pub is_success: bool,
+}
+
+pub(super) fn reply(painter: &Painter<'_>, client: &Client, notes: &Notes) -> Reply {
     let Painter { theme, catalog, .. } = *painter;
     let request = notes.request_at(client.node);
     if request.is_some_and(|request| notes.is_stale(request)) {
-        return (catalog.get("board.stale-read").into(), theme.bad);
+        return Reply { text: catalog.get("board.stale-read").into(), style: theme.bad, is_success: false };
     }
-
     if let Some(chosen) = request.and_then(Request::other_value) {
-        return (catalog.fill("fate.got-other-short", &[("value", chosen.clone().into())]), theme.warn);
+        let text = catalog.fill("fate.got-other-short", &[("value", chosen.clone().into())]);
+        return Reply { text, style: theme.warn, is_success: false };
     }
 
-    let style = match request.map(|request| &request.answer) {
-        Some(Answer::Told(_)) => theme.good(),
-        Some(Answer::Refused(_)) => theme.bad.not_bold(),
-        Some(Answer::Nothing | Answer::Unknown) | None => theme.dim,
+    let (style, is_success) = match request.map(|request| &request.answer) {
+        Some(Answer::Told(_)) => (theme.good(), true),
+        Some(Answer::Refused(_)) => (theme.bad.not_bold(), false),
+        Some(Answer::Nothing | Answer::Unknown) | None => (theme.dim, false),
     };
-    (catalog.format_as(&client.status(), true), style)
+    Reply { text: catalog.format_as(&client.status(), true), style, is_success }
 }
 
 /// Describes the newest violation, and then names the injected bugs as far as there is room.

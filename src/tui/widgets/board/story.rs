@@ -10,7 +10,9 @@
 //! ╰───────────────╯
 //! ```
 
+use super::notes::Reply;
 use crate::diagram::Diagram;
+use crate::diagram::board::cards;
 use crate::diagram::board::layout::BoardLayout;
 use crate::diagram::board::notes::Notes;
 use crate::diagram::board::story::Story;
@@ -33,7 +35,10 @@ pub(super) fn draw(painter: &mut Painter<'_>, layout: &BoardLayout, diagram: &Di
             draw_client(painter, above, client, state, notes);
         }
         if let Some(card) = diagram.card(node) {
-            draw_inside(painter, seat.inner(Margin::new(1, 1)), card, state);
+            let labels = cards::labels(notes, node, seat.width, painter.catalog);
+            let inside =
+                Rect { height: own_rows(seat.height, labels.len(), state), ..seat.inner(Margin::new(1, 1)) };
+            draw_inside(painter, inside, card, state);
         }
     }
 }
@@ -42,6 +47,15 @@ pub(super) fn draw(painter: &mut Painter<'_>, layout: &BoardLayout, diagram: &Di
 pub(super) fn fills(card: &Card) -> bool {
     let [line] = &card.lines[..] else { return false };
     line.bare && (card.main_number().is_some() || line.value.is_empty() || line.value == NOTHING)
+}
+
+/// The rows inside a card that the value and the tiles take. The lines of its labels follow them.
+pub(super) fn own_rows(card_rows: u16, label_lines: usize, state: &StoryState) -> u16 {
+    let inside = card_rows.saturating_sub(cards::EDGE_ROWS);
+    let wanted = if state.tiles.is_some() { inside } else { inside.div_ceil(2) };
+    // The last line can stand in the lower edge.
+    let beside_labels = (inside + 1).saturating_sub(label_lines as u16);
+    wanted.min(beside_labels.max(state.min_rows()))
 }
 
 fn draw_client(painter: &mut Painter<'_>, area: Rect, client: &Client, state: &StoryState, notes: &Notes) {
@@ -76,7 +90,7 @@ fn draw_client(painter: &mut Painter<'_>, area: Rect, client: &Client, state: &S
     let x = painter.put(area, (centered(area, width(&name) + width(&text)), area.y), &name, color.bold());
     painter.put(area, (x, area.y), &text, theme.text);
 
-    let (status, style) = super::notes::reply(painter, client, notes);
+    let Reply { text: status, style, .. } = super::notes::reply(painter, client, notes);
     let reply = format!(" {status}");
     let indent = (room / 2).min(room.saturating_sub(width(&reply) + 1)) as u16;
     let arrow = if theme.glyphs.is_unicode { "▼" } else { "v" };
@@ -96,7 +110,7 @@ fn draw_inside(painter: &mut Painter<'_>, area: Rect, card: &Card, state: &Story
         Some(number) => (state.story.format_value(number, catalog), Style::new().bold()),
         None => (catalog.get("board.no-data").into(), Style::new()),
     };
-    let y = area.y + (area.height - 1) / 2;
+    let y = if tiles.is_some() { area.y + (area.height - 1) / 2 } else { area.bottom() - 1 };
     painter.put(area, (centered(area, width(&value)), y), &value, if card.up { style } else { theme.dim });
 
     if let Some(tiles) = tiles
