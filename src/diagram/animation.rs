@@ -416,6 +416,11 @@ impl Route {
     }
 }
 
+/// Whether an animation between these two moments first jumps back within the same run.
+pub(crate) fn goes_back(history: &History, from: MomentId, to: MomentId) -> bool {
+    Route::find(history, from, to).begins == Begins::Earlier
+}
+
 /// The moment at which an animation between these two begins.
 pub(crate) fn first_shown(history: &History, from: MomentId, to: MomentId) -> MomentId {
     if history.leads_to(from, to) { from } else { last_episode(history, from, to) }

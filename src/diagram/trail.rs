@@ -157,7 +157,7 @@ impl Trail {
     }
 
     /// Makes the trail reach a moment. The cost depends only on the number of steps that it gains or gives up.
-    fn follow(&mut self, history: &History, target: MomentId) {
+    pub fn follow(&mut self, history: &History, target: MomentId) {
         let (shared, new_moments) = history.route(self.end, target);
         if new_moments.is_empty() {
             return;

@@ -77,6 +77,9 @@ impl Parts {
         let mut trail =
             Trail::after(history, start).including(wanted).showing_at_least(MAX_PAST_STEPS as usize);
 
+        // One replay then serves all states.
+        trail.follow(history, last);
+
         let mut trails = Vec::new();
         let mut rows = Vec::new();
         for &(moment, facts) in states {

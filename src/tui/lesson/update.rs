@@ -10,7 +10,7 @@
 
 use super::LessonScreen;
 use crate::diagram::Diagram;
-use crate::diagram::animation::Begins;
+use crate::diagram::animation::goes_back;
 use crate::diagram::board::BoardState;
 use crate::lesson::course::Next;
 use crate::lesson::file::Fault;
@@ -174,14 +174,16 @@ pub fn enter_page(screen: &mut LessonScreen, reduced_motion: bool) {
 
 /// Starts the animation of the page, if it has one, and returns its last overview.
 fn prepare_animation(screen: &mut LessonScreen, reduced_motion: bool) -> Option<BoardState> {
-    let (animation, overviews) = screen.runner.animation()?;
-    screen.animated_overviews = overviews;
-    screen.rewound = animation.begins == Begins::Earlier;
+    let range = screen.runner.animated_part().filter(|_| screen.runner.has_cluster())?;
+    screen.rewound = goes_back(range.history, range.from, range.to);
 
     // Two runs side by side are not animated. Only their results are shown.
     if screen.runner.facts().twin.is_some() {
         return None;
     }
+
+    let (animation, overviews) = screen.runner.animation()?;
+    screen.animated_overviews = overviews;
     if !reduced_motion && !animation.rounds.is_empty() {
         screen.playback = Some(Playback { animation, time: Duration::ZERO });
     }
