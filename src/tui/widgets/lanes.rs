@@ -223,7 +223,7 @@ impl<'a> Lanes<'a, '_> {
     fn draw_cards(&mut self) {
         let has_letters = self.has_letters();
         for &(node, seat) in &self.seats {
-            let letter = has_letters.then(|| letter_of(group_of(&self.groups, node)));
+            let letter = has_letters.then(|| letter_of(group_of(self.groups, node)));
             cards::draw(self.painter, self.scene.map, node, to_rect(seat), letter);
             self.painter.click(to_rect(seat), Some(UiCommand::SelectNode(node)));
         }
@@ -257,7 +257,7 @@ impl<'a> Lanes<'a, '_> {
 
         let mut walls = Vec::new();
         for ((left, left_seat), (right, right_seat)) in self.seats.iter().zip(&self.seats[1..]) {
-            if group_of(&self.groups, *left) != group_of(&self.groups, *right) {
+            if group_of(self.groups, *left) != group_of(self.groups, *right) {
                 walls.push(to_rect(*left_seat).right().midpoint(right_seat.column));
             }
         }
@@ -269,7 +269,7 @@ impl<'a> Lanes<'a, '_> {
 
     /// The indexes of the groups that have a card, from left to right.
     fn shown_groups(&self) -> Vec<usize> {
-        distinct(self.scene.nodes.iter().map(|node| group_of(&self.groups, *node)))
+        distinct(self.scene.nodes.iter().map(|node| group_of(self.groups, *node)))
     }
 
     /// Whether the cards name their groups, because walls alone do not show who belongs together.

@@ -125,8 +125,7 @@ impl Lanes<'_, '_> {
     /// The column of the wall that stops a message. Within its own group, a message passes over any walls.
     pub(super) fn wall_before(&self, arrow: &Arrow<'_>) -> Option<u16> {
         let message = arrow.message;
-        if !arrow.fate.is_loss() || group_of(&self.groups, message.from) == group_of(&self.groups, message.to)
-        {
+        if !arrow.fate.is_loss() || group_of(self.groups, message.from) == group_of(self.groups, message.to) {
             return None;
         }
 
