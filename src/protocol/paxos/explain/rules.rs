@@ -117,7 +117,7 @@ crate::protocol::rules! {
         OWN_VALUE = "own-value", sources ["a published tutorial, 3.1.1 (2)"]
             => breaks "agreement" in 14 events within ["drops": "any", "timeouts": "0"];
         ADOPT_LOWEST = "adopt-lowest"
-            => breaks "agreement" in 20 events within ["drops": "any", "timeouts": "1", "states": "any"];
+            => breaks "agreement" in 20 events within ["drops": "any", "timeouts": "1"];
         ADOPT_IF_MAJORITY = "adopt-if-majority"
             => breaks "agreement" in 14 events within ["drops": "any", "timeouts": "0"];
         ADOPT_MOST_COMMON = "adopt-most-common"
