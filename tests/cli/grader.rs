@@ -1,10 +1,11 @@
 //! Tests of `synod write` and `synod try`: the templates, the mistakes that are found, and programs that misbehave.
 
-use crate::common::program::{ProcessOutput, assert_in_order, bare, finish, run};
+use crate::common::program::{ProcessOutput, TIMEOUT, assert_in_order, bare, finish, finish_within, run};
 use crate::common::tier::{in_parallel, sample};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::time::Duration;
 
 /// A correct server. Its arguments enable mistakes by name.
 fn solution(file: &str) -> PathBuf {
@@ -29,7 +30,13 @@ fn synod(arguments: &[&str], input: &str) -> (ProcessOutput, tempfile::TempDir) 
 }
 
 fn tried(command: &str, states: &str) -> ProcessOutput {
-    synod(&["try", "--once", "--seed", "1", "--states", states, command], "").0
+    let folder = tempfile::tempdir().unwrap();
+    let mut program = bare(&folder.path().join("state"), folder.path());
+    program.args(["--lang", "en", "try", "--once", "--seed", "1", "--states", states, command]);
+
+    // A long search is not a hang. A step of Raft takes about a quarter of a millisecond on a busy machine.
+    let for_steps = Duration::from_millis(states.parse().unwrap());
+    finish_within(program, "", TIMEOUT + for_steps)
 }
 
 /// Whether a language is installed. Otherwise a message says that it was not tested.

@@ -6,8 +6,8 @@ use std::process::{Command, Output, Stdio};
 use std::sync::mpsc;
 use std::time::Duration;
 
-/// Longer than any of these runs takes.
-const TIMEOUT: Duration = Duration::from_secs(240);
+/// Longer than a run takes in the fast and the full tier.
+pub const TIMEOUT: Duration = Duration::from_secs(240);
 
 #[derive(Debug)]
 pub struct ProcessOutput {
@@ -36,7 +36,11 @@ pub fn bare(state: &Path, folder: &Path) -> Command {
 }
 
 /// Waits for the end of a run, up to a limit.
-pub fn finish(mut command: Command, input: &str) -> ProcessOutput {
+pub fn finish(command: Command, input: &str) -> ProcessOutput {
+    finish_within(command, input, TIMEOUT)
+}
+
+pub fn finish_within(mut command: Command, input: &str, limit: Duration) -> ProcessOutput {
     let what = format!("{command:?}");
     let input = input.to_string();
     let (done, ended) = mpsc::channel();
@@ -47,7 +51,7 @@ pub fn finish(mut command: Command, input: &str) -> ProcessOutput {
         let _ = child.stdin.take().unwrap().write_all(input.as_bytes());
         let _ = done.send(ProcessOutput::of(child.wait_with_output().unwrap()));
     });
-    ended.recv_timeout(TIMEOUT).unwrap_or_else(|_| panic!("{what} does not end"))
+    ended.recv_timeout(limit).unwrap_or_else(|_| panic!("{what} does not end"))
 }
 
 /// Runs the program in a language, with separate folders for its state and its files.
