@@ -19,6 +19,7 @@ pub mod change;
 pub mod chart;
 pub mod contents;
 pub(crate) mod export;
+pub(crate) mod free_rows;
 pub mod hue;
 pub(crate) mod links;
 pub(crate) mod logs;

@@ -17,6 +17,7 @@ use super::cards::EDGE_ROWS;
 use super::sizes::BoardSizes;
 use super::sizes::MAX_LANE_ROWS;
 use crate::diagram::areas::Area;
+use crate::diagram::free_rows::FreeRows;
 use crate::diagram::map::{self, CARD_ROWS};
 use crate::diagram::placement::{Form, Placement};
 use crate::model::{NodeId, NodeSet};
@@ -148,34 +149,6 @@ impl BoardLayout {
     }
 }
 
-/// The rows that are still free.
-struct FreeRows {
-    count: u16,
-    /// Whether a part has not got the rows that it asked for.
-    has_run_out: bool,
-}
-
-impl FreeRows {
-    /// Takes all these rows, or none. Returns how many it took.
-    fn take(&mut self, rows: u16) -> u16 {
-        self.has_run_out |= rows > self.count;
-        self.take_up_to(if rows <= self.count { rows } else { 0 })
-    }
-
-    /// Makes a part this high, as far as there are free rows.
-    fn grow(&mut self, part: &mut u16, rows: u16) {
-        *part += self.take_up_to(rows.saturating_sub(*part));
-    }
-
-    /// Takes as many of these rows as are free.
-    fn take_up_to(&mut self, rows: u16) -> u16 {
-        self.has_run_out |= rows > self.count;
-        let taken = rows.min(self.count);
-        self.count -= taken;
-        taken
-    }
-}
-
 /// The heights of the parts of a board, from top to bottom.
 #[derive(Default)]
 struct Heights {
@@ -243,12 +216,12 @@ impl BoardSizes<'_> {
     pub fn with_ring(&self, area: Area) -> Option<BoardLayout> {
         let card_columns = RING_CARD_COLUMNS.min(area.columns / 4).max(self.card_columns + 1);
         let (mut heights, mut free) = self.heights(area, StatePlace::Cards(self.card_rows(card_columns)));
-        free.count += heights.links;
+        free.remaining += heights.links;
 
         // One or two nodes fit in a single tier.
         let lower_tiers = if self.node_count() < 3 { 0 } else { self.node_count() / 2 };
         let lower_rows = lower_tiers * heights.card;
-        heights.links = free.take_up_to(lower_rows + RING_GAP_ROWS);
+        heights.links = free.take(lower_rows + RING_GAP_ROWS);
         heights.gap = free.take(1);
         if heights.links < lower_rows + MIN_RING_GAP_ROWS {
             return None;
@@ -285,7 +258,7 @@ impl BoardSizes<'_> {
         } else {
             0
         };
-        heights.links += free.take_up_to(wanted.saturating_sub(heights.links));
+        heights.links += free.take(wanted.saturating_sub(heights.links));
 
         let layout = self.cut_areas(area, &heights);
         if heights.card == 0 {
@@ -342,18 +315,18 @@ impl BoardSizes<'_> {
 
     /// Hands out the rows of an area in the order of importance, and returns those that are left.
     fn heights(&self, area: Area, place: StatePlace) -> (Heights, FreeRows) {
-        let mut free = FreeRows { count: area.rows, has_run_out: false };
+        let mut free = FreeRows::new(area.rows);
         let mut rows = self.take_state_rows(&mut free, area.columns, place);
         let is_cut = rows.table == 0 && (free.has_run_out || rows.card < CARD_ROWS);
-        rows.needs.state = area.rows - free.count;
+        rows.needs.state = area.rows - free.remaining;
 
         let is_story = self.is_story && rows.table == 0;
-        rows.groups = free.take(self.group_rows);
+        rows.groups = free.take_all_or_none(self.group_rows);
         rows.alert = free.take(self.has_alert.into());
         rows.card += free.take(u16::from(rows.card == 0));
         rows.clients = free.take(u16::from(self.has_clients || is_story));
-        rows.links = free.take_up_to(self.lanes.least.max(1));
-        rows.needs.messages = area.rows - free.count;
+        rows.links = free.take(self.lanes.least.max(1));
+        rows.needs.messages = area.rows - free.remaining;
         let has_messages = rows.links >= self.lanes.least.clamp(1, MIN_LANE_ROWS);
 
         let card_rows = if let StatePlace::Cards(wanted) = place { wanted } else { CARD_ROWS };
@@ -373,13 +346,13 @@ impl BoardSizes<'_> {
         free.grow(&mut rows.tracker, tracker_rows.min(1));
         free.grow(&mut rows.links, self.lanes.recent);
         if !is_cut {
-            rows.card += free.take(card_rows.saturating_sub(rows.card));
+            rows.card += free.take_all_or_none(card_rows.saturating_sub(rows.card));
         }
         if is_story {
             free.grow(&mut rows.card, STORY_CARD_ROWS);
         }
         free.grow(&mut rows.tracker, tracker_rows);
-        rows.needs.parts = area.rows - free.count;
+        rows.needs.parts = area.rows - free.remaining;
         let has_all_parts = !free.has_run_out;
 
         rows.legend = free.take(u16::from(rows.table > 0 && self.has_table() && self.look == Look::Table));
@@ -393,7 +366,7 @@ impl BoardSizes<'_> {
             free.grow(&mut rows.card, self.reserve.card_lines + EDGE_ROWS);
         }
         free.grow(&mut rows.links, self.lanes.all);
-        rows.needs.whole = area.rows - free.count;
+        rows.needs.whole = area.rows - free.remaining;
 
         rows.fit = if is_cut {
             Fit::Cut
@@ -414,25 +387,25 @@ impl BoardSizes<'_> {
         let mut rows = Heights::default();
         match place {
             StatePlace::Cards(wanted) if !self.has_table() || wanted < CARD_ROWS => {
-                rows.card = free.take_up_to(if free.count >= CARD_ROWS { wanted } else { 1 });
+                rows.card = free.take(if free.remaining >= CARD_ROWS { wanted } else { 1 });
             }
             StatePlace::Cards(wanted) if self.look == Look::Bands => {
-                rows.card = free.take_up_to(wanted);
-                rows.table = free.take_up_to(self.bands.min(ESSENTIAL_BANDS) * self.rows_per_band(columns));
+                rows.card = free.take(wanted);
+                rows.table = free.take(self.bands.min(ESSENTIAL_BANDS) * self.rows_per_band(columns));
             }
             StatePlace::Cards(wanted) => {
                 // The last line of a card can stand in its lower edge.
-                rows.card = free.take_up_to(CARD_ROWS.max(wanted - 1));
-                rows.table = free.take_up_to(self.table_rows());
+                rows.card = free.take(CARD_ROWS.max(wanted - 1));
+                rows.table = free.take(self.table_rows());
                 rows.headings = free.take(1);
             }
             StatePlace::Table => {
-                rows.table = free.take_up_to(self.table_rows());
+                rows.table = free.take(self.table_rows());
                 rows.headings = free.take(1);
 
                 // On a narrow board, the state columns become a table of their own, with headings.
                 if columns < NARROW_COLUMNS && self.table_width() > columns && self.grid_width > 0 {
-                    rows.states = free.take(self.table_rows() + 1);
+                    rows.states = free.take_all_or_none(self.table_rows() + 1);
                 }
             }
         }
@@ -442,7 +415,7 @@ impl BoardSizes<'_> {
     /// Takes the rows for the ballots beyond the essential ones, and for the label of an overlap.
     fn take_further_bands(&self, free: &mut FreeRows, columns: u16) -> u16 {
         let band_rows = self.rows_per_band(columns);
-        let further: u16 = (ESSENTIAL_BANDS..self.bands).map(|_| free.take(band_rows)).sum();
+        let further: u16 = (ESSENTIAL_BANDS..self.bands).map(|_| free.take_all_or_none(band_rows)).sum();
         further + free.take(self.has_overlap.into())
     }
 

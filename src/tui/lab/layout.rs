@@ -20,6 +20,7 @@
 //! column. More height makes the trail longer.
 
 use super::pane::{Pane, Panes};
+use crate::diagram::free_rows::FreeRows;
 use crate::diagram::map::card_rows_in;
 use crate::tui::widgets::frame::{SIDES, has_frames, inside};
 use crate::tui::widgets::paint::cut_top;
@@ -29,7 +30,7 @@ use ratatui::layout::Rect;
 
 mod heights;
 
-pub(super) use heights::{FreeRows, Needs, StoryNeeds, TableRows};
+pub(super) use heights::{Needs, StoryNeeds, TableRows};
 
 /// The minimum width at which a pane is beside the map.
 const WIDE: u16 = 100;

@@ -2,6 +2,7 @@
 
 use super::LaneRows;
 use crate::diagram::areas::Area;
+use crate::diagram::free_rows::FreeRows;
 use crate::diagram::map::{LAB_CARD_ROWS, MIN_LANE_ROWS, USUAL_CAPTION, bodies_fit, lab_seats, ring_height};
 use crate::tui::lab::pane::{Pane, Panes};
 use crate::tui::widgets::frame::has_frames;
@@ -55,33 +56,6 @@ pub(in crate::tui::lab) struct TableRows {
 
 impl TableRows {
     pub const NONE: TableRows = TableRows { least: 0, wanted: 0 };
-}
-
-/// Rows that are handed out in the order of their importance.
-pub(in crate::tui::lab) struct FreeRows {
-    pub(super) remaining: u16,
-}
-
-impl FreeRows {
-    pub fn new(rows: u16) -> FreeRows {
-        FreeRows { remaining: rows }
-    }
-
-    /// Takes up to this many rows.
-    pub fn take(&mut self, rows: u16) -> u16 {
-        self.take_keeping(rows, 0)
-    }
-
-    pub(super) fn take_all_or_none(&mut self, rows: u16) -> u16 {
-        if rows <= self.remaining { self.take(rows) } else { 0 }
-    }
-
-    /// Takes up to this many rows, but leaves `kept` rows free.
-    pub(super) fn take_keeping(&mut self, rows: u16, kept: u16) -> u16 {
-        let taken = rows.min(self.remaining.saturating_sub(kept));
-        self.remaining -= taken;
-        taken
-    }
 }
 
 /// The heights of the bands of the screen, from top to bottom, with their frames.

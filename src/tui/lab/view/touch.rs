@@ -6,6 +6,7 @@
 //! and `Pane::Now` the full explanation of a step.
 
 use super::{MIN_SIZE, TEXT_ONLY_AREA};
+use crate::diagram::free_rows::FreeRows;
 use crate::diagram::map::LAB_CARD_ROWS;
 use crate::i18n::MessageCatalog;
 use crate::model::AnyInFlight;
@@ -15,7 +16,6 @@ use crate::tui::app::State;
 use crate::tui::app::bindings::screen_binding;
 use crate::tui::lab::algorithm::view;
 use crate::tui::lab::context::Context;
-use crate::tui::lab::layout::FreeRows;
 use crate::tui::lab::mission::Stage;
 use crate::tui::lab::pages;
 use crate::tui::lab::pane::{Pane, Target};

@@ -1,11 +1,11 @@
 //! Draws the menu of the featured bugs over the whole lab: the list, the changed handler, and the consequence.
 
 use super::{Edit, Excerpt, protocol_name};
+use crate::diagram::free_rows::FreeRows;
 use crate::i18n::text_layout::{cut, width};
 use crate::pseudocode::Pseudocode;
 use crate::tui::action::{Action, UiCommand};
 use crate::tui::lab::Lab;
-use crate::tui::lab::layout::FreeRows;
 use crate::tui::lab::overlay::menu::Menu;
 use crate::tui::widgets::frame::SIDES;
 use crate::tui::widgets::paint::{Painter, below, shortened};
