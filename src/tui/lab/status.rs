@@ -97,7 +97,7 @@ impl StatusLine {
             let name = if catalog.has(&key) { catalog.get(&key) } else { lab.facts.profile.name };
             left.push((name.into(), theme.strong));
         }
-        let title = story::view::title(cx);
+        let title = story_title(cx);
         let has_title = title.is_some();
         left.push(title.unwrap_or_else(|| (summary(cx, squeeze), theme.text)));
 
@@ -171,6 +171,23 @@ fn summary(cx: Context<'_>, squeeze: Squeeze) -> String {
 
     let facts = lab.summary(squeeze.omitted_facts());
     join(facts.iter().map(|fact| squeeze.wording().format(fact, catalog)), &format!(" {} ", theme.glyphs.dot))
+}
+
+/// Names the bugs of the story, if one is open.
+fn story_title(cx: Context<'_>) -> Option<(String, Style)> {
+    let Context { theme, catalog, lab } = cx;
+    let story = lab.story()?;
+    let names = match &story.subject.bugs[..] {
+        [] => return None,
+        [bug] => catalog.get(&format!("bug.{}.title", bug.name)).to_string(),
+        bugs => join(bugs.iter().map(|bug| bug.name), ", "),
+    };
+    let (key, style) = if story.is_failing() {
+        ("failure.title", theme.warn)
+    } else {
+        ("failure.title-correct", theme.good())
+    };
+    Some((catalog.fill(key, &[("name", names.into())]), style))
 }
 
 /// Whether the guarantees hold, or the name of the first violated one.

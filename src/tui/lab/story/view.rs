@@ -1,9 +1,8 @@
-//! The words around the picture of a story: its title, and at its end the verdict and the marked step.
+//! The words at the end of a story: the verdict and the marked step.
 
 use super::{Story, Version};
 use crate::i18n::text_layout::wrap_looks;
 use crate::model::UiText;
-use crate::model::text::join;
 use crate::session::what_if;
 use crate::tui::lab::context::{Context, record_click};
 use crate::tui::lab::pane::Pane;
@@ -31,23 +30,6 @@ impl Story {
     pub(crate) fn retrospect(&self) -> Retrospect {
         Retrospect { marked: self.marked_step.map(|step| (step, self.tag())) }
     }
-}
-
-/// Names the bugs of the story, for the status line.
-pub fn title(cx: Context<'_>) -> Option<(String, Style)> {
-    let Context { theme, catalog, lab } = cx;
-    let story = lab.story()?;
-    let names = match &story.subject.bugs[..] {
-        [] => return None,
-        [bug] => catalog.get(&format!("bug.{}.title", bug.name)).to_string(),
-        bugs => join(bugs.iter().map(|bug| bug.name), ", "),
-    };
-    let (key, style) = if story.is_failing() {
-        ("failure.title", theme.warn)
-    } else {
-        ("failure.title-correct", theme.good())
-    };
-    Some((catalog.fill(key, &[("name", names.into())]), style))
 }
 
 impl Ending {
