@@ -56,6 +56,8 @@ mod way_out;
 pub(crate) use actions::Action;
 pub(crate) use failure::{Failure, Obstacle};
 pub(crate) use finding::Finding;
+#[cfg(feature = "screen")]
+pub(crate) use harm::deciding_violation;
 pub(crate) use way_out::way_out;
 #[cfg(feature = "terminal")]
 pub(crate) use {harm::is_proof_invariant, plan::has_retries};

@@ -5,7 +5,7 @@
 //! is judged by what its nodes decide, and two-phase commit by its [`transfers`](super::transfers).
 
 use super::failure::Harm;
-use crate::model::{Clients, Command, Datum, NodeFacts, SafetyHistory, UiText};
+use crate::model::{Clients, Command, Datum, NodeFacts, SafetyHistory, UiText, Violation};
 use crate::protocol::multi_paxos::guarantees::slots;
 use crate::protocol::paxos::ballots;
 use crate::protocol::raft::Raft;
@@ -40,6 +40,11 @@ pub(crate) fn is_proof_invariant(guarantee: &str) -> bool {
 /// Whether a guarantee of the simulator is only a *helper* invariant, whose violation does not decide the verdict.
 pub fn is_helper(guarantee: &str) -> bool {
     is_proof_invariant(guarantee) || JUDGED_BY_OUTCOME.contains(&guarantee)
+}
+
+/// Among the violations of one step, the one that a verdict names.
+pub fn deciding_violation(violations: &[Violation]) -> Option<&Violation> {
+    violations.iter().find(|violation| !is_helper(violation.guarantee))
 }
 
 /// The harm in Paxos: two different decisions, or one that no client requested.

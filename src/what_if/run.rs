@@ -7,7 +7,7 @@
 //! by an *external server*, which is a learner's own program. If that gives no valid response, the run is invalid.
 
 use super::failure::{Failure, Harm};
-use super::harm::{self, is_helper};
+use super::harm;
 use super::transfers::Transfers;
 use crate::model::{
     Activity, AnyEnvelope, Command, Event, Log, MessageId, MessageKind, NodeFacts, NodeId, NodeSet, Profile,
@@ -280,8 +280,7 @@ impl Run {
             Family::Raft | Family::PrimaryBackup | Family::Leaderless => None,
         };
 
-        let violation = step.violations().iter().find(|violation| !is_helper(violation.guarantee));
-        outcome_harm.or(violation.map(Harm::from))
+        outcome_harm.or(harm::deciding_violation(step.violations()).map(Harm::from))
     }
 
     /// Delivers the message with this index, perhaps not for the first time. Returns whether that was possible.

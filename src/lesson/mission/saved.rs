@@ -1,14 +1,10 @@
 //! A mission in a lesson's record: the goals that were reached, together with the moves that led there.
 
-use crate::history::{History, MomentId};
 use crate::lesson::record::LessonRecord;
-use crate::sim::script::ScriptCommand;
 use serde::{Deserialize, Serialize};
 
 /// The key of a mission in a record is this and the id of its task.
 const KEY_PREFIX: &str = "mission-";
-/// The most scheduled events in one saved command.
-const MAX_STEPS: u64 = 1_000;
 
 #[derive(Default, Serialize, Deserialize)]
 pub(crate) struct SavedMission {
@@ -45,26 +41,4 @@ pub(crate) fn is_further_mission(key: &str, one: &toml::Value, other: &toml::Val
         (play, reached.saturating_add(is_early.into()), is_early)
     };
     key.starts_with(KEY_PREFIX) && rank(one) > rank(other)
-}
-
-/// The commands that lead from a state to the current one. Scheduled events are only counted, to keep a long run small.
-pub(crate) fn moves_since(start: MomentId, history: &History) -> Vec<String> {
-    let (_, path) = history.route(start, history.cursor());
-    let mut commands = Vec::new();
-    let mut time = None;
-
-    for moment in path.into_iter().filter_map(|moment| history.moment(moment)) {
-        if !moment.scheduled {
-            if time != Some(moment.time) {
-                commands.push(ScriptCommand::At(moment.time));
-            }
-            commands.push(moment.line.clone());
-        } else if let Some(ScriptCommand::Step(count @ ..MAX_STEPS)) = commands.last_mut() {
-            *count += 1;
-        } else {
-            commands.push(ScriptCommand::Step(1));
-        }
-        time = Some(moment.time);
-    }
-    commands.iter().map(ScriptCommand::to_string).collect()
 }

@@ -5,7 +5,8 @@
 
 use super::Runner;
 use crate::account::AccountReader;
-use crate::history::{HistoryReader, Moment, MomentId};
+use crate::history::commands::Scheduled;
+use crate::history::{HistoryReader, MomentId};
 use crate::lesson::markup::{Block, paragraph};
 use crate::lesson::playthrough::{Checkpoint, PlayedTask};
 use crate::model::{Event, Facts, Rule};
@@ -15,6 +16,9 @@ use std::sync::Arc;
 
 /// Of a longer run, only this many of the last events are animated.
 const MAX_ANIMATED_EVENTS: usize = 48;
+
+/// The commands that repeat one event at its time.
+type Move = Vec<ScriptCommand>;
 
 impl Runner {
     /// Gives the current task the learner's moves, if it follows a mission that asks for a replay.
@@ -31,7 +35,7 @@ impl Runner {
     }
 
     /// The moves of the winning run, including the first in which a bug acted. `None` if there is no such move.
-    fn moves_until_bug(&self, mission: usize) -> Option<Vec<Moment>> {
+    fn moves_until_bug(&self, mission: usize) -> Option<Vec<Move>> {
         let turn = self.progress[mission].turn.as_ref()?;
         let progress = turn.attempt.mission.as_ref()?;
         let history = turn.run.history();
@@ -40,7 +44,7 @@ impl Runner {
         let mut reader = HistoryReader::new(history, progress.start);
         let mut moves = Vec::new();
         for moment in path {
-            moves.push(history.moment(moment)?.clone());
+            moves.push(history.commands_for(&[moment], Scheduled::Counted));
             let step = reader.read(history, moment)?;
             if step.reasons.iter().any(|reason| reason.broken.is_some()) {
                 return Some(moves);
@@ -73,7 +77,7 @@ impl Runner {
     }
 }
 
-fn replay_without_bugs(run: &mut Session, start: MomentId, moves: &[Moment]) -> Result<PlayedTask, Stop> {
+fn replay_without_bugs(run: &mut Session, start: MomentId, moves: &[Move]) -> Result<PlayedTask, Stop> {
     run.run(ScriptCommand::Goto(start as u64), &mut |_| {})?;
     for bug in run.facts().broken {
         run.act(&Event::Mend(bug), &mut |_| {})?;
@@ -85,18 +89,9 @@ fn replay_without_bugs(run: &mut Session, start: MomentId, moves: &[Moment]) -> 
     Ok(PlayedTask { begin, beats: vec![end] })
 }
 
-fn repeat(run: &mut Session, moves: &[Moment]) -> Result<Checkpoint, Stop> {
-    for command in moves.iter().flat_map(commands_of) {
+fn repeat(run: &mut Session, moves: &[Move]) -> Result<Checkpoint, Stop> {
+    for command in moves.concat() {
         run.run(command, &mut |_| {})?;
     }
     Ok(Checkpoint { moment: run.history().cursor(), facts: Arc::new(run.facts()) })
-}
-
-/// The commands that make a move again, at its time.
-pub(super) fn commands_of(moment: &Moment) -> Vec<ScriptCommand> {
-    if moment.scheduled {
-        vec![ScriptCommand::Step(1)]
-    } else {
-        vec![ScriptCommand::At(moment.time), moment.line.clone()]
-    }
 }

@@ -4,7 +4,8 @@
 //! them. If the learner's moves no longer do, because the lesson has changed, the author's solution supplies that run.
 
 use super::{Runner, Turn};
-use crate::lesson::mission::saved::{SavedMission, moves_since};
+use crate::history::commands::Scheduled;
+use crate::lesson::mission::saved::SavedMission;
 use crate::lesson::mission::{MissionProgress, solved_key};
 use crate::lesson::record::LessonRecord;
 use crate::session::Session;
@@ -23,7 +24,9 @@ impl Runner {
             return;
         }
 
-        let moves = moves_since(progress.start, lent_run.unwrap_or(&turn.run).history());
+        let history = lent_run.unwrap_or(&turn.run).history();
+        let (_, path) = history.route(progress.start, history.cursor());
+        let moves = history.commands_for(&path, Scheduled::Counted).iter().map(ToString::to_string).collect();
         let saved = SavedMission {
             play: self.progress().mission_play,
             reached: progress.reached,
@@ -104,8 +107,9 @@ impl Runner {
 
             let undone = history.depth(earlier) - history.depth(fork);
             let back = (undone > 0).then_some(ScriptCommand::Back(undone));
-            let moments = path.into_iter().filter_map(|moment| history.moment(moment));
-            for step in back.into_iter().chain(moments.flat_map(super::replay::commands_of)) {
+            let moves =
+                path.into_iter().flat_map(|moment| history.commands_for(&[moment], Scheduled::Counted));
+            for step in back.into_iter().chain(moves) {
                 if turn.goals_reached() >= goals {
                     return turn.attempt.reached.is_none().then_some(turn);
                 }

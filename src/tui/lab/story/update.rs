@@ -4,6 +4,7 @@ use super::featured::{self, FeaturedBug};
 use super::{Story, Subject, Version};
 use crate::account::{AccountReader, Form, Sentence, Statement};
 use crate::catalog::Setup;
+use crate::history::commands::Scheduled;
 use crate::history::{History, MomentId};
 use crate::model::{Event, InjectedBug};
 use crate::pseudocode::Pseudocode;
@@ -14,6 +15,7 @@ use crate::tui::lab::Lab;
 use crate::tui::lab::pane::Pane;
 use crate::tui::lab::trail::story_trail;
 use crate::what_if::Finding;
+use crate::what_if::deciding_violation;
 use crate::why::Past;
 use std::sync::Arc;
 
@@ -112,7 +114,7 @@ impl Lab {
     /// Repeats the way to a history's current step in a new run. A session has room for only so many runs, so a story
     /// that was opened before gets its old one.
     fn copy_run(&mut self, setup: &Setup, history: &History) -> Result<(), Stop> {
-        let moves = moves_of(history);
+        let moves = history.commands_for(&history.path(history.cursor()), Scheduled::Named);
         let known = self.stories.opened.iter().find(|story| story.setup == *setup && story.moves == moves);
         let commands = if let Some(story) = known {
             let switch =
@@ -129,10 +131,15 @@ impl Lab {
     fn add_failing_story(&mut self, subject: Subject) {
         let history = self.session.history();
         let facts = self.session.facts();
-        let violation = facts.safety().violations.iter().rfind(|violation| match subject.guarantee {
-            Some(guarantee) => violation.guarantee == guarantee,
-            None => subject.finding.is_none(),
-        });
+        let violation = match subject.guarantee {
+            Some(guarantee) => {
+                facts.safety().violations.iter().rfind(|violation| violation.guarantee == guarantee)
+            }
+            None if subject.finding.is_none() => history
+                .last()
+                .and_then(|step| deciding_violation(step.violations()).or(step.violations().last())),
+            None => None,
+        };
 
         let marked_step = match violation {
             Some(violation) => Past::new(history).culprit(violation).map(|culprit| culprit.step),
@@ -153,7 +160,7 @@ impl Lab {
         let story = Story {
             run: self.session.run_name(),
             setup: self.session.setup().clone(),
-            moves: moves_of(history),
+            moves: history.commands_for(&history.path(end), Scheduled::Named),
             end,
             last_step: history.depth(end),
             height: story_trail(history, end, marked_step).height(history, end),
@@ -184,26 +191,6 @@ impl Lab {
             self.run(if is_wanted { Event::Break(bug) } else { Event::Mend(bug) }.into());
         }
     }
-}
-
-/// The commands that lead to a history's current step.
-fn moves_of(history: &History) -> Vec<ScriptCommand> {
-    let mut moves = Vec::new();
-    let mut time = 0;
-    for moment in history.moments_to(history.cursor()) {
-        if moment.time > time {
-            time = moment.time;
-            moves.push(ScriptCommand::At(time));
-        }
-        moves.push(match moment.line {
-            // Without the other branches, the id of a moment is the number of its step.
-            ScriptCommand::Restore(node, backup) => {
-                ScriptCommand::Restore(node, history.depth(backup) as MomentId)
-            }
-            _ => moment.line.clone(),
-        });
-    }
-    moves
 }
 
 /// For a run that has no violation whose causes could be followed.
