@@ -9,8 +9,8 @@ use super::report::{self, CommandResult};
 use crate::i18n::MessageCatalog;
 use crate::linearizability::{
     Dispute, Doubt, FailingPrefix, History, Initial, InitialValue, Limit, MAX_SEQUENTIAL, MAX_UNTIMED,
-    OpenRead, Operation, Override, Overrides, Verdict, check, check_rivals, doubt_about_spelling, open_reads,
-    sequential_order, unwritten,
+    OpenRead, Operation, Override, Overrides, Unwritten, Verdict, check, check_rivals, open_reads,
+    reconsider_spellings, sequential_order, unwritten,
 };
 use crate::model::Diagnostic;
 use source::Source;
@@ -64,15 +64,13 @@ enum Conclusion<'a> {
 impl Findings {
     /// Runs all checks. They give up once `is_expired` returns true.
     fn of(mut history: History, source: &Source<'_>, is_expired: &dyn Fn() -> bool) -> Findings {
-        let verdict = if history.is_untimed {
+        let mut verdict = if history.is_untimed {
             None
         } else {
             Some(check(&history.operations, &history.initial, is_expired))
         };
-        if let Some(Verdict::NotLinearizable(prefix)) = &verdict
-            && let Some(doubt) = doubt_about_spelling(prefix, &history, is_expired)
-        {
-            history.notes.doubt = Some(doubt);
+        if let Some(Verdict::NotLinearizable(prefix)) = &mut verdict {
+            reconsider_spellings(prefix, &mut history, is_expired);
         }
 
         let rivals = match verdict.as_ref().and_then(Verdict::passes) {
@@ -98,6 +96,14 @@ impl Findings {
             Conclusion::Undecided(_) | Conclusion::Ambiguous(_) | Conclusion::Disputed(_) => {}
         }
         findings
+    }
+
+    /// The value that nobody had written, if that is why the blamed operation fails.
+    fn unwritten(&self) -> Option<Unwritten<'_>> {
+        let Some(Verdict::NotLinearizable(prefix)) = &self.verdict else {
+            return unwritten(&self.history).next();
+        };
+        unwritten(&self.history).find(|found| *found.operation == prefix.operations[prefix.last])
     }
 
     fn conclusion(&self) -> Conclusion<'_> {

@@ -7,7 +7,7 @@
 //! A value of `None` is `nil`. A *valid order* is a sequence of operations in which every result is right, and a
 //! *failing prefix* is a beginning of the history that has none.
 
-use super::check::{FailingPrefix, check};
+use super::check::{FailingPrefix, Verdict, check};
 use super::operation::{Action, Initial, Operation};
 use super::parse::{Doubt, History};
 use crate::model::linearizability::budget::Limit;
@@ -137,13 +137,27 @@ pub(crate) fn overwriter<'a>(prefix: &'a FailingPrefix, initial: &Initial) -> Op
     if sources.iter().all(|source| precedes(source, latest)) { Some(latest) } else { None }
 }
 
-/// If a prefix ends with a read of an unwritten value: the doubt that a logger has only printed it differently.
-/// There is no doubt if the history also fails with one spelling for each value.
-pub(crate) fn doubt_about_spelling(
-    prefix: &FailingPrefix,
-    history: &History,
+/// If a prefix may fail only because a value has two spellings, checks the history with one spelling for each value. A
+/// violation that remains replaces the prefix. Otherwise the verdict is in doubt.
+pub(crate) fn reconsider_spellings(
+    prefix: &mut FailingPrefix,
+    history: &mut History,
     is_expired: &dyn Fn() -> bool,
-) -> Option<Doubt> {
+) {
+    let Some(doubt) = doubt_about_spelling(prefix, history) else { return };
+
+    let bare = with_bare_values(history.clone());
+    if let Verdict::NotLinearizable(remaining) = check(&bare.operations, &bare.initial, is_expired) {
+        *prefix = remaining;
+        *history = bare;
+        history.notes.has_merged_spellings = true;
+    } else {
+        history.notes.doubt = Some(doubt);
+    }
+}
+
+/// If a prefix ends with a read of an unwritten value: the doubt that a logger has only printed it differently.
+fn doubt_about_spelling(prefix: &FailingPrefix, history: &History) -> Option<Doubt> {
     let read = &prefix.operations[prefix.last];
     let Action::Read(Some(result)) = &read.action else { return None };
     let end = read.end.filter(|_| history.has_untyped_values)?;
@@ -156,10 +170,7 @@ pub(crate) fn doubt_about_spelling(
     let written = values.find(|value| {
         bare_value(value) == bare_value(result) && writes.is_available(&read.key, Some(value), end)
     })?;
-
-    let bare = with_bare_values(history.clone());
-    let still_fails = check(&bare.operations, &bare.initial, is_expired).passes() == Some(false);
-    (!still_fails).then(|| Doubt::Spellings { read: result.clone(), written: written.into() })
+    Some(Doubt::Spellings { read: result.clone(), written: written.into() })
 }
 
 fn with_bare_values(mut history: History) -> History {
@@ -250,6 +261,8 @@ impl<'a> Writes<'a> {
             let start = if history.is_untimed { 0 } else { operation.start };
             for (key, action) in operation.steps() {
                 let value = match action {
+                    // It can only write a value that the key already has.
+                    Action::Cas { expected, new, .. } if expected == new => continue,
                     Action::Write(new) => new.as_deref(),
                     Action::Cas { new, succeeded, .. } if *succeeded || operation.end.is_none() => {
                         new.as_deref()

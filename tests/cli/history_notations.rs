@@ -110,7 +110,7 @@ fn a_transaction_takes_effect_at_once() {
 #[test]
 fn logs_may_hold_errors_and_other_encodings() {
     for (input, code, message) in [
-        (&b"INFO jepsen.util - 0 :invoke :write 1\nIOException: \xcf\xb5\xcd\xb3"[..], 0, "Linearizable (1 operation)"),
+        (&b"INFO jepsen.util - 0 :invoke :write 1\nIOException: \xcf\xb5\xcd\xb3"[..], 0, "no operation completed"),
         (b"0 :invoke :write 1\n0 :info :write 1 bad reply:\n\n{:key 1}\n1 :invoke :read nil\n1 :ok :read 1", 0, "(2 operations)"),
         (b"0 :invoke :read nil\n0 :fail :read nil", 0, "every operation failed"),
         (b"[{:process :nemesis, :type :info, :f :kill}]", 0, "no client operations"),

@@ -87,3 +87,42 @@ fn a_time_zone_counts_or_is_refused() {
         assert_verdict(&format!("client,start,end,op,value\n{write}\n{read}"), status, text);
     }
 }
+
+#[test]
+fn the_violation_that_remains_with_one_spelling_is_blamed() {
+    let log = "client,start,end,op,key,value\nA,0,1,put,x,1.0\nB,2,3,get,x,1\nA,4,5,put,x,2\nB,6,7,get,x,1";
+    assert_verdict(log, 1, "(line 5). The read is stale.");
+    assert_verdict(log, 1, "were read as one value");
+    assert!(report(log, &[])["unwritten"].is_null());
+}
+
+#[test]
+fn a_full_row_that_begins_like_a_comment_is_reported() {
+    let rows = "#N/A,0,4,write,x,1\n# a, real, comment, with, five, commas\n2,5,6,read,x,1";
+    assert_verdict(rows, 1, "Skipped 1 row that begins with #, on line 1.");
+    let table = format!("client,start,end,op,key,value\n{rows}");
+    assert_eq!(report(&table, &[])["commented_rows"], serde_json::json!([2]));
+}
+
+#[test]
+fn a_return_may_spell_the_operation_differently_but_not_the_key() {
+    for (returned, status) in [("get,x", 0), ("Read,x", 0), ("put,x", 2), ("GET,X", 2)] {
+        let log = format!("time,client,event,op,key,value\n0,A,call,GET,x,\n8,A,return,{returned},nil");
+        assert_verdict(&log, status, "");
+    }
+}
+
+#[test]
+fn the_reason_is_about_the_blamed_operation() {
+    let later = "B 6 7 read k 8\nC 8 9 write k 8";
+    assert_verdict(&format!("A 0 1 cas k 7 7 ok\n{later}"), 1, "line 1 found the value 7, which nobody");
+
+    let output = check(format!("A 0 1 write k 1\nA 2 3 read k nil\n{later}").as_bytes(), &[]);
+    assert!(output.out.contains("stale") && !output.out.contains("line 3"), "{output:?}");
+}
+
+#[test]
+fn a_history_without_a_reply_has_no_result_to_check() {
+    let out = check(b"A 0 ? write k 1\nB 2 ? write k 2", &[]).out;
+    assert!(out.contains("no result to check") && !out.contains("this order"), "{out}");
+}

@@ -4,7 +4,6 @@ use super::notes::flag_and_value;
 use super::{Conclusion, Findings};
 use crate::linearizability::{
     Action, Column, Doubt, FailingPrefix, Limit, OpenRead, Operation, Outcome, Override, ReadingNotes, Time,
-    unwritten,
 };
 use serde::ser::{Serialize, SerializeMap, Serializer};
 
@@ -22,6 +21,7 @@ struct Report<'a> {
     failed: usize,
     unknown: usize,
     skipped_lines: usize,
+    commented_rows: &'a [usize],
     ignored_columns: Vec<&'a String>,
     open_reads: Vec<PossibleValues<'a>>,
     unwritten: Option<Row<'a>>,
@@ -125,6 +125,7 @@ pub(super) fn render(findings: &Findings) -> String {
         failed: history.failed,
         unknown: history.unanswered(),
         skipped_lines: history.notes.skipped_lines,
+        commented_rows: &history.notes.commented_rows,
         ignored_columns: history.notes.ignored_columns.iter().collect(),
         open_reads: findings.open_reads.iter().map(|read| PossibleValues::of(read, operations)).collect(),
         columns: column_roles(&history.notes),
@@ -143,7 +144,7 @@ pub(super) fn render(findings: &Findings) -> String {
             report.verdict = "not-linearizable";
             report.linearizable = Some(false);
             report.prefix = Some(Prefix::of(prefix));
-            report.unwritten = unwritten(history).next().map(|read| Row(read.operation));
+            report.unwritten = findings.unwritten().map(|read| Row(read.operation));
             if let Ok(Some(order)) = &findings.sequential {
                 report.sequential_order = Some(rows_in_order(operations, order));
             }
@@ -156,7 +157,7 @@ pub(super) fn render(findings: &Findings) -> String {
             report.verdict = "not-sequentially-consistent";
             // Linearizability implies sequential consistency, so no times could make this history linearizable.
             report.linearizable = Some(false);
-            report.unwritten = unwritten(history).next().map(|read| Row(read.operation));
+            report.unwritten = findings.unwritten().map(|read| Row(read.operation));
         }
         Conclusion::Ambiguous(doubt) => {
             report.verdict = "undecided";

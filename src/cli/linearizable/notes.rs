@@ -34,6 +34,13 @@ pub(super) fn describe(findings: &Findings, lists_all: bool, catalog: &MessageCa
     {
         texts.push(UiText::plain("linearizable.nil-in-knossos"));
     }
+    if let Some(&line) = notes.commented_rows.first() {
+        let text = UiText::plain("linearizable.commented-rows").with("line", line);
+        texts.push(text.with("count", notes.commented_rows.len()));
+    }
+    if notes.has_merged_spellings {
+        texts.push(UiText::plain("linearizable.merged-spellings"));
+    }
     if notes.skipped_lines > 0 {
         texts.push(UiText::plain("linearizable.skipped-lines").with("count", notes.skipped_lines));
     }

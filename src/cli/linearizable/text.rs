@@ -12,7 +12,7 @@ use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::wrap;
 use crate::linearizability::{
     Dispute, FailingPrefix, History, Limit, MAX_SEQUENTIAL, Operation, Unwritten, Word, abbreviate,
-    ascii_symbol, overwriter, timeline, unwritten,
+    ascii_symbol, overwriter, timeline,
 };
 use crate::model::Datum;
 use crate::model::text::join;
@@ -144,6 +144,8 @@ impl Printer<'_> {
             self.paragraph("linearizable.all-failed", &[("count", history.failed.into())]);
         } else if history.notes.has_outcomes() && history.unanswered() == count {
             self.paragraph("linearizable.none-succeeded", &[("count", count.into())]);
+        } else if history.unanswered() == count {
+            self.paragraph("linearizable.none-completed", &[]);
         } else {
             self.paragraph("linearizable.yes", &[("count", count.into())]);
         }
@@ -179,8 +181,7 @@ impl Printer<'_> {
 
     /// Points out a value that was read but never written, and suggests `--initial` if that would help.
     fn unwritten_value(&mut self, findings: &Findings) {
-        let Some(Unwritten { operation, value, later_write, .. }) = unwritten(&findings.history).next()
-        else {
+        let Some(Unwritten { operation, value, later_write, .. }) = findings.unwritten() else {
             return;
         };
         let quoted_value = quote(value.as_deref());
@@ -228,7 +229,7 @@ impl Printer<'_> {
             self.paragraph("linearizable.order", &[]);
             self.list(operations, &order[..order.len().min(self.max_shown)]);
         }
-        if order.len() < operations.len() {
+        if !order.is_empty() && order.len() < operations.len() {
             self.paragraph("linearizable.omitted", &[("count", (operations.len() - order.len()).into())]);
         }
         if shown.len() < operations.len() {

@@ -63,11 +63,8 @@ impl<'a, 'l> OpenCalls<'a, 'l> {
             return Ok(self.calls.insert(caller, row).map(without_return));
         }
 
-        let agrees = |call: &Row<'_, '_>, role| ["", word(call, role)].contains(&word(&row, role));
         match self.calls.remove(&caller) {
-            Some(call) if agrees(&call, Column::Operation) && agrees(&call, Column::Key) => {
-                join(call, row).map(Some)
-            }
+            Some(call) if can_answer(&row, &call) => join(call, row).map(Some),
             _ => Err(Problem { key: "linearizable.no-call", at: event }),
         }
     }
@@ -75,6 +72,16 @@ impl<'a, 'l> OpenCalls<'a, 'l> {
     pub(super) fn unanswered(self) -> impl Iterator<Item = Row<'a, 'l>> {
         self.calls.into_values().map(without_return)
     }
+}
+
+/// Whether a return names the operation and the key of a call, or leaves them out. `GET` and `get` are one operation.
+fn can_answer(reply: &Row<'_, '_>, call: &Row<'_, '_>) -> bool {
+    let [called, returned] = [call, reply].map(|row| word(row, Column::Operation));
+    let kind = |operation: &str| Kind::named(operation.trim_start_matches(':'));
+    let is_same_kind = kind(called).is_some() && kind(called) == kind(returned);
+
+    let has_same_key = ["", word(call, Column::Key)].contains(&word(reply, Column::Key));
+    has_same_key && (is_same_kind || ["", called].contains(&returned))
 }
 
 fn without_return<'a, 'l>(mut call: Row<'a, 'l>) -> Row<'a, 'l> {

@@ -41,6 +41,10 @@ pub(crate) struct ReadingNotes {
     pub unchecked_columns: Vec<String>,
     /// The number of lines that are other messages of a logger.
     pub skipped_lines: usize,
+    /// The lines of a table that were skipped as comments, but would also fit as rows.
+    pub commented_rows: Vec<usize>,
+    /// Whether spellings such as `1.0` and `1` were read as one value.
+    pub has_merged_spellings: bool,
     /// How often each status occurs.
     pub statuses: BTreeMap<Status, usize>,
     /// A status such as `false` that has left the outcome of a compare-and-set unknown, but may mean a refusal.

@@ -87,6 +87,13 @@ impl Header {
         self.to_row(self.separator.split(row)?, row, line)
     }
 
+    /// Whether a line has a cell for each column, and a time among them.
+    pub(super) fn fits(&self, line: &str) -> bool {
+        let Separator::Delimiter(delimiter) = self.separator else { return false };
+        let cells = split_strictly(line, delimiter);
+        cells.len() == self.layout.columns.len() && cells.iter().any(|cell| is_time(cell.at))
+    }
+
     /// Whether the cell of the operation ends within parentheses.
     fn splits_call(&self, cells: &[Argument<'_>]) -> bool {
         let count = |cell: &Argument<'_>, sign| cell.at.chars().filter(|ch| fold_char(*ch) == sign).count();

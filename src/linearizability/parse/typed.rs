@@ -129,7 +129,16 @@ fn read_table<'a>(
             }
         }
     }
-    interpreter.finish(text)
+
+    let mut history = interpreter.finish(text)?;
+    history.notes.commented_rows = comments_that(text, |line| header.fits(line));
+    Ok(history)
+}
+
+/// The numbers of the comment lines that pass a test. A spreadsheet may begin a row with `#N/A`.
+fn comments_that(text: &str, is_row: impl Fn(&str) -> bool) -> Vec<usize> {
+    let lines = text.lines().zip(1..);
+    lines.filter(|(line, _)| is_blank(line) && is_row(line)).map(|(_, number)| number).collect()
 }
 
 /// Reads a line with initial values or a time axis. Returns whether it is one.
@@ -152,8 +161,11 @@ fn read_list(text: &str, overrides: &Overrides) -> Result<History, ParseError> {
         return Err(ParseError { needs_example: list.notation.is_none(), ..ParseError::new(text, problem) });
     }
 
-    let history =
+    let mut history =
         list.entries.finish(text, &Layout::default()).map_err(|problem| ParseError::new(text, problem))?;
+    history.notes.commented_rows = comments_that(text, |line| {
+        Header::implied_by(line).is_some() && read_listed(line, overrides).is_ok()
+    });
     Ok(History { is_untimed: list.notation == Some(Notation::Sequence), ..history })
 }
 
