@@ -114,7 +114,8 @@ impl CompiledExpr {
 
         let mut unchecked = Vec::new();
         for part in watched.iter().chain([&root]) {
-            unchecked.extend(type_check::check(part, profile).map_err(|error| with_column(error, text))?);
+            unchecked
+                .extend(type_check::check(part, text, profile).map_err(|error| with_column(error, text))?);
         }
         let open_texts =
             unchecked.into_iter().map(|literal| (column_at(text, literal.offset), literal.text)).collect();

@@ -7,7 +7,7 @@
 
 use super::{BULK_PER_UNIT, Evaluation, brief};
 use crate::expr::syntax::Test;
-use crate::expr::value::Value;
+use crate::expr::value::{Value, spelled_number};
 use crate::model::Diagnostic;
 use std::borrow::Cow;
 use std::cmp::Ordering;
@@ -137,10 +137,4 @@ impl<'a> Evaluation<'a> {
         }
         Some(left_items.len().cmp(&right_items.len()))
     }
-}
-
-/// The number that is printed as this text. `042` is a different value than `42`, so it spells none.
-fn spelled_number<'a>(text: &str) -> Option<Value<'a>> {
-    let number = text.parse().map(Value::Whole).or_else(|_| text.parse().map(Value::Fraction)).ok()?;
-    (number.to_string() == text).then_some(number)
 }

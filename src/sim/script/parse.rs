@@ -32,7 +32,7 @@ use self::words::count_or_one;
 use super::{ClusterCommand, MemberChange, Placed, ScriptCommand, Verb};
 use crate::model::lookalike::{fold_char, is_invisible};
 use crate::model::text::{FENCE, number};
-use crate::model::{AdminCommand, Diagnostic, Event};
+use crate::model::{AdminCommand, Diagnostic, Event, NodeId};
 
 /// Defines the verbs in the order of the help. A row with every part looks like this:
 ///
@@ -206,6 +206,11 @@ fn help(words: &mut CommandWords<'_>) -> ScriptCommand {
 /// Parses the argument of `loss`: a whole percentage. Its sign is required, because `1` could also mean all messages.
 fn loss(words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
     let argument = rest(words, "percentage")?;
+    let mut names = argument.text.split(|ch: char| !ch.is_alphanumeric());
+    if names.any(|name| name.parse::<NodeId>().is_ok()) {
+        return Err(Diagnostic::plain("error.loss-at-node").at(argument.column));
+    }
+
     let digits = argument.text.strip_suffix('%').map(str::trim_end);
 
     match digits.and_then(number) {

@@ -80,9 +80,12 @@ fn the_argument_is_a_whole_percentage() {
     for line in ["loss 20%", "Loss 20 %", "loss ２０％", "loss 20% # a bad day"] {
         assert_eq!(session.parse(line).unwrap(), Some(Event::Loss(20).into()), "{line}");
     }
-    for line in ["loss", "loss 20", "loss 0.2", "loss 101%", "loss 276%", "loss -1%", "loss %", "loss n1 20%"]
-    {
+    for line in ["loss", "loss 20", "loss 0.2", "loss 101%", "loss 276%", "loss -1%", "loss %"] {
         let error = synod::session::Stop::from(session.parse(line).unwrap_err()).to_string();
         assert!(error.contains("percentage"), "{line}: {error}");
+    }
+    for line in ["loss n1 20%", "loss 20% n1", "loss n1-n2 20%"] {
+        let error = synod::session::Stop::from(session.parse(line).unwrap_err()).to_string();
+        assert!(error.contains("whole network") && error.contains("`isolate`"), "{line}: {error}");
     }
 }
