@@ -187,7 +187,8 @@ fn color_depth(term: &str, is_tmux: bool) -> Depth {
         Depth::None
     } else if is_windows_console || (claims_true_color && !is_gnu_screen) {
         Depth::True
-    } else if term.contains("256") {
+    } else if term.contains("256") || term == "xterm" || is_tmux {
+        // Docker and PuTTY say `xterm` for terminals with 256 colors, and tmux converts colors for its own terminal.
         Depth::Indexed
     } else {
         Depth::Sixteen

@@ -38,6 +38,8 @@ const GRACE: Duration = Duration::from_millis(600);
 /// How long to wait after that for the terminal to be restored.
 #[cfg(unix)]
 const RESTORE_TIMEOUT: Duration = Duration::from_millis(200);
+/// How long to wait for a signal that may be on its way.
+const SIGNAL_WAIT: Duration = Duration::from_millis(100);
 /// The pause before writing again to a terminal that accepted nothing.
 const RETRY_PAUSE: Duration = Duration::from_millis(2);
 /// The largest window that is filled, in columns and rows. Some terminals report 65,535 of each.
@@ -265,8 +267,18 @@ impl Screen {
         self.next = Buffer::default();
     }
 
-    /// Sets the terminal up again, after another program has used it.
+    /// Sets the terminal up again, after another program has used it. Fails if a signal has requested the end.
     fn reenter(&mut self) -> io::Result<()> {
+        // A shell continues a stopped job in the background to kill it. Taking the terminal would stop it again.
+        // The signal may be handled on another thread, a moment later.
+        #[cfg(unix)]
+        if is_in_background() {
+            std::thread::sleep(SIGNAL_WAIT);
+        }
+        if self.signal().is_some() {
+            return Err(io::ErrorKind::Interrupted.into());
+        }
+
         leave();
         enter(self.mouse)?;
         self.invalidate();
@@ -287,6 +299,11 @@ impl Drop for Screen {
 fn is_job_of_shell() -> bool {
     use rustix::process::{getpgrp, getsid};
     getsid(None).is_ok_and(|leader| leader != getpgrp())
+}
+
+#[cfg(unix)]
+fn is_in_background() -> bool {
+    rustix::termios::tcgetpgrp(io::stdin()).is_ok_and(|foreground| foreground != rustix::process::getpgrp())
 }
 
 /// Whether the terminal has gone away. SIGHUP may never arrive, and crossterm takes the end of the input for a pause.
@@ -462,10 +479,11 @@ fn watch_signals(received: &Signals) -> io::Result<()> {
     let ending = [SIGTERM, SIGHUP, SIGINT, SIGQUIT, SIGALRM, SIGUSR1, SIGUSR2, SIGXCPU];
     let mut signals = signal_hook::iterator::Signals::new(ending)?;
     process_one::hand_over(&ending);
-    let ended = received.ended.clone();
+    for signal in ending {
+        signal_hook::flag::register_usize(signal, received.ended.clone(), signal as usize)?;
+    }
     std::thread::spawn(move || {
         if let Some(signal) = signals.forever().next() {
-            ended.store(signal as usize, Ordering::Relaxed);
             std::thread::sleep(GRACE);
             // This works without output, which the terminal may not accept.
             let _ = disable_raw_mode();

@@ -184,8 +184,7 @@ impl Theme {
             return self.text;
         }
         match self.depth {
-            Depth::Sixteen if self.name == ThemeName::Light => Style::new().fg(self.pale(term)),
-            Depth::Sixteen => Style::new().fg(self.hue(term)),
+            Depth::Sixteen if self.name != ThemeName::Light => Style::new().fg(self.hue(term)),
             _ => self.term(term),
         }
     }

@@ -246,6 +246,8 @@ fn terminal_multiplexers_get_supported_features() {
         depth(&lab(&[screen[0], screen[1], ("TMUX", "/tmp/tmux,1,0"), ("LANG", "C.UTF-8")])),
         [true, false]
     );
+    assert_eq!(depth(&lab(&[("TERM", "screen"), ("TMUX", "/tmp/tmux,1,0")])), [false, true]);
+    assert_eq!(depth(&lab(&[("TERM", "xterm")])), [false, true]);
     // Without UTF-8 in the locale, tmux shows `_` for everything outside ASCII.
     let plain = lab(&[("TMUX", "/tmp/tmux,1,0"), ("LC_ALL", "C")]);
     assert!(
@@ -265,13 +267,14 @@ fn lab_in(state: &std::path::Path, names: &[(&str, &str)]) -> Terminal {
 #[test]
 fn a_terminal_gets_only_the_color_codes_that_it_knows() {
     let state = folder();
-    for (term, has_colors) in [("vt100", false), ("vt220", false), ("xterm-mono", false), ("xterm", true)] {
+    for (term, has_colors) in [("vt100", false), ("vt220", false), ("xterm-mono", false), ("screen", true)] {
         let mut terminal = lab_in(state.path(), &[("TERM", term)]);
         terminal.get("1t2k", "n2 crashes");
 
         let codes = styles(&terminal.bytes());
         assert_eq!(codes.iter().any(|code| *code >= 30), has_colors, "{term}");
         assert!(!codes.contains(&38) && !codes.contains(&48), "{term}");
+        assert!(!terminal.written().contains("[0;1;30"), "{term} would show bold black as gray");
     }
 }
 

@@ -111,7 +111,7 @@ fn a_huge_window_is_only_partly_filled() {
     let state = folder();
     open_all(state.path());
     let start = format!(
-        "stty cols 65535 rows 65535; exec {} --state-dir {} lab raft",
+        "stty cols 65535 rows 65535; exec '{}' --state-dir '{}' lab raft",
         env!("CARGO_BIN_EXE_synod"),
         state.path().display()
     );
@@ -224,6 +224,23 @@ fn ctrl_z_also_stops_the_script_that_started_the_program() {
     terminal.given_back();
 }
 
+#[test]
+fn a_suspended_program_ends_at_the_first_kill() {
+    let state = folder();
+    // Like a shell, this takes the terminal back, and sends both signals for `kill %1`.
+    let shell = "use POSIX; $SIG{TTOU} = 'IGNORE'; if ($job = fork) {
+            waitpid $job, WUNTRACED; tcsetpgrp(0, getpgrp); kill TERM, $job; kill CONT, $job;
+            waitpid $job, WUNTRACED; exit($? >> 8)
+        }
+        setpgid(0, 0); tcsetpgrp(0, $$); $SIG{TTOU} = 'DEFAULT'; exec @ARGV";
+    let mut terminal = launched_by(shell, state.path(), &["lab", "raft", "--mouse"]);
+    terminal.see("? help");
+    terminal.press(CTRL_Z);
+    assert_eq!(terminal.end(), 128 + 15);
+    terminal.given_back();
+    assert_eq!(terminal.written().matches("\x1b[?1049h").count(), 1, "the terminal is taken only once");
+}
+
 /// synod as the child of a Perl program.
 fn launched_by(launcher: &str, state: &Path, arguments: &[&str]) -> Terminal {
     let start = ["-e", launcher, env!("CARGO_BIN_EXE_synod"), "--state-dir", ".", "--lang", "en"];
@@ -240,6 +257,7 @@ fn ctrl_z_does_nothing_without_a_shell() {
 }
 
 #[test]
+#[cfg(target_os = "linux")] // on macOS, a closed terminal still passes for a terminal
 fn a_closed_terminal_ends_the_program_without_a_signal() {
     let state = folder();
     let launcher = "$SIG{HUP} = sub {}; system @ARGV; exit($? >> 8)";

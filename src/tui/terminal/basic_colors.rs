@@ -41,9 +41,12 @@ pub(super) fn write_cells(out: &mut Vec<u8>, cells: &[(u16, u16, &Cell)]) -> io:
 }
 
 fn write_style(out: &mut Vec<u8>, cell: &Cell) -> io::Result<()> {
+    // These terminals show bold as a brighter color, which turns black into gray.
+    let modifiers = if cell.fg == Color::Black { cell.modifier - Modifier::BOLD } else { cell.modifier };
+
     write!(out, "\x1b[0")?;
     for (modifier, code) in MODIFIER_CODES {
-        if cell.modifier.contains(modifier) {
+        if modifiers.contains(modifier) {
             write!(out, ";{code}")?;
         }
     }

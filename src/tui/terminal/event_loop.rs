@@ -4,7 +4,7 @@
 //! can advance animations and searches. A frame is drawn only after input, or after a tick that has changed something.
 
 use super::incoming::{BACKGROUND_QUERY, Incoming, Reader};
-use super::{Screen, follow_panic, is_closed};
+use super::{SIGNAL_WAIT, Screen, follow_panic, is_closed};
 use crate::tui::app::{Flow, State, update, view};
 use crate::tui::lesson::reload;
 use crate::tui::theme;
@@ -16,8 +16,6 @@ use std::time::{Duration, Instant};
 const MAX_SLEEP: Duration = Duration::from_millis(250);
 /// While input keeps coming, a frame is drawn this often.
 const MAX_TIME_WITHOUT_FRAME: Duration = Duration::from_millis(50);
-/// How long to wait after an error for the signal that explains it.
-const SIGNAL_WAIT: Duration = Duration::from_millis(100);
 /// The number of SIGHUP. A closed terminal counts as that signal, even if a launcher has caught it.
 const HANGUP: i32 = 1;
 

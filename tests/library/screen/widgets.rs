@@ -71,6 +71,8 @@ fn each_theme_is_complete_and_has_its_name() {
     // On white, yellow and bright colours are hard to read; greys are the terminal's own text colour.
     let on_white = [Color::Red, Color::Green, Color::Cyan, Color::Blue, Color::Magenta];
     assert!(ThemeName::Light.palette(Depth::Sixteen).terms.iter().all(|colour| on_white.contains(colour)));
+    let light = synod::tui::theme::Theme::new(ThemeName::Light, Depth::Sixteen, false);
+    assert!((1..=5).all(|term| on_white.contains(&light.term_text(term).fg.unwrap())));
     assert_eq!(ThemeName::Mono.palette(Depth::Sixteen).terms, [Color::Reset; 5]);
     assert_eq!(
         known.map(ThemeName::next),
