@@ -1,4 +1,4 @@
-# Compiles every change on Windows and macOS, and runs the tests that need no terminal.
+# Compiles every change on Windows and macOS, and runs the README's `cargo test` there.
 name: platforms
 on:
   push:
@@ -19,5 +19,4 @@ jobs:
         with: { persist-credentials: false }
       - run: rustup toolchain install stable --profile minimal && rustup default stable
       - run: cargo check --locked --all-targets
-      - run: .ci/portable-tests
-        shell: bash
+      - run: cargo test
