@@ -8,6 +8,8 @@ mod corpus;
 #[allow(dead_code, reason = "only the program searches an index")]
 #[path = "src/lesson/index/postings.rs"]
 mod postings;
+#[path = "src/model/source_files.rs"]
+mod source_files;
 #[path = "src/lesson/index/words.rs"]
 mod words;
 
@@ -33,7 +35,7 @@ fn index_lessons() -> io::Result<()> {
     let mut lessons = Vec::new();
     for chapter in paths_in(Path::new("lessons"))?.iter().filter(|path| path.is_dir()) {
         for file in paths_in(chapter)? {
-            if file.extension().is_some_and(|extension| extension == "toml") {
+            if source_files::is_source(&file, "toml") {
                 lessons.push(fs::read_to_string(file)?);
             }
         }

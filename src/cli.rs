@@ -21,6 +21,7 @@ mod catalog_dir;
 mod check;
 mod diagram;
 mod external_server;
+mod folders;
 mod help;
 mod judge;
 mod lab;

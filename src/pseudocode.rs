@@ -4,6 +4,7 @@
 //! so the reasons of a step tell [which lines ran](Pseudocode::trace), and it lists the injected bugs that
 //! [change](Change) it. The texts are in the message catalog under `pseudocode.<protocol>`.
 
+use crate::model::source_files::is_source;
 use crate::model::{Config, Profile};
 use include_dir::{Dir, File, include_dir};
 use serde::Deserialize;
@@ -108,8 +109,13 @@ impl Pseudocode {
     /// The pseudocode of a protocol. That of a protocol from outside synod has no handlers.
     pub fn of(profile: &Profile) -> &'static Pseudocode {
         static NONE: Pseudocode = Pseudocode { protocol: "", handlers: Vec::new() };
-        static ALL: LazyLock<Vec<Pseudocode>> =
-            LazyLock::new(|| FILES.files().filter_map(Pseudocode::parse).collect());
+        static ALL: LazyLock<Vec<Pseudocode>> = LazyLock::new(|| {
+            FILES
+                .files()
+                .filter(|file| is_source(file.path(), "toml"))
+                .filter_map(Pseudocode::parse)
+                .collect()
+        });
         ALL.iter().find(|code| code.protocol == profile.name).unwrap_or(&NONE)
     }
 

@@ -74,7 +74,8 @@ pub fn all(program: &Path) -> Vec<(String, String)> {
 
 fn guides() -> impl Iterator<Item = String> {
     let paths = std::fs::read_dir(format!("{ROOT}/docs")).unwrap().map(|entry| entry.unwrap().path());
-    paths.filter(|path| path.is_file()).map(|path| std::fs::read_to_string(path).unwrap())
+    let guides = paths.filter(|path| path.extension().is_some_and(|extension| extension == "md"));
+    guides.map(|path| std::fs::read_to_string(path).unwrap())
 }
 
 fn opened(address: &str) -> Buffer {

@@ -2,6 +2,7 @@
 
 use crate::i18n::{self, Language};
 use crate::model::Diagnostic;
+use crate::model::source_files::is_source;
 use crate::storage::files;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -16,7 +17,7 @@ pub fn load(folder: &Path) -> Result<(), Diagnostic> {
         let Ok(entries) = std::fs::read_dir(folder.join(code)) else { continue };
         let mut sources = Vec::new();
         for path in entries.flatten().map(|entry| entry.path()) {
-            if path.extension().is_some_and(|extension| extension == "toml") {
+            if is_source(&path, "toml") {
                 sources.push(read_source(&path)?);
             }
         }

@@ -296,12 +296,7 @@ fn no_lessons(folder: &Path) -> Diagnostic {
 
 /// Adds all `*.toml` files in a folder and its subfolders, sorted. Hidden files and links to folders are skipped.
 fn collect_toml_files(folder: &Path, found: &mut Vec<PathBuf>) -> Result<(), Diagnostic> {
-    let entries = std::fs::read_dir(folder).map_err(|error| files::read_error(folder, &error))?;
-    let mut entries: Vec<_> = entries.flatten().collect();
-    entries.sort_by_key(|entry| entry.file_name());
-    entries.retain(|entry| !entry.file_name().to_string_lossy().starts_with('.'));
-
-    for path in entries.iter().map(|entry| entry.path()) {
+    for path in super::folders::paths_in(folder)? {
         if path.is_dir() {
             if !path.is_symlink() {
                 collect_toml_files(&path, found)?;

@@ -40,9 +40,18 @@ pub fn open_output(script: Option<&str>, file: Option<&Path>) -> Result<Option<A
 /// Whether a file is the one that lines are read from, even under another name. Standard input may be a file.
 #[cfg(unix)]
 fn is_input_file(script: Option<&str>, file: &Path) -> bool {
+    use std::os::fd::AsFd;
     use std::os::unix::fs::MetadataExt;
-    let input_path = script.filter(|script| *script != STDIN).unwrap_or("/dev/stdin");
-    let Ok(input) = std::fs::metadata(input_path) else { return false };
+
+    let input = match script.filter(|script| *script != STDIN) {
+        Some(path) => std::fs::metadata(path),
+        // On macOS, the path `/dev/stdin` does not have the device and inode of the file behind it.
+        None => std::io::stdin()
+            .as_fd()
+            .try_clone_to_owned()
+            .and_then(|copy| std::fs::File::from(copy).metadata()),
+    };
+    let Ok(input) = input else { return false };
     let Ok(output) = file.metadata() else { return false };
     input.is_file() && input.dev() == output.dev() && input.ino() == output.ino()
 }

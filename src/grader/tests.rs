@@ -98,7 +98,8 @@ pub(super) const PROVIDED: &str = "The rest of this file connects your handlers 
 /// The interpreter itself. `python3` may be the script of a version manager, which is slow to start hundreds of times.
 static PYTHON: LazyLock<Option<String>> = LazyLock::new(|| {
     let output = Command::new("python3").args(["-c", "import sys; print(sys.executable)"]).output().ok()?;
-    Some(String::from_utf8_lossy(&output.stdout).trim().to_string())
+    // macOS and Windows have a stand-in that only offers to install Python.
+    output.status.success().then(|| String::from_utf8_lossy(&output.stdout).trim().to_string())
 });
 
 pub(super) fn has_python() -> bool {

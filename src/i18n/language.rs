@@ -4,6 +4,7 @@
 //! lesson may be written in any other language too, which gets the next free index when it is first seen.
 
 use super::MessageCatalog;
+use crate::model::source_files::is_source;
 use include_dir::{Dir, include_dir};
 use std::collections::BTreeMap;
 use std::sync::{OnceLock, RwLock};
@@ -43,7 +44,7 @@ pub(super) fn sources(code: &str) -> Vec<&'static str> {
     let Some(folder) = FILES.get_dir(code) else { return Vec::new() };
     folder
         .files()
-        .filter(|file| file.path().extension().is_some_and(|extension| extension == "toml"))
+        .filter(|file| is_source(file.path(), "toml"))
         .filter_map(|file| file.contents_utf8())
         .collect()
 }

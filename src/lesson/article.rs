@@ -10,6 +10,7 @@
 
 use crate::i18n::Language;
 use crate::i18n::text_layout::wrap;
+use crate::model::source_files::is_source;
 use crate::model::{Event, InjectedBug, Reason};
 use crate::session::Session;
 use include_dir::{Dir, include_dir};
@@ -62,6 +63,7 @@ pub fn excerpts() -> &'static [Excerpt] {
     EXCERPTS.get_or_init(|| {
         let mut excerpts: Vec<Excerpt> = FILES
             .files()
+            .filter(|file| is_source(file.path(), "toml"))
             .filter(|file| !file.path().ends_with("statements.toml"))
             .filter_map(Excerpt::read)
             .collect();

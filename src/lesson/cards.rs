@@ -7,6 +7,7 @@ use super::format::{CHAPTERS, Lesson, Level};
 use super::read::read_as;
 use crate::i18n::Language;
 use crate::model::config::RunFormat;
+use crate::model::source_files::is_source;
 use include_dir::{Dir, include_dir};
 use serde::Deserialize;
 use std::sync::{Arc, OnceLock};
@@ -226,6 +227,6 @@ pub(crate) fn card(id: &str) -> Option<&'static LessonCard> {
 /// The path and contents of every built-in lesson file.
 pub fn files() -> Vec<(&'static str, &'static [u8])> {
     let files = FILES.dirs().flat_map(Dir::files);
-    let files = files.filter(|file| file.path().extension().is_some_and(|kind| kind == "toml"));
+    let files = files.filter(|file| is_source(file.path(), "toml"));
     files.map(|file| (file.path().to_str().unwrap_or_default(), file.contents())).collect()
 }

@@ -5,6 +5,7 @@
 use super::{Session, Stop};
 use crate::catalog::{self, Setup};
 use crate::model::Diagnostic;
+use crate::model::source_files::is_source;
 use crate::sim::parse;
 use crate::sim::script::{ClusterCommand, ScriptCommand};
 use include_dir::{Dir, include_dir};
@@ -13,7 +14,8 @@ static FILES: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/assets/incidents"
 
 /// The names of all incidents. Their titles are in the catalog under `incident.<name>`.
 pub fn incidents() -> impl Iterator<Item = &'static str> {
-    FILES.files().filter_map(|file| file.path().file_stem()?.to_str())
+    let scripts = FILES.files().filter(|file| is_source(file.path(), "synod"));
+    scripts.filter_map(|file| file.path().file_stem()?.to_str())
 }
 
 /// The script of an incident.

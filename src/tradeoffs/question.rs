@@ -5,6 +5,7 @@
 use super::{Design, Experiment, Fault, Figure, Figures, Record, Target};
 use crate::i18n::{Language, MessageCatalog};
 use crate::model::NodeId;
+use crate::model::source_files::is_source;
 use include_dir::{Dir, include_dir};
 use minijinja::{Environment, UndefinedBehavior, Value, context};
 use serde::Deserialize;
@@ -98,7 +99,8 @@ pub struct Conclusion {
 
 pub fn questions() -> &'static [Question] {
     static QUESTIONS: LazyLock<Vec<Question>> = LazyLock::new(|| {
-        let files: BTreeMap<_, _> = FILES.files().map(|file| (file.path(), file.contents())).collect();
+        let files = FILES.files().filter(|file| is_source(file.path(), "toml"));
+        let files: BTreeMap<_, _> = files.map(|file| (file.path(), file.contents())).collect();
         files.into_values().map(|text| toml::from_slice(text).expect(TESTED)).collect()
     });
     &QUESTIONS

@@ -2,7 +2,7 @@
 
 use crate::commands::{ELECTION, Place};
 use crate::common::program::{self, ProcessOutput, finish};
-#[cfg(target_os = "linux")]
+#[cfg(unix)]
 use crate::common::pty;
 use crate::common::tier::by_tier;
 use std::process::Command;
@@ -100,7 +100,7 @@ fn a_plain_lesson_stops_asking_when_its_output_is_closed() {
         let pipeline = format!("yes junk | \"$0\" learn {lesson} --plain | head -n 100");
         let mut command = Command::new("sh");
         command.args(["-c", &pipeline, env!("CARGO_BIN_EXE_synod")]).env("SYNOD_STATE_DIR", state.path());
-        command.stdout(std::process::Stdio::piped());
+        command.env("LC_ALL", "C").stdout(std::process::Stdio::piped());
         assert_eq!(finish(command, "").out.lines().count(), 100, "{lesson}");
     }
 }
@@ -112,7 +112,7 @@ fn a_full_disk_is_reported_and_stops_nothing() {
     // With a size limit of 0, each write fails like on a full disk, and also raises SIGXFSZ.
     let full = |what: &str| {
         let (program, folder) = (env!("CARGO_BIN_EXE_synod"), state.path().display());
-        let start = format!("ulimit -f 0; exec {program} --state-dir {folder} --lang en {what}");
+        let start = format!("ulimit -f 0; exec '{program}' --state-dir '{folder}' --lang en {what}");
         pty::Terminal::of("bash", state.path(), &["-c", &start], &[])
     };
     let mut lab = full("lab raft");
@@ -176,7 +176,7 @@ fn a_full_disk_keeps_the_last_run_and_saving_resumes_when_there_is_room() {
     let (program, folder) = (env!("CARGO_BIN_EXE_synod"), state.path().join("state"));
     let on_full_disk = || {
         let start =
-            format!("ulimit -S -f 0; exec {program} --state-dir {} --lang en lab raft", folder.display());
+            format!("ulimit -S -f 0; exec '{program}' --state-dir '{}' --lang en lab raft", folder.display());
         let mut lab = pty::Terminal::of("bash", state.path(), &["-c", &start], &[]);
         lab.see("Every node starts as a follower");
         lab.get("3k", "n3 crashes");
@@ -282,4 +282,16 @@ fn a_save_removes_the_temporary_files_of_killed_saves_and_no_others() {
     );
     output.write("text", true).unwrap();
     assert_eq!(files.map(|file| file.exists()), [false, true, true, true]);
+}
+
+#[test]
+fn foreign_files_among_the_catalogs_are_ignored() {
+    let place = Place::new();
+    std::fs::create_dir_all(place.path("texts/zh")).unwrap();
+    for name in [".DS_Store", "._lab.toml", "lab.toml~", "Thumbs.db"] {
+        place.write(&format!("texts/zh/{name}"), b"\0\0\0\x01Bud1\xff");
+    }
+    let mut command = place.bare();
+    command.arg("progress").env("SYNOD_CATALOG_DIR", "texts");
+    finish(command, "").good();
 }

@@ -1,17 +1,13 @@
 //! Examples that users copy: scripts run to completion and meet their expectations, and commands in the help are valid.
 
+use crate::common::folders::paths_in;
 use crate::common::program::run;
-use std::path::Path;
 use std::process::Command;
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn every_script_meets_its_expectations() {
-    let scripts = |folder: &str| {
-        let folder = std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join(folder)).unwrap();
-        folder.map(|entry| entry.unwrap().path()).collect::<Vec<_>>()
-    };
-    let (examples, incidents) = (scripts("examples/scripts"), scripts("assets/incidents"));
+    let (examples, incidents) = (paths_in("examples/scripts"), paths_in("assets/incidents"));
     assert!(!examples.is_empty() && incidents.len() >= 10);
     for incident in &incidents {
         let text = std::fs::read_to_string(incident).unwrap();
@@ -23,7 +19,7 @@ fn every_script_meets_its_expectations() {
     }
     for script in examples.into_iter().chain(incidents) {
         let output = Command::new(env!("CARGO_BIN_EXE_synod"))
-            .args(["play", "--quiet"])
+            .args(["--lang", "en", "play", "--quiet"])
             .arg(&script)
             .output()
             .unwrap();

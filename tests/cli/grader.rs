@@ -1,10 +1,12 @@
 //! Tests of `synod write` and `synod try`: the templates, the mistakes that are found, and programs that misbehave.
 
-use crate::common::program::{ProcessOutput, TIMEOUT, assert_in_order, bare, finish, finish_within, run};
+use crate::common::program::{
+    ProcessOutput, TIMEOUT, assert_in_order, bare, finish, finish_within, is_installed, quoted, run,
+};
 use crate::common::tier::{in_parallel, sample};
+#[cfg(unix)]
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
 use std::time::Duration;
 
 /// A correct server. Its arguments enable mistakes by name.
@@ -37,16 +39,6 @@ fn tried(command: &str, states: &str) -> ProcessOutput {
     // A long search is not a hang. A step of Raft takes about a quarter of a millisecond on a busy machine.
     let for_steps = Duration::from_millis(states.parse().unwrap());
     finish_within(program, "", TIMEOUT + for_steps)
-}
-
-/// Whether a language is installed. Otherwise a message says that it was not tested.
-#[allow(clippy::print_stderr)]
-fn has(program: &str) -> bool {
-    let found = Command::new(program).arg("--version").stdout(Stdio::null()).stderr(Stdio::null()).status();
-    // Go uses a different option for this.
-    let found = found.is_ok_and(|status| status.success() || program.ends_with("go"));
-    eprintln!("{program}: {}", if found { "tried" } else { "not at hand, so nothing was tried in it" });
-    found
 }
 
 /// The protocols that have templates.
@@ -108,7 +100,7 @@ server_tests! {
 fn server(language: &str, protocol: &str) -> Option<(&'static str, &'static str)> {
     let (needs, _, command, files) = LANGUAGES.into_iter().find(|row| row.1 == language).unwrap();
     let place = PROTOCOLS.iter().position(|name| *name == protocol).unwrap();
-    has(needs).then_some((command, files[place]))
+    is_installed(needs).then_some((command, files[place]))
 }
 
 fn solution_passes(language: &str, protocol: &str, states: &str) {
@@ -116,8 +108,8 @@ fn solution_passes(language: &str, protocol: &str, states: &str) {
     let (written, folder) = synod(&["write", language, protocol, "--solved"], "");
     assert_in_order(&written.out, &[file, &format!("synod what-if {protocol} --server")]);
     let server = folder.path().join(file.replace('.', "-"));
-    let command = command.replace("FILE", folder.path().join(file).to_str().unwrap());
-    let done = tried(&command.replace("SERVER", server.to_str().unwrap()), states);
+    let command = command.replace("FILE", &quoted(&folder.path().join(file)));
+    let done = tried(&command.replace("SERVER", &quoted(&server)), states);
     assert_eq!(done.code, Some(0), "{file}: {}{}", done.out, done.err);
     assert!(!done.out.contains("not implemented yet"), "{file}: {}", done.out);
     assert_in_order(
@@ -140,8 +132,8 @@ fn template_fails(language: &str, protocol: &str) {
     assert_eq!((again.code, std::fs::read_to_string(&path).unwrap()), (Some(2), format!("{text}\n")));
     assert_in_order(&again.err, &["already exists", "synod try"]);
     let server = folder.path().join("server");
-    let command = command.replace("FILE", path.to_str().unwrap());
-    let done = tried(&command.replace("SERVER", server.to_str().unwrap()), "1");
+    let command = command.replace("FILE", &quoted(&path));
+    let done = tried(&command.replace("SERVER", &quoted(&server)), "1");
     assert_eq!(done.code, Some(1), "{}", done.out);
     assert_in_order(
         &done.out,
@@ -157,7 +149,7 @@ fn rows(text: &str) -> usize {
 
 #[test]
 fn a_crash_is_shown_once() {
-    if has("python3") {
+    if is_installed("python3") {
         let (command, _folder) =
             changed_solution("paxos", "    state[\"promised\"] = message[\"ballot\"]", "    1 / 0");
         let out = tried(&command, "1").out;
@@ -188,14 +180,17 @@ const MISTAKES: [(&str, &[&str]); 9] = [
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn heavy_extra_fields_and_debug_prints_do_no_harm() {
-    for variant in ["right-fast-backup", "right-echo", "prints"].into_iter().filter(|_| has("python3")) {
-        let done = tried(&format!("python3 {} {variant}", solution("raft.py").display()), "4000");
+    for variant in
+        ["right-fast-backup", "right-echo", "prints"].into_iter().filter(|_| is_installed("python3"))
+    {
+        let done = tried(&format!("python3 {} {variant}", quoted(&solution("raft.py"))), "4000");
         assert_eq!(done.code, Some(0), "{variant}: {}{}", done.out, done.err);
     }
 }
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+#[cfg(unix)]
 fn a_failure_shows_debug_prints_and_is_the_same_every_time() {
     let command = "while read -r line; do echo thinking; echo {}; done";
     let [first, second] = [(); 2].map(|()| synod(&["try", "--once", command], "").0.out);
@@ -227,7 +222,7 @@ fn saving_closes_the_lab_and_tests_again() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("server.sh");
     std::fs::write(&file, "while read -r line; do echo {}; done").unwrap();
-    let command = format!("sh {}", file.display());
+    let command = format!("sh {}", quoted(&file));
     let mut terminal =
         crate::common::pty::Terminal::start(&folder.path().join("state"), &["try", &command], &[]);
     terminal.see("q  quit");
@@ -241,12 +236,12 @@ fn saving_closes_the_lab_and_tests_again() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn common_mistakes_are_found() {
-    if !has("python3") {
+    if !is_installed("python3") {
         return;
     }
     let program = solution("raft.py");
     in_parallel(sample(MISTAKES, MISTAKES.len()), |(name, parts)| {
-        let done = tried(&format!("python3 {} {name}", program.display()), "300000");
+        let done = tried(&format!("python3 {} {name}", quoted(&program)), "300000");
         assert_eq!(done.code, Some(1), "{name}: {}{}", done.out, done.err);
         assert_in_order(&done.out, parts);
     });
@@ -254,6 +249,7 @@ fn common_mistakes_are_found() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+#[cfg(unix)]
 fn heavy_a_program_that_leaves_everything_to_synod_does_not_pass() {
     let done = tried("while read -r line; do echo null; done", "1");
     assert_eq!(done.code, Some(1), "{}", done.out);
@@ -262,8 +258,9 @@ fn heavy_a_program_that_leaves_everything_to_synod_does_not_pass() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+#[cfg(unix)]
 fn a_program_without_answers_gets_one_message() {
-    if !has("python3") {
+    if !is_installed("python3") {
         return;
     }
     let folder = tempfile::tempdir().unwrap();
@@ -282,7 +279,7 @@ fn a_program_without_answers_gets_one_message() {
     for (text, said) in sample(expected_text, 6) {
         let file = folder.path().join("raft.py");
         std::fs::write(&file, text).unwrap();
-        let command = format!("python3 {}", file.display());
+        let command = format!("python3 {}", quoted(&file));
         let done = tried(&command, "1");
         assert_eq!(done.code, Some(1), "{text}: {}{}", done.out, done.err);
         assert_in_order(&done.out, &["You are n", "sends you", said]);
@@ -296,7 +293,7 @@ fn a_program_without_answers_gets_one_message() {
     }
     let file = folder.path().join("raft.py");
     std::fs::write(&file, "input()\nprint('{\"state\": {\"current_term\": -1}}')").unwrap();
-    let done = tried(&format!("python3 {}", file.display()), "1");
+    let done = tried(&format!("python3 {}", quoted(&file)), "1");
     assert_in_order(&done.out, &["`-1` is not a valid value for `current_term`"]);
     let done = tried("pyhton3 raft.py", "1");
     assert_eq!((done.code, done.out.contains("You are")), (Some(1), false), "{}", done.out);
@@ -305,6 +302,7 @@ fn a_program_without_answers_gets_one_message() {
 }
 
 /// The processes whose command contains a folder.
+#[cfg(unix)]
 fn left(folder: &Path) -> BTreeSet<String> {
     let all = std::fs::read_dir("/proc").into_iter().flatten().flatten();
     let commands = all.filter_map(|entry| std::fs::read(entry.path().join("cmdline")).ok());
@@ -318,8 +316,9 @@ fn left(folder: &Path) -> BTreeSet<String> {
 #[test]
 fn an_interrupt_stops_all_processes() {
     use std::os::unix::process::ExitStatusExt;
+    use std::process::{Command, Stdio};
 
-    if !has("python3") {
+    if !is_installed("python3") {
         return;
     }
     let folder = tempfile::tempdir().unwrap();
@@ -327,7 +326,7 @@ fn an_interrupt_stops_all_processes() {
     // It ignores its input, so closing that does not end it.
     std::fs::write(&file, "import time\nopen('started', 'w')\nwhile True: time.sleep(1)").unwrap();
     let mut command = bare(&folder.path().join("state"), folder.path());
-    command.args(["play", "raft", "--server", &format!("go () {{ python3 {}; }}; go", file.display())]);
+    command.args(["play", "raft", "--server", &format!("go () {{ python3 {}; }}; go", quoted(&file))]);
     let mut child = command.stdin(Stdio::piped()).spawn().unwrap();
     std::io::Write::write_all(&mut child.stdin.take().unwrap(), b"fire n1 election\n").unwrap();
 
@@ -350,10 +349,10 @@ fn an_interrupt_stops_all_processes() {
 
 #[test]
 fn programs_can_replace_servers_in_runs_and_searches() {
-    if !has("python3") {
+    if !is_installed("python3") {
         return;
     }
-    let program = format!("python3 {}", solution("raft.py").display());
+    let program = format!("python3 {}", quoted(&solution("raft.py")));
     let script =
         "run until leaders|length == 1\nrequest leader x=1\nrun until told|length == 1\nback 3\nforward 3\n";
     let done = synod(&["play", "raft", "--server", &program], script).0;
@@ -387,13 +386,13 @@ fn changed_solution(protocol: &str, old: &str, new: &str) -> (String, tempfile::
     let text = std::fs::read_to_string(&file).unwrap();
     assert!(text.contains(old), "{old}");
     std::fs::write(&file, text.replace(old, new)).unwrap();
-    (format!("python3 {}", file.display()), folder)
+    (format!("python3 {}", quoted(&file)), folder)
 }
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn json_has_the_result_of_every_level() {
-    if !has("python3") {
+    if !is_installed("python3") {
         return;
     }
     let graded = |command: &str| {
@@ -421,7 +420,7 @@ fn json_has_the_result_of_every_level() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn f_shows_a_run_in_which_the_mistake_does_harm() {
-    if !has("python3") {
+    if !is_installed("python3") {
         return;
     }
     let (command, folder) = changed_solution("raft", " and is_up_to_date\n", "\n");
@@ -434,7 +433,7 @@ fn f_shows_a_run_in_which_the_mistake_does_harm() {
 
 #[test]
 fn a_step_is_narrated_as_the_server_took_it() {
-    if !has("python3") {
+    if !is_installed("python3") {
         return;
     }
     let script = "fire n1 election\nsettle\ncrash n3\nrequest n1 a\nsettle\n";
@@ -451,7 +450,7 @@ fn a_step_is_narrated_as_the_server_took_it() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn heavy_a_search_with_a_server_widens_its_bounds() {
-    if !has("python3") {
+    if !is_installed("python3") {
         return;
     }
     let (command, _folder) = changed_solution("paxos", "{\"promised\": state[\"promised\"],", "{");
@@ -478,13 +477,13 @@ fn no_script_can_start_a_command() {
 
 #[test]
 fn skipping_back_several_entries_is_no_mistake() {
-    if !has("python3") {
+    if !is_installed("python3") {
         return;
     }
     let (command, _folder) = changed_solution("raft", r#"max(1, state["next_index"][peer] - 1)"#, "1");
     let script = "cluster nodes=3\ngiven n1 1,1,1; n2 1,1,1; n3 1\ntimeout n1\nsettle\n";
     let out = synod(&["play", "raft", "--server", &command], script).0.out;
-    assert!(out.contains("`next_index`") && !out.contains("Expected in"), "{out}");
+    assert!(out.contains("`next_index.n3` = 1") && !out.contains("Expected in"), "{out}");
 }
 
 #[cfg(unix)]

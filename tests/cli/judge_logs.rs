@@ -319,6 +319,9 @@ fn a_page_of_a_long_log_shows_the_error() {
 
 /// Runs a program in a folder if it is installed. It must not fail.
 fn ran(program: &str, arguments: &[&str], folder: &Path, trace: &Path) -> Option<String> {
+    if !Path::new(program).is_absolute() && !crate::common::program::is_installed(program) {
+        return None;
+    }
     let mut command = Command::new(program);
     command.args(arguments).current_dir(folder).env("SYNOD_TRACE", trace).env("CGO_ENABLED", "0");
     let done = command.output().ok()?;

@@ -5,6 +5,7 @@ mod examples;
 mod reference;
 mod walk;
 
+use crate::common::folders::paths_in;
 use std::path::{Path, PathBuf};
 
 fn root() -> &'static Path {
@@ -23,8 +24,7 @@ fn page(path: impl AsRef<Path>) -> Page {
 }
 
 fn files_in(folder: &str) -> impl Iterator<Item = PathBuf> {
-    let paths = std::fs::read_dir(root().join(folder)).unwrap().map(|entry| entry.unwrap().path());
-    paths.filter(|path| path.is_file())
+    paths_in(folder).into_iter().filter(|path| path.is_file())
 }
 
 /// The READMEs, the guides and the reference.

@@ -2,6 +2,7 @@
 
 #![cfg(unix)]
 
+use crate::common::folders::paths_in;
 use crate::common::program::{ProcessOutput, run};
 use crate::common::tier::in_parallel;
 use std::collections::BTreeSet;
@@ -45,9 +46,9 @@ fn printed_texts(folder: &Path) -> Vec<String> {
     for catalog in Language::all().map(|language| language.with_detail(true).catalog()) {
         texts.extend(catalog.all().map(|(_, text)| text.into()));
     }
-    let chapters = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/lessons")).unwrap();
-    let files = chapters.filter_map(|chapter| std::fs::read_dir(chapter.unwrap().path()).ok()).flatten();
-    let lessons = files.filter_map(|file| std::fs::read_to_string(file.unwrap().path()).ok());
+    let chapters = paths_in("lessons").into_iter().filter(|path| path.is_dir());
+    let files = chapters.flat_map(paths_in);
+    let lessons = files.filter_map(|file| std::fs::read_to_string(file).ok());
     texts.extend(
         lessons.map(|text| text.lines().filter(|line| !line.starts_with('#')).collect::<Vec<_>>().join("\n")),
     );

@@ -3,8 +3,8 @@
 //! each node. Never regenerate them.
 
 use crate::commands::Place;
+use crate::common::folders::paths_in;
 use serde_json::{Map, Value, json};
-use std::path::Path;
 use synod::i18n::Language;
 use synod::lesson::playthrough::Playthrough;
 use synod::lesson::{Lesson, template};
@@ -12,8 +12,7 @@ use synod::session::Session;
 
 /// A fixture's name, its format, its script and its result.
 fn fixtures() -> Vec<(String, String, String, Value)> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/saved_runs");
-    let paths = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+    let paths = paths_in("tests/fixtures/saved_runs").into_iter();
     let scripts = paths.filter(|path| path.extension().unwrap() == "synod");
     let read = |path: std::path::PathBuf| {
         let name = path.file_stem().unwrap().to_str().unwrap().to_string();

@@ -383,7 +383,8 @@ fn a_terminal_of_unknown_size_gets_the_default_size() {
     let state = folder();
     open_all(state.path());
     let synod = env!("CARGO_BIN_EXE_synod");
-    let start = format!("stty cols 0 rows 0; exec {synod} --state-dir {} lab raft", state.path().display());
+    let start =
+        format!("stty cols 0 rows 0; exec '{synod}' --state-dir '{}' lab raft", state.path().display());
     let mut terminal = Terminal::of("sh", state.path(), &["-c", &start], &[]);
     // The last output.
     terminal.see("? help");

@@ -1,5 +1,6 @@
 //! Helpers shared by the `library` and `cli` test executables.
 
+pub mod folders;
 pub mod options;
 pub mod program;
 #[cfg(unix)]

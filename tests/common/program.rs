@@ -9,6 +9,9 @@ use std::time::Duration;
 /// Longer than a run takes in the fast and the full tier.
 pub const TIMEOUT: Duration = Duration::from_secs(240);
 
+/// Without a locale in the environment, the program would ask macOS or Windows for the user's language.
+pub const LOCALE: &str = "en_US.UTF-8";
+
 #[derive(Debug)]
 pub struct ProcessOutput {
     pub code: Option<i32>,
@@ -26,13 +29,29 @@ impl ProcessOutput {
 /// The program in a folder, with separate state, and without the language and colours of the environment.
 pub fn bare(state: &Path, folder: &Path) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_synod"));
-    for name in ["LC_ALL", "LC_MESSAGES", "LC_CTYPE", "LANG", "LANGUAGE", "NO_COLOR", "SYNOD_STATE_DIR"] {
+    for name in ["LC_ALL", "LC_MESSAGES", "LC_CTYPE", "LANGUAGE", "NO_COLOR", "SYNOD_STATE_DIR"] {
         command.env_remove(name);
     }
-    command.env("SYNOD_REQUIRE_ARGUMENTS", "1");
+    command.env("LANG", LOCALE).env("SYNOD_REQUIRE_ARGUMENTS", "1");
     command.current_dir(folder).arg("--state-dir").arg(state);
     command.stdout(Stdio::piped()).stderr(Stdio::piped());
     command
+}
+
+/// Whether a compiler or an interpreter works. macOS and Windows have stand-ins for some, which only offer to install them.
+pub fn is_installed(program: &str) -> bool {
+    let argument = if program == "go" { "version" } else { "--version" };
+    let is_installed =
+        Command::new(program).arg(argument).output().is_ok_and(|output| output.status.success());
+    if !is_installed {
+        println!("{program} is not installed, so its test is skipped");
+    }
+    is_installed
+}
+
+/// A path as one word for `sh` or `cmd`.
+pub fn quoted(path: &Path) -> String {
+    format!("\"{}\"", path.display())
 }
 
 /// Waits for the end of a run, up to a limit.

@@ -68,7 +68,9 @@ fn size((cols, rows): (u16, u16)) -> PtySize {
 /// The settings of a terminal: echo, line buffering and so on.
 fn modes(master: &dyn MasterPty) -> String {
     let modes = master.get_termios().unwrap();
-    format!("{:?} {:?} {:?}", modes.input_flags, modes.output_flags, modes.local_flags)
+    // macOS sets this flag by itself when a program leaves raw mode.
+    let local_flags = modes.local_flags.bits() & !libc::PENDIN;
+    format!("{:?} {:?} {local_flags:x}", modes.input_flags, modes.output_flags)
 }
 
 /// Makes the lab open with its table and timeline.
@@ -87,9 +89,9 @@ impl Terminal {
             "LC_ALL",
             "LC_MESSAGES",
             "LC_CTYPE",
-            "LANG",
             "LANGUAGE",
             "NO_COLOR",
+            "NO_MOTION",
             "COLORTERM",
             "TMUX",
             "SYNOD_STATE_DIR",
@@ -97,6 +99,7 @@ impl Terminal {
         ] {
             command.env_remove(name);
         }
+        command.env("LANG", super::program::LOCALE);
         command.env("TERM", "xterm-256color");
         names.iter().for_each(|(name, value)| command.env(name, value));
         command.cwd(folder);

@@ -1,5 +1,6 @@
 //! Each term has one Chinese name.
 
+use crate::folders::paths_in;
 use std::path::Path;
 use synod::i18n::Language;
 
@@ -8,7 +9,7 @@ const REJECTED: [(&str, &str); 3] = [("计时器", "定时器"), ("空缺", "空
 
 fn check(path: &Path) {
     if path.is_dir() {
-        return path.read_dir().unwrap().for_each(|entry| check(&entry.unwrap().path()));
+        return paths_in(path).iter().for_each(|path| check(path));
     }
 
     // The search and the lesson checker must recognize what other people write.

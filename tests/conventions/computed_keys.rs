@@ -1,5 +1,6 @@
 //! The catalog keys that the lab computes, which a search of the source code cannot find.
 
+use crate::folders::paths_in;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::tui::lab::keys::help_lines;
@@ -9,8 +10,8 @@ use synod::tui::lab::story::featured;
 pub fn of_lab() -> Vec<String> {
     // The protocols of the situations that every lab offers.
     let mut keys: Vec<String> = ["paxos", "raft"].map(|name| format!("menu.switches-to-{name}")).into();
-    for file in std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/assets/situations")).unwrap() {
-        let name = file.unwrap().path().file_stem().unwrap().to_string_lossy().into_owned();
+    for file in paths_in("assets/situations") {
+        let name = file.file_stem().unwrap().to_string_lossy().into_owned();
         let base = name.trim_end_matches("-separate");
         keys.extend(["", "-about"].map(|end| format!("situation.{base}{end}")));
         keys.extend(["-start", "-end"].map(|end| format!("situation.{name}{end}")));

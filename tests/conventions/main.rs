@@ -6,6 +6,8 @@ mod architecture;
 mod catalog_keys;
 mod chinese_terms;
 mod computed_keys;
+#[path = "../common/folders.rs"]
+mod folders;
 mod import_cycles;
 mod messages;
 mod names;

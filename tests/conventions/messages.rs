@@ -1,5 +1,6 @@
 //! Every message exists in every language with the same arguments, and every key that the program uses exists.
 
+use crate::folders::paths_in;
 use crate::written_tables::WRITTEN;
 use std::collections::BTreeSet;
 use synod::catalog::PROTOCOLS;
@@ -60,8 +61,8 @@ fn all_languages_have_the_same_entries_with_the_same_arguments() {
 fn no_key_is_defined_in_two_files() {
     for code in Language::codes() {
         let mut seen = BTreeSet::new();
-        for file in std::fs::read_dir(format!("{}/assets/i18n/{code}", env!("CARGO_MANIFEST_DIR"))).unwrap() {
-            let table: toml::Table = std::fs::read_to_string(file.unwrap().path()).unwrap().parse().unwrap();
+        for file in paths_in(format!("assets/i18n/{code}")) {
+            let table: toml::Table = std::fs::read_to_string(file).unwrap().parse().unwrap();
             for key in keys_in("", &table) {
                 assert!(seen.insert(key.clone()), "{key} in {code}");
             }
@@ -402,8 +403,7 @@ fn optional_question_keys(profile: &synod::model::Profile) -> Vec<String> {
 /// Keys in the source code.
 fn written_keys() -> Vec<String> {
     fn walk(folder: &std::path::Path, keys: &mut Vec<String>) {
-        for entry in std::fs::read_dir(folder).unwrap() {
-            let path = entry.unwrap().path();
+        for path in paths_in(folder) {
             if path.is_dir() {
                 walk(&path, keys);
             } else if path.extension().is_some_and(|extension| extension == "rs" || extension == "html") {

@@ -1,5 +1,6 @@
 //! Rules for the source code that the compiler does not check within a crate.
 
+use crate::folders::paths_in;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -43,8 +44,7 @@ pub fn root() -> PathBuf {
 /// All Rust files in a folder, with their text.
 pub fn sources(folder: &str) -> BTreeMap<String, String> {
     fn walk(folder: &Path, found: &mut BTreeMap<String, String>) {
-        for entry in std::fs::read_dir(folder).unwrap() {
-            let path = entry.unwrap().path();
+        for path in paths_in(folder) {
             if path.is_dir() {
                 walk(&path, found);
             } else if path.extension().is_some_and(|extension| extension == "rs") {
@@ -173,6 +173,15 @@ fn without_a_terminal_there_is_no_clock_thread_or_file() {
             let found = WITH_TERMINAL.iter().find(|word| line.contains(**word));
             assert_eq!(found, None, "{file} is there without the feature `terminal`: {line}");
         }
+    }
+}
+
+/// `include_dir!` embeds whatever lies in a folder, including a `.DS_Store`.
+#[test]
+fn whatever_lists_an_embedded_folder_selects_its_own_files() {
+    for (file, text) in library_sources().into_iter().filter(|(_, text)| text.contains("include_dir!(")) {
+        let listings = text.matches(".files()").count() + text.matches("Dir::files").count();
+        assert!(text.matches("is_source(").count() >= listings, "{file}: see src/model/source_files.rs");
     }
 }
 

@@ -1,5 +1,6 @@
 //! Judges a directory of traces: those of a course, `DIR/student/test.jsonl`, or those of one program, `DIR/test.jsonl`.
 
+use crate::cli::folders::paths_in;
 use crate::cli::report::{self, CommandResult, Output};
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{pad, width};
@@ -9,10 +10,9 @@ use crate::judge::verdict::{self, JudgeOptions, VerdictKind};
 use crate::model::Diagnostic;
 use crate::model::text::plain;
 use crate::session::describe;
-use crate::storage::files;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::ExitCode;
 
 /// The catalog keys of the word that stands for a wrong trace in the table, and of its line in the legend.
@@ -85,10 +85,10 @@ fn judge_students(
     catalog: &MessageCatalog,
 ) -> Result<Vec<Row>, Diagnostic> {
     let mut rows = Vec::new();
-    for student in entries(folder)?.into_iter().filter(|path| path.is_dir()) {
-        for test in entries(&student)? {
+    for student in paths_in(folder)?.into_iter().filter(|path| path.is_dir()) {
+        for test in paths_in(&student)? {
             // A test that is a folder contains one file per node.
-            let files = if test.is_dir() { entries(&test)? } else { vec![test.clone()] };
+            let files = if test.is_dir() { paths_in(&test)? } else { vec![test.clone()] };
             let files: Vec<String> = files.iter().map(|file| file.display().to_string()).collect();
             if !files.is_empty() {
                 let submission = Submission { student: &student, test: &test, files };
@@ -106,7 +106,7 @@ fn judge_one_program(
     catalog: &MessageCatalog,
 ) -> Result<Vec<Row>, Diagnostic> {
     let mut rows = Vec::new();
-    for test in entries(folder)?.into_iter().filter(|path| is_trace(path)) {
+    for test in paths_in(folder)?.into_iter().filter(|path| is_trace(path)) {
         let submission = Submission { student: folder, test: &test, files: vec![test.display().to_string()] };
         rows.push(judge_test(&submission, folder, options, catalog));
     }
@@ -147,19 +147,6 @@ fn is_trace(path: &Path) -> bool {
     path.is_file()
         && (path.extension().is_some_and(|extension| extension == "jsonl")
             || input::is_record(&path.display().to_string()))
-}
-
-/// The visible contents of a folder, sorted by name.
-fn entries(folder: &Path) -> Result<Vec<PathBuf>, Diagnostic> {
-    let mut paths = Vec::new();
-    for entry in std::fs::read_dir(folder).map_err(|error| files::read_error(folder, &error))? {
-        let path = entry.map_err(|error| files::read_error(folder, &error))?.path();
-        if !name(&path).starts_with('.') {
-            paths.push(path);
-        }
-    }
-    paths.sort();
-    Ok(paths)
 }
 
 fn name(path: &Path) -> String {

@@ -1,18 +1,15 @@
 //! Finds each student's progress among the files and directories that a teacher names.
 
 use super::learner_name;
+use crate::cli::folders::paths_in;
 use crate::model::Diagnostic;
 use crate::model::text::plain;
 use crate::progress::record::Progress;
 use crate::progress::store::{FILE, read_progress_file};
-use crate::storage::files;
 use std::path::{Path, PathBuf};
 
 /// How many directories deep a student's own directory is searched.
 const MAX_DEPTH: usize = 3;
-/// What archivers and file managers leave in a directory, in lower case.
-const SYSTEM_FILES: [&str; 5] =
-    ["__macosx", "thumbs.db", "desktop.ini", "$recycle.bin", "system volume information"];
 /// The extensions of progress files. Mail programs and editors may add another one, as in `progress.toml.txt`.
 const EXTENSIONS: [&str; 2] = ["toml", "json"];
 const ARCHIVES: [&str; 5] = ["zip", "tar", "tgz", "rar", "7z"];
@@ -44,7 +41,7 @@ pub fn find(paths: &[String]) -> Result<Vec<Student>, Diagnostic> {
 /// The students in a class's directory: every subdirectory, and every file that is or looks like progress.
 fn students_in(folder: &str) -> Result<Vec<Student>, Diagnostic> {
     let students: Vec<Student> =
-        entries(Path::new(folder))?.iter().filter_map(|entry| student(entry)).collect();
+        paths_in(Path::new(folder))?.iter().filter_map(|entry| student(entry)).collect();
     if students.iter().all(|student| student.progress.is_err()) {
         return Err(Diagnostic::plain("class.no-students").with("file", folder.to_string()));
     }
@@ -141,7 +138,7 @@ fn looks_like_progress(file: &Path) -> bool {
 /// The files in a directory that look like progress, and then those in its subdirectories.
 fn collect_candidates(folder: &Path, depth: usize, found: &mut Vec<PathBuf>) {
     let (folders, others): (Vec<_>, Vec<_>) =
-        entries(folder).unwrap_or_default().into_iter().partition(|entry| entry.is_dir());
+        paths_in(folder).unwrap_or_default().into_iter().partition(|entry| entry.is_dir());
     found.extend(others.into_iter().filter(|file| looks_like_progress(file)));
 
     if depth > 1 {
@@ -149,18 +146,4 @@ fn collect_candidates(folder: &Path, depth: usize, found: &mut Vec<PathBuf>) {
             collect_candidates(folder, depth - 1, found);
         }
     }
-}
-
-/// The visible contents of a directory, sorted by name.
-fn entries(folder: &Path) -> Result<Vec<PathBuf>, Diagnostic> {
-    let mut paths = Vec::new();
-    for entry in std::fs::read_dir(folder).map_err(|error| files::read_error(folder, &error))? {
-        let entry = entry.map_err(|error| files::read_error(folder, &error))?;
-        let name = lowercase_name(&entry.path());
-        if !name.starts_with('.') && !SYSTEM_FILES.contains(&name.as_str()) {
-            paths.push(entry.path());
-        }
-    }
-    paths.sort();
-    Ok(paths)
 }

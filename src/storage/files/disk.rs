@@ -42,6 +42,11 @@ pub fn read(path: &str) -> Result<Vec<u8>, Diagnostic> {
 
 /// Reads at most `max_bytes` from the start of a file.
 pub fn read_prefix(path: &Path, max_bytes: u64) -> Result<Vec<u8>, Diagnostic> {
+    // Windows would only say that access is denied.
+    if path.is_dir() {
+        return Err(read_error(path, &ErrorKind::IsADirectory.into()));
+    }
+
     let file = File::open(path).map_err(|error| read_error(path, &error))?;
     let mut bytes = Vec::new();
     file.take(max_bytes).read_to_end(&mut bytes).map_err(|error| read_error(path, &error))?;

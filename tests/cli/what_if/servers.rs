@@ -6,12 +6,13 @@ use crate::commands::Place;
 #[cfg(unix)]
 use crate::common::program::ProcessOutput;
 use crate::common::tier::{by_tier, in_parallel};
+#[cfg(unix)]
 use std::process::Command;
 #[cfg(unix)]
 use std::time::{Duration, Instant};
 
 pub fn has_python() -> bool {
-    Command::new("python3").arg("--version").output().is_ok()
+    crate::common::program::is_installed("python3")
 }
 
 /// A folder with a changed copy of the solved server, as `server.py`.

@@ -1,5 +1,6 @@
 //! The pseudocode agrees with the protocols: it has every rule and every injected bug, and explains every step.
 
+use crate::common::folders::paths_in;
 use crate::common::random::Numbers;
 use crate::common::tier::by_tier;
 use crate::protocol::transcripts::folder;
@@ -105,8 +106,8 @@ fn check(session: &Session, step: &Step, marked: &mut BTreeSet<String>) {
 fn the_transcripts_are_explained_and_mark_every_line_with_its_note() {
     for profile in profiles() {
         let mut marked = BTreeSet::new();
-        let files = std::fs::read_dir(folder().join(profile.name)).unwrap();
-        for run in files.flat_map(|file| transcript_runs(&file.unwrap().path())) {
+        let files = paths_in(folder().join(profile.name));
+        for run in files.iter().flat_map(|file| transcript_runs(file)) {
             let Ok((mut session, _)) = Session::from_script(&run[0]) else { continue };
             for line in run[1..].iter().filter(|line| !line.starts_with("show ")) {
                 let mut steps = Vec::new();

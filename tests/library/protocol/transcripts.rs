@@ -5,6 +5,7 @@
 //! use. `UPDATE_GOLDENFILES=1 cargo test --test library transcripts` writes all files, and creates those of new
 //! injected bugs. Read every difference before you commit it.
 
+use crate::common::folders::paths_in;
 use crate::protocol::new_transcripts::write_missing;
 use std::collections::{BTreeMap, BTreeSet};
 use std::error::Error;
@@ -239,10 +240,7 @@ fn play_all(profile: &'static Profile) -> Coverage {
     if writes() {
         write_missing(profile);
     }
-    let mut files: Vec<PathBuf> =
-        std::fs::read_dir(folder().join(protocol)).unwrap().map(|file| file.unwrap().path()).collect();
-    files.sort();
-    for file in files {
+    for file in paths_in(folder().join(protocol)) {
         println!("{}", file.display());
         let name = file.file_name().unwrap().to_string_lossy();
         // The commands of a bug's transcript may be impossible without the bug.

@@ -1,5 +1,6 @@
 //! Breaking a rule, and watching the run that then fails.
 
+use crate::common::folders::paths_in;
 use crate::common::tier::sample;
 use crate::screen::driver::{labels, menu, press};
 use crate::screen::harness::{
@@ -107,7 +108,7 @@ fn every_featured_bug_violates_its_guarantee_and_the_same_moves_without_it_viola
     for entry in PROTOCOLS.iter().filter(|entry| entry.profile.bugs().next().is_some()) {
         let bugs: Vec<_> = featured::of(entry.profile).collect();
         let folder = format!("{}/assets/stories/{}", env!("CARGO_MANIFEST_DIR"), entry.profile.name);
-        assert_eq!(std::fs::read_dir(folder).unwrap().count(), bugs.len());
+        assert_eq!(paths_in(folder).len(), bugs.len());
 
         let mut app = home_lab(entry.profile.name, "b");
         assert_eq!(labels(&app).len(), bugs.len() + 2);

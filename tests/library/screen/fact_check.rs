@@ -1,5 +1,6 @@
 //! The fact-check: a claim, the learner's answer, the verdict and the run.
 
+use crate::common::folders::paths_in;
 use crate::screen::driver::press;
 use crate::screen::harness::{App, NARROW, assert_shows, lab, screen};
 use crate::screen::lab::click;
@@ -50,9 +51,7 @@ fn a_verdict_shows_only_after_the_answer() {
 /// A run opens only if its `expect` commands hold.
 #[test]
 fn each_run_shows_all_its_captions_and_returns_to_its_claim() {
-    let folder = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/assets/article/runs")).unwrap();
-    let mut files: Vec<_> = folder.map(|entry| entry.unwrap().path()).collect();
-    files.sort();
+    let files = paths_in("assets/article/runs");
     assert_eq!(files.len(), CLAIMS);
 
     for (language, tag) in [(Language::En, "# "), (Language::Zh, "#zh ")] {

@@ -1,5 +1,6 @@
 //! The menu for a new run: starting over, other clusters, and the prepared situations.
 
+use crate::common::folders::paths_in;
 use crate::common::tier::sample;
 use crate::screen::driver::{item_index, item_key, labels, press};
 use crate::screen::harness::{NARROW, assert_shows, five_node_lab, home_lab, lab, screen, words};
@@ -39,8 +40,7 @@ fn the_four_classic_situations_take_two_keys_in_every_lab() {
 
 #[test]
 fn every_situation_shows_what_its_script_expects_and_ends_with_a_conclusion() {
-    for file in std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/assets/situations")).unwrap() {
-        let path = file.unwrap().path();
+    for path in paths_in("assets/situations") {
         let (expected, stop) = Session::from_script(&std::fs::read_to_string(&path).unwrap()).unwrap();
         assert!(stop.is_none(), "{path:?}: {stop:?}");
         let key = format!("situation.{}", path.file_stem().unwrap().to_string_lossy());

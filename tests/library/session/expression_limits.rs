@@ -330,12 +330,15 @@ fn commands_and_searches_fail_or_finish_at_once() {
     none_is_wrong(&wrong);
 }
 
-/// The program with little memory.
+/// The program with little memory, where a shell can limit it.
 fn synod(folder: &tempfile::TempDir, arguments: &[&str]) -> (Output, Duration) {
     let start = Instant::now();
-    let mut command = Command::new("sh");
-    let limited = format!("ulimit -v {MEMORY} 2>/dev/null; exec \"$@\"");
-    command.args(["-c", &limited, "sh", env!("CARGO_BIN_EXE_synod")]);
+    let program = env!("CARGO_BIN_EXE_synod");
+    let mut command = Command::new(if cfg!(unix) { "sh" } else { program });
+    if cfg!(unix) {
+        let limited = format!("ulimit -v {MEMORY} 2>/dev/null; exec \"$@\"");
+        command.args(["-c", &limited, "sh", program]);
+    }
     command.current_dir(folder.path()).args(["--lang", "en", "--state-dir", "state"]).args(arguments);
     (command.output().unwrap(), start.elapsed())
 }
