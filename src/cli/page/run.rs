@@ -1,5 +1,5 @@
 //! A script as slides, one for each command with an effect. A slide has the latest comment as its caption, the command,
-//! and what happened.
+//! and what happened. Single events without a caption, such as those of a saved run, get one slide for each phase.
 //!
 //! The script may also be a trace of another Raft implementation, of which only the steps around its first mistake are
 //! shown.
@@ -13,11 +13,15 @@ use crate::cli::args::ClusterArguments;
 use crate::cli::report::{self, Failure};
 use crate::cli::script::LineReader;
 use crate::history::MomentId;
+use crate::history::timeline::Timeline;
 use crate::i18n::text_layout::width;
 use crate::i18n::{Language, MessageCatalog};
+use crate::model::overview::Overview;
 use crate::model::{NodeNamesGuard, UiText};
 use crate::session::{Session, Stop, describe};
 use crate::sim::Step;
+use crate::sim::script::ScriptCommand;
+use crate::tui::lab::playback::transition::EarlierView;
 use crate::tui::lab::{Lab, captions, slide};
 use minijinja::{Value, context};
 use std::collections::BTreeMap;
@@ -61,6 +65,14 @@ struct Deck<'a> {
     /// The caption that is in effect.
     caption: Vec<String>,
     events_left: u64,
+    /// The number of steps by which the session is ahead of the last slide.
+    steps_without_slide: u64,
+}
+
+/// What the lab showed on the previous slide.
+struct EarlierPicture {
+    view: Option<EarlierView>,
+    overview: Arc<Overview>,
 }
 
 /// Plays a script. The first step shows the initial cluster with the comments before the first line.
@@ -94,6 +106,7 @@ pub fn sheet(
         slides: Vec::new(),
         caption: Vec::new(),
         events_left: MAX_EVENTS,
+        steps_without_slide: 0,
     };
     let opening = take_remarks(&mut lines);
     let title = title(script, &opening);
@@ -102,6 +115,7 @@ pub fn sheet(
         let Some(line) = lines.next_command()? else { break };
         deck.run(line, take_remarks(&mut lines)).map_err(|stop| lines.fail(stop))?;
     }
+    deck.add_phases().map_err(|stop| lines.fail(stop))?;
 
     // In a script without captions, such as the result of a search, the last comments are no conclusion.
     let conclusion = take_remarks(&mut lines);
@@ -136,43 +150,92 @@ fn skip_steps(session: &mut Session, lines: &mut LineReader, count: u64) -> Resu
 impl Deck<'_> {
     /// Runs a line that has these comments above it.
     fn run(&mut self, line: String, remarks: Vec<String>) -> Result<(), Stop> {
+        let Some(command) = self.lab.session.parse(&line)? else { return Ok(()) };
+        let has_caption = !remarks.is_empty() || !self.caption.is_empty();
+        let is_shown = !matches!(command, ScriptCommand::At(_) | ScriptCommand::Expect(_));
+        if !has_caption && (!is_shown || names_its_events(&command)) {
+            self.steps_without_slide += play(&mut self.lab.session, command, &mut self.events_left)?;
+            return Ok(());
+        }
+        self.add_phases()?;
+
         let (from, earlier_run) = self.lab.origin();
-        let earlier_view = self.lab.view_before_key();
-        let earlier_table = self.lab.cache.overview.table.clone();
-        let steps = play(&mut self.lab.session, &line, &mut self.events_left)?;
-        self.lab.refresh();
+        let earlier = self.picture();
+        let count = play(&mut self.lab.session, command, &mut self.events_left)?;
+        slide::refresh(&mut self.lab);
         let (to, run) = self.lab.origin();
-        let line = self.location(to).unwrap_or(line);
+        let lines = Vec::from_iter(is_shown.then(|| self.location(to).unwrap_or(line)));
 
         if !remarks.is_empty() {
             self.caption = remarks;
         } else if (from, earlier_run) == (to, run)
             && let Some(slide) = self.slides.last_mut()
         {
-            slide.lines.push(line);
+            slide.lines.extend(lines);
             return Ok(());
         }
 
         // Without a title, the empty cluster that `given` has replaced is not worth a slide.
         if run != earlier_run {
-            self.slides.pop_if(|slide| slide.remarks.is_empty() && slide.lines.is_empty());
+            self.slides
+                .pop_if(|slide| slide.remarks.is_empty() && slide.lines.is_empty() && slide.steps.is_empty());
         }
 
-        let history = self.lab.session.history();
-        let is_back = run == earlier_run && !history.leads_to(from, to);
-        let mut explanation = None;
-        if run == earlier_run && !steps.is_empty() {
-            Arc::make_mut(&mut self.lab.cache.overview).table.mark_changes(&earlier_table);
-            explanation = Explanation::of_last_steps(history, steps.len());
-            self.lab.show_explanation(explanation.clone());
-            if let Some(view) = earlier_view.filter(|_| self.is_animated(to)) {
-                self.lab.start_transition(view);
-            }
-        }
-
+        let is_back = run == earlier_run && !self.lab.session.history().leads_to(from, to);
+        let steps = self.last_accounts(count as usize);
+        let explanation =
+            if run == earlier_run && count > 0 { self.explain(steps.len(), earlier) } else { None };
         let remarks = self.caption.clone();
-        self.add(Slide { remarks, lines: vec![line], steps, explanation, is_back, ..Slide::default() });
+        self.add(Slide { remarks, lines, steps, explanation, is_back, ..Slide::default() });
         Ok(())
+    }
+
+    /// Goes back over the steps that have no slide yet, and adds one for each of their phases.
+    fn add_phases(&mut self) -> Result<(), Stop> {
+        if self.steps_without_slide == 0 {
+            return Ok(());
+        }
+        let session = &mut self.lab.session;
+        let (last_step, now) = (session.present().step(), session.now());
+        session.run(ScriptCommand::Back(std::mem::take(&mut self.steps_without_slide)), &mut |_| {})?;
+
+        while self.lab.facts.step < last_step {
+            let earlier = self.picture();
+            let recorded = last_step - self.lab.facts.step;
+            let count = slide::replay_phase(&mut self.lab, recorded)?;
+            let explanation = self.explain(count, earlier);
+            self.add(Slide { steps: self.last_accounts(count), explanation, ..Slide::default() });
+        }
+
+        // Going back has forgotten any wait after the last step.
+        if now > self.lab.session.now() {
+            self.lab.session.run(ScriptCommand::At(now), &mut |_| {})?;
+        }
+        Ok(())
+    }
+
+    fn picture(&self) -> EarlierPicture {
+        EarlierPicture { view: self.lab.view_before_key(), overview: self.lab.cache.overview.clone() }
+    }
+
+    /// Explains the last steps, and lets the picture show what they have changed.
+    fn explain(&mut self, count: usize, earlier: EarlierPicture) -> Option<Explanation> {
+        Arc::make_mut(&mut self.lab.cache.overview).table.mark_changes(&earlier.overview.table);
+        let explanation = Explanation::of_last_steps(self.lab.session.history(), count);
+        self.lab.show_explanation(explanation.clone());
+        if let Some(view) = earlier.view.filter(|_| self.is_animated(self.lab.cache.moment)) {
+            self.lab.start_transition(view);
+        }
+        explanation
+    }
+
+    fn last_accounts(&self, count: usize) -> Vec<Account> {
+        let history = self.lab.session.history();
+        let timeline = Timeline::of(history);
+        let steps = timeline.here().saturating_sub(count as u64) + 1..=timeline.here();
+
+        let mut reader = AccountReader::new(history);
+        steps.filter_map(|step| reader.read(timeline.id(step)?)).collect()
     }
 
     fn is_animated(&self, moment: MomentId) -> bool {
@@ -218,7 +281,9 @@ impl Slide {
     /// The values for the template. Several events are summed up, and listed only on request.
     fn text(&self, catalog: &'static MessageCatalog) -> Value {
         let mut events: Vec<String> = self.steps.iter().map(|step| step.paragraph(catalog)).collect();
-        let summary = if events.len() > 1 { self.summary(catalog) } else { events.pop() };
+        let only_event = if events.len() == 1 { events.pop() } else { None };
+        // A single command is explained in full, and a phase as briefly as in the lab.
+        let summary = only_event.filter(|_| !self.lines.is_empty()).or_else(|| self.summary(catalog));
         let all_events = catalog.fill("page.all-events", &[("count", events.len().into())]);
 
         let violations = self.steps.iter().flat_map(|account| account.step.violations());
@@ -243,11 +308,19 @@ fn take_remarks(lines: &mut LineReader) -> Vec<String> {
     captions::paragraphs(&std::mem::take(&mut lines.skipped))
 }
 
-/// Runs a line and returns the accounts of its steps. Fails if the page would get too many events.
-fn play(session: &mut Session, line: &str, events_left: &mut u64) -> Result<Vec<Account>, Stop> {
-    let Some(command) = session.parse(line)? else { return Ok(Vec::new()) };
+/// Whether a command spells out what happens, as those of a saved run do, and does not leave that to the scheduler.
+fn names_its_events(command: &ScriptCommand) -> bool {
+    matches!(
+        command,
+        ScriptCommand::Event(_)
+            | ScriptCommand::Each(_)
+            | ScriptCommand::Message(..)
+            | ScriptCommand::Messages(..)
+    )
+}
 
-    let first_moment = session.history().len() + 1;
+/// Runs a command and returns the number of its steps. Fails if the page would get too many events.
+fn play(session: &mut Session, command: ScriptCommand, events_left: &mut u64) -> Result<u64, Stop> {
     let mut count = 0;
     let listener = &mut |_: &Arc<Step>| count += 1;
     let is_finished = match session.start_multi_step(&command)? {
@@ -262,7 +335,5 @@ fn play(session: &mut Session, line: &str, events_left: &mut u64) -> Result<Vec<
         return Err(UiText::plain("page.long").with("most", MAX_EVENTS).into());
     }
     *events_left -= count;
-
-    let mut reader = AccountReader::new(session.history());
-    Ok((first_moment..).take(count as usize).filter_map(|moment| reader.read(moment)).collect())
+    Ok(count)
 }

@@ -138,6 +138,6 @@ impl Lab {
 
 /// Whether a step drops a message that could have arrived. Such a step is explained together with the drops just before
 /// it, which needs a replay.
-fn is_deliberate_drop(step: &Step) -> bool {
+pub(super) fn is_deliberate_drop(step: &Step) -> bool {
     matches!(step.event, Event::Drop(_)) && step.lost.is_none()
 }

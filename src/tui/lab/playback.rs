@@ -12,7 +12,7 @@ use std::time::Duration;
 mod beats;
 pub mod clock;
 pub mod motion;
-mod transition;
+pub(crate) mod transition;
 
 /// From the lowest speed to the highest. A phase has about four steps, so each is about twice as fast as the last.
 const PACES: [Pace; 7] = [

@@ -2,8 +2,11 @@
 
 use super::context::Context;
 use super::layout::LaneRows;
+use super::narration::is_deliberate_drop;
 use super::{Lab, map, status, table, tracker, view};
-use crate::session::Session;
+use crate::session::phase::Plan;
+use crate::session::{Session, Stop};
+use crate::sim::script::ScriptCommand;
 use crate::storage::journal::Journal;
 use crate::tui::widgets::frame::SIDES;
 use crate::tui::widgets::paint::{Painter, Wording};
@@ -16,6 +19,38 @@ pub fn open(session: Session) -> Lab {
     let mut lab = Lab::new(session, Journal::default());
     lab.selection.is_hidden = true;
     lab
+}
+
+/// Catches up with the session. Only the rows of its new steps are bright.
+pub fn refresh(lab: &mut Lab) {
+    lab.trail.begin_key();
+    lab.refresh();
+}
+
+/// Replays the next phase within this many recorded steps, as `→` does. Returns the number of its steps, without the
+/// heartbeats before it.
+pub fn replay_phase(lab: &mut Lab, recorded: u64) -> Result<usize, Stop> {
+    let from = lab.cache.moment;
+    let mut plan = lab.session.plan_phase(recorded);
+    stop_at_drops(&mut plan);
+    lab.session.run(ScriptCommand::Forward(plan.steps.len().max(1) as u64), &mut |_| {})?;
+    refresh(lab);
+
+    let steps = plan.steps.split_off(plan.phase.unwrap_or(0));
+    let count = steps.len();
+    lab.mark_recent_after(lab.facts.step - count as u64);
+    lab.remember_phase(from, steps);
+    Ok(count)
+}
+
+/// Ends a plan with the first messages that the user has dropped, if it would pass over them.
+fn stop_at_drops(plan: &mut Plan) {
+    let skipped = &plan.steps[..plan.phase.unwrap_or(0)];
+    if let Some(first) = skipped.iter().position(is_deliberate_drop) {
+        let count = skipped[first..].iter().take_while(|step| is_deliberate_drop(step)).count();
+        plan.steps.truncate(first + count);
+        plan.phase = Some(first);
+    }
 }
 
 /// Draws the tracker, any injected bugs, the cards with their lanes, and the logs or ballots.
