@@ -12,8 +12,8 @@ use super::report::{self, CommandResult};
 use super::script::open_output;
 use crate::i18n::{Language, MessageCatalog};
 use crate::lesson::library;
-use crate::model::Diagnostic;
 use crate::model::text::escape_markup;
+use crate::model::{Diagnostic, UiText};
 use crate::session::incidents;
 use crate::tui::svg::{FONTS, SIZE as FONT_SIZE};
 use crate::tui::theme::ThemeName;
@@ -21,6 +21,7 @@ use minijinja::{Environment, Value, context};
 use picture::DiagramRenderer;
 use sheet::{Heading, Sheet};
 use std::collections::BTreeSet;
+use std::ffi::OsStr;
 use std::path::Path;
 
 mod lab_picture;
@@ -39,6 +40,21 @@ const SCRIPT: &str = include_str!("../../assets/templates/html/page.js");
 
 /// Writes the page for these scripts, lessons and folders of lessons, or the revision page.
 pub fn page(arguments: &PageArguments, theme: Option<ThemeName>, catalog: &MessageCatalog) -> CommandResult {
+    let status = write_page(arguments, theme, catalog)?;
+
+    let is_html =
+        |extension: &OsStr| ["html", "htm"].iter().any(|known| extension.eq_ignore_ascii_case(known));
+    if let Some(file) = arguments.output.as_ref().filter(|file| !file.extension().is_none_or(is_html)) {
+        report::notice(&UiText::plain("page.is-html").with("file", file.display().to_string()), catalog);
+    }
+    Ok(status)
+}
+
+fn write_page(
+    arguments: &PageArguments,
+    theme: Option<ThemeName>,
+    catalog: &MessageCatalog,
+) -> CommandResult {
     let mut renderer = DiagramRenderer::new(theme);
     if arguments.revise {
         let output = open_output(None, arguments.output.as_deref())?;

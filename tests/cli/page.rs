@@ -62,11 +62,7 @@ fn a_run_is_a_page_with_its_comments_and_its_branches() {
     assert_eq!(place.synod(&["page", "s", "-o", "run.html"]).good(), "");
     let page = place.read("run.html");
     let words = words(&page);
-    for said in [
-        "Who &lt;b&gt;leads&lt;/b&gt; &amp; why?",
-        "Another &quot;future&quot;.",
-        "expect leaders|length == 1",
-    ] {
+    for said in ["Who &lt;b&gt;leads&lt;/b&gt; &amp; why?", "Another &quot;future&quot;.", "back 2"] {
         assert!(words.contains(said), "{said}: {words}");
     }
     assert_eq!(page.matches("class=\"fork\"").count(), 2, "one branch in each language");
@@ -200,11 +196,16 @@ fn slides_of(script: &str) -> (String, Vec<String>) {
     (page, slides)
 }
 
+/// The markup of each row in the picture of a slide.
+fn rows<'a>(page: &'a str, slide: &str) -> impl Iterator<Item = &'a str> {
+    let ids = slide.split("<use href=\"#").skip(1).filter_map(|rest| rest.split('"').next());
+    ids.filter_map(|id| page.split_once(&format!("id=\"{id}\""))?.1.split("</g>").next())
+}
+
 /// The text in the picture of a slide.
 fn picture(page: &str, slide: &str) -> String {
-    let ids = slide.split("<use href=\"#").skip(1).filter_map(|rest| rest.split('"').next());
-    let rows = ids.filter_map(|id| page.split_once(&format!("id=\"{id}\""))?.1.split("</g>").next());
-    let texts = rows.flat_map(|row| row.split('<')).filter_map(|piece| Some(piece.split_once('>')?.1));
+    let texts =
+        rows(page, slide).flat_map(|row| row.split('<')).filter_map(|piece| Some(piece.split_once('>')?.1));
     texts.flat_map(str::split_whitespace).collect::<Vec<_>>().join(" ")
 }
 
@@ -268,4 +269,77 @@ fn no_slide_before_the_last_gives_the_lessons_rule_away() {
     let (english, _) = page.split_once("</article>").unwrap();
     let (earlier_slides, _) = english.rsplit_once("class=\"step\"").unwrap();
     assert!(earlier_slides.contains("What should n5 do?") && !earlier_slides.contains(RULE));
+}
+
+/// The words beside the picture of a slide, without those that are folded.
+fn caption(slide: &str) -> &str {
+    slide.split_once("</figure>").unwrap().1.split("<details>").next().unwrap()
+}
+
+const SAVED_ELECTION: &str =
+    "at 100ms\ntimeout n1\nat 105ms\ndeliver n1>n2 vote\nat 106ms\ndeliver n1>n3 vote
+at 110ms\ndeliver n2>n1 vote-reply\nexpect leaders|length == 1\ndeliver n3>n1 vote-reply\n";
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_saved_run_advances_by_phases_and_only_the_newest_row_is_bright() {
+    let (page, slides) = slides_of(&format!("cluster raft nodes=3\n{SAVED_ELECTION}"));
+    assert_eq!(slides.len(), 4);
+    assert!(caption(&slides[2]).contains("n2 and n3 vote for n1"), "{}", slides[2]);
+    assert!(caption(&slides[3]).contains("n1 becomes the leader"), "{}", slides[3]);
+
+    let is_bold = |slide: &str, label: &str| {
+        let row = rows(&page, slide).find(|row| row.contains(label) && row.contains('─')).unwrap();
+        row.split('<').any(|element| element.contains(label) && element.contains(" b\""))
+    };
+    assert!(is_bold(&slides[2], "RequestVote") && !is_bold(&slides[3], "RequestVote"));
+    assert!(is_bold(&slides[3], "vote granted"));
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn no_slide_shows_a_time_or_an_expectation_as_its_command() {
+    for comment in ["", "# Watch.\n"] {
+        let (page, _) = slides_of(&format!("cluster raft nodes=3\n{comment}{SAVED_ELECTION}"));
+        assert!(!page.contains(">at 1") && !page.contains(">expect"));
+    }
+}
+
+#[test]
+fn phases_keep_the_branches_and_the_earlier_runs_of_a_script() {
+    let (_, slides) = slides_of("cluster raft\nkill n1\nback 1\nkill n2\ncluster paxos\nkill n3\n");
+    let texts = ["", "n1 crashes", "back 1", "n2 crashes", "cluster paxos", "n3 crashes"];
+    assert_eq!(slides.len(), texts.len());
+    for (slide, text) in slides.iter().zip(texts) {
+        assert!(caption(slide).contains(text), "{text}: {slide}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn on_paper_a_question_ends_its_page_and_nothing_asks_to_continue() {
+    let page = Place::new().synod(&["page", "paxos-adopt", "--handout"]).good();
+    let (paper, _) = page.split_once("class=\"key\"").unwrap();
+    let questions: Vec<&str> =
+        paper.split("<section>").filter(|task| task.contains("class=\"options\"")).collect();
+    assert!(questions.len() > 1 && questions.iter().all(|task| task.contains("answer-first")));
+    assert!(paper.contains("hands-on") && !paper.contains("continue to") && !paper.contains("Press space"));
+}
+
+#[test]
+fn a_page_with_the_extension_of_another_format_is_said_to_be_html() {
+    let place = Place::new();
+    place.write("s", "cluster raft\n");
+    let done = place.synod(&["page", "s", "-o", "a.pdf"]);
+    assert!(done.code == Some(0) && done.err.contains("Wrote a.pdf as HTML"), "{done:?}");
+    assert_eq!(place.synod(&["page", "s", "-o", "a.HTM"]).err, "");
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn the_messages_that_the_user_drops_get_a_slide() {
+    let (_, slides) = slides_of(
+        "cluster raft nodes=3\ntimeout n1\nkill n1\ndrop n1>n2 vote\ndrop n1>n3 vote\ntimeout n2\n",
+    );
+    assert!(slides.len() == 5 && caption(&slides[3]).contains("dropped"), "{}", slides[3]);
 }

@@ -56,7 +56,7 @@ pub fn sheet(
             add_solution(&mut sheet, &mut runner);
         } else {
             let command = format!("synod learn {quoted_name} --task {}", runner.task().id.get_ref());
-            add_step(&mut sheet, &mut runner, renderer, &command);
+            add_step(&mut sheet, &mut runner, renderer, &command, is_handout);
         }
 
         let has_advanced = match position.page {
@@ -113,12 +113,19 @@ fn add_solution(sheet: &mut Sheet, runner: &mut Runner) {
 }
 
 /// Adds the current page of the lesson as a step. `command` opens its task in a terminal.
-fn add_step(sheet: &mut Sheet, runner: &mut Runner, renderer: &mut DiagramRenderer, command: &str) {
+fn add_step(
+    sheet: &mut Sheet,
+    runner: &mut Runner,
+    renderer: &mut DiagramRenderer,
+    command: &str,
+    is_handout: bool,
+) {
     let illustration = Illustration::of(runner);
     let info = StepInfo {
         command,
         is_playable: illustration.playable.is_some(),
         goes_back: illustration.goes_back(),
+        is_handout,
     };
 
     let position = sheet.next_position(runner.checkpoint().moment, runner.playthrough().run.history());

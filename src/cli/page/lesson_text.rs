@@ -25,6 +25,8 @@ pub struct StepInfo<'a> {
     pub is_playable: bool,
     /// Whether the animation begins at an earlier moment of the run.
     pub goes_back: bool,
+    /// Whether the step will be read on paper.
+    pub is_handout: bool,
 }
 
 /// A paragraph after the class by which the template styles it. The template unpacks it as a pair.
@@ -35,7 +37,13 @@ pub fn page_text(runner: &Runner, info: &StepInfo<'_>) -> Value {
     let page = runner.position().page;
 
     // The template puts the command back between these pieces, formatted as code.
-    let key = if info.is_playable { "page.own" } else { "page.turn" };
+    let key = if info.is_handout {
+        "page.turn-on-paper"
+    } else if info.is_playable {
+        "page.own"
+    } else {
+        "page.turn"
+    };
     let instructions = runner.language.catalog().fill(key, &[("command", info.command.to_string().into())]);
     let around_command: Vec<&str> = instructions.split(info.command).collect();
 
@@ -50,6 +58,8 @@ pub fn page_text(runner: &Runner, info: &StepInfo<'_>) -> Value {
         is_turn => page == Page::Turn,
         is_own => info.is_playable,
         is_mission => runner.is_mission(),
+        // The lesson continues from the answer, so whatever follows a question may give it away.
+        ends_sheet => info.is_handout && page == Page::Text && runner.task().kind == TaskKind::Predict,
         is_end => ends_without_exam,
         command => info.command,
         article => quoted_article(runner),
