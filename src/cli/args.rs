@@ -244,6 +244,8 @@ pub struct DiagramArguments {
     pub format: Option<String>,
     #[arg(long, short, value_name = "FILE")]
     pub output: Option<PathBuf>,
+    #[arg(long, conflicts_with = "logs")]
+    pub phases: bool,
     // Whether to draw the nodes' logs, and not their messages.
     #[arg(long)]
     pub logs: bool,

@@ -1,4 +1,4 @@
-//! `synod diagram`: runs a script and draws it as a sequence diagram, or draws its logs.
+//! `synod diagram`: runs a script and draws it as a sequence diagram, by events or by phases, or draws its logs.
 
 use super::args::DiagramArguments;
 use super::external_server::{self, HandledSignals};
@@ -8,6 +8,8 @@ use crate::diagram::export::{Export, Format};
 use crate::i18n::MessageCatalog;
 use crate::model::text::number;
 use crate::model::{Diagnostic, UiText};
+use crate::sim::script::ScriptCommand;
+use crate::tui::lab::figure;
 use std::ops::RangeInclusive;
 
 /// The default of Mermaid's `maxTextSize`, which GitHub uses.
@@ -17,6 +19,10 @@ const MAX_MERMAID_LENGTH: usize = 50_000;
 pub fn diagram(arguments: &DiagramArguments, ascii: bool, catalog: &MessageCatalog) -> CommandResult {
     let (protocol, script) = protocol_and_script(&arguments.protocol_and_script)?;
     let steps = arguments.steps.as_deref().map(parse_steps).transpose()?;
+    let format = choose_format(arguments);
+    if arguments.phases && format == Format::Mermaid {
+        return Err(Diagnostic::plain("sequence.no-mermaid-phases").into());
+    }
     let output = open_output(script.as_deref(), arguments.output.as_deref())?;
     if !arguments.cluster.servers.is_empty() {
         external_server::kill_on_signal(HandledSignals::None);
@@ -35,13 +41,23 @@ pub fn diagram(arguments: &DiagramArguments, ascii: bool, catalog: &MessageCatal
         return Err(Diagnostic::word("sequence.no-such-steps", typed).with("count", step_count).into());
     }
 
-    let export = Export { format: choose_format(arguments), logs: arguments.logs, steps, ascii };
-    let text = export.write(&session, catalog);
+    let text = if arguments.phases {
+        let (first, last) = steps.map_or((0, step_count), RangeInclusive::into_inner);
+        if last < step_count {
+            session
+                .run(ScriptCommand::Back(step_count - last), &mut |_| {})
+                .map_err(|stop| lines.fail(stop))?;
+        }
+        let figure = figure::since(first, &session, ascii && format == Format::Text, catalog);
+        if format == Format::Svg { figure.svg(catalog) } else { figure.text(catalog) }
+    } else {
+        Export { format, logs: arguments.logs, steps, ascii }.write(&session, catalog)
+    };
     external_server::check(session.setup().program.as_ref(), catalog)?;
 
     // JavaScript measures a string in UTF-16 units.
     let length = text.encode_utf16().count();
-    if export.format == Format::Mermaid && length > MAX_MERMAID_LENGTH {
+    if format == Format::Mermaid && length > MAX_MERMAID_LENGTH {
         let warning =
             UiText::plain("kept.long-mermaid").with("count", length).with("most", MAX_MERMAID_LENGTH);
         report::notice(&warning, catalog);

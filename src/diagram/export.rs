@@ -10,6 +10,9 @@ use std::ops::RangeInclusive;
 use std::path::Path;
 
 pub(crate) mod canvas;
+#[cfg(feature = "screen")]
+#[cfg_attr(not(feature = "terminal"), allow(dead_code, reason = "only the command line prints text"))]
+pub(crate) mod phases;
 pub(crate) mod spelling;
 
 /// The file format of an exported diagram.

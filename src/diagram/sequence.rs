@@ -221,11 +221,15 @@ impl Row {
 
     /// The step number, or the first and the last.
     pub fn number(&self) -> String {
-        match self.steps {
-            Some(Span { first, last }) if first < last => format!("{first}–{last}"),
-            Some(Span { first, .. }) => first.to_string(),
-            None => String::new(),
-        }
+        self.steps.map(Span::label).unwrap_or_default()
+    }
+}
+
+impl Span {
+    /// `7`, or `7–10`.
+    pub fn label(self) -> String {
+        let Span { first, last } = self;
+        if first < last { format!("{first}–{last}") } else { first.to_string() }
     }
 }
 

@@ -174,6 +174,8 @@ pub enum Action {
     Code(CodeChoice),
     /// Copy the selection, or the run.
     Copy,
+    /// Save the trail as an SVG file.
+    SavePhases,
     /// Play the run that the search has found.
     PlayFound,
     /// Play a run in which the injected bugs fail, or the next part of its story.

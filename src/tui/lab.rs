@@ -33,6 +33,7 @@ mod comparison;
 pub mod context;
 pub mod events;
 pub mod explanation;
+pub(crate) mod figure;
 pub(crate) mod footer;
 pub(crate) mod hints;
 pub mod inspector;

@@ -33,12 +33,12 @@ settle
 ";
 const FORMATS: [&str; 3] = ["text", "svg", "mermaid"];
 
-fn attempt(language: &str, script: &str, options: &[&str]) -> ProcessOutput {
+pub fn attempt(language: &str, script: &str, options: &[&str]) -> ProcessOutput {
     let folder = tempfile::tempdir().unwrap();
     run(folder.path(), folder.path(), language, &[&["diagram", "-"], options].concat(), script)
 }
 
-fn diagram(script: &str, options: &[&str]) -> String {
+pub fn diagram(script: &str, options: &[&str]) -> String {
     let output = attempt("en", script, options);
     assert_eq!((output.code, output.err.as_str()), (Some(0), ""));
     output.out
@@ -209,7 +209,7 @@ fn the_extension_chooses_the_format_and_the_script_is_never_overwritten() {
 }
 
 /// The names of an SVG's elements, and its text without the markup.
-fn svg_parts(svg: &str) -> (BTreeSet<&str>, String) {
+pub fn svg_parts(svg: &str) -> (BTreeSet<&str>, String) {
     let tags = svg.split('<').skip(1).map(|rest| rest.split_once('>').unwrap());
     let names = tags.clone().map(|(tag, _)| tag.trim_start_matches('/').split(' ').next().unwrap()).collect();
     let text: String = tags.map(|(_, text)| text).collect();

@@ -10,6 +10,7 @@ mod appearance;
 mod bad_environment;
 mod commands;
 mod diagram;
+mod diagram_phases;
 mod examples;
 mod file_compat;
 mod grader;

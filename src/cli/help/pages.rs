@@ -114,7 +114,7 @@ pub static PAGES: &[Page] = &[
         group: EXPERIMENT,
         usage: "[PROTOCOL] [SCRIPT]",
         globals: &["ascii"],
-        examples: &["run.synod", "run.synod --steps 1..5 -o run.svg", "run.synod --logs"],
+        examples: &["run.synod --phases", "run.synod --steps 1..5 -o run.svg", "run.synod --logs"],
     },
     // Testing one's own implementation.
     Page {

@@ -83,8 +83,10 @@ impl Symbol {
     }
 
     /// The catalog key of its entry in the legend.
-    fn meaning(self) -> Option<&'static str> {
+    pub fn meaning(self) -> Option<&'static str> {
         Some(match self {
+            Symbol::SentEarlier => "sequence.legend-sent-earlier",
+            Symbol::Refused => "sequence.legend-refused",
             Symbol::ToSelf => "sequence.legend-to-self",
             Symbol::Dropped => "sequence.legend-dropped",
             Symbol::Delayed => "sequence.legend-delayed",

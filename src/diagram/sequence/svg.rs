@@ -12,9 +12,9 @@ use crate::model::{MessageId, NodeId};
 use std::collections::BTreeMap;
 
 /// Sizes in pixels.
-const ROW_HEIGHT: f32 = 28.0;
-const MARGIN: f32 = 16.0;
-const HEADER_HEIGHT: f32 = 48.0;
+pub(crate) const ROW_HEIGHT: f32 = 28.0;
+pub(crate) const MARGIN: f32 = 16.0;
+pub(crate) const HEADER_HEIGHT: f32 = 48.0;
 /// The least and the greatest distance between two lanes.
 const MIN_PITCH: f32 = 110.0;
 const MAX_PITCH: f32 = 190.0;
@@ -32,7 +32,7 @@ const LOOP_WIDTH: f32 = 22.0;
 /// How far an arrow that crosses a lane bends upward, and the number of straight pieces in it.
 const BOW_HEIGHT: f32 = 12.0;
 const BOW_SEGMENTS: u8 = 8;
-const DASHED: &str = "6 4";
+pub(crate) const DASHED: &str = "6 4";
 const DOTTED: &str = "2 4";
 
 /// The horizontal positions of a drawing, from left to right, and where its arrows end.
@@ -85,7 +85,8 @@ impl Sequence {
             canvas::DIM,
         );
         for (node, name) in NodeId::all(self.names.len() as u8).zip(&self.names) {
-            layout.draw_lane(&mut canvas, node, name);
+            let is_down: Vec<bool> = self.rows.iter().map(|row| row.down.contains(node)).collect();
+            draw_lane(&mut canvas, layout.lane_x(node), name, &is_down);
         }
 
         // Texts are drawn after all marks, so that no line runs over them.
@@ -101,7 +102,7 @@ impl Sequence {
 }
 
 /// The middle of a row.
-fn row_middle(index: usize) -> f32 {
+pub(crate) fn row_middle(index: usize) -> f32 {
     HEADER_HEIGHT + ROW_HEIGHT * (index as f32 + 0.5)
 }
 
@@ -122,10 +123,11 @@ fn label_reach(row: &Row) -> f32 {
 
 fn result_color(row: &Row) -> &'static str {
     let has_happened = row.steps.is_some();
-    if !has_happened {
-        return canvas::DIM;
-    }
-    match row.tone {
+    if has_happened { tone_color(row.tone) } else { canvas::DIM }
+}
+
+pub(crate) fn tone_color(tone: Tone) -> &'static str {
+    match tone {
         Tone::Bad => canvas::BAD,
         Tone::Good => canvas::GOOD,
         _ => canvas::TEXT,
@@ -177,29 +179,6 @@ impl<'a> Layout<'a> {
 
     fn lane_x(&self, node: NodeId) -> f32 {
         self.first_lane + self.pitch * node.index() as f32
-    }
-
-    /// A node's name, and its line, which is dotted while the node is down.
-    fn draw_lane(&self, canvas: &mut Canvas, node: NodeId, name: &str) {
-        let x = self.lane_x(node);
-
-        // The line has one piece for each stretch of rows in which the node stays up or down. A piece ends in the
-        // middle of the row with the next crash or restart.
-        let mut top = HEADER_HEIGHT - NAME_MARGIN;
-        let mut next_row = 0;
-        for stretch in self.rows.chunk_by(|row, next| row.down.contains(node) == next.down.contains(node)) {
-            next_row += stretch.len();
-            let is_last = next_row == self.rows.len();
-            let bottom = if is_last { row_middle(next_row) - ROW_HEIGHT / 2.0 } else { row_middle(next_row) };
-            let dashes = if stretch[0].down.contains(node) { DOTTED } else { SOLID };
-            canvas.line(&[(x, top), (x, bottom)], canvas::LANE, dashes);
-            top = bottom;
-        }
-
-        let half_width = text_width(name) / 2.0 + MARGIN;
-        let size = (2.0 * half_width, HEADER_HEIGHT - 2.0 * NAME_MARGIN);
-        canvas.rectangle((x - half_width, NAME_MARGIN), size, canvas::pale(hue::NONE), canvas::LANE);
-        canvas.text((x, HEADER_HEIGHT / 2.0), Anchor::Middle, name, canvas::TEXT);
     }
 
     /// Draws the event of a row. Returns the x of the point that its label describes.
@@ -298,6 +277,27 @@ impl<'a> Layout<'a> {
     }
 }
 
+/// A node's name, and its line, which is dotted in the rows in which the node is down.
+pub(crate) fn draw_lane(canvas: &mut Canvas, x: f32, name: &str, is_down: &[bool]) {
+    // The line has one piece for each stretch of rows in which the node stays up or down. A piece ends in the
+    // middle of the row with the next crash or restart.
+    let mut top = HEADER_HEIGHT - NAME_MARGIN;
+    let mut next_row = 0;
+    for stretch in is_down.chunk_by(|row, next| row == next) {
+        next_row += stretch.len();
+        let is_last = next_row == is_down.len();
+        let bottom = if is_last { row_middle(next_row) - ROW_HEIGHT / 2.0 } else { row_middle(next_row) };
+        let dashes = if stretch[0] { DOTTED } else { SOLID };
+        canvas.line(&[(x, top), (x, bottom)], canvas::LANE, dashes);
+        top = bottom;
+    }
+
+    let half_width = text_width(name) / 2.0 + MARGIN;
+    let size = (2.0 * half_width, HEADER_HEIGHT - 2.0 * NAME_MARGIN);
+    canvas.rectangle((x - half_width, NAME_MARGIN), size, canvas::pale(hue::NONE), canvas::LANE);
+    canvas.text((x, HEADER_HEIGHT / 2.0), Anchor::Middle, name, canvas::TEXT);
+}
+
 /// A parabola that bends upward. A straight line across a lane could run through the head of a shorter arrow, as if
 /// that node passed the message on.
 fn bowed_path((start_x, start_y): Point, (end_x, end_y): Point) -> Vec<Point> {
@@ -326,7 +326,7 @@ fn is_end(fate: Fate) -> bool {
 }
 
 /// Draws a diamond for a client, a clock for a timer, a crossed circle for a crash, a dot for a restart, or a square.
-fn draw_node_event(canvas: &mut Canvas, (x, y): Point, event: NodeEvent, color: &str) {
+pub(crate) fn draw_node_event(canvas: &mut Canvas, (x, y): Point, event: NodeEvent, color: &str) {
     match event {
         NodeEvent::Client => {
             canvas.polygon(&[(x, y - 7.0), (x + 7.0, y), (x, y + 7.0), (x - 7.0, y)], color, color);

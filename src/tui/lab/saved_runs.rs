@@ -5,14 +5,15 @@
 
 use super::captions::Captions;
 use super::selection::most_active_node;
-use super::{Lab, Notice};
+use super::{Lab, Notice, figure};
 use crate::i18n::MessageCatalog;
 use crate::model::text::normalize_text;
 use crate::model::{Diagnostic, UiText};
 use crate::session::migrate::migrate;
 use crate::session::{Session, Stop};
 use crate::sim::parse::CommandWords;
-use crate::storage::{files, save};
+use crate::storage::files::{self, AtomicFile};
+use crate::storage::save;
 use crate::tui::terminal::IN_BROWSER;
 use std::path::Path;
 
@@ -30,9 +31,28 @@ impl Lab {
         let backup = if replaces { save::back_up(&file)? } else { None };
         save::run(&self.session, &file, replaces, catalog)?;
 
-        let key = if backup.is_some() { "notice.saved-copy" } else { "notice.saved" };
+        let key = match (promises_other_format(&file), backup.is_some()) {
+            (false, false) => "notice.saved",
+            (false, true) => "notice.saved-copy",
+            (true, false) => "notice.saved-script",
+            (true, true) => "notice.saved-script-copy",
+        };
         let backup_name = backup.map_or(String::new(), |path| path.display().to_string());
         Ok(with_way_to_open(key, &file).with("copy", backup_name))
+    }
+
+    /// Saves the trail up to the current step as a drawing, under a name that no file has.
+    pub(super) fn save_phases(&mut self, catalog: &MessageCatalog) {
+        let path = files::free_name(Path::new(&format!("{}.svg", self.facts.profile.name)), "phases");
+        let (ascii, overwrite) = (false, false);
+        let svg = figure::since(0, &self.session, ascii, catalog).svg(catalog);
+
+        match AtomicFile::open(&path).and_then(|file| file.write(&svg, overwrite)) {
+            Ok(()) => {
+                self.notice = Some(Notice::Info(with_way_to_open("notice.saved", &path.to_string_lossy())))
+            }
+            Err(error) => self.refuse(error),
+        }
     }
 
     /// Opens a saved run. If that fails, the current run stays as it is.
@@ -117,6 +137,14 @@ fn how_to_open(file: &str) -> &'static str {
     } else {
         OPEN_AT_PROMPT
     }
+}
+
+/// Whether a file is saved as a script although its extension stands for something else.
+fn promises_other_format(file: &str) -> bool {
+    Path::new(file).extension().is_some_and(|extension| {
+        extension != "toml"
+            && !["synod", "txt", "svg"].iter().any(|known| extension.eq_ignore_ascii_case(known))
+    })
 }
 
 /// A file name as one word of a command line.

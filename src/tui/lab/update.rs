@@ -98,6 +98,7 @@ pub fn perform(state: &mut State, action: Action) {
             Ok(sequence) => *flow = Flow::Copy(sequence),
             Err(why) => lab.refuse(why),
         },
+        Action::SavePhases => lab.save_phases(catalog),
         Action::RunText(line) => lab.run_text(line, catalog),
         Action::Refuse(why) => lab.refuse(why),
         Action::ToggleMap => {

@@ -36,6 +36,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 mod arrows;
+pub(crate) mod figure;
 mod labels;
 mod notes;
 mod past;

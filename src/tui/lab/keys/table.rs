@@ -224,10 +224,11 @@ pub static ROWS: &[KeyAction] = &[
     row("guarantees", |_| Ok(Action::TogglePane(Pane::Guarantees))),
     row("beside", |_| Ok(Action::Menu(MenuKind::Compare))),
     row("zoom", |lab| allow_if(lab.panes.side().is_some(), Action::Zoom, "notice.close-first")),
-    // Jumping to either end of the run, and copying it.
+    // Jumping to either end of the run, and exporting it.
     row("first", |_| Ok(Action::Rewind)),
     row("newest", |lab| Ok(Action::Run(ScriptCommand::Switch(lab.branch())))),
     row("copy", |_| Ok(Action::Copy)),
+    row("save-phases", |lab| allow_if(lab.facts.step > 0, Action::SavePhases, "notice.nothing-to-draw")),
 ];
 
 /// A row for an action of the lab.

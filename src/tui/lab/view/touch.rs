@@ -33,7 +33,7 @@ use crate::tui::widgets::touch::{Item, Look, Panel, Picture, ScreenKind, capital
 use ratatui::layout::Rect;
 
 /// The actions that are listed under More.
-const OTHER_ACTIONS: [&str; 13] = [
+const OTHER_ACTIONS: [&str; 14] = [
     "break",
     "view",
     "algorithm",
@@ -46,6 +46,7 @@ const OTHER_ACTIONS: [&str; 13] = [
     "search",
     "line",
     "copy",
+    "save-phases",
     "palette",
 ];
 /// The sequence diagram replaces the table unless the picture has this many rows more than twice the table's.

@@ -1,0 +1,36 @@
+//! The lab's trail as a figure for a file, with all its rows.
+
+use super::cache::{map_diagram, map_show};
+use super::map;
+use crate::diagram::export::phases::PhaseFigure;
+use crate::diagram::trail::Trail;
+use crate::diagram::trail::shown::Viewpoint;
+use crate::history::timeline::Timeline;
+use crate::i18n::MessageCatalog;
+use crate::model::NodeNamesGuard;
+use crate::model::overview::NodeTable;
+use crate::session::Session;
+use crate::tui::widgets::lanes::{LaneScene, figure};
+
+/// The trail from one step to the current one.
+pub(crate) fn since(
+    first_step: u64,
+    session: &Session,
+    ascii: bool,
+    catalog: &MessageCatalog,
+) -> PhaseFigure {
+    let _names = NodeNamesGuard::new(session.own_names());
+    let history = session.history();
+    let facts = session.facts();
+
+    let start = Timeline::of(history).id(first_step.saturating_sub(1)).unwrap_or(0);
+    let mut trail = Trail::after(history, start).showing_at_least(facts.step as usize);
+    trail.find_results(history, None);
+    let view = Viewpoint { history, moment: history.cursor(), facts: &facts, show: &map_show(&facts) };
+    let rows = trail.last_rows(view, &[]);
+
+    let (diagram, table) = (map_diagram(&facts), NodeTable::default());
+    let map = map::scene(&diagram, &table, None);
+    let scene = LaneScene { trail: &rows, facts: Some(&facts), ..LaneScene::new(&map) };
+    figure::of(scene, ascii, catalog.language.catalog())
+}
