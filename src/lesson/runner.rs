@@ -48,6 +48,7 @@ mod subject;
 
 #[cfg(feature = "screen")]
 pub(crate) use board::RunView;
+pub(super) use layout::overflow::TextMeasurer;
 pub use layout::{LONGEST, PageLayout, ROOMY};
 #[cfg(feature = "screen")]
 pub(crate) use layout::{TaskLayout, frame::TextRows, frame::text_columns};
@@ -134,8 +135,10 @@ pub struct Runner {
     searches: BTreeMap<usize, SearchNumbers>,
     /// The searches and measurements that run in the background.
     background: Vec<Background<()>>,
-    /// Whether pages are only being measured for layout, with the longest possible texts.
+    /// Whether this runner belongs to a [`TextMeasurer`], and gives each page its longest possible text.
     is_measuring_layout: bool,
+    /// It is created when a text is first measured.
+    measurer: Option<Box<TextMeasurer>>,
     /// The room that the boards of all tasks keep. It is measured for the first layout.
     reserve: OnceLock<Reserve>,
     /// The division of the screen, with the size and the language that it is for.
@@ -174,6 +177,7 @@ impl Runner {
             searches: BTreeMap::new(),
             background: Vec::new(),
             is_measuring_layout: false,
+            measurer: None,
             reserve: OnceLock::new(),
             frame: None,
             lesson,
@@ -365,12 +369,6 @@ impl Runner {
     /// Goes to a task, as if everything before had been seen.
     pub fn go_to(&mut self, task: usize) {
         self.enter(task.min(self.lesson.tasks.len() - 1));
-    }
-
-    /// Goes to a page after the last task: [`Page::Exam`] or [`Page::End`].
-    pub(super) fn go_past_tasks(&mut self, page: Page) {
-        self.go_to(self.lesson.tasks.len() - 1);
-        self.page = page;
     }
 
     fn is_past_tasks(&self) -> bool {

@@ -4,39 +4,38 @@ use super::Checker;
 use crate::diagram::areas::MIN_SCREEN_SIZE;
 use crate::lesson::format::{Prose, Translated};
 use crate::lesson::playthrough::Playthrough;
+use crate::lesson::runner::TextMeasurer;
 use crate::lesson::{Page, Runner};
 use crate::model::UiText;
 use toml::Spanned;
 
 pub(super) fn check_page_sizes(checker: &mut Checker<'_>, playthrough: Playthrough) {
     let lesson = checker.lesson;
-    let mut runner = Runner::from_playthrough(lesson.clone(), lesson.languages[0], playthrough);
+    let mut measurer = TextMeasurer::new(lesson.clone(), playthrough);
 
     // All pages of a task share one layout.
     for (index, task) in lesson.tasks.iter().enumerate() {
-        runner.go_to(index);
         let last_text = if task.conclusion().is_empty() { &task.text } else { task.conclusion() };
-        check_layout(checker, &mut runner, last_text, &task.id);
+        check_layout(checker, &mut measurer, (index, Page::Text), last_text, &task.id);
     }
 
     if let Some(exam) = lesson.exam() {
         for page in [Page::Exam, Page::End] {
-            runner.go_past_tasks(page);
-            check_layout(checker, &mut runner, &exam.question, &lesson.id);
+            check_layout(checker, &mut measurer, (lesson.tasks.len() - 1, page), &exam.question, &lesson.id);
         }
     }
 }
 
-/// Checks the layout of the runner's current page. An error points at `text`, or at `id` if there is no such text.
+/// Checks the layout of a task's page. An error points at `text`, or at `id` if there is no such text.
 fn check_layout(
     checker: &mut Checker<'_>,
-    runner: &mut Runner,
+    measurer: &mut TextMeasurer,
+    place: (usize, Page),
     text: &Translated<Prose>,
     id: &Spanned<String>,
 ) {
     for &language in &checker.lesson.languages {
-        runner.language = language;
-        let overflow_rows = runner.overflow_rows(MIN_SCREEN_SIZE, &Runner::items);
+        let overflow_rows = measurer.overflow_rows(place, language, MIN_SCREEN_SIZE, &Runner::items);
         if overflow_rows == 0 {
             continue;
         }

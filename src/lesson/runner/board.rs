@@ -76,11 +76,11 @@ impl Runner {
             return false;
         }
         let is_needed = self.task().kind == TaskKind::Act || self.facts().chart.is_some();
-        is_needed || !(self.hides_cluster() || self.is_about_timeline())
+        is_needed || !(self.hides_cluster(self.task_index) || self.is_about_timeline())
     }
 
-    pub(super) fn hides_cluster(&self) -> bool {
-        self.lesson.picture_specs(self.task_index).any(|spec| spec.hidden.contains(&Part::Cluster))
+    pub(super) fn hides_cluster(&self, task: usize) -> bool {
+        self.lesson.picture_specs(task).any(|spec| spec.hidden.contains(&Part::Cluster))
     }
 
     /// Whether the page shows what a secret bug has done, but not the moves that the learner is about to look for.
@@ -134,9 +134,9 @@ impl Runner {
     }
 
     /// The parts to show of the twin, which correspond to those of the main run.
-    fn twin_parts(&self, main: &Facts, twin: &Facts) -> Parts {
-        let parts = self.task_parts(self.task_index);
-        let labels = self.labels(self.task_index).filter(|label| label.is_for_twin).collect();
+    fn twin_parts(&self, task: usize, main: &Facts, twin: &Facts) -> Parts {
+        let parts = self.task_parts(task);
+        let labels = self.labels(task).filter(|label| label.is_for_twin).collect();
         Parts { show: parts.show.beside(main, twin), labels, ..parts }
     }
 
@@ -193,7 +193,7 @@ impl Runner {
         let diagram = Diagram::of(&facts, self.lesson.show(self.task_index));
         let mut views = vec![RunView { diagram, overview }];
         if let (Some(twin), Some(path)) = (&facts.twin, self.twin_path()) {
-            let parts = self.page_parts(self.twin_parts(&facts, twin), &path);
+            let parts = self.page_parts(self.twin_parts(self.task_index, &facts, twin), &path);
             let mut overview = parts.with_trail(path.history, path.moments[self.beats_done()], twin);
             overview.table.share_timer_scale(&mut views[0].overview.table);
             views.push(RunView { diagram: Diagram::of(twin, &parts.show), overview });
@@ -230,11 +230,11 @@ impl Runner {
         Some((animation, overviews))
     }
 
-    /// What each board of the current task needs, given the task's [diagrams](Runner::diagrams).
-    pub(super) fn board_sizes<'a>(&self, diagrams: &'a [Vec<Diagram>]) -> Vec<BoardSizes<'a>> {
+    /// What each board of a task needs, given the task's [diagrams](Runner::diagrams).
+    pub(super) fn board_sizes<'a>(&self, task: usize, diagrams: &'a [Vec<Diagram>]) -> Vec<BoardSizes<'a>> {
         let catalog = self.language.catalog();
         let mut sizes = Vec::new();
-        for (run_diagrams, run) in diagrams.iter().zip(self.overviews_by_run()) {
+        for (run_diagrams, run) in diagrams.iter().zip(self.overviews_by_run(task)) {
             sizes.push(
                 BoardSizes::new(run.has_table, run_diagrams.iter().collect(), &run.overviews, catalog)
                     .reserving(self.reserve()),
@@ -262,7 +262,7 @@ impl Runner {
     /// The headings of all columns that the tables of the current task have.
     pub(crate) fn headings(&self, catalog: &MessageCatalog) -> Vec<String> {
         let mut headings = Vec::new();
-        for run in self.overviews_by_run().into_iter().filter(|run| run.has_table) {
+        for run in self.overviews_by_run(self.task_index).into_iter().filter(|run| run.has_table) {
             for BoardState { table, look, .. } in
                 run.overviews.into_iter().filter(|state| state.look != Look::Bands)
             {
@@ -279,28 +279,28 @@ impl Runner {
 
     /// For the lesson's run and its twin: whether it has a table, and its overviews in the current task.
     pub(crate) fn task_overviews(&self) -> Vec<(bool, Vec<BoardState>)> {
-        self.overviews_by_run().into_iter().map(|run| (run.has_table, run.overviews)).collect()
+        self.overviews_by_run(self.task_index).into_iter().map(|run| (run.has_table, run.overviews)).collect()
     }
 
     /// The overviews of the lesson's run, followed by those of its twin if it has one.
-    fn overviews_by_run(&self) -> Vec<RunOverviews> {
-        let parts = self.task_parts(self.task_index);
+    fn overviews_by_run(&self, task: usize) -> Vec<RunOverviews> {
+        let parts = self.task_parts(task);
         let history = self.playthrough.run.history();
 
         let mut main_overviews = Vec::new();
         let mut twin_overviews = Vec::new();
         let mut twin_has_table = None;
-        for checkpoint in self.played().checkpoints() {
+        for checkpoint in self.playthrough.played_tasks()[task].checkpoints() {
             main_overviews.push(parts.at(history, checkpoint.moment, &checkpoint.facts));
             if let Some(twin) = &checkpoint.facts.twin {
-                let twin_parts = self.twin_parts(&checkpoint.facts, twin);
+                let twin_parts = self.twin_parts(task, &checkpoint.facts, twin);
                 // The first state decides for the whole task.
                 twin_has_table.get_or_insert(twin_parts.has_table());
                 twin_overviews.push(twin_parts.of(twin));
             }
         }
 
-        main_overviews.extend(self.turn().map(|turn| parts.of(&turn.facts())));
+        main_overviews.extend(self.progress[task].turn.as_ref().map(|turn| parts.of(&turn.facts())));
 
         let mut runs = vec![RunOverviews { has_table: parts.has_table(), overviews: main_overviews }];
         if let Some(has_table) = twin_has_table {

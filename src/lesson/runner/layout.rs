@@ -7,27 +7,24 @@
 //! run of the same commands. A *caption* is the sentence below an animation.
 
 use super::board::RunView;
-use super::guidance::Guidance;
 use super::{Page, Runner};
 use crate::diagram::areas::Area;
 use crate::diagram::board::layout::{BoardLayout, Needs};
 use crate::diagram::placement::Placement;
 use crate::diagram::{Animation, Diagram, Show};
-use crate::i18n::text_layout::wrap;
 use crate::lesson::format::TaskKind;
-use crate::lesson::markup;
 use crate::lesson::sheet::pages::total_rows;
 use crate::lesson::sheet::pages::unbroken_rows;
-use crate::lesson::sheet::{Compactness, SheetItem, UNLIMITED_ROWS, lay_out};
+use crate::lesson::sheet::{Compactness, SheetItem};
 use crate::model::Facts;
 use arrange::Picture;
 use frame::TextRows;
 use frame::{Frame, text_columns};
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 mod arrange;
 pub(super) mod frame;
+pub(super) mod overflow;
 
 /// The maximum width of text in columns. Longer lines are hard to read.
 pub const LONGEST: u16 = frame::MAX_TEXT_COLUMNS;
@@ -87,14 +84,6 @@ impl TaskLayout {
     }
 }
 
-/// The learner's state, which is put aside while the pages are measured.
-struct SavedState {
-    page: Page,
-    chosen: Option<usize>,
-    hints_seen: BTreeMap<String, usize>,
-    guidance: Option<Guidance>,
-}
-
 impl Runner {
     /// The layout of the current task on a screen of this size. `page_items` returns the items of a page.
     pub fn layouts(
@@ -126,7 +115,7 @@ impl Runner {
     /// The layout of the current page, which has this text and these [views](Runner::views).
     pub(crate) fn task_layout(&mut self, size: (u16, u16), text: TextRows, views: &[RunView]) -> TaskLayout {
         let frame = self.frame(size);
-        let diagrams = self.still_diagrams();
+        let diagrams = self.still_diagrams(self.task_index);
         let picture = self.page_picture(&diagrams, views);
         let needs = picture.needs(size.0);
 
@@ -145,7 +134,7 @@ impl Runner {
 
     /// The layout of the current task in an area without any text, which a touch screen shows elsewhere.
     pub(crate) fn diagram_layout(&self, area: Area, views: &[RunView]) -> TaskLayout {
-        let diagrams = self.still_diagrams();
+        let diagrams = self.still_diagrams(self.task_index);
         let picture = self.page_picture(&diagrams, views);
         TaskLayout::new(area, picture.place(area), Area::default())
     }
@@ -165,129 +154,33 @@ impl Runner {
     }
 
     /// The rows that the pictures of all tasks need at most.
-    fn largest_needs(&mut self, columns: u16) -> Needs {
-        let current_task = self.task_index;
+    fn largest_needs(&self, columns: u16) -> Needs {
         let mut largest = Needs::default();
-        for task in 0..self.playthrough.played_tasks().len() {
-            self.task_index = task;
-            if self.hides_cluster() {
-                continue;
-            }
-
-            largest = largest.combine(self.picture(&self.still_diagrams()).needs(columns), u16::max);
+        for task in (0..self.playthrough.played_tasks().len()).filter(|task| !self.hides_cluster(*task)) {
+            let diagrams = self.still_diagrams(task);
+            let picture = Picture {
+                language: self.language,
+                boards: self.board_sizes(task, &diagrams),
+                excerpt: self.lesson.quote(task).map(|quote| quote.excerpt),
+            };
+            largest = largest.combine(picture.needs(columns), u16::max);
         }
-        self.task_index = current_task;
         largest
     }
 
     /// The picture of the task, with room for what its current page shows.
     fn page_picture<'a>(&self, diagrams: &'a [Vec<Diagram>], views: &[RunView]) -> Picture<'a> {
-        let mut boards = if self.has_cluster() { self.board_sizes(diagrams) } else { Vec::new() };
+        let mut boards =
+            if self.has_cluster() { self.board_sizes(self.task_index, diagrams) } else { Vec::new() };
         for (board, view) in boards.iter_mut().zip(views) {
             board.fit_to(&view.diagram, &view.overview);
         }
         Picture { language: self.language, boards, excerpt: self.excerpt() }
     }
 
-    fn picture<'a>(&self, diagrams: &'a [Vec<Diagram>]) -> Picture<'a> {
-        Picture {
-            language: self.language,
-            boards: self.board_sizes(diagrams),
-            excerpt: self.lesson.quote(self.task_index).map(|quote| quote.excerpt),
-        }
-    }
-
-    /// By how many rows the longest text of the current task exceeds a screen that shows only the nodes besides.
-    pub(crate) fn overflow_rows(
-        &mut self,
-        size: (u16, u16),
-        page_items: &dyn Fn(&Runner) -> Vec<SheetItem>,
-    ) -> usize {
-        let columns = usize::from(text_columns(size.0));
-        let mut longest = 0;
-        self.visit_every_page(&mut |runner| {
-            let caption = markup::plain(&runner.caption()).join("\n");
-            let rows = if caption.is_empty() {
-                lay_out(&page_items(runner), columns, Compactness::Bare, UNLIMITED_ROWS).len()
-            } else {
-                wrap(&caption, columns).len()
-            };
-            longest = longest.max(rows);
-        });
-
-        let node_rows = if self.has_cluster() { min_node_rows(&self.still_diagrams()[0]) } else { 0 };
-        (longest + node_rows).saturating_sub(frame::body(size).rows.into())
-    }
-
-    /// Calls `visit` for each page that shares the current layout, with each answer and each hint. The runner really
-    /// turns to those pages, and then returns to where the learner is.
-    fn visit_every_page(&mut self, visit: &mut dyn FnMut(&Runner)) {
-        let saved = self.begin_measuring();
-        for page in self.pages_of_layout() {
-            self.page = page;
-            // A variant is one of the texts that a page can have, depending on the learner's answer or hints.
-            for variant in 0..self.variant_count() {
-                self.select_variant(variant);
-                visit(self);
-            }
-        }
-        self.end_measuring(saved);
-    }
-
-    fn begin_measuring(&mut self) -> SavedState {
-        self.is_measuring_layout = true;
-        SavedState {
-            page: self.page,
-            chosen: self.chosen(),
-            hints_seen: self.record.hints.clone(),
-            // The guidance is removed, because the layout must not depend on the learner's moves.
-            guidance: self.progress_mut().guidance.take(),
-        }
-    }
-
-    fn end_measuring(&mut self, saved: SavedState) {
-        self.is_measuring_layout = false;
-        self.page = saved.page;
-        self.progress_mut().chosen = saved.chosen;
-        self.record.hints = saved.hints_seen;
-        self.progress_mut().guidance = saved.guidance;
-    }
-
-    /// The pages that share the current layout.
-    fn pages_of_layout(&self) -> Vec<Page> {
-        if self.is_exam_page() {
-            return vec![self.page];
-        }
-
-        let first_page = if self.task().kind == TaskKind::Act { Page::Turn } else { Page::Text };
-        let mut pages = vec![first_page];
-        pages.extend((0..self.task().beats.len()).map(Page::Film));
-        pages.push(Page::Answer);
-        if self.is_last_task() && self.lesson.exam().is_none() {
-            pages.push(Page::End);
-        }
-        pages
-    }
-
-    /// How many different texts the current page can have: one for each answer, or for each number of hints seen.
-    fn variant_count(&self) -> usize {
-        match self.page {
-            Page::Answer => self.task().options.len().max(1),
-            Page::Turn => self.every_hint().len() + 1,
-            _ => 1,
-        }
-    }
-
-    /// Pretends that the learner has chosen the option with this index, and has seen this many hints.
-    fn select_variant(&mut self, variant: usize) {
-        let has_options = !self.task().options.is_empty();
-        self.progress_mut().chosen = if has_options { Some(variant) } else { None };
-        self.set_hints_seen(variant);
-    }
-
     /// All diagrams of the current task: one list for the main run, and a second if there is a twin.
     pub fn diagrams(&self) -> Vec<Vec<Diagram>> {
-        let mut diagrams = self.still_diagrams();
+        let mut diagrams = self.still_diagrams(self.task_index);
         // Runs that are compared are not animated.
         if let [only_run] = &mut diagrams[..] {
             only_run.splice(1..1, self.animated_diagrams());
@@ -297,9 +190,9 @@ impl Runner {
 
     /// Like [`Runner::diagrams`], without the steps of the animations. A layout does not wait for their replay: a tally
     /// that appears only on the way fits into the lower edge of its card.
-    fn still_diagrams(&self) -> Vec<Vec<Diagram>> {
-        let show = self.lesson.show(self.task_index);
-        let states = self.task_states();
+    fn still_diagrams(&self, task: usize) -> Vec<Vec<Diagram>> {
+        let show = self.lesson.show(task);
+        let states = self.task_states(task);
 
         let main_diagrams = states.iter().map(|facts| Diagram::of(facts, show)).collect();
         let twin_diagrams = twin_diagrams(&states, show);
@@ -307,10 +200,12 @@ impl Runner {
     }
 
     /// The state at the start of the task, the state after each beat, and that of the learner's run, if any.
-    fn task_states(&self) -> Vec<Arc<Facts>> {
-        let mut states: Vec<Arc<Facts>> =
-            self.played().checkpoints().map(|checkpoint| checkpoint.facts.clone()).collect();
-        if let Some(turn) = self.turn() {
+    fn task_states(&self, task: usize) -> Vec<Arc<Facts>> {
+        let mut states: Vec<Arc<Facts>> = self.playthrough.played_tasks()[task]
+            .checkpoints()
+            .map(|checkpoint| checkpoint.facts.clone())
+            .collect();
+        if let Some(turn) = &self.progress[task].turn {
             states.push(turn.facts());
         }
         states
@@ -342,16 +237,6 @@ fn twin_diagrams(states: &[Arc<Facts>], show: &Show) -> Vec<Diagram> {
         }
     }
     diagrams
-}
-
-/// The rows that the nodes of a run need: one each if a log ever has entries, and otherwise one for all of them.
-fn min_node_rows(diagrams: &[Diagram]) -> usize {
-    let mut cards = diagrams.iter().flat_map(|diagram| &diagram.cards);
-    let has_entries = cards.any(|card| !card.row.is_empty());
-    match diagrams.first() {
-        Some(initial) if has_entries => initial.cards.len(),
-        _ => 1,
-    }
 }
 
 old_names!(lesson::runner::layout);

@@ -68,16 +68,33 @@ impl Frame {
     /// The rows above the text of one page. They differ from the lesson's only if the picture would lose a part, or if
     /// a text would be divided that must be seen together. For that, the picture shrinks to no less than `least_rows`.
     pub(super) fn picture_rows(&self, needs: Needs, text: TextRows, least_rows: u16) -> u16 {
-        let left_by = |rows: usize| self.body.rows.saturating_sub(u16::try_from(rows).unwrap_or(u16::MAX));
+        let preferred = self.picture_rows.max(self.rows_for_parts(needs, text));
+        let ceiling = self.rows_left_by(self.undivided_text_rows(needs, text));
 
-        // Only the messages are worth another page of text.
-        let wanted = (needs.parts + 1).min(left_by(text.total)).max(needs.messages);
-        let for_picture = self.picture_rows.max(wanted.min(rows_above(self.body, MIN_TEXT_ROWS)));
+        // A long list of messages scrolls rather than displace the instructions of an exercise.
+        let playable = needs.state + MIN_NETWORK_ROWS;
+        let beside_instructions = self.rows_left_by(text.instructions).max(playable);
+        let floor = least_rows.min(beside_instructions);
 
-        let has_one_page = text.prefers_one_page && left_by(text.total) >= needs.messages;
-        let kept_together = if has_one_page { text.total.max(text.unbroken) } else { text.unbroken };
-        let least_rows = least_rows.min(left_by(text.instructions).max(needs.state + MIN_NETWORK_ROWS));
-        for_picture.min(left_by(kept_together).max(least_rows))
+        preferred.min(ceiling.max(floor))
+    }
+
+    /// The rows that a picture claims for its parts. Only the messages are worth another page of text.
+    fn rows_for_parts(&self, needs: Needs, text: TextRows) -> u16 {
+        let with_gap = needs.parts + 1;
+        let beside_whole_text = with_gap.min(self.rows_left_by(text.total));
+        let largest_picture = rows_above(self.body, MIN_TEXT_ROWS);
+        beside_whole_text.max(needs.messages).min(largest_picture)
+    }
+
+    /// The rows of a text that stay on one page.
+    fn undivided_text_rows(&self, needs: Needs, text: TextRows) -> usize {
+        let has_one_page = text.prefers_one_page && self.rows_left_by(text.total) >= needs.messages;
+        if has_one_page { text.total.max(text.unbroken) } else { text.unbroken }
+    }
+
+    fn rows_left_by(&self, text_rows: usize) -> u16 {
+        self.body.rows.saturating_sub(u16::try_from(text_rows).unwrap_or(u16::MAX))
     }
 
     /// The area of the text below a picture of this height.
