@@ -7,6 +7,7 @@
 pub(crate) mod course;
 mod lookup;
 mod merge;
+pub(crate) mod milestone;
 pub mod record;
 pub(crate) mod score;
 pub mod status;

@@ -19,6 +19,9 @@ struct CourseFile {
     /// For a chapter that is also a part of the route, the section that lists its optional lessons.
     #[serde(rename = "remainder")]
     optional_sections: BTreeMap<String, String>,
+    /// For a lesson, the name of the featured bug that breaks its rule.
+    #[serde(rename = "bug")]
+    bugs: BTreeMap<String, String>,
     /// The present name of each task that has moved, by its old name. Both have the form `lesson/task`.
     moved: BTreeMap<String, String>,
 }
@@ -69,6 +72,11 @@ pub fn route() -> impl Iterator<Item = &'static LessonCard> {
 /// The optional lesson to which the finished course leads. It does not count toward the course.
 pub(crate) fn sequel() -> Option<&'static LessonCard> {
     card(&course().sequel)
+}
+
+/// The name of the featured bug that breaks the rule of a lesson.
+pub(crate) fn bug_of_rule(id: &str) -> Option<&'static str> {
+    course().bugs.get(id).map(String::as_str)
 }
 
 pub(crate) fn is_on_route(id: &str) -> bool {

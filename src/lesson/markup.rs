@@ -168,12 +168,6 @@ impl Block {
         Block::of_spans(spans)
     }
 
-    /// An item of a list, with a plain text.
-    pub(super) fn list_item(text: &str) -> Block {
-        let spans = vec![Span { words: text.into(), style: Style::default() }];
-        Block { depth: 1, bullet: Some("-".into()), spans }
-    }
-
     /// A paragraph outside of any list.
     pub(super) fn of_spans(spans: Vec<Span>) -> Block {
         Block { spans, ..Block::default() }

@@ -44,6 +44,8 @@ pub struct LearnerAnswer {
 
 /// The key that marks a stored answer as corrected.
 const CORRECTED: &str = "corrected";
+/// With the id of a task, the key that marks an exercise as solved. Missions have [their own](solved_key).
+const EXERCISE_PREFIX: &str = "exercise-";
 
 impl LearnerAnswer {
     pub(crate) fn is_corrected(&self) -> bool {
@@ -75,6 +77,16 @@ impl LessonRecord {
     pub(crate) fn solved_missions(&self) -> impl Iterator<Item = &str> {
         let marks = self.others.iter().filter(|(_, value)| value.as_bool() == Some(true));
         marks.filter_map(|(key, _)| key.strip_prefix(&solved_key("")))
+    }
+
+    pub(super) fn mark_exercise_solved(&mut self, task: &str) {
+        self.others.insert(format!("{EXERCISE_PREFIX}{task}"), true.into());
+    }
+
+    /// The number of exercises and missions that the learner has solved. Releases up to 0.9 recorded only missions.
+    pub(crate) fn solved_count(&self) -> usize {
+        let exercises = self.others.keys().filter(|key| key.starts_with(EXERCISE_PREFIX));
+        exercises.count() + self.solved_missions().count()
     }
 
     /// Records an answer, replacing any earlier one for this task.

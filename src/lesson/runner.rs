@@ -45,6 +45,7 @@ mod reveal;
 mod saved_mission;
 mod screen_reader;
 mod subject;
+mod verdict;
 
 #[cfg(feature = "screen")]
 pub(crate) use board::RunView;
@@ -127,6 +128,8 @@ pub struct Runner {
     task_index: usize,
     page: Page,
     exam_place: exam::ExamPlace,
+    /// Whether the [`verdict`] on an answer shares the page of the question's last beat.
+    pub(crate) merges_verdicts: bool,
     /// The progress in each task.
     progress: Vec<TaskProgress>,
     /// The part of the progress that is saved.
@@ -172,6 +175,7 @@ impl Runner {
             task_index: 0,
             page: Page::Text,
             exam_place: exam::ExamPlace::OnPath,
+            merges_verdicts: false,
             progress: lesson.tasks.iter().map(|_| TaskProgress::default()).collect(),
             record: LessonRecord::default(),
             searches: BTreeMap::new(),
@@ -296,7 +300,8 @@ impl Runner {
         if task.kind != TaskKind::Act || self.progress().shows_solution {
             pages.extend((0..task.beats.len()).map(Page::Film));
         }
-        if task.kind == TaskKind::Predict || !task.conclusion().is_empty() {
+        let has_result = task.kind == TaskKind::Predict || !task.conclusion().is_empty();
+        if has_result && self.verdict_beat().is_none() {
             pages.push(Page::Answer);
         }
         if self.is_last_task() && self.asked_exam().is_some() {

@@ -45,6 +45,8 @@ pub enum Tone {
     Message(bool),
     /// In a lost exercise, a condition that held at the start and no longer does.
     BrokenAim,
+    /// In a list of rules, the one that the lesson has added.
+    NewRule,
 }
 
 impl Tone {
@@ -100,6 +102,11 @@ impl SheetItem {
     /// An item of unstyled text.
     pub fn plain(tone: Tone, words: impl Into<String>) -> SheetItem {
         SheetItem::new(tone, paragraph(words))
+    }
+
+    /// An item of unstyled text that begins with the mark of its tone.
+    pub(crate) fn marked(tone: Tone, words: impl Into<String>) -> SheetItem {
+        SheetItem::plain(tone, words).keyed("-", Click::None)
     }
 
     /// Sets the item's key and click action.
@@ -221,7 +228,7 @@ fn inset_of(item: &SheetItem, option_key_width: usize) -> usize {
         Tone::Open(_) | Tone::Answer(_) | Tone::Right | Tone::Past => option_key_width + KEY_PADDING,
         Tone::Message(_) => width(&item.key) + KEY_PADDING,
         Tone::Keep => CONCLUSION_INSET,
-        Tone::Aim(_) | Tone::BrokenAim | Tone::Hint => MARKER_INSET,
+        Tone::Aim(_) | Tone::BrokenAim | Tone::NewRule | Tone::Hint => MARKER_INSET,
         Tone::Say | Tone::Tell | Tone::Was => 0,
     }
 }

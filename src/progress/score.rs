@@ -13,7 +13,7 @@ use crate::i18n::MessageCatalog;
 use crate::lesson::course;
 use crate::lesson::library::LessonCard;
 use crate::lesson::mission::saved::is_further_mission;
-use crate::lesson::sheet::{Click, SheetItem, Tone};
+use crate::lesson::sheet::{SheetItem, Tone};
 
 impl LessonRecord {
     /// Adds the results of a mission or a question that was opened without the rest of its lesson.
@@ -49,6 +49,8 @@ pub(crate) struct Score {
     answers: Tally,
     guesses: Tally,
     corrected: usize,
+    /// The exercises and missions that were solved.
+    solved: usize,
     /// The questions that were left out in finished lessons.
     unanswered: usize,
     /// The missions that were left out in finished lessons.
@@ -58,9 +60,10 @@ pub(crate) struct Score {
 }
 
 impl Score {
-    /// Counts the answers in a record. `is_guess` takes the id of a question.
+    /// Counts the answers and the solved tasks in a record. `is_guess` takes the id of a question.
     pub fn of_answers(record: &LessonRecord, is_guess: impl Fn(&str) -> bool) -> Score {
-        let mut score = Score { corrected: record.corrected_count(), ..Score::default() };
+        let mut score =
+            Score { corrected: record.corrected_count(), solved: record.solved_count(), ..Score::default() };
         for (task, answer) in &record.answers {
             let tally = if is_guess(task) { &mut score.guesses } else { &mut score.answers };
             tally.add(Tally { answered: 1, right: answer.right.into() });
@@ -68,7 +71,7 @@ impl Score {
         score
     }
 
-    fn of_lesson(card: &'static LessonCard, record: &LessonRecord) -> Score {
+    pub(super) fn of_lesson(card: &'static LessonCard, record: &LessonRecord) -> Score {
         let mut score = Score::of_answers(record, |task| card.is_guess(task));
         for question in card.question_ids() {
             let answer = record.answers.get(question);
@@ -93,6 +96,7 @@ impl Score {
         self.answers.add(other.answers);
         self.guesses.add(other.guesses);
         self.corrected += other.corrected;
+        self.solved += other.solved;
         self.unanswered += other.unanswered;
         self.unsolved += other.unsolved;
         self.missed.extend_from_slice(&other.missed);
@@ -110,6 +114,7 @@ impl Score {
 
         let remarks = [
             ("course.corrected", self.corrected),
+            ("course.puzzles", self.solved),
             ("course.unanswered", self.unanswered),
             ("course.unsolved", self.unsolved),
         ];
@@ -136,7 +141,7 @@ impl LessonScore {
         !self.status.is_open() && self.score.missed.is_empty() && self.score.unsolved == 0
     }
 
-    /// The row of a lesson in which something is left to do.
+    /// The row of a lesson. It is ticked if nothing is left to do.
     fn item(&self, catalog: &MessageCatalog) -> SheetItem {
         let LessonScore { card, status, score } = self;
         let result = match status {
@@ -144,8 +149,7 @@ impl LessonScore {
             _ => catalog.get(&format!("learn.{}", status.name())).into(),
         };
         let values = [("title", card.title(catalog.language).to_string().into()), ("score", result.into())];
-        SheetItem::plain(Tone::Aim(false), catalog.fill("course.lesson-score", &values))
-            .keyed("-", Click::None)
+        SheetItem::marked(Tone::Aim(self.is_done()), catalog.fill("course.lesson-score", &values))
     }
 }
 
@@ -163,17 +167,17 @@ impl Scores {
         total
     }
 
-    /// The page that ends a part: its rules, its score, and the lessons in which something is left to do.
+    /// The page that ends a part: its score, and that of each lesson.
     pub fn page(&self, part: &str, catalog: &MessageCatalog) -> Vec<SheetItem> {
-        let mut items = course::pages::rules(part, catalog);
+        let mut items = vec![SheetItem::plain(Tone::Was, course::section_title(part, catalog))];
 
         let total = self.total(Some(part));
         let has_wrong_guess = total.guesses.right < total.guesses.answered;
         let key = if has_wrong_guess { "course.score-with-guesses" } else { "course.your-score" };
         items.push(SheetItem::plain(Tone::Say, catalog.fill(key, &[("score", total.text(catalog).into())])));
 
-        let unfinished = self.0.iter().filter(|lesson| lesson.card.chapter == part && !lesson.is_done());
-        items.extend(unfinished.map(|lesson| lesson.item(catalog)));
+        let lessons = self.0.iter().filter(|lesson| lesson.card.chapter == part);
+        items.extend(lessons.map(|lesson| lesson.item(catalog)));
         items
     }
 

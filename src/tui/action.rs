@@ -88,6 +88,8 @@ pub enum UiCommand {
     Lab,
     /// Continue to the next lesson, or to the next question of a test.
     NextLesson,
+    /// Watch what goes wrong without the lesson's rule.
+    BreakRule,
     /// Practice what the lesson has taught.
     Practice,
     /// Open the trade-off that belongs to the lesson.

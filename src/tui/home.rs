@@ -322,7 +322,7 @@ impl Home {
             Some(CHOICE) => course::choices().map(HomeItem::Part).collect(),
             Some(SCORE) => {
                 let retry = self.retry_item(Some(self.scored_part));
-                retry.into_iter().chain([HomeItem::AfterPart(self.scored_part)]).collect()
+                [HomeItem::AfterPart(self.scored_part)].into_iter().chain(retry).collect()
             }
             Some(CLOSING) => self.closing_items(),
             Some(chapter) => self.chapter_items(chapter),
@@ -332,10 +332,10 @@ impl Home {
     /// The ways on from the end of the course. The page has no room for both the sequel and the labs.
     fn closing_items(&self) -> Vec<HomeItem> {
         let mut items = Vec::from_iter(self.course.sequel.map(HomeItem::Continue));
-        items.extend(self.retry_item(None));
         if self.course.sequel.is_none() {
             items.extend(featured_labs());
         }
+        items.extend(self.retry_item(None));
         items.extend([HomeItem::Section(PRACTICE), HomeItem::Optional]);
         items
     }

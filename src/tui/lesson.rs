@@ -13,13 +13,15 @@ use crate::diagram::board::layout::BoardLayout;
 use crate::diagram::contents::ShownMessage;
 use crate::diagram::{Diagram, Show};
 use crate::i18n::{Language, MessageCatalog};
+use crate::lesson::course;
 use crate::lesson::format::TaskKind;
 use crate::lesson::markup::Block;
 use crate::lesson::runner::{Page, PageLayout, Runner};
 use crate::lesson::runner::{RunView, TextRows};
 use crate::lesson::sheet::SheetItem;
 use crate::lesson::way::moves::{request_value, solution_verbs};
-use crate::model::{NodeId, NodeSet};
+use crate::model::{InjectedBug, NodeId, NodeSet};
+use crate::progress::milestone::Milestone;
 use crate::storage::files::WriteTime;
 use crate::tradeoffs::{Question, questions};
 use crate::tui::lab::keys::{KeyAction, lesson_actions};
@@ -29,6 +31,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 pub(crate) mod keys;
+mod legend;
 mod pages;
 pub mod reload;
 pub(crate) mod text;
@@ -86,6 +89,9 @@ pub struct LessonScreen {
     pub assessing_for: Duration,
     /// The index of the visible page of a long text.
     pub scroll: usize,
+    /// The learner's progress, on the last page of a lesson of the course.
+    milestone: Option<Milestone>,
+    marks: legend::FirstMarks,
     /// The file of the lesson, if it is reloaded whenever it changes.
     pub watched: Option<WatchedFile>,
     /// Whether the lesson was opened from the exam track.
@@ -161,15 +167,37 @@ impl LessonScreen {
         self.runner.lesson().id.get_ref()
     }
 
-    /// The title and the position in the lesson. A mission that was opened alone has its own title, and no position.
+    /// The title and the position in the lesson. A task that was opened alone has its own title, and no position.
     pub(crate) fn header(&self, catalog: &MessageCatalog) -> (String, String) {
         if let Some(title) = self.lone_task.and_then(|task| self.runner.mission_title(task)) {
             return (title, String::new());
+        }
+        if self.is_retry() {
+            return (
+                catalog.fill("course.retrying", &[("title", self.runner.title().into())]),
+                String::new(),
+            );
         }
 
         let position = self.runner.position();
         let values = [("task", (position.task + 1).into()), ("tasks", position.tasks.into())];
         (self.runner.title(), catalog.fill("story.place", &values))
+    }
+
+    /// Whether a missed question is being asked again.
+    fn is_retry(&self) -> bool {
+        self.lone_task.is_some() && self.runner.task().kind == TaskKind::Predict
+    }
+
+    /// The learner's progress, unless the answer to the exam question has taken its place.
+    fn shown_milestone(&self) -> Option<&Milestone> {
+        if self.is_last() && self.runner.exam().is_empty() { self.milestone.as_ref() } else { None }
+    }
+
+    /// The bug that breaks the rule on the page, if it has a stored story.
+    fn rule_bug(&self) -> Option<&'static InjectedBug> {
+        self.shown_milestone()?;
+        self.runner.lesson().setup.profile().bug(course::bug_of_rule(self.id())?)
     }
 
     pub fn page(&self) -> Page {

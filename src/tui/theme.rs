@@ -148,6 +148,12 @@ impl Theme {
         Style::new().fg(self.colors.good)
     }
 
+    /// A green bar, for a right answer or a solved task. A gray one would look like the selection.
+    pub(crate) fn success(self) -> Style {
+        let has_green_bar = self.depth > Depth::Sixteen && self.name != ThemeName::Mono;
+        if has_green_bar { self.on(self.colors.good).bold() } else { self.good().bold() }
+    }
+
     /// A red tag, for something that is cut or lost.
     pub fn alert(self) -> Style {
         if self.has_backgrounds() { self.on(self.colors.lost).bold() } else { self.strong }
@@ -230,6 +236,7 @@ fn ascii_char(ch: char) -> char {
         '‘' | '’' => '\'',
         '−' | '–' => '-',
         '×' => '*',
+        '○' => 'o',
         '▏' => '_',
         '→' => '>',
         other => ascii_symbol(other),
@@ -510,6 +517,7 @@ glyphs! {
     selected: Symbol = "▸", ">";
     yes: Symbol = "✓", "+"; // committed, decided, or true
     no: Symbol = "✗", "!"; // violated or refused
+    star: Symbol = "★", "*"; // the rule that was just learned
     wait: Symbol = "·", "."; // not known yet
     overwritten: Symbol = "≠", "%"; // a log entry that was replaced
     changed: Symbol = "•", "*"; // changed by the last event

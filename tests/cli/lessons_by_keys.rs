@@ -75,13 +75,13 @@ fn play(language: &str, [go_on, choose, answer, deliver, end]: [&str; 5]) {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_first_lesson_is_played_by_a_handful_of_keys_in_english() {
-    play("en", ["continue", "select", "answer", "H hint", "Stop for now"]);
+    play("en", ["continue", "select", "answer", "H hint", "Lesson complete"]);
 }
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_first_lesson_is_played_by_a_handful_of_keys_in_chinese() {
-    play("zh", ["继续", "选择", "作答", "H 提示", "先学到这里"]);
+    play("zh", ["继续", "选择", "作答", "H 提示", "本课已完成"]);
 }
 
 #[test]

@@ -194,8 +194,7 @@ fn a_plain_part_ends_with_its_score_and_offers_the_missed_questions() {
     place.fed(&["learn", "--plain", "one-server"], "1\n").good();
     let last_page = ["learn", "--plain", "quorum", "--task", "guarantees"];
     let declined = place.synod(&last_page).good();
-    let offer =
-        ["Why nodes must agree: the rules", "Your score: 0 of 1 guess correct", "`retry`", "Next lesson"];
+    let offer = ["Your rules so far", "Your score: 0 of 1 guess correct", "`retry`", "Next lesson"];
     crate::common::program::assert_in_order(&declined, &offer);
 
     // Each option is tried for the first question, and the input ends at the second.

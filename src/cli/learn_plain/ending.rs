@@ -12,7 +12,10 @@ use crate::progress::score::Score;
 
 impl PlainLesson {
     pub(super) fn end_lesson(&mut self) -> Result<(), Failure> {
-        if self.runner.lesson().rule().is_some() {
+        if let Some(milestone) = self.store.progress().milestone(&self.runner.lesson().record_name()) {
+            self.print_course_page(&milestone.rules(self.runner.language));
+            self.out.line(format!("\n{}", milestone.position(self.catalog)));
+        } else if self.runner.lesson().rule().is_some() {
             let (heading, rule) = self.runner.summary();
             self.out.line(format!("{heading}\n{rule}"));
         }
@@ -82,7 +85,8 @@ impl PlainLesson {
         self.runner.go_to(self.runner.lesson().task(task_id).unwrap_or_default());
         self.name.clone_from(&card.id);
         self.notes.clear();
-        self.out.line(format!("\n{}", self.runner.title()));
+        self.out.line("");
+        self.print_message(&UiText::plain("course.retrying").with("title", self.runner.title()));
 
         // The question may refer to what has happened earlier in its lesson.
         let start = self.runner.playthrough().scenes[0].begin.facts.clone();

@@ -118,7 +118,7 @@ fn class_of(tone: Tone, blocks: &[Block], runner: &Runner) -> Option<&'static st
         Tone::Open(_) | Tone::Answer(_) | Tone::Right | Tone::Past => {
             Some(if page == Page::Text { "options" } else { "answers" })
         }
-        Tone::Aim(_) | Tone::BrokenAim => Some("aim"),
+        Tone::Aim(_) | Tone::BrokenAim | Tone::NewRule => Some("aim"),
         // Hints are passed to the template separately, and the list of deliverable messages is for the terminal.
         Tone::Hint | Tone::Message(_) => None,
         Tone::Was if hides_earlier_text => None,

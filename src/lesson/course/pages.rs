@@ -1,16 +1,8 @@
-//! The pages of the course that are not lessons: the rules of a part, the choice between Raft and Paxos, and
-//! the closing page.
+//! The pages of the course that are not lessons: the choice between Raft and Paxos, and the closing page.
 
 use crate::i18n::MessageCatalog;
 use crate::lesson::markup::Block;
 use crate::lesson::sheet::{SheetItem, Tone};
-
-/// The rules with which the lessons of a part have ended.
-pub(crate) fn rules(part: &str, catalog: &MessageCatalog) -> Vec<SheetItem> {
-    let heading = catalog.fill("course.part-rules", &[("title", super::section_title(part, catalog).into())]);
-    let rules = super::lessons_of(part).map(|card| Block::list_item(card.rule(catalog.language)));
-    vec![SheetItem::plain(Tone::Say, heading), SheetItem::new(Tone::Tell, rules.collect())]
-}
 
 /// The text above the choice between the parts.
 pub(crate) fn choice(catalog: &MessageCatalog) -> Vec<SheetItem> {

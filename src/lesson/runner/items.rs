@@ -27,6 +27,7 @@ impl Runner {
             Page::Text => self.task_items(),
             Page::Turn if self.is_mission() => self.mission_items(),
             Page::Turn => self.exercise_items(),
+            Page::Film(_) if self.ends_with_verdict() => self.answer_items(),
             Page::Film(_) => self.beat_items(),
             Page::Answer => self.answer_items(),
             Page::Exam => self.exam_items(),
@@ -108,15 +109,19 @@ impl Runner {
         vec![SheetItem::new(Tone::Was, self.task_text().main), SheetItem::new(Tone::Was, answer)]
     }
 
-    /// The question with its marked options, why the learner's answer is wrong, and the conclusion.
+    /// The question with its marked options, why the learner's answer is wrong, and the conclusion. Below a caption,
+    /// only the chosen and the correct option are repeated.
     fn answer_items(&self) -> Vec<SheetItem> {
         let task = self.task();
         let mut items = Vec::new();
-        if task.kind == TaskKind::Predict {
+        if task.kind == TaskKind::Predict && !self.ends_with_verdict() {
             items.push(SheetItem::new(Tone::Tell, self.task_text().main));
         }
         for (index, option) in task.options.iter().enumerate() {
             items.push(self.marked_option(index, option));
+        }
+        if self.ends_with_verdict() {
+            items.retain(|item| item.tone != Tone::Past);
         }
 
         if let Some(chosen) = self.chosen()
@@ -187,6 +192,14 @@ impl Runner {
             items.push(next_button.keyed("space", Click::Next));
         }
 
+        items.extend(self.exit_buttons());
+        items
+    }
+
+    /// The buttons of the last page that do not lead on in the course.
+    pub(crate) fn exit_buttons(&self) -> Vec<SheetItem> {
+        let catalog = self.language.catalog();
+        let mut items = Vec::new();
         if self.offers_exam() {
             let exam_button = SheetItem::plain(UNSELECTED_BUTTON, catalog.get("story.try-exam"));
             items.push(exam_button.keyed("e", Click::Exam));

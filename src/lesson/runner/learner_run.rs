@@ -209,7 +209,15 @@ impl Runner {
     pub fn record(&self) -> LessonRecord {
         let task_id = if self.is_past_tasks() { "end" } else { self.task().id.get_ref() };
         let finished = self.record.finished || self.is_last_task_done();
-        LessonRecord { task: Some(task_id.into()), finished, ..self.record.clone() }
+        let mut record = LessonRecord { task: Some(task_id.into()), finished, ..self.record.clone() };
+
+        for (task, progress) in self.lesson.tasks.iter().zip(&self.progress) {
+            let attempt = progress.turn.as_ref().map(|turn| &turn.attempt);
+            if attempt.is_some_and(|attempt| attempt.reached.is_some() && attempt.mission.is_none()) {
+                record.mark_exercise_solved(task.id.get_ref());
+            }
+        }
+        record
     }
 
     /// Resumes a lesson from a saved record. A finished lesson, or one seen only in a test, starts over. Tasks and

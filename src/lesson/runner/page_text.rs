@@ -68,7 +68,7 @@ impl Runner {
     pub fn text(&self) -> Vec<Paragraph> {
         let mut paragraphs = Vec::from_iter(self.opening_paragraph());
         match self.page {
-            Page::Text => {}
+            Page::Text | Page::Answer => {}
             Page::Film(newest_beat) => {
                 for beat in 0..newest_beat {
                     paragraphs.push(Paragraph::new(EARLIER_CAPTION, self.beat_text(beat)));
@@ -83,16 +83,16 @@ impl Runner {
                     paragraphs.push(Paragraph::new(ParagraphKind::Hint, hint));
                 }
             }
-            Page::Answer => {
-                if let Some(chosen) = self.chosen() {
-                    paragraphs.push(Paragraph::new(ParagraphKind::Why, self.correction(chosen)));
-                }
-                paragraphs.extend(self.outcome());
-            }
             Page::Exam => return self.exam_paragraphs(ParagraphKind::Text),
             Page::End => return self.exam_paragraphs(CONCLUSION),
         }
 
+        if self.page == Page::Answer || self.ends_with_verdict() {
+            if let Some(chosen) = self.chosen() {
+                paragraphs.push(Paragraph::new(ParagraphKind::Why, self.correction(chosen)));
+            }
+            paragraphs.extend(self.outcome());
+        }
         for result in self.search_results() {
             paragraphs.push(Paragraph::new(ParagraphKind::Proved, result));
         }
@@ -192,12 +192,14 @@ impl Runner {
     /// The texts of the page that can cite a claim, a search or a source.
     pub(super) fn page_texts(&self) -> Vec<&Translated<Prose>> {
         let task = self.task();
+        let results = task.options.iter().map(|option| &option.why).chain([task.conclusion()]);
         match self.page {
             Page::Text | Page::Turn => vec![&task.text],
-            Page::Film(last) => task.beats.iter().take(last + 1).map(Beat::explanation).collect(),
-            Page::Answer => {
-                task.options.iter().map(|option| &option.why).chain([task.conclusion()]).collect()
+            Page::Film(_) if self.ends_with_verdict() => {
+                task.beats.iter().map(Beat::explanation).chain(results).collect()
             }
+            Page::Film(last) => task.beats.iter().take(last + 1).map(Beat::explanation).collect(),
+            Page::Answer => results.collect(),
             Page::Exam => Vec::new(),
             Page::End => {
                 let answer = self.asked_exam().into_iter().flat_map(|exam| &exam.answer);

@@ -76,9 +76,9 @@ fn groups(items: &[SheetItem]) -> Vec<Vec<SheetItem>> {
 }
 
 fn belong_together(tone: Tone, next: Tone) -> bool {
-    let is_aim = |tone| matches!(tone, Tone::Aim(_) | Tone::BrokenAim);
+    let is_aim = |tone| matches!(tone, Tone::Aim(_) | Tone::BrokenAim | Tone::NewRule);
     let leads_to_option = next.is_option() && (tone.is_option() || tone == Tone::Say);
-    leads_to_option || (is_aim(tone) && is_aim(next))
+    leads_to_option || (is_aim(next) && (is_aim(tone) || tone == Tone::Say))
 }
 
 fn rows_of(group: &[SheetItem], columns: usize) -> Passage {

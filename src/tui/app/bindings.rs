@@ -19,9 +19,10 @@ use crate::tui::terminal::{IN_BROWSER, KeyCode, KeyEvent, KeyModifiers};
 use crate::tui::tradeoffs;
 
 /// The keys that may do something outside the lab, in the order of the help.
-const KEYS: [&str; 35] = [
-    "space", "enter", "→", "←", "↑", "↓", "1-9", "k", "t", "r", "c", "x", "d", "o", "u", "H", "R", "w", "i",
-    "e", "l", "p", "T", "tab", "pgup", "pgdn", "/", ":", "esc", "L", "F", "M", "m", "?", "q",
+const KEYS: [&str; 39] = [
+    "space", "enter", "→", "←", "↑", "↓", "1-9", "k", "t", "r", "c", "x", "d", "o", "u", "H", "h", "R", "w",
+    "i", "b", "e", "l", "p", "T", "tab", "pgup", "pgdn", "home", "end", "/", ":", "esc", "L", "F", "M", "m",
+    "?", "q",
 ];
 
 /// Keys that exist only in a web page.
@@ -64,6 +65,10 @@ pub fn screen_binding(state: &State, key: KeyEvent) -> Option<Binding> {
         KeyCode::Char('L') => bind("keys.language", UiCommand::Language),
         KeyCode::Char('F') => bind("keys.words", UiCommand::ToggleDetail),
         KeyCode::Char('q') if !IN_BROWSER => bind("keys.quit", UiCommand::Quit),
+        // A hint needs no Shift where `h` is free.
+        KeyCode::Char('h') => {
+            in_full_screen(state, key).or_else(|| in_full_screen(state, KeyCode::Char('H').into()))
+        }
         _ => in_full_screen(state, key),
     }
 }

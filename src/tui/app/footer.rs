@@ -47,6 +47,10 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
             painter.put(area, (1, row.y), &text, theme.warn);
             return;
         }
+        if let Screen::Lesson(_) = state.screens.top() {
+            // The notice replaces the legend.
+            painter.clear(Rect { y: row.y - 1, ..row }, theme.background);
+        }
         painter.put(area, (1, row.y - 1), &text, theme.warn);
     }
 
@@ -121,6 +125,7 @@ fn right_keys(state: &State, is_wide: bool) -> &'static [(KeyCode, &'static str)
         {
             &[(KeyCode::Esc, "esc"), HELP]
         }
+        Screen::Lesson(screen) if screen.is_last() && !screen.runner.has_cluster() => &[HELP],
         Screen::Lesson(_) | Screen::Practice(_) if is_wide && !is_first_chapter => {
             &[(KeyCode::Tab, "tab"), HELP]
         }
@@ -242,9 +247,17 @@ fn total_width(columns: &[HelpColumn]) -> u16 {
     columns.iter().map(|column| column.width + HELP_GAP).sum::<u16>() - HELP_GAP
 }
 
-/// The columns of the help. In the lab, the marks of the picture follow the keys.
+/// The columns of the help. In the lab and in a lesson, the marks of the picture follow the keys.
 fn help_columns(screen: Rect, state: &State) -> Vec<HelpColumn> {
-    let columns = key_columns(screen, state);
+    let mut columns = key_columns(screen, state);
+    if let Screen::Lesson(_) = state.screens.below_help() {
+        let [_, messages] = marks::help_sections(state.theme, state.catalog());
+        columns.push(HelpColumn::new(messages, state));
+        if total_width(&columns) > screen.inner(HELP_FRAME).width {
+            let rows = columns.into_iter().flat_map(|column| column.rows).collect();
+            return vec![HelpColumn::new(rows, state)];
+        }
+    }
     if !matches!(state.screens.below_help(), Screen::Lab(_)) {
         return columns;
     }

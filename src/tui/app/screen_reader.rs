@@ -115,6 +115,7 @@ fn sheet_line(item: &SheetItem) -> String {
     let mark = match item.tone {
         Tone::Answer(true) | Tone::Right | Tone::Aim(true) => UNICODE.yes,
         Tone::Answer(false) | Tone::BrokenAim => UNICODE.no,
+        Tone::NewRule => UNICODE.star,
         Tone::Aim(false) => UNICODE.follower,
         Tone::Open(true) | Tone::Message(true) => UNICODE.selected,
         _ => return format!("{key}{text}"),

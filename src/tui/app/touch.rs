@@ -8,7 +8,7 @@ use super::screens::Screen;
 use super::view::MIN_SIZE;
 use crate::tui::action::UiCommand;
 use crate::tui::lab::context::Context;
-use crate::tui::lab::view;
+use crate::tui::lab::{marks, view};
 use crate::tui::widgets::paint::Painter;
 use crate::tui::widgets::touch::{Item, Look, Panel, Picture, capitalized, text};
 use crate::tui::{home, lesson, practice, tradeoffs};
@@ -80,6 +80,13 @@ fn other_actions(state: &State) -> Panel {
         choice("detail", catalog.get("keys.words"), UiCommand::ToggleDetail),
         choice("theme", catalog.get("keys.theme"), UiCommand::Theme),
     ]);
+    if let Screen::Lesson(_) = state.screens.below_help() {
+        let [_, messages] = marks::help_sections(state.theme, catalog);
+        for row in messages {
+            let look = if row.label.is_empty() { Look::Heading } else { Look::Dim };
+            panel.add([Item::text(look, format!("{} {}", row.label, row.description).trim_start())]);
+        }
+    }
 
     panel.controls = vec![vec![Item::button("close", catalog.get("keys.close"), [UiCommand::Help])]];
     panel

@@ -267,12 +267,15 @@ fn minutes(card: &LessonCard, state: &State) -> String {
     count_text("learn.minutes", card.minutes as usize, state)
 }
 
-/// What a lesson teaches, unless that would give away its secret.
+/// What a lesson teaches, unless that would give away its secret. Of a finished lesson, it is the rule.
 fn objective(card: &LessonCard, state: &State) -> Vec<String> {
-    if card.is_secret() && state.home.lesson_status(card) != LessonStatus::Finished {
+    let catalog = state.catalog();
+    if state.home.lesson_status(card) == LessonStatus::Finished {
+        return vec![card.rule(catalog.language).into()];
+    }
+    if card.is_secret() {
         return Vec::new();
     }
-    let catalog = state.catalog();
     vec![catalog.get("home.objective").into(), card.objective(catalog.language).into()]
 }
 

@@ -31,6 +31,8 @@ pub fn key(label: &'static str) -> Key {
         "enter" => KeyCode::Enter,
         "tab" => KeyCode::Tab,
         "esc" => KeyCode::Esc,
+        "home" => KeyCode::Home,
+        "end" => KeyCode::End,
         "pgup" => KeyCode::PageUp,
         "pgdn" => KeyCode::PageDown,
         "←" => KeyCode::Left,

@@ -62,6 +62,7 @@ fn page_binding(state: &State, screen: &LessonScreen, code: KeyCode) -> Option<B
             bind("keys.rest", UiCommand::ScrollDown)
         }
         KeyCode::Right if can_turn_page => bind("keys.go-on", UiCommand::Continue),
+        KeyCode::Right if screen.is_question() => bind("keys.answer", UiCommand::Continue),
         KeyCode::PageDown if !screen.is_last() => bind("keys.go-on", UiCommand::SkipPage),
 
         KeyCode::Char('H') if runner.offers_best() => bind(hint_label(screen), UiCommand::Hint),
@@ -101,6 +102,8 @@ fn on_page(screen: &LessonScreen, code: KeyCode) -> Option<Binding> {
         }
     } else if screen.is_question() {
         in_question(screen, code)
+    } else if code == KeyCode::Char('b') && screen.rule_bug().is_some() {
+        bind("course.break-rule", UiCommand::BreakRule)
     } else {
         None
     }
@@ -176,6 +179,9 @@ pub(crate) fn lesson_footer_keys(screen: &LessonScreen, has_more_text: bool) -> 
     let mut keys = vec!["space"];
     if screen.runner.offers_best() {
         keys.extend(["H", "R"]);
+    }
+    if screen.shown_milestone().is_some() {
+        return vec!["space", "b", "e", "p", "T", "esc", "←"];
     }
     if screen.page() == Page::End {
         keys.extend(["S", "T", "p"]);

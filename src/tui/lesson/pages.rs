@@ -1,7 +1,6 @@
 //! The pages of a text that is too long for the rows below the picture.
 
 use super::LessonScreen;
-use super::text::page_items;
 use crate::i18n::MessageCatalog;
 use crate::lesson::runner::TextRows;
 
@@ -12,11 +11,6 @@ use crate::lesson::sheet::{SheetItem, SheetRow, Tone};
 const ROWS_AROUND_EXPLANATION: u16 = 3;
 
 impl LessonScreen {
-    /// A caption stays after its animation, unless the learner has asked for an explanation.
-    pub(super) fn shows_caption(&self) -> bool {
-        self.playback.is_some() || (!self.runner.caption().is_empty() && self.why.is_none())
-    }
-
     /// The rows of each page of the text. There are none on a touch screen, which shows the text elsewhere.
     pub fn text_pages(&self) -> Vec<Vec<SheetRow>> {
         let Some(cached) = self.cached_layout.as_ref().filter(|cached| cached.layout.words.rows > 0) else {
@@ -43,22 +37,31 @@ impl LessonScreen {
         paginate(&items, columns, area.rows.into())
     }
 
-    fn text_items(&self, catalog: &MessageCatalog) -> Vec<SheetItem> {
-        if self.shows_caption() {
-            vec![SheetItem::new(Tone::Tell, self.runner.caption())]
-        } else {
-            self.items(catalog)
+    /// The caption, the items, or both. A verdict waits until the animation has ended.
+    pub(super) fn text_items(&self, catalog: &MessageCatalog) -> Vec<SheetItem> {
+        let caption = self.runner.caption();
+        if self.playback.is_none() && (caption.is_empty() || self.why.is_some()) {
+            return self.items(catalog);
         }
+
+        let mut items = vec![SheetItem::new(Tone::Tell, caption)];
+        if self.playback.is_none() && self.runner.ends_with_verdict() {
+            items.extend(self.items(catalog));
+        }
+        items
     }
 
     /// Measures the text at this width.
     pub(super) fn text_rows(&self, columns: usize) -> TextRows {
-        let caption = self.runner.caption();
-        if !caption.is_empty() {
-            return self.runner.text_rows(&[SheetItem::new(Tone::Tell, caption)], columns);
+        let caption = SheetItem::new(Tone::Tell, self.runner.caption());
+        if self.runner.ends_with_verdict() {
+            return self.rows_with_verdict(caption, columns);
+        }
+        if !caption.blocks.is_empty() {
+            return self.runner.text_rows(&[caption], columns);
         }
 
-        let mut items = page_items(&self.runner);
+        let mut items = self.own_items();
         // A page leaves these options out if it is short of room.
         items.retain(|item| item.tone != Tone::Past);
         let mut rows = self.runner.text_rows(&items, columns);
@@ -75,6 +78,17 @@ impl LessonScreen {
             rows.instructions = total_rows(&shortest, columns);
         }
         rows
+    }
+
+    /// The verdict must be seen with the caption. What follows may have another page, because the picture is the proof.
+    fn rows_with_verdict(&self, caption: SheetItem, columns: usize) -> TextRows {
+        let items = self.own_items();
+        let table_rows = self.runner.text_rows(&items, columns).unbroken;
+
+        let mut together = vec![caption];
+        together.extend(items.into_iter().filter(|item| item.tone.is_block()));
+        let total = total_rows(&together, columns);
+        TextRows { total, unbroken: total.max(table_rows), ..TextRows::default() }
     }
 
     /// Whether the learner has made a move in an exercise, or has asked for a hint.

@@ -22,7 +22,15 @@ impl LessonScreen {
 
     /// The text of the page with each version of the last move's explanation, from the longest to the shortest.
     pub(crate) fn versions(&self, catalog: &MessageCatalog) -> Vec<Vec<SheetItem>> {
-        self.with_last_move(page_items(&self.runner), catalog)
+        self.with_last_move(self.own_items(), catalog)
+    }
+
+    /// The text of the page, apart from a caption and from the explanation of a move.
+    pub(super) fn own_items(&self) -> Vec<SheetItem> {
+        match self.shown_milestone() {
+            Some(milestone) => milestone.page(self.runner.next, self.runner.language),
+            None => page_items(&self.runner),
+        }
     }
 
     /// The [versions](Self::versions) of a page with these items.

@@ -52,6 +52,8 @@ pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
         panel.controls = turn_controls(state, screen, &items);
     } else if screen.runner.offers_best() {
         panel.controls.push(vec![rewind_button(state)]);
+    } else if screen.rule_bug().is_some() {
+        panel.controls.push(vec![Item::bound("break", binding_of(state, "b"), "course.break-rule", catalog)]);
     }
     // The texts name this button, so it has one label whether it undoes an action or turns the page.
     let back_key = if command_of(state, "←") == Some(UiCommand::StepBack) { "u" } else { "←" };
@@ -64,7 +66,11 @@ pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
     if screen.runner.is_mission() {
         text::name_lab_buttons(&mut items, catalog);
     }
+    if screen.shown_milestone().is_some() {
+        items.extend(screen.runner.exit_buttons());
+    }
     panel.add(items.into_iter().filter_map(|item| text::of_sheet(item, catalog)));
+    panel.add(screen.legend(state.theme, catalog).map(|legend| Item::text(Look::Dim, legend)));
     if let Some(question) = screen.tradeoff().filter(|_| screen.is_last()) {
         let link = Item::choice("tradeoff", question.title.get(catalog.language), [UiCommand::OpenTradeoff]);
         panel.add([Item { aside: catalog.get("tradeoffs.one").into(), ..link }]);
@@ -118,8 +124,7 @@ fn page_items(state: &State, screen: &LessonScreen) -> Vec<SheetItem> {
         // Until the first event, the text of the previous page stays, dimmed.
         Some(0) => vec![SheetItem::new(Tone::Was, screen.lingering_text().to_vec())],
         Some(chars) => vec![SheetItem::new(Tone::Tell, first_chars(caption, chars))],
-        None if caption.is_empty() || screen.why.is_some() => screen.items(state.catalog()),
-        None => vec![SheetItem::new(Tone::Tell, caption)],
+        None => screen.text_items(state.catalog()),
     }
 }
 

@@ -9,6 +9,7 @@
 //! the footer.
 
 use super::LessonScreen;
+use super::legend::FirstMarks;
 use crate::diagram::Diagram;
 use crate::diagram::animation::goes_back;
 use crate::diagram::board::BoardState;
@@ -105,6 +106,7 @@ fn show(state: &mut State, mut screen: LessonScreen) {
 /// Creates the screen for the runner's current page.
 pub fn new_screen(mut runner: Runner) -> LessonScreen {
     runner.leave_out_exam();
+    runner.merges_verdicts = true;
 
     let show = runner.lesson().show(runner.position().task).clone();
     let diagram = Diagram::of(&runner.facts(), &show);
@@ -131,6 +133,8 @@ pub fn new_screen(mut runner: Runner) -> LessonScreen {
         scroll: 0,
         is_searching: false,
         assessing_for: Duration::ZERO,
+        milestone: None,
+        marks: FirstMarks::default(),
         watched: None,
         is_on_track: false,
         lone_task: None,
@@ -213,6 +217,7 @@ fn show_views(screen: &mut LessonScreen, views: Vec<RunView>) {
         cached.is_outdated = true;
     }
 
+    screen.note_marks();
     screen.executed_lines = screen.runner.executed_lines();
     screen.last_move = if screen.has_acted() {
         screen.runner.explain_moves(screen.runner.moves_of_last_key())
@@ -244,6 +249,12 @@ pub fn perform(state: &mut State, command: UiCommand) {
         UiCommand::Close if screen.why.is_some() => screen.close_explanation(),
         UiCommand::Close if screen.playback.is_some() => screen.playback = None,
         UiCommand::Close => return route::leave(state),
+        UiCommand::BreakRule => return route::break_rule(state),
+        UiCommand::Continue | UiCommand::SkipPage
+            if screen.playback.is_some() && screen.runner.ends_with_verdict() =>
+        {
+            screen.playback = None
+        }
         UiCommand::ScrollDown => {
             screen.read_on();
         }
@@ -486,17 +497,23 @@ fn show_result(screen: &mut LessonScreen, result: Result<(), Stop>) -> Option<Ui
     }
 }
 
-/// Saves the learner's position in the open lesson.
+/// Saves the learner's position in the open lesson. Its last page shows the progress that results.
 pub fn save_progress(state: &mut State) {
     let Some(screen) = state.screens.lesson() else { return };
     let record = screen.runner.record();
     let id = screen.runner.lesson().record_name();
     let is_lone_task = screen.lone_task.is_some();
+    let is_last = screen.is_last();
 
     let store = store(state);
     let warning = if is_lone_task { store.keep_lone_task(&id, &record) } else { store.keep(&id, record) };
     let warning = warning.or_else(|| store.failure().cloned());
+    let milestone = if is_last { store.progress().milestone(&id) } else { None };
+
     state.notice = state.notice.take().or(warning);
+    if let Some(screen) = state.screens.lesson_mut() {
+        screen.milestone = milestone;
+    }
 }
 
 /// The time until the next tick is needed.

@@ -50,7 +50,14 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, screen: &LessonScreen) {
     draw_title(painter, area, screen);
     let Some(cached) = &screen.cached_layout else { return };
     draw_diagram(painter, screen, cached);
-    draw_text(painter, area, screen, to_rect(cached.layout.words));
+
+    // The legend has the row above the keys, unless the screen is so low that the text needs it.
+    let text_area = to_rect(cached.layout.words);
+    if let Some(legend) = screen.legend(painter.theme, painter.catalog) {
+        let above_keys = Rect { height: area.height - 1, ..area };
+        painter.put(above_keys, (text_area.x, text_area.bottom()), &legend, painter.theme.dim);
+    }
+    draw_text(painter, area, screen, text_area);
 }
 
 /// The diagram of the animation's current frame, or else of the page.
@@ -114,6 +121,9 @@ fn draw_selection_without_arrow(painter: &mut Painter<'_>, row: Rect, screen: &L
     if selection.is_some_and(|click| !painter.hit_map.offers(&click)) {
         let mut arrows = screen.arrows_in_words(painter.catalog);
         arrows.retain(|item| item.tone == Tone::Message(true));
+        if !arrows.is_empty() {
+            painter.clear(row, painter.theme.background);
+        }
         sheet::draw(painter, row, &paginate(&arrows, row.width.into(), 1)[0], sheet::NO_HUES);
     }
 }
@@ -147,7 +157,8 @@ fn draw_title(painter: &mut Painter<'_>, area: Rect, screen: &LessonScreen) {
 
     let room = usize::from(progress_x).saturating_sub(TITLE_GAP + width(&note));
     let title = cut(&title, room, theme.glyphs.more);
-    let title_end = painter.put(area, (1, area.y), &title, theme.dim);
+    let title_style = if screen.is_retry() { theme.strong } else { theme.dim };
+    let title_end = painter.put(area, (1, area.y), &title, title_style);
 
     if usize::from(title_end) + TITLE_GAP + width(&note) <= usize::from(progress_x) {
         painter.put(area, (progress_x - width(&note) as u16, area.y), &note, theme.strong);

@@ -12,7 +12,7 @@
 //! | `Aim(reached)`      | a condition that the learner has to reach                  |
 //! | `Message(selected)` | a message that the learner can deliver                     |
 //!
-//! Options have a background, white marks the next step, and red always has a symbol. The name of a node is written in
+//! Options have a background, white marks the next step, and red and green have a symbol. The name of a node is written in
 //! its *hue*, the number of the color that the node has in the diagram.
 
 use super::paint::Painter;
@@ -91,12 +91,13 @@ fn has_background(tone: Tone) -> bool {
 
 fn row_style(tone: Tone, theme: Theme) -> Style {
     match tone {
-        Tone::Say => theme.strong,
+        Tone::Say | Tone::NewRule => theme.strong,
         Tone::Keep | Tone::Tell | Tone::Hint | Tone::Aim(_) | Tone::BrokenAim => theme.text,
         Tone::Was | Tone::Past | Tone::Message(false) => theme.dim,
         Tone::Open(false) => theme.on(theme.colors.card),
         Tone::Answer(false) => theme.on(theme.colors.lost),
-        Tone::Open(true) | Tone::Answer(true) | Tone::Right | Tone::Message(true) => theme.highlight,
+        Tone::Answer(true) | Tone::Right => theme.background.patch(theme.success()),
+        Tone::Open(true) | Tone::Message(true) => theme.highlight,
     }
 }
 
@@ -159,7 +160,8 @@ fn draw_marker(painter: &mut Painter<'_>, line: Rect, key_width: u16, row: &Shee
         Tone::Keep => painter.put(line, edge, glyphs.commit_bar, theme.dim),
         Tone::Answer(false) if has_key => painter.put(line, inset, glyphs.no, base),
         Tone::Answer(true) | Tone::Right if has_key => painter.put(line, inset, glyphs.yes, base),
-        Tone::Aim(true) if has_key => painter.put(line, edge, glyphs.yes, theme.strong),
+        Tone::Aim(true) if has_key => painter.put(line, edge, glyphs.yes, theme.good().bold()),
+        Tone::NewRule if has_key => painter.put(line, edge, glyphs.star, theme.key),
         Tone::Aim(false) if has_key => painter.put(line, edge, glyphs.follower, theme.strong),
         Tone::BrokenAim if has_key => painter.put(line, edge, glyphs.no, theme.bad),
         _ => return,

@@ -19,7 +19,7 @@ pub fn rule(card: &LessonCard, language: &str) -> String {
     file["rule"][language].as_str().unwrap().into()
 }
 
-/// The page that ends a part prints the rules as they are written, and has two rows for each.
+/// The page that ends a lesson prints the rules as they are written, and has two rows for each.
 #[test]
 fn every_lesson_has_a_short_rule_without_markup() {
     for card in synod::lesson::library() {

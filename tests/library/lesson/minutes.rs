@@ -1,7 +1,7 @@
 //! The minutes that a lesson states are those that it takes to read its pages and to press its keys.
 //!
 //! The estimate is for a learner who answers correctly and needs no hint. It counts every page that `space` leads
-//! through. The last lesson of a part includes the pages that follow it.
+//! through. The last lesson of a part includes the pages that follow it, and a second reading of the part's rules.
 
 use crate::screen::driver::parse;
 use std::sync::Arc;

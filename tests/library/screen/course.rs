@@ -14,7 +14,7 @@ use synod::tui::lesson;
 const SEQUEL: &str = "paxos-stable-leader";
 
 /// The home screen of a learner who has finished these lessons.
-fn after(finished: &[&str], language: Language) -> State {
+pub fn after(finished: &[&str], language: Language) -> State {
     let mut state = State { reduced_motion: true, size: NORMAL, ..home(language) };
     for id in finished {
         state.store.as_mut().unwrap().change(id, |record| record.finished = true);
@@ -24,7 +24,7 @@ fn after(finished: &[&str], language: Language) -> State {
     state
 }
 
-fn ids(parts: &[&str]) -> Vec<&'static str> {
+pub fn ids(parts: &[&str]) -> Vec<&'static str> {
     course::route().filter(|card| parts.contains(&card.chapter)).map(|card| card.id.as_str()).collect()
 }
 
@@ -40,19 +40,20 @@ fn open_lesson(state: &State) -> Option<String> {
     state.screens.lesson().map(|lesson| lesson.id().into())
 }
 
-fn skip_to_end(state: &mut State) {
+pub fn skip_to_end(state: &mut State) {
     let lesson = state.screens.lesson_mut().unwrap();
     lesson.runner.go_to(usize::MAX);
     while !lesson.is_last() {
         lesson.runner.show_solution();
         lesson.runner.skip().unwrap();
     }
+    lesson::update::enter_page(lesson, true);
+    lesson::update::save_progress(state);
 }
 
 /// Skips through the open lesson, and continues to what follows it.
 fn finish(state: &mut State) {
     skip_to_end(state);
-    lesson::update::save_progress(state);
     lesson::update::open_next(state);
 }
 
@@ -68,7 +69,7 @@ fn the_course_leads_through_both_parts_in_either_order_and_ends() {
                 finish(&mut state);
             }
             assert!(text(&mut state).contains("Your score: "));
-            press(&mut state, "↓ enter");
+            press(&mut state, "enter");
         }
         assert_eq!(taken, [ids(&["agree"]), ids(&[first]), ids(&[second])].concat());
         assert!(text(&mut state).contains("The course is complete: "));
@@ -207,12 +208,13 @@ fn missed_questions_are_asked_again_until_they_are_corrected() {
     let seen = text(&mut state);
     assert!(seen.contains(&format!("0 of 1 answer correct, 0 of {} guesses correct", count - 1)), "{seen}");
 
-    press(&mut state, "enter");
+    press(&mut state, "↓ enter");
+    assert!(text(&mut state).contains("Retrying a question from “Why replicas"));
     (0..count).for_each(|number| answer(&mut state, number > 0));
     let seen = text(&mut state);
     assert!(seen.contains("Retry 1 missed question"), "{seen}");
 
-    press(&mut state, "enter");
+    press(&mut state, "↓ enter");
     answer(&mut state, true);
     let seen = text(&mut state);
     assert!(seen.contains(&format!("correct, {count} corrected")) && !seen.contains("Retry"), "{seen}");
@@ -221,29 +223,18 @@ fn missed_questions_are_asked_again_until_they_are_corrected() {
 }
 
 #[test]
-fn a_part_ends_with_the_rules_of_all_its_lessons_on_one_screen() {
-    let letters = |text: &str| text.replace(|ch: char| !ch.is_alphanumeric(), "");
-    for language in Language::all() {
-        for part in ["agree", "raft", "paxos"] {
-            let mut state = after(&ids(&[part]), language);
-            address::open(&mut state, ids(&[part]).last().unwrap());
-            finish(&mut state);
-
-            let seen = text(&mut state);
-            for card in course::route().filter(|card| card.chapter == part) {
-                let rule = crate::lesson::course::rule(card, language.code());
-                assert!(letters(&seen).contains(&letters(&rule)), "{rule}\n{seen}");
-            }
-        }
-    }
+fn a_score_page_preselects_continuing() {
+    let (mut state, _) = score_page(Language::En);
+    press(&mut state, "space");
+    assert!(text(&mut state).contains("Raft first"));
 }
 
 #[test]
 fn a_score_locks_nothing_and_works_by_touch() {
     let (mut state, _) = score_page(Language::Zh);
-    touch::tap(&mut state, &["retry-0"]);
+    touch::tap(&mut state, &["retry-1"]);
     assert!(state.screens.lesson().unwrap().is_question());
-    touch::tap(&mut state, &["leave", "continue-1", "continue-0"]);
+    touch::tap(&mut state, &["leave", "continue-0", "continue-0"]);
     assert_eq!(open_lesson(&state).as_deref(), Some("raft-election"));
 }
 

@@ -109,6 +109,8 @@ pub fn key(name: &str) -> Option<KeyEvent> {
         "esc" => KeyCode::Esc,
         "tab" => KeyCode::Tab,
         "backspace" => KeyCode::Backspace,
+        "home" => KeyCode::Home,
+        "end" => KeyCode::End,
         "pgup" => KeyCode::PageUp,
         "pgdn" => KeyCode::PageDown,
         _ => KeyCode::Char(name.parse().ok().filter(|ch: &char| !ch.is_control())?),

@@ -122,8 +122,8 @@ fn a_lesson_is_finished_without_its_exam_question_which_is_one_key_away() {
     }
     let record = page(&state).runner.record();
     let offer = after(&mut state, "");
-    assert!(offer.contains("The rule: Replicas agree if"), "{offer}");
-    assert!(record.finished && offer.contains("e Try an exam question"), "{offer}");
+    assert!(offer.contains("★ Replicas agree if"), "{offer}");
+    assert!(record.finished && offer.contains("e exam question"), "{offer}");
 
     assert!(after(&mut state, "e").contains("in your own words"));
     assert_eq!(page(&state).runner.record(), record);
@@ -134,7 +134,7 @@ fn a_lesson_is_finished_without_its_exam_question_which_is_one_key_away() {
     while state.hit_map.text_rows.1 > 0 {
         answer += &after(&mut state, "space");
     }
-    assert!(answer.contains("Next lesson") && !answer.contains("The rule:"), "{answer}");
+    assert!(answer.contains("Next lesson") && !answer.contains('★'), "{answer}");
 }
 
 #[test]

@@ -57,6 +57,10 @@ fn page(state: &State) -> Page {
     state.screens.lesson().unwrap().page()
 }
 
+fn last_beat(state: &State) -> Page {
+    Page::Film(state.screens.lesson().unwrap().runner.task().beats.len() - 1)
+}
+
 #[test]
 fn home_and_a_lesson_match_snapshots() {
     look("home", &mut home(Language::En), NORMAL);
@@ -104,7 +108,7 @@ fn a_question_waits_for_a_choice_and_names_the_answer_later() {
     assert!(state.notice.is_some(), "it says so");
     press(&mut state, "3 space");
     assert_eq!(page(&state), Page::Film(0));
-    while page(&state) != Page::Answer {
+    while page(&state) != last_beat(&state) {
         press(&mut state, "space");
     }
     assert!(screen(&mut state, NORMAL).join("\n").contains("Your answer (correct): It sees no difference."));
@@ -113,7 +117,7 @@ fn a_question_waits_for_a_choice_and_names_the_answer_later() {
 #[test]
 fn turning_pages_answers_no_question() {
     let mut state = learn("quorum", 1, "2 pgdn", Language::En);
-    while page(&state) != Page::Answer {
+    while page(&state) != last_beat(&state) {
         press(&mut state, "pgdn");
     }
     assert!(screen(&mut state, NORMAL).join("\n").contains("Correct answer: "), "a teacher needs it");

@@ -37,6 +37,9 @@ fn unfocused_at(id: &str, task: &str, page: Page) -> State {
 
 fn turned(mut state: State, task: &str, page: Page) -> State {
     let open = state.screens.lesson_mut().unwrap();
+    // The last beat of a question has its answer.
+    let is_merged = page == Page::Answer && open.is_question();
+    let page = if is_merged { Page::Film(open.runner.task().beats.len() - 1) } else { page };
     while open.page() != page {
         if open.page() == Page::Turn {
             assert!(open.runner.show_solution());

@@ -13,7 +13,7 @@ use synod::lesson::library;
 use synod::lesson::library::LessonCard;
 use synod::lesson::markup::plain;
 use synod::lesson::runner::Page;
-use synod::lesson::sheet::Tone;
+use synod::lesson::sheet::{SheetItem, Tone};
 use synod::tui::app::State;
 use synod::tui::lesson::{self, CachedLayout, LessonScreen};
 
@@ -51,11 +51,15 @@ fn seen(buffer: &Buffer, area: Area) -> String {
 /// All texts of a page, except the answers that nobody chose, and conditions that were on the screen before.
 fn required_texts(story: &LessonScreen) -> Vec<String> {
     let caption = story.runner.caption();
-    if !caption.is_empty() {
+    let task = story.runner.task();
+    let has_verdict =
+        task.kind == TaskKind::Predict && story.page() == Page::Film(task.beats.len().saturating_sub(1));
+    if !caption.is_empty() && !has_verdict {
         return vec![plain(&caption).join(" ")];
     }
 
     let mut items = story.items(story.runner.language.catalog());
+    items.push(SheetItem::new(Tone::Tell, caption));
     let has_begun = story.has_acted() || items.iter().any(|item| item.tone == Tone::Hint);
     if has_begun && !story.runner.aims().is_empty() && !story.awaits_mission() {
         items.retain(|item| !matches!(item.tone, Tone::Aim(_)));

@@ -177,9 +177,8 @@ pub static ROWS: &[KeyAction] = &[
         .footer_text(|_| "footer.new-run")
         .in_exercises(ExerciseKey::Off("exercise.no-new-run")),
     global_row("close", &UiCommand::Close).key("esc", Group::Program).footer(|lab| {
-        Urgent(3).only_if(
-            lab.has_open_pane() || lab.is_fact_check() || (lab.is_exercise() && !lab.is_task_solved()),
-        )
+        Urgent(3)
+            .only_if(lab.has_open_pane() || lab.is_detour() || (lab.is_exercise() && !lab.is_task_solved()))
     }),
     row("line", |_| Ok(Action::Prompt(":".into(), String::new()))).key(":", Group::Program),
     row("palette", |_| Ok(Action::Menu(MenuKind::Palette)))

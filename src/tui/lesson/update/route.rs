@@ -3,14 +3,19 @@
 //! A *lone task* is a mission or a missed question that is opened without the rest of its lesson.
 
 use super::{follow_track, new_screen, open, show};
+use crate::catalog::{self, Setup};
 use crate::lesson::Lesson;
 use crate::lesson::course::Next;
 use crate::lesson::library::LessonCard;
 use crate::lesson::runner::{Page, Runner};
+use crate::session::Session;
+use crate::storage::journal::Journal;
 use crate::tui::app::screens::Screen;
 use crate::tui::app::{State, store};
 use crate::tui::home::navigation::go_home;
 use crate::tui::home::{CHOICE, CLOSING, SCORE};
+use crate::tui::lab::Lab;
+use crate::tui::lab::mode::Mode;
 use crate::tui::lesson::LessonScreen;
 use std::sync::Arc;
 
@@ -46,6 +51,24 @@ fn open_page(state: &mut State, page: &'static str) {
     go_home(state);
     state.home.open = Some(page);
     state.home.selected = 0;
+}
+
+/// Plays the stored story of the bug that breaks the lesson's rule. It has no journal, so the learner's last run stays.
+pub(super) fn break_rule(state: &mut State) {
+    let Some(screen) = state.screens.lesson() else { return };
+    let Some(bug) = screen.rule_bug() else { return };
+
+    // The lesson's own cluster may have options for which the story is not told.
+    let protocol = catalog::protocol(screen.runner.lesson().setup.profile().name);
+    match protocol.map(Setup::new).and_then(Session::new) {
+        Ok(session) => {
+            let mut lab = Lab::new(session, Journal::default());
+            lab.mode = Mode::BrokenRule;
+            lab.watch_bug(bug);
+            state.screens.open(Screen::Lab(Box::new(lab)));
+        }
+        Err(error) => state.notice = Some(error.what),
+    }
 }
 
 /// Pauses practice for a lesson.

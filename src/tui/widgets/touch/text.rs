@@ -117,6 +117,7 @@ pub fn of_sheet(item: SheetItem, catalog: &MessageCatalog) -> Option<Item> {
         Tone::Keep => (Look::Conclusion, ""),
         Tone::Hint => (Look::Hint, ""),
         Tone::Aim(met) => (Look::Plain, if met { UNICODE.yes } else { UNICODE.follower }),
+        Tone::NewRule => (Look::Strong, UNICODE.star),
         Tone::BrokenAim => (Look::Plain, UNICODE.no),
         Tone::Answer(false) => (Look::Wrong, UNICODE.no),
         Tone::Answer(true) | Tone::Right => (Look::Right, UNICODE.yes),

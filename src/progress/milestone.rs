@@ -1,0 +1,72 @@
+//! The page that ends a lesson of the course: how far the learner has come, and the rules of its part so far.
+
+use super::course::CourseProgress;
+use super::record::Progress;
+use super::score::Score;
+use crate::i18n::{Language, MessageCatalog};
+use crate::lesson::course::{self, Next};
+use crate::lesson::library::LessonCard;
+use crate::lesson::sheet::{SheetItem, Tone};
+use crate::model::text::join;
+
+/// The learner's progress at the end of a lesson.
+#[derive(Clone, Debug)]
+pub(crate) struct Milestone {
+    lesson: &'static LessonCard,
+    score: Score,
+    course: CourseProgress,
+}
+
+impl Progress {
+    /// `None` unless the record with this name belongs to a lesson of the course.
+    pub(crate) fn milestone(&self, record_name: &str) -> Option<Milestone> {
+        let lesson = course::route().find(|card| card.id == record_name)?;
+        let score = Score::of_lesson(lesson, self.lessons.get(record_name)?);
+        Some(Milestone { lesson, score, course: self.course() })
+    }
+}
+
+impl Milestone {
+    pub fn page(&self, next: Option<Next>, language: Language) -> Vec<SheetItem> {
+        let catalog = language.catalog();
+        let result = catalog.fill("course.lesson-done", &[("score", self.score.text(catalog).into())]);
+        let parts = course::parts().into_iter().map(|part| self.dots(part, catalog));
+        let progress = join(parts.chain([self.position(catalog)]), "   ");
+
+        let mut items = vec![SheetItem::marked(Tone::Right, result), SheetItem::plain(Tone::Tell, progress)];
+        items.extend(self.rules(language));
+        if let Some(lesson @ Next::Lesson(_)) = next {
+            items.push(SheetItem::marked(Tone::Aim(false), lesson.announcement(catalog)));
+        }
+        items
+    }
+
+    /// How many lessons of the course are done. The parts can be taken in any order, so lessons have no fixed numbers.
+    pub fn position(&self, catalog: &MessageCatalog) -> String {
+        let done = course::route().filter(|card| self.is_done(card)).count();
+        catalog.fill("course.done", &[("done", done.into()), ("count", course::route().count().into())])
+    }
+
+    /// A heading, and the rule of each lesson of the part that is done.
+    pub fn rules(&self, language: Language) -> Vec<SheetItem> {
+        let part = self.lesson.chapter;
+        let mut items =
+            vec![SheetItem::plain(Tone::Say, language.catalog().get(&format!("course.rules-{part}")))];
+        for card in course::lessons_of(part).filter(|card| self.is_done(card)) {
+            let tone = if card.id == self.lesson.id { Tone::NewRule } else { Tone::Aim(true) };
+            items.push(SheetItem::marked(tone, card.rule(language)));
+        }
+        items
+    }
+
+    /// The short name of a part, with a dot for each of its lessons.
+    fn dots(&self, part: &str, catalog: &MessageCatalog) -> String {
+        let dots: String =
+            course::lessons_of(part).map(|card| if self.is_done(card) { '●' } else { '○' }).collect();
+        format!("{} {dots}", catalog.get(&format!("course.name-{part}")))
+    }
+
+    fn is_done(&self, card: &LessonCard) -> bool {
+        self.course.remaining().all(|open| open.id != card.id)
+    }
+}
