@@ -564,7 +564,7 @@ def first_lesson_by_mouse(reader: Reader) -> None:
 def mission_by_mouse(reader: Reader) -> None:
     """A reload returns to the mission's lab, and the course has still not begun after it."""
     reader.open(size=LAPTOP)
-    reader.click("Missions", "Write on both sides", "[Play in the lab]")
+    reader.click("Missions", "○○○", "Write on both sides", "[Play in the lab]")
     reader.has_address("/both-sides/lab$")
     assert reader.shared_link().endswith("/both-sides")
     reader.click("x network", "in the minority", "c write", "[Confirm]")

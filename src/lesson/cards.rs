@@ -80,6 +80,11 @@ impl LessonCard {
         self.summary_field("cluster", "secret").and_then(toml::Value::as_bool).unwrap_or(false)
     }
 
+    /// Whether the learner looks for a short solution to the goal.
+    pub(crate) fn counts_events(&self) -> bool {
+        self.summary_field("goal", "golf").and_then(toml::Value::as_bool).unwrap_or(false)
+    }
+
     /// The number of events in the best known solution to the goal, if there is one.
     pub fn par(&self) -> Option<u64> {
         let par = self.summary_field("goal", "par")?.as_integer()?;

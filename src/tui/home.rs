@@ -45,6 +45,9 @@ pub(crate) const SEED: u64 = 4;
 /// The protocols whose labs are in the top-level list.
 pub(crate) const FEATURED_LABS: [&str; 2] = ["paxos", "raft"];
 
+/// The selection before the learner has chosen an answer.
+const NO_SELECTION: usize = usize::MAX;
+
 /// A row of one of the home screen's lists.
 #[derive(Clone, Copy, Debug)]
 pub enum HomeItem {
@@ -130,7 +133,7 @@ impl HomeItem {
 /// The state of the home screen.
 #[derive(Debug, Default)]
 pub struct Home {
-    /// The index of the selected item.
+    /// The index of the selected item. It lies beyond the list while nothing is selected.
     pub selected: usize,
     /// The number of rows that are scrolled out of view.
     pub scroll: usize,
@@ -170,6 +173,10 @@ pub struct Home {
 pub const PRACTICE: &str = "practice";
 pub const TRADEOFFS: &str = "tradeoffs";
 pub const MISSIONS: &str = "missions";
+/// The three groups of [`MISSIONS`].
+const LAB_MISSIONS: &str = "lab-missions";
+const SHORTEST_RUNS: &str = "shortest-runs";
+const HIDDEN_BUGS: &str = "hidden-bugs";
 pub const MORE: &str = "more";
 pub const LESSONS: &str = "lessons";
 pub const LABS: &str = "labs";
@@ -197,6 +204,7 @@ pub fn parent(section: &str) -> Option<&'static str> {
     match section {
         TRADEOFFS | MISSIONS | PRACTICE | MORE | SCORE | CHOICE | CLOSING => None,
         LESSONS | SHORT | INCIDENTS | LABS | ARTICLE => Some(MORE),
+        LAB_MISSIONS | SHORTEST_RUNS | HIDDEN_BUGS => Some(MISSIONS),
         STATEMENTS => Some(ARTICLE),
         REVIEW => Some(SHORT),
         _chapter => Some(LESSONS),
@@ -280,6 +288,32 @@ impl Home {
         self.open.filter(|section| [SCORE, CHOICE, CLOSING, ARTICLE].contains(section))
     }
 
+    /// Whether the fact-check waits for an answer.
+    fn is_asking(&self) -> bool {
+        self.course_page() == Some(ARTICLE) && self.fact_check.is_open(self.fact_check.claim())
+    }
+
+    /// Selects the first item of a list, but no answer to a question.
+    fn reset_selection(&mut self) {
+        self.selected = if self.is_asking() { NO_SELECTION } else { 0 };
+    }
+
+    /// Moves the selection within a list of `count` items. Without a selection, it starts above the first one.
+    fn move_selection(&mut self, by: isize, count: usize) {
+        let target = if self.selected == NO_SELECTION {
+            usize::try_from(by).unwrap_or(0).saturating_sub(1)
+        } else {
+            self.selected.saturating_add_signed(by)
+        };
+        self.selected = target.min(count.saturating_sub(1));
+    }
+
+    /// The step that moves the selection to an item.
+    fn distance_to(&self, index: usize) -> isize {
+        let start = if self.selected == NO_SELECTION { -1 } else { self.selected as isize };
+        index as isize - start
+    }
+
     /// The page of the course that comes next, if any.
     fn next_course_page(&self) -> Option<HomeItem> {
         match self.course.next() {
@@ -310,7 +344,8 @@ impl Home {
             None => self.main_items(),
             Some(MORE) => self.more_items(),
             Some(TRADEOFFS) => questions().iter().map(HomeItem::Tradeoff).collect(),
-            Some(MISSIONS) => missions::items(),
+            Some(MISSIONS) => [LAB_MISSIONS, SHORTEST_RUNS, HIDDEN_BUGS].map(HomeItem::Section).into(),
+            Some(group @ (LAB_MISSIONS | SHORTEST_RUNS | HIDDEN_BUGS)) => missions::items(group),
             Some(PRACTICE) => practice_items(),
             Some(LESSONS) => course::sections().iter().copied().map(HomeItem::Section).collect(),
             Some(SHORT) => exam_items(),

@@ -77,7 +77,8 @@ fn reject_key(state: &mut State, key: KeyEvent) {
 
 /// Types a key into the search of the home screen. Returns false if there is no search, or the key does something else.
 fn type_into_filter(home: &mut Home, key: KeyEvent) -> bool {
-    let is_typed = home.filter.is_some() && TextInput::is_filter_key(key);
+    let turns_page = matches!(key.code, KeyCode::PageUp | KeyCode::PageDown);
+    let is_typed = home.filter.is_some() && TextInput::is_filter_key(key) && !turns_page;
     if is_typed {
         home.edit_query(|query| query.handle_key(key));
     }

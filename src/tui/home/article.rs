@@ -2,6 +2,7 @@
 //!
 //! The review of exam answers has the same layout, and shares [`draw_list`].
 
+use super::fact_check::{section_title, verdict_name};
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::width;
 use crate::lesson::article::{Statement, StatementVerdict, statements};
@@ -52,16 +53,6 @@ pub fn heading_above(index: usize, catalog: &MessageCatalog) -> Option<String> {
     let statement = &statements()[index];
     let is_first = index == 0 || statements()[index - 1].section != statement.section;
     is_first.then(|| section_title(statement, catalog))
-}
-
-/// The number and the subject of a statement's section.
-pub fn section_title(statement: &Statement, catalog: &MessageCatalog) -> String {
-    let key = format!("article.section-{}", statement.section.replace('.', "-"));
-    format!("§{} {}", statement.section, catalog.get(&key))
-}
-
-pub fn verdict_name(verdict: StatementVerdict, catalog: &MessageCatalog) -> String {
-    catalog.get(&format!("article.{}", verdict.name())).into()
 }
 
 /// A verdict as an answer to choose.

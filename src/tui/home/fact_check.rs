@@ -1,18 +1,11 @@
 //! The fact-check: the learner judges one of the tutorial's [`claims`], reads the verdict, and opens the run that
 //! settles it. The answers last until the program ends.
 
-use super::{HomeItem, STATEMENTS, article};
+use super::{HomeItem, STATEMENTS};
 use crate::i18n::MessageCatalog;
 use crate::lesson::article::{Statement, StatementVerdict, claims};
 use crate::lesson::cards::card;
-use crate::lesson::sheet::{Click, SheetItem, Tone};
-use crate::storage::journal::Journal;
-use crate::tui::action::Action;
-use crate::tui::app::State;
-use crate::tui::app::screens::Screen;
-use crate::tui::lab::captions::Captions;
-use crate::tui::lab::mode::Mode;
-use crate::tui::lab::{self, Lab};
+use crate::lesson::sheet::{SheetItem, Tone};
 use std::collections::BTreeMap;
 
 /// The possible answers, each with its key.
@@ -28,7 +21,7 @@ pub(crate) struct FactCheck {
 }
 
 impl FactCheck {
-    fn claim(&self) -> &'static Statement {
+    pub fn claim(&self) -> &'static Statement {
         claims()[self.current]
     }
 
@@ -67,8 +60,7 @@ impl FactCheck {
     /// The claim, the verdict once it is judged, and the score once all are.
     pub fn text(&self, catalog: &MessageCatalog) -> Vec<SheetItem> {
         let claim = self.claim();
-        let heading =
-            catalog.fill("article.says", &[("section", article::section_title(claim, catalog).into())]);
+        let heading = catalog.fill("article.says", &[("section", section_title(claim, catalog).into())]);
         let mut items = vec![
             SheetItem::plain(Tone::Was, heading),
             SheetItem::plain(Tone::Say, claim.text(catalog.language)),
@@ -77,10 +69,9 @@ impl FactCheck {
 
         let is_right = answer == claim.verdict;
         let values = [("verdict", claim.verdict), ("answer", answer)]
-            .map(|(name, verdict)| (name, article::verdict_name(verdict, catalog).into()));
+            .map(|(name, verdict)| (name, verdict_name(verdict, catalog).into()));
         let result = catalog.fill(if is_right { "article.agreed" } else { "article.disagreed" }, &values);
-        let tone = if is_right { Tone::Aim(true) } else { Tone::BrokenAim };
-        items.push(SheetItem::plain(tone, result).keyed("-", Click::None));
+        items.push(SheetItem::marked(Tone::Answer(is_right), result));
         items.push(SheetItem::plain(Tone::Tell, claim.fact(catalog.language)));
         items.push(SheetItem::plain(Tone::Was, claim.source.clone()));
 
@@ -93,19 +84,12 @@ impl FactCheck {
     }
 }
 
-/// Opens the run of the current claim at its start. It has no journal, so the learner's own last run stays.
-pub(super) fn open_run(state: &mut State) {
-    let script = state.home.fact_check.claim().script(state.language).unwrap_or_default();
-    let Ok((session, None, captions)) = Captions::of_script(&script) else {
-        unreachable!("a test opens every run: {script}")
-    };
+/// The number and the subject of a statement's section.
+pub fn section_title(statement: &Statement, catalog: &MessageCatalog) -> String {
+    let key = format!("article.section-{}", statement.section.replace('.', "-"));
+    format!("§{} {}", statement.section, catalog.get(&key))
+}
 
-    let mut lab = Lab::new(session, Journal::default());
-    lab.mode = Mode::FactCheck;
-    lab.show_captions(captions);
-    state.screens.open(Screen::Lab(Box::new(lab)));
-    lab::update::perform(state, Action::Rewind);
-
-    // After the run, `enter` leads on.
-    state.home.selected += 1;
+pub fn verdict_name(verdict: StatementVerdict, catalog: &MessageCatalog) -> String {
+    catalog.get(&format!("article.{}", verdict.name())).into()
 }

@@ -5,16 +5,25 @@ use crate::tui::action::{Binding, UiCommand, bind};
 use crate::tui::app::State;
 use crate::tui::terminal::{IN_BROWSER, KeyCode};
 
+/// The number of items by which `pgup` and `pgdn` move the selection.
+const PAGE_ITEMS: isize = 10;
+
 pub(crate) fn in_home(state: &State, code: KeyCode) -> Option<Binding> {
     let home = &state.home;
     match code {
         KeyCode::Up => bind("keys.choose", UiCommand::MoveSelection(-1)),
         KeyCode::Down => bind("keys.choose", UiCommand::MoveSelection(1)),
+        KeyCode::PageUp => bind("keys.choose", UiCommand::MoveSelection(-PAGE_ITEMS)),
+        KeyCode::PageDown => bind("keys.choose", UiCommand::MoveSelection(PAGE_ITEMS)),
+        KeyCode::Home => bind("keys.choose", UiCommand::MoveSelection(isize::MIN)),
+        KeyCode::End => bind("keys.choose", UiCommand::MoveSelection(isize::MAX)),
         KeyCode::Char(' ') if state.hit_map.has_more_text() => bind("keys.rest", UiCommand::ScrollDown),
+        KeyCode::Enter | KeyCode::Char(' ') | KeyCode::Right if is_answering(state) => {
+            bind("keys.answer", UiCommand::Open)
+        }
         KeyCode::Enter | KeyCode::Char(' ') => {
             let label = match home.items(state.language).get(home.selected)? {
                 HomeItem::Continue(_) if home.is_new() => "keys.begin",
-                HomeItem::Verdict(..) => "keys.confirm",
                 HomeItem::Statement(statement) if statement.claim_index().is_some() => "keys.open",
                 HomeItem::Statement(statement) if statement.lesson.is_none() => return None,
                 HomeItem::Statement(_) | HomeItem::Answer(_) => "keys.lesson",
@@ -26,7 +35,7 @@ pub(crate) fn in_home(state: &State, code: KeyCode) -> Option<Binding> {
             let has_key = |item: &HomeItem| matches!(item, HomeItem::Verdict(key, _) if *key == digit);
             let index = home.items(state.language).iter().position(has_key)?;
             // As in a lesson, a digit only selects.
-            bind("keys.choose", UiCommand::MoveSelection(index as isize - home.selected as isize))
+            bind("keys.choose", UiCommand::MoveSelection(home.distance_to(index)))
         }
         KeyCode::Char('/' | 'f') => bind("keys.find", UiCommand::Find),
         KeyCode::Char(':') => bind("keys.lab-command", UiCommand::Lab),
@@ -35,4 +44,11 @@ pub(crate) fn in_home(state: &State, code: KeyCode) -> Option<Binding> {
         KeyCode::Esc if home.filter.is_some() || home.open.is_some() => bind("keys.close", UiCommand::Close),
         _ => None,
     }
+}
+
+/// Whether the fact-check waits for an answer, and the learner has selected nothing else.
+fn is_answering(state: &State) -> bool {
+    let home = &state.home;
+    home.is_asking()
+        && matches!(home.items(state.language).get(home.selected), None | Some(HomeItem::Verdict(..)))
 }

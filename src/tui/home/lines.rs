@@ -5,8 +5,9 @@
 //! them.
 
 use super::{
-    ARTICLE, CHOICE, CLOSING, HomeItem, INCIDENTS, LABS, LESSONS, MISSIONS, MORE, MissionCard, PRACTICE,
-    REVIEW, SCORE, SHORT, STATEMENTS, TRADEOFFS, article, course_pages, parent, situation_texts, theme_texts,
+    ARTICLE, CHOICE, CLOSING, HIDDEN_BUGS, HomeItem, INCIDENTS, LAB_MISSIONS, LABS, LESSONS, MISSIONS, MORE,
+    MissionCard, PRACTICE, REVIEW, SCORE, SHORT, SHORTEST_RUNS, STATEMENTS, TRADEOFFS, article, course_pages,
+    missions, parent, situation_texts, theme_texts,
 };
 use crate::lesson::article::statements;
 use crate::lesson::course::{lessons_of, route, section_title};
@@ -15,6 +16,7 @@ use crate::lesson::tracks;
 use crate::practice::placement::MAX_QUESTIONS;
 use crate::practice::{CASES, all_rules};
 use crate::progress::status::LessonStatus;
+use crate::tui::action::UiCommand;
 use crate::tui::app::State;
 use crate::tui::terminal::IN_BROWSER;
 use crate::tui::widgets::paint::position_text;
@@ -27,9 +29,15 @@ pub struct HomeLine {
     pub detail: String,
     /// A few paragraphs, which are shown while the item is selected.
     pub description: Vec<String>,
+    is_answer: bool,
 }
 
 impl HomeLine {
+    /// What a click or a tap on the line with this index does. An answer is only selected, until it is confirmed.
+    pub(super) fn click(&self, index: usize) -> UiCommand {
+        if self.is_answer { UiCommand::SelectIndex(index) } else { UiCommand::Choose(index) }
+    }
+
     fn new(text: impl Into<String>) -> HomeLine {
         HomeLine { text: text.into(), ..HomeLine::default() }
     }
@@ -76,12 +84,12 @@ fn line(item: HomeItem, state: &State) -> HomeLine {
             let title = card.title(catalog.language).to_string();
             let text = catalog.fill("home.go-on", &[("title", title.into())]);
             let detail = task_position(card, state).unwrap_or_else(|| minutes(card, state));
-            HomeLine { text, detail, description: objective(card, state) }
+            lesson_line(text, card, state).detail(detail)
         }
         HomeItem::Lesson(card) => {
             let status = status_glyph(state.home.lesson_status(card), state);
             let detail = format!("{status}  {}", minutes(card, state));
-            HomeLine { text: card.heading(catalog.language), detail, description: objective(card, state) }
+            lesson_line(card.heading(catalog.language), card, state).detail(detail)
         }
         HomeItem::Mission(mission) => mission_line(mission, state),
         HomeItem::Part(card) => {
@@ -150,7 +158,7 @@ fn line(item: HomeItem, state: &State) -> HomeLine {
         }
 
         // The fact-check.
-        HomeItem::Verdict(key, verdict) => HomeLine::new(article::option(key, verdict, catalog)),
+        HomeItem::Verdict(key, verdict) => answer_line(article::option(key, verdict, catalog)),
         HomeItem::ClaimRun => HomeLine::new(catalog.get("article.run")),
         HomeItem::NextClaim(_) => HomeLine::new(catalog.get("article.next")),
         HomeItem::RelatedLesson(card) => HomeLine::new(article::lesson_link(card, catalog)),
@@ -183,6 +191,7 @@ fn section_line(section: &'static str, state: &State) -> HomeLine {
             catalog_line("tradeoffs.title", "tradeoffs.about", state).detail(catalog.get("tradeoffs.topics"))
         }
         MISSIONS => catalog_line("mission.list", "mission.about-list", state),
+        LAB_MISSIONS | SHORTEST_RUNS | HIDDEN_BUGS => group_line(section, state),
         SHORT => catalog_line("exam.short", "exam.about-short", state),
         REVIEW => catalog_line("exam.revise", "exam.about-revise", state),
         LABS => catalog_line("home.labs", "home.about-labs", state),
@@ -216,15 +225,38 @@ fn resume_line(state: &State) -> HomeLine {
     line.detail(catalog.fill("home.kept-at", &values))
 }
 
+fn lesson_line(text: String, card: &LessonCard, state: &State) -> HomeLine {
+    HomeLine { description: objective(card, state), ..HomeLine::new(text) }
+}
+
+fn answer_line(text: String) -> HomeLine {
+    HomeLine { is_answer: true, ..HomeLine::new(text) }
+}
+
 fn own_lesson_line(state: &State) -> HomeLine {
     let title = state.home.own_lesson.clone().unwrap_or_default();
     HomeLine::new(title).about(state.catalog().get("browser.about-own-lesson"))
 }
 
+/// A group of missions or challenges, with the status of each.
+fn group_line(group: &str, state: &State) -> HomeLine {
+    let statuses = missions::items(group).into_iter().filter_map(|item| match item {
+        HomeItem::Mission(mission) => Some(mission_status(mission, state)),
+        HomeItem::Lesson(card) => Some(state.home.lesson_status(card)),
+        _ => None,
+    });
+    let marks: String = statuses.map(|status| status_glyph(status, state)).collect();
+    catalog_line(&format!("mission.{group}"), &format!("mission.about-{group}"), state).detail(marks)
+}
+
+fn mission_status(mission: &MissionCard, state: &State) -> LessonStatus {
+    let is_solved = state.store.as_ref().is_some_and(|store| mission.is_solved(store.progress()));
+    if is_solved { LessonStatus::Finished } else { LessonStatus::New }
+}
+
 fn mission_line(mission: &MissionCard, state: &State) -> HomeLine {
     let catalog = state.catalog();
-    let is_solved = state.store.as_ref().is_some_and(|store| mission.is_solved(store.progress()));
-    let status = status_glyph(if is_solved { LessonStatus::Finished } else { LessonStatus::New }, state);
+    let status = status_glyph(mission_status(mission, state), state);
     let kind = with_protocol("mission.of-protocol", mission.lesson.chapter, state);
     let lesson = mission.lesson.title(catalog.language).to_string();
 
@@ -274,7 +306,7 @@ fn objective(card: &LessonCard, state: &State) -> Vec<String> {
         return vec![card.rule(catalog.language).into()];
     }
     if card.is_secret() {
-        return Vec::new();
+        return vec![catalog.get("mission.about-hidden-bugs").into()];
     }
     vec![catalog.get("home.objective").into(), card.objective(catalog.language).into()]
 }

@@ -2,7 +2,7 @@
 //!
 //! Parsing their lessons would be too slow, so only the first lines of each mission's table are read.
 
-use super::HomeItem;
+use super::{HIDDEN_BUGS, HomeItem, LAB_MISSIONS, SHORTEST_RUNS};
 use crate::i18n::Language;
 use crate::lesson::course;
 use crate::lesson::library::LessonCard;
@@ -56,8 +56,19 @@ pub fn missions() -> &'static [MissionCard] {
     })
 }
 
-/// The missions, followed by the challenges.
-pub(super) fn items() -> Vec<HomeItem> {
-    let challenges = course::lessons_of("challenges").map(HomeItem::Lesson);
-    missions().iter().map(HomeItem::Mission).chain(challenges).collect()
+/// The missions and challenges of a group.
+pub(super) fn items(group: &str) -> Vec<HomeItem> {
+    let missions = if group == LAB_MISSIONS { missions() } else { &[] };
+    let challenges = course::lessons_of("challenges").filter(|card| group_of(card) == group);
+    missions.iter().map(HomeItem::Mission).chain(challenges.map(HomeItem::Lesson)).collect()
+}
+
+fn group_of(challenge: &LessonCard) -> &'static str {
+    if challenge.is_secret() {
+        HIDDEN_BUGS
+    } else if challenge.counts_events() {
+        SHORTEST_RUNS
+    } else {
+        LAB_MISSIONS
+    }
 }

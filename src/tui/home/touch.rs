@@ -3,7 +3,9 @@
 //! The host, a web page, lays out the text and the buttons itself from the description in a [`Panel`]. Two sections are
 //! lists with details below the selected item: the statements of a tutorial, and the questions for an exam.
 
-use super::{ARTICLE, CHOICE, CLOSING, REVIEW, SCORE, STATEMENTS, article, course_pages, lines, review};
+use super::{
+    ARTICLE, CHOICE, CLOSING, HomeItem, REVIEW, SCORE, STATEMENTS, article, course_pages, lines, review,
+};
 use crate::lesson::article::statements;
 use crate::lesson::sheet::{SheetItem, Tone};
 use crate::lesson::{index, tracks};
@@ -60,6 +62,13 @@ fn show_course_page(panel: &mut Panel, state: &State, page: &str) {
         if page == ARTICLE { format!("{page}/{}", state.home.fact_check.current) } else { page.into() };
     panel.add(course_pages::text(state).into_iter().filter_map(|item| text::of_sheet(item, catalog)));
     add_items(panel, state);
+
+    if state.home.is_asking() {
+        let has_answer =
+            matches!(state.home.items(state.language).get(state.home.selected), Some(HomeItem::Verdict(..)));
+        panel.controls =
+            vec![vec![Item::main(catalog.get("keys.answer"), has_answer.then_some(UiCommand::Open))]];
+    }
 }
 
 fn show_section(panel: &mut Panel, state: &State, section: &str) {
@@ -90,7 +99,7 @@ fn add_items(panel: &mut Panel, state: &State) {
     let legend = lines::status_legend(state);
     for (index, (line, item)) in lines.into_iter().zip(items).enumerate() {
         let selected = index == state.home.selected;
-        let commands = [UiCommand::Choose(index)];
+        let commands = [line.click(index)];
         // The legend of the marks is not repeated below every chapter and rule.
         let note =
             if line.description == [legend.as_str()] { String::new() } else { line.description.join(" ") };

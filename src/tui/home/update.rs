@@ -4,7 +4,7 @@
 //! results of a search. Its animation plays a fixed script a few times, and then stays at its end.
 
 use super::navigation::select;
-use super::{ARTICLE, Home, HomeItem, HomeSearch, JUDGE, LESSONS, NODES, SHORT, fact_check, parent};
+use super::{ARTICLE, Home, HomeItem, HomeSearch, JUDGE, LESSONS, NODES, SHORT, parent};
 use crate::catalog::{Setup, protocol};
 use crate::diagram::{Animation, Show};
 use crate::lesson::course::{self, Next};
@@ -12,9 +12,14 @@ use crate::lesson::lesson;
 use crate::model::{Diagnostic, UiText};
 use crate::practice::all_rules;
 use crate::session::Session;
+use crate::storage::journal::Journal;
 use crate::tui::action::{Action, UiCommand};
 use crate::tui::app::preferences::set_theme;
+use crate::tui::app::screens::Screen;
 use crate::tui::app::{Flow, State, own_lesson};
+use crate::tui::lab::Lab;
+use crate::tui::lab::captions::Captions;
+use crate::tui::lab::mode::Mode;
 use crate::tui::lesson::update::FRAME;
 use crate::tui::terminal::IN_BROWSER;
 use crate::tui::widgets::playback::Playback;
@@ -123,6 +128,8 @@ pub fn perform(state: &mut State, command: &UiCommand) {
     if *command == UiCommand::Open || selects_again {
         if let Some(item) = items.get(state.home.selected) {
             open(state, *item);
+        } else if state.home.is_asking() {
+            state.notice = Some(UiText::plain("lesson.choose-first"));
         }
         return;
     }
@@ -137,7 +144,7 @@ pub fn perform(state: &mut State, command: &UiCommand) {
             if home.course_page().is_some() {
                 home.scroll = scrolled;
             }
-            home.selected = home.selected.saturating_add_signed(*by).min(items.len().saturating_sub(1));
+            home.move_selection(*by, items.len());
         }
         UiCommand::SelectIndex(index) => home.selected = *index,
         UiCommand::Find => {
@@ -175,7 +182,7 @@ fn open(state: &mut State, item: HomeItem) {
             home.fact_check.judge(verdict);
             open_section(home, ARTICLE);
         }
-        HomeItem::ClaimRun => fact_check::open_run(state),
+        HomeItem::ClaimRun => open_claim_run(state),
         HomeItem::NextClaim(index) => show_claim(home, index),
         HomeItem::Mission(mission) => {
             crate::tui::lesson::update::open_alone(state, mission.lesson.lesson(), &mission.task)
@@ -224,6 +231,23 @@ fn open(state: &mut State, item: HomeItem) {
     }
 }
 
+/// Opens the run of the current claim at its start. It has no journal, so the learner's own last run stays.
+fn open_claim_run(state: &mut State) {
+    let script = state.home.fact_check.claim().script(state.language).unwrap_or_default();
+    let Ok((session, None, captions)) = Captions::of_script(&script) else {
+        unreachable!("a test opens every run: {script}")
+    };
+
+    let mut lab = Lab::new(session, Journal::default());
+    lab.mode = Mode::FactCheck;
+    lab.show_captions(captions);
+    state.screens.open(Screen::Lab(Box::new(lab)));
+    lab::update::perform(state, Action::Rewind);
+
+    // After the run, `enter` leads on.
+    state.home.selected += 1;
+}
+
 fn show_claim(home: &mut Home, index: usize) {
     home.fact_check.current = index;
     open_section(home, ARTICLE);
@@ -233,7 +257,7 @@ pub(crate) fn open_section(home: &mut Home, section: &'static str) {
     home.open = Some(section);
     home.filter = None;
     home.rules_of = None;
-    home.selected = 0;
+    home.reset_selection();
     home.scroll = 0;
 }
 
@@ -242,7 +266,7 @@ fn close(state: &mut State) {
     let home = &mut state.home;
     if home.filter.is_some() {
         home.filter = None;
-        home.selected = 0;
+        home.reset_selection();
     } else if let Some(protocol) = home.rules_of {
         home.rules_of = None;
         select(state, |item| matches!(item, HomeItem::Rules(name) if *name == protocol));

@@ -219,7 +219,7 @@ fn draw_items(painter: &mut Painter<'_>, area: Rect, lines: &[HomeLine], selecte
 
     for (index, row) in shown.clone().zip(area.rows()) {
         draw_item(painter, row, &lines[index], index == selected);
-        painter.click(row, Some(UiCommand::Choose(index)));
+        painter.click(row, Some(lines[index].click(index)));
     }
 
     if is_long && shown.end < lines.len() {

@@ -48,6 +48,28 @@ fn a_verdict_shows_only_after_the_answer() {
     }
 }
 
+#[test]
+fn no_answer_is_preselected_and_three_keys_confirm_one() {
+    for key in ["space", "enter", "→"] {
+        for choice in ["3", "↓*3"] {
+            let mut app = App(open("article", Language::En));
+            press(&mut app, &format!("{key} / esc {key} {choice}"));
+            assert_shows(&mut app, "That is incorrect.");
+            press(&mut app, key);
+            assert_shows(&mut app, "✓ You are right");
+        }
+    }
+}
+
+#[test]
+fn no_claim_cites_a_step_of_the_tutorial() {
+    for claim in statements() {
+        assert!(
+            !claim.text(Language::En).starts_with("Step") && !claim.text(Language::Zh).starts_with("第 ")
+        );
+    }
+}
+
 /// A run opens only if its `expect` commands hold.
 #[test]
 fn each_run_shows_all_its_captions_and_returns_to_its_claim() {
@@ -109,10 +131,11 @@ fn the_score_outlasts_a_visit_to_a_lesson() {
 fn it_is_played_by_mouse_and_by_touch() {
     let mut app = App(open("article", Language::En));
     click(&mut app, NARROW, "That is incorrect.");
+    click(&mut app, NARROW, "enter answer");
     assert_shows(&mut app, "You are right: the claim is incorrect.");
     click(&mut app, NARROW, "Next claim");
 
-    tap(&mut app, &["item-1", "item-0"]);
+    tap(&mut app, &["item-1", "next", "item-0"]);
     assert_eq!(lab(&app).session.history().cursor(), 0);
     tap(&mut app, &["leave"]);
     assert_shows(&mut app, "You said “partly correct”, but the claim is correct.");

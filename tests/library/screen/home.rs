@@ -131,3 +131,40 @@ fn a_lesson_returns_to_the_list_that_it_was_opened_from() {
         assert_eq!(state.home.open, section);
     }
 }
+
+#[test]
+fn the_paging_keys_move_the_selection() {
+    for path in [&[][..], &["more", "incidents"], &["more", ARTICLE, "claims"]] {
+        let mut state = home(Language::En);
+        open(&mut state, path);
+        let last = kinds(&state).len() - 1;
+        for (key, index) in
+            [("end", last), ("pgup", last.saturating_sub(10)), ("home", 0), ("pgdn", last.min(10))]
+        {
+            press(&mut state, key);
+            assert_eq!(state.home.selected, index, "{path:?} {key}");
+        }
+    }
+}
+
+#[test]
+fn three_groups_list_every_mission_and_challenge_with_its_description() {
+    let challenges = library().iter().filter(|card| card.chapter == "challenges").count();
+    for language in Language::all() {
+        let mut count = 0;
+        for group in ["lab-missions", "shortest-runs", "hidden-bugs"] {
+            let mut state = home(language);
+            open(&mut state, &["missions", group]);
+            for _ in kinds(&state) {
+                // The path, the title and the detail come before it, and a key after it.
+                let lines = screen_reader_lines(&state);
+                let description = lines[3..lines.len() - 1].concat().replace(' ', "");
+                let seen = screen(&mut state, SMALL).concat().replace(' ', "");
+                assert!(!description.is_empty() && seen.contains(&description), "{lines:?}");
+                press(&mut state, "↓");
+                count += 1;
+            }
+        }
+        assert_eq!(count, synod::tui::home::missions().len() + challenges);
+    }
+}

@@ -142,12 +142,12 @@ fn the_goal_is_visible_at_every_size() {
 #[test]
 fn a_mission_from_the_home_screen_is_marked_as_solved_and_skips_nothing_of_the_course() {
     let mut app = App(home(Language::En));
-    assert_shows(&mut app, "↓*5 enter", "Stop and restart the writes");
+    assert_shows(&mut app, "↓*5 enter enter", "Stop and restart the writes");
     assert_shows(&mut app, "enter", "Mission: Stop and restart the writes");
     press(&mut app, &format!("space {} enter space", solutions("stop-writes")[0]));
 
     assert!(app.is_home() && app.home.is_new());
-    assert_eq!(app.home.open, Some("missions"));
+    assert_eq!(app.home.open, Some("lab-missions"));
     let progress = app.store.as_ref().unwrap().progress();
     assert!(missions()[0].is_solved(progress) && !missions()[1].is_solved(progress));
 }
