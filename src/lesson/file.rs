@@ -72,6 +72,16 @@ pub struct LessonFile {
     pub(super) late: OnceLock<LateFields>,
     /// Set if the file names no saved-run format and plays differently in several.
     pub(super) format_notice: OnceLock<UiText>,
+    /// Set for a built-in outage.
+    pub(super) released_names: OnceLock<ReleasedNames>,
+}
+
+/// The names by which stored progress and links know an outage, whatever its title and its pages are now.
+#[derive(Debug)]
+pub(super) struct ReleasedNames {
+    pub record: String,
+    /// The ids of former tasks, each with the index of the task that has its text.
+    pub merged_tasks: Vec<(String, usize)>,
 }
 
 // Earlier releases implemented both traits. A `OnceLock` is set atomically, so a panic cannot leave it half written.
@@ -162,7 +172,13 @@ impl LessonFile {
     /// Indexes the lines of a source text.
     pub fn new(text: String) -> LessonFile {
         let line_starts = std::iter::once(0).chain(text.match_indices('\n').map(|(at, _)| at + 1)).collect();
-        LessonFile { text, line_starts, late: OnceLock::new(), format_notice: OnceLock::new() }
+        LessonFile {
+            text,
+            line_starts,
+            late: OnceLock::new(),
+            format_notice: OnceLock::new(),
+            released_names: OnceLock::new(),
+        }
     }
 
     /// Up to `max` characters on each side of a column, and the position of that column among them. All positions are

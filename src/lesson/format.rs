@@ -425,7 +425,11 @@ impl Lesson {
 
     /// The index of the task with this id.
     pub fn task(&self, id: &str) -> Option<usize> {
-        self.tasks.iter().position(|task| task.id.get_ref() == id)
+        self.tasks.iter().position(|task| task.id.get_ref() == id).or_else(|| {
+            let (_, index) =
+                self.file.released_names.get()?.merged_tasks.iter().find(|(old, _)| old == id)?;
+            Some(*index)
+        })
     }
 }
 

@@ -15,6 +15,7 @@
 //! # > Why it is wrong.
 //!
 //! # * An item of a list.
+//! # **A heading:** begins a paragraph.
 //! ```
 //!
 //! `#twin cluster …` adds a second run to a page, `#expect …` proves something about it, and `#show …` sets what the
@@ -24,6 +25,7 @@
 //! then read like any other lesson. Each page becomes a *task*, and each sentence with its commands a *beat*. The
 //! `expect` commands of a beat become a *claim*, an expression that the lesson checker proves.
 
+use super::file::ReleasedNames;
 use super::format::Lesson;
 use super::{template, tracks};
 use crate::i18n::{Language, MessageCatalog};
@@ -99,11 +101,39 @@ struct DraftAnswer {
 
 /// The lesson made from the built-in incident with this name, if there is one.
 pub fn lesson(name: &str) -> Option<Arc<Lesson>> {
-    let text = lesson_toml(name, incidents::script(name)?);
-    match Lesson::read(text.as_bytes()) {
-        Ok(lesson) => Some(Arc::new(lesson)),
-        Err(faults) => panic!("a test reads every incident; {name}: {faults:?}\n{text}"),
+    read(name).map(Arc::new)
+}
+
+/// Gives the answers of a built-in incident the order of the screen. Scripts for `--plain` rely on the written one.
+pub(crate) fn for_screen(lesson: Arc<Lesson>) -> Arc<Lesson> {
+    if lesson.file.released_names.get().is_some()
+        && let Some(outage) = tracks::outage(lesson.id.get_ref())
+        && !outage.options.is_empty()
+        && let Some(mut reordered) = read(&outage.name)
+    {
+        for task in &mut reordered.tasks {
+            task.options.sort_by_key(|option| outage.options.iter().position(|id| id == option.id.get_ref()));
+        }
+        return Arc::new(reordered);
     }
+    lesson
+}
+
+fn read(name: &str) -> Option<Lesson> {
+    let text = lesson_toml(name, incidents::script(name)?);
+    let lesson = Lesson::read(text.as_bytes())
+        .unwrap_or_else(|faults| panic!("a test reads every incident; {name}: {faults:?}\n{text}"));
+
+    // Up to version 0.9, the preface and the last paragraph had pages of their own.
+    let count = lesson.tasks.len();
+    let merged_tasks = vec![("preface".into(), 0), (page_ids().nth(count)?, count - 1)];
+    let record = format!("{name}/{}", tracks::outage(name)?.record);
+    lesson.file.released_names.get_or_init(|| ReleasedNames { record, merged_tasks });
+    Some(lesson)
+}
+
+fn page_ids() -> impl Iterator<Item = String> {
+    ('a'..).map(|suffix| format!("page-{suffix}"))
 }
 
 /// Whether a comment is only for the lesson: a translation, or a `#twin`, `#expect`, `#show` or `#page` directive.
@@ -121,11 +151,8 @@ pub fn lesson_toml(name: &str, script: &str) -> String {
     let start = script.take_start_commands();
     script.finish_pages();
     let outage = tracks::outage(name);
-    if let Some(outage) = outage {
-        let text = translate(|catalog| outage.preface(catalog));
-        let mut preface = DraftTask { id: "preface".into(), kind: "read", text, ..DraftTask::default() };
-        preface.settings.insert("hide".into(), vec!["cluster"].into());
-        script.pages.insert(0, preface);
+    if let Some((outage, first_page)) = outage.zip(script.pages.first_mut()) {
+        first_page.begin_with(translate(|catalog| outage.preface(catalog)));
     }
 
     let lesson = DraftLesson {
@@ -192,8 +219,8 @@ impl<'a> ParsedScript<'a> {
     /// Drops the empty pages, finishes the others, and cites all sources on the last.
     fn finish_pages(&mut self) {
         self.pages.retain(|page| !page.beats.is_empty() || !page.text.is_empty());
-        for (page, suffix) in self.pages.iter_mut().zip('a'..) {
-            page.finish(suffix);
+        for (page, id) in self.pages.iter_mut().zip(page_ids()) {
+            page.finish(id);
         }
 
         let Some(last) = self.pages.last_mut() else { return };
@@ -269,9 +296,20 @@ impl<'a> DraftTask<'a> {
         }
     }
 
-    /// Ends the page, whose id gets this suffix. Sentences without commands become its introduction or conclusion.
-    fn finish(&mut self, suffix: char) {
-        self.id = format!("page-{suffix}");
+    /// Puts a paragraph before the first text of a finished page.
+    fn begin_with(&mut self, paragraph: Translations) {
+        let first_text = match self.beats.first_mut() {
+            Some(beat) if self.text.is_empty() => &mut beat.sentence,
+            _ => &mut self.text,
+        };
+        for (code, opening) in paragraph {
+            first_text.entry(code).or_default().insert_str(0, &format!("{opening}\n\n"));
+        }
+    }
+
+    /// Ends the page. Sentences without commands become its introduction or conclusion.
+    fn finish(&mut self, id: String) {
+        self.id = id;
         self.kind = if self.text.is_empty() { "read" } else { "predict" };
         if self.kind == "read" && self.beats.first().is_some_and(DraftBeat::is_only_text) {
             self.text = self.beats.remove(0).sentence;
@@ -304,7 +342,8 @@ impl DraftBeat<'_> {
     }
 }
 
-/// Appends a line to a text. Lines are joined with a space, except in Chinese, and a list item starts a new line.
+/// Appends a line to a text. Lines are joined with a space, except in Chinese. A list item starts a new line, and a
+/// bold heading a paragraph.
 fn append_line(translations: &mut Translations, language: Language, line: &str) {
     let Some(text) = translations.get_mut(language.code()) else {
         translations.insert(language.code(), line.into());
@@ -313,6 +352,8 @@ fn append_line(translations: &mut Translations, language: Language, line: &str) 
 
     if line.starts_with("* ") {
         text.push('\n');
+    } else if line.starts_with("**") {
+        text.push_str("\n\n");
     } else if language != Language::Zh {
         text.push(' ');
     }

@@ -102,6 +102,9 @@ impl Lesson {
     /// The key of the learner's record. For a built-in lesson this is the id. Two teachers may choose the same id, so
     /// the key of any other lesson includes its title, as in `my-lesson/a-title`.
     pub fn record_name(&self) -> String {
+        if let Some(names) = self.file.released_names.get() {
+            return names.record.clone();
+        }
         let id = self.id.get_ref();
         if is_built_in(&self.file) {
             return id.clone();

@@ -28,6 +28,11 @@ pub(crate) struct Outage {
     seen: String,
     /// The id of the lesson to take first.
     needs: String,
+    /// What follows the name in the key of its stored record.
+    pub record: String,
+    /// The ids of its answers in the order of the screen, if that is not the script's.
+    #[serde(default)]
+    pub options: Vec<String>,
 }
 
 impl Outage {

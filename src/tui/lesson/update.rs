@@ -17,7 +17,7 @@ use crate::lesson::course::Next;
 use crate::lesson::file::Fault;
 use crate::lesson::runner::RunView;
 use crate::lesson::runner::{Page, Runner};
-use crate::lesson::{Lesson, tracks};
+use crate::lesson::{Lesson, from_script, tracks};
 use crate::model::{MessageId, NodeId, UiText};
 use crate::progress::course;
 use crate::session::Stop;
@@ -80,7 +80,7 @@ const DO_NOT_WAIT: bool = false;
 
 /// Opens a lesson where it was left, or at a task.
 pub fn open(state: &mut State, lesson: Arc<Lesson>, task: Option<usize>) -> Result<(), Fault> {
-    let mut runner = Runner::new(lesson, state.language)?;
+    let mut runner = Runner::new(from_script::for_screen(lesson), state.language)?;
     let store_notice = store(state).find(runner.lesson());
     state.notice = state.notice.take().or(store_notice).or_else(|| runner.lesson().format_notice());
 

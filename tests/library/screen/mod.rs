@@ -49,6 +49,7 @@ pub mod narration;
 mod network;
 mod new_run;
 mod one_picture;
+mod outages;
 mod outlook;
 pub mod overview;
 mod page_contents;
