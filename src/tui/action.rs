@@ -279,3 +279,15 @@ pub fn step_wrapping(index: usize, by: isize, count: usize) -> usize {
 pub(crate) fn digit_index(digit: char) -> usize {
     usize::from(digit as u8 - b'1')
 }
+
+/// How far a key moves the selection of a list, if it is one of those that skip items.
+pub(crate) fn jump_of(code: KeyCode) -> Option<isize> {
+    const PAGE_ITEMS: isize = 8;
+    match code {
+        KeyCode::Home => Some(-isize::MAX),
+        KeyCode::End => Some(isize::MAX),
+        KeyCode::PageUp => Some(-PAGE_ITEMS),
+        KeyCode::PageDown => Some(PAGE_ITEMS),
+        _ => None,
+    }
+}

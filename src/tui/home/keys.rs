@@ -1,22 +1,15 @@
 //! The keys of the home screen.
 
 use super::HomeItem;
-use crate::tui::action::{Binding, UiCommand, bind};
+use crate::tui::action::{Binding, UiCommand, bind, jump_of};
 use crate::tui::app::State;
 use crate::tui::terminal::{IN_BROWSER, KeyCode};
-
-/// The number of items by which `pgup` and `pgdn` move the selection.
-const PAGE_ITEMS: isize = 10;
 
 pub(crate) fn in_home(state: &State, code: KeyCode) -> Option<Binding> {
     let home = &state.home;
     match code {
         KeyCode::Up => bind("keys.choose", UiCommand::MoveSelection(-1)),
         KeyCode::Down => bind("keys.choose", UiCommand::MoveSelection(1)),
-        KeyCode::PageUp => bind("keys.choose", UiCommand::MoveSelection(-PAGE_ITEMS)),
-        KeyCode::PageDown => bind("keys.choose", UiCommand::MoveSelection(PAGE_ITEMS)),
-        KeyCode::Home => bind("keys.choose", UiCommand::MoveSelection(isize::MIN)),
-        KeyCode::End => bind("keys.choose", UiCommand::MoveSelection(isize::MAX)),
         KeyCode::Char(' ') if state.hit_map.has_more_text() => bind("keys.rest", UiCommand::ScrollDown),
         KeyCode::Enter | KeyCode::Char(' ') | KeyCode::Right if is_answering(state) => {
             bind("keys.answer", UiCommand::Open)
@@ -42,7 +35,7 @@ pub(crate) fn in_home(state: &State, code: KeyCode) -> Option<Binding> {
         KeyCode::Char('O') if IN_BROWSER => bind("browser.open", UiCommand::ChooseFile),
         KeyCode::Char('S') if IN_BROWSER => bind("browser.take-along", UiCommand::ExportProgress),
         KeyCode::Esc if home.filter.is_some() || home.open.is_some() => bind("keys.close", UiCommand::Close),
-        _ => None,
+        _ => bind("keys.choose", UiCommand::MoveSelection(jump_of(code)?)),
     }
 }
 

@@ -43,7 +43,10 @@ impl LessonScreen {
                 entries.push(format!("{} {}", symbol.character(!theme.glyphs.is_unicode), catalog.get(key)));
             }
         }
-        if entries.is_empty() { None } else { Some(entries.join("   ")) }
+        if entries.is_empty() {
+            return None;
+        }
+        Some(catalog.fill("story.legend", &[("marks", entries.join("   ").into())]))
     }
 
     fn drawn_marks(&self) -> Vec<Symbol> {

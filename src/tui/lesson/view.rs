@@ -55,7 +55,8 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, screen: &LessonScreen) {
     let text_area = to_rect(cached.layout.words);
     if let Some(legend) = screen.legend(painter.theme, painter.catalog) {
         let above_keys = Rect { height: area.height - 1, ..area };
-        painter.put(above_keys, (text_area.x, text_area.bottom()), &legend, painter.theme.dim);
+        let x = area.right().saturating_sub(width(&legend) as u16 + 1);
+        painter.put(above_keys, (x, text_area.bottom()), &legend, painter.theme.dim);
     }
     draw_text(painter, area, screen, text_area);
 }

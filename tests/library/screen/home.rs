@@ -139,7 +139,7 @@ fn the_paging_keys_move_the_selection() {
         open(&mut state, path);
         let last = kinds(&state).len() - 1;
         for (key, index) in
-            [("end", last), ("pgup", last.saturating_sub(10)), ("home", 0), ("pgdn", last.min(10))]
+            [("end", last), ("pgup", last.saturating_sub(8)), ("home", 0), ("pgdn", last.min(8))]
         {
             press(&mut state, key);
             assert_eq!(state.home.selected, index, "{path:?} {key}");

@@ -145,7 +145,7 @@ fn two_runs_begin_with_their_own_story_and_show_all_client_responses() {
     assert!(
         right.len() == 2
             && right.iter().all(|name| seen.contains(name.as_str()))
-            && seen.matches('✓').count() == 3
+            && seen.replace("✓  Your answer", "").matches('✓').count() == 3
             && seen.contains("Anna waiting"),
         "{seen}"
     );

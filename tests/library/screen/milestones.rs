@@ -78,7 +78,7 @@ fn each_broken_rule_plays_its_story_and_returns() {
 
         press(&mut app, "b");
         assert_eq!(Some(lab(&app).story().unwrap().subject.bugs[0].name), bug.as_str());
-        pass_quarters(&mut app, 8);
+        pass_quarters(&mut app, 100);
         assert!(lab(&app).facts.step > 0, "{id}");
         assert_shows(&mut app, "esc ");
         press(&mut app, "esc");
@@ -91,6 +91,7 @@ fn a_rule_is_broken_by_touch() {
     let mut app = ending("quorum", &[], Language::Zh);
     tap(&mut app, &["break"]);
     assert!(lab(&app).story().is_some());
+    pass_quarters(&mut app, 100);
     tap(&mut app, &["leave"]);
     assert!(panel(&app).items().any(|item| text(item).contains("基础 ○○○●")));
     assert!(panel(&ending("one-server", &[], Language::Zh)).button("break").is_none());

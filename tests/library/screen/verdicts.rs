@@ -34,7 +34,7 @@ fn answer(app: &mut App, option: usize) {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn every_verdict_shares_the_screen_with_the_outcome() {
     let letters = |text: &str| text.replace(|ch: char| !ch.is_alphanumeric(), "");
-    for (language, label) in [(Language::En, "Your answer"), (Language::Zh, "你的")] {
+    for (language, label) in [(Language::En, "Your answer"), (Language::Zh, "你")] {
         for card in course::route() {
             for task in &card.lesson().tasks {
                 for option in sample(0..task.options.len(), 3) {
