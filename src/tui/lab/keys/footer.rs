@@ -86,6 +86,7 @@ pub fn footer_keys(lab: &Lab) -> Vec<FooterKey> {
 fn place_in_story(name: &str, lab: &Lab) -> Place {
     match name {
         "watch" if story::keys::watch(lab) == Ok(Action::Watch) => Place::Main(1),
+        "close" if lab.is_detour() && !lab.clock.playing => Place::Urgent(3),
         "break" if lab.has_bugs() => Place::Main(2),
         "undo" => Place::Main(3),
         "back" => Place::Main(4),
