@@ -162,12 +162,18 @@ fn lesson_keys() -> impl Iterator<Item = String> {
     let levels = Level::ALL.iter().map(|(level, _)| format!("level.{level}"));
     let ways = include_str!("../../assets/curriculum/tracks.toml")
         .lines()
+        .skip_while(|line| *line != "[[subject]]")
         .filter_map(|line| line.strip_prefix("name = "));
     let subjects = ways.map(|name| format!("exam.subject-{}", name.trim_matches('"')));
     let seen = ["production", "test", "report", "code", "question"].map(|kind| format!("outage.seen-{kind}"));
     let keys =
         chapters.chain(seen).chain(verdicts).chain(sections).chain(states).chain(levels).chain(subjects);
-    keys.chain(skeleton_keys().map(|name| format!("skeleton.{name}")))
+    let parts = synod::lesson::course::route()
+        .flat_map(|card| ["name", "rules"].map(|text| format!("course.{text}-{}", card.chapter)));
+    let groups = ["lab-missions", "shortest-runs", "hidden-bugs"]
+        .into_iter()
+        .flat_map(|group| [format!("mission.{group}"), format!("mission.about-{group}")]);
+    keys.chain(parts).chain(groups).chain(skeleton_keys().map(|name| format!("skeleton.{name}")))
 }
 
 /// Comments and texts in the template for lessons.
