@@ -221,7 +221,7 @@ fn a_mission_from_the_home_screen_has_its_own_title_resumes_and_ends_with_its_re
     let mut app = App(home(Language::En));
     app.reduced_motion = true;
     let position = missions().iter().position(|mission| mission.task == "two-names").unwrap();
-    press(&mut app, &format!("↓*5 enter ↓*{position} enter"));
+    press(&mut app, &format!("↓*5 enter enter ↓*{position} enter"));
     assert_eq!(screen(&mut app, NORMAL).lines().next().unwrap().trim(), "Get two values chosen");
 
     press(&mut app, "space → 4 k 5 c enter → →");

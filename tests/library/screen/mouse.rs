@@ -55,7 +55,7 @@ fn pointing_selects_an_item_of_a_lab_menu_and_moves_none() {
 
 #[test]
 fn pointing_moves_no_item_of_the_home_screen_or_a_tradeoff() {
-    for (address, keys) in [("", ""), ("", "↓*5 enter ↓*12"), ("wait-or-not", "o ↑")] {
+    for (address, keys) in [("", ""), ("", "end enter ↓*2 enter ↓*12"), ("wait-or-not", "o ↑")] {
         for size in SIZES {
             let mut state = open(address, Language::En);
             state.size = size;
