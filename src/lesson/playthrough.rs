@@ -411,7 +411,9 @@ pub struct Attempt {
     pub reached: Option<u64>,
     /// Whether the `avoid` condition held first.
     pub spoiled: bool,
-    /// That condition, if the task is an exercise. A goal's is part of its [`Task`].
+    /// The states before and after the move that spoiled the attempt. Empty if none has.
+    around_spoiling_move: Vec<Arc<Facts>>,
+    /// The `avoid` condition, if the task is an exercise. A goal's is part of its [`Task`].
     avoid: Option<Arc<SpannedExpr>>,
     /// The goals that were reached, if the task is a mission.
     pub(super) mission: Option<MissionProgress>,
@@ -422,7 +424,16 @@ impl Attempt {
     pub fn begin(session: &Session) -> Attempt {
         let from = session.history().cursor();
         let reader = HistoryReader::new(session.history(), from);
-        Attempt { from, path: Vec::new(), reader, reached: None, spoiled: false, avoid: None, mission: None }
+        Attempt {
+            from,
+            path: Vec::new(),
+            reader,
+            reached: None,
+            spoiled: false,
+            around_spoiling_move: Vec::new(),
+            avoid: None,
+            mission: None,
+        }
     }
 
     /// Starts an attempt at the task with this index.
@@ -437,6 +448,12 @@ impl Attempt {
     /// The number of events since the start.
     pub fn events(&self) -> u64 {
         self.path.len() as u64
+    }
+
+    /// Whether a condition counts as met in a state. A spoiled attempt keeps only those that it had met before, so it
+    /// never looks solved.
+    pub(super) fn meets(&self, condition: &SpannedExpr, facts: &Arc<Facts>) -> bool {
+        self.around_spoiling_move.iter().chain([facts]).all(|state| condition.is_true(state))
     }
 
     /// Checks the states on the current path that have not been checked yet.
@@ -459,13 +476,14 @@ impl Attempt {
             self.path.clear();
             self.reached = None;
             self.spoiled = false;
+            self.around_spoiling_move.clear();
         }
 
         for moment in &path[self.path.len()..] {
             self.reader.read(history, *moment);
             self.path.push(*moment);
             if self.reached.is_none() && !self.spoiled {
-                self.check_newest_state(task);
+                self.check_newest_state(history, task);
             }
         }
     }
@@ -482,9 +500,12 @@ impl Attempt {
     }
 
     /// Notes whether the state that the reader is at spoils the attempt or else meets all conditions.
-    fn check_newest_state(&mut self, task: &Task) {
+    fn check_newest_state(&mut self, history: &History, task: &Task) {
         let facts = Arc::new(self.reader.sim().facts());
         if task.is_spoiled_in(&facts) || self.avoid.as_ref().is_some_and(|avoid| avoid.is_true(&facts)) {
+            let previous = self.path.iter().nth_back(1).unwrap_or(&self.from);
+            let (before, _) = history.replay(*previous);
+            self.around_spoiling_move = vec![Arc::new(before.facts()), facts];
             self.spoiled = true;
         } else if task.is_solved_in(&facts) {
             self.reached = Some(self.events());

@@ -35,7 +35,7 @@ impl Runner {
         self.progress().turn.as_ref()
     }
 
-    /// The description of each condition, and whether it holds now or, in a mission, has been reached.
+    /// The description of each condition, and whether it is met now or, in a mission, has been reached.
     pub fn aims(&self) -> Vec<(Vec<Block>, bool)> {
         if let Some(goals) = self.mission_goals() {
             return goals;
@@ -47,7 +47,11 @@ impl Runner {
 
         let mut aims = Vec::new();
         for (description, condition) in descriptions.iter().zip(&task.expect) {
-            aims.push((self.fill_prose(description, self.initial_facts()), condition.is_true(&facts)));
+            let is_met = match self.current_turn() {
+                Some(turn) => turn.attempt.meets(condition, &facts),
+                None => condition.is_true(&facts),
+            };
+            aims.push((self.fill_prose(description, self.initial_facts()), is_met));
         }
         aims
     }
