@@ -86,6 +86,8 @@ pub enum UiCommand {
     Play,
     /// Open the lab: from a lesson with the run that is shown, and from the home screen with a prompt.
     Lab,
+    /// Open the lab from the first page of a mission, and press this key there.
+    PressInLab(KeyCode),
     /// Continue to the next lesson, or to the next question of a test.
     NextLesson,
     /// Watch what goes wrong without the lesson's rule.

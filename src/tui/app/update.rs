@@ -203,6 +203,10 @@ fn perform_on_screen(state: &mut State, command: UiCommand) {
         }
         (Screen::Lesson(_), UiCommand::OpenTradeoff) => tradeoffs::update::open_from_lesson(state),
         (Screen::Lesson(_), UiCommand::Lab) => lab::update::open_from_lesson(state),
+        (Screen::Lesson(_), UiCommand::PressInLab(code)) => {
+            lab::update::open_from_lesson(state);
+            key(state, code.into());
+        }
         (Screen::Lesson(_), UiCommand::NextLesson) => lesson::update::open_next(state),
         (Screen::Lesson(_), command) => lesson::update::perform(state, command),
         (_, UiCommand::Practice) => practice::update::open_round(state, Vec::new()),

@@ -27,6 +27,9 @@ fn refuse(reason: &'static str) -> Resolved {
 
 /// What a key of the lab does in an exercise. `None` leaves the key to the page.
 pub(super) fn resolve(state: &State, screen: &LessonScreen, key: KeyEvent) -> Option<Resolved> {
+    if screen.awaits_mission() {
+        return start_mission(key);
+    }
     if !screen.is_exercise() || rows_of(key).next().is_none() {
         return None;
     }
@@ -64,6 +67,13 @@ pub(super) fn resolve(state: &State, screen: &LessonScreen, key: KeyEvent) -> Op
         ExerciseKey::Why => allow(why_label(screen), UiCommand::Why),
         ExerciseKey::Off(reason) => refuse(reason),
     })
+}
+
+/// The goals on a mission's first page name keys, so a move or the choice of a node starts the mission.
+fn start_mission(key: KeyEvent) -> Option<Resolved> {
+    let meaning = rows_of(key).find_map(|row| row.exercise_key)?;
+    let is_move = matches!(meaning, ExerciseKey::Move | ExerciseKey::SelectNode);
+    is_move.then(|| allow("mission.open", UiCommand::PressInLab(key.code)))
 }
 
 fn select_node(screen: &LessonScreen, digit: KeyCode) -> Resolved {
