@@ -74,7 +74,10 @@ impl Runner {
     /// `None` if the saved moves are impossible or do not reach the saved goals.
     fn saved_turn(&self, index: usize, saved: &SavedMission) -> Option<Turn> {
         let task = &self.lesson.tasks[index];
-        let last_goal = task.expect.get(saved.reached.saturating_sub(1))?;
+        // A goal may have been cut since. A chained mission can tell from the moves which of the others they reach.
+        let is_chained = self.lesson.mission(index)?.is_chained;
+        let reached = if is_chained { saved.reached.min(task.expect.len()) } else { saved.reached };
+        let last_goal = task.expect.get(reached.saturating_sub(1))?;
         let mut turn = self.new_turn(index);
 
         // Version 0.7 saved the goals of a long run without its moves.
@@ -87,9 +90,9 @@ impl Runner {
             turn.run.run(command, &mut |_| {}).ok()?;
         }
 
-        turn.attempt.mission.as_mut()?.resume(&turn.run, saved.reached, saved.early, &task.expect);
+        turn.attempt.mission.as_mut()?.resume(&turn.run, reached, saved.early, &task.expect);
         turn.attempt.check_new_states(&turn.run, task);
-        (turn.goals_reached() >= saved.reached).then_some(turn)
+        (turn.goals_reached() >= reached).then_some(turn)
     }
 
     /// The solution, up to the step that reaches this many goals. `None` if that step also solves the mission.
