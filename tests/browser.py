@@ -142,12 +142,12 @@ def lesson(browser: Browser, page: str) -> None:
     browser.press("space")
     sees(browser, "the disk fails", not_=["So the bank builds"])
     browser.press("left")
-    sees(browser, "1 of 6", not_=["the disk fails"])
+    sees(browser, "1 of 5", not_=["the disk fails"])
     # A question waits for an answer, and says why that is wrong.
-    browser.open(page + "#en-7")
+    browser.open(page + "#en-6")
     browser.press("space")
     sees(browser, "Choose an answer first.", "What balance do the three nodes end up with?", not_=["Each node shows the commands"])
-    browser.press("2", *["space"] * 4)
+    browser.press("2", *["space"] * 3)
     why = "your deposit reached n1 before the doubling did"
     sees(browser, why, "The replicas disagree", not_=["the doubling reached n3"])
     # The other language stands at the same step, with the same answer.
@@ -160,30 +160,30 @@ def lesson(browser: Browser, page: str) -> None:
     rows = browser.run("new Set([...document.querySelectorAll('.open .map a')].map(dot => dot.offsetTop)).size")
     assert rows == 3, f"{rows} branches"
     browser.run("document.querySelector('.open .map .fork').click()")
-    sees(browser, "Could this have been avoided?", not_=[why])
+    sees(browser, "Let’s rewind", not_=[why])
 
 
 def turn(browser: Browser, page: str) -> None:
     """The reader is the network: he delivers messages until the aim is reached."""
-    browser.open(page + "#en-13")
+    browser.open(page + "#en-10")
     sees(browser, "You are the network", "Your turn")
     done = "document.querySelector('.now.done') !== null"
-    # The oldest message first: the copies part. Then back, and first the doubling, everywhere.
+    # The oldest message first: the copies part. Then back, and first the deposit, everywhere.
     browser.press("space", *["space"] * 5)
     sees(browser, "All messages have arrived, but the goal is not met.")
     browser.press(*["left"] * 5)
-    for word in ["×2", "×2", "+20", "+20", "+20"]:
+    for word in ["+20", "+20", "×2", "×2", "×2"]:
         assert not browser.run(done), "too early"
         button = "[...document.querySelectorAll('.now .messages button')]"
         browser.run(f"{button}.find(button => button.innerText.includes('{word}')).click()")
     assert browser.run(done), browser.text()
     browser.press("space")
-    sees(browser, "First, every node doubles the balance.")
+    sees(browser, "First, every node adds your deposit.")
 
 
 def slides(browser: Browser, page: str) -> None:
     """A clicker turns pages, answered or not, and makes the screen black."""
-    browser.open(page + "#en-7")
+    browser.open(page + "#en-6")
     browser.press("next")
     sees(browser, "Each node shows the commands")
     browser.press("before", "b")
@@ -198,7 +198,7 @@ def course(browser: Browser, page: str) -> None:
     sees(browser, "Contents", "Why replicas must agree on an order", "Why a majority", not_=["your bank’s only computer"])
     browser.press("right")
     sees(browser, "your bank’s only computer", not_=["Why a majority"])
-    browser.open(page + "#en-1-19")
+    browser.open(page + "#en-1-16")
     browser.press("right")
     sees(browser, "Why a majority")
     browser.press("L")

@@ -550,8 +550,8 @@ def first_lesson_by_mouse(reader: Reader) -> None:
         if reader.find_button("Next lesson"):
             break
         if reader.find_button("Deliver"):
-            # Every node gets the doubling first. A click selects a message, and the next one delivers it.
-            reader.click_at(*(reader.find("×2 ●", is_target=True) or place))
+            # Every node gets the deposit first. A click selects a message, and the next one delivers it.
+            reader.click_at(*(reader.find("● +20", is_target=True) or place))
             continue
         if reader.browser.run("document.getElementsByName('next')[0].disabled"):
             reader.click(" 1 ")

@@ -100,7 +100,7 @@ fn half_done_missions_resume_with_their_goals_and_a_state_that_fits_them() {
         // This run was so long that its moves were not saved.
         ("raft-replicate", "stop-writes", "Goal 3/4", "kill n3\nkill n4\nkill n5\nrequest n1 x=1\n", 3),
         // This mission had another cluster.
-        ("paxos-four-messages", "one-down", "Goal 3/4", "settle\n", 3),
+        ("paxos-four-messages", "one-down", "Goal 3/3", "settle\n", 3),
     ];
     for (lesson, task, restored, ..) in missions {
         let shown = play(lesson, task, "");
@@ -134,13 +134,51 @@ fn progress_of_0_8_loads_completely_and_survives_a_save() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn half_done_missions_of_0_8_need_only_their_remaining_moves() {
-    let endings = stored("0.8.0", "mission-endings.txt");
+    assert_missions_end(&stored("0.8.0", "mission-endings.txt"), || learner("0.8.0"));
+}
+
+/// A folder with a progress file of version 0.9.0. The course has since lost some tasks and goals.
+fn course_of_0_9(file: &str) -> Place {
+    let place = Place::new();
+    std::fs::create_dir(place.path("state")).unwrap();
+    place.write("state/progress.toml", stored("0.9.0", file));
+    place
+}
+
+#[test]
+fn answers_of_0_9_keep_their_score_where_a_task_was_cut_or_added() {
+    let place = course_of_0_9("course-progress.toml");
+    place.synod(&["learn", "--plain", "quorum"]).good();
+    assert_has_progress(&place, &stored("0.9.0", "course-progress.json"));
+    assert!(line(&place, "which-design").unwrap().contains("finished  2 of 5 answers correct"));
+    assert!(line(&place, "nearest-copy").unwrap().contains("finished  2 of 2 answers correct"));
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn half_done_missions_of_0_9_need_only_their_remaining_moves() {
+    let endings = stored("0.9.0", "course-mission-endings.txt");
+    assert_missions_end(&endings, || course_of_0_9("course-progress.toml"));
+}
+
+#[test]
+fn a_mission_of_0_9_resumes_as_solved_with_or_without_the_goal_that_was_cut() {
+    for file in ["course-progress.toml", "course-four-goals.toml"] {
+        let place = course_of_0_9(file);
+        let shown = place.synod(&["learn", "--plain", "paxos-four-messages", "--task", "one-down"]).good();
+        assert!(shown.contains("resumes after goal 3") && shown.contains("Solved!"), "{shown}");
+        assert!(place.read("state/progress.toml").contains("solved-one-down = true"));
+    }
+}
+
+/// Each line of `endings` has a stored mission, and the commands that must solve it.
+fn assert_missions_end(endings: &str, stored_files: fn() -> Place) {
     in_parallel(endings.lines().skip(1), |line| {
         let (mission, moves) = line.split_once(": ").unwrap();
         let (lesson, task) = mission.split_once(' ').unwrap();
         let input = format!("{}\n", moves.replace("; ", "\n"));
 
-        let place = learner("0.8.0");
+        let place = stored_files();
         let shown = place.fed(&["learn", "--plain", lesson, "--task", task], &input).good();
         assert!(place.read("state/progress.toml").contains(&format!("solved-{task} = true")), "{shown}");
     });

@@ -21,15 +21,15 @@ fn press(terminal: &mut Terminal, key: &str) {
     assert!(start.elapsed() < 5 * SECOND, "{key:?} took {:?}", start.elapsed());
 }
 
-fn select_doubling(terminal: &mut Terminal) {
+fn select_deposit(terminal: &mut Terminal) {
     for _ in 0..10 {
-        if foot(terminal).contains("×2") {
+        if foot(terminal).contains("+20") {
             return;
         }
         press(terminal, DOWN);
         terminal.rest();
     }
-    panic!("no doubling is in flight:\n{}", terminal.text());
+    panic!("no deposit is in flight:\n{}", terminal.text());
 }
 
 fn play(language: &str, [go_on, choose, answer, deliver, end]: [&str; 5]) {
@@ -37,7 +37,7 @@ fn play(language: &str, [go_on, choose, answer, deliver, end]: [&str; 5]) {
     let mut terminal = Terminal::start(state.path(), &["--lang", language], &[]);
     terminal.see(if language == "en" { "Start the course" } else { "开始" });
     terminal.press(ENTER);
-    terminal.see("●○○○○○");
+    terminal.see("●○○○○");
     let (mut keys, start) = (0, Instant::now());
     while !terminal.text().contains(end) {
         terminal.rest();
@@ -49,9 +49,9 @@ fn play(language: &str, [go_on, choose, answer, deliver, end]: [&str; 5]) {
         } else if foot.contains(choose) && !foot.contains(deliver) {
             press(&mut terminal, "3");
         } else if foot.contains(deliver) {
-            // The doubling is delivered everywhere first, although it comes after three others.
+            // The deposit is delivered everywhere first, although it comes after three others.
             for _ in 0..2 {
-                select_doubling(&mut terminal);
+                select_deposit(&mut terminal);
                 press(&mut terminal, " ");
                 terminal.rest();
             }

@@ -192,12 +192,11 @@ fn the_check_refutes_each_exercise_without_its_avoid_condition() {
 fn runs_that_version_0_8_misjudged_get_the_verdict_of_the_text() {
     for (id, task, moves, wins) in [
         ("one-decides", "thief", "deliver n1>n3; timeout n3; timeout n2; crash n1", false),
-        ("kill-a-leader", "successor", "timeout n5; settle; crash n3", false),
         ("raft-election", "step-down", "deliver n1>n5; crash n5; restart n5", false),
         (
             "paxos-four-messages",
             "every-value",
-            "deliver n4>n1; deliver n5>n1,n2 propose; deliver n4>n3",
+            "request n5 Kiki; deliver n4>n1; deliver n5>n1,n2 propose; deliver n4>n3",
             true,
         ),
     ] {

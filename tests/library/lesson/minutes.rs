@@ -169,14 +169,13 @@ fn each_optional_lesson_states_the_minutes_that_it_takes() {
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
-/// The aim is an hour, which Raft misses by a minute. A new page there must replace another.
 #[test]
-fn the_first_chapter_and_either_protocol_take_about_an_hour() {
-    for (protocol, limit) in [("raft", 61), ("paxos", 60)] {
+fn the_first_chapter_and_either_protocol_take_at_most_an_hour() {
+    for protocol in ["raft", "paxos"] {
         let cards = || course::route().filter(|card| ["agree", protocol].contains(&card.chapter));
         let estimate: f64 = cards().map(estimated_minutes).sum();
-        assert!(estimate.round() <= f64::from(limit), "{protocol} takes {estimate:.1} minutes");
-        assert!(cards().map(|card| card.minutes).sum::<u32>() <= limit, "{protocol}");
+        assert!(estimate.round() <= 60.0, "{protocol} takes {estimate:.1} minutes");
+        assert!(cards().map(|card| card.minutes).sum::<u32>() <= 60, "{protocol}");
     }
 }
 

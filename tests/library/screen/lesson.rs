@@ -126,7 +126,7 @@ fn turning_pages_answers_no_question() {
 
 #[test]
 fn two_runs_begin_with_their_own_story_and_show_all_client_responses() {
-    let mut state = learn("which-design", 5, "", Language::En);
+    let mut state = learn("which-design", 4, "", Language::En);
     let told = |state: &State| {
         let story = state.screens.lesson().unwrap();
         let pictures = [&story.diagram, story.twin_diagram.as_ref().unwrap()];
@@ -168,11 +168,11 @@ fn why_reports_what_happened_on_this_page() {
         state.screens.close_lesson().unwrap().why.map(|why| format!("{:?}", why.items))
     };
     assert_eq!(why("one-decides", 0, ""), None, "nothing has happened yet");
-    assert_eq!(why("one-server", 3, ""), None, "one has only gone back");
-    assert!(why("one-decides", 0, "space").unwrap().contains("n1 applies"));
+    assert_eq!(why("raft-log-repair", 3, ""), None, "one has only gone back");
+    assert!(why("one-decides", 0, "space space").unwrap().contains("n1 applies"));
     // The explained message changes nothing in the diagram.
-    let told = why("raft-election", 7, "1 space").unwrap();
-    assert!(told.contains("n1 sends heartbeats"), "{told}");
+    let told = why("kill-a-leader", 4, "").unwrap();
+    assert!(told.contains("n3 sends heartbeats"), "{told}");
 }
 
 #[test]

@@ -101,7 +101,7 @@ fn a_joint_configuration_has_a_count_for_each_side() {
 
 #[test]
 fn the_election_lesson_shows_the_timers_running_down() {
-    for (keys, left) in [("", "│163 ms"), ("space", "│83 ms"), ("space space", "│3 ms")] {
+    for (keys, left) in [("", "│163 ms"), ("space", "│3 ms")] {
         let seen = text("kill-a-leader", "timers", keys, NORMAL);
         assert!(columns_of(&seen, left).contains(&columns_of(&seen, "╭n3 follower")[0]), "{seen}");
     }
@@ -209,7 +209,7 @@ fn the_page_before_a_question_does_not_count_for_the_learner() {
 
 #[test]
 fn the_table_agrees_with_the_map_in_every_frame() {
-    let mut state = open("raft-commit", "two-down", "space");
+    let mut state = open("raft-commit", "match-index", "space");
     let page = state.screens.lesson_mut().unwrap();
     enter_page(page, false);
     let mut totals = Vec::new();
@@ -223,7 +223,7 @@ fn the_table_agrees_with_the_map_in_every_frame() {
         totals.push(entries);
     }
     totals.dedup();
-    assert_eq!(totals, [4, 5]);
+    assert_eq!(totals, [5, 6]);
 }
 
 #[test]

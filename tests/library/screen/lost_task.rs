@@ -147,9 +147,9 @@ fn heavy_random_moves_in_every_task_of_the_route_always_leave_a_way_on() {
 fn the_notice_names_the_losing_move_and_one_key_goes_back_to_before_it() {
     let mut state = open("one-server", "you-decide");
     let text = after(&mut state, "space*4");
-    assert!(text.contains(&format!("{PROVED}deliver “+20” from n1 to itself. {OFFER}")), "{text}");
+    assert!(text.contains(&format!("{PROVED}deliver “×2” from n3 to n2. {OFFER}")), "{text}");
     assert!(!after(&mut state, "←").contains(OFFER));
-    assert_eq!(moves(&state), 0);
+    assert_eq!(moves(&state), 1);
 }
 
 /// The manual's lesson, at an added goal that allows these verbs.
@@ -228,7 +228,7 @@ fn a_lost_task_marks_the_condition_that_was_broken() {
 #[test]
 fn a_lost_task_keeps_its_instructions_and_gives_its_hints_before_the_solution() {
     let mut state = open("one-server", "you-decide");
-    after(&mut state, "space");
+    after(&mut state, "space space");
     for written in page(&state).runner.every_hint() {
         let text = after(&mut state, "H");
         for part in ["You are the network.", &plain(&written).concat(), OFFER, "R rewind"] {
@@ -284,7 +284,7 @@ fn the_exam_question_keeps_the_learners_own_run() {
 fn the_first_task_lists_all_its_messages_on_a_small_screen() {
     let text = after(&mut open("one-server", "you-decide"), "");
     assert!(
-        text.matches("×2 ●").count() == 2 && text.matches("● +20").count() == 2 && text.contains("●↺ +20"),
+        text.matches("· ×2 ●").count() == 2 && text.matches("● +20").count() == 2 && text.contains("●↺ ×2"),
         "{text}"
     );
 }
@@ -309,7 +309,7 @@ fn on_a_detour_the_written_hints_lead_to_one_from_the_learners_state() {
 
 #[test]
 fn after_a_loss_the_highlighted_key_is_undo() {
-    let mut state = open("paxos-four-messages", "every-value");
+    let mut state = open("paxos-four-messages", "overtake");
     for (keys, expected) in [("space", "space"), ("space", "u"), ("u", "space")] {
         after(&mut state, keys);
         let buffer = render(&mut state);

@@ -14,7 +14,7 @@ use synod::tui::lesson::update;
 #[test]
 fn a_missed_goal_says_why_and_can_be_reached_after_one_undo() {
     for (task, mistake, why, remedy) in [
-        ("stop-writes", "→*3 c enter →*3 2 k 4 k 5 k c enter r r →*4 5 k", "more nodes than", "→*4"),
+        ("stop-writes", "→*3 c enter →*3 2 k 4 k 3 k", "Too few nodes", "5 k 3 c enter r →*4"),
         (
             "both-sides",
             "x [in the minority] c enter x [Heal] →*3",
@@ -24,14 +24,14 @@ fn a_missed_goal_says_why_and_can_be_reached_after_one_undo() {
         ("lose-a-write", "3 k 1 c enter → → 3 r space*12", "caught up", "d 1 k 3 t →*3 c enter →*3"),
         ("mid-write", "→*3 k", "already confirmed", "k →*5 c enter →*3 R d d k →*3 c enter →*3"),
         ("duel", "→*5", "already chosen", "d d d 3 c enter → 1 t →*9"),
-        ("one-down", "4 c enter → → 3 k", "all acceptors", "3 k 4 c enter →*4 space 2 k 3 r →"),
+        ("one-down", "4 c enter →*3 3 k", "all acceptors", "3 k →"),
         (
             "half-accepted",
             "space 4 k →*2",
             "before n5 adopted",
             "d d 1 k 5 c enter →*3 R space d d 2 k 5 c enter →*5",
         ),
-        ("two-names", "→*3", "has learned", "4 k 5 c enter →*4"),
+        ("two-names", "→*3 `:request n5 Momo` enter →*4", "have learned", "R → 5 c enter →*5"),
     ] {
         // The lab forgets its keys when it is closed.
         for detour in ["", "esc space"] {
@@ -179,14 +179,6 @@ fn the_second_ending_counts_if_it_comes_first() {
         assert_shows(&mut app, "space 4 k d d 1 k 5 c enter →*3", "Solved!");
         assert_shows(&mut window(), "", "Solved!");
     }
-}
-
-#[test]
-fn the_hints_for_the_third_acceptor_still_apply_once_its_decide_is_gone() {
-    let mut app = open("one-down", Language::En);
-    assert_shows(&mut app, "3 k 4 c enter →*5 H H", "Once an acceptor knows the name");
-    assert_shows(&mut app, "1 k 3 r H", "If no Decide is left");
-    assert_shows(&mut app, "5 c enter →*5", "Solved!");
 }
 
 #[test]

@@ -25,6 +25,7 @@ mod headlines;
 mod help;
 mod hints;
 mod home;
+mod impatient;
 mod input_method;
 mod inspector;
 mod key_hints;

@@ -160,7 +160,7 @@ fn a_violation_is_named_and_nothing_in_it_is_green() {
 #[test]
 fn the_smallest_cards_keep_their_balances() {
     let seen = picture(&mut at("one-server", "you-decide", Page::Turn), (40, 12));
-    assert!(seen.contains("│ $100 │ │ $200 │"), "{seen}");
+    assert!(seen.contains("│ $120 │ │ $100 │"), "{seen}");
 }
 
 #[test]
@@ -421,13 +421,4 @@ fn a_balance_keeps_its_name_during_a_membership_change() {
 #[test]
 fn an_aborted_transaction_is_not_called_finished() {
     assert_shows(&mut at("all-or-nothing", "veto", Page::Film(0)), &["Aborted"]);
-    assert_shows(&mut at("which-design", "transfer", Page::Film(1)), &["Aborted"]);
-}
-
-/// The lesson's claim cannot name the votes, because its main protocol has none.
-#[test]
-fn the_shard_without_the_money_votes_no() {
-    let seen = screen(&mut at("which-design", "transfer", Page::Film(0)), SIZES[0]).join("\n");
-    let sender_column = |vote| seen.lines().find_map(|row| Some(row.split_once(vote)?.0.chars().count()));
-    assert!(sender_column("No ●").unwrap() < sender_column("Yes ●").unwrap(), "{seen}");
 }

@@ -12,16 +12,17 @@ pub fn of(lesson: &str, task: &str) -> Text {
     match (lesson, task) {
         ("one-server", "you-decide") => balances_agree,
         ("one-decides", "thief") => deposit_disappears,
-        ("kill-a-leader", "successor") => n5_succeeds_n3,
+        ("one-decides", "cable") => brain_is_split,
+        ("kill-a-leader", "successor") => |now, _| now.leads(node(5)) && !now.is_up(3),
         ("kill-a-leader", "riddle") => all_votes_are_too_few,
-        ("quorum", "witness") => n5_wins_this_election,
+        ("quorum", "witness") => n1_wins_this_election,
         ("raft-election", "step-down") => n5_steps_down_before_a_heartbeat,
         ("raft-replicate", "thief") => one_copy_survives,
         ("raft-log-repair", "save") => deposit_reaches_another_log,
         ("raft-election-restriction", "anyway") => |now, run| now.leads(node(3)) && stays_down(1, run),
         ("raft-figure-8", "save") => nobody_would_vote_for_n2,
         ("raft-figure-8", "goal") => deposit_is_endangered,
-        ("paxos-four-messages", "every-value") => kiki_and_then_momo_are_chosen,
+        ("paxos-four-messages", "every-value") => |now, _| now.chosen().len() > 1,
         ("paxos-four-messages", "overtake") => |now, _| now.chosen().into_iter().eq(["Kiki"]),
         ("paxos-adopt", "ask-others") => n5_proposes_kiki,
         ("paxos-multi", "hole") => doubling_is_chosen_first,
@@ -81,9 +82,9 @@ fn deposit_disappears(now: &Scene, _: &[Scene]) -> bool {
     !now.is_up(1) && primaries.eq([node(2)]) && balances == [290, 240].map(Datum::Number)
 }
 
-fn n5_succeeds_n3(now: &Scene, run: &[Scene]) -> bool {
-    let election = run.iter().find(|scene| scene.leads(node(5)));
-    election.is_some_and(|scene| !scene.is_up(3)) && now.leads(node(5)) && !now.is_up(3)
+fn brain_is_split(now: &Scene, _: &[Scene]) -> bool {
+    let primaries = running(now).into_iter().filter(|node| has_role(now, *node, "primary"));
+    primaries.count() > 1 && now.facts.cuts.iter().any(|cut| !cut.is_empty())
 }
 
 fn all_votes_are_too_few(now: &Scene, run: &[Scene]) -> bool {
@@ -112,9 +113,9 @@ fn all_votes_are_too_few(now: &Scene, run: &[Scene]) -> bool {
         && !candidates().any(awaits_vote)
 }
 
-fn n5_wins_this_election(now: &Scene, run: &[Scene]) -> bool {
+fn n1_wins_this_election(now: &Scene, run: &[Scene]) -> bool {
     // A node that has not heard of the election can still join it.
-    now.leads(node(5)) && now.nodes().all(|other| term(now, other) <= term(&run[0], node(5)))
+    now.leads(node(1)) && now.nodes().all(|other| term(now, other) <= term(&run[0], node(1)))
 }
 
 fn n5_steps_down_before_a_heartbeat(now: &Scene, run: &[Scene]) -> bool {
@@ -144,11 +145,6 @@ fn deposit_is_endangered(now: &Scene, run: &[Scene]) -> bool {
     let was_copied_first = run.iter().find(|scene| scene.is_up(2)).is_some_and(is_copied);
     let n2_leads = now.leads(node(2)) && term(now, node(2)) >= term(now, node(1));
     was_copied_first && is_copied(now) && n2_leads && now.log(node(2)) == run[0].log(node(2))
-}
-
-fn kiki_and_then_momo_are_chosen(_: &Scene, run: &[Scene]) -> bool {
-    let chosen_at = |name: &str| run.iter().position(|scene| scene.chosen().contains(name));
-    chosen_at("Kiki").zip(chosen_at("Momo")).is_some_and(|(kiki, momo)| kiki < momo)
 }
 
 fn n5_proposes_kiki(now: &Scene, _: &[Scene]) -> bool {

@@ -25,7 +25,7 @@ pub fn of_course(mission: &str) -> Endings {
 
 /// Whether the text asks for two endings without saying which comes first.
 pub fn has_any_order(mission: &str) -> bool {
-    mission == "half-accepted"
+    ["half-accepted", "mid-write"].contains(&mission)
 }
 
 /// The missions of version 0.7 are held only to their own texts, where those differ.
@@ -56,7 +56,7 @@ pub fn of_release(mission: &str) -> Endings {
                     && now.sent("propose").iter().any(|sent| sent.step > since[0].facts.step)
             };
             goals[2] = |now, _| !now.chosen().is_empty();
-            goals[3] = |now, _| now.informed.len() >= 2;
+            goals.push(|now, _| now.informed.len() >= 2);
         }
         "half-accepted" => {
             goals[0] = |now, _| !now.is_up(1) && now.acceptors_of("Momo").len() == 1;
@@ -80,10 +80,7 @@ fn stop_writes() -> Vec<Goal> {
         |now, _| !now.elections.is_empty(),
         |now, _| now.confirmed().count() > 0,
         |now, _| now.running_of(5) < 3 && now.new_write().is_some(),
-        |now, since| {
-            let is_confirmed = now.confirmed().any(|write| write.sent_at >= since[0].facts.step);
-            is_confirmed && since.iter().all(|scene| scene.running_of(5) <= 3)
-        },
+        |now, since| now.confirmed().any(|write| write.sent_at >= since[0].facts.step),
     ]
 }
 
@@ -93,8 +90,7 @@ fn both_sides() -> Vec<Goal> {
         |now, _| now.new_write().is_some_and(|write| now.is_isolated(write.node)),
         |now, since| {
             let first = since[0].new_write().unwrap();
-            let is_confirmed =
-                now.confirmed().any(|write| write.node != first.node && write.sent_at > first.sent_at);
+            let is_confirmed = now.confirmed().any(|write| write.entry.term > first.entry.term);
             is_confirmed && since.iter().all(|scene| scene.is_isolated(first.node))
         },
         |now, _| {
@@ -134,17 +130,13 @@ fn mid_write() -> Endings {
     ]
 }
 
-fn is_one_always_down(since: &[Scene]) -> bool {
-    since.iter().all(|scene| scene.running_of(3) < 3)
-}
-
 fn one_down() -> Vec<Goal> {
     vec![
-        |now, _| now.running_of(3) < 3 && now.sent("prepare").is_empty(),
-        |now, since| is_one_always_down(since) && !now.sent("propose").is_empty(),
-        |now, since| is_one_always_down(since) && !now.chosen().is_empty(),
-        |now, since| {
-            is_one_always_down(since) && now.nodes().take(3).all(|node| now.informed.contains(&node))
+        |now, _| now.running_of(3) < 3 && now.chosen().is_empty(),
+        |now, _| !now.sent("propose").is_empty(),
+        |_, since| {
+            let choice = since.iter().find(|scene| !scene.chosen().is_empty());
+            choice.is_some_and(|scene| scene.running_of(3) < 3)
         },
     ]
 }
@@ -168,8 +160,13 @@ fn half_accepted() -> Endings {
 
 fn two_names() -> Vec<Goal> {
     vec![
-        |now, _| now.chosen().into_iter().eq(["Momo"]),
-        |now, _| now.informed.is_empty() && now.sent("propose").iter().any(|sent| sent.value != "Momo"),
+        |now, _| !now.chosen().is_empty(),
+        |now, _| {
+            let mut proposals =
+                now.facts.messages.iter().filter(|flight| flight.letter.kind().line == "propose");
+            proposals
+                .any(|flight| !now.chosen().contains(flight.field("value").unwrap().to_string().as_str()))
+        },
         |now, _| now.chosen().len() > 1,
     ]
 }
