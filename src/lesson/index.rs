@@ -186,7 +186,8 @@ pub(super) fn synonyms(word: &str) -> impl Iterator<Item = &'static str> {
 /// A topic that synod does not cover.
 struct AbsentTopic {
     name: String,
-    words: Vec<String>,
+    /// The words of each phrase that a query must have.
+    phrases: Vec<Vec<String>>,
     /// The id of the closest lesson.
     lesson: String,
 }
@@ -203,7 +204,8 @@ static ABSENT: LazyLock<Vec<AbsentTopic>> = LazyLock::new(|| {
     let mut topics = Vec::new();
     for (lesson, table) in tables {
         for name in table.absent {
-            topics.push(AbsentTopic { words: singular_words(&name), name, lesson: lesson.clone() });
+            let phrases = name.split(" + ").map(singular_words).collect();
+            topics.push(AbsentTopic { phrases, name: name.replace(" + ", " "), lesson: lesson.clone() });
         }
     }
     topics
@@ -215,7 +217,8 @@ fn singular_words(text: &str) -> Vec<String> {
 
 fn absent_topic(query: &str) -> Option<&'static AbsentTopic> {
     let typed = singular_words(&fold(query));
-    ABSENT.iter().find(|topic| typed.windows(topic.words.len()).any(|phrase| phrase == topic.words))
+    let is_typed = |phrase: &Vec<String>| typed.windows(phrase.len()).any(|words| words == phrase);
+    ABSENT.iter().find(|topic| topic.phrases.iter().all(is_typed))
 }
 
 /// The name of a topic that the query mentions and synod does not cover.

@@ -111,6 +111,11 @@ const TAUGHT: &[(&str, &str)] = &[
     ("no leader", "raft-split-vote"),
     ("figure8", "raft-figure-8"),
     ("how are logs repaired?", "raft-log-repair"),
+    ("load balancer", "nearest-copy"),
+    ("负载均衡", "nearest-copy"),
+    ("scalability", "shards"),
+    ("可扩展性", "shards"),
+    ("conflictIndex", "raft-log-repair"),
     ("snapshto", "raft-snapshot"),
 ];
 
@@ -121,6 +126,9 @@ const ABSENT: &[(&str, &str)] = &[
     ("EPaxos", "paxos-multi"),
     ("CRDT", "which-design"),
     ("3PC", "all-or-nothing"),
+    ("Paxos reconfiguration", "raft-membership"),
+    ("membership changes in Multi-Paxos", "raft-membership"),
+    ("Paxos 如何做成员变更", "raft-membership"),
     ("vector clocks", "which-design"),
 ];
 
@@ -236,6 +244,6 @@ fn the_command_line_finds_lessons_and_says_what_is_absent() {
             "{found}"
         );
     }
-    assert_eq!(find(&["heartbeat"]).matches("does not cover").count(), 0);
+    assert_eq!(find(&["raft", "reconfiguration"]).matches("does not cover").count(), 0);
     assert_eq!(find(&["qwertz"]), "Nothing found.\n");
 }
