@@ -24,12 +24,14 @@ mod explanation;
 mod idle;
 mod narrator;
 mod order;
+mod rank;
 mod scene;
 mod sentence;
 mod statement;
 
 pub(crate) use explanation::Explanation;
 pub(crate) use idle::is_idle;
+pub(crate) use rank::{Effect, Rank, is_refusal};
 pub(crate) use scene::{AccountReader, Scene, has_bug_acted};
 pub(crate) use sentence::Sentence;
 pub(crate) use statement::{Form, Statement, Weight};
@@ -41,6 +43,7 @@ const RECENT_REQUESTS: usize = 64;
 #[derive(Clone, Debug)]
 pub(crate) struct Account {
     pub step: Step,
+    pub effect: Effect,
     /// The event itself.
     pub event: Statement,
     /// What the node did, in order.
@@ -86,6 +89,7 @@ impl Account {
     pub fn without_run(step: &Step) -> Account {
         let mut account = Account {
             step: step.clone(),
+            effect: Effect::of(step),
             event: event::statement(step),
             actions: Vec::new(),
             acceptances: None,
@@ -237,6 +241,15 @@ impl Account {
         let mut result = line.unwrap_or_else(|| self.main().outcome(Form::Short));
         result.addition.take_if(|addition| *addition == sentence::Addition::Bug);
         result
+    }
+
+    /// Other true sentences, by which a result about several nodes can include this step's node. The first one says the
+    /// main statement with less detail.
+    pub fn other_results(&self) -> Vec<Sentence> {
+        let main = self.main();
+        let general = main.part("general").unwrap_or_else(|| main.outcome(Form::Full));
+        let short_forms = self.main_actions().map(|action| action.outcome(Form::Short));
+        std::iter::once(general).chain(short_forms).map(Sentence::without_addition).collect()
     }
 
     /// Adds the replies to the lines of the history. A single one joins the last line if that names its command.

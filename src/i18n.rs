@@ -26,6 +26,7 @@
 //! | `brief` | Replaces the outcome where no cause follows it |
 //! | `short` | Replaces the outcome in the history and in narrow diagrams |
 //! | `several` | Replaces the cause for nodes whose causes differ |
+//! | `general` | Replaces `short` in a result that also covers nodes with a plainer case |
 //! | `refused` | Why a candidate did not get this node's vote |
 //! | `about` | The rule in general, for `synod rules` |
 //! | any other | A particular case, which `src/account/` names by its full key |

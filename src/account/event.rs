@@ -100,16 +100,18 @@ pub(super) fn statement(step: &Step) -> Statement {
     let mut statement = Statement::new(text_of_step(step), weight);
 
     // A partition and the crash of a leader have wordings of their own.
-    if let Event::Partition(Groups(groups)) = &step.event
-        && let [first, second] = groups[..]
-    {
-        statement.wording = UiText::plain("event.partition-in-two").with("one", first).with("other", second);
-    }
-    if let Event::Partition(groups) = &step.event
-        && groups.0.len() > 2
-    {
-        let text = UiText::plain("event.partition-in-many").with("count", groups.0.len());
-        statement.wording = text.with("groups", groups.to_string());
+    if let Event::Partition(Groups(groups)) = &step.event {
+        // The picture has the sides in this order.
+        let mut groups = groups.clone();
+        groups.sort_by_key(|group| group.iter().next());
+
+        if let [first, second] = groups[..] {
+            statement.wording =
+                UiText::plain("event.partition-in-two").with("one", first).with("other", second);
+        } else if groups.len() > 2 {
+            let text = UiText::plain("event.partition-in-many").with("count", groups.len());
+            statement.wording = text.with("groups", Groups(groups).to_string());
+        }
     }
     // A menu offers a bug by its title, and the status line shows its name.
     if let Event::Break(bug) = &step.event {

@@ -2,9 +2,9 @@
 //!
 //! 1. The statements of all steps are collected. Outdated counts are dropped, and nodes that did the same share a
 //!    statement.
-//! 2. The *main* statement, which has the highest weight, gives the outcome and the cause.
+//! 2. The *main* statement, which has the highest [rank](super::Rank), gives the outcome and the cause.
 //! 3. The [`Candidates`] compete for the room that is left.
-//! 4. The chosen sentences are put into the order of events.
+//! 4. The chosen sentences are put into the order of events, as far as they concern the same nodes.
 //!
 //! An [`Account`] lists what happened in one step as [`Statement`]s, each with a [`Weight`] that says how much it
 //! matters. A *phase* is a series of steps that are explained together. For example, the steps in which n2 and n3
@@ -13,7 +13,9 @@
 use super::idle::follows_heartbeat;
 use super::order::{Occurrence, TimedSentence, chronological};
 use super::statement::Detail;
-use super::{Account, AccountReader, Form, Narrator, Scene, Sentence, Statement, Weight, event, is_idle};
+use super::{
+    Account, AccountReader, Effect, Form, Narrator, Scene, Sentence, Statement, Weight, event, is_idle,
+};
 use crate::history::History;
 use crate::history::timeline::Timeline;
 use crate::i18n::MessageCatalog;
@@ -35,6 +37,12 @@ pub(crate) struct Explanation {
     /// The number of the last step that this sentence is about.
     #[cfg(feature = "screen")]
     pub step: Option<u64>,
+    /// The number of the first step that is explained.
+    #[cfg(feature = "screen")]
+    pub first_step: u64,
+    /// The [late reporter](Account::late_reporter) of the last step.
+    #[cfg(feature = "screen")]
+    pub late_reporter: Option<NodeId>,
     /// The short form of that sentence, for a screen that would cut it off.
     pub gist: Option<Sentence>,
     /// The index of the sentence to leave out where space is short. Two sentences always stay.
@@ -44,8 +52,8 @@ pub(crate) struct Explanation {
 }
 
 impl Explanation {
-    /// Explains the latest step that is not an idle heartbeat.
-    pub fn of_latest_news(history: &History) -> Option<Explanation> {
+    /// Explains the latest step after the number `after` that is not an idle heartbeat, or else the last one.
+    pub fn of_latest_news(history: &History, after: u64) -> Option<(Explanation, Vec<Account>)> {
         let timeline = Timeline::of(history);
         let mut reader = AccountReader::new(history);
         let current = timeline.here();
@@ -53,31 +61,37 @@ impl Explanation {
         // Dropping a whole broadcast takes several steps, which are explained together.
         let drops = trailing_drops(&timeline);
         if drops > 1 {
-            return Explanation::of_last_steps(history, drops);
+            return Explanation::with_accounts(history, drops);
         }
 
-        for number in (1..=current).rev().take(MAX_IDLE_STEPS) {
+        for number in (after + 1..=current).rev().take(MAX_IDLE_STEPS) {
             // Only a replay shows whether a bug acted in an idle step. That is checked for the current step alone.
             if number != current && is_idle(&timeline, number) {
                 continue;
             }
             let account = reader.read(timeline.id(number)?)?;
             if !account.is_idle(&timeline) {
-                return Some(Explanation::of(&[account], &reader.scene()?));
+                let accounts = vec![account];
+                return Some((Explanation::of(&accounts, &reader.scene()?), accounts));
             }
         }
-        Explanation::of_last_steps(history, 1)
+        Explanation::with_accounts(history, 1)
     }
 
     /// Explains the steps that led to the current moment as one phase.
     pub fn of_last_steps(history: &History, count: usize) -> Option<Explanation> {
+        Explanation::with_accounts(history, count).map(|(explanation, _)| explanation)
+    }
+
+    /// The same, with the accounts of those steps.
+    pub fn with_accounts(history: &History, count: usize) -> Option<(Explanation, Vec<Account>)> {
         let timeline = Timeline::of(history);
         let mut reader = AccountReader::new(history);
         let first = (timeline.here() + 1).saturating_sub(count as u64);
 
         let moments = (first..=timeline.here()).filter_map(|number| timeline.id(number));
         let accounts: Vec<Account> = moments.filter_map(|moment| reader.read(moment)).collect();
-        Some(Explanation::of(&accounts, &reader.scene()?))
+        Some((Explanation::of(&accounts, &reader.scene()?), accounts))
     }
 
     /// Explains consecutive steps, the last of which has led to this scene.
@@ -101,7 +115,13 @@ impl Explanation {
         let mut chosen = opening(main, outcome, &candidates);
         chosen.extend(candidates.in_priority_order(MAX_SENTENCES - chosen.len()));
         chosen.truncate(MAX_SENTENCES);
-        Explanation::in_order_of_events(&chosen, main, has_violation)
+        Explanation {
+            #[cfg(feature = "screen")]
+            first_step: accounts[0].step.number,
+            #[cfg(feature = "screen")]
+            late_reporter: accounts.last().and_then(Account::late_reporter),
+            ..Explanation::in_order_of_events(&chosen, main, has_violation)
+        }
     }
 
     /// The whole text, followed by ever shorter versions for where space is short.
@@ -137,6 +157,7 @@ impl Explanation {
             gist: Some(main.outcome(Form::Short)),
             dispensable: least_important.filter(|_| order.len() == MAX_SENTENCES),
             ends_with_violation,
+            ..Explanation::default()
         }
     }
 }
@@ -155,7 +176,11 @@ fn opening(main: &Statement, outcome: Sentence, candidates: &Candidates) -> Vec<
 
 /// A sentence about a statement, with the time of that statement.
 fn timed(sentence: Sentence, statement: &Statement) -> TimedSentence {
-    TimedSentence { sentence, occurrences: statement.occurrences.clone() }
+    TimedSentence {
+        sentence,
+        occurrences: statement.occurrences.clone(),
+        is_change: statement.rank().is_change,
+    }
 }
 
 /// The sentences that may accompany the outcome and its cause, from the most important to the least.
@@ -271,6 +296,19 @@ fn sender_of_drop(timeline: &Timeline<'_>, number: u64) -> Option<NodeId> {
 fn current_statements(accounts: &[Account]) -> Vec<Statement> {
     let mut statements: Vec<Statement> = Vec::new();
     for account in accounts {
+        // The idle replies to heartbeats among these steps would only say the same again.
+        let answers_these = account
+            .step
+            .message()
+            .is_some_and(|reply| event::is_acknowledgment(reply) && reply.step() >= accounts[0].step.number);
+        if answers_these
+            && account.effect == Effect::None
+            && !account.step.is_irregular()
+            && !statements.is_empty()
+        {
+            continue;
+        }
+
         if let Some(crash) = crash_with_bug(account) {
             statements.push(occurring(crash, account, 0));
             continue;
@@ -294,7 +332,7 @@ fn occurring(mut statement: Statement, account: &Account, index: usize) -> State
 }
 
 fn occurrence(account: &Account, index: usize) -> Occurrence {
-    Occurrence { step: account.step.number, index, node: account.step.node }
+    Occurrence { step: account.step.number, index, node: account.step.node, effect: account.effect }
 }
 
 /// Whether `earlier` is a node's count, such as that of its votes, which the node's next action has overtaken.
@@ -343,7 +381,7 @@ fn merge_or_push(statements: &mut Vec<Statement>, statement: Statement) {
 }
 
 /// Finds the statement that matters most. If the last step violates a guarantee, it is one about that step's node.
-/// Among equal weights, a node's action wins over an event, and then the earliest statement wins.
+/// Among equal ranks, a node's action wins over an event, and then the earliest statement wins.
 fn index_of_main(statements: &[Statement], accounts: &[Account]) -> Option<usize> {
     let violating_node = match accounts.last() {
         Some(last) if !last.step.violations().is_empty() => last.step.node,
@@ -353,7 +391,7 @@ fn index_of_main(statements: &[Statement], accounts: &[Account]) -> Option<usize
     (0..statements.len()).max_by_key(|&index| {
         let statement = &statements[index];
         let is_by_violator = violating_node.is_some_and(|node| statement.actors().contains(node));
-        (is_by_violator, statement.weight, statement.rule.is_some(), Reverse(index))
+        (is_by_violator, statement.rank(), statement.rule.is_some(), Reverse(index))
     })
 }
 
@@ -367,7 +405,7 @@ fn worth_mentioning(statements: &[Statement], main_index: usize) -> Vec<&Stateme
     // More refusals by the same rule say less than what the other nodes did, such as granting their votes.
     let is_repetition =
         |other: &Statement| other.weight == Weight::Surprise && other.follows_any(main.rule.as_slice());
-    others.sort_by_key(|statement| (is_repetition(statement), Reverse(statement.weight)));
+    others.sort_by_key(|statement| (is_repetition(statement), Reverse(statement.rank())));
     others
 }
 
@@ -396,7 +434,7 @@ fn adds_to(other: &Statement, main: &Statement) -> bool {
 
     // That a node ignored a message matters only if nothing else happened.
     let is_ignored_message = other.rule.is_some() && other.weight == Weight::Ignored;
-    !is_ignored_message || main.weight == Weight::Ignored
+    !is_ignored_message || main.rank() == other.rank()
 }
 
 /// Whether a statement is about a rule, and only about nodes of the main statement.
@@ -429,7 +467,7 @@ fn replies_to_clients(accounts: &[Account]) -> Option<TimedSentence> {
 
     // A reply is the last thing that a node does in its step.
     let occurrences = replying.iter().map(|account| occurrence(account, usize::MAX)).collect();
-    Some(TimedSentence { sentence, occurrences })
+    Some(TimedSentence { sentence, occurrences, is_change: true })
 }
 
 /// Names the first guarantee that these steps violate.
@@ -439,5 +477,6 @@ fn first_violation(accounts: &[Account]) -> Option<TimedSentence> {
     Some(TimedSentence {
         sentence: Sentence::clause_of(text, Weight::Bug),
         occurrences: vec![Occurrence::LAST],
+        is_change: false,
     })
 }

@@ -3,7 +3,7 @@
 //! Sentences are chosen by weight, but a reader takes their order for that of time. "n1 replaces its entry. n1 steps
 //! down." would describe a leader that overwrites its own log.
 
-use super::Sentence;
+use super::{Effect, Sentence};
 use crate::model::NodeId;
 
 /// When and where a statement happened.
@@ -13,11 +13,13 @@ pub(super) struct Occurrence {
     /// The position among the statements of that step.
     pub index: usize,
     pub node: Option<NodeId>,
+    /// What that step did to its node.
+    pub effect: Effect,
 }
 
 impl Occurrence {
     /// Later than every step.
-    pub const LAST: Occurrence = Occurrence { step: u64::MAX, index: 0, node: None };
+    pub const LAST: Occurrence = Occurrence { step: u64::MAX, index: 0, node: None, effect: Effect::None };
 }
 
 /// A sentence with the occurrences of its statement. All sentences of one statement have the same.
@@ -25,18 +27,20 @@ impl Occurrence {
 pub(super) struct TimedSentence {
     pub sentence: Sentence,
     pub occurrences: Vec<Occurrence>,
+    /// See [`Rank`](super::Rank).
+    pub is_change: bool,
 }
 
 impl TimedSentence {
     /// Whether this happened before the other. Sentences about several nodes can overlap in time, and then the order at
-    /// a node that they share decides.
+    /// a node that they share decides. If they share none, what has changed comes first.
     fn precedes(&self, other: &TimedSentence) -> bool {
         for ours in self.occurrences.iter().filter(|ours| ours.node.is_some()) {
             if let Some(theirs) = other.occurrences.iter().find(|theirs| theirs.node == ours.node) {
                 return ours < theirs;
             }
         }
-        self.occurrences.first() < other.occurrences.first()
+        (!self.is_change, self.occurrences.first()) < (!other.is_change, other.occurrences.first())
     }
 }
 

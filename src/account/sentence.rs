@@ -86,7 +86,7 @@ impl Sentence {
         let text = catalog.format(&self.text);
         let lists = NODE_ARGUMENTS.iter().map(|argument| nodes(&self.text.values, argument));
         match lists.max_by_key(|list| list.len()) {
-            Some(list) if list.len() > 2 => {
+            Some(list) if list.len() > 1 => {
                 let named = catalog.fill("trail.named-nodes", &[("names", list.into())]);
                 text.replacen(
                     &named,

@@ -7,6 +7,7 @@
 //! protocol that has something like one.
 
 use super::Show;
+use crate::account::event::is_reply;
 use crate::model::{Activity, AnyEnvelope, Ballot, Datum, Facts, Field, NodeFacts, NodeId};
 
 /// The hue of something that has no color.
@@ -28,12 +29,16 @@ pub fn of_node(node: &NodeFacts, show: &Show) -> u64 {
 /// The hue of a node in a lesson that has not introduced terms yet.
 fn of_followed_leader(node: &NodeFacts) -> u64 {
     match followed_node(node) {
-        // The term shifts the hue, so that an election brings a new color even if the same node wins.
-        Some(leader) => NODE_HUES[leader.index() % NODE_HUES.len()] + 2 * node.epoch.saturating_sub(1),
+        Some(leader) => of_leader(leader, node.epoch),
         // In a protocol with elections, a node that follows nobody has no hue.
         None if node.vote().is_some() => NONE,
         None => node.epoch,
     }
+}
+
+/// The term shifts the hue, so that an election brings a new color even if the same node wins.
+fn of_leader(leader: NodeId, term: u64) -> u64 {
+    NODE_HUES[leader.index() % NODE_HUES.len()] + 2 * term.saturating_sub(1)
 }
 
 /// The node that this node follows. A candidate or a leader follows itself.
@@ -63,7 +68,10 @@ pub fn of_message(message: &dyn AnyEnvelope, facts: &Facts, show: &Show) -> u64 
     }
 
     match facts.node(message.from()) {
-        Some(sender) if !show.terms => of_node(sender, show),
+        // The sender may follow another leader by now, so the hue comes from the message alone.
+        Some(sender) if !show.terms && sender.vote().is_some() => {
+            of_leader(if is_reply(message) { message.to() } else { message.from() }, message.epoch())
+        }
         _ => message.epoch(),
     }
 }

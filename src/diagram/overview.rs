@@ -6,8 +6,8 @@
 
 use crate::catalog;
 use crate::history::{History, MomentId};
+use crate::model::Facts;
 use crate::model::overview::{NodeTable, Overview, Source};
-use crate::model::{Facts, NodeId};
 
 mod recent;
 mod slots;
@@ -43,7 +43,7 @@ pub fn between(
     after_step(history, moment, &RecentMessages::up_to(history, moment), before, facts, focus)
 }
 
-/// The state before a step.
+/// The state before a step, or before all steps of a key.
 #[derive(Clone, Copy)]
 pub(crate) struct Before<'a> {
     pub facts: &'a Facts,
@@ -60,33 +60,30 @@ pub(crate) fn after_step(
     facts: &Facts,
     focus: Option<u64>,
 ) -> Overview {
-    let last_step = history.moment(moment);
     let sent = &recent.messages;
-    let acting_node = last_step.and_then(|step| step.mark.node);
-    let focus = focus.or_else(|| changed_log_end(acting_node?, before?.facts, facts));
+    let focus = focus.or_else(|| changed_log_end(before?.facts, facts));
     let mut overview = catalog::overview(&Source { facts, sent, focus, steps: &recent.steps });
     slots::fill(&mut overview.rounds, history, moment, recent);
-    let (Some(before), Some(last_step)) = (before, last_step) else { return overview };
+    let Some(before) = before else { return overview };
 
-    // The changes are found by comparing with the table before the last step, scrolled to the same position.
+    // The changes are found by comparing with the earlier table, scrolled to the same position.
     let focus = overview.table.grid.focus;
     if let Some(table) = before.table.filter(|table| table.grid.covers(&overview.table.grid)) {
         overview.table.mark_changes(table);
     } else {
-        let sent_before = &sent[..sent.len() - last_step.mark.sent.len()];
-        let steps = &recent.steps[..recent.steps.len() - 1];
+        let count = facts.step.saturating_sub(before.facts.step) as usize;
+        let steps = &recent.steps[..recent.steps.len().saturating_sub(count)];
+        let sent_before = &sent[..steps.iter().map(|step| step.sent).sum()];
         let source = Source { facts: before.facts, sent: sent_before, focus: Some(focus), steps };
         overview.table.mark_changes(&catalog::overview(&source).table);
     }
     overview
 }
 
-/// The last index of a node's log, if that has just changed. A node that is catching up may be far behind the others.
-fn changed_log_end(node: NodeId, before: &Facts, after: &Facts) -> Option<u64> {
-    let old = before.node(node)?;
-    let new = after.node(node)?;
-    let log = new.profile.log?;
-
-    let has_changed = (log.differs)(&*old.kept, &*new.kept);
-    if has_changed { Some(new.read(log.whole()).last_index()) } else { None }
+/// The lowest end of the logs that have just changed. A node that is catching up may be far behind the others.
+fn changed_log_end(before: &Facts, after: &Facts) -> Option<u64> {
+    let log = after.profile.log?;
+    let changed =
+        before.nodes.iter().zip(&after.nodes).filter(|(old, new)| (log.differs)(&*old.kept, &*new.kept));
+    changed.map(|(_, new)| new.read(log.whole()).last_index()).min()
 }

@@ -6,15 +6,14 @@
 //! ⊗ crashed       │               │
 //! ```
 //!
-//! Each step joins a row, opens one, or is left out:
+//! Each step joins a row or opens one, except for timers that do not [matter](relevance):
 //!
 //! 1. Messages are *alike* if their contents and their *hub* match. The hub is a request's sender or a reply's receiver.
-//! 2. An arrival or a loss joins the newest like row, unless that would misstate the order of events.
-//! 3. Otherwise it opens a row if it [matters](relevance).
+//! 2. An arrival or a loss joins the newest like row, unless that would misstate the order of events; see [`joining`].
+//! 3. A row of messages is *hidden* until one of them matters. Then the rest of their broadcast appears too, and so do the
+//!    requests that they answer.
 //! 4. A timeout or a client's request opens the row that its broadcast joins. One node's consecutive *marks*, such as a
 //!    crash and a restart, share a row. A change of the network has its own.
-//! 5. A message is drawn as *sent earlier* if its broadcast began in a higher row, or its sender has since crashed or
-//!    changed its term or ballot.
 //!
 //! A step never moves an earlier one. So the trail of an earlier step is a part of a later one's, and going back costs
 //! nothing. [`shown`] describes the last rows for a picture.
@@ -22,14 +21,17 @@
 use super::contents::connected_groups;
 use super::sequence::NodeEvent;
 use crate::account::event::{Obstacle, is_reply};
+use crate::account::is_refusal;
 use crate::history::timeline::Timeline;
 use crate::history::{History, HistoryReader, MomentId};
-use crate::model::{Activity, AnyEnvelope, Event, NodeId, NodeSet};
-use crate::protocol::news::{self, Qualifiers, is_rejection};
+use crate::model::{AnyEnvelope, Event, NodeId, NodeSet, Voters};
+use crate::protocol::news::{self, Qualifiers};
 use crate::sim::{Simulation, Step};
 use relevance::Futility;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+mod joining;
 mod relevance;
 pub(crate) mod shown;
 
@@ -39,6 +41,8 @@ pub(super) use relevance::belongs_to_heartbeat;
 const MAX_JOIN_DISTANCE: usize = 16;
 /// The most marks that share a row.
 const MAX_MARKS: usize = 3;
+/// How many of the last rows are taken to be in view.
+const ROWS_IN_VIEW: usize = 6;
 /// More rows than a tall screen has room for.
 const USUAL_SHOWN_ROWS: usize = 48;
 
@@ -46,6 +50,12 @@ const USUAL_SHOWN_ROWS: usize = 48;
 #[derive(Debug)]
 pub(crate) struct Trail {
     rows: Vec<Row>,
+    /// The indexes of the rows that are not hidden.
+    drawn: BTreeSet<usize>,
+    /// The same indexes, in the order in which the rows appeared.
+    appearances: Vec<usize>,
+    /// The row of each request that is no longer in flight, by the steps of its sending and of its end.
+    requests: BTreeMap<(u64, u64), usize>,
     /// What became of each step after `first_step`.
     places: Vec<Place>,
     /// The number of the step after which the trail begins.
@@ -58,6 +68,10 @@ pub(crate) struct Trail {
     wanted: Vec<MomentId>,
     /// How many of the last rows are described for a picture.
     shown_rows: usize,
+    /// Whether a denied vote is hidden if it only repeats the mark of its request.
+    hides_denials: bool,
+    /// The step after which the last key began, if a key has led to the trail's end.
+    last_key: Option<u64>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -73,6 +87,8 @@ struct Row {
     entries: Vec<Entry>,
     network: Arc<Network>,
     fold: Option<Fold>,
+    /// The step from which it is drawn; `None` while it is hidden.
+    drawn_since: Option<u64>,
 }
 
 /// The rows directly above a row, which it hides because it repeats their [futile](Futility) attempts.
@@ -80,15 +96,12 @@ struct Row {
 struct Fold {
     first_row: usize,
     timeouts: usize,
+    /// The nodes that have had those timeouts.
+    nodes: NodeSet,
 }
 
-#[derive(Debug)]
-struct Network {
-    /// The sides of a partition, or one group of all nodes.
-    groups: Vec<NodeSet>,
-    /// For each node, those that its messages do not reach.
-    cuts: Vec<NodeSet>,
-}
+/// The sides of a partition, or one group of all nodes.
+type Network = [NodeSet];
 
 /// A step in a row.
 #[derive(Debug)]
@@ -96,7 +109,7 @@ struct Entry {
     step: u64,
     moment: MomentId,
     subject: Subject,
-    /// Whether its node crashed, or changed its term or ballot.
+    /// Whether its node changed its role, its term or its ballot.
     is_turning_point: bool,
     /// Computed when the row is first shown.
     outcome: Option<Box<shown::Outcome>>,
@@ -116,6 +129,8 @@ struct Passage {
     message: Arc<dyn AnyEnvelope>,
     end: End,
     is_sent_earlier: bool,
+    /// Whether it is a request to a node that was down. A lane that is not drawn needs no mark for that.
+    is_to_dead_node: bool,
     /// Whether the message had a higher term than its receiver.
     is_ahead: bool,
     qualifiers: Qualifiers,
@@ -125,7 +140,7 @@ struct Passage {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum End {
     Received,
-    /// Its receiver has answered with a refusal.
+    /// Its receiver has refused it, with a reply or in silence.
     Refused,
     Lost,
 }
@@ -135,13 +150,30 @@ impl Trail {
     pub fn after(history: &History, start: MomentId) -> Trail {
         Trail {
             rows: Vec::new(),
+            drawn: BTreeSet::new(),
+            appearances: Vec::new(),
+            requests: BTreeMap::new(),
             places: Vec::new(),
             first_step: history.depth(start),
-            first_network: Network::of(&*history.cluster_at(start)),
+            first_network: network_of(&*history.cluster_at(start)),
             end: start,
             wanted: Vec::new(),
             shown_rows: USUAL_SHOWN_ROWS,
+            hides_denials: false,
+            last_key: None,
         }
+    }
+
+    /// An empty trail with the rows that the lab shows.
+    #[cfg(feature = "screen")]
+    pub fn of_lab(history: &History, start: MomentId) -> Trail {
+        Trail { hides_denials: true, ..Trail::after(history, start) }
+    }
+
+    /// If the steps after this one leave nothing but hidden denials, those are drawn after all.
+    #[cfg(feature = "screen")]
+    pub fn begin_key_after(&mut self, step: u64) {
+        self.last_key = Some(step);
     }
 
     /// Also draws the messages of these moments, which must be in ascending order.
@@ -183,9 +215,19 @@ impl Trail {
 
     /// Removes the steps after this one.
     fn truncate(&mut self, last_step: u64) {
+        while let Some(index) =
+            self.appearances.pop_if(|index| self.rows[*index].drawn_since > Some(last_step))
+        {
+            self.rows[index].drawn_since = None;
+            self.drawn.remove(&index);
+        }
+
         let kept = (last_step - self.first_step) as usize;
         for row in self.places.drain(kept..).rev().filter_map(|place| place.row) {
-            self.rows[row].entries.pop();
+            if let Some(Entry { step, subject: Subject::Message(passage), .. }) = self.rows[row].entries.pop()
+            {
+                self.requests.remove(&(passage.message.step(), step));
+            }
             self.rows.pop_if(|last| last.entries.is_empty());
         }
     }
@@ -193,41 +235,77 @@ impl Trail {
     /// Adds the next step, given the cluster after it.
     fn add(&mut self, moment: MomentId, step: &Step, cluster: &dyn Simulation, timeline: &Timeline<'_>) {
         let cause = step.message().and_then(|message| self.place_of(message.step()));
-        let is_cause_drawn = cause.is_some_and(|cause| cause.row.is_some());
-        let matters = relevance::matters(step, is_cause_drawn, timeline);
+        let cause_row = cause.and_then(|cause| cause.row).filter(|row| self.drawn.contains(row));
+        let mut is_drawn = relevance::matters(step, cause_row.is_some(), timeline);
         let futility = match step.event {
-            Event::Fire(node, ..) => {
-                Futility::of_timeout(step, self.reaches_majority(node, cluster, timeline))
-            }
+            Event::Fire(node, ..) => Futility::of_timeout(step, || reaches_majority(node, cluster)),
             _ => cause.and_then(|cause| cause.futility).filter(|futility| futility.lasts_through(step)),
         };
 
-        let placed = if let Some(passage) = Passage::of(step) {
+        let placed = if let Some(mut passage) = Passage::of(step, cluster) {
             let is_wanted = self.wanted.binary_search(&moment).is_ok();
-            let ends_at_dead_node =
-                Obstacle::of(step) == Some(Obstacle::ReceiverDown) && !is_reply(&*passage.message);
-            if ends_at_dead_node && !is_wanted {
-                None
-            } else {
-                self.place_message(passage, matters || is_wanted)
+            let is_in_view = |row| self.drawn.range(row..).nth(ROWS_IN_VIEW).is_none();
+            let repeats_mark =
+                self.hides_denials && relevance::is_idle_denial(step) && cause_row.is_some_and(is_in_view);
+            passage.is_to_dead_node &= !is_wanted;
+            is_drawn = is_wanted || (is_drawn && !passage.is_to_dead_node && !repeats_mark);
+
+            let row = self.place_message(&mut passage, is_drawn || cause_row.is_some());
+            let is_drawn_part =
+                |other: usize| self.drawn.contains(&other) && self.rows[other].is_like(&passage);
+            is_drawn =
+                is_drawn || self.drawn.contains(&row) || self.rows_sent_with(&passage).any(is_drawn_part);
+            if !passage.is_reply() {
+                self.requests.insert((passage.message.step(), step.number), row);
             }
+            Some((row, Subject::Message(passage)))
         } else if let Some(node) = step.event.node() {
             let mark = Subject::Mark(node, NodeEvent::of(&step.event));
-            matters.then(|| (self.place_mark(step, node, futility.is_some()), mark))
+            is_drawn.then(|| (self.place_mark(step, node, futility.is_some()), mark))
         } else {
-            Some((self.open_row(Network::of(cluster), None), Subject::Cluster))
+            Some((self.open_row(network_of(cluster), None), Subject::Cluster))
         };
 
         self.places.push(Place { row: placed.as_ref().map(|(row, _)| *row), futility });
-        if let Some((row, subject)) = placed {
-            let is_turning_point = relevance::is_turning_point(step);
-            self.rows[row].entries.push(Entry {
-                step: step.number,
-                moment,
-                subject,
-                is_turning_point,
-                outcome: None,
-            });
+        let Some((row, subject)) = placed else { return };
+        let is_turning_point = relevance::is_turning_point(step);
+        self.rows[row].entries.push(Entry {
+            step: step.number,
+            moment,
+            subject,
+            is_turning_point,
+            outcome: None,
+        });
+        if is_drawn {
+            self.reveal(row, step.number);
+        }
+    }
+
+    /// The rows of the requests that were sent in the same step as a message. The like ones are its *broadcast*.
+    fn rows_sent_with(&self, passage: &Passage) -> impl Iterator<Item = usize> {
+        let sent = passage.message.step();
+        self.requests.range((sent, 0)..(sent + 1, 0)).map(|(_, row)| *row)
+    }
+
+    /// Draws a row from this step on, with the requests that it answers and the rest of its broadcast.
+    fn reveal(&mut self, index: usize, step: u64) {
+        if self.drawn.insert(index) {
+            self.appearances.push(index);
+            self.rows[index].drawn_since = Some(step);
+        }
+
+        let mut hidden = Vec::new();
+        for passage in self.rows[index].passages() {
+            if passage.is_reply() {
+                let request = self.place_of(passage.message.step()).and_then(|cause| cause.row);
+                hidden.extend(request.filter(|row| !self.drawn.contains(row)));
+            } else {
+                let others = self.rows_sent_with(passage).filter(|row| !self.drawn.contains(row));
+                hidden.extend(others.filter(|row| self.rows[*row].is_like(passage)));
+            }
+        }
+        for row in hidden {
+            self.reveal(row, step);
         }
     }
 
@@ -239,78 +317,10 @@ impl Trail {
         self.rows.last().map_or(&self.first_network, |row| &row.network)
     }
 
-    /// Whether a node can exchange messages with a majority of running voters.
-    fn reaches_majority(&self, node: NodeId, cluster: &dyn Simulation, timeline: &Timeline<'_>) -> bool {
-        let cuts = &self.network().cuts;
-        let activities = timeline.activities(cluster.step());
-        let voters = cluster.config().acceptors();
-        let reached = voters.without(cuts[node.index()]).iter().filter(|voter| {
-            activities[voter.index()] != Activity::Down && !cuts[voter.index()].contains(node)
-        });
-        reached.collect::<NodeSet>().is_majority_of(voters)
-    }
-
     /// Appends a row, and returns its index.
     fn open_row(&mut self, network: Arc<Network>, fold: Option<Fold>) -> usize {
-        self.rows.push(Row { entries: Vec::new(), network, fold });
+        self.rows.push(Row { entries: Vec::new(), network, fold, drawn_since: None });
         self.rows.len() - 1
-    }
-
-    /// The index of the first row that a new message looks at. The rows above it are far away, or hidden.
-    fn horizon(&self) -> usize {
-        let farthest = self.rows.len().saturating_sub(MAX_JOIN_DISTANCE);
-        (farthest..self.rows.len()).rfind(|index| self.rows[*index].fold.is_some()).unwrap_or(farthest)
-    }
-
-    fn place_message(&mut self, mut passage: Passage, matters: bool) -> Option<(usize, Subject)> {
-        let sent = passage.message.step();
-        let is_cause_drawn = self.place_of(sent).is_some_and(|cause| cause.row.is_some());
-
-        // An idle heartbeat must not fill the gaps in the row of an earlier one.
-        let may_join = |row: &usize| {
-            matters || is_cause_drawn || self.rows[*row].passages().any(|other| other.message.step() == sent)
-        };
-        let row = match self.row_to_join(&passage).filter(may_join) {
-            Some(row) => row,
-            None if matters => self.open_row(self.network().clone(), None),
-            None => return None,
-        };
-
-        passage.is_sent_earlier = self.is_sent_above(row, &*passage.message);
-        Some((row, Subject::Message(passage)))
-    }
-
-    /// The newest like row, unless it has this route already or the message must be below a lower row.
-    fn row_to_join(&self, passage: &Passage) -> Option<usize> {
-        let message = &*passage.message;
-        for index in (self.horizon()..self.rows.len()).rev() {
-            let row = &self.rows[index];
-            if row.is_like(passage) {
-                let has_route = row.passages().any(|other| route(&*other.message) == route(message));
-                return (!has_route).then_some(index);
-            }
-            if row.entries.iter().any(|entry| entry.must_precede(message)) {
-                return None;
-            }
-        }
-        None
-    }
-
-    /// Whether a plain tail in this row would suggest that a message was sent later than it was.
-    fn is_sent_above(&self, row: usize, message: &dyn AnyEnvelope) -> bool {
-        let horizon = self.horizon();
-        if horizon > 0 && self.rows[horizon].entries.first().is_some_and(|first| message.step() < first.step)
-        {
-            return true;
-        }
-
-        let entries = self.rows[horizon..row].iter().flat_map(|row| &row.entries);
-        entries.filter(|entry| entry.step > message.step()).any(|entry| {
-            let is_same_broadcast = entry.passage().is_some_and(|other| {
-                other.message.step() == message.step() && are_alike(&*other.message, message)
-            });
-            is_same_broadcast || (entry.is_turning_point && entry.node() == Some(message.from()))
-        })
     }
 
     fn place_mark(&mut self, step: &Step, node: NodeId, is_futile: bool) -> usize {
@@ -324,30 +334,36 @@ impl Trail {
         self.open_row(self.network().clone(), None)
     }
 
-    /// The last rows, if they hold a futile attempt and nothing else.
+    /// The last drawn rows, if they hold a futile attempt and nothing else.
     fn futile_rows(&self) -> Option<Fold> {
         let is_futile =
             |entry: &Entry| self.place_of(entry.step).is_some_and(|place| place.futility.is_some());
-        for index in (self.horizon()..self.rows.len()).rev() {
+        for &index in self.drawn.iter().rev().take(MAX_JOIN_DISTANCE) {
             let row = &self.rows[index];
             if !row.entries.iter().all(is_futile) {
                 return None;
             }
-            if let Subject::Mark(..) = row.entries[0].subject {
-                let earlier = row.fold.unwrap_or(Fold { first_row: index, timeouts: 0 });
-                return Some(Fold { timeouts: earlier.timeouts + 1, ..earlier });
+            if let Subject::Mark(node, _) = row.entries[0].subject {
+                let mut fold =
+                    row.fold.unwrap_or(Fold { first_row: index, timeouts: 0, nodes: NodeSet::default() });
+                fold.timeouts += 1;
+                fold.nodes.insert(node);
+                return Some(fold);
             }
         }
         None
     }
 }
 
-impl Network {
-    fn of(cluster: &dyn Simulation) -> Arc<Network> {
-        let facts = cluster.facts();
-        let groups = connected_groups(NodeSet::full(facts.config.nodes), &facts);
-        Arc::new(Network { groups, cuts: facts.cuts })
-    }
+fn network_of(cluster: &dyn Simulation) -> Arc<Network> {
+    let facts = cluster.facts();
+    connected_groups(NodeSet::full(facts.config.nodes), &facts).into()
+}
+
+/// Whether a node can exchange messages with a majority of its running voters.
+fn reaches_majority(node: NodeId, cluster: &dyn Simulation) -> bool {
+    let facts = cluster.facts();
+    Voters::of(&facts.nodes[node.index()], &facts).is_quorum(facts.connected_to(node))
 }
 
 impl Row {
@@ -387,40 +403,39 @@ impl Entry {
             Subject::Mark(node, _) => Some(*node),
         }
     }
-
-    /// Whether a message that ends after this step may not be drawn above it.
-    fn must_precede(&self, message: &dyn AnyEnvelope) -> bool {
-        let may_be_cause = self.node() == Some(message.from()) && self.step <= message.step();
-        let is_on_receiver = self.node() == Some(message.to())
-            || self.passage().is_some_and(|passage| passage.message.from() == message.to());
-        may_be_cause || is_on_receiver || matches!(self.subject, Subject::Cluster)
-    }
 }
 
 impl Passage {
     /// `None` unless the step delivers or drops a message.
-    fn of(step: &Step) -> Option<Passage> {
+    fn of(step: &Step, cluster: &dyn Simulation) -> Option<Passage> {
         let message = step.shared_message()?;
         let end = match step.event {
             Event::Drop(_) => End::Lost,
-            Event::Deliver(_) if step.sent.iter().any(|reply| is_rejection(&**reply)) => End::Refused,
+            Event::Deliver(_) if is_refusal(step) => End::Refused,
             Event::Deliver(_) => End::Received,
             _ => return None,
         };
 
         let receiver = step.change.as_ref().map(|(before, _)| before);
+        let mut qualifiers = receiver.map(|receiver| Qualifiers::of(&*message, receiver)).unwrap_or_default();
+        // A proposer that has begun another ballot may propose the same value again.
+        if message.field("ballot").is_some() && !is_reply(&*message) {
+            qualifiers.is_outdated |= Qualifiers::of(&*message, &cluster.node(message.from())).is_outdated;
+        }
+
         Some(Passage {
             end,
             is_sent_earlier: false,
+            is_to_dead_node: Obstacle::of(step) == Some(Obstacle::ReceiverDown) && !is_reply(&*message),
             is_ahead: receiver.is_some_and(|receiver| message.epoch() > receiver.epoch),
-            qualifiers: receiver.map(|receiver| Qualifiers::of(&*message, receiver)).unwrap_or_default(),
+            qualifiers,
             message,
         })
     }
-}
 
-fn route(message: &dyn AnyEnvelope) -> (NodeId, NodeId) {
-    (message.from(), message.to())
+    fn is_reply(&self) -> bool {
+        is_reply(&*self.message)
+    }
 }
 
 fn are_alike(one: &dyn AnyEnvelope, other: &dyn AnyEnvelope) -> bool {

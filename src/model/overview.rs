@@ -127,6 +127,8 @@ pub struct Round {
     pub(crate) awaiting: Option<Box<Round>>,
     /// The phase in which the round began. Only a bug skips any.
     pub(crate) first_phase: usize,
+    /// Whether it is one of several elections of a term, none of which can be won.
+    pub(crate) is_split_vote: bool,
     /// The follower whose log is repaired.
     pub(crate) peer: Option<NodeId>,
     /// The color of the round's term or ballot, or 0.

@@ -5,6 +5,7 @@
 //! acceptors return `None` for a protocol that has none.
 
 use super::paxos::message::REFUSE;
+use super::raft::message::VOTE_REPLY;
 use super::two_phase_commit::message::NO;
 use crate::model::{Activity, AnyEnvelope, Ballot, Datum, Field, NodeFacts, UiText};
 #[cfg(feature = "screen")]
@@ -21,6 +22,10 @@ pub(crate) fn is_rejection(message: &dyn AnyEnvelope) -> bool {
     let has_negative_outcome =
         !outcome_field.is_empty() && message.field(outcome_field) == Some(Datum::Flag(false));
     has_negative_outcome || *kind == REFUSE || *kind == NO
+}
+
+pub(crate) fn is_denied_vote(message: &dyn AnyEnvelope) -> bool {
+    *message.kind() == VOTE_REPLY && is_rejection(message)
 }
 
 /// Whether a message is an AppendEntries without entries.

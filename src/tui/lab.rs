@@ -8,6 +8,7 @@
 //! a frame needs no replay. Each pane has a submodule with its state, its keys and its drawing. [`update`] passes the
 //! actions to them, and [`view`] draws them where [`layout`] says.
 
+use crate::diagram::trail::Trail;
 use crate::history::MomentId;
 use crate::model::{AnyInFlight, Event, Facts, UiText};
 use crate::session::{Session, Stop};
@@ -18,6 +19,7 @@ use cache::Cache;
 use commands::CommandQueue;
 use explanation::Explanation;
 use mode::Mode;
+use narration::Narration;
 use pane::{Pane, Panes};
 use playback::Clock;
 use selection::{Selection, most_active_node};
@@ -103,7 +105,8 @@ pub struct Lab {
     pub phases: phases::Phases,
     pub commands: CommandQueue,
     pub notice: Option<Notice>,
-    trail: trail::RunTrail,
+    /// The trail of the whole run.
+    trail: Trail,
     /// A question about the run as it was opened, and the size of its history then. `w` offers it until the run changes.
     pub(crate) opening_question: Option<(Question, usize)>,
     stories: story::Stories,
@@ -130,7 +133,7 @@ impl Lab {
             phases: phases::Phases::default(),
             commands: CommandQueue { journal, ..CommandQueue::default() },
             notice: None,
-            trail: trail::RunTrail::new(session.history()),
+            trail: Trail::of_lab(session.history(), 0),
             opening_question: None,
             stories: story::Stories::default(),
             compared_run: None,
@@ -139,12 +142,13 @@ impl Lab {
             sequence: sequence::SequenceView::default(),
             algorithm: algorithm::AlgorithmPane::default(),
             inspector: inspector::Inspector::default(),
-            explanation: Explanation::of(session.history()),
+            explanation: Explanation::default(),
             session,
             facts,
         };
 
-        lab.follow_history(None);
+        lab.follow_history(Narration::of_latest_news(lab.session.history(), 0), None);
+        lab.reset_explanation();
         lab.update_trail();
         lab.update_compared_run();
         lab.cache.hint = lab.suggestion();

@@ -8,6 +8,7 @@
 
 use super::deed::Deed;
 use super::{Findings, NonEvent, Past, Subject, merge};
+use crate::account::Account;
 use crate::history::History;
 use crate::model::{Facts, MessageId, NodeId, UiText};
 
@@ -116,53 +117,66 @@ impl From<NonEvent> for Question {
 
 /// The most relevant questions, at most [`MAX_OFFERED`].
 pub fn offered(history: &History, facts: &Facts, focus: Focus) -> Vec<Question> {
-    let mut survey = Survey::new(history, facts, focus);
-    let mut questions = survey.likely_questions();
-    // When nothing is open and the last step was no node's doing, the latest deeds are what there is to ask about.
-    if questions.is_empty() {
-        questions = grouped(survey.about_remembered_deeds());
-    }
-    questions.truncate(MAX_OFFERED);
-    questions
+    Survey::new(history, facts, focus, None).offered()
 }
 
 /// Every question, the most relevant first.
 pub fn all(history: &History, facts: &Facts, focus: Focus) -> Vec<Question> {
-    let mut survey = Survey::new(history, facts, focus);
-    let mut questions = survey.likely_questions();
-
-    let mut others = survey.about_violations();
-    let clients = survey.about_clients();
-    others.extend(clients.waiting);
-    others.extend(clients.abandoned);
-    others.extend(survey.about_orphaned_entry());
-    others.extend(survey.open.iter().cloned().map(Question::from));
-    others.extend(survey.about_recent_deeds());
-    others.extend(survey.about_rival_values());
-    others.extend(survey.about_elections());
-    others.extend(survey.about_message());
-    for node in facts.config.all() {
-        others.extend(survey.about_state(node));
-        others.extend(survey.about_rejection(node));
-    }
-    questions.extend(others);
-    grouped(questions)
+    Survey::new(history, facts, focus, None).all()
 }
 
 /// The state from which questions are collected. Each `about_…` method returns the questions of one kind.
-struct Survey<'a> {
+pub(crate) struct Survey<'a> {
     past: Past<'a>,
     facts: &'a Facts,
     focus: Focus,
+    /// The step that the words on the screen lead with.
+    explained: Option<&'a Account>,
     /// What has not happened, although a node is waiting for it.
     open: Vec<NonEvent>,
 }
 
 impl<'a> Survey<'a> {
-    fn new(history: &'a History, facts: &'a Facts, focus: Focus) -> Survey<'a> {
+    pub fn new(
+        history: &'a History,
+        facts: &'a Facts,
+        focus: Focus,
+        explained: Option<&'a Account>,
+    ) -> Survey<'a> {
         let mut past = Past::new(history);
         let open = stuck::open_questions(&mut past, facts);
-        Survey { past, facts, focus, open }
+        Survey { past, facts, focus, explained, open }
+    }
+
+    pub fn offered(mut self) -> Vec<Question> {
+        let mut questions = self.likely_questions();
+        // When nothing is open and the last step was no node's doing, the latest deeds are what there is to ask about.
+        if questions.is_empty() {
+            questions = grouped(self.about_remembered_deeds());
+        }
+        questions.truncate(MAX_OFFERED);
+        questions
+    }
+
+    pub fn all(mut self) -> Vec<Question> {
+        let mut questions = self.likely_questions();
+
+        let mut others = self.about_violations();
+        let clients = self.about_clients();
+        others.extend(clients.waiting);
+        others.extend(clients.abandoned);
+        others.extend(self.about_orphaned_entry());
+        others.extend(self.open.iter().cloned().map(Question::from));
+        others.extend(self.about_recent_deeds());
+        others.extend(self.about_rival_values());
+        others.extend(self.about_elections());
+        others.extend(self.about_message());
+        for node in self.facts.config.all() {
+            others.extend(self.about_state(node));
+            others.extend(self.about_rejection(node));
+        }
+        questions.extend(others);
+        grouped(questions)
     }
 
     /// The questions that a learner is likely to have, in order: what is on the screen, what is stuck, surprises, what

@@ -16,6 +16,8 @@ pub(crate) struct Stall {
     pub has_cut: bool,
     /// Whether too few of its voters are running, so that healing the network is not enough.
     pub lacks_nodes: bool,
+    /// Whether a new ballot would spread the decision, and the sentences do not say how to begin one.
+    pub needs_ballot: bool,
     /// The node whose round it is.
     pub owner: NodeId,
 }
@@ -42,6 +44,7 @@ impl Stall {
             sentences: Vec::from_iter(round.sentence.clone()),
             has_cut: false,
             lacks_nodes: false,
+            needs_ballot: false,
             owner,
         };
         match &round.status {
@@ -54,7 +57,7 @@ impl Stall {
             Some(RoundStatus::Spreading(missing)) => {
                 stall.add_standings(missing, past, facts);
                 if round.kind == RoundKind::Decision && !stall.has_cut {
-                    stall.sentences.extend(way_to_learn(missing, facts));
+                    stall.add_way_to_learn(missing, facts);
                 }
             }
             None if round.sentence.is_some() => {}
@@ -64,6 +67,28 @@ impl Stall {
             }
         }
         stall
+    }
+
+    /// Says how a node can learn a decision of single-decree Paxos that nothing will send to it.
+    fn add_way_to_learn(&mut self, missing: &Missing, facts: &Facts) {
+        let is_single_decree = facts.profile.purpose.one;
+        let is_silent = facts.messages.is_empty() && facts.nodes.iter().all(|node| node.timers.is_empty());
+        // After a violation, a node may have decided on another value, and will not learn this one.
+        if !is_single_decree || !is_silent || !facts.safety().violations.is_empty() {
+            return;
+        }
+
+        let can_run_ballot = |node: &NodeId| {
+            facts.connected_to(*node).among(facts.config.acceptors()).len() >= facts.config.quorum()
+        };
+        let proposer = missing.nodes.among(facts.config.proposers()).iter().find(can_run_ballot);
+        self.needs_ballot = proposer.is_none() && !facts.has_cuts();
+        self.sentences.push(match proposer {
+            Some(node) => {
+                UiText::plain("round.propose-to-learn").with("node", node).with("number", node.index() + 1)
+            }
+            None => UiText::plain("round.not-resent"),
+        });
     }
 
     /// Adds one sentence for all nodes that have the same standing. A paused owner is named too.
@@ -95,26 +120,6 @@ fn may_resume(owner: NodeId, other: NodeId, facts: &Facts) -> bool {
     [owner, other].into_iter().any(|node| {
         let has_timer = !facts.nodes[node.index()].timers.is_empty();
         has_timer || facts.messages.iter().any(|flight| flight.message().to() == node)
-    })
-}
-
-/// Says how a node can learn a decision of single-decree Paxos that nothing will send to it.
-fn way_to_learn(missing: &Missing, facts: &Facts) -> Option<UiText> {
-    let is_single_decree = facts.profile.purpose.one;
-    let is_silent = facts.messages.is_empty() && facts.nodes.iter().all(|node| node.timers.is_empty());
-    // After a violation, a node may have decided on another value, and will not learn this one.
-    if !is_single_decree || !is_silent || !facts.safety().violations.is_empty() {
-        return None;
-    }
-
-    let can_run_ballot = |node: &NodeId| {
-        facts.connected_to(*node).among(facts.config.acceptors()).len() >= facts.config.quorum()
-    };
-    Some(match missing.nodes.among(facts.config.proposers()).iter().find(can_run_ballot) {
-        Some(node) => {
-            UiText::plain("round.propose-to-learn").with("node", node).with("number", node.index() + 1)
-        }
-        None => UiText::plain("round.not-resent"),
     })
 }
 

@@ -27,7 +27,8 @@ const RECORDED_TEXTS: &str = "term vote role log deletes commit beyond match nex
     entry-term entry-missing entry-extra not-persisted";
 
 /// The parts of a wording that no source file names. `src/i18n.rs` describes them.
-const PARTS: [&str; 8] = ["outcome", "cause", "consequence", "brief", "short", "several", "refused", "about"];
+const PARTS: [&str; 9] =
+    ["outcome", "cause", "consequence", "brief", "short", "several", "general", "refused", "about"];
 
 fn languages() -> Vec<&'static MessageCatalog> {
     Language::all().map(Language::catalog).collect()

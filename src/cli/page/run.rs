@@ -16,7 +16,6 @@ use crate::history::MomentId;
 use crate::history::timeline::Timeline;
 use crate::i18n::text_layout::width;
 use crate::i18n::{Language, MessageCatalog};
-use crate::model::overview::Overview;
 use crate::model::{NodeNamesGuard, UiText};
 use crate::session::{Session, Stop, describe};
 use crate::sim::Step;
@@ -67,12 +66,6 @@ struct Deck<'a> {
     events_left: u64,
     /// The number of steps by which the session is ahead of the last slide.
     steps_without_slide: u64,
-}
-
-/// What the lab showed on the previous slide.
-struct EarlierPicture {
-    view: Option<EarlierView>,
-    overview: Arc<Overview>,
 }
 
 /// Plays a script. The first step shows the initial cluster with the comments before the first line.
@@ -160,10 +153,10 @@ impl Deck<'_> {
         self.add_phases()?;
 
         let (from, earlier_run) = self.lab.origin();
-        let earlier = self.picture();
+        let earlier = self.lab.view_before_key();
         let count = play(&mut self.lab.session, command, &mut self.events_left)?;
-        slide::refresh(&mut self.lab);
         let (to, run) = self.lab.origin();
+        slide::refresh(&mut self.lab, if run == earlier_run { count as usize } else { 0 });
         let lines = Vec::from_iter(is_shown.then(|| self.location(to).unwrap_or(line)));
 
         if !remarks.is_empty() {
@@ -183,8 +176,7 @@ impl Deck<'_> {
 
         let is_back = run == earlier_run && !self.lab.session.history().leads_to(from, to);
         let steps = self.last_accounts(count as usize);
-        let explanation =
-            if run == earlier_run && count > 0 { self.explain(steps.len(), earlier) } else { None };
+        let explanation = if run == earlier_run && count > 0 { self.explain(earlier) } else { None };
         let remarks = self.caption.clone();
         self.add(Slide { remarks, lines, steps, explanation, is_back, ..Slide::default() });
         Ok(())
@@ -200,10 +192,10 @@ impl Deck<'_> {
         session.run(ScriptCommand::Back(std::mem::take(&mut self.steps_without_slide)), &mut |_| {})?;
 
         while self.lab.facts.step < last_step {
-            let earlier = self.picture();
+            let earlier = self.lab.view_before_key();
             let recorded = last_step - self.lab.facts.step;
             let count = slide::replay_phase(&mut self.lab, recorded)?;
-            let explanation = self.explain(count, earlier);
+            let explanation = self.explain(earlier);
             self.add(Slide { steps: self.last_accounts(count), explanation, ..Slide::default() });
         }
 
@@ -214,19 +206,12 @@ impl Deck<'_> {
         Ok(())
     }
 
-    fn picture(&self) -> EarlierPicture {
-        EarlierPicture { view: self.lab.view_before_key(), overview: self.lab.cache.overview.clone() }
-    }
-
-    /// Explains the last steps, and lets the picture show what they have changed.
-    fn explain(&mut self, count: usize, earlier: EarlierPicture) -> Option<Explanation> {
-        Arc::make_mut(&mut self.lab.cache.overview).table.mark_changes(&earlier.overview.table);
-        let explanation = Explanation::of_last_steps(self.lab.session.history(), count);
-        self.lab.show_explanation(explanation.clone());
-        if let Some(view) = earlier.view.filter(|_| self.is_animated(self.lab.cache.moment)) {
+    /// The words about the last steps. The picture begins to show those steps.
+    fn explain(&mut self, earlier: Option<EarlierView>) -> Option<Explanation> {
+        if let Some(view) = earlier.filter(|_| self.is_animated(self.lab.cache.moment)) {
             self.lab.start_transition(view);
         }
-        explanation
+        self.lab.shown_explanation().cloned()
     }
 
     fn last_accounts(&self, count: usize) -> Vec<Account> {

@@ -7,7 +7,7 @@ use crate::model::{Activity, AnyEnvelope, Event};
 use crate::protocol::news::{self, Qualifiers, is_rejection};
 use crate::sim::Step;
 
-/// Whether a step gets a row even if it can join none. `is_cause_drawn` is about the step that sent its message.
+/// Whether a step makes its row appear. `is_cause_drawn` is about the step that sent its message.
 pub(super) fn matters(step: &Step, is_cause_drawn: bool, timeline: &Timeline<'_>) -> bool {
     if is_remarkable(step) {
         return true;
@@ -50,6 +50,15 @@ fn arrival_matters(
     is_cause_drawn && is_reply(message) && (is_passed_over() || answers_read(message, timeline))
 }
 
+/// Whether a step delivers a denied vote that changes nothing.
+pub(super) fn is_idle_denial(step: &Step) -> bool {
+    let is_delivered = matches!(step.event, Event::Deliver(_));
+    is_delivered
+        && step.message().is_some_and(news::is_denied_vote)
+        && !has_changed(step)
+        && !is_remarkable(step)
+}
+
 /// Whether a reply answers a request that a client's read has caused. It then counts toward the read's quorum.
 fn answers_read(reply: &dyn AnyEnvelope, timeline: &Timeline<'_>) -> bool {
     let origin = timeline.message(reply.step()).and_then(|request| timeline.moment(request.step()));
@@ -81,10 +90,12 @@ fn has_changed(step: &Step) -> bool {
     step.change.as_ref().is_some_and(|(before, after)| !before.has_same_state(after))
 }
 
-/// Whether a step's node crashes, or changes its term or ballot.
+/// Whether a step's node changes its role, its term or its ballot. A crash changes the role.
 pub(super) fn is_turning_point(step: &Step) -> bool {
     step.change.as_ref().is_some_and(|(before, after)| {
-        before.up != after.up || before.epoch != after.epoch || news::ballots(before) != news::ballots(after)
+        before.activity() != after.activity()
+            || before.epoch != after.epoch
+            || news::ballots(before) != news::ballots(after)
     })
 }
 
@@ -98,9 +109,9 @@ pub(super) enum Futility {
 }
 
 impl Futility {
-    pub fn of_timeout(step: &Step, reaches_majority: bool) -> Option<Futility> {
+    pub fn of_timeout(step: &Step, reaches_majority: impl Fn() -> bool) -> Option<Futility> {
         let (_, node) = step.change.as_ref().filter(|_| is_due(step))?;
-        let is_outnumbered = !reaches_majority && node.activity() == Activity::Asks;
+        let is_outnumbered = node.activity() == Activity::Asks && !reaches_majority();
         let futility =
             if is_outnumbered && has_changed(step) { Futility::Outnumbered } else { Futility::Repeated };
         futility.lasts_through(step).then_some(futility)

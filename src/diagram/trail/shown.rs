@@ -1,7 +1,8 @@
 //! The last rows of a [trail](super), as plain values that a picture draws without a replay.
 
-use super::{End, Entry, Passage, Subject, Trail};
-use crate::account::{Account, AccountReader, Sentence, Weight};
+use super::{End, Entry, MAX_JOIN_DISTANCE, Passage, Subject, Trail};
+use crate::account::event::is_reply;
+use crate::account::{Account, AccountReader, Effect, Rank, Sentence, Weight};
 use crate::diagram::Show;
 use crate::diagram::contents::ShownMessage;
 use crate::diagram::sequence::NodeEvent;
@@ -10,7 +11,8 @@ use crate::history::{History, Moment, MomentId};
 use crate::model::AdminCommand;
 use crate::model::overview::Tile;
 use crate::model::{Activity, Event, Facts, NodeId, NodeSet, UiText};
-use crate::protocol::news::Qualifiers;
+use crate::protocol::news::{Qualifiers, is_denied_vote};
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 /// A row of the trail. One without arrows and marks concerns the whole cluster, and its result says what happened.
@@ -29,6 +31,8 @@ pub struct TrailRow {
     pub groups: Vec<NodeSet>,
     /// The number of futile timeouts directly before the row, which are left out with their messages.
     pub earlier_timeouts: usize,
+    /// The nodes that have had those timeouts.
+    pub(crate) timed_out: NodeSet,
     /// The most important outcome.
     pub(crate) result: Option<Sentence>,
     pub has_bug: bool,
@@ -55,6 +59,9 @@ pub(crate) struct TrailMark {
 #[derive(Debug)]
 pub(super) struct Outcome {
     sentence: Option<Sentence>,
+    /// See [`Account::other_results`]. Only the receivers of a broadcast need them.
+    others: Vec<Sentence>,
+    rank: Rank,
     has_bug: bool,
     has_violation: bool,
 }
@@ -88,8 +95,8 @@ impl TrailRow {
 }
 
 impl Trail {
-    /// Finds the results of the last rows at the present step. That step's account saves a replay.
-    pub fn find_results(&mut self, history: &History, present: Option<&Account>) {
+    /// Finds the results of the last rows at the present step. Known accounts on the way there save a replay.
+    pub fn find_results<'a>(&mut self, history: &History, known: impl IntoIterator<Item = &'a Account>) {
         self.follow(history, history.cursor());
 
         // Steps that are read in order need the fewest replays.
@@ -100,11 +107,12 @@ impl Trail {
         }
         missing.sort_unstable();
 
+        let known: Vec<&Account> = known.into_iter().collect();
         let mut reader = AccountReader::new(history);
         for (moment, row, position) in missing {
-            let outcome = match present {
-                Some(account) if moment == history.cursor() => Some(Outcome::of(account)),
-                _ => reader.read(moment).as_ref().map(Outcome::of),
+            let outcome = match known.iter().find(|account| account.step.number == history.depth(moment)) {
+                Some(account) => Some(Outcome::of(account)),
+                None => reader.read(moment).as_ref().map(Outcome::of),
             };
             self.rows[row].entries[position].outcome = outcome.map(Box::new);
         }
@@ -130,17 +138,44 @@ impl Trail {
         self.last_parts(history.depth(moment)).len()
     }
 
-    /// The last rows that are not hidden at a step, from the bottom up.
+    /// The last rows that are drawn at a step, from the bottom up.
     fn last_parts(&self, step: u64) -> Vec<RowPart> {
-        let mut parts = Vec::new();
-        let mut end = self.rows.partition_point(|row| row.entries[0].step <= step);
-        while end > 0 && parts.len() < self.shown_rows {
-            let index = end - 1;
+        let existing = self.rows.partition_point(|row| row.entries[0].step <= step);
+        let is_drawn = |index: &&usize| self.rows[**index].drawn_since <= Some(step);
+
+        let mut indexes = Vec::new();
+        let mut end = existing;
+        while indexes.len() < self.shown_rows
+            && let Some(&index) = self.drawn.range(..end).rfind(is_drawn)
+        {
             let row = &self.rows[index];
-            parts.push(RowPart { index, entries: row.entries.partition_point(|entry| entry.step <= step) });
+            indexes.push(index);
             end = row.fold.map_or(index, |fold| fold.first_row);
+
+            // A row that has appeared among folded ones is no part of their futile attempts.
+            let folded = self.drawn.range(end..index).rev().take(MAX_JOIN_DISTANCE).filter(is_drawn);
+            indexes.extend(folded.filter(|folded| self.rows[**folded].drawn_since > row.drawn_since));
+        }
+
+        let part = |index: usize| RowPart {
+            index,
+            entries: self.rows[index].entries.partition_point(|entry| entry.step <= step),
+        };
+        let mut parts: Vec<RowPart> = indexes.into_iter().map(part).collect();
+        if self.hides_denials && !parts.iter().any(|part| self.is_of_last_key(*part)) {
+            let last = (existing.saturating_sub(MAX_JOIN_DISTANCE)..existing).map(part);
+            parts.extend(last.filter(|part| self.is_of_last_key(*part) && self.has_denials(*part)));
+            parts.sort_by_key(|part| Reverse(part.index));
         }
         parts
+    }
+
+    fn is_of_last_key(&self, part: RowPart) -> bool {
+        self.last_key.is_some_and(|after| self.entries(part)[part.entries - 1].step > after)
+    }
+
+    fn has_denials(&self, part: RowPart) -> bool {
+        self.entries(part)[0].passage().is_some_and(|passage| is_denied_vote(&*passage.message))
     }
 
     fn entries(&self, part: RowPart) -> &[Entry] {
@@ -150,7 +185,6 @@ impl Trail {
     fn describe(&self, part: RowPart, view: Viewpoint<'_>) -> TrailRow {
         let row = &self.rows[part.index];
         let entries = self.entries(part);
-        let passages = entries.iter().filter_map(Entry::passage);
         let mut outcomes = entries.iter().filter_map(|entry| entry.outcome.as_deref());
 
         // A message may have joined the row after a crash that is drawn below it.
@@ -158,18 +192,31 @@ impl Trail {
             entries.iter().filter_map(|entry| TrailMark::of(entry, view.history)).collect();
         let step_of_lanes = entries[marks.len().saturating_sub(1)].step;
         let activities = Timeline::through(view.history, view.moment).activities(step_of_lanes);
+        let down: NodeSet =
+            view.facts.config.all().filter(|node| activities[node.index()] == Activity::Down).collect();
+
+        // The missing lane says what became of such a request, unless the row would have nothing else.
+        let is_implied = |entry: &Entry| {
+            entry
+                .passage()
+                .is_some_and(|passage| passage.is_to_dead_node && down.contains(passage.message.to()))
+        };
+        let keeps_all = entries.iter().all(is_implied);
+        let drawn = entries.iter().filter(|entry| keeps_all || !is_implied(entry));
+        let passages = drawn.clone().filter_map(Entry::passage);
 
         TrailRow {
-            steps: entries.iter().map(|entry| entry.step).collect(),
+            steps: drawn.map(|entry| entry.step).collect(),
             moment: entries[part.entries - 1].moment,
             arrows: arrows(passages.clone(), view),
             marks,
             qualifiers: passages
                 .map(|passage| passage.qualifiers)
                 .fold(Qualifiers::default(), Qualifiers::or),
-            down: view.facts.config.all().filter(|node| activities[node.index()] == Activity::Down).collect(),
-            groups: row.network.groups.clone(),
+            down,
+            groups: row.network.to_vec(),
             earlier_timeouts: row.fold.map_or(0, |fold| fold.timeouts),
+            timed_out: row.fold.map(|fold| fold.nodes).unwrap_or_default(),
             result: result(entries),
             has_bug: outcomes.clone().any(|outcome| outcome.has_bug),
             has_violation: outcomes.any(|outcome| outcome.has_violation),
@@ -197,24 +244,50 @@ fn arrows<'a>(passages: impl Iterator<Item = &'a Passage>, view: Viewpoint<'_>) 
     arrows
 }
 
-/// The latest of the weightiest outcomes, about all receivers that have done the same.
+/// The outcome with the highest rank, about all receivers that have done the same.
 fn result(entries: &[Entry]) -> Option<Sentence> {
     let outcomes = entries.iter().filter_map(|entry| {
-        let outcome = entry.outcome.as_deref()?;
-        Some((entry, outcome, outcome.sentence.as_ref()?))
+        let outcome = entry.outcome.as_deref().filter(|outcome| outcome.sentence.is_some())?;
+        Some((entry.passage(), outcome))
     });
-    let (_, _, main) = outcomes
-        .clone()
-        .max_by_key(|(_, outcome, sentence)| (outcome.has_bug, outcome.has_violation, sentence.weight))?;
+    let (_, (passage, main)) =
+        outcomes.clone().enumerate().max_by_key(|(position, (passage, outcome))| {
+            // As in the words, the first receiver of a broadcast leads, and a later reply outdates an earlier count.
+            let as_receiver = passage.filter(|passage| !passage.is_reply()).map(|_| Reverse(*position));
+            (outcome.has_bug, outcome.has_violation, outcome.rank, as_receiver)
+        })?;
+    let specific = main.sentence.clone()?;
+    if passage.is_none() {
+        return Some(specific);
+    }
 
-    let mut result = main.clone();
-    for (entry, _, other) in outcomes {
-        let is_comparable = entry.passage().is_some() && other.weight == main.weight;
-        if is_comparable && let Some(merged) = result.merged_with(other) {
-            result = merged;
+    let fellows = outcomes.filter(|(passage, other)| passage.is_some() && !std::ptr::eq(*other, main));
+    let fellows: Vec<&Outcome> = fellows.map(|(_, other)| other).collect();
+    let (specific, covered) = shared_with(specific, &fellows);
+    let general = main
+        .others
+        .first()
+        .filter(|_| covered < fellows.len())
+        .map(|general| shared_with(general.clone(), &fellows));
+    Some(general.filter(|(_, count)| *count > covered).map_or(specific, |(general, _)| general))
+}
+
+/// Extends a sentence to the nodes of those outcomes that say the same, and counts them.
+fn shared_with(mut sentence: Sentence, outcomes: &[&Outcome]) -> (Sentence, usize) {
+    let is_bug = sentence.weight == Weight::Bug;
+    let mut count = 0;
+    for outcome in outcomes {
+        let mut forms = outcome
+            .sentence
+            .iter()
+            .chain(&outcome.others)
+            .filter(|form| (form.weight == Weight::Bug) == is_bug);
+        if let Some(merged) = forms.find_map(|form| sentence.merged_with(form)) {
+            sentence = merged;
+            count += 1;
         }
     }
-    Some(result)
+    (sentence, count)
 }
 
 impl Outcome {
@@ -230,7 +303,18 @@ impl Outcome {
             Event::Fire(..) => sentence.weight == Weight::Ignored,
             _ => false,
         };
-        Outcome { sentence: (!is_drawn || has_bug).then_some(sentence), has_bug, has_violation }
+
+        // A mark shows its own event, so it does not outrank the refusals of its messages.
+        let effect = if step.message().is_some() { account.effect } else { Effect::None };
+        let is_receiver =
+            step.message().is_some_and(|message| !is_reply(message)) && account.chosen.is_none();
+        Outcome {
+            others: if is_receiver { account.other_results() } else { Vec::new() },
+            rank: Rank::of(sentence.weight, effect),
+            sentence: (!is_drawn || has_bug).then_some(sentence),
+            has_bug,
+            has_violation,
+        }
     }
 }
 

@@ -165,6 +165,10 @@ fn slot_round(
     }
 
     if let Some(tally) = tally(leader, slot, facts) {
+        // The value may be chosen while its leader still waits for the replies.
+        if is_decided {
+            round = round.at(PROPOSE_PHASE, None);
+        }
         round = round.collecting(PROPOSE_PHASE, tally);
     } else {
         let replies = status::acceptances(proposer.ballot, Some(slot), NodeSet::default(), facts);

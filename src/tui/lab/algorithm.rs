@@ -18,7 +18,7 @@ pub(super) mod view;
 /// What the user has selected, opened and folded in the pseudocode.
 #[derive(Debug, Default)]
 pub struct AlgorithmPane {
-    /// The row that the user has selected. Without one, the selection follows the last step.
+    /// The row that the user has selected. Without one, the selection follows the explained step.
     selected: Option<CodeRow>,
     /// The indexes of the handlers that the user has opened (`true`) or folded since the last step.
     toggled: BTreeMap<usize, bool>,
@@ -37,17 +37,17 @@ impl AlgorithmPane {
 pub struct Listing<'a> {
     lab: &'a Lab,
     pub code: &'static Pseudocode,
-    /// The lines that the last step has executed.
+    /// The lines that the explained step has executed.
     pub trace: StepTrace,
 }
 
 impl Lab {
-    /// The pseudocode of the protocol, with the lines that the last step has executed.
+    /// The pseudocode of the protocol, with the lines that the explained step has executed.
     pub fn listing(&self) -> Listing<'_> {
         let profile = self.facts.profile;
         let config = &self.facts.config;
         let code = Pseudocode::of(profile);
-        let trace = self.session.history().last().map(|step| code.trace(step, profile, config));
+        let trace = self.explained_step().map(|step| code.trace(step, profile, config));
         Listing { lab: self, code, trace: trace.unwrap_or_default() }
     }
 }
@@ -80,12 +80,12 @@ impl Listing<'_> {
             || self.code.lines().any(|(_, line)| !line.is_usual(profile, config))
     }
 
-    /// The row that the user has selected, or else the handler of the last step.
+    /// The row that the user has selected, or else the handler of the explained step.
     pub fn selected(&self) -> Option<CodeRow> {
         self.lab.algorithm.selected.or_else(|| self.default_handler().map(CodeRow::Handler))
     }
 
-    /// The handler of the last step, or else one that the step has run, or else the first one that is listed.
+    /// The handler of the explained step, or else one that the step has run, or else the first one that is listed.
     fn default_handler(&self) -> Option<usize> {
         let count = self.code.handlers.len();
         let active = self.trace.handler.or_else(|| (0..count).find(|handler| self.trace.includes(*handler)));
@@ -101,7 +101,7 @@ impl Listing<'_> {
         (0..self.code.handlers[handler].lines.len()).map(move |number| (handler, number))
     }
 
-    /// Whether a handler's lines are listed. Those of the last step are, and those with an injected bug.
+    /// Whether a handler's lines are listed. Those of the explained step are, and those with an injected bug.
     pub fn is_open(&self, handler: usize) -> bool {
         match self.lab.algorithm.toggled.get(&handler) {
             Some(&is_open) => is_open,

@@ -2,13 +2,12 @@
 //! no pass over a log.
 //!
 //! *Facts* are the state of the cluster at one step, and a *moment* is the id of that step in the history. An earlier
-//! state has to be rebuilt by replaying the run, which is slow. So after a single step forward, the facts that were
+//! state has to be rebuilt by replaying the run, which is slow. So after a move forward, the facts that were
 //! shown until now are reused as the state before it. The *overview* is the round tracker and the node table.
 
 use super::Lab;
-use super::explanation::Explanation;
 use super::map::HeldLanes;
-use super::narration::Narration;
+use super::narration::{Arrival, Narration};
 use super::pane::Pane;
 use crate::diagram::contents::ShownMessage;
 use crate::diagram::overview::{self, Before, RecentMessages};
@@ -32,7 +31,7 @@ pub struct Cache {
     pub start: usize,
     /// The step that the other fields belong to.
     pub moment: MomentId,
-    /// The facts before that step.
+    /// The facts before the last key.
     pub facts_before: Option<Arc<Facts>>,
     /// The messages of the last steps, from which the overview is computed.
     pub(super) recent_messages: RecentMessages,
@@ -55,8 +54,6 @@ pub struct Cache {
 /// The end of the trail at one step.
 #[derive(Clone, Debug, Default)]
 pub struct ShownTrail {
-    /// `None` until the rows have been computed.
-    pub(super) moment: Option<MomentId>,
     pub rows: Vec<Arc<TrailRow>>,
     /// The step at which the last key began.
     pub recent_after: u64,
@@ -87,6 +84,10 @@ impl Cache {
 impl Lab {
     /// Updates everything that depends on the current step. The selection stays if possible.
     pub fn refresh(&mut self) {
+        self.refresh_after(Arrival::Command(self.cache.moment));
+    }
+
+    pub(super) fn refresh_after(&mut self, arrival: Arrival) {
         let runs_started_before = self.cache.start;
         let is_same_run = runs_started_before == self.session.starts();
         if !is_same_run {
@@ -97,21 +98,22 @@ impl Lab {
 
         let earlier_facts = std::mem::replace(&mut self.facts, Arc::new(self.session.facts()));
         let is_comparable = is_same_run && earlier_facts.nodes.len() == self.facts.nodes.len();
-        if self.cache.moment != self.session.history().cursor() {
+        let earlier_facts = is_comparable.then_some(earlier_facts);
+        let has_moved = self.cache.moment != self.session.history().cursor();
+        self.follow_history(self.narrate(arrival, earlier_facts.as_deref()), earlier_facts);
+        if has_moved {
             self.follow_step_in_code();
         }
-        self.follow_history(if is_comparable { Some(earlier_facts) } else { None });
 
         self.update_trail();
         self.update_compared_run();
-        self.explanation = Explanation::of(self.session.history());
+        self.reset_explanation();
         // Finding the links takes replays, which would slow down playback and long commands.
         if self.panes.focus() == Pane::Now && !self.clock.playing && !self.is_running() {
             self.explanation.add_links(self.session.history());
         }
         self.panes.reset_scroll(Pane::Now);
         self.selection.previews_node = false;
-        self.phases.is_stepping = false;
 
         self.update_selection();
         self.cache.hint = self.suggestion();
@@ -136,8 +138,8 @@ impl Lab {
     }
 
     /// Updates what is derived from the facts and the past. `earlier_facts` are those that were shown until now. After a
-    /// single step forward, they save a replay.
-    pub(crate) fn follow_history(&mut self, earlier_facts: Option<Arc<Facts>>) {
+    /// move forward, they save a replay.
+    pub(crate) fn follow_history(&mut self, narration: Narration, earlier_facts: Option<Arc<Facts>>) {
         let history = self.session.history();
         let cursor = history.cursor();
         let is_next_step = history.moment(cursor).is_some_and(|moment| moment.parent == self.cache.moment);
@@ -145,8 +147,14 @@ impl Lab {
         let has_same_requests =
             earlier_facts.as_ref().is_some_and(|earlier| earlier.clients.len() == self.facts.clients.len());
 
-        self.update_narration(earlier_facts.as_deref());
-        self.update_past(earlier_facts, is_next_step);
+        let began_at_shown_step = earlier_facts.is_some() && narration.from == self.cache.moment;
+        self.cache.facts_before = match earlier_facts {
+            _ if narration.from == cursor => None,
+            Some(earlier) if began_at_shown_step => Some(earlier),
+            Some(_) if narration.from == self.cache.narration.from => self.cache.facts_before.take(),
+            _ => Some(Arc::new(history.cluster_at(narration.from).facts())),
+        };
+        self.cache.narration = narration;
         self.cache.moment = cursor;
         self.update_recent_messages(has_advanced);
 
@@ -160,17 +168,8 @@ impl Lab {
             if has_advanced { std::mem::take(&mut self.cache.diagram.notes) } else { Vec::new() };
         self.cache.diagram = map_diagram_reusing(&self.facts, known_messages);
         self.cache.overview =
-            self.current_overview(if has_advanced { Some(&self.cache.overview.table) } else { None });
+            self.current_overview(began_at_shown_step.then_some(&self.cache.overview.table));
         self.update_fates();
-    }
-
-    /// Updates the facts before the current step. After a jump, they need a replay.
-    fn update_past(&mut self, earlier_facts: Option<Arc<Facts>>, is_next_step: bool) {
-        let history = self.session.history();
-        self.cache.facts_before = earlier_facts.filter(|_| is_next_step).or_else(|| {
-            let (cluster, _) = history.replay(history.moment(history.cursor())?.parent);
-            Some(Arc::new(cluster.facts()))
-        });
     }
 
     fn update_recent_messages(&mut self, has_advanced: bool) {
@@ -197,7 +196,7 @@ impl Lab {
         self.update_fates();
     }
 
-    /// The overview of the current step. `table_before` is the table of the step before it, if that is at hand.
+    /// The overview of the current step. `table_before` is the table before the last key, if that is at hand.
     fn current_overview(&self, table_before: Option<&NodeTable>) -> Arc<Overview> {
         // The table is scrolled back from its newest entry. Without scrolling, the overview chooses which entry to show.
         let scroll = self.panes.scroll(Pane::Servers) as u64;

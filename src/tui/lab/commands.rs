@@ -4,6 +4,7 @@
 //! which the run can be resumed, and its result becomes the *notice*, a message that stays until the next key. A long
 //! command, such as `run until …`, runs in time slices between frames, and any key interrupts it.
 
+use super::narration::Arrival;
 use super::pane::Pane;
 use super::poll::Poll;
 use super::saved_runs::file_to_open;
@@ -260,10 +261,8 @@ impl Lab {
                 }
             }
         }
-        self.refresh();
-        // After a jump to the end of a phase that `→` has played, the explanation is that of the phase again.
-        self.phases.is_stepping = matches!(verb, "switch" | "goto");
-        self.explain_move_from(before.origin);
+        let (from, _) = before.origin;
+        self.refresh_after(Arrival::Command(from));
         self.restart_beat();
     }
 
@@ -292,8 +291,9 @@ impl Lab {
 
         if matches!(result, Ok(Poll::Running)) {
             self.notice = Some(progress_notice("notice.running", &command, &before));
+            let (from, _) = before.origin;
             self.commands.running = Some((command, before));
-            self.refresh();
+            self.refresh_after(Arrival::Command(from));
             return Poll::Running;
         }
 

@@ -2,6 +2,7 @@
 
 use super::Lab;
 use crate::account::Account;
+use crate::history::timeline::Timeline;
 use crate::history::{History, MomentId};
 use crate::model::UiText;
 use crate::sim::Step;
@@ -117,21 +118,10 @@ pub struct Explanation {
 }
 
 impl Explanation {
-    /// Explains the current step, still without links.
-    pub fn of(history: &History) -> Explanation {
-        let explained = match history.last() {
-            Some(step) => {
-                Explained { moment: Some(history.cursor()), step: Some(step.clone()), ..Explained::default() }
-            }
-            None => Explained::default(),
-        };
-        Explanation { explained, ..Explanation::default() }
-    }
-
-    /// Adds the causes and effects of the current step. Finding them takes replays, so it waits until the pane opens.
+    /// Adds the causes and effects of the explained step. Finding them takes replays, so it waits until the pane opens.
     pub fn add_links(&mut self, history: &History) {
         if self.back_stack.is_empty()
-            && let Some(step) = history.last()
+            && let Some(step) = &self.explained.step
         {
             self.explained = Explained::of(step.number, &mut Past::new(history));
         }
@@ -148,6 +138,14 @@ impl Explanation {
 }
 
 impl Lab {
+    /// Returns the pane to the step that the words are about, still without links.
+    pub(super) fn reset_explanation(&mut self) {
+        let step = self.explained_step().cloned().map(Arc::new);
+        let moment = step.as_ref().and_then(|step| Timeline::of(self.session.history()).id(step.number));
+        let explained = Explained { moment, step, ..Explained::default() };
+        self.explanation = Explanation { explained, ..Explanation::default() };
+    }
+
     /// What the pane shows.
     pub fn explained(&self) -> &Explained {
         &self.explanation.explained

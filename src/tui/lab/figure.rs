@@ -24,7 +24,7 @@ pub(crate) fn since(
     let facts = session.facts();
 
     let start = Timeline::of(history).id(first_step.saturating_sub(1)).unwrap_or(0);
-    let mut trail = Trail::after(history, start).showing_at_least(facts.step as usize);
+    let mut trail = Trail::of_lab(history, start).showing_at_least(facts.step as usize);
     trail.find_results(history, None);
     let view = Viewpoint { history, moment: history.cursor(), facts: &facts, show: &map_show(&facts) };
     let rows = trail.last_rows(view, &[]);

@@ -10,7 +10,6 @@
 use super::Lab;
 use super::pane::Pane;
 use super::requests::serves;
-use crate::account::Account;
 use crate::model::{Datum, Event, NodeId, UiText};
 use experiments::node_hint;
 
@@ -187,7 +186,7 @@ impl Lab {
         if let Some(hint) = self.injection_hint().or_else(|| self.messages_after_crash_hint()) {
             return Some(hint);
         }
-        if let Some(acceptor) = self.cache.narration.last_step.as_ref().and_then(Account::late_reporter) {
+        if let Some(acceptor) = self.shown_explanation().and_then(|words| words.late_reporter) {
             return Some(node_hint("hint.late-promise", acceptor));
         }
         self.urgent_experiment().or_else(|| self.tour_hint()).or_else(|| self.notation_hint())

@@ -1,32 +1,78 @@
-//! What the lab says about the last step, in words. It is cached, so that drawing a frame needs no replay.
+//! Decides what the last key did. No other part of the lab chooses a step to be about.
 //!
-//! An [`Account`] lists everything that a node did in one step. An [`Explanation`] is the few sentences of it that are
-//! shown above the map. Both need the state before the step, which otherwise has to be rebuilt by replaying the run.
+//! A key may take many steps, and the last is often a side issue, such as a vote that is no longer needed. The
+//! [`Narration`] has the words about them, and the one step that those words lead with:
+//!
+//! | Part of the screen | What it reads |
+//! |---|---|
+//! | The words | The explanation |
+//! | The algorithm, the tracker, `w` and the causes | The explained step |
+//! | The marks on cards and logs, and the bright rows of the trail | The moment at which the key began |
 
 use super::Lab;
-use crate::account::{Account, AccountReader, Explanation, Scene, is_idle};
-use crate::history::MomentId;
+use crate::account::{Account, Explanation, Scene};
 use crate::history::timeline::Timeline;
+use crate::history::{History, MomentId};
 use crate::model::{Event, Facts, UiText};
 use crate::sim::Step;
 use std::sync::Arc;
 
-/// What is said about the current step. After a key, it is about what that key did.
+/// What a key did.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Narration {
-    /// The account of the last step.
-    pub last_step: Option<Account>,
-    /// The explanation. Idle heartbeats replace it only if a key has played nothing else.
-    news: Option<Explanation>,
+    /// The moment at which it began.
+    pub from: MomentId,
+    /// `None` at the start of a run.
+    told: Option<Arc<Told>>,
+    /// The accounts of the other steps that the words cover. The trail takes them, which saves it a replay.
+    pub other_accounts: Vec<Account>,
+}
+
+#[derive(Debug)]
+struct Told {
+    explanation: Explanation,
+    /// The account of the step that has the explanation's outcome.
+    account: Account,
+}
+
+/// How the run has come to its current step.
+pub(super) enum Arrival {
+    /// By a command that began at this moment. It may have gone back, or to another branch.
+    Command(MomentId),
+    /// By a phase of this many steps. Heartbeats may lie between `from` and the phase.
+    Phase { from: MomentId, steps: usize },
+    /// By one step of playback.
+    PlayedStep,
+    /// By heartbeats during playback, which leave the words as they are.
+    Routine,
+    /// By returning to a screen that was shown before.
+    Return(Narration),
+}
+
+impl Narration {
+    fn new(from: MomentId, explained: Option<(Explanation, Vec<Account>)>) -> Narration {
+        let (explanation, mut accounts) = explained.unwrap_or_default();
+        let main = accounts.iter().position(|account| Some(account.step.number) == explanation.step);
+        let told = main.map(|main| Arc::new(Told { explanation, account: accounts.remove(main) }));
+        Narration { from, told, other_accounts: accounts }
+    }
+
+    /// For a step that no key has led to: the latest news after step number `after`, as if a key had just played it.
+    pub(super) fn of_latest_news(history: &History, after: u64) -> Narration {
+        let news = Explanation::of_latest_news(history, after);
+        let first_step = news.as_ref().map_or(0, |(explanation, _)| explanation.first_step);
+        Narration::new(Timeline::of(history).id(first_step.saturating_sub(1)).unwrap_or_default(), news)
+    }
+
+    pub fn account(&self) -> Option<&Account> {
+        self.told.as_ref().map(|told| &told.account)
+    }
 }
 
 impl Lab {
-    /// The explanation above the map: of the phase that `→` has played, or else of the latest news.
+    /// The words about the last key.
     pub(crate) fn shown_explanation(&self) -> Option<&Explanation> {
-        match self.explained_phase() {
-            Some(phase) => phase.explanation.as_ref(),
-            None => self.cache.narration.news.as_ref(),
-        }
+        self.cache.narration.told.as_ref().map(|told| &told.explanation)
     }
 
     /// The sentences of that explanation before they are translated.
@@ -35,45 +81,13 @@ impl Lab {
         explanation.sentences.iter().map(|sentence| sentence.text.clone()).collect()
     }
 
-    /// Explains the last `count` steps, which only emptied the network.
-    pub(crate) fn explain_last_arrivals(&mut self, count: usize) {
-        let mut explanation = Explanation::of_last_steps(self.session.history(), count);
-        // After the outcome and its cause, the replies to idle heartbeats would only say the same again.
-        if self.is_last_step_idle()
-            && let Some(explanation) = &mut explanation
-            && explanation.outcome == 0
-        {
-            explanation.sentences.truncate(2);
-            explanation.dispensable = None;
-        }
-        self.cache.narration.news = explanation;
-    }
-
-    /// Puts back an explanation that a refresh has replaced.
-    pub(crate) fn show_explanation(&mut self, explanation: Option<Explanation>) {
-        self.cache.narration.news = explanation;
-    }
-
-    /// After a key has moved the run from `origin`, replaces an explanation that is older than that key.
-    pub(crate) fn explain_move_from(&mut self, origin: (MomentId, usize)) {
-        let (from, runs_started) = origin;
-        let history = self.session.history();
-        let is_single_step = history.moment(self.cache.moment).is_some_and(|moment| moment.parent == from);
-        let is_explained = from == self.cache.moment || (is_single_step && !self.clock.playing);
-        if runs_started != self.session.starts() || is_explained || !self.is_last_step_idle() {
-            return;
-        }
-
-        let timeline = Timeline::of(history);
-        let mut new_steps = history.depth(from) + 1..timeline.here();
-        if new_steps.all(|number| is_idle(&timeline, number)) {
-            self.cache.narration.news = Explanation::of_last_steps(history, 1);
-        }
-    }
-
-    fn is_last_step_idle(&self) -> bool {
-        let timeline = Timeline::of(self.session.history());
-        self.cache.narration.last_step.as_ref().is_none_or(|step| step.is_idle(&timeline))
+    /// The step that the words lead with, unless an animation has yet to reach it.
+    pub(crate) fn explained_step(&self) -> Option<&Step> {
+        self.cache
+            .narration
+            .account()
+            .map(|account| &account.step)
+            .filter(|step| step.number <= self.facts.step)
     }
 
     /// Explains the phase that has led to the current step, as `→` would have. Its last step alone may be a side issue.
@@ -81,58 +95,66 @@ impl Lab {
         let history = self.session.history();
         let steps = self.session.steps_in_phase();
         let timeline = Timeline::of(history);
-        let mut phase = (0..steps).filter_map(|back| timeline.moment(timeline.here() - back));
+        let before_phase = timeline.here() - steps;
+
+        let mut phase = (before_phase + 1..=timeline.here()).filter_map(|number| timeline.moment(number));
         // On a lossy network, `→` stops even for a lost heartbeat.
         let has_loss = self.loss() > 0 && phase.any(|step| matches!(step.event, Event::Drop(_)));
-        let has_news = has_loss || (steps > 1 && !self.is_last_step_idle());
+        let has_news = self.explained_step().is_some_and(|news| news.number > before_phase);
 
         // A trace opens at the one step that its verdict is about.
-        if has_news && self.session.setup().recording.is_none() {
-            self.cache.narration.news = Explanation::of_last_steps(history, steps as usize);
-            self.mark_recent_after(self.facts.step - steps);
+        if (has_loss || (has_news && steps > 1)) && self.session.setup().recording.is_none() {
+            let from = timeline.id(before_phase).unwrap_or_default();
+            self.refresh_after(Arrival::Phase { from, steps: steps as usize });
         }
     }
 
-    /// Narrates the step at the history's cursor. Call this while `self.cache.moment` is still the step that was shown before.
-    /// If the cursor has moved one step forward, the facts of that earlier step save a replay.
-    pub(crate) fn update_narration(&mut self, earlier_facts: Option<&Facts>) {
+    /// Call this while the cache still has the step that was shown before. `shown` are that step's facts, unless they
+    /// belong to another run.
+    pub(super) fn narrate(&self, arrival: Arrival, shown: Option<&Facts>) -> Narration {
         let history = self.session.history();
-        let moment = history.cursor();
-        let is_next = history.moment(moment).is_some_and(|next| next.parent == self.cache.moment);
+        let earlier = &self.cache.narration;
+        let with_earlier_words = || Narration { from: self.cache.moment, ..earlier.clone() };
 
-        if moment == self.cache.moment && earlier_facts.is_some() {
-            self.cache.narration.news = self.shown_explanation().cloned();
-        } else if is_next
-            && let Some(before) = earlier_facts
-            && let Some(step) = history.last()
-            && !is_deliberate_drop(step)
-        {
-            self.cache.narration = self.narrate_next_step(step, before);
+        match (arrival, shown) {
+            (Arrival::Return(narration), _) => narration,
+            (Arrival::Phase { from, steps }, _) if steps > 0 => {
+                Narration::new(from, Explanation::with_accounts(history, steps))
+            }
+            (_, None) => Narration::of_latest_news(history, 0),
+            _ if history.cursor() == self.cache.moment => earlier.clone(),
+            (Arrival::Routine, _) => with_earlier_words(),
+            (Arrival::PlayedStep, Some(shown)) => {
+                let narration = self.narrate_command(self.cache.moment, shown);
+                let is_idle =
+                    narration.account().is_some_and(|account| account.is_idle(&Timeline::of(history)));
+                if is_idle && earlier.told.is_some() { with_earlier_words() } else { narration }
+            }
+            (Arrival::Command(from) | Arrival::Phase { from, .. }, Some(shown)) => {
+                self.narrate_command(from, shown)
+            }
+        }
+    }
+
+    fn narrate_command(&self, from: MomentId, shown: &Facts) -> Narration {
+        let history = self.session.history();
+        let cursor = history.cursor();
+        let is_single_step =
+            from == self.cache.moment && history.moment(cursor).is_some_and(|step| step.parent == from);
+
+        if is_single_step && let Some(step) = history.last().filter(|step| !is_deliberate_drop(step)) {
+            // The facts on the screen save a replay.
+            let scene =
+                Scene { history, previous: from, step, earlier: shown.safety(), cluster: history.present() };
+            let accounts = vec![Account::of(&scene)];
+            Narration::new(from, Some((Explanation::of(&accounts, &scene), accounts)))
+        } else if let Some(phase) = self.phases.played.get(&cursor) {
+            phase.narration.clone()
+        } else if history.leads_to(from, cursor) {
+            Narration { from, ..Narration::of_latest_news(history, history.depth(from)) }
         } else {
-            self.cache.narration = Narration {
-                last_step: AccountReader::new(history).read(moment),
-                news: Explanation::of_latest_news(history),
-            };
+            Narration::of_latest_news(history, history.depth(cursor).saturating_sub(1))
         }
-    }
-
-    /// Narrates a step without a replay. During playback, an idle heartbeat leaves the explanation as it is.
-    fn narrate_next_step(&self, step: &Arc<Step>, before: &Facts) -> Narration {
-        let history = self.session.history();
-        let scene = Scene {
-            history,
-            previous: self.cache.moment,
-            step,
-            earlier: before.safety(),
-            cluster: history.present(),
-        };
-        let account = Account::of(&scene);
-
-        let news = match self.shown_explanation() {
-            Some(shown) if self.clock.playing && account.is_idle(&Timeline::of(history)) => shown.clone(),
-            _ => Explanation::of(std::slice::from_ref(&account), &scene),
-        };
-        Narration { last_step: Some(account), news: Some(news) }
     }
 }
 

@@ -4,9 +4,9 @@
 //! run, such as a split vote. A *moment* is the id of a step in the history.
 
 use super::captions::Captions;
+use super::narration::{Arrival, Narration};
 use super::playback::motion::Motion;
 use super::{Lab, Notice};
-use crate::account::Explanation;
 use crate::history::MomentId;
 use crate::model::{Event, UiText};
 use crate::session::Stop;
@@ -24,7 +24,7 @@ pub struct PlayedPhase {
     pub from: MomentId,
     /// The steps of the phase.
     pub steps: Vec<Step>,
-    pub(crate) explanation: Option<Explanation>,
+    pub(crate) narration: Narration,
 }
 
 /// The prepared situation that this run shows.
@@ -42,21 +42,11 @@ pub struct OpenSituation {
 pub struct Phases {
     /// The phases that were played, by the moment at which each ends.
     pub played: BTreeMap<MomentId, PlayedPhase>,
-    /// Whether the user came here by phase, so that the explanation covers the whole phase.
-    pub is_stepping: bool,
     pub situation: Option<OpenSituation>,
     pub(crate) captions: Option<Arc<Captions>>,
 }
 
 impl Lab {
-    /// The phase that the explanation is about, unless it is about the last step alone.
-    pub fn explained_phase(&self) -> Option<&PlayedPhase> {
-        if !self.phases.is_stepping {
-            return None;
-        }
-        self.phases.played.get(&self.cache.moment).filter(|phase| phase.steps.len() > 1)
-    }
-
     /// The introduction to a prepared situation, at its start.
     pub fn introduction(&self) -> Option<UiText> {
         let situation =
@@ -81,48 +71,34 @@ impl Lab {
             self.follow_script_after(self.cache.moment);
         }
 
-        // A refresh replaces these, so they are saved first.
         let from = self.cache.moment;
-        let was_stepping = self.phases.is_stepping;
-
-        let mut plan = self.session.plan_phase(self.steps_in_caption());
+        let plan = self.session.plan_phase(self.steps_in_caption());
         let result = self.apply_plan(&plan);
         self.clock.playing = false;
         self.clock.motion = Motion::default();
         self.selection.event = None;
-        let table_before = self.cache.overview.table.clone();
-        self.refresh();
-        if !plan.steps.is_empty() {
-            Arc::make_mut(&mut self.cache.overview).table.mark_changes(&table_before);
-        }
         if let Err(stop) = result {
+            self.refresh();
             return self.refuse(stop);
         }
 
         // The plan may begin with heartbeats, which are not part of the phase.
-        let phase_start = plan.phase;
-        let steps = match phase_start {
-            Some(index) => plan.steps.split_off(index),
-            // The cluster has just come to rest, and a notice would cover the hint.
-            None if !plan.steps.is_empty() && self.tour_hint().is_some() => Vec::new(),
-            None if !plan.steps.is_empty() && self.caption().is_some() => Vec::new(),
-            None => self.continue_idle_cluster(),
+        let played = &plan.steps[plan.phase.unwrap_or(0)..];
+        self.show_phase(from, played);
+
+        // If the cluster has just come to rest, a notice would cover the hint.
+        let has_advice = || !played.is_empty() && (self.tour_hint().is_some() || self.caption().is_some());
+        let steps = match plan.phase {
+            Some(_) => played.to_vec(),
+            None if has_advice() => Vec::new(),
+            None => self.continue_idle_cluster(from),
         };
 
-        if steps.is_empty() && !plan.steps.is_empty() {
-            self.explain_last_arrivals(plan.steps.len());
-        }
         if self.caption().is_some() && self.cache.moment != from {
             // Advice would cover the caption, and would lead away from the script.
             self.notice = None;
         } else if self.notice.is_none() {
             self.notice = self.stall_after(&steps).or_else(|| self.overtaken_by(&steps).map(Notice::Info));
-        }
-
-        if self.cache.moment == from {
-            self.phases.is_stepping = was_stepping;
-        } else {
-            self.remember_phase(from, steps);
         }
     }
 
@@ -144,32 +120,32 @@ impl Lab {
                 break;
             }
         }
-        self.remember_phase(from, steps);
+        self.show_phase(from, &steps);
     }
 
     /// Explains the steps that have just been played as one phase. Going back by phase returns to `from`.
-    pub(super) fn remember_phase(&mut self, from: MomentId, steps: Vec<Step>) {
-        let steps = [self.interrupted_part(from, &steps), &steps[..]].concat();
-        let explanation = Explanation::of_last_steps(self.session.history(), steps.len());
+    pub(super) fn show_phase(&mut self, from: MomentId, steps: &[Step]) {
+        let (began, steps) = match self.interrupted_part(from, steps) {
+            Some(earlier) => (earlier.narration.from, [&earlier.steps, steps].concat()),
+            None => (from, steps.to_vec()),
+        };
+        self.refresh_after(Arrival::Phase { from: began, steps: steps.len() });
         if !steps.is_empty() {
-            self.show_explanation(explanation.clone());
+            let narration = self.cache.narration.clone();
+            self.phases.played.insert(self.cache.moment, PlayedPhase { from, steps, narration });
         }
-        self.phases.played.insert(self.cache.moment, PlayedPhase { from, steps, explanation });
-        self.phases.is_stepping = true;
     }
 
     /// If these steps only finish a phase that a violation has stopped at `from`, the earlier steps of that phase.
     /// Without them, a side issue would lead the explanation.
-    fn interrupted_part(&self, from: MomentId, rest: &[Step]) -> &[Step] {
+    fn interrupted_part(&self, from: MomentId, rest: &[Step]) -> Option<&PlayedPhase> {
         // The passages of a script are explained one by one.
-        let Some(earlier) = self.phases.played.get(&from).filter(|_| self.phases.captions.is_none()) else {
-            return &[];
-        };
-        let (Some(last), Some(next)) = (earlier.steps.last(), rest.first()) else { return &[] };
+        let earlier = self.phases.played.get(&from).filter(|_| self.phases.captions.is_none())?;
+        let (last, next) = (earlier.steps.last()?, rest.first()?);
 
         let follows_violation = !last.is_correct() && next.number == last.number + 1;
         let is_rest = follows_violation && self.session.steps_in_phase() > rest.len() as u64;
-        if is_rest && rest.iter().all(Step::is_correct) { &earlier.steps } else { &[] }
+        (is_rest && rest.iter().all(Step::is_correct)).then_some(earlier)
     }
 
     /// Takes and journals the steps of a plan. If they are recorded already, it only moves forward.
@@ -186,7 +162,7 @@ impl Lab {
 
     /// Answers `→` when waiting would change nothing. It sends the request that opens the run and returns that step, or
     /// else it says what the user can do and returns no steps.
-    fn continue_idle_cluster(&mut self) -> Vec<Step> {
+    fn continue_idle_cluster(&mut self, from: MomentId) -> Vec<Step> {
         if let Some(stall) = self.idle_stall() {
             self.notice = Some(stall);
             return Vec::new();
@@ -197,10 +173,9 @@ impl Lab {
         };
 
         self.run(request.into());
-        match self.session.history().last() {
-            Some(step) => vec![Step::clone(step)],
-            None => Vec::new(),
-        }
+        let steps = Vec::from_iter(self.session.history().last().map(|step| Step::clone(step)));
+        self.show_phase(from, &steps);
+        steps
     }
 
     /// Goes back to where `→` was pressed, or else to the start of the phase.
@@ -209,7 +184,6 @@ impl Lab {
             Some(phase) => self.back_to(phase.from),
             None => self.run(ScriptCommand::Back(self.session.steps_in_phase())),
         }
-        self.phases.is_stepping = true;
     }
 
     /// Goes back to an earlier step on the current path.

@@ -2,8 +2,9 @@
 
 use super::context::Context;
 use super::layout::LaneRows;
-use super::narration::is_deliberate_drop;
+use super::narration::{Arrival, is_deliberate_drop};
 use super::{Lab, map, status, table, tracker, view};
+use crate::history::timeline::Timeline;
 use crate::session::phase::Plan;
 use crate::session::{Session, Stop};
 use crate::sim::script::ScriptCommand;
@@ -21,26 +22,23 @@ pub fn open(session: Session) -> Lab {
     lab
 }
 
-/// Catches up with the session. Only the rows of its new steps are bright.
-pub fn refresh(lab: &mut Lab) {
-    lab.trail.begin_key();
-    lab.refresh();
+/// Catches up with the session, which has taken this many steps in the same run. Only their rows are bright.
+pub fn refresh(lab: &mut Lab, steps: usize) {
+    lab.refresh_after(Arrival::Phase { from: lab.cache.moment, steps });
 }
 
 /// Replays the next phase within this many recorded steps, as `→` does. Returns the number of its steps, without the
 /// heartbeats before it.
 pub fn replay_phase(lab: &mut Lab, recorded: u64) -> Result<usize, Stop> {
-    let from = lab.cache.moment;
     let mut plan = lab.session.plan_phase(recorded);
     stop_at_drops(&mut plan);
     lab.session.run(ScriptCommand::Forward(plan.steps.len().max(1) as u64), &mut |_| {})?;
-    refresh(lab);
 
-    let steps = plan.steps.split_off(plan.phase.unwrap_or(0));
-    let count = steps.len();
-    lab.mark_recent_after(lab.facts.step - count as u64);
-    lab.remember_phase(from, steps);
-    Ok(count)
+    let steps = &plan.steps[plan.phase.unwrap_or(0)..];
+    let timeline = Timeline::of(lab.session.history());
+    let from = timeline.id(timeline.here() - steps.len() as u64).unwrap_or_default();
+    lab.show_phase(from, steps);
+    Ok(steps.len())
 }
 
 /// Ends a plan with the first messages that the user has dropped, if it would pass over them.

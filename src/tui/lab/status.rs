@@ -13,6 +13,7 @@ use super::pane::Pane;
 use super::timeline::{MAX_NAME_WIDTH, legend};
 use super::{Notice, events, story};
 use crate::i18n::text_layout::{cut, width};
+use crate::model::clients::Contradiction;
 use crate::model::text::join;
 use crate::model::{Config, UiText};
 use crate::session::{Stop, describe};
@@ -108,7 +109,7 @@ impl StatusLine {
         if !has_title {
             right.push((injected_bugs(cx, wording), theme.warn));
         }
-        let is_safe = lab.facts.safety().violations.is_empty();
+        let is_safe = lab.facts.safety().violations.is_empty() && lab.facts.clients.contradiction.is_none();
         right.push((verdict(cx, wording), if is_safe { theme.good() } else { theme.bad }));
         // The hints of a failing run cite step numbers, which then matter more than that the run is paused.
         let is_at_stop = lab.is_watching() && !lab.clock.playing;
@@ -199,6 +200,16 @@ pub fn verdict(cx: Context<'_>, wording: Wording) -> String {
         _ => &cx.lab.facts.safety().violations[..],
     };
     let [first, others @ ..] = violations else {
+        // Linearizability is none of the protocol's guarantees, but a check mark would seem to vouch for it.
+        if let Some(contradiction) = cx.lab.facts.clients.contradiction {
+            let is_stale = matches!(contradiction, Contradiction::Stale(..));
+            return format!(
+                "{} {}",
+                glyphs.no,
+                catalog.get(if is_stale { "status.stale-read" } else { "status.not-linearizable" })
+            );
+        }
+
         // With an injected bug, other runs may well be unsafe, so the text says that it is only about this one.
         let key = if cx.lab.story().is_some_and(story::Story::is_failing) {
             "status.safe-so-far"

@@ -3,11 +3,10 @@
 
 use super::Lab;
 use super::context::Context;
-use crate::history::Moment;
-use crate::history::timeline::Timeline;
 use crate::model::overview::{Round, RoundKind, RoundState, RoundStatus};
 use crate::model::{Activity, AnyEnvelope, Datum, NodeId};
 use crate::protocol::news::is_rejection;
+use crate::sim::Step;
 use crate::tui::widgets::paint::Painter;
 use crate::tui::widgets::tracker;
 use ratatui::layout::Rect;
@@ -94,16 +93,15 @@ impl Lab {
             return Some(only.shown());
         }
 
-        let timeline = Timeline::of(self.session.history());
-        let news = self.shown_explanation().and_then(|explanation| timeline.moment(explanation.step?));
+        let news = self.cache.narration.account().map(|account| &account.step);
         rounds.iter().map(Round::shown).max_by_key(|round| self.relevance(round, news))
     }
 
-    fn relevance(&self, round: &Round, news: Option<&Moment>) -> Relevance {
-        let message = news.and_then(|step| self.cache.recent_messages.find(step.event.message()?));
+    fn relevance(&self, round: &Round, news: Option<&Step>) -> Relevance {
+        let message = news.and_then(Step::message);
         let is_involved = match message {
             Some(message) => concerns(message, round),
-            None => news.is_some_and(|step| step.summary().node == round.node),
+            None => news.is_some_and(|step| step.node == round.node),
         };
 
         let is_selected = round.node == Some(self.selection.node);

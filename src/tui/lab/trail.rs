@@ -1,29 +1,10 @@
-//! Keeps the lab's [trail](crate::diagram::trail) up to date, and knows which of its rows the last key has added.
+//! Keeps the lab's [trail](crate::diagram::trail) up to date.
 
 use super::cache::{ShownTrail, map_show};
 use super::{Lab, map};
 use crate::diagram::trail::Trail;
 use crate::diagram::trail::shown::Viewpoint;
 use crate::history::{History, MomentId};
-
-/// The trail of the whole run.
-#[derive(Debug)]
-pub(super) struct RunTrail {
-    trail: Trail,
-    /// Whether the run has not moved since the last key, or since playback last advanced.
-    is_key_new: bool,
-}
-
-impl RunTrail {
-    pub fn new(history: &History) -> RunTrail {
-        RunTrail { trail: Trail::after(history, 0), is_key_new: true }
-    }
-
-    /// Makes the steps that follow the only recent ones.
-    pub fn begin_key(&mut self) {
-        self.is_key_new = true;
-    }
-}
 
 /// An empty trail that will keep all rows of a story, and draw its marked step even if that changes nothing.
 pub(super) fn story_trail(history: &History, end: MomentId, marked_step: Option<u64>) -> Trail {
@@ -34,10 +15,11 @@ pub(super) fn story_trail(history: &History, end: MomentId, marked_step: Option<
 impl Lab {
     /// Forgets the trail of the previous run.
     pub(super) fn reset_trail(&mut self) {
-        self.trail = RunTrail::new(self.session.history());
-        if let Some(story) = self.story_of_run() {
-            self.trail.trail = story_trail(self.session.history(), story.end(), story.marked_step);
-        }
+        let history = self.session.history();
+        self.trail = match self.story_of_run() {
+            Some(story) => story_trail(history, story.end(), story.marked_step),
+            None => Trail::of_lab(history, 0),
+        };
         self.cache.trail = ShownTrail::default();
     }
 
@@ -45,32 +27,14 @@ impl Lab {
     pub(super) fn update_trail(&mut self) {
         let history = self.session.history();
         let moment = history.cursor();
-        if self.cache.trail.moment == Some(moment) {
-            return self.mark_recent_after(self.cache.trail.recent_after);
-        }
+        let recent_after = history.depth(self.cache.narration.from);
 
-        let recent_after = match self.cache.trail.moment.filter(|earlier| history.leads_to(*earlier, moment))
-        {
-            Some(earlier) if self.trail.is_key_new => history.depth(earlier),
-            Some(_) => self.cache.trail.recent_after,
-            None => match self.phases.played.get(&moment) {
-                Some(phase) => history.depth(phase.from),
-                None => history.depth(moment).saturating_sub(1),
-            },
-        };
-        self.trail.is_key_new = false;
-
-        let trail = &mut self.trail.trail;
-        trail.find_results(history, self.cache.narration.last_step.as_ref());
+        self.trail.begin_key_after(recent_after);
+        let others = std::mem::take(&mut self.cache.narration.other_accounts);
+        self.trail.find_results(history, others.iter().chain(self.cache.narration.account()));
         let view = Viewpoint { history, moment, facts: &self.facts, show: &map_show(&self.facts) };
-        self.cache.trail.rows = trail.last_rows(view, &self.cache.trail.rows);
-        self.cache.trail.moment = Some(moment);
-        self.mark_recent_after(recent_after);
-    }
-
-    /// Shows the steps after this one as those of the last key.
-    pub(super) fn mark_recent_after(&mut self, step: u64) {
-        self.cache.trail.recent_after = step;
+        self.cache.trail.rows = self.trail.last_rows(view, &self.cache.trail.rows);
+        self.cache.trail.recent_after = recent_after;
         self.cache.trail.least_height = map::least_lane_rows(self);
     }
 }

@@ -6,9 +6,9 @@
 //! the undone one was.
 
 use super::captions::Captions;
+use super::narration::{Arrival, Narration};
 use super::phases::OpenSituation;
 use super::{Lab, Notice};
-use crate::account::Explanation;
 use crate::catalog::Setup;
 use crate::history::timeline::Timeline;
 use crate::history::{History, MomentId};
@@ -37,7 +37,7 @@ pub(crate) struct Checkpoint {
     pub intervention: Option<MomentId>,
     /// The commands that rebuild the run, if the key has replaced one that had steps.
     pub replaced_run: Vec<ScriptCommand>,
-    pub explanation: Option<Explanation>,
+    pub narration: Narration,
     pub situation: Option<OpenSituation>,
     pub captions: Option<Arc<Captions>>,
     pub selected_node: NodeId,
@@ -141,7 +141,7 @@ impl Lab {
             position: self.position(),
             intervention: Some(self.session.history().len() + 1),
             replaced_run: Vec::new(),
-            explanation: self.shown_explanation().cloned(),
+            narration: self.cache.narration.clone(),
             situation: self.phases.situation,
             captions: self.phases.captions.clone(),
             selected_node: self.selection.node,
@@ -182,15 +182,15 @@ impl Lab {
 
         let returned = self.return_to(&checkpoint);
         self.selection.event = None;
-        self.refresh();
         if let Err(stop) = returned {
+            self.refresh();
             return self.refuse(stop);
         }
+        self.refresh_after(Arrival::Return(checkpoint.narration));
 
         self.phases.situation = checkpoint.situation;
         self.phases.captions = checkpoint.captions;
         self.selection.node = checkpoint.selected_node;
-        self.show_explanation(checkpoint.explanation);
         self.cache.hint = self.suggestion();
 
         // After a story, the hint says how the tour goes on, and a notice would cover it.

@@ -55,7 +55,6 @@ pub fn perform(state: &mut State, action: Action) {
     let was_playing = lab.clock.playing;
     let checkpoint = checkpoint_before(&action, lab);
     lab.end_transition();
-    lab.trail.begin_key();
     let earlier_view = if is_animated(&action) && !*reduced_motion { lab.view_before_key() } else { None };
 
     match action {

@@ -104,17 +104,10 @@ fn draw_rows(painter: &mut Painter<'_>, area: Rect, rounds: &[&Round], least: Sq
     }
 }
 
-/// The phase that the round's node is in. A value may be chosen while its proposer still waits for the replies.
-fn current_phase(round: &Round) -> usize {
-    match &round.slots {
-        Some(slots) if slots.state != SlotsState::Passed => round.current.min(slots.phase),
-        _ => round.current,
-    }
-}
-
 /// What the empty slots mean. One reply may fill a slot in each of two groups, so those get no number.
-fn remainder(slots: &Slots) -> Option<UiText> {
+fn remainder(slots: &Slots, round: &Round) -> Option<UiText> {
     let (key, group) = match (slots.state, &slots.groups[..]) {
+        (SlotsState::Beaten, _) if round.is_split_vote => return Some("tracker.split-vote".into()),
         (SlotsState::Beaten, _) => return Some("tracker.beaten".into()),
         (SlotsState::Waiting, [group]) => (awaited_key(slots.wanted), group),
         (SlotsState::RuleChanged | SlotsState::Passed, [group]) => ("tracker.missing-with-bug", group),
@@ -182,7 +175,7 @@ impl Writer<'_> {
     /// The phases of a round with separators between them. A round that is stuck ends with the reason.
     fn phases(&self, round: &Round) -> Vec<Span<'static>> {
         let theme = self.theme;
-        let current = current_phase(round);
+        let current = round.current;
         let is_stuck = matches!(round.state, RoundState::Stuck(_));
 
         let mut parts = Vec::new();
@@ -196,7 +189,7 @@ impl Writer<'_> {
             };
             if is_shown || slots.is_some() {
                 let mut spans = vec![self.phase(round, index)];
-                spans.extend(slots.into_iter().flat_map(|slots| self.slots(slots, round.hue)));
+                spans.extend(slots.into_iter().flat_map(|slots| self.slots(slots, round)));
                 parts.push(spans);
             }
         }
@@ -214,7 +207,7 @@ impl Writer<'_> {
     fn phase(&self, round: &Round, index: usize) -> Span<'static> {
         let theme = self.theme;
         let name = self.format(&round.phases[index]);
-        let current = current_phase(round);
+        let current = round.current;
 
         match round.state {
             RoundState::Running if index == current => {
@@ -229,17 +222,17 @@ impl Writer<'_> {
         }
     }
 
-    fn slots(&self, slots: &Slots, hue: u64) -> Vec<Span<'static>> {
+    fn slots(&self, slots: &Slots, round: &Round) -> Vec<Span<'static>> {
         let theme = self.theme;
         let mut spans = Vec::new();
         for (group, name) in slots.groups.iter().zip(GROUP_NAMES) {
             if slots.groups.len() > 1 {
                 spans.push(Span::styled(format!(" {}", self.catalog.get(name)), theme.text));
             }
-            spans.extend(self.group(group, hue));
+            spans.extend(self.group(group, round.hue));
         }
 
-        if let Some(text) = remainder(slots).filter(|_| self.squeeze < Squeeze::NoRemainder) {
+        if let Some(text) = remainder(slots, round).filter(|_| self.squeeze < Squeeze::NoRemainder) {
             let style = if slots.state == SlotsState::Waiting { theme.text } else { theme.warn };
             spans.push(Span::styled(format!(" {}", self.format(&text)), style));
         }

@@ -21,7 +21,8 @@ const MAX_STEPS: u64 = 200;
 const VALUE_PICKING_RULES: &[&str] = &["free-choice", "adopt-highest", "late-promise"];
 
 impl Survey<'_> {
-    /// The question about the steps that the screen explains: their last surprise, a new leader, or else their last deed.
+    /// The question about the steps that the screen explains: the deed that its words lead with, or else the last
+    /// surprise, a new leader, or the last deed.
     pub(super) fn about_screen(&mut self) -> Vec<Question> {
         // Logs that are given as the initial state, as in an exam, usually come with this question.
         if self.facts.step == 0 {
@@ -29,13 +30,13 @@ impl Survey<'_> {
         }
 
         let deeds = self.deeds_since(self.focus.first_step);
-        let surprise = deeds.iter().find(|deed| deed.is_surprise());
-        let new_leader = deeds.iter().find(|deed| deed.becomes_leader());
-        // A promise that came too late is a side issue beside the proposal.
-        let last = deeds.iter().find(|deed| deed.reason.rule.name != "late-promise").or(deeds.first());
-        let Some(main) = surprise.or(new_leader).or(last) else {
-            return Vec::new();
+        let relevance = |deed: &&Deed| {
+            let explained = self.explained.filter(|account| account.step.number == deed.step);
+            let is_outcome =
+                explained.map(|account| deed.reason.rule.is_among(account.main().rule.as_slice()));
+            (is_outcome, deed.is_surprise(), deed.becomes_leader())
         };
+        let Some(main) = deeds.iter().rev().max_by_key(relevance) else { return Vec::new() };
 
         // If a proposer has just picked one of two values, the question is why it did not pick the other.
         if let Some(choice) = choice_made_in(main, &self.about_other_proposals()) {

@@ -150,7 +150,8 @@ fn a_passage_after_a_violation_is_explained_by_its_own_steps() {
     while !shows(&mut app, "Redundancy alone") {
         press(&mut app, "→");
     }
-    assert!(!shows(&mut app, "n1 and n2 apply x=1"));
+    let words = app.screens.lab().unwrap().explanation_texts();
+    assert!(!words.iter().any(|text| app.catalog().format(text).contains("n1 and n2 apply x=1")));
 }
 
 #[test]

@@ -56,7 +56,7 @@ fn check_promise(name: &str, hint: &UiText, app: &mut App) {
         "write" | "propose" | "successor" | "surplus" | "minority" | "majority" | "compete" => {
             send_request(app, node_of(hint))
         }
-        "kill" | "kill-node" | "playing" => {
+        "kill" | "kill-node" | "kill-acceptor" | "restart-proposer" | "playing" => {
             press(app, "k");
             assert_eq!(last_event(app), Event::Crash(node_of(hint)));
         }

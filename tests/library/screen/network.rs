@@ -72,9 +72,13 @@ fn the_menu_makes_the_network_lossy_and_a_phase_says_what_was_lost() {
 
         press(&mut app, "`:loss 100%` enter");
         press(&mut app, if entry.profile.name == "raft" { "→ →" } else { "c enter →" });
-        assert!(shown(&mut app).contains("The network loses n1's"), "{}", shown(&mut app));
+        assert!(
+            harness::words(&mut app, (200, 55)).contains("The network loses n1's"),
+            "{}",
+            shown(&mut app)
+        );
         app.language = Language::Zh;
-        assert!(shown(&mut app).contains("网络丢包"), "{}", shown(&mut app));
+        assert!(harness::words(&mut app, (200, 55)).contains("网络丢包"), "{}", shown(&mut app));
     }
 }
 

@@ -103,7 +103,11 @@ fn check_standing(fault: &str, in_notice: &str, in_answer: &str) {
     for (cluster, commands) in OPEN_ROUNDS {
         let mut app = after(cluster, &format!("{commands}; kill n3; {fault}"));
         let notice = stall(&mut app);
-        assert!(notice.contains("n1 is waiting: "), "{cluster}: {notice}");
+        // A candidate never asks twice in one term.
+        let facts = &lab(&app).facts;
+        let is_lost = facts.nodes[0].field("role") == Some("candidate".into()) && facts.messages.is_empty();
+        let verdict = if is_lost { "n1 cannot win this election: " } else { "n1 is waiting: " };
+        assert!(notice.contains(verdict), "{cluster}: {notice}");
         assert_says(&notice, &format!("that it needs. {in_notice} n3 is down."));
 
         let said =

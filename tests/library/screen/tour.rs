@@ -8,7 +8,7 @@ use synod::model::Event;
 const MAX_SCREENS: usize = 60;
 
 /// The keys of the first thing that a row tells the user to do.
-fn keys_in(row: &str) -> Vec<&str> {
+pub fn keys_in(row: &str) -> Vec<&str> {
     let Some((_, instruction)) = row.split_once("Press ") else { return vec!["→"] };
     let first_choice = instruction.split(", or ").next().unwrap();
     let words: Vec<&str> = first_choice.split([' ', ',']).filter(|word| !word.is_empty()).collect();
@@ -80,7 +80,7 @@ fn multi_paxos_loses_its_leader_and_is_partitioned() {
 #[test]
 fn the_second_proposer_of_paxos_adopts_the_chosen_value() {
     let mut app = home_lab("paxos", "");
-    assert_eq!(follow(&mut app), "request kill request restart b");
+    assert_eq!(follow(&mut app), "request kill restart request b");
     let answers: Vec<String> =
         lab(&app).facts.clients.newest().map(|(_, request)| format!("{:?}", request.answer)).collect();
     assert!(answers.iter().all(|answer| answer.contains("\"X\"")), "{answers:?}");

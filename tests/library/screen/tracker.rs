@@ -107,7 +107,7 @@ fn a_candidate_for_a_term_that_has_a_leader_is_not_said_to_need_more_votes() {
 #[test]
 fn in_a_split_vote_the_tracker_follows_the_explanation() {
     let mut app =
-        played("cluster raft nodes=5; timeout n1; timeout n5; deliver n1>n2; deliver n5>n4; kill n3", "→*2");
+        played("cluster raft nodes=5; timeout n1; timeout n5; deliver n1>n2; deliver n5>n4; pause n3", "→*2");
     assert!(shown(&mut app).contains("n1 has 2 votes"));
     assert!(tracker(&mut app).contains("Votes n1 n2 [ ]"), "{}", shown(&mut app));
 }

@@ -268,7 +268,11 @@ fn a_step_forward_shows_the_same_as_a_jump_to_that_step() {
                 press(&mut app, "esc");
             }
             let (session, _) = Session::from_script(&lab(&app).session.script()).unwrap();
-            let opened = Lab::new(session, Default::default());
+            let mut opened = Lab::new(session, Default::default());
+            // A run opens at its latest news, whereas going back tells of the step itself.
+            for line in ["loss 1%", "back 1"] {
+                opened.run_text(line.into(), app.catalog());
+            }
             assert_eq!(lab(&app).cache.overview.table, opened.cache.overview.table);
             assert_eq!(lab(&app).cache.diagram, opened.cache.diagram);
         }

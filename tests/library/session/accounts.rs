@@ -217,10 +217,7 @@ fn the_history_keeps_the_refusals_of_different_terms_apart() {
                   deliver n3>n2; deliver n3>n2";
     let recap = Recap::of(run(script).history());
     let lines: Vec<String> = recap.lines().map(|line| line.text(Language::En.catalog())).collect();
-    assert_eq!(
-        lines[lines.len() - 2..],
-        ["n2 refuses n3 a vote in term 2", "n2 refuses n3 a vote in term 3"]
-    );
+    assert_eq!(lines[lines.len() - 2..], ["n2 denies n3 a vote in term 2", "n2 denies n3 a vote in term 3"]);
 }
 
 #[test]

@@ -10,6 +10,7 @@ use crate::account::statement::Detail;
 use crate::account::{Account, Scene, Sentence, Statement, Weight, event, nodes_where};
 use crate::model::{AnyEnvelope, Datum, Event, NodeId, NodeSet, UiText, safety};
 use crate::protocol::news::is_rejection;
+use crate::protocol::raft::explain::status::can_still_win;
 use crate::protocol::raft::message::{APPEND, VOTE, VOTE_REPLY};
 #[allow(clippy::wildcard_imports, reason = "a narrator names most rules of its protocol")]
 use crate::protocol::raft::rules::*;
@@ -212,7 +213,7 @@ fn fold_split_vote(statements: &mut Vec<Statement>) {
     let losers: NodeSet = others.into_iter().chain([split.node()]).collect();
     if losers.len() > 1 {
         split.set("node", losers).set_outcome("rule.raft.vote-denied.all-hopeless");
-        split.set_cause("rule.raft.vote-denied.too-many");
+        split.set_cause("rule.raft.vote-denied.too-few-left");
         split.consequence = Detail::Omitted;
     }
 }
@@ -238,11 +239,14 @@ fn summarize_election(count: &Statement, scene: &Scene<'_>) -> Option<Statement>
 
     // 1. Say that the election is lost, or else who has voted for the candidate.
     let mut details = Vec::new();
-    if is_hopeless(candidate, refusers, scene) {
+    if let Some(winner) = leader_of(candidate.term(), scene) {
+        summary.set("leader", winner).set_outcome("rule.raft.vote-denied.beaten");
+    } else if !can_still_win(candidate, &scene.cluster.facts()) {
         summary.set_outcome("rule.raft.vote-denied.hopeless");
         summary.weight = Weight::Surprise;
-    } else if let Some(winner) = leader_of(candidate.term(), scene) {
-        summary.set("leader", winner).set_outcome("rule.raft.vote-denied.beaten");
+        if refusals.is_empty() {
+            details.push(summary.sentence("rule.raft.vote-denied.too-few-left"));
+        }
     } else if !supporters.is_empty() {
         summary.set("names", supporters);
         details.push(summary.sentence("rule.raft.votes-missing.voters"));
@@ -279,27 +283,6 @@ fn received_refusals<'a>(candidate: &Raft, scene: &Scene<'a>) -> Vec<&'a dyn Any
         *message.kind() == VOTE_REPLY && is_rejection(*message) && is_current
     });
     refusals
-}
-
-/// Whether too many voters have refused, and none of them can be asked again in this term.
-fn is_hopeless(candidate: &Raft, refusers: NodeSet, scene: &Scene<'_>) -> bool {
-    let flights = scene.cluster.flights();
-    let members = &candidate.extensions.members;
-    let possible_voters = nodes_where(members.voters, |voter| {
-        !refusers.contains(voter)
-            || flights.iter().any(|flight| is_about_vote(flight.message(), candidate, voter))
-    });
-
-    !members.is_quorum(possible_voters) && scene.cluster.facts().rules_hold()
-}
-
-/// Whether a message asks for a voter's vote in the candidate's term, or answers such a request.
-fn is_about_vote(message: &dyn AnyEnvelope, candidate: &Raft, voter: NodeId) -> bool {
-    let ends = [message.from(), message.to()];
-    [&VOTE, &VOTE_REPLY].contains(&message.kind())
-        && message.epoch() == candidate.term()
-        && ends.contains(&voter)
-        && ends.contains(&candidate.id)
 }
 
 /// One sentence for each reason that the voters had.

@@ -192,12 +192,18 @@ pub(crate) fn blockers(ballot: Ballot, voters: NodeSet, facts: &Facts) -> Option
     if others < facts.config.quorum() && facts.rules_hold() { Some(blockers) } else { None }
 }
 
-/// The blockers of a ballot, if one of them has promised another proposer. A proposer's own retry preempts nothing.
-fn preemptors(ballot: Ballot, source: &Source<'_>) -> Option<NodeSet> {
+/// The blockers of a ballot, if a higher one of another proposer has ever been promised. A proposer's own retry preempts
+/// nothing.
+fn preemptors(ballot: Ballot, replies: &Replies, source: &Source<'_>) -> Option<NodeSet> {
     let facts = source.facts;
     let blockers = blockers(ballot, possible_voters(ballot, source), facts)?;
-    let mut promises = blockers.iter().filter_map(|node| promised(facts.node(node)?));
-    if promises.any(|higher| higher.proposer != ballot.proposer) { Some(blockers) } else { None }
+
+    let is_rival = |other: &Ballot| *other > ballot && other.proposer != ballot.proposer;
+    let has_promise = replies.iter().any(|((other, _), reply)| is_rival(other) && !reply.is_rejection);
+    // A ballot with a value has had promises, even if they are no longer known.
+    let has_value =
+        || ballots(facts.safety()).issued.find(|key, _| Ballot::of_key(key).filter(is_rival)).is_some();
+    (has_promise || has_value()).then_some(blockers)
 }
 
 /// The acceptors that have accepted a ballot. If it may be older than the run, as in a given state, any acceptor may
@@ -242,7 +248,7 @@ fn round(ballot: Ballot, replies: &Replies, source: &Source<'_>) -> Round {
     // After a bug or a lost disk, a proposer may prepare a ballot that has had a value before.
     let is_preparing = proposer_of(ballot, facts).is_some_and(|proposer| proposer.phase == Phase::Prepare);
     let round = match proposed_value(ballot, facts) {
-        Some(_) if !is_preparing => after_phase_1(round, ballot, facts),
+        Some(_) if !is_preparing => after_phase_1(round, ballot, source),
         _ => in_phase_1(round, ballot, replies, facts),
     };
 
@@ -252,7 +258,7 @@ fn round(ballot: Ballot, replies: &Replies, source: &Source<'_>) -> Round {
         }
         _ => round,
     };
-    if round.kind == RoundKind::Decision { round } else { mark_if_stuck(round, ballot, source) }
+    mark_if_stuck(round, ballot, replies, source)
 }
 
 /// Counts the acceptors that have really accepted a proposal. Its proposer may know of fewer.
@@ -287,8 +293,9 @@ fn in_phase_1(mut round: Round, ballot: Ballot, replies: &Replies, facts: &Facts
     round
 }
 
-/// Advances the round of a ballot with a value to its acceptances or, once it is chosen, to the decision.
-fn after_phase_1(mut round: Round, ballot: Ballot, facts: &Facts) -> Round {
+/// Advances the round of a ballot with a value to its acceptances or, once it has sent Decide, to the decision.
+fn after_phase_1(mut round: Round, ballot: Ballot, source: &Source<'_>) -> Round {
+    let facts = source.facts;
     // After a bug or a lost disk, a ballot may have several values.
     let history = ballots(facts.safety());
     let values: Vec<Datum> =
@@ -316,12 +323,33 @@ fn after_phase_1(mut round: Round, ballot: Ballot, facts: &Facts) -> Round {
     }
 
     match history.most_accepted(ballot) {
-        Some((value, voters)) if voters.len() >= facts.config.quorum() => announcement(round, value, facts),
+        Some((value, voters)) if voters.len() >= facts.config.quorum() => {
+            let round = announcement(round, value, facts);
+            if is_announced(ballot, source) {
+                return round;
+            }
+            // The value is chosen, but whoever knows that has it from another ballot.
+            Round { state: RoundState::Running, ..round.at(PROPOSE_PHASE, None) }
+        }
         leading => {
             let count = count_acceptors(leading.map(|(_, voters)| voters).unwrap_or_default(), facts);
             round.at(PROPOSE_PHASE, Some(count))
         }
     }
+}
+
+/// The recent Decide messages of a ballot.
+fn decides<'a>(ballot: Ballot, source: &Source<'a>) -> impl Iterator<Item = &'a dyn AnyEnvelope> {
+    messages(source).filter(move |message| *message.kind() == DECIDE && ballot_of(*message) == Some(ballot))
+}
+
+/// Whether a chosen ballot has sent Decide. If its messages are no longer known, any decision is taken for its own.
+fn is_announced(ballot: Ballot, source: &Source<'_>) -> bool {
+    let nodes = &source.facts.nodes;
+    let has_decision = nodes.iter().any(|node| node.of::<Paxos>().decided.is_some());
+    // A single node has nobody to tell.
+    decides(ballot, source).next().is_some()
+        || (has_decision && (nodes.len() == 1 || !was_sent(&PROPOSE, ballot, source)))
 }
 
 /// Whether the proposer of a ballot in phase 2 has no promises, as with `skip-prepare`.
@@ -343,18 +371,33 @@ fn announcement(mut round: Round, value: &Command, facts: &Facts) -> Round {
     decide_phase(round, value.into(), None, informed.map(|node| node.id).collect(), facts)
 }
 
-/// Marks a round as stuck if higher promises have preempted its ballot, or if its proposer has abandoned it.
-fn mark_if_stuck(round: Round, ballot: Ballot, source: &Source<'_>) -> Round {
+/// Marks a round as stuck if higher promises have preempted its ballot, or if its proposer is down or has abandoned it.
+fn mark_if_stuck(round: Round, ballot: Ballot, replies: &Replies, source: &Source<'_>) -> Round {
     let facts = source.facts;
-    let voters = ballots(facts.safety()).voters(ballot);
-    if let Some(blockers) = preemptors(ballot, source) {
-        preempted(round, ballot, blockers, facts)
-    } else if blockers(ballot, voters, facts).is_none() && is_alive(ballot, facts) {
-        round
-    } else {
-        let sentence = UiText::plain("round.abandoned").with("ballot", ballot).with("node", ballot.proposer);
-        round.stopped("tracker.abandoned", sentence)
+    if round.state == RoundState::Done {
+        return round;
     }
+    if let Some(blockers) = preemptors(ballot, replies, source) {
+        return preempted(round, ballot, blockers, facts);
+    }
+
+    let is_deciding = round.current == DECIDE_PHASE;
+    let label = if facts.down().contains(ballot.proposer) {
+        let has_messages = facts.messages.iter().any(|flight| ballot_of(flight.message()) == Some(ballot));
+        let has_told_all = is_deciding && !decides(ballot, source).any(|decide| source.is_lost(decide.id()));
+        if has_messages || has_told_all { "tracker.down" } else { "tracker.abandoned" }
+    } else if is_deciding || is_alive(ballot, facts) {
+        return round;
+    } else {
+        "tracker.abandoned"
+    };
+
+    let text = |key| UiText::plain(key).with("ballot", ballot).with("node", ballot.proposer);
+    if round.kind == RoundKind::Decision && round.sentence.is_some() {
+        // It still matters who lacks the chosen value.
+        return Round { count: None, state: RoundState::Stuck(text(label)), ..round };
+    }
+    round.stopped(label, text("round.abandoned"))
 }
 
 /// Names a ballot and, while it is its proposer's newest, the value that the client wants, unless a phase names it.
@@ -372,15 +415,14 @@ fn title(ballot: Ballot, facts: &Facts) -> UiText {
     title.with("ballot", ballot)
 }
 
-/// Whether a ballot's proposer is still working on it, or its proposal is still in flight.
+/// Whether a majority can accept a ballot, and its proposer is working on it or its second phase is still in flight.
 fn is_alive(ballot: Ballot, facts: &Facts) -> bool {
-    if proposer_of(ballot, facts).is_some() {
-        return true;
-    }
-
-    let mut in_flight = facts.messages.iter().map(|flight| flight.message());
-    proposed_value(ballot, facts).is_some()
-        && in_flight.any(|message| *message.kind() == PROPOSE && ballot_of(message) == Some(ballot))
+    let is_of_phase_2 = |message: &dyn AnyEnvelope| {
+        [&PROPOSE, &ACCEPTED].contains(&message.kind()) && ballot_of(message) == Some(ballot)
+    };
+    let is_driven = proposer_of(ballot, facts).is_some()
+        || facts.messages.iter().any(|flight| is_of_phase_2(flight.message()));
+    is_driven && blockers(ballot, ballots(facts.safety()).voters(ballot), facts).is_none()
 }
 
 /// The last phase of a round whose value is chosen. It lasts until the acceptors and its proposer know the decision.

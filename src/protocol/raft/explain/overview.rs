@@ -7,12 +7,11 @@
 //! count of replies. Strings such as `tracker.votes` are keys in the message catalog. A node's `epoch` is its
 //! term.
 
-use super::grants::cannot_vote_for;
 use super::repair::{self, Repair};
-use super::status::{self, current_entry};
+use super::status::{self, can_still_win, current_entry};
 use crate::model::overview::{Overview, Round, RoundKind, Source, Tally, Tile, Wanted, acknowledged};
 use crate::model::{Entry, Facts, NodeSet, UiText};
-use crate::protocol::raft::{Raft, Role};
+use crate::protocol::raft::{Raft, Role, terms};
 
 mod cards;
 pub(crate) mod observations;
@@ -120,8 +119,9 @@ fn won_prevote(candidate: &Raft, facts: &Facts) -> Option<Round> {
 /// How far a candidate has come. Its round is stuck once another server leads and too few votes are left.
 fn candidate_round(candidate: &Raft, mut tally: Tally, facts: &Facts) -> Round {
     let term = candidate.term();
-    let round = new_election_round(candidate, term);
-    tally.is_beaten = !can_still_win(candidate, &tally, facts);
+    let mut round = new_election_round(candidate, term);
+    tally.is_beaten = !can_still_win(candidate, facts);
+    round.is_split_vote = tally.is_beaten && is_split_vote(term, facts);
 
     // A node has seen the request, or a competing one, once it has reached the candidate's term.
     let has_voting_begun = facts.nodes.iter().any(|node| node.id != candidate.id && node.epoch >= term);
@@ -140,16 +140,12 @@ fn candidate_round(candidate: &Raft, mut tally: Tally, facts: &Facts) -> Round {
     }
 }
 
-/// Whether enough votes are counted, in flight or not yet cast. With a bug, other votes may count too.
-fn can_still_win(candidate: &Raft, tally: &Tally, facts: &Facts) -> bool {
-    let request = candidate.vote_request(candidate.term());
-    let has_better_log = |voter: &Raft| voter.term() == candidate.term() && voter.is_ahead_of(&request);
-    let free = facts
-        .nodes
-        .iter()
-        .filter(|voter| !cannot_vote_for(candidate, voter.of()) && !has_better_log(voter.of()));
-    let possible = tally.counted.or(tally.in_flight(facts)).or(free.map(|voter| voter.id).collect());
-    !facts.rules_hold() || tally.voters.is_quorum(possible)
+/// Whether a term has several candidates, none of which can win, and has had no leader.
+fn is_split_vote(term: u64, facts: &Facts) -> bool {
+    let servers = facts.nodes.iter().map(|node| node.of::<Raft>());
+    let mut candidates = servers.filter(|raft| raft.role == Role::Candidate && raft.term() == term);
+    let was_won = terms(facts.safety()).leaders.get(term).is_some_and(|leaders| !leaders.is_empty());
+    !was_won && candidates.clone().count() > 1 && !candidates.any(|candidate| can_still_win(candidate, facts))
 }
 
 /// The round of a leader's current entry. Until it has an entry of its term, its election is shown instead.

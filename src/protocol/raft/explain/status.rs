@@ -1,5 +1,6 @@
 //! What a candidate or leader is working on, and which replies it has counted.
 
+use super::grants::cannot_vote_for;
 use crate::model::overview::{Exchange, Pattern, Tally, Wanted};
 use crate::model::{Facts, Voters};
 use crate::protocol::raft::message::{
@@ -36,6 +37,22 @@ pub(super) fn votes(raft: &Raft, facts: &Facts) -> Tally {
     let exchange = Exchange::new(raft.id, message(&VOTE), message(&VOTE_REPLY).with("vote_granted", true));
     Tally::new(Wanted::Votes, exchange, voters(raft), raft.votes_granted)
         .required_by(&MAJORITY_OF_VOTES, facts)
+}
+
+/// Whether enough votes are counted, are in flight, or may answer a request in flight. A candidate never asks twice in
+/// one term. With a bug, other votes may count too.
+pub(crate) fn can_still_win(candidate: &Raft, facts: &Facts) -> bool {
+    let tally = votes(candidate, facts);
+    let request = candidate.vote_request(candidate.term());
+    let may_grant = |voter: &Raft| {
+        let has_better_log = voter.term() == candidate.term() && voter.is_ahead_of(&request);
+        let is_asked =
+            facts.messages.iter().any(|flight| tally.exchange.is_request(flight.message(), voter.id));
+        is_asked && !has_better_log && !cannot_vote_for(candidate, voter)
+    };
+
+    let undecided = facts.nodes.iter().filter(|voter| may_grant(voter.of())).map(|voter| voter.id).collect();
+    !facts.rules_hold() || tally.voters.is_quorum(tally.counted.or(tally.in_flight(facts)).or(undecided))
 }
 
 /// The first entry of the leader's own term that is not committed, or else its last entry.

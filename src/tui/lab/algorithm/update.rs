@@ -79,7 +79,7 @@ impl Lab {
 
     /// After the run has moved to another step: shows that step, or the line of the bug that it injected or fixed.
     pub(crate) fn follow_step_in_code(&mut self) {
-        let line = match self.session.history().last().map(|step| &step.event) {
+        let line = match self.explained_step().map(|step| &step.event) {
             Some(Event::Break(bug) | Event::Mend(bug)) => self.line_of(bug),
             _ => None,
         };
@@ -106,7 +106,7 @@ impl Lab {
 }
 
 /// The line that the pane opens at: one with an injected bug, or else the one that most bugs can change. The handler of
-/// the last step is preferred, and then any handler of an event.
+/// the explained step is preferred, and then any handler of an event.
 fn most_interesting_line(listing: &Listing<'_>, lines: &[LineId]) -> Option<LineId> {
     if let Some(&id) = lines.iter().find(|id| listing.injected(**id).next().is_some()) {
         return Some(id);

@@ -67,7 +67,8 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
 /// Draws only the pseudocode, for a screen that has room for it while the keys act on the cluster.
 pub fn draw_unfocused(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     let listing = cx.lab.listing();
-    let inner = painter.pane(area, &ascii_signs(&entries::title(&listing, cx), cx.theme), &[]);
+    let step = entries::step_label(&listing, cx);
+    let inner = painter.pane(area, &ascii_signs(&entries::title(&listing, cx), cx.theme), step.as_slice());
     draw_code(painter, inner.inner(SIDES), &listing, cx);
 }
 
@@ -111,7 +112,7 @@ pub fn screen_reader_lines(cx: Context<'_>, columns: usize) -> Vec<String> {
     lines.iter().map(|line| join(line.to_string().split_whitespace(), " ")).collect()
 }
 
-/// The title with the last step at its right, as one line of text.
+/// The title with the explained step at its right, as one line of text.
 fn title_line(listing: &Listing<'_>, cx: Context<'_>, columns: usize) -> Line<'static> {
     let step = entries::step_label(listing, cx).unwrap_or_default();
     let room = columns.saturating_sub(width(&step) + EDGE);
@@ -124,7 +125,7 @@ fn title_line(listing: &Listing<'_>, cx: Context<'_>, columns: usize) -> Line<'s
     Line::from(vec![Span::styled(title + &gap, cx.theme.strong), Span::styled(step, cx.theme.accent)])
 }
 
-/// The first row to show. The selection is visible, and with it as much as fits of its handler, or of the last step.
+/// The first row to show. The selection is visible, and with it as much as fits of its handler, or of the explained step.
 fn first_visible(rows: &[(CodeRow, Line<'_>)], listing: &Listing<'_>, room: usize) -> usize {
     let trace = &listing.trace;
     let selected = listing.selected();

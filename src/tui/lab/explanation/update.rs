@@ -13,14 +13,13 @@ use crate::why::question::Question;
 use crate::why::{Findings, Past, Place, Subject};
 
 impl Lab {
-    /// Explains the selected step of the sequence diagram, or the current one.
+    /// Explains the selected step of the sequence diagram, or else the one that the words are about.
     pub fn explain(&mut self) {
         let mut past = Past::new(self.session.history());
-        let current_step = past.here();
         let timeline = &past.trail;
         let selected = self.selected_step().and_then(|step| timeline.number(step));
         if let Some(number) = selected
-            && number != current_step
+            && self.explained_step().is_none_or(|step| step.number != number)
         {
             let explained = Explained::of(number, &mut past);
             self.push_explanation(explained);
@@ -49,7 +48,7 @@ impl Lab {
     /// Shows an answer. It starts a new stack, with only the current step below it.
     fn show_answer(&mut self, question: UiText, answer: Findings) {
         let explained = Explained::answered(question, answer, &mut Past::new(self.session.history()));
-        self.explanation = Explanation::of(self.session.history());
+        self.reset_explanation();
         self.push_explanation(explained);
         self.focus(Pane::Now);
     }

@@ -1,4 +1,4 @@
-//! Shows the account of the last step: its explanation below the picture, and all of it, with its causes and effects, in a
+//! Shows the account of the last key: its explanation below the picture, and all of it, with its causes and effects, in a
 //! pane.
 //!
 //! An [`Account`] lists what a node did in one step, as *statements*, each with the rule of the paper that it followed.
@@ -120,8 +120,8 @@ pub fn sentences(cx: Context<'_>) -> Vec<Spans> {
     let mut sentences = styled(explanation, None, cx);
 
     // The detailed level also says what the step sent.
-    if catalog.language.is_detailed() && lab.explained_phase().is_none() {
-        let sent = lab.cache.narration.last_step.as_ref().and_then(|account| account.sent(catalog));
+    if catalog.language.is_detailed() && explanation.first_step == lab.facts.step {
+        let sent = lab.cache.narration.account().and_then(|account| account.sent(catalog));
         sentences.extend(sent.map(|sent| vec![(sent, theme.dim)]));
     }
     sentences
@@ -227,7 +227,7 @@ pub fn result(step: &Step, after: &dyn Simulation, cx: Context<'_>) -> String {
 pub fn title(cx: Context<'_>) -> String {
     let catalog = cx.catalog;
     let shown = &cx.lab.explanation.explained;
-    let is_other_step = shown.moment.is_some_and(|moment| moment != cx.lab.session.history().cursor());
+    let is_other_step = !cx.lab.explanation.back_stack.is_empty();
     let title = catalog.get(if is_other_step || shown.question.is_some() { "pane.then" } else { "pane.now" });
 
     // Some answers refer to no event.
@@ -283,8 +283,8 @@ fn add_step(cx: Context<'_>, step: &Step, rows: &mut TextRows) {
         add_heading(cx, &catalog.fill("pane.evidence-step", &[("moment", step.number.into())]), rows);
     }
 
-    // The account of the current step is cached.
-    let Some(account) = shown.account.as_ref().or(lab.cache.narration.last_step.as_ref()) else { return };
+    // The account of the explained step is cached.
+    let Some(account) = shown.account.as_ref().or(lab.cache.narration.account()) else { return };
     if !account.actions.is_empty()
         && let Some(event) = account.event_in_full(catalog)
     {

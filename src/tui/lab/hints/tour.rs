@@ -6,7 +6,7 @@
 use super::experiments::node_hint;
 use crate::history::History;
 use crate::model::facts::Office;
-use crate::model::{Answer, Event, NodeFacts, UiText};
+use crate::model::{Activity, Answer, Event, NodeFacts, NodeSet, UiText};
 use crate::tui::lab::Lab;
 
 /// A longer run is past its tour, and is not searched.
@@ -65,6 +65,10 @@ impl Lab {
             return Some(self.partition_experiment(stranded));
         }
 
+        if let Some(hint) = self.relearning_hint() {
+            return Some(hint);
+        }
+
         let tried = Tried::in_run(self.session.history());
         let has_server = self.server().is_some();
         if has_server && !tried.request {
@@ -90,6 +94,38 @@ impl Lab {
                 Some("hint.break".into())
             }
             _ => Some("hint.situations".into()),
+        }
+    }
+
+    /// Leads to the ballot that tells an acceptor a decision which it has missed or forgotten. The acceptor restarts first,
+    /// because a proposer that has decided begins no further ballot.
+    fn relearning_hint(&self) -> Option<UiText> {
+        let facts = &self.facts;
+        let informed: NodeSet = facts
+            .nodes
+            .iter()
+            .filter(|node| node.activity() == Activity::Knows)
+            .map(|node| node.id)
+            .collect();
+        let uninformed = facts.config.acceptors().without(informed);
+        let decides_one_value = facts.profile.purpose.one;
+        if !decides_one_value
+            || informed.is_empty()
+            || uninformed.is_empty()
+            || facts.has_cuts()
+            || self.has_scheduled_event()
+        {
+            return None;
+        }
+
+        if let Some(acceptor) = uninformed.among(facts.down()).iter().next() {
+            Some(node_hint("hint.restart", acceptor))
+        } else if self.server().is_some() {
+            Some(self.first_request_hint())
+        } else if let Some(proposer) = facts.down().iter().next() {
+            Some(node_hint("hint.restart", proposer))
+        } else {
+            Some(node_hint("hint.restart-proposer", informed.among(facts.config.proposers()).iter().next()?))
         }
     }
 
@@ -142,6 +178,9 @@ impl Lab {
             Some(leader) => leader.id,
             None => self.facts.config.all().find(|node| Some(*node) != self.server())?,
         };
+        if self.facts.profile.purpose.one {
+            return Some(node_hint("hint.kill-acceptor", victim));
+        }
         Some(self.action_hint(victim, "hint.kill-node", "hint.select-kill-node"))
     }
 }

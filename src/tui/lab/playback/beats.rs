@@ -4,6 +4,7 @@ use super::{Beat, BeatKind};
 use crate::model::Event;
 use crate::session::phase::Plan;
 use crate::tui::lab::Lab;
+use crate::tui::lab::narration::Arrival;
 use std::time::Duration;
 
 /// The number of quiet phases between two searches for one with news.
@@ -71,24 +72,22 @@ impl Lab {
                 self.take_step(write.into());
                 self.refresh();
             }
-            BeatKind::Phase(plan) => self.play_plan(plan),
+            BeatKind::Phase(plan) => self.play_plan(&plan),
             BeatKind::Quiet { plan, more } => {
-                self.play_plan(plan);
+                self.play_plan(&plan);
                 self.plan_beat(more);
             }
         }
     }
 
-    fn play_plan(&mut self, mut plan: Plan) {
-        let from = self.cache.moment;
-        let earlier_explanation = self.shown_explanation().cloned();
-        let result = self.apply_plan(&plan);
-        self.refresh();
-
-        match (result, plan.phase) {
-            (Err(stop), _) => self.refuse(stop),
-            (Ok(()), Some(start)) => self.remember_phase(from, plan.steps.split_off(start)),
-            (Ok(()), None) => self.show_explanation(earlier_explanation),
+    fn play_plan(&mut self, plan: &Plan) {
+        match (self.apply_plan(plan), plan.phase) {
+            (Ok(()), Some(start)) => self.show_phase(self.cache.moment, &plan.steps[start..]),
+            (Ok(()), None) => self.refresh_after(Arrival::Routine),
+            (Err(stop), _) => {
+                self.refresh();
+                self.refuse(stop);
+            }
         }
     }
 }

@@ -12,6 +12,7 @@ use crate::model::UiText;
 use crate::sim::Step;
 use crate::sim::script::ScriptCommand;
 use crate::tui::lab::events::{self, MAX_EVENTS};
+use crate::tui::lab::narration::Arrival;
 use crate::tui::lab::poll::Poll;
 use crate::tui::lab::{Lab, Notice};
 use crate::why::health;
@@ -83,7 +84,6 @@ impl Lab {
 
     /// Plays one step or phase, and pauses if there is a reason to look at it or nothing is left to do.
     fn play_next(&mut self) {
-        self.trail.begin_key();
         let from = self.cache.moment;
         if self.plays_by_phase() {
             self.play_beat();
@@ -92,7 +92,7 @@ impl Lab {
                 Some(write) => self.take_step(write.into()),
                 None => self.advance(),
             };
-            self.refresh();
+            self.refresh_after(Arrival::PlayedStep);
         }
 
         let deserves_look = self.session.history().last().is_some_and(|step| self.stops_playback(step));
@@ -148,10 +148,7 @@ impl Lab {
         if self.clock.playing {
             self.clock.playing = false;
             self.clock.motion = Motion::default();
-
-            let was_stepping = self.phases.is_stepping;
             self.refresh();
-            self.phases.is_stepping = was_stepping;
         }
     }
 
@@ -189,12 +186,6 @@ impl Lab {
 
     /// Continues up to the next important change.
     pub fn run_to_change(&mut self) {
-        let origin = self.origin();
-        self.advance_to_change();
-        self.explain_move_from(origin);
-    }
-
-    fn advance_to_change(&mut self) {
         let was_idle = self.wake_idle_cluster();
         if was_idle {
             return self.refresh();

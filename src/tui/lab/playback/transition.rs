@@ -32,7 +32,6 @@ pub(crate) struct EarlierView {
     selection: Selection,
     motion: Motion,
     notice: Option<Notice>,
-    is_stepping: bool,
 }
 
 #[derive(Debug)]
@@ -66,7 +65,6 @@ impl Lab {
             selection: Selection { event: None, previews_node: false, ..self.selection },
             motion: Motion::default(),
             notice: None,
-            is_stepping: false,
         })
     }
 
@@ -82,7 +80,7 @@ impl Lab {
         }
 
         // The heartbeats that `→` has skipped on the way to its phase take no time.
-        let phase = self.phases.played.get(&history.cursor()).filter(|phase| !phase.steps.is_empty());
+        let phase = self.phases.played.get(&history.cursor());
         let skipped = phase.map_or(0, |phase| moments.len().saturating_sub(phase.steps.len()));
         let steps = schedule(&moments, skipped);
 
@@ -143,19 +141,19 @@ impl Lab {
         swap(&mut self.selection, &mut view.selection);
         swap(&mut self.clock.motion, &mut view.motion);
         swap(&mut self.notice, &mut view.notice);
-        swap(&mut self.phases.is_stepping, &mut view.is_stepping);
     }
 
     /// Brings the view up to its position and time. Its tracker follows the explanation of the whole key.
     fn update_view(&mut self, transition: &mut Transition) {
-        let explanation = self.shown_explanation().cloned();
+        let narration = self.cache.narration.clone();
         self.swap_view(&mut transition.view);
 
         if self.cache.moment != self.session.history().cursor() {
             let earlier_facts = std::mem::replace(&mut self.facts, Arc::new(self.session.facts()));
-            self.follow_history(Some(earlier_facts));
+            self.follow_history(narration, Some(earlier_facts));
+        } else {
+            self.cache.narration = narration;
         }
-        self.show_explanation(explanation);
         self.clock.motion = self.motion_of(transition);
         self.hold_lanes(transition);
 
@@ -177,7 +175,9 @@ impl Lab {
         let lost =
             events.filter(|event| matches!(event, Event::Drop(_))).filter_map(Event::message).collect();
         self.cache.held_lanes = Some(HeldLanes::of(self, lost));
-        self.update_trail();
+        if !past.is_empty() {
+            self.update_trail();
+        }
     }
 
     /// Each message travels from the step that sent it, or else from the key, to the step in which it arrives.

@@ -141,7 +141,11 @@ impl Lab {
             None => None,
         };
 
+        // If the bug acts in several steps, the story and its replay without the bug mark the same one.
+        let prevented =
+            subject.prevention.and_then(|moment| history.step_to(moment)).filter(|step| step.is_irregular());
         let marked_step = match violation {
+            _ if prevented.is_some() => prevented.map(|step| step.number),
             Some(violation) => Past::new(history).culprit(violation).map(|culprit| culprit.step),
             None => last_step_of_bug(history),
         };

@@ -109,7 +109,7 @@ impl Lanes<'_, '_> {
         let tail = self.lane(arrow.message.from);
         let lane = self.lane(arrow.message.to);
         let short_of = |end: u16| if end > tail { end - 1 } else { (end + 1).min(tail) };
-        if let Some(wall) = self.wall_before(arrow) {
+        if let Some(wall) = self.wall_at_end(arrow, fan) {
             return Span { tail, head: short_of(wall) };
         }
 
@@ -122,6 +122,20 @@ impl Lanes<'_, '_> {
         Span { tail, head: if ends_on_lane { lane } else { short_of(lane) } }
     }
 
+    /// The wall at which an arrow ends. If another message of the row passes that wall, their shared line cannot end there.
+    fn wall_at_end(&self, arrow: &Arrow<'_>, fan: &Fan<'_>) -> Option<u16> {
+        let wall = self.wall_before(arrow)?;
+        let passes = |other: &Arrow<'_>| {
+            self.wall_before(other).is_none() && self.way(other).columns().contains(&wall)
+        };
+        (!fan.arrows.iter().any(passes)).then_some(wall)
+    }
+
+    /// From the sender's lane to the receiver's.
+    fn way(&self, arrow: &Arrow<'_>) -> Span {
+        Span { tail: self.lane(arrow.message.from), head: self.lane(arrow.message.to) }
+    }
+
     /// The column of the wall that stops a message. Within its own group, a message passes over any walls.
     pub(super) fn wall_before(&self, arrow: &Arrow<'_>) -> Option<u16> {
         let message = arrow.message;
@@ -129,7 +143,7 @@ impl Lanes<'_, '_> {
             return None;
         }
 
-        let way = Span { tail: self.lane(message.from), head: self.lane(message.to) };
+        let way = self.way(arrow);
         let crossed = self.walls.iter().copied().filter(|wall| way.columns().contains(wall));
         crossed.min_by_key(|wall| wall.abs_diff(way.tail))
     }
@@ -145,7 +159,7 @@ impl Lanes<'_, '_> {
 
         for (arrow, span) in fan.arrows.iter().zip(spans).filter(|(arrow, _)| !is_to_self(arrow)) {
             points.push((span.head, head_symbol(arrow.fate, *span)));
-            points.extend(self.wall_before(arrow).map(|wall| (wall, Symbol::Wall)));
+            points.extend(self.wall_at_end(arrow, fan).map(|wall| (wall, Symbol::Wall)));
             if arrow.fate == Fate::Past(End::Refused) {
                 let beyond = if span.points_left() { span.head.saturating_sub(1) } else { span.head + 1 };
                 points.push((beyond, Symbol::Refused));

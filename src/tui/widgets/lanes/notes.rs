@@ -73,22 +73,23 @@ impl Lanes<'_, '_> {
         self.write(x, line, &cut(list, room, theme.glyphs.more), theme.bad.not_bold());
     }
 
-    /// Writes the name below a single wall, and a size on each side. Returns whether there was room.
+    /// Writes the name below a single wall, and a size on each side if both fit. A list would put the sizes below the
+    /// wrong lanes. Returns whether there is such a wall.
     fn name_wall(&mut self, line: Rect, name: &str, sizes: &[[String; 3]]) -> bool {
         let theme = self.painter.theme;
         let (&[wall], [left, right]) = (&self.walls[..], sizes) else { return false };
-        let start = wall.saturating_sub(width(name) as u16 / 2);
-        let end = start + width(name) as u16;
+        let length = width(name) as u16;
+        let start = wall.saturating_sub(length / 2).min(line.right().saturating_sub(length)).max(line.x);
+        let end = self.write(start, line, name, theme.alert());
 
         // Beside another run, a bare number would not be understood.
         let forms = if self.scene.is_compared { 2 } else { 3 };
         let left = left[..forms].iter().find(|size| width(size) < start.saturating_sub(line.x).into());
         let right = right[..forms].iter().find(|size| width(size) < line.right().saturating_sub(end).into());
-        let (Some(left), Some(right)) = (left, right) else { return false };
-
-        self.write(start - 1 - width(left) as u16, line, left, theme.bad.not_bold());
-        self.write(start, line, name, theme.alert());
-        self.write(end + 1, line, right, theme.bad.not_bold());
+        if let (Some(left), Some(right)) = (left, right) {
+            self.write(start - 1 - width(left) as u16, line, left, theme.bad.not_bold());
+            self.write(end + 1, line, right, theme.bad.not_bold());
+        }
         true
     }
 

@@ -120,7 +120,9 @@ impl<'a> Lanes<'a, '_> {
         }
 
         if row.earlier_timeouts > 0 {
-            let count = UiText::plain("trail.earlier-timeouts").with("count", row.earlier_timeouts);
+            let are_own = row.timed_out.iter().all(|node| row.marks.iter().any(|mark| mark.node == node));
+            let key = if are_own { "trail.earlier-timeouts" } else { "trail.earlier-timeouts-of" };
+            let count = UiText::plain(key).with("count", row.earlier_timeouts).with("names", row.timed_out);
             let mut texts = Wording::LONGEST_FIRST.into_iter().map(|wording| wording.format(&count, catalog));
             if let Some(count) = texts.find_map(|text| gaps.place_beside(&text, anchor)) {
                 self.write(count.columns.start, line, &count.text, theme.dim);

@@ -232,6 +232,7 @@ fn draw_reply(
     let text = if let Some(name) = name { format!("{name} {text}") } else { text };
     let style = match tile.hue {
         0 => theme.dim,
+        _ if tile.is_rejection => theme.bad.not_bold(),
         hue if tile.strong => theme.entry_style(hue, true).bold(),
         hue => theme.entry_style(hue, false),
     };

@@ -82,6 +82,10 @@ fn check_marks(report: &MessageReport, step: &Step, script: &str) {
 /// Everything that the lab says about the last step.
 fn full_explanation(session: &Session) -> String {
     let mut lab = Lab::new(session.past(session.history().cursor()), Journal::default());
+    // A run opens at its latest news, which an idle heartbeat is not.
+    for line in ["back 1", "forward 1"] {
+        lab.run_text(line.into(), Language::En.catalog());
+    }
     lab.focus(Pane::Now);
     screen_reader_lines(Context { theme: theme(), catalog: Language::En.catalog(), lab: &lab }).join(" ")
 }

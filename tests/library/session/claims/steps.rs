@@ -440,7 +440,7 @@ fn watch(run: Run) -> (Trace, Vec<Shown>) {
         if lab.cache.moment == start {
             break;
         }
-        let Some(phase) = lab.explained_phase() else { continue };
+        let Some(phase) = lab.phases.played.get(&lab.cache.moment) else { continue };
         let to = lab.facts.step as usize;
         all.push(Shown { from: to - phase.steps.len(), to, texts: lab.explanation_texts() });
     }

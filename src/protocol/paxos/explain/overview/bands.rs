@@ -47,7 +47,7 @@ pub(super) fn add(grid: &mut Grid, all_ballots: &[Ballot], replies: &Replies, so
         column.band = Some(Band {
             ballot,
             aim: aim(ballot, facts),
-            outcome: outcome(ballot, column.position, source),
+            outcome: outcome(ballot, column.position, replies, source),
             is_first_choice: choices.iter().any(|choice| choice.ballot == ballot),
             is_active: proposer_of(ballot, facts).is_some(),
         });
@@ -82,7 +82,7 @@ fn aim(ballot: Ballot, facts: &Facts) -> Option<UiText> {
     Some(text.with("values", proposed.iter().map(label).collect::<Vec<_>>()))
 }
 
-fn outcome(ballot: Ballot, position: u64, source: &Source<'_>) -> Option<Observation> {
+fn outcome(ballot: Ballot, position: u64, replies: &Replies, source: &Source<'_>) -> Option<Observation> {
     let facts = source.facts;
     let history = ballots(facts.safety());
     if let Some((_, acceptors)) = history.most_accepted(ballot)
@@ -91,7 +91,7 @@ fn outcome(ballot: Ballot, position: u64, source: &Source<'_>) -> Option<Observa
         return Some(Observation::fate("observed.ballot-chosen", tone_of_choice(facts), acceptors, position));
     }
 
-    let blockers = preemptors(ballot, source)?;
+    let blockers = preemptors(ballot, replies, source)?;
     Some(Observation::fate("observed.preempted", Tone::Bad, blockers, position))
 }
 

@@ -33,7 +33,12 @@ fn acceptor_body(paxos: &Paxos) -> Vec<StateCell> {
 
 /// A separate proposer has its ballot, and the value that it wants, proposes or has decided on.
 fn proposer_body(paxos: &Paxos) -> Vec<StateCell> {
-    let Some(proposer) = &paxos.proposer else { return vec![StateCell::of_text("map.no-ballot".into())] };
+    let Some(proposer) = &paxos.proposer else {
+        // A restarted proposer can still learn from the replies to its lost ballot.
+        return std::iter::once(StateCell::of_text("map.no-ballot".into()))
+            .chain(decision_line(paxos))
+            .collect();
+    };
     let mut body = vec![StateCell::of_text(UiText::plain("map.ballot").with("ballot", proposer.ballot))];
     if proposer.phase == Phase::Propose {
         body.push(StateCell::of_text(

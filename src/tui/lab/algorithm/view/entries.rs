@@ -1,7 +1,7 @@
 //! The rows of the algorithm pane as text, for both the terminal and the touch screen.
 //!
 //! The pane shows the pseudocode of the protocol, divided into a *handler* for each kind of event. A [`Listing`] says
-//! which lines are visible, and its *trace* has a [`Mark`] for each line that the last step ran. A bug that the user
+//! which lines are visible, and its *trace* has a [`Mark`] for each line that the explained step ran. A bug that the user
 //! has injected appears as a diff: the line of the paper is removed, or another one is added after it, or both.
 
 use crate::model::config::RunFormat;
@@ -20,7 +20,7 @@ pub enum Diff {
     Added,
 }
 
-/// What a row did in the last step.
+/// What a row did in the explained step.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Effect {
     #[default]
@@ -65,7 +65,7 @@ fn handler(index: usize, listing: &Listing<'_>, cx: Context<'_>) -> Entry {
     let catalog = cx.catalog;
     let mut text = catalog.get(&listing.code.handler_key(handler)).to_string();
     if listing.trace.handler == Some(index)
-        && let Some(step) = cx.lab.session.history().last()
+        && let Some(step) = cx.lab.explained_step()
         && let (Event::Deliver(_), Some(message)) = (&step.event, step.message())
     {
         text = catalog.fill("algorithm.from", &[("handler", text.into()), ("from", message.from().into())]);
@@ -151,17 +151,17 @@ fn depth(line: &Line) -> u16 {
     if line.indented { 2 } else { 1 }
 }
 
-/// Whether the last step ran a line.
+/// Whether the explained step ran a line.
 fn has_run(id: LineId, listing: &Listing<'_>) -> bool {
     listing.trace.marks.iter().any(|mark| mark.line == id)
 }
 
-/// Whether a bug changed the last step, in the handler of this line.
+/// Whether a bug changed the explained step, in the handler of this line.
 fn has_acted(change: &Change, (handler, _): LineId, listing: &Listing<'_>) -> bool {
     listing.trace.bugs.contains(&(handler, change.bug.as_str()))
 }
 
-/// What a line did in the last step, in a few words. If it ran several times, the first and the last.
+/// What a line did in the explained step, in a few words. If it ran several times, the first and the last.
 fn note(id: LineId, listing: &Listing<'_>, cx: Context<'_>) -> String {
     let key = listing.code.note_key(listing.line(id));
     if !cx.catalog.has(&key) {
@@ -190,7 +190,7 @@ fn with_commands(mark: &Mark, cx: Context<'_>) -> Vec<(&'static str, Datum)> {
     mark.values.iter().cloned().chain(commands).collect()
 }
 
-/// The commands in a mark's range, such as `3` or `3–5`, in the log of the node that took the last step.
+/// The commands in a mark's range, such as `3` or `3–5`, in the log of the node that took the explained step.
 fn commands_in_range(mark: &Mark, cx: Context<'_>) -> Option<Datum> {
     let (_, range) = mark.values.iter().find(|(name, _)| *name == "range")?;
     let range = range.to_string();
@@ -198,7 +198,7 @@ fn commands_in_range(mark: &Mark, cx: Context<'_>) -> Option<Datum> {
     let first = ends.next()?;
     let last = ends.next().unwrap_or(first);
 
-    let (_, node) = cx.lab.session.history().last()?.change.as_ref()?;
+    let (_, node) = cx.lab.explained_step()?.change.as_ref()?;
     let entries = node.log()?.slice(first.checked_sub(1)?, last);
     Some(labels::list_entries(&entries, &labels::brief).into())
 }
@@ -216,9 +216,9 @@ pub fn caveats(cx: Context<'_>) -> Vec<String> {
     caveats
 }
 
-/// The node and the number of the last step, if it ran any of the pseudocode.
+/// The node and the number of the explained step, if it ran any of the pseudocode.
 pub fn step_label(listing: &Listing<'_>, cx: Context<'_>) -> Option<String> {
-    let step = cx.lab.session.history().last()?;
+    let step = cx.lab.explained_step()?;
     let is_shown = (0..listing.code.handlers.len()).any(|index| listing.trace.includes(index));
     if !is_shown {
         return None;

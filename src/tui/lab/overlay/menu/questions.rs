@@ -4,12 +4,12 @@ use super::{MenuItem, item};
 use crate::model::UiText;
 use crate::tui::action::{Action, MenuKind};
 use crate::tui::lab::Lab;
-use crate::why::question::{self, Focus, Question};
+use crate::why::question::{self, Focus, Question, Survey};
 
 /// The few questions that matter most now, and the way to all others.
 pub fn offered(lab: &Lab) -> Vec<MenuItem> {
     let history = lab.session.history();
-    let mut questions = question::offered(history, &lab.facts, focus(lab));
+    let mut questions = survey(lab).offered();
     if let Some((opening, moments)) = &lab.opening_question
         && *moments == history.len()
     {
@@ -25,14 +25,17 @@ pub fn offered(lab: &Lab) -> Vec<MenuItem> {
 
 /// Every question that can be asked now.
 pub fn all(lab: &Lab) -> Vec<MenuItem> {
-    question::all(lab.session.history(), &lab.facts, focus(lab)).into_iter().map(question_item).collect()
+    survey(lab).all().into_iter().map(question_item).collect()
+}
+
+fn survey(lab: &Lab) -> Survey<'_> {
+    Survey::new(lab.session.history(), &lab.facts, focus(lab), lab.cache.narration.account())
 }
 
 /// What the user is looking at, which decides what the questions are about.
 fn focus(lab: &Lab) -> Focus {
-    let phase_start = lab.explained_phase().and_then(|phase| phase.steps.first());
     Focus {
-        first_step: phase_start.map_or(lab.facts.step, |step| step.number),
+        first_step: lab.shown_explanation().map_or(lab.facts.step, |explanation| explanation.first_step),
         node: lab.selection.node,
         message: lab.selected_message().map(|in_flight| in_flight.message().id()),
     }

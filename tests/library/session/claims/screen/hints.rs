@@ -53,7 +53,8 @@ fn experiment(name: &str) -> Option<Row> {
         "write" | "propose" => (NO_PREMISE, &[Request]),
         "kill" => (|claim| leads(claim.node("node")), &[Kill]),
         "restart" | "playing-restart" => (|claim| !claim.node("node").up, &[Restart]),
-        "playing" | "kill-node" => (|claim| claim.node("node").up, &[Kill]),
+        "restart-proposer" => (|claim| claim.node("node").field("decided").unwrap().is_truthy(), &[Kill]),
+        "playing" | "kill-node" | "kill-acceptor" => (|claim| claim.node("node").up, &[Kill]),
         "compete" => {
             (|claim| claim.now().clients.newest().all(|(_, it)| it.node != claim.node("node").id), &[Request])
         }

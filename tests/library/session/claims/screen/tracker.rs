@@ -59,6 +59,7 @@ pub fn check(key: &str) -> Option<Check> {
         "count-backups" => |claim| claim.is("have", claim.raw.those(|node| has_write(claim, node)).len() - 1),
         "count-finished" => |claim| claim.is("missing", unfinished_participants(claim).len()),
         "count-beaten" => return dead_end("has-too-few"),
+        "down" => |claim| !claim.node("node").up,
         "coming" => is_count_in_flight,
         name => return dead_end(name),
     })
@@ -74,7 +75,10 @@ pub fn dead_end(name: &str) -> Option<Check> {
             let proposer = field(claim.node("node"), "proposer");
             let has_moved_on = part(&proposer, "ballot") != claim.value("ballot")
                 || part(&proposer, "phase").to_string() == "done";
-            has_moved_on && !can_choose(claim)
+            let mut in_flight =
+                claim.now().messages.iter().filter(|it| it.field("ballot") == Some(claim.value("ballot")));
+            let can_go_on = in_flight.any(|it| ["propose", "accepted"].contains(&it.letter.kind().line));
+            has_moved_on && !(can_go_on && can_choose(claim))
         },
         "doomed" => |claim| claim.raw.is_doomed(claim.node("node"), claim.number("index")),
         "no-contact" => |claim| !are_connected(claim.node("node"), claim.node("follower"), claim.now()),

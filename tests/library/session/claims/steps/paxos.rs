@@ -34,6 +34,9 @@ fn acceptor(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
             })
         }),
         // A reader takes this to mean that the node has never accepted anything.
+        ("promise-reports", "general") | ("promise", "short") => claim.each("node", |node| {
+            claim.has_sent(node, "promise", |it| it.field("ballot") == Some(claim.value("ballot")))
+        }),
         ("promise", "cause") if is_single => {
             claim.each("node", |node| !claim.has_sent(node, "accepted", |_| true))
         }

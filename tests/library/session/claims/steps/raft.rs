@@ -101,16 +101,28 @@ fn election(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
         ("votes-missing", "outcome" | "brief") => votes().len() as u64 >= claim.number("count"),
         ("votes-missing", "own") => votes() == claim.nodes("node"),
         ("votes-missing", "voters") => claim.each("names", |voter| votes().contains(voter)),
-        ("vote-denied", "hopeless" | "all-hopeless" | "too-many") => claim.each("node", |candidate| {
+        ("vote-denied", "hopeless" | "all-hopeless" | "too-few-left") => claim.each("node", |candidate| {
             let Some(Datum::Nodes(members)) = claim.now().node(candidate).unwrap().field("members") else {
                 return false;
             };
-            let refused = |voter: &NodeId| {
-                claim
-                    .received(*voter, "vote-reply")
-                    .any(|it| it.to() == candidate && is_in_term(it) && is_refusal(it))
+            let in_flight =
+                || claim.now().messages.iter().map(|flight| &*flight.letter).filter(|it| is_in_term(*it));
+            let may_count = |voter: &NodeId| {
+                let own = in_flight().filter(|it| it.from() == *voter && it.kind().line == "vote-reply");
+                let mut replies = claim.received(*voter, "vote-reply").chain(own);
+                let has_granted = replies.any(|it| it.to() == candidate && is_in_term(it) && !is_refusal(it));
+
+                let (state, asker) =
+                    (claim.now().node(*voter).unwrap(), claim.now().node(candidate).unwrap());
+                let is_free =
+                    [Some(Datum::Nothing), Some(candidate.into())].contains(&state.field("voted_for"));
+                let would_grant = state.epoch < asker.epoch
+                    || (state.epoch == asker.epoch && is_free && log_end(state) <= log_end(asker));
+                let is_asked = in_flight()
+                    .any(|it| it.kind().line == "vote" && (it.from(), it.to()) == (candidate, *voter));
+                *voter == candidate || has_granted || (is_asked && would_grant)
             };
-            members.iter().filter(|voter| !refused(voter)).count() <= members.len() / 2
+            members.iter().filter(may_count).count() <= members.len() / 2
         }),
         ("vote-denied", "beaten") => {
             [("node", "candidate"), ("leader", "leader")].iter().all(|(name, role)| {

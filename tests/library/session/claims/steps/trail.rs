@@ -13,6 +13,9 @@ use synod::sim::script::ScriptCommand;
 use synod::storage::journal::Journal;
 use synod::tui::lab::Lab;
 
+/// The rules by which a node turns a request down without a reply.
+const SILENT_REFUSALS: [&str; 4] = ["no-refusals", "old-view", "lease-holds", "outside-candidate"];
+
 /// The step numbers in each row, from top to bottom.
 type Rows = Vec<Vec<u64>>;
 
@@ -115,6 +118,11 @@ fn fault_of_last_step(lab: &Lab, trace: &Trace) -> Option<String> {
         let end = match last.event {
             Event::Drop(_) => "Lost",
             _ if last.sent.iter().any(|it| is_refusal(&**it)) => "Refused",
+            _ if last.reasons.iter().any(|it| SILENT_REFUSALS.contains(&it.rule.name))
+                && last.sent.is_empty() =>
+            {
+                "Refused"
+            }
             _ => "Received",
         };
         if (arrow.message.from, arrow.message.to) != (message.from(), message.to())

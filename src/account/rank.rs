@@ -1,0 +1,69 @@
+//! Which of the things that several steps did comes first, both in the words and in the results of the trail.
+
+use super::{Narrator, Statement, Weight, event};
+use crate::model::Event;
+use crate::protocol::news::is_rejection;
+use crate::sim::Step;
+
+/// What a step did to its node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Effect {
+    None,
+    /// The node has refused a request. It may still have noted the request's term.
+    Refusal,
+    Change,
+}
+
+/// How much a statement matters beside those of other steps. Earlier fields decide first.
+///
+/// Within a step, a refusal outweighs the new term that came with it. But it must not hide another node's vote.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Rank {
+    /// Whether it tells of a change that is more than bookkeeping.
+    pub is_change: bool,
+    weight: Weight,
+    effect: Effect,
+}
+
+impl Effect {
+    pub fn of(step: &Step) -> Effect {
+        match &step.change {
+            _ if is_refusal(step) => Effect::Refusal,
+            Some((before, after)) if !before.has_same_state(after) => Effect::Change,
+            _ => Effect::None,
+        }
+    }
+}
+
+/// Whether a node turns down the request that it receives, with a reply or in silence.
+pub(crate) fn is_refusal(step: &Step) -> bool {
+    let (Event::Deliver(_), Some(message), Some((before, after))) =
+        (&step.event, step.message(), &step.change)
+    else {
+        return false;
+    };
+    if !step.sent.is_empty() {
+        return step.sent.iter().any(|reply| is_rejection(&**reply));
+    }
+
+    let narrator = Narrator::of(after.profile);
+    let mut followed = step.reasons.iter().filter(|reason| reason.broken.is_none());
+    !event::is_reply(message)
+        && followed.any(|reason| narrator.is_surprise(reason.rule))
+        && before.has_same_state(after)
+}
+
+impl Rank {
+    pub fn of(weight: Weight, effect: Effect) -> Rank {
+        let is_change = weight >= Weight::Success || (weight >= Weight::Change && effect == Effect::Change);
+        Rank { is_change, weight, effect }
+    }
+}
+
+impl Statement {
+    /// Its rank among the statements of an explanation.
+    pub(super) fn rank(&self) -> Rank {
+        let effect = self.occurrences.iter().map(|occurrence| occurrence.effect).max();
+        Rank::of(self.weight, effect.unwrap_or(Effect::None))
+    }
+}

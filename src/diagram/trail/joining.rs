@@ -1,0 +1,115 @@
+//! Finds the row of a message that has arrived or was lost.
+//!
+//! A message may join a higher row only if every lane keeps its true order, even after hidden rows have appeared. A hidden
+//! row of replies does not stand in the way: it appears only when another reply joins it, so it takes none once a message
+//! has passed it.
+
+use super::{Entry, MAX_JOIN_DISTANCE, Passage, Row, Subject, Trail, are_alike};
+use crate::model::AnyEnvelope;
+
+impl Trail {
+    /// Returns the index of the message's row. Only a message that `is_notable` fills a gap in another broadcast's row.
+    pub(super) fn place_message(&mut self, passage: &mut Passage, is_notable: bool) -> usize {
+        let joined = self.row_to_join(passage).filter(|index| self.admits(*index, passage, is_notable));
+        let row = joined.unwrap_or_else(|| self.open_row(self.network().clone(), None));
+        passage.is_sent_earlier = self.is_sent_above(row, &*passage.message);
+        row
+    }
+
+    /// The index of the first row that a new message looks at. The rows above it are far away, or folded.
+    fn horizon(&self) -> usize {
+        let farthest = self.rows.len().saturating_sub(MAX_JOIN_DISTANCE);
+        (farthest..self.rows.len()).rfind(|index| self.rows[*index].fold.is_some()).unwrap_or(farthest)
+    }
+
+    /// The newest like row, unless the message must be below a lower row.
+    fn row_to_join(&self, passage: &Passage) -> Option<usize> {
+        for index in (self.horizon()..self.rows.len()).rev() {
+            let row = &self.rows[index];
+            if row.is_like(passage) {
+                return Some(index);
+            }
+            if !row.has_hidden_replies() && row.entries.iter().any(|entry| entry.must_precede(passage)) {
+                return None;
+            }
+        }
+        None
+    }
+
+    /// Whether a like row has room for a message.
+    fn admits(&self, index: usize, passage: &Passage, is_notable: bool) -> bool {
+        let row = &self.rows[index];
+        let route = |passage: &Passage| (passage.message.from(), passage.message.to());
+        let has_route = row.passages().any(|other| route(other) == route(passage));
+        if has_route || (row.has_hidden_replies() && self.was_passed(index)) {
+            return false;
+        }
+
+        let origin = self.origin(passage);
+        (is_notable && row.drawn_since.is_some()) || row.passages().any(|other| self.origin(other) == origin)
+    }
+
+    /// Whether a message has joined a higher row although it would have to be below this one.
+    fn was_passed(&self, index: usize) -> bool {
+        let first = &self.rows[index].entries[0];
+        let higher =
+            self.rows[index.saturating_sub(MAX_JOIN_DISTANCE)..index].iter().flat_map(|row| &row.entries);
+        let mut later = higher.filter(|entry| entry.step > first.step);
+        later.any(|entry| {
+            let mut passed = self.rows[index].entries.iter().filter(|passed| passed.step < entry.step);
+            passed.any(|passed| entry.passage().is_some_and(|passage| passed.must_precede(passage)))
+        })
+    }
+
+    /// The step that sent a request, or the request that a reply answers.
+    fn origin(&self, passage: &Passage) -> Option<u64> {
+        let sent = passage.message.step();
+        if !passage.is_reply() {
+            return Some(sent);
+        }
+        let row = &self.rows[self.place_of(sent)?.row?];
+        Some(row.entries.iter().find(|entry| entry.step == sent)?.passage()?.message.step())
+    }
+
+    /// Whether a plain tail in this row would suggest that a message was sent later than it was: it is older than the trail,
+    /// its broadcast began in a higher row, a later message of its sender is there, or its sender has moved on.
+    fn is_sent_above(&self, row: usize, message: &dyn AnyEnvelope) -> bool {
+        let horizon = self.horizon();
+        let is_above_horizon = horizon > 0
+            && self.rows[horizon].entries.first().is_some_and(|first| message.step() < first.step);
+        if message.step() <= self.first_step || is_above_horizon {
+            return true;
+        }
+
+        let is_ahead = |other: &dyn AnyEnvelope| {
+            let is_same_broadcast = other.step() == message.step() && are_alike(other, message);
+            is_same_broadcast || (other.from() == message.from() && other.step() > message.step())
+        };
+        let higher = self.rows[horizon..row].iter().filter(|row| !row.has_hidden_replies());
+        higher.flat_map(|row| &row.entries).filter(|entry| entry.step > message.step()).any(|entry| {
+            let has_moved_on = entry.is_turning_point && entry.node() == Some(message.from());
+            has_moved_on || entry.passage().is_some_and(|other| is_ahead(&*other.message))
+        })
+    }
+}
+
+impl Row {
+    pub(super) fn has_hidden_replies(&self) -> bool {
+        self.drawn_since.is_none() && self.passages().next().is_some_and(Passage::is_reply)
+    }
+}
+
+impl Entry {
+    /// Whether a message that ends after this step may not be drawn above it.
+    fn must_precede(&self, passage: &Passage) -> bool {
+        let message = &*passage.message;
+        let may_be_cause = self.node() == Some(message.from()) && self.step <= message.step();
+        let is_on_receiver = self.node() == Some(message.to())
+            || self.passage().is_some_and(|other| other.message.from() == message.to());
+
+        // Nothing happens at a dead receiver, so the loss stays with its broadcast.
+        may_be_cause
+            || (is_on_receiver && !passage.is_to_dead_node)
+            || matches!(self.subject, Subject::Cluster)
+    }
+}

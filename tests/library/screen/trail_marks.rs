@@ -1,0 +1,139 @@
+//! The marks, labels and results of the trail in scripted runs, which the walk's keys do not reach.
+
+use crate::screen::driver::press;
+use crate::screen::harness::{App, WIDE, app, home_lab, lab, screen, until_quiet};
+use synod::diagram::Show;
+use synod::diagram::contents::ShownMessage;
+use synod::i18n::Language;
+use synod::session::Session;
+
+/// Opens a script whose lines are separated by semicolons.
+fn open(script: &str) -> App {
+    let (session, stop) = Session::from_script(&format!("cluster {}", script.replace("; ", "\n"))).unwrap();
+    assert!(stop.is_none(), "{stop:?}");
+    let mut app = app(session, Language::En);
+    app.screens.lab_mut().unwrap().explain_last_phase();
+    app
+}
+
+/// Asserts that one row of the screen has all these texts, and returns its number.
+#[track_caller]
+fn row_with(app: &mut App, texts: &[&str]) -> usize {
+    let shown = screen(app, WIDE);
+    let row = shown.lines().position(|row| texts.iter().all(|text| row.contains(text)));
+    row.unwrap_or_else(|| panic!("{texts:?}\n{shown}"))
+}
+
+#[test]
+fn a_loss_between_two_walls_is_marked_on_its_lane() {
+    row_with(&mut open("raft; isolate n2; timeout n1; settle"), &["RequestVote", "╳─", "▶"]);
+}
+
+#[test]
+fn a_loss_at_a_crashed_node_is_marked_where_its_lane_is_alive() {
+    let mut app = open("raft; timeout n1; settle; write n1 x=1; kill n2; settle");
+    row_with(&mut app, &["Append x=1", "╳", "▶"]);
+}
+
+#[test]
+fn folded_timeouts_of_another_node_name_it() {
+    row_with(&mut open("raft nodes=5; kill n1,n2,n3; run 450ms"), &["after 1 earlier timeout at n5"]);
+}
+
+#[test]
+fn the_elections_of_a_member_among_non_members_are_folded() {
+    let mut app = open(
+        "raft nodes=5 option=members=3 seed=1; fire n1 election; settle; partition n1,n2 | n3,n4,n5; run 3s",
+    );
+    row_with(&mut app, &["earlier"]);
+    assert!(lab(&app).cache.trail.rows.len() < 8);
+}
+
+#[test]
+fn the_request_of_a_candidate_that_has_given_up_has_a_hollow_tail() {
+    let mut app = open(
+        "raft; timeout n3; timeout n1; deliver n1>n2; deliver n2>n1; deliver n1>n3 append; deliver n3>n2 vote",
+    );
+    row_with(&mut app, &["RequestVote", "○", "n2 denies n3"]);
+}
+
+#[test]
+fn a_proposal_of_an_abandoned_ballot_names_that_ballot() {
+    let mut app = open(
+        "paxos nodes=5 option=acceptors=3; request n4 X; deliver n4>n1,n2; deliver n1,n2>n4; timeout n4; \
+         deliver n4>n1,n2 prepare; deliver n1,n2>n4; deliver n4>n1 propose #2; deliver n4>n1 propose",
+    );
+    row_with(&mut app, &["Propose X (1.n4)", "n1 rejects X"]);
+}
+
+#[test]
+fn a_row_of_denials_names_every_voter() {
+    let mut app =
+        open("raft; timeout n1; timeout n2; timeout n3; deliver n1>n2,n3; deliver n2,n3>n1 vote-reply");
+    row_with(&mut app, &["denied", "n1 gets no vote from n2 and n3"]);
+}
+
+#[test]
+fn a_refusal_does_not_hide_the_winning_vote() {
+    let mut app = open("raft; timeout n3; timeout n1; deliver n1>n2,n3; deliver n2>n1");
+    row_with(&mut app, &["RequestVote", "✗", "n2 votes for n1"]);
+}
+
+#[test]
+fn a_reply_brings_its_heartbeat_into_view() {
+    let mut app = open("raft; timeout n1; settle; write n1 x=1; settle; kill n1; timeout n2; settle");
+    let request = row_with(&mut app, &["heartbeat", "n3 now follows n2"]);
+    assert_eq!(row_with(&mut app, &["success", "n2 cannot"]), request + 1);
+}
+
+#[test]
+fn a_silent_refusal_is_marked() {
+    row_with(&mut open("primary-backup; timeout n3; write n1 x=1; deliver n1>n2,n3"), &["◆", "▶✗"]);
+    let mut app = open("paxos option=refusals=off; request n1 X; request n3 Y; deliver n3>n2; deliver n1>n2");
+    row_with(&mut app, &["Prepare(1.n1)", "▶✗"]);
+}
+
+#[test]
+fn a_separate_proposer_is_not_said_to_have_a_promise() {
+    let mut app = open(
+        "paxos nodes=4 option=acceptors=3 bug=reuse-number; request n4 X; kill n4; restart n4; request n4 Y",
+    );
+    let shown = screen(&mut app, (200, 55));
+    assert!(shown.contains("only in memory") && !shown.contains("own promise"), "{shown}");
+}
+
+#[test]
+fn a_story_tags_the_row_in_which_the_correct_rule_would_act() {
+    let mut app = home_lab("paxos", "b 5");
+    until_quiet(&mut app);
+    press(&mut app, "g");
+    until_quiet(&mut app);
+    row_with(&mut app, &["Promise", " bug "]);
+}
+
+#[test]
+fn a_message_keeps_its_color_when_its_sender_follows_another_leader() {
+    let hue_after = |script: &str| {
+        let app = open(script);
+        let facts = &lab(&app).facts;
+        let show = Show { terms: false, ..Show::all(facts.profile, facts.config.nodes) };
+        let reply = facts.messages.iter().find(|flight| flight.letter.kind().line == "append-reply").unwrap();
+        ShownMessage::of(&*reply.letter, facts, &show).hue
+    };
+    let sent = "raft; timeout n1; settle; fire n1 heartbeat; deliver n1>n3";
+    assert_eq!(hue_after(sent), hue_after(&format!("{sent}; timeout n2; deliver n2>n3")));
+}
+
+#[test]
+fn the_status_line_has_no_check_mark_after_a_stale_read() {
+    let mut app = open("raft; timeout n1; settle; write n1 x=1; settle; read n2 x local");
+    assert_eq!(row_with(&mut app, &["✗ stale read"]), 0);
+}
+
+#[test]
+fn two_elections_that_cannot_be_won_are_called_a_split_vote() {
+    let mut app = home_lab("raft", "N 5 → →");
+    row_with(&mut app, &["Election of n1", "split vote"]);
+    row_with(&mut app, &["Election of n2", "split vote"]);
+    row_with(&mut home_lab("raft", "2 t 4 t →"), &["Election of n2", "cannot win"]);
+}

@@ -1,0 +1,74 @@
+//! The walk's rules on ways that its tour does not take.
+
+use super::Setting;
+use super::findings::Findings;
+use super::user::User;
+
+const WRITE: &str = "→,→,→,→,c";
+
+/// Checks runs whose moves are separated by commas.
+fn check(protocol: &'static str, runs: &[&str]) {
+    let mut findings = Findings::default();
+    for run in runs {
+        let mut user = User::after(Setting::large(protocol), &[]);
+        for keys in run.replace('W', WRITE).split(',') {
+            user.press(keys);
+        }
+        user.undo();
+        findings.merge(user.findings);
+    }
+    findings.assert_none(protocol);
+}
+
+#[test]
+fn kills_and_rivals_in_raft_are_told_consistently() {
+    check(
+        "raft",
+        &[
+            "k,→,→,→,→,r,→",
+            "W,space,space,k,k,→,→,→",
+            "W,2 k,→,→,→,r,→,→",
+            "2 t,4 t,→,→",
+            "W,→,→,k,→,→,→,→,→",
+            "5 t,→,→,→,→,x",
+        ],
+    );
+}
+
+#[test]
+fn kills_and_rivals_in_paxos_are_told_consistently() {
+    check(
+        "paxos",
+        &[
+            "→,→,→,→,k,c,→,→,→,→,→,4 r",
+            "→,→,→,→,k,r,→",
+            "→,→,→,space,space,k,k,c,→",
+            "→,→,→,→,→,→,1 k,c,→,→,→,→,→,1 r,→",
+        ],
+    );
+}
+
+#[test]
+fn dueling_proposers_and_a_split_vote_are_told_consistently() {
+    for protocol in super::HOME_LABS {
+        let mut user = User::after(Setting::large(protocol), &["N 5".into()]);
+        for _ in 0..9 {
+            user.press("→");
+        }
+        user.findings.assert_none(protocol);
+    }
+}
+
+#[test]
+fn playback_with_a_kill_is_told_consistently() {
+    for protocol in super::HOME_LABS {
+        let mut user = User::after(Setting::large(protocol), &["→ p".into()]);
+        for keys in ["k", "r", "2 k"] {
+            for _ in 0..6 {
+                user.watch();
+            }
+            user.press(keys);
+        }
+        user.findings.assert_none(protocol);
+    }
+}

@@ -1,0 +1,242 @@
+//! A screen of the lab, with the raw steps that have led to it.
+//!
+//! What a step changed is read from the node's state before and after it, and never from an account or an overview.
+
+use crate::screen::harness::{App, lab, rows};
+use ratatui::buffer::{Buffer, CellWidth};
+use ratatui::layout::Rect;
+use ratatui::style::Modifier;
+use std::sync::Arc;
+use synod::history::History;
+use synod::model::overview::Overview;
+use synod::model::{AnyEnvelope, Datum, Event, Facts, NodeId, NodeSet, UiText};
+use synod::sim::{Simulation, Step};
+use synod::tui::lab::Lab;
+use synod::tui::lab::cache::ShownTrail;
+use synod::tui::lab::context::Context;
+use synod::tui::lab::layout::LabLayout;
+
+/// The description of a fault, and a test that passes without it.
+pub type Rule = (&'static str, fn(&Frame<'_>) -> bool);
+
+/// A step, and how it changed its node.
+pub struct RawStep {
+    pub step: Step,
+    /// The changes that the picture has a place for: of the disk, the role, the commit index and the decision.
+    pub changes: Vec<(&'static str, String)>,
+    /// Whether any variable changed.
+    pub has_effect: bool,
+    pub sends_refusal: bool,
+    /// The type and the fields of the message that it delivered or dropped.
+    pub contents: String,
+}
+
+/// A second cluster, which follows the lab's.
+pub struct RawRun {
+    cluster: Box<dyn Simulation>,
+    steps: Vec<RawStep>,
+}
+
+/// What the lab showed at some time.
+pub struct Shown {
+    pub facts: Arc<Facts>,
+    pub overview: Arc<Overview>,
+    pub words: Vec<UiText>,
+    trail: ShownTrail,
+}
+
+pub struct Frame<'a> {
+    pub app: &'a App,
+    pub lab: &'a Lab,
+    pub layout: LabLayout,
+    pub buffer: Buffer,
+    /// The whole run.
+    pub steps: &'a [RawStep],
+    /// The screen before the last key.
+    pub before: &'a Shown,
+    /// The sentence that is printed in bold, if the words are visible.
+    pub outcome: Option<UiText>,
+}
+
+pub fn is_refusal(message: &dyn AnyEnvelope) -> bool {
+    ["refuse", "no"].contains(&message.kind().line)
+        || message.field(message.kind().tells) == Some(Datum::Flag(false))
+}
+
+pub fn is_reply(message: &dyn AnyEnvelope) -> bool {
+    let kind = message.kind().line;
+    kind.ends_with("-reply") || ["promise", "accepted", "refuse", "yes", "no", "done"].contains(&kind)
+}
+
+pub fn argument(text: &UiText, name: &str) -> Datum {
+    text.values.iter().find(|(key, _)| *key == name).map_or(Datum::Nothing, |(_, value)| value.clone())
+}
+
+/// The nodes in an argument of a text.
+pub fn named(text: &UiText, name: &str) -> NodeSet {
+    match argument(text, name) {
+        Datum::Node(node) => NodeSet::from_iter([node]),
+        Datum::Nodes(nodes) => nodes,
+        _ => NodeSet::default(),
+    }
+}
+
+impl RawStep {
+    fn of(step: Step) -> RawStep {
+        let mut changes = Vec::new();
+        let mut has_effect = false;
+        if let Some((before, after)) = &step.change {
+            for field in after.profile.fields {
+                let (old, new) = (before.read(field.whole()), after.read(field.whole()));
+                has_effect |= old != new;
+                if old != new && (field.is_on_disk() || field.name == "decided") {
+                    // Logs that end up equal may have gained different entries.
+                    let value = if new.log().is_some() { format!("{old} to {new}") } else { new.to_string() };
+                    changes.push((field.name, value));
+                }
+            }
+            if before.status.doing != after.status.doing {
+                changes.push(("role", after.status.word.into()));
+            }
+            if before.committed() != after.committed() {
+                changes.push(("commit", format!("{:?}", after.committed())));
+            }
+        }
+
+        let contents = step.letter.as_ref().map(|message| {
+            let values = message.fields().into_iter().map(|(_, value)| format!(" {value}"));
+            message.kind().line.to_string() + &values.collect::<String>()
+        });
+        let sends_refusal = step.sent.iter().any(|reply| is_refusal(&**reply));
+        RawStep { step, changes, has_effect, sends_refusal, contents: contents.unwrap_or_default() }
+    }
+
+    /// The message that it delivered or dropped.
+    pub fn message(&self) -> Option<&dyn AnyEnvelope> {
+        self.step.letter.as_deref().filter(|_| matches!(self.step.event, Event::Deliver(_) | Event::Drop(_)))
+    }
+
+    pub fn delivered(&self) -> Option<&dyn AnyEnvelope> {
+        self.message().filter(|_| matches!(self.step.event, Event::Deliver(_)))
+    }
+
+    /// The node that handled the event.
+    pub fn node(&self) -> Option<NodeId> {
+        self.step.change.as_ref().map(|(node, _)| node.id)
+    }
+
+    pub fn is_at(&self, nodes: NodeSet) -> bool {
+        self.node().is_some_and(|node| nodes.contains(node))
+    }
+
+    pub fn has_changed(&self, name: &str) -> bool {
+        self.changes.iter().any(|(changed, _)| *changed == name)
+    }
+
+    /// Whether its node did what a message asked, and visibly changed.
+    pub fn is_grant(&self) -> bool {
+        self.delivered().is_some() && !self.changes.is_empty() && !self.sends_refusal
+    }
+}
+
+impl RawRun {
+    pub fn new(history: &History) -> RawRun {
+        RawRun { cluster: history.start(), steps: Vec::new() }
+    }
+
+    pub fn follow(&mut self, history: &History) {
+        let path = history.path(history.cursor());
+        if path.len() < self.steps.len() {
+            self.steps.truncate(path.len());
+            (self.cluster, _) = history.replay(history.cursor());
+        }
+        for moment in path[self.steps.len()..].iter().map(|id| history.moment(*id).unwrap()) {
+            self.steps.push(RawStep::of(self.cluster.apply(&moment.event, moment.time).unwrap()));
+        }
+    }
+}
+
+impl Shown {
+    pub fn by(lab: &Lab) -> Shown {
+        Shown {
+            facts: lab.facts.clone(),
+            overview: lab.cache.overview.clone(),
+            words: lab.explanation_texts(),
+            trail: lab.cache.trail.clone(),
+        }
+    }
+
+    pub fn is_same_as(&self, other: &Shown) -> bool {
+        self.words == other.words
+            && self.overview == other.overview
+            && self.trail.rows == other.trail.rows
+            && self.trail.recent_after == other.trail.recent_after
+    }
+}
+
+impl<'a> Frame<'a> {
+    pub fn new(app: &'a App, buffer: Buffer, run: &'a RawRun, before: &'a Shown) -> Frame<'a> {
+        let lab = lab(app);
+        let layout =
+            LabLayout::of_lab(buffer.area, Context { theme: app.theme, catalog: app.catalog(), lab });
+
+        let cells = layout.explanation.positions().map(|position| &buffer[position]);
+        let bold: String = cells
+            .filter(|cell| cell.modifier.contains(Modifier::BOLD))
+            .map(|cell| cell.symbol().trim())
+            .collect();
+        let is_bold = |text: &UiText| bold.starts_with(&app.catalog().format(text).replace(' ', ""));
+        let outcome = lab.explanation_texts().into_iter().find(is_bold);
+        Frame { app, lab, layout, buffer, steps: &run.steps, before, outcome }
+    }
+
+    pub fn step(&self, number: u64) -> &'a RawStep {
+        &self.steps[number as usize - 1]
+    }
+
+    /// The steps of the last key.
+    pub fn new_steps(&self) -> &'a [RawStep] {
+        &self.steps[self.before.facts.step as usize..]
+    }
+
+    /// The step whose causes the lab would show.
+    pub fn explained(&self) -> &'a RawStep {
+        self.step(self.lab.explained().step.as_ref().unwrap().number)
+    }
+
+    /// Whether playback has left the words as they were, after heartbeats that changed nothing.
+    pub fn keeps_words(&self) -> bool {
+        self.lab.clock.playing
+            && self.before.words == self.lab.explanation_texts()
+            && self.new_steps().iter().all(|step| step.changes.is_empty())
+    }
+
+    pub fn sent(&self) -> impl Iterator<Item = &'a dyn AnyEnvelope> + use<'a> {
+        self.steps.iter().flat_map(|raw| &raw.step.sent).map(|message| &**message)
+    }
+
+    pub fn in_flight(&self) -> impl Iterator<Item = &'a dyn AnyEnvelope> + use<'a> {
+        self.lab.facts.messages.iter().map(|flight| &*flight.letter)
+    }
+
+    /// The text in an area, with a line for each row.
+    pub fn text(&self, area: Rect) -> String {
+        let mut text = String::new();
+        for row in area.rows().filter(|row| !row.is_empty()) {
+            let mut cells =
+                self.buffer.content[self.buffer.index_of(row.x, row.y)..][..row.width.into()].iter();
+            while let Some(cell) = cells.next() {
+                text += cell.symbol();
+                if cell.cell_width() > 1 {
+                    cells.next();
+                }
+            }
+            text.push('\n');
+        }
+        text
+    }
+
+    pub fn whole_text(&self) -> String {
+        rows(&self.buffer).join("\n")
+    }
+}

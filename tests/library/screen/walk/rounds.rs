@@ -1,0 +1,123 @@
+//! The walk's rules for the tracker and for the bands of ballots.
+
+use super::frame::{Frame, Rule, argument, is_refusal, named};
+use synod::model::overview::{Overview, Round, RoundState, SlotsState};
+use synod::model::{AnyEnvelope, Ballot, Event, NodeId, NodeSet};
+
+pub const RULES: &[Rule] = &[
+    ("Tracker: a ballot's phase is not that of its own messages", |frame| {
+        ballots(frame).all(|round| has_own_phase(round, frame))
+    }),
+    ("Tracker: a dead proposer's ballot is neither down nor abandoned", |frame| {
+        ballots(frame).all(|round| shows_dead_owner(round, frame))
+    }),
+    ("Tracker: a lost election awaits votes, or an open one cannot win", elections_are_judged),
+    ("Tracker: the words count on an election that cannot be won", words_agree_on_election),
+    ("Band: a ballot is no longer preempted", |frame| {
+        let now = preempted(&frame.lab.cache.overview);
+        preempted(&frame.before.overview).iter().all(|ballot| now.contains(ballot))
+    }),
+];
+
+fn tracked<'a>(frame: &Frame<'a>) -> impl Iterator<Item = &'a Round> + use<'a> {
+    frame.lab.tracked_rounds(frame.layout.tracker.height).into_iter().filter(|round| round.node.is_some())
+}
+
+/// The rounds of single-decree Paxos. Selecting a node can bring any of them into the tracker.
+fn ballots<'a>(frame: &Frame<'a>) -> impl Iterator<Item = &'a Round> + use<'a> {
+    let is_paxos = frame.lab.facts.profile.name == "paxos";
+    frame
+        .lab
+        .cache
+        .overview
+        .rounds
+        .iter()
+        .map(Round::shown)
+        .filter(move |round| is_paxos && round.node.is_some())
+}
+
+fn is_of(round: &Round, message: &dyn AnyEnvelope) -> bool {
+    message.field("ballot") == Some(argument(&round.title, "ballot"))
+}
+
+fn has_own_phase(round: &Round, frame: &Frame<'_>) -> bool {
+    let phases =
+        frame.sent().filter(|message| is_of(round, *message)).map(|message| match message.kind().line {
+            "prepare" => 0,
+            "promise" | "refuse" => 1,
+            "propose" | "accepted" => 2,
+            _ => 3,
+        });
+    phases.max() == Some(round.current)
+}
+
+fn shows_dead_owner(round: &Round, frame: &Frame<'_>) -> bool {
+    let is_down = !frame.lab.facts.nodes[round.node.unwrap().index()].up;
+    let has_messages = frame.in_flight().any(|message| is_of(round, message));
+    match &round.state {
+        RoundState::Stuck(why) if why.key == "tracker.down" => {
+            is_down && (has_messages || round.current == 3)
+        }
+        RoundState::Stuck(why) if why.key == "tracker.abandoned" => !is_down || !has_messages,
+        RoundState::Running => !is_down,
+        _ => true,
+    }
+}
+
+/// Whether a majority has voted for a candidate without losing that vote, or would if its request arrived now.
+fn can_win(candidate: NodeId, frame: &Frame<'_>) -> bool {
+    let facts = &frame.lab.facts;
+    let term = facts.nodes[candidate.index()].epoch;
+    let is_vote = |message: &dyn AnyEnvelope| {
+        message.kind().line == "vote-reply"
+            && message.to() == candidate
+            && message.epoch() == term
+            && !is_refusal(message)
+    };
+    let replies = frame.steps.iter().filter_map(|raw| raw.delivered()).chain(frame.in_flight());
+    let mut voters: NodeSet = replies.filter(|reply| is_vote(*reply)).map(|vote| vote.from()).collect();
+
+    for request in frame.in_flight().filter(|it| it.kind().line == "vote" && it.from() == candidate) {
+        let mut cluster = frame.lab.session.present().fork();
+        for event in [Event::Heal(None), Event::Restart(request.to()), Event::Deliver(request.id())] {
+            if cluster.apply(&event, facts.time).is_ok_and(|step| step.sent.iter().any(|it| is_vote(&**it))) {
+                voters.insert(request.to());
+            }
+        }
+    }
+    2 * (voters.len() + 1) > facts.nodes.len()
+}
+
+/// A voter that is still in an earlier term may yet lose entries, so its refusal is not certain.
+fn elections_are_judged(frame: &Frame<'_>) -> bool {
+    tracked(frame).filter(|round| round.title.key == "tracker.election-of").all(|round| {
+        let candidate = round.node.unwrap();
+        let is_open = |request: &dyn AnyEnvelope| {
+            request.from() == candidate && frame.lab.facts.nodes[request.to().index()].epoch < request.epoch()
+        };
+        match round.slots.as_ref().map(|slots| slots.state) {
+            Some(SlotsState::Waiting) => frame.in_flight().any(is_open) || can_win(candidate, frame),
+            Some(SlotsState::Beaten) => !can_win(candidate, frame),
+            _ => true,
+        }
+    })
+}
+
+fn words_agree_on_election(frame: &Frame<'_>) -> bool {
+    let is_beaten =
+        |round: &&Round| round.slots.as_ref().is_some_and(|slots| slots.state == SlotsState::Beaten);
+    let beaten: NodeSet = tracked(frame).filter(is_beaten).filter_map(|round| round.node).collect();
+    let mut counts = frame
+        .lab
+        .explanation_texts()
+        .into_iter()
+        .filter(|text| text.key == "rule.raft.votes-missing.outcome");
+    counts.all(|count| named(&count, "node").among(beaten).is_empty())
+}
+
+fn preempted(overview: &Overview) -> Vec<Ballot> {
+    let bands = overview.table.grid.columns.iter().filter_map(|column| column.band.as_ref());
+    let preempted =
+        bands.filter(|band| band.outcome.as_ref().is_some_and(|it| it.text.key == "observed.preempted"));
+    preempted.map(|band| band.ballot).collect()
+}

@@ -1,0 +1,210 @@
+//! The walk's rules for the trail and its results. They see the rows before the screen crops them.
+
+use super::frame::{Frame, RawStep, Rule, is_refusal, is_reply, named};
+use std::collections::BTreeMap;
+use synod::i18n::Language;
+use synod::model::{Event, NodeSet, UiText};
+
+pub const RULES: &[Rule] = &[
+    ("Trail: a change of the last key has no bright row", changes_are_bright),
+    ("Trail: a reply lacks its request", replies_have_requests),
+    ("Trail: a broadcast skips a live lane", broadcasts_are_whole),
+    ("Trail: a lane is out of order", lanes_are_in_order),
+    ("Trail: a message that was sent earlier has a solid tail", late_tails_are_hollow),
+    ("Trail: a denied vote repeats the mark of its request, or a key leaves no row", denials_are_drawn_once),
+    ("Picture: a result is cut off, or a line passes the wall at which it is lost", picture_is_legible),
+    ("Wall: the sides are not in the order of the lanes", sides_are_in_order),
+    ("Result: it omits a node that did the same", |frame| results(frame).all(|result| result.is_complete())),
+    ("Result: a refusal hides a grant", |frame| results(frame).all(|result| result.prefers_grants())),
+    ("Result: it is about another node than the words", result_follows_words),
+];
+
+/// How many of the last rows even a small screen has.
+const ROWS_IN_VIEW: usize = 6;
+
+/// The index of each drawn step's row.
+fn places(frame: &Frame<'_>) -> BTreeMap<u64, usize> {
+    let rows = frame.lab.cache.trail.rows.iter().enumerate();
+    rows.flat_map(|(index, row)| row.steps.iter().map(move |step| (*step, index))).collect()
+}
+
+/// The drawn steps, in the order of time, each with its row.
+fn drawn<'a>(frame: &Frame<'a>) -> Vec<(&'a RawStep, usize)> {
+    places(frame).into_iter().map(|(number, row)| (frame.step(number), row)).collect()
+}
+
+/// Whether a step may belong to a row that has left the top of the trail, or that a count of timeouts stands for.
+fn is_out_of_reach(number: u64, frame: &Frame<'_>) -> bool {
+    let rows = &frame.lab.cache.trail.rows;
+    let is_above_top = rows.len() >= 48 && number < rows[16].steps[0];
+    let next = rows.iter().find(|row| row.steps[0] > number);
+    is_above_top || next.is_some_and(|row| row.earlier_timeouts > 0)
+}
+
+fn changes_are_bright(frame: &Frame<'_>) -> bool {
+    let trail = &frame.lab.cache.trail;
+    let mut changes =
+        frame.new_steps().iter().filter(|raw| !raw.changes.is_empty()).map(|raw| raw.step.number);
+    let mut older = frame.steps[..frame.before.facts.step as usize].iter().skip(trail.recent_after as usize);
+    changes
+        .all(|number| number > trail.recent_after && trail.rows.iter().any(|row| row.steps.contains(&number)))
+        && older.all(|raw| raw.changes.is_empty())
+}
+
+fn replies_have_requests(frame: &Frame<'_>) -> bool {
+    let places = places(frame);
+    places.iter().all(|(number, row)| {
+        let Some(reply) = frame.step(*number).message().filter(|it| is_reply(*it)) else { return true };
+        places.get(&reply.step()).is_some_and(|request| request <= row)
+            || is_out_of_reach(reply.step(), frame)
+    })
+}
+
+fn broadcasts_are_whole(frame: &Frame<'_>) -> bool {
+    let mut broadcasts: BTreeMap<(u64, &str), Vec<usize>> = BTreeMap::new();
+    for (raw, row) in drawn(frame) {
+        if let Some(request) = raw.message().filter(|it| !is_reply(*it)) {
+            broadcasts.entry((request.step(), &raw.contents)).or_default().push(row);
+        }
+    }
+
+    let rows = &frame.lab.cache.trail.rows;
+    frame.steps.iter().all(|raw| {
+        let Some(message) = raw.message() else { return true };
+        let Some(indexes) = broadcasts.get(&(message.step(), &raw.contents)) else { return true };
+
+        let has_mark = |index: &usize| rows[*index].arrows.iter().any(|it| it.message.id == message.id().0);
+        let is_dead = |index: &usize| raw.delivered().is_none() && rows[*index].down.contains(message.to());
+        indexes.iter().any(has_mark) || indexes.iter().any(is_dead) || is_out_of_reach(raw.step.number, frame)
+    })
+}
+
+fn lanes_are_in_order(frame: &Frame<'_>) -> bool {
+    let mut last_rows = BTreeMap::new();
+    drawn(frame).into_iter().all(|(raw, row)| {
+        raw.node().is_none_or(|node| last_rows.insert(node, row).is_none_or(|earlier| earlier <= row))
+    })
+}
+
+fn late_tails_are_hollow(frame: &Frame<'_>) -> bool {
+    let drawn = drawn(frame);
+    drawn.iter().filter(|(raw, _)| raw.step.number > frame.before.facts.step).all(|(raw, row)| {
+        let Some(message) = raw.message() else { return true };
+        let mut between = drawn.iter().filter(|(other, above)| {
+            above < row && (message.step() + 1..raw.step.number).contains(&other.step.number)
+        });
+        let is_late = between.any(|(other, _)| {
+            let has_moved_on =
+                ["role", "current_term", "promised"].iter().any(|name| other.has_changed(name));
+            let overtakes =
+                other.message().is_some_and(|it| it.from() == message.from() && it.step() > message.step());
+            overtakes || (has_moved_on && other.node() == Some(message.from()))
+        });
+
+        let mut arrows = frame.lab.cache.trail.rows[*row].arrows.iter();
+        !is_late || arrows.any(|arrow| arrow.message.id == message.id().0 && arrow.is_sent_earlier)
+    })
+}
+
+fn denials_are_drawn_once(frame: &Frame<'_>) -> bool {
+    let places = places(frame);
+    let is_idle_denial = |raw: &RawStep| {
+        !raw.has_effect && raw.delivered().is_some_and(|it| it.kind().line == "vote-reply" && is_refusal(it))
+    };
+    let (denials, others): (Vec<_>, Vec<_>) = frame.new_steps().iter().partition(|raw| is_idle_denial(raw));
+    let has_other_row = others.iter().any(|raw| places.contains_key(&raw.step.number));
+
+    denials.iter().all(|denial| {
+        let request = places.get(&denial.message().unwrap().step());
+        match (places.get(&denial.step.number), request) {
+            (Some(_), Some(request)) => {
+                !has_other_row || request + ROWS_IN_VIEW < frame.lab.cache.trail.rows.len()
+            }
+            (Some(_), None) => true,
+            (None, _) => request.is_some() && places.keys().any(|number| *number > frame.before.facts.step),
+        }
+    })
+}
+
+fn picture_is_legible(frame: &Frame<'_>) -> bool {
+    let mut area = frame.layout.map;
+    area.height = area.height.min(frame.lab.cache.trail.rows.len() as u16 + 8);
+    let picture = frame.text(area);
+    let is_cut_off =
+        frame.buffer.area.width >= 120 && picture.lines().any(|line| line.trim_end().ends_with('…'));
+    !is_cut_off && !picture.contains("╳┃──") && !picture.contains("──┃╳")
+}
+
+fn sides_are_in_order(frame: &Frame<'_>) -> bool {
+    let rows = frame.lab.cache.trail.rows.iter();
+    rows.filter(|row| matches!(frame.step(row.steps[0]).step.event, Event::Partition(_))).all(|row| {
+        let text = Language::En.catalog().format(row.result_text().unwrap());
+        text.rsplit(':').next().unwrap().split('|').is_sorted()
+    })
+}
+
+/// The result of a row that the last key has changed, with the row's deliveries.
+struct RowResult<'a> {
+    text: &'a UiText,
+    nodes: NodeSet,
+    deliveries: Vec<&'a RawStep>,
+}
+
+/// The results that name acting nodes. That a value is chosen names none.
+fn results<'a>(frame: &'a Frame<'a>) -> impl Iterator<Item = RowResult<'a>> {
+    let rows = frame.lab.cache.trail.rows.iter().filter(|row| row.is_after(frame.before.facts.step));
+    rows.filter_map(|row| {
+        let text = row.result_text()?;
+        let steps = row.steps.iter().map(|number| frame.step(*number));
+        let deliveries: Vec<_> = steps.filter(|raw| raw.delivered().is_some()).collect();
+        let nodes = named(text, "node");
+
+        let is_about_mark = !row.has_violation
+            && frame.step(row.steps[0]).message().is_none()
+            && frame.step(row.steps[0]).is_at(nodes)
+            && nodes.len() == 1;
+        let is_about_receivers =
+            !is_about_mark && !row.has_violation && deliveries.iter().any(|raw| raw.is_at(nodes));
+        is_about_receivers.then_some(RowResult { text, nodes, deliveries })
+    })
+}
+
+impl RowResult<'_> {
+    fn is_complete(&self) -> bool {
+        let (named_steps, omitted): (Vec<&RawStep>, Vec<_>) =
+            self.deliveries.iter().partition(|raw| raw.is_at(self.nodes));
+        let did_the_same = |one: &RawStep, other: &RawStep| {
+            let is_deed = one.sends_refusal || !one.changes.is_empty();
+            let are_both_votes = self.text.key.contains("grant-vote") && other.is_grant();
+            are_both_votes
+                || (is_deed
+                    && one.changes == other.changes
+                    && one.sends_refusal == other.sends_refusal
+                    && one.step.told.len() == other.step.told.len())
+        };
+
+        let senders: NodeSet = self.deliveries.iter().map(|raw| raw.message().unwrap().from()).collect();
+        let omits_denial = self.text.key.contains("vote-denied") && named(self.text, "from") != senders;
+        !omits_denial && !omitted.iter().any(|other| named_steps.iter().any(|one| did_the_same(one, other)))
+    }
+
+    fn prefers_grants(&self) -> bool {
+        let mut named_steps = self.deliveries.iter().filter(|raw| raw.is_at(self.nodes));
+        !self.deliveries.iter().any(|raw| raw.is_grant())
+            || named_steps.any(|raw| raw.is_grant() || raw.has_changed("role"))
+    }
+}
+
+fn result_follows_words(frame: &Frame<'_>) -> bool {
+    let explained = frame.explained();
+    results(frame).all(|result| {
+        let is_new = result.deliveries[0].step.number > frame.before.facts.step;
+        let has_explained = result.deliveries.iter().any(|raw| std::ptr::eq(*raw, explained));
+        let of_words = frame.outcome.as_ref().map(|outcome| named(outcome, "node")).unwrap_or_default();
+        !is_new
+            || !has_explained
+            || explained.changes.is_empty()
+            || of_words.is_empty()
+            || !of_words.among(result.nodes).is_empty()
+    })
+}

@@ -1,0 +1,196 @@
+//! Presses the keys of a walk, and checks the screen after each.
+
+use super::findings::{Example, Findings};
+use super::frame::{Frame, RawRun, Shown};
+use super::{MOVES_AFTER_FAULT, Setting, rounds, trail, words};
+use crate::screen::driver::{menu, press_without_frames};
+use crate::screen::harness::{App, lab, new_state, render};
+use crate::screen::tour::keys_in;
+use std::time::Duration;
+use synod::catalog;
+use synod::i18n::Language;
+use synod::storage::settings::Settings;
+use synod::tui::app::State;
+use synod::tui::lab::{self, Notice};
+
+/// The moves between a kill and a late restart.
+const MOVES_WHILE_DOWN: usize = 3;
+
+#[derive(Clone)]
+pub struct Fault {
+    /// Each element changes the run once.
+    keys: Vec<String>,
+    /// The keys of a restart, after this many moves.
+    restart: Option<(usize, String)>,
+}
+
+pub struct User {
+    pub app: App,
+    pub keys: Vec<String>,
+    pub findings: Findings,
+    run: RawRun,
+    /// What was shown before each key that has moved the run.
+    earlier: Vec<Shown>,
+}
+
+impl Fault {
+    fn of(keys: String) -> Fault {
+        Fault { keys: vec![keys], restart: None }
+    }
+}
+
+impl User {
+    pub fn of(app: App) -> User {
+        let run = RawRun::new(lab(&app).session.history());
+        User { app, keys: Vec::new(), findings: Findings::default(), run, earlier: Vec::new() }
+    }
+
+    /// A home lab after keys whose screens have been checked before.
+    pub fn after(setting: Setting, keys: &[String]) -> User {
+        let mut app = App(State { size: setting.size, ..new_state(setting.language, Settings::default()) });
+        app.reduced_motion = true;
+        lab::update::open(&mut app, catalog::protocol(setting.protocol).unwrap());
+        press_without_frames(&mut app, &keys.join(" "));
+        User { keys: keys.to_vec(), ..User::of(app) }
+    }
+
+    /// Presses keys that change the run at most once. Returns whether they did.
+    pub fn press(&mut self, keys: &str) -> bool {
+        let before = Shown::by(lab(&self.app));
+        press_without_frames(&mut self.app, keys);
+        self.keys.push(keys.into());
+        if self.app.screens.overlay().is_some() {
+            press_without_frames(&mut self.app, "enter");
+            self.keys.push("enter".into());
+        }
+        self.check_move_from(before)
+    }
+
+    /// Lets playback take its next step or phase.
+    pub fn watch(&mut self) {
+        let before = Shown::by(lab(&self.app));
+        while lab(&self.app).clock.playing && lab(&self.app).facts.step == before.facts.step {
+            self.app.pass(Duration::from_millis(50));
+        }
+        self.check_move_from(before);
+    }
+
+    fn check_move_from(&mut self, before: Shown) -> bool {
+        let has_moved = lab(&self.app).facts.step > before.facts.step;
+        if has_moved {
+            self.earlier.push(before);
+        }
+        self.check(None);
+        has_moved
+    }
+
+    /// Undoes the last move. The screen must be about the move before it again.
+    pub fn undo(&mut self) {
+        let Some(expected) = self.earlier.pop() else { return };
+        press_without_frames(&mut self.app, "u");
+        self.keys.push("u".into());
+
+        let is_restored = Shown::by(lab(&self.app)).is_same_as(&expected);
+        self.check((!is_restored).then_some("Undo: the earlier screen is not restored"));
+    }
+
+    fn check(&mut self, known_fault: Option<&str>) {
+        // A violation stops a phase. The key that finishes it tells of the whole phase.
+        let began = lab(&self.app).cache.trail.recent_after;
+        let is_interruption = |shown: &&Shown| {
+            began < shown.facts.step
+                && shown.facts.ledger.violations.iter().any(|it| it.step == shown.facts.step)
+        };
+        let Some(before) = self.earlier.iter().rfind(|shown| !is_interruption(shown)) else { return };
+        let buffer = render(&mut self.app);
+        self.run.follow(lab(&self.app).session.history());
+        let frame = Frame::new(&self.app, buffer, &self.run, before);
+
+        let rules = words::RULES.iter().chain(rounds::RULES).chain(trail::RULES);
+        let broken = rules.filter(|(_, holds)| !holds(&frame)).map(|(fault, _)| *fault);
+        let faults: Vec<&str> = broken.chain(known_fault).collect();
+
+        self.findings.frames += 1;
+        self.findings.faulty_frames += usize::from(!faults.is_empty());
+        self.findings.states.insert(frame.lab.session.present().fingerprint());
+        for fault in faults {
+            let example = Example { count: 1, keys: self.keys.clone(), screen: frame.whole_text() };
+            self.findings.add(fault.into(), example);
+        }
+    }
+
+    /// Follows the hint once the network is quiet, and otherwise presses `→`. Returns whether the run has moved.
+    pub fn make_move(&mut self) -> bool {
+        let lab = lab(&self.app);
+        let texts = match &lab.notice {
+            Some(Notice::Stall(texts)) => &texts[..],
+            Some(Notice::Info(text)) => std::slice::from_ref(text),
+            _ => lab.cache.hint.as_slice(),
+        };
+        let advice: String = texts.iter().map(|text| Language::En.catalog().format(text) + " ").collect();
+        let keys = keys_in(&advice.replace('`', "")).join(" ");
+
+        let is_busy = lab.facts.messages.iter().any(|flight| lab.arrives(flight));
+        let leaves_run = ["b", "N", "w", "u", "g"].contains(&keys.as_str());
+        self.press(if is_busy || leaves_run { "→" } else { &keys })
+    }
+
+    pub fn make_moves(&mut self, count: usize) {
+        // After one idle move, the screen may have new advice.
+        for _ in 0..count {
+            if !self.make_move() && !self.make_move() {
+                return;
+            }
+        }
+    }
+
+    /// Each kill, rival, drop and partition.
+    pub fn possible_faults(&mut self) -> Vec<Fault> {
+        let facts = lab(&self.app).facts.clone();
+        let mut faults = Vec::new();
+        for node in facts.nodes.iter().filter(|node| node.up) {
+            let digit = node.id.number();
+            let mut kills = vec![vec![format!("{digit} k")]];
+            if facts.messages.iter().any(|flight| flight.letter.from() == node.id) {
+                kills.push(vec![format!("{digit} k"), "k".into()]);
+            }
+            for keys in kills {
+                for moves in [None, Some(0), Some(MOVES_WHILE_DOWN)] {
+                    let restart = moves.map(|moves| (moves, format!("{digit} r")));
+                    faults.push(Fault { keys: keys.clone(), restart });
+                }
+            }
+
+            if node.timers.iter().any(|(timer, _)| !timer.beats) {
+                faults.push(Fault::of(format!("{digit} t")));
+            } else if !(facts.profile.refuses)(node) {
+                faults.push(Fault::of(format!("{digit} c")));
+            }
+        }
+        faults.extend((0..facts.messages.len()).map(|position| Fault::of(format!("↓*{position} d"))));
+
+        // The partitions come before the entry for groups of the user's choice.
+        press_without_frames(&mut self.app, "x");
+        let presets = menu(&self.app).items.iter().take_while(|item| item.label.key != "network.groups");
+        faults.extend(presets.filter(|item| !item.disabled).map(|item| Fault::of(format!("x {}", item.key))));
+        press_without_frames(&mut self.app, "esc");
+        faults
+    }
+
+    pub fn inject(&mut self, fault: &Fault) {
+        for keys in &fault.keys {
+            self.press(keys);
+        }
+        if let Some((moves, keys)) = &fault.restart {
+            self.make_moves(*moves);
+            self.press(keys);
+        }
+    }
+
+    pub fn finish(mut self) -> Findings {
+        self.make_moves(MOVES_AFTER_FAULT);
+        self.undo();
+        self.findings.runs += 1;
+        self.findings
+    }
+}
