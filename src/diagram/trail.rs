@@ -28,11 +28,13 @@ use crate::model::{AnyEnvelope, Event, NodeId, NodeSet, Voters};
 use crate::protocol::news::{self, Qualifiers};
 use crate::sim::{Simulation, Step};
 use relevance::Futility;
+use rivals::Elections;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 mod joining;
 mod relevance;
+mod rivals;
 pub(crate) mod shown;
 
 pub(super) use relevance::belongs_to_heartbeat;
@@ -72,6 +74,7 @@ pub(crate) struct Trail {
     hides_denials: bool,
     /// The step after which the last key began, if a key has led to the trail's end.
     last_key: Option<u64>,
+    pub elections: Elections,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -161,6 +164,7 @@ impl Trail {
             shown_rows: USUAL_SHOWN_ROWS,
             hides_denials: false,
             last_key: None,
+            elections: Elections::default(),
         }
     }
 
@@ -215,6 +219,7 @@ impl Trail {
 
     /// Removes the steps after this one.
     fn truncate(&mut self, last_step: u64) {
+        self.elections.truncate(last_step);
         while let Some(index) =
             self.appearances.pop_if(|index| self.rows[*index].drawn_since > Some(last_step))
         {
@@ -266,6 +271,7 @@ impl Trail {
             Some((self.open_row(network_of(cluster), None), Subject::Cluster))
         };
 
+        self.elections.add(step);
         self.places.push(Place { row: placed.as_ref().map(|(row, _)| *row), futility });
         let Some((row, subject)) = placed else { return };
         let is_turning_point = relevance::is_turning_point(step);

@@ -15,6 +15,7 @@ use std::sync::Arc;
 
 mod generic;
 mod observation;
+mod rival;
 mod slots;
 mod status;
 mod table;
@@ -23,6 +24,7 @@ pub(crate) use generic::{acknowledged, generic_changes, log_grid, store_line};
 #[cfg(feature = "screen")]
 pub(crate) use observation::LostEntry;
 pub use observation::Observation;
+pub(crate) use rival::{Candidacy, Rival};
 pub use slots::{SlotGroup, Slots, SlotsState};
 pub use status::Missing;
 pub(crate) use status::{Exchange, Pattern, RoundStatus, Tally, Wanted};
@@ -133,6 +135,8 @@ pub struct Round {
     pub(crate) peer: Option<NodeId>,
     /// The color of the round's term or ballot, or 0.
     pub(crate) hue: u64,
+    /// What replaces that color in a contested election.
+    pub(crate) rival: Option<Rival>,
     /// Whether the round is still running.
     pub state: RoundState,
     /// The kind of round, so that a front end can choose which rounds to show.

@@ -5,8 +5,9 @@
 //! acceptors return `None` for a protocol that has none.
 
 use super::paxos::message::REFUSE;
-use super::raft::message::VOTE_REPLY;
+use super::raft::message::{VOTE, VOTE_REPLY};
 use super::two_phase_commit::message::NO;
+use crate::model::overview::Candidacy;
 use crate::model::{Activity, AnyEnvelope, Ballot, Datum, Field, NodeFacts, UiText};
 #[cfg(feature = "screen")]
 use crate::model::{Facts, Log};
@@ -26,6 +27,16 @@ pub(crate) fn is_rejection(message: &dyn AnyEnvelope) -> bool {
 
 pub(crate) fn is_denied_vote(message: &dyn AnyEnvelope) -> bool {
     *message.kind() == VOTE_REPLY && is_rejection(message)
+}
+
+/// The campaign for which a message requests or grants a vote.
+pub(crate) fn candidacy(message: &dyn AnyEnvelope) -> Option<Candidacy> {
+    let node = match message.kind() {
+        kind if *kind == VOTE => message.from(),
+        kind if *kind == VOTE_REPLY && !is_rejection(message) => message.to(),
+        _ => return None,
+    };
+    Some(Candidacy { term: message.epoch(), node })
 }
 
 /// Whether a message is an AppendEntries without entries.

@@ -5,7 +5,8 @@
 //! entries are saturated, the rest is pale. White marks the selection, and red marks loss or error.
 
 use crate::linearizability::ascii_symbol;
-use crate::model::{Activity, overview::Tone};
+use crate::model::Activity;
+use crate::model::overview::{Rival, Tone};
 use ratatui::style::{Color, Style};
 use ratatui::symbols::border;
 use serde::Deserialize;
@@ -195,6 +196,25 @@ impl Theme {
         }
     }
 
+    /// Like [`Theme::term_text`], for something that may belong to one of several candidates for the term.
+    pub(crate) fn candidate_text(self, term: u64, rival: Option<Rival>) -> Style {
+        match rival {
+            None => self.term_text(term),
+            Some(Rival::Competing(rank)) => {
+                self.colors.rivals.get(rank).map_or(self.text, |color| self.text.fg(*color))
+            }
+            Some(Rival::Beaten) => self.dim,
+        }
+    }
+
+    /// The same color as a background.
+    pub(crate) fn candidate_tile(self, term: u64, rival: Option<Rival>) -> Style {
+        if rival.is_none() {
+            return self.entry_style(term, true);
+        }
+        self.candidate_text(term, rival).fg.map_or(self.highlight, |color| self.on(color))
+    }
+
     /// The style of something that is no longer news.
     pub fn faded(self, style: Style) -> Style {
         match style.fg {
@@ -364,6 +384,8 @@ pub struct Palette {
     pub bad: Color,
     pub warn: Color,
     pub terms: [Color; 5],
+    #[serde(default)]
+    pub rivals: Vec<Color>,
     pub card: Color,
     pub lost: Color,
     pub hues: [Color; 5],

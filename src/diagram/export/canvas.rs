@@ -16,6 +16,9 @@ pub(crate) const DIM: &str = "#575e6b";
 pub(crate) const LANE: &str = "#8a909c";
 pub(crate) const GOOD: &str = "#00704e";
 pub(crate) const BAD: &str = "#b3122f";
+/// The first two candidates for a term that nobody has won.
+#[cfg(feature = "screen")]
+pub(crate) const RIVALS: [&str; 2] = ["#9911ee", "#006c8c"];
 /// The dash pattern of a solid line.
 pub(crate) const SOLID: &str = "";
 

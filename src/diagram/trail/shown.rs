@@ -9,9 +9,9 @@ use crate::diagram::sequence::NodeEvent;
 use crate::history::timeline::Timeline;
 use crate::history::{History, Moment, MomentId};
 use crate::model::AdminCommand;
-use crate::model::overview::Tile;
+use crate::model::overview::{Candidacy, Rival, Tile};
 use crate::model::{Activity, Event, Facts, NodeId, NodeSet, UiText};
-use crate::protocol::news::{Qualifiers, is_denied_vote};
+use crate::protocol::news::{self, Qualifiers, is_denied_vote};
 use std::cmp::Reverse;
 use std::sync::Arc;
 
@@ -25,6 +25,9 @@ pub struct TrailRow {
     pub arrows: Vec<TrailArrow>,
     pub(crate) marks: Vec<TrailMark>,
     pub(crate) qualifiers: Qualifiers,
+    /// The campaign that its messages belong to, and the color that the lab gives to it now.
+    pub(super) candidacy: Option<Candidacy>,
+    pub(crate) rival: Option<Rival>,
     /// The nodes that are down after the row's marks.
     pub down: NodeSet,
     /// The sides of a partition, or one group of all nodes.
@@ -86,6 +89,13 @@ impl TrailRow {
     /// Whether one of its steps came after this one.
     pub fn is_after(&self, step: u64) -> bool {
         self.steps.last().is_some_and(|last| *last > step)
+    }
+
+    /// The result, unless it counts the votes of a beaten candidate. "Needs 1 more" would pass for the latest news.
+    pub(crate) fn current_result(&self) -> Option<&Sentence> {
+        self.result
+            .as_ref()
+            .filter(|result| result.weight != Weight::Tally || self.rival != Some(Rival::Beaten))
     }
 
     /// The result before it is translated.
@@ -210,6 +220,8 @@ impl Trail {
             moment: entries[part.entries - 1].moment,
             arrows: arrows(passages.clone(), view),
             marks,
+            candidacy: passages.clone().next().and_then(|passage| news::candidacy(&*passage.message)),
+            rival: None,
             qualifiers: passages
                 .map(|passage| passage.qualifiers)
                 .fold(Qualifiers::default(), Qualifiers::or),

@@ -11,6 +11,7 @@
 //! things of one term or ballot look alike. The same data also feeds the *map*, on which each node is drawn as a
 //! *card*.
 
+use super::rival::{Candidacy, Rival};
 use super::{Count, Observation, Tone};
 use crate::model::text::clip;
 use crate::model::{
@@ -111,6 +112,10 @@ pub struct StateCell {
     pub text: UiText,
     /// The color of its term or ballot, or 0.
     pub hue: u64,
+    /// Set if the value is a vote.
+    pub(crate) vote: Option<Candidacy>,
+    /// What replaces the color of a vote in a contested election.
+    pub(crate) rival: Option<Rival>,
     /// Whether the value is good or bad news.
     pub tone: Tone,
     /// For a timer, the remaining and the longest possible time.

@@ -14,11 +14,11 @@ use crate::diagram::overview::{self, Before, RecentMessages};
 use crate::diagram::trail::shown::TrailRow;
 use crate::diagram::{Diagram, Show};
 use crate::history::MomentId;
-use crate::model::overview::{NodeTable, Overview};
-use crate::model::{Facts, NodeId, PictureSlot, UiText};
+use crate::model::overview::{NodeTable, Overview, Rival};
+use crate::model::{Facts, MessageId, NodeId, PictureSlot, UiText};
 use crate::session::Session;
 use crate::session::clients::attempts::{self, AttemptRow};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// The number of attempts from which the clients above the cards are chosen.
@@ -55,6 +55,8 @@ pub struct Cache {
 #[derive(Clone, Debug, Default)]
 pub struct ShownTrail {
     pub rows: Vec<Arc<TrailRow>>,
+    /// The messages of rival candidates that were in flight at that step.
+    pub(super) rivals_in_flight: BTreeMap<MessageId, Rival>,
     /// The step at which the last key began.
     pub recent_after: u64,
     /// The rows below the cards that the last key and the messages in flight need.
@@ -236,11 +238,12 @@ impl Lab {
         self.focus(Pane::Next);
     }
 
-    /// Updates the list of requests and marks the doomed entries. Call this after the overview has been recomputed.
+    /// Updates the list of requests and marks doomed entries and rivals. Call this after recomputing the overview.
     pub(super) fn update_fates(&mut self) {
         let fates = self.session.fates(&self.facts);
         self.cache.requests = attempts::latest(&self.facts, &fates, RECENT_ATTEMPTS);
         fates.add_to(Arc::make_mut(&mut self.cache.overview));
+        self.mark_rivals();
     }
 }
 

@@ -27,7 +27,8 @@ pub(crate) fn since(
     let mut trail = Trail::of_lab(history, start).showing_at_least(facts.step as usize);
     trail.find_results(history, None);
     let view = Viewpoint { history, moment: history.cursor(), facts: &facts, show: &map_show(&facts) };
-    let rows = trail.last_rows(view, &[]);
+    let mut rows = trail.last_rows(view, &[]);
+    trail.elections.mark_rows(&mut rows, facts.step);
 
     let (diagram, table) = (map_diagram(&facts), NodeTable::default());
     let map = map::scene(&diagram, &table, None);

@@ -16,7 +16,7 @@ use crate::model::Event;
 use crate::model::MessageId;
 use crate::model::UiText;
 use crate::model::overview::NodeTable;
-use crate::model::overview::Tile;
+use crate::model::overview::{Rival, Tile};
 use crate::tui::widgets::lanes::{self, Drawn, LaneScene, NextEvent};
 use crate::tui::widgets::map::{self, Flight, MapScene};
 use crate::tui::widgets::paint::{Painter, to_area, to_rect};
@@ -56,6 +56,8 @@ fn lane_scene<'a>(map: &'a MapScene<'a>, lab: &'a Lab) -> LaneScene<'a> {
         trail: &lab.cache.trail.rows,
         recent_after: lab.cache.trail.recent_after,
         has_results: true,
+        // A learner who must pick a message, or type its number, needs a row for each.
+        prefers_trail: !lab.is_exercise() && !lab.panes.is_typing_command(),
         retrospect: lab.pictured_story().map(Story::retrospect),
         loss: lab.loss(),
         facts: Some(&lab.facts),
@@ -104,6 +106,7 @@ pub(super) fn scene<'a>(diagram: &'a Diagram, table: &'a NodeTable, lab: Option<
     let motion = lab.and_then(Lab::motion);
     let messages = diagram.messages().iter().map(|message| Flight {
         progress: motion.and_then(|motion| motion.progress(MessageId(message.id))),
+        rival: lab.and_then(|lab| rival_of(message, lab)),
         ..Flight::at_rest(message)
     });
     let lab = lab.filter(|lab| !lab.selection.is_hidden);
@@ -125,6 +128,10 @@ pub(super) fn scene<'a>(diagram: &'a Diagram, table: &'a NodeTable, lab: Option<
         has_contents: true,
         has_all_loops: lab.is_some_and(Lab::is_exercise),
     }
+}
+
+fn rival_of(message: &ShownMessage, lab: &Lab) -> Option<Rival> {
+    lab.cache.trail.rivals_in_flight.get(&MessageId(message.id)).copied()
 }
 
 fn record_clicks(painter: &mut Painter<'_>, drawn: Drawn) {
@@ -203,7 +210,12 @@ impl HeldLanes {
             let has_ended = lab.in_flight(id).is_none();
             let progress =
                 if has_ended { Some(1.0) } else { lab.motion().and_then(|motion| motion.progress(id)) };
-            Flight { message, progress, is_lost: has_ended && self.lost.contains(&id) }
+            Flight {
+                message,
+                progress,
+                rival: rival_of(message, lab),
+                is_lost: has_ended && self.lost.contains(&id),
+            }
         });
         flights.collect()
     }

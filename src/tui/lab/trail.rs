@@ -5,6 +5,7 @@ use super::{Lab, map};
 use crate::diagram::trail::Trail;
 use crate::diagram::trail::shown::Viewpoint;
 use crate::history::{History, MomentId};
+use std::sync::Arc;
 
 /// An empty trail that will keep all rows of a story, and draw its marked step even if that changes nothing.
 pub(super) fn story_trail(history: &History, end: MomentId, marked_step: Option<u64>) -> Trail {
@@ -35,6 +36,15 @@ impl Lab {
         let view = Viewpoint { history, moment, facts: &self.facts, show: &map_show(&self.facts) };
         self.cache.trail.rows = self.trail.last_rows(view, &self.cache.trail.rows);
         self.cache.trail.recent_after = recent_after;
+        self.trail.elections.mark_rows(&mut self.cache.trail.rows, self.facts.step);
+        self.cache.trail.rivals_in_flight = self.trail.elections.rivals_in_flight(&self.facts);
         self.cache.trail.least_height = map::least_lane_rows(self);
+    }
+
+    /// Marks rival candidates in an overview that has just been computed.
+    pub(super) fn mark_rivals(&mut self) {
+        let history = self.session.history();
+        self.trail.follow(history, history.cursor());
+        self.trail.elections.mark_overview(Arc::make_mut(&mut self.cache.overview), self.facts.step);
     }
 }

@@ -31,7 +31,7 @@ use crate::tui::widgets::paint::cut_top;
 use ratatui::buffer::Cell;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
-use rows::Plan;
+use rows::{Divider, Plan};
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -61,6 +61,8 @@ pub struct LaneScene<'a> {
     pub recent_after: u64,
     /// Whether the results of the rows get a column, if there is room.
     pub has_results: bool,
+    /// Whether pending events move together to leave room for the past of the current round.
+    pub prefers_trail: bool,
     /// Set if the picture is about the whole run, and not about what comes next.
     pub retrospect: Option<Retrospect>,
     pub next: Option<NextEvent>,
@@ -96,6 +98,7 @@ impl<'a> LaneScene<'a> {
             trail: &[],
             recent_after: 0,
             has_results: false,
+            prefers_trail: false,
             retrospect: None,
             next: None,
             follows_newest: false,
@@ -212,13 +215,22 @@ impl<'a> Lanes<'a, '_> {
         let mut present = cut_top(&mut rest, present_rows as u16);
         self.draw_lanes(present, scene.down());
         cut_top(&mut present, plan.gap as u16);
-        if plan.has_divider {
-            self.draw_divider(cut_top(&mut present, 1));
+        let divider = match plan.divider {
+            Divider::None => None,
+            Divider::OwnRow => Some(cut_top(&mut present, 1)),
+            Divider::WithTimer => present.rows().next(),
+        };
+        if let Some(line) = divider {
+            self.draw_divider(line);
         }
 
         let window = plan.window(present.height.into(), scene.follows_newest);
         self.draw_notes(cut_top(&mut rest, plan.notes.len() as u16), &plan.notes, &window);
-        self.draw_pending(present, &window, plan.notes.is_empty())
+        let drawn = self.draw_pending(present, &window, plan.notes.is_empty());
+        if let Some(line) = divider {
+            self.label_divider(line, &window);
+        }
+        drawn
     }
 
     fn draw_cards(&mut self) {

@@ -13,7 +13,7 @@ use crate::diagram::areas::Area;
 use crate::diagram::contents::ShownMessage;
 use crate::i18n::text_layout::width;
 use crate::model::NodeId;
-use crate::model::overview::NodeTable;
+use crate::model::overview::{NodeTable, Rival};
 use crate::tui::action::UiCommand;
 use lines::{Dot, Lines, Owners};
 use partition::Partition;
@@ -57,11 +57,12 @@ pub struct Flight<'a> {
     pub progress: Option<f32>,
     /// Whether it is known to be lost.
     pub is_lost: bool,
+    pub(crate) rival: Option<Rival>,
 }
 
 impl<'a> Flight<'a> {
     pub fn at_rest(message: &'a ShownMessage) -> Flight<'a> {
-        Flight { message, progress: None, is_lost: false }
+        Flight { message, progress: None, is_lost: false, rival: None }
     }
 }
 

@@ -147,7 +147,7 @@ impl Writer<'_> {
             let style = if round.state == RoundState::Waiting {
                 theme.dim
             } else {
-                theme.term_text(round.hue).bold()
+                theme.candidate_text(round.hue, round.rival).bold()
             };
             let mut spans = vec![Span::styled(pad(title, title_width, theme.glyphs.more) + "  ", style)];
             spans.extend(self.phases(round));
@@ -229,7 +229,7 @@ impl Writer<'_> {
             if slots.groups.len() > 1 {
                 spans.push(Span::styled(format!(" {}", self.catalog.get(name)), theme.text));
             }
-            spans.extend(self.group(group, round.hue));
+            spans.extend(self.group(group, round));
         }
 
         if let Some(text) = remainder(slots, round).filter(|_| self.squeeze < Squeeze::NoRemainder) {
@@ -239,19 +239,19 @@ impl Writer<'_> {
         spans
     }
 
-    fn group(&self, group: &SlotGroup, hue: u64) -> Vec<Span<'static>> {
+    fn group(&self, group: &SlotGroup, round: &Round) -> Vec<Span<'static>> {
         let theme = self.theme;
         if self.squeeze >= Squeeze::NoNames {
             let (full, empty) = theme.glyphs.segments;
             let squares = format!(" {}{}", full.repeat(group.filled.len()), empty.repeat(group.missing()));
-            return vec![Span::styled(squares, theme.term_text(hue))];
+            return vec![Span::styled(squares, theme.candidate_text(round.hue, round.rival))];
         }
 
         let mut spans = Vec::new();
         for voter in &group.filled {
             spans.extend([
                 Span::raw(" "),
-                Span::styled(format!(" {voter} "), theme.entry_style(hue, true).bold()),
+                Span::styled(format!(" {voter} "), theme.candidate_tile(round.hue, round.rival).bold()),
             ]);
         }
         spans.push(Span::styled(" [  ]".repeat(group.missing()), theme.dim));

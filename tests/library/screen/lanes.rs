@@ -188,7 +188,10 @@ fn with_five_nodes_every_message_of_a_phase_is_an_arrow() {
             check(&app, &map, &mut seen, protocol);
             assert_eq!(map.cards, cards, "{protocol}: the cards have moved");
         }
-        assert!(seen.single > 0 && seen.written_out + seen.scrolled == 0, "{protocol}: {seen:?}");
+        assert!(
+            seen.single + seen.shared > 0 && seen.written_out + seen.scrolled == 0,
+            "{protocol}: {seen:?}"
+        );
     }
 }
 
@@ -254,7 +257,7 @@ fn a_label_travels_along_its_arrow_during_playback() {
 
     let mut columns = Vec::new();
     while lab(&app).in_flight(last).is_some() {
-        let map = map(&mut app, SMALL);
+        let map = map(&mut app, (80, 30));
         let row = map.text(map.labels.iter().find(|(id, _)| *id == last).unwrap().1);
         let (behind, ahead) = row.split_once("Append").unwrap();
         assert!(!behind.contains('·') && !ahead.contains('─'), "{row}");

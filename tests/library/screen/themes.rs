@@ -141,7 +141,8 @@ fn all_text_is_readable_on_every_background() {
             ("warn", theme.warn),
         ];
         let terms = (0..=5).map(|term| ("term", theme.term(term)));
-        for (what, style) in named.into_iter().chain(terms) {
+        let rivals = theme.colors.rivals.iter().map(|color| ("rival", Style::new().fg(*color)));
+        for (what, style) in named.into_iter().chain(terms).chain(rivals) {
             for (ground, colour) in grounds(theme) {
                 let contrast = contrast(ink(style), colour);
                 assert!(contrast >= least(theme), "{name}: {what} on {ground} has {contrast:.2}");
@@ -178,6 +179,22 @@ fn colour_blind_users_distinguish_terms_and_states() {
                         );
                     }
                 }
+            }
+        }
+    }
+}
+
+#[test]
+fn rivals_differ_for_all_eyes_and_have_no_color_of_a_term() {
+    let (_, usual_eyes) = EYES[0];
+    for (name, theme) in themes().filter(|(_, theme)| theme.name != ThemeName::Mono) {
+        let [first, second] = theme.colors.rivals[..] else { panic!("{name} needs two colors") };
+        for (eyes, cones) in EYES {
+            assert!(distance(first, second, cones) >= TERMS_APART, "{name}, {eyes}");
+        }
+        for other in theme.colors.terms.into_iter().chain([theme.colors.bad, theme.colors.dim]) {
+            for rival in [first, second] {
+                assert!(distance(rival, other, usual_eyes) >= TERMS_APART, "{name}: {rival} and {other}");
             }
         }
     }

@@ -6,6 +6,7 @@
 //! ●─ Append x=1 ──▶──────╳┃       │       one message was lost at a partition
 //! ● heartbeat ···················▷│       in flight
 //! ●────── heartbeat ·············▷│       in motion
+//! ● heartbeat ──▶─▷──────▶········▷       a broadcast in motion
 //! ```
 
 use super::Lanes;
@@ -59,14 +60,18 @@ impl Lanes<'_, '_> {
             let reached =
                 if spans[0].columns().contains(&label_start) { label_start } else { spans[0].at(progress) };
             self.fill(line, Span { head: reached, ..spans[0] }.columns(), Symbol::Line, look.line);
+        } else {
+            self.draw_motion(line, fan, &spans, look);
         }
 
         self.draw_points(line, &points, look);
         for text in &texts {
             self.write(text.columns.start, line, &text.text, look.label);
         }
-        if fan.arrows.len() > 1 {
-            self.tell_apart(line, fan, &spans, &points, look);
+        if let Some(x) = self.selection_column(fan) {
+            let theme = self.painter.theme;
+            let around = Rect { x: x.saturating_sub(1), width: 3, ..line }.intersection(line);
+            self.painter.buffer.set_style(around, theme.strong.patch(theme.selected));
         }
         gaps
     }
@@ -82,25 +87,29 @@ impl Lanes<'_, '_> {
         }
     }
 
-    /// In a shared row, marks the selected message, and draws a dot for each one that moves.
-    fn tell_apart(&mut self, line: Rect, fan: &Fan<'_>, spans: &[Span], points: &[Point], look: Look) {
-        let theme = self.painter.theme;
-        for (arrow, span) in fan.arrows.iter().zip(spans) {
-            if let Some(x) = arrow.progress.map(|progress| span.at(progress))
-                && self.painter.buffer[(x, line.y)].symbol().starts_with(self.character(Symbol::InFlight))
-            {
-                self.put_symbol(x, line, Symbol::Sender, look.line.bold());
-            }
-
-            if arrow.is_selected {
-                let own_loop =
-                    points.iter().find(|(_, symbol)| *symbol == Symbol::ToSelf && is_to_self(arrow));
-                let end = if fan.has_one_sender() { span.head } else { span.tail };
-                let x = own_loop.map_or(end, |(x, _)| *x);
-                let around = Rect { x: x.saturating_sub(1), width: 3, ..line }.intersection(line);
-                self.painter.buffer.set_style(around, theme.strong.patch(theme.selected));
-            }
+    /// In a shared row, draws each moving message as a solid arrow that grows from its sender.
+    fn draw_motion(&mut self, line: Rect, fan: &Fan<'_>, spans: &[Span], look: Look) {
+        let ways = fan.arrows.iter().zip(spans);
+        let covered = ways.filter_map(|(arrow, span)| Some(Span { head: span.at(arrow.progress?), ..*span }));
+        for way in covered.clone() {
+            self.fill(line, way.columns(), Symbol::Line, look.line);
         }
+        for way in covered {
+            let head = if way.points_left() { Symbol::Left } else { Symbol::Right };
+            self.put_symbol(way.head, line, head, look.line);
+        }
+    }
+
+    /// Where the selected message differs from the others in its row. `None` unless it shares this row.
+    pub(super) fn selection_column(&self, fan: &Fan<'_>) -> Option<u16> {
+        let selected = fan.selected().filter(|_| fan.arrows.len() > 1)?;
+        if is_to_self(selected) {
+            let spans: Vec<Span> = fan.arrows.iter().map(|arrow| self.span(arrow, fan)).collect();
+            let mut points = self.points(fan, &spans, &[]).into_iter();
+            return points.find(|(_, symbol)| *symbol == Symbol::ToSelf).map(|(x, _)| x);
+        }
+        let span = self.span(selected, fan);
+        Some(if fan.has_one_sender() { span.head } else { span.tail })
     }
 
     /// An arrow ends at a wall, or at its receiver's lane. It stops short of the lane if it has not arrived, or if it
@@ -198,13 +207,13 @@ impl Lanes<'_, '_> {
         self.scene.story?.hue(&self.painter.catalog.format(arrow.message.label()))
     }
 
-    /// The color of a refusal, or else of the message's term or ballot.
+    /// The color of a refusal, or else of the message's candidate, term or ballot.
     pub(super) fn color_of(&self, arrow: &Arrow<'_>) -> Style {
         let theme = self.painter.theme;
         if arrow.message.is_rejection() {
             return theme.bad.not_bold();
         }
-        theme.term_text(self.tile_hue(arrow).unwrap_or(arrow.message.hue))
+        theme.candidate_text(self.tile_hue(arrow).unwrap_or(arrow.message.hue), arrow.rival)
     }
 }
 

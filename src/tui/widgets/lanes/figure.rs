@@ -82,7 +82,7 @@ impl<'a> Lanes<'a, '_> {
         let pieces = self.read_pieces();
 
         // A change of the network has its sentence across the lanes, unless that was too long.
-        let result = row.result.as_ref().map(|sentence| sentence.fitted(usize::MAX, catalog));
+        let result = row.current_result().map(|sentence| sentence.fitted(usize::MAX, catalog));
         let is_on_lanes = |result: &String| {
             row.arrows.is_empty() && row.marks.is_empty() && width(result) + 2 <= usize::from(self.area.width)
         };
@@ -126,6 +126,10 @@ impl<'a> Lanes<'a, '_> {
 /// The color that the other exported diagrams have for a color of the screen.
 fn ink_of(color: Color, theme: &Theme) -> &'static str {
     let colors = theme.colors;
+    let mut rivals = colors.rivals.iter().zip(canvas::RIVALS);
+    if let Some((_, ink)) = rivals.find(|(rival_color, _)| **rival_color == color) {
+        return ink;
+    }
     match colors.terms.iter().zip(1..).find(|(term_color, _)| **term_color == color) {
         Some((_, hue)) => canvas::ink(hue),
         None if color == colors.bad => canvas::BAD,

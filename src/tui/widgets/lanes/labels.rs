@@ -18,7 +18,7 @@ use crate::diagram::sequence::lanes::Symbol;
 use crate::i18n::text_layout::{cut, width};
 use crate::model::text::camel_case;
 use crate::model::text::join;
-use crate::model::{MessageId, UiText};
+use crate::model::{MessageId, NodeSet, UiText};
 use crate::protocol::news::{Qualifiers, have_same_contents};
 use crate::tui::widgets::map::message_name;
 
@@ -213,6 +213,15 @@ impl Lanes<'_, '_> {
 
     /// What the arrows cannot say: the receiver behind a wall, and the number that a typed command needs.
     fn ending(&self, fan: &Fan<'_>) -> String {
+        // Arrows that all end at the wall look like one.
+        let ends_at_wall = |arrow: &Arrow<'_>| !arrow.fate.is_past() && self.wall_before(arrow).is_some();
+        if self.scene.prefers_trail && fan.arrows.iter().all(ends_at_wall) {
+            let catalog = self.painter.catalog;
+            let receivers: NodeSet = fan.arrows.iter().map(|arrow| arrow.message.to).collect();
+            let names = join(receivers.iter(), &catalog.comma());
+            return format!(" {}", catalog.fill("lanes.to", &[("node", names.into())]));
+        }
+
         let single = if let [only] = &fan.arrows[..] { Some(only) } else { fan.selected() };
         let Some(arrow) = single.filter(|arrow| !arrow.fate.is_past()) else { return String::new() };
 

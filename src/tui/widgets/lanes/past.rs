@@ -54,6 +54,7 @@ impl<'a> Lanes<'a, '_> {
             fate: Fate::Past(arrow.end),
             is_sent_earlier: arrow.is_sent_earlier,
             is_selected: false,
+            rival: row.rival,
         });
         let fan = Fan { arrows: arrows.collect() };
 
@@ -161,7 +162,7 @@ impl<'a> Lanes<'a, '_> {
         let x = tag
             .filter(|tag| self.result_has_room_for(*tag, row))
             .map_or(cell.x, |tag| self.draw_tag(cell.x, cell, tag) + 1);
-        let Some(sentence) = &row.result else { return };
+        let Some(sentence) = row.current_result() else { return };
 
         let usual_style = match sentence.tone() {
             _ if self.scene.retrospect.is_some() => theme.dim,

@@ -4,19 +4,54 @@ use super::arrows::Look;
 use super::rows::{Fan, Fate, Row, Window};
 use super::{Drawn, Lanes, NextEvent};
 use crate::diagram::sequence::lanes::Symbol;
+use crate::i18n::text_layout::width;
+use crate::model::UiText;
 use crate::tui::widgets::map::MessageLabel;
 use crate::tui::widgets::paint::Wording;
 use ratatui::layout::Rect;
 
 impl Lanes<'_, '_> {
     pub(super) fn draw_divider(&mut self, line: Rect) {
-        let theme = self.painter.theme;
         let line = self.result_cell(line).map_or(line, |cell| line.union(cell));
-        let key = if self.scene.map.messages.is_empty() { "lanes.next" } else { "lanes.in-flight" };
-
-        self.fill(line, line.x..line.right() - 1, Symbol::Delayed, theme.border);
+        self.fill(line, line.x..line.right() - 1, Symbol::Delayed, self.painter.theme.border);
         self.draw_walls(line);
-        self.write(line.x, line, &format!(" {} ", self.painter.catalog.get(key)), theme.dim);
+    }
+
+    /// Writes the divider's title unless a timer has taken its place, and names the selected message of a shared row.
+    pub(super) fn label_divider(&mut self, line: Rect, window: &Window<'_>) {
+        let (theme, catalog) = (self.painter.theme, self.painter.catalog);
+        let has_messages = !self.scene.map.messages.is_empty();
+        let title = format!(" {} ", catalog.get(if has_messages { "lanes.in-flight" } else { "lanes.next" }));
+        if has_messages || self.fits_on_divider(line.x, line, &title) {
+            self.write(line.x, line, &title, theme.dim);
+        }
+
+        let selection = window.rows.iter().find_map(|row| match row {
+            Row::Messages(fan) => fan.selected().zip(self.selection_column(fan)),
+            Row::Timer(_) => None,
+        });
+        let Some((arrow, mark)) = selection.filter(|_| self.scene.prefers_trail) else { return };
+        let route =
+            UiText::plain("lanes.selected").with("from", arrow.message.from).with("to", arrow.message.to);
+
+        // Beside a wall, only the short form may have room near the mark.
+        let places = [Wording::Full, Wording::Short].into_iter().filter_map(|wording| {
+            let name = format!(" {} ", wording.format(&route, catalog));
+            let half = width(&name) as u16 / 2;
+            let starts = (line.x..line.right()).filter(|x| self.fits_on_divider(*x, line, &name));
+            let x = starts.min_by_key(|x| (x + half).abs_diff(mark))?;
+            Some(((x + half).abs_diff(mark).saturating_sub(half), x, name))
+        });
+        if let Some((_, x, name)) = places.min_by_key(|(distance, ..)| *distance) {
+            self.write(x, line, &name, theme.text);
+        }
+    }
+
+    /// Whether a text that begins in this column would cover nothing but the divider's dashes.
+    fn fits_on_divider(&self, x: u16, line: Rect, text: &str) -> bool {
+        let dash = self.character(Symbol::Delayed);
+        let end = x + width(text) as u16;
+        end <= line.right() && (x..end).all(|x| self.painter.buffer[(x, line.y)].symbol().starts_with(dash))
     }
 
     /// Draws the visible rows. Without a note below it, a single row must itself count the hidden messages.

@@ -2,19 +2,30 @@
 //!
 //! When rows are short, these are given up in order: the older rows of the trail, the divider, separate rows for like
 //! messages, and the recent rows of the trail. If that is not enough, the pending events scroll.
+//!
+//! The lab [prefers its trail](LaneScene::prefers_trail): it gives up separate rows before the divider, and before the
+//! last rows of the current round.
 
 use super::{LaneScene, NextEvent};
+use crate::account::Weight;
 use crate::diagram::contents::ShownMessage;
 use crate::diagram::links::{self, FaultyLinks};
 use crate::diagram::sequence::lanes::Symbol;
 use crate::diagram::trail::End;
 use crate::diagram::trail::shown::TrailRow;
 use crate::model::NodeId;
+use crate::model::overview::Rival;
 use crate::tui::widgets::map::Flight;
 use std::sync::Arc;
 
 /// More events than this share rows rather than push any of the trail out of view.
 const MAX_SEPARATE_ROWS: usize = 8;
+/// The most rows of the current round that come before separate rows for like messages.
+const MAX_ROUND_ROWS: usize = 6;
+/// Those that also come before the bottom margin, unless a note would then touch the logs: a cause, a request and its replies.
+const ESSENTIAL_ROUND_ROWS: usize = 3;
+/// Up to this height, a standing wall matters more than the rows from before it.
+const SHORT_HEIGHT: usize = 12;
 
 /// What becomes of a message, or has become of it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -56,6 +67,7 @@ pub(super) struct Arrow<'a> {
     pub fate: Fate,
     pub is_sent_earlier: bool,
     pub is_selected: bool,
+    pub rival: Option<Rival>,
 }
 
 /// The like messages of one row. All have the same sender, or all have the same receiver. There is at least one.
@@ -145,6 +157,30 @@ impl<'a> LaneScene<'a> {
         self.trail.iter().skip_while(|row| !row.is_after(self.recent_after)).count()
     }
 
+    /// The number of rows since the first event that has followed the last finished round, such as a request or a crash.
+    fn round_rows(&self) -> usize {
+        let mut rows = None;
+        for (row, count) in self.trail.iter().rev().zip(1..) {
+            let is_success = row.result.as_ref().is_some_and(|result| result.weight == Weight::Success);
+            if is_success && let Some(rows) = rows {
+                return rows;
+            }
+            if row.arrows.is_empty() || !row.marks.is_empty() {
+                rows = Some(count);
+            }
+        }
+        self.trail.len()
+    }
+
+    fn has_wall(&self) -> bool {
+        self.map.diagram.groups().len() > 1
+    }
+
+    /// The number of rows since the present partition began, or of all rows if there is none.
+    fn rows_beside_wall(&self) -> usize {
+        self.trail.iter().rev().take_while(|row| !self.has_wall() || row.groups.len() > 1).count()
+    }
+
     /// The notes to show, the most important first.
     fn notes(&self) -> Vec<Note> {
         if !self.has_notes {
@@ -153,7 +189,7 @@ impl<'a> LaneScene<'a> {
 
         let diagram = self.map.diagram;
         let mut notes = Vec::new();
-        if diagram.groups().len() > 1 {
+        if self.has_wall() {
             notes.push(Note::Partition);
         }
 
@@ -183,6 +219,7 @@ impl<'a> LaneScene<'a> {
                 fate: self.fate_of(flight),
                 is_sent_earlier: false,
                 is_selected: selected == Some(position),
+                rival: flight.rival,
             };
 
             let like_row = rows.iter_mut().find_map(|row| match row {
@@ -212,12 +249,21 @@ impl<'a> LaneScene<'a> {
     }
 }
 
+/// The line between the past and what is pending.
+#[derive(Clone, Copy)]
+pub(super) enum Divider {
+    None,
+    OwnRow,
+    /// Only a timer is pending, and it stands on the line.
+    WithTimer,
+}
+
 /// What the rows below the cards show, from top to bottom.
 pub(super) struct Plan<'a> {
     pub trail: &'a [Arc<TrailRow>],
     /// The rows with nothing but lanes above the divider.
     pub gap: usize,
-    pub has_divider: bool,
+    pub divider: Divider,
     pub is_spaced: bool,
     pending: Vec<Row<'a>>,
     pub notes: Vec<Note>,
@@ -236,7 +282,24 @@ impl<'a> Plan<'a> {
         let spacing = if recent_rows > 1 { 1 + usize::from(scene.bottom_margin) } else { 0 };
         let kept_rows = if events > MAX_SEPARATE_ROWS { scene.trail.len() } else { recent_rows };
         let is_crowded = kept_rows + spacing + events + notes.len() > height;
-        let pending = scene.pending_rows(if is_crowded { Density::Shared } else { Density::Separate });
+
+        // The row of the partition itself only repeats its wall and its note.
+        let rows_after_cut = scene.rows_beside_wall().saturating_sub(scene.has_wall().into());
+        let round_rows = if scene.prefers_trail { scene.round_rows().min(rows_after_cut) } else { 0 };
+        let wanted_rows = round_rows.min(MAX_ROUND_ROWS).max(recent_rows);
+        let ample_height = wanted_rows + 1 + events + notes.len() + usize::from(scene.bottom_margin);
+        let is_short = scene.prefers_trail && height < ample_height;
+        // Earlier rounds do not get the rows that sharing saves.
+        let most_rows = if is_short {
+            round_rows.max(recent_rows)
+        } else if scene.prefers_trail && height <= SHORT_HEIGHT {
+            scene.rows_beside_wall().max(recent_rows)
+        } else {
+            scene.trail.len()
+        };
+
+        let pending =
+            scene.pending_rows(if is_crowded || is_short { Density::Shared } else { Density::Separate });
         if notes.is_empty() && pending.len() > height && height > 1 {
             notes.push(Note::OnlyCount);
         }
@@ -248,16 +311,25 @@ impl<'a> Plan<'a> {
             taken
         };
         let mut trail_rows = take(recent_rows);
-        let bottom_margin = take(scene.bottom_margin.into());
+        let mut bottom_margin = if scene.prefers_trail { 0 } else { take(scene.bottom_margin.into()) };
         let has_both_parts = events > 0 && (scene.has_results || !scene.trail.is_empty());
-        let divider = take(has_both_parts.into());
-        let gap = take(divider);
-        trail_rows += take(scene.trail.len() - trail_rows);
+        let divider = match pending[..] {
+            [Row::Timer(_)] if is_short => Divider::WithTimer,
+            _ if take(has_both_parts.into()) > 0 => Divider::OwnRow,
+            _ => Divider::None,
+        };
+        if notes.is_empty() {
+            trail_rows += take(wanted_rows.min(ESSENTIAL_ROUND_ROWS).saturating_sub(trail_rows));
+        }
+        bottom_margin += take(usize::from(scene.bottom_margin) - bottom_margin);
+        trail_rows += take(wanted_rows - trail_rows);
+        let gap = take(matches!(divider, Divider::OwnRow).into());
+        trail_rows += take(most_rows - trail_rows);
 
         let trail = &scene.trail[scene.trail.len() - trail_rows..];
         let spaces = trail.windows(2).filter(|pair| is_between_round_trips(&pair[0], &pair[1])).count();
         let is_spaced = scene.is_compared && take(spaces) == spaces;
-        Plan { trail, is_spaced, gap, has_divider: divider > 0, pending, notes, bottom_margin }
+        Plan { trail, is_spaced, gap, divider, pending, notes, bottom_margin }
     }
 
     /// The pending events that fit into `room` rows. They scroll just far enough to show the selected one.

@@ -112,7 +112,12 @@ impl Look {
 
         match node.shape {
             Shape::Outline => outline,
-            Shape::Asking => Look { edge: colored, title: colored.bold(), ..outline },
+            Shape::Asking => {
+                let own_vote =
+                    node.row.body.iter().find(|line| line.vote.is_some_and(|vote| vote.node == node.row.id));
+                let edge = theme.candidate_text(node.hue, own_vote.and_then(|line| line.rival));
+                Look { edge, title: edge.bold(), ..outline }
+            }
             Shape::Dashed => {
                 Look { border: Some(glyphs.dashed), edge: theme.faint, title: theme.bad, caption: theme.dim }
             }
@@ -410,7 +415,7 @@ impl<'a> CardPainter<'a, '_> {
             // It only says that there is no value.
             theme.dim
         } else {
-            theme.term_text(line.hue)
+            theme.candidate_text(line.hue, line.rival)
         };
         if line.changed { style.bold() } else { style }
     }

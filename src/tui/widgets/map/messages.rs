@@ -142,7 +142,7 @@ impl<'a> Map<'a, '_> {
             } else if is_faint {
                 theme.border
             } else {
-                theme.term_text(link.first().message.hue)
+                theme.candidate_text(link.first().message.hue, link.first().rival)
             };
             self.lines.draw(&link.path, Stroke { owner: link.owner(), style, is_sparse, ascii: '.' });
         }
@@ -402,7 +402,7 @@ impl<'a> Map<'a, '_> {
         if flight.is_lost {
             theme.bad.not_bold()
         } else if flight.message.arrives {
-            theme.term_text(flight.message.hue)
+            theme.candidate_text(flight.message.hue, flight.rival)
         } else {
             theme.dim
         }

@@ -1,7 +1,7 @@
 //! What the card of a Raft server says: its role, its term and its vote.
 
 use crate::model::Activity;
-use crate::model::overview::{NodeRow, StateCell};
+use crate::model::overview::{Candidacy, NodeRow, StateCell};
 use crate::model::{Facts, NodeFacts, UiText};
 use crate::protocol::raft::explain::status::voters;
 use crate::protocol::raft::{Raft, Role, SIZE};
@@ -18,17 +18,18 @@ pub(super) fn row(node: &NodeFacts, facts: &Facts) -> NodeRow {
         Some(candidate) => UiText::plain("map.voted").with("node", candidate),
         None => UiText::plain("map.no-vote"),
     };
-    let mut lines = vec![term, vote];
+    let candidacy = raft.disk.voted_for.map(|candidate| Candidacy { term: node.epoch, node: candidate });
+    let mut lines = vec![StateCell::of_text(term), StateCell { vote: candidacy, ..StateCell::of_text(vote) }];
 
     // That a removed server campaigns or still leads matters as much as its removal.
     if let Some(standing) = standing_outside(node, facts) {
         if node.up && !node.paused && raft.role == Role::Follower {
             row.role = standing;
         } else {
-            lines.push(standing);
+            lines.push(StateCell::of_text(standing));
         }
     }
-    row.with_body(lines.into_iter().map(|line| StateCell::of_text(line).hue(node.epoch)).collect())
+    row.with_body(lines.into_iter().map(|line| line.hue(node.epoch)).collect())
 }
 
 /// What a server is, if it does not vote in the configuration of its leader or else of the most up-to-date log. A removed
