@@ -1,6 +1,6 @@
-//! Files of versions 0.2.0 (commit `bf05e922`), 0.6.0 (`164cae70`), 0.7.0 (`96775ffb`) and 0.8.0 (`a71dec76`), and the
-//! names of 0.2.0: they can still be opened, and mean the same. Those releases wrote the files in `tests/fixtures`.
-//! Never regenerate them, because users have such files.
+//! Files of versions 0.2.0 (commit `bf05e922`), 0.6.0 (`164cae70`), 0.7.0 (`96775ffb`), 0.8.0 (`a71dec76`) and 0.9.0
+//! (`fd04b106`), and the names of 0.2.0: they can still be opened, and mean the same. Those releases wrote the files in
+//! `tests/fixtures`. Never regenerate them, because users have such files.
 
 use crate::commands::Place;
 use crate::common::tier::in_parallel;
@@ -12,7 +12,8 @@ use synod::i18n::Language;
 use synod::lesson;
 use synod::sim::parse::{Grammar, parse, parse_cluster};
 use synod::storage::settings::Settings;
-use synod::tui::app::State;
+use synod::tradeoffs::question;
+use synod::tui::app::{State, address};
 use synod::tui::theme::ThemeName;
 
 macro_rules! kept {
@@ -21,7 +22,7 @@ macro_rules! kept {
     };
 }
 
-const VERSIONS: [&str; 4] = ["0.2.0", "0.6.0", "0.7.0", "0.8.0"];
+const VERSIONS: [&str; 5] = ["0.2.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0"];
 
 /// A file that this version wrote.
 fn stored(version: &str, name: &str) -> String {
@@ -55,7 +56,7 @@ fn assert_has_progress(place: &Place, expected: &str) {
 
 #[test]
 fn settings_load_completely() {
-    for (version, is_detailed) in VERSIONS.into_iter().zip([false, true, true, true]) {
+    for (version, is_detailed) in VERSIONS.into_iter().zip([false, true, true, true, true]) {
         let place = learner(version);
         let chinese = place.bare().env("LANG", "en_US.UTF-8").arg("progress").output().unwrap();
         assert!(
@@ -67,6 +68,61 @@ fn settings_load_completely() {
         let state = State::restored(settings, ThemeName::find("dark").unwrap(), Language::En);
         assert_eq!((state.theme.name.name(), state.language.is_detailed()), ("light", is_detailed));
     }
+}
+
+#[test]
+fn edited_tradeoffs_reopen_from_the_settings_and_from_links() {
+    let place = learner("0.9.0");
+    Settings::read(Some(place.path("state"))).remember_theme("mono");
+    let start = |settings| State::restored(settings, ThemeName::Dark, Language::En);
+
+    let settings: toml::Table = stored("0.9.0", "settings.toml").parse().unwrap();
+    for id in ["wait-or-not", "data-centers", "short-or-long", "follower-reads"] {
+        let link = settings[&format!("tradeoff-{id}")].as_str().unwrap();
+
+        let mut owner = start(Settings::read(Some(place.path("state"))));
+        synod::tui::tradeoffs::update::open(&mut owner, question(id).unwrap());
+        assert_eq!(address::of(&owner), link);
+
+        let mut visitor = start(Settings::default());
+        address::open(&mut visitor, link);
+        assert_eq!(address::of(&visitor), link);
+    }
+}
+
+/// An edited trade-off holds only what differs from the designs of its question.
+#[test]
+fn tradeoffs_keep_their_designs_and_every_offered_value() {
+    for line in stored("0.9.0", "tradeoffs.txt").lines().skip(1) {
+        let words: Vec<&str> = line.split(' ').collect();
+        let [id, side, protocol, settings @ ..] = &words[..] else { panic!("{line}") };
+        let design = |change: &str| {
+            let experiment = question(id).unwrap().read_link(&format!("{id}/{change}/end")).unwrap();
+            experiment.designs[usize::from(*side == "b")].clone()
+        };
+        let original = design("seed=1");
+        assert_eq!(original.protocol(), *protocol);
+
+        for (name, values) in settings.iter().map(|text| text.split_once('=').unwrap()) {
+            let (usual, offered) = values.split_once(':').unwrap();
+            let setting = original.settings().into_iter().find(|known| known.name() == name).unwrap();
+            assert_eq!(original.get(setting), usual, "{line}");
+            for value in offered.split(',') {
+                assert_eq!(design(&format!("{side}.{name}={}", value.replace('+', "-"))).get(setting), value);
+            }
+        }
+    }
+}
+
+#[test]
+fn progress_of_0_9_survives_a_save_with_the_early_ending_of_a_mission() {
+    let place = learner("0.9.0");
+    let shown = place.synod(&["learn", "--plain", "paxos-adopt", "--task", "half-accepted"]).good();
+    assert!(shown.contains("Goal 2/3") && shown.contains("You have reached one ending"), "{shown}");
+
+    place.synod(&["learn", "--plain", "quorum"]).good();
+    assert_has_progress(&place, &stored("0.9.0", "progress.json"));
+    assert!(place.read("state/progress.toml").contains("early = true"));
 }
 
 #[test]
@@ -305,9 +361,13 @@ fn saved_runs_and_journals_of_every_protocol_replay_to_the_same_states() {
 
 #[test]
 fn a_saved_run_replays_to_the_same_states_and_trace_fields() {
-    for (version, last_step) in
-        VERSIONS.into_iter().zip(["  28    309 ms", "  24    307 ms", "  33    477 ms", "  43    493 ms"])
-    {
+    for (version, last_step) in VERSIONS.into_iter().zip([
+        "  28    309 ms",
+        "  24    307 ms",
+        "  33    477 ms",
+        "  43    493 ms",
+        "  26    453 ms",
+    ]) {
         let place = learner(version);
         assert_replays(version, "saved.synod", "saved.trace.jsonl");
 
@@ -318,7 +378,9 @@ fn a_saved_run_replays_to_the_same_states_and_trace_fields() {
 
 #[test]
 fn every_step_of_a_stored_trace_is_judged() {
-    for (version, steps) in VERSIONS.into_iter().zip(["22 steps", "19 steps", "32 steps", "42 steps"]) {
+    for (version, steps) in
+        VERSIONS.into_iter().zip(["22 steps", "19 steps", "32 steps", "42 steps", "26 steps"])
+    {
         let verdict = learner(version).synod(&["judge", "saved.trace.jsonl"]).good();
         assert!(verdict.contains(steps), "{verdict}");
     }
