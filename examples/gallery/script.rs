@@ -1,4 +1,4 @@
-//! The script of the recording: Paxos decides a value, Raft replaces a killed leader, and a broken rule
+//! The script of the recording: Raft replaces a killed leader, Paxos decides a value, and a broken rule
 //! gives two leaders.
 
 use crossterm::event::KeyCode;
@@ -26,7 +26,21 @@ pub struct Press {
 
 const NEXT_PHASE: Press = Press { key: KeyCode::Right, caption: "→", seconds: 1.25 };
 
+/// An election and a committed write. They fill the first frame, which a preview shows as a still.
+const RAFT: &str = "cluster raft nodes=5 seed=4\ntimeout n1\nsettle\nwrite n1 x=1\nsettle";
+
 pub const SCENES: &[Scene] = &[
+    Scene {
+        start: RAFT,
+        seconds: 2.0,
+        presses: &[
+            // The leader is killed, and a follower times out and wins.
+            Press { key: KeyCode::Char('k'), caption: "k", seconds: 1.25 },
+            NEXT_PHASE,
+            NEXT_PHASE,
+            NEXT_PHASE,
+        ],
+    },
     Scene {
         start: "cluster paxos nodes=5 seed=4 option=acceptors=3\npropose n4 X",
         seconds: 1.5,
@@ -34,14 +48,9 @@ pub const SCENES: &[Scene] = &[
         presses: &[NEXT_PHASE; 5],
     },
     Scene {
-        start: "cluster raft nodes=5 seed=4\ntimeout n1\nsettle\nwrite n1 x=1\nsettle",
-        seconds: 1.25,
+        start: RAFT,
+        seconds: 0.0,
         presses: &[
-            // The leader is killed, and a follower times out and wins.
-            Press { key: KeyCode::Char('k'), caption: "k", seconds: 1.25 },
-            NEXT_PHASE,
-            NEXT_PHASE,
-            NEXT_PHASE,
             // The first bug in the menu grants every vote.
             Press { key: KeyCode::Char('b'), caption: "b", seconds: 3.0 },
             // The failing run stops where the bug acts, and again at the second leader.

@@ -109,6 +109,28 @@ fn the_readmes_lead_to_the_handlers_that_they_name() {
 }
 
 #[test]
+fn the_readmes_count_what_is_inside() {
+    let lessons = synod::lesson::library().len();
+    let course = synod::lesson::course::route().count();
+    let tradeoffs = synod::tradeoffs::questions().len();
+    for (_, text) in READMES.map(page) {
+        let list: String = text.lines().filter(|line| line.starts_with("- **")).collect();
+        let counts: Vec<usize> = list.split(|ch: char| !ch.is_ascii_digit()).flat_map(str::parse).collect();
+        assert_eq!(counts, [lessons, course, tradeoffs]);
+    }
+}
+
+#[test]
+fn each_subject_leads_to_lessons_that_exist() {
+    let (_, text) = page("docs/reference/course.md");
+    let (_, table) = text.split_once("| Subject | Lessons |").unwrap();
+    for id in table.split("\n\n").next().unwrap().split('`').skip(1).step_by(2) {
+        let is_lesson = synod::lesson::library().iter().any(|card| card.id == id);
+        assert!(is_lesson || synod::tradeoffs::question(id).is_some(), "{id}");
+    }
+}
+
+#[test]
 fn every_picture_is_used() {
     let pages = pages();
     for picture in files_in("docs/images") {
