@@ -219,8 +219,8 @@ pub fn lessons(query: &str, as_json: bool, settings: &Settings, catalog: &Messag
 
     let mut listing = Listing::default();
     // The query may name a feature that synod is known to lack.
-    if let Some(name) = index::absent(query) {
-        listing.line(catalog.fill("home.absent", &[("name", name.into())]));
+    if let Some(notice) = index::absent(query, catalog) {
+        listing.line(notice);
     } else if cards.is_empty() {
         listing.line(catalog.get("home.none"));
     }

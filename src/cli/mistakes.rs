@@ -123,7 +123,7 @@ fn wrong_file(file: &str, kind: Kind, command: &str) -> Diagnostic {
 /// Adds a second line to a failure: the command that was meant, or else where to read about the typed one.
 pub fn advise(mut failure: Failure, arguments: &[OsString], catalog: &'static MessageCatalog) -> Failure {
     let Stop::Trouble(error) = &mut failure.stop else { return failure };
-    if !failure.advice.is_empty() {
+    if !failure.advice.is_empty() || error.kind() == ErrorKind::NoTerminal {
         return failure;
     }
 

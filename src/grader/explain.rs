@@ -9,6 +9,7 @@
 
 use super::cases::{is_failure, violation};
 use crate::conformance::spec::Risk;
+use crate::conformance::spec::requirements::counts_quorum;
 use crate::i18n::MessageCatalog;
 use crate::model::rule::EXPECTED;
 use crate::model::text::join;
@@ -77,6 +78,9 @@ fn describe_rule(reason: &Reason, profile: &Profile, catalog: &MessageCatalog) -
     let mut lines = vec![catalog.fill("try.rule", &values)];
     if is_requirement {
         lines.push(catalog.fill(Risk::of(reason).key(), &[]));
+    }
+    if Risk::of(reason).is_unsafe() && counts_quorum(reason.rule) {
+        lines.push(catalog.fill("spec.overlap", &[]));
     }
     lines
 }

@@ -221,7 +221,10 @@ fn absent_topic(query: &str) -> Option<&'static AbsentTopic> {
     ABSENT.iter().find(|topic| topic.phrases.iter().all(is_typed))
 }
 
-/// The name of a topic that the query mentions and synod does not cover.
-pub(crate) fn absent(query: &str) -> Option<&'static str> {
-    absent_topic(query).map(|topic| topic.name.as_str())
+/// Says that synod does not cover a topic that the query mentions. The closest lesson may have its own wording.
+pub(crate) fn absent(query: &str, catalog: &MessageCatalog) -> Option<String> {
+    let topic = absent_topic(query)?;
+    let key = format!("home.absent-{}", topic.lesson);
+    let key = if catalog.has(&key) { &key } else { "home.absent" };
+    Some(catalog.fill(key, &[("name", topic.name.clone().into())]))
 }

@@ -10,6 +10,8 @@ use super::{Diagnostic, Reason, UiText};
 pub(crate) enum ErrorKind {
     ReadFailed,
     WriteFailed,
+    /// There is no terminal that could show the interface.
+    NoTerminal,
     ProgressDamaged,
     /// A later version has written the progress.
     ProgressTooNew,
@@ -78,6 +80,7 @@ impl ErrorKind {
         match key {
             "error.read" => ErrorKind::ReadFailed,
             "error.write" => ErrorKind::WriteFailed,
+            "error.terminal" | "error.lesson-terminal" | "error.dumb" => ErrorKind::NoTerminal,
             "kept.unreadable" => ErrorKind::ProgressDamaged,
             "kept.newer" => ErrorKind::ProgressTooNew,
 

@@ -3,10 +3,9 @@
 //! The reasons of a step come from the built-in node, which takes the same step. They describe the server only if it
 //! did the same. Otherwise the step first says how the two differ, and the reasons become what was expected.
 
-use super::external::{ExternalServer, blame, main_rule, sent_by};
+use super::external::{Difference, ExternalServer, blame, main_rule, sent_by};
 use super::{Effect, Effects, Message, Protocol};
 use crate::model::{NodeId, Reason};
-use serde_json::Value;
 
 /// The rule whose result is the server's choice: a Raft leader may lower nextIndex by more than one (§5.3).
 const FREE_CHOICE: &str = "back-up";
@@ -55,7 +54,7 @@ impl<P: Protocol> BuiltInStep<P> {
 
         let actual_state = server.state_of(actual);
         let expected_state = server.state_of(&self.node);
-        let Difference { path, actual, expected } = first_difference(&actual_state, &expected_state)?;
+        let Difference { path, actual, expected } = Difference::first(&actual_state, &expected_state)?;
 
         let mut reason = Reason::new(main_rule(out), out.node, None);
         reason.with_text("try.step.other-state").with("name", path);
@@ -81,24 +80,4 @@ fn reports_mistake<P: Protocol>(out: &Effects<P>) -> bool {
 
 fn sent_messages<P: Protocol>(out: &Effects<P>) -> Vec<SentMessage> {
     sent_by(out).map(|(to, message)| SentMessage { to, kind: message.kind().trace }).collect()
-}
-
-/// A field with different values in two states.
-struct Difference<'a> {
-    /// Such as `proposer.phase`.
-    path: String,
-    actual: &'a Value,
-    expected: &'a Value,
-}
-
-/// The first field in which two objects differ, as deep inside them as possible.
-fn first_difference<'a>(actual: &'a Value, expected: &'a Value) -> Option<Difference<'a>> {
-    let fields = expected.as_object().filter(|_| actual.is_object())?;
-    let (name, expected) = fields.iter().find(|(name, value)| actual[name] != **value)?;
-    let actual = &actual[name];
-
-    Some(match first_difference(actual, expected) {
-        Some(inner) => Difference { path: format!("{name}.{}", inner.path), ..inner },
-        None => Difference { path: name.clone(), actual, expected },
-    })
 }

@@ -18,9 +18,11 @@ use std::fmt::Debug;
 use std::sync::Arc;
 
 mod answer_fields;
+mod difference;
 mod mismatch;
 
 pub(crate) use answer_fields::AnswerFields;
+pub(crate) use difference::Difference;
 pub(crate) use mismatch::{
     blame, differing_field, followed, main_rule, missing_message, sent_by, state_differs,
     unjustified_message, violation, wrong_field,

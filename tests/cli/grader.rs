@@ -500,3 +500,25 @@ fn a_save_is_noticed_after_an_unknown_key() {
     std::fs::write(&file, "echo saved again").unwrap();
     terminal.see("saved again");
 }
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn heavy_a_smaller_quorum_is_explained_by_overlap() {
+    if is_installed("python3") {
+        let (command, _folder) =
+            changed_solution("raft", "is_majority(copies, nodes)", "2 * copies >= len(nodes)");
+        assert_in_order(&tried(&command, "1").out, &["Safety depends on this rule", "overlap"]);
+    }
+    assert_in_order(&synod(&["lessons", "flexible", "quorum"], "").0.out, &["does not cover", "overlap"]);
+}
+
+#[test]
+fn only_the_field_that_differs_is_quoted() {
+    if is_installed("python3") {
+        let (command, _folder) =
+            changed_solution("paxos", r#"is_majority(len(state["promises"]), nodes)"#, "True");
+        let script = "propose n1 tea\ndeliver n1>n2 prepare\ndeliver n2>n1 promise\n";
+        let out = synod(&["play", "paxos", "--server", &command], script).0.out;
+        assert!(out.contains(r#"`proposer.phase` should be "prepare" but is "propose"."#), "{out}");
+    }
+}

@@ -263,3 +263,11 @@ fn a_lesson_that_contains_a_trace_is_checked_as_a_lesson() {
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/lessons/work/judge-a-raft.toml");
     Place::new().synod(&["check", file]).good();
 }
+
+#[test]
+fn without_a_terminal_no_command_that_needs_one_is_suggested() {
+    for arguments in [&[][..], &["lab"], &["learn", "agree"]] {
+        let said = Place::new().synod(arguments).refused();
+        assert!(said.contains("needs a terminal") && !said.contains("Try:"), "{said}");
+    }
+}

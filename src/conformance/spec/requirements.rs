@@ -117,3 +117,8 @@ requirements! {
     /// A follower keeps its log if that has the snapshot's last entry, and otherwise replaces it.
     INSTALL = "spec.install", Logs, [TAKE_SNAPSHOT, SNAPSHOT_FITS, OLD_SNAPSHOT];
 }
+
+/// Whether a rule counts the nodes that are needed to elect a leader or to commit an entry.
+pub(crate) fn counts_quorum(rule: &'static Rule) -> bool {
+    MAJORITY.includes(rule) || COMMIT.includes(rule)
+}

@@ -3,6 +3,7 @@
 //! Throughout this file, `out` holds the effects of the built-in node, and `sent` the messages of the program. Each
 //! protocol's adapter decides which fields and messages matter.
 
+use super::difference::Difference;
 use crate::model::rule::{EXPECTED, RECORDED};
 use crate::model::{Datum, NodeId, Reason, Rule};
 use crate::protocol::{Effect, Effects, Message, Protocol};
@@ -45,10 +46,11 @@ pub(crate) fn wrong_field<P: Protocol>(
     out: &Effects<P>,
 ) -> Option<Reason> {
     let server = P::WRITTEN?;
-    let actual_value = server.state_of(actual)[name].to_string();
-    let expected_value = server.state_of(expected)[name].to_string();
+    let actual_state = server.state_of(actual);
+    let expected_state = server.state_of(expected);
+    let Difference { path, actual, expected } = Difference::in_field(name, &actual_state, &expected_state);
 
-    let arguments = field_arguments(name, actual_value.into(), expected_value.into());
+    let arguments = field_arguments(&path, actual.to_string().into(), expected.to_string().into());
     Some(violation(out.node, main_rule(out), "try.step.field", &arguments))
 }
 

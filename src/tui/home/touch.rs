@@ -43,11 +43,8 @@ pub fn panel(state: &State) -> Panel {
 
 /// Shows the text field and the results. If the query names a feature that synod lacks, a line says so.
 fn show_search(panel: &mut Panel, state: &State, query: String) {
-    if let Some(feature) = index::absent(&query) {
-        panel.add([Item::text(
-            Look::Strong,
-            state.catalog().fill("home.absent", &[("name", feature.into())]),
-        )]);
+    if let Some(notice) = index::absent(&query, state.catalog()) {
+        panel.add([Item::text(Look::Strong, notice)]);
     }
     add_items(panel, state);
     panel.input = Some(query);

@@ -174,8 +174,7 @@ fn header_rows(state: &State, columns: u16) -> Vec<(String, Style)> {
     let heading = match &state.home.filter {
         Some(filter) => {
             header.push((format!("/ {}▏", filter.text()), theme.accent));
-            index::absent(&filter.text())
-                .map(|name| state.catalog().fill("home.absent", &[("name", name.into())]))
+            index::absent(&filter.text(), state.catalog())
         }
         None => Some(path(state).unwrap_or_else(|| course_pages::headline(state))),
     };

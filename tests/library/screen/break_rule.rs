@@ -201,6 +201,16 @@ fn a_script_that_ends_in_a_violation_opens_as_a_story() {
 }
 
 #[test]
+fn a_run_of_what_if_opens_under_the_guarantee_that_its_report_names() {
+    // The last step violates Durability too.
+    let script = "cluster raft nodes=3 break=no-up-to-date;isolate n1;timeout n3;settle;write n3 x=1;settle;heal;\
+                  timeout n1;settle;timeout n1;deliver n1>n2 vote;deliver n2>n1";
+    let mut app = App(open(&format!("lab={}", script.replace(';', "\n")), Language::En));
+    let shown = words(&mut app, WIDE);
+    assert!(shown.contains("VIOLATED: Leader Completeness") && !shown.contains("Durability"), "{shown}");
+}
+
+#[test]
 fn a_search_for_a_condition_that_ends_in_a_violation_is_a_story() {
     let mut app =
         home_lab("raft", "N [number of nodes] [3 nodes] b 1 `/'one_vote_per_term' in violated` enter");

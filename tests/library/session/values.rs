@@ -2,6 +2,7 @@
 
 use synod::model::text::{clip, nearest, number, plain};
 use synod::model::{Ballot, Datum, Distribution, Latency, NodeId, NodeSet, RandomSource, Store};
+use synod::session::Session;
 
 #[test]
 fn the_nearest_word_must_be_similar() {
@@ -117,4 +118,17 @@ fn a_set_iterates_in_node_order() {
     assert_eq!(set.iter().map(NodeId::number).collect::<Vec<_>>(), [2, 5, 9]);
     assert!(!set.insert(two) && set.remove(two) && !set.contains(two));
     assert_eq!(set.len(), 2);
+}
+
+#[test]
+fn a_number_that_would_lose_its_spelling_needs_quotes_beside_a_value() {
+    let (mut session, _) = Session::from_script("cluster paxos\npropose n1 1.10\nsettle").unwrap();
+    let mut expect = |text| session.read(&format!("expect {text}"), &mut |_| {}).map(drop);
+    for text in ["1.10 not in chosen", "chosen != [007]", "-1.10 not in chosen", "n1.accepted_value != 1.10"]
+    {
+        assert!(expect(text).unwrap_err().to_string().contains("quotes"), "{text}");
+    }
+    for text in ["'1.10' in chosen", "1.1 not in chosen", "-1 not in chosen", "step != 1.10"] {
+        expect(text).unwrap();
+    }
 }
