@@ -5,7 +5,7 @@
 //! differences between two diagrams, [`animation`] groups the events between two moments into rounds, and
 //! [`chart`] draws measurements over many runs.
 //!
-//! [`overview`] computes the round tracker and the table of nodes, `trail` the rows of the past, and [`recap`] a short history.
+//! [`overview`] computes the round tracker and the table of nodes, and `trail` the rows of the past.
 //! `board` reduces the overview to what a lesson shows. `sequence` is the sequence diagram of a run and `logs` the
 //! figure of its logs; `export` writes either as text, SVG or Mermaid.
 //!
@@ -28,7 +28,6 @@ pub(crate) mod map;
 pub mod overview;
 pub mod placement;
 mod printed;
-pub mod recap;
 #[cfg_attr(not(feature = "screen"), allow(dead_code, reason = "parts are only for the lab"))]
 pub(crate) mod sequence;
 pub mod show;

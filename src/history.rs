@@ -24,7 +24,6 @@ use std::sync::Arc;
 pub(crate) mod bookmark;
 pub mod causality;
 pub(crate) mod commands;
-pub mod message_path;
 pub mod reader;
 pub mod timeline;
 

@@ -41,6 +41,7 @@
 
 #[macro_use]
 mod old_names;
+mod retired;
 
 // Core: the protocols, and the simulator that runs them.
 pub mod catalog;

@@ -14,6 +14,7 @@
 //! | `aliases!(Diagram as Picture)` | The current name comes first: `Diagram` was once called `Picture`. |
 //! | `aliases!(super::Phase)` | An item has kept its name, but has moved out of this module. |
 //! | `methods! { impl NodeId { … } }` | Old methods and constants of a type. Most only call their replacement. |
+//! | `pub use $crate::retired::recap` | synod no longer uses the item, so its code is in `src/retired`. |
 //! | Any other item | What the two macros cannot express, written out with its own attributes |
 //!
 //! Old names are listed as they were released, however odd they are. To rename a public item, add its old name to the
@@ -104,6 +105,8 @@ macro_rules! old_names {
 
     // Diagrams.
     (diagram) => {
+        pub use $crate::retired::recap;
+
         aliases! {
             Animation as Film,
             Diagram as Picture,
@@ -147,6 +150,8 @@ macro_rules! old_names {
     };
 
     (diagram::areas) => {
+        pub use $crate::retired::page_areas::{MARK, NUMBER_COLUMNS, PageAreas, overflow_rows, rows};
+
         aliases!(Area as Part, PageAreas as Page, MIN_SCREEN_SIZE as CHECKED, NUMBER_COLUMNS as NUMBER);
 
         aliases!(overflow_rows as surplus);
@@ -197,6 +202,8 @@ macro_rules! old_names {
     };
 
     (diagram::placement) => {
+        pub use $crate::retired::placement::{CLIENT_COLUMNS, LARGE_CHAR_COLUMNS};
+
         aliases! {
             EntryLabel as Slip,
             Placement as Stage,
@@ -217,8 +224,8 @@ macro_rules! old_names {
         }
 
         methods! {
-            impl Card {
-                pub fn does(&self, catalog: &MessageCatalog) -> String {
+            impl super::contents::Card {
+                pub fn does(&self, catalog: &$crate::i18n::MessageCatalog) -> String {
                     self.role_text(catalog)
                 }
 
@@ -270,6 +277,8 @@ macro_rules! old_names {
 
     // The history of a run.
     (history) => {
+        pub use $crate::retired::message_path;
+
         aliases! {
             HistoryReader as Reader,
 
@@ -1203,6 +1212,8 @@ macro_rules! old_names {
     };
 
     (progress::status) => {
+        pub use $crate::retired::placement_test::test;
+
         aliases!(LessonStatus as Standing, QuestionId as Question);
 
         methods! {
@@ -1535,6 +1546,8 @@ macro_rules! old_names {
     };
 
     (session::describe) => {
+        pub use $crate::retired::describe::{brief, line, point, sent};
+
         aliases!(failed_expectation as disappointment, event_sentence as happening);
 
         aliases!(diagnostic as trouble);
@@ -1753,6 +1766,8 @@ macro_rules! old_names {
 
     // Answers to `why` questions.
     (why) => {
+        pub use $crate::retired::suggestions;
+
         aliases! {
             super::why as place,
 

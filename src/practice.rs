@@ -22,7 +22,6 @@
 //! ```
 
 mod case;
-mod case_diagram;
 mod consequence;
 mod givens;
 mod harmful_cases;

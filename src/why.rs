@@ -15,7 +15,7 @@
 //! The scheduler's choices and the durations of timers are not explained.
 
 mod causes;
-mod client;
+pub(crate) mod client;
 mod command;
 mod culprit;
 mod deed;
@@ -38,7 +38,6 @@ pub(crate) mod stall;
 mod standing;
 mod state;
 pub mod subject;
-pub mod suggestions;
 mod trial;
 
 pub use non_event::NonEvent;

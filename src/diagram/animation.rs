@@ -296,17 +296,6 @@ impl Animation {
         let done = self.steps().take_while(|(_, step)| step.happens <= time);
         done.filter_map(|(round, step)| round.moves.get(step.moved?)).collect()
     }
-
-    /// The last message on each link.
-    pub fn last_moves(&self) -> Vec<&AnimatedMessage> {
-        let mut last: Vec<&AnimatedMessage> = Vec::new();
-        for message in self.rounds.iter().rev().flat_map(|round| round.moves.iter().rev()) {
-            if last.iter().all(|newer| link_of(newer) != link_of(message)) {
-                last.push(message);
-            }
-        }
-        last
-    }
 }
 
 impl Round {
@@ -347,11 +336,6 @@ impl Pace {
             pause_ms: PAUSE_MS * MAX_FULL_SPEED_ROUNDS / rounds,
         }
     }
-}
-
-/// The two nodes of a message's link, in either direction.
-fn link_of(moved: &AnimatedMessage) -> NodeSet {
-    [moved.message().from, moved.message().to].into_iter().collect()
 }
 
 /// Whether a message between these nodes has a way to travel on the diagram.

@@ -277,7 +277,7 @@ impl<'a> Timeline<'a> {
     }
 
     /// The step number of the last keyframe at or before this step, and the messages in flight there.
-    pub(super) fn keyframe_flights(&self, step: u64) -> (u64, Vec<AnyInFlight>) {
+    pub(crate) fn keyframe_flights(&self, step: u64) -> (u64, Vec<AnyInFlight>) {
         let keyframe_step = step - step % KEYFRAME_INTERVAL;
         let keyframe = self.id(keyframe_step).and_then(|id| self.history.keyframes.get(&id));
         (keyframe_step, keyframe.map(|sim| sim.flights()).unwrap_or_default())

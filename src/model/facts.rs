@@ -179,18 +179,6 @@ impl Facts {
         self.profile.has_leaders()
     }
 
-    /// Returns a summary of availability if the run has had three or more leaderships.
-    pub fn instability(&self) -> Option<UiText> {
-        const MIN_LEADERSHIPS: usize = 3;
-
-        let service = &self.clients.service;
-        let is_unstable = service.leaderships().take(MIN_LEADERSHIPS).count() == MIN_LEADERSHIPS;
-        if self.time == 0 || !self.has_leaders() || !is_unstable {
-            return None;
-        }
-        Some(service.summary(self.time))
-    }
-
     /// Returns the nodes that are down.
     pub fn down(&self) -> NodeSet {
         self.nodes.iter().filter(|node| !node.up).map(|node| node.id).collect()
@@ -205,37 +193,6 @@ impl Facts {
     pub fn paused(&self) -> NodeSet {
         self.nodes.iter().filter(|node| node.paused).map(|node| node.id).collect()
     }
-
-    /// Returns the index of a node's first conflicting entry.
-    ///
-    /// The log is compared with the leader's, unless the node has a higher term. In a protocol without a
-    /// commit index it is compared with every other log. Logs whose slots are decided independently never
-    /// conflict.
-    pub fn conflict(&self, node: &NodeFacts) -> Option<u64> {
-        let log = node.log()?;
-        if node.decided_slots_field().is_some() {
-            return None;
-        }
-        let has_commit_index = self.profile.committed.is_some();
-        if !has_commit_index {
-            return self.nodes.iter().filter_map(|other| first_difference(&log, other)).min();
-        }
-
-        let leader = self.newest_leader()?;
-        if node.epoch > leader.epoch {
-            return None;
-        }
-        first_difference(&log, leader)
-    }
-}
-
-/// Returns the first index at which `log` and the log of another node have different entries.
-fn first_difference(log: &Log, other: &NodeFacts) -> Option<u64> {
-    let other_log = other.log()?;
-    let common_length = log.common(&other_log);
-
-    let one_is_prefix = common_length >= log.last_index().min(other_log.last_index());
-    if one_is_prefix { None } else { Some(common_length + 1) }
 }
 
 /// A node's role, in terms that fit every protocol.
@@ -411,7 +368,7 @@ impl NodeFacts {
     }
 
     /// The field with the decided slots, in a protocol that decides each slot on its own.
-    fn decided_slots_field(&self) -> Option<&'static super::Field> {
+    pub(crate) fn decided_slots_field(&self) -> Option<&'static super::Field> {
         /// How the type of a map from slots begins.
         const SLOT_MAP: &str = "{slot:";
 

@@ -251,7 +251,7 @@ impl PracticeCase {
         self.candidate.question.name
     }
 
-    pub(super) fn setting(&self) -> &'static Setting {
+    pub(crate) fn setting(&self) -> &'static Setting {
         self.candidate.setting
     }
 
@@ -289,7 +289,7 @@ impl PracticeCase {
         other.index_of(self.answer_at(index).name)
     }
 
-    pub(super) fn view(&self) -> NodeView<'_> {
+    pub(crate) fn view(&self) -> NodeView<'_> {
         let node_count = usize::from(self.session.setup().config.nodes);
         NodeView { me: &self.me, event: self.event(), message: self.message.as_deref(), node_count }
     }

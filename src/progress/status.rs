@@ -52,19 +52,6 @@ impl LessonStatus {
 /// A lesson and the id of one of its question tasks.
 pub type QuestionId = (&'static LessonCard, String);
 
-/// The questions that show what a learner already knows of Raft or Paxos, each as the ids of a lesson and of its task.
-/// For example, the first is the task `rooms` of the lesson `quorum`.
-const PLACEMENT_TEST: [(&str, &str); 8] = [
-    ("quorum", "rooms"),
-    ("raft-split-vote", "continents"),
-    ("raft-commit", "lost-answer"),
-    ("raft-election-restriction", "shortest"),
-    ("raft-figure-8", "back-again"),
-    ("paxos-four-messages", "when"),
-    ("paxos-adopt", "two-reports"),
-    ("paxos-duel", "two-leaders"),
-];
-
 /// Each rule of [`practice`](crate::practice), with the id of the lesson that teaches it. For example, the lesson
 /// `raft-election` teaches the rule `terms`.
 const LESSON_OF_RULE: [(&str, &str); 24] = [
@@ -108,17 +95,6 @@ pub(crate) fn lesson_of_rule(rule: Rule) -> Option<&'static LessonCard> {
 /// The rules for one node that a lesson teaches.
 pub(crate) fn rules_of_lesson(lesson: &str) -> Vec<Rule> {
     LESSON_OF_RULE.iter().filter(|(_, id)| *id == lesson).filter_map(|(name, _)| rule(name)).collect()
-}
-
-/// The questions of the placement test.
-pub fn test() -> Vec<QuestionId> {
-    let mut questions = Vec::new();
-    for (lesson, task) in PLACEMENT_TEST {
-        if let Some(card) = library().iter().find(|card| card.id == lesson) {
-            questions.push((card, task.into()));
-        }
-    }
-    questions
 }
 
 impl Progress {
@@ -183,15 +159,10 @@ impl Progress {
         }
     }
 
-    /// The unanswered questions of the placement test, or all of them if every one has been answered.
-    pub fn remaining_test_questions(&self) -> Vec<QuestionId> {
-        let mut unanswered = test();
-        unanswered.retain(|(card, task)| !self.has_answered(card, task));
-        if unanswered.is_empty() { test() } else { unanswered }
-    }
-
-    fn has_answered(&self, card: &LessonCard, task: &str) -> bool {
-        self.lessons.get(&card.id).is_some_and(|record| record.answers.contains_key(task))
+    /// The first lesson of a group that is unfinished, or else the first of all.
+    pub(crate) fn next_among<'a>(&self, ids: &'a [String]) -> &'a str {
+        let next = ids.iter().position(|id| self.lessons.get(id).is_none_or(|record| !record.finished));
+        &ids[next.unwrap_or(0)]
     }
 
     /// The questions that the learner answered incorrectly.

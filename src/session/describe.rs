@@ -6,7 +6,7 @@ use crate::account::{Account, event};
 use crate::history::MomentId;
 use crate::i18n::MessageCatalog;
 use crate::model::text::join;
-use crate::model::{AnyEnvelope, Datum, Diagnostic, Event, Profile, Rule, Violation};
+use crate::model::{AnyEnvelope, Diagnostic, Event, Rule, Violation};
 use crate::session::{FailedExpectation, Stop};
 use crate::sim::Step;
 
@@ -28,11 +28,6 @@ pub fn together(phrases: impl Iterator<Item = String>, catalog: &MessageCatalog)
 }
 
 /// One line with everything about an event: moment, time, event, reasons, sent messages and violations.
-pub fn line(moment: MomentId, step: &Step, _profile: &Profile, catalog: &MessageCatalog) -> String {
-    account_line(moment, &Account::without_run(step), catalog)
-}
-
-/// Like [`line()`], for an account that may draw on the rest of the run.
 pub(crate) fn account_line(moment: MomentId, account: &Account, catalog: &MessageCatalog) -> String {
     let step = &account.step;
 
@@ -71,19 +66,6 @@ pub fn sentences(parts: impl Iterator<Item = String>) -> String {
     join(parts, " ").replace("。 ", "。")
 }
 
-/// The length in bytes of the main clause, which comes before the reason or the values.
-///
-/// synod itself does not use this, because its catalog has the parts of a sentence apart.
-pub fn point(text: &str) -> usize {
-    let ends = [":", "：", ". ", "。", " (", "（"];
-    ends.iter().filter_map(|end| text.find(end)).min().unwrap_or(text.len())
-}
-
-/// The messages that a node sends in an event, each once, with its receivers.
-pub fn sent(step: &Step, catalog: &MessageCatalog) -> Option<String> {
-    event::sent(step, catalog)
-}
-
 /// Describes a safety violation and its evidence.
 pub fn broken(violation: &Violation, catalog: &MessageCatalog) -> String {
     let name = catalog.get(&event::guarantee(violation)).to_string();
@@ -104,37 +86,6 @@ pub fn contents(message: &dyn AnyEnvelope) -> String {
 /// Each field of a message as `name value`.
 pub fn fields(message: &dyn AnyEnvelope) -> Vec<String> {
     message.fields().into_iter().map(|(name, value)| format!("{name} {value}")).collect()
-}
-
-/// The contents of a message in short form: `t2 ✓`, `1.n1:A` or `t2 2:x 2:y`.
-///
-/// `yes` and `no` are the symbols for booleans. With `count_entries`, log entries are only counted: `t2 +2`.
-pub fn brief(message: &dyn AnyEnvelope, (yes, no): (&str, &str), count_entries: bool) -> String {
-    let mut text = String::new();
-    for (name, value) in message.fields() {
-        let Some(prefix) = field_prefix(message, name) else { continue };
-        let shown = match value {
-            Datum::Nothing if name != "value" => continue,
-            Datum::Flag(true) => yes.to_string(),
-            Datum::Flag(false) => no.to_string(),
-            Datum::Entries(entries) if entries.is_empty() => continue,
-            Datum::Entries(entries) if count_entries => format!("+{}", entries.len()),
-            value => value.to_string(),
-        };
-        text.push_str(prefix);
-        text.push_str(&shown);
-    }
-    text.trim_start().into()
-}
-
-/// What precedes a field in the short form of a message. `None` if the field is left out.
-fn field_prefix(message: &dyn AnyEnvelope, field: &str) -> Option<&'static str> {
-    let label = message.label();
-    // A message without a label shows all its fields.
-    if label.is_empty() {
-        return Some(" ");
-    }
-    label.iter().find(|(name, _)| *name == field).map(|(_, prefix)| *prefix)
 }
 
 /// Describes why a command failed.

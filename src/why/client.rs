@@ -132,7 +132,7 @@ fn about_abandoned(key: &'static str, index: u64, request: &Request) -> UiText {
 
 /// What has to happen before a pending write is answered: that its entry is committed, its value chosen or learned, its
 /// version acknowledged, or its transaction decided.
-pub(super) fn awaited_event(request: &Request, facts: &Facts) -> Option<NonEvent> {
+pub(crate) fn awaited_event(request: &Request, facts: &Facts) -> Option<NonEvent> {
     let is_read = request.mode.is_some();
     if is_read {
         return None;

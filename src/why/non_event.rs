@@ -50,7 +50,7 @@ impl fmt::Display for NonEvent {
 
 impl NonEvent {
     /// The protocol's question with this name, if it has one.
-    pub(super) fn named(word: &str, values: Vec<Datum>, facts: &Facts) -> Option<NonEvent> {
+    pub(crate) fn named(word: &str, values: Vec<Datum>, facts: &Facts) -> Option<NonEvent> {
         let question = facts.profile.why_not.iter().find(|question| question.word == word)?;
         Some(NonEvent::Known(question, values))
     }

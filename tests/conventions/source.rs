@@ -81,9 +81,10 @@ pub fn module(file: &str) -> &str {
 fn layers_import_only_what_lies_below_them() {
     for (file, text) in library_sources() {
         let own = module(&file);
-        if matches!(own, "main" | "lib" | "old_names") {
+        if matches!(own, "main" | "lib" | "old_names" | "retired") {
             continue;
         }
+        assert!(!text.contains("crate::retired"), "{file}: move what is in use out of src/retired");
         let own_layer = layer(own).unwrap_or_else(|| panic!("{file}: the module {own} is in no layer"));
         // Documentation may link to higher layers.
         let code = without_tests(&text).lines().filter(|line| !line.trim_start().starts_with("//"));
@@ -339,7 +340,7 @@ fn only_the_compatibility_tests_may_use_old_names() {
 /// Without the run, an account may cite a check that a bug has removed. Only public functions that get no run may do that.
 #[test]
 fn every_view_takes_its_account_from_the_run() {
-    let without_run = ["src/account", "src/diagram/recap.rs", "src/session/describe.rs"];
+    let without_run = ["src/account", "src/retired", "src/session/describe.rs"];
     for (file, text) in library_sources() {
         let is_exempt = without_run.iter().any(|start| file.starts_with(start));
         for call in ["Account::without_run", "describe::line(", "recap.push"] {

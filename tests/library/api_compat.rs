@@ -3,6 +3,7 @@
 
 #![allow(deprecated)] // it uses old names on purpose
 
+mod recap;
 mod version_0_2;
 
 use std::sync::Arc;

@@ -1,11 +1,10 @@
-//! The texts on a node's card: its role, fields, entries and tally. Their widths decide how large the cards are.
+//! The texts on a node's card: its role, fields and entries.
 //!
-//! A *card* is the box that shows one node. Its *entries* are the log below it, and its *tally* counts the votes or
-//! copies that it has collected. Its *main number* is a value without a name, such as the balance of an account.
+//! A *card* is the box that shows one node, and its *entries* are the log below it. Its *main number* is a value without
+//! a name, such as the balance of an account.
 
-use crate::diagram::contents::{Card, CardLine, Cell, Diagram, Tally};
+use crate::diagram::contents::{Card, CardLine, Cell};
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::width;
 use crate::model::{Activity, NOTHING, text::number};
 
 /// A longer number is not drawn in large digits.
@@ -33,47 +32,9 @@ impl EntryLabel {
         EntryLabel { head, text: text.into(), hue: cell.hue, done: cell.done }
     }
 
-    /// Whether the label can be the example that explains a field in the legend.
-    fn illustrates(&self, field: &str) -> bool {
-        match field {
-            "commit" | "decided" => self.done,
-            _ => !self.head.is_empty() && !self.text.is_empty(),
-        }
-    }
-
     /// Whether the label is a decided value that repeats the accepted proposal before it.
     fn repeats(&self, previous: &EntryLabel) -> bool {
         self.head.is_empty() && !previous.head.is_empty() && self.text == previous.text
-    }
-
-    /// The width of the label.
-    pub fn columns(&self) -> usize {
-        width(&self.head) + width(&self.text) + 2
-    }
-}
-
-impl Diagram {
-    /// The legend for newly introduced fields, which are given by name.
-    pub fn key(&self, new: impl Iterator<Item = &'static str>, catalog: &MessageCatalog) -> Vec<String> {
-        let labels: Vec<EntryLabel> = self.cards.iter().flat_map(Card::entries).collect();
-
-        let mut lines = Vec::new();
-        for field in new {
-            // Each line explains a field by an entry that is on the screen.
-            let key = format!("diagram.key-{field}");
-            if let Some(label) = labels.iter().find(|label| label.illustrates(field))
-                && catalog.has(&key)
-            {
-                let term = label.head.trim_start_matches('t').to_string();
-                let values = [
-                    ("head", label.head.clone().into()),
-                    ("text", label.text.clone().into()),
-                    ("term", term.into()),
-                ];
-                lines.push(catalog.fill(&key, &values));
-            }
-        }
-        lines
     }
 }
 
@@ -119,15 +80,6 @@ impl Card {
         catalog.fill(&key, &values.map(|(name, text)| (name, text.to_string().into())))
     }
 
-    /// The fields on one line, and apart from them the two counts of a joint configuration, which replace the tally.
-    pub(crate) fn row_texts(&self, catalog: &MessageCatalog) -> (String, String) {
-        let facts = self.facts(catalog);
-        // The counts are the last lines of the card.
-        let count_lines = self.lines.iter().filter(|line| line.is_joint_count()).count();
-        let (fields, counts) = facts.split_at(facts.len() - count_lines);
-        (fields.join(" "), counts.join("  "))
-    }
-
     /// The node's main number, if it has one, to be drawn large.
     pub fn main_number(&self) -> Option<&str> {
         let mut values = self.lines.iter().filter(|line| line.bare).map(|line| line.value.as_str());
@@ -151,16 +103,4 @@ impl Card {
 /// The text for one protocol's role. The catalog falls back to `key` if it has none.
 fn role_variant(key: &str, role: &str, catalog: &MessageCatalog) -> String {
     catalog.get(&format!("{key}-{role}")).into()
-}
-
-impl Tally {
-    /// The width of the tally with its label.
-    pub fn columns(&self, catalog: &MessageCatalog) -> usize {
-        width(catalog.get(self.word)) + self.of + 3 + width(&self.count(catalog))
-    }
-
-    /// The count, as the tracker and the table write it where room is short.
-    pub(crate) fn count(&self, catalog: &MessageCatalog) -> String {
-        catalog.fill("tracker.count-short", &[("have", self.yes.into()), ("all", self.of.into())])
-    }
 }

@@ -1,11 +1,11 @@
-//! Long logs and log repairs in the node table, the round tracker and the history.
+//! Long logs and log repairs in the node table and the round tracker.
 
 use crate::common::random::Numbers;
 use crate::common::tier::by_tier;
 use crate::screen::driver::press;
 use crate::screen::harness::{App, app, lab, look, screen, session};
 use synod::catalog::PROTOCOLS;
-use synod::diagram::{overview, recap::Recap};
+use synod::diagram::overview;
 use synod::i18n::Language;
 use synod::model::overview::RoundState;
 use synod::model::{Datum, NodeFacts, NodeId};
@@ -117,13 +117,12 @@ fn the_marks_and_rounds_of_repairs_agree_with_the_logs() {
     for seed in 0..by_tier(2, 60) {
         let cluster = format!("cluster raft nodes=5 seed={seed}");
         let (mut run, mut random) = (run(&[&cluster, FIGURE_7[1], FIGURE_7[2]]), Numbers(seed));
-        let mut recap = Recap::of(run.history());
         for _ in 0..150 {
             // Nothing is scheduled once every node is down.
             let Some((next, _)) = run.present().next() else { break };
             let event =
                 if random.below(12) == 0 { random.pick(&run.present().enabled()).unwrap() } else { next };
-            run.act(&event, &mut |step| recap.push(step)).unwrap();
+            run.act(&event, &mut |_| {}).unwrap();
             let (history, facts) = (run.history(), run.facts());
             let shown = overview::between(history, history.cursor(), None, &facts, None);
             let Some(leader) = facts.newest_leader() else { continue };
@@ -144,8 +143,6 @@ fn the_marks_and_rounds_of_repairs_agree_with_the_logs() {
                 }
             }
         }
-        let newest = |recap: &Recap| recap.lines().rev().take(20).cloned().collect::<Vec<_>>();
-        assert_eq!(newest(&Recap::of(run.history())), newest(&recap), "seed {seed}");
     }
     assert!(marks > 0 && finished > 0);
 }

@@ -86,19 +86,6 @@ const PARTITION: &str =
     "cluster raft nodes=5; fire n1 election; settle; cut n1,n2 | n3,n4,n5; fire n5 election; settle";
 
 #[test]
-fn in_a_recap_heartbeats_share_one_line_until_something_else_happens() {
-    let beats = format!("{PARTITION}{}", "; fire n1 heartbeat; fire n5 heartbeat; settle".repeat(3));
-    let recap = |script: &str| {
-        let app = opened(script, Language::En);
-        let recap = synod::diagram::recap::Recap::of(super::harness::lab(&app).session.history());
-        recap.lines().map(|line| line.text(app.catalog())).collect::<Vec<_>>().join("\n")
-    };
-    assert!(recap(&beats).ends_with("n1 and n5 send heartbeats (3 times)"));
-    let seen = recap(&format!("{beats}; crash n3"));
-    assert!(seen.contains("n3 crashes") && !seen.contains("heartbeats"), "{seen}");
-}
-
-#[test]
 fn a_partition_and_the_leader_that_counts_are_named() {
     let mut app = opened(&format!("{PARTITION}; request n5 x=1"), Language::En);
     assert!(screen(&mut app, (120, 36)).contains("minority"));

@@ -1,11 +1,8 @@
 //! Where a request goes, and what its client is told.
 
 use crate::screen::driver::press;
-use crate::screen::harness::{
-    NARROW, WIDE, five_node_lab, home_lab, lab, last_event, node, screen, shown, words,
-};
+use crate::screen::harness::{NARROW, WIDE, five_node_lab, home_lab, last_event, node, screen, shown, words};
 use crate::screen::touch::{open, tap};
-use synod::diagram::recap::Recap;
 use synod::i18n::Language;
 use synod::model::Event;
 
@@ -37,10 +34,8 @@ fn a_request_goes_to_the_leader_unless_the_user_insists() {
 fn a_decision_is_a_reply_to_a_client_that_asked_for_another_value() {
     // The client of X gives up when n1 crashes. The client of Y is then told X.
     let script = "`:request n1 X` enter `:deliver n1>n2` enter `:deliver n1>n3` enter `:deliver n1>n4` enter `:deliver n2>n1` enter `:deliver n3>n1` enter `:deliver n4>n1` enter `:crash n1` enter `:settle` enter `:restart n1` enter `:request n1 Y` enter `:settle` enter";
-    let app = five_node_lab("paxos", script);
-    let history: Vec<String> =
-        Recap::of(lab(&app).session.history()).lines().map(|line| line.text(app.catalog())).collect();
-    assert!(history.iter().any(|line| line.starts_with("n1") && line.contains("replies")), "{history:?}");
+    let shown = words(&mut five_node_lab("paxos", script), WIDE);
+    assert!(shown.contains("Y told that X is chosen"), "{shown}");
 }
 
 #[test]

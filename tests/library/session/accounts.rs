@@ -4,7 +4,6 @@
 use crate::common::program;
 use crate::screen::harness::{app, lab, screen, session};
 use synod::catalog::PROTOCOLS;
-use synod::diagram::recap::Recap;
 use synod::i18n::Language;
 use synod::model::{Event, InjectedBug, NodeId, UiText};
 use synod::session::{Outcome, Session};
@@ -209,15 +208,6 @@ fn a_candidate_that_restarts_keeps_its_vote_and_loses_its_election() {
         let text = english(&headline(run(&script))).join(" ");
         assert!(text.contains(expected), "{text}");
     }
-}
-
-#[test]
-fn the_history_keeps_the_refusals_of_different_terms_apart() {
-    let script = "raft; timeout n1; settle; isolate n3; write n1 x=1; settle; heal; timeout n3; timeout n3; \
-                  deliver n3>n2; deliver n3>n2";
-    let recap = Recap::of(run(script).history());
-    let lines: Vec<String> = recap.lines().map(|line| line.text(Language::En.catalog())).collect();
-    assert_eq!(lines[lines.len() - 2..], ["n2 denies n3 a vote in term 2", "n2 denies n3 a vote in term 3"]);
 }
 
 #[test]

@@ -2,10 +2,8 @@
 //!
 //! Only that part and a margin around it are read. Messages that were already in flight come from a
 //! *keyframe*, one of the copies of the cluster that the history keeps at regular intervals.
-//!
-//! This module is kept for compatibility with programs that use the library. synod itself does not use it.
 
-use super::timeline::Timeline;
+use crate::history::timeline::Timeline;
 use crate::model::{AnyEnvelope, AnyInFlight, Event, MessageId, Verb};
 use std::collections::BTreeMap;
 use std::sync::Arc;

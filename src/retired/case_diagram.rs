@@ -3,10 +3,10 @@
 //! A *case* asks how the learner's node handles a message. The diagram has a *card* for each node, with lines for its
 //! state and a row of cells for its log.
 
-use super::case::PracticeCase;
 use crate::diagram::contents::{Card, CardLine, TableColumn};
 use crate::diagram::{Diagram, Show, hue};
 use crate::model::{AnyEnvelope, Facts, NodeId, PictureSlot};
+use crate::practice::Case as PracticeCase;
 
 impl PracticeCase {
     /// Both nodes, the sender first. Their logs share columns, so that gaps and conflicts are visible.

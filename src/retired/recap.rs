@@ -1,6 +1,6 @@
 //! The recent past of a run in the order of time, with one short line for each thing that matters.
 //!
-//! They are for programs that use the library, and come from the *account* of each step, which says what its node did.
+//! The lines come from the *account* of each step, which says what its node did.
 //! Only neighbors are folded: nodes that do the same thing one after
 //! another share a line, and so do repeated events. Heartbeats are folded into one line, which the next event replaces.
 

@@ -1,11 +1,11 @@
 //! The `why-not` questions among those that the lab offers.
 
-use super::NonEvent;
-use super::client::awaited_event;
-use super::question::{self, Focus, Part};
-use super::subject::Subject;
 use crate::history::History;
 use crate::model::{Facts, NodeId, UiText};
+use crate::why::NonEvent;
+use crate::why::client::awaited_event;
+use crate::why::question::{self, Focus, Part};
+use crate::why::subject::Subject;
 
 /// The suggested questions, most likely first, each with the `why-not` questions that answer it.
 pub fn suggested_questions(facts: &Facts, history: &History) -> Vec<(UiText, Vec<NonEvent>)> {
