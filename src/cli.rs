@@ -27,7 +27,6 @@ mod judge;
 mod lab;
 mod learn;
 mod learn_plain;
-mod lesson_groups;
 mod linearizable;
 mod lists;
 mod measure;

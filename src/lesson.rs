@@ -16,6 +16,7 @@ pub mod explore;
 pub mod file;
 pub mod format;
 pub mod from_script;
+pub(crate) mod groups;
 pub(crate) mod index;
 mod key_names;
 pub mod library;

@@ -589,7 +589,7 @@ def labs_by_mouse(reader: Reader) -> None:
         assert reader.place(option) == place
         reader.click_at(*place)
         reader.has_address(f"{option}=")
-        reader.click(f"n2 {role}", "k kill")
+        reader.click(f"n2 {role}", "[Kill]")
         reader.has_address("crash n2$")
         reader.click(f"n3 {role}", "x network", "Isolate")
         reader.has_address(r"cut \S+ \| n3$")

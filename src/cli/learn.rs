@@ -3,10 +3,11 @@
 use super::args::{Arguments, LearnArguments};
 use super::check::lessons_in;
 use super::report::{self, CommandResult, Failure};
-use super::{is_dumb, lab, learn_plain, lesson_groups};
+use super::{is_dumb, lab, learn_plain};
 use crate::catalog::{self, Setup};
 use crate::i18n::{Language, MessageCatalog};
 use crate::lesson::file::Fault;
+use crate::lesson::groups;
 use crate::lesson::library::{self, library};
 use crate::lesson::{Lesson, Runner, template};
 use crate::model::text::{join, number};
@@ -153,9 +154,10 @@ fn find_lesson(name: &str, settings: &Settings) -> Result<LoadedLesson, Failure>
         return open_chapter(Path::new(name), settings);
     }
     if !is_path(name)
-        && let Some(ids) = lesson_groups::ids(name)
+        && let Some(ids) = groups::ids(name)
     {
-        return next_of_group(&ids, settings);
+        let (progress, _warning) = Progress::read_from(settings.folder());
+        return load_lesson(progress.next_among(&ids));
     }
     if !is_path(name)
         && let Err(error) = crate::lesson::lesson(name)
@@ -163,13 +165,6 @@ fn find_lesson(name: &str, settings: &Settings) -> Result<LoadedLesson, Failure>
         return Err(with_matches(error, name).into());
     }
     load_lesson(name)
-}
-
-/// The first of these built-in lessons that is unfinished, or else the first of all.
-fn next_of_group(ids: &[String], settings: &Settings) -> Result<LoadedLesson, Failure> {
-    let (progress, _warning) = Progress::read_from(settings.folder());
-    let next = ids.iter().position(|id| progress.lessons.get(id).is_none_or(|record| !record.finished));
-    load_lesson(&ids[next.unwrap_or(0)])
 }
 
 /// Lists the lessons that a search finds, unless the unknown ID is only misspelled.

@@ -7,10 +7,10 @@
 
 use super::args::PageArguments;
 use super::check::lessons_in;
-use super::lesson_groups;
 use super::report::{self, CommandResult};
 use super::script::open_output;
 use crate::i18n::{Language, MessageCatalog};
+use crate::lesson::groups;
 use crate::lesson::library;
 use crate::model::text::escape_markup;
 use crate::model::{Diagnostic, UiText};
@@ -92,7 +92,7 @@ fn expand_groups(names: &[String]) -> Result<Vec<String>, Diagnostic> {
         if Path::new(name).is_dir() && !is_built_in_lesson(name) {
             sources.extend(lessons_in(Path::new(name))?);
         } else if !Path::new(name).exists()
-            && let Some(ids) = lesson_groups::ids(name)
+            && let Some(ids) = groups::ids(name)
         {
             sources.extend(ids);
         } else {

@@ -5,10 +5,10 @@
 
 use crate::cli::check::lessons_in;
 use crate::cli::learn::load_lesson;
-use crate::cli::lesson_groups;
 use crate::cli::report::Failure;
 use crate::i18n::MessageCatalog;
 use crate::lesson::format::TaskKind;
+use crate::lesson::groups;
 use crate::lesson::markup;
 use crate::lesson::{Lesson, Runner, course, library};
 use crate::model::Diagnostic;
@@ -123,7 +123,7 @@ fn expand(name: &str) -> Result<Vec<String>, Diagnostic> {
     if ids.contains(&name) {
         return Ok(vec![name.into()]);
     }
-    if let Some(group) = lesson_groups::ids(name) {
+    if let Some(group) = groups::ids(name) {
         return Ok(group);
     }
     if Path::new(name).is_dir() {
@@ -133,7 +133,7 @@ fn expand(name: &str) -> Result<Vec<String>, Diagnostic> {
         return Ok(vec![name.into()]);
     }
 
-    let groups = lesson_groups::names();
+    let groups = groups::names();
     let error = Diagnostic::word("class.unknown-lesson", name).with("names", groups.join(", "));
     Err(error.nearest(name, groups.into_iter().chain(ids)))
 }

@@ -5,7 +5,7 @@
 use super::screens::Screen;
 use super::{State, own_lesson, store};
 use crate::lesson::file::Fault;
-use crate::lesson::{Lesson, lesson, library};
+use crate::lesson::{Lesson, groups, lesson, library};
 use crate::model::Diagnostic;
 use crate::practice::rules;
 use crate::session::migrate::migrate;
@@ -191,14 +191,19 @@ pub(crate) fn close(state: &mut State) {
     }
 }
 
-/// Opens a lesson, optionally at the place given after a slash.
+/// Opens a lesson or the next one of a group, optionally at the place given after a slash.
 fn open_lesson(state: &mut State, address: &str) -> Result<(), Diagnostic> {
     let (id, place) = address.split_once('/').unwrap_or((address, ""));
     if id == OWN_LESSON {
         let lesson = own_lesson::read_stored(state)?;
         return open_own(state, lesson, place);
     }
-    open_place(state, lesson(id)?, place).map_err(|fault| fault.trouble)
+
+    let lesson = match groups::ids(id) {
+        Some(ids) => lesson(store(state).progress().next_among(&ids))?,
+        None => lesson(id)?,
+    };
+    open_place(state, lesson, place).map_err(|fault| fault.trouble)
 }
 
 /// Opens the lesson of a link, at a place as in an address. If the lesson is invalid, nothing is stored.

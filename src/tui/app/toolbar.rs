@@ -3,9 +3,9 @@
 //! Home, Share and the button that continues have the same place on every screen. Most of the others do what a key does,
 //! and take their label from its binding.
 
+use super::State;
 use super::bindings::binding_of;
 use super::screens::Screen;
-use super::{State, own_lesson};
 use crate::tui::action::{MenuKind, UiCommand};
 use crate::tui::lab::overlay::Overlay;
 use crate::tui::lab::view;
@@ -16,11 +16,11 @@ use serde::Serialize;
 /// The three groups of buttons.
 #[derive(Debug, Serialize)]
 pub struct Toolbar {
-    /// The ways out of the screen.
+    /// The ways out of the screen, and in the lab what can happen to a message.
     pub left: Vec<Item>,
     /// The way back and the way forward.
     pub middle: Vec<Item>,
-    /// Actions that the footer has no room for.
+    /// The screen's other actions.
     pub right: Vec<Item>,
 }
 
@@ -35,6 +35,10 @@ impl Toolbar {
         let mut left = vec![home, share];
         if returns_elsewhere(state) {
             left.push(key_button(state, "leave", "esc", "keys.close"));
+        }
+        if let Screen::Lab(lab) = state.screens.below_help() {
+            let actions = [("enter", "browser.deliver"), ("drop", "keys.drop")];
+            left.extend(actions.map(|(name, label)| view::touch::button(lab, name, catalog.get(label))));
         }
         Toolbar { left, middle: back_and_forward(state), right: other_actions(state) }
     }
@@ -93,15 +97,11 @@ fn other_actions(state: &State) -> Vec<Item> {
     let catalog = state.catalog();
     match state.screens.below_help() {
         Screen::Lab(lab) => {
-            let actions = [
-                ("time-out", "keys.time-out"),
-                ("enter", "browser.deliver"),
-                ("drop", "keys.drop"),
-                ("palette", "browser.more"),
-            ];
-            actions.map(|(name, label)| view::touch::button(lab, name, catalog.get(label))).into()
+            let mut actions = view::touch::node_actions(lab, catalog);
+            actions.push(view::touch::button(lab, "palette", catalog.get("browser.more")));
+            actions
         }
-        Screen::Lesson(_) if own_lesson::is_open(state) => {
+        Screen::Lesson(_) | Screen::Home => {
             vec![Item::button("export", catalog.get("browser.take-along"), [UiCommand::ExportProgress])]
         }
         _ => Vec::new(),

@@ -101,3 +101,16 @@ fn a_lesson_with_a_built_in_id_opens_as_a_file_but_has_no_link() {
     address::open(&mut state, "quorum");
     assert_eq!(state.screens.lesson().unwrap().runner.lesson().record_name(), "quorum");
 }
+
+#[test]
+fn a_chapter_or_the_course_opens_at_its_first_unfinished_lesson() {
+    let folder = tempdir().unwrap();
+    let (mut store, _) = Progress::open(Some(folder.path()));
+    store.change("one-server", |record| record.finished = true);
+
+    let mut state = home(&folder);
+    for (group, lesson) in [("agree", "one-decides"), ("raft", "raft-election"), ("course", "one-decides")] {
+        address::open(&mut state, group);
+        assert_eq!(address::of(&state), lesson);
+    }
+}

@@ -106,3 +106,37 @@ fn home_leads_to_the_main_list_from_every_screen() {
         assert!(Toolbar::of(&app).button("home").is_none());
     }
 }
+
+#[test]
+fn the_toolbar_kills_restarts_requests_and_partitions() {
+    let mut app = home_lab("raft", "<elect-leader> 2");
+    for (name, text) in [
+        ("crash", "n2 crashes"),
+        ("restart", "n2 restarts"),
+        ("request", "x=1"),
+        ("back", "n2"),
+        ("links", "Isolate"),
+    ] {
+        let toolbar = Toolbar::of(&app);
+        update::touch::press(&mut app, toolbar.button(name).unwrap());
+        update::skip_animations(&mut app);
+        let shown = screen(&mut app, LAPTOP);
+        assert!(shown.contains(text), "{name}: {shown}");
+    }
+}
+
+#[test]
+fn progress_can_be_exported_from_a_built_in_lesson_and_from_home() {
+    for address in ["one-server", ""] {
+        assert!(Toolbar::of(&open(address, Language::En)).button("export").is_some(), "{address}");
+    }
+}
+
+#[test]
+fn a_click_on_a_featured_bug_shows_it_failing() {
+    let mut app = home_lab("raft", "b");
+    click(&mut app, LAPTOP, "Vote without comparing logs");
+    let shown = screen(&mut app, LAPTOP);
+    assert!(shown.lines().next().unwrap().contains("Vote without comparing logs"), "{shown}");
+    assert!(lab(&app).clock.playing && app.screens.overlay().is_none());
+}

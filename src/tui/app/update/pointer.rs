@@ -68,6 +68,14 @@ fn click(state: &mut State, previous_click: Option<UiCommand>, command: UiComman
         return press(state, KeyCode::Enter);
     }
 
+    // A click on a featured bug shows it failing. Its digit injects it.
+    if let UiCommand::Choose(index) = command
+        && let Some(Overlay::Menu(menu)) = state.screens.overlay()
+        && let Some(watch) = state.screens.lab().and_then(|lab| menu.watch_command(index, lab))
+    {
+        return perform(state, watch);
+    }
+
     if command != UiCommand::Help {
         // Clicked keys act on the screen below the help.
         state.screens.close_help();

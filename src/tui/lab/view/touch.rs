@@ -333,7 +333,7 @@ fn node_buttons(lab: &Lab) -> Vec<Item> {
 }
 
 /// What can happen to the selected node, to the network and to the run.
-fn node_actions(lab: &Lab, catalog: &MessageCatalog) -> Vec<Item> {
+pub(crate) fn node_actions(lab: &Lab, catalog: &MessageCatalog) -> Vec<Item> {
     let crash_or_restart = if lab.is_selected_up() {
         button(lab, "crash", &lab_button_label("k", catalog))
     } else {

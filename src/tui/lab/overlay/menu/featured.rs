@@ -6,7 +6,7 @@ use crate::i18n::MessageCatalog;
 use crate::model::text::join;
 use crate::model::{InjectedBug, UiText};
 use crate::pseudocode::{Handler, Pseudocode};
-use crate::tui::action::{Action, Binding, UiCommand, bind};
+use crate::tui::action::{Action, Binding, MenuKind, UiCommand, bind};
 use crate::tui::lab::Lab;
 use crate::tui::terminal::KeyCode;
 use crate::tui::widgets::touch::{Item, Look, Panel};
@@ -69,6 +69,13 @@ impl Menu {
             UiCommand::Action(Action::TryBug(bug, _)) => Some(bug),
             _ => None,
         }
+    }
+
+    /// The command that plays the story of an item, if it is a featured bug that is not injected.
+    pub(crate) fn watch_command(&self, index: usize, lab: &Lab) -> Option<UiCommand> {
+        let item = self.items.get(index).filter(|item| self.kind == MenuKind::BreakRule && !item.checked)?;
+        let UiCommand::Action(Action::TryBug(bug, _)) = item.command else { return None };
+        lab.check_verdicts_apply().is_ok().then_some(UiCommand::Action(Action::WatchBug(bug)))
     }
 
     /// The keys that only this menu has, or that it names differently.

@@ -1,4 +1,4 @@
-//! The names that stand for several built-in lessons in `learn`, `page` and `progress`.
+//! The names that stand for several built-in lessons on the command line and in links.
 
 use crate::lesson::course;
 use crate::lesson::tracks::{self, TrackStep};
