@@ -16,12 +16,17 @@ use synod::tui::lab::keys;
 /// A screen on which a notice with the path of a temporary file is not wrapped.
 const ROOM_FOR_PATHS: (u16, u16) = (300, 24);
 
+/// The words on the screen. Whether a path is quoted for the shell depends on the name of the temporary folder.
+fn without_quotes(app: &mut App) -> String {
+    words(app, ROOM_FOR_PATHS).replace(['"', '\''], "")
+}
+
 /// Saves the run, opens the file, and compares the two.
 fn assert_replays(app: &mut App, typed: &str) {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("run.synod").display().to_string();
     update::perform(app, UiCommand::Action(Action::RunText(format!("save! {file}"))));
-    assert!(words(app, ROOM_FOR_PATHS).contains(&format!("in the shell with `synod lab {file}`")), "{typed}");
+    assert!(without_quotes(app).contains(&format!("in the shell with `synod lab {file}`")), "{typed}");
     app.size = WIDE;
 
     let script = std::fs::read_to_string(file).unwrap();
@@ -148,7 +153,7 @@ fn a_saved_run_opens_at_the_prompt_and_the_run_that_was_left_is_kept() {
         (String::new(), "Name the file".into()),
     ] {
         press(&mut app, &format!("`:open {file}` enter"));
-        let shown = words(&mut app, ROOM_FOR_PATHS);
+        let shown = without_quotes(&mut app);
         assert!(shown.contains(&answer), "{shown}");
         assert_eq!(lab(&app).session.script(), saved);
     }
