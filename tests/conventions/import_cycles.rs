@@ -15,7 +15,9 @@ fn module(file: &str) -> Module {
 /// The tokens of a file, without comments and strings.
 fn tokens(text: &str) -> Vec<String> {
     let lines = text.lines().map(|line| if line.trim_start().starts_with("//") { "" } else { line });
-    let code = lines.collect::<Vec<_>>().join("\n").replace("\\\"", "");
+    let code = lines.collect::<Vec<_>>().join("\n");
+    // These quotes begin and end no string.
+    let code = code.replace(r"\\", "").replace("\\\"", "").replace("'\"'", "");
     let code: String = code.split('"').step_by(2).collect::<Vec<_>>().join(" ");
     let mut tokens: Vec<String> = Vec::new();
     let mut joins = false;
@@ -31,8 +33,14 @@ fn tokens(text: &str) -> Vec<String> {
     tokens
 }
 
+/// A path, and the name that an import of it binds.
+struct Named {
+    path: Module,
+    name: String,
+}
+
 /// Parses a path or a tree of paths; returns the position after it.
-fn read(tokens: &[String], mut place: usize, before: &Module, found: &mut Vec<Module>) -> usize {
+fn read(tokens: &[String], mut place: usize, before: &Module, found: &mut Vec<Named>) -> usize {
     let mut path = before.clone();
     let is = |place: usize, sign: &str| tokens.get(place).is_some_and(|token| token == sign);
     loop {
@@ -47,25 +55,45 @@ fn read(tokens: &[String], mut place: usize, before: &Module, found: &mut Vec<Mo
         path.extend(tokens.get(place).cloned());
         place += 1;
         if !(is(place, ":") && is(place + 1, ":")) {
-            found.push(path);
-            // `as` and a name may follow.
-            return if is(place, "as") { place + 2 } else { place };
+            let is_renamed = is(place, "as");
+            path.retain(|name| name != "self");
+            let name = if is_renamed { tokens.get(place + 1) } else { path.last() };
+            found.push(Named { name: name.cloned().unwrap_or_default(), path });
+            return if is_renamed { place + 2 } else { place };
         }
         place += 2;
     }
 }
 
-fn imports(own: &Module, text: &str, files: &BTreeMap<Module, String>) -> BTreeSet<Module> {
+/// The paths in a file. One that begins with an imported name continues the path of that import.
+fn paths(text: &str) -> Vec<Module> {
     let tokens = tokens(text);
-    let mut paths = Vec::new();
-    for place in 0..tokens.len() {
-        let follows = place > 0 && tokens[place - 1] == ":";
-        let begins = tokens[place].chars().all(|letter| letter.is_alphanumeric() || letter == '_');
-        let goes_on = tokens.get(place + 1).is_some_and(|next| next == ":");
-        if begins && goes_on && !follows && tokens.get(place + 2).is_some_and(|next| next == ":") {
-            read(&tokens, place, &Module::new(), &mut paths);
-        }
+    let is_separator = |place: usize| tokens.get(place..place + 2).is_some_and(|pair| pair == [":", ":"]);
+
+    let mut imported = Vec::new();
+    let mut others = Vec::new();
+    let mut place = 0;
+    while place < tokens.len() {
+        let is_word = tokens[place].chars().all(|letter| letter.is_alphanumeric() || letter == '_');
+        place = if tokens[place] == "use" {
+            read(&tokens, place + 1, &Module::new(), &mut imported)
+        } else if is_word && is_separator(place + 1) {
+            read(&tokens, place, &Module::new(), &mut others)
+        } else {
+            place + 1
+        };
     }
+
+    let continued = others.iter().map(|Named { path, .. }| {
+        match imported.iter().find(|import| Some(&import.name) == path.first()) {
+            Some(import) => [&import.path, &path[1..]].concat(),
+            None => path.clone(),
+        }
+    });
+    continued.chain(imported.iter().map(|import| import.path.clone())).collect()
+}
+
+fn imports(own: &Module, text: &str, files: &BTreeMap<Module, String>) -> BTreeSet<Module> {
     let whole = |path: Module| -> Module {
         let mut here = own.clone();
         let ups = path.iter().take_while(|name| *name == "super").count();
@@ -74,14 +102,14 @@ fn imports(own: &Module, text: &str, files: &BTreeMap<Module, String>) -> BTreeS
             Some("super") => here.truncate(own.len().saturating_sub(ups)),
             _ => {}
         }
-        let rest = path.into_iter().skip(ups).filter(|name| name != "self");
+        let rest = path.into_iter().skip(ups);
         here.into_iter().chain(rest).collect()
     };
     let file = |path: Module| {
         let lengths = (1..=path.len()).rev();
         lengths.map(|length| path[..length].to_vec()).find(|module| files.contains_key(module))
     };
-    paths.into_iter().filter_map(|path| file(whole(path))).collect()
+    paths(text).into_iter().filter_map(|path| file(whole(path))).collect()
 }
 
 /// The modules that each module imports.
@@ -128,6 +156,20 @@ fn arrows_within(parent: &str, files: &Arrows) -> Arrows {
 fn no_files_import_each_other_in_a_cycle() {
     let cycles = cycles(&arrows_between_files());
     assert!(cycles.is_empty(), "these files import each other in cycles: {cycles:#?}");
+}
+
+#[test]
+fn an_import_is_seen_however_it_is_written() {
+    let files = ["lab", "lab/story", "lab/story/view"].map(|file| (module(file), String::new())).into();
+    for (file, text) in [
+        ("lab/status", "use super::story::view::title;"),
+        ("lab/status", "use super::{Notice, story}; fn f() { story::view::title() }"),
+        ("lab/status", "use crate::lab::story::{self as tale}; fn f() { tale::view::title() }"),
+        ("lab/story", "struct Story { ending: view::Ending }"),
+        ("lab/story", "fn f() { quote('\"'); view::title() }"),
+    ] {
+        assert!(imports(&module(file), text, &files).contains(&module("lab/story/view")), "{text}");
+    }
 }
 
 #[test]
