@@ -896,7 +896,7 @@ macro_rules! old_names {
                     self.newest_leader()
                 }
 
-                pub fn unrest(&self) -> Option<UiText> {
+                pub fn unrest(&self) -> Option<super::UiText> {
                     self.instability()
                 }
             }

@@ -9,7 +9,7 @@
 
 use super::{
     AnyNode, Ballot, Clients, Config, Datum, Entry, FieldPart, InjectedBug, Log, Measured, MessageId,
-    MessageKind, NodeId, NodeSet, Profile, Rule, SafetyHistory, TimeRange, Timer, UiText,
+    MessageKind, NodeId, NodeSet, Profile, Rule, SafetyHistory, TimeRange, Timer,
 };
 use std::cmp::Ordering;
 use std::fmt::Debug;
