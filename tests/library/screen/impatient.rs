@@ -14,7 +14,7 @@ use synod::tui::app::State;
 use synod::tui::lab::mission::Stage;
 
 const LOSS: &str = "Press u to go back";
-/// How often a key is held. Every exercise runs out of messages before that.
+/// How often a key is held.
 const PRESSES: usize = 24;
 
 /// The exercises and missions of the course, each with the index of its task.
@@ -28,32 +28,51 @@ fn tasks() -> Vec<(&'static LessonCard, usize)> {
     all
 }
 
+fn is_all_ticked(state: &State) -> bool {
+    page(state).runner.aims().iter().all(|(_, is_met)| *is_met)
+}
+
 /// Presses keys, and returns whether the screen then reports a loss. All goals must be ticked exactly after a win.
 #[track_caller]
 fn loses(state: &mut State, keys: &str) -> bool {
     let seen = after(state, keys);
     let stage = state.screens.lab().and_then(|lab| lab.mode.mission()).map(|mission| mission.stage);
     let is_lost = seen.contains(LOSS) || stage == Some(Stage::Missed);
-    let is_all_ticked = page(state).runner.aims().iter().all(|(_, is_met)| *is_met);
 
-    assert_eq!(is_all_ticked, page(state).is_reached(), "{seen}");
-    assert!(!(is_all_ticked && is_lost), "{seen}");
+    assert_eq!(is_all_ticked(state), page(state).is_reached(), "{seen}");
+    assert!(!(is_all_ticked(state) && is_lost), "{seen}");
     is_lost
+}
+
+/// Holds a key until the task is won, or for long enough. It does not wait for the search that finds a loss.
+fn hold(key: &str, card: &LessonCard, index: usize) -> State {
+    let mut state = learn(&card.id, index, "", Language::En);
+    for _ in 0..PRESSES {
+        press(&mut state, key);
+        assert_eq!(is_all_ticked(&state), page(&state).is_reached(), "{} {index}: {key}", card.id);
+        if page(&state).is_reached() {
+            break;
+        }
+    }
+    state
 }
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn holding_one_key_never_ticks_all_goals_of_a_lost_task_and_one_undo_ends_the_loss() {
+fn holding_one_key_ticks_all_goals_only_by_winning() {
     in_parallel(tasks(), |(card, index)| {
-        for held in ["space", "→"] {
-            let mut state = learn(&card.id, index, "", Language::En);
-            let mut is_lost = false;
-            for _ in 0..PRESSES {
-                if !page(&state).is_reached() {
-                    is_lost = loses(&mut state, held);
-                }
-            }
-            assert!(!(is_lost && loses(&mut state, "u")), "{} {index}: {held}", card.id);
+        hold("space", card, index);
+        hold("→", card, index);
+    });
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn heavy_one_undo_ends_the_loss_that_holding_a_key_has_caused() {
+    in_parallel(tasks(), |(card, index)| {
+        for key in ["space", "→"] {
+            let mut state = hold(key, card, index);
+            assert!(!(loses(&mut state, "") && loses(&mut state, "u")), "{} {index}: {key}", card.id);
         }
     });
 }
@@ -153,6 +172,7 @@ fn no_solution_needs_a_key_that_only_a_hint_names() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn one_habitual_space_loses_no_exercise_of_the_first_part() {
     for (card, index) in tasks().into_iter().filter(|(card, _)| card.chapter == "agree") {
         assert!(!loses(&mut learn(&card.id, index, "", Language::En), "space"), "{} {index}", card.id);

@@ -41,6 +41,7 @@ fn a_vote_is_explained_without_logs_before_they_are_shown() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_move_is_explained_without_a_field_or_an_option_that_no_page_has_named() {
     for (id, task, keys, term) in [
         ("kill-a-leader", "successor", "3 k r", "commitIndex"),
