@@ -22,7 +22,7 @@ pub fn of_lab() -> Vec<String> {
     let catalog = Language::En.catalog();
     // A variant for a touch screen, a search or an early lesson is used wherever its text is.
     let has_text = |key: &String| {
-        ["-touch", "-keywords", "-label", "-without-log", "-without-ballot"]
+        ["-touch", "-keywords", "-label", "-without-log", "-without-ballot", "-without-commit"]
             .iter()
             .filter_map(|end| key.strip_suffix(end))
             .any(|text| catalog.has(text))
