@@ -244,6 +244,11 @@ pub(super) fn injected_bugs(cx: Context<'_>, wording: Wording) -> String {
 
 /// The options that differ from their defaults, and a seed that the user has chosen or the names in a recorded run.
 fn setup(cx: Context<'_>, squeeze: Squeeze) -> String {
+    // The learner has not chosen a mission's options, and the lesson does not explain their names.
+    if cx.lab.mode.mission().is_some() {
+        return String::new();
+    }
+
     let facts = &cx.lab.facts;
     let mut parts = Vec::new();
     for option in facts.profile.choices.iter() {

@@ -47,6 +47,7 @@ fn a_move_is_explained_without_a_field_or_an_option_that_no_page_has_named() {
         ("kill-a-leader", "successor", "3 k r", "commitIndex"),
         ("raft-replicate", "thief", "space*8 1 k r", "commitIndex"),
         ("paxos-four-messages", "overtake", "↑ → → → → →", "refusals"),
+        ("paxos-four-messages", "one-down", "space", "refusals"),
         ("raft-election-restriction", "lose-a-write", "3 k c enter →*2 3 r t →*2 c enter → →", "Monotonic"),
     ] {
         let (seen, _) = play(id, task, keys, Language::En);
