@@ -218,6 +218,14 @@ impl Session {
         Ok(())
     }
 
+    /// Like [`Session::compare`], for a caller that only draws the two runs.
+    #[cfg(feature = "screen")]
+    pub(crate) fn compare_pictures(&mut self, other: Option<OtherRun>) -> Result<(), Diagnostic> {
+        let begin = |other| Comparison::with_detail(other, compare::Detail::Position, &self.setup, &self.history);
+        self.twin = other.map(begin).transpose()?;
+        Ok(())
+    }
+
     /// Takes the differences found since the last call. Collection starts with the first call.
     pub fn take_differences(&mut self) -> Vec<NewDifferences> {
         self.twin.as_mut().map(Comparison::take_differences).unwrap_or_default()

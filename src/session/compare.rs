@@ -4,7 +4,8 @@
 //! Each moment of the run has a counterpart in the other run. The counterpart comes from the same command
 //! rather than the same event, because message numbers differ. A command that is impossible in the other run
 //! is skipped, and the reason is recorded. In another branch, the counterpart is the moment with the same
-//! step number.
+//! step number. With another protocol or option, few commands would be possible, so [`same_faults`] copies only the
+//! requests and the faults.
 //!
 //! The other run has its own history, so comparing roughly doubles the cost of each event and each jump.
 
@@ -14,12 +15,18 @@ use crate::model::{Datum, Diagnostic, Event, Facts, InjectedBug, NodeFacts, Node
 use crate::sim::script::ScriptCommand;
 use crate::sim::script::resolve;
 use crate::sim::{Refusal, Simulation, Step, parse};
+use same_faults::Coupling;
 use std::sync::Arc;
 
 pub mod difference;
+mod same_faults;
 pub mod text;
+mod variation;
 
 pub use difference::{Aspect, Difference, First, FirstDifferences};
+#[cfg(feature = "screen")]
+pub(crate) use same_faults::leader_of;
+pub use variation::Variation;
 
 /// The name for a run without injected bugs.
 pub const RIGHT: &str = "right";
@@ -36,6 +43,9 @@ pub enum OtherRun {
     Cluster(Box<Setup>),
     /// Another branch of the same run, by its index.
     Branch(usize),
+    /// The same requests and faults with another protocol or option. Its steps do not correspond to those of the main
+    /// run, so no differences between them are recorded.
+    SameFaults(Variation),
 }
 
 impl OtherRun {
@@ -85,8 +95,8 @@ impl OtherRun {
     }
 
     /// The setup of the other run, given that of the main run.
-    fn setup(&self, main: &Setup) -> Setup {
-        match self {
+    fn setup(&self, main: &Setup) -> Result<Setup, Diagnostic> {
+        Ok(match self {
             OtherRun::Cluster(cluster) => {
                 // The given initial state carries over only to a cluster of the same protocol that has its nodes.
                 let has_nodes = main.plants.iter().all(|(node, _)| node.number() <= cluster.config.nodes);
@@ -110,7 +120,8 @@ impl OtherRun {
                 setup
             }
             OtherRun::Branch(_) => main.clone(),
-        }
+            OtherRun::SameFaults(variation) => variation.setup(main).ok_or_else(|| Diagnostic::plain("versus.impossible"))?,
+        })
     }
 
     /// Whether a bug is forced on or off in the other run. `None` if it follows the main run.
@@ -130,10 +141,20 @@ impl OtherRun {
     }
 }
 
+/// What a comparison records about each step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Detail {
+    /// Only where the other run is, which is enough to draw it.
+    Position,
+    /// Also how the runs differ. Finding that takes longer as their logs grow.
+    Differences,
+}
+
 /// A second run that follows the main run, and the differences between them.
 #[derive(Debug)]
 pub struct Comparison {
     other: OtherRun,
+    detail: Detail,
     /// The index of the branch that the main run was on after its last step or jump.
     main_branch: usize,
     /// The history of the other run.
@@ -155,6 +176,8 @@ struct Counterpart {
     outcomes: Arc<Vec<Difference>>,
     /// The first differences on the way to this moment.
     firsts: Arc<FirstDifferences>,
+    /// Set if the other run has a schedule of its own.
+    coupling: Option<Coupling>,
 }
 
 // A counterpart begins as a copy of its parent's, and shares `outcomes` and `firsts` with it until they change.
@@ -197,16 +220,22 @@ pub struct NewDifferences {
 impl Comparison {
     /// Starts a comparison and replays the run so far.
     pub fn new(other: OtherRun, setup: &Setup, run: &History) -> Result<Comparison, Diagnostic> {
-        let start = other.setup(setup).start()?;
-        Ok(Comparison::begin(other, start, run))
+        Comparison::with_detail(other, Detail::Differences, setup, run)
     }
 
-    fn begin(other: OtherRun, start: Box<dyn Simulation>, run: &History) -> Comparison {
+    pub(super) fn with_detail(other: OtherRun, detail: Detail, setup: &Setup, run: &History) -> Result<Comparison, Diagnostic> {
+        let start = other.setup(setup)?.start()?;
+        Ok(Comparison::begin(other, detail, start, run))
+    }
+
+    fn begin(other: OtherRun, detail: Detail, start: Box<dyn Simulation>, run: &History) -> Comparison {
         let history = History::new(start);
         let outcomes = Arc::new(difference::result_differences(&*run.start(), history.present()));
-        let first = Counterpart { moment: 0, refusal: None, outcomes, firsts: Arc::default() };
+        let coupling = matches!(other, OtherRun::SameFaults(_)).then(|| Coupling::new(&*run.start(), history.present()));
+        let first = Counterpart { moment: 0, refusal: None, outcomes, firsts: Arc::default(), coupling };
         let mut comparison = Comparison {
             other,
+            detail,
             main_branch: run.branch_index(),
             history,
             counterparts: vec![first],
@@ -227,6 +256,16 @@ impl Comparison {
     /// What the main run is compared with.
     pub fn other(&self) -> &OtherRun {
         &self.other
+    }
+
+    /// Whether the comparison goes on when a run with this setup replaces the main run. A branch belongs to the old run,
+    /// and so do the bugs that were chosen in the lab.
+    pub(super) fn carries_over_to(&self, setup: &Setup) -> bool {
+        match self.other {
+            OtherRun::Branch(_) => false,
+            OtherRun::SameFaults(variation) => variation.setup(setup).is_some(),
+            OtherRun::Rules(_) | OtherRun::Cluster(_) => self.detail == Detail::Differences,
+        }
     }
 
     /// The history of the other run. Its cursor is at the counterpart of the main run's current moment.
@@ -284,7 +323,7 @@ impl Comparison {
 
         // After a switch to the compared branch, compare with the branch that was left.
         if self.other == OtherRun::Branch(self.main_branch) && previous_branch != self.main_branch {
-            *self = Comparison::begin(OtherRun::Branch(previous_branch), run.start(), run);
+            *self = Comparison::begin(OtherRun::Branch(previous_branch), self.detail, run.start(), run);
         }
         self.go_to(self.moment(run.cursor()).unwrap_or(0));
     }
@@ -303,15 +342,20 @@ impl Comparison {
         // 1. Repeat the command, starting from the counterpart of the moment before.
         let mut counterpart = self.counterparts[moment.parent].clone();
         self.go_to(counterpart.moment);
-        let (other_step, refusal) = match self.repeat(run, moment, main) {
-            Ok(step) => (Some(step), None),
+        let repeated = match &mut counterpart.coupling {
+            Some(coupling) => coupling.follow(&mut self.history, main, main_step).map(|()| None),
+            None => self.repeat(run, moment, main).map(Some),
+        };
+        let (other_step, refusal) = match repeated {
+            Ok(step) => (step, None),
             Err(refusal) => (None, Some(Arc::new(refusal))),
         };
         counterpart.moment = self.history.cursor();
         counterpart.refusal = refusal.clone();
 
         // Branches are compared until one of them ends.
-        if refusal.is_some() && self.is_branch() {
+        let has_ended = refusal.is_some() && self.is_branch();
+        if has_ended || self.detail == Detail::Position || counterpart.coupling.is_some() {
             self.counterparts.push(counterpart);
             return;
         }

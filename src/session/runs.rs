@@ -8,7 +8,7 @@
 //! replays one.
 
 use super::membership::MEMBERS;
-use super::{OtherRun, Session, Wait};
+use super::{Session, Wait};
 use crate::catalog::{self, Setup};
 use crate::history::History;
 use crate::model::config::RunFormat;
@@ -232,14 +232,10 @@ impl Session {
         }
     }
 
-    /// Restarts the comparison. A comparison with a branch ends, since the branch belongs to the previous
-    /// run.
+    /// Restarts the comparison for a new run, or ends it.
     fn restart_comparison(&mut self) -> Result<(), Diagnostic> {
-        let Some(twin) = self.twin.take() else { return Ok(()) };
-        match twin.other() {
-            OtherRun::Branch(_) => Ok(()),
-            other => self.compare(Some(other.clone())),
-        }
+        let kept = self.twin.take().filter(|twin| twin.carries_over_to(&self.setup));
+        self.compare(kept.map(|twin| twin.other().clone()))
     }
 }
 

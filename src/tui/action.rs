@@ -193,6 +193,8 @@ pub enum Action {
     Ask(Question),
     /// Show another run beside this one, or stop doing so.
     Compare(Option<OtherRun>),
+    /// Begin a run of Raft, with Multi-Paxos beside it.
+    CompareProtocols,
 }
 
 /// The menus of the lab.
@@ -213,6 +215,8 @@ pub enum MenuKind {
     /// Choose the leader that a node names when its timer fires.
     Leader,
     Compare,
+    /// Search for a bug to compare with.
+    CompareBug,
     Why,
     /// Search all questions.
     FindQuestion,

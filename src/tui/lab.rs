@@ -123,12 +123,11 @@ impl Lab {
     /// Opens a lab at the current step of a session.
     pub fn new(session: Session, journal: Journal) -> Lab {
         let facts = Arc::new(session.facts());
-        let side = session.twin().map(|_| Pane::Beside);
         let mut lab = Lab {
             cache: Cache::new(&session, &facts),
             mode: Mode::Free { title: Vec::new() },
             selection: Selection { node: most_active_node(&facts), ..Selection::default() },
-            panes: Panes::new(side),
+            panes: Panes::default(),
             clock: Clock::default(),
             phases: phases::Phases::default(),
             commands: CommandQueue { journal, ..CommandQueue::default() },
@@ -207,9 +206,9 @@ impl Lab {
         self.panes.has_timeline() && !has_other_use
     }
 
-    /// Whether a search or a side pane is open, or the focus has left the list of pending events.
+    /// Whether a search, a side pane or a comparison is open, or the focus has left the list of pending events.
     pub fn has_open_pane(&self) -> bool {
-        self.searches.condition.is_some() || self.panes.side().is_some() || self.panes.focus() != Pane::Next
+        self.searches.condition.is_some() || self.panes.side().is_some() || self.panes.focus() != Pane::Next || self.shows_comparison()
     }
 
     /// Identifies the current step across runs: its moment, and the number of runs that the session has started.

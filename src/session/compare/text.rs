@@ -4,7 +4,7 @@
 //! *twin* that repeats the same commands with other bugs. The catalog calls their values `here` and `there`. Each
 //! difference has an *aspect*, such as the command (`Line`), the state of a node, or the outcome.
 
-use super::{Aspect, Comparison, Difference, First, NewDifferences, OtherRun, difference};
+use super::{Aspect, Comparison, Detail, Difference, First, NewDifferences, OtherRun, Variation, difference};
 use crate::history::History;
 use crate::i18n::MessageCatalog;
 use crate::model::text::join;
@@ -96,7 +96,7 @@ fn describe_first(first: &First, run: &History, catalog: &MessageCatalog) -> Str
 }
 
 /// Introduces one of the two runs by its name, its injected bugs, and the options in which it differs from the other.
-pub(crate) fn describe_run(name: &str, facts: &Facts, other: &Facts, catalog: &MessageCatalog) -> String {
+fn describe_run(name: &str, facts: &Facts, other: &Facts, catalog: &MessageCatalog) -> String {
     let mut parts = vec![rules(facts, catalog)];
     for option in facts.profile.choices {
         let value = option.get(&facts.config);
@@ -109,7 +109,26 @@ pub(crate) fn describe_run(name: &str, facts: &Facts, other: &Facts, catalog: &M
     catalog.fill("compare.side", &values)
 }
 
+/// Names a run by its protocol, by the option that is varied, and by its bugs if it has any.
+fn describe_variant(variation: Variation, facts: &Facts, catalog: &MessageCatalog) -> String {
+    let mut title = catalog.format(&variation.title(facts.profile, &facts.config));
+    if facts.config.secret || !facts.broken.is_empty() {
+        title = catalog.fill("compare.side", &[("name", title.into()), ("rules", rules(facts, catalog).into())]);
+    }
+    title
+}
+
 impl Comparison {
+    /// The headings of the main run and of the other run, given their facts.
+    pub(crate) fn titles(&self, run: &History, facts: [&Facts; 2], catalog: &MessageCatalog) -> [String; 2] {
+        if let OtherRun::SameFaults(variation) = self.other {
+            return facts.map(|facts| describe_variant(variation, facts, catalog));
+        }
+        let [main, other] = facts;
+        let [main_name, other_name] = self.names(run, catalog);
+        [describe_run(&main_name, main, other, catalog), describe_run(&other_name, other, main, catalog)]
+    }
+
     /// The names of the main run and of the other run.
     pub fn names(&self, run: &History, catalog: &MessageCatalog) -> [String; 2] {
         match self.other {
@@ -121,14 +140,19 @@ impl Comparison {
     /// All differences at the current moment, and the first ones on the way to it.
     pub fn text(&self, session: &Session, catalog: &MessageCatalog) -> String {
         let history = session.history();
+        let has_own_steps = matches!(self.other, OtherRun::SameFaults(_));
+        if self.detail == Detail::Position
+            && !has_own_steps
+            && let Ok(detailed) = Comparison::new(self.other.clone(), session.setup(), history)
+        {
+            return detailed.text(session, catalog);
+        }
+
         let main_facts = session.facts();
         let other_facts = self.facts();
         let [main_name, other_name] = self.names(history, catalog);
 
-        let mut output = vec![
-            describe_run(&main_name, &main_facts, &other_facts, catalog),
-            describe_run(&other_name, &other_facts, &main_facts, catalog),
-        ];
+        let mut output = Vec::from(self.titles(history, [&main_facts, &other_facts], catalog));
         if let Some(refusal) = self.refusal(history.cursor()) {
             output.push(describe_impossible(refusal, catalog));
         }
@@ -144,7 +168,7 @@ impl Comparison {
         for first in firsts.all() {
             output.push(describe_first(first, history, catalog));
         }
-        if firsts.earliest().is_none() {
+        if firsts.earliest().is_none() && !has_own_steps {
             output.push(catalog.get("compare.never").into());
         }
         lines(output)

@@ -14,7 +14,7 @@ use ratatui::text::Line;
 pub(super) mod above_cards;
 
 /// What the client knows. An answer that is wrong, or names another value, does not look like a success.
-fn knowledge(request: &AttemptRow, cx: Context<'_>) -> (String, Style) {
+pub(super) fn knowledge(request: &AttemptRow, cx: Context<'_>) -> (String, Style) {
     let theme = cx.theme;
     let text = request.knowledge(cx.catalog);
     match request.attempt.answer {

@@ -75,6 +75,8 @@ pub struct LabLayout {
     pub inspector: Rect,
     /// The sequence diagram, which replaces the picture.
     pub sequence: Rect,
+    /// Two runs, which replace the tracker, the picture and the table.
+    pub comparison: Rect,
     /// The logs or ballots, with their frame and the spare row below them.
     pub logs: Rect,
     /// The table inside `logs`.
@@ -228,14 +230,16 @@ impl LabLayout {
         }
     }
 
+    /// Gives two pictures all the room above the words.
+    pub(super) fn place_comparison(&mut self) {
+        self.comparison = Rect { height: self.logs.bottom() - self.tracker.y, ..self.tracker };
+        for replaced in [&mut self.tracker, &mut self.cluster, &mut self.map, &mut self.algorithm, &mut self.logs, &mut self.table] {
+            *replaced = Rect::ZERO;
+        }
+    }
+
     /// A side pane is at the right if the map can stay visible, and otherwise has the whole width.
     fn place_panel(&mut self, screen: Rect, middle: Rect, panes: &Panes) {
-        // Two pictures need all the room above the words.
-        if panes.side() == Some(Pane::Beside) {
-            self.panel = full_width_area(screen, self.logs, MIN_PANEL_ROWS);
-            return;
-        }
-
         // On a tall and narrow screen, the lanes are short, and a pane should not scroll above many empty rows.
         let share_of_height = if screen.width < WIDE { screen.height / 4 } else { 0 };
         self.panel = full_width_area(screen, middle, MIN_PANEL_ROWS.max(share_of_height));

@@ -67,7 +67,7 @@ fn lane_scene<'a>(map: &'a MapScene<'a>, lab: &'a Lab) -> LaneScene<'a> {
 }
 
 /// Draws the lab's clients, cards and lanes.
-fn draw_lanes(painter: &mut Painter<'_>, area: Rect, rows: LaneRows, cx: Context<'_>) {
+pub(super) fn draw_lanes(painter: &mut Painter<'_>, area: Rect, rows: LaneRows, cx: Context<'_>) {
     let lab = cx.lab;
     let mut map = scene(&lab.cache.diagram, &lab.cache.overview.table, Some(lab));
     let next = if let Some(held) = &lab.cache.held_lanes {

@@ -26,17 +26,15 @@ pub enum Pane {
     Verdicts,
     Clients,
     Guarantees,
-    /// Another run, for comparison.
-    Beside,
     /// One of the views that `show` prints. [`Panes::printed`] says which.
     Printed,
 }
 
 impl Pane {
     /// The panes with a fixed title, in tab order.
-    pub const ALL: [Pane; 10] = {
+    pub const ALL: [Pane; 9] = {
         use Pane::*;
-        [Next, Now, Servers, Time, Outlook, Algorithm, Verdicts, Clients, Guarantees, Beside]
+        [Next, Now, Servers, Time, Outlook, Algorithm, Verdicts, Clients, Guarantees]
     };
 
     /// Whether it opens over the right column.
@@ -120,11 +118,6 @@ pub struct Panes {
 }
 
 impl Panes {
-    /// The panes of a new lab. A side pane has the focus.
-    pub(super) fn new(side: Option<Pane>) -> Panes {
-        Panes { focus: side.unwrap_or_default(), side, ..Panes::default() }
-    }
-
     pub fn focus(&self) -> Pane {
         self.focus
     }

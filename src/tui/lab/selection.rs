@@ -9,7 +9,6 @@ use super::pane::{Pane, Target};
 use super::timeline::tree;
 use super::{Lab, Notice};
 use crate::model::{Activity, Facts, NodeId, UiText};
-use crate::session::OtherRun;
 use crate::sim::script::ScriptCommand;
 use crate::tui::widgets::hit_map::HitMap;
 
@@ -76,8 +75,8 @@ impl Lab {
         self.notice = Some(Notice::Info(UiText::plain(about)));
     }
 
-    /// Closes the innermost open thing: a search, playback, the sequence diagram, a pane, the inspector or the timeline.
-    /// Returns false if there is none.
+    /// Closes the innermost open thing: a search, playback, the sequence diagram, a comparison, a pane, the inspector or
+    /// the timeline. Returns false if there is none.
     pub fn close(&mut self) -> bool {
         if self.searches.condition.is_some() {
             self.searches.condition = None;
@@ -85,6 +84,8 @@ impl Lab {
             self.pause();
         } else if self.is_sequence_focused() {
             self.close_sequence();
+        } else if self.shows_comparison() && self.panes.focus() == Pane::Next {
+            self.compare(None);
         } else if self.has_open_pane() {
             self.close_pane();
         } else if self.panes.has_inspector() {
@@ -117,7 +118,7 @@ impl Lab {
             Pane::Time => self.move_through_history(by),
             // The logs are scrolled from their newest entry backward.
             Pane::Servers => self.scroll(pane, -by, hit_map),
-            Pane::Now | Pane::Guarantees | Pane::Clients | Pane::Beside | Pane::Printed => {
+            Pane::Now | Pane::Guarantees | Pane::Clients | Pane::Printed => {
                 self.move_selection(pane, by * NOTCH, hit_map);
             }
             _ => self.move_selection(pane, by, hit_map),
@@ -143,7 +144,6 @@ impl Lab {
             | Pane::Verdicts
             | Pane::Guarantees
             | Pane::Clients
-            | Pane::Beside
             | Pane::Printed => {
                 self.scroll(pane, by, hit_map);
             }
@@ -218,20 +218,6 @@ impl Lab {
             earlier_hint.as_ref().is_some_and(|hint| hint.values.contains(&("node", node.into())));
         let was_asked_for = hint_named_node && earlier_hint != self.cache.hint;
         self.selection.previews_node = !was_asked_for && !self.clock.playing;
-    }
-
-    /// Shows another run beside this one, or with `None` stops doing so.
-    pub fn compare(&mut self, other: Option<OtherRun>) {
-        if let Err(error) = self.session.compare(other) {
-            return self.refuse(error);
-        }
-        self.compared_run = None;
-        self.update_compared_run();
-        if self.session.twin().is_some() {
-            self.focus(Pane::Beside);
-        } else if self.panes.side() == Some(Pane::Beside) {
-            self.focus(Pane::Next);
-        }
     }
 }
 

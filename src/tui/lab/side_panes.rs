@@ -24,7 +24,7 @@ pub fn rows(columns: u16, pane: Pane, cx: Context<'_>) -> Vec<TextRow> {
         Pane::Clients => clients::table(cx, &mut rows),
         Pane::Guarantees => add_guarantees(cx, &mut rows),
         Pane::Printed => add_printed(cx, cx.lab.panes.printed(), &mut rows),
-        // Only `Beside` is left: the lab draws the other panes itself.
+        // The lab draws the other panes itself.
         _ => add_printed(cx, "twin", &mut rows),
     }
     rows.all

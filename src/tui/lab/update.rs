@@ -55,6 +55,10 @@ pub fn perform(state: &mut State, action: Action) {
     let was_playing = lab.clock.playing;
     let checkpoint = checkpoint_before(&action, lab);
     lab.end_transition();
+    // These need the whole picture.
+    if matches!(action, Action::Watch | Action::WatchBug(_) | Action::Situation(_) | Action::ToggleMap) {
+        lab.compare(None);
+    }
     let earlier_view = if is_animated(&action) && !*reduced_motion { lab.view_before_key() } else { None };
 
     match action {
@@ -194,6 +198,7 @@ fn perform_in_panes(lab: &mut Lab, action: Action, hit_map: &HitMap) {
         Action::Explain => lab.explain(),
         Action::Ask(question) => lab.ask(question),
         Action::Compare(other) => lab.compare(other),
+        Action::CompareProtocols => lab.compare_protocols().unwrap_or_else(|error| lab.refuse(error)),
         other => debug_assert!(false, "nothing performs {other:?}"),
     }
     // What `enter` does, which a hint may name, depends on the focus.

@@ -44,6 +44,7 @@ pub fn draw(painter: &mut Painter<'_>, cx: Context<'_>) {
         (layout.tracker.inner(SIDES), tracker::draw),
         (layout.violation.inner(SIDES), draw_violation),
         (layout.sequence, sequence::view::draw),
+        (layout.comparison, comparison::view::draw),
         (layout.algorithm, algorithm::view::draw_unfocused),
         (layout.inspector, inspector::view::draw),
         (layout.timeline, draw_timeline),
@@ -135,6 +136,9 @@ impl LabLayout {
             }),
         };
         let mut layout = LabLayout::of(screen, &needs, &lab.panes);
+        if lab.shows_comparison() && !has_panel(cx) {
+            layout.place_comparison();
+        }
 
         // A menu over the lanes would cover half of the inspector.
         let is_covered = has_panel(cx) || (lab.panes.is_covered() && layout.algorithm.is_empty());
@@ -265,10 +269,6 @@ fn draw_panel(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     let inner = painter.titled(area, &title);
     let rows = match pane {
         Pane::Now => explanation::view::full(cx, inner.width.into()),
-        Pane::Beside => {
-            comparison::draw(painter, inner, cx);
-            Vec::new()
-        }
         _ => side_panes::rows(inner.width, pane, cx),
     };
     let max_scroll = draw_scrolled(painter, inner, pane, cx, rows);
@@ -322,6 +322,7 @@ fn cluster_lines(cx: Context<'_>) -> Vec<String> {
     lines.extend(health.iter().map(|text| catalog.format(text)));
     lines.push(status::verdict(cx, Wording::Full));
     lines.extend(status::violation(cx));
+    lines.extend(comparison::view::screen_reader_lines(cx));
 
     if let Some((text, _)) = status::notice(cx).or_else(|| status::hint(cx, Wording::Full)) {
         lines.push(text.replace('`', ""));

@@ -197,6 +197,7 @@ pub static ROWS: &[KeyAction] = &[
     row("start-over", |lab| new_run(lab, Action::StartOver)),
     row("size", |lab| new_run(lab, Action::Menu(MenuKind::Size))),
     row("protocol", |lab| new_run(lab, Action::Menu(MenuKind::Protocol))),
+    row("both-protocols", |lab| new_run(lab, Action::CompareProtocols)),
     row("logs", given_logs),
     row("choose-options", choose_options),
     // The selected node.

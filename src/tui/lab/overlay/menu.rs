@@ -17,6 +17,7 @@ use crate::tui::widgets::input::TextInput;
 use crate::tui::widgets::touch::{Item, Look, Panel};
 
 mod bugs;
+mod comparisons;
 mod draw;
 mod featured;
 mod items;
@@ -76,7 +77,8 @@ fn items_of(kind: MenuKind, lab: &Lab) -> Vec<MenuItem> {
         MenuKind::FindBug => bugs::all(lab),
         MenuKind::LineBugs => bugs::of_selected_line(lab),
         MenuKind::Leader => items::leaders(lab),
-        MenuKind::Compare => items::comparisons(lab),
+        MenuKind::Compare => comparisons::items(lab),
+        MenuKind::CompareBug => comparisons::bugs(lab),
         MenuKind::Why => questions::offered(lab),
         MenuKind::FindQuestion => questions::all(lab),
         MenuKind::Protocol => items::protocols(),
@@ -142,7 +144,7 @@ impl Menu {
             items.extend(palette::other_items(lab));
         }
 
-        let has_filter = matches!(kind, MenuKind::Palette | MenuKind::FindBug | MenuKind::FindQuestion);
+        let has_filter = matches!(kind, MenuKind::Palette | MenuKind::FindBug | MenuKind::CompareBug | MenuKind::FindQuestion);
         // In a menu with a filter, digits are typed text.
         if !has_filter {
             assign_digits(&mut items);
@@ -173,7 +175,7 @@ impl Menu {
             MenuKind::Options => "menu.options",
             MenuKind::Network => "network.title",
             MenuKind::BreakRule => "algorithm.menu-break",
-            MenuKind::FindBug => "algorithm.menu-find",
+            MenuKind::FindBug | MenuKind::CompareBug => "algorithm.menu-find",
             MenuKind::LineBugs => "algorithm.menu-line",
             MenuKind::Leader => "menu.leaders",
             MenuKind::Compare => "menu.beside",
@@ -229,7 +231,7 @@ impl Menu {
             return Some(binding);
         }
         match code {
-            KeyCode::Char(key @ ('0'..='9' | '/')) if self.input.is_none() => {
+            KeyCode::Char(key @ ('0'..='9' | '/' | 'v')) if self.input.is_none() => {
                 let index = self.items.iter().position(|item| item.key.chars().eq([key]))?;
                 bind("keys.pick", UiCommand::Choose(index))
             }

@@ -23,7 +23,7 @@ use crate::tui::lab::search::{self, SearchTask};
 use crate::tui::lab::story::view::Ending;
 use crate::tui::lab::table;
 use crate::tui::lab::tracker;
-use crate::tui::lab::{Lab, Notice, events, explanation, inspector, keys, sequence, status, verdicts};
+use crate::tui::lab::{Lab, Notice, comparison, events, explanation, inspector, keys, sequence, status, verdicts};
 use crate::tui::terminal::KeyCode;
 use crate::tui::widgets::frame::SIDES;
 use crate::tui::widgets::node_table::TableView;
@@ -73,6 +73,9 @@ pub fn draw(painter: &mut Painter<'_>, cx: Context<'_>) {
     }
     if open_pane(lab).is_some() {
         return super::draw_panel(painter, area, cx);
+    }
+    if lab.shows_comparison() {
+        return comparison::view::draw(painter, area, cx);
     }
 
     // The table has a spare row.
@@ -209,9 +212,7 @@ fn show_pane(panel: &mut Panel, pane: Pane, cx: Context<'_>) {
         add_pane(panel, pane, cx);
     } else {
         panel.picture = Picture::Full;
-        if pane != Pane::Beside {
-            buttons.extend(scroll_buttons(lab, catalog));
-        }
+        buttons.extend(scroll_buttons(lab, catalog));
     }
     buttons.extend(enter_button(lab, catalog));
     panel.controls = vec![buttons, run_controls(lab, catalog)];

@@ -1,4 +1,4 @@
-//! The items of the smaller menus: views, new runs, protocols, leaders and runs to compare with.
+//! The items of the smaller menus: views, new runs, protocols and leaders.
 //!
 //! Each public function returns the items of one menu. Labels and descriptions are keys of the message catalog. Some
 //! items reuse a row of the table of [`keys`], which is found by its name. A *situation* is a prepared run, such as a
@@ -10,7 +10,6 @@ use crate::model::config::ACCEPTORS;
 use crate::model::{Event, MAX_NODES, UiText};
 use crate::session::show::PrintedView;
 use crate::session::situations::{self, Situation};
-use crate::session::{Comparison, OtherRun};
 use crate::sim::script::{ClusterCommand, ScriptCommand};
 use crate::tui::action::{Action, MenuKind, UiCommand};
 use crate::tui::lab::Lab;
@@ -55,7 +54,8 @@ pub fn views(lab: &Lab) -> Vec<MenuItem> {
     items.push(pane_item(lab, Pane::Algorithm));
     items.push(MenuItem { checked: panes.has_timeline(), ..timeline });
     items.push(MenuItem { label: UiText::plain(Pane::Guarantees.title()), ..guarantees });
-    items.extend([Pane::Clients, Pane::Beside].map(|pane| pane_item(lab, pane)));
+    items.push(pane_item(lab, Pane::Clients));
+    items.extend(action_item(lab, "beside").map(|item| MenuItem { checked: lab.session.twin().is_some(), label: "pane.beside".into(), ..item }));
     items.extend(action_item(lab, "map").map(|item| MenuItem {
         checked: panes.has_map(),
         label: "pane.map".into(),
@@ -65,12 +65,10 @@ pub fn views(lab: &Lab) -> Vec<MenuItem> {
 }
 
 fn pane_item(lab: &Lab, pane: Pane) -> MenuItem {
-    let action =
-        if pane == Pane::Beside { Action::Menu(MenuKind::Compare) } else { Action::TogglePane(pane) };
     MenuItem {
         checked: lab.panes.side() == Some(pane),
         description: vec![UiText::plain(pane.title().replace("pane.", "help."))],
-        ..item(UiText::plain(pane.title()), action)
+        ..item(UiText::plain(pane.title()), Action::TogglePane(pane))
     }
 }
 
@@ -92,6 +90,7 @@ pub fn new_runs(lab: &Lab) -> Vec<MenuItem> {
     items.extend(action_item(lab, "protocol").map(|item| MenuItem { label: switch, ..item }));
     items.extend(action_item(lab, "logs"));
     items.extend(situations::offered(lab.facts.profile.name).map(|situation| situation_item(lab, situation)));
+    items.extend(action_item(lab, "both-protocols").map(|item| MenuItem { key: "v", ..item }));
     items.extend(action_item(lab, "choose-options").map(|item| MenuItem { key: "0", ..item }));
     items
 }
@@ -172,7 +171,7 @@ pub fn situation_item(lab: &Lab, situation: &'static Situation) -> MenuItem {
 }
 
 /// The item for the action with this name.
-fn action_item(lab: &Lab, name: &str) -> Option<MenuItem> {
+pub fn action_item(lab: &Lab, name: &str) -> Option<MenuItem> {
     keys::by_name(name).map(|row| row_item(lab, row))
 }
 
@@ -202,95 +201,4 @@ pub fn leaders(lab: &Lab) -> Vec<MenuItem> {
         items.push(item(literal(command.to_string()), Action::Run(command)));
     }
     items
-}
-
-/// Runs to compare with this one: its other branches, and the same commands with another option, other bugs or
-/// another protocol.
-pub fn comparisons(lab: &Lab) -> Vec<MenuItem> {
-    let mut items = other_branches(lab);
-    items.extend(other_options(lab));
-    items.extend(other_bugs(lab));
-    items.extend(other_protocols(lab));
-    if lab.session.twin().is_some() {
-        items.push(item(UiText::plain("menu.alone"), Action::Compare(None)).described("menu.alone-about"));
-    }
-    items
-}
-
-/// The other branches of this run, each with the step at which it forks.
-fn other_branches(lab: &Lab) -> Vec<MenuItem> {
-    let history = lab.session.history();
-    let current = history.branch_index();
-
-    let mut items = Vec::new();
-    for (index, branch) in history.branches().iter().enumerate() {
-        if index == current {
-            continue;
-        }
-        let fork = history.fork(current, index);
-        let steps = history.depth(branch.tip) - history.depth(fork);
-        let label = UiText::plain("menu.branch").with("name", branch.name.clone());
-        let about = UiText::plain("menu.branch-about")
-            .with("fork", fork)
-            .with("tip", branch.tip)
-            .with("count", steps);
-        items.push(comparison_item(lab, label, OtherRun::Branch(index)).described(about));
-    }
-    items
-}
-
-/// The same commands with another value of one option.
-fn other_options(lab: &Lab) -> Vec<MenuItem> {
-    let mut items = Vec::new();
-    for option in lab.facts.profile.choices {
-        for value in options::other_values(option, lab) {
-            let mut setup = lab.session.setup().clone();
-            option.set(&mut setup.config, value);
-
-            let item =
-                comparison_item(lab, options::label(option, value), OtherRun::Cluster(Box::new(setup)));
-            items.push(item.described(options::description(option, lab)));
-        }
-    }
-    items
-}
-
-/// The same commands without bugs, and with each single bug.
-fn other_bugs(lab: &Lab) -> Vec<MenuItem> {
-    let injected = &lab.facts.broken;
-    let profile = lab.facts.profile;
-
-    let mut items = Vec::new();
-    if !injected.is_empty() || !lab.session.setup().broken.is_empty() {
-        let without_bugs =
-            comparison_item(lab, "compare.rules-right".into(), OtherRun::exactly(&[], profile));
-        items.push(without_bugs.described("menu.right-about"));
-    }
-    for bug in profile.bugs().filter(|bug| injected != &[*bug]) {
-        let label = UiText::plain(format!("bug.{}.title", bug.name));
-        let about = UiText::plain(format!("bug.{}.about", bug.name));
-        items.push(comparison_item(lab, label, OtherRun::exactly(&[bug], profile)).described(about));
-    }
-    items
-}
-
-/// The same commands in each other protocol, with the same number of nodes and the same seed.
-fn other_protocols(lab: &Lab) -> Vec<MenuItem> {
-    let mut items = Vec::new();
-    for entry in PROTOCOLS.iter().filter(|entry| entry.profile.name != lab.facts.profile.name) {
-        let mut setup = Setup::new(entry);
-        setup.config.nodes = lab.facts.config.nodes;
-        setup.config.seed = lab.facts.config.seed;
-
-        let label = UiText::plain(format!("protocol.{}", entry.profile.name));
-        let other_run = OtherRun::Cluster(Box::new(setup));
-        items.push(comparison_item(lab, label, other_run).described("menu.protocol-about"));
-    }
-    items
-}
-
-/// The item that shows another run beside this one. It is checked if that run is shown already.
-fn comparison_item(lab: &Lab, label: UiText, other: OtherRun) -> MenuItem {
-    let checked = lab.session.twin().map(Comparison::other) == Some(&other);
-    MenuItem { checked, ..item(label, Action::Compare(Some(other))) }
 }

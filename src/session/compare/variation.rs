@@ -1,0 +1,80 @@
+//! The protocols and options that are worth running under the same faults as the user's run.
+
+use crate::catalog::{self, Setup};
+use crate::model::{Config, Profile, ProtocolOption, UiText};
+use crate::protocol::{multi_paxos, raft};
+
+/// The one respect in which a twin differs from the main run. The twin has whichever alternative the main run has not.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Variation {
+    /// Raft or Multi-Paxos.
+    Protocol,
+    /// Raft with or without PreVote.
+    PreVote,
+    /// Raft with or without CheckQuorum.
+    CheckQuorum,
+    /// Raft with equal or random election timeouts.
+    EqualTimeouts,
+}
+
+impl Variation {
+    /// The option that differs, unless the protocol does.
+    fn option(self) -> Option<&'static ProtocolOption> {
+        match self {
+            Variation::Protocol => None,
+            Variation::PreVote => Some(&raft::PREVOTE),
+            Variation::CheckQuorum => Some(&raft::CHECK_QUORUM),
+            Variation::EqualTimeouts => Some(&raft::TIMEOUTS),
+        }
+    }
+
+    /// Names the alternative that a cluster has.
+    pub(crate) fn title(self, profile: &Profile, config: &Config) -> UiText {
+        UiText::plain(match self {
+            Variation::Protocol => return UiText::plain(format!("protocol.{}", profile.name)),
+            Variation::PreVote if config.is(&raft::PREVOTE, "on") => "versus.with-prevote",
+            Variation::PreVote => "versus.without-prevote",
+            Variation::CheckQuorum if config.is(&raft::CHECK_QUORUM, "on") => "versus.with-check-quorum",
+            Variation::CheckQuorum => "versus.without-check-quorum",
+            Variation::EqualTimeouts if config.is(&raft::TIMEOUTS, "equal") => "versus.equal-timeouts",
+            Variation::EqualTimeouts => "versus.random-timeouts",
+        })
+    }
+
+    /// The setup of the twin; `None` if the main run cannot be varied in this way.
+    pub(crate) fn setup(self, main: &Setup) -> Option<Setup> {
+        if main.recording.is_some() || main.program.is_some() {
+            return None;
+        }
+        let Some(option) = self.option() else { return in_other_protocol(main) };
+        if main.profile() != &raft::PROFILE {
+            return None;
+        }
+
+        let usual = option.default_value();
+        let unusual = option.words.iter().find(|word| **word != usual)?;
+        let mut setup = main.clone();
+        option.set(&mut setup.config, if main.config.is(option, unusual) { usual } else { unusual })?;
+        Some(setup)
+    }
+}
+
+/// Given logs and nodes that are not members mean nothing to the other protocol.
+fn in_other_protocol(main: &Setup) -> Option<Setup> {
+    let other = if !main.plants.is_empty() {
+        return None;
+    } else if main.profile() == &multi_paxos::PROFILE {
+        &raft::PROFILE
+    } else if main.profile() == &raft::PROFILE && main.config.number(&raft::SIZE).is_none() {
+        &multi_paxos::PROFILE
+    } else {
+        return None;
+    };
+
+    let mut setup = Setup::new(catalog::protocol(other.name).ok()?);
+    setup.config.nodes = main.config.nodes;
+    setup.config.seed = main.config.seed;
+    setup.latency = main.latency.clone();
+    Some(setup)
+}

@@ -1,0 +1,114 @@
+//! The words around each of two compared pictures: its title, its leader, and what became of its requests.
+
+use crate::i18n::MessageCatalog;
+use crate::model::overview::NodeTable;
+use crate::model::text::join;
+use crate::model::{Activity, Facts, NodeSet, UiText};
+use crate::protocol::multi_paxos;
+use crate::session::OtherRun;
+use crate::session::clients::attempts::AttemptRow;
+use crate::session::compare::leader_of;
+use crate::session::compare::text::describe_impossible;
+use crate::tui::lab::clients::knowledge;
+use crate::tui::lab::context::Context;
+use ratatui::text::{Line, Span};
+
+/// One of the two runs.
+pub(super) struct Side<'a> {
+    pub title: String,
+    pub facts: &'a Facts,
+    pub table: &'a NodeTable,
+    pub requests: &'a [AttemptRow],
+    /// Why the run does not do what the other one does.
+    pub remark: Option<String>,
+}
+
+impl<'a> Side<'a> {
+    /// The user's run and the other one.
+    pub fn both(cx: Context<'a>) -> Option<[Side<'a>; 2]> {
+        let Context { catalog, lab, .. } = cx;
+        let (twin, other) = lab.session.twin().zip(lab.compared_run.as_ref())?;
+        let history = lab.session.history();
+
+        let [title, other_title] = twin.titles(history, [&lab.facts, &other.facts], catalog);
+        let refusal = twin.refusal(history.cursor()).map(|refusal| describe_impossible(refusal, catalog));
+        let has_same_faults = matches!(other.kind, OtherRun::SameFaults(_));
+        let remark = |facts| idle_remark(facts, catalog).filter(|_| has_same_faults);
+        Some([
+            Side {
+                title,
+                facts: &lab.facts,
+                table: &lab.cache.overview.table,
+                requests: &lab.cache.requests,
+                remark: remark(&lab.facts),
+            },
+            Side {
+                title: other_title,
+                facts: &other.facts,
+                table: &other.table,
+                requests: &other.requests,
+                remark: refusal.or_else(|| remark(&other.facts)),
+            },
+        ])
+    }
+
+    /// The latest violation or, in a protocol with a log and a leader, who leads.
+    pub fn state(&self, cx: Context<'_>) -> Option<Span<'static>> {
+        let Context { theme, catalog, .. } = cx;
+        let facts = self.facts;
+        if let Some(violation) = facts.safety().violations.last() {
+            let name = catalog.format(&UiText::plain(format!("guarantee.{}.name", violation.guarantee)));
+            return Some(Span::styled(format!("{} {name}", theme.glyphs.no), theme.bad));
+        }
+        if !facts.decides_by_majority() || facts.profile.purpose.one {
+            return None;
+        }
+
+        let leader = leader_of(facts);
+        let stale: NodeSet = facts.leaders().map(|node| node.id).filter(|id| Some(*id) != leader).collect();
+        let mut parts = Vec::from_iter(leader.map(|node| UiText::plain("versus.leader").with("node", node)));
+        if !stale.is_empty() {
+            parts.push(UiText::plain("versus.stale").with("names", stale));
+        } else if leader.is_none() {
+            parts.push("versus.no-leader".into());
+        }
+        Some(Span::styled(join(parts.iter().map(|part| catalog.format(part)), &catalog.comma()), theme.strong))
+    }
+
+    /// The last requests, each with what its client knows and, if that fits, what is true.
+    pub fn request_lines(&self, count: usize, columns: usize, cx: Context<'_>) -> Vec<Line<'static>> {
+        let Context { theme, catalog, .. } = cx;
+        let mut lines = Vec::new();
+        for request in &self.requests[self.requests.len().saturating_sub(count)..] {
+            let values = [("text", request.subject(catalog).into()), ("node", request.node().into())];
+            let subject = Span::styled(catalog.fill("versus.request", &values) + "  ", theme.text);
+            let (known, style) = knowledge(request, cx);
+            let mut line = Line::from(vec![subject, Span::styled(known, style)]);
+
+            if let Some(truth) = request.truth(catalog) {
+                let truth = Span::styled(format!("{}{truth}", catalog.comma()), theme.tone(request.tone()));
+                if line.width() + truth.width() <= columns {
+                    line.push_span(truth);
+                }
+            }
+            lines.push(line);
+        }
+        lines
+    }
+}
+
+/// Says why Multi-Paxos does not replace its leader although it could: ours has no failure detector.
+fn idle_remark(facts: &Facts, catalog: &MessageCatalog) -> Option<String> {
+    if facts.profile != &multi_paxos::PROFILE || facts.leaders().any(|leader| facts.leads_majority(leader)) {
+        return None;
+    }
+
+    // A node with a waiting client has a timer, and tries again by itself.
+    let able: Vec<_> =
+        facts.nodes.iter().filter(|node| facts.connected_to(node.id).len() >= facts.config.quorum()).collect();
+    if able.is_empty() || able.iter().any(|node| node.activity() == Activity::Asks || !node.timers.is_empty()) {
+        return None;
+    }
+    let key = if facts.leaders().next().is_none() { "versus.waits" } else { "versus.waits-for-other" };
+    Some(catalog.get(key).into())
+}

@@ -1,0 +1,84 @@
+//! The items of the menus that choose a run to compare with.
+
+use super::items::action_item;
+use super::{MenuItem, item};
+use crate::model::UiText;
+use crate::session::compare::Variation;
+use crate::session::{Comparison, OtherRun};
+use crate::tui::action::{Action, MenuKind};
+use crate::tui::lab::Lab;
+
+/// Each variation, with the catalog key of the text that says how to see its point.
+const VARIATIONS: [(Variation, &str); 4] = [
+    (Variation::Protocol, "versus.protocol-about"),
+    (Variation::PreVote, "versus.prevote-about"),
+    (Variation::CheckQuorum, "versus.check-quorum-about"),
+    (Variation::EqualTimeouts, "versus.timeouts-about"),
+];
+
+/// The other branches, the same run without its bugs, and the same faults with another protocol or option.
+pub fn items(lab: &Lab) -> Vec<MenuItem> {
+    let setup = lab.session.setup();
+    let mut items = other_branches(lab);
+    if !lab.facts.broken.is_empty() || !setup.broken.is_empty() {
+        let correct = OtherRun::exactly(&[], lab.facts.profile);
+        items.push(comparison_item(lab, "versus.without-bug".into(), correct).described("menu.right-about"));
+    }
+
+    for (variation, about) in VARIATIONS {
+        if let Some(twin) = variation.setup(setup) {
+            let label = variation.title(twin.profile(), &twin.config);
+            items.push(comparison_item(lab, label, OtherRun::SameFaults(variation)).described(about));
+        } else if variation == Variation::Protocol {
+            items.extend(action_item(lab, "both-protocols"));
+        }
+    }
+
+    if !bugs(lab).is_empty() {
+        let search = item("versus.with-bug".into(), Action::Menu(MenuKind::CompareBug));
+        items.push(search.described("versus.with-bug-about"));
+    }
+    if lab.session.twin().is_some() {
+        items.push(item("menu.alone".into(), Action::Compare(None)).described("menu.alone-about"));
+    }
+    items
+}
+
+/// The same commands with each single bug.
+pub fn bugs(lab: &Lab) -> Vec<MenuItem> {
+    let profile = lab.facts.profile;
+    let mut items = Vec::new();
+    for bug in profile.bugs().filter(|bug| lab.facts.broken != [*bug]) {
+        let about = UiText::plain(format!("bug.{}.about", bug.name));
+        items.push(comparison_item(lab, bug.title(), OtherRun::exactly(&[bug], profile)).described(about));
+    }
+    items
+}
+
+/// The other branches of this run, each with the step at which it forks.
+fn other_branches(lab: &Lab) -> Vec<MenuItem> {
+    let history = lab.session.history();
+    let current = history.branch_index();
+
+    let mut items = Vec::new();
+    for (index, branch) in history.branches().iter().enumerate() {
+        if index == current {
+            continue;
+        }
+        let fork = history.fork(current, index);
+        let steps = history.depth(branch.tip) - history.depth(fork);
+        let label = UiText::plain("menu.branch").with("name", branch.name.clone());
+        let about = UiText::plain("menu.branch-about")
+            .with("fork", fork)
+            .with("tip", branch.tip)
+            .with("count", steps);
+        items.push(comparison_item(lab, label, OtherRun::Branch(index)).described(about));
+    }
+    items
+}
+
+/// The item that shows another run beside this one. It is checked if that run is shown already.
+fn comparison_item(lab: &Lab, label: UiText, other: OtherRun) -> MenuItem {
+    let checked = lab.session.twin().map(Comparison::other) == Some(&other);
+    MenuItem { checked, ..item(label, Action::Compare(Some(other))) }
+}
