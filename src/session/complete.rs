@@ -8,7 +8,7 @@ use super::Session;
 use crate::expr::fact_table;
 use crate::expr::tokens;
 use crate::model::{FactName, Facts, NodeId, UiText};
-use crate::search::parse;
+use crate::search::{is_futile, parse};
 use crate::sim::parse::{forms_of, shown_verb, stored_verb, verb_names};
 use crate::sim::script::ALL_VERBS;
 use std::fmt::Display;
@@ -268,7 +268,9 @@ impl Completer<'_> {
         }
         queries.push(Suggestion::new(parse::DEAD_END, UiText::plain("complete.ask-dead-end")));
 
-        for guarantee in profile.guarantees {
+        // While the rules hold, each of these searches would be in vain.
+        let can_fail = !self.facts.rules_hold() || !is_futile(self.session.present(), ANY_VIOLATION);
+        for guarantee in profile.guarantees.iter().filter(|_| can_fail) {
             let about = UiText::plain(format!("guarantee.{}.asked", guarantee.id));
             queries.push(Suggestion::new(format!("'{}' in violated", guarantee.id), about));
         }

@@ -3,7 +3,8 @@
 //! Nothing here knows a protocol. A phase is either one event that is not the arrival of a message, or the arrival
 //! of all messages in flight that [belong with](Planner::belongs_with) the oldest one. The messages that a phase sends
 //! wait for a later phase, and timers wait until nothing is in flight. The exception is a message on a slowed link: it
-//! stays in flight until it is due, and earlier messages and timers overtake it.
+//! stays in flight until it is due, and earlier messages and timers overtake it. Like timers that expire at the same
+//! instant share a phase.
 //!
 //! Many phases, such as a round of heartbeats, teach nothing. So a [`Planner`] plays phases on a copy of the cluster
 //! until it finds one that a learner would notice, and the resulting [`Plan`] includes the phases before that one.
@@ -135,6 +136,12 @@ fn is_slowed(flight: &AnyInFlight, facts: &Facts) -> bool {
 fn running_timers(facts: &Facts) -> impl Iterator<Item = (&'static Timer, u64)> {
     let running = facts.nodes.iter().filter(|node| node.up && !node.paused);
     running.flat_map(|node| node.timers.iter().copied())
+}
+
+/// The timer that an event fires, if it is due at exactly this time and is not for heartbeats.
+fn expiring_timer(event: &Event, time: u64, facts: &Facts) -> Option<&'static Timer> {
+    let Event::Fire(node, timer, _) = *event else { return None };
+    (!timer.beats && facts.node(node)?.timers.contains(&(timer, time))).then_some(timer)
 }
 
 fn is_timeout_near(facts: &Facts) -> bool {
@@ -296,8 +303,8 @@ impl<'a> Planner<'a> {
         self.recorded > 0 || self.session.setup().recording.is_some()
     }
 
-    /// The next event of a replay, and its time.
-    fn next_recorded(&self) -> Option<(Event, u64)> {
+    /// The next event of a replay or else of the schedule, and its time.
+    fn next_event(&self) -> Option<(Event, u64)> {
         if self.recorded == 0 {
             return self.sim.next();
         }
@@ -329,7 +336,22 @@ impl<'a> Planner<'a> {
             ready.retain(|flight| self.belongs_with(flight.message(), oldest.message()));
             self.play_arrivals(ready, facts);
         } else if let Some((timeout, time)) = self.sim.next() {
-            self.apply(&timeout, time.max(self.session.now()));
+            self.play_event(&timeout, time, facts);
+        }
+    }
+
+    /// Plays an event that is no arrival and, if a timer expires in it, the same timer of the nodes where it is due too.
+    fn play_event(&mut self, first: &Event, time: u64, facts: &Facts) {
+        let now = if self.is_replaying() { time } else { time.max(self.session.now()) };
+        let mut flow = self.apply(first, now);
+        let Some(timer) = expiring_timer(first, time, facts) else { return };
+
+        while flow == Flow::Continue
+            && let Some((event, next_time)) = self.next_event()
+            && next_time == time
+            && expiring_timer(&event, time, facts) == Some(timer)
+        {
+            flow = self.apply(&event, now);
         }
     }
 
@@ -374,12 +396,12 @@ impl<'a> Planner<'a> {
 
     /// Replays the next event and, if a message arrived, the arrivals of its phase that follow directly.
     fn replay_phase(&mut self, facts: &Facts) {
-        let Some((event, time)) = self.next_recorded() else { return };
+        let Some((event, time)) = self.next_event() else { return };
+        let Some(first) = arriving(&event, facts) else { return self.play_event(&event, time, facts) };
         let mut flow = self.apply(&event, time);
-        let Some(first) = arriving(&event, facts) else { return };
 
         while flow == Flow::Continue
-            && let Some((event, time)) = self.next_recorded()
+            && let Some((event, time)) = self.next_event()
             && arriving(&event, facts).is_some_and(|next| self.belongs_with(next, first))
         {
             flow = self.apply(&event, time);

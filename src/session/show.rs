@@ -8,7 +8,7 @@
 use super::{Comparison, Session, describe};
 use crate::i18n::MessageCatalog;
 use crate::model::text::join;
-use crate::model::{
+use crate::model::{Profile, 
     Activity, Column, Config, Datum, Diagnostic, Facts, Log, NOTHING, NodeFacts, Storage, UiText,
 };
 use crate::sim::parse::CommandWords;
@@ -33,6 +33,9 @@ pub struct PrintedView {
     /// Whether the lab's view menu displays the printed text. Such a view is printed for every frame, so it
     /// must be fast.
     pub in_lab: bool,
+    /// Whether it has anything to say in a protocol.
+    #[cfg_attr(not(feature = "screen"), expect(dead_code))]
+    suits: fn(&Profile) -> bool,
     print: Print,
 }
 
@@ -51,16 +54,16 @@ type PrintPlain = fn(&Session, &Facts, &MessageCatalog) -> String;
 type PrintFallible = fn(&Session, CommandWords<'_>, &MessageCatalog) -> Result<String, Diagnostic>;
 
 /// A plain view that the lab's menu also displays.
-const fn in_lab(name: &'static str, print: PrintPlain) -> PrintedView {
-    PrintedView { name, in_lab: true, print: Print::Plain(print) }
+const fn in_lab(name: &'static str, suits: fn(&Profile) -> bool, print: PrintPlain) -> PrintedView {
+    PrintedView { name, in_lab: true, suits, print: Print::Plain(print) }
 }
 
 const fn plain(name: &'static str, print: PrintPlain) -> PrintedView {
-    PrintedView { name, in_lab: false, print: Print::Plain(print) }
+    PrintedView { name, in_lab: false, suits: |_| true, print: Print::Plain(print) }
 }
 
 const fn fallible(name: &'static str, print: PrintFallible) -> PrintedView {
-    PrintedView { name, in_lab: false, print: Print::Fallible(print) }
+    PrintedView { name, in_lab: false, suits: |_| true, print: Print::Fallible(print) }
 }
 
 /// All views, in the order in which they are suggested.
@@ -73,12 +76,12 @@ pub const VIEWS: &[PrintedView] = &[
     fallible("why", Session::show_why),
     fallible("why-not", Session::show_why_not),
     plain("timeline", |session, _, catalog| session.show_timeline(catalog)),
-    PrintedView { name: "space-time", in_lab: false, print: Print::Sequence },
+    PrintedView { name: "space-time", in_lab: false, suits: |_| true, print: Print::Sequence },
     // Details of the cluster and its protocol.
     plain("guarantees", Session::show_guarantees),
     plain("clients", Session::show_clients),
-    in_lab("leaders", Session::show_leaders),
-    in_lab("votes", |_, facts, catalog| votes(facts, catalog)),
+    in_lab("leaders", leaders::has_leaderships, Session::show_leaders),
+    in_lab("votes", |profile| profile.vote().is_some(), |_, facts, catalog| votes(facts, catalog)),
     plain("timers", |_, facts, catalog| reference::timers(facts, catalog)),
     fallible("members", Session::show_members),
     plain("rules", |_, facts, catalog| rules(facts, catalog)),
@@ -91,6 +94,12 @@ pub const VIEWS: &[PrintedView] = &[
     plain("given", |session, _, catalog| session.show_given(catalog)),
     fallible("help", |_, args, catalog| reference::help(args, catalog)),
 ];
+
+/// The views that come with the lab's timeline in a protocol.
+#[cfg(feature = "screen")]
+pub(crate) fn history_views(profile: &'static Profile) -> impl Iterator<Item = &'static PrintedView> {
+    VIEWS.iter().filter(move |view| view.in_lab && (view.suits)(profile))
+}
 
 /// The names of all views.
 pub const VIEW_NAMES: [&str; VIEWS.len()] = {

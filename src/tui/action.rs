@@ -169,6 +169,8 @@ pub enum Action {
     Menu(MenuKind),
     /// Open the link matrix.
     Links,
+    /// Ask for the groups of a partition.
+    Groups,
     /// Open the link matrix, and act there.
     InMatrix(Box<Action>),
     Link(LinkChoice),

@@ -9,6 +9,7 @@
 //! actions to them, and [`view`] draws them where [`layout`] says.
 
 use crate::diagram::trail::Trail;
+use crate::catalog::ProtocolEntry;
 use crate::history::MomentId;
 use crate::model::{AnyInFlight, Event, Facts, UiText};
 use crate::session::{Session, Stop};
@@ -110,6 +111,8 @@ pub struct Lab {
     /// A question about the run as it was opened, and the size of its history then. `w` offers it until the run changes.
     pub(crate) opening_question: Option<(Question, usize)>,
     stories: story::Stories,
+    /// The protocols between which `tab` switches in the list of bugs. That replaces the lab, so only *Break a rule* has any.
+    bug_tabs: Vec<&'static ProtocolEntry>,
     compared_run: Option<comparison::ComparedRun>,
     undo_stack: undo::UndoStack,
     searches: background::Searches,
@@ -135,6 +138,7 @@ impl Lab {
             trail: Trail::of_lab(session.history(), 0),
             opening_question: None,
             stories: story::Stories::default(),
+            bug_tabs: Vec::new(),
             compared_run: None,
             undo_stack: undo::UndoStack::new(session.history()),
             searches: background::Searches::default(),

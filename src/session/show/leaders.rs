@@ -7,8 +7,8 @@
 
 use super::lines;
 use crate::account::Weight;
-use crate::i18n::MessageCatalog;
-use crate::model::{Activity, Datum, Earlier, Event, Facts, Field, Lead, NodeFacts, NodeId, Reason, UiText};
+use crate::i18n::{Language, MessageCatalog};
+use crate::model::{Activity, Datum, Earlier, Event, Facts, Field, Lead, NodeFacts, NodeId, Profile, Reason, UiText};
 use crate::session::{Session, describe};
 use crate::sim::Step;
 use crate::why::Past;
@@ -29,12 +29,15 @@ struct Ending {
     causes: Vec<UiText>,
 }
 
+/// A protocol may have leaders of another kind than Raft's, such as a primary. It then has its own sentences.
+pub(super) fn has_leaderships(profile: &Profile) -> bool {
+    profile.has_leaders() || Language::En.catalog().has(&format!("show.leads-{}", profile.name))
+}
+
 impl Session {
     /// Prints one line for each leadership, and then the availability of the cluster.
     pub(super) fn show_leaders(&self, facts: &Facts, catalog: &MessageCatalog) -> String {
-        // A protocol may have leaders of another kind than Raft's, such as a primary. It then has its own sentences.
-        let has_own_sentences = catalog.has(&format!("show.leads-{}", facts.profile.name));
-        if !facts.has_leaders() && !has_own_sentences {
+        if !has_leaderships(facts.profile) {
             return lines([catalog.get("show.no-leaders").into()]);
         }
 

@@ -4,8 +4,8 @@
 
 use super::{Lab, story};
 use crate::i18n::Language;
-use crate::model::UiText;
-use crate::tui::action::{Action, UiCommand};
+use crate::model::{Profile, UiText};
+use crate::tui::action::{Action, UiCommand, jump_of};
 use crate::tui::terminal::{IN_BROWSER, KeyCode, KeyEvent, KeyModifiers};
 use std::sync::OnceLock;
 
@@ -165,6 +165,8 @@ pub struct KeyAction {
     shared_line: Option<SharedLine>,
     /// `None` for a row that is listed in every mode.
     mode: Option<Mode>,
+    /// Whether a protocol has what the row needs. Otherwise no menu lists it.
+    suits: fn(&Profile) -> bool,
     /// Decides whether the footer shows the row, and how urgently.
     place: fn(&Lab) -> Place,
     /// The row's text in the footer, if that differs from its label in menus.
@@ -193,6 +195,7 @@ impl KeyAction {
             group: None,
             shared_line: None,
             mode: None,
+            suits: |_| true,
             place: |_| Place::Hidden,
             footer_word: None,
             reserved_word: None,
@@ -227,6 +230,16 @@ impl KeyAction {
     /// Lists the row in only one mode.
     const fn listed_in(self, mode: Mode) -> KeyAction {
         KeyAction { mode: Some(mode), ..self }
+    }
+
+    /// Lists the row only in the menus of some protocols.
+    const fn needs(self, suits: fn(&Profile) -> bool) -> KeyAction {
+        KeyAction { suits, ..self }
+    }
+
+    /// Whether the action can ever be possible in this protocol.
+    pub(crate) fn exists_in(&self, profile: &Profile) -> bool {
+        (self.suits)(profile)
     }
 
     fn is_listed_in(&self, mode: Mode) -> bool {
@@ -266,7 +279,10 @@ impl KeyAction {
     /// What the row does now, or why it is impossible.
     pub fn command(&self, lab: &Lab) -> Result<UiCommand, UiText> {
         match self.effect {
-            Effect::InLab(action) => action(lab).map(UiCommand::Action),
+            Effect::InLab(action) => {
+                let action = action(lab)?;
+                actions::allow_if(self.exists_in(lab.facts.profile), action, "notice.not-in-protocol").map(UiCommand::Action)
+            }
             Effect::Anywhere(UiCommand::ToggleMouse) if IN_BROWSER => Err("notice.mouse-in-page".into()),
             Effect::Anywhere(command) => Ok(command.clone()),
         }
@@ -295,6 +311,9 @@ pub fn resolve(lab: &Lab, key: KeyEvent) -> Option<(&'static str, Result<UiComma
     if let KeyCode::Char(digit @ '1'..='9') = key.code {
         let action = actions::select_node(lab, digit as u8 - b'0');
         return Some(("node", action.map(UiCommand::Action)));
+    }
+    if let Some(by) = jump_of(key.code) {
+        return Some(("down", Ok(UiCommand::Action(Action::MoveSelection(by)))));
     }
 
     // Of the rows that share a key, the first possible one wins. If none is, the last one gives the reason.

@@ -5,7 +5,7 @@ use super::keys::actions::{ActionResult, refuse};
 use super::pane::Pane;
 use super::{Lab, Notice};
 use crate::model::text::join;
-use crate::session::show::VIEWS;
+use crate::session::show::history_views;
 use crate::tui::action::{Action, UiCommand};
 use crate::tui::widgets::paint::Painter;
 use crate::tui::widgets::touch::Item;
@@ -21,8 +21,8 @@ struct Page {
 }
 
 /// The names of the printed views that come with the timeline.
-fn history_pages() -> impl Iterator<Item = &'static str> {
-    VIEWS.iter().filter(|view| view.in_lab).map(|view| view.name)
+fn history_pages(lab: &Lab) -> impl Iterator<Item = &'static str> + use<> {
+    history_views(lab.facts.profile).map(|view| view.name)
 }
 
 /// The other pages of the open view that this run allows, from the next one.
@@ -39,7 +39,7 @@ fn other_pages(lab: &Lab) -> Vec<Page> {
     };
 
     let mut pages: Vec<Page> = match lab.panes.side() {
-        Some(Pane::Printed) => history_pages()
+        Some(Pane::Printed) => history_pages(lab)
             .map(|name| Page { title: format!("pane.{name}"), open: Action::TogglePrintedView(name) })
             .collect(),
         Some(side) if GUARANTEES.contains(&side) => {
@@ -89,7 +89,7 @@ impl Lab {
             if self.panes.side() == Some(Pane::Printed) {
                 self.focus(Pane::Next);
             }
-        } else if let Some(name) = history_pages().next().filter(|_| has_had_leader) {
+        } else if let Some(name) = history_pages(self).next().filter(|_| has_had_leader) {
             self.panes.set_printed(name);
             self.focus(Pane::Printed);
         }

@@ -62,7 +62,7 @@ pub fn perform(state: &mut State, action: Action) {
     let earlier_view = if is_animated(&action) && !*reduced_motion { lab.view_before_key() } else { None };
 
     match action {
-        Action::Menu(_) | Action::Links | Action::Prompt(..) | Action::Request | Action::Logs => {
+        Action::Menu(_) | Action::Links | Action::Groups | Action::Prompt(..) | Action::Request | Action::Logs => {
             open_overlay(screens, action, language);
         }
         Action::Link(choice) => choose_in_matrix(screens, choice),
@@ -92,10 +92,7 @@ pub fn perform(state: &mut State, action: Action) {
         Action::ToggleBug(bug) => lab.toggle_bug(bug),
         Action::Run(command) => {
             lab.run(command);
-            // After a partition, the link matrix shows its result in place of the group editor.
-            if let Some(Overlay::Links(links)) = screens.overlay_mut() {
-                links.close_groups();
-            }
+            close_group_editor(screens);
         }
         Action::Copy => match lab.copy(last_notice) {
             Ok(sequence) => *flow = Flow::Copy(sequence),
@@ -234,6 +231,16 @@ fn deliver(lab: &mut Lab, id: MessageId) {
     }
 }
 
+/// After a partition, returns to where the group editor was opened: the lab or the link matrix.
+fn close_group_editor(screens: &mut Screens) {
+    let Some(Overlay::Links(links)) = screens.overlay_mut() else { return };
+    if links.is_for_groups {
+        screens.close_overlay();
+    } else {
+        links.close_groups();
+    }
+}
+
 /// Passes a choice on to the link matrix, if it is open.
 fn choose_in_matrix(screens: &mut Screens, choice: LinkChoice) {
     if let Some((lab, Overlay::Links(links))) = screens.lab_and_overlay() {
@@ -259,6 +266,7 @@ fn open_overlay(screens: &mut Screens, action: Action, language: Language) {
     let overlay = match action {
         Action::Menu(kind) => Overlay::Menu(Menu::new(kind, lab, language)),
         Action::Links => Overlay::Links(Links::new(lab.selection.node.index())),
+        Action::Groups => Overlay::Links(Links::for_groups(lab.selection.node.index(), lab.facts.nodes.len())),
         Action::Prompt(prefix, text) => {
             Overlay::Prompt(Prompt::new(prefix, &text, lab.commands.history.len(), &lab.session))
         }
@@ -454,10 +462,10 @@ pub fn open_to_break_a_rule(state: &mut State, protocol: &str) {
     let opening: &[&str] = if session.facts().has_leaders() { &FIRST_ELECTION } else { &[] };
     let election = opening.iter().try_for_each(|line| session.read(line, &mut |_| {}).map(drop));
     open_session(state, session, election.err().map(Notice::Stopped));
-    perform(state, Action::Menu(MenuKind::BreakRule));
-    if let Some(Overlay::Menu(menu)) = state.screens.overlay_mut() {
-        menu.tabs = FEATURED_LABS.into_iter().rev().flat_map(catalog::protocol).collect();
+    if let Some(lab) = state.screens.lab_mut() {
+        lab.bug_tabs = FEATURED_LABS.into_iter().rev().flat_map(catalog::protocol).collect();
     }
+    perform(state, Action::Menu(MenuKind::BreakRule));
 }
 
 /// Opens the prompt of the last lab, or else of a new one, so that `:open FILE` also works on the home screen.

@@ -8,6 +8,7 @@
 //! and `Outlook` the list of outcomes that can still happen.
 
 use crate::model::{AdminCommand, Event, NodeId, UiText, store};
+use crate::protocol::raft;
 use crate::sim::script::resolve::on_message;
 use crate::sim::script::{MemberChange, ScriptCommand, Verb};
 use crate::tui::action::{Action, MenuKind};
@@ -125,14 +126,6 @@ pub fn other_branch(lab: &Lab) -> ActionResult {
     allow_if(lab.earlier_branch().is_some(), Action::OtherBranch, "notice.one-branch")
 }
 
-/// Opens the form for the initial logs of a new run.
-pub fn given_logs(lab: &Lab) -> ActionResult {
-    require_allowed(lab, &ScriptCommand::Reset)?;
-    // Logs can only be given in protocols with one log per node.
-    let has_log = lab.facts.profile.node_facts().any(|field| field.name == "log");
-    allow_if(has_log, Action::Logs, "notice.no-logs")
-}
-
 /// Adds a node, if the protocol can change its members.
 pub fn add_node(lab: &Lab) -> ActionResult {
     // This fails in a protocol whose members are fixed.
@@ -204,23 +197,15 @@ pub fn run_if_possible(lab: &Lab, event: Event) -> ActionResult {
     run(lab, event)
 }
 
-/// Opens the prompt for a read from the selected node.
-pub fn read(lab: &Lab) -> ActionResult {
-    let has_reads = !lab.facts.profile.reads.is_empty();
-    let mut requests = lab.facts.clients.newest();
-    let last_written = requests.find_map(|(_, request)| store::split(&request.command));
+/// Opens the prompt for a read from the selected node. Where leaders have leases, the suggested read uses one.
+pub fn read(lab: &Lab) -> Action {
+    let facts = &lab.facts;
+    let last_written = facts.clients.newest().find_map(|(_, request)| store::split(&request.command));
     let key = last_written.map_or("x", |(key, ..)| key);
-    allow_if(
-        has_reads,
-        Action::Prompt(format!("read {} ", lab.selection.node), key.into()),
-        "notice.no-reads",
-    )
-}
 
-/// Opens the list of the protocol's options.
-pub fn choose_options(lab: &Lab) -> ActionResult {
-    let action = new_run(lab, Action::Menu(MenuKind::Options))?;
-    allow_if(!lab.facts.profile.choices.is_empty(), action, "notice.no-options")
+    let has_leases = facts.profile == &raft::PROFILE && facts.config.is(&raft::LEASE, "on");
+    let suggestion = if has_leases { format!("{key} lease") } else { key.into() };
+    Action::Prompt(format!("read {} ", lab.selection.node), suggestion)
 }
 
 /// Asks the leader to transfer its leadership to the selected node.

@@ -17,19 +17,21 @@
 //! - `unlisted_key` binds a key without a line in the help. Another row covers it there, if necessary with `listed_as`,
 //!   which gives a line its own label and description, such as `+ -`.
 //! - `listed_in` limits a row to the help, the footer and the palette of missions, or to those of the free lab.
+//! - `needs` leaves a row out of the menus of the protocols in which it is never possible.
 //! - `in_exercises` gives any other meaning on the page of an exercise. Without one, the key says there that it needs the lab.
 //!
 //! To add an action, add a row here, and `keys.<name>` and `help.<name>` to the catalogs.
 
 use super::actions::{
-    add_node, allow_if, change_members, choose_options, deliver, drop_sent, for_open_goal, given_logs, hold,
+    add_node, allow_if, change_members, deliver, drop_sent, for_open_goal, hold,
     new_run, on_selected_message, other_branch, phase, read, request, restart, run_admin_command,
     run_if_possible, run_if_up, select_node, step, time_out, transfer, unless_at_start, unless_in_exercise,
     unless_in_mission,
 };
 use super::footer::Place::{Extra, Last, Main, Urgent};
 use super::{DIGITS, Effect, ExerciseKey, Group, KeyAction, Mode};
-use crate::model::{AdminCommand, Event, UiText};
+use crate::model::{AdminCommand, Event, Profile, UiText};
+use crate::protocol::raft;
 use crate::sim::script::{MemberChange, ScriptCommand, Verb};
 use crate::tui::action::{Action, MenuKind, UiCommand};
 use crate::tui::lab::Lab;
@@ -112,7 +114,7 @@ pub static ROWS: &[KeyAction] = &[
         .footer(|_| Main(6))
         .footer_text(request_footer_text)
         .exercise_move("request"),
-    row("time-out", time_out).key("t", Group::Events).footer(|_| Main(20)).exercise_move("fire"),
+    row("time-out", time_out).needs(|profile| !profile.timers.is_empty()).key("t", Group::Events).footer(|_| Main(20)).exercise_move("fire"),
     // Moving the selection.
     row("down", |_| Ok(Action::MoveSelection(1)))
         .key("↓", Group::Events)
@@ -147,13 +149,13 @@ pub static ROWS: &[KeyAction] = &[
         .footer(|_| Main(9))
         .in_exercises(ExerciseKey::Inspect),
     // Bugs and searches.
-    row("break", break_rule)
+    row("break", break_rule).needs(has_bugs)
         .key("b", Group::Run)
         .listed_in(Mode::Free)
         .footer(|lab| Main(13).only_if(lab.has_bugs() && lab.mode.task().is_none()))
         .footer_text(|lab| if lab.is_watching() { "failure.key-another" } else { "footer.break" }),
-    row("watch", watch).key("g", Group::Run).listed_in(Mode::Free).footer(|_| Extra(0)),
-    row("find-bug", find_bug).unlisted_key("/").listed_in(Mode::Free),
+    row("watch", watch).needs(has_bugs).key("g", Group::Run).listed_in(Mode::Free).footer(|_| Extra(0)),
+    row("find-bug", find_bug).needs(has_bugs).unlisted_key("/").listed_in(Mode::Free),
     row("search", |lab| unless_in_mission(lab, Action::Prompt("/".into(), String::new())))
         .key("/", Group::Understand)
         .listed_in(Mode::Free),
@@ -192,30 +194,30 @@ pub static ROWS: &[KeyAction] = &[
     global_row("help", &UiCommand::Help).key("?", Group::Program).footer(|_| Last),
     global_row("quit", &UiCommand::Quit).key("q", Group::Program),
     // The remaining actions have no key.
-    row("writes", |lab| allow_if(lab.takes_automatic_writes(), Action::ToggleWrites, "notice.no-writes")),
+    row("writes", |lab| allow_if(lab.takes_automatic_writes(), Action::ToggleWrites, "notice.no-writes")).needs(|profile| !profile.purpose.one),
     // New runs.
     row("start-over", |lab| new_run(lab, Action::StartOver)),
     row("size", |lab| new_run(lab, Action::Menu(MenuKind::Size))),
     row("protocol", |lab| new_run(lab, Action::Menu(MenuKind::Protocol))),
     row("both-protocols", |lab| new_run(lab, Action::CompareProtocols)),
-    row("logs", given_logs),
-    row("choose-options", choose_options),
+    row("logs", |lab| new_run(lab, Action::Logs)).needs(is_raft),
+    row("choose-options", |lab| new_run(lab, Action::Menu(MenuKind::Options))).needs(|profile| !profile.options().is_empty()),
     // The selected node.
-    row("read", read),
+    row("read", |lab| Ok(read(lab))).needs(|profile| !profile.reads.is_empty()),
     row("pause-node", |lab| run_if_possible(lab, Event::Pause(lab.selection.node))),
     row("wipe", |lab| run_if_possible(lab, Event::Wipe(lab.selection.node))),
     // Membership changes.
-    row("add", add_node),
-    row("promote", |lab| change_members(lab, MemberChange::Promote(lab.selection.node))),
-    row("remove", |lab| change_members(lab, MemberChange::Remove(lab.selection.node))),
+    row("add", add_node).needs(is_raft),
+    row("promote", |lab| change_members(lab, MemberChange::Promote(lab.selection.node))).needs(is_raft),
+    row("remove", |lab| change_members(lab, MemberChange::Remove(lab.selection.node))).needs(is_raft),
     // The history of the run.
     row("time-line", |_| Ok(Action::ToggleTimeline)),
     // The selected message.
     row("hold", hold),
     row("duplicate", |lab| on_selected_message(lab, Verb::Duplicate)),
     // An administrator's commands.
-    row("compact", |lab| run_admin_command(lab, lab.selection.node, AdminCommand::Compact)),
-    row("transfer", transfer),
+    row("compact", |lab| run_admin_command(lab, lab.selection.node, AdminCommand::Compact)).needs(is_raft),
+    row("transfer", transfer).needs(is_raft),
     // Panes.
     row("map", |_| Ok(Action::ToggleMap)),
     row("outlook", |lab| unless_in_mission(lab, Action::TogglePane(Pane::Outlook))),
@@ -239,6 +241,14 @@ const fn row(name: &'static str, action: fn(&Lab) -> Result<Action, UiText>) -> 
 /// A row for a command that every screen has.
 const fn global_row(name: &'static str, command: &'static UiCommand) -> KeyAction {
     KeyAction::new(name, Effect::Anywhere(command))
+}
+
+fn has_bugs(profile: &Profile) -> bool {
+    profile.bugs().next().is_some()
+}
+
+fn is_raft(profile: &Profile) -> bool {
+    profile == &raft::PROFILE
 }
 
 /// A client proposes a value to a protocol that decides only one, and otherwise writes.

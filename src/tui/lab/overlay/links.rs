@@ -41,6 +41,8 @@ pub struct Links {
     to: usize,
     /// The group of each node, while the group editor is shown in place of the matrix.
     groups: Option<Vec<usize>>,
+    /// Whether the user has asked only for that editor, so that the window closes with it.
+    pub(crate) is_for_groups: bool,
 }
 
 /// What a key does in this overlay.
@@ -60,7 +62,12 @@ impl Links {
     /// Selects an outgoing link of node `from`.
     pub fn new(from: usize) -> Links {
         let to = if from == 0 { 1 } else { 0 };
-        Links { from, to, groups: None }
+        Links { from, to, groups: None, is_for_groups: false }
+    }
+
+    /// Opens at the group editor.
+    pub(crate) fn for_groups(from: usize, nodes: usize) -> Links {
+        Links { groups: Some(vec![0; nodes]), is_for_groups: true, ..Links::new(from) }
     }
 
     /// Applies a choice in a cluster of this many nodes.
@@ -83,6 +90,7 @@ impl Links {
 
     pub fn close_groups(&mut self) {
         self.groups = None;
+        self.is_for_groups = false;
     }
 
     /// The ends of the selected link; `None` on the diagonal.

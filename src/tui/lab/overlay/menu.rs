@@ -10,7 +10,7 @@ use crate::i18n::{Language, MessageCatalog};
 use crate::lesson::index::ItemIndex;
 use crate::model::UiText;
 use crate::model::text::join;
-use crate::tui::action::{Action, Binding, MenuKind, UiCommand, bind, step_wrapping};
+use crate::tui::action::{Action, Binding, MenuKind, UiCommand, bind, jump_of, step_wrapping};
 use crate::tui::lab::Lab;
 use crate::tui::terminal::{KeyCode, KeyEvent};
 use crate::tui::widgets::input::TextInput;
@@ -131,8 +131,8 @@ pub struct Menu {
     index: ItemIndex,
     /// The language in which lessons are shown, if the menu offers them.
     lesson_language: Option<Language>,
-    /// The protocols between which `tab` switches. That replaces the lab, so only a new one offers it.
-    pub(crate) tabs: Vec<&'static ProtocolEntry>,
+    /// The protocols between which `tab` switches.
+    tabs: Vec<&'static ProtocolEntry>,
 }
 
 impl Menu {
@@ -159,7 +159,7 @@ impl Menu {
             input: if has_filter { Some(TextInput::default()) } else { None },
             matching_items: Vec::new(),
             index: ItemIndex::default(),
-            tabs: Vec::new(),
+            tabs: lab.bug_tabs.clone(),
             lesson_language: if offers_lessons { Some(language) } else { None },
         };
         menu.apply_filter();
@@ -245,7 +245,7 @@ impl Menu {
                 let injects_bug = matches!(self.kind, MenuKind::FindBug | MenuKind::LineBugs);
                 bind(if injects_bug { "keys.break-it" } else { "keys.confirm" }, UiCommand::Open)
             }
-            _ => None,
+            _ => bind("keys.choose", UiCommand::MoveSelection(jump_of(code)?)),
         }
     }
 
@@ -253,8 +253,13 @@ impl Menu {
     pub fn handle_typing(&mut self, key: KeyEvent) -> bool {
         let Some(input) = self.input.as_mut().filter(|_| TextInput::is_filter_key(key)) else { return false };
         let earlier = input.text();
+        let earlier_column = input.column();
         input.handle_key(key);
 
+        // `home` and `end` first move the cursor, and then the selection.
+        if jump_of(key.code).is_some() {
+            return input.column() != earlier_column;
+        }
         if input.text() != earlier {
             self.apply_filter();
         }

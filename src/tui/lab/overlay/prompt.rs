@@ -10,7 +10,7 @@ use crate::model::labels::READ;
 use crate::model::{Diagnostic, NodeId, UiText};
 use crate::session::complete::{ANY_VIOLATION, Completion, Suggestion, complete, complete_search};
 use crate::session::{Session, describe};
-use crate::tui::action::UiCommand;
+use crate::tui::action::{UiCommand, jump_of, step_wrapping};
 use crate::tui::lab::Lab;
 use crate::tui::lab::requests::Recipient;
 use crate::tui::terminal::{KeyCode, KeyEvent};
@@ -188,6 +188,12 @@ impl Prompt {
         let accepts_suggestion =
             key.code == KeyCode::Right && self.request.is_some() && self.input.is_placeholder();
         let was_accepted = std::mem::replace(&mut self.is_suggestion_accepted, accepts_suggestion);
+        if let Some(by) = jump_of(key.code).filter(|_| self.offers_ready_searches()) {
+            let index = step_wrapping(self.selected.unwrap_or(0), by, self.completion.choices.len());
+            self.apply_suggestion(index, session);
+            return None;
+        }
+
         match key.code {
             KeyCode::Right if was_accepted => return Some(self.take_text(session)),
             KeyCode::Enter => return Some(self.take_text(session)),
@@ -341,7 +347,7 @@ impl Prompt {
             panel.title = capitalized(catalog.get("keys.search"));
             "keys.search"
         } else {
-            panel.title = capitalized(catalog.get("keys.line"));
+            panel.title = if self.is_command() { capitalized(catalog.get("keys.line")) } else { self.prefix.clone() };
             "browser.run"
         };
         panel.controls = vec![vec![Item::main(catalog.get(submit_label), [UiCommand::Open])]];

@@ -67,8 +67,8 @@ pub fn visible_rows(rows: &[BranchRow], current: usize, earlier: Option<usize>, 
 pub fn neighbor(history: &History, by: isize) -> Option<usize> {
     let rows = rows(history);
     let current_row = rows.iter().position(|row| row.branch == history.branch_index())?;
-    let neighbor = rows.get(current_row.checked_add_signed(by)?)?;
-    Some(neighbor.branch)
+    let neighbor = current_row.saturating_add_signed(by).min(rows.len() - 1);
+    (neighbor != current_row).then(|| rows[neighbor].branch)
 }
 
 /// The depths that fit into the columns of the screen.

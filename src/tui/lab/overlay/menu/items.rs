@@ -4,11 +4,11 @@
 //! items reuse a row of the table of [`keys`], which is found by its name. A *situation* is a prepared run, such as a
 //! split vote.
 
-use super::{MenuItem, item, options};
+use super::{DIGITS, MenuItem, item, options};
 use crate::catalog::{PROTOCOLS, ProtocolEntry, Setup};
 use crate::model::config::ACCEPTORS;
 use crate::model::{Event, MAX_NODES, UiText};
-use crate::session::show::PrintedView;
+use crate::session::show::{PrintedView, history_views};
 use crate::session::situations::{self, Situation};
 use crate::sim::script::{ClusterCommand, ScriptCommand};
 use crate::tui::action::{Action, MenuKind, UiCommand};
@@ -19,6 +19,8 @@ use crate::tui::lab::pane::Pane;
 
 /// The column of an argument in a command that was never typed. Only error messages use it.
 const NO_COLUMN: usize = 1;
+/// The index of the digit of the first situation in the menu for a new run.
+const FIRST_SITUATION: usize = 4;
 
 /// A label that is the same in every language.
 pub fn literal(text: impl Into<String>) -> UiText {
@@ -42,8 +44,13 @@ pub fn row_item(lab: &Lab, row: &KeyAction) -> MenuItem {
 /// The panes and diagrams that can be opened. Those that are open are checked.
 pub fn views(lab: &Lab) -> Vec<MenuItem> {
     let panes = &lab.panes;
+    let about_timeline = match history_views(lab.facts.profile).count() {
+        0 => "menu.timeline-alone",
+        1 => "menu.timeline-with-leaders",
+        _ => "menu.timeline-about",
+    };
     let timeline =
-        item(UiText::plain(Pane::Time.title()), Action::ToggleHistory).described("menu.timeline-about");
+        item(UiText::plain(Pane::Time.title()), Action::ToggleHistory).described(about_timeline);
 
     // Whichever page is open, the item closes it.
     let open_page = panes.side().filter(|side| pages::GUARANTEES.contains(side));
@@ -80,8 +87,7 @@ pub fn printed_item(lab: &Lab, view: &PrintedView) -> MenuItem {
     }
 }
 
-/// The same cluster again, other clusters, and the prepared situations. The first four items have the same digits in
-/// every lab, so one that is not possible here stays in its place.
+/// The same cluster again, other clusters, and the prepared situations. A digit means the same in every lab.
 pub fn new_runs(lab: &Lab) -> Vec<MenuItem> {
     let mut items: Vec<MenuItem> =
         ["start-over", "size"].iter().filter_map(|name| action_item(lab, name)).collect();
@@ -89,7 +95,9 @@ pub fn new_runs(lab: &Lab) -> Vec<MenuItem> {
     let switch = UiText::plain("menu.switch").with("kind", format!("protocol.{}", other_protocol(lab)));
     items.extend(action_item(lab, "protocol").map(|item| MenuItem { label: switch, ..item }));
     items.extend(action_item(lab, "logs"));
-    items.extend(situations::offered(lab.facts.profile.name).map(|situation| situation_item(lab, situation)));
+    for (situation, &key) in situations::offered(lab.facts.profile.name).zip(&DIGITS[FIRST_SITUATION..]) {
+        items.push(MenuItem { key, ..situation_item(lab, situation) });
+    }
     items.extend(action_item(lab, "both-protocols").map(|item| MenuItem { key: "v", ..item }));
     items.extend(action_item(lab, "choose-options").map(|item| MenuItem { key: "0", ..item }));
     items
@@ -170,9 +178,9 @@ pub fn situation_item(lab: &Lab, situation: &'static Situation) -> MenuItem {
     MenuItem { description, ..item(label, Action::Situation(situation.for_cluster(&lab.facts.config))) }
 }
 
-/// The item for the action with this name.
+/// The item for the action with this name, if the protocol has it.
 pub fn action_item(lab: &Lab, name: &str) -> Option<MenuItem> {
-    keys::by_name(name).map(|row| row_item(lab, row))
+    keys::by_name(name).filter(|row| row.exists_in(lab.facts.profile)).map(|row| row_item(lab, row))
 }
 
 /// One item per protocol. Each starts a new run, and Paxos has the same form as on the home screen.

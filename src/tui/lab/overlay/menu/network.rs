@@ -7,7 +7,7 @@ use super::{MenuItem, assign_digits, item};
 use crate::model::facts::Office;
 use crate::model::{Activity, Ends, Event, Groups, NodeFacts, NodeId, NodeSet, UiText};
 use crate::sim::script::ScriptCommand;
-use crate::tui::action::{Action, LinkChoice};
+use crate::tui::action::Action;
 use crate::tui::lab::Lab;
 use crate::tui::lab::network::SLOW_LATENCY;
 use crate::tui::lab::overlay::links::isolate;
@@ -22,7 +22,7 @@ pub fn items(lab: &Lab) -> Vec<MenuItem> {
         items.push(isolate_item(lab));
     }
 
-    let groups = item("network.groups".into(), Action::InMatrix(Box::new(Action::Link(LinkChoice::Groups))));
+    let groups = item("network.groups".into(), Action::Groups);
     items.push(groups.described("network.groups-about"));
     let links = item("network.links".into(), Action::Links);
     items.push(links.described("network.links-about"));
@@ -128,7 +128,9 @@ fn partitions(lab: &Lab) -> Vec<MenuItem> {
     // Nodes that are down go into the minority, so that the majority can work.
     let mut arcs = ring_arcs(lab, node, voters, minority_size);
     arcs.sort_by_key(|arc| (Reverse(arc.among(lab.facts.down()).len()), walls(*arc, nodes)));
-    let with_driver = arcs.iter().find(|arc| arc.contains(node));
+    // A separate proposer leaves its rivals on the other side, where they can still get a value chosen.
+    let rivals = nodes.without(lab.facts.config.acceptors());
+    let with_driver = arcs.iter().filter(|arc| arc.contains(node)).min_by_key(|arc| arc.among(rivals).len());
     let without_driver = arcs.iter().find(|arc| !arc.contains(node));
 
     let mut items = Vec::new();

@@ -1,7 +1,9 @@
 //! The items for the options of a protocol.
 
 use super::{MenuItem, item};
+use crate::model::config::ACCEPTORS;
 use crate::model::{ProtocolOption, UiText};
+use crate::protocol::raft;
 use crate::tui::action::Action;
 use crate::tui::lab::Lab;
 
@@ -9,7 +11,7 @@ use crate::tui::lab::Lab;
 pub const COMMAND: &str = "cluster option=";
 
 /// The keywords that an option could have instead of its value.
-pub fn other_values(option: &ProtocolOption, lab: &Lab) -> Vec<&'static str> {
+fn other_values(option: &ProtocolOption, lab: &Lab) -> Vec<&'static str> {
     let current = option.get(&lab.facts.config);
     option.words.iter().copied().filter(|word| *word != current).collect()
 }
@@ -18,10 +20,28 @@ pub fn label(option: &ProtocolOption, value: &str) -> UiText {
     UiText::plain("menu.option").with("name", String::from(option.name)).with("text", String::from(value))
 }
 
-pub fn description(option: &ProtocolOption, lab: &Lab) -> UiText {
+fn description(option: &ProtocolOption, lab: &Lab) -> UiText {
     UiText::plain("menu.option-about")
         .with("kind", format!("option.{}", option.name))
         .with("text", option.get(&lab.facts.config))
+}
+
+/// A new number or range with which the cluster can start, if the option takes one.
+fn example(option: &ProtocolOption, lab: &Lab) -> Option<&'static str> {
+    let counts_voters = [ACCEPTORS.name, raft::SIZE.name].contains(&option.name);
+    let examples: &[&str] = if option.spans {
+        &["100..200", "300..600"]
+    } else if counts_voters {
+        &["3", "4", "2", "1"]
+    } else {
+        &["1", "2"]
+    };
+
+    examples.iter().copied().filter(|example| *example != option.get(&lab.facts.config)).find(|example| {
+        let mut setup = lab.session.setup().clone();
+        setup.plants.clear();
+        option.set(&mut setup.config, example).is_some() && setup.start().is_ok()
+    })
 }
 
 /// An item for each keyword, and one that asks for a number. Each starts a new run.
@@ -36,8 +56,8 @@ pub fn items(lab: &Lab) -> Vec<MenuItem> {
         for value in other_values(option, lab) {
             add(value, Action::RunText(format!("{command}{value}")));
         }
-        if option.numbers || option.spans {
-            add("…", Action::Prompt(":".into(), command));
+        if let Some(example) = example(option, lab) {
+            add("…", Action::Prompt(command, example.into()));
         }
     }
     items

@@ -6,7 +6,7 @@ use crate::i18n::Language;
 use crate::lesson::library::LessonCard;
 use crate::model::UiText;
 use crate::session::complete::{self, Suggestion};
-use crate::session::show::VIEWS;
+use crate::session::show::history_views;
 use crate::session::situations;
 use crate::sim::parse;
 use crate::sim::script::ScriptCommand;
@@ -45,7 +45,7 @@ const ON_SELECTION: [&str; 16] = [
 pub fn other_items(lab: &Lab) -> Vec<MenuItem> {
     let mut items: Vec<MenuItem> = ThemeName::all().map(theme_item).collect();
     items.extend(node_items(lab));
-    items.extend(VIEWS.iter().filter(|view| view.in_lab).map(|view| printed_item(lab, view)));
+    items.extend(history_views(lab.facts.profile).map(|view| printed_item(lab, view)));
 
     items.extend(questions::all(lab));
     if lab.forbidden(&ScriptCommand::Reset).is_none() {
@@ -61,7 +61,7 @@ pub fn other_items(lab: &Lab) -> Vec<MenuItem> {
 
 /// The rows of the table of actions, and the faults of the network. The palette lists these while nothing is typed.
 pub fn action_items(lab: &Lab) -> Vec<MenuItem> {
-    let mut rows: Vec<&KeyAction> = Mode::of(lab).rows().collect();
+    let mut rows: Vec<&KeyAction> = Mode::of(lab).rows().filter(|row| row.exists_in(lab.facts.profile)).collect();
     rows.sort_by_key(|row| ON_SELECTION.iter().position(|name| *name == row.name).unwrap_or(usize::MAX));
     if lab.phases.captions.is_some() {
         // A lecturer returns to the script's start after opening it, and after each experiment.
