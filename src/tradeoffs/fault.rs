@@ -3,7 +3,7 @@
 use super::sites::{Site, Sites};
 use super::{Record, with_commas};
 use crate::i18n::MessageCatalog;
-use crate::model::text::join;
+use crate::model::text::{distinct, join};
 use crate::model::{Ends, Event, Facts, Groups, NodeId, NodeSet, TimeRange, UiText};
 use serde::Deserialize;
 use std::fmt;
@@ -30,6 +30,8 @@ pub enum FaultAction {
     Slow(u64, u64),
     /// Repairs all cut and slow links.
     Heal,
+    /// Cuts the links between the target and the other nodes, in addition to those that are cut already.
+    Cut,
 }
 
 /// The nodes that a fault happens to.
@@ -118,7 +120,7 @@ impl Fault {
         match (self.action, self.target) {
             (FaultAction::Kill, _) => "tradeoffs.killed",
             (FaultAction::Restart, _) => "tradeoffs.restarted",
-            (FaultAction::Isolate, _) => "tradeoffs.isolated",
+            (FaultAction::Isolate | FaultAction::Cut, _) => "tradeoffs.isolated",
             (FaultAction::Slow(..), Target::All) => "tradeoffs.slowed-all",
             (FaultAction::Slow(..), _) => "tradeoffs.slowed",
             (FaultAction::Heal, _) => "tradeoffs.healed",
@@ -135,7 +137,8 @@ impl Fault {
             FaultAction::Restart => {
                 (nodes.among(down).iter().map(Event::Restart).collect(), "tradeoffs.already-up")
             }
-            FaultAction::Isolate => {
+            FaultAction::Cut if facts.has_cuts() => (Vec::from_iter(cut_further(nodes, facts)), "tradeoffs.already-cut"),
+            FaultAction::Isolate | FaultAction::Cut => {
                 let others = NodeSet::full(facts.config.nodes).without(nodes);
                 let partition = (!others.is_empty()).then(|| Event::Partition(Groups(vec![nodes, others])));
                 (Vec::from_iter(partition), "tradeoffs.no-others")
@@ -176,6 +179,15 @@ fn kill(nodes: NodeSet, facts: &Facts) -> Vec<Event> {
     let drops =
         messages.filter(|message| nodes.contains(message.from())).map(|message| Event::Drop(message.id()));
     drops.chain(nodes.iter().map(Event::Crash)).collect()
+}
+
+/// Divides each side of the present partition into these nodes and the others; `None` if that changes nothing.
+fn cut_further(nodes: NodeSet, facts: &Facts) -> Option<Event> {
+    let all = NodeSet::full(facts.config.nodes);
+    let sides = distinct(facts.cuts.iter().map(|unreachable| all.without(*unreachable)));
+    let parts = sides.iter().flat_map(|side| [side.among(nodes), side.without(nodes)]);
+    let groups: Vec<NodeSet> = parts.filter(|part| !part.is_empty()).collect();
+    (groups.len() > sides.len()).then_some(Event::Partition(Groups(groups)))
 }
 
 fn heal(facts: &Facts) -> Vec<Event> {

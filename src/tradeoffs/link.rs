@@ -79,6 +79,7 @@ fn write_fault(fault: &Fault) -> String {
         FaultAction::Kill => format!("{at}=kill-{target}"),
         FaultAction::Restart => format!("{at}=restart-{target}"),
         FaultAction::Isolate => format!("{at}=isolate-{target}"),
+        FaultAction::Cut => format!("{at}=cut-{target}"),
         FaultAction::Slow(low, high) => format!("{at}=slow-{target}-{low}-{high}"),
         FaultAction::Heal => format!("{at}=heal-{target}"),
     }
@@ -90,6 +91,7 @@ fn read_fault(at: u64, text: &str) -> Option<Fault> {
         ["kill", target] => (FaultAction::Kill, target),
         ["restart", target] => (FaultAction::Restart, target),
         ["isolate", target] => (FaultAction::Isolate, target),
+        ["cut", target] => (FaultAction::Cut, target),
         ["heal", target] => (FaultAction::Heal, target),
         ["slow", target, low, high] => {
             let high = high.parse().ok().filter(|high| *high <= MAX_LATENCY_MS)?;

@@ -20,7 +20,7 @@ impl Obstacle {
     fn between(ends: [NodeId; 2], state: &ClusterState) -> Option<Obstacle> {
         if let Some(node) = ends.into_iter().find(|node| state.down.contains(*node)) {
             Some(Obstacle::Down(node))
-        } else if state.cut_off.contains(ends[0]) != state.cut_off.contains(ends[1]) {
+        } else if state.cuts[ends[0].index()].contains(ends[1]) {
             Some(Obstacle::Partition)
         } else {
             ends.into_iter().any(|node| state.slow.contains(node)).then_some(Obstacle::SlowLink)

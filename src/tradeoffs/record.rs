@@ -16,6 +16,8 @@ pub struct Record {
     pub(super) applied: Vec<(Fault, NodeSet)>,
     /// The faults that were impossible in this run, each with the reason.
     pub skipped: Vec<(Fault, UiText)>,
+    /// The partitions that have healed a link by replacing an earlier one.
+    pub(crate) healing_cuts: Vec<Fault>,
     /// The state at the start, and after each fault and each change of a role.
     pub(super) states: Vec<ClusterState>,
     /// These include the ones after the end, in the repaired copy of the cluster.
@@ -57,8 +59,10 @@ pub(super) struct ClusterState {
     /// A leader that has just stepped down, and the node whose message made it do so.
     pub deposed: Option<(NodeId, NodeId)>,
     pub down: NodeSet,
-    /// The smaller side of a partition.
+    /// The nodes outside the largest side of a partition, or all of them if each is alone.
     pub cut_off: NodeSet,
+    /// For each node, those that it cannot reach.
+    pub cuts: Vec<NodeSet>,
     /// The nodes that have only slow links.
     pub slow: NodeSet,
     pub nodes: u8,
@@ -78,6 +82,8 @@ impl ClusterState {
     pub fn of(facts: &Facts, moment: MomentId) -> ClusterState {
         let leaders = || facts.leaders().filter(|node| node.up);
         let sides = facts.cuts.iter().copied().filter(|unreachable| !unreachable.is_empty());
+        let outside_largest = sides.min_by_key(|side| side.len()).unwrap_or_default();
+        let is_each_alone = facts.nodes.len() > 2 && outside_largest.len() == facts.nodes.len() - 1;
         let is_slow = |node: &NodeId| {
             let slow_links = facts.slow.iter().filter(|((from, _), _)| from == node).count();
             slow_links > 0 && slow_links == facts.nodes.len() - 1
@@ -91,7 +97,8 @@ impl ClusterState {
             role: leaders().next().map_or("", |node| node.status.word),
             deposed: None,
             down: facts.down(),
-            cut_off: sides.min_by_key(|side| side.len()).unwrap_or_default(),
+            cut_off: if is_each_alone { NodeSet::full(facts.config.nodes) } else { outside_largest },
+            cuts: facts.cuts.clone(),
             slow: facts.config.all().filter(is_slow).collect(),
             nodes: facts.config.nodes,
         }

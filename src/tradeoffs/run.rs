@@ -132,6 +132,10 @@ impl Run {
                     self.session.act(event, &mut |_| {}).expect(POSSIBLE);
                 }
                 let state = ClusterState::of(&self.session.facts(), self.session.history().cursor());
+                let heals = facts.cuts.iter().zip(&state.cuts).any(|(old, new)| !old.without(*new).is_empty());
+                if heals && fault.action == FaultAction::Isolate {
+                    self.record.healing_cuts.push(fault);
+                }
                 self.record.states.push(ClusterState { is_fault: true, ..state });
             }
             Err(reason) => self.record.skipped.push((fault, reason)),

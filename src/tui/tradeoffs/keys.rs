@@ -4,7 +4,7 @@ use super::command::{Command, MenuKind};
 use super::{SLOT_MS, Tradeoffs};
 use crate::i18n::MessageCatalog;
 use crate::tradeoffs::FaultAction;
-use crate::tui::action::{Binding, UiCommand, bind, step_wrapping};
+use crate::tui::action::{Binding, UiCommand, bind, jump_of, step_wrapping};
 use crate::tui::terminal::KeyCode;
 
 const SLOTS_PER_SECOND: u64 = 1000 / SLOT_MS;
@@ -55,7 +55,7 @@ fn in_menu(screen: &Tradeoffs, kind: MenuKind, code: KeyCode, catalog: &MessageC
             ("tradeoffs.key-confirm", command_at(menu.index_of_digit(digit)?)?)
         }
         KeyCode::Esc => return bind("keys.close", UiCommand::Close),
-        _ => return None,
+        _ => ("keys.choose", move_by(jump_of(code)?)),
     };
     bind(label, UiCommand::Tradeoff(command))
 }

@@ -60,7 +60,7 @@ impl Tradeoffs {
                 let key = match action {
                     FaultAction::Kill => "tradeoffs.menu-kill",
                     FaultAction::Restart => "tradeoffs.menu-restart",
-                    FaultAction::Isolate => "tradeoffs.menu-isolate",
+                    FaultAction::Isolate | FaultAction::Cut => "tradeoffs.menu-isolate",
                     FaultAction::Slow(..) => "tradeoffs.menu-slow",
                     FaultAction::Heal => "tradeoffs.menu-network",
                 };
@@ -132,7 +132,7 @@ impl Tradeoffs {
         if action != FaultAction::Restart {
             targets.push(Target::Leader);
         }
-        if action != FaultAction::Isolate {
+        if action != FaultAction::Cut {
             targets.push(Target::All);
         }
 
@@ -166,7 +166,7 @@ impl Tradeoffs {
         let slow =
             Entry::new(catalog.get("tradeoffs.slow"), self.choose_target(FaultAction::Slow(low, high)));
         vec![
-            Entry::new(catalog.get("tradeoffs.isolate"), self.choose_target(FaultAction::Isolate)),
+            Entry::new(catalog.get("tradeoffs.isolate"), self.choose_target(FaultAction::Cut)),
             Entry::new(catalog.get("tradeoffs.split"), Command::Menu(MenuKind::Split(NodeSet::default()), 0)),
             Entry { aside: format!("{low}–{high} ms"), ..slow },
             Entry::new(catalog.get("tradeoffs.heal"), self.add_fault(FaultAction::Heal, Target::All)),
@@ -185,7 +185,7 @@ impl Tradeoffs {
             ));
         }
         if !side.is_empty() {
-            let split = self.add_fault(FaultAction::Isolate, Target::Nodes(side));
+            let split = self.add_fault(FaultAction::Cut, Target::Nodes(side));
             entries.push(Entry::new(catalog.get("tradeoffs.split-these"), split));
         }
         entries

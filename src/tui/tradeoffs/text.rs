@@ -3,7 +3,7 @@
 use super::Tradeoffs;
 use crate::i18n::MessageCatalog;
 use crate::model::UiText;
-use crate::model::text::join;
+use crate::model::text::{distinct, join};
 use crate::tradeoffs::{Design, Figures, seconds, with_commas};
 
 pub(super) struct Paragraph {
@@ -62,6 +62,10 @@ pub(super) fn summary(screen: &Tradeoffs, catalog: &MessageCatalog) -> Vec<Parag
     }
 
     let mut warnings = Vec::new();
+    for fault in distinct(records.iter().flat_map(|record| &record.healing_cuts)) {
+        let text = UiText::plain("tradeoffs.heals-earlier").with("name", fault.label(catalog));
+        warnings.push(catalog.format(&text.with("time", seconds(fault.at))));
+    }
     for (index, key) in ["tradeoffs.upper", "tradeoffs.lower"].into_iter().enumerate() {
         let record = &records[index];
         let about_design = |text: UiText| catalog.format(&text.with("design", catalog.get(key).to_string()));

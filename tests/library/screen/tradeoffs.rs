@@ -281,3 +281,18 @@ fn random_keys_at_random_sizes_cause_no_panic() {
         assert!(address::of(&app).starts_with(id));
     });
 }
+
+#[test]
+fn the_cuts_of_the_menu_add_up() {
+    let mut app = open("follower-reads", "x enter enter");
+    let link = address::of(&app);
+    assert!(link.contains("=isolate-n3/") && link.contains("=cut-leader/"), "{link}");
+    assert_shows(&mut app, "no majority");
+}
+
+#[test]
+fn a_stored_partition_says_that_it_heals_an_earlier_cut() {
+    let mut app = open("follower-reads/seed=1/1000=isolate-n3/2000=isolate-n1/end", "");
+    assert_says(&app, "s replaces the earlier partition");
+    assert!(!shown(&mut app).contains("no majority"));
+}

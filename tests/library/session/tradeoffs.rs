@@ -289,12 +289,12 @@ fn edit(experiment: &mut Experiment, random: &mut Numbers) {
         return;
     }
 
-    use FaultAction::{Heal, Isolate, Kill, Restart, Slow};
+    use FaultAction::{Cut, Heal, Isolate, Kill, Restart, Slow};
     let nodes: Vec<NodeId> = NodeId::all(4).collect();
     let [one, two] = [1, 2].map(|count| Target::Nodes((0..count).map(|_| random.one_of(&nodes)).collect()));
     experiment.add_fault(Fault {
         at: 125 * random.below(48) as u64,
-        action: random.one_of(&[Kill, Restart, Isolate, Slow(80, 120), Heal]),
+        action: random.one_of(&[Kill, Restart, Isolate, Cut, Slow(80, 120), Heal]),
         target: random.one_of(&[Target::All, Target::Leader, Target::Site(Site::B), one, two]),
     });
 }
