@@ -221,7 +221,8 @@ impl Session {
     /// Like [`Session::compare`], for a caller that only draws the two runs.
     #[cfg(feature = "screen")]
     pub(crate) fn compare_pictures(&mut self, other: Option<OtherRun>) -> Result<(), Diagnostic> {
-        let begin = |other| Comparison::with_detail(other, compare::Detail::Position, &self.setup, &self.history);
+        let begin =
+            |other| Comparison::with_detail(other, compare::Detail::Position, &self.setup, &self.history);
         self.twin = other.map(begin).transpose()?;
         Ok(())
     }

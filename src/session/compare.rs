@@ -120,7 +120,9 @@ impl OtherRun {
                 setup
             }
             OtherRun::Branch(_) => main.clone(),
-            OtherRun::SameFaults(variation) => variation.setup(main).ok_or_else(|| Diagnostic::plain("versus.impossible"))?,
+            OtherRun::SameFaults(variation) => {
+                variation.setup(main).ok_or_else(|| Diagnostic::plain("versus.impossible"))?
+            }
         })
     }
 
@@ -223,7 +225,12 @@ impl Comparison {
         Comparison::with_detail(other, Detail::Differences, setup, run)
     }
 
-    pub(super) fn with_detail(other: OtherRun, detail: Detail, setup: &Setup, run: &History) -> Result<Comparison, Diagnostic> {
+    pub(super) fn with_detail(
+        other: OtherRun,
+        detail: Detail,
+        setup: &Setup,
+        run: &History,
+    ) -> Result<Comparison, Diagnostic> {
         let start = other.setup(setup)?.start()?;
         Ok(Comparison::begin(other, detail, start, run))
     }
@@ -231,7 +238,8 @@ impl Comparison {
     fn begin(other: OtherRun, detail: Detail, start: Box<dyn Simulation>, run: &History) -> Comparison {
         let history = History::new(start);
         let outcomes = Arc::new(difference::result_differences(&*run.start(), history.present()));
-        let coupling = matches!(other, OtherRun::SameFaults(_)).then(|| Coupling::new(&*run.start(), history.present()));
+        let coupling =
+            matches!(other, OtherRun::SameFaults(_)).then(|| Coupling::new(&*run.start(), history.present()));
         let first = Counterpart { moment: 0, refusal: None, outcomes, firsts: Arc::default(), coupling };
         let mut comparison = Comparison {
             other,

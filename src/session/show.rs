@@ -8,8 +8,8 @@
 use super::{Comparison, Session, describe};
 use crate::i18n::MessageCatalog;
 use crate::model::text::join;
-use crate::model::{Profile, 
-    Activity, Column, Config, Datum, Diagnostic, Facts, Log, NOTHING, NodeFacts, Storage, UiText,
+use crate::model::{
+    Activity, Column, Config, Datum, Diagnostic, Facts, Log, NOTHING, NodeFacts, Profile, Storage, UiText,
 };
 use crate::sim::parse::CommandWords;
 use crate::sim::script::Placed;

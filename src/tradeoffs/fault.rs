@@ -137,7 +137,9 @@ impl Fault {
             FaultAction::Restart => {
                 (nodes.among(down).iter().map(Event::Restart).collect(), "tradeoffs.already-up")
             }
-            FaultAction::Cut if facts.has_cuts() => (Vec::from_iter(cut_further(nodes, facts)), "tradeoffs.already-cut"),
+            FaultAction::Cut if facts.has_cuts() => {
+                (Vec::from_iter(cut_further(nodes, facts)), "tradeoffs.already-cut")
+            }
             FaultAction::Isolate | FaultAction::Cut => {
                 let others = NodeSet::full(facts.config.nodes).without(nodes);
                 let partition = (!others.is_empty()).then(|| Event::Partition(Groups(vec![nodes, others])));

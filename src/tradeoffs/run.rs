@@ -132,7 +132,8 @@ impl Run {
                     self.session.act(event, &mut |_| {}).expect(POSSIBLE);
                 }
                 let state = ClusterState::of(&self.session.facts(), self.session.history().cursor());
-                let heals = facts.cuts.iter().zip(&state.cuts).any(|(old, new)| !old.without(*new).is_empty());
+                let heals =
+                    facts.cuts.iter().zip(&state.cuts).any(|(old, new)| !old.without(*new).is_empty());
                 if heals && fault.action == FaultAction::Isolate {
                     self.record.healing_cuts.push(fault);
                 }

@@ -212,7 +212,10 @@ impl Lab {
 
     /// Whether a search, a side pane or a comparison is open, or the focus has left the list of pending events.
     pub fn has_open_pane(&self) -> bool {
-        self.searches.condition.is_some() || self.panes.side().is_some() || self.panes.focus() != Pane::Next || self.shows_comparison()
+        self.searches.condition.is_some()
+            || self.panes.side().is_some()
+            || self.panes.focus() != Pane::Next
+            || self.shows_comparison()
     }
 
     /// Identifies the current step across runs: its moment, and the number of runs that the session has started.

@@ -113,7 +113,8 @@ fn describe_run(name: &str, facts: &Facts, other: &Facts, catalog: &MessageCatal
 fn describe_variant(variation: Variation, facts: &Facts, catalog: &MessageCatalog) -> String {
     let mut title = catalog.format(&variation.title(facts.profile, &facts.config));
     if facts.config.secret || !facts.broken.is_empty() {
-        title = catalog.fill("compare.side", &[("name", title.into()), ("rules", rules(facts, catalog).into())]);
+        title =
+            catalog.fill("compare.side", &[("name", title.into()), ("rules", rules(facts, catalog).into())]);
     }
     title
 }

@@ -8,7 +8,9 @@
 use super::lines;
 use crate::account::Weight;
 use crate::i18n::{Language, MessageCatalog};
-use crate::model::{Activity, Datum, Earlier, Event, Facts, Field, Lead, NodeFacts, NodeId, Profile, Reason, UiText};
+use crate::model::{
+    Activity, Datum, Earlier, Event, Facts, Field, Lead, NodeFacts, NodeId, Profile, Reason, UiText,
+};
 use crate::session::{Session, describe};
 use crate::sim::Step;
 use crate::why::Past;

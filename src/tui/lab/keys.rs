@@ -281,7 +281,8 @@ impl KeyAction {
         match self.effect {
             Effect::InLab(action) => {
                 let action = action(lab)?;
-                actions::allow_if(self.exists_in(lab.facts.profile), action, "notice.not-in-protocol").map(UiCommand::Action)
+                actions::allow_if(self.exists_in(lab.facts.profile), action, "notice.not-in-protocol")
+                    .map(UiCommand::Action)
             }
             Effect::Anywhere(UiCommand::ToggleMouse) if IN_BROWSER => Err("notice.mouse-in-page".into()),
             Effect::Anywhere(command) => Ok(command.clone()),

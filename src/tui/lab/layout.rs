@@ -233,7 +233,14 @@ impl LabLayout {
     /// Gives two pictures all the room above the words.
     pub(super) fn place_comparison(&mut self) {
         self.comparison = Rect { height: self.logs.bottom() - self.tracker.y, ..self.tracker };
-        for replaced in [&mut self.tracker, &mut self.cluster, &mut self.map, &mut self.algorithm, &mut self.logs, &mut self.table] {
+        for replaced in [
+            &mut self.tracker,
+            &mut self.cluster,
+            &mut self.map,
+            &mut self.algorithm,
+            &mut self.logs,
+            &mut self.table,
+        ] {
             *replaced = Rect::ZERO;
         }
     }

@@ -25,7 +25,7 @@ pub fn rows(columns: u16, pane: Pane, cx: Context<'_>) -> Vec<TextRow> {
         Pane::Guarantees => add_guarantees(cx, &mut rows),
         Pane::Printed => add_printed(cx, cx.lab.panes.printed(), &mut rows),
         // The lab draws the other panes itself.
-        _ => add_printed(cx, "twin", &mut rows),
+        _ => {}
     }
     rows.all
 }

@@ -62,7 +62,12 @@ pub fn perform(state: &mut State, action: Action) {
     let earlier_view = if is_animated(&action) && !*reduced_motion { lab.view_before_key() } else { None };
 
     match action {
-        Action::Menu(_) | Action::Links | Action::Groups | Action::Prompt(..) | Action::Request | Action::Logs => {
+        Action::Menu(_)
+        | Action::Links
+        | Action::Groups
+        | Action::Prompt(..)
+        | Action::Request
+        | Action::Logs => {
             open_overlay(screens, action, language);
         }
         Action::Link(choice) => choose_in_matrix(screens, choice),
@@ -266,7 +271,9 @@ fn open_overlay(screens: &mut Screens, action: Action, language: Language) {
     let overlay = match action {
         Action::Menu(kind) => Overlay::Menu(Menu::new(kind, lab, language)),
         Action::Links => Overlay::Links(Links::new(lab.selection.node.index())),
-        Action::Groups => Overlay::Links(Links::for_groups(lab.selection.node.index(), lab.facts.nodes.len())),
+        Action::Groups => {
+            Overlay::Links(Links::for_groups(lab.selection.node.index(), lab.facts.nodes.len()))
+        }
         Action::Prompt(prefix, text) => {
             Overlay::Prompt(Prompt::new(prefix, &text, lab.commands.history.len(), &lab.session))
         }

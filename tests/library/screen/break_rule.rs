@@ -242,7 +242,7 @@ fn the_menu_and_a_story_are_drawn_at_every_size() {
 fn two_runs_are_compared_by_their_trails() {
     let mut app = home_lab("raft", "b");
     play_to_the_end(&mut app);
-    press(&mut app, "v [Compare runs] [no injected bugs]");
+    press(&mut app, "v [Compare runs] [Without the bug]");
     for size in [NARROW, (120, 36)] {
         let shown = screen(&mut app, size);
         assert_eq!(shown.matches("─ RequestVote").count(), 4, "{shown}");

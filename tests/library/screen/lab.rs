@@ -143,7 +143,7 @@ fn space_performs_the_selected_event() {
 fn rare_panes_open_over_the_right_column_and_close_with_esc() {
     for language in [Language::En, Language::Zh] {
         for size in SIZES {
-            for pane in Pane::ALL.into_iter().filter(|pane| pane.is_side_pane() && *pane != Pane::Beside) {
+            for pane in Pane::ALL.into_iter().filter(|pane| pane.is_side_pane()) {
                 let mut app =
                     app(session("raft", &[], &["fire n1 election", "settle", "request n1 x"]), language);
                 let _ = app.act(pane.title().trim_start_matches("pane."));
@@ -378,7 +378,7 @@ fn the_run_matches_snapshots() {
     look("sequence", &raft, WIDE);
     look("sequence", &raft, (40, 12));
     let mut app = app(session("raft", &["commit-old-term"], &["fire n1 election", "settle"]), Language::Zh);
-    press(&mut app, "v [Compare runs] [no injected bugs]");
+    press(&mut app, "v [Compare runs] [Without the bug]");
     look("beside", &app, (160, 45));
     look("beside", &app, (80, 24));
 }

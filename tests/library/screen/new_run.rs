@@ -3,7 +3,7 @@
 use crate::common::folders::paths_in;
 use crate::common::tier::sample;
 use crate::screen::driver::{item_index, item_key, labels, press};
-use crate::screen::harness::{NARROW, assert_shows, five_node_lab, home_lab, lab, screen, words};
+use crate::screen::harness::{NARROW, five_node_lab, home_lab, lab, screen, words};
 use crate::screen::touch::{open, tap};
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
@@ -113,7 +113,7 @@ fn the_situations_of_this_protocol_come_first() {
     for entry in PROTOCOLS {
         let mut app = home_lab(entry.profile.name, "N");
         let mut situations = labels(&app).split_off(4);
-        situations.retain(|label| !label.starts_with("Paxos with") && label != "Options…");
+        situations.retain(|label| !label.starts_with("Raft beside") && label != "Options…");
         assert!(situations.is_sorted_by_key(|label| label.contains("switches to")), "{situations:?}");
         press(&mut app, "5");
         assert_eq!(lab(&app).facts.profile.name, entry.profile.name);
@@ -134,17 +134,17 @@ fn starting_over_leaves_an_older_format_behind() {
 
 #[test]
 fn the_digits_of_new_run_mean_the_same_in_every_lab() {
-    const FIRST: [&str; 4] = ["Start over", " nodes", "or another protocol", "given logs"];
+    const FIRST: [&str; 3] = ["Start over", " nodes", "or another protocol"];
     for entry in PROTOCOLS {
         for keys in ["N", "N [number of nodes] [3 nodes] N", "`:cluster nodes=4` enter N"] {
             let labels = labels(&home_lab(entry.profile.name, keys));
             assert!(labels.iter().zip(FIRST).all(|(label, part)| label.contains(part)), "{labels:?}");
             let is_raft = entry.profile.name == "raft";
+            assert_eq!(labels[3].contains("given logs"), is_raft);
             let repair = if is_raft { "Log repair (Raft)" } else { "Log repair (switches to Raft)" };
             assert!(labels.iter().any(|label| label == repair), "{labels:?}");
         }
     }
-    assert_shows(&mut home_lab("paxos", "N [given logs]"), "Only a Raft run can start from given logs.");
 }
 
 #[test]

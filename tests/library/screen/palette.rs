@@ -98,15 +98,12 @@ fn every_option_is_offered_with_its_description() {
 }
 
 #[test]
-fn runs_to_compare_with_are_branches_then_options_then_bugs() {
-    let mut app = home_lab("raft", "→ → ← k f `compare runs` enter");
-    let listed = labels(&app);
-    let position = |label: &str| listed.iter().position(|known| known == label).unwrap();
-    assert!(position("branch main") < position("prevote=on"));
-    assert!(position("prevote=on") < position(app.catalog().get("bug.vote-for-all.title")));
-
-    press(&mut app, "[prevote=on]");
-    assert_shows(&mut app, "twin run: no injected bugs (prevote=on)");
+fn runs_to_compare_with_are_branches_then_protocols_then_options_then_bugs() {
+    let app = home_lab("raft", "→ → ← k f `compare runs` enter");
+    assert_eq!(
+        labels(&app),
+        ["Branch main", "Multi-Paxos", "With PreVote", "With CheckQuorum", "Equal timeouts", "With a bug…"]
+    );
 }
 
 /// The phrases were written after the keywords and the ranking, which must not be tuned to them.

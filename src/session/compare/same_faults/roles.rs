@@ -5,7 +5,9 @@
 //! apart. Both runs therefore always have the same faults but for the names, and each repair finds its fault.
 
 use super::leader_of;
-use crate::model::{AdminCommand, Ends, Event, Facts, Groups, Link, MAX_NODES, NodeId, NodeSet, UiText, labels};
+use crate::model::{
+    AdminCommand, Ends, Event, Facts, Groups, Link, MAX_NODES, NodeId, NodeSet, UiText, labels,
+};
 use crate::sim::{Refusal, Simulation};
 
 /// The read mode that any node serves from its own state.
@@ -30,7 +32,8 @@ impl Roles {
 
         let translated = match event {
             Event::Request(node, command) => {
-                let is_understood = labels::configuration(command).is_none() || main.profile() == twin.profile;
+                let is_understood =
+                    labels::configuration(command).is_none() || main.profile() == twin.profile;
                 is_understood.then(|| Event::Request(self.recipient(*node, twin), command.clone()))
             }
             Event::Read(node, key, mode) if *mode != LOCAL_READ => {
@@ -38,9 +41,8 @@ impl Roles {
                 let mode = modes.iter().find(|known| *known == mode).or(modes.first());
                 mode.map(|mode| Event::Read(self.recipient(*node, twin), key.clone(), mode))
             }
-            Event::Again(number, node) => {
-                request_number(*number, main, twin).map(|number| Event::Again(number, self.recipient(*node, twin)))
-            }
+            Event::Again(number, node) => request_number(*number, main, twin)
+                .map(|number| Event::Again(number, self.recipient(*node, twin))),
             _ => {
                 if let Some((leader, twin_leader)) = main_leader.zip(leader_of(twin)) {
                     self.assign(leader, twin_leader, event, twin);
@@ -127,5 +129,6 @@ impl Roles {
 /// The twin's number of a request, from 1. It is lower if an earlier request could not be copied.
 fn request_number(main_number: u64, main: &dyn Simulation, twin: &Facts) -> Option<u64> {
     let command = &main.clients().get(main_number - 1)?.command;
-    (1..=main_number).rfind(|number| twin.clients.get(number - 1).is_some_and(|request| request.command == *command))
+    (1..=main_number)
+        .rfind(|number| twin.clients.get(number - 1).is_some_and(|request| request.command == *command))
 }

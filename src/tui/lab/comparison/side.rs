@@ -72,7 +72,10 @@ impl<'a> Side<'a> {
         } else if leader.is_none() {
             parts.push("versus.no-leader".into());
         }
-        Some(Span::styled(join(parts.iter().map(|part| catalog.format(part)), &catalog.comma()), theme.strong))
+        Some(Span::styled(
+            join(parts.iter().map(|part| catalog.format(part)), &catalog.comma()),
+            theme.strong,
+        ))
     }
 
     /// The last requests, each with what its client knows and, if that fits, what is true.
@@ -104,9 +107,13 @@ fn idle_remark(facts: &Facts, catalog: &MessageCatalog) -> Option<String> {
     }
 
     // A node with a waiting client has a timer, and tries again by itself.
-    let able: Vec<_> =
-        facts.nodes.iter().filter(|node| facts.connected_to(node.id).len() >= facts.config.quorum()).collect();
-    if able.is_empty() || able.iter().any(|node| node.activity() == Activity::Asks || !node.timers.is_empty()) {
+    let able: Vec<_> = facts
+        .nodes
+        .iter()
+        .filter(|node| facts.connected_to(node.id).len() >= facts.config.quorum())
+        .collect();
+    if able.is_empty() || able.iter().any(|node| node.activity() == Activity::Asks || !node.timers.is_empty())
+    {
         return None;
     }
     let key = if facts.leaders().next().is_none() { "versus.waits" } else { "versus.waits-for-other" };

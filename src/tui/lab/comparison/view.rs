@@ -29,7 +29,8 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
 
     // ratatui's `Layout` needs a lock that a browser does not provide.
     let width = area.width.saturating_sub(GAP) / 2;
-    let is_wide = width >= LANE_COLUMNS * u16::from(nodes) || width_beside_labels(width, nodes.into()).is_some();
+    let is_wide =
+        width >= LANE_COLUMNS * u16::from(nodes) || width_beside_labels(width, nodes.into()).is_some();
     let half = if is_wide { Rect { width, ..area } } else { Rect { height: area.height / 2, ..area } };
     let other_half = Rect { x: area.right() - half.width, y: area.bottom() - half.height, ..half };
     if half.height < 2 {
@@ -76,7 +77,13 @@ impl Parts {
 }
 
 /// Draws the title, the remark, the logs and the requests of a run. Returns the room that is left for its picture.
-fn draw_around_picture(painter: &mut Painter<'_>, half: Rect, side: &Side<'_>, parts: Parts, cx: Context<'_>) -> Rect {
+fn draw_around_picture(
+    painter: &mut Painter<'_>,
+    half: Rect,
+    side: &Side<'_>,
+    parts: Parts,
+    cx: Context<'_>,
+) -> Rect {
     let theme = cx.theme;
     let columns = usize::from(half.width);
     let state = side.state(cx).unwrap_or_default();
@@ -89,7 +96,8 @@ fn draw_around_picture(painter: &mut Painter<'_>, half: Rect, side: &Side<'_>, p
     painter.put(half, (end + 2, half.y), &state.content, state.style);
 
     let max_rows = usize::from(half.height / TEXT_SHARE).max(1);
-    let remark = side.remark.as_ref().map_or(Vec::new(), |text| shortened(text, columns, max_rows, theme.glyphs.more));
+    let remark =
+        side.remark.as_ref().map_or(Vec::new(), |text| shortened(text, columns, max_rows, theme.glyphs.more));
     let rows_below = remark.len() as u16 + parts.table + parts.requests + 2 * parts.margin;
     let picture_rows = rest.height.saturating_sub(rows_below).max(1);
     let picture = cut_top(&mut rest, picture_rows);

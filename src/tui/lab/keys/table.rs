@@ -23,10 +23,9 @@
 //! To add an action, add a row here, and `keys.<name>` and `help.<name>` to the catalogs.
 
 use super::actions::{
-    add_node, allow_if, change_members, deliver, drop_sent, for_open_goal, hold,
-    new_run, on_selected_message, other_branch, phase, read, request, restart, run_admin_command,
-    run_if_possible, run_if_up, select_node, step, time_out, transfer, unless_at_start, unless_in_exercise,
-    unless_in_mission,
+    add_node, allow_if, change_members, deliver, drop_sent, for_open_goal, hold, new_run,
+    on_selected_message, other_branch, phase, read, request, restart, run_admin_command, run_if_possible,
+    run_if_up, select_node, step, time_out, transfer, unless_at_start, unless_in_exercise, unless_in_mission,
 };
 use super::footer::Place::{Extra, Last, Main, Urgent};
 use super::{DIGITS, Effect, ExerciseKey, Group, KeyAction, Mode};
@@ -114,7 +113,11 @@ pub static ROWS: &[KeyAction] = &[
         .footer(|_| Main(6))
         .footer_text(request_footer_text)
         .exercise_move("request"),
-    row("time-out", time_out).needs(|profile| !profile.timers.is_empty()).key("t", Group::Events).footer(|_| Main(20)).exercise_move("fire"),
+    row("time-out", time_out)
+        .needs(|profile| !profile.timers.is_empty())
+        .key("t", Group::Events)
+        .footer(|_| Main(20))
+        .exercise_move("fire"),
     // Moving the selection.
     row("down", |_| Ok(Action::MoveSelection(1)))
         .key("↓", Group::Events)
@@ -149,7 +152,8 @@ pub static ROWS: &[KeyAction] = &[
         .footer(|_| Main(9))
         .in_exercises(ExerciseKey::Inspect),
     // Bugs and searches.
-    row("break", break_rule).needs(has_bugs)
+    row("break", break_rule)
+        .needs(has_bugs)
         .key("b", Group::Run)
         .listed_in(Mode::Free)
         .footer(|lab| Main(13).only_if(lab.has_bugs() && lab.mode.task().is_none()))
@@ -194,14 +198,16 @@ pub static ROWS: &[KeyAction] = &[
     global_row("help", &UiCommand::Help).key("?", Group::Program).footer(|_| Last),
     global_row("quit", &UiCommand::Quit).key("q", Group::Program),
     // The remaining actions have no key.
-    row("writes", |lab| allow_if(lab.takes_automatic_writes(), Action::ToggleWrites, "notice.no-writes")).needs(|profile| !profile.purpose.one),
+    row("writes", |lab| allow_if(lab.takes_automatic_writes(), Action::ToggleWrites, "notice.no-writes"))
+        .needs(|profile| !profile.purpose.one),
     // New runs.
     row("start-over", |lab| new_run(lab, Action::StartOver)),
     row("size", |lab| new_run(lab, Action::Menu(MenuKind::Size))),
     row("protocol", |lab| new_run(lab, Action::Menu(MenuKind::Protocol))),
     row("both-protocols", |lab| new_run(lab, Action::CompareProtocols)),
     row("logs", |lab| new_run(lab, Action::Logs)).needs(is_raft),
-    row("choose-options", |lab| new_run(lab, Action::Menu(MenuKind::Options))).needs(|profile| !profile.options().is_empty()),
+    row("choose-options", |lab| new_run(lab, Action::Menu(MenuKind::Options)))
+        .needs(|profile| !profile.options().is_empty()),
     // The selected node.
     row("read", |lab| Ok(read(lab))).needs(|profile| !profile.reads.is_empty()),
     row("pause-node", |lab| run_if_possible(lab, Event::Pause(lab.selection.node))),

@@ -144,7 +144,10 @@ impl Menu {
             items.extend(palette::other_items(lab));
         }
 
-        let has_filter = matches!(kind, MenuKind::Palette | MenuKind::FindBug | MenuKind::CompareBug | MenuKind::FindQuestion);
+        let has_filter = matches!(
+            kind,
+            MenuKind::Palette | MenuKind::FindBug | MenuKind::CompareBug | MenuKind::FindQuestion
+        );
         // In a menu with a filter, digits are typed text.
         if !has_filter {
             assign_digits(&mut items);

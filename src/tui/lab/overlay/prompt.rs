@@ -347,7 +347,8 @@ impl Prompt {
             panel.title = capitalized(catalog.get("keys.search"));
             "keys.search"
         } else {
-            panel.title = if self.is_command() { capitalized(catalog.get("keys.line")) } else { self.prefix.clone() };
+            panel.title =
+                if self.is_command() { capitalized(catalog.get("keys.line")) } else { self.prefix.clone() };
             "browser.run"
         };
         panel.controls = vec![vec![Item::main(catalog.get(submit_label), [UiCommand::Open])]];

@@ -81,7 +81,11 @@ fn failure_text(run: &'static str, finding: &Finding, cx: Context<'_>) -> String
         None => catalog.fill("algorithm.stuck", &[("run", run.into())]),
     };
     let has_bug = !cx.lab.facts.broken.is_empty();
-    if finding.is_baseline && has_bug { catalog.fill("algorithm.baseline", &[("verdict", text.into())]) } else { text }
+    if finding.is_baseline && has_bug {
+        catalog.fill("algorithm.baseline", &[("verdict", text.into())])
+    } else {
+        text
+    }
 }
 
 /// Adds the verdicts, with their labels in a column.

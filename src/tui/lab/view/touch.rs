@@ -23,7 +23,9 @@ use crate::tui::lab::search::{self, SearchTask};
 use crate::tui::lab::story::view::Ending;
 use crate::tui::lab::table;
 use crate::tui::lab::tracker;
-use crate::tui::lab::{Lab, Notice, comparison, events, explanation, inspector, keys, sequence, status, verdicts};
+use crate::tui::lab::{
+    Lab, Notice, comparison, events, explanation, inspector, keys, sequence, status, verdicts,
+};
 use crate::tui::terminal::KeyCode;
 use crate::tui::widgets::frame::SIDES;
 use crate::tui::widgets::node_table::TableView;
@@ -306,7 +308,8 @@ pub fn notice(cx: Context<'_>) -> Option<Item> {
 /// The items of the More menu, each with its description from the help.
 pub fn other_actions(lab: &Lab, catalog: &MessageCatalog) -> Vec<Item> {
     let mut items = Vec::new();
-    for name in OTHER_ACTIONS {
+    let exists = |name: &&str| keys::by_name(name).is_some_and(|row| row.exists_in(lab.facts.profile));
+    for name in OTHER_ACTIONS.into_iter().filter(exists) {
         let label = capitalized(&catalog.format(&keys::action_label(lab, name)));
         let note = catalog.get(&format!("help.{name}")).replace('`', "");
         items.push(Item { note, ..Item::choice(name, &label, command(lab, name)) });

@@ -49,8 +49,7 @@ pub fn views(lab: &Lab) -> Vec<MenuItem> {
         1 => "menu.timeline-with-leaders",
         _ => "menu.timeline-about",
     };
-    let timeline =
-        item(UiText::plain(Pane::Time.title()), Action::ToggleHistory).described(about_timeline);
+    let timeline = item(UiText::plain(Pane::Time.title()), Action::ToggleHistory).described(about_timeline);
 
     // Whichever page is open, the item closes it.
     let open_page = panes.side().filter(|side| pages::GUARANTEES.contains(side));
@@ -62,7 +61,11 @@ pub fn views(lab: &Lab) -> Vec<MenuItem> {
     items.push(MenuItem { checked: panes.has_timeline(), ..timeline });
     items.push(MenuItem { label: UiText::plain(Pane::Guarantees.title()), ..guarantees });
     items.push(pane_item(lab, Pane::Clients));
-    items.extend(action_item(lab, "beside").map(|item| MenuItem { checked: lab.session.twin().is_some(), label: "pane.beside".into(), ..item }));
+    items.extend(action_item(lab, "beside").map(|item| MenuItem {
+        checked: lab.session.twin().is_some(),
+        label: "pane.beside".into(),
+        ..item
+    }));
     items.extend(action_item(lab, "map").map(|item| MenuItem {
         checked: panes.has_map(),
         label: "pane.map".into(),

@@ -61,7 +61,8 @@ pub fn other_items(lab: &Lab) -> Vec<MenuItem> {
 
 /// The rows of the table of actions, and the faults of the network. The palette lists these while nothing is typed.
 pub fn action_items(lab: &Lab) -> Vec<MenuItem> {
-    let mut rows: Vec<&KeyAction> = Mode::of(lab).rows().filter(|row| row.exists_in(lab.facts.profile)).collect();
+    let mut rows: Vec<&KeyAction> =
+        Mode::of(lab).rows().filter(|row| row.exists_in(lab.facts.profile)).collect();
     rows.sort_by_key(|row| ON_SELECTION.iter().position(|name| *name == row.name).unwrap_or(usize::MAX));
     if lab.phases.captions.is_some() {
         // A lecturer returns to the script's start after opening it, and after each experiment.

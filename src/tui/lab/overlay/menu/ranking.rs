@@ -157,6 +157,7 @@ fn line(item: &MenuItem) -> Option<&str> {
     match &item.command {
         UiCommand::Action(Action::RunText(line)) => Some(line),
         UiCommand::Action(Action::Prompt(prefix, line)) if prefix == ":" => Some(line),
+        UiCommand::Action(Action::Prompt(prefix, _)) if prefix.starts_with(options::COMMAND) => Some(prefix),
         _ => None,
     }
 }
