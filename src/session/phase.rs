@@ -81,6 +81,16 @@ impl Session {
         arriving.iter().map(|message| Event::Deliver(message.id())).collect()
     }
 
+    /// The nodes whose timers expire next, at the same instant.
+    #[cfg(feature = "screen")]
+    pub(crate) fn first_to_time_out(&self) -> crate::model::NodeSet {
+        let facts = self.facts();
+        let earliest = running_timers(&facts).map(|(_, due)| due).min();
+        let due_first =
+            facts.nodes.iter().filter(|node| node.timers.iter().any(|(_, due)| Some(*due) == earliest));
+        due_first.map(|node| node.id).collect()
+    }
+
     /// The number of steps that the current phase has taken so far.
     pub(crate) fn steps_in_phase(&self) -> u64 {
         let planner = Planner::new(self);

@@ -32,6 +32,7 @@ pub(super) struct Coupling {
     main_leader: Option<NodeId>,
     /// Whether a leader of the main run reaches a majority.
     is_main_available: bool,
+    has_slow_links: bool,
     roles: Roles,
 }
 
@@ -48,6 +49,7 @@ impl Coupling {
             awaits_candidate: main_leader.is_none() && !has_equal_timeouts,
             main_leader,
             is_main_available: is_available(main),
+            has_slow_links: false,
             roles: Roles::default(),
         }
     }
@@ -56,7 +58,7 @@ impl Coupling {
     pub fn follow(&mut self, twin: &mut History, main: &dyn Simulation, step: &Step) -> Result<(), Refusal> {
         let new_status = step.change.as_ref().filter(|(before, after)| before.status != after.status);
         if !self.awaits_candidate {
-            run_until(twin, step.time + self.lead_ms)?;
+            self.run_until(twin, step.time + self.lead_ms)?;
         } else if let Some((_, node)) = new_status
             && matches!(node.activity(), Activity::Asks | Activity::Leads)
         {
@@ -66,7 +68,9 @@ impl Coupling {
         let copied = if is_from_outside(&step.event) { self.copy(twin, main, step) } else { Ok(()) };
 
         if new_status.is_some() || is_from_outside(&step.event) {
-            let leader = leader_of(&main.facts());
+            let facts = main.facts();
+            self.has_slow_links = !facts.slow.is_empty();
+            let leader = leader_of(&facts);
             if std::mem::replace(&mut self.main_leader, leader) != leader {
                 self.allowance_ms = CATCH_UP_MS;
             }
@@ -104,6 +108,21 @@ impl Coupling {
         twin.act(&event, step.time + self.lead_ms, false).map(drop)
     }
 
+    /// The next event of the schedule. As in the lab's phases, messages arrive in the order in which they were sent, unless
+    /// a link is slow. Otherwise the twin's trail would look more tangled than the main run's, whatever its protocol.
+    fn next_event(&self, twin: &dyn Simulation) -> Option<(Event, u64)> {
+        let (scheduled, time) = twin.next()?;
+        let keeps_order = scheduled.message().is_some() && !self.has_slow_links;
+        Some((if keeps_order { twin.oldest()? } else { scheduled }, time))
+    }
+
+    fn run_until(&self, twin: &mut History, end: u64) -> Result<(), Refusal> {
+        while let Some((event, time)) = self.next_event(twin.present()).filter(|(_, time)| *time <= end) {
+            twin.act(&event, time, true)?;
+        }
+        Ok(())
+    }
+
     /// Runs the twin ahead until a condition holds, or its allowance is used up.
     fn catch_up(
         &mut self,
@@ -112,7 +131,7 @@ impl Coupling {
         is_done: impl Fn(&dyn Simulation) -> bool,
     ) -> Result<(), Refusal> {
         while !is_done(twin.present())
-            && let Some((event, time)) = twin.present().next()
+            && let Some((event, time)) = self.next_event(twin.present())
         {
             let wait_ms = time.saturating_sub(main_time + self.lead_ms);
             if wait_ms > self.allowance_ms {
@@ -124,13 +143,6 @@ impl Coupling {
         }
         Ok(())
     }
-}
-
-fn run_until(twin: &mut History, end: u64) -> Result<(), Refusal> {
-    while let Some((event, time)) = twin.present().next().filter(|(_, time)| *time <= end) {
-        twin.act(&event, time, true)?;
-    }
-    Ok(())
 }
 
 fn is_from_outside(event: &Event) -> bool {

@@ -44,7 +44,7 @@ const MIN_PANEL_WIDTH: u16 = 57;
 /// The minimum height of a pane. With less, it also covers the table.
 const MIN_PANEL_ROWS: u16 = 12;
 /// The minimum height of a menu. With less, it covers the tracker too.
-const MIN_MENU_ROWS: u16 = 12;
+const MIN_MENU_ROWS: u16 = 13;
 /// The rows above the table with which a menu still leaves it visible.
 const ROWS_FOR_SCROLLING_MENU: u16 = 3;
 /// The rows that the inspector keeps in the column and below the lanes even if it needs fewer, so that it rarely moves.

@@ -166,7 +166,7 @@ fn one_undo_leads_from_any_story_to_the_own_run_and_a_repeated_story_adds_no_run
 fn after_a_story_a_bug_is_tried_in_the_own_run() {
     let mut app = from_home(Language::En, "");
     play_to_the_end(&mut app);
-    press(&mut app, "b tab");
+    press(&mut app, "b");
     assert_eq!((lab(&app).facts.profile.name, menu(&app).selected), ("raft", 1));
     press(&mut app, "enter");
     let facts = &lab(&app).facts;
@@ -245,7 +245,8 @@ fn two_runs_are_compared_by_their_trails() {
     press(&mut app, "v [Compare runs] [Without the bug]");
     for size in [NARROW, (120, 36)] {
         let shown = screen(&mut app, size);
-        assert_eq!(shown.matches("─ RequestVote").count(), 4, "{shown}");
+        let (trails, _) = shown.split_once("in flight").unwrap();
+        assert_eq!(trails.matches("RequestVote").count(), 4, "{shown}");
         assert!(shown.contains("denied") && !shown.contains("voted_for"), "{shown}");
     }
 }

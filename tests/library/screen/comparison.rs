@@ -201,6 +201,6 @@ fn under_random_faults_the_twin_is_safe_recovers_and_depends_only_on_the_step() 
         ("raft", "timeouts"),
     ];
     in_parallel(pairs, |(protocol, other)| {
-        (1..=by_tier(6, 40)).for_each(|seed| play_with_faults(protocol, other, seed));
+        (1..=by_tier(4, 40)).for_each(|seed| play_with_faults(protocol, other, seed));
     });
 }

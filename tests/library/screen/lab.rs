@@ -283,7 +283,7 @@ fn a_new_branch_is_announced_with_the_way_back() {
     let seen = screen(&mut app, WIDE);
     assert!(seen.contains("kept as “main”; press B to see them"), "{seen}");
     press(&mut app, "v [Compare runs] enter");
-    assert!(column(&app).contains("Compare runs"), "{}", column(&app));
+    assert!(column(&app).contains("main  leader n1"), "{}", column(&app));
     press(&mut app, "esc tab*3 ↑");
     assert_eq!(lab(&app).session.history().branch().name, "main");
 }

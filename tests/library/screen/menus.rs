@@ -21,22 +21,27 @@ const STATES: [&str; 8] = [
     "→",
     "→*4 c enter →*4 2",
     "→*3 ← 2 k x [Isolate] ←",
-    "→ f `theme` enter a b",
-    "→ b enter v [Compare runs] enter",
+    "→ a b",
+    "→*2 ← b enter v [Compare runs] enter",
     "→*4 `:add n6` enter 6",
-    "→*4 `:break self-appointed` enter 2",
+    "→*4 `:break random-leader` enter 2",
 ];
 
 /// Chooses the entries of one protocol's menus, each in a new lab.
 struct Crawler {
     protocol: &'static str,
-    /// Why an entry has not worked so far, by its menu and its label.
+    /// Why an entry has not worked so far, by its label.
     results: BTreeMap<String, Result<(), String>>,
 }
 
 impl Crawler {
     fn lab_in(&self, state: &str) -> App {
         let mut app = home_lab(self.protocol, "");
+        app.reduced_motion = true;
+        // Choosing the usual theme can only change another one.
+        if state == STATES[0] {
+            update::perform(&mut app, UiCommand::Theme);
+        }
         press_without_frames(&mut app, state);
         app
     }
@@ -55,7 +60,7 @@ impl Crawler {
             // Entries that differ only in their nodes are the same entry.
             let label = app.catalog().format(&item.label);
             let label = (1..=9).fold(label, |label, number| label.replace(&format!("n{number}"), "NODE"));
-            let name = format!("{}, {kind:?}: {label}", self.protocol);
+            let name = format!("{}: {label}", self.protocol);
             if self.results.get(&name).is_none_or(Result::is_err) {
                 let result = if item.disabled {
                     Err("is disabled".into())
@@ -76,7 +81,9 @@ impl Crawler {
         let before = (render(&mut app), lab(&app).origin());
 
         update::perform(&mut app, item.command.clone());
-        update::skip_animations(&mut app);
+        if item.command == UiCommand::Action(Action::SavePhases) {
+            remove_saved_picture(&app);
+        }
         // A prompt for the rest of a command must suggest something that works.
         if matches!(app.screens.overlay(), Some(Overlay::Prompt(prompt)) if prompt.prefix != ":") {
             press_without_frames(&mut app, "enter");
@@ -92,11 +99,17 @@ impl Crawler {
 
         app.screens.close_overlay();
         app.screens.close_help();
-        press_without_frames(&mut app, "→*2 c enter →*2");
+        press_without_frames(&mut app, "→ c enter →");
         let screen = shown(&mut app);
         assert_no_internal_error(&app, &screen, name);
         Ok(())
     }
+}
+
+fn remove_saved_picture(app: &App) {
+    let Some(Notice::Info(notice)) = &lab(app).notice else { return };
+    let mut values = notice.values.iter().map(|(_, value)| value.to_string());
+    std::fs::remove_file(values.find(|value| value.ends_with(".svg")).unwrap()).unwrap();
 }
 
 fn assert_no_internal_error(app: &App, screen: &str, name: &str) {
@@ -191,7 +204,7 @@ fn single_guarantees_are_searched_for_only_with_a_bug() {
 
 #[test]
 fn paxos_offers_neither_logs_nor_past_leaders() {
-    let mut app = home_lab("paxos", "<decide-value> N");
+    let mut app = home_lab("paxos", "→*6 N");
     assert!(!labels(&app).concat().contains("given logs"));
     press(&mut app, "esc v [Timeline]");
     assert!(lab(&app).panes.has_timeline() && !words(&mut app, NARROW).contains("eaders"));

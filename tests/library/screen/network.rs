@@ -193,11 +193,11 @@ fn the_ready_made_partitions_keep_neighbors_together() {
 }
 
 #[test]
-fn a_ready_made_partition_of_acceptors_and_proposers_needs_one_wall() {
-    for (item, wall_after) in [("in the minority", 2), ("in the majority", 1)] {
+fn one_ready_made_partition_separates_the_proposers_and_the_other_needs_one_wall() {
+    for (item, walls_after) in [("in the minority", vec![2, 4]), ("in the majority", vec![1])] {
         let app = home_lab("paxos", &format!("→ x [{item}]"));
         let is_wall = |number: &u8| lab(&app).facts.is_cut(node(*number), node(number + 1));
-        assert_eq!((1..5).filter(is_wall).collect::<Vec<_>>(), [wall_after], "{item}");
+        assert_eq!((1..5).filter(is_wall).collect::<Vec<_>>(), walls_after, "{item}");
     }
 }
 

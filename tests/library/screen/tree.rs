@@ -24,7 +24,10 @@ fn a_later_fork_appears_higher_and_a_child_below_its_parent() {
 fn neighbours_are_the_visible_ones() {
     let session = session("raft", &[], &["step 3", "goto 1", "branch early", "goto 2", "branch late"]);
     let name = |by| neighbor(session.history(), by).map(|place| name(&session, place));
-    assert_eq!((name(-2), name(-1), name(1), name(2)), (None, Some("main"), Some("early"), None));
+    assert_eq!(
+        (name(-2), name(-1), name(1), name(2)),
+        (Some("main"), Some("main"), Some("early"), Some("early"))
+    );
 }
 
 #[test]

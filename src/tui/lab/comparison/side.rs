@@ -8,7 +8,7 @@ use crate::protocol::multi_paxos;
 use crate::session::OtherRun;
 use crate::session::clients::attempts::AttemptRow;
 use crate::session::compare::leader_of;
-use crate::session::compare::text::describe_impossible;
+use crate::session::compare::text::{describe_impossible, rules};
 use crate::tui::lab::clients::knowledge;
 use crate::tui::lab::context::Context;
 use ratatui::text::{Line, Span};
@@ -30,7 +30,13 @@ impl<'a> Side<'a> {
         let (twin, other) = lab.session.twin().zip(lab.compared_run.as_ref())?;
         let history = lab.session.history();
 
-        let [title, other_title] = twin.titles(history, [&lab.facts, &other.facts], catalog);
+        let [title, other_title] = match other.kind {
+            OtherRun::Branch(_) => twin.names(history, catalog),
+            OtherRun::Rules(_) => [&*lab.facts, &other.facts].map(|facts| bugs_title(facts, catalog)),
+            OtherRun::Cluster(_) | OtherRun::SameFaults(_) => {
+                twin.titles(history, [&lab.facts, &other.facts], catalog)
+            }
+        };
         let refusal = twin.refusal(history.cursor()).map(|refusal| describe_impossible(refusal, catalog));
         let has_same_faults = matches!(other.kind, OtherRun::SameFaults(_));
         let remark = |facts| idle_remark(facts, catalog).filter(|_| has_same_faults);
@@ -89,7 +95,8 @@ impl<'a> Side<'a> {
             let mut line = Line::from(vec![subject, Span::styled(known, style)]);
 
             if let Some(truth) = request.truth(catalog) {
-                let truth = Span::styled(format!("{}{truth}", catalog.comma()), theme.tone(request.tone()));
+                let truth =
+                    Span::styled(format!(" {} {truth}", theme.glyphs.dot), theme.tone(request.tone()));
                 if line.width() + truth.width() <= columns {
                     line.push_span(truth);
                 }
@@ -98,6 +105,13 @@ impl<'a> Side<'a> {
         }
         lines
     }
+}
+
+fn bugs_title(facts: &Facts, catalog: &MessageCatalog) -> String {
+    if facts.broken.is_empty() {
+        return rules(facts, catalog);
+    }
+    join(facts.broken.iter().map(|bug| catalog.format(&bug.title())), &catalog.comma())
 }
 
 /// Says why Multi-Paxos does not replace its leader although it could: ours has no failure detector.

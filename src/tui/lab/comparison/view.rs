@@ -58,10 +58,11 @@ struct Parts {
 impl Parts {
     fn of(half: Rect, [own, other]: [&Side<'_>; 2]) -> Parts {
         let nodes = own.facts.nodes.len().max(other.facts.nodes.len());
-        let requests = (own.requests.len().max(other.requests.len()) as u16).min(half.height / TEXT_SHARE);
+        let max_requests = half.height / TEXT_SHARE;
+        let requests = (own.requests.len().max(other.requests.len()) as u16).min(max_requests);
 
-        // The title and the names of the nodes always have their rows.
-        let mut free = half.height.saturating_sub(2 + requests + USUAL_TRAIL_ROWS);
+        // The title and the names of the nodes always have their rows. No part disappears as the requests grow.
+        let mut free = half.height.saturating_sub(2 + max_requests + USUAL_TRAIL_ROWS);
         let mut take = |rows: u16, is_wanted: bool| {
             let taken = if is_wanted && rows <= free { rows } else { 0 };
             free -= taken;

@@ -171,6 +171,10 @@ fn start_advice(cx: Context<'_>) -> String {
     let setup = cx.lab.session.setup();
     let starts_empty = setup.plants.is_empty() && setup.recording.is_none();
     let uses_protocol_text = starts_empty && next_node.is_some() && cx.catalog.has(&protocol_key);
+    let first_to_time_out = cx.lab.session.first_to_time_out();
+    if uses_protocol_text && cx.lab.facts.has_leaders() && first_to_time_out.len() > 1 {
+        return cx.catalog.fill("lab.start-together", &[("names", first_to_time_out.into())]);
+    }
     let key = if uses_protocol_text { protocol_key.as_str() } else { "lab.start" };
     cx.catalog.fill(key, &[("node", next_node.into())])
 }

@@ -11,7 +11,7 @@ use crate::model::{Event, MAX_NODES, UiText};
 use crate::session::show::{PrintedView, history_views};
 use crate::session::situations::{self, Situation};
 use crate::sim::script::{ClusterCommand, ScriptCommand};
-use crate::tui::action::{Action, MenuKind, UiCommand};
+use crate::tui::action::{Action, UiCommand};
 use crate::tui::lab::Lab;
 use crate::tui::lab::keys::{self, KeyAction};
 use crate::tui::lab::pages;
