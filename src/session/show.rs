@@ -34,8 +34,7 @@ pub struct PrintedView {
     /// must be fast.
     pub in_lab: bool,
     /// Whether it has anything to say in a protocol.
-    #[cfg_attr(not(feature = "screen"), expect(dead_code))]
-    suits: fn(&Profile) -> bool,
+    pub(super) suits: fn(&Profile) -> bool,
     print: Print,
 }
 

@@ -366,8 +366,8 @@ fn no_todo_is_left() {
 /// of practice and for programs, and the exact outlook, which reasons about Raft and Paxos and runs their clusters. What-if knows how
 /// the nodes of each protocol come to lead, and when a request is complete. The narrators know the rules of each protocol, and
 /// so does the table of the checks that their causes cite. The inspector knows what each receiver compares, and a
-/// design of a trade-off knows which options are unsafe.
-const MAY_NAME: [&str; 11] = [
+/// design of a trade-off knows which options are unsafe, and a variation which are worth comparing.
+const MAY_NAME: [&str; 12] = [
     "src/inspect",
     "src/account/narrator",
     "src/pseudocode/changed_checks.rs",
@@ -379,6 +379,7 @@ const MAY_NAME: [&str; 11] = [
     "src/practice/questions/",
     "src/grader/levels/",
     "src/tradeoffs/design.rs",
+    "src/session/compare/variation.rs",
 ];
 
 #[test]

@@ -11,7 +11,6 @@
 
 use crate::history::History;
 use crate::model::{Activity, Event, Facts, NodeFacts, NodeId, Voters};
-use crate::protocol::raft;
 use crate::sim::{Refusal, Simulation, Step};
 use roles::Roles;
 
@@ -40,7 +39,8 @@ impl Coupling {
     /// The coupling of two runs in their initial states.
     pub fn new(main: &dyn Simulation, twin: &dyn Simulation) -> Coupling {
         let has_equal_timeouts = [main, twin].into_iter().any(|cluster| {
-            cluster.profile() == &raft::PROFILE && cluster.config().is(&raft::TIMEOUTS, "equal")
+            let range = cluster.profile().timers.first().map(|timer| timer.timeout_range(cluster.config()));
+            range.is_some_and(|range| range.start() == range.end())
         });
         let main_leader = leader_of(&main.facts());
         Coupling {

@@ -19,6 +19,12 @@ pub enum Variation {
 }
 
 impl Variation {
+    /// The protocol that the user plays when a comparison of protocols begins with a new run.
+    #[cfg(feature = "screen")]
+    pub(crate) fn first_protocol() -> &'static str {
+        raft::PROFILE.name
+    }
+
     /// The option that differs, unless the protocol does.
     fn option(self) -> Option<&'static ProtocolOption> {
         match self {

@@ -10,7 +10,7 @@ use crate::model::{
     AnyEnvelope, AnyInFlight, Groups, InjectedBug, MessageId, NodeFacts, NodeId, NodeSet, UiText,
 };
 use crate::session::describe;
-use crate::session::show::{VIEW_NAMES, shown_view};
+use crate::session::show::{VIEWS, shown_view};
 use crate::sim::parse::stored_verb;
 use crate::sim::script::{Address, Verb};
 use crate::why::{NonEvent, Place};
@@ -390,7 +390,8 @@ impl Completer<'_> {
 
     /// What `show` can print: its views, each node, and the comparisons with other branches.
     fn views(&self) -> Choices<'_> {
-        let views = VIEW_NAMES.into_iter().filter(|view| self.has_content(view)).map(suggest_view);
+        let suitable = VIEWS.iter().filter(|view| (view.suits)(self.facts.profile)).map(|view| view.name);
+        let views = suitable.filter(|view| self.has_content(view)).map(suggest_view);
 
         let current = &self.session.history().branch().name;
         let other_branches = self.branches().filter(move |branch| branch.text != *current);
@@ -400,6 +401,7 @@ impl Completer<'_> {
 
     fn has_content(&self, view: &str) -> bool {
         match view {
+            "members" => self.supports_membership(),
             "twin" => self.session.twin().is_some(),
             "compare" => self.session.history().branches().len() > 1,
             "why-not" => self.why_not_questions().next().is_some(),

@@ -10,7 +10,6 @@ use crate::diagram::{Diagram, overview};
 use crate::history::MomentId;
 use crate::model::overview::NodeTable;
 use crate::model::{Diagnostic, Facts};
-use crate::protocol::raft;
 use crate::search::exact::fate::Fates;
 use crate::session::OtherRun;
 use crate::session::clients::attempts::{self, AttemptRow};
@@ -59,8 +58,8 @@ impl Lab {
     }
 
     /// Begins a run of Raft, with Multi-Paxos beside it.
-    pub(super) fn compare_protocols(&mut self) -> Result<(), Diagnostic> {
-        let mut setup = Setup::new(catalog::protocol(raft::PROFILE.name)?);
+    pub(crate) fn compare_protocols(&mut self) -> Result<(), Diagnostic> {
+        let mut setup = Setup::new(catalog::protocol(Variation::first_protocol())?);
         setup.config.nodes = NODES;
         setup.config.seed = SEED;
         self.begin_run(setup)?;

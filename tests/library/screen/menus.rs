@@ -2,7 +2,8 @@
 
 use super::driver::{labels, menu, press, press_without_frames};
 use super::harness::{
-    App, NARROW, assert_shows, holds, home_lab, is_cut, lab, last_event, node, render, rows, shown, words,
+    App, NARROW, WIDE, assert_shows, holds, home_lab, is_cut, lab, last_event, node, render, rows, shown,
+    words,
 };
 use crate::common::tier::in_parallel;
 use std::collections::BTreeMap;
@@ -57,10 +58,10 @@ impl Crawler {
         assert!(!menu.items.is_empty(), "{}: {kind:?} is empty", self.protocol);
 
         for item in &menu.items {
-            // Entries that differ only in their nodes are the same entry.
+            // Entries that differ only in the selected node or message are the same entry.
             let label = app.catalog().format(&item.label);
             let label = (1..=9).fold(label, |label, number| label.replace(&format!("n{number}"), "NODE"));
-            let name = format!("{}: {label}", self.protocol);
+            let name = format!("{}: {}", self.protocol, label.replace("NODE → NODE", "–"));
             if self.results.get(&name).is_none_or(Result::is_err) {
                 let result = if item.disabled {
                     Err("is disabled".into())
@@ -78,6 +79,10 @@ impl Crawler {
     fn try_entry(&self, state: &str, item: &MenuItem, name: &str) -> Result<(), String> {
         let mut app = self.lab_in(state);
         app.screens.lab_mut().unwrap().notice = None;
+        // Only a wide screen has a pane beside the picture, which can be zoomed.
+        if lab(&app).panes.side().is_some() {
+            app.size = WIDE;
+        }
         let before = (render(&mut app), lab(&app).origin());
 
         update::perform(&mut app, item.command.clone());

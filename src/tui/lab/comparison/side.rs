@@ -4,7 +4,6 @@ use crate::i18n::MessageCatalog;
 use crate::model::overview::NodeTable;
 use crate::model::text::join;
 use crate::model::{Activity, Facts, NodeSet, UiText};
-use crate::protocol::multi_paxos;
 use crate::session::OtherRun;
 use crate::session::clients::attempts::AttemptRow;
 use crate::session::compare::leader_of;
@@ -116,7 +115,8 @@ fn bugs_title(facts: &Facts, catalog: &MessageCatalog) -> String {
 
 /// Says why Multi-Paxos does not replace its leader although it could: ours has no failure detector.
 fn idle_remark(facts: &Facts, catalog: &MessageCatalog) -> Option<String> {
-    if facts.profile != &multi_paxos::PROFILE || facts.leaders().any(|leader| facts.leads_majority(leader)) {
+    let has_heartbeats = facts.profile.timers.iter().any(|timer| timer.is_heartbeat());
+    if has_heartbeats || facts.leaders().any(|leader| facts.leads_majority(leader)) {
         return None;
     }
 

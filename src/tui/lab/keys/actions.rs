@@ -8,7 +8,6 @@
 //! and `Outlook` the list of outcomes that can still happen.
 
 use crate::model::{AdminCommand, Event, NodeId, UiText, store};
-use crate::protocol::raft;
 use crate::sim::script::resolve::on_message;
 use crate::sim::script::{MemberChange, ScriptCommand, Verb};
 use crate::tui::action::{Action, MenuKind};
@@ -197,14 +196,18 @@ pub fn run_if_possible(lab: &Lab, event: Event) -> ActionResult {
     run(lab, event)
 }
 
-/// Opens the prompt for a read from the selected node. Where leaders have leases, the suggested read uses one.
+/// Opens the prompt for a read from the selected node. It suggests a mode that an option has enabled, such as `lease`.
 pub fn read(lab: &Lab) -> Action {
     let facts = &lab.facts;
     let last_written = facts.clients.newest().find_map(|(_, request)| store::split(&request.command));
     let key = last_written.map_or("x", |(key, ..)| key);
 
-    let has_leases = facts.profile == &raft::PROFILE && facts.config.is(&raft::LEASE, "on");
-    let suggestion = if has_leases { format!("{key} lease") } else { key.into() };
+    let mut modes =
+        facts.profile.options().iter().filter(|option| facts.profile.reads.contains(&option.name));
+    let suggestion = match modes.find(|option| facts.config.is(option, "on")) {
+        Some(mode) => format!("{key} {}", mode.name),
+        None => key.into(),
+    };
     Action::Prompt(format!("read {} ", lab.selection.node), suggestion)
 }
 

@@ -30,7 +30,6 @@ use super::actions::{
 use super::footer::Place::{Extra, Last, Main, Urgent};
 use super::{DIGITS, Effect, ExerciseKey, Group, KeyAction, Mode};
 use crate::model::{AdminCommand, Event, Profile, UiText};
-use crate::protocol::raft;
 use crate::sim::script::{MemberChange, ScriptCommand, Verb};
 use crate::tui::action::{Action, MenuKind, UiCommand};
 use crate::tui::lab::Lab;
@@ -205,7 +204,7 @@ pub static ROWS: &[KeyAction] = &[
     row("size", |lab| new_run(lab, Action::Menu(MenuKind::Size))),
     row("protocol", |lab| new_run(lab, Action::Menu(MenuKind::Protocol))),
     row("both-protocols", |lab| new_run(lab, Action::CompareProtocols)),
-    row("logs", |lab| new_run(lab, Action::Logs)).needs(is_raft),
+    row("logs", |lab| new_run(lab, Action::Logs)).needs(has_log_per_node),
     row("choose-options", |lab| new_run(lab, Action::Menu(MenuKind::Options)))
         .needs(|profile| !profile.options().is_empty()),
     // The selected node.
@@ -213,17 +212,20 @@ pub static ROWS: &[KeyAction] = &[
     row("pause-node", |lab| run_if_possible(lab, Event::Pause(lab.selection.node))),
     row("wipe", |lab| run_if_possible(lab, Event::Wipe(lab.selection.node))),
     // Membership changes.
-    row("add", add_node).needs(is_raft),
-    row("promote", |lab| change_members(lab, MemberChange::Promote(lab.selection.node))).needs(is_raft),
-    row("remove", |lab| change_members(lab, MemberChange::Remove(lab.selection.node))).needs(is_raft),
+    row("add", add_node).needs(has_administrator),
+    row("promote", |lab| change_members(lab, MemberChange::Promote(lab.selection.node)))
+        .needs(has_administrator),
+    row("remove", |lab| change_members(lab, MemberChange::Remove(lab.selection.node)))
+        .needs(has_administrator),
     // The history of the run.
     row("time-line", |_| Ok(Action::ToggleTimeline)),
     // The selected message.
     row("hold", hold),
     row("duplicate", |lab| on_selected_message(lab, Verb::Duplicate)),
     // An administrator's commands.
-    row("compact", |lab| run_admin_command(lab, lab.selection.node, AdminCommand::Compact)).needs(is_raft),
-    row("transfer", transfer).needs(is_raft),
+    row("compact", |lab| run_admin_command(lab, lab.selection.node, AdminCommand::Compact))
+        .needs(has_administrator),
+    row("transfer", transfer).needs(has_administrator),
     // Panes.
     row("map", |_| Ok(Action::ToggleMap)),
     row("outlook", |lab| unless_in_mission(lab, Action::TogglePane(Pane::Outlook))),
@@ -253,8 +255,13 @@ fn has_bugs(profile: &Profile) -> bool {
     profile.bugs().next().is_some()
 }
 
-fn is_raft(profile: &Profile) -> bool {
-    profile == &raft::PROFILE
+fn has_log_per_node(profile: &Profile) -> bool {
+    profile.node_facts().any(|field| field.name == "log")
+}
+
+/// Whether an administrator can change the members. Snapshots and transfers of leadership come with that.
+fn has_administrator(profile: &Profile) -> bool {
+    profile.node_facts().any(|field| field.name == "members")
 }
 
 /// A client proposes a value to a protocol that decides only one, and otherwise writes.

@@ -3,7 +3,6 @@
 use super::{MenuItem, item};
 use crate::model::config::ACCEPTORS;
 use crate::model::{ProtocolOption, UiText};
-use crate::protocol::raft;
 use crate::tui::action::Action;
 use crate::tui::lab::Lab;
 
@@ -28,7 +27,7 @@ fn description(option: &ProtocolOption, lab: &Lab) -> UiText {
 
 /// A new number or range with which the cluster can start, if the option takes one.
 fn example(option: &ProtocolOption, lab: &Lab) -> Option<&'static str> {
-    let counts_voters = [ACCEPTORS.name, raft::SIZE.name].contains(&option.name);
+    let counts_voters = [ACCEPTORS.name, "members"].contains(&option.name);
     let examples: &[&str] = if option.spans {
         &["100..200", "300..600"]
     } else if counts_voters {
