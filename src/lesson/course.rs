@@ -16,6 +16,8 @@ struct CourseFile {
     /// The ids of the lessons on the route, in order.
     route: Vec<String>,
     sequel: String,
+    /// The lesson whose last page leads to Raft beside Multi-Paxos.
+    comparison: String,
     /// For a chapter that is also a part of the route, the section that lists its optional lessons.
     #[serde(rename = "remainder")]
     optional_sections: BTreeMap<String, String>,
@@ -77,6 +79,10 @@ pub(crate) fn sequel() -> Option<&'static LessonCard> {
 /// The name of the featured bug that breaks the rule of a lesson.
 pub(crate) fn bug_of_rule(id: &str) -> Option<&'static str> {
     course().bugs.get(id).map(String::as_str)
+}
+
+pub(crate) fn leads_to_comparison(id: &str) -> bool {
+    course().comparison == id
 }
 
 pub(crate) fn is_on_route(id: &str) -> bool {

@@ -92,6 +92,8 @@ pub enum UiCommand {
     NextLesson,
     /// Watch what goes wrong without the lesson's rule.
     BreakRule,
+    /// Go from a lesson to Raft beside Multi-Paxos.
+    CompareProtocols,
     /// Practice what the lesson has taught.
     Practice,
     /// Open the trade-off that belongs to the lesson.

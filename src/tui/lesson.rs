@@ -200,6 +200,11 @@ impl LessonScreen {
         self.runner.lesson().setup.profile().bug(course::bug_of_rule(self.id())?)
     }
 
+    /// Whether the page leads to Raft beside Multi-Paxos.
+    fn offers_comparison(&self) -> bool {
+        self.is_last() && course::leads_to_comparison(self.id())
+    }
+
     pub fn page(&self) -> Page {
         self.runner.position().page
     }

@@ -25,6 +25,7 @@ pub const WRITTEN: &[&str] = &[
     "prompt",
     "home",
     "tradeoffs",
+    "versus",
     "help",
     "complete",
     "kept",

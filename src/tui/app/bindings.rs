@@ -19,10 +19,10 @@ use crate::tui::terminal::{IN_BROWSER, KeyCode, KeyEvent, KeyModifiers};
 use crate::tui::tradeoffs;
 
 /// The keys that may do something outside the lab, in the order of the help.
-const KEYS: [&str; 39] = [
+const KEYS: [&str; 40] = [
     "space", "enter", "→", "←", "↑", "↓", "1-9", "k", "t", "r", "c", "x", "d", "o", "u", "H", "h", "R", "w",
-    "i", "b", "e", "l", "p", "T", "tab", "pgup", "pgdn", "home", "end", "/", ":", "esc", "L", "F", "M", "m",
-    "?", "q",
+    "i", "b", "v", "e", "l", "p", "T", "tab", "pgup", "pgdn", "home", "end", "/", ":", "esc", "L", "F", "M",
+    "m", "?", "q",
 ];
 
 /// Keys that exist only in a web page.

@@ -11,9 +11,10 @@ use crate::history::MomentId;
 use crate::model::overview::NodeTable;
 use crate::model::{Diagnostic, Facts};
 use crate::search::exact::fate::Fates;
-use crate::session::OtherRun;
 use crate::session::clients::attempts::{self, AttemptRow};
 use crate::session::compare::Variation;
+use crate::session::{OtherRun, Session};
+use crate::storage::journal::Journal;
 use crate::tui::home::{NODES, SEED};
 use std::sync::Arc;
 
@@ -37,7 +38,22 @@ pub(super) struct ComparedRun {
     requests: Vec<AttemptRow>,
 }
 
+/// The user's cluster in a new comparison of the protocols.
+fn first_setup() -> Result<Setup, Diagnostic> {
+    let mut setup = Setup::new(catalog::protocol(Variation::first_protocol())?);
+    setup.config.nodes = NODES;
+    setup.config.seed = SEED;
+    Ok(setup)
+}
+
 impl Lab {
+    /// A lab with Raft beside Multi-Paxos. It has no journal, so the user's last run can still be resumed.
+    pub(crate) fn comparing_protocols() -> Result<Lab, Diagnostic> {
+        let mut lab = Lab::new(Session::new(first_setup()?)?, Journal::default());
+        lab.compare(Some(OtherRun::SameFaults(Variation::Protocol)));
+        Ok(lab)
+    }
+
     /// Shows another run beside this one, or with `None` stops doing so.
     pub fn compare(&mut self, other: Option<OtherRun>) {
         if matches!(other, Some(OtherRun::SameFaults(_))) {
@@ -58,11 +74,8 @@ impl Lab {
     }
 
     /// Begins a run of Raft, with Multi-Paxos beside it.
-    pub(crate) fn compare_protocols(&mut self) -> Result<(), Diagnostic> {
-        let mut setup = Setup::new(catalog::protocol(Variation::first_protocol())?);
-        setup.config.nodes = NODES;
-        setup.config.seed = SEED;
-        self.begin_run(setup)?;
+    pub(super) fn compare_protocols(&mut self) -> Result<(), Diagnostic> {
+        self.begin_run(first_setup()?)?;
         self.refresh();
         self.compare(Some(OtherRun::SameFaults(Variation::Protocol)));
         Ok(())

@@ -18,8 +18,8 @@ pub enum Mode {
     Timed,
     /// Free play in the run that settles a claim of the fact-check, to which it returns.
     FactCheck,
-    /// Free play in the story that breaks the rule of a lesson, to which it returns.
-    BrokenRule,
+    /// Free play in the story or the comparison that the last page of a lesson offers, to which it returns.
+    AfterLesson,
     Exercise(Task),
     Mission(Task, MissionStatus),
 }
@@ -43,14 +43,14 @@ impl Task {
 impl Mode {
     pub fn task(&self) -> Option<&Task> {
         match self {
-            Mode::Free { .. } | Mode::Timed | Mode::FactCheck | Mode::BrokenRule => None,
+            Mode::Free { .. } | Mode::Timed | Mode::FactCheck | Mode::AfterLesson => None,
             Mode::Exercise(task) | Mode::Mission(task, _) => Some(task),
         }
     }
 
     pub fn mission(&self) -> Option<&MissionStatus> {
         match self {
-            Mode::Free { .. } | Mode::Timed | Mode::FactCheck | Mode::BrokenRule | Mode::Exercise(_) => None,
+            Mode::Free { .. } | Mode::Timed | Mode::FactCheck | Mode::AfterLesson | Mode::Exercise(_) => None,
             Mode::Mission(_, status) => Some(status),
         }
     }
@@ -58,7 +58,7 @@ impl Mode {
     pub(super) fn title(&self) -> &[UiText] {
         match self {
             Mode::Free { title } => title,
-            Mode::Timed | Mode::FactCheck | Mode::BrokenRule | Mode::Exercise(_) | Mode::Mission(..) => &[],
+            Mode::Timed | Mode::FactCheck | Mode::AfterLesson | Mode::Exercise(_) | Mode::Mission(..) => &[],
         }
     }
 }
@@ -70,7 +70,7 @@ impl Lab {
 
     /// Whether a page has opened the lab to show one run, so that the way back must be in view.
     pub(super) fn is_detour(&self) -> bool {
-        matches!(self.mode, Mode::FactCheck | Mode::BrokenRule)
+        matches!(self.mode, Mode::FactCheck | Mode::AfterLesson)
     }
 
     /// The simulated time, if it is shown.

@@ -76,7 +76,7 @@ impl Lab {
     }
 
     /// Closes the innermost open thing: a search, playback, the sequence diagram, a comparison, a pane, the inspector or
-    /// the timeline. Returns false if there is none.
+    /// the timeline. Returns false if the lab itself is to be closed.
     pub fn close(&mut self) -> bool {
         if self.searches.condition.is_some() {
             self.searches.condition = None;
@@ -86,6 +86,7 @@ impl Lab {
             self.close_sequence();
         } else if self.shows_comparison() && self.panes.focus() == Pane::Next {
             self.compare(None);
+            return !self.is_detour();
         } else if self.has_open_pane() {
             self.close_pane();
         } else if self.panes.has_inspector() {

@@ -104,6 +104,8 @@ fn on_page(screen: &LessonScreen, code: KeyCode) -> Option<Binding> {
         in_question(screen, code)
     } else if code == KeyCode::Char('b') && screen.rule_bug().is_some() {
         bind("course.break-rule", UiCommand::BreakRule)
+    } else if code == KeyCode::Char('v') && screen.offers_comparison() {
+        bind("keys.both-protocols", UiCommand::CompareProtocols)
     } else {
         None
     }
@@ -184,7 +186,7 @@ pub(crate) fn lesson_footer_keys(screen: &LessonScreen, has_more_text: bool) -> 
         return vec!["space", "b", "e", "p", "T", "esc", "←"];
     }
     if screen.page() == Page::End {
-        keys.extend(["S", "T", "p"]);
+        keys.extend(["v", "S", "T", "p"]);
     }
     keys.extend(if screen.is_exercise() { ["u", "w", "i"] } else { ["←", "r", "w"] });
     keys

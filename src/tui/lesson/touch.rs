@@ -52,6 +52,13 @@ pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
         panel.controls = turn_controls(state, screen, &items);
     } else if screen.runner.offers_best() {
         panel.controls.push(vec![rewind_button(state)]);
+    } else if screen.offers_comparison() {
+        panel.controls.push(vec![Item::bound(
+            "compare",
+            binding_of(state, "v"),
+            "keys.both-protocols",
+            catalog,
+        )]);
     } else if screen.rule_bug().is_some() {
         panel.controls.push(vec![Item::bound("break", binding_of(state, "b"), "course.break-rule", catalog)]);
     }

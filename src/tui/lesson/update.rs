@@ -250,6 +250,7 @@ pub fn perform(state: &mut State, command: UiCommand) {
         UiCommand::Close if screen.playback.is_some() => screen.playback = None,
         UiCommand::Close => return route::leave(state),
         UiCommand::BreakRule => return route::break_rule(state),
+        UiCommand::CompareProtocols => return route::compare_protocols(state),
         UiCommand::Continue | UiCommand::SkipPage
             if screen.playback.is_some() && screen.runner.ends_with_verdict() =>
         {

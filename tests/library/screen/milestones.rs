@@ -96,3 +96,17 @@ fn a_rule_is_broken_by_touch() {
     assert!(panel(&app).items().any(|item| text(item).contains("基础 ○○○●")));
     assert!(panel(&ending("one-server", &[], Language::Zh)).button("break").is_none());
 }
+
+#[test]
+fn the_lesson_on_a_stable_leader_leads_to_both_protocols_and_back() {
+    let mut app = ending("paxos-stable-leader", &[], Language::En);
+    let page = screen(&mut app, NARROW);
+    assert!(page.contains("v Raft beside Multi-Paxos"), "{page}");
+
+    press(&mut app, "v <elect-leader> <commit-write> →");
+    assert_shows(&mut app, "Multi-Paxos leader n1");
+    press(&mut app, "esc");
+    assert_eq!(screen(&mut app, NARROW), page);
+    tap(&mut app, &["compare"]);
+    assert!(lab(&app).session.twin().is_some());
+}

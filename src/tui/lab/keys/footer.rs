@@ -58,7 +58,11 @@ pub fn footer_keys(lab: &Lab) -> Vec<FooterKey> {
     for &(key, row) in bound_rows() {
         let place = if shows_story { place_in_story(row.name, lab) } else { (row.place)(lab) };
         // A comparison is played like the lab, so a narrow footer keeps the keys for faults.
-        let place = if row.name == "close" && lab.shows_comparison() { Place::Extra(0) } else { place };
+        let place = if row.name == "close" && lab.shows_comparison() && !lab.is_detour() {
+            Place::Extra(0)
+        } else {
+            place
+        };
         let place = place.only_if(row.is_listed_in(Mode::of(lab)));
         let is_offered = match place {
             Place::Main(_) | Place::Last => true,

@@ -63,8 +63,19 @@ pub(super) fn break_rule(state: &mut State) {
     match protocol.map(Setup::new).and_then(Session::new) {
         Ok(session) => {
             let mut lab = Lab::new(session, Journal::default());
-            lab.mode = Mode::BrokenRule;
+            lab.mode = Mode::AfterLesson;
             lab.watch_bug(bug);
+            state.screens.open(Screen::Lab(Box::new(lab)));
+        }
+        Err(error) => state.notice = Some(error.what),
+    }
+}
+
+/// Opens Raft beside Multi-Paxos over the lesson.
+pub(super) fn compare_protocols(state: &mut State) {
+    match Lab::comparing_protocols() {
+        Ok(mut lab) => {
+            lab.mode = Mode::AfterLesson;
             state.screens.open(Screen::Lab(Box::new(lab)));
         }
         Err(error) => state.notice = Some(error.what),
