@@ -8,8 +8,8 @@
 //! a frame needs no replay. Each pane has a submodule with its state, its keys and its drawing. [`update`] passes the
 //! actions to them, and [`view`] draws them where [`layout`] says.
 
-use crate::diagram::trail::Trail;
 use crate::catalog::ProtocolEntry;
+use crate::diagram::trail::Trail;
 use crate::history::MomentId;
 use crate::model::{AnyInFlight, Event, Facts, UiText};
 use crate::session::{Session, Stop};

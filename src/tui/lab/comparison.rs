@@ -103,6 +103,10 @@ impl Lab {
                 return;
             }
             Some(earlier) => (earlier.trail, earlier.rows),
+            None if matches!(twin.other(), OtherRun::SameFaults(_)) => {
+                (Trail::of_lab(history, 0), Vec::new())
+            }
+            // As in a story, a denied vote may be the very difference.
             None => (Trail::after(history, 0), Vec::new()),
         };
 
