@@ -126,6 +126,7 @@ fn draw_other_picture(painter: &mut Painter<'_>, area: Rect, card_rows: u16, lab
         trail: &other.rows,
         recent_after: twin.history().depth(before_key),
         has_results: true,
+        prefers_trail: true,
         loss: twin.history().present().loss(),
         facts: Some(&other.facts),
         ..LaneScene::new(&map)
