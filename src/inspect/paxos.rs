@@ -62,11 +62,12 @@ fn volatile_single(node: &NodeFacts) -> Vec<Variable> {
         variables.push(Variable::new("inspect.name.given-round", round));
     }
 
-    let others = [
-        ("inspect.name.acceptances", &single::HEARD),
-        ("field.decided", &single::DECIDED),
-        ("inspect.name.round-seen", &single::SEEN),
-    ];
+    // A node discards its count when it decides, and would then seem never to have had an acceptance.
+    if node.read(single::DECIDED.whole()) == Datum::Nothing {
+        variables.extend(read(node, &[("inspect.name.acceptances", &single::HEARD)]));
+    }
+
+    let others = [("field.decided", &single::DECIDED), ("inspect.name.round-seen", &single::SEEN)];
     variables.extend(read(node, &others));
     variables
 }

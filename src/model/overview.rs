@@ -125,8 +125,9 @@ pub struct Round {
     pub(crate) passed: Option<(usize, Tally)>,
     /// The round that this one has replaced, which is shown while its slots have only just filled.
     pub(crate) previous: Option<Box<Round>>,
-    /// A preempted round as its node sees it, while its messages are still in flight.
-    pub(crate) awaiting: Option<Box<Round>>,
+    /// The round by its own messages alone, if that differs: a preempted one whose replies are still in flight, or a
+    /// finished one whose decision a node has since forgotten.
+    pub(crate) own_view: Option<Box<Round>>,
     /// The phase in which the round began. Only a bug skips any.
     pub(crate) first_phase: usize,
     /// Whether it is one of several elections of a term, none of which can be won.
@@ -211,7 +212,7 @@ impl Round {
     /// which would then never be seen. A preempted proposer is shown waiting until its replies have arrived.
     pub fn shown(&self) -> &Round {
         let just_passed = self.previous.as_deref().filter(|previous| previous.has_just_passed());
-        just_passed.or(self.awaiting.as_deref()).unwrap_or(self)
+        just_passed.or(self.own_view.as_deref()).unwrap_or(self)
     }
 
     /// Says which nodes lack the `news` that the round's node sends. The sentence gets them as `names`.

@@ -20,7 +20,7 @@ pub(super) fn fill(rounds: &mut [Round], history: &History, moment: MomentId, se
 
     for round in rounds {
         past.fill(round);
-        for other in round.previous.iter_mut().chain(&mut round.awaiting) {
+        for other in round.previous.iter_mut().chain(&mut round.own_view) {
             past.fill(other);
         }
     }

@@ -84,7 +84,7 @@ impl Elections {
         let candidate = round.node.filter(|_| round.kind == RoundKind::Election);
         // The hue of an election is its term.
         round.rival = self.rival(candidate.map(|node| Candidacy { term: round.hue, node }), step);
-        for variant in round.previous.iter_mut().chain(&mut round.awaiting) {
+        for variant in round.previous.iter_mut().chain(&mut round.own_view) {
             self.mark_round(variant, step);
         }
     }

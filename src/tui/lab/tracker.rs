@@ -45,7 +45,7 @@ impl Lab {
         let is_shown = |round: &&Round| round.state != RoundState::Waiting || self.cache.requests.is_empty();
         let Some(tracked) = self.tracked_round().filter(is_shown) else { return Vec::new() };
 
-        let rivals = self.rival_rounds();
+        let rivals = self.rival_rounds(tracked);
         if rows < MAX_ROWS || rivals.len() < 2 {
             return vec![tracked];
         }
@@ -65,7 +65,7 @@ impl Lab {
     }
 
     /// The latest round of each node that competes for a majority, the newest first.
-    fn rival_rounds(&self) -> Vec<&Round> {
+    fn rival_rounds(&self, tracked: &Round) -> Vec<&Round> {
         if !self.facts.decides_by_majority() {
             return Vec::new();
         }
@@ -81,7 +81,10 @@ impl Lab {
             let node = round.node.and_then(|node| self.facts.node(node));
             let is_active =
                 node.is_some_and(|node| matches!(node.activity(), Activity::Asks | Activity::Leads));
-            is_contest(round) && (round.has_just_passed() || (is_active && round.is_open()))
+            // The ballot that the words are about must not hide one that is still running.
+            let is_explained_ballot = self.facts.profile.purpose.one && round.node == tracked.node;
+            is_contest(round)
+                && (round.has_just_passed() || is_explained_ballot || (is_active && round.is_open()))
         });
         latest
     }

@@ -277,10 +277,10 @@ pub(crate) fn preempted(round: Round, ballot: Ballot, blockers: NodeSet, facts: 
     let mut arriving = facts.messages.iter().filter(|flight| facts.can_arrive(flight));
     let is_awaiting =
         round.slots.is_some() && arriving.any(|flight| ballot_of(flight.message()) == Some(ballot));
-    let awaiting = is_awaiting.then(|| Box::new(round.clone()));
+    let own_view = is_awaiting.then(|| Box::new(round.clone()));
 
     let sentence = UiText::plain("round.preempted").with("ballot", ballot).with("names", blockers);
-    Round { awaiting, ..round.stopped("tracker.preempted", sentence) }
+    Round { own_view, ..round.stopped("tracker.preempted", sentence) }
 }
 
 /// Advances the round of a ballot without a value to its promises, once any acceptor has replied.
@@ -343,6 +343,13 @@ fn decides<'a>(ballot: Ballot, source: &Source<'a>) -> impl Iterator<Item = &'a 
     messages(source).filter(move |message| *message.kind() == DECIDE && ballot_of(*message) == Some(ballot))
 }
 
+/// Whether every Decide of a ballot is known to have arrived.
+fn has_told_all(ballot: Ballot, source: &Source<'_>) -> bool {
+    let is_in_flight = |id| source.facts.messages.iter().any(|flight| flight.message().id() == id);
+    let mut sent = decides(ballot, source).map(|decide| decide.id()).peekable();
+    sent.peek().is_some() && !sent.any(|id| is_in_flight(id) || source.is_lost(id))
+}
+
 /// Whether a chosen ballot has sent Decide. If its messages are no longer known, any decision is taken for its own.
 fn is_announced(ballot: Ballot, source: &Source<'_>) -> bool {
     let nodes = &source.facts.nodes;
@@ -382,10 +389,13 @@ fn mark_if_stuck(round: Round, ballot: Ballot, replies: &Replies, source: &Sourc
     }
 
     let is_deciding = round.current == DECIDE_PHASE;
+    if is_deciding && has_told_all(ballot, source) {
+        return Round { own_view: Some(Box::new(round.clone().done())), ..round };
+    }
+
     let label = if facts.down().contains(ballot.proposer) {
         let has_messages = facts.messages.iter().any(|flight| ballot_of(flight.message()) == Some(ballot));
-        let has_told_all = is_deciding && !decides(ballot, source).any(|decide| source.is_lost(decide.id()));
-        if has_messages || has_told_all { "tracker.down" } else { "tracker.abandoned" }
+        if has_messages || is_deciding { "tracker.down" } else { "tracker.abandoned" }
     } else if is_deciding || is_alive(ballot, facts) {
         return round;
     } else {

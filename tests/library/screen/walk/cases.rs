@@ -3,6 +3,9 @@
 use super::Setting;
 use super::findings::Findings;
 use super::user::User;
+use crate::common::tier::sample;
+use crate::screen::missions;
+use synod::i18n::Language;
 
 const WRITE: &str = "→,→,→,→,c";
 
@@ -30,6 +33,7 @@ fn kills_and_rivals_in_raft_are_told_consistently() {
             "W,2 k,→,→,→,r,→,→",
             "2 t,4 t,→,→",
             "W,→,→,k,→,→,→,→,→",
+            "W,space,2 k,3 k,4 k,→,→",
             "5 t,→,→,→,→,x",
         ],
     );
@@ -42,6 +46,8 @@ fn kills_and_rivals_in_paxos_are_told_consistently() {
         &[
             "→,→,→,→,k,c,→,→,→,→,→,4 r",
             "→,→,→,→,k,r,→",
+            "→,→,→,→,→,space,k,k",
+            "→,→,→,c,→,space,2 k,k,→,→,→,→",
             "→,→,→,space,space,k,k,c,→",
             "→,→,→,→,→,→,1 k,c,→,→,→,→,→,1 r,→",
         ],
@@ -71,4 +77,19 @@ fn playback_with_a_kill_is_told_consistently() {
         }
         user.findings.assert_none(protocol);
     }
+}
+
+#[test]
+fn a_kill_in_a_mission_is_told_consistently() {
+    let mut findings = Findings::default();
+    for mission in sample(synod::tui::home::missions(), 3) {
+        let mut user = User::of(missions::open(&mission.task, Language::En));
+        user.app.size = super::LARGE;
+        user.keys.push(format!("({})", mission.task));
+        for keys in ["c", "→", "space", "k", "→", "→", "r", "→"] {
+            user.press(keys);
+        }
+        findings.merge(user.findings);
+    }
+    findings.assert_none("missions");
 }

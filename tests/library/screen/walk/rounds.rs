@@ -2,7 +2,7 @@
 
 use super::frame::{Frame, Rule, argument, is_refusal, named};
 use synod::model::overview::{Overview, Round, RoundState, SlotsState};
-use synod::model::{AnyEnvelope, Ballot, Event, NodeId, NodeSet};
+use synod::model::{Activity, AnyEnvelope, Ballot, Event, NodeId, NodeSet};
 
 pub const RULES: &[Rule] = &[
     ("Tracker: a ballot's phase is not that of its own messages", |frame| {
@@ -13,6 +13,10 @@ pub const RULES: &[Rule] = &[
     }),
     ("Tracker: a lost election awaits votes, or an open one cannot win", elections_are_judged),
     ("Tracker: the words count on an election that cannot be won", words_agree_on_election),
+    ("Tracker: a ballot whose Decide has reached everyone has no check mark", |frame| {
+        ballots(frame).all(|round| round.state == RoundState::Done || !has_told_all(round, frame))
+    }),
+    ("Tracker: it hides a proposer that is at work", shows_working_proposers),
     ("Band: a ballot is no longer preempted", |frame| {
         let now = preempted(&frame.lab.cache.overview);
         preempted(&frame.before.overview).iter().all(|ballot| now.contains(ballot))
@@ -58,10 +62,26 @@ fn shows_dead_owner(round: &Round, frame: &Frame<'_>) -> bool {
         RoundState::Stuck(why) if why.key == "tracker.down" => {
             is_down && (has_messages || round.current == 3)
         }
-        RoundState::Stuck(why) if why.key == "tracker.abandoned" => !is_down || !has_messages,
+        RoundState::Stuck(why) if why.key == "tracker.abandoned" => {
+            round.current < 3 && (!is_down || !has_messages)
+        }
         RoundState::Running => !is_down,
         _ => true,
     }
+}
+
+fn has_told_all(round: &Round, frame: &Frame<'_>) -> bool {
+    let is_decide = |message: &&dyn AnyEnvelope| message.kind().line == "decide" && is_of(round, *message);
+    let delivered = frame.steps.iter().filter_map(|raw| raw.delivered()).filter(is_decide).count();
+    delivered > 0 && delivered == frame.sent().filter(is_decide).count()
+}
+
+fn shows_working_proposers(frame: &Frame<'_>) -> bool {
+    let facts = &frame.lab.facts;
+    let mut working =
+        facts.nodes.iter().filter(|node| matches!(node.status.doing, Activity::Asks | Activity::Leads));
+    facts.profile.name != "paxos"
+        || working.all(|node| frame.lab.tracked_rounds(2).iter().any(|round| round.node == Some(node.id)))
 }
 
 /// Whether a majority has voted for a candidate without losing that vote, or would if its request arrived now.

@@ -1,6 +1,6 @@
 //! The walk's rules for the words, and for the parts that follow them: the algorithm, `w`, the cards and the hints.
 
-use super::frame::{Frame, RawStep, Rule, is_refusal, named};
+use super::frame::{Frame, RawStep, Rule, is_refusal, is_reply, named};
 use crate::screen::harness::is_cut;
 use ratatui::layout::Rect;
 use synod::model::{Datum, NodeId, UiText};
@@ -22,6 +22,11 @@ pub const RULES: &[Rule] = &[
     ("Card: it lacks a part of the node's state", cards_show_state),
     ("Marks: they are not the changes of the last key", marks_follow_key),
     ("Hint: in a whole network, it asks for a new ballot without saying how", new_ballot_is_possible),
+    ("Hint: it denies a majority while replies can still complete one", hint_allows_for_replies),
+    (
+        "Inspector: a decided node has no acceptances, or an old vote passes without a reason",
+        inspector_agrees,
+    ),
 ];
 
 /// The steps of the last key that a sentence can be about: those in which one of its nodes applied its rule.
@@ -166,4 +171,22 @@ fn marks_follow_key(frame: &Frame<'_>) -> bool {
 fn new_ballot_is_possible(frame: &Frame<'_>) -> bool {
     let Some(Notice::Stall(texts)) = &frame.lab.notice else { return true };
     is_cut(frame.app) || texts.last().is_none_or(|last| last.key != "round.not-resent")
+}
+
+fn hint_allows_for_replies(frame: &Frame<'_>) -> bool {
+    let hint = frame.text(frame.layout.hint);
+    !hint.contains("can reach a majority")
+        || hint.contains("No new round")
+        || !frame.in_flight().any(is_reply)
+}
+
+fn inspector_agrees(frame: &Frame<'_>) -> bool {
+    let pane = frame.text(frame.layout.inspector);
+    let words: Vec<&str> = pane.split_whitespace().collect();
+    let has_decided =
+        words.windows(2).any(|pair| pair[0] == "decided" && pair[1].starts_with(char::is_uppercase));
+    let lacks_acceptances = words.windows(2).any(|pair| pair == ["acceptances", "none"]);
+    let has_bare_mark =
+        words.windows(4).any(|row| matches!(row, ["votedFor:", vote, "✓", "│"] if *vote != "none"));
+    !(has_bare_mark || has_decided && lacks_acceptances)
 }

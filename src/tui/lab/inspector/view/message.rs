@@ -42,8 +42,8 @@ struct Widths {
     name: usize,
     value: usize,
     own: usize,
-    /// Whether every relation has room in its row. Otherwise only a failed check is put into words.
-    has_relations: bool,
+    /// The room that is left for a relation. One that does not fit is put into words only if its check fails.
+    relation: usize,
 }
 
 impl Widths {
@@ -56,8 +56,7 @@ impl Widths {
 
         let checked = rows.iter().filter(|row| !row.relation.is_empty());
         let own = widest(checked.map(|row| &row.own)) + GAP;
-        let relation = MARK_WIDTH + widest(rows.iter().map(|row| &row.relation));
-        Widths { name, value, own, has_relations: name + value + own + relation <= columns }
+        Widths { name, value, own, relation: columns.saturating_sub(name + value + own + MARK_WIDTH) }
     }
 }
 
@@ -101,8 +100,9 @@ fn field_lines(row: &Cells, widths: &Widths, columns: usize, theme: Theme) -> Ve
     let relation = (format!("{symbol} {}", row.relation), style.not_bold());
     let value_style = if row.mark == Mark::Fails { theme.bad } else { theme.strong };
 
+    let is_fitting = width(&row.relation) <= widths.relation;
     let mut spans = vec![(cell(&row.value, widths.value), value_style)];
-    if widths.has_relations && !row.relation.is_empty() {
+    if is_fitting && !row.relation.is_empty() {
         spans.extend([(cell(&row.own, widths.own), theme.text), relation.clone()]);
     } else if row.mark == Mark::Passes {
         spans.extend([(row.own.clone(), theme.text), (format!(" {symbol}"), style)]);
@@ -111,7 +111,7 @@ fn field_lines(row: &Cells, widths: &Widths, columns: usize, theme: Theme) -> Ve
     }
 
     let mut lines = hanging(Span::styled(cell(&row.name, widths.name), theme.text), &spans, columns);
-    if row.mark == Mark::Fails && !widths.has_relations {
+    if row.mark == Mark::Fails && !is_fitting {
         lines.extend(hanging(Span::raw(" ".repeat(GAP)), &[relation], columns));
     }
     lines
