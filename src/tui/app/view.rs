@@ -62,7 +62,7 @@ pub fn draw(state: &State, buffer: &mut Buffer) -> HitMap {
 }
 
 /// Draws the screen and stores the hit map. Draws again if the amount of visible text changed, because the
-/// footer depends on it.
+/// footer depends on it, or if a lesson's legend named a mark that was not drawn.
 pub fn render(state: &mut State, buffer: &mut Buffer) {
     state.with_shown_step(|state| render_step(state, buffer));
 }
@@ -81,7 +81,12 @@ fn render_step(state: &mut State, buffer: &mut Buffer) {
 
     let old_text_rows = state.hit_map.text_rows;
     state.hit_map = draw(state, buffer);
-    if state.hit_map.text_rows != old_text_rows {
+    let has_new_legend = matches!(state.screens.full(), Screen::Lesson(_))
+        && state
+            .screens
+            .lesson_mut()
+            .is_some_and(|screen| screen.postpone_marks_except(&state.hit_map.marks));
+    if state.hit_map.text_rows != old_text_rows || has_new_legend {
         state.hit_map = draw(state, buffer);
     }
 }

@@ -31,6 +31,21 @@ impl LessonScreen {
         }
     }
 
+    /// Leaves the marks that the screen had no room for to a later page. Returns whether there were any.
+    pub(crate) fn postpone_marks_except(&mut self, drawn: &[Symbol]) -> bool {
+        if self.playback.is_some() {
+            return false;
+        }
+
+        let mut has_postponed = false;
+        for ((symbol, _), first_page) in MARKS.iter().zip(&mut self.marks.0) {
+            has_postponed |= first_page
+                .take_if(|page| *page == self.runner.position() && !drawn.contains(symbol))
+                .is_some();
+        }
+        has_postponed
+    }
+
     /// The marks that are new on this page, with their meanings.
     pub(super) fn legend(&self, theme: Theme, catalog: &MessageCatalog) -> Option<String> {
         if self.playback.is_some() || self.why.is_some() {

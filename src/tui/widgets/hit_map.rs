@@ -4,6 +4,7 @@
 //! pane can be scrolled.
 
 use crate::diagram::areas::Area;
+use crate::diagram::sequence::lanes::Symbol;
 use crate::model::NodeId;
 use crate::tui::action::UiCommand;
 use crate::tui::lab::pane::Pane;
@@ -20,6 +21,8 @@ pub struct HitMap {
     pub panes: Vec<ShownPane>,
     /// The cards of the lab's nodes.
     pub cards: Vec<(NodeId, Area)>,
+    /// The symbols at the ends of the arrows that had room in a lesson's picture.
+    pub(crate) marks: Vec<Symbol>,
     /// The column and the row of the cursor, while text is being typed.
     pub cursor: Option<(u16, u16)>,
 }

@@ -204,7 +204,7 @@ fn the_page_before_a_question_does_not_count_for_the_learner() {
     assert!(before.contains("Propose Momo") && !before.contains("need"), "{before}");
     press(&mut state, "space 1 space");
     let after = screen(&mut state, WIDE).join("\n");
-    assert!(after.contains("awaits 2 acceptances") && after.contains("accepted Momo"), "{after}");
+    assert!(after.contains("awaits 2 replies") && after.contains("accepted Momo"), "{after}");
 }
 
 #[test]

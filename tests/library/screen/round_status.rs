@@ -82,7 +82,7 @@ fn a_request_is_not_blamed_for_a_leader_that_steps_down() {
 fn a_proposer_has_only_the_acceptances_that_have_reached_it() {
     let mut app = after("paxos nodes=5", "propose n1 X; step 10; deliver n1>n2 propose; isolate n1");
     assert_says(&stall(&mut app), "it has 1 of the 3 Accepted replies");
-    assert_says(&shown(&mut app), "n1  [  ] [  ] awaits 2 acceptances");
+    assert_says(&shown(&mut app), "n1  [  ] [  ] awaits 2 replies");
 }
 
 /// For each protocol that counts replies: the commands after which n1's requests to n2 and n3 are in flight.

@@ -137,7 +137,7 @@ fn of_three_rivals_the_selected_and_the_newest_are_shown() {
 #[test]
 fn a_preempted_proposer_waits_until_its_replies_have_arrived() {
     let mut app = home_lab("paxos", "→*2 5 c enter →*3 4");
-    assert!(tracker(&mut app).contains("Propose X [ ] [ ] awaits 2 acceptances"), "{}", shown(&mut app));
+    assert!(tracker(&mut app).contains("Propose X [ ] [ ] awaits 2 replies"), "{}", shown(&mut app));
     press(&mut app, "`:deliver n1,n2,n3>n4` enter 4");
     assert!(tracker(&mut app).contains("preempted"), "{}", shown(&mut app));
 }

@@ -137,3 +137,9 @@ fn two_elections_that_cannot_be_won_are_called_a_split_vote() {
     row_with(&mut app, &["Election of n2", "split vote"]);
     row_with(&mut home_lab("raft", "2 t 4 t →"), &["Election of n2", "cannot win"]);
 }
+
+#[test]
+fn a_short_trail_does_not_begin_with_lost_replies() {
+    let shown = screen(&mut home_lab("raft", "→*4 c enter space*2 k k →*3"), (80, 24));
+    assert!(shown.contains("vote granted") && !shown.contains("success"), "{shown}");
+}

@@ -96,6 +96,12 @@ fn the_first_page_with_a_mark_on_a_message_says_what_it_means() {
         ];
         loop {
             let seen = screen(&mut app, NARROW);
+            let lacks_mark = |meaning: &str| {
+                seen.contains(meaning)
+                    && seen.lines().skip(1).flat_map(str::chars).filter(|it| meaning.starts_with(*it)).count()
+                        < 2
+            };
+            assert!(!unexplained.iter().any(|(meaning, _)| lacks_mark(meaning)), "{seen}");
             unexplained.retain(|(meaning, _)| !seen.contains(meaning));
             if unexplained.iter().flat_map(|(_, marks)| marks).any(|mark| seen.contains(mark)) {
                 wrong.push(seen);

@@ -41,6 +41,9 @@ impl Lanes<'_, '_> {
     ) -> Gaps {
         let spans: Vec<Span> = fan.arrows.iter().map(|arrow| self.span(arrow, fan)).collect();
         let points = self.points(fan, &spans, marks);
+        if self.scene.facts.is_none() {
+            self.painter.hit_map.marks.extend(points.iter().map(|(_, symbol)| *symbol));
+        }
         let mut gaps = self.gaps(&points, &spans);
 
         // The label of a single message travels with it.

@@ -315,6 +315,8 @@ impl<'a> Plan<'a> {
         let has_both_parts = events > 0 && (scene.has_results || !scene.trail.is_empty());
         let divider = match pending[..] {
             [Row::Timer(_)] if is_short => Divider::WithTimer,
+            // A timer directly below "in flight" would seem to be in flight itself.
+            [Row::Timer(_), ..] if is_short => Divider::None,
             _ if take(has_both_parts.into()) > 0 => Divider::OwnRow,
             _ => Divider::None,
         };
@@ -326,7 +328,12 @@ impl<'a> Plan<'a> {
         let gap = take(matches!(divider, Divider::OwnRow).into());
         trail_rows += take(most_rows - trail_rows);
 
-        let trail = &scene.trail[scene.trail.len() - trail_rows..];
+        let mut trail = &scene.trail[scene.trail.len() - trail_rows..];
+        // Without their request above them, lost replies only distract from the present round.
+        if is_short && trail_rows > recent_rows && has_lost_replies(&trail[0]) {
+            trail = &trail[1..];
+        }
+
         let spaces = trail.windows(2).filter(|pair| is_between_round_trips(&pair[0], &pair[1])).count();
         let is_spaced = scene.is_compared && take(spaces) == spaces;
         Plan { trail, is_spaced, gap, divider, pending, notes, bottom_margin }
@@ -347,6 +354,10 @@ impl<'a> Plan<'a> {
             hidden_below: count(&rows[end..]),
         }
     }
+}
+
+fn has_lost_replies(row: &TrailRow) -> bool {
+    row.arrows.first().is_some_and(|arrow| arrow.message.is_reply() && arrow.end == End::Lost)
 }
 
 pub(super) fn is_between_round_trips(upper: &TrailRow, lower: &TrailRow) -> bool {
