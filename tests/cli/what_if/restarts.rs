@@ -114,6 +114,6 @@ fn a_wrong_state_is_quoted_as_the_server_returned_it() {
         let first = "request n1 n2-=60 n3+=60\nduplicate n1>n2 prepare\ndeliver n1>n2 prepare\ndeliver n1>n3 prepare\n";
         let rest = "deliver n2>n1 yes\ndeliver n3>n1 yes\ndeliver n1>n2 commit\ndeliver n1>n2 prepare\n";
         let out = play(&VOTES_AGAIN, &format!("cluster two-phase-commit\n{first}{rest}"));
-        assert!(out.contains(r#"should be {"1":"commit"} but is {"1":"no"}"#), "{out}");
+        assert!(out.contains(r#"`transactions.1` should be "commit" but is "no""#), "{out}");
     }
 }

@@ -389,7 +389,7 @@ fn mark_if_stuck(round: Round, ballot: Ballot, replies: &Replies, source: &Sourc
     }
 
     let is_deciding = round.current == DECIDE_PHASE;
-    if is_deciding && has_told_all(ballot, source) {
+    if is_deciding && facts.rules_hold() && has_told_all(ballot, source) {
         return Round { own_view: Some(Box::new(round.clone().done())), ..round };
     }
 

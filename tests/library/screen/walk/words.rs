@@ -147,7 +147,10 @@ fn cards_show_state(frame: &Frame<'_>) -> bool {
         let card = card_text(node.id, frame);
         lines.iter().all(|(field, word)| match node.field(field).unwrap() {
             Datum::Nothing => !card.contains(word),
-            value => card.contains(&format!("{word} {value}")),
+            value => {
+                card.contains(&format!("{word} {value}"))
+                    || (*word == "has" && card.contains(&format!("{value} in ")))
+            }
         })
     })
 }

@@ -229,7 +229,12 @@ pub fn is_done(claim: Claim<'_>) -> bool {
         "repair" => peer_number(owner, "match_index", claim.node("follower").id) > 0,
         "ballot" if claim.now().profile.name == "multi-paxos" => leads(owner),
         "ballot" | "ballot-wants" | "slot" => {
-            nodes.all(|node| !is_learner(claim, node) || knows(claim, node))
+            // A node that forgets a single decision in a crash does not reopen its ballot.
+            let has_known = |node: &NodeFacts| {
+                claim.raw.node_states().any(|earlier| earlier.id == node.id && knows(claim, earlier))
+            };
+            let is_single = claim.now().profile.name == "paxos";
+            nodes.all(|node| !is_learner(claim, node) || knows(claim, node) || (is_single && has_known(node)))
         }
         "write" => claim.raw.node_states().any(|node| node.id != owner.id && has_write(claim, node)),
         "command" => nodes.all(|node| has_applied(claim, node)),
