@@ -24,7 +24,7 @@ use crate::account::event::{Obstacle, is_reply};
 use crate::account::is_refusal;
 use crate::history::timeline::Timeline;
 use crate::history::{History, HistoryReader, MomentId};
-use crate::model::{AnyEnvelope, Event, NodeId, NodeSet, Voters};
+use crate::model::{AnyEnvelope, Event, MAX_NODES, NodeId, NodeSet, Voters};
 use crate::protocol::news::{self, Qualifiers};
 use crate::sim::{Simulation, Step};
 use relevance::Futility;
@@ -56,8 +56,8 @@ pub(crate) struct Trail {
     drawn: BTreeSet<usize>,
     /// The same indexes, in the order in which the rows appeared.
     appearances: Vec<usize>,
-    /// The row of each request that is no longer in flight, by the steps of its sending and of its end.
-    requests: BTreeMap<(u64, u64), usize>,
+    /// The row of each request that is no longer in flight, by the step that sent it, its id and the step of its end.
+    requests: BTreeMap<(u64, u64, u64), usize>,
     /// What became of each step after `first_step`.
     places: Vec<Place>,
     /// The number of the step after which the trail begins.
@@ -231,7 +231,7 @@ impl Trail {
         for row in self.places.drain(kept..).rev().filter_map(|place| place.row) {
             if let Some(Entry { step, subject: Subject::Message(passage), .. }) = self.rows[row].entries.pop()
             {
-                self.requests.remove(&(passage.message.step(), step));
+                self.requests.remove(&passage.key(step));
             }
             self.rows.pop_if(|last| last.entries.is_empty());
         }
@@ -261,7 +261,7 @@ impl Trail {
             is_drawn =
                 is_drawn || self.drawn.contains(&row) || self.rows_sent_with(&passage).any(is_drawn_part);
             if !passage.is_reply() {
-                self.requests.insert((passage.message.step(), step.number), row);
+                self.requests.insert(passage.key(step.number), row);
             }
             Some((row, Subject::Message(passage)))
         } else if let Some(node) = step.event.node() {
@@ -287,10 +287,12 @@ impl Trail {
         }
     }
 
-    /// The rows of the requests that were sent in the same step as a message. The like ones are its *broadcast*.
+    /// The rows that may have a request's *broadcast*: the like messages of the same step. Their ids are close together,
+    /// which spares a look at the thousands of others that a new leader may send.
     fn rows_sent_with(&self, passage: &Passage) -> impl Iterator<Item = usize> {
-        let sent = passage.message.step();
-        self.requests.range((sent, 0)..(sent + 1, 0)).map(|(_, row)| *row)
+        let (sent, id, _) = passage.key(0);
+        let reach = u64::from(MAX_NODES);
+        self.requests.range((sent, id.saturating_sub(reach), 0)..(sent, id + reach, 0)).map(|(_, row)| *row)
     }
 
     /// Draws a row from this step on, with the requests that it answers and the rest of its broadcast.
@@ -437,6 +439,11 @@ impl Passage {
             qualifiers,
             message,
         })
+    }
+
+    /// Its key in [`Trail::requests`], if it has ended in this step.
+    fn key(&self, end: u64) -> (u64, u64, u64) {
+        (self.message.step(), self.message.id().0, end)
     }
 
     fn is_reply(&self) -> bool {
