@@ -34,7 +34,7 @@ pub(crate) struct Explanation {
     pub sentences: Vec<Sentence>,
     /// The index of the sentence that matters most.
     pub outcome: usize,
-    /// The number of the last step that this sentence is about.
+    /// The number of the step whose rule words this sentence. It is the first, if several nodes did the same.
     #[cfg(feature = "screen")]
     pub step: Option<u64>,
     /// The number of the first step that is explained.
@@ -153,7 +153,7 @@ impl Explanation {
             sentences: order.iter().map(|rank| chosen[*rank].sentence.clone()).collect(),
             outcome,
             #[cfg(feature = "screen")]
-            step: main.occurrences.iter().map(|occurrence| occurrence.step).max(),
+            step: main.occurrences.first().map(|occurrence| occurrence.step),
             gist: Some(main.outcome(Form::Short)),
             dispensable: least_important.filter(|_| order.len() == MAX_SENTENCES),
             ends_with_violation,

@@ -170,7 +170,7 @@ fn scenes(language: Language) -> Vec<(&'static str, App)> {
         (
             "a twin that cannot",
             open(
-                "`:break no-up-to-date` enter v [Compare runs] [no injected bugs] 2 t `:deliver n2>n4 vote` enter `:deliver n4>n2 vote-reply` enter space",
+                "`:break no-up-to-date` enter v [Compare runs] [Without the bug] 2 t `:deliver n2>n4 vote` enter `:deliver n4>n2 vote-reply` enter space",
             ),
         ),
         ("a branch", open("← space v [Compare runs] enter")),
