@@ -319,7 +319,7 @@ fn a_key_that_changes_nothing_writes_nothing() {
     let mut terminal = Terminal::lab(state.path(), &["raft"]);
     terminal.get(" ", "step 1");
     // The selected node again, and unbound keys whose notice is already shown.
-    for (first, key) in [("1", "1"), ("E", "E"), ("E", "\x1b[5~")] {
+    for (first, key) in [("1", "1"), ("E", "E"), ("E", "\x1b[2~")] {
         terminal.press(first);
         terminal.rest();
         let before = terminal.bytes().len();
