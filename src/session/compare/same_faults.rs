@@ -105,7 +105,10 @@ impl Coupling {
         self.allowance_ms = CATCH_UP_MS;
 
         let event = self.roles.translate(&step.event, main, self.main_leader, &twin.present().facts())?;
-        twin.act(&event, step.time + self.lead_ms, false).map(drop)
+        let copied = twin.act(&event, step.time + self.lead_ms, false)?;
+        // A request can make Multi-Paxos campaign before Raft does, and that ballot must not stand still.
+        self.awaits_candidate &= copied.sent.is_empty();
+        Ok(())
     }
 
     /// The next event of the schedule. As in the lab's phases, messages arrive in the order in which they were sent, unless

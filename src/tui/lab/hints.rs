@@ -122,7 +122,9 @@ impl Lab {
     fn result_of_waiting(&self) -> &'static str {
         let mut timers = self.facts.nodes.iter().filter(|node| node.up).flat_map(|node| &node.timers);
         let has_heartbeat_timer = timers.any(|(timer, _)| timer.beats);
-        if has_heartbeat_timer {
+        if self.compared_run.is_some() {
+            "versus.idle"
+        } else if has_heartbeat_timer {
             "phase.only-heartbeats"
         } else if self.has_scheduled_event() {
             "phase.no-change"
@@ -203,7 +205,7 @@ impl Lab {
         }
 
         let mut timers = self.facts.nodes.iter().filter(|node| node.up).flat_map(|node| &node.timers);
-        let has_bar = timers.any(|(timer, _)| !timer.beats);
+        let has_bar = self.compared_run.is_none() && timers.any(|(timer, _)| !timer.beats);
         // Where a request opens the run, the first timer starts with it.
         let last_step = if self.facts.clients.is_empty() { 0 } else { self.facts.nodes.len() as u64 + 1 };
         if has_bar && step <= last_step { Some("hint.timer".into()) } else { None }

@@ -204,3 +204,13 @@ fn under_random_faults_the_twin_is_safe_recovers_and_depends_only_on_the_step() 
         (1..=by_tier(4, 40)).for_each(|seed| play_with_faults(protocol, other, seed));
     });
 }
+
+#[test]
+fn a_request_before_the_first_election_needs_only_one_ballot() {
+    let mut app = home_lab("raft", &format!("{OPEN} c enter →"));
+    assert!(!shown(&mut app).contains("bar under a card"));
+    press(&mut app, "→*5");
+    assert!(is_last_write_confirmed(&twin(&app)));
+    assert_eq!(twin(&app).newest_leader().unwrap().status.epoch, 1);
+    assert_shows(&mut app, "Your own run is idle.");
+}

@@ -90,6 +90,8 @@ impl Lab {
             None if can_fail && !tried.crash => self.kill_hint(),
             Some(node) => Some(node_hint("hint.restart", node)),
             None if can_fail && !tried.partition && !decides_one_value => Some("hint.partition".into()),
+            // The other run may have no such rule.
+            _ if self.compared_run.is_some() => Some("hint.situations".into()),
             _ if self.has_bugs() && facts.broken.is_empty() && !self.has_seen_story() => {
                 Some("hint.break".into())
             }
