@@ -12,6 +12,7 @@
 
 use super::idle::follows_heartbeat;
 use super::order::{Occurrence, TimedSentence, chronological};
+use super::rank::Tier;
 use super::statement::Detail;
 use super::{
     Account, AccountReader, Effect, Form, Narrator, Scene, Sentence, Statement, Weight, event, is_idle,
@@ -176,11 +177,7 @@ fn opening(main: &Statement, outcome: Sentence, candidates: &Candidates) -> Vec<
 
 /// A sentence about a statement, with the time of that statement.
 fn timed(sentence: Sentence, statement: &Statement) -> TimedSentence {
-    TimedSentence {
-        sentence,
-        occurrences: statement.occurrences.clone(),
-        is_change: statement.rank().is_change,
-    }
+    TimedSentence { sentence, occurrences: statement.occurrences.clone(), tier: statement.rank().tier }
 }
 
 /// The sentences that may accompany the outcome and its cause, from the most important to the least.
@@ -467,7 +464,7 @@ fn replies_to_clients(accounts: &[Account]) -> Option<TimedSentence> {
 
     // A reply is the last thing that a node does in its step.
     let occurrences = replying.iter().map(|account| occurrence(account, usize::MAX)).collect();
-    Some(TimedSentence { sentence, occurrences, is_change: true })
+    Some(TimedSentence { sentence, occurrences, tier: Tier::Change })
 }
 
 /// Names the first guarantee that these steps violate.
@@ -477,6 +474,6 @@ fn first_violation(accounts: &[Account]) -> Option<TimedSentence> {
     Some(TimedSentence {
         sentence: Sentence::clause_of(text, Weight::Bug),
         occurrences: vec![Occurrence::LAST],
-        is_change: false,
+        tier: Tier::Idle,
     })
 }

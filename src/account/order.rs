@@ -3,8 +3,10 @@
 //! Sentences are chosen by weight, but a reader takes their order for that of time. "n1 replaces its entry. n1 steps
 //! down." would describe a leader that overwrites its own log.
 
+use super::rank::Tier;
 use super::{Effect, Sentence};
 use crate::model::NodeId;
+use std::cmp::Reverse;
 
 /// When and where a statement happened.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -27,8 +29,7 @@ impl Occurrence {
 pub(super) struct TimedSentence {
     pub sentence: Sentence,
     pub occurrences: Vec<Occurrence>,
-    /// See [`Rank`](super::Rank).
-    pub is_change: bool,
+    pub tier: Tier,
 }
 
 impl TimedSentence {
@@ -40,7 +41,7 @@ impl TimedSentence {
                 return ours < theirs;
             }
         }
-        (!self.is_change, self.occurrences.first()) < (!other.is_change, other.occurrences.first())
+        (Reverse(self.tier), self.occurrences.first()) < (Reverse(other.tier), other.occurrences.first())
     }
 }
 

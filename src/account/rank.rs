@@ -19,10 +19,18 @@ pub(crate) enum Effect {
 /// Within a step, a refusal outweighs the new term that came with it. But it must not hide another node's vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Rank {
-    /// Whether it tells of a change that is more than bookkeeping.
-    pub is_change: bool,
+    pub(super) tier: Tier,
     weight: Weight,
     effect: Effect,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Tier {
+    /// The message made no difference.
+    Idle,
+    /// A refusal, a loss or bookkeeping.
+    Remark,
+    Change,
 }
 
 impl Effect {
@@ -55,8 +63,13 @@ pub(crate) fn is_refusal(step: &Step) -> bool {
 
 impl Rank {
     pub fn of(weight: Weight, effect: Effect) -> Rank {
-        let is_change = weight >= Weight::Success || (weight >= Weight::Change && effect == Effect::Change);
-        Rank { is_change, weight, effect }
+        let tier = match effect {
+            _ if weight >= Weight::Success => Tier::Change,
+            Effect::Change if weight >= Weight::Change => Tier::Change,
+            Effect::None if weight < Weight::Change => Tier::Idle,
+            _ => Tier::Remark,
+        };
+        Rank { tier, weight, effect }
     }
 }
 

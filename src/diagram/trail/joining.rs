@@ -2,7 +2,7 @@
 //!
 //! A message may join a higher row only if every lane keeps its true order, even after hidden rows have appeared. A hidden
 //! row of replies does not stand in the way: it appears only when another reply joins it, so it takes none once a message
-//! has passed it.
+//! has been placed as if it were not there.
 
 use super::{Entry, MAX_JOIN_DISTANCE, Passage, Row, Subject, Trail, are_alike};
 use crate::model::AnyEnvelope;
@@ -41,7 +41,7 @@ impl Trail {
         let row = &self.rows[index];
         let route = |passage: &Passage| (passage.message.from(), passage.message.to());
         let has_route = row.passages().any(|other| route(other) == route(passage));
-        if has_route || (row.has_hidden_replies() && self.was_passed(index)) {
+        if has_route || (row.has_hidden_replies() && (self.was_passed(index) || self.has_overtaken(index))) {
             return false;
         }
 
@@ -58,6 +58,17 @@ impl Trail {
         later.any(|entry| {
             let mut passed = self.rows[index].entries.iter().filter(|passed| passed.step < entry.step);
             passed.any(|passed| entry.passage().is_some_and(|passage| passed.must_precede(passage)))
+        })
+    }
+
+    /// Whether a row has a later message of the same sender than a lower row, whose tail would then have to be hollow.
+    fn has_overtaken(&self, index: usize) -> bool {
+        let mut lower =
+            self.rows[index + 1..].iter().flat_map(Row::passages).filter(|passage| !passage.is_sent_earlier);
+        lower.any(|Passage { message: late, .. }| {
+            self.rows[index]
+                .passages()
+                .any(|own| own.message.from() == late.from() && own.message.step() > late.step())
         })
     }
 

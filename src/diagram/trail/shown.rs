@@ -181,7 +181,12 @@ impl Trail {
     }
 
     fn is_of_last_key(&self, part: RowPart) -> bool {
-        self.last_key.is_some_and(|after| self.entries(part)[part.entries - 1].step > after)
+        // A loss at a dead node may leave no mark.
+        let last = self
+            .entries(part)
+            .iter()
+            .rfind(|entry| entry.passage().is_none_or(|passage| !passage.is_to_dead_node));
+        last.zip(self.last_key).is_some_and(|(entry, after)| entry.step > after)
     }
 
     fn has_denials(&self, part: RowPart) -> bool {

@@ -141,11 +141,10 @@ fn heavy_pairs_of_faults_leave_screens_of_all_sizes_consistent() {
     let seed = std::env::var("SYNOD_MONKEY_SEED").map_or(1, |seed| seed.parse().unwrap());
     let screens =
         [(LARGE, Language::En), ((120, 30), Language::En), ((120, 36), Language::Zh), (NARROW, Language::En)];
-    in_parallel(HOME_LABS, |protocol| {
-        for (offset, (size, language)) in (0..).zip(screens) {
-            Setting { protocol, size, language }.walk_pairs(500 / stride() as u64, seed + offset);
-        }
-    });
+    let settings = HOME_LABS
+        .into_iter()
+        .flat_map(|protocol| screens.map(|(size, language)| Setting { protocol, size, language }));
+    in_parallel(settings.zip(seed..), |(setting, seed)| setting.walk_pairs(500 / stride() as u64, seed));
 }
 
 /// `SYNOD_WALK_STRIDE=7` walks only every seventh branch, for a quick look while the screen is being changed.

@@ -31,7 +31,9 @@ impl Lab {
             stall.sentences.extend(self.facts.recovery().map(recovery_hint));
         } else if stall.has_cut {
             stall.sentences.push(advice.into());
-        } else if self.is_stall_of_tour(stall.owner) || (stall.needs_ballot && !self.is_replaying()) {
+        } else if stall.needs_ballot && !self.is_replaying() {
+            stall.sentences.extend(self.facts.recovery().map(recovery_hint).or_else(|| self.tour_hint()));
+        } else if self.is_stall_of_tour(stall.owner) {
             // The notice covers the hint.
             stall.sentences.extend(self.tour_hint());
         }

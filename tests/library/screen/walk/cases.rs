@@ -93,3 +93,14 @@ fn a_kill_in_a_mission_is_told_consistently() {
     }
     findings.assert_none("missions");
 }
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn rare_pairs_of_faults_are_told_consistently() {
+    check("paxos", &["→,→,4 k,c,→,→,5 k,→,→", "→,→,→,→,→,→,1 k,space,4 k,→,→,→,→,3 k,→"]);
+    check(
+        "raft",
+        &["W,→,→,space,space,4 t,→,2 t,→,→,→", "W,→,→,→,k,W,space,space,5 k,k,→,space,space,3 k,k,3 r,→"],
+    );
+    check("passive", &["→,→,→,k,→,→,→,c,→,→,1 r,→,→,x,c,→,space,space,5 t,→,→"]);
+}

@@ -112,16 +112,23 @@ fn denials_are_drawn_once(frame: &Frame<'_>) -> bool {
         !raw.has_effect && raw.delivered().is_some_and(|it| it.kind().line == "vote-reply" && is_refusal(it))
     };
     let (denials, others): (Vec<_>, Vec<_>) = frame.new_steps().iter().partition(|raw| is_idle_denial(raw));
-    let has_other_row = others.iter().any(|raw| places.contains_key(&raw.step.number));
+    let has_other_row =
+        others.iter().filter(|raw| raw.step.lost.is_none()).any(|raw| places.contains_key(&raw.step.number));
+    let rows = &frame.lab.cache.trail.rows;
+    let is_mark_in_view = |denial: &u64| {
+        places
+            .get(&frame.step(*denial).message().unwrap().step())
+            .is_some_and(|request| request + ROWS_IN_VIEW >= rows.len())
+    };
+    let is_repetition = |row: usize| {
+        rows[row].steps.iter().all(|step| is_idle_denial(frame.step(*step)) && is_mark_in_view(step))
+    };
 
-    denials.iter().all(|denial| {
-        let request = places.get(&denial.message().unwrap().step());
-        match (places.get(&denial.step.number), request) {
-            (Some(_), Some(request)) => {
-                !has_other_row || request + ROWS_IN_VIEW < frame.lab.cache.trail.rows.len()
-            }
-            (Some(_), None) => true,
-            (None, _) => request.is_some() && places.keys().any(|number| *number > frame.before.facts.step),
+    denials.iter().all(|denial| match places.get(&denial.step.number) {
+        Some(row) => !has_other_row || !is_repetition(*row),
+        None => {
+            places.contains_key(&denial.message().unwrap().step())
+                && places.keys().any(|number| *number > frame.before.facts.step)
         }
     })
 }
