@@ -248,6 +248,9 @@ impl Runner {
         let text = match event {
             Event::Crash(node) => UiText::plain("way.crash").with("node", *node),
             Event::Restart(node) => UiText::plain("way.restart").with("node", *node),
+            Event::Partition(groups) if groups.0.len() == 2 && groups.0[0].len() == 1 => {
+                UiText::plain("way.isolate").with("node", groups.0[0].iter().next())
+            }
             Event::Heal(None) => UiText::plain("way.heal"),
             Event::Fire(node, timer, None) => {
                 let is_heartbeat = timer.beats;

@@ -67,11 +67,11 @@ fn follow_hints(state: &mut State) {
             Some("make") => "t",
             Some("send") => "c",
             Some("drop") => "d",
-            Some("heal") => "x",
+            Some("heal" | "isolate") => "x",
             _ => panic!("no key for: {hint}"),
         };
         // The hint may be older than the last choice of a node, so the node is taken from its text.
-        if "krtc".contains(key) {
+        if "krtc".contains(key) || hint.starts_with("isolate") {
             let (_, from_number) = hint.split_once(" n").unwrap();
             press(state, &from_number[..1]);
         }

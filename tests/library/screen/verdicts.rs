@@ -42,7 +42,10 @@ fn every_verdict_shares_the_screen_with_the_outcome() {
                     answer(&mut app, option);
                     let seen = screen(&mut app, NARROW);
                     let caption = plain(&page(&app).runner.caption()).concat();
-                    assert!(letters(&seen).contains(&letters(&(caption + label))), "{seen}");
+                    // The answers keep their order, so the correct one may come first.
+                    let text_seen = letters(&seen);
+                    let below_caption = text_seen.split_once(&letters(&caption)).map(|(_, rest)| rest);
+                    assert!(below_caption.is_some_and(|rest| rest.contains(&letters(label))), "{seen}");
                     assert!(panel(&app).items().any(|item| text(item).starts_with(label)));
                 }
             }
