@@ -165,6 +165,11 @@ fn refusal_holds(claim: Claim<'_>) -> Option<bool> {
     let (kind, term) = match claim.text.key.strip_prefix("rule.raft.")? {
         "one-vote.short" | "one-vote-own.short" | "up-to-date.short" => ("vote", Some(claim.number("term"))),
         "stale-vote.short" => ("vote", Some(claim.number("old"))),
+        "lease-holds.outcome"
+        | "one-vote.outcome"
+        | "one-vote-own.outcome"
+        | "up-to-date.outcome"
+        | "stale-vote.outcome" => ("vote", None),
         "hears-leader.outcome" | "would-refuse.outcome" => ("prevote", None),
         _ => return None,
     };
