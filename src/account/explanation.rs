@@ -11,8 +11,7 @@
 //! vote for n1 yield one statement about both, and if n1 then becomes leader, that is the main one.
 
 use super::idle::follows_heartbeat;
-use super::order::{Occurrence, TimedSentence, chronological};
-use super::rank::Tier;
+use super::order::{Occurrence, Tier, TimedSentence, chronological};
 use super::statement::Detail;
 use super::{
     Account, AccountReader, Effect, Form, Narrator, Scene, Sentence, Statement, Weight, event, is_idle,

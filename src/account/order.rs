@@ -3,7 +3,6 @@
 //! Sentences are chosen by weight, but a reader takes their order for that of time. "n1 replaces its entry. n1 steps
 //! down." would describe a leader that overwrites its own log.
 
-use super::rank::Tier;
 use super::{Effect, Sentence};
 use crate::model::NodeId;
 use std::cmp::Reverse;
@@ -22,6 +21,16 @@ pub(super) struct Occurrence {
 impl Occurrence {
     /// Later than every step.
     pub const LAST: Occurrence = Occurrence { step: u64::MAX, index: 0, node: None, effect: Effect::None };
+}
+
+/// What a sentence tells of. Among sentences about different nodes, the higher tier comes first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Tier {
+    /// The message made no difference.
+    Idle,
+    /// A refusal, a loss or bookkeeping.
+    Remark,
+    Change,
 }
 
 /// A sentence with the occurrences of its statement. All sentences of one statement have the same.

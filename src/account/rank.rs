@@ -1,5 +1,6 @@
 //! Which of the things that several steps did comes first, both in the words and in the results of the trail.
 
+use super::order::Tier;
 use super::{Narrator, Statement, Weight, event};
 use crate::model::Event;
 use crate::protocol::news::is_rejection;
@@ -22,15 +23,6 @@ pub(crate) struct Rank {
     pub(super) tier: Tier,
     weight: Weight,
     effect: Effect,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Tier {
-    /// The message made no difference.
-    Idle,
-    /// A refusal, a loss or bookkeeping.
-    Remark,
-    Change,
 }
 
 impl Effect {
