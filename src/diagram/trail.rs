@@ -332,7 +332,12 @@ impl Trail {
     }
 
     fn place_mark(&mut self, step: &Step, node: NodeId, is_futile: bool) -> usize {
-        if is_futile {
+        // The attempt of a node that has timed out in the step before is not over.
+        let newest = self.rows.last().and_then(|row| row.entries.last());
+        let is_simultaneous = newest.is_some_and(|entry| {
+            entry.step + 1 == step.number && matches!(entry.subject, Subject::Mark(other, _) if other != node)
+        });
+        if is_futile && !is_simultaneous {
             return self.open_row(self.network().clone(), self.futile_rows());
         }
         // The label of a broadcast would replace the words of the marks before it.

@@ -601,7 +601,9 @@ impl NodeTable {
                     }
                 };
                 if is_replaced {
-                    replaced.push(ReplacedEntry { node: row.id, position, tile: old.clone() });
+                    // The marks of the earlier table depend on the key that led to it.
+                    let tile = Tile { changed: false, is_doomed: false, ..old.clone() };
+                    replaced.push(ReplacedEntry { node: row.id, position, tile });
                 }
             }
         }

@@ -102,5 +102,14 @@ fn rare_pairs_of_faults_are_told_consistently() {
         "raft",
         &["W,→,→,space,space,4 t,→,2 t,→,→,→", "W,→,→,→,k,W,space,space,5 k,k,→,space,space,3 k,k,3 r,→"],
     );
+    check(
+        "raft",
+        &[
+            "→,→,→,→,space,↓ d,↓*2 d",
+            "W,→,→,→,k,W,→,→,→,1 r,→,space,space,2 t,→,space,space,x 2,→,→,→,→",
+            "W,space,1 k,k,space,5 t,→,→,→,c,→,→,→,1 r,→,→",
+            "W,→,→,space,space,x 1,→,→,space,space,2 k,→,1 c,4 c,2 r,→,→,→,→,→,x,→,→,→,→",
+        ],
+    );
     check("passive", &["→,→,→,k,→,→,→,c,→,→,1 r,→,→,x,c,→,space,space,5 t,→,→"]);
 }

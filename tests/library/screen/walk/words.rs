@@ -3,7 +3,7 @@
 use super::frame::{Frame, RawStep, Rule, is_refusal, is_reply, named};
 use crate::screen::harness::is_cut;
 use ratatui::layout::Rect;
-use synod::model::{Datum, NodeId, UiText};
+use synod::model::{Datum, Event, NodeId, UiText};
 use synod::tui::action::{Action, MenuKind, UiCommand};
 use synod::tui::lab::Notice;
 use synod::tui::lab::overlay::menu::Menu;
@@ -34,6 +34,9 @@ fn steps_behind<'a>(text: &UiText, frame: &Frame<'a>) -> Vec<&'a RawStep> {
     let mut steps: Vec<&RawStep> =
         if frame.keeps_words() { frame.steps } else { frame.new_steps() }.iter().collect();
     let Some(rule) = text.key.strip_prefix("rule.").and_then(|key| key.split('.').nth(1)) else {
+        // One sentence covers a series of drops, even if each had its own key.
+        let earlier = frame.steps.iter().rev().take_while(|raw| matches!(raw.step.event, Event::Drop(_)));
+        steps.extend(earlier);
         return steps;
     };
 

@@ -156,7 +156,9 @@ fn is_true_of_row(text: &UiText, row: &[u64], trace: &Trace) -> bool {
     row.iter().any(|last| {
         let shown = Shown { from: row[0] as usize - 1, to: *last as usize, texts: Vec::new() };
         let claim = Claim { trace, shown: &shown, text };
-        refusal_holds(claim).or_else(|| holds(claim)) == Some(true)
+        // A lease refuses pre-votes in the same words, and then the rule's own check applies.
+        let is_lease = text.key == "rule.raft.lease-holds.outcome";
+        refusal_holds(claim).filter(|is_true| *is_true || !is_lease).or_else(|| holds(claim)) == Some(true)
     })
 }
 
