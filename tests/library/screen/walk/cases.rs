@@ -111,5 +111,12 @@ fn rare_pairs_of_faults_are_told_consistently() {
             "W,→,→,space,space,x 1,→,→,space,space,2 k,→,1 c,4 c,2 r,→,→,→,→,→,x,→,→,→,→",
         ],
     );
+    check(
+        "raft",
+        &[
+            "W,space,space,1 k,k,→,→,→,1 r,→,→,→,3 t,→",
+            "W,→,→,→,k,W,→,→,space,x 1,c,→,→,→,space,space,5 c,→,2 c,→,→,→,x,→,→,→,→",
+        ],
+    );
     check("passive", &["→,→,→,k,→,→,→,c,→,→,1 r,→,→,x,c,→,space,space,5 t,→,→"]);
 }

@@ -172,6 +172,7 @@ fn refusal_holds(claim: Claim<'_>) -> Option<bool> {
         | "one-vote-own.outcome"
         | "up-to-date.outcome"
         | "stale-vote.outcome" => ("vote", None),
+        "stale-append.general" | "entry-missing.outcome" | "entry-differs.outcome" => ("append", None),
         "hears-leader.outcome" | "would-refuse.outcome" => ("prevote", None),
         _ => return None,
     };
