@@ -82,6 +82,11 @@ pub trait Simulation: explore::Explorable + Debug + Send + Sync {
     /// Returns the messages in flight, in the order in which they were sent.
     fn flights(&self) -> Vec<AnyInFlight>;
 
+    /// Returns the messages in flight that were not sent after this one, oldest first.
+    fn flights_up_to(&self, last: MessageId) -> Vec<AnyInFlight> {
+        self.flights().into_iter().filter(|flight| flight.message().id() <= last).collect()
+    }
+
     /// Returns the percentage of new messages that the network loses.
     fn loss(&self) -> u8 {
         0

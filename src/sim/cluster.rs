@@ -260,6 +260,11 @@ impl<P: Protocol> Simulation for Cluster<P> {
         self.network.in_flight.iter().map(InFlight::to_any).collect()
     }
 
+    fn flights_up_to(&self, last: MessageId) -> Vec<AnyInFlight> {
+        let older = self.network.in_flight.iter().take_while(|flight| flight.envelope.id <= last);
+        older.map(InFlight::to_any).collect()
+    }
+
     fn loss(&self) -> u8 {
         self.network.loss()
     }

@@ -195,10 +195,15 @@ impl MultiPaxos {
             return;
         }
 
-        let last_kept = self.log.last_index().min(changed_slot.saturating_sub(1));
-        self.log.truncate(last_kept);
-        for slot in last_kept + 1..=self.last_slot() {
+        let unchanged = self.log.slice(changed_slot, self.log.last_index()).to_vec();
+        let last_new = if unchanged.is_empty() { self.last_slot() } else { changed_slot };
+
+        self.log.truncate(changed_slot.saturating_sub(1));
+        for slot in self.log.last_index() + 1..=last_new {
             self.log.push(self.log_entry(slot));
+        }
+        for (_, entry) in unchanged {
+            self.log.push(entry);
         }
     }
 
@@ -246,4 +251,31 @@ fn counted_acceptors(server: &MultiPaxos, slot: u64) -> NodeSet {
     let tallies =
         server.tally.iter().filter(|((tallied_slot, _), _)| slot == ALL_SLOTS || slot == *tallied_slot);
     tallies.flat_map(|(_, voters)| voters.iter()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::model::{Ballot, NodeId};
+    use crate::protocol::multi_paxos::SlotValue;
+    use proptest::prelude::*;
+    use std::sync::Arc;
+
+    proptest! {
+        #[test]
+        fn the_log_shows_all_slots_in_whatever_order_they_change(
+            changes in prop::collection::vec((1..9_u64, 1..4_u64, any::<bool>()), 0..20),
+        ) {
+            let mut node = MultiPaxos::default();
+            for (slot, round, is_decision) in changes {
+                let slots = if is_decision { &mut node.decided } else { &mut node.disk.accepted };
+                let ballot = Ballot { round, proposer: NodeId::FIRST };
+                Arc::make_mut(slots).insert(slot, (ballot, SlotValue::default()));
+                node.update_log(slot);
+
+                let expected: Log = (1..=node.last_slot()).map(|slot| node.log_entry(slot)).collect();
+                prop_assert_eq!(&node.log, &expected);
+            }
+        }
+    }
 }

@@ -47,7 +47,7 @@ impl<P: Protocol> Cluster<P> {
     /// Returns the delivery or the timeout that is due first, and its time. An overdue event happens now.
     pub(super) fn next_scheduled(&self) -> Option<(Event, u64)> {
         // If a timer and a message are due at the same time, the message comes first.
-        let next_message = self.arriving_messages().min_by_key(|flight| (flight.due, flight.envelope.id));
+        let next_message = self.next_message();
         if let Some(timeout) = self.next_timeout()
             && next_message.is_none_or(|flight| timeout.due < flight.due)
         {
@@ -56,6 +56,18 @@ impl<P: Protocol> Cluster<P> {
 
         let flight = next_message?;
         Some((self.scheduled_arrival(flight), flight.due.max(self.time)))
+    }
+
+    /// Returns the oldest of the arriving messages that are due first.
+    fn next_message(&self) -> Option<&InFlight<P::Message>> {
+        let mut first: Option<&InFlight<P::Message>> = None;
+        for flight in &self.network.in_flight {
+            // Thousands may be in flight, and comparing their times is much cheaper than looking up their receivers.
+            if first.is_none_or(|first| flight.due < first.due) && !self.is_delayed(flight) {
+                first = Some(flight);
+            }
+        }
+        first
     }
 
     /// Returns the delivery or the drop of the oldest message that is not waiting.

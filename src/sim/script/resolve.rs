@@ -45,7 +45,7 @@ pub(crate) fn events_of(verb: Verb, routes: &Routes, sim: &dyn Simulation) -> Re
 /// Returns the command for an event. It avoids message ids, so that it also works in other runs.
 pub fn line_of(event: &Event, sim: &dyn Simulation) -> ScriptCommand {
     if let Some((verb, id)) = event.on_message() {
-        return on_message(verb, id, &sim.flights());
+        return on_message(verb, id, &sim.flights_up_to(id));
     }
 
     match event {
