@@ -248,18 +248,15 @@ impl Trail {
         };
 
         let placed = if let Some(mut passage) = Passage::of(step, cluster) {
-            let is_wanted = self.wanted.binary_search(&moment).is_ok();
-            let is_in_view = |row| self.drawn.range(row..).nth(ROWS_IN_VIEW).is_none();
-            let repeats_mark =
-                self.hides_denials && relevance::is_idle_denial(step) && cause_row.is_some_and(is_in_view);
-            passage.is_to_dead_node &= !is_wanted;
-            is_drawn = is_wanted || (is_drawn && !passage.is_to_dead_node && !repeats_mark);
+            if self.wanted.binary_search(&moment).is_ok() {
+                passage.is_to_dead_node = false;
+                is_drawn = true;
+            } else if passage.is_to_dead_node || self.only_repeats_mark(step, cause_row) {
+                is_drawn = false;
+            }
 
             let row = self.place_message(&mut passage, is_drawn || cause_row.is_some());
-            let is_drawn_part =
-                |other: usize| self.drawn.contains(&other) && self.rows[other].is_like(&passage);
-            is_drawn =
-                is_drawn || self.drawn.contains(&row) || self.rows_sent_with(&passage).any(is_drawn_part);
+            is_drawn = is_drawn || self.drawn.contains(&row) || self.is_broadcast_drawn(&passage);
             if !passage.is_reply() {
                 self.requests.insert(passage.key(step.number), row);
             }
@@ -285,6 +282,17 @@ impl Trail {
         if is_drawn {
             self.reveal(row, step.number);
         }
+    }
+
+    /// Whether a step is a denied vote that the row of its request, which is still in view, already marks.
+    fn only_repeats_mark(&self, step: &Step, request_row: Option<usize>) -> bool {
+        let is_in_view = |row| self.drawn.range(row..).nth(ROWS_IN_VIEW).is_none();
+        self.hides_denials && relevance::is_idle_denial(step) && request_row.is_some_and(is_in_view)
+    }
+
+    /// Whether another message of the same broadcast is drawn.
+    fn is_broadcast_drawn(&self, passage: &Passage) -> bool {
+        self.rows_sent_with(passage).any(|row| self.drawn.contains(&row) && self.rows[row].is_like(passage))
     }
 
     /// The rows that may have a request's *broadcast*: the like messages of the same step. Their ids are close together,
