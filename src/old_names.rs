@@ -379,6 +379,8 @@ macro_rules! old_names {
 
     // The judge of traces.
     (judge::input) => {
+        pub use $crate::retired::items::{open, read};
+
         aliases!(TraceNote as Note);
     };
 
@@ -421,6 +423,9 @@ macro_rules! old_names {
     };
 
     (lesson::explore) => {
+        #[cfg(feature = "terminal")]
+        pub use $crate::retired::search_thread::in_background;
+
         aliases!(MAX_STATES as MOST_STATES, SearchNumbers as Proof);
 
         #[cfg(feature = "terminal")]
@@ -463,6 +468,8 @@ macro_rules! old_names {
     };
 
     (lesson::library) => {
+        pub use $crate::retired::lessons::has;
+
         aliases!(LessonCard as Card, legacy_record_name as older_name);
 
         aliases!(sort_key as place);
@@ -529,6 +536,8 @@ macro_rules! old_names {
     };
 
     (lesson::runner) => {
+        pub use $crate::retired::lessons::{LONGEST, ROOMY};
+
         aliases! {
             PageLayout as Places,
             ParagraphKind as Part,
@@ -1259,12 +1268,18 @@ macro_rules! old_names {
     };
 
     (protocol::multi_paxos) => {
+        pub use $crate::retired::items::Served;
+
         aliases! {
             SlotProposal as Proposal,
             SlotValue as Value,
             guarantees as guarantee,
             liveness as purpose,
         }
+    };
+
+    (protocol::multi_paxos::replica) => {
+        pub use $crate::retired::items::Served;
     };
 
     (protocol::passive) => {
@@ -1658,6 +1673,8 @@ macro_rules! old_names {
     };
 
     (sim::schedule) => {
+        pub use $crate::retired::items::patience;
+
         aliases!(draw_timeout as own_patience);
     };
 
@@ -1798,6 +1815,8 @@ macro_rules! old_names {
     };
 
     (why::health) => {
+        pub use $crate::retired::items::{of, sentence};
+
         aliases!(describe_idle as waits);
     };
 

@@ -6,10 +6,14 @@
 
 mod case_diagram;
 pub mod describe;
+pub mod items;
+pub mod lessons;
 pub mod message_path;
 mod methods;
 pub mod page_areas;
 pub mod placement;
 pub mod placement_test;
 pub mod recap;
+#[cfg(feature = "terminal")]
+pub mod search_thread;
 pub mod suggestions;

@@ -226,18 +226,6 @@ impl Step {
     pub fn is_inconclusive(&self) -> bool {
         self.reasons.first().is_some_and(|reason| reason.bug() == Some(&SUSPECTED))
     }
-
-    /// Returns why a client request was refused, if it was.
-    pub fn refusal(&self, protocol: &str) -> Option<UiText> {
-        // A node has refused a request if it neither sent a message nor answered the client.
-        let is_request = matches!(self.event, Event::Request(..));
-        let had_effect = !self.sent.is_empty() || !self.acknowledged().is_empty();
-        if !is_request || had_effect {
-            return None;
-        }
-
-        self.reasons.first().map(|reason| reason.text(protocol))
-    }
 }
 
 old_names!(sim);

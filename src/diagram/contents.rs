@@ -205,12 +205,6 @@ impl Diagram {
             && self.slow == other.slow
     }
 
-    /// Explains the new elements of the diagram.
-    #[deprecated = "it is explained as the diagram shows it, by `key`"]
-    pub fn legend(&self, new: impl Iterator<Item = &'static str>, catalog: &MessageCatalog) -> Vec<String> {
-        self.key(new, catalog)
-    }
-
     /// The groups of nodes that can communicate. There is only one unless the network is partitioned.
     pub(crate) fn groups(&self) -> &[NodeSet] {
         &self.rooms

@@ -94,11 +94,6 @@ impl Show {
         Show { nodes, fields, ..*self }
     }
 
-    /// Whether the diagrams show votes.
-    pub fn has_votes(&self) -> bool {
-        self.fields.iter().any(|field| matches!(field.spot, PictureSlot::Votes(_)))
-    }
-
     /// Whether the diagrams show only which values the acceptors of Paxos have, and no ballots.
     pub(crate) fn hides_ballots(&self) -> bool {
         self.hidden_ballot().is_some()

@@ -175,7 +175,7 @@ impl ReorderBuffer {
 
 /// The order in which the lines of a file are read.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum LineOrder {
+pub(crate) enum LineOrder {
     AsWritten,
     ByTime,
 }

@@ -21,20 +21,6 @@ const HEADER_SEARCH_BYTES: u64 = 1 << 16;
 /// A run with notes about its lines.
 pub(crate) type NotedRun = (Recording, Vec<TraceNote>);
 
-/// Reads a trace with notes. If it has several runs, the first one is returned.
-pub fn open(files: &[String]) -> Result<(Recording, Vec<TraceNote>), TraceNote> {
-    let mut input = Input::open(files, &Renames::default())?;
-    let mut runs = input.runs(LineOrder::AsWritten)?;
-    Ok(runs.swap_remove(0))
-}
-
-/// Reads a trace from a comma-separated list of files, discarding any notes.
-pub fn read(names: &str) -> Result<Recording, Diagnostic> {
-    let names: Vec<String> = names.split(',').map(String::from).collect();
-    let (recording, _) = open(&names).map_err(|note| *note.trouble)?;
-    Ok(recording)
-}
-
 /// Whether a file is a trace and not a script. Programs may print other lines before it.
 pub fn is_record(name: &str) -> bool {
     let path = Path::new(name);
@@ -63,7 +49,7 @@ impl Input {
     }
 
     /// Reads all runs. There is at least one.
-    pub(super) fn runs(&mut self, order: LineOrder) -> Result<Vec<NotedRun>, TraceNote> {
+    pub(crate) fn runs(&mut self, order: LineOrder) -> Result<Vec<NotedRun>, TraceNote> {
         let (reader, file_notes) = if self.can_reread() {
             TraceReader::read_renumbered(|reader| self.feed(reader, order))?
         } else {

@@ -14,12 +14,6 @@ use crate::sim::threads::slice;
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
-#[cfg(feature = "terminal")]
-mod thread;
-
-#[cfg(feature = "terminal")]
-pub use thread::in_background;
-
 /// The maximum number of states in one search.
 pub const MAX_STATES: u64 = 2_000_000;
 
@@ -95,7 +89,7 @@ pub type SearchNumbers = Arc<OnceLock<BTreeMap<&'static str, String>>>;
 
 /// Prepares the lesson's search with this index. Returns the cell for its numbers, and a function that advances the
 /// search by one slice and returns whether work remains.
-pub(super) fn in_steps(
+pub(crate) fn in_steps(
     lesson: &Arc<Lesson>,
     index: usize,
     from: &dyn Simulation,

@@ -179,7 +179,7 @@ fn promote(id: &str, matches: &mut [Match]) {
 }
 
 /// The terms for which a word in lowercase stands.
-pub(super) fn synonyms(word: &str) -> impl Iterator<Item = &'static str> {
+pub(crate) fn synonyms(word: &str) -> impl Iterator<Item = &'static str> {
     query::synonyms(word)
 }
 

@@ -82,16 +82,6 @@ pub fn language(code: &str) -> Option<Language> {
     languages().into_iter().find(|known| *known == language_part).and_then(Language::of_lesson)
 }
 
-/// Returns a predicate that matches texts containing every word of the query, or a synonym of it in any language.
-pub fn has(query: &str, _language: Language) -> impl Fn(&str) -> bool + use<> {
-    let query = query.to_lowercase();
-    move |text| {
-        let text = text.to_lowercase();
-        let has_synonym = |word| index::synonyms(word).any(|synonym| text.contains(synonym));
-        query.split_whitespace().all(|word| text.contains(word) || has_synonym(word))
-    }
-}
-
 /// Searches the library for a topic or a question, which may be in any language. The best match comes first. An empty
 /// query finds every lesson.
 pub fn find(query: &str, _language: Language) -> Vec<&'static LessonCard> {

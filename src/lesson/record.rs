@@ -94,28 +94,6 @@ impl LessonRecord {
         let answer = LearnerAnswer { option: option.into(), right, others: toml::Table::new() };
         self.answers.insert(task.into(), answer);
     }
-
-    /// Merges a newer record into this one. Keeps the best score, the completion flags, and answers that the newer
-    /// record lacks.
-    pub fn take(&mut self, newer: LessonRecord) {
-        let older = std::mem::replace(self, newer);
-        self.best = [self.best, older.best].into_iter().flatten().min();
-        self.finished |= older.finished;
-        self.known = older.known;
-        self.others = older.others;
-
-        for (task, answer) in older.answers {
-            self.answers.entry(task).or_insert(answer);
-        }
-    }
-
-    /// Merges the answers from a test. A correct one marks a lesson that has not been started as known.
-    pub fn merge_test_answers(&mut self, test: LessonRecord) {
-        for (task, answer) in test.answers {
-            self.known = answer.right && self.task.is_none();
-            self.answers.insert(task, answer);
-        }
-    }
 }
 
 old_names!(lesson::record);

@@ -49,8 +49,8 @@ mod verdict;
 
 #[cfg(feature = "screen")]
 pub(crate) use board::RunView;
+pub use layout::PageLayout;
 pub(super) use layout::overflow::TextMeasurer;
-pub use layout::{LONGEST, PageLayout, ROOMY};
 #[cfg(feature = "screen")]
 pub(crate) use layout::{TaskLayout, frame::TextRows, frame::text_columns};
 pub use learner_run::Turn;

@@ -73,7 +73,7 @@ impl Contradiction {
 }
 
 /// Whether a node accepted a request: a ticket, or the reason for refusing.
-type Admission = Result<Ticket, Option<Reason>>;
+pub(crate) type Admission = Result<Ticket, Option<Reason>>;
 
 /// The key under which a request is found again when its node replies to a ticket.
 fn ticket_key(ticket: Ticket, node: NodeId) -> u64 {
@@ -218,13 +218,6 @@ impl Clients {
     }
 
     /// Records that a client retries a request at `node`. The request keeps its number.
-    pub fn retry_request(&mut self, number: u64, node: NodeId, admission: Admission) {
-        if let Some(request) = self.get(number) {
-            self.record_retry(number, node, request.last_sent, admission);
-        }
-    }
-
-    /// Like [`Clients::retry_request`], with the time of the retry.
     pub(crate) fn record_retry(&mut self, number: u64, node: NodeId, sent: EventTime, admission: Admission) {
         let Some(mut request) = self.get(number).cloned() else { return };
 

@@ -343,17 +343,6 @@ impl Count {
         self
     }
 
-    /// Creates a count toward a majority of each configuration, the old one first.
-    pub fn majorities(key: &'static str, agreed: NodeSet, configurations: &[NodeSet]) -> Count {
-        let parts = configurations.iter().map(|&voters| Quorum {
-            have: agreed.among(voters).len(),
-            needed: voters.majority(),
-            all: voters.len(),
-            coming: 0,
-        });
-        Count { key, parts: parts.collect() }
-    }
-
     /// Returns the count as text: "has 2, needs 1 more", or in short "2 of 5" of all nodes that are asked.
     pub fn text(&self) -> UiText {
         match self.parts[..] {
@@ -405,11 +394,5 @@ impl Headline {
     #[must_use]
     pub fn with(self, name: &'static str, value: impl Into<super::Datum>) -> Headline {
         Headline { text: self.text.with(name, value), ..self }
-    }
-
-    /// Sets the tone.
-    #[must_use]
-    pub fn tone(self, tone: Tone) -> Headline {
-        Headline { tone, ..self }
     }
 }

@@ -423,12 +423,6 @@ impl Column {
         let is_lost = !node.up && !self.field.is_on_disk();
         if is_lost { Datum::Nothing } else { node.read(self.field.whole()) }
     }
-
-    /// Returns whether this node's card shows the column.
-    pub fn is_on_card(&self, node: &NodeFacts) -> bool {
-        let activities = self.doing;
-        activities.is_empty() || activities.contains(&node.activity())
-    }
 }
 
 /// A result of a run, shown on a line below the nodes.

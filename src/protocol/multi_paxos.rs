@@ -41,7 +41,6 @@ mod why_not;
 
 pub use message::Message;
 pub use proposer::Proposer;
-pub use replica::Served;
 
 /// The description of Multi-Paxos for the layers above.
 pub static PROFILE: Profile = Profile {

@@ -1,11 +1,23 @@
 //! Single methods of types that are still in use.
 
+use crate::conformance::parse::read::{LinePreview, TraceReader};
+use crate::diagram::Show;
 use crate::diagram::animation::{AnimatedMessage, Animation};
 use crate::diagram::contents::{Card, Diagram};
 use crate::diagram::placement::EntryLabel;
+use crate::history::History;
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::width;
-use crate::model::{Facts, Log, NodeFacts, NodeSet, UiText};
+use crate::model::clients::Admission;
+use crate::model::overview::{Count, Headline, Quorum, Tone};
+use crate::model::{
+    Clients, Column, Datum, Event, Facts, Log, NodeFacts, NodeId, NodeSet, PictureSlot, UiText,
+};
+use crate::session::compare::{Comparison, Difference};
+use crate::sim::Step;
+use crate::why::Findings;
+use crate::why::past::Past;
+use std::sync::Arc;
 
 impl Facts {
     /// Returns a summary of availability if the run has had three or more leaderships.
@@ -71,6 +83,12 @@ fn link_of(moved: &AnimatedMessage) -> NodeSet {
 }
 
 impl Diagram {
+    /// Explains the new elements of the diagram.
+    #[deprecated = "it is explained as the diagram shows it, by `key`"]
+    pub fn legend(&self, new: impl Iterator<Item = &'static str>, catalog: &MessageCatalog) -> Vec<String> {
+        self.key(new, catalog)
+    }
+
     /// The legend for newly introduced fields, which are given by name.
     pub fn key(&self, new: impl Iterator<Item = &'static str>, catalog: &MessageCatalog) -> Vec<String> {
         let labels: Vec<EntryLabel> = self.cards.iter().flat_map(Card::entries).collect();
@@ -107,5 +125,97 @@ impl EntryLabel {
     /// The width of the label.
     pub fn columns(&self) -> usize {
         width(&self.head) + width(&self.text) + 2
+    }
+}
+
+impl TraceReader {
+    /// Returns a line's timestamp, the key of the message it receives, and the keys of those it sends, for merging
+    /// files.
+    pub fn peek(line: &str) -> (f64, Option<u64>, Vec<u64>) {
+        let LinePreview { time, received, sent } = LinePreview::of(line);
+        (time, received, sent)
+    }
+}
+
+impl Clients {
+    /// Records that a client retries a request at `node`. The request keeps its number.
+    pub fn retry_request(&mut self, number: u64, node: NodeId, admission: Admission) {
+        if let Some(request) = self.get(number) {
+            self.record_retry(number, node, request.last_sent, admission);
+        }
+    }
+}
+
+impl Count {
+    /// Creates a count toward a majority of each configuration, the old one first.
+    pub fn majorities(key: &'static str, agreed: NodeSet, configurations: &[NodeSet]) -> Count {
+        let parts = configurations.iter().map(|&voters| Quorum {
+            have: agreed.among(voters).len(),
+            needed: voters.majority(),
+            all: voters.len(),
+            coming: 0,
+        });
+        Count { key, parts: parts.collect() }
+    }
+}
+
+impl Headline {
+    /// Sets the tone.
+    #[must_use]
+    pub fn tone(self, tone: Tone) -> Headline {
+        Headline { tone, ..self }
+    }
+}
+
+impl Column {
+    /// Returns whether this node's card shows the column.
+    pub fn is_on_card(&self, node: &NodeFacts) -> bool {
+        let activities = self.doing;
+        activities.is_empty() || activities.contains(&node.activity())
+    }
+}
+
+impl Step {
+    /// Returns why a client request was refused, if it was.
+    pub fn refusal(&self, protocol: &str) -> Option<UiText> {
+        // A node has refused a request if it neither sent a message nor answered the client.
+        let is_request = matches!(self.event, Event::Request(..));
+        let had_effect = !self.sent.is_empty() || !self.acknowledged().is_empty();
+        if !is_request || had_effect {
+            return None;
+        }
+
+        self.reasons.first().map(|reason| reason.text(protocol))
+    }
+}
+
+impl Comparison {
+    /// The other run's step at the current moment, if the command was possible there.
+    pub fn last(&self, run: &History) -> Option<&Arc<Step>> {
+        if run.cursor() == 0 || self.refusal(run.cursor()).is_some() {
+            return None;
+        }
+        self.history().last()
+    }
+}
+
+impl Difference {
+    /// Formats the value of one side.
+    pub fn value(value: &Datum, catalog: &MessageCatalog) -> String {
+        catalog.fill("compare.value", &[("value", value.clone())])
+    }
+}
+
+impl Past<'_> {
+    /// An answer with one sentence and its supporting event.
+    pub fn tells(&self, text: UiText, step_number: u64) -> Findings {
+        self.cite(text, step_number)
+    }
+}
+
+impl Show {
+    /// Whether the diagrams show votes.
+    pub fn has_votes(&self) -> bool {
+        self.fields.iter().any(|field| matches!(field.spot, PictureSlot::Votes(_)))
     }
 }

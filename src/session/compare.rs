@@ -291,14 +291,6 @@ impl Comparison {
         self.counterparts.get(main_moment).map(|counterpart| counterpart.moment)
     }
 
-    /// The other run's step at the current moment, if the command was possible there.
-    pub fn last(&self, run: &History) -> Option<&Arc<Step>> {
-        if run.cursor() == 0 || self.refusal(run.cursor()).is_some() {
-            return None;
-        }
-        self.history.last()
-    }
-
     /// Why the command of a moment was impossible in the other run.
     pub fn refusal(&self, moment: MomentId) -> Option<&UiText> {
         self.counterparts.get(moment)?.refusal.as_deref()

@@ -51,11 +51,6 @@ pub fn wait(seed: u64, (now, earlier_waits): (u64, u8), TimeRange(low, high): Ti
     draw(seed, WAIT, stream, now, low..=high)
 }
 
-/// Draws the timeout of a timer. `ordinal` counts how often the timer has been armed.
-pub fn patience(config: &Config, node: NodeId, timer: &Timer, ordinal: u64) -> u64 {
-    draw_timeout(config, node, timer, ordinal, None)
-}
-
 /// Draws the timeout of a timer, from the node's own range if it has one.
 pub fn draw_timeout(
     config: &Config,

@@ -12,20 +12,10 @@ use crate::model::why_not::TrialStart;
 use crate::model::{Answer, Facts, NodeFacts, NodeId, NodeSet, Reading, UiText, Voters};
 use crate::sim::Simulation;
 
-/// The health summary on one line.
-pub fn sentence(sim: &dyn Simulation, catalog: &MessageCatalog) -> String {
-    sentence_at(sim, sim.time(), catalog)
-}
-
 /// The health summary on one line, at a time after the last event.
 pub(crate) fn sentence_at(sim: &dyn Simulation, time: u64, catalog: &MessageCatalog) -> String {
     let parts: Vec<String> = at(sim, time).iter().map(|part| catalog.format(part)).collect();
     parts.join(" · ")
-}
-
-/// The parts of the health summary, most important first.
-pub fn of(sim: &dyn Simulation) -> Vec<UiText> {
-    at(sim, sim.time())
 }
 
 /// The parts of the health summary at a time after the last event.

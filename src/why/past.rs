@@ -114,13 +114,8 @@ impl<'a> Past<'a> {
         self.timeline().id(step_number).unwrap_or(0)
     }
 
-    /// An answer with one sentence and its supporting event.
-    pub fn tells(&self, text: UiText, step_number: u64) -> Findings {
-        self.cite(text, step_number)
-    }
-
     /// An answer whose sentence names a step, and which has that step as its evidence.
-    pub(super) fn cite(&self, mut text: UiText, step_number: u64) -> Findings {
+    pub(crate) fn cite(&self, mut text: UiText, step_number: u64) -> Findings {
         // "n1 voted for n2" would be false of the initial state, or of a step that only changed what n1 stores. The
         // catalog has variants for these cases, and the first one that exists is used.
         let variants: &[&str] = match self.timeline().moment(step_number).map(|moment| &moment.event) {

@@ -150,13 +150,6 @@ impl TraceReader {
         Ok(remarks)
     }
 
-    /// Returns a line's timestamp, the key of the message it receives, and the keys of those it sends, for merging
-    /// files.
-    pub fn peek(line: &str) -> (f64, Option<u64>, Vec<u64>) {
-        let LinePreview { time, received, sent } = LinePreview::of(line);
-        (time, received, sent)
-    }
-
     /// Reads a line after the header. An invalid line is reported and skipped.
     pub(crate) fn add_row(&mut self, location: Location, row: &Result<Row<'_>, Diagnostic>) {
         // A survey only collects the indexes.

@@ -26,11 +26,6 @@ mod arrange;
 pub(super) mod frame;
 pub(super) mod overflow;
 
-/// The maximum width of text in columns. Longer lines are hard to read.
-pub const LONGEST: u16 = frame::MAX_TEXT_COLUMNS;
-/// The minimum screen height that gets an empty row above the footer.
-pub const ROOMY: u16 = frame::MIN_ROWS_FOR_FOOTER_GAP;
-
 /// The rows that a picture gets for its tracker and a long trail before an empty row sets the text apart.
 const ROWS_BEFORE_GAP: u16 = 4;
 
@@ -51,14 +46,6 @@ pub struct PageLayout {
     pub air: Compactness,
     /// The number of rows by which the longest page overflows.
     pub surplus: usize,
-}
-
-impl PageLayout {
-    /// Whether the text is beside the diagram rather than below it.
-    pub fn is_side_by_side(&self) -> bool {
-        let PageLayout { words: text_area, film: caption_area, .. } = self;
-        text_area != caption_area
-    }
 }
 
 /// The layout of a task, with that of each board.

@@ -7,11 +7,7 @@ use super::{Message, MultiPaxos, Out, RETRY, SlotProposal, SlotValue, bugs, rule
 use crate::model::{CommandResult, NodeId, RandomSource, ReadResult, SharedMap, Store, StoreValue};
 use crate::protocol::paxos::rules::{ACCEPTED_MISSING, DECISION_KNOWN, LEARN};
 use crate::protocol::paxos::{Message::Decide, explain::reasons::explain_count};
-use std::collections::BTreeMap;
 use std::sync::Arc;
-
-/// The slot of each executed command, and the value of its key at that time.
-pub type Served = Arc<BTreeMap<SlotValue, (u64, Option<StoreValue>)>>;
 
 /// The first execution of a request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -160,3 +156,5 @@ impl MultiPaxos {
         has_key && self.served.get(value).is_some_and(|first| first.slot == slot)
     }
 }
+
+old_names!(protocol::multi_paxos::replica);

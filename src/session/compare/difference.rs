@@ -69,11 +69,6 @@ impl Difference {
         catalog.format(&self.what)
     }
 
-    /// Formats the value of one side.
-    pub fn value(value: &Datum, catalog: &MessageCatalog) -> String {
-        catalog.fill("compare.value", &[("value", value.clone())])
-    }
-
     /// Formats the difference on one line, such as `n2.voted_for: n1 | –`.
     pub fn line(&self, catalog: &MessageCatalog) -> String {
         catalog.fill("compare.sides", &self.values(catalog))

@@ -1,6 +1,6 @@
 //! Runs a lesson's search on its own thread.
 
-use super::{SearchNumbers, in_steps};
+use crate::lesson::explore::{SearchNumbers, in_steps};
 use crate::lesson::format::Lesson;
 use crate::sim::Simulation;
 use std::sync::Arc;
