@@ -20,6 +20,7 @@ use crate::history::History;
 use crate::history::timeline::Timeline;
 use crate::i18n::MessageCatalog;
 use crate::model::{Event, NodeId, NodeSet, UiText};
+use crate::protocol::news::is_rejection;
 use std::cmp::Reverse;
 
 const MAX_SENTENCES: usize = 3;
@@ -290,17 +291,14 @@ fn sender_of_drop(timeline: &Timeline<'_>, number: u64) -> Option<NodeId> {
 
 /// The statements of the steps in order, without those that a later one has made outdated.
 fn current_statements(accounts: &[Account]) -> Vec<Statement> {
+    let has_rejection = accounts.iter().any(|account| account.step.message().is_some_and(is_rejection));
     let mut statements: Vec<Statement> = Vec::new();
     for account in accounts {
-        // The idle replies to heartbeats among these steps would only say the same again.
-        let answers_these = account
-            .step
-            .message()
-            .is_some_and(|reply| event::is_acknowledgment(reply) && reply.step() >= accounts[0].step.number);
-        if answers_these
+        // An idle reply would only repeat a heartbeat among these steps, or take the place of a rejection.
+        if let Some(reply) = account.step.message().filter(|reply| event::is_acknowledgment(*reply))
             && account.effect == Effect::None
             && !account.step.is_irregular()
-            && !statements.is_empty()
+            && (has_rejection || reply.step() >= accounts[0].step.number && !statements.is_empty())
         {
             continue;
         }

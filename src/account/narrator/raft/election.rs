@@ -192,6 +192,13 @@ pub(super) fn conclude(statements: &mut Vec<Statement>, scene: &Scene<'_>) {
         }
     }
     fold_split_vote(statements);
+
+    // A vote that its crashed candidate ignores matters less than one that a rival counts.
+    if statements.iter().any(|statement| statement.weight == Weight::Tally) {
+        for ignored in statements.iter_mut().filter(|statement| statement.follows_any(&[&NOT_CANDIDATE])) {
+            ignored.weight = ignored.weight.min(Weight::Tally);
+        }
+    }
 }
 
 /// Whether a statement is the summary of an election that its candidate cannot win. No other count is a surprise.
