@@ -3,7 +3,7 @@
 use super::driver::{labels, menu, press, press_without_frames};
 use super::harness::{
     App, NARROW, WIDE, assert_shows, holds, home_lab, is_cut, lab, last_event, node, render, rows, shown,
-    words,
+    wait_for_failing_run, words,
 };
 use crate::common::tier::in_parallel;
 use std::collections::BTreeMap;
@@ -76,6 +76,26 @@ impl Crawler {
         }
     }
 
+    /// Starts each search that `/` lists. The list is longest with a bug.
+    fn visit_searches(&self) {
+        let mut searches = Vec::new();
+        loop {
+            let mut app = self.lab_in(&format!("→ b enter /{}", " ↓".repeat(searches.len() + 1)));
+            let Some(Overlay::Prompt(prompt)) = app.screens.overlay() else { panic!("no prompt") };
+            let name = format!("{}: /{}", self.protocol, prompt.input.text());
+            if searches.contains(&name) {
+                break;
+            }
+
+            press_without_frames(&mut app, "enter");
+            let has_started = lab(&app).search_task().is_some() || lab(&app).panes.side().is_some();
+            assert!(has_started && app.screens.overlay().is_none(), "{name}\n{}", shown(&mut app));
+            play_on(&mut app, &name);
+            searches.push(name);
+        }
+        assert!(searches.len() > 2, "{searches:?}");
+    }
+
     fn try_entry(&self, state: &str, item: &MenuItem, name: &str) -> Result<(), String> {
         let mut app = self.lab_in(state);
         app.screens.lab_mut().unwrap().notice = None;
@@ -100,15 +120,18 @@ impl Crawler {
         if after == before && app.flow == Flow::default() {
             return Err("changes nothing".into());
         }
-        assert_no_internal_error(&app, &rows(&after.0).join("\n"), name);
-
-        app.screens.close_overlay();
-        app.screens.close_help();
-        press_without_frames(&mut app, "→ c enter →");
-        let screen = shown(&mut app);
-        assert_no_internal_error(&app, &screen, name);
+        play_on(&mut app, name);
         Ok(())
     }
+}
+
+/// Checks the screen after an entry was chosen, and again after a few more keys.
+fn play_on(app: &mut App, name: &str) {
+    assert_no_internal_error(app, name);
+    app.screens.close_overlay();
+    app.screens.close_help();
+    press_without_frames(app, "→ c enter →");
+    assert_no_internal_error(app, name);
 }
 
 fn remove_saved_picture(app: &App) {
@@ -117,7 +140,8 @@ fn remove_saved_picture(app: &App) {
     std::fs::remove_file(values.find(|value| value.ends_with(".svg")).unwrap()).unwrap();
 }
 
-fn assert_no_internal_error(app: &App, screen: &str, name: &str) {
+fn assert_no_internal_error(app: &mut App, name: &str) {
+    let screen = rows(&render(app)).join("\n");
     let is_name = |part: &str| part.len() > 3 && part.chars().all(|ch| ch.is_ascii_lowercase() || ch == '-');
     let is_catalog_key =
         |word: &str| word.split_once('.').is_some_and(|(table, key)| is_name(table) && is_name(key));
@@ -144,6 +168,7 @@ fn every_entry_of_every_menu_works() {
             // The palette leads to all other menus.
             crawler.visit_menu(state, MenuKind::Palette, &mut Vec::new());
         }
+        crawler.visit_searches();
         assert!(crawler.results.len() > 100);
         crawler.results
     });
@@ -205,6 +230,18 @@ fn single_guarantees_are_searched_for_only_with_a_bug() {
     };
     assert!(!last_search("/ end").contains("violated"));
     assert!(last_search("b enter / end").ends_with("in violated"));
+}
+
+#[test]
+fn the_list_of_searches_has_its_whole_heading_on_a_narrow_screen() {
+    assert_shows(&mut home_lab("raft", "/"), "such as --crashes 1");
+}
+
+#[test]
+fn a_verdict_names_no_bug_if_none_is_injected() {
+    let mut app = home_lab("two-phase-commit", "/ enter");
+    wait_for_failing_run(&mut app, "No progress");
+    assert!(!words(&mut app, WIDE).contains("the bug"));
 }
 
 #[test]

@@ -201,7 +201,7 @@ impl Prompt {
         let mut lines = Vec::new();
         if self.offers_ready_searches() && texts.len() < self.suggestion_rows(room) {
             let heading = theme.spell_arrows(painter.catalog.get("prompt.search"));
-            lines.push(Line::styled(format!(" {heading}"), theme.dim));
+            lines.push(Line::styled(cut(&format!(" {heading}"), columns, ellipsis), theme.dim));
         }
 
         // A very long name pushes only its own note to the right.
