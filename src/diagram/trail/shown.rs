@@ -338,7 +338,15 @@ impl Outcome {
 impl TrailMark {
     fn of(entry: &Entry, history: &History) -> Option<TrailMark> {
         let Subject::Mark(node, event) = entry.subject else { return None };
-        Some(TrailMark { node, event, label: mark_label(history.moment(entry.moment)?) })
+        let moment = history.moment(entry.moment)?;
+
+        let timeline = Timeline::through(history, entry.moment);
+        let activities = [entry.step - 1, entry.step].map(|step| timeline.activities(step)[node.index()]);
+        let steps_down = matches!(moment.event, Event::Fire(..))
+            && activities == [Activity::Leads, Activity::Rests]
+            && history.present().profile().has_leaders();
+        let label = if steps_down { "trail.steps-down".into() } else { mark_label(moment) };
+        Some(TrailMark { node, event, label })
     }
 }
 

@@ -214,3 +214,38 @@ fn a_request_before_the_first_election_needs_only_one_ballot() {
     assert_eq!(twin(&app).newest_leader().unwrap().status.epoch, 1);
     assert_shows(&mut app, "Your own run is idle.");
 }
+
+#[test]
+fn a_bug_that_the_other_protocol_lacks_is_not_copied() {
+    let mut app = home_lab("raft", OPEN);
+    press(&mut app, "<elect-leader> b enter");
+    assert_shows(&mut app, "This step was not copied.");
+
+    press(&mut app, "<commit-write> →*2");
+    assert!(twin(&app).broken.is_empty() && is_last_write_confirmed(&twin(&app)));
+}
+
+#[test]
+fn a_narrow_screen_shows_the_point_of_each_option() {
+    for (keys, texts) in [
+        ("[CheckQuorum] →*4 x [Isolate] →*4", ["Without CheckQuorum", "old leader n1", "steps down"]),
+        (
+            "[PreVote] →*4 3 x [Isolate] →*4",
+            ["Without PreVote", "With PreVote", "highest term 3 leader n1 n1"],
+        ),
+        ("[Equal timeouts] →*4", ["Random timeouts", "Equal timeouts", "no leader, highest term"]),
+    ] {
+        let mut app = home_lab("raft", &format!("v [Compare runs] {keys}"));
+        for text in texts {
+            assert_shows(&mut app, text);
+        }
+    }
+}
+
+#[test]
+fn a_narrow_card_has_its_symbol_if_it_is_selected_but_not_if_its_leader_is_stale() {
+    let mut app = home_lab("raft", &format!("{OPEN} <elect-leader>"));
+    assert_shows(&mut app, "[n1]●");
+    press(&mut app, "x [Isolate] →*4 2 k");
+    assert_shows(&mut app, "n1 [n2]⊗ n3 n4● n5");
+}

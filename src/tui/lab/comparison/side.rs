@@ -6,8 +6,8 @@ use crate::model::text::join;
 use crate::model::{Activity, Facts, NodeSet, UiText};
 use crate::session::OtherRun;
 use crate::session::clients::attempts::AttemptRow;
-use crate::session::compare::leader_of;
 use crate::session::compare::text::{describe_impossible, rules};
+use crate::session::compare::{Variation, leader_of};
 use crate::tui::lab::clients::knowledge;
 use crate::tui::lab::context::Context;
 use ratatui::text::{Line, Span};
@@ -36,8 +36,14 @@ impl<'a> Side<'a> {
                 twin.titles(history, [&lab.facts, &other.facts], catalog)
             }
         };
-        let refusal = twin.refusal(history.cursor()).map(|refusal| describe_impossible(refusal, catalog));
         let has_same_faults = matches!(other.kind, OtherRun::SameFaults(_));
+        let refusal = twin.refusal(history.cursor()).map(|refusal| {
+            if has_same_faults {
+                catalog.fill("versus.not-copied", &[("reason", catalog.format(refusal).into())])
+            } else {
+                describe_impossible(refusal, catalog)
+            }
+        });
         let remark = |facts| idle_remark(facts, catalog).filter(|_| has_same_faults);
         Some([
             Side {
@@ -77,6 +83,13 @@ impl<'a> Side<'a> {
         } else if leader.is_none() {
             parts.push("versus.no-leader".into());
         }
+
+        // Elections that nobody wins are what PreVote and random timeouts prevent.
+        let term = facts.nodes.iter().map(|node| node.epoch).max().unwrap_or(0);
+        let leader_term = leader.and_then(|leader| facts.node(leader)).map_or(0, |leader| leader.epoch);
+        if compares_option(cx) && term > leader_term {
+            parts.push(UiText::plain("versus.highest-term").with("term", term));
+        }
         Some(Span::styled(
             join(parts.iter().map(|part| catalog.format(part)), &catalog.comma()),
             theme.strong,
@@ -104,6 +117,11 @@ impl<'a> Side<'a> {
         }
         lines
     }
+}
+
+fn compares_option(cx: Context<'_>) -> bool {
+    let kind = cx.lab.compared_run.as_ref().map(|other| &other.kind);
+    matches!(kind, Some(OtherRun::SameFaults(variation)) if *variation != Variation::Protocol)
 }
 
 fn bugs_title(facts: &Facts, catalog: &MessageCatalog) -> String {

@@ -4,6 +4,7 @@ use super::MAX_REQUESTS;
 use super::side::Side;
 use crate::diagram::map::{LAB_CARD_ROWS, bodies_fit, width_beside_labels};
 use crate::history::timeline::Timeline;
+use crate::i18n::text_layout::{cut, width};
 use crate::tui::lab::context::Context;
 use crate::tui::lab::layout::LaneRows;
 use crate::tui::lab::{Lab, map};
@@ -37,7 +38,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
         return;
     }
 
-    let parts = Parts::of(half, [&own, &other]);
+    let parts = Parts::of(half, [&own, &other], cx);
     let picture = draw_around_picture(painter, half, &own, parts, cx);
     map::draw_lanes(painter, picture, LaneRows { cards: parts.cards, ..LaneRows::default() }, cx);
     let picture = draw_around_picture(painter, other_half, &other, parts, cx);
@@ -48,6 +49,8 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
 /// The heights of the parts that line up in both halves.
 #[derive(Clone, Copy)]
 struct Parts {
+    /// Whether the states have a row of their own, because one does not fit beside its title.
+    has_state_row: bool,
     cards: u16,
     table: u16,
     requests: u16,
@@ -56,7 +59,7 @@ struct Parts {
 }
 
 impl Parts {
-    fn of(half: Rect, [own, other]: [&Side<'_>; 2]) -> Parts {
+    fn of(half: Rect, [own, other]: [&Side<'_>; 2], cx: Context<'_>) -> Parts {
         let nodes = own.facts.nodes.len().max(other.facts.nodes.len());
         let max_requests = half.height / TEXT_SHARE;
         let requests = (own.requests.len().max(other.requests.len()) as u16).min(max_requests);
@@ -68,7 +71,11 @@ impl Parts {
             free -= taken;
             taken
         };
+        let is_crowded = |side: &Side<'_>| {
+            side.state(cx).is_some_and(|state| width(&side.title) + 2 + state.width() > half.width.into())
+        };
         Parts {
+            has_state_row: half.height > USUAL_TRAIL_ROWS && (is_crowded(own) || is_crowded(other)),
             requests,
             margin: take(2, true) / 2,
             cards: 1 + take(LAB_CARD_ROWS - 1, bodies_fit(half.width, nodes)),
@@ -87,14 +94,7 @@ fn draw_around_picture(
 ) -> Rect {
     let theme = cx.theme;
     let columns = usize::from(half.width);
-    let state = side.state(cx).unwrap_or_default();
-
-    // A long title gives way to the state.
-    let title_room = columns.saturating_sub(state.width() + 2).max(columns / 3);
-    let title = shortened(&side.title, title_room, 1, theme.glyphs.more).concat();
-    let mut rest = painter.section(half, format!("{title}  {state}").trim_end(), &[]);
-    let end = painter.put(half, half.as_position(), &title, theme.accent);
-    painter.put(half, (end + 2, half.y), &state.content, state.style);
+    let mut rest = draw_title(painter, half, side, parts, cx);
 
     let max_rows = usize::from(half.height / TEXT_SHARE).max(1);
     let remark =
@@ -112,6 +112,25 @@ fn draw_around_picture(
     }
     painter.lines(below(rest, parts.margin), &side.request_lines(parts.requests.into(), columns, cx));
     picture
+}
+
+/// Draws the title and the state of a run. Returns the room below them.
+fn draw_title(painter: &mut Painter<'_>, half: Rect, side: &Side<'_>, parts: Parts, cx: Context<'_>) -> Rect {
+    let theme = cx.theme;
+    let columns = usize::from(half.width);
+    let state = side.state(cx).unwrap_or_default();
+    let beside = if parts.has_state_row { "" } else { &*state.content };
+
+    // A long title gives way to the state.
+    let title_room = columns.saturating_sub(width(beside) + 2).max(columns / 3);
+    let title = shortened(&side.title, title_room, 1, theme.glyphs.more).concat();
+    let mut rest = painter.section(half, format!("{title}  {beside}").trim_end(), &[]);
+    let end = painter.put(half, half.as_position(), &title, theme.accent);
+
+    let (x, y) = if parts.has_state_row { (half.x, cut_top(&mut rest, 1).y) } else { (end + 2, half.y) };
+    let room = usize::from(half.right().saturating_sub(x));
+    painter.put(half, (x, y), &cut(&state.content, room, theme.glyphs.more), state.style);
+    rest
 }
 
 /// Draws the other run like the user's, except that nothing in it can be selected.

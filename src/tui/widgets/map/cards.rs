@@ -218,14 +218,14 @@ impl<'a> CardPainter<'a, '_> {
     fn draw_bare(&mut self, area: Rect, node: &Node<'_>, look: &Look, letter: Option<char>) {
         let theme = self.painter.theme;
         let card = node.card;
-        let symbol = theme.glyphs.role(card.up, card.paused, card.activity()).unwrap_or(" ");
+        let symbol = self.role_symbol(node).unwrap_or("");
         let name = cut(&card.id.to_string(), usize::from(area.width - 1), "");
         let name = if node.is_selected { format!("[{name}]") } else { name };
 
         let indent = area.width.saturating_sub(width(&name) as u16) / 2;
         self.painter.clear(area, theme.raised.patch(look.title));
-        // The closing bracket may need the gap.
-        let room = (area.width - indent).max(width(&name) as u16);
+        // The selected node may need the gap, for its closing bracket or for the symbol after that.
+        let room = area.width - indent + u16::from(node.is_selected);
         self.painter.write((area.x + indent, area.y), &(name + symbol), room, look.title);
         if let Some(letter) = letter {
             self.painter.write((area.right(), area.y), &letter.to_string(), 1, theme.bad);
@@ -349,18 +349,20 @@ impl<'a> CardPainter<'a, '_> {
         self.painter.write((x, row.y), &title, room, over_edge(look.title));
     }
 
+    /// The symbol that stands for a role if there is no room for its name. A stale leader does not get that of a leader.
+    fn role_symbol(&self, node: &Node<'_>) -> Option<&'static str> {
+        let card = node.card;
+        let is_stale = node.row.stale_role.is_some();
+        let is_proposing = node.row.kind != CardKind::Usual && card.activity() == Activity::Leads;
+        let activity = if is_proposing { Activity::Asks } else { card.activity() };
+        self.painter.theme.glyphs.role(card.up, card.paused, activity).filter(|_| !is_stale || card.paused)
+    }
+
     /// The name with the role, from the longest form to the shortest. Only the last one lacks the role.
     fn titles(&self, node: &Node<'_>, height: CardHeight) -> Vec<String> {
         let card = node.card;
         let name = if node.is_selected { format!("[{}]", card.id) } else { card.id.to_string() };
-        let is_stale = node.row.stale_role.is_some();
-        let is_proposing = node.row.kind != CardKind::Usual && card.activity() == Activity::Leads;
-        let activity = if is_proposing { Activity::Asks } else { card.activity() };
-        // A stale leader does not get the symbol of a leader.
-        let with_symbol = match self.painter.theme.glyphs.role(card.up, card.paused, activity) {
-            Some(symbol) if !is_stale || card.paused => format!("{name} {symbol}"),
-            _ => name.clone(),
-        };
+        let with_symbol = self.role_symbol(node).map_or(name.clone(), |symbol| format!("{name} {symbol}"));
 
         let mut titles = Vec::new();
         let mut role = &node.row.role;
