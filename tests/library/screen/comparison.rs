@@ -249,3 +249,9 @@ fn a_narrow_card_has_its_symbol_if_it_is_selected_but_not_if_its_leader_is_stale
     press(&mut app, "x [Isolate] →*4 2 k");
     assert_shows(&mut app, "n1 [n2]⊗ n3 n4● n5");
 }
+
+#[test]
+fn a_broadcast_that_is_lost_at_a_partition_fits_in_one_row() {
+    let mut app = home_lab("raft", "v [Compare runs] [PreVote] →*4 3 x [Isolate] →*4");
+    assert_shows(&mut app, "n3's RequestVote does not reach n1, n2, n4 and n5.");
+}
