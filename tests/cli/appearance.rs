@@ -2,7 +2,7 @@
 
 #![cfg(unix)]
 
-use crate::common::pty::{ESCAPE, MOUSE, RIGHT, Terminal, folder};
+use crate::common::pty::{MOUSE, RIGHT, Terminal, folder};
 use std::collections::BTreeSet;
 use vt100::{Cell, Color};
 
@@ -101,17 +101,15 @@ fn ascii_mode_shows_only_ascii() {
     look(&lesson, "keys");
     lab.get("s", "result");
     look(&lab, "sequence");
-    lab.press(ESCAPE);
+    lab.dismiss("result");
     lab.get("?", "Look closer");
     look(&lab, "help");
-    lab.press(ESCAPE);
-    lab.miss("Look closer");
+    lab.dismiss("Look closer");
     lab.get("x", "Single links");
     look(&lab, "menu");
     lab.get("5", "Messages from n3 reach n1.");
     look(&lab, "links");
-    lab.press(ESCAPE);
-    lab.miss("Messages from n3 reach n1.");
+    lab.dismiss("Messages from n3 reach n1.");
     lab.get(":show logs\r", "n1");
     look(&lab, "show");
     lab.get(":", "tab complete");
@@ -345,8 +343,7 @@ fn escape_works_while_answers_are_due() {
     let state = folder();
     let mut terminal = silent_lab(state.path());
     terminal.get(":", "tab complete");
-    terminal.press(ESCAPE);
-    terminal.miss("tab complete");
+    terminal.dismiss("tab complete");
 }
 
 #[test]

@@ -42,9 +42,7 @@ fn a_learner_moves_a_cluster_by_keys() {
     terminal.get(LEFT, "step 5");
     terminal.get(LEFT, "step 4");
     terminal.get("1k", "branch-2");
-    // The first press closes the timeline.
-    terminal.press(ESCAPE);
-    terminal.miss("goes there");
+    terminal.dismiss("The steps that you took back");
     terminal.get(ESCAPE, "Resume your run");
     terminal.quit();
 }
@@ -81,11 +79,9 @@ fn typed_commands_run_and_misspelled_ones_are_rejected() {
     terminal.get(":crahs n2\r", "Did you mean `crash`?");
     terminal.get(":expect step == 9\r", "Expectation failed: step == 9");
     terminal.get(":\x1b[A\x1b[A", ":crahs n2");
-    terminal.press(ESCAPE);
-    terminal.miss(":crahs");
+    terminal.dismiss(":crahs");
     terminal.get(":show run\r", "cluster raft nodes=3");
-    terminal.press(ESCAPE);
-    terminal.miss("cluster raft nodes=3");
+    terminal.dismiss("cluster raft nodes=3");
     terminal.get(":\x1b[200~restart n3\x1b[201~", ":restart n3");
     terminal.get(ENTER, "n3 restarts");
     terminal.get(":save run.synod\r", "Saved as run.synod");
@@ -131,8 +127,7 @@ fn menus_cut_links_and_inject_bugs() {
     terminal.get("g1", "cut n2,n3 | n1");
     terminal.get(ENTER, "from n1  ·    ╳    ╳");
     terminal.get("a", "The network heals.");
-    terminal.press(ESCAPE);
-    terminal.miss("Network links");
+    terminal.dismiss("Network links");
     terminal.get("b", "Grant every vote");
     terminal.get("/forget-vote", "A node does not persist");
     terminal.get(ENTER, "injected bug: forget-vote");
@@ -195,8 +190,7 @@ fn help_opens_and_closes() {
     let state = folder();
     let mut terminal = Terminal::lab(state.path(), &["raft"]);
     terminal.get("?", "First keys");
-    terminal.press(ESCAPE);
-    terminal.miss("First keys");
+    terminal.dismiss("First keys");
 }
 
 /// Shrinks the window to nothing and enlarges it again. `seen` must be visible at each size with enough room.
@@ -250,8 +244,7 @@ fn key_that_arrives_with_a_resize_is_read() {
         line.push('z');
         terminal.get("z", &line);
     }
-    terminal.press(ESCAPE);
-    terminal.miss(&line);
+    terminal.dismiss(&line);
     terminal.quit();
 }
 
@@ -271,8 +264,7 @@ fn resizing_keeps_help_open() {
     let mut terminal = Terminal::lab(state.path(), &["raft"]);
     terminal.get("?", "First keys");
     through_all_sizes(&mut terminal, ["First keys", "First keys", "", "First keys"]);
-    terminal.press(ESCAPE);
-    terminal.miss("First keys");
+    terminal.dismiss("First keys");
     terminal.see("Every node starts as a follower");
     terminal.quit();
 }
@@ -366,8 +358,7 @@ fn completion_suggests_only_what_is_currently_valid() {
         terminal.get(TAB, &format!(":crash {node}"));
     }
     assert!(!terminal.text().contains(":crash n3"));
-    terminal.press(ESCAPE);
-    terminal.miss(":crash");
+    terminal.dismiss(":crash");
     // The message to n3 would be lost, so it is not suggested; nor is one that does not exist.
     terminal.get(":deliver ", "last_log_term 0");
     assert!(!terminal.text().contains("n1>n3 vote"));

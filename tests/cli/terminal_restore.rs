@@ -40,8 +40,7 @@ fn q_quits_and_escape_goes_home_first() {
         assert!(terminal.is_raw());
         if terminal.text().contains("no violation") {
             // In the lab, the first press closes the timeline.
-            terminal.press(ESCAPE);
-            terminal.miss(" main ");
+            terminal.dismiss(" main ");
         }
         terminal.get(ESCAPE, "Raft lab");
         terminal.quit();
@@ -99,8 +98,7 @@ fn output_waits_for_a_nonblocking_terminal() {
     let mut terminal = start("lab");
     for _ in 0..20 {
         terminal.get("?", "Look closer");
-        terminal.press(ESCAPE);
-        terminal.miss("Look closer");
+        terminal.dismiss("Look closer");
     }
     terminal.get("2k", "n2 crashes");
     terminal.quit();

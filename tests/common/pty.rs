@@ -224,6 +224,13 @@ impl Terminal {
         self.wait(&format!("the end of {text}"), |terminal| !terminal.text().contains(text));
     }
 
+    /// Presses `esc` to remove a text, and waits for that. A key that came sooner would form one sequence with `esc`.
+    pub fn dismiss(&mut self, text: &str) {
+        self.see(text);
+        self.press(ESCAPE);
+        self.miss(text);
+    }
+
     pub fn press(&mut self, keys: &str) {
         type_into(&self.writer, keys).unwrap();
     }
