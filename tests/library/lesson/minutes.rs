@@ -78,7 +78,7 @@ fn solve_mission(runner: &mut Runner) -> String {
     for line in lines {
         runner.act(&line, &mut |_| {}).unwrap();
     }
-    crate::screen::missions::solutions(runner.task().id.get_ref()).remove(0)
+    crate::screen::course::missions::solutions(runner.task().id.get_ref()).remove(0)
 }
 
 /// The words on the last page of a lesson, and on each page of the course that follows it. Like the footer, buttons

@@ -284,7 +284,7 @@ fn a_terminal_shows_what_was_drawn() {
 fn why(app: &App, columns: u16) -> Vec<String> {
     let all = rows(&drawn(app, (columns, 90)));
     let area = Rect::new(0, 0, columns, 90);
-    let panel = crate::screen::busy_map::layout(app, area).panel;
+    let panel = crate::screen::picture::busy_map::layout(app, area).panel;
     let told = panel.rows().skip(1).map(|row| all[usize::from(row.y)].trim().to_string());
     told.filter(|row| !row.is_empty()).collect()
 }

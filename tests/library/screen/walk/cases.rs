@@ -4,7 +4,7 @@ use super::Setting;
 use super::findings::Findings;
 use super::user::User;
 use crate::common::tier::sample;
-use crate::screen::missions;
+use crate::screen::course::missions;
 use synod::i18n::Language;
 
 const WRITE: &str = "→,→,→,→,c";

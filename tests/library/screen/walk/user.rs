@@ -5,7 +5,7 @@ use super::frame::{Frame, RawRun, Shown};
 use super::{MOVES_AFTER_FAULT, Setting, rounds, trail, words};
 use crate::screen::driver::{menu, press_without_frames};
 use crate::screen::harness::{App, lab, new_state, render};
-use crate::screen::tour::keys_in;
+use crate::screen::words::tour::keys_in;
 use std::time::Duration;
 use synod::catalog;
 use synod::i18n::Language;

@@ -10,7 +10,7 @@ use crate::common::random::Numbers;
 use crate::common::tier::{FULL, by_tier};
 use crate::screen::driver::press_without_frames;
 use crate::screen::harness::{App, app, lab, session, until_quiet};
-use crate::screen::overview::argument;
+use crate::screen::picture::overview::argument;
 use raw::Raw;
 use synod::i18n::Language;
 use synod::model::overview::Round;

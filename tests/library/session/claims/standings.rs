@@ -3,7 +3,7 @@
 use super::Claim;
 use super::past::get;
 use crate::common::options;
-use crate::screen::overview::voter_sets;
+use crate::screen::picture::overview::voter_sets;
 use synod::model::{AnyEnvelope, Datum, Event, NodeId};
 use synod::search::exact::Finding;
 

@@ -7,7 +7,7 @@ use super::runs::{self, Run};
 use crate::common::random::Numbers;
 use crate::common::tier::by_tier;
 use crate::screen::harness::{app, session};
-use crate::screen::overview::argument;
+use crate::screen::picture::overview::argument;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use synod::history::History;

@@ -1,7 +1,7 @@
 //! Checks the clients above the cards: what each is said to know, and that none who matters is hidden.
 
 use super::raw::Raw;
-use crate::screen::overview::argument;
+use crate::screen::picture::overview::argument;
 use synod::model::{Answer, Event, NodeId, Request, UiText};
 
 /// The screen looks only at the latest requests.

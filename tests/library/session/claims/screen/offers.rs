@@ -4,7 +4,7 @@ use super::raw::{Raw, has_cuts};
 use super::{Audit, hints};
 use crate::common::random::Numbers;
 use crate::screen::harness::lab;
-use crate::screen::overview::argument;
+use crate::screen::picture::overview::argument;
 use synod::i18n::Language;
 use synod::model::{Answer, Datum, Event, NodeId, UiText};
 

@@ -3,7 +3,7 @@
 use super::raw::{common, field, is_cut, last_index, leads, nodes_in, peer_number, voter_sets};
 use super::{Check, Claim, tracker};
 use crate::common::options;
-use crate::screen::overview::argument;
+use crate::screen::picture::overview::argument;
 use synod::model::overview::NodeTable;
 use synod::model::{AnyInFlight, Datum, NodeFacts, NodeSet, UiText};
 use synod::protocol::raft::terms;

@@ -1,0 +1,12 @@
+//! The screens besides the lab and the lessons, and what all screens share: themes, widgets and the browser's controls.
+
+mod addresses;
+mod browser;
+pub mod fact_check;
+pub mod home;
+mod practice;
+mod text_layout;
+mod themes;
+pub mod touch;
+mod tradeoffs;
+mod widgets;

@@ -1,0 +1,21 @@
+//! How the user drives the lab: keys, menus, the mouse, faults, playback and saved runs.
+
+mod crashes;
+mod footer;
+mod help;
+mod input_method;
+mod key_hints;
+pub mod lab;
+mod menus;
+mod motion;
+mod mouse;
+mod network;
+mod new_run;
+mod palette;
+mod phases;
+mod playback;
+mod requests;
+mod saved_runs;
+mod separate_roles;
+mod slow_links;
+mod undo;

@@ -1,0 +1,142 @@
+//! Menus, named keys and the toolbar under the mouse.
+
+use crate::screen::app::touch::open;
+use crate::screen::controls::lab::click;
+use crate::screen::driver::{menu, press};
+use crate::screen::harness::{App, home_lab, is_cut, lab, render, screen};
+use crossterm::event::{KeyModifiers, MouseEvent, MouseEventKind};
+use synod::diagram::areas::Area;
+use synod::i18n::Language;
+use synod::tui::action::UiCommand;
+use synod::tui::app::toolbar::Toolbar;
+use synod::tui::app::{State, address, update};
+
+const LAPTOP: (u16, u16) = (136, 36);
+const SIZES: [(u16, u16); 3] = [(40, 12), (80, 24), LAPTOP];
+
+/// The index and the place of each item of the open menu.
+fn items(state: &mut State) -> Vec<(usize, Area)> {
+    render(state);
+    let regions = state.hit_map.regions.iter();
+    regions
+        .filter_map(|(area, command)| match command {
+            Some(UiCommand::Choose(index)) => Some((*index, *area)),
+            _ => None,
+        })
+        .collect()
+}
+
+/// Points at each item, and returns the index of the last.
+fn assert_items_stay(state: &mut State, keys: &str) -> usize {
+    let before = items(state);
+    for (_, Area { column, row, .. }) in before.clone() {
+        update::mouse(
+            state,
+            MouseEvent { kind: MouseEventKind::Moved, column, row, modifiers: KeyModifiers::NONE },
+        );
+        assert_eq!(items(state), before, "{keys} at {:?}", state.size);
+    }
+    before.last().unwrap_or_else(|| panic!("{keys} shows no item at {:?}", state.size)).0
+}
+
+#[test]
+fn pointing_selects_an_item_of_a_lab_menu_and_moves_none() {
+    // `↑` goes to the last item, which scrolls a long menu.
+    for keys in ["N", "x", "v ↑", "b", "f ↑", "N [Options] ↑"] {
+        for (size, language) in SIZES.into_iter().zip([Language::En, Language::Zh, Language::En]) {
+            let mut app = home_lab("raft", "");
+            (app.size, app.language) = (size, language);
+            press(&mut app, keys);
+            let last = assert_items_stay(&mut app, keys);
+            assert_eq!(menu(&app).selected, last);
+        }
+    }
+}
+
+#[test]
+fn pointing_moves_no_item_of_the_home_screen_or_a_tradeoff() {
+    for (address, keys) in [("", ""), ("", "end enter ↓*2 enter ↓*12"), ("wait-or-not", "o ↑")] {
+        for size in SIZES {
+            let mut state = open(address, Language::En);
+            state.size = size;
+            press(&mut state, keys);
+            let last = assert_items_stay(&mut state, keys);
+            assert!(!state.is_home() || state.home.selected == last);
+        }
+    }
+}
+
+#[test]
+fn one_click_opens_an_item() {
+    let mut app = App(open("", Language::En));
+    for text in ["Raft lab", "x network", "Isolate"] {
+        click(&mut app, LAPTOP, text);
+    }
+    assert!(is_cut(&app) && app.screens.overlay().is_none());
+}
+
+#[test]
+fn a_key_in_the_border_of_a_pane_can_be_clicked() {
+    let mut app = home_lab("raft", "t");
+    click(&mut app, LAPTOP, "d drop");
+    assert!(lab(&app).session.script().contains("drop "));
+
+    press(&mut app, "v");
+    click(&mut app, LAPTOP, "esc close");
+    assert!(app.screens.overlay().is_none());
+}
+
+#[test]
+fn home_leads_to_the_main_list_from_every_screen() {
+    let screens = [
+        ("one-server", "tab x"),
+        ("practice=paxos", "?"),
+        ("wait-or-not", "o"),
+        ("article", "/"),
+        ("lab=cluster raft", "a :"),
+    ];
+    for (address, keys) in screens {
+        let mut app = App(open(address, Language::En));
+        press(&mut app, keys);
+        let toolbar = Toolbar::of(&app);
+        update::touch::press(&mut app, toolbar.button("home").unwrap());
+
+        assert_eq!(address::of(&app), "");
+        assert!(screen(&mut app, LAPTOP).contains("Paxos lab"), "{address}");
+        assert!(Toolbar::of(&app).button("home").is_none());
+    }
+}
+
+#[test]
+fn the_toolbar_kills_restarts_requests_and_partitions() {
+    let mut app = home_lab("raft", "<elect-leader> 2");
+    for (name, text) in [
+        ("crash", "n2 crashes"),
+        ("restart", "n2 restarts"),
+        ("request", "x=1"),
+        ("back", "n2"),
+        ("links", "Isolate"),
+    ] {
+        let toolbar = Toolbar::of(&app);
+        update::touch::press(&mut app, toolbar.button(name).unwrap());
+        update::skip_animations(&mut app);
+        let shown = screen(&mut app, LAPTOP);
+        assert!(shown.contains(text), "{name}: {shown}");
+    }
+}
+
+#[test]
+fn progress_can_be_exported_from_a_built_in_lesson_and_from_home() {
+    for address in ["one-server", ""] {
+        assert!(Toolbar::of(&open(address, Language::En)).button("export").is_some(), "{address}");
+    }
+}
+
+#[test]
+fn a_click_on_a_featured_bug_shows_it_failing() {
+    let mut app = home_lab("raft", "b");
+    click(&mut app, LAPTOP, "Vote without comparing logs");
+    let shown = screen(&mut app, LAPTOP);
+    assert!(shown.lines().next().unwrap().contains("Vote without comparing logs"), "{shown}");
+    assert!(lab(&app).clock.playing && app.screens.overlay().is_none());
+}

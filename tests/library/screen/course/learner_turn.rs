@@ -1,0 +1,71 @@
+//! In a learner's turn the footer has the keys that are needed.
+
+use crate::common::tier::sample;
+use crate::screen::course::lesson::{NORMAL, learn, screen};
+use crate::screen::driver::press;
+use synod::i18n::Language;
+use synod::lesson::format::TaskKind;
+use synod::lesson::library;
+use synod::tui::app::State;
+use synod::tui::lab::keys::lesson_actions;
+use synod::tui::lesson::update::refresh;
+
+/// Whether a key is in the footer. `1-` stands for the digits of the servers.
+fn named(foot: &str, key: &str) -> bool {
+    foot.split(' ').any(|word| word == key || key == "1-" && word.starts_with(key))
+}
+
+/// The footer in a language where it lacks one of these keys.
+fn missing(state: &mut State, keys: &[&str]) -> Option<String> {
+    Language::all().into_iter().find_map(|language| {
+        state.language = language;
+        let foot = screen(state, NORMAL).pop()?;
+        let key = keys.iter().find(|key| !named(&foot, key))?;
+        Some(format!("no {key} in {foot}"))
+    })
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn the_footer_has_every_key_that_the_task_needs() {
+    let mut wrong = Vec::new();
+    for card in sample(library(), 8) {
+        let lesson = card.lesson();
+        for (place, task) in lesson.tasks.iter().enumerate().filter(|(_, task)| task.kind == TaskKind::Act) {
+            // A mission is played with the footer of the lab.
+            if lesson.is_mission(place) {
+                continue;
+            }
+            let mut state = learn(&card.id, place, "", Language::En);
+            for line in task.beats.iter().flat_map(|beat| &beat.lines).map(|line| line.line.to_string()) {
+                let mut words = line.split(' ');
+                let verb = words.next().unwrap();
+                let story = state.screens.lesson().unwrap();
+                if story.is_reached() {
+                    break;
+                }
+                let (node, messages) = (story.node.to_string(), story.deliverable().count());
+                let mut keys = vec!["?"];
+                keys.extend(if story.has_acted() { Some("u") } else { (place > 0).then_some("←") });
+                if let Some(key) =
+                    lesson_actions().find(|deed| deed.verb == verb).and_then(|deed| deed.label())
+                {
+                    let other = words.next().filter(|other| other.len() == 2 && **other != node);
+                    if let Some(other) = other {
+                        wrong.extend(missing(&mut state, &["1-", "?"]));
+                        press(&mut state, &other[1..]);
+                    }
+                    keys.push(key);
+                } else if verb == "deliver" || verb == "settle" && messages > 0 {
+                    keys.push("space");
+                }
+                wrong.extend(missing(&mut state, &keys).map(|why| format!("{} {line}: {why}", card.id)));
+                let story = state.screens.lesson_mut().unwrap();
+                story.runner.act(&line, &mut |_| {}).unwrap();
+                refresh(story);
+            }
+            assert!(state.screens.lesson().unwrap().is_reached(), "{} {place}", card.id);
+        }
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}

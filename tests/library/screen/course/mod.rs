@@ -1,0 +1,24 @@
+//! Lessons, exercises and missions, and the learner's progress through them.
+
+mod arrow_selection;
+mod exercises;
+mod impatient;
+mod known_terms;
+mod learner_turn;
+pub mod lesson;
+mod lesson_board;
+mod lesson_pages;
+mod lost_task;
+mod milestones;
+mod mission_goals;
+pub mod missions;
+mod one_picture;
+mod outages;
+mod page_contents;
+mod page_subject;
+mod pages;
+mod placement;
+mod progress;
+mod shared_keys;
+mod shown_parts;
+mod verdicts;

@@ -1,0 +1,111 @@
+//! Pages show what their text says, and reveal nothing too early.
+
+use crate::screen::course::lesson::{NORMAL, learn, screen};
+use std::collections::BTreeMap;
+use std::collections::BTreeSet;
+use synod::diagram::Diagram;
+use synod::i18n::Language;
+use synod::lesson::library;
+use synod::lesson::runner::Page;
+use synod::tui::lesson::update::{enter_page, refresh};
+
+/// Colours for terms and ballots, which then repeat.
+const COLOURS: u64 = 5;
+
+#[test]
+fn secrets_are_not_revealed_early() {
+    let mut state = learn("mystery-b", 0, "esc", Language::En);
+    let home = screen(&mut state, (120, 36)).join("\n");
+    assert!(home.contains("Case B") && !home.contains("heartbeat"), "{home}");
+}
+
+#[test]
+fn a_lesson_ends_with_the_run_of_the_learner() {
+    let lesson = synod::lesson::lesson("golf-two-leaders").unwrap();
+    let mut state = learn("golf-two-leaders", lesson.tasks.len() - 1, "", Language::En);
+    let story = state.screens.lesson_mut().unwrap();
+    for line in lesson.tasks.last().unwrap().lines() {
+        story.runner.act(&line.line.to_string(), &mut |_| {}).unwrap();
+    }
+    let own = story.runner.turn().unwrap().facts().time;
+    while story.page() != Page::End {
+        story.runner.advance().unwrap();
+        enter_page(story, true);
+    }
+    assert_eq!(story.runner.facts().time, own);
+}
+
+#[test]
+fn a_new_node_is_not_shown_as_restarted() {
+    let first = synod::lesson::lesson("one-server").unwrap();
+    let (head, _) = first.file.text().split_once("[[task]]").unwrap();
+    let mut state = crate::screen::course::lesson_pages::open_source(&format!(
+        "{head}[[task]]\nid = 'new'\nshow = ['store']\nbeat = [{{ do = ['restart n3'], say.en = 'New.' }}]"
+    ));
+    crate::screen::driver::press(&mut state, "w");
+    let seen = screen(&mut state, (120, 36)).join("\n");
+    assert!(seen.contains("n3 starts up") && !seen.contains("n3 restarts"), "{seen}");
+}
+
+#[test]
+fn reached_conditions_are_ticked() {
+    let mut state = learn("quorum", 3, "", Language::En);
+    let seen = screen(&mut state, (120, 36));
+    let aim = seen.iter().find(|row| row.contains("election has started")).unwrap();
+    assert!(aim.contains('✓'), "{aim}");
+}
+
+#[test]
+fn the_line_in_question_is_visible() {
+    let mut state = learn("broken-request-vote", 2, "", Language::En);
+    for size in [(120, 36), (160, 45)] {
+        let seen = screen(&mut state, size).join("\n");
+        assert!(seen.contains("def requestVote") && seen.contains("return True"), "{seen}");
+    }
+}
+
+#[test]
+fn charts_are_centered() {
+    let mut state = learn("raft-split-vote", 5, "2 space", Language::En);
+    refresh(state.screens.lesson_mut().unwrap());
+    let seen = screen(&mut state, (120, 36));
+    let row = seen.iter().position(|row| row.contains("150..155")).unwrap();
+    assert!((8..20).contains(&row), "{}", seen.join("\n"));
+    assert!(screen(&mut state, NORMAL).join("\n").contains("150..300"));
+}
+
+#[test]
+fn the_ballots_of_two_proposers_have_two_colors() {
+    let mut wrong = Vec::new();
+    for card in library().iter().filter(|card| card.chapter == "paxos") {
+        let mut state = learn(&card.id, 0, "", Language::En);
+        let runner = &mut state.screens.lesson_mut().unwrap().runner;
+        for task in 0..runner.position().tasks {
+            runner.go_to(task);
+            for picture in runner.diagrams().iter().flatten() {
+                let ballots = ballots(picture);
+                let mut colours: Vec<u64> = ballots.values().map(|hue| (hue - 1) % COLOURS).collect();
+                colours.sort_unstable();
+                colours.dedup();
+                let proposers: BTreeSet<_> = ballots.keys().map(|ballot| ballot.split('.').nth(1)).collect();
+                if colours.len() != proposers.len() {
+                    wrong.push(format!("{} {}: {ballots:?}", card.id, task + 1));
+                }
+            }
+        }
+    }
+    wrong.dedup();
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+/// The ballots in a diagram, each with its colour.
+fn ballots(picture: &Diagram) -> BTreeMap<String, u64> {
+    let is_ballot =
+        |text: &str| text.contains(".n") && text.starts_with(|letter: char| letter.is_ascii_digit());
+    let promised =
+        picture.cards.iter().flat_map(|card| card.lines.iter().map(|line| (line.value.clone(), card.hue)));
+    let cells = picture.cards.iter().flat_map(|card| &card.row);
+    let accepted =
+        cells.map(|cell| (cell.text.split([':', ' ']).next().unwrap_or_default().into(), cell.hue));
+    promised.chain(accepted).filter(|(text, hue)| *hue > 0 && is_ballot(text)).collect()
+}

@@ -1,0 +1,273 @@
+//! The course on the screen: the position, the scores, the choice between its parts, the closing page and the optional chapters.
+
+use crate::screen::app::touch;
+use crate::screen::course::lesson::{NORMAL, home, screen};
+use crate::screen::driver::press;
+use synod::i18n::Language;
+use synod::lesson::format::TaskKind;
+use synod::lesson::{course, library};
+use synod::progress::record::Progress;
+use synod::tui::app::{State, address};
+use synod::tui::home::{CLOSING, Home, navigation};
+use synod::tui::lesson;
+
+const SEQUEL: &str = "paxos-stable-leader";
+
+/// The home screen of a learner who has finished these lessons.
+pub fn after(finished: &[&str], language: Language) -> State {
+    let mut state = State { reduced_motion: true, size: NORMAL, ..home(language) };
+    for id in finished {
+        state.store.as_mut().unwrap().change(id, |record| record.finished = true);
+    }
+    navigation::show_home(&mut state);
+    state.notice = None;
+    state
+}
+
+pub fn ids(parts: &[&str]) -> Vec<&'static str> {
+    course::route().filter(|card| parts.contains(&card.chapter)).map(|card| card.id.as_str()).collect()
+}
+
+fn course_and_sequel() -> Vec<&'static str> {
+    [ids(&["agree", "raft", "paxos"]), vec![SEQUEL]].concat()
+}
+
+fn text(state: &mut State) -> String {
+    screen(state, NORMAL).join("\n")
+}
+
+fn open_lesson(state: &State) -> Option<String> {
+    state.screens.lesson().map(|lesson| lesson.id().into())
+}
+
+pub fn skip_to_end(state: &mut State) {
+    let lesson = state.screens.lesson_mut().unwrap();
+    lesson.runner.go_to(usize::MAX);
+    while !lesson.is_last() {
+        lesson.runner.show_solution();
+        lesson.runner.skip().unwrap();
+    }
+    lesson::update::enter_page(lesson, true);
+    lesson::update::save_progress(state);
+}
+
+/// Skips through the open lesson, and continues to what follows it.
+fn finish(state: &mut State) {
+    skip_to_end(state);
+    lesson::update::open_next(state);
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn the_course_leads_through_both_parts_in_either_order_and_ends() {
+    for (keys, first, second) in [("enter", "raft", "paxos"), ("↓ enter", "paxos", "raft")] {
+        let (mut state, mut taken) = (after(&[], Language::En), Vec::new());
+        for keys in ["enter", keys, ""] {
+            press(&mut state, keys);
+            while let Some(id) = open_lesson(&state) {
+                taken.push(id);
+                finish(&mut state);
+            }
+            assert!(text(&mut state).contains("Your score: "));
+            press(&mut state, "enter");
+        }
+        assert_eq!(taken, [ids(&["agree"]), ids(&[first]), ids(&[second])].concat());
+        assert!(text(&mut state).contains("The course is complete: "));
+        press(&mut state, "enter");
+        assert_eq!(open_lesson(&state).as_deref(), Some(SEQUEL));
+    }
+}
+
+#[test]
+fn the_home_screen_shows_the_position_and_offers_the_choice() {
+    let mut state = after(&ids(&["agree"]), Language::En);
+    let left: u32 = course::route().skip(4).map(|card| card.minutes).sum();
+    let seen = text(&mut state);
+    assert!(seen.contains(&format!("lesson 5 of 14, {left} minutes left")), "{seen}");
+    press(&mut state, "enter");
+    let seen = text(&mut state);
+    assert!(seen.contains("Raft first") && seen.contains("Paxos first"), "{seen}");
+    press(&mut state, "↓ enter");
+    assert_eq!(open_lesson(&state).as_deref(), Some("paxos-four-messages"));
+}
+
+#[test]
+fn a_part_that_was_begun_is_continued() {
+    let mut state = after(&[ids(&["agree"]), vec!["paxos-four-messages"]].concat(), Language::En);
+    assert!(text(&mut state).contains("Continue: Which value must a proposer use?"));
+}
+
+#[test]
+fn the_finished_course_leads_to_its_sequel_and_is_complete_without_it() {
+    for page in [None, Some(CLOSING)] {
+        let mut state = after(&ids(&["agree", "raft", "paxos"]), Language::En);
+        assert_eq!(state.store.as_ref().unwrap().progress().next().unwrap().id, SEQUEL);
+
+        state.home.open = page;
+        assert!(text(&mut state).contains("The course is complete: "));
+        press(&mut state, "enter");
+        assert_eq!(open_lesson(&state).as_deref(), Some(SEQUEL));
+    }
+}
+
+#[test]
+fn the_closing_page_fits_and_leads_to_the_optional_chapters() {
+    for language in [Language::Zh, Language::En] {
+        let mut state = after(&course_and_sequel(), language);
+        press(&mut state, "enter");
+        let seen = text(&mut state);
+        let heading = |line: &str| line.split_whitespace().eq(["Raft", "Paxos"]);
+        assert!(seen.lines().any(heading) && state.hit_map.text_rows.1 == 0, "{seen}");
+        press(&mut state, "↓*4 enter");
+        let seen = text(&mut state);
+        let optional = if language == Language::En { "Optional: " } else { "选学：" };
+        assert_eq!(seen.matches(optional).count(), 7, "{seen}");
+    }
+}
+
+#[test]
+fn the_practice_menu_and_the_rules_of_a_protocol_fit() {
+    for language in Language::all() {
+        let mut state = after(&[], language);
+        let more = format!("↓ {}", language.catalog().get("home.more"));
+        for (keys, last) in [
+            ("↓*6 enter", "saboteur.title"),
+            ("↓*6 enter", "practice.rule.histories"),
+            ("esc", "saboteur.title"),
+        ] {
+            press(&mut state, keys);
+            let seen = text(&mut state);
+            assert!(seen.contains(language.catalog().get(last)) && !seen.contains(&more), "{seen}");
+        }
+    }
+}
+
+#[test]
+fn the_outages_begin_in_production_and_each_says_what_it_needs() {
+    let mut state = after(&[], Language::En);
+    crate::screen::app::home::open(&mut state, &["more", "incidents"]);
+    let listed = state.home.items(Language::En).iter().filter(|item| item.kind() == "lesson").count();
+    assert_eq!(listed, synod::session::incidents::incidents().count());
+    press(&mut state, "enter");
+    let seen = text(&mut state);
+    assert!(seen.contains("GitHub") && seen.contains("This happened in production. It builds on"), "{seen}");
+    for name in synod::session::incidents::incidents() {
+        let script = synod::session::incidents::script(name).unwrap();
+        let lesson = synod::lesson::from_script::lesson_toml(name, script);
+        assert!(lesson.contains("It builds on the lesson “") && !lesson.contains("“”"), "{name}");
+    }
+}
+
+#[test]
+fn an_outage_ends_with_its_own_rule() {
+    let mut state = touch::open("tikv-8381", Language::En);
+    skip_to_end(&mut state);
+    let seen = text(&mut state);
+    assert!(seen.contains("A node must persist its vote before it replies."), "{seen}");
+}
+
+#[test]
+fn a_card_with_only_a_balance_names_it() {
+    let source = synod::lesson::lesson("one-server").unwrap().file.text().to_string();
+    let story = source.find("[story]").unwrap()..source.find("[[task]]").unwrap();
+    let mut state = crate::screen::course::lesson_pages::open_source(&source.replace(&source[story], ""));
+    let rows = screen(&mut state, NORMAL);
+    assert!(rows.iter().any(|row| row.contains("│ balance 100")), "{rows:#?}");
+}
+
+/// The page after the first part, with a wrong answer to each of its questions. Also returns their number.
+fn score_page(language: Language) -> (State, usize) {
+    let mut state = after(&ids(&["agree"]), language);
+    let store = state.store.as_mut().unwrap();
+    for card in course::route().filter(|card| card.chapter == "agree") {
+        for task in card.lesson().tasks.iter().filter(|task| task.kind == TaskKind::Predict) {
+            store.change(&card.id, |record| record.answer(task.id.get_ref(), "wrong", false));
+        }
+    }
+    let count = store.progress().wrong().len();
+
+    address::open(&mut state, "quorum");
+    finish(&mut state);
+    (state, count)
+}
+
+/// Answers the open question, and turns its pages.
+fn answer(state: &mut State, is_right: bool) {
+    let runner = &state.screens.lesson().unwrap().runner;
+    let right = runner.playthrough().scenes[runner.position().task].correct_option(runner.task()).unwrap();
+    let option = (right + usize::from(!is_right)) % runner.task().options.len();
+    press(state, &format!("{} space", option + 1));
+    while state.screens.lesson().is_some_and(|lesson| !lesson.is_question()) {
+        press(state, "space");
+    }
+}
+
+#[test]
+fn missed_questions_are_asked_again_until_they_are_corrected() {
+    let (mut state, count) = score_page(Language::En);
+    let seen = text(&mut state);
+    assert!(seen.contains(&format!("0 of 1 answer correct, 0 of {} guesses correct", count - 1)), "{seen}");
+
+    press(&mut state, "↓ enter");
+    assert!(text(&mut state).contains("Retrying a question from “Why replicas"));
+    (0..count).for_each(|number| answer(&mut state, number > 0));
+    let seen = text(&mut state);
+    assert!(seen.contains("Retry 1 missed question"), "{seen}");
+
+    press(&mut state, "↓ enter");
+    answer(&mut state, true);
+    let seen = text(&mut state);
+    assert!(seen.contains(&format!("correct, {count} corrected")) && !seen.contains("Retry"), "{seen}");
+    let progress = state.store.as_ref().unwrap().progress();
+    assert_eq!((progress.wrong().len(), &progress.latest), (count, &None), "first answers and place stay");
+}
+
+#[test]
+fn a_score_page_preselects_continuing() {
+    let (mut state, _) = score_page(Language::En);
+    press(&mut state, "space");
+    assert!(text(&mut state).contains("Raft first"));
+}
+
+#[test]
+fn a_score_locks_nothing_and_works_by_touch() {
+    let (mut state, _) = score_page(Language::Zh);
+    touch::tap(&mut state, &["retry-1"]);
+    assert!(state.screens.lesson().unwrap().is_question());
+    touch::tap(&mut state, &["leave", "continue-0", "continue-0"]);
+    assert_eq!(open_lesson(&state).as_deref(), Some("raft-election"));
+}
+
+#[test]
+fn the_course_is_called_complete_with_its_score_in_which_removed_questions_count() {
+    let mut state = after(&course_and_sequel(), Language::En);
+    state.store.as_mut().unwrap().change("quorum", |record| {
+        record.answer("last-three", "a", true);
+        record.answer("rooms", "a", false);
+    });
+    navigation::show_home(&mut state);
+
+    for keys in ["", "enter"] {
+        press(&mut state, keys);
+        let seen = text(&mut state).split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(
+            seen.contains("The course is complete: 1 of 1 answer correct, 0 of 1 guess correct, "),
+            "{seen}"
+        );
+        assert!(seen.contains("questions not answered, 8 missions not solved."), "{seen}");
+        assert_eq!(state.hit_map.text_rows.1, 0, "more than fits: {seen}");
+    }
+}
+
+#[test]
+fn a_card_knows_the_tasks_of_its_lesson() {
+    for card in library() {
+        let tasks = &card.lesson().tasks;
+        let mut progress = Progress::default();
+        progress.lessons.entry(card.id.clone()).or_default().task =
+            tasks.last().map(|task| task.id.get_ref().clone());
+
+        let (_, index, count) = Home::of(&progress, 0).next.unwrap();
+        assert_eq!((index + 1, count), (tasks.len(), tasks.len()), "{}", card.id);
+    }
+}

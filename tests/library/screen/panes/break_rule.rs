@@ -1,0 +1,295 @@
+//! Breaking a rule, and watching the run that then fails.
+
+use crate::common::folders::paths_in;
+use crate::common::tier::sample;
+use crate::screen::app::touch::{open, panel, picture, tap, text};
+use crate::screen::driver::{labels, menu, press};
+use crate::screen::harness::{
+    App, NARROW, WIDE, home_lab, lab, look_at, pass_quarters, screen, wait_for_failing_run, words,
+};
+use std::time::Duration;
+use synod::catalog::PROTOCOLS;
+use synod::i18n::Language;
+use synod::tui::app::update;
+use synod::tui::lab::story::featured;
+use synod::tui::widgets::touch::Picture;
+
+#[test]
+fn two_keys_find_a_violation() {
+    let mut app = home_lab("raft", "N [number of nodes] [3 nodes] `:break lead-at-once` enter / enter");
+    wait_for_failing_run(&mut app, "Unsafe: another run");
+    press(&mut app, "enter p");
+    while lab(&app).session.history().has_future() {
+        press(&mut app, "→");
+    }
+    assert!(!lab(&app).facts.ledger.violations.is_empty());
+}
+
+/// Plays until the run pauses.
+fn play_on(app: &mut App) {
+    press(app, "g");
+    while lab(app).clock.playing {
+        pass_quarters(app, 1);
+    }
+}
+
+/// Plays a story to its end, past the step of its bug.
+fn play_to_the_end(app: &mut App) {
+    play_on(app);
+    if lab(app).session.history().has_future() {
+        play_on(app);
+    }
+    assert!(!lab(app).session.history().has_future(), "two stops at most");
+}
+
+fn from_home(language: Language, keys: &str) -> App {
+    let mut app = App(open("", language));
+    crate::screen::app::home::open(&mut app, &["break"]);
+    press(&mut app, keys);
+    app
+}
+
+#[test]
+fn the_menu_the_failure_and_the_replay_match_their_snapshots() {
+    for (name, language, keys) in [("raft-en", Language::En, "↓ ↓ ↓"), ("paxos-zh", Language::Zh, "tab")]
+    {
+        let mut app = from_home(language, keys);
+        let mut pictures = vec![screen(&mut app, NARROW)];
+        for _ in 0..3 {
+            play_on(&mut app);
+            pictures.push(screen(&mut app, NARROW));
+        }
+        look_at(&format!("failure-{name}"), &pictures.join("\n\n"));
+    }
+}
+
+/// Plays both versions of a featured bug's story. Returns whether they fit 80x24 whole.
+fn check_story(app: &mut App, featured: &featured::FeaturedBug) -> bool {
+    let name = featured.bug.name;
+    play_on(app);
+    let story = lab(app).story().expect(name);
+    let guarantee = story.subject.guarantee.expect(name);
+    let marked = lab(app).session.history().last().unwrap();
+    assert_eq!(Some(marked.number), story.marked_step, "{name}");
+    assert!(marked.reasons.iter().any(|reason| reason.broken == Some(featured.bug)), "{name}");
+    assert_eq!(lab(app).facts.broken, [featured.bug]);
+
+    if lab(app).session.history().has_future() {
+        play_on(app);
+    }
+    assert!(featured.script.contains(&format!("'{guarantee}' in violated")), "{name}");
+    let title = Language::En.catalog().get(&format!("guarantee.{guarantee}.name")).to_string();
+    let failure = screen(app, (120, 36));
+    assert!(
+        failure.contains(&format!("✗ violated: {title}")) && failure.contains(&format!("VIOLATED: {title}")),
+        "{failure}"
+    );
+    let failure_fits = check_picture(app, " bug ");
+
+    play_on(app);
+    assert!(!lab(app).session.history().has_future(), "{name}");
+    assert!(lab(app).facts.broken.is_empty() && lab(app).facts.ledger.violations.is_empty(), "{name}");
+    check_picture(app, " rule ") && failure_fits
+}
+
+/// The picture has its tag, and is whole at 120x36. Returns whether it is whole at 80x24 too.
+fn check_picture(app: &mut App, tag: &str) -> bool {
+    let [large, small] = [(120, 36), NARROW].map(|size| screen(app, size));
+    for shown in [&large, &small] {
+        let mut trail = shown.lines().filter(|row| row.contains(['◀', '▶', '◷', '⊕', '↺']));
+        assert!(trail.any(|row| format!("{row} ").contains(tag)), "{shown}");
+    }
+    assert!(!large.contains("not shown"), "{large}");
+    !small.contains("not shown")
+}
+
+#[test]
+fn every_featured_bug_violates_its_guarantee_and_the_same_moves_without_it_violate_none() {
+    for entry in PROTOCOLS.iter().filter(|entry| entry.profile.bugs().next().is_some()) {
+        let bugs: Vec<_> = featured::of(entry.profile).collect();
+        let folder = format!("{}/assets/stories/{}", env!("CARGO_MANIFEST_DIR"), entry.profile.name);
+        assert_eq!(paths_in(folder).len(), bugs.len());
+
+        let mut app = home_lab(entry.profile.name, "b");
+        assert_eq!(labels(&app).len(), bugs.len() + 2);
+        let mut fitting = 0;
+        for bug in &bugs {
+            fitting += usize::from(check_story(&mut app, bug));
+            // The menu opens at the next bug.
+            press(&mut app, "g");
+        }
+        assert!(2 * fitting > bugs.len(), "{}: {fitting}", entry.profile.name);
+    }
+}
+
+#[test]
+fn a_story_that_is_too_long_keeps_its_bug_and_its_end() {
+    let mut app = home_lab("raft", "b [Do not persist the vote]");
+    play_to_the_end(&mut app);
+    let shown = screen(&mut app, (80, 14));
+    for text in [" bug ", "n3 becomes leader", "not shown"] {
+        assert!(shown.contains(text), "{shown}");
+    }
+}
+
+#[test]
+fn only_a_single_step_leads_past_the_violation() {
+    let mut app = from_home(Language::En, "enter");
+    play_to_the_end(&mut app);
+    let violated_at = lab(&app).facts.step;
+    press(&mut app, "→");
+    assert_eq!(lab(&app).facts.step, violated_at);
+    press(&mut app, "space");
+    assert!(lab(&app).facts.step == violated_at + 1 && lab(&app).story().is_none());
+    press(&mut app, "u");
+    assert!(lab(&app).story().is_some());
+}
+
+#[test]
+fn one_undo_leads_from_any_story_to_the_own_run_and_a_repeated_story_adds_no_run() {
+    for own_keys in ["", "<elect-leader> k"] {
+        let mut app = home_lab("raft", own_keys);
+        let own_picture = |app: &App| (lab(app).facts.step, lab(app).session.setup().clone());
+        let before = own_picture(&app);
+        for _ in 0..2 {
+            press(&mut app, "b");
+            play_to_the_end(&mut app);
+            play_on(&mut app);
+            press(&mut app, "← ← u");
+            assert_eq!(own_picture(&app), before);
+        }
+        assert!(lab(&app).session.other_runs().count() <= 3);
+    }
+}
+
+#[test]
+fn after_a_story_a_bug_is_tried_in_the_own_run() {
+    let mut app = from_home(Language::En, "");
+    play_to_the_end(&mut app);
+    press(&mut app, "b");
+    assert_eq!((lab(&app).facts.profile.name, menu(&app).selected), ("raft", 1));
+    press(&mut app, "enter");
+    let facts = &lab(&app).facts;
+    assert_eq!((facts.nodes.len(), facts.broken.len(), facts.broken[0].name), (5, 1, "forget-vote"));
+}
+
+#[test]
+fn other_bugs_several_bugs_and_other_options_get_their_story_from_the_search() {
+    let ways = ["`:break lead-at-once` enter g", "b 1 b 2 g", "`:cluster option=leader_noop=on` enter b g"];
+    for keys in sample(ways, 3) {
+        let mut app = home_lab("raft", keys);
+        assert!(words(&mut app, WIDE).contains("Searching for a failing run"));
+        while !lab(&app).clock.playing {
+            assert!(app.wake_in().is_some());
+            app.pass(Duration::ZERO);
+        }
+        press(&mut app, "p");
+        play_to_the_end(&mut app);
+        check_picture(&mut app, " bug ");
+        play_on(&mut app);
+        assert!(words(&mut app, WIDE).contains("Without the bug, the same moves do not violate"));
+    }
+}
+
+#[test]
+fn a_script_that_ends_in_a_violation_opens_as_a_story() {
+    let script = "cluster raft nodes=3;at 5ms;break vote-for-all;timeout n1;timeout n3;deliver n1,n3>n2 vote";
+    let mut app = App(open(&format!("lab={}", script.replace(';', "\n")), Language::En));
+    check_picture(&mut app, " bug ");
+    play_on(&mut app);
+    assert!(words(&mut app, WIDE).contains("do not violate One vote per term"));
+}
+
+#[test]
+fn a_run_of_what_if_opens_under_the_guarantee_that_its_report_names() {
+    // The last step violates Durability too.
+    let script = "cluster raft nodes=3 break=no-up-to-date;isolate n1;timeout n3;settle;write n3 x=1;settle;heal;\
+                  timeout n1;settle;timeout n1;deliver n1>n2 vote;deliver n2>n1";
+    let mut app = App(open(&format!("lab={}", script.replace(';', "\n")), Language::En));
+    let shown = words(&mut app, WIDE);
+    assert!(shown.contains("VIOLATED: Leader Completeness") && !shown.contains("Durability"), "{shown}");
+}
+
+#[test]
+fn a_search_for_a_condition_that_ends_in_a_violation_is_a_story() {
+    let mut app =
+        home_lab("raft", "N [number of nodes] [3 nodes] b 1 `/'one_vote_per_term' in violated` enter");
+    while !lab(&app).search_task().unwrap().has_found() {
+        assert!(app.wake_in().is_some());
+        app.pass(Duration::ZERO);
+    }
+    press(&mut app, "enter");
+    play_to_the_end(&mut app);
+    check_picture(&mut app, " bug ");
+    play_on(&mut app);
+    assert!(words(&mut app, WIDE).contains("do not violate One vote per term"));
+    press(&mut app, "u");
+    assert!(lab(&app).story().is_none() && lab(&app).facts.step == 1);
+}
+
+#[test]
+fn the_menu_and_a_story_are_drawn_at_every_size() {
+    let mut app = from_home(Language::Zh, "↑ ↑ ↑");
+    for _ in 0..4 {
+        for size in [(40, 12), (41, 13), (60, 16), (200, 12), (40, 60), (200, 60)] {
+            assert!(screen(&mut app, size).contains(['g', 'b']));
+        }
+        play_on(&mut app);
+    }
+}
+
+#[test]
+fn two_runs_are_compared_by_their_trails() {
+    let mut app = home_lab("raft", "b");
+    play_to_the_end(&mut app);
+    press(&mut app, "v [Compare runs] [Without the bug]");
+    for size in [NARROW, (120, 36)] {
+        let shown = screen(&mut app, size);
+        let (trails, _) = shown.split_once("in flight").unwrap();
+        assert_eq!(trails.matches("RequestVote").count(), 4, "{shown}");
+        assert!(shown.contains("denied") && !shown.contains("voted_for"), "{shown}");
+    }
+}
+
+#[test]
+fn the_menu_of_a_line_quotes_the_line() {
+    let mut app = home_lab("raft", "a b enter");
+    assert!(
+        words(&mut app, (160, 45)).contains("“if my (last term, length) is"),
+        "{}",
+        screen(&mut app, (160, 45))
+    );
+}
+
+#[test]
+fn on_a_phone_one_button_leads_through_the_failure_and_the_replay() {
+    let mut state = open("lab=cluster raft nodes=5", Language::En);
+    tap(&mut state, &["more", "break", "[Vote without comparing logs]"]);
+    assert!(panel(&state).items().any(|item| text(item).starts_with("− if my (last term, length)")));
+
+    for (words, tag) in
+        [("n2 votes for n1", " bug"), ("VIOLATED: Durability", " bug"), ("Without the bug", " rule")]
+    {
+        tap(&mut state, &["watch"]);
+        while state.screens.lab().unwrap().clock.playing {
+            update::tick(&mut state, Duration::from_millis(250));
+        }
+        assert_eq!(panel(&state).picture, Picture::Tall);
+        assert!(panel(&state).items().any(|item| text(item).contains(words)), "{words}");
+        let shown = picture(&mut state, (46, 20));
+        assert!(shown.lines().skip(1).any(|row| row.contains(tag)), "{shown}");
+    }
+    tap(&mut state, &["undo"]);
+    assert_eq!(state.screens.lab().unwrap().facts.nodes.len(), 5);
+}
+
+#[test]
+fn a_quick_g_waits_for_the_shrunk_run() {
+    let mut app = home_lab("raft", "<elect-leader> b / `late-vote` enter g");
+    while !lab(&app).clock.playing {
+        assert!(app.wake_in().is_some(), "the search has found nothing");
+        app.pass(std::time::Duration::ZERO);
+    }
+    let steps = lab(&app).session.history().len();
+    assert!(steps < 20, "{steps}");
+}

@@ -1,0 +1,257 @@
+//! Two protocols, or two values of an option, under the user's requests and faults.
+
+use crate::common::random::Numbers;
+use crate::common::tier::{by_tier, in_parallel};
+use crate::screen::driver::{press, press_without_frames};
+use crate::screen::harness::{App, NARROW, assert_shows, home_lab, lab, look, pass_quarters, screen, shown};
+use synod::model::{Facts, NodeId};
+use synod::session::{Comparison, Session};
+
+const OPEN: &str = "N [beside Multi-Paxos]";
+
+fn twin(app: &App) -> Facts {
+    lab(app).session.twin().unwrap().facts()
+}
+
+fn leader(facts: &Facts) -> NodeId {
+    facts.newest_leader().unwrap().id
+}
+
+fn is_last_write_confirmed(facts: &Facts) -> bool {
+    facts.clients.newest().next().unwrap().1.reply().is_some()
+}
+
+/// Raft without an option and with it after these keys, once with each as the user's run.
+fn without_and_with(option: &str, name: &str, keys: &str) -> [[Facts; 2]; 2] {
+    let play = |opening: String| {
+        let mut app = home_lab("raft", "");
+        press_without_frames(&mut app, &format!("{opening} v [Compare runs] [{name}] {keys}"));
+        [lab(&app).session.facts(), twin(&app)]
+    };
+    let [with, without] = play(format!("N [Options] [{option}]"));
+    [play(String::new()), [without, with]]
+}
+
+#[test]
+fn both_protocols_cope_with_a_killed_leader_and_a_partition() {
+    let mut app = home_lab("paxos", OPEN);
+    assert_shows(&mut app, "single drops and forced timeouts");
+    press(&mut app, "<elect-leader> <commit-write> → k <elect-leader>");
+    assert!(twin(&app).newest_leader().is_none());
+    assert_shows(&mut app, "The next request starts a ballot.");
+    look("protocols", &app, NARROW);
+
+    press(&mut app, "<commit-write> r →*4 x [in the minority] c enter →*6 <commit-write> x [Heal] →*6");
+    assert!(is_last_write_confirmed(&twin(&app)));
+    look("protocols", &app, (120, 30));
+    press(&mut app, "L");
+    look("protocols", &app, NARROW);
+    look("protocols", &app, (40, 12));
+}
+
+#[test]
+fn undo_and_play_move_both_runs() {
+    let mut app = home_lab("raft", "f `raft beside` enter <elect-leader> <commit-write>");
+    let step = twin(&app).step;
+    press(&mut app, "k → u u");
+    assert!(twin(&app).step == step && twin(&app).down().is_empty());
+
+    press(&mut app, "p");
+    pass_quarters(&mut app, 80);
+    assert!(twin(&app).clients.get(1).unwrap().reply().is_some());
+}
+
+#[test]
+fn the_comparison_outlasts_other_views_and_starting_over_but_not_esc() {
+    let mut app = home_lab("raft", OPEN);
+    for keys in
+        ["→ a esc", "i esc", "s esc", "w enter esc", "N [Start over]", "N [number of nodes] [3 nodes]"]
+    {
+        press(&mut app, keys);
+        assert_shows(&mut app, "Multi-Paxos no leader");
+    }
+    assert_eq!(twin(&app).nodes.len(), 3);
+    press(&mut app, "esc");
+    assert!(!shown(&mut app).contains("Multi-Paxos"));
+}
+
+#[test]
+fn a_fault_of_the_leader_hits_the_twins_own_leader() {
+    let mut app = home_lab("raft", &format!("{OPEN} <elect-leader> <commit-write> → 2 t →*3"));
+    let own_leader = leader(&twin(&app));
+    assert_ne!(own_leader, leader(&lab(&app).facts));
+
+    press(&mut app, "x [Isolate]");
+    assert_eq!(twin(&app).connected_to(own_leader).len(), 1);
+    press(&mut app, "u k");
+    assert_eq!(Vec::from_iter(twin(&app).down().iter()), [own_leader]);
+    press(&mut app, "r");
+    assert!(twin(&app).down().is_empty());
+}
+
+#[test]
+fn raft_beside_multi_paxos_has_the_same_first_leader_and_replaces_it_unasked() {
+    let mut app = home_lab("multi-paxos", "v [Compare runs] [Raft] 3 <commit-write> →*2");
+    assert_eq!(leader(&twin(&app)), leader(&lab(&app).facts));
+    assert!(is_last_write_confirmed(&twin(&app)));
+    press(&mut app, "k");
+    assert!(twin(&app).newest_leader().is_some() && lab(&app).facts.newest_leader().is_none());
+}
+
+#[test]
+fn a_script_in_which_no_time_passes_is_followed_too() {
+    let mut app = home_lab("raft", ":");
+    app.paste(&format!("timeout n1\nsettle\n{}", "write n1 k=7\nsettle\n".repeat(8)));
+    press(&mut app, "enter");
+    for other in ["Multi-Paxos", "PreVote"] {
+        press(&mut app, &format!("v [Compare runs] [{other}]"));
+        assert_eq!(twin(&app).clients.newest().filter(|(_, request)| request.reply().is_some()).count(), 8);
+        assert!(!screen(&mut app, NARROW).contains("not shown"));
+    }
+}
+
+#[test]
+fn a_returning_node_deposes_the_leader_only_without_prevote() {
+    for [without, with] in without_and_with("prevote=on", "PreVote", "→*6 2 x [Isolate] →*3 x [Heal] →*8")
+    {
+        assert!(without.clients.service.leaderships().next().unwrap().until.is_some());
+        assert!(with.nodes.iter().all(|node| node.epoch == 1) && with.newest_leader().is_some());
+    }
+}
+
+#[test]
+fn an_isolated_leader_steps_down_only_with_check_quorum() {
+    for [without, with] in without_and_with("check_quorum=on", "CheckQuorum", "→*4 x [Isolate] →*8") {
+        assert_eq!((without.leaders().count(), with.leaders().count()), (2, 1));
+    }
+}
+
+#[test]
+fn equal_timeouts_split_the_first_vote() {
+    for [random, equal] in without_and_with("timeouts=equal", "timeouts", "→*5") {
+        assert_eq!(random.newest_leader().unwrap().epoch, 1);
+        assert!(equal.nodes.iter().all(|node| node.epoch > 1));
+        assert!(equal.clients.service.leaderships().all(|leadership| leadership.term > 1));
+    }
+}
+
+const MOVES: [&str; 14] = [
+    "→",
+    "→*3",
+    "space",
+    "c enter",
+    "c enter →*2",
+    "k",
+    "r",
+    "d",
+    "t",
+    "u",
+    "←",
+    "x [in the minority]",
+    "x [Isolate]",
+    "x [Heal|Slow down]",
+];
+
+/// Makes random moves, repairs everything, and writes.
+fn play_with_faults(protocol: &str, other: &str, seed: u64) {
+    let mut random = Numbers(seed);
+    let mut app = home_lab(protocol, "");
+    let mut keys = format!("`:cluster seed={seed}` enter v [Compare runs] [{other}] →*4");
+    press_without_frames(&mut app, &keys);
+
+    let state = |twin: &Comparison| (twin.history().present().fingerprint(), twin.facts().time);
+    let mut seen = Vec::new();
+    for _ in 0..16 {
+        let next = format!(" {} {}", 1 + random.below(5), random.one_of(&MOVES));
+        press_without_frames(&mut app, &next);
+        keys += &next;
+        seen.push((lab(&app).session.history().cursor(), state(lab(&app).session.twin().unwrap())));
+    }
+
+    press_without_frames(&mut app, "x [Isolate] x [Heal] r*5 `:run 1500ms` enter");
+    while lab(&app).is_running() {
+        pass_quarters(&mut app, 1);
+    }
+    press_without_frames(&mut app, "c enter →*10");
+    assert!(twin(&app).ledger.violations.is_empty(), "{protocol}: {keys}");
+    assert!(is_last_write_confirmed(&twin(&app)) || other == "timeouts", "{protocol}: {keys}");
+
+    // A jump, and a comparison that begins only at that step, give the twin that the keys gave.
+    let session: &mut Session = &mut app.screens.lab_mut().unwrap().session;
+    for (moment, expected) in seen {
+        session.read(&format!("goto {moment}"), &mut |_| {}).unwrap();
+        let mut past = session.past(moment);
+        past.compare(Some(session.twin().unwrap().other().clone())).unwrap();
+        assert_eq!(
+            [state(session.twin().unwrap()), state(past.twin().unwrap())],
+            [expected; 2],
+            "{protocol}: {keys}"
+        );
+    }
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn under_random_faults_the_twin_is_safe_recovers_and_depends_only_on_the_step() {
+    let pairs = [
+        ("raft", "Multi-Paxos"),
+        ("multi-paxos", "Raft"),
+        ("raft", "PreVote"),
+        ("raft", "CheckQuorum"),
+        ("raft", "timeouts"),
+    ];
+    in_parallel(pairs, |(protocol, other)| {
+        (1..=by_tier(4, 40)).for_each(|seed| play_with_faults(protocol, other, seed));
+    });
+}
+
+#[test]
+fn a_request_before_the_first_election_needs_only_one_ballot() {
+    let mut app = home_lab("raft", &format!("{OPEN} c enter →"));
+    assert!(!shown(&mut app).contains("bar under a card"));
+    press(&mut app, "→*5");
+    assert!(is_last_write_confirmed(&twin(&app)));
+    assert_eq!(twin(&app).newest_leader().unwrap().status.epoch, 1);
+    assert_shows(&mut app, "Your own run is idle.");
+}
+
+#[test]
+fn a_bug_that_the_other_protocol_lacks_is_not_copied() {
+    let mut app = home_lab("raft", OPEN);
+    press(&mut app, "<elect-leader> b enter");
+    assert_shows(&mut app, "This step was not copied.");
+
+    press(&mut app, "<commit-write> →*2");
+    assert!(twin(&app).broken.is_empty() && is_last_write_confirmed(&twin(&app)));
+}
+
+#[test]
+fn a_narrow_screen_shows_the_point_of_each_option() {
+    for (keys, texts) in [
+        ("[CheckQuorum] →*4 x [Isolate] →*4", ["Without CheckQuorum", "old leader n1", "steps down"]),
+        (
+            "[PreVote] →*4 3 x [Isolate] →*4",
+            ["Without PreVote", "With PreVote", "highest term 3 leader n1 n1"],
+        ),
+        ("[Equal timeouts] →*4", ["Random timeouts", "Equal timeouts", "no leader, highest term"]),
+    ] {
+        let mut app = home_lab("raft", &format!("v [Compare runs] {keys}"));
+        for text in texts {
+            assert_shows(&mut app, text);
+        }
+    }
+}
+
+#[test]
+fn a_narrow_card_has_its_symbol_if_it_is_selected_but_not_if_its_leader_is_stale() {
+    let mut app = home_lab("raft", &format!("{OPEN} <elect-leader>"));
+    assert_shows(&mut app, "[n1]●");
+    press(&mut app, "x [Isolate] →*4 2 k");
+    assert_shows(&mut app, "n1 [n2]⊗ n3 n4● n5");
+}
+
+#[test]
+fn a_broadcast_that_is_lost_at_a_partition_fits_in_one_row() {
+    let mut app = home_lab("raft", "v [Compare runs] [PreVote] →*4 3 x [Isolate] →*4");
+    assert_shows(&mut app, "n3's RequestVote does not reach n1, n2, n4 and n5.");
+}

@@ -1,0 +1,11 @@
+//! The lab's other panes and views, such as the algorithm, the inspector and the comparison.
+
+mod algorithm;
+mod break_rule;
+mod comparison;
+mod inspector;
+mod outlook;
+mod search_prompt;
+mod sequence;
+mod tree;
+mod views;

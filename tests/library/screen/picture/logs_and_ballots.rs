@@ -1,0 +1,284 @@
+//! What the lab shows between the lanes and the words: entries and their fates, bands of ballots, and overlaps.
+
+use crate::common::random::Numbers;
+use crate::common::tier::by_tier;
+use crate::screen::driver::press;
+use crate::screen::harness::{App, NARROW, app, home_lab, lab, screen, session, words};
+use synod::i18n::Language;
+use synod::model::overview::Tone;
+use synod::tui::theme::{Depth, Theme, ThemeName};
+
+const ELECTED: &str = "cluster raft nodes=5; timeout n1; settle";
+/// X is chosen by n1, n2 and n3, of which only n3 is left.
+const CHOSEN: &str = "cluster paxos nodes=5; partition n1,n2,n3 | n4,n5; propose n1 X; \
+                      run until chosen|length > 0; kill n1,n2; settle; heal";
+const SEPARATE: &str = "cluster paxos nodes=5 option=acceptors=3";
+
+fn open(script: &str, language: Language) -> App {
+    let mut app = app(session("raft", &[], &script.split("; ").collect::<Vec<_>>()), language);
+    app.screens.lab_mut().unwrap().panes.show_timeline(false);
+    app
+}
+
+/// The screen, with single blanks between words.
+fn seen_at(script: &str, size: (u16, u16)) -> String {
+    let seen = screen(&mut open(script, Language::En), size);
+    seen.lines().map(|line| line.split_whitespace().collect::<Vec<_>>().join(" ") + "\n").collect()
+}
+
+#[track_caller]
+fn assert_shows_once(script: &str, texts: &[&str]) {
+    let seen = seen_at(script, (80, 24));
+    for text in texts {
+        assert_eq!(seen.matches(text).count(), 1, "{text}\n{seen}");
+    }
+}
+
+fn writes(count: usize) -> String {
+    (1..=count).map(|value| format!("write n1 x={value}; settle; ")).collect::<String>()
+        + "fire n1 heartbeat; settle"
+}
+
+#[test]
+fn each_fate_stands_once_beside_its_entry() {
+    let script = format!(
+        "{ELECTED}; {}; partition n1,n2 | n3,n4,n5; write n1 x=5; settle; timeout n4; settle; write n4 x=6; \
+         deliver n4>n3; deliver n4>n5",
+        writes(4)
+    );
+    assert_shows_once(
+        &script,
+        &[
+            "Log index 1 index 2 index 3 index 4 index 5 ✓ known committed\n",
+            "t1 x=5 ✗ can never commit\n",
+            "t2 x=6 committed, but no\n",
+            "t2 x=6 node knows it\n",
+        ],
+    );
+}
+
+#[test]
+fn an_entry_that_its_own_leader_replicated_stays_committed_under_the_next() {
+    let script = format!("{ELECTED}; write n1 x=1; kill n1; settle; timeout n2; settle");
+    assert_shows_once(&script, &["t1 x=1 committed, but no node knows it"]);
+    assert!(!seen_at(&script, (150, 42)).contains("may still commit"));
+}
+
+#[test]
+fn the_same_logs_are_not_committed_if_a_later_leader_made_the_copies() {
+    let script = format!(
+        "{ELECTED}; partition n1,n2 | n3,n4,n5; write n1 x=1; settle; kill n1; heal; timeout n2; settle"
+    );
+    assert_shows_once(&script, &["t1 x=1 not committed: no majority within its own term"]);
+}
+
+#[test]
+fn figure_8_shows_both_entries_that_can_win() {
+    let (start, _) =
+        include_str!("../../../../assets/situations/figure-8.synod").split_once("# The learner").unwrap();
+    let script = start.lines().filter(|line| !line.starts_with('#')).collect::<Vec<_>>().join("; ");
+    assert_shows_once(
+        &script,
+        &["t2 y=2 not committed: no majority within its own term", "t3 y=3 may still commit"],
+    );
+}
+
+#[test]
+fn old_entries_shrink_first() {
+    assert_shows_once(
+        &format!("{ELECTED}; {}", writes(6)),
+        &["n5 t1✓ t1✓ t1 x=3 ✓ t1 x=4 ✓ t1 x=5 ✓ t1 x=6 ✓"],
+    );
+}
+
+#[test]
+fn a_snapshot_is_one_bar() {
+    let mut app = open(&format!("{ELECTED}; {}; snapshot n2", writes(3)), Language::En);
+    let seen = screen(&mut app, (80, 24));
+    assert!(seen.contains("t1 x=1 ✓   t1 x=2 ✓   t1 x=3 ✓\n n2   t1 snapshot                  ✓"), "{seen}");
+}
+
+#[test]
+fn columns_show_only_what_the_cards_do_not() {
+    let written = format!("{ELECTED}; request n1 x=1");
+    assert!(!seen_at(ELECTED, (100, 24)).contains("index 1"), "empty logs take no rows");
+    assert!(!seen_at(&written, (99, 24)).contains("commitIndex index"));
+    let wide = seen_at(&written, (100, 24));
+    assert!(wide.contains("commitIndex index 1") && !wide.contains("votedFor"), "{wide}");
+    assert_shows_once("cluster raft nodes=9; timeout n1; settle", &["term votedFor index 1"]);
+}
+
+#[test]
+fn the_voters_with_a_committed_entry_are_marked() {
+    let script =
+        format!("{ELECTED}; kill n4,n5; write n1 x=1; settle; kill n1,n2; restart n4,n5; timeout n5; settle");
+    assert_shows_once(&script, &["n3 t1 x=1 ◂ no vote for n5, which lacks this entry"]);
+}
+
+#[test]
+fn the_acceptor_in_both_majorities_is_marked() {
+    let script =
+        format!("{CHOSEN}; propose n5 Y; deliver n5>n3; deliver n5>n4; deliver n5>n5; deliver n3,n4,n5>n5");
+    let bands = "Ballot 1.n1 proposes X ✓ chosen\naccepted X accepted X accepted X\n┃ n3 is in both majorities\n\
+                 Ballot 1.n5 proposes X instead of Y ┃\nreported X promised promised\n";
+    assert_shows_once(&script, &[bands]);
+    assert!(seen_at(&script, (150, 42)).contains("reported X promised promised"));
+}
+
+#[test]
+fn only_acceptors_count_toward_the_majorities_of_separate_proposers() {
+    let script = "cluster paxos nodes=5 option=acceptors=3; kill n3; propose n4 X; settle; kill n1; restart n3; \
+                  propose n5 Y; deliver n5>n2,n3; deliver n2,n3>n5";
+    assert_shows_once(
+        script,
+        &[
+            "accepted X accepted X 1.n4 proposes X ✓ chosen\n┃ n2 is in both majorities\nreported X promised 1.n5",
+        ],
+    );
+}
+
+#[test]
+fn nine_nodes_have_a_column_for_each_ballot() {
+    let script = "cluster paxos nodes=9; propose n1 X; run until chosen|length > 0; kill n1; settle; \
+                  propose n9 Y; deliver n9>n2,n3,n4,n5,n6,n7,n8,n9 prepare; deliver n2,n3,n4,n5,n6>n9 promise";
+    assert_shows_once(script, &["accepted X reported X ◂ in both", "ballot 1.n1: X"]);
+}
+
+#[test]
+fn the_ballot_that_chose_stays() {
+    let script = format!("{CHOSEN}; isolate n5; propose n5 Y{}", "; timeout n5".repeat(40));
+    assert_shows_once(
+        &script,
+        &["Ballot 1.n1 proposes X +", "accepted X accepted X accepted X", "41.n5 wants Y"],
+    );
+}
+
+#[test]
+fn three_proposers_have_three_bands_with_their_rejections() {
+    let prepares =
+        [3, 2, 1].map(|from| [1, 2, 3].map(|to| format!("; deliver n{from}>n{to} prepare")).concat());
+    let script = &format!("cluster paxos; propose n3 Z; propose n2 Y; propose n1 X{}", prepares.concat());
+    let rejected = "rejected rejected rejected";
+    assert_shows_once(
+        script,
+        &[
+            &format!("{rejected} 1.n1 wants X preempted"),
+            &format!("{rejected} 1.n2 wants Y preempted"),
+            "promised 1.n3 wants Z",
+        ],
+    );
+}
+
+#[test]
+fn a_gap_holds_up_the_slot_after_it() {
+    let script = "cluster multi-paxos; write n1 x=1; settle; write n1 x=2; drop n1>n2; drop n1>n3; write n1 x=3; settle";
+    assert_shows_once(script, &["n3 1.n1 x=1 ✓ gap 1.n1 x=3 ✓", "cannot be applied before slot 2"]);
+}
+
+#[test]
+fn a_restarted_node_waits_for_the_first_decision_that_it_has_forgotten() {
+    let script = "cluster multi-paxos; write n1 x=1; settle; kill n3; write n1 x=2; settle; restart n3; \
+                  write n1 x=3; run until n1.last_applied == 3; deliver n1>n3 decide";
+    assert_shows_once(script, &["cannot be applied before slot 1"]);
+}
+
+#[test]
+fn an_overwritten_write_and_a_stale_read_take_the_spare_row() {
+    let split = format!(
+        "{ELECTED}; {}; isolate n1; write n1 x=2; timeout n2; settle; write n2 x=3; settle",
+        writes(1)
+    );
+    assert_shows_once(&format!("{split}; read n1 x local"), &["\n✗ stale read: n1 returned 1 for x"]);
+    assert_shows_once(
+        &format!("{split}; heal; run 200ms"),
+        &["\n✗ the request x=2 to n1 is lost, but was never confirmed"],
+    );
+}
+
+#[test]
+fn the_loss_of_a_confirmed_write_is_never_hidden() {
+    for seed in 0..by_tier(8, 80) {
+        let mut random = Numbers(seed);
+        let script = format!(
+            "cluster passive nodes={} option=ack=none; isolate n1; write n1 y=7; kill n1; settle; wipe n1; \
+             timeout n2{}",
+            2 + seed % 8,
+            "; write n2 x=1; settle".repeat(random.below(12))
+        );
+        let language = [Language::En, Language::Zh][random.below(2)];
+        let mut app = open(&script, language);
+        app.theme = Theme::new(ThemeName::Dark, Depth::None, random.below(2) == 0);
+
+        let loss = lab(&app).cache.overview.table.grid.observations[0].clone();
+        let text = language.catalog().format(&loss.text);
+        assert!(loss.tone == Tone::Bad && text.contains("y=7"), "{text}");
+        for size in [(80, 24), (80 + random.below(120) as u16, 24 + random.below(30) as u16)] {
+            let seen = screen(&mut app, size);
+            assert!(seen.contains(&text), "{seen}");
+        }
+    }
+}
+
+#[test]
+fn an_overwritten_entry_is_named_with_its_fate_until_the_next_key() {
+    let mut app = home_lab("raft", "→*4 c enter →*4 x 1 c enter →*7 c enter →*4 x enter →*3");
+    let seen = words(&mut app, NARROW);
+    assert_eq!(seen.matches("t2 x=3 ✓ ◂ replaced t1 x=2").count(), 2, "{seen}");
+    assert!(seen.contains("t1 x=2 lost, but never confirmed") && !seen.contains("is lost"), "{seen}");
+
+    press(&mut app, "space");
+    assert!(!words(&mut app, NARROW).contains("◂ replaced"));
+}
+
+#[test]
+fn entries_that_are_cut_off_are_named_too() {
+    let script = format!(
+        "{ELECTED}; isolate n1; write n1 x=1; write n1 x=2; settle; timeout n2; settle; heal; write n2 x=1; deliver n2>n1"
+    );
+    assert_shows_once(&script, &["replaced t1 x=1, t1 x=2"]);
+}
+
+#[test]
+fn a_band_is_one_row_beside_separate_proposers() {
+    let seen = words(&mut home_lab("paxos", "→*2 5 c enter →*3"), NARROW);
+    assert!(
+        seen.contains("rejected X 1.n4 proposes X preempted promised promised promised 1.n5 wants Y"),
+        "{seen}"
+    );
+}
+
+#[test]
+fn the_overlap_has_only_the_promises_that_the_proposer_has_counted() {
+    let asked =
+        format!("{SEPARATE}; kill n3; propose n4 X; settle; restart n3; propose n5 Y; deliver n5>n1,n2,n3");
+    assert_shows_once(
+        &format!("{asked}; drop n1>n5; deliver n2,n3>n5"),
+        &["┃ n2 is in both majorities", "report lost reported X promised"],
+    );
+    for script in [format!("{asked}; drop n1,n2>n5; deliver n3>n5"), asked] {
+        assert!(!seen_at(&script, NARROW).contains("in both"), "{script}");
+    }
+}
+
+#[test]
+fn two_chosen_values_do_not_look_like_failed_ballots() {
+    let script = format!("{SEPARATE} bug=skip-prepare; propose n4 X; settle; propose n5 Y; settle");
+    assert_shows_once(&script, &["proposes X chosen", "proposes Y chosen"]);
+}
+
+#[test]
+fn a_given_ballot_is_preempted_only_if_it_cannot_have_chosen() {
+    for (second, is_preempted) in [("7.n5:red", false), ("promised=7.n5", true)] {
+        let given = format!("given n1 5.n4:red;n2 {second};n3 promised=7.n5");
+        let seen = seen_at(&format!("{SEPARATE}; {given}"), NARROW);
+        assert_eq!(seen.contains("preempted"), is_preempted, "{seen}");
+    }
+}
+
+#[test]
+fn a_lost_request_is_told_apart_from_a_confirmed_one_with_the_same_command() {
+    let script = format!(
+        "{ELECTED}; isolate n1; write n1 x=1; settle; timeout n2; settle; write n2 x=1; settle; heal; run 200ms"
+    );
+    assert_shows_once(&script, &["x=1 to n1 is lost"]);
+}

@@ -1,0 +1,18 @@
+//! The lab's picture: the tracker, the cards, the trail and the table, and how they share the screen.
+
+pub mod busy_map;
+mod busy_table;
+mod cards;
+mod clients;
+mod lab_layout;
+mod lab_screen;
+mod lanes;
+mod logs_and_ballots;
+pub mod overview;
+mod rivals;
+mod round_status;
+mod short_lanes;
+mod tracker;
+mod trail;
+mod trail_marks;
+pub mod whole;

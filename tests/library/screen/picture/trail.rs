@@ -1,0 +1,122 @@
+//! The trail as it is drawn. `session/claims/steps/trail.rs` checks its rows against random runs.
+
+use crate::screen::driver::press;
+use crate::screen::harness::{App, NARROW, WIDE, home_lab, lab, look, screen, shown, until_quiet};
+use crate::screen::picture::whole::played;
+use std::time::Duration;
+use synod::tui::terminal::KeyCode;
+
+const WRITTEN: &str = "→*4 c enter →*4";
+
+fn row_count(app: &App) -> usize {
+    lab(app).cache.trail.rows.len()
+}
+
+#[test]
+fn rivals_a_failover_and_a_repair_are_drawn_as_in_a_textbook() {
+    look("trail-duel", &home_lab("paxos", "→*2 5 c enter →*3"), (120, 30));
+    look("trail-votes", &home_lab("raft", &format!("{WRITTEN} k →*2 space")), WIDE);
+    look("trail-split", &home_lab("raft", "1 t 5 t 3 k →"), NARROW);
+
+    let mut app = home_lab("raft", &format!("{WRITTEN} x 1 c enter →*7 c enter →"));
+    look("trail-partition", &app, NARROW);
+    press(&mut app, "→*3 x enter →*3");
+    look("trail-repair", &app, NARROW);
+    look("trail-repair", &app, (200, 55));
+}
+
+#[test]
+fn a_paxos_round_takes_five_rows_and_a_failover_eight() {
+    assert_eq!(row_count(&home_lab("paxos", "→*6")), 5);
+    assert_eq!(row_count(&home_lab("raft", &format!("{WRITTEN} k →*3"))), 8);
+}
+
+#[test]
+fn of_the_futile_elections_of_a_minority_the_last_is_shown_with_a_count() {
+    for time_passes in ["`:run 3s` enter", "→*20"] {
+        let mut app = home_lab("raft", &format!("→*4 `:partition n1,n2,n3 | n4,n5` enter {time_passes}"));
+        let history = lab(&app).session.history();
+        let lines =
+            history.path(history.cursor()).into_iter().map(|id| history.moment(id).unwrap().line.to_string());
+        let timeouts = lines.filter(|line| line.contains("election") && !line.contains("n1")).count();
+
+        let text = screen(&mut app, WIDE);
+        assert!(row_count(&app) <= 7, "{text}");
+        assert!(timeouts == 1 || text.contains(&format!("{} earlier", timeouts - 1)), "{timeouts}\n{text}");
+    }
+}
+
+#[test]
+fn a_timeout_that_the_user_has_forced_is_never_folded() {
+    let app = home_lab("raft", "→*4 `:isolate n4` enter 4 t t t");
+    assert_eq!(row_count(&app), 2 + 1 + 3);
+}
+
+#[test]
+fn only_the_rows_of_the_last_key_are_recent() {
+    let recent = |app: &App| -> Vec<bool> {
+        let trail = &lab(app).cache.trail;
+        trail.rows.iter().map(|row| row.is_after(trail.recent_after)).collect()
+    };
+    let mut app = home_lab("paxos", "→*4");
+    assert_eq!(recent(&app), [false, false, true]);
+    press(&mut app, "2 ↓");
+    assert_eq!(recent(&app), [false, false, true]);
+    press(&mut app, "u");
+    assert_eq!(recent(&app), [false, true]);
+    press(&mut app, "`:settle` enter");
+    assert_eq!(recent(&app), [false, false, true, true, true]);
+}
+
+#[test]
+fn the_sentence_waits_for_its_messages() {
+    let mut app = home_lab("paxos", "<send-proposal>");
+    app.key(KeyCode::Right.into());
+    app.pass(Duration::from_millis(100));
+    let moving = shown(&mut app);
+    assert!(moving.contains("no value chosen yet") && !moving.contains("is now chosen"), "{moving}");
+
+    until_quiet(&mut app);
+    assert!(shown(&mut app).contains("X is now chosen"));
+}
+
+#[test]
+fn a_label_has_the_field_that_decides() {
+    let mut app = home_lab("raft", "→*4 5 k 1 c enter →*4 5 r t →");
+    let text = screen(&mut app, WIDE);
+    assert!(
+        text.contains("(empty log)") && text.contains("restarted ⊕") && text.contains("─ RequestVote ─▶"),
+        "{text}"
+    );
+
+    let text = screen(&mut home_lab("paxos", "→*4 4 k 5 c enter →*4"), WIDE);
+    assert!(text.contains("Promise (X in 1.n4)"), "{text}");
+}
+
+#[test]
+fn a_promise_shows_its_report_even_if_it_is_late_or_long() {
+    let late = "cluster paxos nodes=5 option=acceptors=3; request n4 X; deliver n4>n2,n3; deliver n2,n3>n4; deliver n4>n3 propose; \
+                request n5 Y; deliver n5>n1,n2,n3; deliver n1,n2,n3>n5";
+    let text = screen(&mut played(late, ""), WIDE);
+    assert!(text.contains("─ Promise (X in 1.n4) ─"), "{text}");
+
+    let long =
+        "cluster multi-paxos nodes=5; request n1 x=1; settle; request n1 x=2; settle; request n3 x=3; settle";
+    let text = screen(&mut played(long, ""), (120, 50));
+    assert!(text.contains("(with values)"), "{text}");
+}
+
+#[test]
+fn on_a_narrow_screen_the_labels_have_a_column() {
+    look("trail-votes", &home_lab("raft", &format!("{WRITTEN} k →*2 space")), (44, 30));
+}
+
+#[test]
+fn the_map_stays_until_it_is_switched_off() {
+    let mut app = home_lab("raft", "v [Map] →*2 w esc");
+    for size in [NARROW, WIDE] {
+        assert!(!screen(&mut app, size).contains("─▶"));
+    }
+    press(&mut app, "v [Map]");
+    assert!(shown(&mut app).contains("─ RequestVote ─▶"));
+}

@@ -1,0 +1,77 @@
+//! The comments of a script as captions in the lab.
+
+use crate::screen::driver::press;
+use crate::screen::harness::{App, home_lab, lab, words};
+use synod::tui::action::{Action, UiCommand};
+use synod::tui::app::{address, update};
+
+const DUEL: &str = include_str!("../../../../examples/scripts/duel.synod");
+/// It changes its caption within a phase, has one for mere heartbeats, and goes back.
+const BRANCHES: &str = "# Title.\ncluster raft\n# First.\ntimeout n1\ndeliver n1>n2 vote\n# Second.\ndeliver n1>n3 vote\n\
+    # Third.\nsettle\n# Quiet.\nrun 120ms\n# Other future.\ngoto 1\nkill n1\n# Conclusion.\nexpect not n1.up\n# Moral.\n";
+
+fn open(script: &str) -> App {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("talk.synod");
+    std::fs::write(&file, script).unwrap();
+
+    let mut app = home_lab("raft", "");
+    update::perform(&mut app, UiCommand::Action(Action::RunText(format!("open {}", file.display()))));
+    app
+}
+
+fn captions(script: &str) -> Vec<&str> {
+    script.lines().filter_map(|line| line.strip_prefix("# ")).collect()
+}
+
+fn shown_captions<'a>(app: &mut App, script: &'a str) -> Vec<&'a str> {
+    let shown = words(app, (80, 24));
+    captions(script).into_iter().filter(|caption| shown.contains(caption)).collect()
+}
+
+/// Rewinds, and presses a key until the script ends. Returns the captions that appeared.
+fn lecture<'a>(app: &mut App, script: &'a str, key: &str) -> Vec<&'a str> {
+    let steps = lab(app).session.history().len();
+    press(app, "f enter");
+    let mut seen = shown_captions(app, script);
+    for _ in 0..steps {
+        press(app, key);
+        let shown = shown_captions(app, script);
+        assert!(!shown.is_empty(), "{}", words(app, (80, 24)));
+        seen.extend(shown);
+        if words(app, (80, 24)).contains("The script ends here") {
+            break;
+        }
+    }
+    assert_eq!(lab(app).session.history().len(), steps, "the keys only replay");
+    seen.dedup();
+    seen
+}
+
+#[test]
+fn every_step_has_its_caption_and_none_is_passed_over() {
+    for (script, key) in [(DUEL, "→"), (DUEL, "space"), (BRANCHES, "→")] {
+        assert_eq!(lecture(&mut open(script), script, key), captions(script));
+    }
+}
+
+#[test]
+fn an_experiment_has_no_caption_and_rewinding_returns_to_the_script() {
+    let mut app = open(DUEL);
+    press(&mut app, "f enter → → k");
+    assert!(shown_captions(&mut app, DUEL).is_empty());
+    assert_eq!(lecture(&mut app, DUEL, "→"), captions(DUEL));
+}
+
+#[test]
+fn a_reload_keeps_the_captions() {
+    let mut app = open(BRANCHES);
+    let link = address::of(&app);
+    let mut reloaded = home_lab("raft", "");
+    address::open(&mut reloaded, &link);
+    assert_eq!(address::of(&reloaded), link);
+    assert_eq!(lecture(&mut reloaded, BRANCHES, "→"), lecture(&mut app, BRANCHES, "→"));
+
+    address::open(&mut reloaded, "lab=cluster raft\n# caption=[0,1,99,\"Beyond the run.\"]");
+    assert!(!address::of(&reloaded).contains("Beyond"));
+}

@@ -1,0 +1,13 @@
+//! What the lab says about a run: explanations, answers, hints and captions.
+
+mod captions;
+mod explained_parts;
+mod explanations;
+mod false_sentences;
+mod headlines;
+mod hints;
+pub mod narration;
+mod questions;
+mod terminology;
+pub mod tour;
+mod true_words;
