@@ -1,19 +1,11 @@
 //! `synod learn --plain` and `synod lessons` in the real program: a whole lesson from the first text to the end.
 
-use crate::common::program::{ProcessOutput, assert_in_order, run};
+use crate::common::program::{assert_in_order, run, synod, synod_in};
 use crate::common::tier::sample;
 use std::path::Path;
 use synod::i18n::Language;
 use synod::lesson::format::TaskKind;
 use synod::lesson::library::{LessonCard, library};
-
-fn synod(language: &str, arguments: &[&str], input: &str) -> ProcessOutput {
-    synod_in(Path::new("."), language, arguments, input)
-}
-
-fn synod_in(folder: &Path, language: &str, arguments: &[&str], input: &str) -> ProcessOutput {
-    run(tempfile::tempdir().unwrap().path(), folder, language, arguments, input)
-}
 
 /// A learner's input in `kill-a-leader`: two hands-on tasks, and a wrong answer.
 const LEADER: &str = "crash n3
@@ -99,10 +91,10 @@ fn a_lesson_can_be_played_from_a_file() {
     let text = include_str!("../../lessons/agree/quorum.toml");
     std::fs::write(folder.path().join("my.toml"), text.replace("Why a majority is needed", "My own"))
         .unwrap();
-    let done = synod_in(folder.path(), "en", &["learn", "my.toml", "--plain"], "");
+    let done = synod_in(folder.path(), &["learn", "my.toml", "--plain"]);
     assert!(done.code == Some(0) && done.out.starts_with("My own\n"), "{done:?}");
     std::fs::write(folder.path().join("my.toml"), text.replace("fire n5", "fier n5")).unwrap();
-    let done = synod_in(folder.path(), "en", &["learn", "my.toml", "--plain"], "");
+    let done = synod_in(folder.path(), &["learn", "my.toml", "--plain"]);
     assert_eq!(done.code, Some(2), "{done:?}");
     assert!(done.err.starts_with("my.toml:") && done.err.contains("Did you mean `fire`?"), "{}", done.err);
 }

@@ -1,6 +1,6 @@
 //! `synod linearizable`: its output, its exit statuses, and the files that it accepts.
 
-use crate::common::program::{ProcessOutput, assert_in_order, run};
+use crate::common::program::{ProcessOutput, assert_in_order, run, synod};
 use serde_json::{Value, json};
 
 const STALE: &str = "A 0 1 write x 1\nA 2 3 write x 2\nC 2 9 write x 3\nB 4 5 read x 1\nB 6 7 write y 1\n";
@@ -8,11 +8,6 @@ const STALE: &str = "A 0 1 write x 1\nA 2 3 write x 2\nC 2 9 write x 3\nB 4 5 re
 /// Checks a history from standard input.
 fn check(input: &str, options: &[&str]) -> ProcessOutput {
     synod("en", &[&["linearizable", "-"], options].concat(), input)
-}
-
-fn synod(language: &str, arguments: &[&str], input: &str) -> ProcessOutput {
-    let folder = tempfile::tempdir().unwrap();
-    run(&folder.path().join("state"), folder.path(), language, arguments, input)
 }
 
 fn check_file(bytes: &[u8]) -> ProcessOutput {

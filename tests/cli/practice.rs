@@ -1,6 +1,6 @@
 //! Tests of `synod practice` without a screen: exams, and cases as JSON.
 
-use crate::common::program::{ProcessOutput, assert_in_order, run};
+use crate::common::program::{ProcessOutput, assert_in_order, synod};
 use crate::common::tier::by_tier;
 use crate::judge::judge;
 use examinee::true_answers;
@@ -13,13 +13,8 @@ mod examinee;
 mod released_exams;
 mod shown;
 
-fn synod(language: &str, arguments: &[&str]) -> ProcessOutput {
-    let folder = tempfile::tempdir().unwrap();
-    run(&folder.path().join("state"), folder.path(), language, arguments, "")
-}
-
 fn practice(arguments: &[&str]) -> ProcessOutput {
-    let done = synod("en", &[&["practice"], arguments].concat());
+    let done = synod("en", &[&["practice"], arguments].concat(), "");
     assert_eq!(done.code, Some(0), "{}", done.err);
     done
 }
@@ -111,7 +106,7 @@ fn heavy_the_run_in_a_solution_shows_its_first_state_and_names_no_message_ids() 
 fn sheets_and_the_revision_page_begin_in_the_chosen_language() {
     for command in [&["practice", "--sheet", "1", "histories"][..], &["page", "--revise"]] {
         for words in by_tier(&["field"][..], &["plain", "field"]) {
-            let page = synod("zh", &[command, &["--words", words]].concat()).out;
+            let page = synod("zh", &[command, &["--words", words]].concat(), "").out;
             assert_in_order(&page, &["<html lang=\"zh\"", "<article lang=\"zh\"", "<article lang=\"en\""]);
         }
     }
@@ -125,19 +120,19 @@ fn heavy_a_sheet_obeys_the_level_of_detail_and_prints_the_command_that_makes_it(
         let questions = between(&page, "<div class=\"question\">", "<dl>");
         assert!(questions.iter().all(|question| question.contains("lastLogTerm") == has_fields), "{page}");
         let command = between(&page, "<code>synod ", "</code>")[0].replace(" --lang en", "");
-        assert_eq!(synod("en", &command.split(' ').collect::<Vec<_>>()).out, page);
+        assert_eq!(synod("en", &command.split(' ').collect::<Vec<_>>(), "").out, page);
     }
 }
 
 #[test]
 fn an_unknown_topic_is_not_suggested_to_itself() {
-    let done = synod("en", &["practice", "--json", "--about", "primary-backup"]);
+    let done = synod("en", &["practice", "--json", "--about", "primary-backup"], "");
     assert_eq!((done.code, done.err.matches("primary-backup").count()), (Some(2), 1), "{}", done.err);
 }
 
 #[test]
 fn the_revision_page_numbers_its_questions_and_links_to_every_subject() {
-    let page = synod("en", &["page", "--revise"]).out;
+    let page = synod("en", &["page", "--revise"], "").out;
     let article = between(&page, "<article", "</article>")[0];
     let (links, sections) =
         (between(article, "<li><a href=\"#", "\""), between(article, "<section id=\"", "\""));

@@ -3,7 +3,7 @@
 #![cfg(unix)]
 
 use crate::common::folders::paths_in;
-use crate::common::program::{ProcessOutput, run};
+use crate::common::program::synod_in;
 use crate::common::tier::in_parallel;
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -12,10 +12,6 @@ use synod::i18n::Language;
 const SCRIPT: &str = "cluster raft\nfire n1 election\nsettle\n";
 /// A server that leaves every step to synod.
 const SERVER: &str = "while read -r line; do echo null; done";
-
-fn synod(folder: &Path, arguments: &[&str]) -> ProcessOutput {
-    run(&folder.join("state"), folder, "en", arguments, "")
-}
 
 /// The commands in a text. One in backticks may have any second word; in other places, that must be a subcommand, and
 /// the command must not follow a word.
@@ -41,7 +37,7 @@ fn commands_in(text: &str, subcommands: &[String]) -> Vec<String> {
 /// Everything that the program may print about its own commands, except the examples that `help` runs.
 fn printed_texts(folder: &Path) -> Vec<String> {
     let lists = [&["lessons"][..], &["rules"], &["facts"], &["progress"], &["page", "--revise"]];
-    let mut texts: Vec<String> = lists.iter().map(|arguments| synod(folder, arguments).out).collect();
+    let mut texts: Vec<String> = lists.iter().map(|arguments| synod_in(folder, arguments).out).collect();
     // The catalogs have the hints, the errors, the help topics and the endings of lessons.
     for catalog in Language::all().map(|language| language.with_detail(true).catalog()) {
         texts.extend(catalog.all().map(|(_, text)| text.into()));
@@ -112,8 +108,8 @@ fn prepare(folder: &Path) {
     write("run.synod", SCRIPT);
     write("history.txt", "A 0 1 write x 1\n");
     write("progress.toml", include_str!("../fixtures/progress/take-other.toml"));
-    assert_eq!(synod(folder, &["new-lesson", "own"]).code, Some(0));
-    assert_eq!(synod(folder, &["play", "run.synod", "--trace", "run.jsonl"]).code, Some(0));
+    assert_eq!(synod_in(folder, &["new-lesson", "own"]).code, Some(0));
+    assert_eq!(synod_in(folder, &["play", "run.synod", "--trace", "run.jsonl"]).code, Some(0));
     let trace = std::fs::read_to_string(folder.join("run.jsonl")).unwrap();
     std::fs::create_dir_all(folder.join("traces/student")).unwrap();
     write("traces/student/run.jsonl", &trace);
@@ -150,7 +146,7 @@ fn heavy_every_printed_command_runs() {
         ["error.terminal", "error.lesson-terminal"].map(|key| Language::En.catalog().get(key));
     let results = in_parallel(commands, |command| {
         let arguments = arguments(&command);
-        let done = synod(folder, &arguments.iter().map(String::as_str).collect::<Vec<_>>());
+        let done = synod_in(folder, &arguments.iter().map(String::as_str).collect::<Vec<_>>());
         // Status 1 and 3 are verdicts. An interactive command gets as far as it can without a user.
         let ran =
             matches!(done.code, Some(0 | 1 | 3)) || needs_terminal.iter().any(|text| done.err.contains(text));

@@ -6,4 +6,5 @@ pub mod program;
 #[cfg(unix)]
 pub mod pty;
 pub mod random;
+pub mod sessions;
 pub mod tier;

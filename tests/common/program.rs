@@ -80,6 +80,17 @@ pub fn run(state: &Path, folder: &Path, language: &str, arguments: &[&str], inpu
     finish(command, input)
 }
 
+/// Runs the program in a language, in an empty folder.
+pub fn synod(language: &str, arguments: &[&str], input: &str) -> ProcessOutput {
+    let folder = tempfile::tempdir().unwrap();
+    run(&folder.path().join("state"), folder.path(), language, arguments, input)
+}
+
+/// Runs the program in English, in a folder that also keeps its state.
+pub fn synod_in(folder: &Path, arguments: &[&str]) -> ProcessOutput {
+    run(&folder.join("state"), folder, "en", arguments, "")
+}
+
 /// Checks that the output has these parts in this order.
 pub fn assert_in_order(out: &str, parts: &[&str]) {
     let mut rest = out;

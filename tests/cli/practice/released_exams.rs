@@ -4,8 +4,9 @@
 //! Never regenerate it, because teachers have printed such exams. An outline has names and numbers, but no wording.
 //! The release printed no fingerprints. They come from a later build whose pages were otherwise the same, byte for byte.
 
+use super::practice;
 use super::shown::{Shown, between, of_sheet};
-use super::{practice, synod};
+use crate::common::program::synod;
 use crate::common::tier::in_parallel;
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -120,7 +121,8 @@ fn an_exam_and_its_key_name_the_version_and_a_fingerprint_of_the_questions() {
     let exam = place.synod(&[&command[..], &["--key", "key.html"]].concat()).out;
     assert_eq!(fingerprint(&exam), fingerprint(&place.read("key.html")));
 
-    let with = |language, options: &[&str]| fingerprint(&synod(language, &[&command, options].concat()).out);
+    let with =
+        |language, options: &[&str]| fingerprint(&synod(language, &[&command, options].concat(), "").out);
     assert_eq!(fingerprint(&exam), with("zh", &["--title", "Quiz", "--detail"]));
     assert_ne!(fingerprint(&exam), with("en", &["--seed", "2"]));
 }

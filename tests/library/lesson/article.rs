@@ -1,6 +1,7 @@
 //! The excerpts of the article (`assets/article`): the marked lines are those that the last event has executed.
 
-use synod::catalog::{PROTOCOLS, Setup, protocol};
+use crate::common::sessions::session_after;
+use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::lesson::article::{self, Excerpt, ExcerptKind, excerpts};
 use synod::lesson::library;
@@ -64,19 +65,14 @@ fn ran(session: &Session, name: &str) -> Vec<String> {
         .collect()
 }
 
-fn session(name: &str, broken: &str, lines: &[&str]) -> Session {
-    let mut setup = Setup::new(protocol(name).unwrap());
-    setup.set("nodes", "3").unwrap();
-    let mut session = Session::new(setup).unwrap();
-    for line in [format!("break {broken}").as_str()].iter().chain(lines) {
-        session.read(line, &mut |_| {}).unwrap_or_else(|stop| panic!("{line}: {stop:?}"));
-    }
-    session
+fn with_bug(name: &str, broken: &str, lines: &[&str]) -> Session {
+    let injection = format!("break {broken}");
+    session_after(name, &[("nodes", "3")], &[&[injection.as_str()], lines].concat())
 }
 
 #[test]
 fn the_mark_follows_the_run_forwards_back_and_into_branches() {
-    let mut run = session("raft", "article-request-vote", &["fire n1 election"]);
+    let mut run = with_bug("raft", "article-request-vote", &["fire n1 election"]);
     let mut then = |line: &str| {
         run.read(line, &mut |_| {}).unwrap();
         let lines = ran(&run, "request-vote");
@@ -98,13 +94,13 @@ fn the_mark_follows_the_run_forwards_back_and_into_branches() {
 #[test]
 fn an_empty_loop_runs_no_line_of_its_body() {
     let lead = ["fire n1 election", "deliver n1>n2 vote", "deliver n2>n1 vote-reply", "deliver n1>n2 append"];
-    let lines = ran(&session("raft", "article-append", &lead), "append-entries");
+    let lines = ran(&with_bug("raft", "article-append", &lead), "append-entries");
     assert_eq!(lines.last().unwrap(), "return True");
     assert!(!lines.iter().any(|line| line.contains("append")), "{lines:?}");
     let entry = ["mend article-append", "request n1 X", "deliver n1>n2 append", "break article-append"];
     let again = ["fire n1 heartbeat", "deliver n1>n2 append"];
     let all = [&lead[..], &entry[..], &again[..]].concat();
-    let lines = ran(&session("raft", "article-append", &all), "append-entries");
+    let lines = ran(&with_bug("raft", "article-append", &all), "append-entries");
     assert!(lines.contains(&"self.logs.append(self.logs[i])".into()), "{lines:?}");
 }
 
@@ -114,7 +110,7 @@ fn steps_are_marked_as_they_are_taken() {
     let more = ["deliver n2>n1 promise", "deliver n1>n1 propose"];
     let both = [&steps[..], &more[..]].concat();
     let step = |broken: &str, count: usize| {
-        let lines = ran(&session("paxos", broken, &both[..count]), "paxos-steps");
+        let lines = ran(&with_bug("paxos", broken, &both[..count]), "paxos-steps");
         lines.first().map(|line| line[..2].to_string()).unwrap_or_default()
     };
     assert_eq!(step("own-value", 4), "", "it asks all nodes");

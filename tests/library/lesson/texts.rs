@@ -1,24 +1,19 @@
 //! The texts of lessons: simple Markdown with values, and the positions of their parts in the file.
 
+use crate::common::sessions::session;
 use serde::Deserialize;
 use std::sync::Arc;
-use synod::catalog::{Setup, protocol};
 use synod::lesson::file::LessonFile;
 use synod::lesson::markup::{Block, Text, plain};
 use synod::model::Diagnostic;
-use synod::session::Session;
 use toml::Spanned;
 
-fn session() -> Session {
-    Session::new(Setup::new(protocol("raft").unwrap())).unwrap()
-}
-
 fn read(source: &str) -> Result<Text, Diagnostic> {
-    Text::read(source, session().grammar(), &[])
+    Text::read(source, session("raft", &[]).grammar(), &[])
 }
 
 fn filled(source: &str, lines: &[&str]) -> Vec<Block> {
-    let mut session = session();
+    let mut session = session("raft", &[]);
     for line in lines {
         session.read(line, &mut |_| {}).unwrap();
     }

@@ -1,12 +1,13 @@
 //! Injected Raft bugs on random schedules: none panics, and each can be replayed. Their transcripts show which
 //! guarantee they violate.
 
+use crate::common::sessions::session;
 use crate::common::tier::{by_tier, in_parallel, sample};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::test_runner::TestRunner;
 use std::collections::BTreeSet;
-use synod::catalog::{self, Setup};
+use synod::catalog;
 use synod::model::{AdminCommand, Event, InjectedBug};
 use synod::search::{self, Search, SearchEnd};
 use synod::session::Session;
@@ -17,12 +18,6 @@ const CASES: u32 = by_tier(1, 24);
 
 fn bugs() -> impl Iterator<Item = &'static InjectedBug> {
     catalog::protocol("raft").unwrap().profile.bugs()
-}
-
-fn session(cluster: &[(&str, &str)]) -> Session {
-    let mut setup = Setup::new(catalog::protocol("raft").unwrap());
-    cluster.iter().for_each(|(key, value)| setup.set(key, value).unwrap());
-    Session::new(setup).unwrap()
 }
 
 /// Random choices, two numbers for each event.
@@ -66,7 +61,7 @@ fn event(session: &Session, (what, number): (u8, u16), asked: usize, forces: boo
 
 #[test]
 fn a_log_that_doubles_with_every_message_reaches_a_limit() {
-    let mut run = session(&[("nodes", "3")]);
+    let mut run = session("raft", &[("nodes", "3")]);
     // No answer reaches the leader any more, so nothing is committed.
     let first = ["fire n1 election", "settle", "cut n2>n1", "cut n3>n1", "request n1 x", "settle"];
     let doubles = ["fire n1 heartbeat", "settle"].repeat(14);
@@ -86,7 +81,7 @@ fn play(session: &mut Session, moves: &[(u8, u16)], forces: bool) {
 
 /// Replays a saved run.
 fn reread(script: &str, cluster: &[(&str, &str)]) -> Session {
-    let mut session = session(cluster);
+    let mut session = session("raft", cluster);
     for line in script.lines().skip(1) {
         session.read(line, &mut |_| {}).unwrap_or_else(|stop| panic!("`{line}`: {stop:?}\n{script}"));
     }
@@ -101,7 +96,7 @@ fn broken_by(cluster: &[(&str, &str)]) -> BTreeSet<&'static str> {
     let rng =
         proptest::test_runner::TestRng::from_seed(proptest::test_runner::RngAlgorithm::ChaCha, &[7; 32]);
     let result = TestRunner::new_with_rng(config, rng).run(&schedule(), |moves| {
-        let mut session = session(cluster);
+        let mut session = session("raft", cluster);
         play(&mut session, &moves, forces);
         let again = reread(&session.script(), cluster);
         let (one, two) = (session.history(), again.history());
@@ -153,7 +148,7 @@ fn all_bugs_together_never_panic() {
 fn without_an_injected_bug_the_same_schedules_break_nothing_and_make_progress() {
     assert_eq!(broken_by(&[("nodes", "3")]), BTreeSet::new());
     assert_eq!(broken_by(&[("nodes", "5"), ("option", "batch=1")]), BTreeSet::new());
-    let mut session = session(&[]);
+    let mut session = session("raft", &[]);
     session.read("run until committed|length == 0 and leaders|length == 1", &mut |_| {}).unwrap();
     assert!(session.present().facts().leaders().all(|node| node.field("role") == Some("leader".into())));
 }
@@ -170,7 +165,7 @@ fn no_two_bugs_share_a_bit_or_a_name() {
 
 #[test]
 fn the_schedule_names_a_node_if_an_injected_bug_leaves_the_choice() {
-    let mut session = session(&[("break", "random-leader")]);
+    let mut session = session("raft", &[("break", "random-leader")]);
     session.read("run until leaders|length > 0 within 20", &mut |_| {}).unwrap();
     session.read("step 40", &mut |_| {}).unwrap();
     let again = reread(&session.script(), &[("break", "random-leader")]);
@@ -183,7 +178,7 @@ fn a_transfer_fails_only_if_the_leader_keeps_serving() {
     for (cluster, end) in
         [(&[("break", "transfer-keeps-serving")][..], SearchEnd::Found), (&[], SearchEnd::Exhausted)]
     {
-        let mut session = session(cluster);
+        let mut session = session("raft", cluster);
         for line in ["fire n1 election", "settle", "transfer n1>n2"] {
             session.read(line, &mut |_| {}).unwrap();
         }
@@ -202,7 +197,7 @@ fn a_transfer_fails_only_if_the_leader_keeps_serving() {
 
 #[test]
 fn a_pending_change_is_lost_with_its_leader() {
-    let mut session = session(&[("nodes", "4"), ("option", "members=3")]);
+    let mut session = session("raft", &[("nodes", "4"), ("option", "members=3")]);
     for line in [
         "fire n1 election",
         "settle",

@@ -1,8 +1,9 @@
 //! No client waits forever: after an outage, every request, read and membership change is answered or refused, or its
 //! client knows that there will be no answer.
 
+use crate::common::sessions::session;
 use crate::common::tier::by_tier;
-use crate::protocol::properties::{event_of, schedule_with_admin_commands, session};
+use crate::protocol::properties::{event_of, schedule_with_admin_commands};
 use proptest::prelude::ProptestConfig;
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{RngAlgorithm, TestRng, TestRunner};

@@ -5,6 +5,7 @@
 //! changes of each node.
 
 use crate::common::options::each_turned_on;
+use crate::common::sessions::session;
 use crate::common::tier::{FULL, by_tier};
 use crate::protocol::reference_checker::ReferenceChecker;
 use proptest::collection::vec;
@@ -160,14 +161,6 @@ pub(crate) fn event_of(session: &Session, what: Move, asked: usize) -> Option<Ev
 }
 
 // ---------------------------------------------------------------------------------------------- running
-
-pub(crate) fn session(protocol: &str, settings: &[(&str, &str)]) -> Session {
-    let mut setup = Setup::new(catalog::protocol(protocol).unwrap());
-    for (key, value) in settings {
-        setup.set(key, value).unwrap();
-    }
-    Session::new(setup).unwrap()
-}
 
 /// Plays a schedule to its end, or to the first error from the reference checker.
 fn play(session: &mut Session, moves: &[Move]) -> (ReferenceChecker, Result<(), String>) {

@@ -1,5 +1,6 @@
 //! The program without a terminal: opening a lab, letting time pass, and reading the screen. `driver.rs` presses the keys.
 
+use crate::common::sessions::session_after;
 use crate::screen::driver::press;
 use crossterm::event::{KeyEvent, MouseEvent};
 use ratatui::Terminal;
@@ -8,7 +9,7 @@ use ratatui::buffer::{Buffer, CellWidth};
 use ratatui::layout::Rect;
 use std::ops::{Deref, DerefMut};
 use std::time::Duration;
-use synod::catalog::{self, Setup};
+use synod::catalog;
 use synod::i18n::Language;
 use synod::model::{Event, NodeId};
 use synod::session::Session;
@@ -103,20 +104,15 @@ pub fn theme() -> Theme {
 /// Three nodes with these bugs injected, after these commands.
 pub fn session(protocol: &str, broken: &[&str], lines: &[&str]) -> Session {
     synod::i18n::require_arguments();
-    let mut setup = Setup::new(catalog::protocol(protocol).unwrap());
-    setup.config.nodes = 3;
-    broken.iter().for_each(|name| setup.set("break", name).unwrap());
-    let mut session = Session::new(setup).unwrap();
-    for line in lines {
-        session.read(line, &mut |_| {}).unwrap_or_else(|stop| panic!("{line}: {stop:?}"));
-    }
-    session
+    let mut settings = vec![("nodes", "3")];
+    settings.extend(broken.iter().map(|name| ("break", *name)));
+    session_after(protocol, &settings, lines)
 }
 
 pub fn app(session: Session, language: Language) -> App {
     let mut state = State { size: WIDE, ..new_state(language, Settings::default()) };
     lab::update::open_session(&mut state, session, None);
-    // With the timeline open. `lab_layout.rs` tests how the lab opens.
+    // With the timeline open. `picture/lab_layout.rs` tests how the lab opens.
     state.screens.lab_mut().unwrap().panes.show_timeline(true);
     let mut app = App(state);
     render(&mut app);

@@ -2,7 +2,8 @@
 //! both.
 
 use crate::common::program;
-use crate::session::twin::{FORGOTTEN, holds, read, session, twin, with_twin};
+use crate::common::sessions::session;
+use crate::session::twin::{FORGOTTEN, holds, read, twin, with_twin};
 use std::path::Path;
 use synod::catalog;
 use synod::history::MomentId;

@@ -1,5 +1,6 @@
 //! Suggestions are valid: in random states, every suggested command runs, and every possible event is reachable.
 
+use crate::common::sessions::session;
 use crate::common::tier::{by_tier, is_in_time};
 use proptest::collection::vec;
 use proptest::prelude::*;
@@ -10,12 +11,6 @@ use synod::sim::script::resolve::line_of;
 
 /// The number of random moves that lead to a state.
 const MOVES: usize = 30;
-
-fn session(protocol: &str) -> Session {
-    let mut setup = Setup::new(catalog::protocol(protocol).unwrap());
-    setup.config.nodes = 3;
-    Session::new(setup).unwrap()
-}
 
 /// A copy of the run.
 fn fork(session: &Session) -> Session {
@@ -88,7 +83,7 @@ proptest! {
 
     #[test]
     fn every_suggested_command_is_accepted(moves in vec(any::<u16>(), 0..MOVES), raft in any::<bool>()) {
-        let mut session = session(if raft { "raft" } else { "paxos" });
+        let mut session = session(if raft { "raft" } else { "paxos" }, &[("nodes", "3")]);
         wander(&mut session, &moves);
         for line in all_lines(&session) {
             let done = run(&mut fork(&session), &line);
@@ -98,7 +93,7 @@ proptest! {
 
     #[test]
     fn every_event_that_is_possible_is_offered(moves in vec(any::<u16>(), 0..MOVES), raft in any::<bool>()) {
-        let mut session = session(if raft { "raft" } else { "paxos" });
+        let mut session = session(if raft { "raft" } else { "paxos" }, &[("nodes", "3")]);
         wander(&mut session, &moves);
         let stored = |line: &String| session.parse(line).unwrap().unwrap().to_string();
         let all: Vec<String> = all_lines(&session).iter().map(stored).collect();
@@ -111,7 +106,7 @@ proptest! {
 
 #[test]
 fn completion_is_quick_with_many_messages_in_flight() {
-    let mut session = session("raft");
+    let mut session = session("raft", &[("nodes", "3")]);
     for _ in 0..100 {
         run(&mut session, "fire n1 election").unwrap();
     }
@@ -238,7 +233,7 @@ fn a_word_in_the_middle_is_replaced_whole() {
 
 #[test]
 fn a_branch_is_offered_with_the_step_at_which_it_ends() {
-    let mut session = session("raft");
+    let mut session = session("raft", &[("nodes", "3")]);
     for line in ["step 5", "back 3", "branch other", "crash n1", "switch main"] {
         run(&mut session, line).unwrap();
     }

@@ -1,5 +1,6 @@
 //! `show outlook` and `given` on the states of exam questions.
 
+use crate::common::sessions::played;
 use synod::i18n::Language;
 use synod::model::{NodeId, NodeSet};
 use synod::search::exact::{Finding, Inexact, logs};
@@ -11,9 +12,7 @@ const FIGURE_7: &str = "cluster raft nodes=7; given n1 1,1,1,4,4,5,5,6,6,6;n2 1,
 
 /// Runs commands that are separated by a semicolon and a space.
 fn run(commands: &str) -> Session {
-    let (session, stop) = Session::from_script(&commands.replace("; ", "\n")).unwrap();
-    assert!(stop.is_none(), "{commands}: {stop:?}");
-    session
+    played(&commands.replace("; ", "\n"))
 }
 
 fn show(session: &Session, view: &str) -> String {

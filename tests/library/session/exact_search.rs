@@ -1,6 +1,7 @@
 //! Checks exact verdicts against the message-level search, a plain search over logs, and random runs.
 
 use crate::common::random::Numbers;
+use crate::common::sessions::played;
 use crate::common::tier::by_tier;
 use std::collections::BTreeSet;
 use synod::model::{Activity, Datum, Event, Facts, Reading};
@@ -12,12 +13,6 @@ use synod::session::Session;
 use synod::sim::Simulation;
 
 type Logs = Vec<Vec<u64>>;
-
-fn session(script: &str) -> Session {
-    let (session, stop) = Session::from_script(script).unwrap();
-    assert!(stop.is_none(), "{script}: {stop:?}");
-    session
-}
 
 /// The log after an AppendEntries with this prefix.
 fn copy(prefix: &[u64], log: &mut Vec<u64>) {
@@ -45,7 +40,7 @@ fn given(all: &Logs, options: &str) -> Session {
         format!("n{} {}", place + 1, log.iter().map(u64::to_string).collect::<Vec<_>>().join(","))
     };
     let nodes: Vec<String> = all.iter().enumerate().map(node).collect();
-    session(&format!("cluster raft nodes={} option=batch=1 {options}\ngiven {}", all.len(), nodes.join("; ")))
+    played(&format!("cluster raft nodes={} option=batch=1 {options}\ngiven {}", all.len(), nodes.join("; ")))
 }
 
 /// Every log that can ever win, without any reduction.
@@ -187,7 +182,7 @@ fn the_message_level_search_reaches_the_same_verdicts_for_values() {
             round => format!("n{node} {round}.{node}:v{node}"),
         };
         let nodes: Vec<String> = (1..=3).map(node).collect();
-        let session = session(&format!("cluster paxos nodes=3\ngiven {}", nodes.join("; ")));
+        let session = played(&format!("cluster paxos nodes=3\ngiven {}", nodes.join("; ")));
         let outlook = session.exact_outlook().unwrap();
         // The proposer with the highest promise outbids all others at once.
         let facts = session.facts();
@@ -269,7 +264,7 @@ fn walk(protocol: &str, options: &[&str], seeds: u64) {
     let mut replayed = 0;
     for seed in 0..seeds {
         let (nodes, options) = ([3, 3, 5, 4][seed as usize % 4], options[seed as usize % options.len()]);
-        let mut session = session(&format!("cluster {protocol} nodes={nodes} {options}"));
+        let mut session = played(&format!("cluster {protocol} nodes={nodes} {options}"));
         let (mut random, mut before) = (Numbers(seed), session.exact_outlook().unwrap());
         for number in 0..by_tier(70, 200) {
             let Some(event) = random_event(session.present(), number, &mut random) else { continue };

@@ -1,9 +1,9 @@
 //! The fates of requests hold in every continuation of a run, and "may still commit" has a run that does it.
 
 use crate::common::random::Numbers;
+use crate::common::sessions::session_after;
 use crate::common::tier::{by_tier, in_parallel};
 use std::collections::{BTreeMap, BTreeSet};
-use synod::catalog::{Setup, protocol};
 use synod::i18n::Language;
 use synod::model::{Activity, Datum, Event, Facts, NodeId, Request};
 use synod::session::Session;
@@ -18,11 +18,7 @@ enum Claim {
 }
 
 fn session(lines: &str) -> Session {
-    let mut session = Session::new(Setup::new(protocol("raft").unwrap())).unwrap();
-    for line in lines.split("; ") {
-        session.read(line, &mut |_| {}).unwrap_or_else(|stop| panic!("{line}: {stop:?}"));
-    }
-    session
+    session_after("raft", &[], &lines.split("; ").collect::<Vec<_>>())
 }
 
 fn table(session: &Session) -> String {

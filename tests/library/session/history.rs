@@ -1,5 +1,6 @@
 //! The history: readers, summaries of events, and paths of messages.
 
+use crate::common::sessions::session_after;
 use synod::catalog::{self, Setup};
 use synod::history::HistoryReader;
 use synod::history::message_path::{MessageEnd, MessagePath, message_paths};
@@ -10,15 +11,7 @@ use synod::protocol::raft::fields::{LOG, NEXT, ROLE, TERM, VOTE, VOTES};
 use synod::session::Session;
 use synod::trace::trace;
 
-fn session(protocol: &str, lines: &[&str]) -> Session {
-    let mut setup = Setup::new(catalog::protocol(protocol).unwrap());
-    setup.config.nodes = 3;
-    let mut session = Session::new(setup).unwrap();
-    for line in lines {
-        session.read(line, &mut |_| {}).unwrap();
-    }
-    session
-}
+const THREE_NODES: &[(&str, &str)] = &[("nodes", "3")];
 
 // ---------------------------------------------------------------------------------------------- readers
 
@@ -45,7 +38,7 @@ fn a_reader_sees_past_states_and_changes_nothing() {
 #[test]
 fn a_branchs_own_states_are_found_by_depth() {
     let lines = ["step 3", "goto 1", "branch other", "step", "switch main", "step", "switch other", "step"];
-    let session = session("raft", &lines);
+    let session = session_after("raft", THREE_NODES, &lines);
     let history = session.history();
     let own = |branch| (0..=5).map(|depth| history.own_moment(branch, depth)).collect::<Vec<_>>();
     assert_eq!(own(0), [None, Some(1), Some(2), Some(3), Some(5), None]);
@@ -81,8 +74,11 @@ fn an_event_records_the_changed_fields() {
 
 #[test]
 fn a_timeline_follows_the_branches_to_the_newest_state() {
-    let session =
-        session("raft", &["step 6", "goto 3", "branch other", "step 3", "goto 7", "branch third", "step 1"]);
+    let session = session_after(
+        "raft",
+        THREE_NODES,
+        &["step 6", "goto 3", "branch other", "step 3", "goto 7", "branch third", "step 1"],
+    );
     let ids = |session: &Session| {
         let trail = Timeline::of(session.history());
         (0..=trail.last()).map(|number| trail.id(number).unwrap()).collect::<Vec<_>>()
@@ -98,8 +94,11 @@ fn a_timeline_follows_the_branches_to_the_newest_state() {
 
 #[test]
 fn a_timeline_mark_records_node_activity_and_the_path_of_its_message() {
-    let session =
-        session("raft", &["fire n2 election", "settle", "crash n2", "restart n2", "fire n1 election"]);
+    let session = session_after(
+        "raft",
+        THREE_NODES,
+        &["fire n2 election", "settle", "crash n2", "restart n2", "fire n1 election"],
+    );
     let trail = Timeline::of(session.history());
     let was = |number| trail.activities(number)[1];
     let last = trail.last();
@@ -133,7 +132,7 @@ fn ways(session: &Session, id: u64, first: u64, last: u64) -> Vec<Way> {
 fn a_path_records_everything_done_to_its_message() {
     let lines =
         ["request n1 A", "hold m1", "duplicate m2", "drop m3", "deliver m2", "release m1", "deliver m1"];
-    let session = session("paxos", &[&lines[..], &["drop m2"]].concat());
+    let session = session_after("paxos", THREE_NODES, &[&lines[..], &["drop m2"]].concat());
     let held = vec![(2, Verb::Hold), (6, Verb::Release)];
     assert_eq!(ways(&session, 1, 0, 8), [(1, held.clone(), MessageEnd::Arrived(7))]);
     let copied = vec![(3, Verb::Duplicate)];
@@ -151,7 +150,11 @@ fn a_path_records_everything_done_to_its_message() {
 
 #[test]
 fn a_message_that_is_lost_while_it_waits_is_the_one_that_waits() {
-    let session = session("paxos", &["request n1 A", "duplicate m2", "hold m2", "deliver m2", "drop m2"]);
+    let session = session_after(
+        "paxos",
+        THREE_NODES,
+        &["request n1 A", "duplicate m2", "hold m2", "deliver m2", "drop m2"],
+    );
     let copied = vec![(2, Verb::Duplicate), (3, Verb::Hold)];
     assert_eq!(
         ways(&session, 2, 0, 5),
@@ -163,7 +166,8 @@ fn a_message_that_is_lost_while_it_waits_is_the_one_that_waits() {
 
 #[test]
 fn messages_that_cross_the_window_are_included() {
-    let session = session("raft", &["fire n1 election", "hold m2", "deliver m1", "step 400"]);
+    let session =
+        session_after("raft", THREE_NODES, &["fire n1 election", "hold m2", "deliver m1", "step 400"]);
     let last = Timeline::of(session.history()).last();
     assert!(last > 350);
     // From here it is only known that it is held.
@@ -181,7 +185,7 @@ fn names(line: &str, way: &str) -> Vec<String> {
 #[test]
 fn a_trace_says_what_was_planted_and_what_each_node_keeps() {
     let lines = ["plant n2 term=3", "fire n1 election", "deliver n1>n3 vote", "deliver n3>n1 vote-reply"];
-    let run = session("raft", &lines);
+    let run = session_after("raft", THREE_NODES, &lines);
     let text = trace(run.history(), run.history().cursor());
     let (first, last) = (text.lines().next().unwrap(), text.lines().last().unwrap());
     assert_eq!(names(first, "/initial"), ["n2"], "the others are as usual");
@@ -193,7 +197,11 @@ fn a_trace_says_what_was_planted_and_what_each_node_keeps() {
 
 #[test]
 fn a_trace_names_a_snapshot_where_there_is_one() {
-    let run = session("raft", &["fire n1 election", "settle", "request n1 x=1", "settle", "compact n1"]);
+    let run = session_after(
+        "raft",
+        THREE_NODES,
+        &["fire n1 election", "settle", "request n1 x=1", "settle", "compact n1"],
+    );
     let text = trace(run.history(), run.history().cursor());
     assert!(names(text.lines().last().unwrap(), "/states/n1").contains(&"snapshot".into()));
 }

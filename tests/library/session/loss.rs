@@ -1,14 +1,9 @@
 //! The lossy network of `loss 20%`.
 
+use crate::common::sessions::played;
 use synod::catalog::PROTOCOLS;
 use synod::model::Event;
 use synod::session::Session;
-
-fn played(script: &str) -> Session {
-    let (session, stop) = Session::from_script(script).unwrap();
-    assert!(stop.is_none(), "{script}: {stop:?}");
-    session
-}
 
 fn count(session: &Session, is_counted: fn(&Event) -> bool) -> usize {
     let history = session.history();

@@ -1,19 +1,12 @@
 //! Several runs in one session.
 
-use synod::catalog::{self, Setup};
+use crate::common::sessions::session_after;
 use synod::session::Session;
-
-fn session(lines: &[&str]) -> Session {
-    let mut session = Session::new(Setup::new(catalog::protocol("raft").unwrap())).unwrap();
-    for line in lines {
-        session.read(line, &mut |_| {}).unwrap_or_else(|stop| panic!("{line}: {stop:?}"));
-    }
-    session
-}
 
 #[test]
 fn a_new_cluster_starts_a_run_and_keeps_the_previous_one() {
-    let mut session = session(&["fire n1 election", "settle", "cluster nodes=5", "fire n5 election"]);
+    let mut session =
+        session_after("raft", &[], &["fire n1 election", "settle", "cluster nodes=5", "fire n5 election"]);
     assert_eq!((session.setup().config.nodes, session.history().len()), (5, 1));
     let script = session.script();
     let (again, stop) = Session::from_script(&script).unwrap();
@@ -29,13 +22,14 @@ fn a_new_cluster_starts_a_run_and_keeps_the_previous_one() {
 
 #[test]
 fn empty_runs_are_not_kept() {
-    let session = session(&["cluster paxos", "cluster raft nodes=4", "reset", "start over"]);
+    let session =
+        session_after("raft", &[], &["cluster paxos", "cluster raft nodes=4", "reset", "start over"]);
     assert_eq!((session.other_runs().count(), session.setup().config.nodes), (0, 4));
 }
 
 #[test]
 fn runs_are_kept_up_to_a_limit_and_more_are_refused() {
-    let mut session = session(&[]);
+    let mut session = session_after("raft", &[], &[]);
     let stop = (0..100).find_map(|_| {
         session.read("step", &mut |_| {}).unwrap();
         session.read("reset", &mut |_| {}).err()
@@ -50,7 +44,7 @@ fn log(session: &Session, node: usize) -> String {
 
 #[test]
 fn a_run_begins_with_the_logs_of_an_exam_paper() {
-    let mut session = session(&["given n1 1,1,2 term=3 vote=n2; n2 1,1; n5 1 1 2 down"]);
+    let mut session = session_after("raft", &[], &["given n1 1,1,2 term=3 vote=n2; n2 1,1; n5 1 1 2 down"]);
     assert_eq!((log(&session, 0), log(&session, 1)), ("1:1a 1:2a 2:3b".into(), "1:1a 1:2a".into()));
     assert_eq!(log(&session, 4), log(&session, 0), "equal entries are equal");
     let facts = session.facts();
@@ -78,7 +72,7 @@ fn a_run_begins_with_the_logs_of_an_exam_paper() {
 
 #[test]
 fn invalid_logs_are_refused_at_the_wrong_word() {
-    let mut session = session(&["fire n1 election"]);
+    let mut session = session_after("raft", &[], &["fire n1 election"]);
     for (line, column) in [
         ("given n1 2,1", 10),
         ("given n1 1,x", 10),
@@ -98,8 +92,11 @@ fn invalid_logs_are_refused_at_the_wrong_word() {
 
 #[test]
 fn commands_of_operators_change_the_members() {
-    let mut session =
-        session(&["fire n1 election", "settle", "request n1 x", "settle", "crash n3", "back 1"]);
+    let mut session = session_after(
+        "raft",
+        &[],
+        &["fire n1 election", "settle", "request n1 x", "settle", "crash n3", "back 1"],
+    );
     let before = (log(&session, 0), session.history().len(), session.history().branches().len());
     session.read("add n4", &mut |_| {}).unwrap();
     assert_eq!((log(&session, 0), session.history().len(), session.history().branches().len()), before);
@@ -134,7 +131,7 @@ fn the_leader_of_a_term_was_elected_by_a_majority() {
     let paper = "n1 1,2,4; n2 1,2; n3 1,2; n4 1; n5 1,3";
     let papers = [paper.into(), paper.replace("4;", "4 leader;"), paper.replace(",4;", ";")];
     for given in papers.map(|paper| format!("given {paper}")) {
-        let mut session = session(&["cluster nodes=5", &given, "crash n1"]);
+        let mut session = session_after("raft", &[], &["cluster nodes=5", &given, "crash n1"]);
         for line in ["fire n5 election", "settle", "fire n3 election", "settle", "fire n2 election", "settle"]
         {
             session.read(line, &mut |_| {}).unwrap();
@@ -142,12 +139,12 @@ fn the_leader_of_a_term_was_elected_by_a_majority() {
         }
         assert!(session.facts().leaders().all(|leader| leader.epoch > 4), "{given}");
     }
-    let session = session(&["given n1 1,4 leader; n2 1 term=1; n3 1 term=1"]);
+    let session = session_after("raft", &[], &["given n1 1,4 leader; n2 1 term=1; n3 1 term=1"]);
     assert_eq!(session.contradiction().unwrap().key, "given.votes");
 }
 
 #[test]
 fn another_number_of_servers_has_all_of_them_as_members() {
-    let session = session(&["fire n1 election", "settle", "add n4", "cluster nodes=5"]);
+    let session = session_after("raft", &[], &["fire n1 election", "settle", "add n4", "cluster nodes=5"]);
     assert_eq!(session.members().unwrap().len(), 5);
 }

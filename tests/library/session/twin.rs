@@ -2,9 +2,9 @@
 //! the first differences.
 
 use crate::common::random::Numbers;
+use crate::common::sessions::session;
 use crate::common::tier::by_tier;
 use std::time::Instant;
-use synod::catalog::{self, Setup};
 use synod::expr::CompiledExpr;
 use synod::history::MomentId;
 use synod::i18n::Language;
@@ -13,12 +13,6 @@ use synod::session::compare::{Aspect, difference};
 use synod::session::{Comparison, OtherRun, Session};
 
 // ---------------------------------------------------------------------------------------------- runs
-
-pub fn session(protocol: &str, settings: &[(&str, &str)]) -> Session {
-    let mut setup = Setup::new(catalog::protocol(protocol).unwrap());
-    settings.iter().for_each(|(key, value)| setup.set(key, value).unwrap());
-    Session::new(setup).unwrap()
-}
 
 fn rules(session: &Session, names: &str) -> OtherRun {
     OtherRun::read(names, session.setup().profile(), &session.facts().broken).unwrap()

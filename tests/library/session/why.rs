@@ -1,6 +1,7 @@
 //! Causes and effects: each link leads from the event that really produced a value, in any run; and well-known stories
 //! lead back to their origin.
 
+use crate::common::sessions::session;
 use crate::common::tier::by_tier;
 use proptest::prelude::*;
 use synod::catalog::{Setup, protocol};
@@ -10,12 +11,6 @@ use synod::sim::parse::CommandWords;
 use synod::sim::script::Placed;
 use synod::why::non_event::NonEvent;
 use synod::why::{Findings, Past, Subject};
-
-fn session(name: &str, nodes: u8) -> Session {
-    let mut setup = Setup::new(protocol(name).unwrap());
-    setup.config.nodes = nodes;
-    Session::new(setup).unwrap()
-}
 
 /// The first cluster of a transcript.
 fn played(file: &str) -> Session {
@@ -160,7 +155,7 @@ proptest! {
         seed in 0..1_000_u64,
         lines in prop::collection::vec((0..16_u8, any::<prop::sample::Index>()), 1..60),
     ) {
-        let mut session = session(if raft { "raft" } else { "paxos" }, 3);
+        let mut session = session(if raft { "raft" } else { "paxos" }, &[("nodes", "3")]);
         let value = ["x", "y", "z"][seed as usize % 3];
         for (place, (kind, which)) in lines.into_iter().enumerate() {
             let enabled = session.present().enabled();
