@@ -108,7 +108,9 @@ fn fields_multi(message: &dyn AnyEnvelope) -> Vec<(&'static str, Datum)> {
 fn compare_single(field: &str, message: &dyn AnyEnvelope, receiver: &NodeFacts) -> Option<Comparison> {
     let ballot = as_ballot(message.field("ballot"))?;
     let comparison = match field {
-        "ballot" if *message.kind() == ACCEPTED => acceptances(receiver, &single::HEARD, ballot.key()),
+        "ballot" if *message.kind() == ACCEPTED => {
+            acceptances(receiver, &single::HEARD, ballot.key(), receiver.read(single::DECIDED.whole()))?
+        }
         "ballot" => compare_ballot(message, receiver)?,
         "accepted_ballot" => {
             let reported = receiver.of::<Paxos>().reported.as_ref();
@@ -126,7 +128,9 @@ fn compare_single(field: &str, message: &dyn AnyEnvelope, receiver: &NodeFacts) 
 fn compare_multi(field: &str, message: &dyn AnyEnvelope, receiver: &NodeFacts) -> Option<Comparison> {
     let slot = number(message, "slot");
     let comparison = match field {
-        "slot" if *message.kind() == ACCEPTED => acceptances(receiver, &multi::HEARD, slot?),
+        "slot" if *message.kind() == ACCEPTED => {
+            acceptances(receiver, &multi::HEARD, slot?, in_slot(receiver, &multi::DECIDED, slot?))?
+        }
         "ballot" => compare_ballot(message, receiver)?,
         "value" if *message.kind() == PROPOSE => {
             Comparison::with("field.accepted", in_slot(receiver, &multi::ACCEPTED, slot?))
@@ -170,12 +174,13 @@ fn compare_ballot(message: &dyn AnyEnvelope, receiver: &NodeFacts) -> Option<Com
     }
 }
 
-/// The acceptors that a learner has counted for a ballot's key, or in Multi-Paxos for a slot.
-fn acceptances(learner: &NodeFacts, tally: &Field, key: u64) -> Comparison {
+/// The acceptors that a learner has counted for a ballot's key, or in Multi-Paxos for a slot. It discards that count
+/// with its `decision`.
+fn acceptances(learner: &NodeFacts, tally: &Field, key: u64, decision: Datum) -> Option<Comparison> {
     let is_counted =
         |node: &NodeId| (tally.read)(learner.any_state(), Selector::NodeIn(*node, key)).is_truthy();
     let counted: NodeSet = NodeId::all(MAX_NODES).filter(is_counted).collect();
-    Comparison::with("inspect.name.acceptances", counted)
+    (decision == Datum::Nothing).then(|| Comparison::with("inspect.name.acceptances", counted))
 }
 
 /// What a map from slots holds for one of them.
