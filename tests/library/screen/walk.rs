@@ -2,7 +2,7 @@
 //!
 //! A user follows the hints from a home lab, or else presses `→`. At every point of that *tour*, and one or two steps
 //! into each phase, the walk branches into each fault, and then plays on. [`frame`] replays the raw steps behind each
-//! screen, and [`words`], [`rounds`] and [`trail`] compare the screen with them. No case is excused.
+//! screen, and each [`rule`] compares the screen with them. [`free_play`] leaves the tour. No case is excused.
 
 use crate::common::random::Numbers;
 use crate::common::tier::in_parallel;
@@ -14,7 +14,10 @@ use user::{Fault, User};
 mod cases;
 mod findings;
 mod frame;
+mod free_play;
+mod hints;
 mod rounds;
+mod rule;
 mod trail;
 mod user;
 mod words;

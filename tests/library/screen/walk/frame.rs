@@ -2,12 +2,13 @@
 //!
 //! What a step changed is read from the node's state before and after it, and never from an account or an overview.
 
-use crate::screen::harness::{App, lab, rows};
+use crate::screen::harness::{App, lab, rows, unframed};
 use ratatui::buffer::{Buffer, CellWidth};
 use ratatui::layout::Rect;
 use ratatui::style::Modifier;
 use std::sync::Arc;
 use synod::history::History;
+use synod::i18n::Language;
 use synod::model::overview::Overview;
 use synod::model::{AnyEnvelope, Datum, Event, Facts, NodeId, NodeSet, UiText};
 use synod::sim::{Simulation, Step};
@@ -15,9 +16,6 @@ use synod::tui::lab::Lab;
 use synod::tui::lab::cache::ShownTrail;
 use synod::tui::lab::context::Context;
 use synod::tui::lab::layout::LabLayout;
-
-/// The description of a fault, and a test that passes without it.
-pub type Rule = (&'static str, fn(&Frame<'_>) -> bool);
 
 /// A step, and how it changed its node.
 pub struct RawStep {
@@ -70,6 +68,18 @@ pub fn is_reply(message: &dyn AnyEnvelope) -> bool {
 
 pub fn argument(text: &UiText, name: &str) -> Datum {
     text.values.iter().find(|(key, _)| *key == name).map_or(Datum::Nothing, |(_, value)| value.clone())
+}
+
+/// Whether a text has this catalog key. A key that has left the catalog fails the test.
+#[track_caller]
+pub fn has_key(text: &UiText, key: &str) -> bool {
+    assert!(Language::En.catalog().has(key), "the catalog has no {key}");
+    text.key == key
+}
+
+/// A text without spaces and frames, so that it does not matter where its lines break.
+fn letters(text: &str) -> String {
+    unframed(text).replace([' ', '\n', '`'], "")
 }
 
 /// The nodes in an argument of a text.
@@ -211,6 +221,17 @@ impl<'a> Frame<'a> {
             && self.new_steps().iter().all(|step| step.changes.is_empty())
     }
 
+    /// The nodes whose agreement a node needs: its members, or else the acceptors, or else all.
+    pub fn voters_of(&self, node: NodeId) -> NodeSet {
+        let facts = &self.lab.facts;
+        if let Some(Datum::Nodes(members)) = facts.nodes[node.index()].field("members") {
+            return members;
+        }
+        let script = self.lab.session.script();
+        let acceptors = script.split_once("acceptors=").and_then(|(_, rest)| rest[..1].parse().ok());
+        NodeSet::full(acceptors.unwrap_or(facts.config.nodes))
+    }
+
     pub fn sent(&self) -> impl Iterator<Item = &'a dyn AnyEnvelope> + use<'a> {
         self.steps.iter().flat_map(|raw| &raw.step.sent).map(|message| &**message)
     }
@@ -234,6 +255,22 @@ impl<'a> Frame<'a> {
             text.push('\n');
         }
         text
+    }
+
+    /// The long and the short form of a text, in the language of the screen.
+    #[track_caller]
+    pub fn forms(&self, text: &UiText) -> Vec<String> {
+        let catalog = self.app.catalog();
+        assert!(catalog.has(&text.key), "the catalog has no {}", text.key);
+        let keys = [text.key.to_string(), format!("{}-short", text.key)];
+        keys.iter().filter(|key| catalog.has(key)).map(|key| catalog.fill(key, &text.values)).collect()
+    }
+
+    /// Whether an area has a text, in either form.
+    #[track_caller]
+    pub fn shows(&self, area: Rect, text: &UiText) -> bool {
+        let shown = letters(&self.text(area));
+        self.forms(text).iter().any(|form| shown.contains(&letters(form)))
     }
 
     pub fn whole_text(&self) -> String {

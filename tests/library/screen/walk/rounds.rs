@@ -1,25 +1,28 @@
 //! The walk's rules for the tracker and for the bands of ballots.
 
-use super::frame::{Frame, Rule, argument, is_refusal, named};
+use super::frame::{Frame, argument, is_refusal, named};
+use super::rule::{PAXOS, RAFT, Rule, Verdict, each, rule};
 use synod::model::overview::{Overview, Round, RoundState, SlotsState};
 use synod::model::{Activity, AnyEnvelope, Ballot, Event, NodeId, NodeSet};
 
 pub const RULES: &[Rule] = &[
-    ("Tracker: a ballot's phase is not that of its own messages", |frame| {
-        ballots(frame).all(|round| has_own_phase(round, frame))
+    rule("Tracker: a ballot's phase is not that of its own messages", &[PAXOS], |frame| {
+        each(ballots(frame), |round| has_own_phase(round, frame))
     }),
-    ("Tracker: a dead proposer's ballot is neither down nor abandoned", |frame| {
-        ballots(frame).all(|round| shows_dead_owner(round, frame))
+    rule("Tracker: a dead proposer's ballot is neither down nor abandoned", &[PAXOS], |frame| {
+        each(ballots(frame), |round| shows_dead_owner(round, frame))
     }),
-    ("Tracker: a lost election awaits votes, or an open one cannot win", elections_are_judged),
-    ("Tracker: the words count on an election that cannot be won", words_agree_on_election),
-    ("Tracker: a ballot whose Decide has reached everyone has no check mark", |frame| {
-        ballots(frame).all(|round| round.state == RoundState::Done || !has_told_all(round, frame))
+    rule("Tracker: a lost election awaits votes, or an open one cannot win", &[RAFT], elections_are_judged),
+    rule("Tracker: the words count on an election that cannot be won", &[RAFT], words_agree_on_election),
+    rule("Tracker: a ballot whose Decide has reached everyone has no check mark", &[PAXOS], |frame| {
+        each(ballots(frame).filter(|round| has_told_all(round, frame)), |round| {
+            round.state == RoundState::Done
+        })
     }),
-    ("Tracker: it hides a proposer that is at work", shows_working_proposers),
-    ("Band: a ballot is no longer preempted", |frame| {
+    rule("Tracker: it hides a proposer that is at work", &[PAXOS], shows_working_proposers),
+    rule("Band: a ballot is no longer preempted", &[PAXOS], |frame| {
         let now = preempted(&frame.lab.cache.overview);
-        preempted(&frame.before.overview).iter().all(|ballot| now.contains(ballot))
+        each(preempted(&frame.before.overview), |ballot| now.contains(&ballot))
     }),
 ];
 
@@ -76,12 +79,12 @@ fn has_told_all(round: &Round, frame: &Frame<'_>) -> bool {
     delivered > 0 && delivered == frame.sent().filter(is_decide).count()
 }
 
-fn shows_working_proposers(frame: &Frame<'_>) -> bool {
+fn shows_working_proposers(frame: &Frame<'_>) -> Verdict {
     let facts = &frame.lab.facts;
-    let mut working =
+    let working =
         facts.nodes.iter().filter(|node| matches!(node.status.doing, Activity::Asks | Activity::Leads));
-    facts.profile.name != "paxos"
-        || working.all(|node| frame.lab.tracked_rounds(2).iter().any(|round| round.node == Some(node.id)))
+    let proposers = working.filter(|_| facts.profile.name == PAXOS);
+    each(proposers, |node| frame.lab.tracked_rounds(2).iter().any(|round| round.node == Some(node.id)))
 }
 
 /// Whether a majority has voted for a candidate without losing that vote, or would if its request arrived now.
@@ -109,8 +112,8 @@ fn can_win(candidate: NodeId, frame: &Frame<'_>) -> bool {
 }
 
 /// A voter that is still in an earlier term may yet lose entries, so its refusal is not certain.
-fn elections_are_judged(frame: &Frame<'_>) -> bool {
-    tracked(frame).filter(|round| round.title.key == "tracker.election-of").all(|round| {
+fn elections_are_judged(frame: &Frame<'_>) -> Verdict {
+    each(tracked(frame).filter(|round| round.title.key == "tracker.election-of"), |round| {
         let candidate = round.node.unwrap();
         let is_open = |request: &dyn AnyEnvelope| {
             request.from() == candidate && frame.lab.facts.nodes[request.to().index()].epoch < request.epoch()
@@ -123,16 +126,16 @@ fn elections_are_judged(frame: &Frame<'_>) -> bool {
     })
 }
 
-fn words_agree_on_election(frame: &Frame<'_>) -> bool {
+fn words_agree_on_election(frame: &Frame<'_>) -> Verdict {
     let is_beaten =
         |round: &&Round| round.slots.as_ref().is_some_and(|slots| slots.state == SlotsState::Beaten);
     let beaten: NodeSet = tracked(frame).filter(is_beaten).filter_map(|round| round.node).collect();
-    let mut counts = frame
+    let counts = frame
         .lab
         .explanation_texts()
         .into_iter()
         .filter(|text| text.key == "rule.raft.votes-missing.outcome");
-    counts.all(|count| named(&count, "node").among(beaten).is_empty())
+    each(counts, |count| named(&count, "node").among(beaten).is_empty())
 }
 
 fn preempted(overview: &Overview) -> Vec<Ballot> {

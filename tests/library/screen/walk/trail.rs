@@ -1,22 +1,43 @@
 //! The walk's rules for the trail and its results. They see the rows before the screen crops them.
 
-use super::frame::{Frame, RawStep, Rule, is_refusal, is_reply, named};
+use super::frame::{Frame, RawStep, is_refusal, is_reply, named};
+use super::rule::{EVERYWHERE, MULTI_PAXOS, PAXOS, RAFT, Rule, TWO_PHASE_COMMIT, Verdict, each, rule};
 use std::collections::BTreeMap;
 use synod::i18n::Language;
 use synod::model::{Event, NodeSet, UiText};
 
 pub const RULES: &[Rule] = &[
-    ("Trail: a change of the last key has no bright row", changes_are_bright),
-    ("Trail: a reply lacks its request", replies_have_requests),
-    ("Trail: a broadcast skips a live lane", broadcasts_are_whole),
-    ("Trail: a lane is out of order", lanes_are_in_order),
-    ("Trail: a message that was sent earlier has a solid tail", late_tails_are_hollow),
-    ("Trail: a denied vote repeats the mark of its request, or a key leaves no row", denials_are_drawn_once),
-    ("Picture: a result is cut off, or a line passes the wall at which it is lost", picture_is_legible),
-    ("Wall: the sides are not in the order of the lanes", sides_are_in_order),
-    ("Result: it omits a node that did the same", |frame| results(frame).all(|result| result.is_complete())),
-    ("Result: a refusal hides a grant", |frame| results(frame).all(|result| result.prefers_grants())),
-    ("Result: it is about another node than the words", result_follows_words),
+    rule("Trail: a change of the last key has no bright row", EVERYWHERE, changes_are_bright),
+    rule(
+        "Trail: a reply lacks its request",
+        &[RAFT, PAXOS, MULTI_PAXOS, TWO_PHASE_COMMIT],
+        replies_have_requests,
+    ),
+    rule("Trail: a broadcast skips a live lane", EVERYWHERE, broadcasts_are_whole),
+    rule("Trail: a lane is out of order", EVERYWHERE, lanes_are_in_order),
+    rule(
+        "Trail: a message that was sent earlier has a solid tail",
+        &[RAFT, PAXOS, MULTI_PAXOS],
+        late_tails_are_hollow,
+    ),
+    rule(
+        "Trail: a denied vote repeats the mark of its request, or a key leaves no row",
+        &[RAFT],
+        denials_are_drawn_once,
+    ),
+    rule(
+        "Picture: a result is cut off, or a line passes the wall at which it is lost",
+        EVERYWHERE,
+        picture_is_legible,
+    ),
+    rule("Wall: the sides are not in the order of the lanes", EVERYWHERE, sides_are_in_order),
+    rule("Result: it omits a node that did the same", EVERYWHERE, |frame| {
+        each(results(frame), |result| result.is_complete())
+    }),
+    rule("Result: a refusal hides a grant", EVERYWHERE, |frame| {
+        each(results(frame), |result| result.prefers_grants())
+    }),
+    rule("Result: it is about another node than the words", EVERYWHERE, result_follows_words),
 ];
 
 /// How many of the last rows even a small screen has.
@@ -41,26 +62,25 @@ fn is_out_of_reach(number: u64, frame: &Frame<'_>) -> bool {
     is_above_top || next.is_some_and(|row| row.earlier_timeouts > 0)
 }
 
-fn changes_are_bright(frame: &Frame<'_>) -> bool {
+fn changes_are_bright(frame: &Frame<'_>) -> Verdict {
     let trail = &frame.lab.cache.trail;
-    let mut changes =
-        frame.new_steps().iter().filter(|raw| !raw.changes.is_empty()).map(|raw| raw.step.number);
+    let changes = frame.new_steps().iter().filter(|raw| !raw.changes.is_empty()).map(|raw| raw.step.number);
     let mut older = frame.steps[..frame.before.facts.step as usize].iter().skip(trail.recent_after as usize);
-    changes
-        .all(|number| number > trail.recent_after && trail.rows.iter().any(|row| row.steps.contains(&number)))
-        && older.all(|raw| raw.changes.is_empty())
+    let is_bright =
+        |number| number > trail.recent_after && trail.rows.iter().any(|row| row.steps.contains(&number));
+    if older.all(|raw| raw.changes.is_empty()) { each(changes, is_bright) } else { Some(false) }
 }
 
-fn replies_have_requests(frame: &Frame<'_>) -> bool {
+fn replies_have_requests(frame: &Frame<'_>) -> Verdict {
     let places = places(frame);
-    places.iter().all(|(number, row)| {
-        let Some(reply) = frame.step(*number).message().filter(|it| is_reply(*it)) else { return true };
+    let messages = places.iter().filter_map(|(number, row)| Some((frame.step(*number).message()?, row)));
+    each(messages.filter(|(message, _)| is_reply(*message)), |(reply, row)| {
         places.get(&reply.step()).is_some_and(|request| request <= row)
             || is_out_of_reach(reply.step(), frame)
     })
 }
 
-fn broadcasts_are_whole(frame: &Frame<'_>) -> bool {
+fn broadcasts_are_whole(frame: &Frame<'_>) -> Verdict {
     let mut broadcasts: BTreeMap<(u64, &str), Vec<usize>> = BTreeMap::new();
     for (raw, row) in drawn(frame) {
         if let Some(request) = raw.message().filter(|it| !is_reply(*it)) {
@@ -69,27 +89,29 @@ fn broadcasts_are_whole(frame: &Frame<'_>) -> bool {
     }
 
     let rows = &frame.lab.cache.trail.rows;
-    frame.steps.iter().all(|raw| {
-        let Some(message) = raw.message() else { return true };
-        let Some(indexes) = broadcasts.get(&(message.step(), &raw.contents)) else { return true };
-
+    let parts = frame.steps.iter().filter_map(|raw| {
+        let message = raw.message()?;
+        Some((raw, message, broadcasts.get(&(message.step(), &raw.contents))?))
+    });
+    each(parts, |(raw, message, indexes)| {
         let has_mark = |index: &usize| rows[*index].arrows.iter().any(|it| it.message.id == message.id().0);
         let is_dead = |index: &usize| raw.delivered().is_none() && rows[*index].down.contains(message.to());
         indexes.iter().any(has_mark) || indexes.iter().any(is_dead) || is_out_of_reach(raw.step.number, frame)
     })
 }
 
-fn lanes_are_in_order(frame: &Frame<'_>) -> bool {
+fn lanes_are_in_order(frame: &Frame<'_>) -> Verdict {
     let mut last_rows = BTreeMap::new();
-    drawn(frame).into_iter().all(|(raw, row)| {
+    each(drawn(frame), |(raw, row)| {
         raw.node().is_none_or(|node| last_rows.insert(node, row).is_none_or(|earlier| earlier <= row))
     })
 }
 
-fn late_tails_are_hollow(frame: &Frame<'_>) -> bool {
+fn late_tails_are_hollow(frame: &Frame<'_>) -> Verdict {
     let drawn = drawn(frame);
-    drawn.iter().filter(|(raw, _)| raw.step.number > frame.before.facts.step).all(|(raw, row)| {
-        let Some(message) = raw.message() else { return true };
+    let new = drawn.iter().filter(|(raw, _)| raw.step.number > frame.before.facts.step);
+    let verdicts = new.filter_map(|(raw, row)| {
+        let message = raw.message()?;
         let mut between = drawn.iter().filter(|(other, above)| {
             above < row && (message.step() + 1..raw.step.number).contains(&other.step.number)
         });
@@ -102,11 +124,12 @@ fn late_tails_are_hollow(frame: &Frame<'_>) -> bool {
         });
 
         let mut arrows = frame.lab.cache.trail.rows[*row].arrows.iter();
-        !is_late || arrows.any(|arrow| arrow.message.id == message.id().0 && arrow.is_sent_earlier)
-    })
+        is_late.then(|| arrows.any(|arrow| arrow.message.id == message.id().0 && arrow.is_sent_earlier))
+    });
+    each(verdicts, |is_hollow| is_hollow)
 }
 
-fn denials_are_drawn_once(frame: &Frame<'_>) -> bool {
+fn denials_are_drawn_once(frame: &Frame<'_>) -> Verdict {
     let places = places(frame);
     let is_idle_denial = |raw: &RawStep| {
         !raw.has_effect && raw.delivered().is_some_and(|it| it.kind().line == "vote-reply" && is_refusal(it))
@@ -124,7 +147,7 @@ fn denials_are_drawn_once(frame: &Frame<'_>) -> bool {
         rows[row].steps.iter().all(|step| is_idle_denial(frame.step(*step)) && is_mark_in_view(step))
     };
 
-    denials.iter().all(|denial| match places.get(&denial.step.number) {
+    each(denials, |denial| match places.get(&denial.step.number) {
         Some(row) => !has_other_row || !is_repetition(*row),
         None => {
             places.contains_key(&denial.message().unwrap().step())
@@ -133,18 +156,18 @@ fn denials_are_drawn_once(frame: &Frame<'_>) -> bool {
     })
 }
 
-fn picture_is_legible(frame: &Frame<'_>) -> bool {
+fn picture_is_legible(frame: &Frame<'_>) -> Verdict {
     let mut area = frame.layout.map;
     area.height = area.height.min(frame.lab.cache.trail.rows.len() as u16 + 8);
     let picture = frame.text(area);
     let is_cut_off =
         frame.buffer.area.width >= 120 && picture.lines().any(|line| line.trim_end().ends_with('…'));
-    !is_cut_off && !picture.contains("╳┃──") && !picture.contains("──┃╳")
+    (!area.is_empty()).then(|| !is_cut_off && !picture.contains("╳┃──") && !picture.contains("──┃╳"))
 }
 
-fn sides_are_in_order(frame: &Frame<'_>) -> bool {
+fn sides_are_in_order(frame: &Frame<'_>) -> Verdict {
     let rows = frame.lab.cache.trail.rows.iter();
-    rows.filter(|row| matches!(frame.step(row.steps[0]).step.event, Event::Partition(_))).all(|row| {
+    each(rows.filter(|row| matches!(frame.step(row.steps[0]).step.event, Event::Partition(_))), |row| {
         let text = Language::En.catalog().format(row.result_text().unwrap());
         text.rsplit(':').next().unwrap().split('|').is_sorted()
     })
@@ -202,16 +225,16 @@ impl RowResult<'_> {
     }
 }
 
-fn result_follows_words(frame: &Frame<'_>) -> bool {
+fn result_follows_words(frame: &Frame<'_>) -> Verdict {
     let explained = frame.explained();
-    results(frame).all(|result| {
+    let of_words = named(frame.outcome.as_ref()?, "node");
+    if explained.changes.is_empty() || of_words.is_empty() {
+        return None;
+    }
+
+    let of_explained = results(frame).filter(|result| {
         let is_new = result.deliveries[0].step.number > frame.before.facts.step;
-        let has_explained = result.deliveries.iter().any(|raw| std::ptr::eq(*raw, explained));
-        let of_words = frame.outcome.as_ref().map(|outcome| named(outcome, "node")).unwrap_or_default();
-        !is_new
-            || !has_explained
-            || explained.changes.is_empty()
-            || of_words.is_empty()
-            || !of_words.among(result.nodes).is_empty()
-    })
+        is_new && result.deliveries.iter().any(|raw| std::ptr::eq(*raw, explained))
+    });
+    each(of_explained, |result| !of_words.among(result.nodes).is_empty())
 }

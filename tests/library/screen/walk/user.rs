@@ -2,13 +2,14 @@
 
 use super::findings::{Example, Findings};
 use super::frame::{Frame, RawRun, Shown};
-use super::{MOVES_AFTER_FAULT, Setting, rounds, trail, words};
+use super::{MOVES_AFTER_FAULT, Setting, rule};
 use crate::screen::driver::{menu, press_without_frames};
 use crate::screen::harness::{App, lab, new_state, render};
 use crate::screen::words::tour::keys_in;
 use std::time::Duration;
 use synod::catalog;
 use synod::i18n::Language;
+use synod::session::Session;
 use synod::storage::settings::Settings;
 use synod::tui::app::State;
 use synod::tui::lab::{self, Notice};
@@ -39,16 +40,26 @@ impl Fault {
     }
 }
 
+/// The program without animations.
+fn still_app(size: (u16, u16), language: Language) -> App {
+    App(State { size, reduced_motion: true, ..new_state(language, Settings::default()) })
+}
+
 impl User {
     pub fn of(app: App) -> User {
         let run = RawRun::new(lab(&app).session.history());
         User { app, keys: Vec::new(), findings: Findings::default(), run, earlier: Vec::new() }
     }
 
+    pub fn in_lab(session: Session, size: (u16, u16), language: Language) -> User {
+        let mut app = still_app(size, language);
+        lab::update::open_session(&mut app, session, None);
+        User::of(app)
+    }
+
     /// A home lab after keys whose screens have been checked before.
     pub fn after(setting: Setting, keys: &[String]) -> User {
-        let mut app = App(State { size: setting.size, ..new_state(setting.language, Settings::default()) });
-        app.reduced_motion = true;
+        let mut app = still_app(setting.size, setting.language);
         lab::update::open(&mut app, catalog::protocol(setting.protocol).unwrap());
         press_without_frames(&mut app, &keys.join(" "));
         User { keys: keys.to_vec(), ..User::of(app) }
@@ -94,7 +105,7 @@ impl User {
         self.check((!is_restored).then_some("Undo: the earlier screen is not restored"));
     }
 
-    fn check(&mut self, known_fault: Option<&str>) {
+    fn check(&mut self, known_fault: Option<&'static str>) {
         // A violation stops a phase. The key that finishes it tells of the whole phase.
         let began = lab(&self.app).cache.trail.recent_after;
         let is_interruption = |shown: &&Shown| {
@@ -106,16 +117,21 @@ impl User {
         self.run.follow(lab(&self.app).session.history());
         let frame = Frame::new(&self.app, buffer, &self.run, before);
 
-        let rules = words::RULES.iter().chain(rounds::RULES).chain(trail::RULES);
-        let broken = rules.filter(|(_, holds)| !holds(&frame)).map(|(fault, _)| *fault);
-        let faults: Vec<&str> = broken.chain(known_fault).collect();
+        let protocol = frame.lab.facts.profile.name;
+        let mut faults = Vec::from_iter(known_fault);
+        for rule in rule::chosen() {
+            let Some(passes) = (rule.check)(&frame) else { continue };
+            self.findings.count((rule.fault, protocol), 1);
+            self.findings.count((rule.fault, self.app.language.code()), 1);
+            faults.extend((!passes).then_some(rule.fault));
+        }
 
         self.findings.frames += 1;
         self.findings.faulty_frames += usize::from(!faults.is_empty());
         self.findings.states.insert(frame.lab.session.present().fingerprint());
         for fault in faults {
             let example = Example { count: 1, keys: self.keys.clone(), screen: frame.whole_text() };
-            self.findings.add(fault.into(), example);
+            self.findings.add((fault, protocol), example);
         }
     }
 
@@ -144,10 +160,14 @@ impl User {
         }
     }
 
-    /// Each kill, rival, drop and partition.
     pub fn possible_faults(&mut self) -> Vec<Fault> {
+        self.faults_by_kind().concat()
+    }
+
+    /// Each kill, rival, drop and partition.
+    pub fn faults_by_kind(&mut self) -> [Vec<Fault>; 4] {
         let facts = lab(&self.app).facts.clone();
-        let mut faults = Vec::new();
+        let (mut crashes, mut rivals) = (Vec::new(), Vec::new());
         for node in facts.nodes.iter().filter(|node| node.up) {
             let digit = node.id.number();
             let mut kills = vec![vec![format!("{digit} k")]];
@@ -157,24 +177,25 @@ impl User {
             for keys in kills {
                 for moves in [None, Some(0), Some(MOVES_WHILE_DOWN)] {
                     let restart = moves.map(|moves| (moves, format!("{digit} r")));
-                    faults.push(Fault { keys: keys.clone(), restart });
+                    crashes.push(Fault { keys: keys.clone(), restart });
                 }
             }
 
             if node.timers.iter().any(|(timer, _)| !timer.beats) {
-                faults.push(Fault::of(format!("{digit} t")));
+                rivals.push(Fault::of(format!("{digit} t")));
             } else if !(facts.profile.refuses)(node) {
-                faults.push(Fault::of(format!("{digit} c")));
+                rivals.push(Fault::of(format!("{digit} c")));
             }
         }
-        faults.extend((0..facts.messages.len()).map(|position| Fault::of(format!("↓*{position} d"))));
+        let drops = (0..facts.messages.len()).map(|position| Fault::of(format!("↓*{position} d")));
 
         // The partitions come before the entry for groups of the user's choice.
         press_without_frames(&mut self.app, "x");
         let presets = menu(&self.app).items.iter().take_while(|item| item.label.key != "network.groups");
-        faults.extend(presets.filter(|item| !item.disabled).map(|item| Fault::of(format!("x {}", item.key))));
+        let enabled = presets.filter(|item| !item.disabled);
+        let partitions = enabled.map(|item| Fault::of(format!("x {}", item.key))).collect();
         press_without_frames(&mut self.app, "esc");
-        faults
+        [crashes, rivals, drops.collect(), partitions]
     }
 
     pub fn inject(&mut self, fault: &Fault) {

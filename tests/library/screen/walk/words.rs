@@ -1,32 +1,44 @@
-//! The walk's rules for the words, and for the parts that follow them: the algorithm, `w`, the cards and the hints.
+//! The walk's rules for the words, and for the parts that follow them: the algorithm, `w` and the cards.
 
-use super::frame::{Frame, RawStep, Rule, is_refusal, is_reply, named};
-use crate::screen::harness::is_cut;
+use super::frame::{Frame, RawStep, is_refusal, named};
+use super::rule::{
+    EVERYWHERE, MULTI_PAXOS, PASSIVE, PAXOS, RAFT, Rule, TWO_PHASE_COMMIT, Verdict, each, rule,
+};
+use crate::screen::harness::unframed;
 use ratatui::layout::Rect;
-use synod::model::{Datum, Event, NodeId, UiText};
+use synod::i18n::text_layout::width;
+use synod::model::{Datum, Event, NodeFacts, UiText};
 use synod::tui::action::{Action, MenuKind, UiCommand};
-use synod::tui::lab::Notice;
 use synod::tui::lab::overlay::menu::Menu;
 use synod::why::question::Part;
 
 pub const RULES: &[Rule] = &[
-    ("Words: no outcome is in bold", |frame| {
-        frame.outcome.is_some() || frame.layout.algorithm.is_empty() || frame.lab.notice.is_some()
+    rule("Words: no outcome is in bold", EVERYWHERE, |frame| {
+        let has_room = !frame.layout.algorithm.is_empty() && frame.lab.notice.is_none();
+        has_room.then_some(frame.outcome.is_some())
     }),
-    ("Words: they lead with a refusal or a side issue, although a node has changed", leads_with_change),
-    ("Words: they lead with idle replies", leads_with_effect),
-    ("Algorithm: its lines are not those of the words", algorithm_follows_words),
-    ("Algorithm: it does not show the node and its lines", algorithm_names_node),
-    ("Causes: they begin at another step than the words", causes_follow_words),
-    ("Why: the first question is about another step than the words", questions_follow_words),
-    ("Card: it lacks a part of the node's state", cards_show_state),
-    ("Marks: they are not the changes of the last key", marks_follow_key),
-    ("Hint: in a whole network, it asks for a new ballot without saying how", new_ballot_is_possible),
-    ("Hint: it denies a majority while replies can still complete one", hint_allows_for_replies),
-    (
-        "Inspector: a decided node has no acceptances, or an old vote passes without a reason",
-        inspector_agrees,
+    rule(
+        "Words: they lead with a refusal or a side issue, although a node has changed",
+        EVERYWHERE,
+        leads_with_change,
     ),
+    rule("Words: they lead with idle replies", EVERYWHERE, leads_with_effect),
+    rule("Algorithm: its lines are not those of the words", EVERYWHERE, algorithm_follows_words),
+    rule("Algorithm: it does not show the node and its lines", EVERYWHERE, algorithm_names_node),
+    rule("Causes: they begin at another step than the words", EVERYWHERE, causes_follow_words),
+    rule(
+        "Why: the first question is about another step than the words",
+        &[RAFT, PAXOS],
+        questions_follow_words,
+    ),
+    rule(
+        "Card: it lacks a part of the node's state",
+        &[RAFT, PAXOS, MULTI_PAXOS, TWO_PHASE_COMMIT, PASSIVE],
+        cards_show_state,
+    ),
+    rule("Marks: they are not the changes of the last key", EVERYWHERE, marks_follow_key),
+    rule("Inspector: a decided node has no acceptances", &[PAXOS], decided_node_has_acceptances),
+    rule("Inspector: an old vote passes without a reason", &[RAFT], old_vote_has_reason),
 ];
 
 /// The steps of the last key that a sentence can be about: those in which one of its nodes applied its rule.
@@ -62,7 +74,7 @@ fn leading_steps<'a>(frame: &Frame<'a>) -> Vec<&'a RawStep> {
 }
 
 /// A node's own steps keep their order, so the words may begin with an earlier one of a node that has changed.
-fn leads_with_change(frame: &Frame<'_>) -> bool {
+fn leads_with_change(frame: &Frame<'_>) -> Verdict {
     let changes = frame
         .new_steps()
         .iter()
@@ -70,25 +82,24 @@ fn leads_with_change(frame: &Frame<'_>) -> bool {
     let leads_to_change = |first: &&RawStep| {
         changes.clone().any(|raw| raw.node() == first.node() && raw.step.number >= first.step.number)
     };
-    !frame.new_steps().iter().any(RawStep::is_grant) || leading_steps(frame).iter().any(leads_to_change)
+    frame.new_steps().iter().any(RawStep::is_grant).then(|| leading_steps(frame).iter().any(leads_to_change))
 }
 
-fn leads_with_effect(frame: &Frame<'_>) -> bool {
+fn leads_with_effect(frame: &Frame<'_>) -> Verdict {
     let is_idle = |raw: &&RawStep| {
         let is_acknowledgment =
             raw.delivered().is_some_and(|it| it.kind().line.ends_with("-reply") && !is_refusal(it));
         is_acknowledgment && !raw.has_effect
     };
-    frame.keeps_words()
-        || !leading_steps(frame).iter().all(is_idle)
-        || !frame.new_steps().iter().any(|raw| raw.has_effect)
+    let has_effect = !frame.keeps_words() && frame.new_steps().iter().any(|raw| raw.has_effect);
+    has_effect.then(|| !leading_steps(frame).iter().all(is_idle))
 }
 
-fn algorithm_follows_words(frame: &Frame<'_>) -> bool {
-    let Some(outcome) = &frame.outcome else { return true };
+fn algorithm_follows_words(frame: &Frame<'_>) -> Verdict {
+    let outcome = frame.outcome.as_ref()?;
     let listing = frame.lab.listing();
     let facts = &frame.lab.facts;
-    steps_behind(outcome, frame).iter().any(|raw| {
+    Some(steps_behind(outcome, frame).iter().any(|raw| {
         let expected = listing.code.trace(&raw.step, facts.profile, &facts.config);
         expected.handler == listing.trace.handler
             && expected.marks.iter().map(|mark| (mark.line, &mark.values)).eq(listing
@@ -96,70 +107,88 @@ fn algorithm_follows_words(frame: &Frame<'_>) -> bool {
                 .marks
                 .iter()
                 .map(|mark| (mark.line, &mark.values)))
-    })
+    }))
 }
 
-fn algorithm_names_node(frame: &Frame<'_>) -> bool {
-    if frame.layout.algorithm.is_empty() || frame.lab.listing().trace.marks.is_empty() {
-        return true;
+fn algorithm_names_node(frame: &Frame<'_>) -> Verdict {
+    let pane = frame.layout.algorithm;
+    if pane.is_empty() || frame.lab.listing().trace.marks.is_empty() {
+        return None;
     }
-    let pane = frame.text(frame.layout.algorithm);
     let step = &frame.explained().step;
-    pane.contains('✓') && pane.contains(&format!(" {}, step {} ", step.node.unwrap(), step.number))
+    let title = UiText::plain("algorithm.step").with("node", step.node).with("step", step.number);
+    Some(frame.text(pane).contains('✓') && frame.shows(pane, &title))
 }
 
-fn causes_follow_words(frame: &Frame<'_>) -> bool {
+fn causes_follow_words(frame: &Frame<'_>) -> Verdict {
     let is_explained = |raw: &&RawStep| std::ptr::eq(*raw, frame.explained());
-    frame.outcome.as_ref().is_none_or(|outcome| steps_behind(outcome, frame).iter().any(is_explained))
+    frame.outcome.as_ref().map(|outcome| steps_behind(outcome, frame).iter().any(is_explained))
 }
 
 /// Matters only if the key's steps have changed nodes or refused requests by different rules.
-fn questions_follow_words(frame: &Frame<'_>) -> bool {
-    let Some(outcome) = &frame.outcome else { return true };
+fn questions_follow_words(frame: &Frame<'_>) -> Verdict {
+    let outcome = frame.outcome.as_ref()?;
     let behind = steps_behind(outcome, frame);
     let is_deed = |raw: &RawStep| !raw.changes.is_empty() || raw.sends_refusal;
     let is_behind = |number: u64| behind.iter().any(|raw| raw.step.number == number);
     let has_other_deed = frame.new_steps().iter().any(|raw| is_deed(raw) && !is_behind(raw.step.number));
     if !has_other_deed || !behind.iter().any(|raw| is_deed(raw)) {
-        return true;
+        return None;
     }
 
     let menu = Menu::new(MenuKind::Why, frame.lab, frame.app.language);
-    let UiCommand::Action(Action::Ask(question)) = &menu.items[0].command else { return false };
-    question.parts.iter().any(|part| match part {
+    let UiCommand::Action(Action::Ask(question)) = &menu.items[0].command else { return Some(false) };
+    each(&question.parts, |part| match part {
         Part::Deed { step, .. } => is_behind(*step),
         _ => true,
     })
 }
 
-fn card_text(node: NodeId, frame: &Frame<'_>) -> String {
-    let (_, card) = frame.app.hit_map.cards.iter().find(|(id, _)| *id == node).unwrap();
-    frame.text(Rect::new(card.column, card.row, card.columns, card.rows))
+/// The lines that a node's card must have. Each may be any one of several texts.
+fn card_lines(node: &NodeFacts, frame: &Frame<'_>) -> Vec<Vec<UiText>> {
+    let field = |name| node.field(name).filter(|value| *value != Datum::Nothing);
+    let line = |key, argument, name| field(name).map(|value| UiText::plain(key).with(argument, value));
+    let epoch =
+        |keys: [&'static str; 2], name| keys.map(|key| UiText::plain(key).with(name, node.epoch)).to_vec();
+    let promise = line("map.promised", "ballot", "promised").unwrap_or("map.no-promise".into());
+    let decision = line("map.decided", "value", "decided");
+
+    match node.profile.name {
+        RAFT => {
+            let vote = line("map.voted", "node", "voted_for").unwrap_or("map.no-vote".into());
+            vec![epoch(["map.term", "map.stale-term"], "term"), vec![vote]]
+        }
+        PAXOS if frame.voters_of(node.id).contains(node.id) => {
+            let value = line("map.accepted", "value", "accepted_value");
+            let value = value
+                .map_or("map.no-value".into(), |it| it.with("ballot", field("accepted_ballot").unwrap()));
+            [promise, value].into_iter().chain(decision).map(|text| vec![text]).collect()
+        }
+        PAXOS => decision.into_iter().map(|text| vec![text]).collect(),
+        MULTI_PAXOS => vec![vec![promise]],
+        PASSIVE => vec![epoch(["map.view", "map.stale-view"], "view")],
+        TWO_PHASE_COMMIT if node.id.index() > 0 => {
+            vec![Vec::from_iter(line("map.balance", "value", "balance"))]
+        }
+        _ => Vec::new(),
+    }
 }
 
-fn cards_show_state(frame: &Frame<'_>) -> bool {
-    let facts = &frame.lab.facts;
-    let lines: &[(&str, &str)] = match facts.profile.name {
-        _ if frame.layout.algorithm.is_empty() => &[],
-        "raft" => &[("current_term", "term"), ("voted_for", "voted")],
-        "paxos" => &[("promised", "promised"), ("accepted_value", "has"), ("decided", "decided")],
-        "multi-paxos" => &[("promised", "promised")],
-        _ => &[],
-    };
-    facts.nodes.iter().all(|node| {
-        let card = card_text(node.id, frame);
-        lines.iter().all(|(field, word)| match node.field(field).unwrap() {
-            Datum::Nothing => !card.contains(word),
-            value => {
-                card.contains(&format!("{word} {value}"))
-                    || (*word == "has" && card.contains(&format!("{value} in ")))
-            }
-        })
-    })
+/// A card shows each line that it has the rows and the columns for.
+fn cards_show_state(frame: &Frame<'_>) -> Verdict {
+    let mut lines = Vec::new();
+    for (node, card) in &frame.app.hit_map.cards {
+        let card = Rect::new(card.column, card.row, card.columns, card.rows);
+        let fits = |text: &UiText| frame.forms(text).iter().any(|form| width(form) + 2 <= card.width.into());
+        let expected = card_lines(&frame.lab.facts.nodes[node.index()], frame);
+        let with_row = expected.into_iter().take(usize::from(card.height) - 1);
+        lines.extend(with_row.filter(|texts| texts.iter().all(fits)).map(|texts| (card, texts)));
+    }
+    each(lines, |(card, texts)| texts.iter().any(|text| frame.shows(card, text)))
 }
 
 /// A line of a card is marked if it is new, and so is a tile of a log that has grown.
-fn marks_follow_key(frame: &Frame<'_>) -> bool {
+fn marks_follow_key(frame: &Frame<'_>) -> Verdict {
     let table = &frame.lab.cache.overview.table;
     let mut cards = table.rows.iter().zip(&frame.before.overview.table.rows);
     let are_cards_marked = cards.all(|(card, old)| {
@@ -171,28 +200,25 @@ fn marks_follow_key(frame: &Frame<'_>) -> bool {
             table.grid.columns.iter().filter_map(|column| column.tiles[raw.node().unwrap().index()].as_ref());
         tiles.any(|tile| tile.changed)
     });
-    are_cards_marked && are_logs_marked
+    Some(are_cards_marked && are_logs_marked)
 }
 
-fn new_ballot_is_possible(frame: &Frame<'_>) -> bool {
-    let Some(Notice::Stall(texts)) = &frame.lab.notice else { return true };
-    is_cut(frame.app) || texts.last().is_none_or(|last| last.key != "round.not-resent")
+/// What follows a label in the inspector, up to the end of its row.
+fn inspected(key: &str, frame: &Frame<'_>) -> Option<String> {
+    let catalog = frame.app.catalog();
+    assert!(catalog.has(key), "the catalog has no {key}");
+    let pane = unframed(&frame.text(frame.layout.inspector));
+    let values = pane.lines().filter_map(|row| row.split_once(&format!(" {}", catalog.get(key))));
+    values.map(|(_, value)| value.trim_start_matches([':', '：']).trim().to_string()).next_back()
 }
 
-fn hint_allows_for_replies(frame: &Frame<'_>) -> bool {
-    let hint = frame.text(frame.layout.hint);
-    !hint.contains("can reach a majority")
-        || hint.contains("No new round")
-        || !frame.in_flight().any(is_reply)
+fn decided_node_has_acceptances(frame: &Frame<'_>) -> Verdict {
+    let none = frame.app.catalog().get("inspect.none");
+    let acceptances = inspected("inspect.name.acceptances", frame)?;
+    Some(inspected("field.decided", frame)? == none || acceptances != none)
 }
 
-fn inspector_agrees(frame: &Frame<'_>) -> bool {
-    let pane = frame.text(frame.layout.inspector);
-    let words: Vec<&str> = pane.split_whitespace().collect();
-    let has_decided =
-        words.windows(2).any(|pair| pair[0] == "decided" && pair[1].starts_with(char::is_uppercase));
-    let lacks_acceptances = words.windows(2).any(|pair| pair == ["acceptances", "none"]);
-    let has_bare_mark =
-        words.windows(4).any(|row| matches!(row, ["votedFor:", vote, "✓", "│"] if *vote != "none"));
-    !(has_bare_mark || has_decided && lacks_acceptances)
+fn old_vote_has_reason(frame: &Frame<'_>) -> Verdict {
+    let vote = inspected("field.vote", frame)?;
+    Some(!vote.ends_with('✓') || vote.starts_with(frame.app.catalog().get("inspect.none")))
 }

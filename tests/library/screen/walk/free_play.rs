@@ -1,0 +1,161 @@
+//! Free play: seeded keys of a user who has left the tour, with several open requests and several faults.
+//!
+//! A seed decides the whole run: the protocol, its options, the screen and the keys. To repeat one or try others:
+//!
+//! ```sh
+//! SYNOD_WALK_SEED=500 SYNOD_WALK_RUNS=20 cargo test --test library a_sample_of_free_play
+//! ```
+
+use super::LARGE;
+use super::findings::Findings;
+use super::rule::{ACTIVE, MULTI_PAXOS, PASSIVE, PAXOS, RAFT, TWO_PHASE_COMMIT};
+use super::user::User;
+use crate::common::random::Numbers;
+use crate::common::sessions::session;
+use crate::common::tier::{by_tier, in_parallel};
+use crate::screen::harness::{NARROW, WIDE, is_cut, lab};
+use std::ops::Range;
+use synod::i18n::Language;
+use synod::model::{Answer, NodeId};
+
+/// Consecutive seeds take these in turn. Raft has the most options.
+const PROTOCOLS: [&str; 8] = [RAFT, PAXOS, MULTI_PAXOS, TWO_PHASE_COMMIT, RAFT, PASSIVE, ACTIVE, RAFT];
+const SIZES: [(u16, u16); 6] = [NARROW, NARROW, (120, 30), (120, 30), WIDE, LARGE];
+const MOVES: usize = 30;
+const MAX_OPEN_REQUESTS: usize = 3;
+
+struct Player {
+    user: User,
+    random: Numbers,
+    changes_members: bool,
+}
+
+impl Player {
+    fn new(seed: u64) -> Player {
+        let mut random = Numbers(seed);
+        let protocol = PROTOCOLS[seed as usize % PROTOCOLS.len()];
+        let nodes = random.one_of(&[3, 3, 4, 5, 5, 6, 7]);
+        let options = options(protocol, nodes, &mut random);
+        let changes_members = options.iter().any(|option| option.starts_with("members"));
+
+        let mut settings = vec![("nodes", nodes.to_string()), ("seed", random.below(1000).to_string())];
+        settings.extend(options.into_iter().map(|option| ("option", option)));
+        let settings: Vec<_> = settings.iter().map(|(name, value)| (*name, value.as_str())).collect();
+
+        let language = random.one_of(&[Language::En, Language::Zh]);
+        let mut user = User::in_lab(session(protocol, &settings), random.one_of(&SIZES), language);
+        let flags: String = settings.iter().map(|(name, value)| format!(" --{name} {value}")).collect();
+        user.keys.push(format!("(seed {seed}: {protocol}{flags}, {:?})", user.app.size));
+        Player { user, random, changes_members }
+    }
+
+    fn play(mut self) -> Findings {
+        let mut faults = 2 + self.random.below(3);
+        for moves_left in (1..=MOVES).rev() {
+            if self.random.below(moves_left) < faults {
+                faults -= 1;
+                self.cause_fault();
+            } else {
+                self.make_move();
+            }
+        }
+        self.user.undo();
+        self.user.findings.runs += 1;
+        self.user.findings
+    }
+
+    fn make_move(&mut self) {
+        let keys = match self.random.below(20) {
+            0..4 => self.request(),
+            4..6 => self.repair(),
+            6..8 => Some("space".into()),
+            8 => self.change_of_members(),
+            9..11 => return self.user.make_moves(1),
+            _ => None,
+        };
+        self.user.press(keys.as_deref().unwrap_or("→"));
+    }
+
+    /// Each kind of fault is as likely as any other, however many messages there are to drop.
+    fn cause_fault(&mut self) {
+        let mut kinds = self.user.faults_by_kind().to_vec();
+        kinds.retain(|faults| !faults.is_empty());
+        let faults = self.random.one_of(&kinds);
+        self.user.inject(&self.random.one_of(&faults));
+    }
+
+    fn any_node(&mut self) -> NodeId {
+        self.random.one_of(&lab(&self.user.app).facts.nodes).id
+    }
+
+    fn request(&mut self) -> Option<String> {
+        let requests = lab(&self.user.app).facts.clients.newest();
+        let open = requests.filter(|(_, request)| matches!(request.answer, Answer::Nothing)).count();
+        let to_any_node = format!("{} c", self.any_node().number());
+        (open < MAX_OPEN_REQUESTS).then(|| self.random.one_of(&["c".into(), to_any_node]))
+    }
+
+    fn repair(&mut self) -> Option<String> {
+        let down = lab(&self.user.app).facts.down();
+        let mut repairs: Vec<String> = down.iter().map(|node| format!("{} r", node.number())).collect();
+        if is_cut(&self.user.app) {
+            repairs.push("x enter".into());
+        }
+        self.random.pick(&repairs)
+    }
+
+    fn change_of_members(&mut self) -> Option<String> {
+        let members = lab(&self.user.app).session.members().ok().filter(|_| self.changes_members)?;
+        let node = self.any_node();
+        let verb = if members.contains(node) { "remove" } else { "promote" };
+        Some(format!("`:{verb} {node}` enter"))
+    }
+}
+
+/// Each option that a cluster of this size can have is set in one run of three.
+fn options(protocol: &str, nodes: usize, random: &mut Numbers) -> Vec<String> {
+    let mut options = match protocol {
+        RAFT => vec!["prevote=on".into(), "check_quorum=on".into(), format!("members={}", 3.max(nodes - 2))],
+        PAXOS if nodes >= 5 => {
+            return Vec::from_iter(random.one_of(&[None, Some(format!("acceptors={}", nodes - 2))]));
+        }
+        PASSIVE => vec!["ack=majority".into()],
+        TWO_PHASE_COMMIT => vec!["resend=on".into()],
+        _ => Vec::new(),
+    };
+    options.retain(|_| random.below(3) == 0);
+    options
+}
+
+fn number(variable: &str) -> Option<u64> {
+    std::env::var(variable).ok().map(|text| text.parse().unwrap())
+}
+
+/// Plays these seeds, unless the environment asks for others.
+fn play(seeds: Range<u64>) -> Findings {
+    let first = number("SYNOD_WALK_SEED").unwrap_or(seeds.start);
+    let runs = number("SYNOD_WALK_RUNS").unwrap_or(seeds.end - seeds.start);
+    let play_one = |seed| {
+        std::panic::catch_unwind(|| Player::new(seed).play()).unwrap_or_else(|_| panic!("seed {seed} panics"))
+    };
+
+    let mut findings = Findings::default();
+    for found in in_parallel(first..first + runs, play_one) {
+        findings.merge(found);
+    }
+    findings
+}
+
+#[test]
+#[ignore = "the screen still has faults in free play"]
+fn heavy_a_sample_of_free_play_leaves_the_screen_consistent() {
+    play(0..by_tier(8, 200)).assert_none("free play");
+}
+
+#[test]
+#[ignore = "the screen still has faults in free play"]
+fn heavy_every_rule_applies_and_holds_in_free_play() {
+    let findings = play(0..400);
+    findings.assert_none("free play");
+    findings.assert_every_rule_applied();
+}
