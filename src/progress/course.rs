@@ -66,7 +66,7 @@ impl CourseProgress {
         self.remaining().find(|card| card.chapter == part)
     }
 
-    pub fn is_begun(&self, part: &str) -> bool {
+    fn is_begun(&self, part: &str) -> bool {
         self.lessons.iter().any(|(card, status)| card.chapter == part && *status != LessonStatus::New)
     }
 }

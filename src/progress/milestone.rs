@@ -2,7 +2,7 @@
 
 use super::course::CourseProgress;
 use super::record::Progress;
-use super::score::Score;
+use super::score::{Score, Scores};
 use crate::i18n::{Language, MessageCatalog};
 use crate::lesson::course::{self, Next};
 use crate::lesson::library::LessonCard;
@@ -15,6 +15,8 @@ pub(crate) struct Milestone {
     lesson: &'static LessonCard,
     score: Score,
     course: CourseProgress,
+    /// The scores of the whole course, once no lesson is left.
+    final_scores: Option<Scores>,
 }
 
 impl Progress {
@@ -22,14 +24,16 @@ impl Progress {
     pub(crate) fn milestone(&self, record_name: &str) -> Option<Milestone> {
         let lesson = course::route().find(|card| card.id == record_name)?;
         let score = Score::of_lesson(lesson, self.lessons.get(record_name)?);
-        Some(Milestone { lesson, score, course: self.course() })
+        let course = self.course();
+        let final_scores = course.remaining().next().is_none().then(|| self.scores());
+        Some(Milestone { lesson, score, course, final_scores })
     }
 }
 
 impl Milestone {
     pub fn page(&self, next: Option<Next>, language: Language) -> Vec<SheetItem> {
         let catalog = language.catalog();
-        let result = catalog.fill("course.lesson-done", &[("score", self.score.text(catalog).into())]);
+        let result = self.completion(catalog).unwrap_or_else(|| self.lesson_result(catalog));
         let parts = course::parts().into_iter().map(|part| self.dots(part, catalog));
         let progress = join(parts.chain([self.position(catalog)]), "   ");
 
@@ -39,6 +43,18 @@ impl Milestone {
             items.push(SheetItem::marked(Tone::Aim(false), lesson.announcement(catalog)));
         }
         items
+    }
+
+    /// The sentence that calls the course complete, if it is.
+    pub fn completion(&self, catalog: &MessageCatalog) -> Option<String> {
+        self.final_scores.as_ref().map(|scores| scores.completion(catalog))
+    }
+
+    fn lesson_result(&self, catalog: &MessageCatalog) -> String {
+        match self.score.text(catalog) {
+            Some(score) => catalog.fill("course.lesson-done-scored", &[("score", score.into())]),
+            None => catalog.get("course.lesson-done").into(),
+        }
     }
 
     /// How many lessons of the course are done. The parts can be taken in any order, so lessons have no fixed numbers.

@@ -5,7 +5,7 @@
 //! teachers which questions were hard. Answers to questions that have since been removed keep counting.
 //!
 //! A *guess* is a question that comes before its rule is taught. A wrong one says nothing about what the learner has
-//! understood, so guesses are counted apart. They can be retried like any other question.
+//! understood, so guesses are neither scored nor asked again.
 
 use super::record::{LessonRecord, Progress};
 use super::status::{LessonStatus, QuestionId};
@@ -29,25 +29,12 @@ impl LessonRecord {
     }
 }
 
-/// How many questions of one kind were answered, and how many of them correctly at the first attempt.
-#[derive(Clone, Copy, Debug, Default)]
-struct Tally {
-    answered: usize,
-    right: usize,
-}
-
-impl Tally {
-    fn add(&mut self, other: Tally) {
-        self.answered += other.answered;
-        self.right += other.right;
-    }
-}
-
 /// The results in one or several lessons.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Score {
-    answers: Tally,
-    guesses: Tally,
+    answered: usize,
+    /// The questions that were answered correctly at the first attempt.
+    right: usize,
     corrected: usize,
     /// The exercises and missions that were solved.
     solved: usize,
@@ -62,18 +49,18 @@ pub(crate) struct Score {
 impl Score {
     /// Counts the answers and the solved tasks in a record. `is_guess` takes the id of a question.
     pub fn of_answers(record: &LessonRecord, is_guess: impl Fn(&str) -> bool) -> Score {
-        let mut score =
-            Score { corrected: record.corrected_count(), solved: record.solved_count(), ..Score::default() };
-        for (task, answer) in &record.answers {
-            let tally = if is_guess(task) { &mut score.guesses } else { &mut score.answers };
-            tally.add(Tally { answered: 1, right: answer.right.into() });
+        let mut score = Score { solved: record.solved_count(), ..Score::default() };
+        for (_, answer) in record.answers.iter().filter(|(task, _)| !is_guess(task)) {
+            score.answered += 1;
+            score.right += usize::from(answer.right);
+            score.corrected += usize::from(answer.is_corrected());
         }
         score
     }
 
     pub(super) fn of_lesson(card: &'static LessonCard, record: &LessonRecord) -> Score {
         let mut score = Score::of_answers(record, |task| card.is_guess(task));
-        for question in card.question_ids() {
+        for question in card.question_ids().filter(|question| !card.is_guess(question)) {
             let answer = record.answers.get(question);
             let is_wrong = answer.is_some_and(|answer| !answer.right && !answer.is_corrected());
             let is_left_out =
@@ -93,8 +80,8 @@ impl Score {
     }
 
     fn add(&mut self, other: &Score) {
-        self.answers.add(other.answers);
-        self.guesses.add(other.guesses);
+        self.answered += other.answered;
+        self.right += other.right;
         self.corrected += other.corrected;
         self.solved += other.solved;
         self.unanswered += other.unanswered;
@@ -102,14 +89,17 @@ impl Score {
         self.missed.extend_from_slice(&other.missed);
     }
 
-    /// The score as a phrase, such as "4 of 6 answers correct, 1 corrected later".
-    pub fn text(&self, catalog: &MessageCatalog) -> String {
+    /// Whether there is nothing to score.
+    pub fn is_empty(&self) -> bool {
+        self.answered + self.solved + self.unanswered + self.unsolved == 0
+    }
+
+    /// The score as a phrase, such as "4 of 6 answers correct, 1 corrected later". `None` if it is empty.
+    pub fn text(&self, catalog: &MessageCatalog) -> Option<String> {
         let mut phrases = Vec::new();
-        for (key, tally) in [("kept.answers", self.answers), ("course.guesses", self.guesses)] {
-            if tally.answered > 0 {
-                let values = [("right", tally.right.into()), ("count", tally.answered.into())];
-                phrases.push(catalog.fill(key, &values));
-            }
+        if self.answered > 0 {
+            let values = [("right", self.right.into()), ("count", self.answered.into())];
+            phrases.push(catalog.fill("course.answers", &values));
         }
 
         let remarks = [
@@ -125,7 +115,7 @@ impl Score {
         let join = |first: String, second: String| {
             catalog.fill("course.results", &[("first", first.into()), ("second", second.into())])
         };
-        phrases.into_iter().reduce(join).unwrap_or_else(|| catalog.get("course.no-answers").into())
+        phrases.into_iter().reduce(join)
     }
 }
 
@@ -137,19 +127,22 @@ struct LessonScore {
 }
 
 impl LessonScore {
-    fn is_done(&self) -> bool {
-        !self.status.is_open() && self.score.missed.is_empty() && self.score.unsolved == 0
-    }
-
-    /// The row of a lesson. It is ticked if nothing is left to do.
+    /// The row of a lesson. A finished one is ticked, whatever its score.
     fn item(&self, catalog: &MessageCatalog) -> SheetItem {
         let LessonScore { card, status, score } = self;
         let result = match status {
             LessonStatus::Finished => score.text(catalog),
-            _ => catalog.get(&format!("learn.{}", status.name())).into(),
+            _ => Some(catalog.get(&format!("learn.{}", status.name())).into()),
         };
-        let values = [("title", card.title(catalog.language).to_string().into()), ("score", result.into())];
-        SheetItem::marked(Tone::Aim(self.is_done()), catalog.fill("course.lesson-score", &values))
+
+        let title = card.title(catalog.language).to_string();
+        let text = match result {
+            Some(result) => {
+                catalog.fill("course.lesson-score", &[("title", title.into()), ("score", result.into())])
+            }
+            None => title,
+        };
+        SheetItem::marked(Tone::Aim(!status.is_open()), text)
     }
 }
 
@@ -171,19 +164,24 @@ impl Scores {
     pub fn page(&self, part: &str, catalog: &MessageCatalog) -> Vec<SheetItem> {
         let mut items = vec![SheetItem::plain(Tone::Was, course::section_title(part, catalog))];
 
-        let total = self.total(Some(part));
-        let has_wrong_guess = total.guesses.right < total.guesses.answered;
-        let key = if has_wrong_guess { "course.score-with-guesses" } else { "course.your-score" };
-        items.push(SheetItem::plain(Tone::Say, catalog.fill(key, &[("score", total.text(catalog).into())])));
+        if let Some(score) = self.total(Some(part)).text(catalog) {
+            items.push(SheetItem::plain(
+                Tone::Say,
+                catalog.fill("course.your-score", &[("score", score.into())]),
+            ));
+        }
 
         let lessons = self.0.iter().filter(|lesson| lesson.card.chapter == part);
         items.extend(lessons.map(|lesson| lesson.item(catalog)));
         items
     }
 
-    /// The only sentence that calls the course complete. It includes the score.
+    /// The only sentence that calls the course complete. It includes the score, if there is one.
     pub fn completion(&self, catalog: &MessageCatalog) -> String {
-        catalog.fill("course.complete", &[("score", self.total(None).text(catalog).into())])
+        match self.total(None).text(catalog) {
+            Some(score) => catalog.fill("course.complete-scored", &[("score", score.into())]),
+            None => catalog.get("course.complete").into(),
+        }
     }
 }
 

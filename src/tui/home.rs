@@ -380,10 +380,10 @@ impl Home {
         has_missed.then_some(HomeItem::Retry(part))
     }
 
-    /// The lessons of a chapter. A part of the course that was begun ends with its score.
+    /// The lessons of a chapter. A part of the course ends with its score, if it has one.
     fn chapter_items(&self, chapter: &'static str) -> Vec<HomeItem> {
         let mut items: Vec<HomeItem> = course::lessons_of(chapter).map(HomeItem::Lesson).collect();
-        if self.course.is_begun(chapter) {
+        if !self.scores.total(Some(chapter)).is_empty() {
             items.push(HomeItem::Score(chapter));
         }
         items

@@ -192,16 +192,28 @@ fn a_teacher_sees_results_and_wrong_answers() {
 fn a_plain_part_ends_with_its_score_and_offers_the_missed_questions() {
     let place = crate::commands::Place::new();
     place.fed(&["learn", "--plain", "one-server"], "1\n").good();
+    place.fed(&["learn", "--plain", "kill-a-leader", "--task", "one-back"], "1\n").good();
     let last_page = ["learn", "--plain", "quorum", "--task", "guarantees"];
     let declined = place.synod(&last_page).good();
-    let offer = ["Your rules so far", "Your score: 0 of 1 guess correct", "`retry`", "Next lesson"];
+    let offer = ["Your rules so far", "Your score: 0 of 1 answer correct.", "retry 1 missed", "Next lesson"];
     crate::common::program::assert_in_order(&declined, &offer);
 
-    // Each option is tried for the first question, and the input ends at the second.
-    for option in 2..=4 {
-        place.fed(&last_page, &format!("retry\n{option}\n")).good();
-    }
+    place.fed(&last_page, "retry\n2\n").good();
     let corrected = place.synod(&last_page).good();
     assert!(corrected.contains("1 corrected later"), "{corrected}");
-    assert!(place.synod(&["progress", "--csv"]).good().contains("good-year,pay-first,false"));
+    assert!(place.synod(&["progress", "--csv"]).good().contains("one-back,old-leader,false"));
+}
+
+#[test]
+fn a_guess_in_a_teachers_lesson_is_stored_but_not_scored() {
+    let place = crate::commands::Place::new();
+    let source = include_str!("../../lessons/agree/one-server.toml").replace("one-server", "my-own");
+    for (file, guess, has_score) in [("guess.toml", "guess = true", false), ("question.toml", "", true)] {
+        place.write(file, source.replace("guess = true", guess));
+        place.fed(&["learn", "--plain", file, "--task", "good-year"], "1\n").good();
+
+        let ending = place.synod(&["learn", "--plain", file, "--task", "consensus"]).good();
+        assert_eq!(ending.contains("Your score"), has_score, "{ending}");
+        assert!(place.synod(&["progress"]).good().contains("0 of 1 answer correct"));
+    }
 }

@@ -14,7 +14,9 @@ impl PlainLesson {
     pub(super) fn end_lesson(&mut self) -> Result<(), Failure> {
         if let Some(milestone) = self.store.progress().milestone(&self.runner.lesson().record_name()) {
             self.print_course_page(&milestone.rules(self.runner.language));
-            self.out.line(format!("\n{}", milestone.position(self.catalog)));
+            let position =
+                milestone.completion(self.catalog).unwrap_or_else(|| milestone.position(self.catalog));
+            self.out.line(format!("\n{position}"));
         } else if self.runner.lesson().rule().is_some() {
             let (heading, rule) = self.runner.summary();
             self.out.line(format!("{heading}\n{rule}"));
@@ -22,9 +24,10 @@ impl PlainLesson {
 
         self.print_message(&UiText::plain("learn.over"));
         let record = self.store.lesson(&self.runner.lesson().record_name());
-        if let Some(record) = record.filter(|record| !record.answers.is_empty()) {
-            let score = Score::of_answers(record, |task| self.runner.lesson().is_guess(task));
-            self.print_message(&UiText::plain("course.your-score").with("score", score.text(self.catalog)));
+        let score =
+            record.map(|record| Score::of_answers(record, |task| self.runner.lesson().is_guess(task)));
+        if let Some(score) = score.and_then(|score| score.text(self.catalog)) {
+            self.print_message(&UiText::plain("course.your-score").with("score", score));
         }
 
         self.runner.next.map_or(Ok(()), |next| self.continue_with(next))

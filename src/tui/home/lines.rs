@@ -97,9 +97,8 @@ fn line(item: HomeItem, state: &State) -> HomeLine {
             let text = catalog.fill("course.part-first", &[("protocol", protocol.into())]);
             HomeLine::new(text).detail(course_pages::length(lessons_of(card.chapter), catalog))
         }
-        HomeItem::Score(part) => {
-            section_line(SCORE, state).about(state.home.scores.total(Some(part)).text(catalog))
-        }
+        HomeItem::Score(part) => section_line(SCORE, state)
+            .about(state.home.scores.total(Some(part)).text(catalog).unwrap_or_default()),
         HomeItem::Retry(part) => {
             HomeLine::new(count_text("course.retry", state.home.scores.total(part).missed.len(), state))
         }

@@ -94,12 +94,12 @@ fn words_of_last_pages(card: &LessonCard, runner: &Runner) -> Vec<usize> {
 
     let count = |text: &str| text.split_whitespace().filter(|word| *word != "|").count();
     let rules = part.iter().map(|card| count(&super::course::rule(card, "en")));
-    let score = "Raft: the rules Your score: 7 of 7 answers correct, 2 of 2 guesses correct.";
+    let score = "Raft: the rules Your score: 7 of 7 answers correct, 9 puzzles solved.";
     pages.push(count(score) + rules.sum::<usize>());
 
     let texts: &[&str] = match card.chapter {
         "agree" => &["course.choose", "course.about-choice"],
-        "paxos" => &["course.complete", "course.closing", "course.comparison"],
+        "paxos" => &["course.complete-scored", "course.closing", "course.comparison"],
         _ => return pages,
     };
     pages.push(texts.iter().map(|key| count(Language::En.catalog().get(key))).sum());

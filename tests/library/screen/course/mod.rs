@@ -2,6 +2,7 @@
 
 mod arrow_selection;
 mod exercises;
+mod finishing;
 mod impatient;
 mod known_terms;
 mod learner_turn;

@@ -175,20 +175,19 @@ fn a_card_with_only_a_balance_names_it() {
     assert!(rows.iter().any(|row| row.contains("│ balance 100")), "{rows:#?}");
 }
 
-/// The page after the first part, with a wrong answer to each of its questions. Also returns their number.
-fn score_page(language: Language) -> (State, usize) {
-    let mut state = after(&ids(&["agree"]), language);
+/// The page after the part on Paxos, with a wrong answer to each of its questions and guesses.
+fn score_page(language: Language) -> State {
+    let mut state = after(&ids(&["paxos"]), language);
     let store = state.store.as_mut().unwrap();
-    for card in course::route().filter(|card| card.chapter == "agree") {
+    for card in course::route().filter(|card| card.chapter == "paxos") {
         for task in card.lesson().tasks.iter().filter(|task| task.kind == TaskKind::Predict) {
             store.change(&card.id, |record| record.answer(task.id.get_ref(), "wrong", false));
         }
     }
-    let count = store.progress().wrong().len();
 
-    address::open(&mut state, "quorum");
+    address::open(&mut state, "paxos-multi");
     finish(&mut state);
-    (state, count)
+    state
 }
 
 /// Answers the open question, and turns its pages.
@@ -204,38 +203,40 @@ fn answer(state: &mut State, is_right: bool) {
 
 #[test]
 fn missed_questions_are_asked_again_until_they_are_corrected() {
-    let (mut state, count) = score_page(Language::En);
+    let mut state = score_page(Language::En);
+    let (questions, guesses) = (5, 5);
     let seen = text(&mut state);
-    assert!(seen.contains(&format!("0 of 1 answer correct, 0 of {} guesses correct", count - 1)), "{seen}");
+    assert!(seen.contains("0 of 5 answers correct") && seen.contains("Retry 5 missed questions"), "{seen}");
 
     press(&mut state, "↓ enter");
-    assert!(text(&mut state).contains("Retrying a question from “Why replicas"));
-    (0..count).for_each(|number| answer(&mut state, number > 0));
+    assert!(text(&mut state).contains("Retrying a question from “The two phases"));
+    (0..questions).for_each(|number| answer(&mut state, number > 0));
     let seen = text(&mut state);
     assert!(seen.contains("Retry 1 missed question"), "{seen}");
 
     press(&mut state, "↓ enter");
     answer(&mut state, true);
     let seen = text(&mut state);
-    assert!(seen.contains(&format!("correct, {count} corrected")) && !seen.contains("Retry"), "{seen}");
+    assert!(seen.contains("correct, 5 corrected") && !seen.contains("Retry"), "{seen}");
     let progress = state.store.as_ref().unwrap().progress();
-    assert_eq!((progress.wrong().len(), &progress.latest), (count, &None), "first answers and place stay");
+    assert_eq!(progress.wrong().len(), questions + guesses, "first answers stay");
+    assert_eq!(progress.latest, None, "the place in the course stays");
 }
 
 #[test]
 fn a_score_page_preselects_continuing() {
-    let (mut state, _) = score_page(Language::En);
+    let mut state = score_page(Language::En);
     press(&mut state, "space");
-    assert!(text(&mut state).contains("Raft first"));
+    assert_eq!(open_lesson(&state).as_deref(), Some("one-server"));
 }
 
 #[test]
 fn a_score_locks_nothing_and_works_by_touch() {
-    let (mut state, _) = score_page(Language::Zh);
+    let mut state = score_page(Language::Zh);
     touch::tap(&mut state, &["retry-1"]);
     assert!(state.screens.lesson().unwrap().is_question());
-    touch::tap(&mut state, &["leave", "continue-0", "continue-0"]);
-    assert_eq!(open_lesson(&state).as_deref(), Some("raft-election"));
+    touch::tap(&mut state, &["leave", "continue-0"]);
+    assert_eq!(open_lesson(&state).as_deref(), Some("one-server"));
 }
 
 #[test]
@@ -250,10 +251,7 @@ fn the_course_is_called_complete_with_its_score_in_which_removed_questions_count
     for keys in ["", "enter"] {
         press(&mut state, keys);
         let seen = text(&mut state).split_whitespace().collect::<Vec<_>>().join(" ");
-        assert!(
-            seen.contains("The course is complete: 1 of 1 answer correct, 0 of 1 guess correct, "),
-            "{seen}"
-        );
+        assert!(seen.contains("The course is complete: 1 of 1 answer correct, "), "{seen}");
         assert!(seen.contains("questions not answered, 8 missions not solved."), "{seen}");
         assert_eq!(state.hit_map.text_rows.1, 0, "more than fits: {seen}");
     }
