@@ -239,7 +239,7 @@ impl Account {
             if weightiest >= Some(Weight::Success) { candidates.next() } else { candidates.next_back() };
 
         let mut result = line.unwrap_or_else(|| self.main().outcome(Form::Short));
-        result.addition.take_if(|addition| *addition == sentence::Addition::Bug);
+        result.omit_bug();
         result
     }
 

@@ -64,6 +64,8 @@ pub use arguments::require_arguments;
 pub(crate) use arguments::{argument_text, report_missing_argument};
 pub use catalog::MessageCatalog;
 pub use language::Language;
+#[cfg(feature = "screen")]
+pub(crate) use template::join_chinese;
 #[cfg(feature = "terminal")]
 pub(crate) use {catalog::check_source, language::replace_sources};
 

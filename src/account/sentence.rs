@@ -88,11 +88,8 @@ impl Sentence {
         match lists.max_by_key(|list| list.len()) {
             Some(list) if list.len() > 1 => {
                 let named = catalog.fill("trail.named-nodes", &[("names", list.into())]);
-                text.replacen(
-                    &named,
-                    &catalog.fill("trail.counted-nodes", &[("count", list.len().into())]),
-                    1,
-                )
+                let counted = catalog.fill("trail.counted-nodes", &[("count", list.len().into())]);
+                crate::i18n::join_chinese(text.replacen(&named, &counted, 1))
             }
             _ => text,
         }
@@ -130,6 +127,11 @@ impl Sentence {
     pub(super) fn mention_reply_briefly(&mut self) {
         self.addition = Some(Addition::BriefReply);
         self.weight = self.weight.max(Weight::Success);
+    }
+
+    /// Takes back the remark that an injected bug has acted.
+    pub fn omit_bug(&mut self) {
+        self.addition.take_if(|addition| *addition == Addition::Bug);
     }
 
     /// The sentence without its remark about a reply or a bug.

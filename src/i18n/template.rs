@@ -73,7 +73,7 @@ pub(super) fn at_level(entry: &str, detailed: bool) -> String {
 }
 
 /// Removes single spaces between Chinese characters, which appear around arguments that turn out to be Chinese.
-pub(super) fn join_chinese(text: String) -> String {
+pub(crate) fn join_chinese(text: String) -> String {
     if text.is_ascii() {
         return text;
     }

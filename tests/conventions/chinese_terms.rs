@@ -1,11 +1,13 @@
-//! Each term has one Chinese name.
+//! Each term has one Chinese name, and a pronoun has one meaning.
 
 use crate::folders::paths_in;
+use std::collections::BTreeSet;
 use std::path::Path;
 use synod::i18n::Language;
 
 /// A rejected spelling, and the one to use.
-const REJECTED: [(&str, &str); 3] = [("计时器", "定时器"), ("空缺", "空洞"), ("已知已提交", "已得知提交")];
+const REJECTED: [(&str, &str); 4] =
+    [("计时器", "定时器"), ("空缺", "空洞"), ("已知已提交", "已得知提交"), ("一致同意", "协定性")];
 
 fn check(path: &Path) {
     if path.is_dir() {
@@ -38,4 +40,36 @@ fn agreement_is_named_as_in_the_glossary() {
         include_str!("../../docs/reference/glossary.md").contains(&format!("| agreement | {name} |")),
         "{name}"
     );
+}
+
+/// For each pronoun of a text, the part of its sentence that precedes it.
+fn before_each<'t>(text: &'t str, pronoun: &str) -> Vec<&'t str> {
+    let mut beginnings = Vec::new();
+    for sentence in text.split(['。', '？', '！', '"']) {
+        beginnings.extend(sentence.match_indices(pronoun).map(|(position, _)| &sentence[..position]));
+    }
+    beginnings
+}
+
+/// Readers take 它 for the node that was named last.
+#[test]
+fn no_pronoun_for_the_acting_node_follows_the_name_of_the_sender() {
+    let catalog = Language::Zh.with_detail(true).catalog();
+    for (key, entry) in catalog.all() {
+        assert!(before_each(entry, "{{ node | 它").iter().all(|text| !text.contains("{{ from")), "{key}");
+    }
+}
+
+#[test]
+fn no_pronoun_of_the_course_follows_the_names_of_two_nodes() {
+    for card in synod::lesson::course::route() {
+        let path = format!("{}/lessons/{}/{}.toml", env!("CARGO_MANIFEST_DIR"), card.chapter, card.id);
+        let source = std::fs::read_to_string(path).unwrap().replace("它们", "").replace('\n', "。");
+        for text in before_each(&source, "它") {
+            // In a placeholder, the name of a node is followed by a period.
+            let words = text.split(|ch: char| !ch.is_ascii_alphanumeric() && ch != '.');
+            let nodes: BTreeSet<_> = words.filter(|word| word.len() == 2 && word.starts_with('n')).collect();
+            assert!(nodes.len() < 2, "{}: {text}它", card.id);
+        }
+    }
 }

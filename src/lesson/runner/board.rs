@@ -76,11 +76,11 @@ impl Runner {
             return false;
         }
         let is_needed = self.task().kind == TaskKind::Act || self.facts().chart.is_some();
-        is_needed || !(self.hides_cluster(self.task_index) || self.is_about_timeline())
+        is_needed || !(self.hides(Part::Cluster, self.task_index) || self.is_about_timeline())
     }
 
-    pub(super) fn hides_cluster(&self, task: usize) -> bool {
-        self.lesson.picture_specs(task).any(|spec| spec.hidden.contains(&Part::Cluster))
+    pub(super) fn hides(&self, part: Part, task: usize) -> bool {
+        self.lesson.picture_specs(task).any(|spec| spec.hidden.contains(&part))
     }
 
     /// Whether the page shows what a secret bug has done, but not the moves that the learner is about to look for.

@@ -1,14 +1,21 @@
 //! Keeps the explanation of a learner's move to what the page has introduced.
 //!
 //! The lab's sentences assume the whole protocol. One that names a field or a ballot may have a variant
-//! `-without-NAME` in the catalog, for pages that do not show it.
+//! `-without-NAME` in the catalog, for pages that do not show it. An exercise that hides its injected bug does not
+//! mention it either.
 
 use super::Runner;
 use crate::account::{Explanation, Sentence};
+use crate::diagram::board::focus::Part;
 
 impl Runner {
     /// Rewords an explanation for the current page. `None` if it cannot be said in the page's terms.
     pub(super) fn in_known_terms(&self, mut explanation: Explanation) -> Option<Explanation> {
+        // A mission is played in the lab, which names every bug.
+        if self.hides(Part::Bug, self.task_index) && !self.lesson.is_mission(self.task_index) {
+            explanation.sentences.iter_mut().chain(&mut explanation.gist).for_each(Sentence::omit_bug);
+        }
+
         let show = self.lesson.show(self.task_index);
         if show.hides_ballots() {
             return self.without_ballots(&explanation);

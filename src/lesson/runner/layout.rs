@@ -9,6 +9,7 @@
 use super::board::RunView;
 use super::{Page, Runner};
 use crate::diagram::areas::Area;
+use crate::diagram::board::focus::Part;
 use crate::diagram::board::layout::{BoardLayout, Needs};
 use crate::diagram::placement::Placement;
 use crate::diagram::{Animation, Diagram, Show};
@@ -143,7 +144,9 @@ impl Runner {
     /// The rows that the pictures of all tasks need at most.
     fn largest_needs(&self, columns: u16) -> Needs {
         let mut largest = Needs::default();
-        for task in (0..self.playthrough.played_tasks().len()).filter(|task| !self.hides_cluster(*task)) {
+        for task in
+            (0..self.playthrough.played_tasks().len()).filter(|task| !self.hides(Part::Cluster, *task))
+        {
             let diagrams = self.still_diagrams(task);
             let picture = Picture {
                 language: self.language,

@@ -9,6 +9,7 @@ use synod::i18n::Language;
 use synod::lesson::course;
 use synod::lesson::format::TaskKind;
 use synod::lesson::library::LessonCard;
+use synod::lesson::markup::plain;
 use synod::model::Event;
 use synod::tui::app::State;
 use synod::tui::lab::mission::Stage;
@@ -201,6 +202,20 @@ fn whoever_achieves_the_title_wins_in_any_order() {
             }
         }
         assert!(page(&state).is_reached(), "{task}: {}", after(&mut state, ""));
+    }
+}
+
+/// A text may say what a key does. Which keys to press, and in what order, belongs in a hint.
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn no_task_or_goal_reads_as_a_list_of_steps() {
+    for (card, index) in tasks() {
+        let state = learn(&card.id, index, "", Language::En);
+        let items = page(&state).runner.items();
+        let text = items.iter().flat_map(|item| plain(&item.blocks)).collect::<Vec<_>>().join(" ");
+        for words in ["Press ", "Select ", "Then ", "nly then", "until "] {
+            assert!(!text.contains(words), "{}: {text}", card.id);
+        }
     }
 }
 

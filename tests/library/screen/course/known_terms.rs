@@ -27,9 +27,20 @@ fn one_scheme_is_shown_and_the_learner_breaks_the_other_before_seeing_a_ballot_o
             assert_eq!(is_solved, task == "every-value", "{seen}");
             assert!(seen.contains("Propose Kiki"), "{seen}");
             assert!(seen.contains("accepts Kiki") || seen.contains("接受了 Kiki"), "{seen}");
-            for term in [".n4", ".n5", " ballot", "Ballot", "编号", "Prepare", "Promise"] {
+            for term in [".n4", ".n5", " ballot", "Ballot", "编号", "Prepare", "Promise", "bug", "缺陷"] {
                 assert!(!seen.contains(term), "{term}\n{seen}");
             }
+        }
+    }
+}
+
+#[test]
+fn the_first_exercise_numbers_no_command_because_its_cards_leave_one_out() {
+    for language in Language::all() {
+        let (seen, _) = play("one-server", "you-decide", "space ↓ space → →", language);
+        assert!(seen.contains("n1 applies ×2") || seen.contains("n1 应用 ×2"), "{seen}");
+        for number in ["command 2", "command 3", "第 2 条", "第 3 条"] {
+            assert!(!seen.contains(number), "{number}\n{seen}");
         }
     }
 }

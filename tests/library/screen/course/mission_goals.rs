@@ -184,7 +184,14 @@ fn the_second_ending_counts_if_it_comes_first() {
 
 #[test]
 fn the_goal_that_needs_a_timeout_names_its_key() {
-    assert_shows(&mut open("duel", Language::En), "3 c enter → →", "time out n1 (t)");
+    assert_shows(&mut open("duel", Language::En), "3 c enter → → 1", "t times a node out");
+}
+
+#[test]
+fn a_goal_warns_of_the_messages_that_the_next_phase_would_deliver() {
+    let mut app = open("half-accepted", Language::En);
+    assert_shows(&mut app, "space 4 k 5", "before n4’s other messages arrive (d drops)");
+    assert_shows(&mut app, "→", "before n5 adopted");
 }
 
 #[test]

@@ -109,3 +109,15 @@ fn ballots(picture: &Diagram) -> BTreeMap<String, u64> {
         cells.map(|cell| (cell.text.split([':', ' ']).next().unwrap_or_default().into(), cell.hue));
     promised.chain(accepted).filter(|(text, hue)| *hue > 0 && is_ballot(text)).collect()
 }
+
+#[test]
+fn the_pictures_of_the_bad_night_have_the_elections_and_the_step_down_of_their_texts() {
+    for (keys, rows) in [
+        ("space", &["RequestVote", "vote granted", "AppendEntries [t2 +20]", "⊗ crashed"][..]),
+        ("space space", &["stale term", "RequestVote", "vote granted", "AppendEntries [t1 +50]"]),
+    ] {
+        let seen = screen(&mut learn("raft-figure-8", 0, keys, Language::En), NORMAL);
+        let mut lines = seen.iter();
+        assert!(rows.iter().all(|row| lines.any(|line| line.contains(row))), "{seen:#?}");
+    }
+}

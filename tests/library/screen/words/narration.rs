@@ -37,7 +37,10 @@ fn a_leader_that_steps_down_no_longer_counts_acceptances() {
 fn a_different_order_is_explained_by_the_other_command() {
     let script = "request n1 x=1; request n2 x=2; deliver n2>n1; deliver n1>n2";
     let text = explanation("active", script, "");
-    assert!(text.contains("but n1 applied x=2 as command 1. / The run now violates"), "{text}");
+    assert!(
+        text.contains("At that point in the order, n1 applied x=2 instead. / The run now violates"),
+        "{text}"
+    );
 }
 
 #[test]

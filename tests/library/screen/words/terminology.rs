@@ -2,7 +2,7 @@
 
 use crate::screen::course::lesson::{learn, screen};
 use crate::screen::driver::press;
-use crate::screen::harness::{app, look, look_at, session};
+use crate::screen::harness::{app, five_node_lab, look, look_at, session};
 use synod::i18n::Language;
 use synod::storage::settings::Settings;
 use synod::tui::app::State;
@@ -63,4 +63,11 @@ fn a_lesson_and_the_lab_match_snapshots_in_the_technical_terms() {
             look("field-lab", &lab, size);
         }
     }
+}
+
+#[test]
+fn chinese_has_no_blank_after_a_number_of_nodes_that_replaces_their_names() {
+    let mut app = five_node_lab("paxos", "`:request n1 Minerva` enter →*5 L");
+    let seen = screen(&mut app, (120, 36)).join("\n");
+    assert!(seen.contains("4 个节点得知 Minerva"), "{seen}");
 }
