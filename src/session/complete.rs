@@ -239,9 +239,6 @@ impl Completer<'_> {
             "branch" | "expect" | "show" | "help" | "save" => true,
             "reset" => !history.is_empty(),
             "add" => self.supports_membership() && self.has_phrase(verb),
-            "members" | "promote" | "remove" => {
-                self.supports_membership() && self.facts.newest_leader().is_some() && self.has_phrase(verb)
-            }
             "step" | "run" => present.next().is_some(),
             "settle" => present.oldest().is_some(),
             "back" => history.cursor() > 0,

@@ -49,7 +49,7 @@ impl Session {
     }
 
     /// The client request to the leader that brings about a membership change.
-    fn membership_request(&self, change: &MemberChange) -> Result<Event, UiText> {
+    pub(super) fn membership_request(&self, change: &MemberChange) -> Result<Event, UiText> {
         self.check_supports_membership()?;
         let facts = self.facts();
         let Some(leader) = facts.newest_leader().filter(|leader| leader.up) else {

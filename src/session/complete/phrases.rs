@@ -12,7 +12,7 @@ use crate::model::{
 use crate::session::describe;
 use crate::session::show::{VIEWS, shown_view};
 use crate::sim::parse::stored_verb;
-use crate::sim::script::{Address, Verb};
+use crate::sim::script::{Address, ScriptCommand, Verb};
 use crate::why::{NonEvent, Place};
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter;
@@ -87,9 +87,6 @@ impl Completer<'_> {
             "plant" if self.session.history().is_empty() => {
                 Box::new(self.nodes().map(Suggestion::unfinished))
             }
-            "remove" => self.members(),
-            "promote" => self.non_members(),
-            "members" => self.all_nodes_as_members(),
             "add" => self.next_node(),
             "fire" => self.timers(),
             "timeouts" => Box::new(self.nodes().map(|node| node.followed_by("=600..900"))),
@@ -114,6 +111,8 @@ impl Completer<'_> {
     fn event_candidates(&self, verb: &str) -> Option<Choices<'_>> {
         match verb {
             "crash" | "restart" | "wipe" | "pause" | "resume" | "compact" => Some(Box::new(self.nodes())),
+            "promote" | "remove" => Some(Box::new(self.nodes())),
+            "members" => Some(self.all_nodes_as_members()),
             "request" | "read" => Some(Box::new(self.nodes().map(Suggestion::unfinished))),
             "force" => Some(self.single_member_configurations()),
             "transfer" => Some(self.transfers()),
@@ -130,8 +129,11 @@ impl Completer<'_> {
         let line = format!("{verb} {}{placeholder}", phrase.text);
 
         let Ok(Some(command)) = self.session.parse(&line) else { return false };
-        let Some(Ok(event)) = self.session.history().event_of(&command) else { return false };
-        self.session.present().check(&event).is_ok()
+        let event = match &command {
+            ScriptCommand::Members(change) => self.session.membership_request(change).ok(),
+            _ => self.session.history().event_of(&command).and_then(Result::ok),
+        };
+        event.is_some_and(|event| self.session.present().check(&event).is_ok())
     }
 
     /// For `force`: each node as the only member of its cluster.
@@ -164,16 +166,6 @@ impl Completer<'_> {
             let unanswered = self.facts.clients.newest().filter(|(_, request)| request.reply().is_none());
             unanswered.take(MAX_RECENT).map(move |(number, _)| node.clone().preceded_by(number + 1))
         }))
-    }
-
-    fn members(&self) -> Choices<'_> {
-        let members = self.session.members().unwrap_or_default();
-        Box::new(self.facts.nodes.iter().filter(move |node| members.contains(node.id)).map(suggest_node))
-    }
-
-    fn non_members(&self) -> Choices<'_> {
-        let members = self.session.members().unwrap_or_default();
-        Box::new(self.facts.nodes.iter().filter(move |node| !members.contains(node.id)).map(suggest_node))
     }
 
     fn all_nodes_as_members(&self) -> Choices<'_> {

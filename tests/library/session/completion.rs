@@ -1,10 +1,9 @@
 //! Suggestions are valid: in random states, every suggested command runs, and every possible event is reachable.
 
-use crate::common::sessions::session;
+use crate::common::sessions::{session, session_after};
 use crate::common::tier::{by_tier, is_in_time};
 use proptest::collection::vec;
 use proptest::prelude::*;
-use synod::catalog::{self, Setup};
 use synod::session::complete::{Suggestion, complete};
 use synod::session::{Session, Stop};
 use synod::sim::script::resolve::line_of;
@@ -122,13 +121,7 @@ fn completion_is_quick_with_many_messages_in_flight() {
 // ---------------------------------------------------------------------------------------------- what is offered
 
 fn played(name: &str, lines: &[&str]) -> Session {
-    let mut setup = Setup::new(catalog::protocol(name).unwrap());
-    setup.config.nodes = 3;
-    let mut session = Session::new(setup).unwrap();
-    for line in lines {
-        session.read(line, &mut |_| {}).unwrap_or_else(|stop| panic!("{line}: {stop:?}"));
-    }
-    session
+    session_after(name, &[("nodes", "3")], lines)
 }
 
 /// The suggestions at the cursor, which `|` marks.
@@ -240,4 +233,16 @@ fn a_branch_is_offered_with_the_step_at_which_it_ends() {
     let choices = complete(&session, "switch ", 7).choices;
     let other = choices.iter().find(|choice| choice.text == "other").unwrap();
     assert_eq!(other.about.values, [("moment", 3_u64.into())]);
+}
+
+#[test]
+fn a_change_of_members_is_offered_only_while_the_leader_can_take_it() {
+    let verbs_after = |fault: &[&str]| {
+        let commands = [&["fire n1 election", "settle", "add n4"], fault].concat();
+        let verbs = offers(&played("raft", &commands), "|");
+        ["members", "promote", "remove"].map(|verb| verbs.iter().any(|offer| offer == verb))
+    };
+    assert_eq!(verbs_after(&[]), [true; 3]);
+    assert_eq!(verbs_after(&["pause n1"]), [false; 3]);
+    assert_eq!(verbs_after(&["crash n1"]), [false; 3]);
 }
