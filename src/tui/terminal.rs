@@ -203,7 +203,7 @@ impl Screen {
         Ok(())
     }
 
-    /// Whether the terminal shows lines and arrows two columns wide, as some do for Chinese users. It writes one and
+    /// Whether the terminal shows symbols and arrows two columns wide, as some do for Chinese users. It writes one and
     /// asks for the position of the cursor. That blocks for two seconds if the terminal does not answer.
     pub(super) fn has_wide_glyphs(&mut self) -> io::Result<bool> {
         write_test_glyph()?;
@@ -311,8 +311,9 @@ fn is_closed() -> bool {
     !io::stdin().is_terminal() && !io::stdout().is_terminal()
 }
 
+/// Writes a character of ambiguous width. A line would not do, because a Windows console keeps box drawing narrow.
 fn write_test_glyph() -> io::Result<()> {
-    execute!(RetryingStdout(io::stdout()), cursor::MoveTo(0, 0), Print("─"))
+    execute!(RetryingStdout(io::stdout()), cursor::MoveTo(0, 0), Print("…"))
 }
 
 /// The cells to write for the next frame, each with its column and row. Some terminals keep the right half of a wide

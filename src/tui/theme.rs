@@ -12,6 +12,7 @@ use ratatui::symbols::border;
 use serde::Deserialize;
 use std::borrow::Cow;
 use std::sync::{LazyLock, OnceLock};
+use unicode_width::UnicodeWidthChar;
 
 /// The least contrast of a pane's frame. It is low because a frame says nothing that the pane's title does not.
 const MIN_FRAME_CONTRAST: f32 = 1.9;
@@ -104,17 +105,20 @@ impl Theme {
         if label == "→" && !self.glyphs.is_unicode { "right".into() } else { self.spell_arrows(label) }
     }
 
-    /// A sentence about keys, without arrows in ASCII.
+    /// A sentence about keys or a line of pseudocode, with its arrows and comparisons spelled out in ASCII.
     pub fn spell_arrows(self, text: &str) -> Cow<'_, str> {
-        const PLAIN: [(&str, &str); 8] = [
+        const PLAIN: [(&str, &str); 11] = [
             ("←↑↓→", "arrows"),
             ("←→", "<- ->"),
             ("↑↓", "up/down"),
             ("↓", "down"),
             ("↑", "up"),
+            (" ← ", " <- "),
             ("←", "left"),
             ("→", "->"),
             ("↶", "<<"),
+            ("≠", "!="),
+            ("≤", "<="),
         ];
         if self.glyphs.is_unicode {
             return text.into();
@@ -122,7 +126,8 @@ impl Theme {
         PLAIN.iter().fold(String::from(text), |text, (arrow, plain)| text.replace(arrow, plain)).into()
     }
 
-    /// Replaces typographic punctuation and timeline symbols in ASCII mode, without changing the width.
+    /// Replaces punctuation and symbols in ASCII mode, without changing the width. No symbol remains that a Chinese
+    /// terminal would widen.
     pub fn ascii_fallback(self, text: &str) -> Cow<'_, str> {
         if self.glyphs.is_unicode { text.into() } else { text.chars().map(ascii_char).collect() }
     }
@@ -249,17 +254,27 @@ impl Theme {
     }
 }
 
-/// The ASCII character that stands in for a symbol. Other characters stay as they are.
+/// The ASCII character that stands in for a symbol. Letters stay as they are, and so do symbols that have the same width
+/// in every terminal.
 fn ascii_char(ch: char) -> char {
     match ch {
         '“' | '”' => '"',
-        '‘' | '’' => '\'',
-        '−' | '–' => '-',
+        '‘' | '’' | '′' => '\'',
+        '−' | '–' | '—' => '-',
         '×' => '*',
         '○' => 'o',
+        '┃' => '|',
         '▏' => '_',
         '→' => '>',
-        other => ascii_symbol(other),
+        '←' => '<',
+        '↑' => '^',
+        '↓' => 'v',
+        '§' | '■' => '#',
+        '€' => 'E',
+        other => match ascii_symbol(other) {
+            ambiguous if ambiguous.width() != ambiguous.width_cjk() => '?',
+            stand_in => stand_in,
+        },
     }
 }
 

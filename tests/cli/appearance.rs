@@ -77,9 +77,8 @@ fn no_color_leaves_no_colour_anywhere() {
     }
 }
 
-/// Non-ASCII characters in texts: the section sign, a missing value, the arrow keys of a menu, and the name of
-/// the other language.
-const WORDS: [char; 6] = ['§', '–', '↑', '↓', '中', '文'];
+/// The name of the other language.
+const WORDS: [char; 2] = ['中', '文'];
 
 #[test]
 fn ascii_mode_shows_only_ascii() {

@@ -2,7 +2,9 @@
 
 #![cfg(unix)]
 
-use crate::common::pty::{CTRL_C, CTRL_U, DOWN, ENTER, ESCAPE, LEFT, TAB, Terminal, folder, open_all};
+use crate::common::pty::{
+    CTRL_C, CTRL_U, DOWN, ENTER, ESCAPE, LEFT, RIGHT, TAB, Terminal, folder, is_ambiguous, open_all,
+};
 use std::time::Duration;
 
 #[test]
@@ -400,15 +402,27 @@ fn a_dumb_terminal_gets_no_cursor_movements() {
 }
 
 #[test]
-fn where_lines_take_two_columns_they_are_drawn_in_ascii() {
-    let state = folder();
-    let mut terminal = Terminal::start(state.path(), &["--lang", "en", "lab", "raft"], &[("CJK_WIDTH", "1")]);
-    // The first frame is drawn before the terminal reports its glyph width. A section sign is one column wide.
-    terminal.wait("the lab in ASCII", |terminal| {
-        terminal.text().contains("? help") && terminal.text().replace('§', "").is_ascii()
-    });
-    terminal.get("2k", "[n2] x crashed");
-    terminal.quit();
+fn where_symbols_take_two_columns_the_lab_is_drawn_in_ascii() {
+    // A write with its messages in flight, and a crash.
+    let keys = format!("{}c{ENTER}2k", RIGHT.repeat(4));
+    let lab = |state: &std::path::Path, options: &[&str], names: &[(&str, &str)]| {
+        let arguments = [&["lab", "raft", "--no-motion"], options].concat();
+        let mut terminal = Terminal::start(state, &arguments, names);
+        // The first frame is drawn before the terminal reports its glyph width.
+        terminal.see("+--");
+        terminal.get(&keys, "[n2] x");
+        terminal
+    };
+
+    for (console, language) in [("xterm", "en"), ("windows", "en"), ("windows", "zh")] {
+        let states = [folder(), folder()];
+        let narrow = lab(states[0].path(), &["--lang", language, "--ascii"], &[]);
+        let mut wide = lab(states[1].path(), &["--lang", language], &[("CJK_WIDTH", console)]);
+
+        wide.wait("the same screen as with --ascii", |wide| wide.text() == narrow.text());
+        assert!(!narrow.written().contains(is_ambiguous), "{}", narrow.text());
+        wide.quit();
+    }
 }
 
 #[test]

@@ -10,6 +10,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
+use unicode_width::UnicodeWidthChar;
 
 /// The longest wait.
 const TIMEOUT: Duration = Duration::from_secs(30);
@@ -35,6 +36,36 @@ pub const MOUSE: [&str; 2] = ["\x1b[?1000h", "\x1b[?1000l"];
 struct Observed {
     parser: vt100::Parser,
     bytes: Vec<u8>,
+}
+
+impl Observed {
+    /// Shows a part of the output. The parser takes every ambiguous character for narrow, so a blank widens it.
+    fn receive(&mut self, part: &[u8], is_widened: Option<fn(char) -> bool>) {
+        let Some(is_widened) = is_widened else {
+            self.parser.process(part);
+            self.bytes.extend(part);
+            return;
+        };
+
+        for byte in part {
+            self.parser.process(&[*byte]);
+            self.bytes.push(*byte);
+            let tail = String::from_utf8_lossy(&self.bytes[self.bytes.len().saturating_sub(4)..]);
+            if tail.ends_with(|last| last != char::REPLACEMENT_CHARACTER && is_widened(last)) {
+                self.parser.process(b" ");
+            }
+        }
+    }
+}
+
+/// Whether a character takes two columns in `xterm -cjk_width`, and one elsewhere.
+pub fn is_ambiguous(character: char) -> bool {
+    character.width() != character.width_cjk()
+}
+
+/// Whether a character takes two columns in a Chinese Windows console, which keeps box drawing narrow.
+fn is_widened_by_windows(character: char) -> bool {
+    is_ambiguous(character) && !('─'..='▟').contains(&character)
 }
 
 /// The program's input; `None` once the terminal is closed.
@@ -79,8 +110,8 @@ pub fn open_all(state: &Path) {
 }
 
 impl Terminal {
-    /// Starts a program in 120 columns and 36 rows. With the variable `CJK_WIDTH`, lines and arrows take two columns,
-    /// as in `xterm -cjk_width`, and the terminal reports its cursor accordingly. With `SILENT`, it does not report it.
+    /// Starts a program in 120 columns and 36 rows. With the variable `CJK_WIDTH` set to `xterm` or `windows`, the
+    /// terminal widens the characters that these do for Chinese users. With `SILENT`, it does not report its cursor.
     pub fn of(program: &str, folder: &Path, arguments: &[&str], names: &[(&str, &str)]) -> Terminal {
         let pair = native_pty_system().openpty(size((120, 36))).unwrap();
         let cooked = modes(&*pair.master);
@@ -112,7 +143,11 @@ impl Terminal {
         let closed = Arc::new(AtomicBool::new(false));
         let writer: Keyboard = Arc::new(Mutex::new(Some(pair.master.take_writer().unwrap())));
         let (stop, keyboard) = (closed.clone(), writer.clone());
-        let more = 1 + u16::from(names.iter().any(|(name, _)| *name == "CJK_WIDTH"));
+        let is_widened = names.iter().find_map(|variable| match variable {
+            ("CJK_WIDTH", "xterm") => Some(is_ambiguous as fn(char) -> bool),
+            ("CJK_WIDTH", "windows") => Some(is_widened_by_windows),
+            _ => None,
+        });
         let answers = names.iter().all(|(name, _)| *name != "SILENT");
         let reading = std::thread::spawn(move || {
             let mut bytes = [0; 4096];
@@ -120,12 +155,11 @@ impl Terminal {
                 let mut seen = into.lock().unwrap();
                 // The answer is where the cursor was at the query, which ends with an `n`.
                 for part in bytes[..read].split_inclusive(|byte| *byte == b'n') {
-                    seen.parser.process(part);
-                    seen.bytes.extend(part);
+                    seen.receive(part, is_widened);
                     if answers && seen.bytes.ends_with(b"\x1b[6n") {
                         let (row, column) = seen.parser.screen().cursor_position();
                         // The program may have ended meanwhile.
-                        let _ = type_into(&keyboard, &format!("\x1b[{};{}R", row + 1, column + more));
+                        let _ = type_into(&keyboard, &format!("\x1b[{};{}R", row + 1, column + 1));
                     }
                 }
                 if stop.load(Ordering::Relaxed) {

@@ -47,7 +47,7 @@ const INDENT: &str = "  ";
 pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     let listing = cx.lab.listing();
     let theme = cx.theme;
-    let inner = painter.titled(area, &ascii_signs(&entries::title(&listing, cx), theme));
+    let inner = painter.titled(area, &theme.spell_arrows(&entries::title(&listing, cx)));
     let columns = usize::from(inner.width);
     let height = usize::from(inner.height);
     if let Some(step) = entries::step_label(&listing, cx) {
@@ -68,7 +68,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
 pub fn draw_unfocused(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     let listing = cx.lab.listing();
     let step = entries::step_label(&listing, cx);
-    let inner = painter.pane(area, &ascii_signs(&entries::title(&listing, cx), cx.theme), step.as_slice());
+    let inner = painter.pane(area, &cx.theme.spell_arrows(&entries::title(&listing, cx)), step.as_slice());
     draw_code(painter, inner.inner(SIDES), &listing, cx);
 }
 
@@ -117,7 +117,7 @@ fn title_line(listing: &Listing<'_>, cx: Context<'_>, columns: usize) -> Line<'s
     let step = entries::step_label(listing, cx).unwrap_or_default();
     let room = columns.saturating_sub(width(&step) + EDGE);
     let title = cut(
-        &ascii_signs(&entries::title(listing, cx), cx.theme),
+        &cx.theme.spell_arrows(&entries::title(listing, cx)),
         room.saturating_sub(1),
         cx.theme.glyphs.more,
     );
@@ -208,9 +208,9 @@ fn wrapped(entry: &Entry, look: EntryLook, theme: Theme, columns: usize) -> Vec<
     let prefix = prefix(entry, theme);
     let inset = width(&prefix);
     let room = columns.saturating_sub(inset + EDGE);
-    let mut texts = wrap_indented(ascii_signs(&entry.text, theme), room);
+    let mut texts = wrap_indented(theme.spell_arrows(&entry.text).into_owned(), room);
 
-    let mut aside = ascii_signs(&entry.aside, theme);
+    let mut aside = theme.spell_arrows(&entry.aside).into_owned();
     let is_crowded =
         !aside.is_empty() && texts.last().is_some_and(|last| width(last) + ASIDE_GAP + width(&aside) > room);
     if is_crowded && entry.depth == 0 {
@@ -284,15 +284,6 @@ fn marks(theme: Theme) -> Marks {
         // The usual `+` for a check mark is taken by the diff.
         Marks { ran: "*", bug_acted: "!", changeable: "~" }
     }
-}
-
-/// Replaces mathematical signs in ASCII mode.
-fn ascii_signs(text: &str, theme: Theme) -> String {
-    const PLAIN: [(&str, &str); 5] = [("←", "<-"), ("→", "->"), ("≠", "!="), ("≤", "<="), ("§", "#")];
-    if theme.glyphs.is_unicode {
-        return text.into();
-    }
-    PLAIN.iter().fold(text.into(), |text: String, (sign, plain)| text.replace(sign, plain))
 }
 
 /// The verdicts on the injected bugs.

@@ -2,12 +2,16 @@
 //! This is checked with all colours and with 256. Sixteen colours depend on the terminal: see
 //! `assets/themes/dark.toml`.
 
+use crate::common::folders::paths_in;
 use crate::screen::driver::press;
 use crate::screen::harness::{App, app, drawn, session};
 use ratatui::buffer::Cell;
 use ratatui::style::{Color, Style};
+use std::collections::BTreeSet;
+use std::path::Path;
 use synod::i18n::Language;
 use synod::tui::theme::{Depth, Theme, ThemeName};
+use unicode_width::UnicodeWidthChar;
 
 /// Depths at which colours are known.
 const KNOWN: [Depth; 2] = [Depth::True, Depth::Indexed];
@@ -320,5 +324,31 @@ fn all_drawn_text_is_readable() {
                 }
             }
         }
+    }
+}
+
+#[test]
+fn ascii_mode_has_a_stand_in_for_every_symbol_that_a_chinese_terminal_widens() {
+    let theme = Theme::new(ThemeName::Dark, Depth::True, true);
+    let in_ascii = |text: &str| theme.ascii_fallback(&theme.spell_arrows(text)).into_owned();
+    // Users' own symbols have none, and their letters need none.
+    assert_eq!(in_ascii("∞ für 中文"), "? für 中文");
+
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let mut paths = vec![root.join("assets"), root.join("lessons")];
+    let mut symbols = BTreeSet::new();
+    while let Some(path) = paths.pop() {
+        if path.is_dir() {
+            paths.extend(paths_in(&path));
+        } else if path.extension().is_some_and(|extension| extension == "toml" || extension == "synod") {
+            let text = std::fs::read_to_string(path).unwrap();
+            symbols.extend(text.chars().filter(|symbol| symbol.width() != symbol.width_cjk()));
+        }
+    }
+
+    assert!(symbols.contains(&'§'));
+    for symbol in symbols {
+        let stand_in = in_ascii(&symbol.to_string());
+        assert!(stand_in.is_ascii() && stand_in != "?", "{symbol} becomes {stand_in}");
     }
 }
