@@ -283,3 +283,7 @@ fn the_arrays_of_verbs_keep_their_types() {
     assert_eq!(forms.map(|(verb, _)| verb), verbs);
     assert_eq!((verbs[0], verbs[44]), ("cluster", "save"));
 }
+
+// `.ci/release` compares no item of `tui` and `cli`, so the signatures of the two that are promised are pinned here.
+const _: fn(&mut synod::tui::app::State, bool) -> std::io::Result<synod::tui::Ended> = synod::tui::run;
+const _: fn(Vec<std::ffi::OsString>) -> std::process::ExitCode = synod::cli::run;

@@ -115,7 +115,7 @@ fn nodes_that_act_alike_share_the_sentences_of_a_phase() {
 fn an_ack_for_an_earlier_write_is_explained_by_its_own_version() {
     let shown = words(&mut home_lab("passive", "→ → c enter space"), (120, 36));
     assert!(
-        shown.contains("n4 confirms version 1 to n1") && !shown.contains("acknowledge version 2"),
+        shown.contains("n4 confirms version 1 to n1") && !shown.contains("confirms version 2"),
         "{shown}"
     );
 }
