@@ -1,5 +1,5 @@
 # docker build -t synod .
-# docker run -it --rm -e TERM -e COLORTERM -v synod-state:/state -v "$PWD":/work synod
+# docker run -it --rm -e TERM -e COLORTERM -v synod-state:/state -v "${PWD}:/work" synod
 #
 # The volume keeps your progress and settings. The current directory is there for scripts, lessons and your own server.
 FROM rust:1-slim-bookworm AS build

@@ -19,4 +19,4 @@ jobs:
         with: { persist-credentials: false }
       - run: rustup toolchain install stable --profile minimal && rustup default stable
       - run: cargo check --locked --all-targets
-      - run: cargo test
+      - run: cargo test --no-fail-fast

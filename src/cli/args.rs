@@ -22,7 +22,7 @@ use std::ops::RangeInclusive;
 use std::path::PathBuf;
 
 #[derive(Debug, Parser)]
-#[command(name = "synod", version, disable_help_subcommand = true)]
+#[command(name = "synod", bin_name = "synod", version, disable_help_subcommand = true)]
 pub struct Arguments {
     #[arg(long, global = true, value_parser = LanguageParser, hide_possible_values = true)]
     pub lang: Option<Language>,

@@ -48,14 +48,16 @@ fn endless_input_is_rejected_and_not_stored() {
 }
 
 #[test]
-#[cfg(unix)]
 fn a_trace_never_overwrites_its_script() {
     let place = Place::new();
     place.write("s", ELECTION);
     std::fs::hard_link(place.path("s"), place.path("other")).unwrap();
-    for arguments in
-        [["play", "-", "--trace", "s"], ["play", "s", "--trace", "s"], ["play", "s", "--trace", "other"]]
-    {
+    let mut cases = vec![["play", "s", "--trace", "s"], ["play", "s", "--trace", "./s"]];
+    // Elsewhere, the standard library does not tell which file is behind a link or a handle.
+    if cfg!(unix) {
+        cases.extend([["play", "-", "--trace", "s"], ["play", "s", "--trace", "other"]]);
+    }
+    for arguments in cases {
         let mut command = place.bare();
         command.args(arguments).stdin(std::fs::File::open(place.path("s")).unwrap());
         let done = ProcessOutput::of(command.output().unwrap());

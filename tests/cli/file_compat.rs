@@ -6,6 +6,7 @@ use crate::commands::Place;
 use crate::common::tier::in_parallel;
 use serde_json::Value;
 use std::collections::BTreeSet;
+use std::path::MAIN_SEPARATOR;
 use synod::catalog::{self, PROTOCOLS, Setup};
 use synod::expr::CompiledExpr;
 use synod::i18n::Language;
@@ -488,7 +489,7 @@ fn removed_commands_name_their_replacement() {
         ),
         (&["new-lesson", "x", "--track", "raft"], "`--chapter`"),
         (&["--order", "article"], "`synod learn LESSON`"),
-        (&["progress", "export", "f"], "/progress.toml"),
+        (&["progress", "export", "f"], &format!("{MAIN_SEPARATOR}progress.toml")),
     ] {
         let refused = place.synod(arguments).refused();
         assert!(refused.contains(said) && refused.lines().count() == 1, "{refused}");

@@ -1,7 +1,7 @@
 //! Tests of `synod write` and `synod try`: the templates, the mistakes that are found, and programs that misbehave.
 
 use crate::common::program::{
-    ProcessOutput, TIMEOUT, assert_in_order, bare, finish, finish_within, is_installed, quoted, run,
+    PYTHON, ProcessOutput, TIMEOUT, assert_in_order, bare, finish, finish_within, is_installed, quoted, run,
 };
 use crate::common::tier::{in_parallel, sample};
 #[cfg(unix)]
@@ -46,7 +46,12 @@ const PROTOCOLS: [&str; 3] = ["raft", "paxos", "two-phase-commit"];
 
 /// For each language: its program, its name, a command for a file that starts quickly, and the file of each protocol.
 const LANGUAGES: [(&str, &str, &str, [&str; 3]); 5] = [
-    ("python3", "python", "python3 FILE", ["raft.py", "paxos.py", "two_phase_commit.py"]),
+    (
+        PYTHON,
+        "python",
+        if cfg!(windows) { "python FILE" } else { "python3 FILE" },
+        ["raft.py", "paxos.py", "two_phase_commit.py"],
+    ),
     ("node", "javascript", "node FILE", ["raft.js", "paxos.js", "two_phase_commit.js"]),
     ("go", "go", "go run FILE", ["raft.go", "paxos.go", "two_phase_commit.go"]),
     ("rustc", "rust", "rustc FILE -o SERVER && SERVER", ["raft.rs", "paxos.rs", "two_phase_commit.rs"]),
@@ -125,7 +130,13 @@ fn template_fails(language: &str, protocol: &str) {
     assert_in_order(&done.out, &[file, "synod try"]);
     let path = folder.path().join(file);
     let text = std::fs::read_to_string(&path).unwrap();
-    assert_eq!(text, template(file));
+    let mut expected = template(file);
+    if cfg!(windows) {
+        let program = file.split('.').next().unwrap();
+        expected = expected.replace(&format!("python3 {file}"), &format!("python {file}"));
+        expected = expected.replace(&format!("./{program}"), &format!(r".\{program}.exe"));
+    }
+    assert_eq!(text, expected);
     // An edited file is not overwritten.
     std::fs::write(&path, format!("{text}\n")).unwrap();
     let again = run(&folder.path().join("state"), folder.path(), "en", &["write", language, protocol], "");
@@ -149,7 +160,7 @@ fn rows(text: &str) -> usize {
 
 #[test]
 fn a_crash_is_shown_once() {
-    if is_installed("python3") {
+    if is_installed(PYTHON) {
         let (command, _folder) =
             changed_solution("paxos", "    state[\"promised\"] = message[\"ballot\"]", "    1 / 0");
         let out = tried(&command, "1").out;
@@ -180,10 +191,9 @@ const MISTAKES: [(&str, &[&str]); 9] = [
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn heavy_extra_fields_and_debug_prints_do_no_harm() {
-    for variant in
-        ["right-fast-backup", "right-echo", "prints"].into_iter().filter(|_| is_installed("python3"))
+    for variant in ["right-fast-backup", "right-echo", "prints"].into_iter().filter(|_| is_installed(PYTHON))
     {
-        let done = tried(&format!("python3 {} {variant}", quoted(&solution("raft.py"))), "4000");
+        let done = tried(&format!("{PYTHON} {} {variant}", quoted(&solution("raft.py"))), "4000");
         assert_eq!(done.code, Some(0), "{variant}: {}{}", done.out, done.err);
     }
 }
@@ -236,12 +246,12 @@ fn saving_closes_the_lab_and_tests_again() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn common_mistakes_are_found() {
-    if !is_installed("python3") {
+    if !is_installed(PYTHON) {
         return;
     }
     let program = solution("raft.py");
     in_parallel(sample(MISTAKES, MISTAKES.len()), |(name, parts)| {
-        let done = tried(&format!("python3 {} {name}", quoted(&program)), "300000");
+        let done = tried(&format!("{PYTHON} {} {name}", quoted(&program)), "300000");
         assert_eq!(done.code, Some(1), "{name}: {}{}", done.out, done.err);
         assert_in_order(&done.out, parts);
     });
@@ -260,7 +270,7 @@ fn heavy_a_program_that_leaves_everything_to_synod_does_not_pass() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 #[cfg(unix)]
 fn a_program_without_answers_gets_one_message() {
-    if !is_installed("python3") {
+    if !is_installed(PYTHON) {
         return;
     }
     let folder = tempfile::tempdir().unwrap();
@@ -279,7 +289,7 @@ fn a_program_without_answers_gets_one_message() {
     for (text, said) in sample(expected_text, 6) {
         let file = folder.path().join("raft.py");
         std::fs::write(&file, text).unwrap();
-        let command = format!("python3 {}", quoted(&file));
+        let command = format!("{PYTHON} {}", quoted(&file));
         let done = tried(&command, "1");
         assert_eq!(done.code, Some(1), "{text}: {}{}", done.out, done.err);
         assert_in_order(&done.out, &["You are n", "sends you", said]);
@@ -293,12 +303,27 @@ fn a_program_without_answers_gets_one_message() {
     }
     let file = folder.path().join("raft.py");
     std::fs::write(&file, "input()\nprint('{\"state\": {\"current_term\": -1}}')").unwrap();
-    let done = tried(&format!("python3 {}", quoted(&file)), "1");
+    let done = tried(&format!("{PYTHON} {}", quoted(&file)), "1");
     assert_in_order(&done.out, &["`-1` is not a valid value for `current_term`"]);
     let done = tried("pyhton3 raft.py", "1");
     assert_eq!((done.code, done.out.contains("You are")), (Some(1), false), "{}", done.out);
     assert_in_order(&done.out, &["Your server failed to start: "]);
     assert_eq!(left(folder.path()), BTreeSet::new());
+}
+
+#[test]
+fn a_python_server_can_print_chinese_in_any_locale() {
+    if !is_installed(PYTHON) {
+        return;
+    }
+    let folder = tempfile::tempdir().unwrap();
+    std::fs::write(folder.path().join("raft.py"), "input()\nraise ValueError('没有投票')").unwrap();
+
+    let mut program = bare(&folder.path().join("state"), folder.path());
+    // As on Windows, Python then uses an encoding other than UTF-8 for a pipe.
+    program.envs([("LC_ALL", "C"), ("PYTHONUTF8", "0")]).env_remove("PYTHONIOENCODING");
+    program.args(["--lang", "en", "try", "--once", &format!("{PYTHON} raft.py")]);
+    assert_in_order(&finish_within(program, "", TIMEOUT).out, &["ValueError: 没有投票"]);
 }
 
 /// The processes whose command contains a folder.
@@ -318,7 +343,7 @@ fn an_interrupt_stops_all_processes() {
     use std::os::unix::process::ExitStatusExt;
     use std::process::{Command, Stdio};
 
-    if !is_installed("python3") {
+    if !is_installed(PYTHON) {
         return;
     }
     let folder = tempfile::tempdir().unwrap();
@@ -349,10 +374,10 @@ fn an_interrupt_stops_all_processes() {
 
 #[test]
 fn programs_can_replace_servers_in_runs_and_searches() {
-    if !is_installed("python3") {
+    if !is_installed(PYTHON) {
         return;
     }
-    let program = format!("python3 {}", quoted(&solution("raft.py")));
+    let program = format!("{PYTHON} {}", quoted(&solution("raft.py")));
     let script =
         "run until leaders|length == 1\nrequest leader x=1\nrun until told|length == 1\nback 3\nforward 3\n";
     let done = synod(&["play", "raft", "--server", &program], script).0;
@@ -386,13 +411,13 @@ fn changed_solution(protocol: &str, old: &str, new: &str) -> (String, tempfile::
     let text = std::fs::read_to_string(&file).unwrap();
     assert!(text.contains(old), "{old}");
     std::fs::write(&file, text.replace(old, new)).unwrap();
-    (format!("python3 {}", quoted(&file)), folder)
+    (format!("{PYTHON} {}", quoted(&file)), folder)
 }
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn json_has_the_result_of_every_level() {
-    if !is_installed("python3") {
+    if !is_installed(PYTHON) {
         return;
     }
     let graded = |command: &str| {
@@ -420,7 +445,7 @@ fn json_has_the_result_of_every_level() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn f_shows_a_run_in_which_the_mistake_does_harm() {
-    if !is_installed("python3") {
+    if !is_installed(PYTHON) {
         return;
     }
     let (command, folder) = changed_solution("raft", " and is_up_to_date\n", "\n");
@@ -433,7 +458,7 @@ fn f_shows_a_run_in_which_the_mistake_does_harm() {
 
 #[test]
 fn a_step_is_narrated_as_the_server_took_it() {
-    if !is_installed("python3") {
+    if !is_installed(PYTHON) {
         return;
     }
     let script = "fire n1 election\nsettle\ncrash n3\nrequest n1 a\nsettle\n";
@@ -450,7 +475,7 @@ fn a_step_is_narrated_as_the_server_took_it() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn heavy_a_search_with_a_server_widens_its_bounds() {
-    if !is_installed("python3") {
+    if !is_installed(PYTHON) {
         return;
     }
     let (command, _folder) = changed_solution("paxos", "{\"promised\": state[\"promised\"],", "{");
@@ -477,7 +502,7 @@ fn no_script_can_start_a_command() {
 
 #[test]
 fn skipping_back_several_entries_is_no_mistake() {
-    if !is_installed("python3") {
+    if !is_installed(PYTHON) {
         return;
     }
     let (command, _folder) = changed_solution("raft", r#"max(1, state["next_index"][peer] - 1)"#, "1");
@@ -504,7 +529,7 @@ fn a_save_is_noticed_after_an_unknown_key() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn heavy_a_smaller_quorum_is_explained_by_overlap() {
-    if is_installed("python3") {
+    if is_installed(PYTHON) {
         let (command, _folder) =
             changed_solution("raft", "is_majority(copies, nodes)", "2 * copies >= len(nodes)");
         assert_in_order(&tried(&command, "1").out, &["Safety depends on this rule", "overlap"]);
@@ -514,7 +539,7 @@ fn heavy_a_smaller_quorum_is_explained_by_overlap() {
 
 #[test]
 fn only_the_field_that_differs_is_quoted() {
-    if is_installed("python3") {
+    if is_installed(PYTHON) {
         let (command, _folder) =
             changed_solution("paxos", r#"is_majority(len(state["promises"]), nodes)"#, "True");
         let script = "propose n1 tea\ndeliver n1>n2 prepare\ndeliver n2>n1 promise\n";

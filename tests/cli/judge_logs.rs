@@ -1,9 +1,9 @@
 //! Tests of `synod judge` with logs of real programs: many formats, incomplete ones, several runs, a whole course.
 
-use crate::common::program::run;
+use crate::common::program::{PYTHON, run};
 use crate::judge::{self, judge, student};
 use serde_json::json;
-use std::path::Path;
+use std::path::{MAIN_SEPARATOR, Path};
 use std::process::Command;
 
 const HEADER: &str = r#"{"schema":"consensus-trace/1","protocol":"raft","nodes":["0","1","2"]}"#;
@@ -303,7 +303,8 @@ fn the_logs_of_a_course_become_a_table() {
     let done = synod(&["judge", "--json", "logs"]);
     let rows: serde_json::Value = serde_json::from_str(&done.out).unwrap();
     assert_eq!(rows[2]["verdict"], "wrong");
-    assert_eq!((&rows[2]["student"], &rows[2]["place"]), (&"bob".into(), &"bob/3A.jsonl:3".into()));
+    assert_eq!(rows[2]["student"], "bob");
+    assert_eq!(rows[2]["place"], format!("bob{MAIN_SEPARATOR}3A.jsonl:3"));
     assert_eq!(done.out, synod(&["judge", "--json", "logs"]).out);
 }
 
@@ -359,7 +360,7 @@ fn the_provided_files_write_valid_logs() {
     ran("node", &["trace.js"], folder.path(), folder.path())
         .into_iter()
         .for_each(|text| is_right("js", text));
-    ran("python3", &["trace.py"], folder.path(), folder.path())
+    ran(PYTHON, &["trace.py"], folder.path(), folder.path())
         .into_iter()
         .for_each(|text| is_right("py", text));
     ran("java", &["Trace.java"], folder.path(), folder.path())

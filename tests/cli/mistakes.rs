@@ -1,6 +1,7 @@
 //! A mistaken command line or script command gets the one that was meant.
 
 use crate::commands::Place;
+use crate::common::program::PYTHON;
 use crate::common::tier::in_parallel;
 use crate::help::{arguments, readers_folder};
 
@@ -71,6 +72,7 @@ const REPAIRS: &[(&str, &str)] = &[
     ("progress --reset", "progress reset"),
     ("learn --list", "lessons"),
     ("diagram run.synod --svg", "diagram run.synod --format svg"),
+    #[cfg(unix)] // Windows runs a script by its name
     ("try raft.py", "try \"python3 raft.py\""),
 ];
 
@@ -159,8 +161,12 @@ fn a_mistaken_command_line_gets_the_one_that_was_meant() {
     let repairs = REPAIRS.iter().map(|(typed, meant)| (*typed, format!("\n  Try: synod {meant}\n")));
     let hints = HINTS.iter().map(|(typed, part)| (*typed, part.to_string()));
     let results = in_parallel(repairs.chain(hints).collect::<Vec<_>>(), |(typed, expected)| {
-        let said = error(&place, typed);
-        if said.contains(&expected) { String::new() } else { format!("{typed}: {said}") }
+        let said = error(&place, &typed.replace("python3", PYTHON));
+        if said.contains(&expected.replace("python3", PYTHON)) {
+            String::new()
+        } else {
+            format!("{typed}: {said}")
+        }
     });
 
     assert_eq!(results.concat(), "");

@@ -12,6 +12,9 @@ pub const TIMEOUT: Duration = Duration::from_secs(240);
 /// Without a locale in the environment, the program would ask macOS or Windows for the user's language.
 pub const LOCALE: &str = "en_US.UTF-8";
 
+/// The command that starts Python on this platform.
+pub const PYTHON: &str = if cfg!(windows) { "python" } else { "python3" };
+
 #[derive(Debug)]
 pub struct ProcessOutput {
     pub code: Option<i32>,

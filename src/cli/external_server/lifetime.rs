@@ -20,6 +20,8 @@ pub fn spawn(command: &str) -> std::io::Result<Child> {
     let mut shell = shell(command);
     // Python would otherwise iterate over sets in a different order in each run.
     shell.env("PYTHONHASHSEED", std::env::var_os("PYTHONHASHSEED").unwrap_or_else(|| "0".into()));
+    // On Windows, it would also write to a pipe in the encoding of the locale.
+    shell.env("PYTHONIOENCODING", std::env::var_os("PYTHONIOENCODING").unwrap_or_else(|| "utf-8".into()));
     shell.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
 
     // The lock makes a signal wait until the new process is in the list.

@@ -12,7 +12,7 @@ use std::process::Command;
 use std::time::{Duration, Instant};
 
 pub fn has_python() -> bool {
-    crate::common::program::is_installed("python3")
+    crate::common::program::is_installed(crate::common::program::PYTHON)
 }
 
 /// A folder with a changed copy of the solved server, as `server.py`.
@@ -24,7 +24,8 @@ pub fn with_server(change: &Change) -> Place {
     place
 }
 
-pub const SERVER: [&str; 2] = ["--server", "python3 server.py"];
+pub const SERVER: [&str; 2] =
+    ["--server", if cfg!(windows) { "python server.py" } else { "python3 server.py" }];
 
 fn check(change: &Change) {
     // The search for a violation ends when it finds one, so only the others need a smaller budget.

@@ -233,7 +233,8 @@ fn the_program_reports_file_line_and_column_and_knows_the_other_lessons() {
         code == Some(1) && err.contains("1.toml:7:14: These prerequisites form a cycle: one → one."),
         "{err}"
     );
-    assert!(err.contains("2.toml:2:7: The ID `one` is already used by ./1.toml."), "{err}");
+    let first = format!(".{}1.toml", std::path::MAIN_SEPARATOR);
+    assert!(err.contains(&format!("2.toml:2:7: The ID `one` is already used by {first}.")), "{err}");
 }
 
 #[test]
