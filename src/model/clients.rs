@@ -308,6 +308,11 @@ impl Clients {
         }
     }
 
+    /// Returns the number of pending requests.
+    pub(crate) fn pending_count(&self) -> usize {
+        (self.first_unsettled..self.count).filter_map(|number| self.pending(number)).count()
+    }
+
     /// Returns whether any client is waiting for a reply from this node.
     pub fn has_pending(&self, node: NodeId) -> bool {
         self.pending_at(node).next().is_some()

@@ -10,6 +10,7 @@
 //! The other run has its own history, so comparing roughly doubles the cost of each event and each jump.
 
 use crate::catalog::{self, Setup};
+use crate::history::timeline::Timeline;
 use crate::history::{History, HistoryReader, Moment, MomentId};
 use crate::model::{Datum, Diagnostic, Event, Facts, InjectedBug, NodeFacts, NodeId, Profile, UiText};
 use crate::sim::script::ScriptCommand;
@@ -33,6 +34,9 @@ pub const RIGHT: &str = "right";
 /// The other run stops following once it has this many more messages in flight than the main run, because no
 /// command delivers them.
 const MAX_EXTRA_IN_FLIGHT: usize = 1_000;
+/// The most requests that may wait at once while the lab compares protocols or options. Multi-Paxos repeats each of them
+/// at every timeout, so time and memory grow with their number times the length of the wait.
+pub(crate) const MAX_WAITING: usize = 20;
 
 /// The run to compare with.
 #[derive(Clone, Debug, PartialEq)]
@@ -146,7 +150,7 @@ impl OtherRun {
 /// What a comparison records about each step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Detail {
-    /// Only where the other run is, which is enough to draw it.
+    /// Only where the other run is, which is enough to draw it. Someone waits for the picture, so [`MAX_WAITING`] applies.
     Position,
     /// Also how the runs differ. Finding that takes longer as their logs grow.
     Differences,
@@ -165,6 +169,8 @@ pub struct Comparison {
     counterparts: Vec<Counterpart>,
     /// The new differences since the last call of [`Comparison::take_differences`]. `None` before the first call.
     uncollected: Option<Vec<NewDifferences>>,
+    /// Whether the other run has stopped following, because more than [`MAX_WAITING`] requests were waiting.
+    is_overloaded: bool,
 }
 
 /// Where the other run is at one moment of the main run, and how the two differ there.
@@ -248,12 +254,16 @@ impl Comparison {
             history,
             counterparts: vec![first],
             uncollected: None,
+            is_overloaded: false,
         };
 
         let mut reader = HistoryReader::new(run, 0);
         for id in 1..=run.len() {
             if let Some(step) = reader.read(run, id) {
                 comparison.add_counterpart(run, id, reader.sim(), &step);
+            }
+            if comparison.is_overloaded {
+                break;
             }
         }
 
@@ -266,14 +276,20 @@ impl Comparison {
         &self.other
     }
 
-    /// Whether the comparison goes on when a run with this setup replaces the main run. A branch belongs to the old run,
-    /// and so do the bugs that were chosen in the lab.
-    pub(super) fn carries_over_to(&self, setup: &Setup) -> bool {
-        match self.other {
+    #[cfg(feature = "screen")]
+    pub(crate) fn is_overloaded(&self) -> bool {
+        self.is_overloaded
+    }
+
+    /// The same comparison for a run that replaces the main run, if it goes on there. A branch belongs to the old run, and
+    /// so do the bugs that were chosen in the lab.
+    pub(super) fn carry_over(self, setup: &Setup, run: &History) -> Result<Option<Comparison>, Diagnostic> {
+        let goes_on = match self.other {
             OtherRun::Branch(_) => false,
             OtherRun::SameFaults(variation) => variation.setup(setup).is_some(),
             OtherRun::Rules(_) | OtherRun::Cluster(_) => self.detail == Detail::Differences,
-        }
+        };
+        goes_on.then(|| Comparison::with_detail(self.other, self.detail, setup, run)).transpose()
     }
 
     /// The history of the other run. Its cursor is at the counterpart of the main run's current moment.
@@ -338,12 +354,20 @@ impl Comparison {
     /// `main_step`.
     fn add_counterpart(&mut self, run: &History, id: MomentId, main: &dyn Simulation, main_step: &Step) {
         let Some(moment) = run.moment(id) else { return };
+        if self.has_too_many_waiting(main, main_step) {
+            self.is_overloaded = true;
+            return;
+        }
 
         // 1. Repeat the command, starting from the counterpart of the moment before.
         let mut counterpart = self.counterparts[moment.parent].clone();
         self.go_to(counterpart.moment);
         let repeated = match &mut counterpart.coupling {
-            Some(coupling) => coupling.follow(&mut self.history, main, main_step).map(|()| None),
+            Some(coupling) => {
+                let timeline = Timeline::through(run, id);
+                let twin_moment = |step| self.counterparts[timeline.id(step).unwrap_or(0)].moment;
+                coupling.follow(&mut self.history, main, main_step, twin_moment).map(|()| None)
+            }
             None => self.repeat(run, moment, main).map(Some),
         };
         let (other_step, refusal) = match repeated {
@@ -375,6 +399,11 @@ impl Comparison {
         {
             uncollected.push(NewDifferences { moment: id, refusal, differences });
         }
+    }
+
+    fn has_too_many_waiting(&self, main: &dyn Simulation, step: &Step) -> bool {
+        let has_limit = self.detail == Detail::Position && matches!(self.other, OtherRun::SameFaults(_));
+        has_limit && same_faults::is_request(&step.event) && main.clients().pending_count() > MAX_WAITING
     }
 
     /// How the two steps differ: in their commands, in what they did to nodes, and in the messages that they sent.

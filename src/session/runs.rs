@@ -234,8 +234,10 @@ impl Session {
 
     /// Restarts the comparison for a new run, or ends it.
     fn restart_comparison(&mut self) -> Result<(), Diagnostic> {
-        let kept = self.twin.take().filter(|twin| twin.carries_over_to(&self.setup));
-        self.compare(kept.map(|twin| twin.other().clone()))
+        if let Some(twin) = self.twin.take() {
+            self.twin = twin.carry_over(&self.setup, &self.history)?;
+        }
+        Ok(())
     }
 }
 

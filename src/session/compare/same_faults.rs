@@ -1,7 +1,8 @@
-//! Runs a twin that gets the main run's requests and faults, but delivers its own messages and fires its own timers.
+//! Runs a twin that gets the main run's requests and faults, but sends its own messages and fires its own timers.
 //!
 //! Another protocol or option sends other messages, so only *outside events* are copied: those that a client, an
-//! administrator or a fault causes. [`roles`] decides which nodes they hit.
+//! administrator or a fault causes. [`roles`] decides which nodes they hit, and [`ties`] makes the twin's messages
+//! travel with the main run's.
 //!
 //! The twin's clock advances as much as that of the main run. But the main run's clock stops when nothing is left to do
 //! there, which would freeze a slower twin in the middle of a round. So the twin may *catch up* until it is as much at
@@ -9,12 +10,15 @@
 //!
 //! The twin depends only on the events of the main run and on their times, and not on the keys that caused them.
 
-use crate::history::History;
-use crate::model::{Activity, Event, Facts, NodeFacts, NodeId, Voters};
+use crate::account::event::is_reply;
+use crate::history::{History, MomentId};
+use crate::model::{Activity, AnyInFlight, Event, Facts, NodeFacts, NodeId, Verb, Voters};
 use crate::sim::{Refusal, Simulation, Step};
 use roles::Roles;
+use ties::{Ties, apply_where, is_own, is_slow, link_of};
 
 mod roles;
+mod ties;
 
 /// How far the twin may catch up after each outside event or change of leader: two of the longest election timeouts.
 const CATCH_UP_MS: u64 = 600;
@@ -32,6 +36,11 @@ pub(super) struct Coupling {
     /// Whether a leader of the main run reaches a majority.
     is_main_available: bool,
     has_slow_links: bool,
+    /// The main run's node that needs promises for a request which the twin's leader has already sent out. The twin stands
+    /// still meanwhile, so that its entry travels with the main run's proposal.
+    preparing: Option<NodeId>,
+    /// The main run's step in which that wait last ended. Its older messages hold back none of the twin's.
+    prepared_in: u64,
     roles: Roles,
 }
 
@@ -50,16 +59,28 @@ impl Coupling {
             main_leader,
             is_main_available: is_available(main),
             has_slow_links: false,
+            preparing: None,
+            prepared_in: 0,
             roles: Roles::default(),
         }
     }
 
     /// Takes the twin through a step of the main run. Fails if the step is an outside event that is impossible there.
-    pub fn follow(&mut self, twin: &mut History, main: &dyn Simulation, step: &Step) -> Result<(), Refusal> {
+    /// `twin_moment` gives the twin's moment after an earlier step of the main run.
+    pub fn follow(
+        &mut self,
+        twin: &mut History,
+        main: &dyn Simulation,
+        step: &Step,
+        twin_moment: impl Fn(u64) -> MomentId,
+    ) -> Result<(), Refusal> {
         let new_status = step.change.as_ref().filter(|(before, after)| before.status != after.status);
-        if !self.awaits_candidate {
-            self.run_until(twin, step.time + self.lead_ms)?;
-        } else if let Some((_, node)) = new_status
+        if self.is_moving() {
+            let ties = self.ties(twin, main, step, twin_moment);
+            self.run_until(twin, step, &ties)?;
+            ties.mirror(main, step, twin, step.time + self.lead_ms)?;
+        } else if self.awaits_candidate
+            && let Some((_, node)) = new_status
             && matches!(node.activity(), Activity::Asks | Activity::Leads)
         {
             self.start_first_election(twin, node.id, step)?;
@@ -76,12 +97,35 @@ impl Coupling {
             }
         }
         self.is_main_available = is_available(main);
+        self.stop_waiting_for_promises(twin, main, step)?;
 
-        if !self.awaits_candidate && self.allowance_ms > 0 && twin.present().next().is_some() {
+        if self.is_moving() && self.allowance_ms > 0 && twin.present().next().is_some() {
             let rest = Rest::of(main);
             self.catch_up(twin, step.time, |twin| rest == Rest::Busy || Rest::of(twin) >= rest)?;
         }
         copied
+    }
+
+    fn is_moving(&self) -> bool {
+        !self.awaits_candidate && self.preparing.is_none()
+    }
+
+    fn ties(
+        &self,
+        twin: &History,
+        main: &dyn Simulation,
+        step: &Step,
+        twin_moment: impl Fn(u64) -> MomentId,
+    ) -> Ties {
+        if !Ties::are_possible(main, twin.present()) {
+            return Ties::default();
+        }
+
+        let facts = twin.present().facts();
+        let mut roles = self.roles;
+        roles.match_leaders(self.main_leader, &step.event, &facts);
+        let twin_step = |main_step| twin.depth(twin_moment(main_step));
+        Ties::before((main, step), self.prepared_in, &facts, |node| roles.stand_in(node), twin_step)
     }
 
     /// Lets the same node campaign first, so that the two pictures differ only where the algorithms do.
@@ -108,7 +152,60 @@ impl Coupling {
         let copied = twin.act(&event, step.time + self.lead_ms, false)?;
         // A request can make Multi-Paxos campaign before Raft does, and that ballot must not stand still.
         self.awaits_candidate &= copied.sent.is_empty();
+
+        if is_request(&event) {
+            self.align_request(twin, step, &copied)?;
+        }
         Ok(())
+    }
+
+    /// Brings both runs to the same point of a new request, although only one of them may need promises first.
+    fn align_request(&mut self, twin: &mut History, step: &Step, copied: &Step) -> Result<(), Refusal> {
+        let (Some((_, asked)), Some((_, twin_asked))) = (&step.change, &copied.change) else { return Ok(()) };
+        match (asked.activity(), twin_asked.activity()) {
+            (Activity::Asks, Activity::Leads) if asked.profile != twin_asked.profile => {
+                self.preparing = Some(asked.id);
+            }
+            (Activity::Leads, Activity::Asks) => {
+                // Its own Prepare arrives at once, and then its own promise, which counts first like a candidate's own vote.
+                for _ in 0..2 {
+                    apply_where(Verb::Deliver, is_own, twin, step.time + self.lead_ms)?;
+                }
+                self.catch_up(twin, step.time, |twin| has_finished_asking(twin, twin_asked.id))?;
+            }
+            _ => {}
+        }
+
+        // A proposer accepts its own proposal at once, as a Raft leader stores its own entry.
+        apply_where(
+            Verb::Deliver,
+            |message| is_own(message) && !is_reply(message),
+            twin,
+            step.time + self.lead_ms,
+        )
+    }
+
+    /// Lets the twin go on once the main run's proposal has been sent, or will not be sent soon.
+    fn stop_waiting_for_promises(
+        &mut self,
+        twin: &mut History,
+        main: &dyn Simulation,
+        step: &Step,
+    ) -> Result<(), Refusal> {
+        let Some(node) = self.preparing.map(|node| main.node(node)) else { return Ok(()) };
+        let is_stalled = main.oldest().is_none() || matches!(step.event, Event::Fire(..));
+        if node.up && node.activity() == Activity::Asks && !is_stalled {
+            return Ok(());
+        }
+        self.preparing = None;
+        self.prepared_in = step.number;
+        if node.up {
+            return Ok(());
+        }
+
+        // The node has crashed before it could propose, so the twin's entry must not get out either.
+        let down = twin.present().facts().down();
+        apply_where(Verb::Drop, |message| down.contains(message.from()), twin, step.time + self.lead_ms)
     }
 
     /// The next event of the schedule. As in the lab's phases, messages arrive in the order in which they were sent, unless
@@ -119,8 +216,59 @@ impl Coupling {
         Some((if keeps_order { twin.oldest()? } else { scheduled }, time))
     }
 
-    fn run_until(&self, twin: &mut History, end: u64) -> Result<(), Refusal> {
-        while let Some((event, time)) = self.next_event(twin.present()).filter(|(_, time)| *time <= end) {
+    /// Like [`Coupling::next_event`], but tied messages wait for the main run. As in the lab's phases, so do the timers,
+    /// unless one fires in the main run's `step` or only slow links have tied messages.
+    fn next_untied_event(&self, twin: &dyn Simulation, step: &Step, ties: &Ties) -> Option<(Event, u64)> {
+        let (event, time) = self.next_event(twin)?;
+        if ties.is_empty() {
+            return Some((event, time));
+        }
+
+        let facts = twin.facts();
+        let paused = facts.paused();
+        let in_transit =
+            facts.messages.iter().filter(|flight| !flight.held && !paused.contains(flight.message().to()));
+        let mut tied_links = Vec::new();
+        let mut arrivals = Vec::new();
+        for flight in in_transit {
+            let message = flight.message();
+            let is_behind_tied = if self.has_slow_links {
+                tied_links.contains(&link_of(message))
+            } else {
+                !tied_links.is_empty()
+            };
+            // A proposer's own reply arrives with the tied ones.
+            let is_own_reply = is_own(message) && is_reply(message);
+            if ties.contains(message.id()) {
+                tied_links.push(link_of(message));
+            } else if !is_behind_tied && !is_own_reply {
+                let arrives = facts.arrives(message.from(), message.to()) && !twin.will_lose(message.id());
+                let verb = if arrives { Verb::Deliver } else { Verb::Drop };
+                arrivals.push((verb.event(message.id()), flight.due.max(facts.time)));
+            }
+        }
+        if !self.has_slow_links {
+            arrivals.truncate(1);
+        }
+
+        let may_fire =
+            matches!(step.event, Event::Fire(..)) || tied_links.iter().all(|link| is_slow(*link, &facts));
+        let timeout = next_timeout(twin, &facts).filter(|_| may_fire);
+        arrivals.into_iter().chain(timeout).min_by_key(|(_, time)| *time)
+    }
+
+    /// Runs the twin up to the time of a step of the main run.
+    fn run_until(&self, twin: &mut History, step: &Step, ties: &Ties) -> Result<(), Refusal> {
+        let end = step.time + self.lead_ms;
+        while let Some((event, time)) = self.next_untied_event(twin.present(), step, ties) {
+            // A timer that expires at this very instant may not have fired in the main run either.
+            let is_early = match (&event, &step.event) {
+                (Event::Fire(node, ..), Event::Fire(fired, ..)) => node != fired,
+                (event, _) => matches!(event, Event::Fire(..)),
+            };
+            if time > end || (time == end && is_early) {
+                break;
+            }
             twin.act(&event, time, true)?;
         }
         Ok(())
@@ -146,6 +294,26 @@ impl Coupling {
         }
         Ok(())
     }
+}
+
+/// The timeout that is due first, and its time.
+fn next_timeout(cluster: &dyn Simulation, facts: &Facts) -> Option<(Event, u64)> {
+    let running = facts.nodes.iter().filter(|node| node.up && !node.paused);
+    let timers = running.flat_map(|node| node.timers.iter().map(|&(timer, due)| (node.id, timer, due)));
+    let (node, timer, due) = timers.min_by_key(|(.., due)| *due)?;
+    Some((Event::Fire(node, timer, cluster.choices(timer).iter().next()), due.max(facts.time)))
+}
+
+/// Whether a node leads and has received its late replies too, or else no message is in transit.
+fn has_finished_asking(cluster: &dyn Simulation, node: NodeId) -> bool {
+    let Some(oldest) = cluster.oldest().and_then(|arrival| arrival.message()) else { return true };
+    let is_its_own = |flight: &AnyInFlight| flight.message().from() == node;
+    cluster.node(node).activity() == Activity::Leads
+        && cluster.flights_up_to(oldest).last().is_some_and(is_its_own)
+}
+
+pub(super) fn is_request(event: &Event) -> bool {
+    matches!(event, Event::Request(..) | Event::Read(..) | Event::Again(..))
 }
 
 fn is_from_outside(event: &Event) -> bool {
@@ -185,14 +353,17 @@ impl Rest {
 /// Whether a node will neither time out nor learn anything from a heartbeat.
 fn is_steady(node: &NodeFacts, facts: &Facts) -> bool {
     let sends_heartbeats = |node: &NodeFacts| node.timers.iter().any(|(timer, _)| timer.is_heartbeat());
-    let progress = |node: &NodeFacts| (node.epoch, node.committed(), node.log().map(|log| log.last_index()));
+    let progress = |node: &NodeFacts| (node.epoch, node.committed());
+    let log_end = |node: &NodeFacts| node.log().map(|log| log.last_index());
 
     let mut is_timer_reset = false;
     for leader in facts.leaders().filter(|leader| sends_heartbeats(leader) && !leader.paused) {
         if leader.id == node.id {
             is_timer_reset |= Voters::of(node, facts).is_quorum(facts.connected_to(node.id));
         } else if facts.arrives(leader.id, node.id) {
-            if node.activity() != Activity::Rests || progress(node) != progress(leader) {
+            // Heartbeats leave a deposed leader's surplus entries alone.
+            let is_behind = progress(node) != progress(leader) || log_end(node) < log_end(leader);
+            if node.activity() != Activity::Rests || is_behind {
                 return false;
             }
             is_timer_reset = true;

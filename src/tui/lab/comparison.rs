@@ -9,10 +9,10 @@ use crate::diagram::trail::shown::{TrailRow, Viewpoint};
 use crate::diagram::{Diagram, overview};
 use crate::history::MomentId;
 use crate::model::overview::NodeTable;
-use crate::model::{Diagnostic, Facts};
+use crate::model::{Diagnostic, Facts, InjectedBug, UiText};
 use crate::search::exact::fate::Fates;
 use crate::session::clients::attempts::{self, AttemptRow};
-use crate::session::compare::Variation;
+use crate::session::compare::{MAX_WAITING, Variation};
 use crate::session::{OtherRun, Session};
 use crate::storage::journal::Journal;
 use crate::tui::home::{NODES, SEED};
@@ -91,10 +91,26 @@ impl Lab {
             && !self.panes.has_inspector()
     }
 
+    /// Whether the titles of the two runs say who leads.
+    pub(super) fn names_leaders_in_titles(&self) -> bool {
+        self.shows_comparison() && side::has_leader_in_title(&self.facts)
+    }
+
+    /// The bug that only the other run has.
+    pub(super) fn compared_bug(&self) -> Option<&'static InjectedBug> {
+        let other = self.compared_run.as_ref().filter(|other| matches!(other.kind, OtherRun::Rules(_)))?;
+        other.facts.broken.iter().copied().find(|bug| !self.facts.broken.contains(bug))
+    }
+
     /// Brings the picture of the other run to the current step.
     pub(super) fn update_compared_run(&mut self) {
         let earlier = self.compared_run.take();
         let Some(twin) = self.session.twin() else { return };
+        if twin.is_overloaded() {
+            self.compare(None);
+            return self.refuse(UiText::plain("versus.too-many-waiting").with("most", MAX_WAITING));
+        }
+
         let history = twin.history();
         let moment = history.cursor();
         let (mut trail, known_rows) = match earlier.filter(|earlier| earlier.kind == *twin.other()) {

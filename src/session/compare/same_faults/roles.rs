@@ -34,26 +34,31 @@ impl Roles {
             Event::Request(node, command) => {
                 let is_understood =
                     labels::configuration(command).is_none() || main.profile() == twin.profile;
-                is_understood.then(|| Event::Request(self.recipient(*node, twin), command.clone()))
+                is_understood.then(|| Event::Request(self.recipient(*node, main, twin), command.clone()))
             }
             Event::Read(node, key, mode) if *mode != LOCAL_READ => {
                 let modes = twin.profile.reads;
                 let mode = modes.iter().find(|known| *known == mode).or(modes.first());
-                mode.map(|mode| Event::Read(self.recipient(*node, twin), key.clone(), mode))
+                mode.map(|mode| Event::Read(self.recipient(*node, main, twin), key.clone(), mode))
             }
             Event::Again(number, node) => request_number(*number, main, twin)
-                .map(|number| Event::Again(number, self.recipient(*node, twin))),
+                .map(|number| Event::Again(number, self.recipient(*node, main, twin))),
             _ => {
-                if let Some((leader, twin_leader)) = main_leader.zip(leader_of(twin)) {
-                    self.assign(leader, twin_leader, event, twin);
-                }
+                self.match_leaders(main_leader, event, twin);
                 self.rename(event)
             }
         };
         translated.ok_or_else(|| UiText::plain("versus.no-equivalent"))
     }
 
-    fn stand_in(self, node: NodeId) -> NodeId {
+    /// Makes the twin's leader the stand-in of the main run's, if that is possible.
+    pub fn match_leaders(&mut self, main_leader: Option<NodeId>, event: &Event, twin: &Facts) {
+        if let Some((leader, twin_leader)) = main_leader.zip(leader_of(twin)) {
+            self.assign(leader, twin_leader, event, twin);
+        }
+    }
+
+    pub fn stand_in(self, node: NodeId) -> NodeId {
         self.0[node.index()].unwrap_or(node)
     }
 
@@ -83,15 +88,15 @@ impl Roles {
         }
     }
 
-    /// The stand-in if it serves requests or there is no leader. Otherwise a leader, if possible on its side of a partition.
-    fn recipient(self, node: NodeId, twin: &Facts) -> NodeId {
+    /// The stand-in or, if only that would refuse the request, a leader that it can reach.
+    fn recipient(self, node: NodeId, main: &dyn Simulation, twin: &Facts) -> NodeId {
         let stand_in = self.stand_in(node);
-        if twin.node(stand_in).is_some_and(|node| !(twin.profile.refuses)(node)) {
+        let serves = twin.node(stand_in).is_some_and(|node| !(twin.profile.refuses)(node));
+        if serves || (main.profile().refuses)(&main.node(node)) {
             return stand_in;
         }
-        let running = twin.leaders().filter(|leader| !leader.paused);
-        let leader = running.max_by_key(|leader| (!twin.is_cut(stand_in, leader.id), leader.epoch));
-        leader.map_or(stand_in, |leader| leader.id)
+        let reachable = twin.leaders().filter(|leader| !leader.paused && !twin.is_cut(stand_in, leader.id));
+        reachable.max_by_key(|leader| leader.epoch).map_or(stand_in, |leader| leader.id)
     }
 
     /// The same event with stand-ins. `None` if it carries a part of the main run's state, such as a backup.

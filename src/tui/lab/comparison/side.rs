@@ -15,6 +15,8 @@ use ratatui::text::{Line, Span};
 /// One of the two runs.
 pub(super) struct Side<'a> {
     pub title: String,
+    /// What is written beside the title, which may be nothing.
+    pub state: Span<'static>,
     pub facts: &'a Facts,
     pub table: &'a NodeTable,
     pub requests: &'a [AttemptRow],
@@ -48,6 +50,7 @@ impl<'a> Side<'a> {
         Some([
             Side {
                 title,
+                state: state(&lab.facts, cx).unwrap_or_default(),
                 facts: &lab.facts,
                 table: &lab.cache.overview.table,
                 requests: &lab.cache.requests,
@@ -55,45 +58,13 @@ impl<'a> Side<'a> {
             },
             Side {
                 title: other_title,
+                state: state(&other.facts, cx).unwrap_or_default(),
                 facts: &other.facts,
                 table: &other.table,
                 requests: &other.requests,
-                remark: refusal.or_else(|| remark(&other.facts)),
+                remark: refusal.or_else(|| remark(&other.facts)).or_else(|| bug_remark(&other.facts, cx)),
             },
         ])
-    }
-
-    /// The latest violation or, in a protocol with a log and a leader, who leads.
-    pub fn state(&self, cx: Context<'_>) -> Option<Span<'static>> {
-        let Context { theme, catalog, .. } = cx;
-        let facts = self.facts;
-        if let Some(violation) = facts.safety().violations.last() {
-            let name = catalog.format(&UiText::plain(format!("guarantee.{}.name", violation.guarantee)));
-            return Some(Span::styled(format!("{} {name}", theme.glyphs.no), theme.bad));
-        }
-        if !facts.decides_by_majority() || facts.profile.purpose.one {
-            return None;
-        }
-
-        let leader = leader_of(facts);
-        let stale: NodeSet = facts.leaders().map(|node| node.id).filter(|id| Some(*id) != leader).collect();
-        let mut parts = Vec::from_iter(leader.map(|node| UiText::plain("versus.leader").with("node", node)));
-        if !stale.is_empty() {
-            parts.push(UiText::plain("versus.stale").with("names", stale));
-        } else if leader.is_none() {
-            parts.push("versus.no-leader".into());
-        }
-
-        // Elections that nobody wins are what PreVote and random timeouts prevent.
-        let term = facts.nodes.iter().map(|node| node.epoch).max().unwrap_or(0);
-        let leader_term = leader.and_then(|leader| facts.node(leader)).map_or(0, |leader| leader.epoch);
-        if compares_option(cx) && term > leader_term {
-            parts.push(UiText::plain("versus.highest-term").with("term", term));
-        }
-        Some(Span::styled(
-            join(parts.iter().map(|part| catalog.format(part)), &catalog.comma()),
-            theme.strong,
-        ))
     }
 
     /// The last requests, each with what its client knows and, if that fits, what is true.
@@ -119,6 +90,40 @@ impl<'a> Side<'a> {
     }
 }
 
+/// The latest violation or else who leads.
+fn state(facts: &Facts, cx: Context<'_>) -> Option<Span<'static>> {
+    let Context { theme, catalog, .. } = cx;
+    if let Some(violation) = facts.safety().violations.last() {
+        let name = catalog.format(&UiText::plain(format!("guarantee.{}.name", violation.guarantee)));
+        return Some(Span::styled(format!("{} {name}", theme.glyphs.no), theme.bad));
+    }
+    if !has_leader_in_title(facts) {
+        return None;
+    }
+
+    let leader = leader_of(facts);
+    let stale: NodeSet = facts.leaders().map(|node| node.id).filter(|id| Some(*id) != leader).collect();
+    let mut parts = Vec::from_iter(leader.map(|node| UiText::plain("versus.leader").with("node", node)));
+    if !stale.is_empty() {
+        parts.push(UiText::plain("versus.stale").with("names", stale));
+    } else if leader.is_none() {
+        parts.push("versus.no-leader".into());
+    }
+
+    // Elections that nobody wins are what PreVote and random timeouts prevent.
+    let term = facts.nodes.iter().map(|node| node.epoch).max().unwrap_or(0);
+    let leader_term = leader.and_then(|leader| facts.node(leader)).map_or(0, |leader| leader.epoch);
+    if compares_option(cx) && term > leader_term {
+        parts.push(UiText::plain("versus.highest-term").with("term", term));
+    }
+    Some(Span::styled(join(parts.iter().map(|part| catalog.format(part)), &catalog.comma()), theme.strong))
+}
+
+/// Whether the protocol has a log and a leader.
+pub(super) fn has_leader_in_title(facts: &Facts) -> bool {
+    facts.decides_by_majority() && !facts.profile.purpose.one
+}
+
 fn compares_option(cx: Context<'_>) -> bool {
     let kind = cx.lab.compared_run.as_ref().map(|other| &other.kind);
     matches!(kind, Some(OtherRun::SameFaults(variation)) if *variation != Variation::Protocol)
@@ -129,6 +134,12 @@ fn bugs_title(facts: &Facts, catalog: &MessageCatalog) -> String {
         return rules(facts, catalog);
     }
     join(facts.broken.iter().map(|bug| catalog.format(&bug.title())), &catalog.comma())
+}
+
+/// Says how to see the point of the other run's bug, as long as the user's commands do not bring it out.
+fn bug_remark(other: &Facts, cx: Context<'_>) -> Option<String> {
+    let is_harmless = other.safety().violations.is_empty() && other.clients.contradiction.is_none();
+    (is_harmless && cx.lab.compared_bug().is_some()).then(|| cx.catalog.get("versus.bug-harmless").into())
 }
 
 /// Says why Multi-Paxos does not replace its leader although it could: ours has no failure detector.
@@ -148,6 +159,8 @@ fn idle_remark(facts: &Facts, catalog: &MessageCatalog) -> Option<String> {
     {
         return None;
     }
-    let key = if facts.leaders().next().is_none() { "versus.waits" } else { "versus.waits-for-other" };
+    let is_any_busy =
+        facts.nodes.iter().any(|node| matches!(node.activity(), Activity::Asks | Activity::Leads));
+    let key = if is_any_busy { "versus.waits-for-other" } else { "versus.waits" };
     Some(catalog.get(key).into())
 }

@@ -2,6 +2,7 @@
 
 use super::MAX_REQUESTS;
 use super::side::Side;
+use crate::diagram::free_rows::FreeRows;
 use crate::diagram::map::{LAB_CARD_ROWS, bodies_fit, width_beside_labels};
 use crate::history::timeline::Timeline;
 use crate::i18n::text_layout::{cut, width};
@@ -20,6 +21,8 @@ const GAP: u16 = 2;
 const LANE_COLUMNS: u16 = 12;
 /// The rows that a trail gets before the bodies of the cards and the logs do.
 const USUAL_TRAIL_ROWS: u16 = 10;
+/// The same for the requests.
+const USUAL_REQUEST_ROWS: u16 = 3;
 /// The requests get at most this share of a half's height, and so does a remark.
 const TEXT_SHARE: u16 = 4;
 
@@ -38,7 +41,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
         return;
     }
 
-    let parts = Parts::of(half, [&own, &other], cx);
+    let parts = Parts::of(half, [&own, &other]);
     let picture = draw_around_picture(painter, half, &own, parts, cx);
     map::draw_lanes(painter, picture, LaneRows { cards: parts.cards, ..LaneRows::default() }, cx);
     let picture = draw_around_picture(painter, other_half, &other, parts, cx);
@@ -59,27 +62,28 @@ struct Parts {
 }
 
 impl Parts {
-    fn of(half: Rect, [own, other]: [&Side<'_>; 2], cx: Context<'_>) -> Parts {
+    fn of(half: Rect, [own, other]: [&Side<'_>; 2]) -> Parts {
         let nodes = own.facts.nodes.len().max(other.facts.nodes.len());
         let max_requests = half.height / TEXT_SHARE;
-        let requests = (own.requests.len().max(other.requests.len()) as u16).min(max_requests);
+        let usual_requests = max_requests.min(USUAL_REQUEST_ROWS);
 
-        // The title and the names of the nodes always have their rows. No part disappears as the requests grow.
-        let mut free = half.height.saturating_sub(2 + max_requests + USUAL_TRAIL_ROWS);
-        let mut take = |rows: u16, is_wanted: bool| {
-            let taken = if is_wanted && rows <= free { rows } else { 0 };
-            free -= taken;
-            taken
-        };
+        // The title and the names of the nodes always have their rows. No part disappears as the logs or the requests grow.
+        let mut free = FreeRows::new(half.height.saturating_sub(2 + usual_requests + USUAL_TRAIL_ROWS));
+        let table = free.take_all_or_none(nodes as u16 + 1);
+        let margin = free.take_all_or_none(2) / 2;
+        let bodies = if bodies_fit(half.width, nodes) { free.take_all_or_none(LAB_CARD_ROWS - 1) } else { 0 };
+        let request_rows = usual_requests + free.take(max_requests - usual_requests);
+
         let is_crowded = |side: &Side<'_>| {
-            side.state(cx).is_some_and(|state| width(&side.title) + 2 + state.width() > half.width.into())
+            !side.state.content.is_empty() && width(&side.title) + 2 + side.state.width() > half.width.into()
         };
+        let has_logs = own.table.grid.len > 0 || other.table.grid.len > 0;
         Parts {
             has_state_row: half.height > USUAL_TRAIL_ROWS && (is_crowded(own) || is_crowded(other)),
-            requests,
-            margin: take(2, true) / 2,
-            cards: 1 + take(LAB_CARD_ROWS - 1, bodies_fit(half.width, nodes)),
-            table: take(nodes as u16 + 1, own.table.grid.len > 0 || other.table.grid.len > 0),
+            cards: 1 + bodies,
+            table: if has_logs { table } else { 0 },
+            requests: request_rows.min(own.requests.len().max(other.requests.len()) as u16),
+            margin,
         }
     }
 }
@@ -118,7 +122,7 @@ fn draw_around_picture(
 fn draw_title(painter: &mut Painter<'_>, half: Rect, side: &Side<'_>, parts: Parts, cx: Context<'_>) -> Rect {
     let theme = cx.theme;
     let columns = usize::from(half.width);
-    let state = side.state(cx).unwrap_or_default();
+    let state = &side.state;
     let beside = if parts.has_state_row { "" } else { &*state.content };
 
     // A long title gives way to the state.
@@ -157,7 +161,7 @@ fn draw_other_picture(painter: &mut Painter<'_>, area: Rect, card_rows: u16, lab
 pub fn screen_reader_lines(cx: Context<'_>) -> Vec<String> {
     let mut lines = Vec::new();
     for side in Side::both(cx).into_iter().flatten() {
-        lines.push(format!("{} {}", side.title, side.state(cx).unwrap_or_default()));
+        lines.push(format!("{} {}", side.title, side.state));
         lines.extend(side.request_lines(MAX_REQUESTS, usize::MAX, cx).iter().map(ToString::to_string));
         lines.extend(side.remark);
     }

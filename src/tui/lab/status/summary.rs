@@ -18,9 +18,11 @@ impl Lab {
         if self.commands.journal.is_behind() {
             facts.push(UiText::plain("kept.not-saved"));
         }
-        facts.extend(
-            self.cache.overview.summary.iter().map(|fact| qualify(fact.clone(), self.session.history())),
-        );
+
+        // The main fact is who leads, which a comparison says in its titles.
+        let is_news = |fact: &&UiText| !self.names_leaders_in_titles() || !is_kept(fact, MAX_OMITTED);
+        let summary = self.cache.overview.summary.iter().filter(is_news);
+        facts.extend(summary.map(|fact| qualify(fact.clone(), self.session.history())));
 
         facts.retain(|fact| is_kept(fact, omitted));
         facts

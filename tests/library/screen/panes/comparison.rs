@@ -3,9 +3,12 @@
 use crate::common::random::Numbers;
 use crate::common::tier::{by_tier, in_parallel};
 use crate::screen::driver::{press, press_without_frames};
-use crate::screen::harness::{App, NARROW, assert_shows, home_lab, lab, look, pass_quarters, screen, shown};
+use crate::screen::harness::{
+    App, NARROW, assert_shows, home_lab, lab, look, pass_quarters, screen, shown, words,
+};
 use synod::model::{Facts, NodeId};
-use synod::session::{Comparison, Session};
+use synod::session::compare::Variation;
+use synod::session::{Comparison, OtherRun, Session};
 
 const OPEN: &str = "N [beside Multi-Paxos]";
 
@@ -35,7 +38,7 @@ fn without_and_with(option: &str, name: &str, keys: &str) -> [[Facts; 2]; 2] {
 #[test]
 fn both_protocols_cope_with_a_killed_leader_and_a_partition() {
     let mut app = home_lab("paxos", OPEN);
-    assert_shows(&mut app, "single drops and forced timeouts");
+    assert_shows(&mut app, "but forced timeouts are not");
     press(&mut app, "<elect-leader> <commit-write> → k <elect-leader>");
     assert!(twin(&app).newest_leader().is_none());
     assert_shows(&mut app, "The next request starts a ballot.");
@@ -254,4 +257,92 @@ fn a_narrow_card_has_its_symbol_if_it_is_selected_but_not_if_its_leader_is_stale
 fn a_broadcast_that_is_lost_at_a_partition_fits_in_one_row() {
     let mut app = home_lab("raft", "v [Compare runs] [PreVote] →*4 3 x [Isolate] →*4");
     assert_shows(&mut app, "n3's RequestVote does not reach n1, n2, n4 and n5.");
+}
+
+#[test]
+fn both_halves_keep_their_logs_at_120x30_however_many_requests_there_are() {
+    let mut app = home_lab("raft", &format!("{OPEN} <elect-leader>"));
+    for _ in 0..8 {
+        press_without_frames(&mut app, "c enter →*3");
+        let screen = screen(&mut app, (120, 30));
+        let logs =
+            screen.lines().filter(|row| row.matches("x=").count() >= 2 && row.trim_start().starts_with('n'));
+        assert_eq!(logs.count(), 5, "{screen}");
+    }
+}
+
+#[test]
+fn the_status_line_leaves_the_leader_to_the_title() {
+    let mut app = home_lab("raft", &format!("{OPEN} <elect-leader>"));
+    let screen = shown(&mut app);
+    assert!(screen.matches("leader n1").count() == 1 && screen.contains("term 1"), "{screen}");
+    press(&mut app, "esc");
+    assert_shows(&mut app, "term 1 · leader n1");
+}
+
+#[test]
+fn a_bug_that_has_done_no_harm_says_how_to_see_some() {
+    let mut app = home_lab(
+        "raft",
+        "<elect-leader> <commit-write> v [Compare runs] [With a bug] [Vote without comparing]",
+    );
+    assert_shows(&mut app, "No violation so far. Press g");
+
+    press(&mut app, "g");
+    let story = &lab(&app).facts.broken;
+    assert!(story.len() == 1 && story[0].name == "no-up-to-date" && lab(&app).clock.playing);
+
+    press(&mut app, "u");
+    assert!(lab(&app).facts.broken.is_empty() && is_last_write_confirmed(&lab(&app).facts));
+}
+
+#[test]
+fn a_bug_that_has_violated_a_guarantee_needs_no_remark() {
+    let script =
+        "cluster raft nodes=3\ntimeout n1\ntimeout n2\ndeliver n1>n3 vote\ndeliver n2>n3 vote\nsettle\n";
+    let mut app = home_lab("raft", ":");
+    app.paste(script);
+    press(&mut app, "enter");
+    let bug = lab(&app).facts.profile.bug("vote-for-all").unwrap();
+    app.screens.lab_mut().unwrap().compare(Some(OtherRun::toggled([bug], &[])));
+    assert!(!twin(&app).ledger.violations.is_empty());
+    assert!(!shown(&mut app).contains("No violation so far."));
+}
+
+/// A script in which this many writes wait at a leader without a majority.
+fn waiting_writes(count: usize) -> String {
+    format!("timeout n1\nsettle\nkill n2,n3,n4\n{}", "write n1 x=1\n".repeat(count))
+}
+
+#[test]
+fn the_lab_compares_protocols_only_while_at_most_twenty_requests_have_waited() {
+    const REFUSAL: &str = "more than 20 requests waiting at once";
+    let mut app = home_lab("raft", ":");
+    app.paste(&waiting_writes(20));
+    press(&mut app, "enter v [Compare runs] [Multi-Paxos]");
+    assert_eq!(twin(&app).clients.len(), 20);
+
+    press(&mut app, "c enter");
+    assert!(lab(&app).session.twin().is_none() && words(&mut app, NARROW).contains(REFUSAL));
+
+    // The twin would have to go through the wait even if it is over.
+    press(&mut app, "r r r →*6 v [Compare runs] [PreVote]");
+    assert!(is_last_write_confirmed(&lab(&app).facts));
+    assert!(lab(&app).session.twin().is_none() && words(&mut app, NARROW).contains(REFUSAL));
+
+    let session = &mut app.screens.lab_mut().unwrap().session;
+    session.compare(Some(OtherRun::SameFaults(Variation::Protocol))).unwrap();
+    assert_eq!(session.twin().unwrap().facts().clients.len(), 21, "the library has no limit");
+}
+
+#[test]
+fn the_playing_client_stops_while_three_writes_wait() {
+    let mut app = home_lab("raft", &format!("{OPEN} <elect-leader> 2 k 3 k 4 k +*4 p"));
+    pass_quarters(&mut app, 24);
+    assert!(lab(&app).facts.time > 1_500, "{}", lab(&app).facts.time);
+    assert_eq!((lab(&app).facts.clients.len(), twin(&app).clients.len()), (3, 3));
+
+    press(&mut app, "r");
+    pass_quarters(&mut app, 6);
+    assert!(lab(&app).facts.clients.len() > 3);
 }

@@ -3,6 +3,7 @@
 mod algorithm;
 mod break_rule;
 mod comparison;
+mod fair_comparison;
 mod inspector;
 mod outlook;
 mod search_prompt;

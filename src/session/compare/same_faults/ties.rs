@@ -1,0 +1,174 @@
+//! Ties the twin's messages to those of the main run, so that a fault meets both at the same point of a request.
+//!
+//! A message of the main run has at most one *partner* in the twin: the newest message on the same link that was sent no
+//! later. The partner stays in flight just as long, and is delivered, dropped, held or duplicated with it. So a Propose
+//! reaches exactly the followers that Raft's Append has reached. Any other message, such as a Decide, is *untied*. It
+//! follows the twin's schedule, but does not overtake a tied one.
+
+use crate::account::event::is_reply;
+use crate::history::History;
+use crate::model::{AnyEnvelope, AnyInFlight, Event, Facts, MessageId, NodeId, Verb};
+use crate::sim::{Refusal, Simulation, Step};
+
+/// With more messages than this in flight, none is tied, because each step would have to look at them all.
+const MAX_IN_FLIGHT: usize = 200;
+
+type Link = (NodeId, NodeId);
+
+/// A message of the main run.
+struct Tie {
+    message: MessageId,
+    /// The twin's link.
+    link: Link,
+    /// The first and the last step of the twin that may have sent its partner.
+    steps: (u64, u64),
+    partner: Option<MessageId>,
+}
+
+/// The ties before one step of the main run, the oldest first.
+#[derive(Default)]
+pub(super) struct Ties(Vec<Tie>);
+
+impl Ties {
+    /// Whether any message can have a partner.
+    pub fn are_possible(main: &dyn Simulation, twin: &dyn Simulation) -> bool {
+        (1..=MAX_IN_FLIGHT).contains(&twin.in_flight()) && main.in_flight() <= MAX_IN_FLIGHT
+    }
+
+    /// Ties the messages that were in flight before `step`, and were sent in `first_step` or later. `stand_in` and
+    /// `twin_step` translate the nodes and the step numbers of the main run.
+    pub fn before(
+        (main, step): (&dyn Simulation, &Step),
+        first_step: u64,
+        twin: &Facts,
+        stand_in: impl Fn(NodeId) -> NodeId,
+        twin_step: impl Fn(u64) -> u64,
+    ) -> Ties {
+        let flights = main.flights();
+        let mut messages: Vec<_> = flights.iter().map(AnyInFlight::message).chain(step.message()).collect();
+        messages.retain(|message| (first_step..step.number).contains(&message.step()));
+        messages.sort_by_key(|message| message.id());
+
+        let mut ties = Ties::default();
+        for message in messages {
+            let link = (stand_in(message.from()), stand_in(message.to()));
+            // On a slow link, holding back an earlier heartbeat would double its delay, and could cause an election.
+            let first = if is_slow(link, twin) && message.step() > first_step {
+                twin_step(message.step() - 1) + 1
+            } else {
+                0
+            };
+            let steps = (first, twin_step(message.step()));
+            ties.0.push(Tie { message: message.id(), link, steps, partner: None });
+        }
+        twin.messages.iter().rev().for_each(|flight| ties.add_partner(flight.message()));
+        ties
+    }
+
+    /// Ties a message of the twin to the last free one of the earliest step that fits.
+    fn add_partner(&mut self, message: &dyn AnyEnvelope) {
+        let link = link_of(message);
+        let fits = |tie: &&Tie| tie.link == link && (tie.steps.0..=tie.steps.1).contains(&message.step());
+        let Some(steps) = self.0.iter().find(fits).map(|tie| tie.steps) else { return };
+
+        let is_free = |tie: &&mut Tie| tie.link == link && tie.steps == steps && tie.partner.is_none();
+        if let Some(tie) = self.0.iter_mut().rfind(is_free) {
+            tie.partner = Some(message.id());
+        }
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.0.iter().all(|tie| tie.partner.is_none())
+    }
+
+    /// Whether a message of the twin is tied.
+    pub fn contains(&self, message: MessageId) -> bool {
+        self.0.iter().any(|tie| tie.partner == Some(message))
+    }
+
+    /// Does to the partner what a step has done to a message of the main run.
+    pub fn mirror(
+        &self,
+        main: &dyn Simulation,
+        step: &Step,
+        twin: &mut History,
+        time: u64,
+    ) -> Result<(), Refusal> {
+        let Some((verb, message)) = step.event.on_message() else { return Ok(()) };
+        let Some(tie) = self.0.iter().rfind(|tie| tie.message == message) else { return Ok(()) };
+
+        // A user who drops the last message of a crashed node means that nothing more arrives from it.
+        let (sender, _) = tie.link;
+        let is_last = self.0.iter().all(|other| other.link != tie.link || other.message == message);
+        if verb == Verb::Drop && is_last && !twin.present().node(sender).up {
+            return apply_where(Verb::Drop, |other| link_of(other) == tie.link, twin, time);
+        }
+
+        let Some(partner) = tie.partner else { return Ok(()) };
+        if verb == Verb::Deliver && main.profile() != twin.present().profile() {
+            for earlier in forerunners(partner, &twin.present().facts()) {
+                apply_if_possible(&Event::Deliver(earlier), twin, time)?;
+            }
+        }
+        apply_if_possible(&verb.event(partner), twin, time)
+    }
+}
+
+/// The messages that arrive just before a partner does, in their order.
+///
+/// One message of Raft stands for several of Multi-Paxos: an Append also carries the earlier entries, and its reply confirms
+/// them too. So the earlier messages on the link come first, and the replies to earlier broadcasts, which also keeps each
+/// broadcast in one row of the trail. A proposer's own reply counts first, like a leader's own copy.
+fn forerunners(partner: MessageId, twin: &Facts) -> Vec<MessageId> {
+    let messages = twin.messages.iter().map(AnyInFlight::message);
+    let Some(partner) = messages.clone().find(|message| message.id() == partner) else { return Vec::new() };
+
+    let comes_first = |other: &&dyn AnyEnvelope| {
+        if is_slow(link_of(*other), twin) || other.to() != partner.to() {
+            false
+        } else if !is_reply(partner) || !is_reply(*other) {
+            other.from() == partner.from() && other.id() < partner.id()
+        } else if other.fields() == partner.fields() {
+            is_own(*other)
+        } else {
+            other.reply_to() < partner.reply_to()
+        }
+    };
+    let mut earlier: Vec<_> = messages.filter(comes_first).collect();
+    if is_reply(partner) {
+        earlier.sort_by_key(|message| message.reply_to());
+    }
+    earlier.iter().map(|message| message.id()).collect()
+}
+
+/// Whether a node has sent a message to itself.
+pub(super) fn is_own(message: &dyn AnyEnvelope) -> bool {
+    message.from() == message.to()
+}
+
+pub(super) fn link_of(message: &dyn AnyEnvelope) -> Link {
+    (message.from(), message.to())
+}
+
+pub(super) fn is_slow(link: Link, facts: &Facts) -> bool {
+    facts.slow.iter().any(|(slowed, _)| *slowed == link)
+}
+
+/// Applies a verb to the messages in flight that meet a condition, as far as that is possible.
+pub(super) fn apply_where(
+    verb: Verb,
+    is_wanted: impl Fn(&dyn AnyEnvelope) -> bool,
+    twin: &mut History,
+    time: u64,
+) -> Result<(), Refusal> {
+    let flights = twin.present().flights();
+    let mut wanted = flights.iter().map(AnyInFlight::message).filter(|message| is_wanted(*message));
+    wanted.try_for_each(|message| apply_if_possible(&verb.event(message.id()), twin, time))
+}
+
+fn apply_if_possible(event: &Event, twin: &mut History, time: u64) -> Result<(), Refusal> {
+    if twin.present().check(event).is_ok() {
+        twin.act(event, time, true)?;
+    }
+    Ok(())
+}

@@ -1,0 +1,256 @@
+//! A comparison shows no difference that the protocols do not have: a fault meets both sides at the same point of a
+//! request.
+
+use crate::common::random::Numbers;
+use crate::common::tier::{by_tier, in_parallel};
+use crate::screen::driver::{press, press_without_frames};
+use crate::screen::harness::{App, assert_shows, home_lab, lab, screen, shown};
+use synod::model::{Answer, AnyInFlight, Event, Facts, NodeId};
+use synod::session::compare::Variation;
+use synod::session::{Comparison, OtherRun};
+
+/// Raft beside Multi-Paxos, after x=1 is confirmed.
+const START: &str = "N [beside Multi-Paxos] →*4 c enter →*3";
+
+fn both(app: &App) -> [Facts; 2] {
+    let session = &lab(app).session;
+    [session.facts(), session.twin().unwrap().facts()]
+}
+
+/// What each client knows, the oldest first.
+fn answers(facts: &Facts) -> Vec<&'static str> {
+    let answers = facts.clients.newest().rev().map(|(_, request)| match request.answer {
+        Answer::Nothing => "waiting",
+        Answer::Refused(_) => "refused",
+        Answer::Told(_) => "confirmed",
+        Answer::Unknown => "unknown",
+    });
+    answers.collect()
+}
+
+/// The running nodes whose logs have a command.
+fn holders(facts: &Facts, command: &str) -> Vec<NodeId> {
+    let running = facts.nodes.iter().filter(|node| node.up);
+    let holding = running.filter(|node| {
+        node.log().unwrap().entries().iter().any(|(_, entry)| entry.command.as_deref() == Some(command))
+    });
+    holding.map(|node| node.id).collect()
+}
+
+// ---------------------------------------------------------------------------------------------- experiments
+
+#[test]
+fn a_leader_that_crashes_in_a_broadcast_leaves_the_write_with_the_same_follower() {
+    let mut app = home_lab("raft", &format!("{START} c enter space k k"));
+    let [raft, paxos] = both(&app).map(|facts| holders(&facts, "x=2"));
+    assert_eq!(raft.len(), 1);
+    assert_eq!(raft, paxos);
+
+    press(&mut app, "→*4 c enter →*3");
+    assert_eq!(both(&app).map(|facts| holders(&facts, "x=2")), [[], []]);
+}
+
+#[test]
+fn a_deposed_leaders_surplus_entry_does_not_leave_multi_paxos_waiting() {
+    let app = home_lab("raft", &format!("{START} x [in the minority] c enter →*6 x [Heal] →*13"));
+    assert_eq!(answers(&both(&app)[1]), ["confirmed", "confirmed"]);
+}
+
+#[test]
+fn a_request_is_not_redirected_across_a_partition() {
+    let keys = "→*4 c enter →*3 v [Compare runs] [CheckQuorum] x [in the minority] →*4 1 c enter →*3";
+    let [without, with] = both(&home_lab("raft", keys));
+    assert_eq!((answers(&without)[1], answers(&with)[1]), ("waiting", "refused"));
+}
+
+#[test]
+fn no_remark_promises_a_first_ballot_while_a_proposer_in_the_minority_runs_one() {
+    let mut app = home_lab("raft", &format!("{START} k →*4 x [in the minority] c enter →*3"));
+    assert!(!shown(&mut app).contains("The next request"));
+    assert_shows(&mut app, "A request to an idle node");
+}
+
+#[test]
+fn raft_does_not_replicate_a_write_whose_proposer_crashed_before_it_could_propose() {
+    let app = home_lab("multi-paxos", "v [Compare runs] [Raft] c enter → 1 k →*3");
+    assert_eq!(both(&app).map(|facts| holders(&facts, "x=1")), [[], []]);
+}
+
+/// Checks that after these keys, the twin's trail ends with one row for each label, which reaches that many nodes.
+fn assert_trail_ends_with(keys: &str, labels: &[&str], nodes: usize) {
+    let screen = screen(&mut home_lab("raft", &format!("{START} {keys}")), (120, 50));
+    let right_half = screen.lines().map(|line| line.chars().skip(60).collect::<String>());
+    let rows: Vec<String> = right_half.filter(|row| row.contains(['◀', '▶', '↺'])).collect();
+
+    for (row, label) in rows.iter().rev().zip(labels.iter().rev()) {
+        assert!(row.contains(label) && row.matches(['◀', '▶', '●', '○', '◆']).count() == nodes, "{screen}");
+    }
+    assert!(rows.len() > labels.len(), "{screen}");
+}
+
+#[test]
+fn after_a_failover_each_broadcast_of_the_twin_has_one_full_row() {
+    assert_trail_ends_with("k →*4 c enter →*3", &["Prepare", "Promise", "Propose", "Accepted", "Decide"], 4);
+}
+
+#[test]
+fn two_writes_at_once_do_not_tangle_the_twins_trail() {
+    let labels =
+        ["Propose x=2", "Propose x=3", "Accepted (slot 2)", "Accepted (slot 3)", "Decide x=2", "Decide x=3"];
+    assert_trail_ends_with("c enter c enter →*4", &labels, 5);
+}
+
+// ---------------------------------------------------------------------------------------------- properties
+
+/// A lab with a seed, which remembers its keys for the message of a failure.
+struct Player {
+    app: App,
+    random: Numbers,
+    keys: String,
+}
+
+impl Player {
+    fn new(protocol: &str, seed: u64) -> Player {
+        let mut player =
+            Player { app: home_lab(protocol, ""), random: Numbers(seed), keys: format!("{protocol}:") };
+        player.press(&format!("`:cluster seed={seed}` enter"));
+        player
+    }
+
+    fn press(&mut self, keys: &str) {
+        press_without_frames(&mut self.app, keys);
+        self.keys += &format!(" {keys}");
+        // A prompt or a menu stays open if its action is impossible.
+        if self.app.screens.overlay().is_some() {
+            self.press("esc");
+        }
+    }
+
+    /// Selects a random node, and makes one of these moves.
+    fn make_move(&mut self, moves: &[&str]) {
+        let keys = format!("{} {}", 1 + self.random.below(5), self.random.one_of(moves));
+        self.press(&keys);
+    }
+
+    fn play_until_idle(&mut self) {
+        for _ in 0..100 {
+            let step = lab(&self.app).facts.step;
+            self.press("→");
+            if lab(&self.app).facts.step == step {
+                return;
+            }
+        }
+        panic!("it never comes to rest: {}", self.keys);
+    }
+}
+
+const HOLD: &str = "f `delay` enter";
+const LOSS: &str = "x [Lose|Heal]";
+const SLOW: &str = "x [Slow down|Heal]";
+
+/// Everything that is copied to the twin. A forced timeout is not.
+const MOVES: [&str; 16] = [
+    "→",
+    "→*3",
+    "space",
+    "space*3",
+    "c enter",
+    "c enter space",
+    "c enter →*2",
+    "k",
+    "k k",
+    "r",
+    "d",
+    HOLD,
+    LOSS,
+    SLOW,
+    "x [in the minority]",
+    "x [Isolate]",
+];
+
+fn seeds() -> impl Iterator<Item = u64> {
+    1..=by_tier(6, 200)
+}
+
+/// Kills the leader at a random point of a write, before either protocol repairs what was lost.
+fn crash_during_write(protocol: &str, other: &str, seed: u64) {
+    let mut player = Player::new(protocol, seed);
+    player.press(&format!("v [Compare runs] [{other}]"));
+    if protocol == "raft" {
+        player.play_until_idle();
+    }
+    for _ in 0..player.random.below(2) {
+        player.press("c enter");
+        player.play_until_idle();
+    }
+    let leader = lab(&player.app).facts.newest_leader().map_or(1, |leader| leader.id.number());
+    let follower = 1 + (leader + player.random.below(4) as u8) % 5;
+    let fault = player.random.one_of(&["", "", LOSS, SLOW]);
+    player.press(&format!("{follower} {fault} {leader} c enter"));
+
+    let command = lab(&player.app).facts.clients.newest().next().unwrap().1.command.clone();
+    let phase_1 = if lab(&player.app).facts.newest_leader().is_none() { 9 } else { 0 };
+    for _ in 0..phase_1 + player.random.below(8) {
+        let is_timer_next = matches!(lab(&player.app).session.present().next(), Some((Event::Fire(..), _)));
+        let facts = &lab(&player.app).facts;
+        let is_slow = |flight: &AnyInFlight| flight.due > flight.sent + 100;
+        let in_transit = facts.messages.iter().filter(|flight| !flight.held && !is_slow(flight)).count();
+        if is_timer_next || in_transit < 2 || answers(facts).ends_with(&["confirmed"]) {
+            break;
+        }
+        let key = player.random.one_of(&["space", "space", "space", "space", "d", HOLD]);
+        player.press(key);
+    }
+    player.press(&format!("{leader} k k"));
+
+    let [own, twin] = both(&player.app).map(|facts| holders(&facts, &command));
+    assert_eq!(own, twin, "{}", player.keys);
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn after_a_crash_the_same_followers_hold_the_write() {
+    in_parallel(seeds(), |seed| {
+        crash_during_write("raft", "Multi-Paxos", seed);
+        crash_during_write("multi-paxos", "Raft", seed);
+    });
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn after_all_repairs_no_request_of_the_twin_waits() {
+    in_parallel(seeds(), |seed| {
+        for (protocol, other) in [("raft", "Multi-Paxos"), ("multi-paxos", "Raft"), ("raft", "PreVote")] {
+            let mut player = Player::new(protocol, seed);
+            player.press(&format!("v [Compare runs] [{other}] →*4"));
+            (0..12).for_each(|_| player.make_move(&MOVES));
+            player.press("x [Isolate] x [Heal] r*5");
+            player.play_until_idle();
+
+            let [_, twin] = both(&player.app);
+            assert!(!answers(&twin).contains(&"waiting"), "{}", player.keys);
+            assert!(twin.ledger.violations.is_empty(), "{}", player.keys);
+        }
+    });
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn raft_beside_raft_gives_the_same_answers() {
+    in_parallel(seeds(), |seed| {
+        let mut player = Player::new("raft", seed);
+        player.press("→*4");
+        (0..16).for_each(|_| player.make_move(&MOVES));
+        player.press("x [Isolate] x [Heal] r*5");
+        player.play_until_idle();
+
+        // The twin of a run that is said to have PreVote has none, just like this run.
+        let session = &lab(&player.app).session;
+        let mut setup = session.setup().clone();
+        setup.set("option", "prevote=on").unwrap();
+        let twin =
+            Comparison::new(OtherRun::SameFaults(Variation::PreVote), &setup, session.history()).unwrap();
+        assert_eq!(twin.facts().config, session.facts().config);
+        assert_eq!(answers(&twin.facts()), answers(&session.facts()), "{}", player.keys);
+    });
+}
