@@ -5,6 +5,8 @@ use crate::model::{Activity, Answer, Event, NodeFacts, NodeId};
 
 /// How long the automatic client waits for a confirmation before it sends its next write, in virtual milliseconds.
 const PATIENCE_MS: u64 = 300;
+/// The automatic client stops while this many of the last requests wait at one node.
+const MAX_WAITING_WRITES: usize = 3;
 
 /// The node that the prompt for a request offers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -74,10 +76,17 @@ impl Lab {
         }
 
         let server = self.server()?;
-        if self.facts.has_traffic(server) || self.awaits_confirmation(server) {
+        if self.facts.has_traffic(server) || self.awaits_confirmation(server) || self.has_backlog(server) {
             return None;
         }
         Some(self.request_to(server))
+    }
+
+    /// Whether the last few requests all wait at this node. More would show nothing new, and each is sent again and again.
+    fn has_backlog(&self, server: NodeId) -> bool {
+        let latest = self.facts.clients.newest().take(MAX_WAITING_WRITES);
+        latest.filter(|(_, request)| request.node == server && request.is_pending()).count()
+            == MAX_WAITING_WRITES
     }
 
     /// Whether the automatic client still waits for this node to confirm the last request. Without this wait, a node
