@@ -1,7 +1,11 @@
-//! Measures what comparing two runs adds to a key of the lab: `cargo bench --bench compare`.
+//! Measures what comparing two runs costs: `cargo bench --bench compare`. Nothing here passes or fails.
 //!
-//! The same keys are pressed with and without a comparison, each followed by a frame. The goal is a ratio of at most
-//! three, however long the run is. Nothing here passes or fails.
+//! - `memory`: the lab plays at top speed without a majority. Only its history should grow, by the same in each minute.
+//! - `keys`: the same keys are pressed with and without a comparison, each followed by a frame. The goal is a ratio of at
+//!   most three, however long the run is.
+//! - `events`: following an event should cost the same late in a run as early.
+//!
+//! The name of a part after `--` runs only that one. An unoptimized build measures a tenth as much.
 
 #![allow(
     clippy::unwrap_used,
@@ -13,7 +17,7 @@
 use ratatui::buffer::Buffer;
 use ratatui::crossterm::event::KeyCode::{self, Char, Enter, Left, Right};
 use ratatui::layout::Rect;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 use synod::catalog;
 use synod::i18n::Language;
 use synod::session::compare::Variation;
@@ -27,6 +31,8 @@ const SCREEN: Rect = Rect::new(0, 0, 120, 30);
 const MAX_RATIO: f64 = 3.0;
 /// Each key counts with its fastest time in this many runs.
 const RUNS: usize = 3;
+/// By how much the sizes are divided.
+const SHRINK: usize = if cfg!(debug_assertions) { 10 } else { 1 };
 
 const WRITE: &[KeyCode] = &[Char('c'), Enter, Right, Right, Right, Right, Right];
 const KILL: &[KeyCode] = &[Char('k'), Right, Right, Right, Right];
@@ -36,11 +42,91 @@ const NETWORK: &[KeyCode] = &[Char('x'), Enter, Right, Right, Right, Right];
 const GO_BACK: &[KeyCode] = &[Left, Char(' '), Char('u'), Char('u'), Char('u')];
 
 fn main() {
+    let wanted = std::env::args().skip(1).find(|argument| !argument.starts_with('-'));
+    // Memory comes first, because the process keeps what the other parts have freed.
+    let parts: [(&str, fn()); 3] = [("memory", print_memory), ("keys", print_keys), ("events", print_events)];
+    for (name, print) in parts {
+        if wanted.as_ref().is_none_or(|wanted| wanted == name) {
+            print();
+            println!();
+        }
+    }
+}
+
+fn print_memory() {
+    let seconds = 60 / SHRINK;
+    println!("| Playing without a majority | At the start | Every {seconds} s | Requests | Slowest second |");
+    println!("|---|---|---|---|---|");
+
+    let mut state = open(&(script("raft", 1) + "kill n2,n3,n4\n"));
+    state.screens.lab_mut().unwrap().compare(Some(OtherRun::SameFaults(Variation::Protocol)));
+    for key in "++++p".chars() {
+        with_frame(&mut state, |state| update::key(state, Char(key).into()));
+    }
+
+    let at_start = resident_megabytes();
+    let mut sizes = Vec::new();
+    let mut slowest_ms = 0.0;
+    for _ in 0..3 {
+        for _ in 0..seconds {
+            let ms = with_frame(&mut state, |state| _ = update::tick(state, Duration::from_secs(1)));
+            slowest_ms = ms.max(slowest_ms);
+        }
+        sizes.push(resident_megabytes());
+    }
+
+    let lab = state.screens.lab().unwrap();
+    assert!(lab.clock.playing && lab.session.twin().is_some(), "the comparison is still playing");
+    let requests = lab.facts.clients.len();
+    println!(
+        "| Raft beside Multi-Paxos | {at_start} | {} | {requests} | {slowest_ms:.0} ms |",
+        sizes.join(", ")
+    );
+}
+
+/// The memory of this process, which only Linux tells.
+fn resident_megabytes() -> String {
+    let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
+    let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"));
+    let kilobytes = line.and_then(|line| line.split_whitespace().next()?.parse::<u64>().ok());
+    kilobytes.map_or("unknown".into(), |kilobytes| format!("{} MB", kilobytes / 1024))
+}
+
+fn print_events() {
+    let mut session = Session::from_script("cluster raft nodes=5").unwrap().0;
+    let bug = session.setup().profile().bug("commit-old-term");
+    session.compare(Some(OtherRun::toggled(bug, &[]))).unwrap();
+
+    // Each round has one write and 60 other events.
+    let mut rounds_ms = Vec::new();
+    for _ in 0..200 / SHRINK {
+        let start = Instant::now();
+        if let Some(leader) = session.facts().newest_leader() {
+            session.read(&format!("request {} x", leader.id), &mut |_| {}).unwrap();
+        }
+        session.read("step 60", &mut |_| {}).unwrap();
+        rounds_ms.push(start.elapsed().as_secs_f64() * 1e3);
+    }
+
+    let quarter = rounds_ms.len() / 4;
+    let [early, late] = [&rounds_ms[..quarter], &rounds_ms[3 * quarter..]].map(median);
+    println!("| Raft beside a bug | 60 events in the first quarter | In the last | Ratio |");
+    println!("|---|---|---|---|");
+    println!("| {} events | {early:.2} ms | {late:.2} ms | {:.1} |", session.history().len(), late / early);
+}
+
+fn median(times: &[f64]) -> f64 {
+    let mut sorted = times.to_vec();
+    sorted.sort_by(f64::total_cmp);
+    sorted[sorted.len() / 2]
+}
+
+fn print_keys() {
     println!(
         "| Run | Beside | Writes | Mean key alone | Mean key comparing | Ratio | Slowest keys | Opening |"
     );
     println!("|---|---|---|---|---|---|---|---|");
-    for writes in [1, 1_000] {
+    for writes in [1, 1_000 / SHRINK] {
         let multi_paxos = catalog::protocol("multi-paxos").unwrap().profile;
         print_rows(
             "raft",
@@ -90,6 +176,14 @@ fn script(protocol: &str, writes: usize) -> String {
     script
 }
 
+fn open(script: &str) -> State {
+    // A comparison has no animations, so the lab alone is measured without them too.
+    let theme = Theme::new(ThemeName::Dark, Depth::True, false);
+    let mut state = State { reduced_motion: true, ..State::new(theme, Language::En, Settings::default()) };
+    lab::update::open_session(&mut state, Session::from_script(script).unwrap().0, None);
+    state
+}
+
 struct Times {
     opening_ms: f64,
     keys_ms: Vec<f64>,
@@ -100,12 +194,7 @@ impl Times {
         let keys = [WRITE, KILL, WRITE, RESTART, NETWORK, WRITE, NETWORK, GO_BACK].concat();
         let mut times = Times { opening_ms: f64::MAX, keys_ms: vec![f64::MAX; keys.len()] };
         for _ in 0..RUNS {
-            // A comparison has no animations, so the lab alone is measured without them too.
-            let theme = Theme::new(ThemeName::Dark, Depth::True, false);
-            let mut state =
-                State { reduced_motion: true, ..State::new(theme, Language::En, Settings::default()) };
-            lab::update::open_session(&mut state, Session::from_script(script).unwrap().0, None);
-
+            let mut state = open(script);
             let opening_ms =
                 with_frame(&mut state, |state| state.screens.lab_mut().unwrap().compare(other.cloned()));
             times.opening_ms = times.opening_ms.min(opening_ms);
