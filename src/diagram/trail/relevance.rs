@@ -1,4 +1,8 @@
 //! Which steps deserve a row of the [trail](super), and which attempts are so futile that only the last is shown.
+//!
+//! A heartbeat or a late reply that changes nothing deserves none, and neither does a denied vote that only repeats the
+//! `✗` of a row in view. Of a series of timeouts that achieve nothing, such as the elections of a minority, the trail
+//! shows the last and counts the others.
 
 use crate::account::event::{Obstacle, is_acknowledgment, is_reply};
 use crate::account::{Weight, has_bug_acted, is_idle, weight_of_rules};
