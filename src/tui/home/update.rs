@@ -27,17 +27,9 @@ use crate::tui::{lab, practice, tradeoffs};
 use std::sync::Arc;
 use std::time::Duration;
 
-/// The run in the animation: a node crashes, and then the network partitions.
-const DEMO_SCRIPT: [&str; 8] = [
-    "fire n3 election",
-    "settle",
-    "crash n3",
-    "fire n1 election",
-    "settle",
-    "cut n4,n5 | n1,n2,n3",
-    "fire n5 election",
-    "settle",
-];
+/// The run in the animation: the leader crashes, and restarts in time to vote for its successor.
+const DEMO_SCRIPT: [&str; 6] =
+    ["fire n3 election", "settle", "crash n3", "fire n1 election", "restart n3", "settle"];
 /// How often the animation plays.
 const REPEATS: usize = 3;
 /// How long the end of the animation is shown before it starts again.
@@ -52,7 +44,7 @@ fn demo_animation() -> Option<Animation> {
         run.read(line, &mut |_| {}).ok()?;
     }
 
-    let show = Show::read(["role"], run.facts().profile, NODES).ok()?;
+    let show = Show::read(["role", "term", "vote"], run.facts().profile, NODES).ok()?;
     let start = 0;
     Some(Animation::between(run.history(), start, run.history().cursor(), &show))
 }

@@ -193,7 +193,7 @@ pub(super) fn description(paragraphs: &[String], columns: u16, rows: u16) -> Vec
     if lines.len() <= rows.into() { lines } else { Vec::new() }
 }
 
-/// An animated cluster that goes through a crash and a partition.
+/// An animated cluster that goes through a failover.
 pub fn draw_animation(painter: &mut Painter<'_>, area: Rect, home: &Home) {
     let Some(playback) = &home.playback else { return };
     if area.is_empty() {

@@ -6,6 +6,7 @@ use synod::i18n::Language;
 use synod::lesson::library::library;
 use synod::tui::app::State;
 use synod::tui::app::screen_reader::screen_reader_lines;
+use synod::tui::home::update::stop_animation;
 use synod::tui::home::{ARTICLE, HomeItem, MORE, REVIEW, SHORT};
 
 const SMALL: (u16, u16) = (80, 24);
@@ -166,5 +167,17 @@ fn three_groups_list_every_mission_and_challenge_with_its_description() {
             }
         }
         assert_eq!(count, synod::tui::home::missions().len() + challenges);
+    }
+}
+
+#[test]
+fn the_animation_rests_on_a_working_cluster_with_terms_and_votes() {
+    for size in [SMALL, (120, 30), (120, 36), (200, 55)] {
+        let mut state = home(Language::En);
+        stop_animation(&mut state.home);
+        let seen = screen(&mut state, size).join("\n");
+        let counts = ["n1 leader", "follower", "term 2", "voted n1"].map(|text| seen.matches(text).count());
+        assert_eq!(counts, [1, 4, 5, 5], "{seen}");
+        assert!(!seen.contains("partition") && !seen.contains(['╳', '✗']), "{seen}");
     }
 }
