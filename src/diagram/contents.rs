@@ -13,6 +13,7 @@ use crate::model::{
     Activity, Answer, AnyEnvelope, Distribution, Facts, Field, MAX_NODES, MessageId, NodeFacts, NodeId,
     NodeSet, PictureSlot, Status, UiText,
 };
+use crate::protocol::news::has_misleading_term;
 use crate::protocol::news::have_same_contents;
 
 mod quorum;
@@ -277,7 +278,7 @@ impl ShownMessage {
             from: message.from(),
             to: message.to(),
             word: show.short_label(message, facts.profile, is_later),
-            from_term,
+            from_term: from_term.filter(|_| !has_misleading_term(message)),
             arrives: true,
             hue: hue::of_message(message, facts, show),
         }

@@ -5,7 +5,7 @@
 //! acceptors return `None` for a protocol that has none.
 
 use super::paxos::message::REFUSE;
-use super::raft::message::{VOTE, VOTE_REPLY};
+use super::raft::message::{PREVOTE_REPLY, VOTE, VOTE_REPLY};
 use super::two_phase_commit::message::NO;
 use crate::model::overview::Candidacy;
 use crate::model::{Activity, AnyEnvelope, Ballot, Datum, Field, NodeFacts, UiText};
@@ -27,6 +27,18 @@ pub(crate) fn is_rejection(message: &dyn AnyEnvelope) -> bool {
 
 pub(crate) fn is_denied_vote(message: &dyn AnyEnvelope) -> bool {
     *message.kind() == VOTE_REPLY && is_rejection(message)
+}
+
+/// Whether a label should leave out a message's term. A reply to a PreVote has its voter's term, which is not the one that
+/// the round is about.
+pub(crate) fn has_misleading_term(message: &dyn AnyEnvelope) -> bool {
+    *message.kind() == PREVOTE_REPLY
+}
+
+/// Whether a node's election timeout starts an election. That of a witness or a non-member does not.
+#[cfg(feature = "screen")]
+pub(crate) fn can_campaign(node: &NodeFacts) -> bool {
+    node.any_state().downcast_ref().is_none_or(super::raft::Raft::can_campaign)
 }
 
 /// The campaign for which a message requests or grants a vote.

@@ -81,14 +81,15 @@ impl Session {
         arriving.iter().map(|message| Event::Deliver(message.id())).collect()
     }
 
-    /// The nodes whose timers expire next, at the same instant.
+    /// The nodes whose timers expire next, at the same instant, among those that can start an election.
     #[cfg(feature = "screen")]
     pub(crate) fn first_to_time_out(&self) -> crate::model::NodeSet {
         let facts = self.facts();
-        let earliest = running_timers(&facts).map(|(_, due)| due).min();
-        let due_first =
-            facts.nodes.iter().filter(|node| node.timers.iter().any(|(_, due)| Some(*due) == earliest));
-        due_first.map(|node| node.id).collect()
+        let nodes = facts.nodes.iter().filter(|node| node.up && crate::protocol::news::can_campaign(node));
+        let timers = nodes.flat_map(|node| node.timers.iter().map(|(_, due)| (node.id, *due)));
+
+        let earliest = timers.clone().map(|(_, due)| due).min();
+        timers.filter(|(_, due)| Some(*due) == earliest).map(|(node, _)| node).collect()
     }
 
     /// The number of steps that the current phase has taken so far.

@@ -4,6 +4,7 @@ use crate::i18n::MessageCatalog;
 use crate::model::overview::Tile;
 use crate::model::text::{clip, plain};
 use crate::model::{AnyEnvelope, Datum, Event, UiText};
+use crate::protocol::news::has_misleading_term;
 use crate::session::describe;
 use crate::sim::Step;
 use crate::why::past::about_message;
@@ -44,6 +45,9 @@ pub(super) fn of_message(message: &dyn AnyEnvelope, catalog: &MessageCatalog) ->
     };
 
     let mut label = clip(&text, MAX_CHARS).into_owned();
+    if has_misleading_term(message) {
+        return label;
+    }
     for (field, key) in QUALIFIERS {
         if let Some(number) = message.field(field) {
             label = catalog.fill(key, &[("text", label.into()), ("number", number)]);

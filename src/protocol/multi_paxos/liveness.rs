@@ -48,7 +48,8 @@ fn is_command_chosen(history: &SafetyHistory, command: &Command) -> bool {
 /// The search to suggest: can one more value be chosen?
 fn queries(facts: &Facts) -> Vec<Query> {
     let chosen = guarantees::list_values(facts.safety(), |ballots| &ballots.chosen).length();
-    vec![Query::new(format!("chosen|length > {chosen}"), UiText::plain("complete.ask-chosen"))]
+    let about = if chosen == 0 { "complete.ask-chosen" } else { "complete.ask-chosen-again" };
+    vec![Query::new(format!("chosen|length > {chosen}"), about)]
 }
 
 /// Pairs of all voters and a group of them that can still agree during an outage. The list is empty if progress is possible

@@ -9,6 +9,7 @@ use super::{Related, Relation};
 use crate::account::{Account, Explanation, Statement, Weight};
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::wrap_looks;
+use crate::protocol::news::can_campaign;
 use crate::session::describe;
 use crate::sim::{Simulation, Step};
 use crate::tui::lab::context::{Context, record_click, with_keys};
@@ -174,6 +175,10 @@ fn start_advice(cx: Context<'_>) -> String {
     let first_to_time_out = cx.lab.session.first_to_time_out();
     if uses_protocol_text && cx.lab.facts.has_leaders() && first_to_time_out.len() > 1 {
         return cx.catalog.fill("lab.start-together", &[("names", first_to_time_out.into())]);
+    }
+    let next_facts = next_node.and_then(|node| cx.lab.facts.node(node));
+    if uses_protocol_text && next_facts.is_some_and(|node| !can_campaign(node)) {
+        return cx.catalog.fill("lab.start-electable", &[("names", first_to_time_out.into())]);
     }
     let key = if uses_protocol_text { protocol_key.as_str() } else { "lab.start" };
     cx.catalog.fill(key, &[("node", next_node.into())])
