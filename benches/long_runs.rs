@@ -30,13 +30,14 @@ struct Export {
     requests: usize,
 }
 
-const EXPORTS: [Export; 9] = [
+const EXPORTS: [Export; 10] = [
     Export { command: "play", requests: 1_000 },
     Export { command: "diagram", requests: 1_000 },
     Export { command: "diagram --format svg", requests: 1_000 },
     Export { command: "diagram --format mermaid", requests: 1_000 },
     Export { command: "diagram --phases", requests: 1_000 },
     Export { command: "diagram --phases --format svg", requests: 1_000 },
+    Export { command: "diagram --phases --logs --format svg", requests: 1_000 },
     Export { command: "diagram --logs", requests: 1_000 },
     // A page has at most 5,000 events, and animations for up to 100 requests. Both runs have them here.
     Export { command: "page", requests: 9 },

@@ -22,6 +22,7 @@ pub(crate) mod export;
 pub(crate) mod free_rows;
 pub mod hue;
 pub(crate) mod links;
+#[cfg_attr(not(feature = "screen"), allow(dead_code, reason = "parts are only for the lab"))]
 pub(crate) mod logs;
 #[cfg_attr(not(feature = "screen"), allow(dead_code, reason = "parts are only for the lab"))]
 pub(crate) mod map;

@@ -244,9 +244,9 @@ pub struct DiagramArguments {
     pub format: Option<String>,
     #[arg(long, short, value_name = "FILE")]
     pub output: Option<PathBuf>,
-    #[arg(long, conflicts_with = "logs")]
+    #[arg(long)]
     pub phases: bool,
-    // Whether to draw the nodes' logs, and not their messages.
+    // Whether to draw the nodes' logs: below the phases, or else in place of the messages.
     #[arg(long)]
     pub logs: bool,
     #[arg(long, value_name = "FIRST..LAST")]

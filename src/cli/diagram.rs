@@ -1,4 +1,4 @@
-//! `synod diagram`: runs a script and draws it as a sequence diagram, by events or by phases, or draws its logs.
+//! `synod diagram`: runs a script and draws it as a sequence diagram, by events or by phases, and draws its logs.
 
 use super::args::DiagramArguments;
 use super::external_server::{self, HandledSignals};
@@ -48,7 +48,8 @@ pub fn diagram(arguments: &DiagramArguments, ascii: bool, catalog: &MessageCatal
                 .run(ScriptCommand::Back(step_count - last), &mut |_| {})
                 .map_err(|stop| lines.fail(stop))?;
         }
-        let figure = figure::since(first, &session, ascii && format == Format::Text, catalog);
+        let mut figure = figure::since(first, &session, ascii && format == Format::Text, catalog);
+        figure.logs = arguments.logs.then(|| figure::logs_since(first, &session, catalog));
         if format == Format::Svg { figure.svg(catalog) } else { figure.text(catalog) }
     } else {
         Export { format, logs: arguments.logs, steps, ascii }.write(&session, catalog)

@@ -2,16 +2,18 @@
 //!
 //! The figure is the lab's node table, so in Paxos its columns are ballots, and in two-phase commit transactions.
 
-use super::export::canvas::{self, Anchor, Canvas, text_width};
-use super::export::spelling::{ascii_punctuation, mermaid_diagram, mermaid_text, padded};
+use super::export::canvas::{self, Anchor, Canvas, Point, text_width};
+use super::export::spelling::{ascii_punctuation, mermaid_diagram, mermaid_text, padded, with_short_values};
 use super::overview;
 use crate::history::History;
+use crate::history::reader::HistoryReader;
 use crate::history::timeline::Timeline;
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::width;
-use crate::model::UiText;
-use crate::model::overview::{NodeTable, Tile};
+use crate::model::overview::{CardKind, NodeRow, NodeTable, ReplacedEntry, Tile};
 use crate::model::text::{join, plain};
+use crate::model::{NodeId, UiText};
+use crate::sim::Step;
 
 /// The columns of the node table that are shown before the entries.
 const STATE_COLUMNS: [&str; 6] = ["role", "term", "view", "promise", "accepted", "balance"];
@@ -20,8 +22,11 @@ const GRID_REACH: u64 = 32;
 const COMMITTED: &str = "✓";
 /// Sizes in the SVG, in pixels.
 const MARGIN: f32 = 16.0;
-const BOX_HEIGHT: f32 = 32.0;
 const ROW_HEIGHT: f32 = 40.0;
+/// The share of a row's height that a box takes.
+const BOX_SHARE: f32 = 0.85;
+/// More overwritten entries of one node are only counted.
+const MAX_NAMED_ENTRIES: usize = 3;
 
 /// A table of texts and boxes, which can be written as text, SVG or Mermaid.
 #[derive(Clone, Debug)]
@@ -30,7 +35,7 @@ pub(crate) struct LogFigure {
     /// The headings, and then a row for each node. All rows have the same length.
     rows: Vec<Vec<Cell>>,
     /// The lines below the figure.
-    notes: Vec<String>,
+    pub notes: Vec<String>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -38,38 +43,70 @@ struct Cell {
     text: String,
     /// The hue of the box around an entry; `None` for a text without a box.
     hue: Option<u64>,
+    /// Whether it tells of a rejection or a loss.
+    is_setback: bool,
 }
 
 impl Cell {
     fn new(text: &str) -> Cell {
-        Cell { text: plain(text).into_owned(), hue: None }
+        Cell { text: plain(text).into_owned(), ..Cell::default() }
     }
 
     /// The box of an entry, with its term and its commit mark.
     fn of_tile(tile: &Tile, catalog: &MessageCatalog) -> Cell {
-        let text = catalog.format(&tile.text);
+        let text = with_short_values(&catalog.format(&tile.text));
         let mark = if tile.committed { COMMITTED } else { "" };
         let parts = [tile.prefix.as_str(), &text, mark];
         let label = join(parts.iter().filter(|part| !part.is_empty()), " ");
-        Cell { hue: Some(tile.hue), ..Cell::new(&label) }
+        Cell { hue: Some(tile.hue), is_setback: tile.is_rejection, ..Cell::new(&label) }
+    }
+
+    /// Names the entries that a node has overwritten, if there are any.
+    fn of_replaced(node: NodeId, replaced: &[ReplacedEntry], catalog: &MessageCatalog) -> Cell {
+        let own = replaced.iter().filter(|entry| entry.node == node);
+        let names: Vec<String> = own.map(|entry| Cell::of_tile(&entry.tile, catalog).text).collect();
+        if names.is_empty() {
+            return Cell::default();
+        }
+
+        let text = UiText::plain("table.replaced")
+            .with("text", names.join(&catalog.comma()))
+            .with("count", names.len());
+        let is_short = names.len() > MAX_NAMED_ENTRIES;
+        Cell { is_setback: true, ..Cell::new(&catalog.format_as(&text, is_short)) }
+    }
+
+    fn svg_width(&self) -> f32 {
+        text_width(&self.text) + MARGIN
     }
 }
 
 impl LogFigure {
     /// The logs after this step, or after the current one if that is earlier.
     pub fn of(history: &History, step: u64, catalog: &MessageCatalog) -> LogFigure {
-        let timeline = Timeline::of(history);
-        let current_step = timeline.here();
-        let step = step.min(current_step);
-        let moment = timeline.id(step).unwrap_or(0);
-        let (sim, _) = history.replay(moment);
-        let facts = sim.facts();
+        let step = step.min(Timeline::of(history).here());
+        LogFigure::of_table(&table_after(history, step), step, catalog)
+    }
 
-        // A grid has only the columns around its focus, so the focus is moved to show the end of a long log.
-        let grid_len = overview::between(history, moment, None, &facts, None).table.grid.len;
-        let focus = grid_len.saturating_sub(GRID_REACH).max(1);
-        let table = overview::between(history, moment, None, &facts, Some(focus)).table;
+    /// The logs at the end of a part of a run, with the entries that were overwritten from its first step on.
+    pub fn since(first_step: u64, history: &History, catalog: &MessageCatalog) -> LogFigure {
+        let step = Timeline::of(history).here();
+        let table = table_after(history, step);
+        let mut figure = LogFigure::of_table(&table, step, catalog);
+        let heading = UiText::plain("sequence.logs-at-end").with("text", catalog.format(&table.title));
+        figure.rows[0][0] = Cell::new(&catalog.format(&heading));
 
+        let replaced = replaced_since(first_step, history, &table);
+        if !replaced.is_empty() {
+            figure.rows[0].push(Cell::default());
+            for (row, node) in figure.rows[1..].iter_mut().zip(shown_nodes(&table)) {
+                row.push(Cell::of_replaced(node.id, &replaced, catalog));
+            }
+        }
+        figure
+    }
+
+    fn of_table(table: &NodeTable, step: u64, catalog: &MessageCatalog) -> LogFigure {
         let mut notes = vec![catalog.format(&table.legend.clone().with("mark", String::from(COMMITTED)))];
         let first = table.grid.columns.first().map_or(1, |column| column.position);
         if first > 1 {
@@ -79,7 +116,17 @@ impl LogFigure {
         let title = UiText::plain("sequence.logs-title")
             .with("text", catalog.format(&table.title))
             .with("step", step);
-        LogFigure { title: catalog.format(&title), rows: cells(&table, catalog), notes }
+        LogFigure { title: catalog.format(&title), rows: cells(table, catalog), notes }
+    }
+
+    /// Whether any node has an entry, or has answered a ballot.
+    pub fn has_entries(&self) -> bool {
+        self.rows.iter().flatten().any(|cell| cell.hue.is_some())
+    }
+
+    /// The number of rows of the table, with its headings.
+    pub fn row_count(&self) -> usize {
+        self.rows.len()
     }
 
     fn column_count(&self) -> usize {
@@ -119,31 +166,41 @@ impl LogFigure {
     }
 
     pub fn svg(&self, catalog: &MessageCatalog) -> String {
-        let widths = self.widths(|cell| text_width(&cell.text) + MARGIN);
         let notes_width = self.notes.iter().map(|note| text_width(note) + MARGIN).fold(0.0, f32::max);
-        let width = widths.iter().sum::<f32>().max(notes_width) + 2.0 * MARGIN;
-        let height = row_middle(self.rows.len() + self.notes.len()) - ROW_HEIGHT / 2.0;
+        let width = self.table_width().max(notes_width) + 2.0 * MARGIN;
+        let height = row_middle(self.row_count() + self.notes.len()) - ROW_HEIGHT / 2.0;
         let mut canvas = Canvas::new((width, height), &self.title, catalog);
 
+        self.draw_table(&mut canvas, (MARGIN, MARGIN / 2.0), ROW_HEIGHT);
+        for (index, note) in (self.row_count()..).zip(&self.notes) {
+            canvas.text((MARGIN * 1.5, row_middle(index)), Anchor::Start, note, canvas::DIM);
+        }
+        canvas.finish()
+    }
+
+    /// The width of the drawn table in pixels.
+    pub fn table_width(&self) -> f32 {
+        self.widths(Cell::svg_width).iter().sum()
+    }
+
+    /// Draws the table without its notes, from its top left corner.
+    pub fn draw_table(&self, canvas: &mut Canvas, (left, top): Point, row_height: f32) {
+        let widths = self.widths(Cell::svg_width);
+        let box_height = row_height * BOX_SHARE;
         for (index, row) in self.rows.iter().enumerate() {
-            let mut x = MARGIN;
-            let y = row_middle(index);
+            let mut x = left;
+            let y = top + row_height * (index as f32 + 0.5);
+            let usual_color = if index == 0 { canvas::DIM } else { canvas::TEXT };
             for (cell, width) in row.iter().zip(&widths) {
                 if let Some(hue) = cell.hue {
-                    let corner = (x, y - BOX_HEIGHT / 2.0);
-                    canvas.rectangle(corner, (*width, BOX_HEIGHT), canvas::pale(hue), canvas::TEXT);
+                    let fill = if cell.is_setback { canvas::PAPER } else { canvas::pale(hue) };
+                    canvas.rectangle((x, y - box_height / 2.0), (*width, box_height), fill, canvas::TEXT);
                 }
-                let is_heading = index == 0;
-                let color = if is_heading { canvas::DIM } else { canvas::TEXT };
+                let color = if cell.is_setback { canvas::BAD } else { usual_color };
                 canvas.text((x + width / 2.0, y), Anchor::Middle, &cell.text, color);
                 x += width;
             }
         }
-
-        for (index, note) in (self.rows.len()..).zip(&self.notes) {
-            canvas.text((MARGIN * 1.5, row_middle(index)), Anchor::Start, note, canvas::DIM);
-        }
-        canvas.finish()
     }
 
     /// A block diagram, which is Mermaid's only kind of grid.
@@ -172,6 +229,51 @@ impl LogFigure {
     }
 }
 
+/// The node table after a step of the current path.
+fn table_after(history: &History, step: u64) -> NodeTable {
+    let moment = Timeline::of(history).id(step).unwrap_or(0);
+    let (sim, _) = history.replay(moment);
+    let facts = sim.facts();
+
+    // A grid has only the columns around its focus, so the focus is moved to show the end of a long log.
+    let grid_len = overview::between(history, moment, None, &facts, None).table.grid.len;
+    let focus = grid_len.saturating_sub(GRID_REACH).max(1);
+    overview::between(history, moment, None, &facts, Some(focus)).table
+}
+
+/// The entries in the columns of the final table that were overwritten in this step or later.
+fn replaced_since(first_step: u64, history: &History, table: &NodeTable) -> Vec<ReplacedEntry> {
+    let timeline = Timeline::of(history);
+    let first_position = table.grid.columns.first().map_or(1, |column| column.position);
+    let first_step = first_step.max(1);
+    let mut reader = HistoryReader::new(history, timeline.id(first_step - 1).unwrap_or(0));
+
+    let mut replaced = Vec::new();
+    for moment in (first_step..=timeline.here()).filter_map(|step| timeline.id(step)) {
+        if let Some(step) = reader.read(history, moment)
+            && may_overwrite(&step, first_position)
+        {
+            let before = history.replay(timeline.id(step.number - 1).unwrap_or(0)).0.facts();
+            let after = reader.sim().facts();
+            let overview = overview::between(history, moment, Some(&before), &after, Some(table.grid.focus));
+            replaced.extend(overview.table.grid.replaced);
+        }
+    }
+    replaced.retain(|entry| entry.position >= first_position);
+    replaced
+}
+
+/// Whether a step does more than append to a log that reaches this position. Comparing two tables costs far more.
+fn may_overwrite(step: &Step, first_position: u64) -> bool {
+    let logs = step.change.as_ref().and_then(|(before, after)| before.log().zip(after.log()));
+    logs.is_some_and(|(old, new)| old.last_index() >= first_position && old.common(&new) < old.last_index())
+}
+
+/// A proposer that is no acceptor has nothing to show.
+fn shown_nodes(table: &NodeTable) -> impl Iterator<Item = &NodeRow> {
+    table.rows.iter().filter(|node| node.kind != CardKind::OnlyProposer)
+}
+
 fn spell(text: &str, ascii: bool) -> String {
     if ascii { ascii_punctuation(text) } else { text.into() }
 }
@@ -191,7 +293,8 @@ fn cells(table: &NodeTable, catalog: &MessageCatalog) -> Vec<Vec<Cell>> {
     headings.extend(table.grid.columns.iter().map(|column| Cell::new(&catalog.format(&column.heading))));
 
     let mut rows = vec![headings];
-    for (index, node) in table.rows.iter().enumerate() {
+    for node in shown_nodes(table) {
+        let index = node.id.index();
         // Without a column of roles, the name says that a node is down.
         let name = if node.up || has_role {
             node.id.to_string()

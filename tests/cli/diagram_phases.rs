@@ -3,15 +3,22 @@
 use crate::common::program::assert_in_order;
 #[cfg(unix)]
 use crate::common::pty::{Terminal, folder};
+use crate::common::random::Numbers;
+use crate::common::tier::by_tier;
 use crate::diagram::{attempt, diagram, svg_parts};
 use std::collections::BTreeSet;
 use synod::catalog::PROTOCOLS;
+use synod::session::Session;
 
 /// A saved run in which the leader crashes during its second write.
 const FAILOVER: &str = include_str!("../fixtures/failover.synod");
 const DUEL: &str = include_str!("../../examples/scripts/duel.synod");
+const FIGURE_8: &str = include_str!("../fixtures/figure-8.synod");
+const SPLIT_BRAIN: &str = include_str!("../fixtures/split-brain.synod");
+const SEPARATE_DUEL: &str = include_str!("../../assets/situations/dueling-proposers-separate.synod");
 const PARTITION: &str = "cluster raft nodes=3\ntimeout n1\nsettle\ncut n1,n2 | n3\nrequest n1 x=1\nsettle\n";
 const AS_SVG: [&str; 3] = ["--phases", "--format", "svg"];
+const WITH_LOGS: [&str; 4] = ["--phases", "--logs", "--format", "svg"];
 
 /// The symbols in the row that has this text, without its lines.
 fn symbols(figure: &str, text: &str) -> String {
@@ -46,12 +53,121 @@ fn steps_limits_the_rows_and_their_results() {
 }
 
 #[test]
-fn a_failover_and_a_duel_each_fit_a_slide_at_full_size() {
-    for (script, language) in [(FAILOVER, "en"), (FAILOVER, "zh"), (DUEL, "en"), (DUEL, "zh")] {
-        let svg = attempt(language, script, &AS_SVG).out;
-        let size: Vec<u32> = svg.split('"').filter_map(|value| value.parse().ok()).take(2).collect();
-        assert!(size[0] <= 1280 && size[1] <= 720, "{language}: {size:?}");
+fn the_classic_stories_fit_a_slide_at_full_size_with_their_logs() {
+    for script in [FAILOVER, FIGURE_8, SPLIT_BRAIN, DUEL, SEPARATE_DUEL] {
+        for language in ["en", "zh"] {
+            let svg = attempt(language, script, &WITH_LOGS).out;
+            let size: Vec<u32> = svg.split('"').filter_map(|value| value.parse().ok()).take(2).collect();
+            assert!(size[0] <= 1280 && size[1] <= 720, "{language}: {size:?}\n{script}");
+        }
     }
+}
+
+#[test]
+fn the_logs_follow_the_trail_and_name_the_entries_that_were_overwritten() {
+    let text = diagram(FIGURE_8, &["--phases", "--logs"]);
+    let logs = text.strip_prefix(&diagram(FIGURE_8, &["--phases"])).unwrap();
+    let losers = |logs: &str, entry: &str| -> String {
+        let rows = logs.lines().filter(|row| row.ends_with(&format!("replaced {entry}")));
+        rows.map(|row| &row[..3]).collect()
+    };
+    assert_in_order(logs, &["at the end", "n1", "crashed", "[t2 2b", "[t4 x=1", "n5", "leader", "[t3 2c"]);
+    assert_eq!(losers(logs, "t2 2b"), " n2 n3");
+    assert_eq!(losers(&diagram(SPLIT_BRAIN, &["--phases", "--logs"]), "t1 x=2"), " n1 n2");
+
+    for steps in ["..56", "60.."] {
+        let part = diagram(FIGURE_8, &["--phases", "--logs", "--steps", steps]);
+        assert!(part.contains("[t2 2b") && !part.contains("replaced"), "{part}");
+    }
+}
+
+#[test]
+fn the_table_of_acceptors_leaves_out_the_proposers() {
+    let text = diagram(SEPARATE_DUEL, &["--phases", "--logs"]);
+    let (_, table) = text.split_once("\n\n").unwrap();
+    assert_in_order(table, &["n3", "[rejected X", "[rejected Y", "[accepted X"]);
+    assert!(!table.contains("\n n4"), "{table}");
+}
+
+#[test]
+fn a_drawing_has_no_step_numbers_and_names_the_roles_if_they_differ() {
+    let duel = diagram(SEPARATE_DUEL, &AS_SVG);
+    assert_in_order(&duel, &[">n1 acceptor<", ">n4 proposer<"]);
+    assert!(!duel.contains(">step<") && !duel.contains('–'), "{duel}");
+
+    assert!(diagram(FAILOVER, &AS_SVG).contains(">n1<"));
+    assert!(diagram(FAILOVER, &[&AS_SVG[..], &["--steps", "20.."]].concat()).contains(">n1 leader<"));
+}
+
+/// The elements of a drawing that have this name.
+fn elements<'a>(svg: &'a str, name: &str) -> Vec<&'a str> {
+    svg.lines().filter(|line| line.starts_with(&format!("<{name} "))).collect()
+}
+
+/// The numbers in an attribute of an element.
+fn numbers(element: &str, attribute: &str) -> Vec<f32> {
+    let (_, rest) = element.split_once(&format!(" {attribute}=\"")).unwrap();
+    rest.split('"').next().unwrap().split([' ', ',']).map(|number| number.parse().unwrap()).collect()
+}
+
+/// A run with partitions, crashes and long values, in which every command is possible.
+fn random_script(protocol: &str, random: &mut Numbers) -> String {
+    let mut script = format!("cluster {protocol} nodes={}\n", 3 + random.below(5));
+    let mut session = Session::from_script(&script).unwrap().0;
+    for _ in 0..14 {
+        let node = 1 + random.below(3);
+        let request = format!("request n{node} x={}", "7".repeat(1 + random.below(40)));
+        let commands =
+            ["timeout nN", "timeout nN", "isolate nN", "heal", "kill nN", "restart nN", &request, &request];
+        for command in [&random.one_of(&commands).replace('N', &node.to_string()), "step 8"] {
+            if session.read(command, &mut |_| {}).is_ok() {
+                script += &format!("{command}\n");
+            }
+        }
+    }
+    script
+}
+
+#[test]
+fn in_random_runs_every_row_keeps_its_arrows_and_has_its_label_above_them() {
+    let mut random = Numbers(11);
+    let mut arrows = 0;
+    for protocol in ["raft", "paxos", "multi-paxos"].repeat(by_tier(1, 30)) {
+        let script = random_script(protocol, &mut random);
+        let text = diagram(&script, &["--phases"]);
+        assert!(!text.contains(" ─▶ n"), "a row is written out:\n{text}");
+
+        let svg = attempt(random.one_of(&["en", "zh"]), &script, &AS_SVG).out;
+        let labels: Vec<&str> = svg.lines().filter(|line| line.contains("aria-hidden")).collect();
+        for line in elements(&svg, "polyline").into_iter().filter(|line| !line.contains("dasharray")) {
+            let [left, y, right, end_y] = numbers(line, "points")[..] else { continue };
+            let is_above = |label: &&str| {
+                (left..right).contains(&numbers(label, "x")[0])
+                    && (y - 8.0..y).contains(&numbers(label, "y")[0])
+            };
+            if y == end_y {
+                assert!(labels.iter().any(is_above), "{line}\n{script}");
+                arrows += 1;
+            }
+        }
+    }
+    assert!(arrows > 20, "{arrows}");
+}
+
+#[test]
+fn the_label_of_a_crash_stays_on_its_side_of_the_wall() {
+    let svg = diagram("cluster raft nodes=5\ncut n1 | n2,n3,n4,n5\nkill n1\n", &AS_SVG);
+    let wall = elements(&svg, "rect").into_iter().find(|rect| rect.contains("width=\"2.0\"")).unwrap();
+    let label = svg.lines().find(|line| line.contains(">crashed<")).unwrap();
+    // The word is about 55 pixels wide.
+    assert!(numbers(label, "x")[0] + 55.0 < numbers(wall, "x")[0], "{svg}");
+}
+
+#[test]
+fn a_long_value_is_shortened() {
+    let script = format!("cluster paxos nodes=5\npropose n1 {}\nsettle\n", "Whiskers".repeat(12));
+    assert_eq!(symbols(&diagram(&script, &["--phases"]), "Propose Whisk"), "↺●…▶▶▶▶…");
+    assert!(!diagram(&script, &WITH_LOGS).contains(&"Whiskers".repeat(6)));
 }
 
 #[test]
@@ -82,8 +198,8 @@ fn every_protocol_has_a_drawing_with_one_node_or_nine() {
 
 #[test]
 fn a_value_is_neither_markup_nor_a_symbol() {
-    for value in ["<a>&amp;", "●─▶╳", "{{text}}", "茶"] {
-        let svg = diagram(&format!("cluster paxos nodes=2\nrequest n1 {value}\nsettle\n"), &AS_SVG);
+    for value in ["<a>&amp;", "●─▶╳", "{{text}}", "茶", "a:(b"] {
+        let svg = diagram(&format!("cluster paxos nodes=2\nrequest n1 {value}\nsettle\n"), &WITH_LOGS);
         let (elements, text) = svg_parts(&svg);
         let known = BTreeSet::from(["svg", "title", "rect", "circle", "polygon", "polyline", "text"]);
         assert!(elements.is_subset(&known) && text.contains(&format!("Propose {value}")), "{svg}");
@@ -91,17 +207,15 @@ fn a_value_is_neither_markup_nor_a_symbol() {
 }
 
 #[test]
-fn mermaid_and_logs_are_refused() {
-    for options in [&["--phases", "--logs"][..], &["--phases", "--format", "mermaid"]] {
-        let output = attempt("en", "", options);
-        assert!(output.code == Some(2) && output.err.contains("--phases"), "{output:?}");
-    }
+fn mermaid_is_refused() {
+    let output = attempt("en", "", &["--phases", "--format", "mermaid"]);
+    assert!(output.code == Some(2) && output.err.contains("--phases"), "{output:?}");
 }
 
 #[test]
 fn the_picture_in_the_guide_is_what_the_program_draws() {
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/images/phases.svg");
-    let svg = diagram(FAILOVER, &AS_SVG);
+    let svg = diagram(FAILOVER, &WITH_LOGS);
     if std::env::var_os("UPDATE_GOLDENFILES").is_some() {
         std::fs::write(file, &svg).unwrap();
     }
@@ -119,8 +233,12 @@ fn the_lab_saves_the_same_drawing_and_replaces_no_file() {
     terminal.get("3k", "n3 crashes");
     terminal.choose("save as a picture", "Saved as raft.phases-2.svg.");
     terminal.get(":save pic.png\r", "Saved pic.png as a synod script.");
+    terminal.get(":timeout n1\r:settle\r:write n1 x=1\r", "x=1");
+    terminal.choose("save as a picture", "Saved as raft.phases-3.svg.");
+    terminal.get(":save later.synod\r", "later.synod");
     terminal.quit();
 
     assert_eq!(read("raft.phases-1.svg"), "mine");
     assert_eq!(read("raft.phases-2.svg"), diagram(&read("pic.png"), &AS_SVG));
+    assert_eq!(read("raft.phases-3.svg"), diagram(&read("later.synod"), &WITH_LOGS));
 }

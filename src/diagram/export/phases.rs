@@ -1,9 +1,10 @@
 //! The [trail](crate::diagram::trail) of a run as a figure, for `synod diagram --phases`.
 //!
-//! The lab's lanes have already placed each row's symbols and labels in columns. This file prints them as text, and
-//! [`svg`] draws them as shapes.
+//! The lab's lanes have already placed each row's symbols in columns. This file prints the rows as text, and [`svg`]
+//! draws them as shapes. Either may have the logs below the rows.
 
 use super::spelling::{ascii_punctuation, padded};
+use crate::diagram::logs::LogFigure;
 use crate::diagram::sequence::lanes::Symbol;
 use crate::diagram::sequence::outline::Span;
 use crate::i18n::MessageCatalog;
@@ -12,16 +13,18 @@ use crate::model::NodeSet;
 use crate::model::overview::Tone;
 use crate::model::text::{join, plain};
 use std::collections::BTreeMap;
-use std::ops::Range;
 
 mod svg;
 
 pub(crate) struct PhaseFigure {
     /// The names of the lanes.
     pub names: Vec<String>,
-    /// The columns that each node has. Its lane is in their middle.
+    /// The role of each node above the first row. Empty if all have the same.
+    pub roles: Vec<String>,
+    /// The even number of columns that each node has. Its lane is in their middle, and walls are at their edges.
     pub pitch: usize,
     pub rows: Vec<FigureRow>,
+    pub logs: Option<LogFigure>,
     /// Whether the text has ASCII in place of line characters.
     pub ascii: bool,
 }
@@ -30,49 +33,39 @@ pub(crate) struct FigureRow {
     /// Its first step and its last. Those in between may belong to other rows.
     pub steps: Span,
     pub down: NodeSet,
-    pub has_arrows: bool,
-    /// The contents of all columns, from left to right.
-    pub pieces: Vec<Piece>,
+    /// The lanes as text.
+    pub line: String,
+    pub shapes: Shapes,
+    pub has_bug: bool,
+    /// The remark on timeouts that are left out. Like the tag of a bug, it is already part of `line`.
+    pub earlier_timeouts: Option<String>,
     pub result: String,
     pub tone: Tone,
 }
 
-/// A text, or a symbol that fills its columns.
-pub(crate) struct Piece {
-    pub columns: Range<usize>,
-    pub content: Content,
+/// The lanes of a row as the parts of a drawing. All positions are columns.
+pub(crate) struct Shapes {
+    pub subject: Subject,
+    pub symbols: BTreeMap<u16, Symbol>,
+    pub walls: Vec<u16>,
+    /// The forms of the label, from the best to the shortest.
+    pub labels: Vec<String>,
     /// Its color on a [canvas](super::canvas).
     pub ink: &'static str,
 }
 
-pub(crate) enum Content {
-    Symbol(Symbol),
-    Text(String),
-}
-
-impl Piece {
-    /// Appends the next piece if that continues this text or line. Returns whether it does.
-    pub fn extend(&mut self, next: &Piece) -> bool {
-        match (&mut self.content, &next.content) {
-            (Content::Text(text), Content::Text(more)) if self.ink == next.ink => text.push_str(more),
-            (Content::Symbol(symbol), Content::Symbol(other))
-                if symbol == other && matches!(other, Symbol::Blank | Symbol::Line | Symbol::Cluster) => {}
-            _ => return false,
-        }
-        self.columns.end = next.columns.end;
-        true
-    }
-
-    fn symbol(&self) -> Option<Symbol> {
-        if let Content::Symbol(symbol) = self.content { Some(symbol) } else { None }
-    }
-
-    fn text(&self, ascii: bool) -> String {
-        match &self.content {
-            Content::Symbol(symbol) => symbol.character(ascii).to_string().repeat(self.columns.len()),
-            Content::Text(text) => text.clone(),
-        }
-    }
+/// What a row's label is about.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Subject {
+    /// Arrows that share a line from `left` to `right`. All of them begin at `hub`, or all end there.
+    Arrows {
+        left: u16,
+        hub: u16,
+        right: u16,
+    },
+    /// An event on a lane, or a message from its node to itself.
+    Node(u16),
+    Cluster,
 }
 
 impl PhaseFigure {
@@ -93,8 +86,7 @@ impl PhaseFigure {
         let names: String = self.names.iter().map(above_lane).collect();
         let mut text = line(heading, &names, catalog.get("sequence.result"));
         for row in &self.rows {
-            let lanes: String = row.pieces.iter().map(|piece| piece.text(self.ascii)).collect();
-            text += &line(&row.steps.label(), &lanes, &row.result);
+            text += &line(&row.steps.label(), &row.line, &row.result);
         }
 
         let legend = self.legend();
@@ -104,12 +96,16 @@ impl PhaseFigure {
                 .map(|(symbol, key)| format!("{} {}", symbol.character(self.ascii), catalog.get(key)));
             text += &line("", &join(entries, "   "), "");
         }
+        if let Some(logs) = &self.logs {
+            text += "\n";
+            text += &logs.text(self.ascii);
+        }
         text
     }
 
     /// The symbols in the rows that need an explanation, each with its catalog key.
     fn legend(&self) -> BTreeMap<Symbol, &'static str> {
-        let symbols = self.rows.iter().flat_map(|row| &row.pieces).filter_map(Piece::symbol);
+        let symbols = self.rows.iter().flat_map(|row| row.shapes.symbols.values().copied());
         symbols.filter_map(|symbol| Some((symbol, symbol.meaning()?))).collect()
     }
 }

@@ -1,7 +1,22 @@
-//! How exported diagrams write a text: in ASCII, in a column, and in Mermaid.
+//! How exported diagrams write a text: shortened, in ASCII, in a column, and in Mermaid.
 
 use crate::i18n::text_layout::width;
-use crate::model::text::plain;
+use crate::model::text::{clip, plain};
+
+/// A word with more characters can only be a value. As many remain of it as in a log entry.
+const MAX_WORD_CHARS: usize = 24;
+
+/// Shortens the long values in a text, so that one of them does not widen a whole figure.
+pub(crate) fn with_short_values(text: &str) -> String {
+    let is_separator = |ch: char| " ，。；：、".contains(ch);
+    let mut shortened = String::new();
+    for piece in text.split_inclusive(is_separator) {
+        let word = piece.trim_end_matches(is_separator);
+        shortened += &clip(word, MAX_WORD_CHARS);
+        shortened += &piece[word.len()..];
+    }
+    shortened
+}
 
 /// Fills a text with blanks up to `columns`. A wider one stays whole.
 pub(crate) fn padded(text: &str, columns: usize) -> String {

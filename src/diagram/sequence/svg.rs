@@ -86,7 +86,7 @@ impl Sequence {
         );
         for (node, name) in NodeId::all(self.names.len() as u8).zip(&self.names) {
             let is_down: Vec<bool> = self.rows.iter().map(|row| row.down.contains(node)).collect();
-            draw_lane(&mut canvas, layout.lane_x(node), name, &is_down);
+            draw_lane(&mut canvas, layout.lane_x(node), name, &is_down, ROW_HEIGHT);
         }
 
         // Texts are drawn after all marks, so that no line runs over them.
@@ -102,7 +102,7 @@ impl Sequence {
 }
 
 /// The middle of a row.
-pub(crate) fn row_middle(index: usize) -> f32 {
+fn row_middle(index: usize) -> f32 {
     HEADER_HEIGHT + ROW_HEIGHT * (index as f32 + 0.5)
 }
 
@@ -278,7 +278,7 @@ impl<'a> Layout<'a> {
 }
 
 /// A node's name, and its line, which is dotted in the rows in which the node is down.
-pub(crate) fn draw_lane(canvas: &mut Canvas, x: f32, name: &str, is_down: &[bool]) {
+pub(crate) fn draw_lane(canvas: &mut Canvas, x: f32, name: &str, is_down: &[bool], row_height: f32) {
     // The line has one piece for each stretch of rows in which the node stays up or down. A piece ends in the
     // middle of the row with the next crash or restart.
     let mut top = HEADER_HEIGHT - NAME_MARGIN;
@@ -286,7 +286,7 @@ pub(crate) fn draw_lane(canvas: &mut Canvas, x: f32, name: &str, is_down: &[bool
     for stretch in is_down.chunk_by(|row, next| row == next) {
         next_row += stretch.len();
         let is_last = next_row == is_down.len();
-        let bottom = if is_last { row_middle(next_row) - ROW_HEIGHT / 2.0 } else { row_middle(next_row) };
+        let bottom = HEADER_HEIGHT + row_height * (next_row as f32 + if is_last { 0.0 } else { 0.5 });
         let dashes = if stretch[0] { DOTTED } else { SOLID };
         canvas.line(&[(x, top), (x, bottom)], canvas::LANE, dashes);
         top = bottom;

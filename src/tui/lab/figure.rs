@@ -3,6 +3,8 @@
 use super::cache::{map_diagram, map_show};
 use super::map;
 use crate::diagram::export::phases::PhaseFigure;
+use crate::diagram::logs::LogFigure;
+use crate::diagram::overview;
 use crate::diagram::trail::Trail;
 use crate::diagram::trail::shown::Viewpoint;
 use crate::history::timeline::Timeline;
@@ -33,5 +35,18 @@ pub(crate) fn since(
     let (diagram, table) = (map_diagram(&facts), NodeTable::default());
     let map = map::scene(&diagram, &table, None);
     let scene = LaneScene { trail: &rows, facts: Some(&facts), ..LaneScene::new(&map) };
-    figure::of(scene, ascii, catalog.language.catalog())
+    let roles = distinct_roles(&overview::at(history, start).table, catalog);
+    PhaseFigure { roles, ..figure::of(scene, ascii, catalog.language.catalog()) }
+}
+
+/// The logs to draw below that trail.
+pub(crate) fn logs_since(first_step: u64, session: &Session, catalog: &MessageCatalog) -> LogFigure {
+    let _names = NodeNamesGuard::new(session.own_names());
+    LogFigure::since(first_step, session.history(), catalog)
+}
+
+/// The role of each node, or nothing if all have the same.
+fn distinct_roles(table: &NodeTable, catalog: &MessageCatalog) -> Vec<String> {
+    let roles: Vec<String> = table.rows.iter().map(|row| catalog.format(&row.role)).collect();
+    if roles.iter().all(|role| *role == roles[0]) { Vec::new() } else { roles }
 }

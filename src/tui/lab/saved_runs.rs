@@ -6,6 +6,7 @@
 use super::captions::Captions;
 use super::selection::most_active_node;
 use super::{Lab, Notice, figure};
+use crate::diagram::logs::LogFigure;
 use crate::i18n::MessageCatalog;
 use crate::model::text::normalize_text;
 use crate::model::{Diagnostic, UiText};
@@ -41,11 +42,13 @@ impl Lab {
         Ok(with_way_to_open(key, &file).with("copy", backup_name))
     }
 
-    /// Saves the trail up to the current step as a drawing, under a name that no file has.
+    /// Saves the trail up to the current step and the logs as a drawing, under a name that no file has.
     pub(super) fn save_phases(&mut self, catalog: &MessageCatalog) {
         let path = files::free_name(Path::new(&format!("{}.svg", self.facts.profile.name)), "phases");
         let (ascii, overwrite) = (false, false);
-        let svg = figure::since(0, &self.session, ascii, catalog).svg(catalog);
+        let mut figure = figure::since(0, &self.session, ascii, catalog);
+        figure.logs = Some(figure::logs_since(0, &self.session, catalog)).filter(LogFigure::has_entries);
+        let svg = figure.svg(catalog);
 
         match AtomicFile::open(&path).and_then(|file| file.write(&svg, overwrite)) {
             Ok(()) => {

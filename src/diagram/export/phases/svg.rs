@@ -1,154 +1,253 @@
 //! The [figure of a trail](super) as a standalone SVG drawing. Its arrows are unbroken, with their labels above them.
+//!
+//! The lanes are at the top, with the results to their right. Below them are the logs, if any, and the legend. The rows
+//! move together as far as that helps the drawing to fit a slide.
 
-use super::{Content, FigureRow, PhaseFigure, Piece};
+use super::{FigureRow, PhaseFigure, Shapes, Subject};
 use crate::diagram::export::canvas::{self, Anchor, Canvas, Point, SOLID, text_width};
+use crate::diagram::logs::LogFigure;
 use crate::diagram::sequence::NodeEvent;
 use crate::diagram::sequence::lanes::Symbol;
 use crate::diagram::sequence::svg::{
-    DASHED, HEADER_HEIGHT, MARGIN, ROW_HEIGHT, draw_lane, draw_node_event, row_middle, tone_color,
+    DASHED, HEADER_HEIGHT, MARGIN, ROW_HEIGHT, draw_lane, draw_node_event, tone_color,
 };
 use crate::i18n::MessageCatalog;
 use crate::model::NodeId;
+use grid::{Grid, LABEL_GAP, MARK_WIDTH, PlacedLabel};
 use std::ops::Range;
 
-/// The width of a column in pixels. Those next to a lane are wider, because marks stand side by side there.
-const LETTER_WIDTH: f32 = 7.0;
-const MARK_WIDTH: f32 = 15.0;
-/// The number of wide columns on each side of a lane.
-const MARK_COLUMNS: usize = 2;
-/// How far a label is above its arrow.
-const LABEL_LIFT: f32 = 11.5;
+mod grid;
 
-/// The positions of the columns in pixels.
-struct Grid {
-    pitch: usize,
-    /// The left edge of each column, and the right edge of the last.
-    edges: Vec<f32>,
+/// Sizes in pixels.
+const SLIDE_HEIGHT: f32 = 720.0;
+/// In a lower row, a label would touch the marks above it.
+const MIN_ROW_HEIGHT: f32 = 22.0;
+/// The distance between two lanes at which a word such as "crashed" fits between a mark and a wall.
+const WALLED_PITCH: f32 = 160.0;
+/// The background of a text.
+const BOX_HEIGHT: f32 = 18.0;
+/// The space above and below the part with the logs and the legend.
+const FOOT_MARGIN: f32 = 6.0;
+
+/// Where the parts of the drawing are.
+struct Layout<'a> {
+    grid: Grid,
+    labels: Vec<Option<PlacedLabel<'a>>>,
+    results_start: f32,
+    row_height: f32,
+    legend: Legend<'a>,
+    size: Point,
+}
+
+/// The meanings of the symbols, and the notes on the logs.
+struct Legend<'a> {
+    entries: Vec<LegendEntry<'a>>,
+    /// The rows that the logs and the legend take together.
+    rows: usize,
+}
+
+struct LegendEntry<'a> {
+    symbol: Option<Symbol>,
+    text: &'a str,
+    x: f32,
+    /// Counted from the headings of the logs.
+    row: usize,
 }
 
 impl PhaseFigure {
     /// The figure as an SVG document.
     pub fn svg(&self, catalog: &MessageCatalog) -> String {
-        let [step, result] = ["sequence.step", "sequence.result"].map(|key| catalog.get(key));
-        let numbers = self.rows.iter().map(|row| text_width(&row.steps.label()));
-        let numbers_end = MARGIN + numbers.fold(text_width(step), f32::max);
-        let grid = Grid::new(numbers_end, self.pitch, self.names.len());
-        let results_start = grid.edges[grid.edges.len() - 1];
-        let results_width =
-            self.rows.iter().map(|row| text_width(&row.result)).fold(text_width(result), f32::max);
+        let headings = self.headings();
+        let layout = Layout::new(self, &headings, catalog);
+        let Layout { grid, row_height, results_start, .. } = layout;
+        let mut canvas = Canvas::new(layout.size, catalog.get("sequence.title"), catalog);
 
-        let legend = self.legend();
-        let entry_width = |key: &str| MARK_WIDTH + text_width(catalog.get(key)) + MARGIN;
-        let legend_end = grid.lane(0) + legend.values().map(|key| entry_width(key)).sum::<f32>();
-        let legend_y = row_middle(self.rows.len()) + MARGIN / 2.0;
-
-        let size = (legend_end.max(results_start + results_width + MARGIN), legend_y + MARGIN);
-        let mut canvas = Canvas::new(size, catalog.get("sequence.title"), catalog);
-        canvas.text((numbers_end, HEADER_HEIGHT / 2.0), Anchor::End, step, canvas::DIM);
+        let result = catalog.get("sequence.result");
         canvas.text((results_start, HEADER_HEIGHT / 2.0), Anchor::Start, result, canvas::DIM);
-        for (node, name) in NodeId::all(self.names.len() as u8).zip(&self.names) {
+        for (node, heading) in NodeId::all(headings.len() as u8).zip(&headings) {
             let is_down: Vec<bool> = self.rows.iter().map(|row| row.down.contains(node)).collect();
-            draw_lane(&mut canvas, grid.lane(node.index()), name, &is_down);
+            draw_lane(&mut canvas, grid.lane(node.index()), heading, &is_down, row_height);
         }
 
-        for (index, row) in self.rows.iter().enumerate() {
-            let y = row_middle(index);
-            canvas.text((numbers_end, y), Anchor::End, &row.steps.label(), canvas::DIM);
-            grid.draw_row(&mut canvas, row, y);
-            canvas.text((results_start, y), Anchor::Start, &row.result, tone_color(row.tone));
+        let row_middle = |top: f32, index: usize| top + row_height * (index as f32 + 0.5);
+        for (index, (row, label)) in self.rows.iter().zip(&layout.labels).enumerate() {
+            let y = row_middle(HEADER_HEIGHT, index);
+            layout.draw_row(&mut canvas, &row.shapes, label.as_ref(), y);
+            draw_result(&mut canvas, (results_start, y), row, catalog);
         }
 
-        let mut x = grid.lane(0);
-        for (symbol, key) in legend {
-            draw_symbol(&mut canvas, (x, legend_y), symbol, canvas::DIM);
-            canvas.text((x + MARK_WIDTH, legend_y), Anchor::Start, catalog.get(key), canvas::DIM);
-            x += entry_width(key);
+        let foot = HEADER_HEIGHT + row_height * self.rows.len() as f32 + FOOT_MARGIN;
+        if let Some(logs) = &self.logs {
+            let (width, height) = layout.size;
+            let top = foot - FOOT_MARGIN / 2.0;
+            canvas.rectangle((0.0, top), (width, height - top), canvas::STRIPE, "none");
+            logs.draw_table(&mut canvas, (MARGIN, foot), row_height);
+        }
+        for entry in &layout.legend.entries {
+            entry.draw(&mut canvas, row_middle(foot, entry.row));
         }
         canvas.finish()
     }
+
+    /// The text in the box above each lane.
+    fn headings(&self) -> Vec<String> {
+        if self.roles.is_empty() {
+            return self.names.clone();
+        }
+        self.names.iter().zip(&self.roles).map(|(name, role)| format!("{name} {role}")).collect()
+    }
 }
 
-impl Grid {
-    fn new(left: f32, pitch: usize, lanes: usize) -> Grid {
-        let mut edges = vec![left];
-        for column in 0..pitch * lanes {
-            let is_wide = (column % pitch).abs_diff(pitch / 2) <= MARK_COLUMNS;
-            edges.push(edges[column] + if is_wide { MARK_WIDTH } else { LETTER_WIDTH });
+impl<'a> Layout<'a> {
+    fn new(figure: &'a PhaseFigure, headings: &[String], catalog: &'a MessageCatalog) -> Layout<'a> {
+        let box_width = headings.iter().map(|heading| text_width(heading) + 2.0 * MARGIN).fold(0.0, f32::max);
+        let has_walls = figure.rows.iter().any(|row| !row.shapes.walls.is_empty());
+        let least_pitch = (box_width + MARGIN).max(if has_walls { WALLED_PITCH } else { 0.0 });
+        let mut grid = Grid::new(headings.len(), figure.pitch, least_pitch);
+        let place_labels =
+            |grid: Grid| figure.rows.iter().map(|row| grid.place_label(&row.shapes)).collect::<Vec<_>>();
+
+        // Labels may reach beyond the outer lanes.
+        let overhang = (box_width / 2.0).max(3.0 * MARK_WIDTH);
+        let mut extent = grid.lane(0) - overhang..grid.lane(headings.len() - 1) + overhang;
+        for label in place_labels(grid).iter().flatten() {
+            extent = extent.start.min(label.extent.start)..extent.end.max(label.extent.end);
         }
-        Grid { pitch, edges }
+        grid.first_lane += MARGIN - extent.start;
+        let results_start = extent.end - extent.start + 2.0 * MARGIN;
+
+        let results =
+            figure.rows.iter().map(|row| tag_width(row, catalog) + text_width(&result_text(row, catalog)));
+        let results_width = results.fold(text_width(catalog.get("sequence.result")), f32::max);
+        let table_width = figure.logs.as_ref().map_or(0.0, LogFigure::table_width);
+        let right = (results_start + results_width).max(MARGIN + table_width);
+        let legend = Legend::new(figure, right, catalog);
+        let width = legend.entries.iter().map(LegendEntry::end).fold(right, f32::max) + MARGIN;
+
+        let rows = (figure.rows.len() + legend.rows) as f32;
+        let fixed_height = HEADER_HEIGHT + 2.0 * FOOT_MARGIN;
+        let row_height = ((SLIDE_HEIGHT - fixed_height) / rows).floor().clamp(MIN_ROW_HEIGHT, ROW_HEIGHT);
+        let size = (width, fixed_height + rows * row_height);
+        Layout { grid, labels: place_labels(grid), results_start, row_height, legend, size }
     }
 
-    fn middle(&self, columns: &Range<usize>) -> f32 {
-        self.edges[columns.start].midpoint(self.edges[columns.end])
-    }
-
-    fn lane(&self, index: usize) -> f32 {
-        let column = index * self.pitch + self.pitch / 2;
-        self.middle(&(column..column + 1))
-    }
-
-    /// Where a piece is drawn. Unlike in a cell, two arrowheads can meet on a lane.
-    fn x_of(&self, piece: &Piece) -> f32 {
-        match piece.symbol() {
-            Some(Symbol::Left | Symbol::Right) => self.lane(piece.columns.start / self.pitch),
-            _ => self.middle(&piece.columns),
+    fn draw_row(&self, canvas: &mut Canvas, shapes: &Shapes, label: Option<&PlacedLabel<'_>>, y: f32) {
+        let grid = self.grid;
+        let top = y - self.row_height / 2.0;
+        for wall in &shapes.walls {
+            canvas.rectangle((grid.x(*wall) - 1.0, top), (2.0, self.row_height), canvas::BAD, canvas::BAD);
         }
-    }
 
-    fn draw_row(&self, canvas: &mut Canvas, row: &FigureRow, y: f32) {
-        let shaft = self.draw_shaft(canvas, row, y).unwrap_or_default();
-        for (index, piece) in row.pieces.iter().enumerate() {
-            let x = self.x_of(piece);
-            match &piece.content {
-                Content::Text(text) if shaft.contains(&x) => {
-                    canvas.label((x, y - LABEL_LIFT), Anchor::Middle, text.trim(), piece.ink);
-                }
-                Content::Text(text) => {
-                    let (x, anchor) = self.beside_mark(&row.pieces, index);
-                    canvas.label((x, y), anchor, text.trim(), piece.ink);
-                }
-                Content::Symbol(Symbol::Cluster) => {
-                    let ends = [piece.columns.start, piece.columns.end].map(|column| (self.edges[column], y));
-                    canvas.line(&ends, canvas::DIM, DASHED);
-                }
-                Content::Symbol(symbol) => draw_symbol(canvas, (x, y), *symbol, piece.ink),
+        if shapes.subject == Subject::Cluster {
+            canvas.line(&[(MARGIN, y), (self.results_start - MARGIN, y)], canvas::DIM, DASHED);
+            if let Some(PlacedLabel { extent, .. }) = label {
+                let size = (extent.end - extent.start + 2.0 * LABEL_GAP, BOX_HEIGHT);
+                canvas.rectangle(
+                    (extent.start - LABEL_GAP, y - BOX_HEIGHT / 2.0),
+                    size,
+                    canvas::PAPER,
+                    "none",
+                );
             }
         }
-    }
 
-    /// A text is narrower than its columns, so it moves up to the mark that it describes.
-    fn beside_mark(&self, pieces: &[Piece], index: usize) -> (f32, Anchor) {
-        let is_mark = |piece: &Piece| {
-            !matches!(
-                piece.symbol(),
-                None | Some(Symbol::Blank | Symbol::Lane | Symbol::Wall | Symbol::Cluster)
-            )
-        };
-        let columns = &pieces[index].columns;
-        if pieces[..index].last().is_some_and(is_mark) {
-            (self.edges[columns.start] + LETTER_WIDTH, Anchor::Start)
-        } else if pieces.get(index + 1).is_some_and(is_mark) {
-            (self.edges[columns.end] - LETTER_WIDTH, Anchor::End)
-        } else {
-            (self.middle(columns), Anchor::Middle)
+        // The label comes first, because its outline must not cover an arrow or a symbol.
+        if let Some(label) = label {
+            canvas.label((label.x(), y - label.lift), label.anchor, label.text, shapes.ink);
+        }
+        if let Subject::Arrows { left, right, .. } = shapes.subject {
+            canvas.line(&[(grid.x(left), y), (grid.x(right), y)], shapes.ink, SOLID);
+        }
+        for (&column, &symbol) in &shapes.symbols {
+            // Unlike in a cell, two arrowheads can meet on a lane.
+            let is_head = matches!(symbol, Symbol::Left | Symbol::Right);
+            let x = if is_head { grid.nearest_line(column) } else { grid.x(column) };
+            draw_symbol(canvas, (x, y), symbol, shapes.ink);
         }
     }
+}
 
-    /// Draws the line that the arrows of a row share, and returns its extent.
-    fn draw_shaft(&self, canvas: &mut Canvas, row: &FigureRow, y: f32) -> Option<Range<f32>> {
-        let is_on_shaft = |symbol| {
-            !matches!(symbol, Symbol::Blank | Symbol::Lane | Symbol::Wall | Symbol::Refused | Symbol::ToSelf)
-        };
-        let mut parts =
-            row.pieces.iter().filter(|piece| row.has_arrows && piece.symbol().is_some_and(is_on_shaft));
+impl<'a> Legend<'a> {
+    /// Places the entries beside the logs if they fit between those and `right`, and otherwise below them.
+    fn new(figure: &'a PhaseFigure, right: f32, catalog: &'a MessageCatalog) -> Legend<'a> {
+        let logs = figure.logs.as_ref();
+        let table_rows = logs.map_or(0, LogFigure::row_count);
+        let table_end = MARGIN + logs.map_or(0.0, LogFigure::table_width);
 
-        // A loss or a crash is red whatever the color of the messages.
-        let ink =
-            parts.clone().find(|piece| !matches!(piece.symbol(), Some(Symbol::Dropped | Symbol::Crash)))?.ink;
-        let extent = self.x_of(parts.next()?)..self.x_of(parts.next_back()?);
-        canvas.line(&[(extent.start, y), (extent.end, y)], ink, SOLID);
-        Some(extent)
+        let beside = Legend::flow(figure, table_end + 2.0 * MARGIN..right, 1, catalog);
+        if beside.rows <= table_rows && beside.entries.iter().all(|entry| entry.end() <= right) {
+            return Legend { rows: table_rows, ..beside };
+        }
+        Legend::flow(figure, 1.5 * MARGIN..right, table_rows, catalog)
     }
+
+    /// Fills rows with the entries, from this one down.
+    fn flow(
+        figure: &'a PhaseFigure,
+        room: Range<f32>,
+        first_row: usize,
+        catalog: &'a MessageCatalog,
+    ) -> Legend<'a> {
+        let symbols = figure.legend().into_iter().map(|(symbol, key)| (Some(symbol), catalog.get(key)));
+        let notes = figure.logs.iter().flat_map(|logs| &logs.notes).map(|note| (None, note.as_str()));
+
+        let mut entries: Vec<LegendEntry<'a>> = Vec::new();
+        for (symbol, text) in symbols.chain(notes) {
+            let mut entry = LegendEntry { symbol, text, x: room.start, row: first_row };
+            if let Some(last) = entries.last() {
+                let x = last.end() + MARGIN;
+                let fits = x + entry.width() <= room.end;
+                (entry.x, entry.row) = if fits { (x, last.row) } else { (room.start, last.row + 1) };
+            }
+            entries.push(entry);
+        }
+        Legend { rows: entries.last().map_or(first_row, |last| last.row + 1), entries }
+    }
+}
+
+impl LegendEntry<'_> {
+    fn indent(&self) -> f32 {
+        if self.symbol.is_some() { 1.5 * MARK_WIDTH } else { 0.0 }
+    }
+
+    fn width(&self) -> f32 {
+        self.indent() + text_width(self.text)
+    }
+
+    fn end(&self) -> f32 {
+        self.x + self.width()
+    }
+
+    fn draw(&self, canvas: &mut Canvas, y: f32) {
+        if let Some(symbol) = self.symbol {
+            draw_symbol(canvas, (self.x + MARK_WIDTH / 2.0, y), symbol, canvas::DIM);
+        }
+        canvas.text((self.x + self.indent(), y), Anchor::Start, self.text, canvas::DIM);
+    }
+}
+
+/// The room before a result for the tag of a bug.
+fn tag_width(row: &FigureRow, catalog: &MessageCatalog) -> f32 {
+    if row.has_bug { text_width(catalog.get("trail.bug")) + MARGIN } else { 0.0 }
+}
+
+fn result_text(row: &FigureRow, catalog: &MessageCatalog) -> String {
+    match &row.earlier_timeouts {
+        Some(count) if row.result.is_empty() => count.clone(),
+        Some(count) => catalog
+            .fill("sequence.and", &[("text", row.result.clone().into()), ("next", count.clone().into())]),
+        None => row.result.clone(),
+    }
+}
+
+fn draw_result(canvas: &mut Canvas, (x, y): Point, row: &FigureRow, catalog: &MessageCatalog) {
+    let indent = tag_width(row, catalog);
+    if row.has_bug {
+        let width = indent - MARGIN / 2.0;
+        canvas.rectangle((x, y - BOX_HEIGHT / 2.0), (width, BOX_HEIGHT), canvas::BAD, "none");
+        canvas.text((x + width / 2.0, y), Anchor::Middle, catalog.get("trail.bug"), canvas::PAPER);
+    }
+    canvas.text((x + indent, y), Anchor::Start, &result_text(row, catalog), tone_color(row.tone));
 }
 
 fn draw_symbol(canvas: &mut Canvas, at @ (x, y): Point, symbol: Symbol, ink: &str) {
@@ -167,13 +266,12 @@ fn draw_symbol(canvas: &mut Canvas, at @ (x, y): Point, symbol: Symbol, ink: &st
             canvas.cross(at, 2.8, canvas::PAPER);
         }
         Symbol::Dropped => canvas.cross(at, 5.0, canvas::BAD),
-        Symbol::Wall => canvas.rectangle((x - 1.0, y - ROW_HEIGHT / 2.0), (2.0, ROW_HEIGHT), ink, ink),
         Symbol::Client => draw_node_event(canvas, at, NodeEvent::Client, ink),
         Symbol::Timer => draw_node_event(canvas, at, NodeEvent::Timer, ink),
         Symbol::Crash => draw_node_event(canvas, at, NodeEvent::Crash, ink),
         Symbol::Restart => draw_node_event(canvas, at, NodeEvent::Restart, ink),
         Symbol::Other => draw_node_event(canvas, at, NodeEvent::Other, ink),
-        // Lanes and shafts are drawn whole.
+        // Walls are drawn whole.
         _ => {}
     }
 }

@@ -39,7 +39,7 @@ impl Lanes<'_, '_> {
         label: &Label,
         look: Look,
     ) -> Gaps {
-        let spans: Vec<Span> = fan.arrows.iter().map(|arrow| self.span(arrow, fan)).collect();
+        let spans = self.spans(fan);
         let points = self.points(fan, &spans, marks);
         if self.scene.facts.is_none() {
             self.painter.hit_map.marks.extend(points.iter().map(|(_, symbol)| *symbol));
@@ -50,7 +50,7 @@ impl Lanes<'_, '_> {
         let first = fan.first();
         let progress = first.progress.filter(|_| fan.arrows.len() == 1);
         let anchor = self.lane(fan.hub());
-        let Some(texts) = gaps.place_label(label, anchor, progress, first.fate.is_past()) else {
+        let Some(text) = gaps.place_label(label, anchor, progress, first.fate.is_past()) else {
             return self.draw_as_text(line, fan, label, look.label);
         };
 
@@ -59,7 +59,7 @@ impl Lanes<'_, '_> {
             self.fill(line, columns, stroke, look.line);
         }
         if let Some(progress) = progress {
-            let label_start = texts[0].columns.start;
+            let label_start = text.columns.start;
             let reached =
                 if spans[0].columns().contains(&label_start) { label_start } else { spans[0].at(progress) };
             self.fill(line, Span { head: reached, ..spans[0] }.columns(), Symbol::Line, look.line);
@@ -68,9 +68,7 @@ impl Lanes<'_, '_> {
         }
 
         self.draw_points(line, &points, look);
-        for text in &texts {
-            self.write(text.columns.start, line, &text.text, look.label);
-        }
+        self.write(text.columns.start, line, &text.text, look.label);
         if let Some(x) = self.selection_column(fan) {
             let theme = self.painter.theme;
             let around = Rect { x: x.saturating_sub(1), width: 3, ..line }.intersection(line);
@@ -107,12 +105,15 @@ impl Lanes<'_, '_> {
     pub(super) fn selection_column(&self, fan: &Fan<'_>) -> Option<u16> {
         let selected = fan.selected().filter(|_| fan.arrows.len() > 1)?;
         if is_to_self(selected) {
-            let spans: Vec<Span> = fan.arrows.iter().map(|arrow| self.span(arrow, fan)).collect();
-            let mut points = self.points(fan, &spans, &[]).into_iter();
+            let mut points = self.points(fan, &self.spans(fan), &[]).into_iter();
             return points.find(|(_, symbol)| *symbol == Symbol::ToSelf).map(|(x, _)| x);
         }
         let span = self.span(selected, fan);
         Some(if fan.has_one_sender() { span.head } else { span.tail })
+    }
+
+    pub(super) fn spans(&self, fan: &Fan<'_>) -> Vec<Span> {
+        fan.arrows.iter().map(|arrow| self.span(arrow, fan)).collect()
     }
 
     /// An arrow ends at a wall, or at its receiver's lane. It stops short of the lane if it has not arrived, or if it
@@ -161,7 +162,7 @@ impl Lanes<'_, '_> {
     }
 
     /// The tails and heads of a row. Of two in one column, the later one is seen.
-    fn points(&self, fan: &Fan<'_>, spans: &[Span], marks: &[Point]) -> Vec<Point> {
+    pub(super) fn points(&self, fan: &Fan<'_>, spans: &[Span], marks: &[Point]) -> Vec<Point> {
         let hub = self.lane(fan.hub());
         let mut points = Vec::new();
         for (arrow, span) in fan.arrows.iter().zip(spans) {

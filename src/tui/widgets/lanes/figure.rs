@@ -1,11 +1,12 @@
-//! Lays out a whole trail for [export](crate::diagram::export::phases). Each row is drawn as in the lab, into a line of
-//! cells that is then read back as symbols and texts.
+//! Lays out a whole trail for [export](crate::diagram::export::phases). Each row is drawn as in the lab for the text, and
+//! described by its symbols and its label for the drawing.
 
+use super::past::{earlier_timeouts, fan_of};
 use super::{LaneScene, Lanes, Retrospect};
 use crate::diagram::areas::Area;
 use crate::diagram::export::canvas;
-use crate::diagram::export::phases::{Content, FigureRow, PhaseFigure, Piece};
-use crate::diagram::sequence::lanes::Symbol;
+use crate::diagram::export::phases::{FigureRow, PhaseFigure, Shapes, Subject};
+use crate::diagram::export::spelling::with_short_values;
 use crate::diagram::sequence::outline::Span;
 use crate::diagram::trail::shown::TrailRow;
 use crate::i18n::MessageCatalog;
@@ -13,119 +14,132 @@ use crate::i18n::text_layout::width;
 use crate::model::overview::Tone;
 use crate::tui::theme::{Depth, Theme, ThemeName};
 use crate::tui::widgets::paint::Painter;
-use ratatui::buffer::{Buffer, Cell, CellWidth};
+use ratatui::buffer::{Buffer, CellWidth};
 use ratatui::layout::Rect;
-use ratatui::style::{Color, Modifier};
+use ratatui::style::Style;
 
 /// The least distance between two lanes, and the least width of all lanes together.
 const MIN_PITCH: usize = 16;
 const MIN_COLUMNS: usize = 60;
 /// The least room between the names of two nodes.
 const NAME_GAP: usize = 6;
-
-/// The symbols that a row of the trail can have.
-const SYMBOLS: [Symbol; 17] = [
-    Symbol::Blank,
-    Symbol::Lane,
-    Symbol::Sender,
-    Symbol::SentEarlier,
-    Symbol::Line,
-    Symbol::Right,
-    Symbol::Left,
-    Symbol::ToSelf,
-    Symbol::Refused,
-    Symbol::Dropped,
-    Symbol::Wall,
-    Symbol::Client,
-    Symbol::Timer,
-    Symbol::Crash,
-    Symbol::Restart,
-    Symbol::Other,
-    Symbol::Cluster,
-];
+/// The columns between two lanes that marks may take from a label.
+const MARK_COLUMNS: usize = 4;
 
 /// All rows of a scene's trail.
 pub(crate) fn of(scene: LaneScene<'_>, ascii: bool, catalog: &'static MessageCatalog) -> PhaseFigure {
-    let scene = LaneScene { retrospect: Some(Retrospect::default()), ..scene };
+    let scene = LaneScene { retrospect: Some(Retrospect::default()), cuts_values: true, ..scene };
     let names: Vec<String> = scene.nodes.iter().map(ToString::to_string).collect();
-    let usual_pitch = MIN_PITCH.max(MIN_COLUMNS / names.len());
-    let pitch = names.iter().map(|name| width(name) + NAME_GAP).fold(usual_pitch, usize::max);
 
-    let line = Rect::new(0, 0, (pitch * names.len()) as u16, 1);
-    let seat = |index: usize| Area { column: (index * pitch) as u16, row: 0, columns: pitch as u16, rows: 1 };
-    let seats = scene.nodes.iter().copied().zip((0..).map(seat)).collect();
-
-    // Symbols inherit the background's style, and texts are never dim. So a user's `●` cannot pass for a symbol.
-    let mut theme = Theme::new(ThemeName::Light, Depth::True, ascii);
-    theme.background = theme.background.dim();
-
-    let mut buffer = Buffer::empty(line);
+    let mut buffer = Buffer::default();
     let mut lanes = Lanes {
-        painter: &mut Painter::new(&mut buffer, theme, catalog),
+        painter: &mut Painter::new(&mut buffer, Theme::new(ThemeName::Light, Depth::True, ascii), catalog),
         scene: &scene,
-        area: line,
+        area: Rect::default(),
         results: None,
         label_column: None,
-        seats,
+        seats: Vec::new(),
         groups: &[],
         walls: Vec::new(),
     };
+    let pitch = lanes.figure_pitch(&names);
+    lanes.spread(pitch as u16);
+
     let rows = scene.trail.iter().map(|row| lanes.figure_row(row)).collect();
-    PhaseFigure { names, pitch, rows, ascii }
+    PhaseFigure { names, roles: Vec::new(), pitch, rows, logs: None, ascii }
 }
 
 impl<'a> Lanes<'a, '_> {
+    /// An even distance between the lanes at which the names fit, and some form of every label. So no row is written out.
+    fn figure_pitch(&self, names: &[String]) -> usize {
+        let for_names = names.iter().map(|name| width(name) + NAME_GAP);
+        let for_labels = self.scene.trail.iter().filter(|row| !row.arrows.is_empty()).filter_map(|row| {
+            let label = self.label(&fan_of(row), row.qualifiers);
+            label.forms.iter().map(|form| width(form) + MARK_COLUMNS).min()
+        });
+
+        let usual = MIN_PITCH.max(MIN_COLUMNS / names.len());
+        for_names.chain(for_labels).fold(usual, usize::max).next_multiple_of(2)
+    }
+
+    /// Makes the picture a single line, in which each node has this many columns.
+    fn spread(&mut self, pitch: u16) {
+        let seat = |index: u16| Area { column: index * pitch, row: 0, columns: pitch, rows: 1 };
+        self.seats = self.scene.nodes.iter().copied().zip((0..).map(seat)).collect();
+        self.area = Rect::new(0, 0, pitch * self.seats.len() as u16, 1);
+        self.painter.buffer.resize(self.area);
+    }
+
     fn figure_row(&mut self, row: &'a TrailRow) -> FigureRow {
         let catalog = self.painter.catalog;
         self.painter.clear(self.area, self.painter.theme.background);
         self.draw_past_row(self.area, row);
-        let pieces = self.read_pieces();
+        let shapes = self.shapes(row);
 
-        // A change of the network has its sentence across the lanes, unless that was too long.
-        let result = row.current_result().map(|sentence| sentence.fitted(usize::MAX, catalog));
-        let is_on_lanes = |result: &String| {
-            row.arrows.is_empty() && row.marks.is_empty() && width(result) + 2 <= usize::from(self.area.width)
-        };
-        let mut result = result.filter(|result| !is_on_lanes(result)).unwrap_or_default();
+        let is_on_lanes = shapes.subject == Subject::Cluster && !shapes.labels.is_empty();
+        let sentence = row.current_result().filter(|_| !is_on_lanes);
+        let mut result = sentence.map(|sentence| sentence.fitted(usize::MAX, catalog)).unwrap_or_default();
         let mut tone = row.result.as_ref().map_or(Tone::Neutral, |sentence| sentence.tone());
         if row.has_violation {
             result = catalog.fill("sequence.with-violation", &[("text", result.into())]);
             tone = Tone::Bad;
         }
 
-        let steps = Span { first: row.steps[0], last: row.steps[row.steps.len() - 1] };
-        FigureRow { steps, down: row.down, has_arrows: !row.arrows.is_empty(), pieces, result, tone }
+        FigureRow {
+            steps: Span { first: row.steps[0], last: row.steps[row.steps.len() - 1] },
+            down: row.down,
+            line: self.drawn_line(),
+            shapes,
+            has_bug: row.has_bug,
+            earlier_timeouts: earlier_timeouts(row).map(|count| catalog.format(&count)),
+            result: with_short_values(&result),
+            tone,
+        }
     }
 
-    /// What has been drawn, from left to right.
-    fn read_pieces(&self) -> Vec<Piece> {
-        let mut pieces: Vec<Piece> = Vec::new();
+    fn drawn_line(&self) -> String {
+        let mut line = String::new();
         let mut column = 0;
         while let Some(cell) = self.painter.buffer.content.get(column) {
-            let columns = column..column + usize::from(cell.cell_width().max(1));
-            column = columns.end;
-
-            let content = self.content_of(cell);
-            let piece = Piece { columns, content, ink: ink_of(cell.fg, &self.painter.theme) };
-            if !pieces.last_mut().is_some_and(|last| last.extend(&piece)) {
-                pieces.push(piece);
-            }
+            line += cell.symbol();
+            column += usize::from(cell.cell_width().max(1));
         }
-        pieces
+        line
     }
 
-    fn content_of(&self, cell: &Cell) -> Content {
-        let symbol = SYMBOLS.into_iter().find(|symbol| cell.symbol().starts_with(self.character(*symbol)));
-        match symbol {
-            Some(symbol) if cell.modifier.contains(Modifier::DIM) => Content::Symbol(symbol),
-            _ => Content::Text(cell.symbol().into()),
-        }
+    /// The parts of the row that has just been drawn.
+    fn shapes(&self, row: &TrailRow) -> Shapes {
+        let marks = self.mark_points(row);
+        let (subject, points, labels, color) = if !row.arrows.is_empty() {
+            let fan = fan_of(row);
+            let spans = self.spans(&fan);
+            let hub = self.lane(fan.hub());
+            let ends = spans.iter().flat_map(|span| [span.tail, span.head]);
+            let (left, right) = (ends.clone().fold(hub, u16::min), ends.fold(hub, u16::max));
+
+            let subject =
+                if left < right { Subject::Arrows { left, hub, right } } else { Subject::Node(hub) };
+            let label = self.label(&fan, row.qualifiers);
+            (subject, self.points(&fan, &spans, &marks), label.forms, self.color_of(fan.first()))
+        } else if let Some(mark) = row.marks.last() {
+            (Subject::Node(self.lane(mark.node)), marks, vec![self.marks_text(row)], self.mark_color(mark))
+        } else {
+            // A change of the network has its sentence across the lanes, unless that is too long.
+            let text = row.result.as_ref().map(|sentence| sentence.fitted(usize::MAX, self.painter.catalog));
+            let fitting = text.filter(|text| width(text) + 2 <= usize::from(self.area.width));
+            (Subject::Cluster, marks, Vec::from_iter(fitting), self.painter.theme.text)
+        };
+
+        let walls = if subject == Subject::Cluster { Vec::new() } else { self.walls.clone() };
+        let ink = ink_of(color, &self.painter.theme);
+        Shapes { subject, symbols: points.into_iter().collect(), walls, labels, ink }
     }
 }
 
 /// The color that the other exported diagrams have for a color of the screen.
-fn ink_of(color: Color, theme: &Theme) -> &'static str {
+fn ink_of(style: Style, theme: &Theme) -> &'static str {
     let colors = theme.colors;
+    let Some(color) = style.fg else { return canvas::TEXT };
     let mut rivals = colors.rivals.iter().zip(canvas::RIVALS);
     if let Some((_, ink)) = rivals.find(|(rival_color, _)| **rival_color == color) {
         return ink;

@@ -12,7 +12,7 @@
 
 use super::Lanes;
 use super::rows::{Arrow, Fan, Fate};
-use super::texts::{Label, LabelForm};
+use super::texts::Label;
 use crate::diagram::contents::ShownMessage;
 use crate::diagram::sequence::lanes::Symbol;
 use crate::i18n::text_layout::{cut, width};
@@ -24,24 +24,32 @@ use crate::tui::widgets::map::message_name;
 
 /// The room that a written row keeps for its hub and its label. To keep it, all peers but one are only counted.
 const HUB_AND_LABEL_COLUMNS: usize = 12;
+/// The widths to which a long value is cut, if its label would otherwise have no room beside the arrows.
+const VALUE_COLUMNS: [usize; 4] = [24, 12, 9, 6];
+
+struct LabelForm {
+    text: String,
+    /// What follows in parentheses, with them and a blank before them. It may be empty.
+    details: String,
+}
 
 impl Lanes<'_, '_> {
     pub(super) fn label(&self, fan: &Fan<'_>, qualifiers: Qualifiers) -> Label {
         let message = fan.first().message;
-        let mut forms = if self.explained_fields(message.label()).is_empty() {
+        let forms = if self.explained_fields(message.label()).is_empty() {
             self.usual_forms(message, qualifiers)
         } else {
             self.explained_forms(message)
         };
 
         let ending = self.ending(fan);
-        for form in &mut forms {
-            if message.is_rejection() {
-                form.text = format!("{} {}", self.character(Symbol::Refused), form.text);
-            }
-            form.text += &ending;
-        }
-        Label { forms }
+        let mark = if message.is_rejection() {
+            format!("{} ", self.character(Symbol::Refused))
+        } else {
+            String::new()
+        };
+        let whole = |form: &LabelForm| [mark.as_str(), &form.text, &ending, &form.details].concat();
+        Label { forms: forms.iter().map(whole).collect() }
     }
 
     /// The forms of a label, from the longest to the shortest.
@@ -65,17 +73,37 @@ impl Lanes<'_, '_> {
         {
             forms.push(self.form(&text, &[detail], None));
         }
-        if let Some(gist) = self.variant(label, "gist") {
-            forms.push(self.form(&gist, &[], None));
-        }
-        forms.push(self.form(&text, &[], None));
 
-        // A label without a name is only a value.
-        let name = message_name(&text);
-        if !name.is_empty() && name != text {
-            forms.push(self.form(name, &[], None));
-        }
+        // A gist that is longer than the plain text has a detail in it.
+        let mut plain = Vec::from_iter(self.variant(label, "gist"));
+        plain.insert(usize::from(plain.iter().any(|gist| width(gist) > width(&text))), text.clone());
+        plain.extend(self.shortened_texts(label, &text));
+        forms.extend(plain.iter().map(|text| self.form(text, &[], None)));
         forms
+    }
+
+    /// What can stand for a label's text: its name if the rest is in brackets, and otherwise the text with shorter values.
+    fn shortened_texts(&self, label: &UiText, text: &str) -> Vec<String> {
+        // A bracket or a colon may also be part of a value.
+        let name = message_name(text);
+        if name != text && !name.is_empty() && name == message_name(&self.with_values_cut(label, 0)) {
+            return vec![name.into()];
+        }
+
+        if !self.scene.cuts_values {
+            return Vec::new();
+        }
+        let longest = label.values.iter().map(|(_, value)| width(&value.to_string())).max().unwrap_or(0);
+        let limits = VALUE_COLUMNS.into_iter().filter(|columns| *columns < longest);
+        limits.map(|columns| self.with_values_cut(label, columns)).collect()
+    }
+
+    fn with_values_cut(&self, label: &UiText, columns: usize) -> String {
+        let mut label = label.clone();
+        for (_, value) in &mut label.values {
+            *value = cut(&value.to_string(), columns, self.painter.theme.glyphs.more).into();
+        }
+        self.lane_text(&label)
     }
 
     /// The forms that have every field that a lesson explains. If none of them fits, the row is written out.
@@ -104,7 +132,7 @@ impl Lanes<'_, '_> {
     fn form(&self, text: &str, details: &[String], authority: Option<&String>) -> LabelForm {
         let authority = authority.filter(|name| !text.contains(*name));
         let details = join(authority.into_iter().chain(details), &self.painter.catalog.comma());
-        let details = if details.is_empty() { details } else { format!("({details})") };
+        let details = if details.is_empty() { details } else { format!(" ({details})") };
         LabelForm { text: text.into(), details }
     }
 
@@ -260,7 +288,7 @@ impl Lanes<'_, '_> {
         };
 
         let room = columns.saturating_sub(width(&route) + 1);
-        let texts: Vec<String> = label.forms.iter().map(LabelForm::whole).collect();
+        let texts = &label.forms;
         let text = texts.iter().find(|text| width(text) <= room).unwrap_or(&texts[texts.len() - 1]);
         format!("{route} {}", cut(text, room, glyphs.more))
     }

@@ -48,35 +48,33 @@ impl<'a> Lanes<'a, '_> {
     }
 
     fn draw_messages(&mut self, line: Rect, row: &TrailRow) -> Gaps {
-        let arrows = row.arrows.iter().map(|arrow| Arrow {
-            message: &arrow.message,
-            progress: None,
-            fate: Fate::Past(arrow.end),
-            is_sent_earlier: arrow.is_sent_earlier,
-            is_selected: false,
-            rival: row.rival,
-        });
-        let fan = Fan { arrows: arrows.collect() };
-
+        let fan = fan_of(row);
         let label = self.label(&fan, row.qualifiers);
         let look = self.look_of(row, self.color_of(fan.first()));
         self.draw_fan(line, &fan, &self.mark_points(row), &label, look)
     }
 
     /// The symbols of a row's marks. The last one is on the node's lane.
-    fn mark_points(&self, row: &TrailRow) -> Vec<Point> {
+    pub(super) fn mark_points(&self, row: &TrailRow) -> Vec<Point> {
         let from_last = row.marks.iter().rev().zip(0..);
         from_last
             .map(|(mark, back)| (self.lane(mark.node).saturating_sub(back), node_symbol(mark.event)))
             .collect()
     }
 
-    fn draw_marks(&mut self, line: Rect, row: &TrailRow, last: &TrailMark) -> Gaps {
+    pub(super) fn mark_color(&self, mark: &TrailMark) -> Style {
         let theme = self.painter.theme;
+        if mark.event == NodeEvent::Crash { theme.bad.not_bold() } else { theme.text }
+    }
+
+    pub(super) fn marks_text(&self, row: &TrailRow) -> String {
         let catalog = self.painter.catalog;
-        let look =
-            self.look_of(row, if last.event == NodeEvent::Crash { theme.bad.not_bold() } else { theme.text });
-        let text = join(row.marks.iter().map(|mark| catalog.format(&mark.label)), &catalog.comma());
+        join(row.marks.iter().map(|mark| catalog.format(&mark.label)), &catalog.comma())
+    }
+
+    fn draw_marks(&mut self, line: Rect, row: &TrailRow, last: &TrailMark) -> Gaps {
+        let look = self.look_of(row, self.mark_color(last));
+        let text = self.marks_text(row);
 
         let points = self.mark_points(row);
         let mut gaps = self.gaps(&points, &[]);
@@ -120,10 +118,7 @@ impl<'a> Lanes<'a, '_> {
             self.draw_tag(place.map_or(line.x, |place| place.columns.start), line, tag);
         }
 
-        if row.earlier_timeouts > 0 {
-            let are_own = row.timed_out.iter().all(|node| row.marks.iter().any(|mark| mark.node == node));
-            let key = if are_own { "trail.earlier-timeouts" } else { "trail.earlier-timeouts-of" };
-            let count = UiText::plain(key).with("count", row.earlier_timeouts).with("names", row.timed_out);
+        if let Some(count) = earlier_timeouts(row) {
             let mut texts = Wording::LONGEST_FIRST.into_iter().map(|wording| wording.format(&count, catalog));
             if let Some(count) = texts.find_map(|text| gaps.place_beside(&text, anchor)) {
                 self.write(count.columns.start, line, &count.text, theme.dim);
@@ -175,4 +170,25 @@ impl<'a> Lanes<'a, '_> {
         let room = usize::from(cell.right() - x);
         self.write(x, cell, &cut(&sentence.fitted(room, catalog), room, theme.glyphs.more), style);
     }
+}
+
+/// The messages of a row that has some.
+pub(super) fn fan_of(row: &TrailRow) -> Fan<'_> {
+    let arrows = row.arrows.iter().map(|arrow| Arrow {
+        message: &arrow.message,
+        progress: None,
+        fate: Fate::Past(arrow.end),
+        is_sent_earlier: arrow.is_sent_earlier,
+        is_selected: false,
+        rival: row.rival,
+    });
+    Fan { arrows: arrows.collect() }
+}
+
+/// Counts the futile timeouts that are left out before a row, if there are any.
+pub(super) fn earlier_timeouts(row: &TrailRow) -> Option<UiText> {
+    let are_own = row.timed_out.iter().all(|node| row.marks.iter().any(|mark| mark.node == node));
+    let key = if are_own { "trail.earlier-timeouts" } else { "trail.earlier-timeouts-of" };
+    (row.earlier_timeouts > 0)
+        .then(|| UiText::plain(key).with("count", row.earlier_timeouts).with("names", row.timed_out))
 }

@@ -1,11 +1,12 @@
 //! Finds room for the texts in a row of the lanes.
 //!
-//! The ends of the arrows and the walls divide a row into *gaps*. A text stays within one gap, so it covers none of them.
+//! The ends of the arrows and the walls divide a row into *gaps*. A text stays within one gap, so it covers none of them,
+//! and none of them divides it. A label that fits no gap takes a shorter form, first by giving up its parenthesis.
 //!
 //! ```text
 //! ●─ Propose x=1 (slot 2) ────────▶                 on its arrow
 //! ●───────────────▶ Propose x=1 (slot 2)            beside a short arrow
-//! ●─ Propose x=1 ─▶─ (slot 2) ────▶─────────────▶   in two gaps
+//! ●─ Propose x=1 ─▶───────────────▶─────────────▶   between two heads
 //! ```
 
 use super::Lanes;
@@ -23,19 +24,7 @@ pub(super) type Point = (u16, Symbol);
 
 /// The forms of a row's label, from the best to the shortest. There is at least one.
 pub(super) struct Label {
-    pub forms: Vec<LabelForm>,
-}
-
-pub(super) struct LabelForm {
-    pub text: String,
-    /// What follows in parentheses, with them. It may be empty.
-    pub details: String,
-}
-
-impl LabelForm {
-    pub fn whole(&self) -> String {
-        if self.details.is_empty() { self.text.clone() } else { format!("{} {}", self.text, self.details) }
-    }
+    pub forms: Vec<String>,
 }
 
 /// The columns of the two ends of an arrow. They are the same for a message to its own sender.
@@ -133,34 +122,18 @@ impl Gaps {
         anchor: u16,
         progress: Option<f32>,
         is_solid: bool,
-    ) -> Option<Vec<Placed>> {
+    ) -> Option<Placed> {
         let offset = |spare: u16| match progress {
             Some(share) => Span { tail: 0, head: spare }.at(share),
             None => u16::from(is_solid && spare > 1),
         };
 
-        for form in &label.forms {
-            let whole = form.whole();
-            let in_one_gap = self
-                .best(anchor, |gap| gap.site != Site::BeyondWall && gap.fits(&whole, PADDING))
-                .or_else(|| self.best(anchor, |gap| gap.fits(&whole, 0)));
-            if let Some(index) = in_one_gap {
-                return Some(vec![self.0[index].take(&whole, anchor, offset)]);
-            }
-
-            let pairs = (1..self.0.len()).filter(|right| {
-                self.0[right - 1].fits(&form.text, 0) && self.0[*right].fits(&form.details, 0)
-            });
-            let rank = |right: &usize| {
-                (self.0[right - 1].site.max(self.0[*right].site), self.0[*right].distance(anchor))
-            };
-            if let Some(right) = pairs.min_by_key(rank) {
-                let between = self.0[right - 1].columns.end;
-                let text = self.0[right - 1].take(&form.text, between, |_| 0);
-                return Some(vec![text, self.0[right].take(&form.details, between, |_| 0)]);
-            }
-        }
-        None
+        label.forms.iter().find_map(|form| {
+            let index = self
+                .best(anchor, |gap| gap.site != Site::BeyondWall && gap.fits(form, PADDING))
+                .or_else(|| self.best(anchor, |gap| gap.fits(form, 0)))?;
+            Some(self.0[index].take(form, anchor, offset))
+        })
     }
 
     /// Places a text as near to the column `anchor` as possible, even on an arrow.

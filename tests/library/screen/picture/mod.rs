@@ -6,6 +6,7 @@ mod cards;
 mod clients;
 mod lab_layout;
 mod lab_screen;
+mod labels;
 mod lanes;
 mod logs_and_ballots;
 pub mod overview;

@@ -83,9 +83,11 @@ fn the_sentence_waits_for_its_messages() {
 #[test]
 fn a_label_has_the_field_that_decides() {
     let mut app = home_lab("raft", "→*4 5 k 1 c enter →*4 5 r t →");
-    let text = screen(&mut app, WIDE);
+    let text = screen(&mut app, (240, 55));
     assert!(
-        text.contains("(empty log)") && text.contains("restarted ⊕") && text.contains("─ RequestVote ─▶"),
+        text.contains("RequestVote (empty log)")
+            && text.contains("⊕ restarted")
+            && text.contains("─ RequestVote ──"),
         "{text}"
     );
 
@@ -102,8 +104,8 @@ fn a_promise_shows_its_report_even_if_it_is_late_or_long() {
 
     let long =
         "cluster multi-paxos nodes=5; request n1 x=1; settle; request n1 x=2; settle; request n3 x=3; settle";
-    let text = screen(&mut played(long, ""), (120, 50));
-    assert!(text.contains("(with values)"), "{text}");
+    let text = screen(&mut played(long, ""), (240, 50));
+    assert!(text.contains("Promise (with values)"), "{text}");
 }
 
 #[test]
