@@ -28,6 +28,11 @@ impl Facts {
 
     /// What to do first to get a majority back. Returns `None` if there is one, or if the protocol needs none.
     pub(crate) fn recovery(&self) -> Option<Recovery> {
+        self.recovery_preferring(NodeId::FIRST)
+    }
+
+    /// Like [`Facts::recovery`], but begins with this node if that takes no more repairs.
+    pub(crate) fn recovery_preferring(&self, preferred: NodeId) -> Option<Recovery> {
         let stopped = self.down().or(self.paused());
         if !self.decides_by_majority() || (stopped.is_empty() && !self.has_cuts()) {
             return None;
@@ -46,7 +51,9 @@ impl Facts {
 
         let mut plans: Vec<(NodeSet, bool)> =
             subsets(stopped).into_iter().flat_map(|revived| [(revived, false), (revived, true)]).collect();
-        plans.sort_by_key(|&(revived, heals)| (revived.len() + usize::from(heals), heals));
+        plans.sort_by_key(|&(revived, heals)| {
+            (revived.len() + usize::from(heals), heals, !revived.contains(preferred))
+        });
 
         let (revived, heals) = plans.into_iter().find(|&(revived, heals)| {
             let running = NodeSet::full(self.config.nodes).without(stopped).or(revived);
@@ -58,7 +65,7 @@ impl Facts {
         })?;
 
         // Healing comes last, so that it is advised only when it is enough.
-        match revived.iter().next() {
+        match revived.iter().min_by_key(|node| *node != preferred) {
             Some(node) if self.down().contains(node) => Some(Recovery::Restart(node)),
             Some(node) => Some(Recovery::Resume(node)),
             None => heals.then_some(Recovery::Heal),

@@ -10,7 +10,8 @@
 use super::Lab;
 use super::pane::Pane;
 use super::requests::serves;
-use crate::model::{Datum, Event, NodeId, UiText};
+use crate::model::{Datum, Event, Facts, NodeId, UiText};
+pub(super) use experiments::MESSAGE_KEYS_HINT;
 use experiments::node_hint;
 
 mod experiments;
@@ -31,6 +32,16 @@ fn replayed_action_key(event: &Event) -> Option<&'static str> {
         Event::Heal(_) => Some("hint.replays-heal"),
         _ => Some("hint.replays-other"),
     }
+}
+
+/// The ballot that the first step has begun, until the next step.
+fn opening_ballot(facts: &Facts) -> Option<Datum> {
+    facts.messages.first().filter(|_| facts.step == 1)?.field("ballot")
+}
+
+fn has_timer_bar(facts: &Facts) -> bool {
+    let mut timers = facts.nodes.iter().filter(|node| node.up).flat_map(|node| &node.timers);
+    timers.any(|(timer, _)| !timer.beats)
 }
 
 impl Lab {
@@ -102,7 +113,8 @@ impl Lab {
     /// Says that waiting would change nothing, and what to do instead.
     pub(crate) fn idle_advice(&self) -> UiText {
         if !self.shows_trace()
-            && let Some(advice) = self.surplus_advice().or_else(|| self.earlier_term_advice())
+            && let Some(advice) =
+                self.recovery_hint().or_else(|| self.surplus_advice()).or_else(|| self.earlier_term_advice())
         {
             return advice;
         }
@@ -194,21 +206,26 @@ impl Lab {
         self.urgent_experiment().or_else(|| self.tour_hint()).or_else(|| self.notation_hint())
     }
 
-    /// Explains a ballot number or the bar of a timer, in the first phases of a run.
+    /// Explains a ballot number and then the bar of a timer, each once, in the first phases of a run.
     fn notation_hint(&self) -> Option<UiText> {
-        let step = self.facts.step;
-        let first_message = self.facts.messages.first().map(|flight| flight.message());
-        if step == 1
-            && let Some(Datum::Ballot(ballot)) = first_message.and_then(|message| message.field("ballot"))
-        {
+        let facts = &self.facts;
+        if let Some(ballot) = opening_ballot(facts) {
             return Some(UiText::plain("hint.ballot").with("ballot", ballot));
         }
 
-        let mut timers = self.facts.nodes.iter().filter(|node| node.up).flat_map(|node| &node.timers);
-        let has_bar = self.compared_run.is_none() && timers.any(|(timer, _)| !timer.beats);
         // Where a request opens the run, the first timer starts with it.
-        let last_step = if self.facts.clients.is_empty() { 0 } else { self.facts.nodes.len() as u64 + 1 };
-        if has_bar && step <= last_step { Some("hint.timer".into()) } else { None }
+        let last_step = if facts.clients.len() == 1 { facts.nodes.len() as u64 + 1 } else { 0 };
+        let last_event = self.session.history().last().map(|step| &step.event);
+        let follows_fault =
+            last_event.is_some_and(|it| !matches!(it, Event::Request(..) | Event::Deliver(_)));
+        let is_new = !self
+            .cache
+            .facts_before
+            .as_deref()
+            .is_some_and(|before| has_timer_bar(before) && opening_ballot(before).is_none());
+
+        let is_due = facts.step <= last_step && is_new && !follows_fault && self.compared_run.is_none();
+        (is_due && has_timer_bar(facts)).then(|| "hint.timer".into())
     }
 
     /// A hint that names the digits which select nodes, such as `1-5`.

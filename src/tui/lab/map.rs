@@ -93,7 +93,8 @@ pub(super) fn draw_lanes(painter: &mut Painter<'_>, area: Rect, rows: LaneRows, 
         above_cards::draw(painter, Rect { height: 1, ..area }, &cards, cx);
     }
     if let Some(cell) = drawn.beside_selection.filter(|_| !lab.has_open_pane() && !lab.panes.is_covered()) {
-        painter.keys_if_fitting(cell, cx.catalog.get("lab.in-flight-keys"));
+        painter.hit_map.has_message_keys =
+            painter.keys_if_fitting(cell, cx.catalog.get("lab.in-flight-keys"));
     }
     if let Some(row) = drawn.next {
         record_click(painter, row, Pane::Next, lab.current_event());

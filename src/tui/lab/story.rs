@@ -157,7 +157,9 @@ impl Lab {
     pub(super) fn story_hint(&self, story: &Story) -> UiText {
         let step = self.facts.step;
         if step < story.last_step {
-            let key = if story.stops_at(step) { "hint.bug-acts" } else { "hint.watch-on" };
+            let is_before_failure = self.facts.safety().violations.is_empty();
+            let key =
+                if story.stops_at(step) && is_before_failure { "hint.bug-acts" } else { "hint.watch-on" };
             return UiText::plain(key).with("step", step);
         }
 

@@ -162,10 +162,13 @@ impl Painter<'_> {
     }
 
     /// Names keys at the start of a line, unless it is too short for them. A word in backticks is a key.
-    pub fn keys_if_fitting(&mut self, line: Rect, keys: &str) {
-        if self.note_width(keys) <= line.width {
+    /// Returns whether they fit.
+    pub fn keys_if_fitting(&mut self, line: Rect, keys: &str) -> bool {
+        let fits = self.note_width(keys) <= line.width;
+        if fits {
             self.keys(line, line.x, keys);
         }
+        fits
     }
 
     fn keys(&mut self, line: Rect, mut x: u16, note: &str) {

@@ -24,6 +24,9 @@ pub(super) fn node_hint(key: &'static str, node: NodeId) -> UiText {
     UiText::plain(key).with("node", node).with("number", u64::from(node.number()))
 }
 
+/// Explains the keys for the messages in flight. It is not drawn where those keys stand beside the messages.
+pub(in crate::tui::lab) const MESSAGE_KEYS_HINT: &str = "hint.election-message";
+
 /// Offers the first step toward a connected majority.
 pub(super) fn recovery_hint(recovery: Recovery) -> UiText {
     match recovery {
@@ -39,10 +42,15 @@ fn extends(log: &Log, prefix: &Log) -> bool {
 }
 
 impl Lab {
+    /// Offers the first step toward a connected majority, if there is none. It prefers the node that `r` would restart.
+    pub(super) fn recovery_hint(&self) -> Option<UiText> {
+        self.facts.recovery_preferring(self.restart_target()).map(recovery_hint)
+    }
+
     /// An experiment that cannot wait until the cluster is quiet.
     pub(super) fn urgent_experiment(&self) -> Option<UiText> {
-        if let Some(recovery) = self.facts.recovery() {
-            Some(recovery_hint(recovery))
+        if let Some(hint) = self.recovery_hint() {
+            Some(hint)
         } else if self.facts.has_cuts() {
             None
         } else if !self.facts.slow.is_empty() && self.ready_event().is_none() {
@@ -81,7 +89,7 @@ impl Lab {
             return None;
         }
         let has_messages = facts.messages.iter().any(|flight| self.arrives(flight));
-        Some(if has_messages { "hint.election-message" } else { "hint.election" }.into())
+        Some(if has_messages { MESSAGE_KEYS_HINT } else { "hint.election" }.into())
     }
 
     /// Says that waiting will not remove a follower's extra entries, if it has any.

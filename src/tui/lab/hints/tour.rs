@@ -86,9 +86,9 @@ impl Lab {
 
         let decides_one_value = facts.profile.purpose.one;
         let can_fail = has_server && facts.nodes.len() > 2;
-        match facts.down().iter().next() {
+        match self.restart_hint(facts.down()) {
             None if can_fail && !tried.crash => self.kill_hint(),
-            Some(node) => Some(node_hint("hint.restart", node)),
+            Some(hint) => Some(hint),
             None if can_fail && !tried.partition && !decides_one_value => Some("hint.partition".into()),
             // The other run may have no such rule.
             _ if self.compared_run.is_some() => Some("hint.situations".into()),
@@ -120,12 +120,12 @@ impl Lab {
             return None;
         }
 
-        if let Some(acceptor) = uninformed.among(facts.down()).iter().next() {
-            Some(node_hint("hint.restart", acceptor))
+        if let Some(hint) = self.restart_hint(uninformed.among(facts.down())) {
+            Some(hint)
         } else if self.server().is_some() {
             Some(self.first_request_hint())
-        } else if let Some(proposer) = facts.down().iter().next() {
-            Some(node_hint("hint.restart", proposer))
+        } else if let Some(hint) = self.restart_hint(facts.down()) {
+            Some(hint)
         } else {
             Some(node_hint("hint.restart-proposer", informed.among(facts.config.proposers()).iter().next()?))
         }
@@ -159,6 +159,11 @@ impl Lab {
             .node(request.node)
             .is_some_and(|node| node.up && node.timers.iter().any(|(timer, _)| !timer.beats));
         matches!(request.answer, Answer::Nothing) && has_timeout && !facts.has_leaders() && !facts.has_cuts()
+    }
+
+    /// Suggests restarting one of these nodes, if possible the one that the footer offers.
+    fn restart_hint(&self, down: NodeSet) -> Option<UiText> {
+        Some(node_hint("hint.restart", down.iter().min_by_key(|node| *node != self.restart_target())?))
     }
 
     fn first_request_hint(&self) -> UiText {
