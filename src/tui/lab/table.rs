@@ -89,6 +89,12 @@ pub(super) fn draw(painter: &mut Painter<'_>, area: Rect, cards: &Cards<'_>, cx:
     record_pane(painter, area, Pane::Servers, table.grid.len as usize);
 }
 
+/// Whether a further row would go to observations. The bands would fill it with another ballot unless a value is lost.
+pub(super) fn has_last_line(cx: Context<'_>) -> bool {
+    let observations = &cx.lab.cache.overview.table.grid.observations;
+    !has_ballots(cx) || observations.iter().any(|observation| observation.nodes.is_empty())
+}
+
 /// Whether the protocol has ballots for a single value, and no log.
 fn has_ballots(cx: Context<'_>) -> bool {
     cx.lab.facts.profile.purpose.one

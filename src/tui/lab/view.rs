@@ -231,7 +231,7 @@ fn draw_logs(painter: &mut Painter<'_>, area: Rect, layout: &LabLayout, cx: Cont
     if layout.table != layout.logs {
         painter.pane(area, &cx.catalog.format(&cx.lab.cache.overview.table.title), &[]);
         // Without a spare row, the lower edge of the frame takes a lost write.
-        inner.height += u16::from(inner.height == table::rows(true, cx).least);
+        inner.height += u16::from(inner.height == table::rows(true, cx).least && table::has_last_line(cx));
     }
     draw_table(painter, inner, cx);
 }
