@@ -143,10 +143,12 @@ fn entry_of(profile: &'static Profile) -> Option<&'static ProtocolEntry> {
 
 /// The protocol's own overview of a state, or the generic one if the protocol is not registered.
 pub(crate) fn overview(source: &Source<'_>) -> Overview {
-    match entry_of(source.facts.profile) {
+    let mut overview = match entry_of(source.facts.profile) {
         Some(entry) => (entry.overview)(source),
         None => Overview::generic(source),
-    }
+    };
+    overview.table.lacks_majorities = !source.facts.decides_by_majority();
+    overview
 }
 
 /// The protocol's own description of what a step changed at a node.

@@ -28,6 +28,7 @@ mod message;
 mod node_facts;
 mod ordered_map;
 pub(crate) mod plant;
+mod replies;
 mod symmetry;
 mod world;
 

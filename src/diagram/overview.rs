@@ -6,8 +6,8 @@
 
 use crate::catalog;
 use crate::history::{History, MomentId};
-use crate::model::Facts;
 use crate::model::overview::{NodeTable, Overview, Source};
+use crate::model::{AnyEnvelope, Facts};
 
 mod recent;
 mod slots;
@@ -40,7 +40,7 @@ pub fn between(
     focus: Option<u64>,
 ) -> Overview {
     let before = before.map(|facts| Before { facts, table: None });
-    after_step(history, moment, &RecentMessages::up_to(history, moment), before, facts, focus)
+    after_step(history, moment, &RecentMessages::up_to(history, moment), before, facts, focus, None)
 }
 
 /// The state before a step, or before all steps of a key.
@@ -51,7 +51,8 @@ pub(crate) struct Before<'a> {
     pub table: Option<&'a NodeTable>,
 }
 
-/// Like [`between`], for a caller that keeps the recent messages, and perhaps the table before the last step.
+/// Like [`between`], for a caller that keeps the recent messages, and perhaps the table before the last step. The
+/// rounds include that of the `explained` message.
 pub(crate) fn after_step(
     history: &History,
     moment: MomentId,
@@ -59,10 +60,11 @@ pub(crate) fn after_step(
     before: Option<Before<'_>>,
     facts: &Facts,
     focus: Option<u64>,
+    explained: Option<&dyn AnyEnvelope>,
 ) -> Overview {
     let sent = &recent.messages;
     let focus = focus.or_else(|| changed_log_end(before?.facts, facts));
-    let mut overview = catalog::overview(&Source { facts, sent, focus, steps: &recent.steps });
+    let mut overview = catalog::overview(&Source { facts, sent, focus, steps: &recent.steps, explained });
     slots::fill(&mut overview.rounds, history, moment, recent);
     let Some(before) = before else { return overview };
 
@@ -74,7 +76,8 @@ pub(crate) fn after_step(
         let count = facts.step.saturating_sub(before.facts.step) as usize;
         let steps = &recent.steps[..recent.steps.len().saturating_sub(count)];
         let sent_before = &sent[..steps.iter().map(|step| step.sent).sum()];
-        let source = Source { facts: before.facts, sent: sent_before, focus: Some(focus), steps };
+        let source =
+            Source { facts: before.facts, sent: sent_before, focus: Some(focus), steps, explained: None };
         overview.table.mark_changes(&catalog::overview(&source).table);
     }
     overview

@@ -9,7 +9,7 @@
 //! voters so far, and the [`NodeTable`] shows each node's role, term and log. A [`Headline`] is one line in the list
 //! of past events, such as "n1 became leader".
 
-use super::{AnyEnvelope, Event, Facts, MessageId, NodeId, NodeSet, Rule, UiText};
+use super::{AnyEnvelope, Datum, Event, Facts, MessageId, NodeId, NodeSet, Rule, UiText};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
@@ -51,6 +51,8 @@ pub struct Source<'a> {
     pub focus: Option<u64>,
     /// The steps that have sent those messages, oldest first.
     pub(crate) steps: &'a [RecentStep],
+    /// The message that the screen explains. If its round is open, the overview has that round.
+    pub(crate) explained: Option<&'a dyn AnyEnvelope>,
 }
 
 /// One of the last steps of a run.
@@ -64,7 +66,13 @@ pub(crate) struct RecentStep {
 impl<'a> Source<'a> {
     /// A state without a past.
     pub fn new(facts: &'a Facts) -> Source<'a> {
-        Source { facts, sent: &[], focus: None, steps: &[] }
+        Source { facts, sent: &[], focus: None, steps: &[], explained: None }
+    }
+
+    /// The number in a field of the explained message, or the last index of its entries, if it is from or for this node.
+    pub(crate) fn explained_position(&self, node: NodeId, field: &str) -> Option<u64> {
+        let message = self.explained.filter(|message| [message.from(), message.to()].contains(&node))?;
+        message.field(field).map(status::position)
     }
 
     /// The recent message that this one is a reply to.
@@ -125,15 +133,15 @@ pub struct Round {
     pub(crate) passed: Option<(usize, Tally)>,
     /// The round that this one has replaced, which is shown while its slots have only just filled.
     pub(crate) previous: Option<Box<Round>>,
-    /// The round by its own messages alone, if that differs: a preempted one whose replies are still in flight, or a
+    /// The round by its own messages alone, if that differs: one that is over while its messages are in flight, or a
     /// finished one whose decision a node has since forgotten.
     pub(crate) own_view: Option<Box<Round>>,
     /// The phase in which the round began. Only a bug skips any.
     pub(crate) first_phase: usize,
     /// Whether it is one of several elections of a term, none of which can be won.
     pub(crate) is_split_vote: bool,
-    /// The follower whose log is repaired.
-    pub(crate) peer: Option<NodeId>,
+    /// Which messages are its own.
+    pub(crate) topic: Topic,
     /// The color of the round's term or ballot, or 0.
     pub(crate) hue: u64,
     /// What replaces that color in a contested election.
@@ -146,6 +154,18 @@ pub struct Round {
     pub(crate) status: Option<RoundStatus>,
     /// What is true of the round, whether or not its node knows it. It is said when the round stalls.
     pub(crate) sentence: Option<UiText>,
+}
+
+/// Tells the messages of a round from all others.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) enum Topic {
+    /// The requests of its node, and their replies.
+    #[default]
+    AnyRequest,
+    /// The same, but only for these receivers.
+    RequestsTo(NodeSet),
+    /// The messages that have this value in a field.
+    Field(&'static str, Datum),
 }
 
 /// The kinds of rounds that a front end treats in their own way.
@@ -185,10 +205,10 @@ impl Round {
         Round { hue, ..self }
     }
 
-    /// Says which replies the round's node has counted toward the end of a phase.
+    /// Says that the round's messages are those with this value in a field.
     #[must_use]
-    pub(crate) fn collecting(self, phase: usize, tally: Tally) -> Round {
-        Round { slots: Some(tally.slots(phase, &[])), status: Some(RoundStatus::Collecting(tally)), ..self }
+    pub(crate) fn about(self, field: &'static str, value: impl Into<Datum>) -> Round {
+        Round { topic: Topic::Field(field, value.into()), ..self }
     }
 
     /// Says which replies have ended an earlier phase.
@@ -211,7 +231,8 @@ impl Round {
     /// The round that a tracker shows for this one. A node may begin its next round in the step that fills the last slot,
     /// which would then never be seen. A preempted proposer is shown waiting until its replies have arrived.
     pub fn shown(&self) -> &Round {
-        let just_passed = self.previous.as_deref().filter(|previous| previous.has_just_passed());
+        let just_passed =
+            self.previous.as_deref().map(Round::shown).filter(|previous| previous.has_just_passed());
         just_passed.or(self.own_view.as_deref()).unwrap_or(self)
     }
 
@@ -392,7 +413,7 @@ impl Headline {
 
     /// Adds an argument to the text.
     #[must_use]
-    pub fn with(self, name: &'static str, value: impl Into<super::Datum>) -> Headline {
+    pub fn with(self, name: &'static str, value: impl Into<Datum>) -> Headline {
         Headline { text: self.text.with(name, value), ..self }
     }
 }

@@ -20,9 +20,6 @@ pub(super) fn fill(rounds: &mut [Round], history: &History, moment: MomentId, se
 
     for round in rounds {
         past.fill(round);
-        for other in round.previous.iter_mut().chain(&mut round.own_view) {
-            past.fill(other);
-        }
     }
 }
 
@@ -42,6 +39,10 @@ struct Grants {
 
 impl Past<'_> {
     fn fill(&self, round: &mut Round) {
+        for variant in round.previous.iter_mut().chain(&mut round.own_view) {
+            self.fill(variant);
+        }
+
         if let Some(slots) = self.just_passed(round) {
             round.slots = Some(slots);
         } else if let (Some(slots), Some(RoundStatus::Collecting(tally))) = (&mut round.slots, &round.status)

@@ -50,6 +50,7 @@ fn node_table(source: &Source<'_>) -> NodeTable {
         title: "table.nodes".into(),
         legend: "table.legend".into(),
         legend_without_commits: None,
+        lacks_majorities: false,
         rows: facts.nodes.iter().map(|node| NodeRow::new(node, None)).collect(),
         columns: state_columns(facts),
         grid,

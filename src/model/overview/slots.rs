@@ -76,7 +76,7 @@ impl Tally {
     }
 
     /// The owner, if it counts itself without sending itself a message.
-    fn own_vote(&self) -> Option<NodeId> {
+    pub fn own_vote(&self) -> Option<NodeId> {
         match self.wanted {
             Wanted::PreVotes | Wanted::Votes | Wanted::Copies | Wanted::Confirmations => {
                 Some(self.exchange.owner)

@@ -26,7 +26,7 @@ pub(crate) struct Tally {
     pub voters: Voters,
     /// The voters that the owner knows to have agreed.
     pub counted: NodeSet,
-    /// Whether too few voters are left for a candidate to win.
+    /// Whether too few voters are left for the round to succeed.
     pub is_beaten: bool,
     pub exchange: Exchange,
     /// Whether an injected bug changes how many must agree.
@@ -96,17 +96,22 @@ impl Pattern {
         Pattern { first_step, ..self }
     }
 
-    fn matches(&self, message: &dyn AnyEnvelope) -> bool {
+    pub fn matches(&self, message: &dyn AnyEnvelope) -> bool {
         let read = |field: &str| message.field(field).unwrap_or(Datum::Nothing);
-        let reaches = |(field, minimum)| match read(field) {
-            Datum::Number(number) => number >= minimum,
-            entries => entries.last_index() >= minimum,
-        };
+        let reaches = |(field, minimum)| position(read(field)) >= minimum;
 
         message.kind() == self.kind
             && message.step() >= self.first_step
             && self.equal.iter().all(|(field, value)| read(field) == *value)
             && self.minimum.is_none_or(reaches)
+    }
+}
+
+/// A number, or the last index of some entries.
+pub(super) fn position(field: Datum) -> u64 {
+    match field {
+        Datum::Number(number) => number,
+        entries => entries.last_index(),
     }
 }
 
@@ -203,7 +208,8 @@ impl Tally {
         let key = match self.wanted {
             _ if self.voters.sets.len() > 1 => "round.has-joint",
             _ if self.is_rule_changed => "round.has-with-bug",
-            _ if self.is_beaten => "round.has-too-few",
+            Wanted::PreVotes if self.is_beaten => "round.has-too-few-pre-votes",
+            Wanted::Votes if self.is_beaten => "round.has-too-few",
             Wanted::PreVotes => "round.has-pre-votes",
             Wanted::Votes => "round.has-votes",
             Wanted::Copies => "round.has-copies",

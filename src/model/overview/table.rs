@@ -36,6 +36,8 @@ pub struct NodeTable {
     pub legend: UiText,
     /// The catalog key of a legend that does not mention commits, if the usual one does.
     pub(crate) legend_without_commits: Option<&'static str>,
+    /// Whether the protocol never counts a majority, so that the sizes of a partition's sides mean nothing.
+    pub(crate) lacks_majorities: bool,
     /// One row for each node, in order.
     pub rows: Vec<NodeRow>,
     /// The columns before the grid, from left to right.
@@ -492,6 +494,7 @@ impl NodeTable {
             title: title.into(),
             legend,
             legend_without_commits: None,
+            lacks_majorities: false,
             rows,
             columns,
             grid: Grid { mark_meaning: Some(mark_meaning.into()), ..grid },
@@ -510,6 +513,10 @@ impl NodeTable {
     /// The size of one side of a partition, as in "minority: 2 of 5".
     #[cfg(feature = "screen")]
     pub(crate) fn describe_group(&self, group: NodeSet) -> Option<UiText> {
+        if self.lacks_majorities {
+            return None;
+        }
+
         let all: NodeSet = self.rows.iter().map(|row| row.id).collect();
         let up = group.among(self.rows.iter().filter(|row| row.up).map(|row| row.id).collect());
         let has_other_members = self.rows.iter().flat_map(|row| &row.voter_sets).any(|voters| *voters != all);
@@ -530,12 +537,15 @@ impl NodeTable {
         Some(UiText::plain(key).with("count", group.len()).with("all", all.len()).with("up", up.len()))
     }
 
-    /// Counts a side in the configuration that its running nodes use; `None` unless they agree on one.
+    /// Counts a side in the configuration that its running nodes use, or else its crashed ones; `None` unless they agree
+    /// on one.
     #[cfg(feature = "screen")]
     fn count_members(&self, group: NodeSet) -> Option<UiText> {
-        let mut running = self.rows.iter().filter(|row| row.up && group.contains(row.id));
-        let voter_sets = &running.next()?.voter_sets;
-        if running.any(|row| row.voter_sets != *voter_sets) {
+        let side = self.rows.iter().filter(|row| group.contains(row.id));
+        let has_running = side.clone().any(|row| row.up);
+        let mut witnesses = side.filter(|row| row.up == has_running);
+        let voter_sets = &witnesses.next()?.voter_sets;
+        if witnesses.any(|row| row.voter_sets != *voter_sets) {
             return None;
         }
 

@@ -12,7 +12,7 @@ use super::message::COMMAND;
 use crate::model::overview::{
     Count, NodeRow, NodeTable, Overview, Pattern, Round, Source, StateColumn, Tile, log_grid, store_line,
 };
-use crate::model::{Command, Facts, Log, NodeFacts, NodeSet, Request, UiText};
+use crate::model::{Command, Datum, Facts, Log, NodeFacts, NodeSet, Request, UiText};
 
 const PHASES: [&str; 2] = ["tracker.broadcast", "tracker.execute"];
 const EXECUTE_PHASE: usize = 1;
@@ -28,7 +28,7 @@ pub(super) fn overview(source: &Source<'_>) -> Overview {
     // Only a read has a mode.
     let writes: Vec<&Request> = requests.filter(|request| request.mode.is_none()).collect();
 
-    Overview { summary: vec![summary(facts)], rounds: rounds(&writes, facts), table: table(source, &writes) }
+    Overview { summary: vec![summary(facts)], rounds: rounds(&writes, source), table: table(source, &writes) }
 }
 
 /// Says whether all nodes have the same store.
@@ -42,8 +42,9 @@ fn executed(node: &NodeFacts) -> &Log {
     &node.of::<Active>().disk.executed
 }
 
-/// The rounds of the latest writes, oldest first. Here and below, `writes` begins with the newest.
-fn rounds(writes: &[&Request], facts: &Facts) -> Vec<Round> {
+/// The rounds of the latest writes and of the one that the screen explains, oldest first.
+/// Here and below, `writes` begins with the newest.
+fn rounds(writes: &[&Request], source: &Source<'_>) -> Vec<Round> {
     if writes.is_empty() {
         return vec![Round::new("tracker.next-command".into(), None, &PHASES).waiting()];
     }
@@ -51,7 +52,13 @@ fn rounds(writes: &[&Request], facts: &Facts) -> Vec<Round> {
     // Logs hold only the text of a command, so requests with the same text share a round.
     let mut shown = writes[..writes.len().min(MAX_ROUNDS)].to_vec();
     shown.dedup_by_key(|write| write.command.clone());
-    shown.into_iter().rev().map(|write| round(write, writes, facts)).collect()
+
+    let explained = source.explained.and_then(|message| message.field("text"));
+    let is_explained = |write: &&Request| explained == Some(Datum::from(&write.command));
+    if explained.is_some() && !shown.iter().any(is_explained) {
+        shown.extend(writes.iter().copied().find(is_explained));
+    }
+    shown.into_iter().rev().map(|write| round(write, writes, source.facts)).collect()
 }
 
 /// Shows how many nodes have executed a command as often as it was requested.
@@ -61,7 +68,7 @@ fn round(write: &Request, writes: &[&Request], facts: &Facts) -> Round {
     let text = |key| UiText::plain(key).with("value", Tile::label(Some(command))).with("count", requests);
 
     let title = text(if requests > 1 { "tracker.command-repeated" } else { "tracker.command" });
-    let round = Round::new(title.with("node", write.node), Some(write.node), &PHASES);
+    let round = Round::new(title.with("node", write.node), Some(write.node), &PHASES).about("text", command);
     let lacking = facts.nodes.iter().filter(|node| times_executed(node, command) < requests);
     let lacking: NodeSet = lacking.map(|node| node.id).collect();
     if lacking.is_empty() {
@@ -98,11 +105,11 @@ fn table(source: &Source<'_>, writes: &[&Request]) -> NodeTable {
     NodeTable {
         title: "table.commands".into(),
         legend: "table.legend-commands".into(),
-        legend_without_commits: None,
         rows: facts.nodes.iter().map(row).collect(),
         columns,
         grid: log_grid(source, "table.index", (len, focus), |node, index| tile(node, index, writes))
             .ending_at(facts, |node| executed(node).last_index()),
+        ..NodeTable::default()
     }
 }
 

@@ -36,7 +36,7 @@ pub(super) fn overview(source: &Source<'_>) -> Overview {
 
     Overview {
         summary: summary(newest_leader, facts),
-        rounds: rounds(&proposers, facts),
+        rounds: rounds(&proposers, source),
         table: table(source, first_open_slot),
     }
 }
@@ -69,15 +69,15 @@ fn summary(leader: Option<&Proposer>, facts: &Facts) -> Vec<UiText> {
 }
 
 /// For each proposer, the round of its current slot, or else that of its ballot.
-fn rounds(proposers: &[(&MultiPaxos, &Proposer)], facts: &Facts) -> Vec<Round> {
+fn rounds(proposers: &[(&MultiPaxos, &Proposer)], source: &Source<'_>) -> Vec<Round> {
     if proposers.is_empty() {
         return vec![Round::new("tracker.next-ballot".into(), None, &BALLOT_PHASES).waiting()];
     }
 
     let mut rounds = Vec::new();
     for (server, proposer) in proposers {
-        let slot_round = current_slot_round(server, proposer, facts);
-        rounds.push(slot_round.unwrap_or_else(|| ballot_round(proposer, facts)));
+        let slot_round = current_slot_round(server, proposer, source);
+        rounds.push(slot_round.unwrap_or_else(|| ballot_round(proposer, source)));
     }
     rounds
 }
@@ -99,26 +99,24 @@ fn mark_if_preempted(round: Round, ballot: Ballot, voters: NodeSet, facts: &Fact
 }
 
 /// Phase 1 of a proposer's ballot.
-fn ballot_round(proposer: &Proposer, facts: &Facts) -> Round {
+fn ballot_round(proposer: &Proposer, source: &Source<'_>) -> Round {
+    let facts = source.facts;
     let ballot = proposer.ballot;
     let title = UiText::plain("tracker.ballot").with("ballot", ballot);
-    let mut round = Round::new(title, Some(ballot.proposer), &BALLOT_PHASES).colored(ballot.hue());
+    let round = Round::new(title, Some(ballot.proposer), &BALLOT_PHASES)
+        .colored(ballot.hue())
+        .about("ballot", ballot);
     let tally = status::promises(ballot, proposer.promises, facts);
     if proposer.leads {
         return round.done().having_passed(PROMISE_PHASE, tally);
     }
-
-    let was_promised =
-        !proposer.promises.is_empty() || facts.nodes.iter().any(|node| promised(node) == Some(ballot));
-    if was_promised {
-        let count = tally.progress("tracker.count-promises", facts);
-        round = round.at(PROMISE_PHASE, Some(count));
-    }
-    mark_if_preempted(round.collecting(PROMISE_PHASE, tally), ballot, NodeSet::default(), facts)
+    mark_if_preempted(round.collecting(PROMISE_PHASE, tally, source), ballot, NodeSet::default(), facts)
 }
 
-/// Phase 2 in the leader's first open slot, or else in the last one that it knows to be decided, if that is its own.
-fn current_slot_round(leader: &MultiPaxos, proposer: &Proposer, facts: &Facts) -> Option<Round> {
+/// Phase 2 in the open slot that the screen explains, or else in the leader's first. If none is open, it is the last one
+/// that the leader knows to be decided, if that is its own.
+fn current_slot_round(leader: &MultiPaxos, proposer: &Proposer, source: &Source<'_>) -> Option<Round> {
+    let facts = source.facts;
     if !proposer.leads {
         return None;
     }
@@ -126,11 +124,15 @@ fn current_slot_round(leader: &MultiPaxos, proposer: &Proposer, facts: &Facts) -
     let last_decided = leader.decided.last_key_value();
     let last_decided = last_decided.filter(|(slot, (_, value))| has_proposed(proposer, **slot, value, facts));
     let decided_round =
-        last_decided.map(|(slot, (_, value))| slot_round(leader, proposer, *slot, value, facts));
-    let Some((slot, (_, value))) = proposer.slots.first_key_value() else { return decided_round };
+        last_decided.map(|(slot, (_, value))| slot_round(leader, proposer, *slot, value, source));
+    let explained =
+        source.explained_position(leader.id, "slot").and_then(|slot| proposer.slots.get_key_value(&slot));
+    let Some((slot, (_, value))) = explained.or(proposer.slots.first_key_value()) else {
+        return decided_round;
+    };
 
-    let previous = decided_round.unwrap_or_else(|| ballot_round(proposer, facts));
-    Some(slot_round(leader, proposer, *slot, value, facts).after(Some(previous)))
+    let previous = decided_round.unwrap_or_else(|| ballot_round(proposer, source));
+    Some(slot_round(leader, proposer, *slot, value, source).after(Some(previous)))
 }
 
 /// Phase 2 in one slot.
@@ -139,16 +141,24 @@ fn slot_round(
     proposer: &Proposer,
     slot: u64,
     value: &SlotValue,
-    facts: &Facts,
+    source: &Source<'_>,
 ) -> Round {
+    let facts = source.facts;
     let title =
         UiText::plain("tracker.slot").with("index", slot).with("value", label(value)).with("node", leader.id);
-    let round = Round::new(title, Some(leader.id), &SLOT_PHASES).colored(proposer.ballot.hue());
+    let mut round = Round::new(title, Some(leader.id), &SLOT_PHASES)
+        .colored(proposer.ballot.hue())
+        .about("ballot", proposer.ballot);
+    let tally = tally(leader, slot, facts);
+    if tally.is_none() {
+        let replies = status::acceptances(proposer.ballot, Some(slot), NodeSet::default(), facts);
+        round = round.having_passed(PROPOSE_PHASE, replies);
+    }
 
     let ballots = slots(facts.safety()).get(slot);
     let voters = ballots.map(|ballots| ballots.voters(proposer.ballot)).unwrap_or_default();
     let is_decided = voters.len() >= facts.config.quorum() || leader.decided.contains_key(&slot);
-    let mut round = if is_decided {
+    round = if is_decided {
         let informed = facts.nodes.iter().filter(|node| node.of::<MultiPaxos>().decided.contains_key(&slot));
         decide_phase(round, label(value).into(), Some(slot), informed.map(|node| node.id).collect(), facts)
     } else {
@@ -164,15 +174,12 @@ fn slot_round(
         round.sentence = Some(UiText { key: "round.decided".into(), ..sentence }.with("node", leader.id));
     }
 
-    if let Some(tally) = tally(leader, slot, facts) {
+    if let Some(tally) = tally {
         // The value may be chosen while its leader still waits for the replies.
         if is_decided {
             round = round.at(PROPOSE_PHASE, None);
         }
-        round = round.collecting(PROPOSE_PHASE, tally);
-    } else {
-        let replies = status::acceptances(proposer.ballot, Some(slot), NodeSet::default(), facts);
-        round = round.having_passed(PROPOSE_PHASE, replies);
+        round = round.collecting(PROPOSE_PHASE, tally, source);
     }
     if is_decided { round } else { mark_if_preempted(round, proposer.ballot, voters, facts) }
 }

@@ -26,7 +26,7 @@ pub(super) fn overview(source: &Source<'_>) -> Overview {
     let mut primaries: Vec<&Passive> = facts.leaders().map(|node| node.of()).collect();
     primaries.sort_by_key(|primary| primary.disk.view);
 
-    let mut rounds: Vec<Round> = primaries.iter().map(|primary| round(primary, facts)).collect();
+    let mut rounds: Vec<Round> = primaries.iter().map(|primary| round(primary, source)).collect();
     if rounds.is_empty() {
         rounds.push(Round::new("tracker.failover".into(), None, &["tracker.timeout", "tracker.take-over"]));
     }
@@ -35,9 +35,10 @@ pub(super) fn overview(source: &Source<'_>) -> Overview {
     Overview { summary: summary(&primaries, facts), rounds, table: table(source, newest_primary) }
 }
 
-/// Names the highest view and the primaries.
+/// Names the primaries and the newest one's view, or else the highest view of any node.
 fn summary(primaries: &[&Passive], facts: &Facts) -> Vec<UiText> {
-    let view = facts.nodes.iter().map(|node| node.epoch).max().unwrap_or(1);
+    let highest = facts.nodes.iter().map(|node| node.epoch).max().unwrap_or(1);
+    let view = primaries.last().map_or(highest, |primary| primary.disk.view);
     let names: NodeSet = primaries.iter().map(|primary| primary.id).collect();
     let key = if names.is_empty() { "status.no-primary" } else { "status.primary" };
     vec![UiText::plain("status.view").with("view", view), UiText::plain(key).with("names", names)]
@@ -73,8 +74,10 @@ fn new_round(title: UiText, primary: &Passive, facts: &Facts) -> Round {
 }
 
 /// Shows the write that a primary is replicating or has just acknowledged, or that it is waiting for the next one.
-fn round(primary: &Passive, facts: &Facts) -> Round {
-    let number = current_write(primary);
+fn round(primary: &Passive, source: &Source<'_>) -> Round {
+    let facts = source.facts;
+    let explained = source.explained_position(primary.id, "number").unwrap_or(0);
+    let number = explained.clamp(current_write(primary), primary.number());
     let is_pending = number > primary.acknowledged;
     let Some(write) = primary.disk.writes.entry(number) else { return next_write_round(primary, facts) };
     if !is_pending && !acknowledged(facts, primary.id, number) {
@@ -86,10 +89,7 @@ fn round(primary: &Passive, facts: &Facts) -> Round {
         UiText::plain("tracker.write").with("index", number).with("node", primary.id).with("value", label);
     let round = new_round(title, primary, facts);
     if is_pending {
-        let tally = acks(primary, number, facts);
-        return round
-            .at(UPDATE_PHASE, Some(tally.progress("tracker.count-acks", facts)))
-            .collecting(UPDATE_PHASE, tally);
+        return round.at(UPDATE_PHASE, None).collecting(UPDATE_PHASE, acks(primary, number, facts), source);
     }
 
     let lacking =

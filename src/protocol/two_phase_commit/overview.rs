@@ -33,22 +33,24 @@ pub(super) fn overview(source: &Source<'_>) -> Overview {
         summary.push(UiText::plain("status.in-doubt").with("names", in_doubt));
     }
 
-    let mut rounds: Vec<Round> = newest_transactions(facts).map(|number| round(number, facts)).collect();
+    let mut rounds: Vec<Round> = shown_transactions(source).map(|number| round(number, source)).collect();
     if rounds.is_empty() {
         rounds.push(Round::new("tracker.next-transaction".into(), None, &PHASES).waiting());
     }
     Overview { summary, rounds, table: table(source) }
 }
 
-/// The numbers of the transactions that get a round, in order. A participant may be in doubt about one of which the
-/// coordinator has lost its record.
-fn newest_transactions(facts: &Facts) -> impl Iterator<Item = u64> {
+/// The numbers of the newest transactions and of the one that the screen explains, in order. A participant may be in doubt
+/// about one of which the coordinator has lost its record.
+fn shown_transactions(source: &Source<'_>) -> impl Iterator<Item = u64> {
+    let facts = source.facts;
     let recorded = &server(coordinator::ID, facts).disk.fates;
     let mut numbers: BTreeSet<u64> = recorded.keys().rev().take(MAX_ROUNDS).copied().collect();
     numbers.extend(facts.nodes.iter().filter_map(|node| node.of::<Server>().prepared()));
 
-    let older = numbers.len().saturating_sub(MAX_ROUNDS);
-    numbers.into_iter().skip(older)
+    let mut shown: BTreeSet<u64> = numbers.into_iter().rev().take(MAX_ROUNDS).collect();
+    shown.extend(source.explained_position(coordinator::ID, "transaction"));
+    shown.into_iter()
 }
 
 fn server(node: NodeId, facts: &Facts) -> &Server {
@@ -70,26 +72,25 @@ fn tally(number: u64, participants: NodeSet, counted: NodeSet, facts: &Facts) ->
 }
 
 /// How far a transaction has come: the votes while it is open, and then the participants that know the outcome.
-fn round(number: u64, facts: &Facts) -> Round {
+fn round(number: u64, source: &Source<'_>) -> Round {
+    let facts = source.facts;
     let title = UiText::plain("tracker.transaction").with("index", number);
-    let round =
-        Round::new(title, Some(coordinator::ID), &PHASES).of_kind(RoundKind::Transaction).colored(number);
+    let round = Round::new(title, Some(coordinator::ID), &PHASES)
+        .of_kind(RoundKind::Transaction)
+        .colored(number)
+        .about("transaction", number);
     let participants = facts.safety().of::<Outcomes>().participants(number);
 
-    let Some(tally) = votes(number, facts) else {
-        return outcome_phase(round, number, participants, facts);
-    };
-
-    let has_votes = participants.iter().any(|node| server(node, facts).state_of(number).is_some());
-    if !has_votes {
-        return round.collecting(VOTE_PHASE, tally);
+    match votes(number, facts) {
+        Some(tally) => round.collecting(VOTE_PHASE, tally, source),
+        None => outcome_phase(round, number, participants, source),
     }
-    round.at(VOTE_PHASE, Some(tally.progress("tracker.count-yes", facts))).collecting(VOTE_PHASE, tally)
 }
 
 /// The round of a transaction that the coordinator has closed. It lasts until all participants have finished, and is
 /// blocked while one of them needs a coordinator that is down.
-fn outcome_phase(mut round: Round, number: u64, participants: NodeSet, facts: &Facts) -> Round {
+fn outcome_phase(mut round: Round, number: u64, participants: NodeSet, source: &Source<'_>) -> Round {
+    let facts = source.facts;
     let commits = server(coordinator::ID, facts).disk.has_committed(number);
     // If the coordinator has lost a commit, the phase keeps the name of both outcomes.
     if commits {
@@ -125,10 +126,11 @@ fn outcome_phase(mut round: Round, number: u64, participants: NodeSet, facts: &F
     let uninformed: NodeSet =
         participants.iter().filter(|node| is_uninformed(*node, number, facts)).collect();
 
-    // An abort is not persisted, so nothing shows that the coordinator has decided until a participant has aborted.
-    let has_any_aborted =
-        participants.iter().any(|node| has_state(node, number, TransactionState::Abort, facts));
-    if !commits && !has_any_aborted && !uninformed.is_empty() {
+    // An abort is not persisted, so only its messages and their effects show that the coordinator has decided.
+    let abort = Pattern::of(&ABORT).with("transaction", number);
+    let has_aborted = participants.iter().any(|node| has_state(node, number, TransactionState::Abort, facts))
+        || source.sent.iter().any(|message| abort.matches(&**message));
+    if !commits && !has_aborted && !uninformed.is_empty() {
         round = round.at(VOTE_PHASE, None);
     }
     mark_if_blocked(round, number, uninformed, facts)
@@ -142,7 +144,10 @@ fn mark_if_blocked(round: Round, number: u64, uninformed: NodeSet, facts: &Facts
     if blocked.is_empty() || facts.broken.contains(&&rules::ABORT_ALONE) {
         return round;
     }
-    round.stopped("tracker.blocked", UiText::plain("round.blocked").with("names", blocked))
+    round.stopped(
+        "tracker.blocked",
+        UiText::plain("round.blocked").with("names", blocked).with("index", number),
+    )
 }
 
 /// Names the participants that have finished a transaction with another outcome than the coordinator's. Returns the
@@ -263,11 +268,11 @@ fn table(source: &Source<'_>) -> NodeTable {
     ];
 
     NodeTable {
-        legend_without_commits: None,
         title: "table.transactions".into(),
         legend: "table.legend-transactions".into(),
         rows: facts.nodes.iter().map(row).collect(),
         columns,
         grid: log_grid(source, "table.transaction", (len, focus), tile),
+        ..NodeTable::default()
     }
 }

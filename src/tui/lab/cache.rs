@@ -213,6 +213,7 @@ impl Lab {
             before,
             &self.facts,
             focus,
+            self.explained_message(),
         ))
     }
 

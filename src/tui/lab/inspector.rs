@@ -118,7 +118,7 @@ impl Lab {
     }
 
     /// Whether the user has selected a node at this very step.
-    pub(crate) fn has_just_selected_node(&self) -> bool {
+    pub fn has_just_selected_node(&self) -> bool {
         self.inspector.node_selected_at == Some(self.cache.moment)
     }
 

@@ -1,12 +1,11 @@
-//! Chooses the rounds that the lab's tracker shows. Two rival candidates or proposers have a row each. A single row has
-//! the round of a node which the user has just selected, or else the one that the explanation is about.
+//! Chooses the rounds that the lab's tracker shows: that of a node which the user has just selected, or else the one
+//! that the words are about. A rival candidate or proposer has a second row.
 
 use super::Lab;
 use super::context::Context;
-use crate::model::overview::{Round, RoundKind, RoundState, RoundStatus};
-use crate::model::{Activity, AnyEnvelope, Datum, NodeId};
-use crate::protocol::news::is_rejection;
-use crate::sim::Step;
+use crate::account::event::is_reply;
+use crate::model::overview::{Round, RoundKind, RoundState, Topic};
+use crate::model::{Activity, AnyEnvelope};
 use crate::tui::widgets::paint::Painter;
 use crate::tui::widgets::tracker;
 use ratatui::layout::Rect;
@@ -18,13 +17,10 @@ const MAX_ROWS: u16 = 2;
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Relevance {
     is_asked_for: bool,
-    has_just_passed: bool,
     /// The explained message is one of the round's own.
     owns_message: bool,
-    /// Its node took part in the explained step, and it is not stuck.
-    has_advanced: bool,
+    has_just_passed: bool,
     is_running: bool,
-    is_involved: bool,
     is_selected: bool,
 }
 
@@ -50,16 +46,9 @@ impl Lab {
             return vec![tracked];
         }
 
-        // Candidates that are cut off must not push out the leader's entry.
-        let rival_at = |node: Option<NodeId>| rivals.iter().copied().find(|round| round.node == node);
-        let first = match rival_at(tracked.node) {
-            None if !is_contest(tracked) => Some(tracked),
-            explained => rival_at(Some(self.selection.node)).or(explained),
-        };
-
-        let others =
-            rivals.iter().copied().filter(|round| first.is_none_or(|first| first.node != round.node));
-        let mut rounds: Vec<&Round> = first.into_iter().chain(others).take(MAX_ROWS.into()).collect();
+        let others = rivals.into_iter().filter(|round| round.node != tracked.node);
+        let second = others.min_by_key(|round| round.node != Some(self.selection.node));
+        let mut rounds: Vec<&Round> = second.into_iter().chain([tracked]).collect();
         rounds.sort_by_key(|round| round.node);
         rounds
     }
@@ -91,34 +80,33 @@ impl Lab {
 
     /// The most relevant round. Of equally relevant ones, it is the newest.
     pub fn tracked_round(&self) -> Option<&Round> {
-        let rounds = &self.cache.overview.rounds;
-        if let [only] = &rounds[..] {
-            return Some(only.shown());
-        }
-
-        let news = self.cache.narration.account().map(|account| &account.step);
-        rounds.iter().map(Round::shown).max_by_key(|round| self.relevance(round, news))
+        let rounds: Vec<&Round> = self.cache.overview.rounds.iter().map(Round::shown).collect();
+        let current = (0..rounds.len()).filter(|index| !yields(rounds[*index], &rounds[index + 1..]));
+        current.map(|index| rounds[index]).max_by_key(|round| self.relevance(round))
     }
 
-    fn relevance(&self, round: &Round, news: Option<&Step>) -> Relevance {
-        let message = news.and_then(Step::message);
-        let is_involved = match message {
-            Some(message) => concerns(message, round),
-            None => news.is_some_and(|step| step.node == round.node),
-        };
-
+    fn relevance(&self, round: &Round) -> Relevance {
         let is_selected = round.node == Some(self.selection.node);
-        let is_running = round.state == RoundState::Running;
         Relevance {
             is_asked_for: is_selected && self.has_just_selected_node(),
+            owns_message: self.explained_message().is_some_and(|message| belongs_to(message, round)),
             has_just_passed: round.has_just_passed(),
-            owns_message: is_running && message.is_some_and(|message| belongs_to(message, round)),
-            has_advanced: is_involved && (is_running || round.state == RoundState::Done),
-            is_running,
-            is_involved,
+            is_running: round.state == RoundState::Running,
             is_selected,
         }
     }
+
+    /// The message that the words are about: the one that their step has handled, or else the first that it has sent.
+    pub(super) fn explained_message(&self) -> Option<&dyn AnyEnvelope> {
+        let step = &self.cache.narration.account()?.step;
+        step.message().or(step.sent.first().map(|message| &**message))
+    }
+}
+
+/// A finished round yields to a newer open one of its node, once its full slots have been seen.
+fn yields(round: &Round, newer: &[&Round]) -> bool {
+    let is_over = round.state == RoundState::Done && !round.has_just_passed();
+    is_over && newer.iter().any(|newer| newer.node == round.node && newer.is_open())
 }
 
 /// Whether a round is an election or a ballot, and not the work of an elected leader.
@@ -126,20 +114,12 @@ fn is_contest(round: &Round) -> bool {
     !matches!(round.kind, RoundKind::Entry(_) | RoundKind::Repair)
 }
 
-/// Whether a message is from or for the node of a round, in that role. It is also a voter in other rounds.
-fn concerns(message: &dyn AnyEnvelope, round: &Round) -> bool {
-    match message.field("ballot") {
-        Some(Datum::Ballot(ballot)) => round.node == Some(ballot.proposer) && round.hue == ballot.hue(),
-        _ if is_rejection(message) => round.node == Some(message.to()),
-        _ => [Some(message.from()), Some(message.to())].contains(&round.node),
-    }
-}
-
 fn belongs_to(message: &dyn AnyEnvelope, round: &Round) -> bool {
-    let exchange = match &round.status {
-        Some(RoundStatus::Collecting(tally)) => &tally.exchange,
-        Some(RoundStatus::Spreading(missing)) => &missing.exchange,
-        None => return [Some(message.from()), Some(message.to())].contains(&round.peer),
-    };
-    exchange.is_request(message, message.to()) || exchange.is_grant(message, message.from())
+    let (asker, asked) =
+        if is_reply(message) { (message.to(), message.from()) } else { (message.from(), message.to()) };
+    match &round.topic {
+        Topic::AnyRequest => round.node == Some(asker),
+        Topic::RequestsTo(nodes) => round.node == Some(asker) && nodes.contains(asked),
+        Topic::Field(name, value) => message.field(name).as_ref() == Some(value),
+    }
 }

@@ -108,12 +108,20 @@ fn draw_rows(painter: &mut Painter<'_>, area: Rect, rounds: &[&Round], least: Sq
 fn remainder(slots: &Slots, round: &Round) -> Option<UiText> {
     let (key, group) = match (slots.state, &slots.groups[..]) {
         (SlotsState::Beaten, _) if round.is_split_vote => return Some("tracker.split-vote".into()),
-        (SlotsState::Beaten, _) => return Some("tracker.beaten".into()),
+        (SlotsState::Beaten, _) => return Some(beaten_key(slots.wanted).into()),
         (SlotsState::Waiting, [group]) => (awaited_key(slots.wanted), group),
         (SlotsState::RuleChanged | SlotsState::Passed, [group]) => ("tracker.missing-with-bug", group),
         _ => return None,
     };
     (group.missing() > 0).then(|| UiText::plain(key).with("missing", group.missing()))
+}
+
+fn beaten_key(wanted: Wanted) -> &'static str {
+    match wanted {
+        Wanted::PreVotes | Wanted::Votes => "tracker.beaten",
+        Wanted::YesVotes => "tracker.cannot-commit",
+        _ => "tracker.outvoted",
+    }
 }
 
 fn awaited_key(wanted: Wanted) -> &'static str {

@@ -14,7 +14,7 @@ use super::safety_history::ballots;
 use super::status;
 use crate::model::overview::{
     Count, Grid, GridColumn, NodeRow, NodeTable, Overview, Pattern, Round, RoundKind, RoundState, Source,
-    StateCell, StateColumn, Tally, Tile, Tone,
+    StateCell, StateColumn, Tally, Tile, Tone, Topic,
 };
 use crate::model::{
     Activity, AnyEnvelope, Ballot, Command, Datum, Facts, MessageKind, NodeFacts, NodeSet, UiText,
@@ -85,10 +85,10 @@ fn table(source: &Source<'_>, all_ballots: &[Ballot], replies: &Replies) -> Node
     NodeTable {
         title: "table.ballots".into(),
         legend: legend(up_to_focus),
-        legend_without_commits: None,
         rows: facts.nodes.iter().map(|node| row(node, facts)).collect(),
         columns: state_columns(facts),
         grid,
+        ..NodeTable::default()
     }
 }
 
@@ -240,7 +240,9 @@ fn proposed_value(ballot: Ballot, facts: &Facts) -> Option<&Command> {
 /// How far a ballot has come, and whether it can get any further.
 fn round(ballot: Ballot, replies: &Replies, source: &Source<'_>) -> Round {
     let facts = source.facts;
-    let mut round = Round::new(title(ballot, facts), Some(ballot.proposer), &PHASES).colored(ballot.hue());
+    let mut round = Round::new(title(ballot, facts), Some(ballot.proposer), &PHASES)
+        .colored(ballot.hue())
+        .about("ballot", ballot);
     if !facts.rules_hold() && !was_sent(&PREPARE, ballot, source) && was_sent(&PROPOSE, ballot, source) {
         round.first_phase = PROPOSE_PHASE;
     }
@@ -254,7 +256,7 @@ fn round(ballot: Ballot, replies: &Replies, source: &Source<'_>) -> Round {
 
     let round = match tally(ballot, facts) {
         Some(tally) if round.state == RoundState::Running => {
-            round.collecting(if is_preparing { PROMISE_PHASE } else { PROPOSE_PHASE }, tally)
+            round.collecting(if is_preparing { PROMISE_PHASE } else { PROPOSE_PHASE }, tally, source)
         }
         _ => round,
     };
@@ -284,13 +286,9 @@ pub(crate) fn preempted(round: Round, ballot: Ballot, blockers: NodeSet, facts: 
 }
 
 /// Advances the round of a ballot without a value to its promises, once any acceptor has replied.
-fn in_phase_1(mut round: Round, ballot: Ballot, replies: &Replies, facts: &Facts) -> Round {
+fn in_phase_1(round: Round, ballot: Ballot, replies: &Replies, facts: &Facts) -> Round {
     let has_replies = facts.nodes.iter().any(|node| replies.contains_key(&(ballot, node.id.index())));
-    if has_replies {
-        let count = tally(ballot, facts).map(|tally| tally.progress("tracker.count-promises", facts));
-        round = round.at(PROMISE_PHASE, count);
-    }
-    round
+    if has_replies { round.at(PROMISE_PHASE, None) } else { round }
 }
 
 /// Advances the round of a ballot with a value to its acceptances or, once it has sent Decide, to the decision.
@@ -453,14 +451,25 @@ pub(crate) fn decide_phase(
         learners.insert(owner.id);
     }
     let uninformed = learners.without(informed);
+    let last = round.phases.len() - 1;
     if uninformed.is_empty() {
-        return round.done();
+        let own_view = still_announcing(round.clone().at(last, None), slot, facts).map(Box::new);
+        return Round { own_view, ..round.done() };
     }
 
-    let last = round.phases.len() - 1;
     let count = Count::new("tracker.count-know", informed.among(learners).len(), learners.len());
     let sentence = UiText::plain("round.chosen").with("value", value).with("slot", slot);
     round.at(last, Some(count)).spreading(vec![Pattern::of(&DECIDE).with("slot", slot)], uninformed, sentence)
+}
+
+/// A round as long as a Decide of its own is in flight, although every node knows the decision from another ballot.
+fn still_announcing(round: Round, slot: Option<u64>, facts: &Facts) -> Option<Round> {
+    let (Topic::Field(name, ballot), Some(owner)) = (&round.topic, round.node) else { return None };
+    let decide = Pattern::of(&DECIDE).with(name, ballot.clone()).with("slot", slot);
+    facts.messages.iter().find(|flight| decide.matches(flight.message()))?;
+
+    let is_down = facts.down().contains(owner);
+    Some(if is_down { round.stuck(UiText::plain("tracker.down").with("node", owner)) } else { round })
 }
 
 /// What each node has done with a ballot: its acceptance, or else its reply to Prepare.

@@ -35,7 +35,7 @@ pub(crate) fn overview(source: &Source<'_>) -> Overview {
     let summary = vec![UiText::plain("status.term").with("term", term), describe_leader(term, facts)];
 
     let repairs = facts.newest_leader().map_or(Vec::new(), |leader| repair::repairs(leader.of(), source));
-    Overview { summary, rounds: rounds(facts, &repairs), table: table::table(source, &repairs) }
+    Overview { summary, rounds: rounds(source, &repairs), table: table::table(source, &repairs) }
 }
 
 /// Says who leads the highest term, or else who still leads an older one.
@@ -55,7 +55,8 @@ fn describe_leader(term: u64, facts: &Facts) -> UiText {
 
 /// The rounds of all candidates and leaders, by term. Within a term, candidates are ordered by their votes, and leaders
 /// come last. `repairs` are those of the newest leader.
-fn rounds(facts: &Facts, repairs: &[Repair]) -> Vec<Round> {
+fn rounds(source: &Source<'_>, repairs: &[Repair]) -> Vec<Round> {
+    let facts = source.facts;
     let mut servers: Vec<&Raft> = facts.nodes.iter().filter(|node| node.up).map(|node| node.of()).collect();
     servers.sort_by_key(|raft| (raft.term(), election_rank(raft)));
 
@@ -64,13 +65,12 @@ fn rounds(facts: &Facts, repairs: &[Repair]) -> Vec<Round> {
         if raft.role == Role::Leader {
             let is_newest = facts.newest_leader().is_some_and(|leader| leader.id == raft.id);
             let own_repairs = if is_newest { repairs } else { &[] };
-            let repair_rounds =
-                own_repairs.iter().map(|repair| repair.round(raft.id, facts).colored(raft.term())).collect();
-            rounds.extend(repair::merge_rounds(vec![leader_round(raft, facts)], repair_rounds));
-        } else if let Some(tally) = status::election(raft, facts) {
+            let repair_rounds = repair::rounds(own_repairs, raft, facts);
+            rounds.extend(repair::merge_rounds(vec![leader_round(raft, source)], repair_rounds));
+        } else if let Some(tally) = explained_votes(raft, source).or_else(|| status::election(raft, facts)) {
             rounds.push(match tally.wanted {
-                Wanted::PreVotes => prevote_round(raft, tally, facts),
-                _ => candidate_round(raft, tally, facts),
+                Wanted::PreVotes => prevote_round(raft, tally, source),
+                _ => candidate_round(raft, tally, source),
             });
         }
     }
@@ -81,6 +81,15 @@ fn rounds(facts: &Facts, repairs: &[Repair]) -> Vec<Round> {
         rounds.push(next_election.of_kind(RoundKind::Election));
     }
     rounds
+}
+
+/// A candidate's votes, if the screen explains one of their messages. It may already be asking for the next pre-votes.
+fn explained_votes(raft: &Raft, source: &Source<'_>) -> Option<Tally> {
+    let message = source.explained.filter(|_| raft.role == Role::Candidate)?;
+    let votes = status::votes(raft, source.facts);
+    let is_own =
+        votes.exchange.is_request(message, message.to()) || votes.exchange.is_grant(message, message.from());
+    is_own.then_some(votes)
 }
 
 /// How close a server is to leading its term: the number of its votes, and more than any such number for a leader.
@@ -102,9 +111,12 @@ fn new_prevote_round(raft: &Raft, term: u64) -> Round {
 }
 
 /// The election of a server that is still collecting pre-votes for the next term.
-fn prevote_round(raft: &Raft, tally: Tally, facts: &Facts) -> Round {
-    let count = tally.progress("tracker.count-pre-votes", facts);
-    new_prevote_round(raft, raft.term() + 1).at(PRE_VOTE_PHASE, Some(count)).collecting(PRE_VOTE_PHASE, tally)
+fn prevote_round(raft: &Raft, tally: Tally, source: &Source<'_>) -> Round {
+    new_prevote_round(raft, raft.term() + 1).at(PRE_VOTE_PHASE, None).collecting(
+        PRE_VOTE_PHASE,
+        tally,
+        source,
+    )
 }
 
 /// The pre-vote that has made a server a candidate, if it has ever held one.
@@ -117,26 +129,22 @@ fn won_prevote(candidate: &Raft, facts: &Facts) -> Option<Round> {
 }
 
 /// How far a candidate has come. Its round is stuck once another server leads and too few votes are left.
-fn candidate_round(candidate: &Raft, mut tally: Tally, facts: &Facts) -> Round {
+fn candidate_round(candidate: &Raft, mut tally: Tally, source: &Source<'_>) -> Round {
+    let facts = source.facts;
     let term = candidate.term();
-    let mut round = new_election_round(candidate, term);
-    tally.is_beaten = !can_still_win(candidate, facts);
-    round.is_split_vote = tally.is_beaten && is_split_vote(term, facts);
+    let is_beaten = !can_still_win(candidate, facts);
+    tally.is_beaten = is_beaten;
 
-    // A node has seen the request, or a competing one, once it has reached the candidate's term.
-    let has_voting_begun = facts.nodes.iter().any(|node| node.id != candidate.id && node.epoch >= term);
-    let round = if has_voting_begun {
-        round.at(VOTES_PHASE, Some(tally.progress("tracker.count-votes", facts)))
-    } else {
-        round.at(REQUEST_VOTE_PHASE, None)
-    };
+    let mut round = new_election_round(candidate, term).at(REQUEST_VOTE_PHASE, None);
+    round.is_split_vote = is_beaten && is_split_vote(term, facts);
+    let round = round.collecting(VOTES_PHASE, tally, source);
 
     match facts.newest_leader() {
-        Some(leader) if leader.epoch >= term && tally.is_beaten => {
+        Some(leader) if leader.epoch >= term && is_beaten => {
             let sentence = UiText::plain("round.lost").with("node", leader.id).with("term", leader.epoch);
             round.stopped("tracker.lost", sentence.with("candidate", candidate.id))
         }
-        _ => round.collecting(VOTES_PHASE, tally).after(won_prevote(candidate, facts)),
+        _ => round.after(won_prevote(candidate, facts)),
     }
 }
 
@@ -148,25 +156,30 @@ fn is_split_vote(term: u64, facts: &Facts) -> bool {
     !was_won && candidates.clone().count() > 1 && !candidates.any(|candidate| can_still_win(candidate, facts))
 }
 
-/// The round of a leader's current entry. Until it has an entry of its term, its election is shown instead.
-fn leader_round(leader: &Raft, facts: &Facts) -> Round {
-    let index = current_entry(leader);
-    let previous = (index > leader.commit_index).then(|| round_at(leader, leader.commit_index, facts));
-    round_at(leader, index, facts).after(previous)
+/// The round of a leader's current entry, or of a later one that the screen explains. Until the leader has an entry of its
+/// term, its election is shown instead.
+fn leader_round(leader: &Raft, source: &Source<'_>) -> Round {
+    let explained =
+        ["entries", "match_index"].map(|field| source.explained_position(leader.id, field).unwrap_or(0));
+    let index = explained.into_iter().fold(current_entry(leader), u64::max).min(leader.last_index());
+
+    let previous = (index > leader.commit_index).then(|| round_at(leader, leader.commit_index, source));
+    round_at(leader, index, source).after(previous)
 }
 
 /// The round of the entry at an index if it is of the leader's term, and otherwise that of the leader's election.
-fn round_at(leader: &Raft, index: u64, facts: &Facts) -> Round {
+fn round_at(leader: &Raft, index: u64, source: &Source<'_>) -> Round {
     match leader.disk.log.entry(index) {
-        Some(entry) if entry.term == leader.term() => entry_round(leader, index, entry, facts),
+        Some(entry) if entry.term == leader.term() => entry_round(leader, index, entry, source),
         _ => new_election_round(leader, leader.term())
             .done()
-            .having_passed(VOTES_PHASE, status::votes(leader, facts)),
+            .having_passed(VOTES_PHASE, status::votes(leader, source.facts)),
     }
 }
 
 /// How far a leader has come with an entry of its term.
-fn entry_round(leader: &Raft, index: u64, entry: &Entry, facts: &Facts) -> Round {
+fn entry_round(leader: &Raft, index: u64, entry: &Entry, source: &Source<'_>) -> Round {
+    let facts = source.facts;
     let key = if facts.leaders().count() > 1 { "tracker.entry-at" } else { "tracker.entry" };
     let title = UiText::plain(key).with("index", index).with("node", leader.id);
     let title = title.with("value", Tile::label(entry.command.as_deref()));
@@ -186,12 +199,9 @@ fn entry_round(leader: &Raft, index: u64, entry: &Entry, facts: &Facts) -> Round
     if is_committed {
         return round.done().having_passed(REPLICATE_PHASE, tally);
     }
-    if was_just_requested(leader, index, facts) {
-        return round.collecting(REPLICATE_PHASE, tally);
-    }
-    round
-        .at(REPLICATE_PHASE, Some(tally.progress("tracker.count-copies", facts)))
-        .collecting(REPLICATE_PHASE, tally)
+    let round =
+        if was_just_requested(leader, index, facts) { round } else { round.at(REPLICATE_PHASE, None) };
+    round.collecting(REPLICATE_PHASE, tally, source)
 }
 
 /// Whether the latest step was the client's request for a leader's entry at this index.

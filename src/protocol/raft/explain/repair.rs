@@ -7,11 +7,14 @@
 //!
 //! The overview shows a repair as a [`Round`] of four phases, and marks its indexes in the [`Grid`] of logs.
 
-use crate::model::overview::{Grid, GridColumn, Round, RoundKind, RoundState, Source};
+use crate::model::overview::{Grid, GridColumn, Round, RoundKind, RoundState, Source, Topic};
+use crate::model::text::grouped;
 use crate::model::{AnyEnvelope, Datum, Facts, NodeId, NodeSet, UiText};
 use crate::protocol::raft::Raft;
 use crate::protocol::raft::message::APPEND_REPLY;
 use std::sync::Arc;
+
+const PHASES: [&str; 4] = ["tracker.reject", "tracker.back-up", "tracker.copy", "tracker.confirm"];
 
 /// The repair of one follower's log.
 #[derive(Clone, Copy, Debug)]
@@ -127,30 +130,14 @@ impl Repair {
         Some(Repair { follower, failed_index, next_index, phase })
     }
 
-    /// Shows the repair as a round of four phases. It is stuck while the follower cannot be reached.
-    pub(super) fn round(&self, leader: NodeId, facts: &Facts) -> Round {
-        let title = UiText::plain("tracker.repair").with("follower", self.follower);
-        let phases = ["tracker.reject", "tracker.back-up", "tracker.copy", "tracker.confirm"];
-        let mut round = Round::new(title, Some(leader), &phases).of_kind(RoundKind::Repair);
-        round.peer = Some(self.follower);
-
-        let (position, label) = match self.phase {
+    /// The position of the current phase, and its name.
+    fn label(&self) -> (usize, UiText) {
+        match self.phase {
             Phase::Rejected => (0, UiText::plain("tracker.reject-at").with("index", self.failed_index)),
             Phase::BackedUp => (1, UiText::plain("tracker.back-up-to").with("index", self.next_index)),
             Phase::Copied => (2, UiText::plain("tracker.copy")),
             Phase::Confirmed(index) => (3, UiText::plain("tracker.confirm-to").with("index", index)),
-        };
-        round.phases[position] = label;
-        if matches!(self.phase, Phase::Confirmed(_)) {
-            return round.done();
         }
-
-        let round = round.at(position, None);
-        let sentence = |key| UiText::plain(key).with("node", leader).with("follower", self.follower);
-        if facts.connected_to(leader).contains(self.follower) {
-            return Round { sentence: Some(sentence("round.repairing")), ..round };
-        }
-        round.stopped("tracker.no-contact", sentence("round.no-contact"))
     }
 
     /// The index at which the leader is still looking for a match.
@@ -189,6 +176,35 @@ impl Repair {
             }
         }
     }
+}
+
+/// Shows the repairs as rounds. Followers that have come equally far share one, which is stuck while they cannot be reached.
+pub(super) fn rounds(repairs: &[Repair], leader: &Raft, facts: &Facts) -> Vec<Round> {
+    let is_stuck = |repair: &Repair| {
+        !matches!(repair.phase, Phase::Confirmed(_))
+            && !facts.connected_to(leader.id).contains(repair.follower)
+    };
+    let groups = grouped(repairs.iter().map(|repair| ((repair.label(), is_stuck(repair)), repair.follower)));
+
+    let mut rounds = Vec::new();
+    for (((position, label), is_stuck), followers) in groups {
+        let followers = NodeSet::from_iter(followers);
+        let text = |key| UiText::plain(key).with("node", leader.id).with("follower", followers);
+        let mut round = Round::new(text("tracker.repair"), Some(leader.id), &PHASES)
+            .of_kind(RoundKind::Repair)
+            .colored(leader.term());
+        round.topic = Topic::RequestsTo(followers);
+        round.phases[position] = label;
+
+        rounds.push(if position == PHASES.len() - 1 {
+            round.done()
+        } else if is_stuck {
+            round.at(position, None).stopped("tracker.no-contact", text("round.no-contact"))
+        } else {
+            Round { sentence: Some(text("round.repairing")), ..round.at(position, None) }
+        });
+    }
+    rounds
 }
 
 /// Adds the rounds of repairs to a leader's other rounds. The tracker has room for only the last rounds, so the most

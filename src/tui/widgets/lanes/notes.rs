@@ -13,10 +13,10 @@ use crate::diagram::links::{FaultyLinks, LinkGroup, each_link_once, groups};
 use crate::diagram::sequence::lanes::Symbol;
 use crate::i18n::text_layout::{cut, width};
 use crate::model::text::{distinct, join};
-use crate::model::{NodeId, UiText};
+use crate::model::{Datum, NodeId, NodeSet, UiText};
 use crate::tui::theme::Theme;
 use crate::tui::widgets::frame::SIDES;
-use crate::tui::widgets::map::{letter_of, size_text};
+use crate::tui::widgets::map::{MapScene, letter_of, size_text};
 use crate::tui::widgets::paint::Wording;
 use ratatui::layout::Rect;
 
@@ -59,50 +59,72 @@ impl Lanes<'_, '_> {
     fn name_partition(&mut self, line: Rect) {
         let theme = self.painter.theme;
         let name = format!(" {} ", self.painter.catalog.get("map.partition"));
-        let groups = self.shown_groups();
-        let sizes: Vec<[String; 3]> = groups.iter().map(|group| self.size_forms(*group)).collect();
-        if self.name_wall(line, &name, &sizes) {
+        let forms = self.size_forms();
+        if self.name_wall(line, &name, &forms) {
             return;
         }
 
         let x = self.write(line.x, line, &name, theme.alert()) + 1;
         let room = usize::from(line.right().saturating_sub(x));
         let separator = format!(" {} ", Symbol::Wall.character(!theme.glyphs.is_unicode));
-        let lists = [0, 1, 2].map(|form| join(sizes.iter().map(|forms| &forms[form]), &separator));
-        let list = lists.iter().find(|list| width(list) <= room).unwrap_or(&lists[2]);
+        let lists: Vec<String> = forms.iter().map(|sizes| join(sizes, &separator)).collect();
+        let Some(list) = lists.iter().find(|list| width(list) <= room).or(lists.last()) else { return };
         self.write(x, line, &cut(list, room, theme.glyphs.more), theme.bad.not_bold());
     }
 
     /// Writes the name below a single wall, and a size on each side if both fit. A list would put the sizes below the
     /// wrong lanes. Returns whether there is such a wall.
-    fn name_wall(&mut self, line: Rect, name: &str, sizes: &[[String; 3]]) -> bool {
+    fn name_wall(&mut self, line: Rect, name: &str, forms: &[Vec<String>]) -> bool {
         let theme = self.painter.theme;
-        let (&[wall], [left, right]) = (&self.walls[..], sizes) else { return false };
+        let (&[wall], 2) = (&self.walls[..], self.shown_groups().len()) else { return false };
         let length = width(name) as u16;
         let start = wall.saturating_sub(length / 2).min(line.right().saturating_sub(length)).max(line.x);
         let end = self.write(start, line, name, theme.alert());
 
-        // Beside another run, a bare number would not be understood.
-        let forms = if self.scene.is_compared { 2 } else { 3 };
-        let left = left[..forms].iter().find(|size| width(size) < start.saturating_sub(line.x).into());
-        let right = right[..forms].iter().find(|size| width(size) < line.right().saturating_sub(end).into());
-        if let (Some(left), Some(right)) = (left, right) {
+        let fits = |sizes: &&Vec<String>| {
+            width(&sizes[0]) < start.saturating_sub(line.x).into()
+                && width(&sizes[1]) < line.right().saturating_sub(end).into()
+        };
+        if let Some([left, right]) = forms.iter().find(fits).map(Vec::as_slice) {
             self.write(start - 1 - width(left) as u16, line, left, theme.bad.not_bold());
             self.write(end + 1, line, right, theme.bad.not_bold());
         }
         true
     }
 
-    /// The size of a group as `minority`, `2 of 5` and `2`. If the cards have letters, that comes first.
-    fn size_forms(&self, group: usize) -> [String; 3] {
-        let catalog = self.painter.catalog;
-        let members = self.scene.map.diagram.groups()[group];
-        let all = self.seats.len();
+    /// The sizes of all groups in each form, such as `minority`, `2 of 5` and `2`. All sizes of a form count the same thing.
+    fn size_forms(&self) -> Vec<Vec<String>> {
+        let MapScene { table, diagram, .. } = self.scene.map;
+        if table.lacks_majorities {
+            return Vec::new();
+        }
 
-        let share = catalog.fill("lanes.share", &[("count", members.len().into()), ("all", all.into())]);
-        let named = size_text(self.scene.map.table, all, members).map(|text| catalog.format_as(&text, true));
-        let forms = [named.unwrap_or_else(|| share.clone()), share, members.len().to_string()];
-        if self.has_letters() { forms.map(|size| format!("{} = {size}", letter_of(group))) } else { forms }
+        let all = self.seats.len();
+        let groups: Vec<NodeSet> = self.shown_groups().iter().map(|group| diagram.groups()[*group]).collect();
+        let of_nodes =
+            |group: &NodeSet| UiText::plain("lanes.share").with("count", group.len()).with("all", all);
+        let named: Option<Vec<UiText>> = groups.iter().map(|group| size_text(table, all, *group)).collect();
+        let sizes = named.unwrap_or_else(|| groups.iter().map(of_nodes).collect());
+
+        let catalog = self.painter.catalog;
+        let mut forms: Vec<Vec<String>> =
+            vec![sizes.iter().map(|size| catalog.format_as(size, true)).collect()];
+        let is_joint = sizes.iter().any(|size| size.value("new_all") != Datum::Nothing);
+        if !is_joint && distinct(sizes.iter().map(|size| size.value("all"))).len() == 1 {
+            forms.push(sizes.iter().map(|size| catalog.fill("lanes.share", &size.values)).collect());
+            // Beside another run, a bare number would not be understood.
+            if !self.scene.is_compared {
+                forms.push(sizes.iter().map(|size| size.value("count").to_string()).collect());
+            }
+        }
+
+        if self.has_letters() {
+            for (size, group) in forms.iter_mut().flat_map(|sizes| sizes.iter_mut().zip(self.shown_groups()))
+            {
+                *size = format!("{} = {size}", letter_of(group));
+            }
+        }
+        forms
     }
 
     /// Draws faulty links as a dashed line. It has a mark at each end that their messages do not reach in time.

@@ -110,7 +110,11 @@ fn a_round_that_cannot_advance_says_what_is_missing() {
     for (protocol, keys, missing) in [
         ("raft", "<elect-leader> x [in the minority] c enter → →", "n3, n4 and n5 are cut off from n1."),
         ("paxos", "3 k 4 k 5 k 1 →*3", "n3, n4 and n5 are down."),
-        ("two-phase-commit", "→ → 1 k → →", "are blocked at least until the coordinator restarts"),
+        (
+            "two-phase-commit",
+            "→ → 1 k → →",
+            "are blocked in transaction 1 at least until the coordinator restarts",
+        ),
         ("passive", "3 k 1 c enter → →", "n3 is down."),
     ] {
         let said = notice(&mut five_node_lab(protocol, keys));

@@ -179,9 +179,18 @@ fn a_long_log_looks_the_same_after_single_steps_as_when_it_is_opened_there() {
     let mut app = opened(run(&lines), Language::En);
 
     // The lab keeps the recent messages and the last table from step to step.
+    let mut same_rounds = 0;
     for _ in 0..45 {
         press(&mut app, "space");
         let lab = lab(&app);
-        assert_eq!(*lab.cache.overview, overview::at(lab.session.history(), lab.cache.moment));
+        let (kept, fresh) = (&lab.cache.overview, overview::at(lab.session.history(), lab.cache.moment));
+        assert_eq!((&kept.summary, &kept.table), (&fresh.summary, &fresh.table));
+
+        // The lab may track a later entry, if its words are about that one.
+        if kept.rounds[0].title == fresh.rounds[0].title {
+            assert_eq!(kept.rounds, fresh.rounds);
+            same_rounds += 1;
+        }
     }
+    assert!(same_rounds > 0);
 }

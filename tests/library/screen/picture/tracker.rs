@@ -135,11 +135,42 @@ fn of_three_rivals_the_selected_and_the_newest_are_shown() {
 }
 
 #[test]
-fn a_preempted_proposer_waits_until_its_replies_have_arrived() {
+fn a_rejected_ballot_cannot_win_and_is_preempted_once_the_rejections_have_arrived() {
     let mut app = home_lab("paxos", "→*2 5 c enter →*3 4");
-    assert!(tracker(&mut app).contains("Propose X [ ] [ ] awaits 2 replies"), "{}", shown(&mut app));
+    assert!(tracker(&mut app).contains("Propose X [ ] [ ] cannot win"), "{}", shown(&mut app));
     press(&mut app, "`:deliver n1,n2,n3>n4` enter 4");
     assert!(tracker(&mut app).contains("preempted"), "{}", shown(&mut app));
+}
+
+#[test]
+fn a_round_that_too_many_have_refused_awaits_nobody() {
+    for (mut app, expected) in [
+        (played("cluster raft nodes=3 option=prevote=on", "→*6 1 t → →"), "PreVote n1 [ ] cannot win"),
+        (home_lab("paxos", "→ k k r c enter →*5 5 c enter →"), "Promise [ ] [ ] cannot win"),
+        (
+            played("cluster two-phase-commit nodes=3; request n1 n2-=500 n3+=500; deliver n1>n2", ""),
+            "Vote [ ] [ ] cannot commit",
+        ),
+    ] {
+        assert!(tracker(&mut app).contains(expected), "{}", shown(&mut app));
+    }
+}
+
+#[test]
+fn the_tracker_shows_the_request_that_the_words_are_about() {
+    for (mut app, expected) in [
+        (home_lab("raft", "<elect-leader> c enter c enter"), "Entry 2"),
+        (played("cluster multi-paxos nodes=3", "→*3 c enter"), "Slot 2"),
+        (played("cluster two-phase-commit nodes=3", "→*4 c enter → 1 k →"), "Txn 2"),
+    ] {
+        assert!(tracker(&mut app).starts_with(expected), "{}", shown(&mut app));
+    }
+}
+
+#[test]
+fn followers_that_reject_together_share_a_repair() {
+    let mut app = home_lab("raft", "→*4 c enter →*3 c enter space k k 4 t →*3");
+    assert!(tracker(&mut app).starts_with("Repair n2, n3 and n5 Reject at index 2"), "{}", shown(&mut app));
 }
 
 #[test]

@@ -4,7 +4,8 @@ use crate::common::random::Numbers;
 use crate::common::tier::by_tier;
 use crate::screen::driver::{labels, parse, press, send};
 use crate::screen::harness::{
-    App, NARROW, WIDE, app, assert_shows, five_node_lab, home_lab, lab, last_event, screen, session, words,
+    App, NARROW, WIDE, app, assert_shows, five_node_lab, home_lab, lab, last_event, screen, session,
+    until_quiet, words,
 };
 use std::collections::BTreeSet;
 use synod::catalog::PROTOCOLS;
@@ -236,7 +237,7 @@ fn a_blocked_transaction_names_the_participants_that_wait() {
         let shown = words(&mut home_lab("two-phase-commit", keys), WIDE);
         assert!(
             shown.contains(&format!(
-                "{blocked} blocked at least until the coordinator restarts. Press 1, then r"
+                "{blocked} blocked in transaction 1 at least until the coordinator restarts. Press 1, then r"
             )),
             "{shown}"
         );
@@ -323,4 +324,21 @@ fn at_eighty_columns_the_hints_fit_and_the_first_page_of_the_help_has_the_other_
             }
         }
     }
+}
+
+#[test]
+fn a_story_that_has_already_failed_does_not_offer_to_show_what_fails() {
+    let mut app = home_lab("paxos", "b [Treat half as a majority] g");
+    until_quiet(&mut app);
+    let shown = words(&mut app, NARROW) + &words(&mut app, WIDE);
+    assert!(shown.contains("VIOLATED") && !shown.contains("what fails"), "{shown}");
+    assert_eq!(lab(&app).cache.hint.as_ref().unwrap().key, "hint.watch-on");
+}
+
+#[test]
+fn the_keys_for_messages_are_named_once() {
+    let mut app = home_lab("raft", "<elect-leader> k →");
+    let (narrow, wide) = (words(&mut app, NARROW), words(&mut app, WIDE));
+    assert!(narrow.contains("↑↓ selects a message") && !narrow.contains("d drop "), "{narrow}");
+    assert!(wide.contains("d drop ↑↓ select") && !wide.contains("selects a message"), "{wide}");
 }

@@ -83,7 +83,12 @@ impl<'a> Claim<'a> {
 
     /// Whether the text lists some nodes, and each passes a test.
     fn each(self, test: impl Fn(&NodeFacts) -> bool) -> bool {
-        !self.names().is_empty() && self.names().iter().all(|node| test(self.raw.node(node)))
+        self.each_of("names", test)
+    }
+
+    fn each_of(self, name: &str, test: impl Fn(&NodeFacts) -> bool) -> bool {
+        let nodes = raw::nodes_in(&self.value(name));
+        !nodes.is_empty() && nodes.iter().all(|node| test(self.raw.node(node)))
     }
 
     /// Whether the text is true; `None` if it has no check.

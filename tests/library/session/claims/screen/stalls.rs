@@ -173,9 +173,10 @@ fn fact(name: &str) -> Option<Check> {
                 own.any(|step| step.told.iter().any(|(_, index)| *index == Some(claim.number("index"))));
             has_answered && claim.each(|node| !has_write(claim, node))
         },
-        "repairing" => {
-            |claim| leads(claim.node("node")) && is_unrepaired(claim.node("node"), claim.node("follower"))
-        }
+        "repairing" => |claim| {
+            leads(claim.node("node"))
+                && claim.each_of("follower", |node| is_unrepaired(claim.node("node"), node))
+        },
         "crashed" => |claim| !claim.node("node").up,
         "unfinished" => |claim| !tracker::is_done(claim),
         "not-resent" => |claim| claim.raw.cluster.next().is_none(),

@@ -1,7 +1,7 @@
 //! Checks the round tracker: its slots, its counts, its check marks, and its verdicts that a round cannot succeed.
 
 use super::super::obstacles::transaction_state;
-use super::exchange::{Exchange, ballot_of};
+use super::exchange::{Exchange, Purpose, ballot_of};
 use super::raw::{accepted, are_connected, field, is_cut, is_running, leads, part, peer_number};
 use super::{Check, Claim};
 use crate::common::options;
@@ -68,7 +68,7 @@ pub fn check(key: &str) -> Option<Check> {
 /// The reasons why a round is stuck, which the tracker and the stall notice share.
 pub fn dead_end(name: &str) -> Option<Check> {
     Some(match name {
-        "has-too-few" => |claim| is_known_count(claim) && !can_win(claim),
+        "has-too-few" | "has-too-few-pre-votes" => |claim| is_known_count(claim) && !can_win(claim),
         "lost" => has_lost_election,
         "preempted" => is_preempted,
         "abandoned" => |claim| {
@@ -81,7 +81,9 @@ pub fn dead_end(name: &str) -> Option<Check> {
             has_moved_on && !(can_go_on && can_choose(claim))
         },
         "doomed" => |claim| claim.raw.is_doomed(claim.node("node"), claim.number("index")),
-        "no-contact" => |claim| !are_connected(claim.node("node"), claim.node("follower"), claim.now()),
+        "no-contact" => {
+            |claim| claim.each_of("follower", |node| !are_connected(claim.node("node"), node, claim.now()))
+        }
         "committed-anyway" => |claim| {
             claim.each(|node| state(claim, node) == "commit") && state(claim, claim.owner()) != "commit"
         },
@@ -226,7 +228,7 @@ pub fn is_done(claim: Claim<'_>) -> bool {
     match claim.round.unwrap().title.key.trim_start_matches("tracker.") {
         "election-of" => leads(owner) && owner.epoch == claim.number("term"),
         "entry" | "entry-at" => owner.is_final(claim.number("index")),
-        "repair" => peer_number(owner, "match_index", claim.node("follower").id) > 0,
+        "repair" => claim.each_of("follower", |node| peer_number(owner, "match_index", node.id) > 0),
         "ballot" if claim.now().profile.name == "multi-paxos" => leads(owner),
         "ballot" | "ballot-wants" | "slot" => {
             // A node that forgets a single decision in a crash does not reopen its ballot.
@@ -248,7 +250,23 @@ fn has_lost_election(claim: Claim<'_>) -> bool {
     leads(winner) && winner.epoch == claim.number("term") && !can_win(claim)
 }
 
+/// Whether enough voters agree if the round's requests and agreements arrive, and nothing else does.
 fn can_win(claim: Claim<'_>) -> bool {
+    let exchange = Exchange::of(claim).unwrap();
+    if !matches!(exchange.purpose, Purpose::Votes) {
+        let best = claim.raw.favoring(|it| exchange.is_request(it));
+        let agreed: NodeSet = best
+            .sent()
+            .filter(|it| exchange.is_grant(*it))
+            .map(|it| it.from())
+            .chain(exchange.counted().iter())
+            .collect();
+        return exchange
+            .voters()
+            .iter()
+            .all(|voters| agreed.among(*voters).len() >= exchange.needed(*voters));
+    }
+
     let candidate = claim.owner();
     let best = claim.raw.favoring(|it| {
         let is_request = it.kind().line == "vote" && it.from() == candidate.id;

@@ -1,0 +1,83 @@
+//! The one rule by which the rounds of all protocols follow their own messages.
+//!
+//! A node's state says only who has agreed. The replies say more: any of them moves a round to the phase that counts
+//! them, and too many refusals mean that it cannot win.
+
+use super::news::is_rejection;
+use crate::model::NodeSet;
+use crate::model::overview::{Round, RoundStatus, Source, Tally, Wanted};
+
+/// The replies that a round has had, whether or not they have reached its owner.
+#[derive(Default)]
+struct Replies {
+    answered: NodeSet,
+    /// The voters that have refused, and have not been asked since.
+    refused: NodeSet,
+}
+
+impl Round {
+    /// Says which replies the round's node has counted toward the end of a phase.
+    #[must_use]
+    pub(crate) fn collecting(mut self, phase: usize, mut tally: Tally, source: &Source<'_>) -> Round {
+        let facts = source.facts;
+        let replies = Replies::to(&tally, source);
+        let possible = tally.voters.all().without(replies.refused);
+        tally.is_beaten |= facts.rules_hold() && !tally.voters.is_quorum(possible);
+
+        if !replies.answered.is_empty() {
+            self.current = self.current.max(phase);
+        }
+        if let Some(key) = count_key(tally.wanted).filter(|_| self.current == phase) {
+            self.count = Some(tally.progress(key, facts));
+        }
+        Round { slots: Some(tally.slots(phase, &[])), status: Some(RoundStatus::Collecting(tally)), ..self }
+    }
+}
+
+/// The catalog key of the count. A proposal counts the acceptors that have really accepted it instead.
+fn count_key(wanted: Wanted) -> Option<&'static str> {
+    match wanted {
+        Wanted::PreVotes => Some("tracker.count-pre-votes"),
+        Wanted::Votes => Some("tracker.count-votes"),
+        Wanted::Copies => Some("tracker.count-copies"),
+        Wanted::Promises => Some("tracker.count-promises"),
+        Wanted::Acks => Some("tracker.count-acks"),
+        Wanted::YesVotes => Some("tracker.count-yes"),
+        Wanted::Acceptances | Wanted::Confirmations => None,
+    }
+}
+
+impl Replies {
+    fn to(tally: &Tally, source: &Source<'_>) -> Replies {
+        let mut replies = Replies::default();
+        // A leader asks again after a refusal, within the same round.
+        if matches!(tally.wanted, Wanted::Copies | Wanted::Confirmations | Wanted::Acks) {
+            return replies;
+        }
+
+        let exchange = &tally.exchange;
+        let sent = source.sent.iter().map(|message| &**message);
+        for message in sent.skip_while(|message| !exchange.is_request(*message, message.to())) {
+            let voter = message.from();
+            if exchange.is_request(message, message.to()) {
+                replies.refused.remove(message.to());
+            } else if message.to() == exchange.owner
+                && source.cause_of(message).is_some_and(|request| exchange.is_request(request, voter))
+            {
+                replies.answered.insert(voter);
+                if is_rejection(message) {
+                    replies.refused.insert(voter);
+                }
+            }
+        }
+
+        // The state also tells of agreements whose messages are unknown. A duplicated request may get both answers.
+        let agreed = tally.counted.or(tally.in_flight(source.facts));
+        let in_flight = source.facts.messages.iter().map(|flight| flight.message());
+        let asked = in_flight.filter(|it| exchange.is_request(*it, it.to())).map(|request| request.to());
+        Replies {
+            answered: replies.answered.or(agreed.without(tally.own_vote().into_iter().collect())),
+            refused: replies.refused.without(agreed).without(asked.collect()),
+        }
+    }
+}
