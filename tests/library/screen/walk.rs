@@ -18,6 +18,8 @@ mod free_play;
 mod hints;
 mod rounds;
 mod rule;
+mod status;
+mod tracker;
 mod trail;
 mod user;
 mod words;

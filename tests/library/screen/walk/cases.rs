@@ -3,22 +3,28 @@
 use super::Setting;
 use super::findings::Findings;
 use super::user::User;
+use crate::common::sessions::session;
 use crate::common::tier::sample;
 use crate::screen::course::missions;
+use crate::screen::harness::NARROW;
 use synod::i18n::Language;
 
 const WRITE: &str = "→,→,→,→,c";
 
-/// Checks runs whose moves are separated by commas.
+/// Checks a run whose moves are separated by commas.
+fn check_keys(mut user: User, run: &str) -> Findings {
+    for keys in run.replace('W', WRITE).split(',') {
+        user.press(keys);
+    }
+    user.undo();
+    user.findings
+}
+
+/// Checks such runs in a home lab.
 fn check(protocol: &'static str, runs: &[&str]) {
     let mut findings = Findings::default();
     for run in runs {
-        let mut user = User::after(Setting::large(protocol), &[]);
-        for keys in run.replace('W', WRITE).split(',') {
-            user.press(keys);
-        }
-        user.undo();
-        findings.merge(user.findings);
+        findings.merge(check_keys(User::after(Setting::large(protocol), &[]), run));
     }
     findings.assert_none(protocol);
 }
@@ -52,6 +58,39 @@ fn kills_and_rivals_in_paxos_are_told_consistently() {
             "→,→,→,→,→,→,1 k,c,→,→,→,→,→,1 r,→",
         ],
     );
+}
+
+/// Checks a run in a lab of three nodes, on the smallest screen that has all parts.
+fn check_small(protocol: &str, options: &[(&str, &str)], run: &str) {
+    let settings = [&[("nodes", "3")], options].concat();
+    check_keys(User::in_lab(session(protocol, &settings), NARROW, Language::En), run).assert_none(protocol);
+}
+
+#[test]
+fn trackers_follow_refusals_and_open_rounds() {
+    check_small("two-phase-commit", &[], "→,→,→,→,c,→,1 k,→");
+    check_small("multi-paxos", &[], "→,2 c,→,→");
+    check("paxos", &["→,k,k,r,c,→,→,→,→,→,5 c,→"]);
+}
+
+#[test]
+fn trackers_wait_for_decides_and_name_every_repair() {
+    check("paxos", &["→,→,→,→,→,→,c,→,→,→,→"]);
+    check("raft", &["W,→,→,→,c,space,k,k,4 t,→,→,→"]);
+}
+
+#[test]
+fn the_status_line_the_wall_and_the_bands_agree_with_the_cards() {
+    check_small("passive", &[], "→,→,→,x 2,3 c,→,1 k,→,3 k,→,→");
+    let paxos = |size| User::after(Setting { size, ..Setting::large("paxos") }, &[]);
+    check_keys(paxos(NARROW), "→,x 2").assert_none("wall");
+    check_keys(paxos((120, 30)), "→,→,→,→,d,d,d,→,→,→,5 c").assert_none("bands");
+}
+
+#[test]
+fn hints_offer_one_key_that_helps() {
+    check("paxos", &["1 k,2 k,→,→,→,→"]);
+    check_small("multi-paxos", &[], "→,2 k,1 k,k,→");
 }
 
 #[test]

@@ -40,6 +40,7 @@ pub struct Shown {
     pub facts: Arc<Facts>,
     pub overview: Arc<Overview>,
     pub words: Vec<UiText>,
+    pub hint: Option<UiText>,
     trail: ShownTrail,
 }
 
@@ -172,6 +173,7 @@ impl Shown {
             facts: lab.facts.clone(),
             overview: lab.cache.overview.clone(),
             words: lab.explanation_texts(),
+            hint: lab.cache.hint.clone(),
             trail: lab.cache.trail.clone(),
         }
     }

@@ -9,7 +9,7 @@
 use super::LARGE;
 use super::findings::Findings;
 use super::rule::{ACTIVE, MULTI_PAXOS, PASSIVE, PAXOS, RAFT, TWO_PHASE_COMMIT};
-use super::user::User;
+use super::user::{Fault, User};
 use crate::common::random::Numbers;
 use crate::common::sessions::session;
 use crate::common::tier::{by_tier, in_parallel};
@@ -76,9 +76,12 @@ impl Player {
         self.user.press(keys.as_deref().unwrap_or("→"));
     }
 
-    /// Each kind of fault is as likely as any other, however many messages there are to drop.
+    /// Each kind of fault is as likely as any other, however many messages there are to drop. Crashes that last count
+    /// as two more kinds, because it takes several to lose a majority.
     fn cause_fault(&mut self) {
         let mut kinds = self.user.faults_by_kind().to_vec();
+        let lasting: Vec<Fault> = kinds[0].iter().filter(|it| it.is_lasting_crash()).cloned().collect();
+        kinds.extend([lasting.clone(), lasting]);
         kinds.retain(|faults| !faults.is_empty());
         let faults = self.random.one_of(&kinds);
         self.user.inject(&self.random.one_of(&faults));

@@ -1,8 +1,9 @@
 //! The walk's rules for the hint, and for the advice that ends a notice.
 
-use super::frame::{Frame, has_key};
-use super::rule::{MULTI_PAXOS, PAXOS, RAFT, Rule, Verdict, rule};
+use super::frame::{Frame, has_key, named};
+use super::rule::{MULTI_PAXOS, PAXOS, RAFT, Rule, Verdict, WITH_MAJORITIES, rule};
 use crate::screen::harness::is_cut;
+use synod::model::{Event, NodeId, UiText};
 use synod::tui::lab::Notice;
 
 pub const RULES: &[Rule] = &[
@@ -11,12 +12,56 @@ pub const RULES: &[Rule] = &[
         &[PAXOS],
         new_ballot_is_possible,
     ),
+    rule("Hint: it denies a majority that is up and connected", WITH_MAJORITIES, |frame| {
+        advice_among(&["hint.no-majority", "hint.heal"], frame)?;
+        has_majority(frame).map(|has_majority| !has_majority)
+    }),
+    rule("Hint: it suggests a request without a majority", WITH_MAJORITIES, |frame| {
+        advice_among(&REQUESTS, frame)?;
+        has_majority(frame)
+    }),
+    rule("Hint: it restarts another node than the footer", WITH_MAJORITIES, restarts_node_of_footer),
     rule(
-        "Hint: it denies a majority that is up and connected",
-        &[RAFT, PAXOS, MULTI_PAXOS],
-        majority_is_lost,
+        "Hint: it explains the bar of a timer again, or after a fault",
+        &[PAXOS, MULTI_PAXOS],
+        timer_is_explained_once,
     ),
+    rule("Hint: it repeats the keys beside the messages", &[RAFT], |frame| {
+        let hint = advice_among(&["hint.election-message"], frame)?;
+        let has_keys = frame.shows(frame.layout.map, &"lab.in-flight-keys".into());
+        Some(!has_keys || !frame.shows(frame.layout.hint, hint))
+    }),
 ];
+
+/// The advice to send a request that should succeed.
+const REQUESTS: [&str; 5] =
+    ["phase.idle", "hint.write", "hint.select-write", "hint.propose", "hint.successor"];
+
+/// The end of the notice, or else the hint.
+fn advice<'a>(frame: &Frame<'a>) -> Option<&'a UiText> {
+    match &frame.lab.notice {
+        Some(Notice::Stall(texts)) => texts.last(),
+        Some(Notice::Info(text)) => Some(text),
+        Some(_) => None,
+        None => frame.lab.cache.hint.as_ref(),
+    }
+}
+
+fn advice_among<'a>(keys: &[&str], frame: &Frame<'a>) -> Option<&'a UiText> {
+    advice(frame).filter(|text| keys.iter().any(|key| has_key(text, key)))
+}
+
+/// Whether a majority is up and connected; `None` if the protocol needs none, or the nodes disagree on who votes.
+fn has_majority(frame: &Frame<'_>) -> Option<bool> {
+    let facts = &frame.lab.facts;
+    let voters = frame.voters_of(facts.nodes[0].id);
+    let agree = facts.config.all().all(|node| frame.voters_of(node) == voters);
+
+    let has_separate_roles = facts.profile.name == PAXOS && voters.len() < facts.nodes.len();
+    let mut starters = facts.config.all().filter(|node| voters.contains(*node) != has_separate_roles);
+    let is_known = agree && WITH_MAJORITIES.contains(&facts.profile.name);
+    is_known.then(|| starters.any(|node| 2 * facts.connected_to(node).among(voters).len() > voters.len()))
+}
 
 fn new_ballot_is_possible(frame: &Frame<'_>) -> Verdict {
     let Some(Notice::Stall(texts)) = &frame.lab.notice else { return None };
@@ -24,17 +69,23 @@ fn new_ballot_is_possible(frame: &Frame<'_>) -> Verdict {
     Some(is_cut(frame.app) || position + 1 < texts.len())
 }
 
-/// Replies in flight may still complete a round, so the hint speaks only of new ones.
-fn majority_is_lost(frame: &Frame<'_>) -> Verdict {
+/// In a whole network, one voter is as good as another.
+fn restarts_node_of_footer(frame: &Frame<'_>) -> Verdict {
     let facts = &frame.lab.facts;
-    frame
-        .lab
-        .cache
-        .hint
-        .as_ref()
-        .filter(|hint| has_key(hint, "hint.no-majority") || has_key(hint, "hint.heal"))?;
-    let voters = frame.voters_of(facts.nodes[0].id);
-    let has_majority = |node| 2 * facts.connected_to(node).among(voters).len() > voters.len();
-    let all_vote = facts.config.all().all(|node| frame.voters_of(node).len() == facts.nodes.len());
-    all_vote.then(|| !facts.config.all().any(has_majority))
+    let hinted = named(advice_among(&["hint.no-majority", "hint.restart"], frame)?, "node").iter().next()?;
+    let footer = frame.buffer.area.rows().next_back()?;
+    let offer = |node: NodeId| frame.forms(&UiText::plain("footer.restart").with("node", node)).remove(0);
+    let offered = facts.down().iter().find(|node| frame.text(footer).contains(&offer(*node)))?;
+
+    let voters = frame.voters_of(hinted);
+    let agree = facts.config.all().all(|node| frame.voters_of(node) == voters);
+    let is_as_good = agree && !is_cut(frame.app) && voters.contains(offered) == voters.contains(hinted);
+    is_as_good.then_some(offered == hinted)
+}
+
+fn timer_is_explained_once(frame: &Frame<'_>) -> Verdict {
+    let hint = advice_among(&["hint.timer"], frame)?;
+    let is_fault =
+        matches!(frame.steps.last()?.step.event, Event::Crash(_) | Event::Drop(_) | Event::Partition(_));
+    Some(!is_fault && frame.before.hint.as_ref() != Some(hint))
 }

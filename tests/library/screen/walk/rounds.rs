@@ -1,9 +1,10 @@
-//! The walk's rules for the tracker and for the bands of ballots.
+//! The walk's rules for the tracker that are particular to the ballots of Paxos and the elections of Raft.
 
-use super::frame::{Frame, argument, is_refusal, named};
+use super::frame::{Frame, argument, has_key, is_refusal, named};
 use super::rule::{PAXOS, RAFT, Rule, Verdict, each, rule};
-use synod::model::overview::{Overview, Round, RoundState, SlotsState};
-use synod::model::{Activity, AnyEnvelope, Ballot, Event, NodeId, NodeSet};
+use super::tracker::tracked;
+use synod::model::overview::{Round, RoundState, SlotsState};
+use synod::model::{Activity, AnyEnvelope, Event, NodeId, NodeSet};
 
 pub const RULES: &[Rule] = &[
     rule("Tracker: a ballot's phase is not that of its own messages", &[PAXOS], |frame| {
@@ -20,15 +21,7 @@ pub const RULES: &[Rule] = &[
         })
     }),
     rule("Tracker: it hides a proposer that is at work", &[PAXOS], shows_working_proposers),
-    rule("Band: a ballot is no longer preempted", &[PAXOS], |frame| {
-        let now = preempted(&frame.lab.cache.overview);
-        each(preempted(&frame.before.overview), |ballot| now.contains(&ballot))
-    }),
 ];
-
-fn tracked<'a>(frame: &Frame<'a>) -> impl Iterator<Item = &'a Round> + use<'a> {
-    frame.lab.tracked_rounds(frame.layout.tracker.height).into_iter().filter(|round| round.node.is_some())
-}
 
 /// The rounds of single-decree Paxos. Selecting a node can bring any of them into the tracker.
 fn ballots<'a>(frame: &Frame<'a>) -> impl Iterator<Item = &'a Round> + use<'a> {
@@ -62,10 +55,10 @@ fn shows_dead_owner(round: &Round, frame: &Frame<'_>) -> bool {
     let is_down = !frame.lab.facts.nodes[round.node.unwrap().index()].up;
     let has_messages = frame.in_flight().any(|message| is_of(round, message));
     match &round.state {
-        RoundState::Stuck(why) if why.key == "tracker.down" => {
+        RoundState::Stuck(why) if has_key(why, "tracker.down") => {
             is_down && (has_messages || round.current == 3)
         }
-        RoundState::Stuck(why) if why.key == "tracker.abandoned" => {
+        RoundState::Stuck(why) if has_key(why, "tracker.abandoned") => {
             round.current < 3 && (!is_down || !has_messages)
         }
         RoundState::Running => !is_down,
@@ -79,12 +72,16 @@ fn has_told_all(round: &Round, frame: &Frame<'_>) -> bool {
     delivered > 0 && delivered == frame.sent().filter(is_decide).count()
 }
 
+/// One of the two rows may go to a ballot that is over, if the words are about it.
 fn shows_working_proposers(frame: &Frame<'_>) -> Verdict {
     let facts = &frame.lab.facts;
     let working =
         facts.nodes.iter().filter(|node| matches!(node.status.doing, Activity::Asks | Activity::Leads));
-    let proposers = working.filter(|_| facts.profile.name == PAXOS);
-    each(proposers, |node| frame.lab.tracked_rounds(2).iter().any(|round| round.node == Some(node.id)))
+    let working: NodeSet = working.map(|node| node.id).collect();
+    let shown: NodeSet = frame.lab.tracked_rounds(2).iter().filter_map(|round| round.node).collect();
+
+    let is_full = shown.len() == 2 && !shown.among(working).is_empty();
+    (facts.profile.name == PAXOS && !working.is_empty()).then(|| is_full || working.among(shown) == working)
 }
 
 /// Whether a majority has voted for a candidate without losing that vote, or would if its request arrived now.
@@ -108,12 +105,17 @@ fn can_win(candidate: NodeId, frame: &Frame<'_>) -> bool {
             }
         }
     }
-    2 * (voters.len() + 1) > facts.nodes.len()
+    voters.insert(candidate);
+    let members = frame.voters_of(candidate);
+    2 * voters.among(members).len() > members.len()
 }
 
 /// A voter that is still in an earlier term may yet lose entries, so its refusal is not certain.
 fn elections_are_judged(frame: &Frame<'_>) -> Verdict {
-    each(tracked(frame).filter(|round| round.title.key == "tracker.election-of"), |round| {
+    let counts_votes = |round: &&Round| {
+        round.slots.as_ref().is_some_and(|slots| has_key(&round.phases[slots.phase], "tracker.votes"))
+    };
+    each(tracked(frame).filter(counts_votes), |round| {
         let candidate = round.node.unwrap();
         let is_open = |request: &dyn AnyEnvelope| {
             request.from() == candidate && frame.lab.facts.nodes[request.to().index()].epoch < request.epoch()
@@ -134,13 +136,6 @@ fn words_agree_on_election(frame: &Frame<'_>) -> Verdict {
         .lab
         .explanation_texts()
         .into_iter()
-        .filter(|text| text.key == "rule.raft.votes-missing.outcome");
+        .filter(|text| has_key(text, "rule.raft.votes-missing.outcome"));
     each(counts, |count| named(&count, "node").among(beaten).is_empty())
-}
-
-fn preempted(overview: &Overview) -> Vec<Ballot> {
-    let bands = overview.table.grid.columns.iter().filter_map(|column| column.band.as_ref());
-    let preempted =
-        bands.filter(|band| band.outcome.as_ref().is_some_and(|it| it.text.key == "observed.preempted"));
-    preempted.map(|band| band.ballot).collect()
 }

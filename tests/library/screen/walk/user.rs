@@ -38,6 +38,11 @@ impl Fault {
     fn of(keys: String) -> Fault {
         Fault { keys: vec![keys], restart: None }
     }
+
+    /// Whether it is a kill without a restart.
+    pub fn is_lasting_crash(&self) -> bool {
+        self.keys[0].ends_with('k') && self.restart.is_none()
+    }
 }
 
 /// The program without animations.

@@ -1,0 +1,254 @@
+//! The walk's rules for the tracker of any protocol. They follow the messages of each round through the raw steps.
+
+use super::frame::{Frame, argument, has_key, is_refusal, is_reply, named};
+use super::rule::{
+    ACTIVE, EVERYWHERE, MULTI_PAXOS, PASSIVE, PAXOS, RAFT, Rule, TWO_PHASE_COMMIT, Verdict, each, rule,
+};
+use synod::model::overview::{Round, RoundState, SlotsState};
+use synod::model::{Activity, Answer, AnyEnvelope, Datum, NodeSet, UiText};
+
+/// The protocols in which a voter is asked once, and may refuse.
+const WITH_REFUSALS: &[&str] = &[RAFT, PAXOS, MULTI_PAXOS, TWO_PHASE_COMMIT];
+
+pub const RULES: &[Rule] = &[
+    rule("Tracker: it shows another round than the words", EVERYWHERE, follows_words),
+    rule(
+        "Tracker: a finished round hides a newer open one",
+        &[PAXOS, TWO_PHASE_COMMIT, ACTIVE],
+        hides_no_open_round,
+    ),
+    rule("Tracker: it goes back within one attempt", EVERYWHERE, never_goes_back),
+    rule("Tracker: a round that has had a reply is still at its request", WITH_REFUSALS, replies_move_it_on),
+    rule("Tracker: it awaits a node that has refused, or gives up too early", WITH_REFUSALS, refusals_decide),
+    rule("Tracker: Decide has a check mark while it is in flight", &[PAXOS, MULTI_PAXOS], decide_has_arrived),
+    rule("Tracker: a repair names only some of the nodes that reject", &[RAFT], repair_names_all),
+];
+
+/// Each phase that counts replies, with the type of its request.
+const REQUESTS: [(&str, &str); 6] = [
+    ("tracker.pre-vote", "prevote"),
+    ("tracker.votes", "vote"),
+    ("tracker.promise", "prepare"),
+    ("tracker.propose", "propose"),
+    ("tracker.propose-value", "propose"),
+    ("tracker.vote", "prepare"),
+];
+
+pub fn tracked<'a>(frame: &Frame<'a>) -> impl Iterator<Item = &'a Round> + use<'a> {
+    frame.lab.tracked_rounds(frame.layout.tracker.height).into_iter().filter(|round| round.node.is_some())
+}
+
+fn all_rounds<'a>(frame: &Frame<'a>) -> impl Iterator<Item = &'a Round> + use<'a> {
+    frame.lab.cache.overview.rounds.iter().map(Round::shown).filter(|round| round.node.is_some())
+}
+
+fn is_open(round: &Round) -> bool {
+    matches!(round.state, RoundState::Running | RoundState::Stuck(_))
+}
+
+fn has_just_passed(round: &Round) -> bool {
+    round.slots.as_ref().is_some_and(|slots| slots.state == SlotsState::Passed)
+}
+
+fn is_repair(round: &Round) -> bool {
+    has_key(&round.title, "tracker.repair")
+}
+
+fn cause_of<'a>(reply: &dyn AnyEnvelope, frame: &Frame<'a>) -> Option<&'a dyn AnyEnvelope> {
+    frame.step(reply.step()).delivered()
+}
+
+/// The title of a request's round has this argument, unless its sender is no longer waiting for that round.
+fn open_subject(request: &dyn AnyEnvelope, frame: &Frame<'_>) -> Option<(&'static str, Datum)> {
+    let facts = &frame.lab.facts;
+    let owner = &facts.nodes[request.from().index()];
+    let is_current = |doing| owner.status.doing == doing && owner.status.epoch == request.epoch();
+    let has_client = |index: &Datum| {
+        let mut waiting = facts.clients.newest().filter(|(_, it)| matches!(it.answer, Answer::Nothing));
+        waiting.any(|(_, it)| it.node == owner.id && *index == it.ticket.index.into())
+    };
+
+    let (name, value) = match (facts.profile.name, request.kind().line) {
+        (RAFT, "vote") if is_current(Activity::Asks) => ("term", request.epoch().into()),
+        (RAFT, "append") if is_current(Activity::Leads) => {
+            ("index", Some(request.field("entries")?.last_index().into()).filter(has_client)?)
+        }
+        (PASSIVE, "update") if is_current(Activity::Leads) => {
+            ("index", request.field("number").filter(has_client)?)
+        }
+        (PAXOS | MULTI_PAXOS, "prepare") if is_current(Activity::Asks) => {
+            ("ballot", request.field("ballot")?)
+        }
+        (PAXOS, "propose") if is_current(Activity::Leads) => ("ballot", request.field("ballot")?),
+        (MULTI_PAXOS, "propose") if is_current(Activity::Leads) => {
+            let is_undecided = |slot: &Datum| matches!(slot, Datum::Number(slot) if !owner.is_final(*slot));
+            ("index", request.field("slot").filter(is_undecided)?)
+        }
+        (TWO_PHASE_COMMIT, _) => {
+            ("index", request.field("transaction").filter(|it| is_undecided(it, frame))?)
+        }
+        (ACTIVE, _) => {
+            let text = request.field("text");
+            let arrivals =
+                frame.steps.iter().filter_map(|raw| raw.delivered()).filter(|it| it.field("text") == text);
+            ("value", text.clone().filter(|_| arrivals.count() + 1 < facts.nodes.len())?)
+        }
+        _ => return None,
+    };
+    Some((name, value))
+}
+
+/// Whether the table has a node that still waits for the outcome of a transaction.
+fn is_undecided(number: &Datum, frame: &Frame<'_>) -> bool {
+    let columns = frame.lab.cache.overview.table.grid.columns.iter();
+    let mut tiles =
+        columns.filter(|it| *number == it.position.into()).flat_map(|it| it.tiles.iter().flatten());
+    tiles.any(|tile| has_key(&tile.text, "table.open") || has_key(&tile.text, "table.voted-yes"))
+}
+
+/// A round whose last slot has just filled is seen first, and a follower's repair stands for the entries that it lacks.
+fn follows_words(frame: &Frame<'_>) -> Verdict {
+    if frame.lab.has_just_selected_node() || frame.keeps_words() {
+        return None;
+    }
+    let step = frame.explained();
+    let message = step.message().or(step.step.sent.first().map(|message| &**message))?;
+    let request = if is_reply(message) { cause_of(message, frame)? } else { message };
+    let (name, value) = open_subject(request, frame)?;
+
+    let owner = if frame.lab.facts.profile.name == TWO_PHASE_COMMIT {
+        frame.lab.facts.nodes[0].id
+    } else {
+        request.from()
+    };
+    Some(tracked(frame).filter(|round| round.node == Some(owner)).any(|round| {
+        argument(&round.title, name).to_string() == value.to_string()
+            || has_just_passed(round)
+            || named(&round.title, "follower").contains(request.to())
+    }))
+}
+
+fn hides_no_open_round(frame: &Frame<'_>) -> Verdict {
+    let rounds: Vec<&Round> = all_rounds(frame).filter(|round| !is_repair(round)).collect();
+    let overtaken = rounds.iter().enumerate().filter(|(index, round)| {
+        let has_newer = rounds[index + 1..].iter().any(|newer| newer.node == round.node && is_open(newer));
+        round.state == RoundState::Done && !has_just_passed(round) && has_newer
+    });
+    each(overtaken, |(_, finished)| tracked(frame).all(|round| !std::ptr::eq(round, *finished)))
+}
+
+/// Each rejection begins a new attempt at a repair, and a pre-vote is an attempt of its own.
+fn never_goes_back(frame: &Frame<'_>) -> Verdict {
+    let attempt = |round: &Round| {
+        let is_command = has_key(&round.title, "tracker.command");
+        let names = ["term", "ballot", "index", "follower", if is_command { "value" } else { "" }];
+        (
+            round.node,
+            names.map(|name| argument(&round.title, name)),
+            has_key(&round.phases[1], "tracker.pre-vote"),
+        )
+    };
+    let has_rejection = frame.new_steps().iter().any(|raw| raw.sends_refusal);
+    let filled = |round: &Round| {
+        let slots = round.slots.as_ref().filter(|slots| slots.state != SlotsState::Passed)?;
+        let voters = slots.groups[0]
+            .filled
+            .iter()
+            .filter(|node| frame.voters_of(round.node.unwrap()).contains(**node));
+        Some((slots.phase, voters.count()))
+    };
+
+    let earlier = frame.before.overview.rounds.iter().map(Round::shown);
+    let pairs =
+        earlier.filter_map(|old| Some((old, all_rounds(frame).find(|new| attempt(new) == attempt(old))?)));
+    each(pairs.filter(|(old, _)| !(is_repair(old) && has_rejection)), |(old, new)| {
+        let is_asked_anew = has_key(&new.phases[1], "tracker.pre-vote");
+        let has_lost_reply = filled(old).zip(filled(new)).is_some_and(|(old, new)| new < old);
+        new.current >= old.current && (is_asked_anew || !has_lost_reply)
+    })
+}
+
+/// The latest requests of a round that has empty slots, and the replies that they have had.
+struct Poll<'a> {
+    round: &'a Round,
+    asked: NodeSet,
+    replies: Vec<&'a dyn AnyEnvelope>,
+}
+
+fn polls<'a>(frame: &'a Frame<'a>) -> impl Iterator<Item = Poll<'a>> {
+    all_rounds(frame).filter_map(|round| {
+        let slots = round.slots.as_ref().filter(|slots| slots.state != SlotsState::Passed)?;
+        let (_, kind) = REQUESTS.iter().find(|(phase, _)| has_key(&round.phases[slots.phase], phase))?;
+        let is_request = |message: &&dyn AnyEnvelope| {
+            let agrees = |(field, name)| {
+                let wanted = argument(&round.title, name);
+                wanted == Datum::Nothing || message.field(field).is_none_or(|value| value == wanted)
+            };
+            let fields = [("ballot", "ballot"), ("slot", "index"), ("transaction", "index")];
+            Some(message.from()) == round.node
+                && message.kind().line == *kind
+                && fields.into_iter().all(agrees)
+        };
+
+        let last_step = frame.sent().filter(is_request).last()?.step();
+        let requests: Vec<_> = frame.sent().filter(is_request).filter(|it| it.step() == last_step).collect();
+        let is_answer = |reply: &&dyn AnyEnvelope| {
+            Some(reply.to()) == round.node && requests.iter().any(|it| Some(it.id()) == reply.reply_to())
+        };
+        let replies = frame.sent().filter(is_answer).collect();
+        Some(Poll { round, asked: requests.iter().map(|it| it.to()).collect(), replies })
+    })
+}
+
+fn replies_move_it_on(frame: &Frame<'_>) -> Verdict {
+    let answered = polls(frame).filter(|poll| !poll.replies.is_empty());
+    each(answered, |Poll { round, .. }| round.current >= round.slots.as_ref().unwrap().phase)
+}
+
+/// An election can also be lost in other ways.
+fn refusals_decide(frame: &Frame<'_>) -> Verdict {
+    let verdicts = polls(frame).filter_map(|Poll { round, asked, replies }| {
+        let slots = round.slots.as_ref()?;
+        let refused: NodeSet = replies.iter().filter(|it| is_refusal(**it)).map(|it| it.from()).collect();
+        let is_beaten = slots.state == SlotsState::Beaten;
+
+        let counted: NodeSet = slots.groups[0].filled.iter().copied().collect();
+        let willing =
+            asked.among(frame.voters_of(round.node?)).iter().filter(|node| !refused.contains(*node));
+        let possible: NodeSet = willing.chain(counted.iter()).collect();
+        let is_election = has_key(&round.phases[slots.phase], "tracker.votes");
+        let has_too_few = possible.len() < slots.groups[0].needed;
+        (is_beaten || !refused.is_empty()).then_some(is_beaten == has_too_few || is_beaten && is_election)
+    });
+    each(verdicts, |passes| passes)
+}
+
+fn decide_has_arrived(frame: &Frame<'_>) -> Verdict {
+    let is_decide =
+        |phase: &UiText| has_key(phase, "tracker.decide") || has_key(phase, "tracker.decide-value");
+    let finished =
+        all_rounds(frame).filter(|it| it.state == RoundState::Done && is_decide(&it.phases[it.current]));
+    each(finished, |round| {
+        let mut decides =
+            frame.in_flight().filter(|it| it.kind().line == "decide" && Some(it.from()) == round.node);
+        !decides.any(|decide| {
+            decide.field("ballot") == Some(argument(&round.title, "ballot"))
+                || decide.field("slot") == Some(argument(&round.title, "index"))
+        })
+    })
+}
+
+fn repair_names_all(frame: &Frame<'_>) -> Verdict {
+    let repair = tracked(frame).find(|round| is_repair(round) && round.current == 0)?;
+    let leader = repair.node?;
+    let index = argument(&repair.phases[0], "index");
+
+    let rejections = frame.in_flight().filter(|it| it.kind().line == "append-reply" && is_refusal(*it));
+    let at_index = rejections.filter(|reply| {
+        let request = cause_of(*reply, frame).unwrap();
+        let is_new = reply.step() > frame.before.facts.step && reply.epoch() == request.epoch();
+        is_new && reply.to() == leader && request.field("prev_log_index") == Some(index.clone())
+    });
+    let is_running = repair.state == RoundState::Running;
+    each(at_index.filter(|_| is_running), |reply| named(&repair.title, "follower").contains(reply.from()))
+}
