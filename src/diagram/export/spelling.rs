@@ -2,8 +2,9 @@
 
 use crate::i18n::text_layout::width;
 use crate::model::text::{clip, plain};
+use crate::model::{MAX_NODES, NodeId};
 
-/// A word with more characters can only be a value. As many remain of it as in a log entry.
+/// A word with more characters is a value or the name of a node. As many remain of it as in a log entry.
 const MAX_WORD_CHARS: usize = 24;
 
 /// Shortens the long values in a text, so that one of them does not widen a whole figure.
@@ -12,7 +13,10 @@ pub(crate) fn with_short_values(text: &str) -> String {
     let mut shortened = String::new();
     for piece in text.split_inclusive(is_separator) {
         let word = piece.trim_end_matches(is_separator);
-        shortened += &clip(word, MAX_WORD_CHARS);
+        let is_name =
+            || NodeId::all(MAX_NODES).any(|node| word.trim_end_matches([',', ':']) == node.to_string());
+        let short = clip(word, MAX_WORD_CHARS);
+        shortened += if short == word || is_name() { word } else { &short };
         shortened += &piece[word.len()..];
     }
     shortened

@@ -50,7 +50,7 @@ impl Lanes<'_, '_> {
         let first = fan.first();
         let progress = first.progress.filter(|_| fan.arrows.len() == 1);
         let anchor = self.lane(fan.hub());
-        let Some(text) = gaps.place_label(label, anchor, progress, first.fate.is_past()) else {
+        let Some(texts) = gaps.place_label(label, anchor, progress, first.fate.is_past()) else {
             return self.draw_as_text(line, fan, label, look.label);
         };
 
@@ -59,7 +59,7 @@ impl Lanes<'_, '_> {
             self.fill(line, columns, stroke, look.line);
         }
         if let Some(progress) = progress {
-            let label_start = text.columns.start;
+            let label_start = texts[0].columns.start;
             let reached =
                 if spans[0].columns().contains(&label_start) { label_start } else { spans[0].at(progress) };
             self.fill(line, Span { head: reached, ..spans[0] }.columns(), Symbol::Line, look.line);
@@ -68,7 +68,9 @@ impl Lanes<'_, '_> {
         }
 
         self.draw_points(line, &points, look);
-        self.write(text.columns.start, line, &text.text, look.label);
+        for text in &texts {
+            self.write(text.columns.start, line, &text.text, look.label);
+        }
         if let Some(x) = self.selection_column(fan) {
             let theme = self.painter.theme;
             let around = Rect { x: x.saturating_sub(1), width: 3, ..line }.intersection(line);

@@ -29,27 +29,34 @@ const VALUE_COLUMNS: [usize; 4] = [24, 12, 9, 6];
 
 struct LabelForm {
     text: String,
-    /// What follows in parentheses, with them and a blank before them. It may be empty.
+    /// What follows in parentheses, with them. It may be empty.
     details: String,
+}
+
+impl LabelForm {
+    fn whole(&self) -> String {
+        if self.details.is_empty() { self.text.clone() } else { format!("{} {}", self.text, self.details) }
+    }
 }
 
 impl Lanes<'_, '_> {
     pub(super) fn label(&self, fan: &Fan<'_>, qualifiers: Qualifiers) -> Label {
         let message = fan.first().message;
-        let forms = if self.explained_fields(message.label()).is_empty() {
-            self.usual_forms(message, qualifiers)
-        } else {
-            self.explained_forms(message)
-        };
+        let is_explained = !self.explained_fields(message.label()).is_empty();
+        let mut forms =
+            if is_explained { self.explained_forms(message) } else { self.usual_forms(message, qualifiers) };
 
         let ending = self.ending(fan);
-        let mark = if message.is_rejection() {
-            format!("{} ", self.character(Symbol::Refused))
-        } else {
-            String::new()
-        };
-        let whole = |form: &LabelForm| [mark.as_str(), &form.text, &ending, &form.details].concat();
-        Label { forms: forms.iter().map(whole).collect() }
+        for form in &mut forms {
+            if message.is_rejection() {
+                form.text = format!("{} {}", self.character(Symbol::Refused), form.text);
+            }
+            form.text += &ending;
+        }
+
+        let whole = forms.iter().map(LabelForm::whole).collect();
+        let explained = forms.into_iter().filter(|_| is_explained).map(|form| [form.text, form.details]);
+        Label { forms: whole, explained: explained.collect() }
     }
 
     /// The forms of a label, from the longest to the shortest.
@@ -132,7 +139,7 @@ impl Lanes<'_, '_> {
     fn form(&self, text: &str, details: &[String], authority: Option<&String>) -> LabelForm {
         let authority = authority.filter(|name| !text.contains(*name));
         let details = join(authority.into_iter().chain(details), &self.painter.catalog.comma());
-        let details = if details.is_empty() { details } else { format!(" ({details})") };
+        let details = if details.is_empty() { details } else { format!("({details})") };
         LabelForm { text: text.into(), details }
     }
 

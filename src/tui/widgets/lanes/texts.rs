@@ -2,6 +2,7 @@
 //!
 //! The ends of the arrows and the walls divide a row into *gaps*. A text stays within one gap, so it covers none of them,
 //! and none of them divides it. A label that fits no gap takes a shorter form, first by giving up its parenthesis.
+//! Only the fields that a lesson explains cannot be given up, and may stand in the next gap instead.
 //!
 //! ```text
 //! ●─ Propose x=1 (slot 2) ────────▶                 on its arrow
@@ -25,6 +26,8 @@ pub(super) type Point = (u16, Symbol);
 /// The forms of a row's label, from the best to the shortest. There is at least one.
 pub(super) struct Label {
     pub forms: Vec<String>,
+    /// The forms that a lesson needs with their fields, each as its text and its parenthesis.
+    pub explained: Vec<[String; 2]>,
 }
 
 /// The columns of the two ends of an arrow. They are the same for a message to its own sender.
@@ -122,18 +125,30 @@ impl Gaps {
         anchor: u16,
         progress: Option<f32>,
         is_solid: bool,
-    ) -> Option<Placed> {
+    ) -> Option<Vec<Placed>> {
         let offset = |spare: u16| match progress {
             Some(share) => Span { tail: 0, head: spare }.at(share),
             None => u16::from(is_solid && spare > 1),
         };
 
-        label.forms.iter().find_map(|form| {
+        let whole = label.forms.iter().find_map(|form| {
             let index = self
                 .best(anchor, |gap| gap.site != Site::BeyondWall && gap.fits(form, PADDING))
                 .or_else(|| self.best(anchor, |gap| gap.fits(form, 0)))?;
-            Some(self.0[index].take(form, anchor, offset))
-        })
+            Some(vec![self.0[index].take(form, anchor, offset)])
+        });
+        whole.or_else(|| label.explained.iter().find_map(|parts| self.place_in_two_gaps(parts, anchor)))
+    }
+
+    fn place_in_two_gaps(&mut self, [text, fields]: &[String; 2], anchor: u16) -> Option<Vec<Placed>> {
+        let pairs = (1..self.0.len())
+            .filter(|right| self.0[right - 1].fits(text, 0) && self.0[*right].fits(fields, 0));
+        let right = pairs.min_by_key(|right| {
+            (self.0[right - 1].site.max(self.0[*right].site), self.0[*right].distance(anchor))
+        })?;
+
+        let between = self.0[right - 1].columns.end;
+        Some(vec![self.0[right - 1].take(text, between, |_| 0), self.0[right].take(fields, between, |_| 0)])
     }
 
     /// Places a text as near to the column `anchor` as possible, even on an arrow.

@@ -2,6 +2,7 @@
 
 use crate::common::random::Numbers;
 use crate::common::tier::by_tier;
+use crate::screen::course::lesson::{learn, screen};
 use crate::screen::driver::press;
 use crate::screen::harness::{App, NARROW, app, home_lab, session};
 use crate::screen::picture::busy_map::{busy_run, map};
@@ -61,6 +62,16 @@ fn a_label_between_two_marks_gives_up_its_parenthesis() {
         }
         assert!(map(&mut app, NARROW).whole().contains(label), "{keys}");
     }
+}
+
+#[test]
+fn a_lesson_keeps_both_the_arrows_and_the_field_that_it_explains() {
+    let tasks = &synod::lesson::lesson("raft-election").unwrap().tasks;
+    let task = tasks.iter().position(|task| task.id.get_ref() == "step-down").unwrap();
+    let rows = screen(&mut learn("raft-election", task, "", Language::En), NARROW);
+    let heartbeats: Vec<&String> =
+        rows.iter().filter(|row| row.contains("heartbeat") && row.contains("(term 2)")).collect();
+    assert!(!heartbeats.is_empty() && heartbeats.iter().all(|row| row.contains('●')), "{rows:#?}");
 }
 
 #[test]
