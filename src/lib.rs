@@ -13,9 +13,22 @@
 //! assert_eq!(session.facts().leaders().count(), 1);
 //! ```
 //!
+//! # Layers
+//!
+//! The modules form six groups. A group imports only from those below it.
+//!
+//! | Group | Contents | Modules |
+//! |---|---|---|
+//! | Front ends | The terminal interface and the command line | [`tui`], [`cli`] |
+//! | Checkers | Tests of other people's servers and traces | [`judge`] |
+//! | Files | Settings, saved runs and the learner's progress | [`progress`], [`storage`] |
+//! | Teaching | Diagrams, lessons and practice | [`practice`], [`lesson`], [`diagram`] |
+//! | Analysis | History, search and explanations | [`measure`], [`session`], [`why`], [`pseudocode`], [`history`], [`trace`], [`search`] |
+//! | Core | The protocols, and the simulator that runs them | [`catalog`], [`conformance`], [`sim`], [`protocol`], [`expr`], [`i18n`], [`model`] |
+//!
 //! Start with [`session`], the whole simulator without a screen, or with [`protocol`], which has one node of each
-//! protocol as a pure state machine. `docs/architecture.md` lists the layers, gives a reading order, and shows how to
-//! add a lesson, an injected bug or a protocol.
+//! protocol as a pure state machine. `docs/architecture.md` describes each module, gives a reading order, and shows how
+//! to add a lesson, an injected bug or a protocol.
 //!
 //! # Compatibility
 //!

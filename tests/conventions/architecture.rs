@@ -37,6 +37,27 @@ fn the_table_of_modules_has_the_groups_of_lib_rs() {
 }
 
 #[test]
+fn the_first_page_of_the_api_lists_each_documented_module_in_its_group() {
+    let source = read("src/lib.rs");
+    let rows = source.lines().skip_while(|line| !line.starts_with("//! | Group |")).skip(2);
+
+    let mut listed = BTreeMap::new();
+    for row in rows.take_while(|line| line.starts_with("//! |")) {
+        let cells: Vec<&str> = row.split('|').map(str::trim).collect();
+        for link in cells[3].split(", ") {
+            listed.insert(link.trim_matches(['[', '`', ']']).to_string(), cells[1].to_string());
+        }
+    }
+
+    let mut documented = groups();
+    documented.retain(|name, _| {
+        let declaration = format!("pub mod {name};");
+        source.contains(&declaration) && !source.contains(&format!("#[doc(hidden)]\n{declaration}"))
+    });
+    assert_eq!(listed, documented);
+}
+
+#[test]
 fn the_table_and_the_diagram_list_the_groups_in_one_order() {
     let page = read("docs/architecture.md");
     let rows = page.lines().skip_while(|line| !line.starts_with("| Module | Group |")).skip(2);
