@@ -39,7 +39,7 @@ impl Lab {
             (true, true) => "notice.saved-script-copy",
         };
         let backup_name = backup.map_or(String::new(), |path| path.display().to_string());
-        Ok(with_way_to_open(key, &file).with("copy", backup_name))
+        Ok(self.confirm_saving(key, &file).with("copy", backup_name))
     }
 
     /// Saves the trail up to the current step and the logs as a drawing, under a name that no file has.
@@ -52,10 +52,18 @@ impl Lab {
 
         match AtomicFile::open(&path).and_then(|file| file.write(&svg, overwrite)) {
             Ok(()) => {
-                self.notice = Some(Notice::Info(with_way_to_open("notice.saved", &path.to_string_lossy())))
+                self.notice = Some(Notice::Info(self.confirm_saving("notice.saved", &path.to_string_lossy())))
             }
             Err(error) => self.refuse(error),
         }
+    }
+
+    /// The text with this key about a saved file. In a comparison, it adds that a picture has only the user's side.
+    fn confirm_saving(&self, key: &'static str, file: &str) -> UiText {
+        if self.compared_run.is_some() && is_picture(file) {
+            return about_file(key, file).with("kind", String::from("versus.open-picture"));
+        }
+        with_way_to_open(key, file)
     }
 
     /// Opens a saved run. If that fails, the current run stays as it is.
@@ -128,10 +136,14 @@ fn about_file(key: &'static str, file: &str) -> UiText {
     UiText::plain(key).with("file", String::from(file)).with("name", as_argument(file))
 }
 
+fn is_picture(file: &str) -> bool {
+    Path::new(file).extension().is_some_and(|extension| extension.eq_ignore_ascii_case("svg"))
+}
+
 /// The catalog key of the sentence that says how to open a saved file.
 fn how_to_open(file: &str) -> &'static str {
     let extension = Path::new(file).extension().unwrap_or_default();
-    if extension.eq_ignore_ascii_case("svg") {
+    if is_picture(file) {
         "notice.open-picture"
     } else if IN_BROWSER {
         "notice.open-in-page"

@@ -346,3 +346,19 @@ fn the_playing_client_stops_while_three_writes_wait() {
     pass_quarters(&mut app, 6);
     assert!(lab(&app).facts.clients.len() > 3);
 }
+
+#[test]
+fn saving_a_picture_says_that_it_has_only_the_users_side() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut app = home_lab("raft", &format!("{OPEN} <elect-leader>"));
+    for (name, keys, is_said) in
+        [("both.svg", "", true), ("run.synod", "", false), ("alone.svg", "esc", false)]
+    {
+        press(&mut app, &format!("{keys} :"));
+        app.paste(&format!("save {}", folder.path().join(name).display()));
+        press(&mut app, "enter");
+
+        let words = words(&mut app, (300, 24));
+        assert!(words.contains("Saved") && words.contains("only your side") == is_said, "{words}");
+    }
+}
