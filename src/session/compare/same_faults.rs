@@ -15,7 +15,7 @@ use crate::history::{History, MomentId};
 use crate::model::{Activity, AnyInFlight, Event, Facts, NodeFacts, NodeId, Verb, Voters};
 use crate::sim::{Refusal, Simulation, Step};
 use roles::Roles;
-use ties::{Ties, apply_where, is_own, is_slow, link_of};
+use ties::{Ties, apply_where, is_own, link_of};
 
 mod roles;
 mod ties;
@@ -121,11 +121,14 @@ impl Coupling {
             return Ties::default();
         }
 
-        let facts = twin.present().facts();
-        let mut roles = self.roles;
-        roles.match_leaders(self.main_leader, &step.event, &facts);
+        let roles = self.roles.for_messages(self.main_leader, &step.event, twin.present());
+        let slow_links = if self.has_slow_links { twin.present().facts().slow } else { Vec::new() };
+        let mut ties = Ties::new(slow_links.into_iter().map(|(link, _)| link).collect());
+
         let twin_step = |main_step| twin.depth(twin_moment(main_step));
-        Ties::before((main, step), self.prepared_in, &facts, |node| roles.stand_in(node), twin_step)
+        ties.add_messages(main, step, self.prepared_in, roles, twin_step);
+        twin.present().flights().iter().rev().for_each(|flight| ties.add_partner(flight.message()));
+        ties
     }
 
     /// Lets the same node campaign first, so that the two pictures differ only where the algorithms do.
@@ -177,12 +180,8 @@ impl Coupling {
         }
 
         // A proposer accepts its own proposal at once, as a Raft leader stores its own entry.
-        apply_where(
-            Verb::Deliver,
-            |message| is_own(message) && !is_reply(message),
-            twin,
-            step.time + self.lead_ms,
-        )
+        let time = step.time + self.lead_ms;
+        apply_where(Verb::Deliver, |message| is_own(message) && !is_reply(message), twin, time)
     }
 
     /// Lets the twin go on once the main run's proposal has been sent, or will not be sent soon.
@@ -219,9 +218,15 @@ impl Coupling {
     /// Like [`Coupling::next_event`], but tied messages wait for the main run. As in the lab's phases, so do the timers,
     /// unless one fires in the main run's `step` or only slow links have tied messages.
     fn next_untied_event(&self, twin: &dyn Simulation, step: &Step, ties: &Ties) -> Option<(Event, u64)> {
-        let (event, time) = self.next_event(twin)?;
         if ties.is_empty() {
-            return Some((event, time));
+            return self.next_event(twin);
+        }
+
+        // Usually the oldest message is tied, and everything waits for it.
+        let is_timeout = matches!(step.event, Event::Fire(..));
+        let oldest = twin.oldest().and_then(|arrival| arrival.message());
+        if !is_timeout && !self.has_slow_links && oldest.is_some_and(|oldest| ties.contains(oldest)) {
+            return None;
         }
 
         let facts = twin.facts();
@@ -251,8 +256,7 @@ impl Coupling {
             arrivals.truncate(1);
         }
 
-        let may_fire =
-            matches!(step.event, Event::Fire(..)) || tied_links.iter().all(|link| is_slow(*link, &facts));
+        let may_fire = is_timeout || tied_links.iter().all(|link| ties.is_slow(*link));
         let timeout = next_timeout(twin, &facts).filter(|_| may_fire);
         arrivals.into_iter().chain(timeout).min_by_key(|(_, time)| *time)
     }

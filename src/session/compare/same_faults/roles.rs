@@ -51,8 +51,25 @@ impl Roles {
         translated.ok_or_else(|| UiText::plain("versus.no-equivalent"))
     }
 
+    /// The stand-ins that a fault would have now. Messages between them correspond to those of the main run.
+    pub fn for_messages(
+        mut self,
+        main_leader: Option<NodeId>,
+        event: &Event,
+        twin: &dyn Simulation,
+    ) -> Roles {
+        let Some(stand_in) = main_leader.map(|leader| self.stand_in(leader)) else { return self };
+
+        // This is asked at every step, and the facts are needed only if another node leads.
+        let terms = twin.clients().service.state.leaders;
+        if twin.config().all().any(|node| node != stand_in && terms.get(node) > 0) {
+            self.match_leaders(main_leader, event, &twin.facts());
+        }
+        self
+    }
+
     /// Makes the twin's leader the stand-in of the main run's, if that is possible.
-    pub fn match_leaders(&mut self, main_leader: Option<NodeId>, event: &Event, twin: &Facts) {
+    fn match_leaders(&mut self, main_leader: Option<NodeId>, event: &Event, twin: &Facts) {
         if let Some((leader, twin_leader)) = main_leader.zip(leader_of(twin)) {
             self.assign(leader, twin_leader, event, twin);
         }

@@ -5,9 +5,10 @@
 //! reaches exactly the followers that Raft's Append has reached. Any other message, such as a Decide, is *untied*. It
 //! follows the twin's schedule, but does not overtake a tied one.
 
+use super::roles::Roles;
 use crate::account::event::is_reply;
 use crate::history::History;
-use crate::model::{AnyEnvelope, AnyInFlight, Event, Facts, MessageId, NodeId, Verb};
+use crate::model::{AnyEnvelope, AnyInFlight, Event, MessageId, NodeId, Verb};
 use crate::sim::{Refusal, Simulation, Step};
 
 /// With more messages than this in flight, none is tied, because each step would have to look at them all.
@@ -25,9 +26,14 @@ struct Tie {
     partner: Option<MessageId>,
 }
 
-/// The ties before one step of the main run, the oldest first.
+/// The ties before one step of the main run.
 #[derive(Default)]
-pub(super) struct Ties(Vec<Tie>);
+pub(super) struct Ties {
+    /// The oldest first.
+    all: Vec<Tie>,
+    /// The twin's links that the user has slowed down.
+    slow_links: Vec<Link>,
+}
 
 impl Ties {
     /// Whether any message can have a partner.
@@ -35,55 +41,58 @@ impl Ties {
         (1..=MAX_IN_FLIGHT).contains(&twin.in_flight()) && main.in_flight() <= MAX_IN_FLIGHT
     }
 
-    /// Ties the messages that were in flight before `step`, and were sent in `first_step` or later. `stand_in` and
-    /// `twin_step` translate the nodes and the step numbers of the main run.
-    pub fn before(
-        (main, step): (&dyn Simulation, &Step),
+    pub fn new(slow_links: Vec<Link>) -> Ties {
+        Ties { all: Vec::new(), slow_links }
+    }
+
+    /// Adds the messages that were in flight before `step`, and were sent in `first_step` or later. `twin_step` translates a
+    /// step number of the main run.
+    pub fn add_messages(
+        &mut self,
+        main: &dyn Simulation,
+        step: &Step,
         first_step: u64,
-        twin: &Facts,
-        stand_in: impl Fn(NodeId) -> NodeId,
+        roles: Roles,
         twin_step: impl Fn(u64) -> u64,
-    ) -> Ties {
+    ) {
         let flights = main.flights();
         let mut messages: Vec<_> = flights.iter().map(AnyInFlight::message).chain(step.message()).collect();
         messages.retain(|message| (first_step..step.number).contains(&message.step()));
         messages.sort_by_key(|message| message.id());
 
-        let mut ties = Ties::default();
         for message in messages {
-            let link = (stand_in(message.from()), stand_in(message.to()));
+            let link = (roles.stand_in(message.from()), roles.stand_in(message.to()));
             // On a slow link, holding back an earlier heartbeat would double its delay, and could cause an election.
-            let first = if is_slow(link, twin) && message.step() > first_step {
-                twin_step(message.step() - 1) + 1
-            } else {
-                0
-            };
+            let needs_same_step = self.is_slow(link) && message.step() > first_step;
+            let first = if needs_same_step { twin_step(message.step() - 1) + 1 } else { 0 };
             let steps = (first, twin_step(message.step()));
-            ties.0.push(Tie { message: message.id(), link, steps, partner: None });
+            self.all.push(Tie { message: message.id(), link, steps, partner: None });
         }
-        twin.messages.iter().rev().for_each(|flight| ties.add_partner(flight.message()));
-        ties
     }
 
-    /// Ties a message of the twin to the last free one of the earliest step that fits.
-    fn add_partner(&mut self, message: &dyn AnyEnvelope) {
+    /// Ties a message of the twin to the last free one of the earliest step that fits. The newest messages must come first.
+    pub fn add_partner(&mut self, message: &dyn AnyEnvelope) {
         let link = link_of(message);
         let fits = |tie: &&Tie| tie.link == link && (tie.steps.0..=tie.steps.1).contains(&message.step());
-        let Some(steps) = self.0.iter().find(fits).map(|tie| tie.steps) else { return };
+        let Some(steps) = self.all.iter().find(fits).map(|tie| tie.steps) else { return };
 
         let is_free = |tie: &&mut Tie| tie.link == link && tie.steps == steps && tie.partner.is_none();
-        if let Some(tie) = self.0.iter_mut().rfind(is_free) {
+        if let Some(tie) = self.all.iter_mut().rfind(is_free) {
             tie.partner = Some(message.id());
         }
     }
 
     pub fn is_empty(&self) -> bool {
-        self.0.iter().all(|tie| tie.partner.is_none())
+        self.all.iter().all(|tie| tie.partner.is_none())
+    }
+
+    pub fn is_slow(&self, link: Link) -> bool {
+        self.slow_links.contains(&link)
     }
 
     /// Whether a message of the twin is tied.
     pub fn contains(&self, message: MessageId) -> bool {
-        self.0.iter().any(|tie| tie.partner == Some(message))
+        self.all.iter().any(|tie| tie.partner == Some(message))
     }
 
     /// Does to the partner what a step has done to a message of the main run.
@@ -95,50 +104,56 @@ impl Ties {
         time: u64,
     ) -> Result<(), Refusal> {
         let Some((verb, message)) = step.event.on_message() else { return Ok(()) };
-        let Some(tie) = self.0.iter().rfind(|tie| tie.message == message) else { return Ok(()) };
+        let Some(tie) = self.all.iter().rfind(|tie| tie.message == message) else { return Ok(()) };
 
         // A user who drops the last message of a crashed node means that nothing more arrives from it.
         let (sender, _) = tie.link;
-        let is_last = self.0.iter().all(|other| other.link != tie.link || other.message == message);
+        let is_last = self.all.iter().all(|other| other.link != tie.link || other.message == message);
         if verb == Verb::Drop && is_last && !twin.present().node(sender).up {
             return apply_where(Verb::Drop, |other| link_of(other) == tie.link, twin, time);
         }
 
         let Some(partner) = tie.partner else { return Ok(()) };
         if verb == Verb::Deliver && main.profile() != twin.present().profile() {
-            for earlier in forerunners(partner, &twin.present().facts()) {
+            for earlier in self.forerunners(partner, twin.present()) {
                 apply_if_possible(&Event::Deliver(earlier), twin, time)?;
             }
         }
         apply_if_possible(&verb.event(partner), twin, time)
     }
-}
 
-/// The messages that arrive just before a partner does, in their order.
-///
-/// One message of Raft stands for several of Multi-Paxos: an Append also carries the earlier entries, and its reply confirms
-/// them too. So the earlier messages on the link come first, and the replies to earlier broadcasts, which also keeps each
-/// broadcast in one row of the trail. A proposer's own reply counts first, like a leader's own copy.
-fn forerunners(partner: MessageId, twin: &Facts) -> Vec<MessageId> {
-    let messages = twin.messages.iter().map(AnyInFlight::message);
-    let Some(partner) = messages.clone().find(|message| message.id() == partner) else { return Vec::new() };
+    /// The messages that arrive just before a partner does, in their order.
+    ///
+    /// One message of Raft stands for several of Multi-Paxos: an Append carries the earlier entries, and its reply confirms
+    /// them too. So the earlier messages on the link come first, and the replies to earlier broadcasts, which also keeps each
+    /// broadcast in one row of the trail. A proposer's own reply counts first, like a leader's own copy.
+    fn forerunners(&self, partner: MessageId, twin: &dyn Simulation) -> Vec<MessageId> {
+        let flights = twin.flights();
+        let messages = flights.iter().map(AnyInFlight::message);
+        let Some(partner) = messages.clone().find(|message| message.id() == partner) else {
+            return Vec::new();
+        };
 
-    let comes_first = |other: &&dyn AnyEnvelope| {
-        if is_slow(link_of(*other), twin) || other.to() != partner.to() {
-            false
-        } else if !is_reply(partner) || !is_reply(*other) {
-            other.from() == partner.from() && other.id() < partner.id()
-        } else if other.fields() == partner.fields() {
-            is_own(*other)
-        } else {
-            other.reply_to() < partner.reply_to()
+        let is_answer = is_reply(partner);
+        let contents = if is_answer { partner.fields() } else { Vec::new() };
+
+        let comes_first = |other: &&dyn AnyEnvelope| {
+            if other.to() != partner.to() || self.is_slow(link_of(*other)) {
+                false
+            } else if !is_answer || !is_reply(*other) {
+                other.from() == partner.from() && other.id() < partner.id()
+            } else if other.reply_to() < partner.reply_to() {
+                is_own(*other) || other.fields() != contents
+            } else {
+                is_own(*other) && other.fields() == contents
+            }
+        };
+        let mut earlier: Vec<_> = messages.filter(comes_first).collect();
+        if is_answer {
+            earlier.sort_by_key(|message| message.reply_to());
         }
-    };
-    let mut earlier: Vec<_> = messages.filter(comes_first).collect();
-    if is_reply(partner) {
-        earlier.sort_by_key(|message| message.reply_to());
+        earlier.iter().map(|message| message.id()).collect()
     }
-    earlier.iter().map(|message| message.id()).collect()
 }
 
 /// Whether a node has sent a message to itself.
@@ -148,10 +163,6 @@ pub(super) fn is_own(message: &dyn AnyEnvelope) -> bool {
 
 pub(super) fn link_of(message: &dyn AnyEnvelope) -> Link {
     (message.from(), message.to())
-}
-
-pub(super) fn is_slow(link: Link, facts: &Facts) -> bool {
-    facts.slow.iter().any(|(slowed, _)| *slowed == link)
 }
 
 /// Applies a verb to the messages in flight that meet a condition, as far as that is possible.
