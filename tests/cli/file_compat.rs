@@ -1,6 +1,6 @@
-//! Files of versions 0.2.0 (commit `bf05e922`), 0.6.0 (`164cae70`), 0.7.0 (`96775ffb`), 0.8.0 (`a71dec76`) and 0.9.0
-//! (`fd04b106`), and the names of 0.2.0: they can still be opened, and mean the same. Those releases wrote the files in
-//! `tests/fixtures`. Never regenerate them, because users have such files.
+//! Files of versions 0.2.0 (commit `bf05e922`), 0.6.0 (`164cae70`), 0.7.0 (`96775ffb`), 0.8.0 (`a71dec76`), 0.9.0
+//! (`fd04b106`) and 0.10.0 (`153b8d8f`), and the names of 0.2.0: they can still be opened, and mean the same. Those releases
+//! wrote the files in `tests/fixtures`. Never regenerate them, because users have such files.
 
 use crate::commands::Place;
 use crate::common::tier::in_parallel;
@@ -194,17 +194,17 @@ fn half_done_missions_of_0_8_need_only_their_remaining_moves() {
     assert_missions_end(&stored("0.8.0", "mission-endings.txt"), || learner("0.8.0"));
 }
 
-/// A folder with a progress file of version 0.9.0. The course has since lost some tasks and goals.
-fn course_of_0_9(file: &str) -> Place {
+/// A folder with a progress file of this version. The course has since lost or reworded some tasks and goals.
+fn course_of(version: &str, file: &str) -> Place {
     let place = Place::new();
     std::fs::create_dir(place.path("state")).unwrap();
-    place.write("state/progress.toml", stored("0.9.0", file));
+    place.write("state/progress.toml", stored(version, file));
     place
 }
 
 #[test]
 fn answers_of_0_9_keep_their_score_where_a_task_was_cut_or_added() {
-    let place = course_of_0_9("course-progress.toml");
+    let place = course_of("0.9.0", "course-progress.toml");
     place.synod(&["learn", "--plain", "quorum"]).good();
     assert_has_progress(&place, &stored("0.9.0", "course-progress.json"));
     assert!(line(&place, "which-design").unwrap().contains("finished  2 of 5 answers correct"));
@@ -215,17 +215,35 @@ fn answers_of_0_9_keep_their_score_where_a_task_was_cut_or_added() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn half_done_missions_of_0_9_need_only_their_remaining_moves() {
     let endings = stored("0.9.0", "course-mission-endings.txt");
-    assert_missions_end(&endings, || course_of_0_9("course-progress.toml"));
+    assert_missions_end(&endings, || course_of("0.9.0", "course-progress.toml"));
 }
 
 #[test]
 fn a_mission_of_0_9_resumes_as_solved_with_or_without_the_goal_that_was_cut() {
     for file in ["course-progress.toml", "course-four-goals.toml"] {
-        let place = course_of_0_9(file);
+        let place = course_of("0.9.0", file);
         let shown = place.synod(&["learn", "--plain", "paxos-four-messages", "--task", "one-down"]).good();
         assert!(shown.contains("resumes after goal 3") && shown.contains("Solved!"), "{shown}");
         assert!(place.read("state/progress.toml").contains("solved-one-down = true"));
     }
+}
+
+#[test]
+fn guesses_of_0_10_are_still_reported_but_no_longer_scored() {
+    let place = course_of("0.10.0", "course-progress.toml");
+    assert_eq!(place.synod(&["progress"]).good(), stored("0.10.0", "course-progress.txt"));
+
+    let ending = place.synod(&["learn", "--plain", "quorum", "--task", "guarantees"]).good();
+    assert!(ending.contains("Your score: 0 of 1 answer correct, 1 puzzle solved."), "{ending}");
+    assert!(ending.contains("retry 1 missed question,"), "{ending}");
+    assert_has_progress(&place, &stored("0.10.0", "course-progress.json"));
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn half_done_missions_of_0_10_need_only_their_remaining_moves() {
+    let endings = stored("0.10.0", "course-mission-endings.txt");
+    assert_missions_end(&endings, || course_of("0.10.0", "course-progress.toml"));
 }
 
 /// Each line of `endings` has a stored mission, and the commands that must solve it.

@@ -26,7 +26,7 @@ fn a_killed_program_loses_no_progress() {
     let mut terminal = Terminal::start(state.path(), &["--lang", "en", "learn", "kill-a-leader"], &[]);
     terminal.see_all(&["●●●●●●○○○", "What makes a follower"]);
     terminal.get(ESCAPE, "Continue: Electing a leader");
-    terminal.get(ENTER, "Select the leader");
+    terminal.get(ENTER, "Kill the leader, n3");
     terminal.quit();
 }
 
