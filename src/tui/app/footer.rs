@@ -86,17 +86,19 @@ fn draw_right_keys(painter: &mut Painter<'_>, row: Rect, state: &State) -> u16 {
     end
 }
 
-/// Draws the keys of the screen, the most important first. Except for the first, those that pass `end` are left out.
+/// Draws the keys of the screen, the most important first. Except for the first, those that pass `end` get their short
+/// text or are left out.
 fn draw_left_keys(painter: &mut Painter<'_>, row: Rect, end: u16, keys: Vec<Key>, state: &State) {
     let mut x = LEFT_MARGIN;
     for (key, label) in keys {
         let Some((description, command)) = binding(state, key) else { continue };
-        let text = painter.catalog.format(&description);
         let label = key_label(state, key.code, label);
+        let text_start = x + width(&painter.theme.spell_arrows(&label)) as u16 + 1;
 
-        let columns = (width(&painter.theme.spell_arrows(&label)) + 1 + width(&text)) as u16;
         let is_first = x == LEFT_MARGIN;
-        if is_first || x + columns <= end {
+        let texts = [false, true].map(|is_short| painter.catalog.format_as(&description, is_short));
+        if let Some(text) = texts.into_iter().find(|text| is_first || text_start + width(text) as u16 <= end)
+        {
             let room = Rect { x, width: row.right().saturating_sub(x), ..row };
             x = draw_key(painter, room, &label, &text, &command, state) + gap(state);
         }
