@@ -74,12 +74,18 @@ const REPAIRS: &[(&str, &str)] = &[
     ("diagram run.synod --svg", "diagram run.synod --format svg"),
     #[cfg(unix)] // Windows runs a script by its name
     ("try raft.py", "try \"python3 raft.py\""),
+    ("try --server \"python3 raft.py\"", "try \"python3 raft.py\""),
+    ("try paxos --program=raft.py", "try \"python3 raft.py\" paxos"),
+    ("play --from run.synod", "play run.synod"),
+    ("judge run.jsonl --compact", "judge run.jsonl"),
+    ("lab raft --prevote=on", "lab raft --option prevote=on"),
 ];
 
 /// What is typed after `synod`, and a part of the error.
 const HINTS: &[(&str, &str)] = &[
     ("serach raft", "Did you mean `search`?"),
     ("lab --node 5", "Did you mean `--nodes`?"),
+    ("try \"python3 raft.py\" --server \"python3 b.py\"", "`synod try` has the options"),
     ("lab --frobnicate", "`synod lab` has the options --nodes, --seed, --bug,"),
     ("what-if raft --break forget_votes", "`synod help bugs` lists them. Did you mean `forget-vote`?"),
     ("what-if paxos --break forget-vote", "`forget-vote` is a bug of raft, not of paxos."),

@@ -164,7 +164,7 @@ impl<'a> Draft<'a> {
         Ok(())
     }
 
-    /// Adds a flag that is not an option of the command, by taking its name for a value.
+    /// Adds a flag that is not an option of the command, by taking its name for a value or by dropping it.
     fn add_flag_as_value(&mut self, name: String, value: Option<String>) -> Result<(), DoesNotFit> {
         // It may be the value of another option, as in `--svg` or `--light`.
         for option in self.command.get_arguments() {
@@ -177,10 +177,15 @@ impl<'a> Draft<'a> {
         }
 
         // Or it may be a word by itself, as in `--raft`, `--forget-vote` or `--prevote=on`.
-        match value {
-            Some(value) => self.add_word(&format!("{name}={value}")),
-            None => self.add_word(&name),
+        let Some(value) = value else { return self.add_word(&name) };
+        let setting = format!("{name}={value}");
+        if Known::of(&setting).is_some_and(|known| known.kind == Kind::Setting) {
+            return self.add_word(&setting);
         }
+
+        // Or it may only label an argument, as in `try --server raft.py`.
+        let slot = Known::of(&value).and_then(|known| slot_for(self.name(), known.kind));
+        if slot == Some(Slot::Argument) { self.add_word(&value) } else { Err(DoesNotFit) }
     }
 
     /// Replaces words that describe a lesson, such as `split brain`, with the id of the best match. A number stands for
@@ -274,7 +279,8 @@ impl<'a> Draft<'a> {
             self.choose_protocol();
         }
 
-        if self.name() == "try" && !self.has_argument(Kind::Server) {
+        let servers = self.arguments.iter().filter(|argument| argument.kind == Kind::Server).count();
+        if self.name() == "try" && servers != 1 {
             return Err(DoesNotFit);
         }
         if !takes_mixed_files && self.has_script_among_several_runs() {

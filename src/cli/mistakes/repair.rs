@@ -48,7 +48,11 @@ pub fn repair(line: &Line, program: &Command, language: Language) -> Option<Stri
 
     for name in candidates {
         let command = program.find_subcommand(name)?;
-        let Ok(draft) = Draft::fit(command, line, &words, language) else { continue };
+        let fit = |line: &Line| Draft::fit(command, line, &words, language).ok();
+        let Some(draft) = fit(line).or_else(|| fit(&without_foreign_switches(line, command, program)?))
+        else {
+            continue;
+        };
         if !draft.is_changed {
             // The typed command takes all these words, so the mistake is elsewhere.
             return None;
@@ -158,22 +162,34 @@ fn candidates_for_foreign_words(typed: &str, words: &[String]) -> Vec<&'static s
     candidates
 }
 
-/// For each option that the typed command lacks, the command that has it. An option that several commands have, such
-/// as `--json`, points to none of them.
+/// For each option that the typed command lacks, the command that has it.
 fn owners_of_foreign_options<'a>(command: &Command, line: &Line, program: &'a Command) -> Vec<&'a str> {
-    let mut names = Vec::new();
-    for option in &line.options {
-        if find_option(command, &option.flag).is_some() {
-            continue;
-        }
+    line.options.iter().filter_map(|option| other_owner(&option.flag, command, program)).collect()
+}
 
-        let owners: Vec<&Command> =
-            program.get_subcommands().filter(|other| find_option(other, &option.flag).is_some()).collect();
-        if let [owner] = owners[..] {
-            names.push(owner.get_name());
-        }
+/// The only command that has an option, unless it is this one. An option that several commands have, such as `--json`,
+/// points to none of them.
+fn other_owner<'a>(flag: &str, command: &Command, program: &'a Command) -> Option<&'a str> {
+    let owners: Vec<&Command> =
+        program.get_subcommands().filter(|other| find_option(other, flag).is_some()).collect();
+    match owners[..] {
+        [owner] if owner.get_name() != command.get_name() => Some(owner.get_name()),
+        _ => None,
     }
-    names
+}
+
+/// The line without the switches of other commands, if `command` is the typed one. Dropping a switch changes less than
+/// changing the command does. An option with a value says too much to be dropped.
+fn without_foreign_switches(line: &Line, command: &Command, program: &Command) -> Option<Line> {
+    if line.command.as_deref() != Some(command.get_name()) {
+        return None;
+    }
+
+    let mut shorter = Line { is_rearranged: true, ..line.clone() };
+    shorter
+        .options
+        .retain(|option| option.value.is_some() || other_owner(&option.flag, command, program).is_none());
+    (shorter.options.len() < line.options.len()).then_some(shorter)
 }
 
 fn contains_kind(words: &[String], kind: Kind) -> bool {
