@@ -114,8 +114,7 @@ impl CompiledExpr {
 
         let mut unchecked = Vec::new();
         for part in watched.iter().chain([&root]) {
-            unchecked
-                .extend(type_check::check(part, text, profile).map_err(|error| with_column(error, text))?);
+            unchecked.extend(type_check::check(part, profile).map_err(|error| with_column(error, text))?);
         }
         let open_texts =
             unchecked.into_iter().map(|literal| (column_at(text, literal.offset), literal.text)).collect();
@@ -151,12 +150,12 @@ impl CompiledExpr {
 
     /// Evaluates the expression.
     pub fn evaluate<'a>(&self, facts: &'a Facts) -> Result<Value<'a>, Diagnostic> {
-        Evaluation::new(facts).evaluate(&self.root)
+        Evaluation::new(facts).evaluate_as_written(&self.root, &self.text)
     }
 
     /// Evaluates the expression and formats the result for display.
     pub fn value(&self, facts: &Facts) -> Result<String, Diagnostic> {
-        display_value(&self.root, facts)
+        self.evaluate(facts).map(|value| display_value(&value))
     }
 
     /// Explains the result: returns the operands of a comparison, `and` or `or`, with their values.
@@ -193,7 +192,8 @@ impl CompiledExpr {
             if operand.is_omitted() {
                 continue;
             }
-            let Ok(value) = display_value(operand, facts) else { continue };
+            let Ok(value) = Evaluation::new(facts).evaluate(operand) else { continue };
+            let value = display_value(&value);
             let is_false = value == "false";
 
             // The value of a literal explains nothing.
@@ -209,10 +209,9 @@ impl CompiledExpr {
     }
 }
 
-/// Evaluates an expression, and formats the result so that it is short and safe to print.
-fn display_value(expression: &Expression, facts: &Facts) -> Result<String, Diagnostic> {
-    let value = Evaluation::new(facts).evaluate(expression)?.to_string();
-    Ok(clip(&plain(&value), MAX_SHOWN).into_owned())
+/// Formats a value so that it is short and safe to print.
+fn display_value(value: &Value<'_>) -> String {
+    clip(&plain(&value.to_string()), MAX_SHOWN).into_owned()
 }
 
 /// Converts the position of an error from a byte offset to a column.

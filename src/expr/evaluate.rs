@@ -9,11 +9,12 @@
 use super::suggestions::{names_of, unknown_field};
 use super::syntax::{Arithmetic, Expression, Function, Operation, State, Test};
 use super::value::Value;
-use super::{Past, fact_table};
+use super::{Past, fact_table, tokens};
 use crate::model::text::clip;
 use crate::model::{Diagnostic, Facts};
 use std::borrow::Cow;
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeSet;
 
 mod comparisons;
 mod filters;
@@ -31,13 +32,15 @@ pub(super) struct Evaluation<'a> {
     past: Option<&'a Past>,
     /// The units of work spent so far.
     work: Cell<usize>,
+    /// The strings that differed from a number only in their spelling, as `1.10` does from 1.1.
+    near_misses: RefCell<BTreeSet<String>>,
 }
 
 type Evaluated<'a> = Result<Value<'a>, Diagnostic>;
 
 impl<'a> Evaluation<'a> {
     pub fn new(facts: &'a Facts) -> Evaluation<'a> {
-        Evaluation { facts, past: None, work: Cell::new(0) }
+        Evaluation { facts, past: None, work: Cell::new(0), near_misses: RefCell::default() }
     }
 
     pub fn with_past(facts: &'a Facts, past: &'a Past) -> Evaluation<'a> {
@@ -47,6 +50,16 @@ impl<'a> Evaluation<'a> {
     /// Whether a condition holds. False if it cannot be evaluated.
     pub fn is_true(&self, condition: &Expression) -> bool {
         self.evaluate(condition).is_ok_and(|value| value.is_true())
+    }
+
+    /// Evaluates an expression with this source. Fails if a number has missed a string that looks just like it there.
+    pub fn evaluate_as_written(&self, expression: &Expression, source: &str) -> Evaluated<'a> {
+        let value = self.evaluate(expression);
+
+        match self.near_misses.take().into_iter().find(|text| has_number(source, text)) {
+            Some(text) => Err(Diagnostic::word("error.needs-quotes", &text)),
+            None => value,
+        }
     }
 
     fn past(&self) -> Result<&'a Past, Diagnostic> {
@@ -219,6 +232,14 @@ impl<'a> Evaluation<'a> {
         }
         Ok(())
     }
+}
+
+/// Whether an expression has a number with exactly this spelling. A minus sign is a token of its own.
+fn has_number(source: &str, spelling: &str) -> bool {
+    tokens(source).iter().any(|token| {
+        let start = token.at - usize::from(source[..token.at].ends_with('-'));
+        source[start..token.end()] == *spelling
+    })
 }
 
 /// Formats a value for an error message.

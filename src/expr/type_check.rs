@@ -19,7 +19,7 @@
 use super::fact_table;
 use super::suggestions::names_of;
 use super::syntax::{Expression, Function, Operation, Test};
-use super::value::{Value, spelled_number};
+use super::value::Value;
 use crate::model::{Ballot, Diagnostic, FactName, MAX_NODES, NodeId, Profile};
 
 /// A string literal that cannot be checked, because it is compared with free text.
@@ -32,22 +32,19 @@ pub(super) struct UncheckedLiteral {
 /// Checks all string literals that an expression compares. Returns those that cannot be checked.
 pub(super) fn check(
     expression: &Expression,
-    source: &str,
     profile: &'static Profile,
 ) -> Result<Vec<UncheckedLiteral>, Diagnostic> {
-    let mut checker = Checker { source, profile, unchecked: Vec::new() };
+    let mut checker = Checker { profile, unchecked: Vec::new() };
     checker.visit(expression)?;
     Ok(checker.unchecked)
 }
 
-struct Checker<'a> {
-    /// The text of the whole expression.
-    source: &'a str,
+struct Checker {
     profile: &'static Profile,
     unchecked: Vec<UncheckedLiteral>,
 }
 
-impl Checker<'_> {
+impl Checker {
     /// Checks an expression and all its subexpressions.
     fn visit(&mut self, expression: &Expression) -> Result<(), Diagnostic> {
         match &expression.operation {
@@ -124,13 +121,6 @@ impl Checker<'_> {
                     expected.check_string(text, depth, self.profile).map_err(|error| error.at(offset))?;
                 if outcome == Admitted::AsFreeText {
                     self.unchecked.push(UncheckedLiteral { offset, text: text.to_string() });
-                }
-            }
-            _ if matches!(expected.kind, "text" | "texts") => {
-                // The number 1.10 is 1.1, so it would never equal the value that it looks like.
-                let written = &self.source[expression.span.clone()];
-                if written.parse::<f64>().is_ok() && spelled_number(written).is_none() {
-                    return Err(Diagnostic::word("error.needs-quotes", written).at(expression.span.start));
                 }
             }
             _ => {}

@@ -267,9 +267,3 @@ impl fmt::Display for Value<'_> {
         }
     }
 }
-
-/// The number that is printed as this text. `042` is a different value than `42`, so it spells none.
-pub(super) fn spelled_number<'a>(text: &str) -> Option<Value<'a>> {
-    let number = text.parse().map(Value::Whole).or_else(|_| text.parse().map(Value::Fraction)).ok()?;
-    (number.to_string() == text).then_some(number)
-}

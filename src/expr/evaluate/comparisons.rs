@@ -7,7 +7,7 @@
 
 use super::{BULK_PER_UNIT, Evaluation, brief};
 use crate::expr::syntax::Test;
-use crate::expr::value::{Value, spelled_number};
+use crate::expr::value::Value;
 use crate::model::Diagnostic;
 use std::borrow::Cow;
 use std::cmp::Ordering;
@@ -93,10 +93,10 @@ impl<'a> Evaluation<'a> {
 
         match (left, right) {
             (Value::Text(text), Value::Whole(_) | Value::Fraction(_)) => {
-                self.try_compare(&spelled_number(text)?, right)
+                self.try_compare(&self.number_beside(text, right)?, right)
             }
             (Value::Whole(_) | Value::Fraction(_), Value::Text(text)) => {
-                self.try_compare(left, &spelled_number(text)?)
+                self.try_compare(left, &self.number_beside(text, left)?)
             }
             (Value::Ballot(_), _) | (_, Value::Ballot(_)) => Some(left.ballot()?.cmp(&right.ballot()?)),
             (Value::Node(_), _) | (_, Value::Node(_)) => Some(left.node()?.cmp(&right.node()?)),
@@ -115,6 +115,15 @@ impl<'a> Evaluation<'a> {
             (Value::Missing | Value::Nothing, Value::Missing | Value::Nothing) => Some(Ordering::Equal),
             _ => None,
         }
+    }
+
+    /// The number that a text spells. A text that misses the `other` number only by its spelling is noted.
+    fn number_beside(&self, text: &str, other: &Value<'a>) -> Option<Value<'a>> {
+        let number = spelled_number(text);
+        if number.is_none() && text.parse().ok() == other.number() {
+            self.near_misses.borrow_mut().insert(text.into());
+        }
+        number
     }
 
     /// Whether a record has all these fields, with equal values.
@@ -137,4 +146,10 @@ impl<'a> Evaluation<'a> {
         }
         Some(left_items.len().cmp(&right_items.len()))
     }
+}
+
+/// The number that is printed as this text. `042` is a different value than `42`, so it spells none.
+fn spelled_number<'a>(text: &str) -> Option<Value<'a>> {
+    let number = text.parse().map(Value::Whole).or_else(|_| text.parse().map(Value::Fraction)).ok()?;
+    (number.to_string() == text).then_some(number)
 }

@@ -121,14 +121,22 @@ fn a_set_iterates_in_node_order() {
 }
 
 #[test]
-fn a_number_that_would_lose_its_spelling_needs_quotes_beside_a_value() {
-    let (mut session, _) = Session::from_script("cluster paxos\npropose n1 1.10\nsettle").unwrap();
-    let mut expect = |text| session.read(&format!("expect {text}"), &mut |_| {}).map(drop);
-    for text in ["1.10 not in chosen", "chosen != [007]", "-1.10 not in chosen", "n1.accepted_value != 1.10"]
-    {
-        assert!(expect(text).unwrap_err().to_string().contains("quotes"), "{text}");
-    }
-    for text in ["'1.10' in chosen", "1.1 not in chosen", "-1 not in chosen", "step != 1.10"] {
-        expect(text).unwrap();
+fn a_number_needs_quotes_only_if_it_misses_a_value_that_is_spelled_like_it() {
+    for (value, text, needs_quotes) in [
+        ("1.10", "1.10 not in chosen", true),
+        ("1.10", "1.10 in chosen", true),
+        ("1.10", "n1.accepted_value != 1.10", true),
+        ("007", "chosen != [007]", true),
+        ("-1.10", "-1.10 not in chosen", true),
+        ("1.5", "1.50 in chosen", false),
+        ("7", "chosen == [007]", false),
+        ("1.10", "'1.10' in chosen", false),
+        ("1.10", "1.1 not in chosen and 1.100 not in chosen and -1.10 not in chosen", false),
+        ("1.10", "step != 1.10", false),
+    ] {
+        let (mut session, _) =
+            Session::from_script(&format!("cluster paxos\npropose n1 {value}\nsettle")).unwrap();
+        let error = session.read(&format!("expect {text}"), &mut |_| {}).err().map(|error| error.to_string());
+        assert_eq!(error.map(|error| error.contains("quotes")), needs_quotes.then_some(true), "{text}");
     }
 }
