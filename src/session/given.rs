@@ -181,9 +181,8 @@ impl Session {
         if let Some(node) = given.iter().map(|(node, _)| *node).max()
             && node.number() > self.setup.config.nodes
         {
-            return Err(Diagnostic::plain("given.too-small")
-                .with("node", node)
-                .with("count", u64::from(node.number())));
+            let text = UiText::plain(format!("given.too-small-{}", self.setup.profile().name));
+            return Err(Diagnostic::new(text).with("node", node).with("count", u64::from(node.number())));
         }
         Ok(())
     }

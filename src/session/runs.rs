@@ -134,7 +134,7 @@ impl Session {
         given: Vec<(NodeId, InitialFields)>,
     ) -> Result<(), Diagnostic> {
         let Some(needed_size) = given.iter().map(|(node, _)| node.number()).max() else {
-            return Err(Diagnostic::plain("refusal.given-nothing"));
+            return Err(Diagnostic::new(UiText::plain(format!("given.empty-{}", self.setup.profile().name))));
         };
         let begins_new_run = !self.history.is_empty();
 

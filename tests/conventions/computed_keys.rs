@@ -19,6 +19,9 @@ pub fn of_lab() -> Vec<String> {
             Some(format!("situation.{name}-end-short")).filter(|key| Language::En.catalog().has(key)),
         );
     }
+    keys.extend(["", "-raft", "-paxos", "-multi-paxos"].map(|protocol| format!("given.empty{protocol}")));
+    keys.extend(["", "-raft"].map(|protocol| format!("given.too-small{protocol}")));
+
     let catalog = Language::En.catalog();
     // A variant for a touch screen, a search or an early lesson is used wherever its text is.
     let has_text = |key: &String| {

@@ -4,6 +4,7 @@
 //! which the run can be resumed, and its result becomes the *notice*, a message that stays until the next key. A long
 //! command, such as `run until …`, runs in time slices between frames, and any key interrupts it.
 
+use super::keys::has_log_per_node;
 use super::narration::Arrival;
 use super::pane::Pane;
 use super::poll::Poll;
@@ -127,12 +128,13 @@ impl Lab {
         self.commands.history.push(line);
     }
 
-    /// Runs a typed command. Outside a lesson's task, `given` without arguments opens the form for it.
+    /// Runs a typed command. Outside a lesson's task, `given` without arguments opens the form for the logs, if
+    /// the nodes have any.
     fn run_typed(&mut self, command: ScriptCommand, line: &str, catalog: &MessageCatalog) {
         if let ScriptCommand::Given(given) = &command
             && self.mode.task().is_none()
         {
-            if given.is_empty() {
+            if given.is_empty() && has_log_per_node(self.facts.profile) {
                 self.commands.pending_action = Some(Action::Logs);
                 return;
             }

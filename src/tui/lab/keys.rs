@@ -15,6 +15,7 @@ mod table;
 
 pub use footer::{FooterKey, Place, footer_keys};
 pub use table::ROWS;
+pub(super) use table::has_log_per_node;
 
 /// A key and its label.
 pub type Key = (KeyEvent, &'static str);

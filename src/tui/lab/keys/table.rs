@@ -255,7 +255,7 @@ fn has_bugs(profile: &Profile) -> bool {
     profile.bugs().next().is_some()
 }
 
-fn has_log_per_node(profile: &Profile) -> bool {
+pub fn has_log_per_node(profile: &Profile) -> bool {
     profile.node_facts().any(|field| field.name == "log")
 }
 

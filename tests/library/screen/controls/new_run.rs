@@ -181,3 +181,17 @@ fn a_situation_may_have_more_nodes_than_the_run_that_it_is_compared_with() {
     press(&mut app, "N [Figure 7]");
     assert_eq!(lab(&app).facts.nodes.len(), 7);
 }
+
+#[test]
+fn a_bare_given_opens_the_form_only_for_logs_and_otherwise_shows_an_example_that_works() {
+    assert!(home_lab("raft", "`:given` enter").screens.overlay().is_some());
+    for protocol in ["paxos", "multi-paxos"] {
+        let mut app = home_lab(protocol, "`:given` enter");
+        assert!(app.screens.overlay().is_none(), "{protocol}");
+
+        let text = Language::En.catalog().get(&format!("given.empty-{protocol}")).to_string();
+        let example = text.split('`').nth(3).unwrap();
+        assert!(words(&mut app, NARROW).contains(example), "{}", screen(&mut app, NARROW));
+        assert!(Session::from_script(&format!("cluster {protocol}\n{example}")).is_ok(), "{example}");
+    }
+}
