@@ -10,14 +10,17 @@ use super::script::{LineReader, open_output, protocol_and_script, start_twin};
 use crate::account::AccountReader;
 use crate::history::MomentId;
 use crate::i18n::MessageCatalog;
+use crate::i18n::text_layout::wrap;
 use crate::session::{Listener, Outcome, Session, Stop, compare, describe};
 use crate::sim::script::ScriptCommand;
 use crate::trace;
 use crate::why::health;
 use std::ops::Range;
 
-/// Aligns messages about the comparison with the sentences of events.
+/// Aligns a line with the sentences of events.
 const INDENT: &str = "                ";
+/// A narrower terminal would have too little room beside the indentation.
+const MIN_WRAPPED_COLUMNS: usize = 2 * INDENT.len();
 /// A multi-step command prints its output after this many events.
 const EVENTS_PER_FLUSH: u64 = 1_000;
 
@@ -35,7 +38,8 @@ pub fn play(arguments: &PlayArguments, catalog: &'static MessageCatalog) -> Comm
     report::notices(&lines.notice, catalog);
     start_twin(&mut session, arguments.run.twin.as_deref())?;
 
-    let mut player = ScriptPlayer { catalog, out: Output::new(), quiet: arguments.quiet };
+    let columns = report::stdout_columns().filter(|columns| *columns >= MIN_WRAPPED_COLUMNS);
+    let mut player = ScriptPlayer { catalog, out: Output::new(), quiet: arguments.quiet, columns };
     let result = player.run_script(&mut session, &mut lines, arguments.run.twin.as_deref());
 
     // The trace is written even if the script has failed.
@@ -56,6 +60,8 @@ struct ScriptPlayer {
     catalog: &'static MessageCatalog,
     out: Output,
     quiet: bool,
+    /// The width at which steps are wrapped. Piped output has none, and keeps one line for each step.
+    columns: Option<usize>,
 }
 
 impl ScriptPlayer {
@@ -170,12 +176,24 @@ impl ScriptPlayer {
         let mut reader = AccountReader::new(session.history());
         for moment in moments {
             let Some(account) = reader.read(moment) else { break };
-            self.out.line(describe::account_line(moment, &account, self.catalog));
+            self.print_wrapped(&describe::account_line(moment, &account, self.catalog));
 
             while let Some(difference) = differences.next_if(|difference| difference.moment <= moment) {
                 let text = compare::text::describe_differences(&difference, self.catalog);
-                self.out.line(format_args!("{INDENT}{text}"));
+                self.print_wrapped(&format!("{INDENT}{text}"));
             }
+        }
+    }
+
+    /// Prints a line whose first columns, as many as [`INDENT`] has, are blank or hold the step's number and time.
+    fn print_wrapped(&mut self, line: &str) {
+        let (Some(columns), Some((mut margin, text))) = (self.columns, line.split_at_checked(INDENT.len()))
+        else {
+            return self.out.line(line);
+        };
+        for row in wrap(text, columns - INDENT.len()) {
+            self.out.line(format_args!("{margin}{row}"));
+            margin = INDENT;
         }
     }
 }

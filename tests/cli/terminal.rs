@@ -438,3 +438,19 @@ fn a_long_search_mentions_the_optimized_build_once() {
     command.end();
     assert_eq!(command.written().matches("--release").count(), 1);
 }
+
+#[test]
+fn play_wraps_a_step_at_words_only_in_a_terminal() {
+    let place = crate::commands::Place::new();
+    place.write("run.synod", "cluster raft\nfire n1 election\ndeliver n1>n2\n");
+    let piped = place.synod(&["play", "run.synod"]).good();
+    assert_eq!(piped.lines().count(), 2, "{piped}");
+
+    let script = place.path("run.synod");
+    let mut terminal = Terminal::start(&place.path("state"), &["play", script.to_str().unwrap()], &[]);
+    terminal.wait("every word", |terminal| terminal.text().split_whitespace().eq(piped.split_whitespace()));
+    let written = terminal.written();
+    let unindented = written.lines().filter(|row| !row.starts_with(&" ".repeat(16)));
+    assert_eq!(unindented.count(), 2, "{written}");
+    assert!(written.lines().all(|row| row.chars().count() <= 120), "{written}");
+}
