@@ -60,3 +60,17 @@ fn the_advice_the_simplifications_and_the_sources_share_one_screen() {
         }
     }
 }
+
+/// etcd refuses a timeout of ten round trips on a LAN, and a leader that is stopped transfers its leadership by itself.
+#[test]
+fn no_outage_advises_what_etcd_refuses_or_already_does() {
+    for name in incidents() {
+        for line in synod::session::incidents::script(name).unwrap().lines() {
+            assert!(
+                !line.contains("ten times the round-trip") || line.contains("On slow links"),
+                "{name}: {line}"
+            );
+            assert!(!(line.contains("stop") && line.contains("move-leader")), "{name}: {line}");
+        }
+    }
+}
