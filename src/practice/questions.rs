@@ -3,9 +3,11 @@
 //! The submodules have one table, a [`PracticeQuestion`], for each question. Its rows read like this:
 //!
 //! ```text
-//! // "Grant the vote" is right if `grants_vote` holds, and then the protocol follows the rule `grant-vote`.
+//! // "Grant the vote" is right if `grants_vote` holds, and then the protocol follows one of these rules.
 //! // If the learner gives this answer wrongly, the node acts it out with the injected bug `vote-for-all`.
-//! PossibleAnswer::right_if("yes", grants_vote).by_rules(&["grant-vote"]).if_wrong(WithBugs(&["vote-for-all"]))
+//! PossibleAnswer::right_if("yes", grants_vote)
+//!     .by_rules(&[&rules::GRANT_VOTE, &rules::VOTE_AGAIN])
+//!     .if_wrong(WithBugs(&[&rules::VOTE_FOR_ALL]))
 //!
 //! // To practice the rule `terms`, ask this question when the candidate's term is out of date.
 //! Trap::new("terms", "old-candidate", is_stale_term)

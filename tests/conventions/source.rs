@@ -411,3 +411,14 @@ fn the_tier_of_the_tests_does_not_change_the_program() {
         assert!(!without_tests(&text).contains("full_tests"), "{file} uses `full_tests` outside its tests");
     }
 }
+
+/// The example uses private items, so it cannot be a doc test.
+#[test]
+fn the_example_of_a_practice_question_is_an_excerpt_of_a_real_one() {
+    let example = include_str!("../../src/practice/questions.rs").split("```").nth(1).unwrap();
+    let lines = example.lines().filter_map(|line| line.strip_prefix("//!")).map(str::trim);
+    let code: Vec<&str> = lines.filter(|line| !line.is_empty() && !line.starts_with("//")).collect();
+
+    let real = include_str!("../../src/practice/questions/raft/elections.rs");
+    assert!(!code.is_empty() && code.iter().all(|line| real.contains(line)), "{code:#?}");
+}
