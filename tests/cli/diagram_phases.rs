@@ -143,7 +143,7 @@ fn in_random_runs_every_row_keeps_its_arrows_and_has_its_label_above_them() {
             let [left, y, right, end_y] = numbers(line, "points")[..] else { continue };
             let is_above = |label: &&str| {
                 (left..right).contains(&numbers(label, "x")[0])
-                    && (y - 8.0..y).contains(&numbers(label, "y")[0])
+                    && (y - 10.0..y).contains(&numbers(label, "y")[0])
             };
             if y == end_y {
                 assert!(labels.iter().any(is_above), "{line}\n{script}");

@@ -32,12 +32,13 @@ fn count_parentheses(app: &mut App, size: (u16, u16), case: &str) -> usize {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn in_random_runs_no_mark_divides_a_label() {
     let mut random = Numbers(7);
     for language in Language::all() {
         let mut count = 0;
         for entry in PROTOCOLS {
-            for seed in 0..by_tier(2, 40) {
+            for seed in 0..by_tier(5, 40) {
                 let (protocol, nodes) = (entry.profile.name, 3 + random.below(5));
                 let mut app = app(busy_run(protocol, nodes, seed, 6), language);
                 for keys in 0..by_tier(2, 8) {

@@ -99,8 +99,9 @@ impl Grid {
         let (room_left, room_right) = (hub - line.start - LABEL_GAP, line.end - hub - LABEL_GAP);
         let between_walls = free_range(&line, self.walls(shapes));
 
-        // Even the label of a short arrow may be as wide as the gap between two lanes.
-        let text = fitting_form(shapes, length(&line).max(self.pitch).min(length(&between_walls)))?;
+        // An arrow to the nearest wall is too short for most labels, so its label may be twice as long.
+        let room = length(&line).max(self.pitch - 2.0 * MARK_WIDTH);
+        let text = fitting_form(shapes, room.min(length(&between_walls)))?;
         let width = text_width(text);
         if width <= room_right {
             return Some(PlacedLabel::new(text, hub + LABEL_GAP, Anchor::Start, LABEL_LIFT));
