@@ -66,6 +66,10 @@ pub struct Line {
     pub sends: String,
     /// If set, it ran when its handler answered a client.
     pub answers: bool,
+    /// If set, it ran only if its handler's reply was granted (`true`) or refused (`false`).
+    granted: Option<bool>,
+    /// Whether it ends its handler. That matters for a procedure that one step may run twice.
+    stops: bool,
     /// Whether it depends on the condition above it.
     pub indented: bool,
     /// `NAME` if it applies only when this option is set, or `NAME=VALUE`.

@@ -9,6 +9,7 @@
 use super::{Handler, Line, LineId, Pseudocode, is_set};
 use crate::model::rule::EXPECTED;
 use crate::model::{AdminCommand, AnyEnvelope, Config, Datum, Event, Profile, Reason};
+use crate::protocol::news::is_rejection;
 use crate::sim::Step;
 
 /// After the type in [`Line::sends`], this restricts the line to replies that grant or accept something.
@@ -59,7 +60,7 @@ impl Pseudocode {
                 continue;
             }
             match reason.broken {
-                None => self.trace_rule(&mut trace, reason),
+                None => self.trace_rule(&mut trace, reason, step),
                 Some(bug) if profile.bug(bug.name).is_some() => self.trace_bug(&mut trace, bug.name, reason),
                 // The mistake of a recorded or external node is not one of the bugs that the pseudocode lists.
                 Some(_) => {}
@@ -131,7 +132,7 @@ impl Pseudocode {
     }
 
     /// Marks the lines that stand for the rule of a reason.
-    fn trace_rule(&self, trace: &mut StepTrace, reason: &Reason) {
+    fn trace_rule(&self, trace: &mut StepTrace, reason: &Reason, step: &Step) {
         let rule = reason.rule.name;
         let found = self.candidates(trace).find(|index| self.handlers[*index].explains(rule));
         let Some(index) = found else {
@@ -139,9 +140,17 @@ impl Pseudocode {
             return;
         };
 
+        if self.handlers[index].has_gone_past(rule, step) {
+            return;
+        }
+
         // A line that names a message ran only if that was sent, which `trace_outputs` checks.
+        let is_granted = !step.message().is_some_and(is_rejection);
         for (number, line) in self.handlers[index].lines.iter().enumerate() {
-            if line.has_rule(rule) && line.sends.is_empty() {
+            if line.has_rule(rule)
+                && line.sends.is_empty()
+                && line.granted.is_none_or(|granted| granted == is_granted)
+            {
                 trace.marks.push(Mark { line: (index, number), values: reason.values.clone() });
             }
         }
@@ -169,6 +178,12 @@ impl Pseudocode {
 impl Handler {
     fn changed_lines(&self, bug: &'static str) -> impl Iterator<Item = &Line> {
         self.lines.iter().filter(move |line| line.change(bug).is_some())
+    }
+
+    /// Whether this rule stops the handler, but the step has also run the handler further. Only that run is shown.
+    fn has_gone_past(&self, rule: &str, step: &Step) -> bool {
+        let mut later = self.lines.iter().skip_while(|line| !(line.stops && line.has_rule(rule))).skip(1);
+        later.any(|line| step.reasons.iter().any(|reason| line.has_rule(reason.rule.name)))
     }
 
     /// Whether the handler has a line for a rule, or is known to record it without one.
