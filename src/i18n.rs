@@ -26,7 +26,9 @@
 //! | `brief` | Replaces the outcome where no cause follows it |
 //! | `short` | Replaces the outcome in the history and in narrow diagrams |
 //! | `several` | Replaces the cause for nodes whose causes differ |
-//! | `general` | Replaces `short` in a result that also covers nodes with a plainer case |
+//! | `span` | Replaces the outcome if a node does this several times in a phase. `span` lists the slots or the like. |
+//! | `general` | Replaces the outcome where it also covers nodes with a plainer case |
+//! | `summary` | Replaces the outcomes of nodes that differ in every detail, if room is short |
 //! | `refused` | Why a candidate did not get this node's vote |
 //! | `about` | The rule in general, for `synod rules` |
 //! | any other | A particular case, which `src/account/` names by its full key |
@@ -38,6 +40,7 @@
 //! | Suffix | Use |
 //! |---|---|
 //! | `-short` | Where the text does not fit |
+//! | `-brief`, `-span` | For a particular case, as the parts with those names |
 //! | `-touch` | On a touch screen, for a text that names keys |
 //! | `-raft`, `-paxos`, … | In that protocol only |
 //! | `-joint` | During a change of members by joint consensus |

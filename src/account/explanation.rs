@@ -1,9 +1,8 @@
-//! Picks the explanation of a step or a phase: the outcome, its cause, and at most one more sentence.
+//! Picks the explanation of a step or a phase: at most three sentences about its [net change](net_change).
 //!
-//! 1. The statements of all steps are collected. Outdated counts are dropped, and nodes that did the same share a
-//!    statement.
-//! 2. The *main* statement, which has the highest [rank](super::Rank), gives the outcome and the cause.
-//! 3. The [`Candidates`] compete for the room that is left.
+//! 1. The *main* statement, which has the highest [rank](super::Rank), gives the outcome.
+//! 2. The other changes and the refusals are *news*. If there is too much of it, it is summarized.
+//! 3. The outcome's cause and lesser details take the room that is left.
 //! 4. The chosen sentences are put into the order of events, as far as they concern the same nodes.
 //!
 //! An [`Account`] lists what happened in one step as [`Statement`]s, each with a [`Weight`] that says how much it
@@ -11,21 +10,24 @@
 //! vote for n1 yield one statement about both, and if n1 then becomes leader, that is the main one.
 
 use super::idle::follows_heartbeat;
-use super::order::{Occurrence, Tier, TimedSentence, chronological};
+use super::order::{Occurrence, TimedSentence, chronological};
 use super::statement::Detail;
-use super::{
-    Account, AccountReader, Effect, Form, Narrator, Scene, Sentence, Statement, Weight, event, is_idle,
-};
+use super::{Account, AccountReader, Effect, Form, Rank, Scene, Sentence, Statement, Weight, event, is_idle};
 use crate::history::History;
 use crate::history::timeline::Timeline;
 use crate::i18n::MessageCatalog;
+use crate::model::text::grouped;
 use crate::model::{Event, NodeId, NodeSet, UiText};
-use crate::protocol::news::is_rejection;
+use net_change::{net_change, summarize};
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+mod net_change;
 
 const MAX_SENTENCES: usize = 3;
-/// The outcome and its cause take one sentence each.
-const OPENING_SENTENCES: usize = 2;
+/// The ways to summarize, by the part of a wording that each uses, and the amount of news that calls for it. Those that
+/// lose little are worth it to make room for the cause.
+const SUMMARIES: [(Option<&str>, usize); 3] = [(None, 2), (Some("general"), 2), (Some("summary"), 3)];
 /// The number of idle steps after which the search for the latest news ends.
 const MAX_IDLE_STEPS: usize = 20_000;
 
@@ -50,6 +52,9 @@ pub(crate) struct Explanation {
     pub dispensable: Option<usize>,
     /// Whether the last sentence names a violation.
     pub ends_with_violation: bool,
+    /// The nodes of which it says how many replies they have.
+    #[cfg(feature = "screen")]
+    pub counting: NodeSet,
 }
 
 impl Explanation {
@@ -97,32 +102,36 @@ impl Explanation {
 
     /// Explains consecutive steps, the last of which has led to this scene.
     pub fn of(accounts: &[Account], scene: &Scene<'_>) -> Explanation {
-        let mut statements = merge(current_statements(accounts));
-        let narrator = Narrator::of(scene.cluster.profile());
-        (narrator.conclude)(&mut statements, scene);
-
-        let Some(main_index) = index_of_main(&statements, accounts) else { return Explanation::default() };
-        let main = &statements[main_index];
-        let mut candidates = Candidates::new(main, &worth_mentioning(&statements, main_index), accounts);
-
-        // A reply to a client joins the outcome if it can, and then needs no sentence of its own.
-        let mut outcome = main.outcome(Form::Full);
-        if has_caused_reply(main, accounts) && outcome.can_take_addition() {
-            outcome.mention_reply();
-            candidates.replies = None;
+        let violation = first_violation(accounts);
+        let mut statements = net_change(accounts, scene);
+        // A summary would lose the cause of a violation.
+        if violation.is_none() {
+            statements = make_room(statements, accounts);
         }
 
-        let has_violation = candidates.violation.is_some();
-        let mut chosen = opening(main, outcome, &candidates);
-        chosen.extend(candidates.in_priority_order(MAX_SENTENCES - chosen.len()));
-        chosen.truncate(MAX_SENTENCES);
+        let Some(selection) = Selection::of(&statements, accounts) else { return Explanation::default() };
         Explanation {
             #[cfg(feature = "screen")]
             first_step: accounts[0].step.number,
             #[cfg(feature = "screen")]
             late_reporter: accounts.last().and_then(Account::late_reporter),
-            ..Explanation::in_order_of_events(&chosen, main, has_violation)
+            #[cfg(feature = "screen")]
+            counting: selection.counting_nodes(scene),
+            ..selection.explain(violation, accounts)
         }
+    }
+
+    /// Whether a sentence names this node.
+    #[cfg(feature = "screen")]
+    pub fn names(&self, node: NodeId) -> bool {
+        self.sentences.iter().any(|sentence| sentence.named_nodes().contains(node))
+    }
+
+    /// Whether it says what has become of a message from this node or to it. Only such a sentence has a receiver.
+    #[cfg(feature = "screen")]
+    pub fn tells_of_loss(&self, node: NodeId) -> bool {
+        let mut losses = self.sentences.iter().filter(|sentence| sentence.mentions("to"));
+        losses.any(|sentence| sentence.named_nodes().contains(node))
     }
 
     /// The whole text, followed by ever shorter versions for where space is short.
@@ -138,130 +147,138 @@ impl Explanation {
         versions.dedup();
         versions
     }
-
-    /// Arranges sentences that are listed by importance, beginning with the outcome.
-    fn in_order_of_events(
-        chosen: &[TimedSentence],
-        main: &Statement,
-        ends_with_violation: bool,
-    ) -> Explanation {
-        let order = chronological(chosen);
-        let outcome = order.iter().position(|rank| *rank == 0).unwrap_or_default();
-
-        let before_violation = order.len() - usize::from(ends_with_violation);
-        let least_important = (0..before_violation).max_by_key(|position| order[*position]);
-        Explanation {
-            sentences: order.iter().map(|rank| chosen[*rank].sentence.clone()).collect(),
-            outcome,
-            #[cfg(feature = "screen")]
-            step: main.occurrences.first().map(|occurrence| occurrence.step),
-            gist: Some(main.outcome(Form::Short)),
-            dispensable: least_important.filter(|_| order.len() == MAX_SENTENCES),
-            ends_with_violation,
-            ..Explanation::default()
-        }
-    }
 }
 
-/// The outcome and its cause. If room is short and the outcome has a brief form, that form replaces both.
-fn opening(main: &Statement, outcome: Sentence, candidates: &Candidates) -> Vec<TimedSentence> {
-    let brief = main.outcome(Form::Brief);
-    if candidates.is_crowded() && brief.text != outcome.text {
-        return vec![timed(brief, main)];
-    }
-
-    let mut sentences = vec![timed(outcome, main)];
-    sentences.extend(main.cause().map(|cause| timed(cause, main)));
-    sentences
-}
-
-/// A sentence about a statement, with the time of that statement.
-fn timed(sentence: Sentence, statement: &Statement) -> TimedSentence {
-    TimedSentence { sentence, occurrences: statement.occurrences.clone(), tier: statement.rank().tier }
-}
-
-/// The sentences that may accompany the outcome and its cause, from the most important to the least.
-#[derive(Default)]
-struct Candidates {
-    violation: Option<TimedSentence>,
-    /// Other values that became chosen together with that of the outcome. Without them, their slots would seem open.
-    also_chosen: Vec<TimedSentence>,
-    /// A consequence that a narrator has found for this very case.
-    specific_consequence: Option<TimedSentence>,
-    /// The other changes.
-    news: Vec<TimedSentence>,
-    replies: Option<TimedSentence>,
-    /// Bookkeeping, and messages that made no difference.
-    details: Vec<TimedSentence>,
-    /// Messages that could not arrive, with a sentence for each reason.
-    losses: Vec<TimedSentence>,
-    /// The consequence that the rule always has.
-    usual_consequence: Option<TimedSentence>,
-}
-
-impl Candidates {
-    fn new(main: &Statement, others: &[&Statement], accounts: &[Account]) -> Candidates {
-        let mut candidates = Candidates {
-            violation: first_violation(accounts),
-            replies: replies_to_clients(accounts),
-            ..Candidates::default()
-        };
-
-        let consequence = main.consequence().map(|consequence| timed(consequence, main));
-        if !matches!(main.consequence, Detail::Usual) {
-            candidates.specific_consequence = consequence;
-        } else if !main.is_bug {
-            candidates.usual_consequence = consequence;
-        }
-
-        for other in others {
-            let sentence = timed(other.outcome(Form::Brief), other);
-            if other.is_choice() && main.is_choice() {
-                candidates.also_chosen.push(sentence);
-            } else if other.weight >= Weight::Change {
-                candidates.news.push(sentence);
-            } else if other.rule.is_none() {
-                candidates.losses.push(sentence);
-            } else {
-                candidates.details.push(sentence);
+/// Summarizes statements for as long as there is too much news, the least important first.
+fn make_room(mut statements: Vec<Statement>, accounts: &[Account]) -> Vec<Statement> {
+    let ranks: BTreeSet<Rank> = statements.iter().map(Statement::rank).collect();
+    for (part, too_much) in SUMMARIES {
+        for rank in &ranks {
+            if Selection::of(&statements, accounts).is_none_or(|selection| selection.news.len() < too_much) {
+                break;
             }
+            statements = summarize(statements, part, *rank);
         }
+    }
+    statements
+}
+
+/// The statements that are worth mentioning. Each list begins with the most important.
+struct Selection<'a> {
+    main: &'a Statement,
+    /// What must not be left out: the other changes, the refusals, and more of the main statement's kind.
+    news: Vec<&'a Statement>,
+    /// Bookkeeping, and messages that were lost or made no difference.
+    details: Vec<&'a Statement>,
+}
+
+impl<'a> Selection<'a> {
+    fn of(statements: &'a [Statement], accounts: &[Account]) -> Option<Selection<'a>> {
+        let main_index = index_of_main(statements, accounts)?;
+        let main = &statements[main_index];
+        let earlier = statements[..main_index].iter().filter(|other| !is_implied(other, main));
+
+        let mut others: Vec<&Statement> = earlier.chain(&statements[main_index + 1..]).collect();
+        others.retain(|other| adds_to(other, main));
+        others.sort_by_key(|other| Reverse(other.rank()));
+        let is_news = |other: &&Statement| other.weight >= Weight::Change || other.has_wording_of(main);
+        let (news, mut details): (Vec<_>, Vec<_>) = others.into_iter().partition(is_news);
 
         // Beside what the nodes did, lost messages matter only if they are most of the phase.
         let lost = accounts.iter().filter(|account| account.step.lost.is_some()).count();
         let is_action = main.rule.is_some() || main.is_choice();
         if is_action && 2 * lost <= accounts.len() {
-            candidates.losses.clear();
+            details.retain(|detail| detail.rule.is_some());
         }
-        candidates
+        Some(Selection { main, news: each_node_first(news, main), details })
     }
 
-    /// Whether some news would be cut off if the outcome and its cause took a sentence each. The cause of a violation
-    /// matters more than any news.
-    fn is_crowded(&self) -> bool {
-        if self.violation.is_some() || self.news.is_empty() {
-            return false;
+    fn explain(&self, violation: Option<TimedSentence>, accounts: &[Account]) -> Explanation {
+        let main = self.main;
+        let ends_with_violation = violation.is_some();
+        let consequence = main.consequence().map(|consequence| TimedSentence::of(consequence, main));
+        let (usual_consequence, specific_consequence) = match main.consequence {
+            Detail::Usual => (consequence.filter(|_| !main.is_bug), None),
+            _ => (None, consequence),
+        };
+
+        // When room is short, the cause gives way to the news, unless it explains a violation.
+        let mut essential: Vec<TimedSentence> = self.news.iter().map(|news| brief(news)).collect();
+        essential.extend(specific_consequence);
+        let is_crowded = !ends_with_violation && essential.len() >= MAX_SENTENCES - 1;
+        let cause = main.cause().filter(|_| !is_crowded);
+        let has_cause = cause.is_some();
+
+        // A reply to a client joins the outcome if it can, and then needs no sentence of its own.
+        let mut outcome = main.outcome(if is_crowded { Form::Brief } else { Form::Full });
+        let mut replies = replies_to_clients(accounts);
+        if has_caused_reply(main, accounts) && outcome.can_take_addition() {
+            outcome.mention_reply();
+            replies = None;
         }
-        let before_news = usize::from(self.specific_consequence.is_some());
-        let room = MAX_SENTENCES - OPENING_SENTENCES;
-        before_news + self.news.len() > room
+
+        let opening = std::iter::once(outcome).chain(cause).map(|sentence| TimedSentence::of(sentence, main));
+        let mut chosen: Vec<TimedSentence> =
+            opening.chain(violation).chain(essential).chain(replies).collect();
+        self.add_details(&mut chosen);
+        chosen.extend(usual_consequence);
+        chosen.truncate(MAX_SENTENCES);
+
+        // On a small screen too, the cause goes before any news.
+        let is_last_needed = ends_with_violation || !self.news.is_empty();
+        let dispensable = if has_cause && is_last_needed { 1 } else { MAX_SENTENCES - 1 };
+        let order = chronological(&chosen);
+        let place_of = |index| order.iter().position(|other| *other == index);
+        Explanation {
+            sentences: order.iter().map(|index| chosen[*index].sentence.clone()).collect(),
+            outcome: place_of(0).unwrap_or_default(),
+            #[cfg(feature = "screen")]
+            step: main.occurrences.first().map(|occurrence| occurrence.step),
+            gist: Some(main.outcome(Form::Short)),
+            dispensable: place_of(dispensable).filter(|_| order.len() == MAX_SENTENCES),
+            ends_with_violation,
+            ..Explanation::default()
+        }
     }
 
-    /// The candidates, of which the first `room` will be shown.
-    fn in_priority_order(self, room: usize) -> Vec<TimedSentence> {
-        let mut sentences = Vec::from_iter(self.violation);
-        sentences.extend(self.also_chosen);
-        sentences.extend(self.specific_consequence);
-        sentences.extend(self.news);
-        sentences.extend(self.replies);
-        sentences.extend(self.details);
-        // To name only some of the losses would suggest that the other messages arrived.
-        if sentences.len() + self.losses.len() <= room {
-            sentences.extend(self.losses);
-        }
-        sentences.extend(self.usual_consequence);
-        sentences
+    #[cfg(feature = "screen")]
+    fn counting_nodes(&self, scene: &Scene<'_>) -> NodeSet {
+        let narrator = super::Narrator::of(scene.cluster.profile());
+
+        // A count that cannot succeed weighs more than its rule.
+        let is_count = |statement: &&Statement| {
+            let rule_weight = statement.rule.map(|rule| narrator.weight(rule));
+            rule_weight == Some(Weight::Tally) && statement.weight > Weight::Ignored
+        };
+        let counts = self.news.iter().copied().chain([self.main]).filter(is_count);
+        counts.map(Statement::actors).fold(NodeSet::default(), NodeSet::or)
     }
+
+    /// Adds all details of a rule or none, and likewise the losses. To name only some would deny the others.
+    fn add_details(&self, chosen: &mut Vec<TimedSentence>) {
+        let by_rule = self.details.iter().map(|detail| (detail.rule.map(|rule| rule.name), *detail));
+        for (_, details) in grouped(by_rule) {
+            if chosen.len() + details.len() <= MAX_SENTENCES {
+                chosen.extend(details.into_iter().map(brief));
+            }
+        }
+    }
+}
+
+fn brief(statement: &Statement) -> TimedSentence {
+    TimedSentence::of(statement.outcome(Form::Brief), statement)
+}
+
+/// Moves news about nodes that are already named to the end, so that each node gets a sentence before any gets two.
+fn each_node_first<'a>(news: Vec<&'a Statement>, main: &Statement) -> Vec<&'a Statement> {
+    let mut named = main.actors();
+    let (mut first, later): (Vec<_>, Vec<_>) = news.into_iter().partition(|statement| {
+        let adds_node = !statement.actors().without(named).is_empty();
+        named = named.or(statement.actors());
+        adds_node || statement.is_choice()
+    });
+    first.extend(later);
+    first
 }
 
 impl Account {
@@ -289,91 +306,6 @@ fn sender_of_drop(timeline: &Timeline<'_>, number: u64) -> Option<NodeId> {
     Some(timeline.message(number)?.from())
 }
 
-/// The statements of the steps in order, without those that a later one has made outdated.
-fn current_statements(accounts: &[Account]) -> Vec<Statement> {
-    let has_rejection = accounts.iter().any(|account| account.step.message().is_some_and(is_rejection));
-    let mut statements: Vec<Statement> = Vec::new();
-    for account in accounts {
-        // An idle reply would only repeat a heartbeat among these steps, or take the place of a rejection.
-        if let Some(reply) = account.step.message().filter(|reply| event::is_acknowledgment(*reply))
-            && account.effect == Effect::None
-            && !account.step.is_irregular()
-            && (has_rejection || reply.step() >= accounts[0].step.number && !statements.is_empty())
-        {
-            continue;
-        }
-
-        if let Some(crash) = crash_with_bug(account) {
-            statements.push(occurring(crash, account, 0));
-            continue;
-        }
-
-        let chosen = account.chosen.iter().map(|chosen| &chosen.statement);
-        for (index, statement) in account.statements().into_iter().chain(chosen).enumerate() {
-            if statement.rule.is_some() && statement.weight >= Weight::Tally {
-                statements.retain(|earlier| !is_outdated(earlier, statement));
-            }
-            statements.push(occurring(statement.clone(), account, index));
-        }
-    }
-    statements
-}
-
-/// Notes in a statement that it has this position in the account of a step.
-fn occurring(mut statement: Statement, account: &Account, index: usize) -> Statement {
-    statement.occurrences = vec![occurrence(account, index)];
-    statement
-}
-
-fn occurrence(account: &Account, index: usize) -> Occurrence {
-    Occurrence { step: account.step.number, index, node: account.step.node, effect: account.effect }
-}
-
-/// Whether `earlier` is a node's count, such as that of its votes, which the node's next action has overtaken.
-fn is_outdated(earlier: &Statement, later: &Statement) -> bool {
-    let is_by_same_node = earlier.actors() == later.actors();
-    earlier.weight == Weight::Tally && is_by_same_node && earlier.merged_with(later).is_none()
-}
-
-/// A crash in which a bug acts. What the bug loses takes the place of the usual cause.
-fn crash_with_bug(account: &Account) -> Option<Statement> {
-    let Event::Crash(_) = account.step.event else { return None };
-    let bug = account.actions.iter().find(|action| action.weight == Weight::Bug)?;
-
-    let mut crash = account.event.clone();
-    crash.cause = Detail::Other(bug.outcome(Form::Full));
-    crash.consequence = bug.cause().map_or(Detail::Omitted, Detail::Other);
-    Some(crash)
-}
-
-/// Drops repeated statements, and lets nodes that did the same share one.
-fn merge(statements: Vec<Statement>) -> Vec<Statement> {
-    let mut distinct: Vec<Statement> = Vec::new();
-    for statement in statements {
-        let outcome = statement.outcome(Form::Brief);
-        if !distinct.iter().any(|earlier| earlier.outcome(Form::Brief).says_the_same(&outcome)) {
-            distinct.push(statement);
-        }
-    }
-
-    let mut merged = Vec::new();
-    for statement in distinct {
-        merge_or_push(&mut merged, statement);
-    }
-    merged
-}
-
-/// Merges a statement with the first one that differs only in its nodes, or else appends it.
-fn merge_or_push(statements: &mut Vec<Statement>, statement: Statement) {
-    for earlier in statements.iter_mut() {
-        if let Some(merged) = earlier.merged_with(&statement) {
-            *earlier = merged;
-            return;
-        }
-    }
-    statements.push(statement);
-}
-
 /// Finds the statement that matters most. If the last step violates a guarantee, it is one about that step's node.
 /// Among equal ranks, a node's action wins over an event, and then the earliest statement wins.
 fn index_of_main(statements: &[Statement], accounts: &[Account]) -> Option<usize> {
@@ -389,59 +321,32 @@ fn index_of_main(statements: &[Statement], accounts: &[Account]) -> Option<usize
     })
 }
 
-/// The statements that are worth mentioning beside the main one, the most important first.
-fn worth_mentioning(statements: &[Statement], main_index: usize) -> Vec<&Statement> {
-    let main = &statements[main_index];
-    let earlier = statements[..main_index].iter().filter(|other| adds_before(other, main));
-    let later = statements[main_index + 1..].iter().filter(|other| adds_to(other, main));
-
-    let mut others: Vec<&Statement> = earlier.chain(later).collect();
-    // More refusals by the same rule say less than what the other nodes did, such as granting their votes.
-    let is_repetition =
-        |other: &Statement| other.weight == Weight::Surprise && other.follows_any(main.rule.as_slice());
-    others.sort_by_key(|statement| (is_repetition(statement), Reverse(statement.rank())));
-    others
-}
-
-/// Whether a statement that comes before the main one adds anything to it. The outcome implies the actions of its own
-/// nodes that led to it, unless something went wrong in them. A loss implies no success, and one transaction no other.
-fn adds_before(other: &Statement, main: &Statement) -> bool {
-    if is_action_of_same_nodes(other, main) && other.optional("transaction") == main.optional("transaction") {
-        let is_success_before_loss = other.weight == Weight::Success && main.weight == Weight::Loss;
-        return is_success_before_loss
-            || matches!(other.weight, Weight::Surprise | Weight::Loss | Weight::Bug);
-    }
-    adds_to(other, main)
+/// Whether an earlier statement is an ordinary part of the main one's own steps, such as the term that precedes a vote.
+fn is_implied(other: &Statement, main: &Statement) -> bool {
+    let is_main_step = |step| main.occurrences.iter().any(|occurrence| occurrence.step == step);
+    other.rule.is_some()
+        && other.weight <= Weight::Change
+        && other.occurrences.iter().all(|occurrence| is_main_step(occurrence.step))
 }
 
 /// Whether a statement that did not lead to the main one adds anything to it.
 fn adds_to(other: &Statement, main: &Statement) -> bool {
-    // A second refusal for the same reason would only repeat the outcome.
-    if other.weight == Weight::Surprise && is_action_of_same_nodes(other, main) {
-        return !other.follows_any(main.rule.as_slice());
-    }
-
     // A node that has just given something up no longer waits for what it was counting.
-    if other.weight == Weight::Tally && main.weight == Weight::Loss && is_action_of_same_nodes(other, main) {
+    let is_of_same_nodes = other.actors().without(main.actors()).is_empty();
+    if other.weight == Weight::Tally && main.weight == Weight::Loss && is_of_same_nodes {
         return false;
     }
 
     // That a node ignored a message matters only if nothing else happened.
-    let is_ignored_message = other.rule.is_some() && other.weight == Weight::Ignored;
+    let is_ignored_message = other.rule.is_some() && other.rank().weight == Weight::Ignored;
     !is_ignored_message || main.rank() == other.rank()
 }
 
-/// Whether a statement is about a rule, and only about nodes of the main statement.
-fn is_action_of_same_nodes(other: &Statement, main: &Statement) -> bool {
-    let nodes = other.actors();
-    other.rule.is_some() && nodes.among(main.actors()) == nodes
-}
-
-/// Whether the statement is the main one of a single step, and is the reason for that step's reply to a client.
+/// Whether only one step replies to clients, and this statement is its main one and the reason for that.
 fn has_caused_reply(main: &Statement, accounts: &[Account]) -> bool {
-    let outcome = main.outcome(Form::Full);
-    let source = accounts.iter().find(|account| account.main().outcome(Form::Full).says_the_same(&outcome));
-    source.is_some_and(|account| account.has_reply_to(main))
+    let mut replying = accounts.iter().filter(|account| !account.replies.is_empty());
+    let (Some(only), None) = (replying.next(), replying.next()) else { return false };
+    only.has_reply_to(main) && only.main().outcome(Form::Full).says_the_same(&main.outcome(Form::Full))
 }
 
 /// Names the nodes that replied to a client, if any did.
@@ -455,13 +360,16 @@ fn replies_to_clients(accounts: &[Account]) -> Option<TimedSentence> {
         [only] if only.replies.len() == 1 && !only.decides_one_value() => {
             UiText::plain("account.replies.one").with("command", &only.replies[0])
         }
-        _ => UiText::plain("account.replies.outcome"),
+        _ => {
+            let count: usize = replying.iter().map(|account| account.replies.len()).sum();
+            UiText::plain("account.replies.outcome").with("count", count)
+        }
     };
     let sentence = Sentence::clause_of(text.with("node", nodes), Weight::Success);
 
     // A reply is the last thing that a node does in its step.
-    let occurrences = replying.iter().map(|account| occurrence(account, usize::MAX)).collect();
-    Some(TimedSentence { sentence, occurrences, tier: Tier::Change })
+    let occurrences = replying.iter().map(|account| Occurrence::in_account(account, usize::MAX)).collect();
+    Some(TimedSentence { sentence, occurrences, rank: Rank::of(Weight::Change, Effect::Change) })
 }
 
 /// Names the first guarantee that these steps violate.
@@ -471,6 +379,6 @@ fn first_violation(accounts: &[Account]) -> Option<TimedSentence> {
     Some(TimedSentence {
         sentence: Sentence::clause_of(text, Weight::Bug),
         occurrences: vec![Occurrence::LAST],
-        tier: Tier::Idle,
+        rank: Rank::LOWEST,
     })
 }

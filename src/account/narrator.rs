@@ -4,8 +4,9 @@
 //! one where the facts allow that: first from the step alone, then from its scene, and finally from the whole phase.
 
 use super::{Account, Scene, Statement, Weight};
-use crate::model::{Field, Profile, Rule};
+use crate::model::{Datum, Field, Profile, Rule};
 use crate::protocol;
+use std::ops::RangeInclusive;
 
 mod paxos;
 mod raft;
@@ -25,10 +26,14 @@ pub(super) struct Narrator {
     weights: &'static [(Weight, &'static [&'static Rule])],
     /// The rules that set a field, for the fields that are set in steps with several rules.
     setters: &'static [(&'static Field, &'static [&'static Rule])],
+    /// The argument that says which entry, slot or transaction a statement is about.
+    position: Option<&'static str>,
     /// Chooses more specific wordings, as far as the step alone allows.
     pub refine: fn(&mut Account),
     /// Chooses those wordings that depend on the other nodes or on the past.
     pub add_context: fn(&mut Account, &Scene<'_>),
+    /// Removes or corrects the statements of a phase that its later steps have overtaken.
+    pub update: fn(&mut Vec<Statement>, &Scene<'_>),
     /// Relates the statements of a phase to each other, before its explanation is picked from them.
     pub conclude: fn(&mut Vec<Statement>, &Scene<'_>),
 }
@@ -39,8 +44,10 @@ impl Narrator {
         surprises: &[],
         weights: &[],
         setters: &[],
+        position: None,
         refine: |_| {},
         add_context: |_, _| {},
+        update: |_, _| {},
         conclude: |_, _| {},
     };
 
@@ -72,6 +79,20 @@ impl Narrator {
             }
         }
         if self.is_surprise(rule) { Weight::Surprise } else { Weight::Change }
+    }
+
+    /// The entry, slot or transaction that a statement is about, or the last of them.
+    pub fn position_of(&self, statement: &Statement) -> Option<u64> {
+        match statement.optional(self.position?) {
+            Datum::Number(position) => Some(*position),
+            _ => None,
+        }
+    }
+
+    /// All positions that a statement is about. If there are several, its argument `start` has the first.
+    pub fn span_of(&self, statement: &Statement) -> RangeInclusive<u64> {
+        let last = self.position_of(statement).unwrap_or_default();
+        if let Datum::Number(first) = statement.optional("start") { *first..=last } else { last..=last }
     }
 
     pub fn is_surprise(&self, rule: &Rule) -> bool {

@@ -3,7 +3,7 @@
 //! Sentences are chosen by weight, but a reader takes their order for that of time. "n1 replaces its entry. n1 steps
 //! down." would describe a leader that overwrites its own log.
 
-use super::{Effect, Sentence};
+use super::{Account, Effect, Rank, Sentence, Statement};
 use crate::model::NodeId;
 use std::cmp::Reverse;
 
@@ -21,16 +21,11 @@ pub(super) struct Occurrence {
 impl Occurrence {
     /// Later than every step.
     pub const LAST: Occurrence = Occurrence { step: u64::MAX, index: 0, node: None, effect: Effect::None };
-}
 
-/// What a sentence tells of. Among sentences about different nodes, the higher tier comes first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Tier {
-    /// The message made no difference.
-    Idle,
-    /// A refusal, a loss or bookkeeping.
-    Remark,
-    Change,
+    /// The statement with this position in the account of a step.
+    pub fn in_account(account: &Account, index: usize) -> Occurrence {
+        Occurrence { step: account.step.number, index, node: account.step.node, effect: account.effect }
+    }
 }
 
 /// A sentence with the occurrences of its statement. All sentences of one statement have the same.
@@ -38,19 +33,24 @@ pub(super) enum Tier {
 pub(super) struct TimedSentence {
     pub sentence: Sentence,
     pub occurrences: Vec<Occurrence>,
-    pub tier: Tier,
+    pub rank: Rank,
 }
 
 impl TimedSentence {
+    /// A sentence about a statement, with the time of that statement.
+    pub fn of(sentence: Sentence, statement: &Statement) -> TimedSentence {
+        TimedSentence { sentence, occurrences: statement.occurrences.clone(), rank: statement.rank() }
+    }
+
     /// Whether this happened before the other. Sentences about several nodes can overlap in time, and then the order at
-    /// a node that they share decides. If they share none, what has changed comes first.
+    /// a node that they share decides. If they share none, what matters more comes first.
     fn precedes(&self, other: &TimedSentence) -> bool {
         for ours in self.occurrences.iter().filter(|ours| ours.node.is_some()) {
             if let Some(theirs) = other.occurrences.iter().find(|theirs| theirs.node == ours.node) {
                 return ours < theirs;
             }
         }
-        (Reverse(self.tier), self.occurrences.first()) < (Reverse(other.tier), other.occurrences.first())
+        (Reverse(self.rank), self.occurrences.first()) < (Reverse(other.rank), other.occurrences.first())
     }
 }
 

@@ -1,6 +1,5 @@
 //! Which of the things that several steps did comes first, both in the words and in the results of the trail.
 
-use super::order::Tier;
 use super::{Narrator, Statement, Weight, event};
 use crate::model::Event;
 use crate::protocol::news::is_rejection;
@@ -9,9 +8,21 @@ use crate::sim::Step;
 /// What a step did to its node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Effect {
+    /// The node has received an acknowledgment that tells it nothing new.
+    Repetition,
     None,
     /// The node has refused a request. It may still have noted the request's term.
     Refusal,
+    Change,
+}
+
+/// What a statement tells of.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Tier {
+    /// The message made no difference.
+    Idle,
+    /// A refusal, a loss or bookkeeping.
+    Remark,
     Change,
 }
 
@@ -20,8 +31,8 @@ pub(crate) enum Effect {
 /// Within a step, a refusal outweighs the new term that came with it. But it must not hide another node's vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Rank {
-    pub(super) tier: Tier,
-    weight: Weight,
+    tier: Tier,
+    pub(super) weight: Weight,
     effect: Effect,
 }
 
@@ -30,6 +41,7 @@ impl Effect {
         match &step.change {
             _ if is_refusal(step) => Effect::Refusal,
             Some((before, after)) if !before.has_same_state(after) => Effect::Change,
+            Some(_) if step.message().is_some_and(event::is_acknowledgment) => Effect::Repetition,
             _ => Effect::None,
         }
     }
@@ -54,8 +66,12 @@ pub(crate) fn is_refusal(step: &Step) -> bool {
 }
 
 impl Rank {
+    pub(super) const LOWEST: Rank =
+        Rank { tier: Tier::Idle, weight: Weight::Ignored, effect: Effect::Repetition };
+
     pub fn of(weight: Weight, effect: Effect) -> Rank {
         let tier = match effect {
+            Effect::Repetition if weight < Weight::Change => return Rank::LOWEST,
             _ if weight >= Weight::Success => Tier::Change,
             Effect::Change if weight >= Weight::Change => Tier::Change,
             Effect::None if weight < Weight::Change => Tier::Idle,

@@ -90,6 +90,19 @@ impl<'a> Scene<'a> {
         received
     }
 
+    /// Whether a later message of the same sender has arrived before this step's.
+    pub(super) fn is_overtaken(&self) -> bool {
+        let Some(message) = self.step.message() else { return false };
+        let timeline = Timeline::through(self.history, self.previous);
+        let in_flight =
+            self.past().map(|(_, moment)| moment).take_while(|moment| moment.step > message.step());
+
+        let deliveries = in_flight.filter(|moment| matches!(moment.event, Event::Deliver(_)));
+        deliveries.filter_map(|moment| timeline.message(moment.step)).any(|other| {
+            (other.from(), other.to()) == (message.from(), message.to()) && other.step() > message.step()
+        })
+    }
+
     /// Replays the step that sent a message.
     pub(super) fn replay_sending(&self, message: &dyn AnyEnvelope) -> Option<Step> {
         self.history.step_to(Timeline::through(self.history, self.previous).id(message.step())?)

@@ -73,26 +73,28 @@ impl Sentence {
         self.with_addition(self.catalog(catalog).format(&self.text), catalog)
     }
 
-    /// The clause without details. If it is wider than `columns`, a long list of nodes becomes their number,
-    /// or an addition is left out.
+    /// The clause without details. While it is wider than `columns`, it gives up its addition, the members in a change of
+    /// members, the names in a list of nodes, and at last its subject.
     #[cfg(feature = "screen")]
     pub fn fitted(&self, columns: usize, catalog: &MessageCatalog) -> String {
         let catalog = catalog.language.with_detail(false).catalog();
-        let text = self.clause(catalog);
-        if crate::i18n::text_layout::width(&text) <= columns {
-            return text;
+        let fits = |text: &String| crate::i18n::text_layout::width(text) <= columns;
+        let whole = self.clause(catalog);
+        if fits(&whole) {
+            return whole;
         }
 
-        let text = catalog.format(&self.text);
-        let lists = NODE_ARGUMENTS.iter().map(|argument| nodes(&self.text.values, argument));
-        match lists.max_by_key(|list| list.len()) {
-            Some(list) if list.len() > 1 => {
-                let named = catalog.fill("trail.named-nodes", &[("names", list.into())]);
-                let counted = catalog.fill("trail.counted-nodes", &[("count", list.len().into())]);
-                crate::i18n::join_chinese(text.replacen(&named, &counted, 1))
+        let mut text = self.text.clone();
+        for (_, value) in &mut text.values {
+            if matches!(value, Datum::Text(command) if crate::model::labels::configuration(command).is_some())
+            {
+                *value = "account.change".into();
             }
-            _ => text,
         }
+        let named = catalog.format(&text);
+        let counted = with_count_of_nodes(&named, &text.values, catalog);
+        let mut shorter = [named, counted.clone()].into_iter().chain(catalog.format_after("node", &text));
+        shorter.find(fits).unwrap_or(counted)
     }
 
     /// The clause without its subject, if it begins with the acting node.
@@ -158,9 +160,31 @@ impl Sentence {
         }
     }
 
-    /// Whether the two say the same, apart from detail.
+    /// What it says, apart from detail and whatever the language of the screen.
+    pub(super) fn meaning(&self) -> String {
+        self.clause(reference_catalog())
+    }
+
     pub fn says_the_same(&self, other: &Sentence) -> bool {
-        self.clause(reference_catalog()) == other.clause(reference_catalog())
+        self.meaning() == other.meaning()
+    }
+
+    /// Whether the wording prints this argument, alone or as a list.
+    pub fn mentions(&self, argument: &str) -> bool {
+        let catalog = reference_catalog();
+        catalog.prints(&self.text.key, argument) || catalog.lists(&self.text.key, argument)
+    }
+
+    /// The nodes that the wording prints.
+    #[cfg(feature = "screen")]
+    pub(super) fn named_nodes(&self) -> NodeSet {
+        let printed = NODE_ARGUMENTS.iter().filter(|argument| self.mentions(argument));
+        printed.map(|argument| nodes(&self.text.values, argument)).fold(NodeSet::default(), NodeSet::or)
+    }
+
+    /// Whether the wording has a list of nodes, to which others can be added.
+    pub(super) fn can_be_shared(&self) -> bool {
+        ["node", "from"].iter().any(|argument| reference_catalog().lists(&self.text.key, argument))
     }
 
     /// One sentence about the nodes of both, if the two differ only in their nodes.
@@ -178,8 +202,7 @@ impl Sentence {
         for argument in NODE_ARGUMENTS {
             let ours = nodes(&self.text.values, argument);
             let theirs = nodes(&other.text.values, argument);
-            let are_disjoint = ours.among(theirs).is_empty();
-            if !are_disjoint || !reference_catalog().lists(&self.text.key, argument) {
+            if !reference_catalog().lists(&self.text.key, argument) {
                 continue;
             }
 
@@ -197,6 +220,19 @@ impl Sentence {
         set(&mut sentence.text.values, subject.argument, subject.nodes.into());
         sentence
     }
+}
+
+/// Replaces the longest list of nodes in a clause with their number.
+#[cfg(feature = "screen")]
+fn with_count_of_nodes(clause: &str, values: &Values, catalog: &MessageCatalog) -> String {
+    let lists = NODE_ARGUMENTS.iter().map(|argument| nodes(values, argument));
+    let Some(list) = lists.max_by_key(|list| list.len()).filter(|list| list.len() > 1) else {
+        return clause.into();
+    };
+
+    let named = catalog.fill("trail.named-nodes", &[("names", list.into())]);
+    let counted = catalog.fill("trail.counted-nodes", &[("count", list.len().into())]);
+    crate::i18n::join_chinese(clause.replacen(&named, &counted, 1))
 }
 
 /// The catalog that decides which parts a wording has and what they mention. All languages agree on that.

@@ -4,8 +4,8 @@
 //! starts with the usual parts of its rule's wording, and a narrator may replace each part with a more specific entry.
 //!
 //! A *wording* is a group of entries in the message catalog whose keys have a common prefix. Its *parts* are the
-//! endings of those keys: `outcome`, its shorter forms `brief` and `short`, `cause`, `consequence`, and `several` for
-//! a cause that fits several nodes. A *narrator* holds what is known about one protocol's rules.
+//! endings of those keys: `outcome`, its shorter forms `brief` and `short`, `cause`, `consequence`, and others that
+//! [`crate::i18n`] lists. A *narrator* holds what is known about one protocol's rules.
 
 use super::Sentence;
 use super::order::Occurrence;
@@ -14,6 +14,7 @@ use crate::i18n::{self, MessageCatalog};
 use crate::model::overview::{Headline, Tone};
 use crate::model::rule::{EXPECTED, RECORDED, SUSPECTED};
 use crate::model::{Datum, InjectedBug, NodeId, NodeSet, Reason, Rule, UiText};
+use std::borrow::Cow;
 
 /// How much something matters to a learner, from least to most.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -75,7 +76,7 @@ pub(crate) struct Statement {
     pub is_minor: bool,
     source: Source,
     /// The key of an outcome that replaces the wording's own.
-    outcome: Option<&'static str>,
+    outcome: Option<Cow<'static, str>>,
     pub(super) cause: Detail,
     pub(super) consequence: Detail,
     /// The key of a question that replaces the usual one about its rule.
@@ -178,10 +179,13 @@ impl Statement {
     /// The catalog key of the outcome in this form: the one that a narrator has set, or else the best part that the
     /// wording has.
     fn outcome_key(&self, form: Form) -> Option<String> {
-        if let Some(key) = self.outcome {
-            let short = format!("{key}-short");
-            let is_shortened = form == Form::Short && reference_catalog().has(&short);
-            return Some(if is_shortened { short } else { key.into() });
+        if let Some(key) = &self.outcome {
+            let variant = match form {
+                Form::Full => None,
+                Form::Brief => variant_of(key, "brief"),
+                Form::Short => variant_of(key, "short"),
+            };
+            return Some(variant.unwrap_or_else(|| key.to_string()));
         }
         let preferred_parts: &[&str] = match form {
             Form::Full => &["outcome"],
@@ -239,20 +243,63 @@ impl Statement {
     }
 
     /// The entry with this key, filled with the statement's values.
-    pub(super) fn sentence(&self, key: impl Into<std::borrow::Cow<'static, str>>) -> Sentence {
+    pub(super) fn sentence(&self, key: impl Into<Cow<'static, str>>) -> Sentence {
         let text = UiText { key: key.into(), values: self.wording.values.clone() };
         Sentence { weight: self.weight, is_shared: self.is_shared, ..Sentence::complete(text) }
     }
 
+    pub(super) fn has_wording_of(&self, other: &Statement) -> bool {
+        reference_catalog().get(&self.wording.key) == reference_catalog().get(&other.wording.key)
+    }
+
+    /// Whether it belongs to the series that begins with this statement. That takes a wording with a `span`.
+    pub(super) fn continues(&self, first: &Statement) -> bool {
+        let is_alike =
+            self.weight == first.weight && self.actors() == first.actors() && self.has_wording_of(first);
+        let has_same_sender = || self.optional("from") == first.optional("from");
+        is_alike
+            && self.span_key().is_some_and(|key| has_same_sender() || !self.sentence(key).mentions("from"))
+    }
+
+    /// Whether it lists the several positions of a series.
+    pub(super) fn is_span(&self) -> bool {
+        self.optional("span").is_truthy()
+    }
+
+    /// The key of the outcome for a series of such statements.
+    fn span_key(&self) -> Option<String> {
+        self.outcome.as_ref().and_then(|key| variant_of(key, "span")).or_else(|| self.key_of("span"))
+    }
+
+    /// The same statement, with the outcome for a whole series. A particular case is kept only if all of them have it.
+    pub(super) fn for_series(&self, series: &[Statement]) -> Statement {
+        let is_uniform = series.iter().all(|other| other.outcome == self.outcome);
+        let key = if is_uniform { self.span_key() } else { self.key_of("span") };
+        Statement { outcome: key.map(Cow::Owned), ..self.clone() }
+    }
+
+    /// The same statement without its reasons. If the wording has this part, it replaces the outcome.
+    pub(super) fn in_general(&self, part: Option<&str>) -> Statement {
+        let mut general = Statement { has_mixed_reasons: true, ..self.clone() };
+        general.omit_details();
+        if let Some(key) = part.and_then(|part| self.key_of(part)) {
+            general.outcome = Some(key.into());
+        }
+        general
+    }
+
     /// One statement about the nodes of both, if they did the same.
     pub(super) fn merged_with(&self, other: &Statement) -> Option<Statement> {
-        let subject = self.outcome(Form::Full).shared_subject(&other.outcome(Form::Full))?;
-        if self.weight != other.weight {
+        // What is mere bookkeeping beside one node's other changes may be all that another node does.
+        let is_ordinary = |weight| matches!(weight, Weight::Tally | Weight::Change);
+        if self.weight != other.weight && !(is_ordinary(self.weight) && is_ordinary(other.weight)) {
             return None;
         }
+        let subject = self.outcome(Form::Full).shared_subject(&other.outcome(Form::Full))?;
         let cause = self.shared_cause(other, subject)?;
 
-        let mut merged = Statement { cause, is_shared: true, ..self.clone() };
+        let weight = self.weight.max(other.weight);
+        let mut merged = Statement { cause, weight, is_shared: true, ..self.clone() };
         merged.set(subject.argument, subject.nodes);
         merged.occurrences.extend(&other.occurrences);
         if !agree(self.consequence(), other.consequence(), subject) {
@@ -266,6 +313,10 @@ impl Statement {
 
     /// A cause that is true of the nodes of both statements, if there is one.
     fn shared_cause(&self, other: &Statement, subject: SharedSubject) -> Option<Detail> {
+        if self.cause().is_none() || other.cause().is_none() {
+            return Some(Detail::Omitted);
+        }
+
         // A wording may have a more general cause for several nodes.
         let several = self
             .part("several")
@@ -342,7 +393,7 @@ impl Statement {
 
     /// Replaces the outcome with the clause that has this key.
     pub(super) fn set_outcome(&mut self, key: &'static str) -> &mut Statement {
-        self.outcome = Some(key);
+        self.outcome = Some(key.into());
         self
     }
 
@@ -360,11 +411,22 @@ impl Statement {
         self
     }
 
+    /// Leaves out the cause and the consequence.
+    pub(super) fn omit_details(&mut self) {
+        self.cause = Detail::Omitted;
+        self.consequence = Detail::Omitted;
+    }
+
     /// Names the entry that gives the present cause in the past tense. It lasts until the cause or consequence changes.
     pub(super) fn set_answer(&mut self, key: &'static str) -> &mut Statement {
         self.answer = Some(key);
         self
     }
+}
+
+/// The key of an entry with a suffix, if the catalog has it.
+fn variant_of(key: &str, suffix: &str) -> Option<String> {
+    Some(format!("{key}-{suffix}")).filter(|variant| reference_catalog().has(variant))
 }
 
 /// Whether two sentences say the same once both are about these nodes, or are both missing.

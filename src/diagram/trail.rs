@@ -11,7 +11,7 @@
 //! 1. Messages are *alike* if their contents and their *hub* match. The hub is a request's sender or a reply's receiver.
 //! 2. An arrival or a loss joins the newest like row, unless that would misstate the order of events; see [`joining`].
 //! 3. A row of messages is *hidden* until one of them matters. Then the rest of their broadcast appears too, and so do the
-//!    requests that they answer.
+//!    requests that they answer. In the lab, a hidden row also appears for as long as the words lead with it.
 //! 4. A timeout or a client's request opens the row that its broadcast joins. One node's consecutive *marks*, such as a
 //!    crash and a restart, share a row. A change of the network has its own.
 //!
@@ -72,8 +72,8 @@ pub(crate) struct Trail {
     shown_rows: usize,
     /// Whether a denied vote is hidden if it only repeats the mark of its request.
     hides_denials: bool,
-    /// The step after which the last key began, if a key has led to the trail's end.
-    last_key: Option<u64>,
+    /// The step that the words on the screen lead with. Its row is drawn for that long, even if it is hidden.
+    lead: Option<u64>,
     pub elections: Elections,
 }
 
@@ -163,7 +163,7 @@ impl Trail {
             wanted: Vec::new(),
             shown_rows: USUAL_SHOWN_ROWS,
             hides_denials: false,
-            last_key: None,
+            lead: None,
             elections: Elections::default(),
         }
     }
@@ -174,10 +174,10 @@ impl Trail {
         Trail { hides_denials: true, ..Trail::after(history, start) }
     }
 
-    /// If the steps after this one leave nothing but hidden denials, those are drawn after all.
+    /// Draws the message of this step, until another is named.
     #[cfg(feature = "screen")]
-    pub fn begin_key_after(&mut self, step: u64) {
-        self.last_key = Some(step);
+    pub fn lead_with(&mut self, step: Option<u64>) {
+        self.lead = step;
     }
 
     /// Also draws the messages of these moments, which must be in ascending order.
@@ -303,26 +303,30 @@ impl Trail {
         self.requests.range((sent, id.saturating_sub(reach), 0)..(sent, id + reach, 0)).map(|(_, row)| *row)
     }
 
-    /// Draws a row from this step on, with the requests that it answers and the rest of its broadcast.
+    /// Draws a row from this step on, with its companions.
     fn reveal(&mut self, index: usize, step: u64) {
         if self.drawn.insert(index) {
             self.appearances.push(index);
             self.rows[index].drawn_since = Some(step);
         }
+        for row in self.companions(index, |row| !self.drawn.contains(&row)) {
+            self.reveal(row, step);
+        }
+    }
 
+    /// The hidden rows that must be drawn with a row: the requests that it answers, and the rest of its broadcast.
+    fn companions(&self, index: usize, is_hidden: impl Fn(usize) -> bool) -> Vec<usize> {
         let mut hidden = Vec::new();
         for passage in self.rows[index].passages() {
             if passage.is_reply() {
                 let request = self.place_of(passage.message.step()).and_then(|cause| cause.row);
-                hidden.extend(request.filter(|row| !self.drawn.contains(row)));
+                hidden.extend(request.filter(|row| is_hidden(*row)));
             } else {
-                let others = self.rows_sent_with(passage).filter(|row| !self.drawn.contains(row));
+                let others = self.rows_sent_with(passage).filter(|row| is_hidden(*row));
                 hidden.extend(others.filter(|row| self.rows[*row].is_like(passage)));
             }
         }
-        for row in hidden {
-            self.reveal(row, step);
-        }
+        hidden
     }
 
     fn place_of(&self, step: u64) -> Option<Place> {

@@ -1,10 +1,11 @@
 //! Says what a stalled round is missing.
 //!
 //! A round has stalled if it is still open although no message to or from its owner can arrive. The sentences say how
-//! far it has come, and where each missing node stands.
+//! far it has come, and where each missing node stands, unless the words above them already do.
 
 use super::Past;
 use super::standing::{Standing, describe};
+use crate::account::Explanation;
 use crate::history::History;
 use crate::model::overview::{Missing, Round, RoundKind, RoundState, RoundStatus};
 use crate::model::{Activity, Facts, NodeId, UiText};
@@ -27,21 +28,25 @@ impl Stall {
     pub(crate) fn find(
         rounds: &[Round],
         matters: impl Fn(NodeId) -> bool,
+        words: &Explanation,
         history: &History,
         facts: &Facts,
     ) -> Option<Stall> {
         for (index, round) in rounds.iter().enumerate().rev() {
             let Some(owner) = round.node else { continue };
             if is_current(index, rounds, facts) && matters(owner) && !facts.has_traffic(owner) {
-                return Some(Stall::of(round, owner, &Past::new(history), facts));
+                return Some(Stall::of(round, owner, words, &Past::new(history), facts));
             }
         }
         None
     }
 
-    fn of(round: &Round, owner: NodeId, past: &Past<'_>, facts: &Facts) -> Stall {
+    fn of(round: &Round, owner: NodeId, words: &Explanation, past: &Past<'_>, facts: &Facts) -> Stall {
+        // The count of an election or a ballot also says whether it is lost.
+        let is_counted = words.counting.contains(owner);
+        let is_verdict_told = is_counted && matches!(round.kind, RoundKind::Election | RoundKind::Other);
         let mut stall = Stall {
-            sentences: Vec::from_iter(round.sentence.clone()),
+            sentences: Vec::from_iter(round.sentence.clone().filter(|_| !is_verdict_told)),
             has_cut: false,
             lacks_nodes: false,
             needs_ballot: false,
@@ -51,11 +56,11 @@ impl Stall {
             Some(RoundStatus::Collecting(tally)) => {
                 let running = tally.voters.all().without(facts.down().or(facts.paused()));
                 stall.lacks_nodes = !tally.voters.is_quorum(tally.counted.or(running));
-                stall.sentences.push(tally.sentence());
-                stall.add_standings(&tally.missing(), past, facts);
+                stall.sentences.extend((!is_counted).then(|| tally.sentence()));
+                stall.add_standings(&tally.missing(), words, past, facts);
             }
             Some(RoundStatus::Spreading(missing)) => {
-                stall.add_standings(missing, past, facts);
+                stall.add_standings(missing, words, past, facts);
                 if round.kind == RoundKind::Decision && !stall.has_cut {
                     stall.add_way_to_learn(missing, facts);
                 }
@@ -92,7 +97,7 @@ impl Stall {
     }
 
     /// Adds one sentence for all nodes that have the same standing. A paused owner is named too.
-    fn add_standings(&mut self, missing: &Missing, past: &Past<'_>, facts: &Facts) {
+    fn add_standings(&mut self, missing: &Missing, words: &Explanation, past: &Past<'_>, facts: &Facts) {
         let Missing { nodes, exchange } = missing;
         let mut standings = Vec::new();
         if facts.paused().contains(exchange.owner) {
@@ -106,12 +111,26 @@ impl Stall {
 
             // News is neither asked for nor confirmed, and the round's own sentence has named who lacks it.
             let is_about_reply = matches!(standing, Standing::Unconfirmed | Standing::NotAsked);
-            if exchange.grant.is_some() || !is_about_reply {
+            if (exchange.grant.is_some() || !is_about_reply) && !is_told(&standing, node, words) {
                 standings.push((node, standing));
             }
         }
 
         self.sentences.extend(describe(exchange.owner, &standings));
+    }
+}
+
+/// Whether the words already say why a node is missing.
+fn is_told(standing: &Standing, node: NodeId, words: &Explanation) -> bool {
+    match standing {
+        Standing::Refused => words.names(node),
+        Standing::Down | Standing::CutOff | Standing::Undelivered(..) => words.tells_of_loss(node),
+        // The words do not say that a cut has only one direction.
+        Standing::Cut(_)
+        | Standing::Paused
+        | Standing::Unconfirmed
+        | Standing::Uncounted
+        | Standing::NotAsked => false,
     }
 }
 

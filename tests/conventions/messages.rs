@@ -27,8 +27,19 @@ const RECORDED_TEXTS: &str = "term vote role log deletes commit beyond match nex
     entry-term entry-missing entry-extra not-persisted";
 
 /// The parts of a wording that no source file names. `src/i18n.rs` describes them.
-const PARTS: [&str; 9] =
-    ["outcome", "cause", "consequence", "brief", "short", "several", "general", "refused", "about"];
+const PARTS: [&str; 11] = [
+    "outcome",
+    "cause",
+    "consequence",
+    "brief",
+    "short",
+    "several",
+    "span",
+    "general",
+    "summary",
+    "refused",
+    "about",
+];
 
 fn languages() -> Vec<&'static MessageCatalog> {
     Language::all().map(Language::catalog).collect()
@@ -473,8 +484,13 @@ fn every_sentence_is_used() {
     let is_part = |key: &String| {
         key.rsplit_once('.').is_some_and(|(wording, part)| PARTS.contains(&part) && used.contains(wording))
     };
-    let left: Vec<String> =
-        all.filter(|key| !is_other(key) && !used.contains(key) && !is_part(key)).collect();
+    // So are the brief form of a particular case, and its form for a series.
+    let is_variant = |key: &String| {
+        ["-brief", "-span"].iter().any(|form| key.strip_suffix(form).is_some_and(|case| used.contains(case)))
+    };
+    let left: Vec<String> = all
+        .filter(|key| !is_other(key) && !used.contains(key) && !is_part(key) && !is_variant(key))
+        .collect();
     assert!(left.is_empty(), "nothing uses {left:?}");
 }
 

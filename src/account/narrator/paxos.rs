@@ -38,10 +38,10 @@ pub(super) static NARRATOR: Narrator = Narrator {
             &ACCEPTED_KNOWN, &DECISION_KNOWN, &STALE_REFUSAL,
         ]),
     ],
-    setters: &[],
     refine,
     add_context,
     conclude,
+    ..Narrator::PLAIN
 };
 
 #[rustfmt::skip]
@@ -66,8 +66,10 @@ pub(super) static MULTI_NARRATOR: Narrator = Narrator {
         (&multi_fields::PROPOSER, &[&NEW_BALLOT, &multi::LEAD, &multi::LEAD_ENDS]),
         (&multi_fields::PROMISES, &[&PROMISES_MISSING, &multi::LEAD]),
     ],
+    position: Some("slot"),
     refine: refine_multi,
     add_context: add_multi_context,
+    update: drop_filled_holes,
     conclude,
 };
 
@@ -433,6 +435,15 @@ fn carries(message: &dyn AnyEnvelope, field: &str, value: &Datum) -> bool {
     message.field(field).as_ref() == Some(value)
 }
 
+/// Removes the statement that a node cannot apply a slot, if it has done so later in the same phase.
+fn drop_filled_holes(statements: &mut Vec<Statement>, scene: &Scene<'_>) {
+    statements.retain(|statement| {
+        let applied = || scene.cluster.node(statement.node()).read(multi_fields::APPLIED.whole());
+        !statement.follows(&multi::HOLE)
+            || !matches!(applied(), Datum::Number(slot) if slot >= statement.number("slot"))
+    });
+}
+
 /// Relates the statements of several steps, before their explanation is picked from them.
 fn conclude(statements: &mut Vec<Statement>, scene: &Scene<'_>) {
     fold_acceptances(statements);
@@ -445,9 +456,8 @@ fn conclude(statements: &mut Vec<Statement>, scene: &Scene<'_>) {
 
 /// Says so if a proposer counts the acceptances of a ballot that no majority can accept any more.
 fn explain_hopeless_count(statements: &mut [Statement], scene: &Scene<'_>) {
-    let Some(count) = statements.iter_mut().find(|statement| statement.follows(&ACCEPTED_MISSING)) else {
-        return;
-    };
+    let mut counts = statements.iter_mut().filter(|statement| statement.follows(&ACCEPTED_MISSING));
+    let Some(count) = counts.find(|count| !count.is_span()) else { return };
     let Datum::Ballot(ballot) = *count.value("ballot") else { return };
     let facts = scene.cluster.facts();
 
@@ -497,6 +507,8 @@ fn fold_acceptances(statements: &mut Vec<Statement>) {
 /// Whether a statement says that nodes have accepted the proposal that is now chosen.
 fn is_acceptance_of(statement: &Statement, chosen: &Statement) -> bool {
     statement.follows_any(&[&ACCEPT, &ACCEPT_RAISES, &multi::ACCEPT])
+        && !statement.is_span()
+        && !chosen.is_span()
         && ["value", "ballot", "slot"].iter().all(|name| statement.optional(name) == chosen.optional(name))
 }
 
@@ -516,7 +528,11 @@ fn explain_new_ballot(statements: &mut [Statement], scene: &Scene<'_>) {
 fn prefer_adopted_values(statements: &mut Vec<Statement>) {
     let mut adoptions = statements.iter_mut().filter(|statement| statement.follows(&multi::ADOPT_HIGHEST));
     let Some(first) = adoptions.next() else { return };
-    first.set_outcome("rule.multi-paxos.adopt-highest.as-new-leader");
+    first.set_outcome(if first.is_span() {
+        "rule.multi-paxos.adopt-highest.as-new-leader-span"
+    } else {
+        "rule.multi-paxos.adopt-highest.as-new-leader"
+    });
     let leader = first.node();
 
     for adoption in std::iter::once(first).chain(adoptions) {

@@ -3,7 +3,7 @@
 //! [`election`], [`log`] and [`reads`] choose the wordings that name the votes, entries and nodes which decided a step.
 
 use super::Narrator;
-use crate::account::{Account, Scene, Statement, Weight};
+use crate::account::{Account, Scene, Weight};
 #[allow(clippy::wildcard_imports, reason = "a narrator names most rules of its protocol")]
 use crate::protocol::raft::rules::*;
 use crate::protocol::raft::{Raft, fields};
@@ -57,9 +57,11 @@ pub(super) static NARRATOR: Narrator = Narrator {
         (&fields::LEADER, &[&MAJORITY_OF_VOTES, &CANDIDATE_YIELDS]),
         (&fields::ANSWERED, &[&MAJORITY_OF_VOTES, &MATCH, &MATCH_KNOWN]),
     ],
+    position: Some("last"),
     refine,
     add_context,
-    conclude,
+    update: log::update,
+    conclude: election::conclude,
 };
 
 /// Chooses the wordings that follow from the step alone, and lowers the actions that others outweigh.
@@ -89,9 +91,4 @@ fn add_context(account: &mut Account, scene: &Scene<'_>) {
     election::add_context(account, scene);
     log::add_context(account, scene);
     reads::explain_unused_lease(account, scene);
-}
-
-fn conclude(statements: &mut Vec<Statement>, scene: &Scene<'_>) {
-    log::drop_ended_waits(statements, scene);
-    election::conclude(statements, scene);
 }

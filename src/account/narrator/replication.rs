@@ -32,11 +32,16 @@ pub(super) static PASSIVE_NARRATOR: Narrator = Narrator {
     ],
     refine: refine_passive,
     add_context: add_passive_context,
+    update: drop_earlier_acks,
     ..Narrator::PLAIN
 };
 
-pub(super) static ACTIVE_NARRATOR: Narrator =
-    Narrator { refine: refine_active, add_context: explain_active_restart, ..Narrator::PLAIN };
+pub(super) static ACTIVE_NARRATOR: Narrator = Narrator {
+    position: Some("place"),
+    refine: refine_active,
+    add_context: explain_active_restart,
+    ..Narrator::PLAIN
+};
 
 fn refine_active(account: &mut Account) {
     account.names_sent_messages = account.follows(&active::rules::SEND_TO_ALL);
@@ -146,9 +151,22 @@ fn writes(node: &NodeFacts) -> Log {
 
 fn add_passive_context(account: &mut Account, scene: &Scene<'_>) {
     name_silent_backups(account, scene);
+    if let Some(repetition) = account.action_mut(&STATE_KNOWN)
+        && scene.is_overtaken()
+    {
+        repetition.set_outcome("rule.passive.state-known.late");
+    }
     if let Some(takeover) = account.action_mut(&TAKE_OVER) {
         event::explain_timeout(takeover, &UPDATE, scene);
     }
+}
+
+/// Removes the Acks up to the newest write of which the phase says whether its client is answered.
+fn drop_earlier_acks(statements: &mut Vec<Statement>, _: &Scene<'_>) {
+    let answers = statements.iter().filter(|statement| statement.follows_any(&[&TELL, &WAIT]));
+    let answered = answers.map(|answer| answer.number("number")).max();
+    statements
+        .retain(|statement| !statement.follows(&BACKUP_HAS) || Some(statement.number("number")) > answered);
 }
 
 /// Names the backups that a waiting primary has not heard from.

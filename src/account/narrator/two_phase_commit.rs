@@ -17,12 +17,14 @@ use crate::protocol::two_phase_commit::rules::*;
 pub(super) static NARRATOR: Narrator = Narrator {
     surprises: &[&LOCKED, &TOO_LITTLE, &ABORT, &PRESUME_ABORT],
     weights: &[
-        (Weight::Loss, &[&ABORT, &UNDO]),
+        // A single No decides the transaction.
+        (Weight::Loss, &[&LOCKED, &TOO_LITTLE, &ABORT, &UNDO]),
         (Weight::Success, &[&COMMIT, &DO]),
         (Weight::Surprise, &[&NOT_COORDINATOR, &NO_TRANSACTION]),
         (Weight::Tally, &[&YES_MISSING, &DONE]),
         (Weight::Ignored, &[&ONCE]),
     ],
+    position: Some("transaction"),
     refine,
     add_context,
     ..Narrator::PLAIN

@@ -11,8 +11,9 @@ use crate::history::{History, Moment, MomentId};
 use crate::model::AdminCommand;
 use crate::model::overview::{Candidacy, Rival, Tile};
 use crate::model::{Activity, Event, Facts, NodeId, NodeSet, UiText};
-use crate::protocol::news::{self, Qualifiers, is_denied_vote};
+use crate::protocol::news::{self, Qualifiers};
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// A row of the trail. One without arrows and marks concerns the whole cluster, and its result says what happened.
@@ -91,13 +92,6 @@ impl TrailRow {
         self.steps.last().is_some_and(|last| *last > step)
     }
 
-    /// The result, unless it counts the votes of a beaten candidate. "Needs 1 more" would pass for the latest news.
-    pub(crate) fn current_result(&self) -> Option<&Sentence> {
-        self.result
-            .as_ref()
-            .filter(|result| result.weight != Weight::Tally || self.rival != Some(Rival::Beaten))
-    }
-
     /// The result before it is translated.
     pub fn result_text(&self) -> Option<&UiText> {
         self.result.as_ref().map(|sentence| &sentence.text)
@@ -148,49 +142,55 @@ impl Trail {
         self.last_parts(history.depth(moment)).len()
     }
 
-    /// The last rows that are drawn at a step, from the bottom up.
+    /// The last rows that are shown at a step, from the bottom up.
     fn last_parts(&self, step: u64) -> Vec<RowPart> {
-        let existing = self.rows.partition_point(|row| row.entries[0].step <= step);
-        let is_drawn = |index: &&usize| self.rows[**index].drawn_since <= Some(step);
+        let mut indexes = self.last_drawn_rows(step);
+        indexes.extend(self.hidden_rows_of_lead(step));
 
-        let mut indexes = Vec::new();
-        let mut end = existing;
+        let part = |index: usize| {
+            let entries = self.rows[index].entries.partition_point(|entry| entry.step <= step);
+            RowPart { index, entries }
+        };
+        indexes.into_iter().rev().map(part).filter(|part| part.entries > 0).collect()
+    }
+
+    fn is_drawn_at(&self, index: usize, step: u64) -> bool {
+        self.rows[index].drawn_since.is_some_and(|since| since <= step)
+    }
+
+    /// The last rows that are drawn at a step, without those that a later row has folded away.
+    fn last_drawn_rows(&self, step: u64) -> BTreeSet<usize> {
+        let is_drawn = |index: &&usize| self.is_drawn_at(**index, step);
+        let mut end = self.rows.partition_point(|row| row.entries[0].step <= step);
+
+        let mut indexes = BTreeSet::new();
         while indexes.len() < self.shown_rows
             && let Some(&index) = self.drawn.range(..end).rfind(is_drawn)
         {
             let row = &self.rows[index];
-            indexes.push(index);
+            indexes.insert(index);
             end = row.fold.map_or(index, |fold| fold.first_row);
 
             // A row that has appeared among folded ones is no part of their futile attempts.
             let folded = self.drawn.range(end..index).rev().take(MAX_JOIN_DISTANCE).filter(is_drawn);
             indexes.extend(folded.filter(|folded| self.rows[**folded].drawn_since > row.drawn_since));
         }
+        indexes
+    }
 
-        let part = |index: usize| RowPart {
-            index,
-            entries: self.rows[index].entries.partition_point(|entry| entry.step <= step),
-        };
-        let mut parts: Vec<RowPart> = indexes.into_iter().map(part).collect();
-        if self.hides_denials && !parts.iter().any(|part| self.is_of_last_key(*part)) {
-            let last = (existing.saturating_sub(MAX_JOIN_DISTANCE)..existing).map(part);
-            parts.extend(last.filter(|part| self.is_of_last_key(*part) && self.has_denials(*part)));
-            parts.sort_by_key(|part| Reverse(part.index));
+    /// The row of the step that the words lead with, and its companions, as far as they are hidden at a step.
+    fn hidden_rows_of_lead(&self, step: u64) -> BTreeSet<usize> {
+        let is_hidden = |index| !self.is_drawn_at(index, step);
+        let lead = self.lead.filter(|lead| *lead <= step).and_then(|lead| self.place_of(lead)?.row);
+
+        let mut pending = Vec::from_iter(lead.filter(|row| is_hidden(*row)));
+        let mut indexes = BTreeSet::new();
+        while let Some(index) = pending.pop() {
+            if indexes.insert(index) {
+                pending.extend(self.companions(index, is_hidden));
+            }
         }
-        parts
-    }
-
-    fn is_of_last_key(&self, part: RowPart) -> bool {
-        // A loss at a dead node may leave no mark.
-        let last = self
-            .entries(part)
-            .iter()
-            .rfind(|entry| entry.passage().is_none_or(|passage| !passage.is_to_dead_node));
-        last.zip(self.last_key).is_some_and(|(entry, after)| entry.step > after)
-    }
-
-    fn has_denials(&self, part: RowPart) -> bool {
-        self.entries(part)[0].passage().is_some_and(|passage| is_denied_vote(&*passage.message))
+        indexes
     }
 
     fn entries(&self, part: RowPart) -> &[Entry] {
@@ -210,13 +210,13 @@ impl Trail {
         let down: NodeSet =
             view.facts.config.all().filter(|node| activities[node.index()] == Activity::Down).collect();
 
-        // The missing lane says what became of such a request, unless the row would have nothing else.
+        // The missing lane says what became of such a request, unless the row would have no other message.
         let is_implied = |entry: &Entry| {
             entry
                 .passage()
                 .is_some_and(|passage| passage.is_to_dead_node && down.contains(passage.message.to()))
         };
-        let keeps_all = entries.iter().all(is_implied);
+        let keeps_all = entries.iter().filter(|entry| entry.passage().is_some()).all(is_implied);
         let drawn = entries.iter().filter(|entry| keeps_all || !is_implied(entry));
         let passages = drawn.clone().filter_map(Entry::passage);
 

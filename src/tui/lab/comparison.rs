@@ -64,6 +64,7 @@ impl Lab {
         }
 
         self.compared_run = None;
+        self.update_trail();
         self.update_compared_run();
         if self.compared_run.is_some() {
             self.close_search();

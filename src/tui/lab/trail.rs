@@ -30,7 +30,9 @@ impl Lab {
         let moment = history.cursor();
         let recent_after = history.depth(self.cache.narration.from);
 
-        self.trail.begin_key_after(recent_after);
+        // Beside another run, a heartbeat that only this side draws would pass for a difference.
+        let lead = self.cache.narration.account().filter(|_| self.session.twin().is_none());
+        self.trail.lead_with(lead.map(|account| account.step.number));
         let others = std::mem::take(&mut self.cache.narration.other_accounts);
         self.trail.find_results(history, others.iter().chain(self.cache.narration.account()));
         let view = Viewpoint { history, moment, facts: &self.facts, show: &map_show(&self.facts) };

@@ -15,4 +15,4 @@ pub mod harness;
 mod monkey;
 mod setups;
 mod snapshots;
-mod walk;
+pub mod walk;

@@ -11,11 +11,14 @@ use findings::Findings;
 use synod::i18n::Language;
 use user::{Fault, User};
 
+mod algorithm;
 mod cases;
 mod findings;
 mod frame;
 mod free_play;
 mod hints;
+pub mod omissions;
+mod phases;
 mod rounds;
 mod rule;
 mod status;

@@ -52,9 +52,19 @@ pub(super) fn refine(account: &mut Account, before: &Raft) {
         restart.set_cause("rule.raft.restart.voted");
     }
 
+    refine_denied_prevote(account);
     refine_reply_with_newer_term(account);
     refine_second_vote(account);
     refine_log_comparison(account);
+}
+
+/// A pre-vote that is denied is counted by the same rule as one that is granted.
+fn refine_denied_prevote(account: &mut Account) {
+    if account.step.message().is_some_and(is_rejection)
+        && let Some(count) = account.actions.iter_mut().find(|action| action.follows(&TOO_FEW_WOULD_VOTE))
+    {
+        count.set_outcome("rule.raft.too-few-would-vote.denied");
+    }
 }
 
 /// Names the term of a leader that crashes, because another node may lead a later one.
@@ -133,7 +143,7 @@ fn explain_vote_after_crash(account: &mut Account, scene: &Scene<'_>) {
     {
         ignored.set_outcome("rule.raft.not-candidate.crashed");
         ignored.cause = Detail::Omitted;
-        ignored.weight = Weight::Surprise;
+        ignored.weight = Weight::Tally;
     }
 }
 
@@ -192,13 +202,6 @@ pub(super) fn conclude(statements: &mut Vec<Statement>, scene: &Scene<'_>) {
         }
     }
     fold_split_vote(statements);
-
-    // A vote that its crashed candidate ignores matters less than one that a rival counts.
-    if statements.iter().any(|statement| statement.weight == Weight::Tally) {
-        for ignored in statements.iter_mut().filter(|statement| statement.follows_any(&[&NOT_CANDIDATE])) {
-            ignored.weight = ignored.weight.min(Weight::Tally);
-        }
-    }
 }
 
 /// Whether a statement is the summary of an election that its candidate cannot win. No other count is a surprise.
@@ -242,7 +245,7 @@ fn summarize_election(count: &Statement, scene: &Scene<'_>) -> Option<Statement>
     let mut summary = Statement::new(wording, count.weight);
     summary.rule = count.rule;
     summary.occurrences.clone_from(&count.occurrences);
-    summary.set("votes", candidate.votes_granted);
+    summary.set("votes", candidate.votes_granted).set_outcome("rule.raft.votes-missing.outcome");
 
     // 1. Say that the election is lost, or else who has voted for the candidate.
     let mut details = Vec::new();

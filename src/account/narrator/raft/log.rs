@@ -5,6 +5,7 @@
 //! argument, and `set_outcome`, `set_cause` and `set_consequence` replace one of its sentences with a more specific
 //! entry of the message catalog. Functions that take a [`Scene`] also look at the other nodes and at the past.
 
+use crate::account::statement::Detail;
 use crate::account::{Account, Scene, Statement, Weight, nodes_where};
 use crate::model::{Command, Datum, Log, NodeId, NodeSet};
 use crate::protocol::raft::explain::safety_history::committed_log;
@@ -12,13 +13,13 @@ use crate::protocol::raft::rules::{
     ALREADY_THERE, APPEND_ENTRIES, APPEND_REQUEST, COMMIT_BY_MAJORITY, COMMIT_OWN_TERM, COVERED,
     DELETE_CONFLICT, HEARTBEAT, MATCH, NOTHING_NEW, STEP_DOWN,
 };
-use crate::protocol::raft::{Raft, terms};
+use crate::protocol::raft::{Raft, Role, terms};
 
 /// Chooses the wordings that follow from the node's state before and after the step.
 pub(super) fn refine(account: &mut Account, before: &Raft, after: &Raft) {
     // What a follower does.
     refine_deletion(account, &before.disk.log, &after.disk.log);
-    refine_append(account, &after.disk.log);
+    refine_append(account, &before.disk.log, &after.disk.log);
     refine_first_heartbeat(account, before, after);
     refine_kept_entries(account, &after.disk.log);
 
@@ -53,9 +54,10 @@ fn refine_deletion(account: &mut Account, old_log: &Log, new_log: &Log) {
 }
 
 /// Names the command of a single new entry, and says why the consistency check passed.
-fn refine_append(account: &mut Account, log: &Log) {
+fn refine_append(account: &mut Account, old_log: &Log, log: &Log) {
     let is_covered_by_snapshot = account.follows(&COVERED);
     let Some(append) = account.action_mut(&APPEND_ENTRIES) else { return };
+    append.set("start", old_log.last_index() + 1);
 
     // The argument `range` is a number only if it has a single index.
     let last_index = append.number("last");
@@ -115,22 +117,32 @@ fn refine_resending(account: &mut Account) {
 
 /// Says why a follower's confirmation commits nothing: the entry is already committed, or has too few copies.
 fn refine_match(account: &mut Account, before: &Raft) {
-    let sender = account.step.message().map(|reply| reply.from());
     let Some(confirmation) = account.action_mut(&MATCH) else { return };
     let index = confirmation.number("match");
-
-    // A leader that commits its own removal steps down, and has forgotten its count after the step.
-    let members = &before.extensions.members;
-    let holders = nodes_where(members.voters, |node| {
-        Some(node) == sender || before.known_last_index(node, &before.match_index) >= index
-    });
 
     if index <= before.commit_index {
         confirmation.set_cause("rule.raft.match.committed");
         confirmation.weight = Weight::Ignored;
-    } else if members.joint.is_none() && holders.len() < members.voters.majority() {
+    } else {
+        // A leader that commits its own removal steps down, and has forgotten its count after the step.
+        count_copies(confirmation, before);
+    }
+}
+
+/// Gives the number of copies that a leader knows of, if they are too few.
+fn count_copies(confirmation: &mut Statement, leader: &Raft) {
+    let members = &leader.extensions.members;
+    let index = confirmation.number("match");
+    let holders = nodes_where(members.voters, |node| {
+        confirmation.nodes("from").contains(node)
+            || leader.known_last_index(node, &leader.match_index) >= index
+    });
+
+    if members.joint.is_none() && holders.len() < members.voters.majority() {
         confirmation.set("count", holders.len()).set("quorum", members.voters.majority());
         confirmation.set_cause("rule.raft.match.short-of-majority");
+    } else {
+        confirmation.cause = Detail::Usual;
     }
 }
 
@@ -161,6 +173,11 @@ pub(super) fn add_context(account: &mut Account, scene: &Scene<'_>) {
     if let Some(append) = account.action_mut(&APPEND_REQUEST) {
         explain_stale_leader(append, scene);
     }
+    if let Some(repetition) = account.action_mut(&ALREADY_THERE)
+        && scene.is_overtaken()
+    {
+        repetition.set_outcome("rule.raft.already-there.late");
+    }
     explain_committed_deletion(account, scene);
 }
 
@@ -175,14 +192,21 @@ fn explain_committed_deletion(account: &mut Account, scene: &Scene<'_>) {
     }
 }
 
-/// Removes the statement that a leader cannot commit an entry, if it has done so later in the same phase.
-pub(super) fn drop_ended_waits(statements: &mut Vec<Statement>, scene: &Scene<'_>) {
-    statements.retain(|statement| {
-        if !statement.follows(&COMMIT_OWN_TERM) {
+/// Removes what a leader has said about waiting for an entry that it has committed since, and counts the copies of the
+/// other entries again.
+pub(super) fn update(statements: &mut Vec<Statement>, scene: &Scene<'_>) {
+    statements.retain_mut(|statement| {
+        let is_count = statement.follows(&MATCH) && statement.weight == Weight::Tally;
+        if !is_count && !statement.follows(&COMMIT_OWN_TERM) {
             return true;
         }
-        let leader = scene.cluster.node(statement.node());
-        leader.of::<Raft>().commit_index < statement.number("index")
+
+        let node = scene.cluster.node(statement.node());
+        let leader: &Raft = node.of();
+        if is_count && leader.role == Role::Leader {
+            count_copies(statement, leader);
+        }
+        leader.commit_index < statement.number(if is_count { "match" } else { "index" })
     });
 }
 

@@ -1,6 +1,7 @@
 //! Decides when the lab reports a stalled round, and which keys it offers then.
 
 use super::experiments::recovery_hint;
+use crate::account::Explanation;
 use crate::model::NodeId;
 use crate::sim::Step;
 use crate::tui::lab::{Lab, Notice};
@@ -25,8 +26,10 @@ impl Lab {
             return None;
         }
 
+        let no_words = Explanation::default();
+        let words = self.shown_explanation().unwrap_or(&no_words);
         let mut stall =
-            Stall::find(&self.cache.overview.rounds, matters, self.session.history(), &self.facts)?;
+            Stall::find(&self.cache.overview.rounds, matters, words, self.session.history(), &self.facts)?;
         if stall.has_cut && stall.lacks_nodes {
             stall.sentences.extend(self.facts.recovery().map(recovery_hint));
         } else if stall.has_cut {
@@ -37,7 +40,7 @@ impl Lab {
             // The notice covers the hint.
             stall.sentences.extend(self.tour_hint());
         }
-        Some(Notice::Stall(stall.sentences))
+        (!stall.sentences.is_empty()).then_some(Notice::Stall(stall.sentences))
     }
 
     /// Whether a round lacks a node that the user has killed, or is being retried in a partition.

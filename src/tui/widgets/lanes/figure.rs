@@ -77,7 +77,7 @@ impl<'a> Lanes<'a, '_> {
         let shapes = self.shapes(row);
 
         let is_on_lanes = shapes.subject == Subject::Cluster && !shapes.labels.is_empty();
-        let sentence = row.current_result().filter(|_| !is_on_lanes);
+        let sentence = row.result.as_ref().filter(|_| !is_on_lanes);
         let mut result = sentence.map(|sentence| sentence.fitted(usize::MAX, catalog)).unwrap_or_default();
         let mut tone = row.result.as_ref().map_or(Tone::Neutral, |sentence| sentence.tone());
         if row.has_violation {

@@ -157,7 +157,7 @@ impl<'a> Lanes<'a, '_> {
         let x = tag
             .filter(|tag| self.result_has_room_for(*tag, row))
             .map_or(cell.x, |tag| self.draw_tag(cell.x, cell, tag) + 1);
-        let Some(sentence) = row.current_result() else { return };
+        let Some(sentence) = &row.result else { return };
 
         let usual_style = match sentence.tone() {
             _ if self.scene.retrospect.is_some() => theme.dim,

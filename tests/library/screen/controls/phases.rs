@@ -15,13 +15,10 @@ fn back_one_phase(app: &mut App) {
     let _ = app.key(KeyEvent::new(KeyCode::Left, KeyModifiers::SHIFT));
 }
 
-fn notice(app: &mut App) -> String {
-    let is_stall = |line: &&str| {
-        [" is waiting", " cannot advance", " is preempted:", " are blocked"]
-            .iter()
-            .any(|words| line.contains(words))
-    };
-    screen(app, (200, 40)).lines().find(is_stall).unwrap_or_default().trim().into()
+/// The notice about a stalled round, or an empty text.
+fn notice(app: &App) -> String {
+    let Some(synod::tui::lab::Notice::Stall(texts)) = &lab(app).notice else { return String::new() };
+    texts.iter().map(|text| app.catalog().format(text) + " ").collect()
 }
 
 /// Presses `→` at the end of a branch, and checks the phase that it played.
@@ -117,17 +114,14 @@ fn a_round_that_cannot_advance_says_what_is_missing() {
         ),
         ("passive", "3 k 1 c enter → →", "n3 is down."),
     ] {
-        let said = notice(&mut five_node_lab(protocol, keys));
-        assert!(
-            (said.starts_with("n1 is waiting") || said.starts_with("n2 and n3 are blocked"))
-                && said.contains(missing),
-            "{protocol}: {said}"
-        );
+        let said = notice(&five_node_lab(protocol, keys));
+        assert!(said.contains(missing), "{protocol}: {said}");
     }
-    assert!(
-        notice(&mut home_lab("raft", "<elect-leader> x [in the minority] c enter → →"))
-            .contains("it knows of 2 of the 3 copies that it needs")
-    );
+
+    // The words have the count, so the notice leaves it out.
+    let mut app = home_lab("raft", "<elect-leader> x [in the minority] c enter → →");
+    assert!(screen(&mut app, (200, 40)).contains("n1 counts 2 copies of that entry and needs 1 more"));
+    assert!(notice(&app).starts_with("n3, n4 and n5 are cut off"), "{}", notice(&app));
 }
 
 #[test]
@@ -137,7 +131,7 @@ fn a_round_that_advances_is_never_called_stalled() {
         let mut app = home_lab(entry.profile.name, "");
         for _ in 0..12 {
             press(&mut app, "→");
-            assert_eq!(notice(&mut app), "", "{}", entry.profile.name);
+            assert_eq!(notice(&app), "", "{}", entry.profile.name);
         }
     }
 }

@@ -27,6 +27,10 @@ fn hint(app: &App) -> String {
     english(lab(app).cache.hint.as_slice())
 }
 
+fn explanation(app: &App) -> String {
+    english(&lab(app).explanation_texts())
+}
+
 fn shown(app: &mut App) -> String {
     screen(app, (170, 42))
 }
@@ -81,7 +85,8 @@ fn a_request_is_not_blamed_for_a_leader_that_steps_down() {
 #[test]
 fn a_proposer_has_only_the_acceptances_that_have_reached_it() {
     let mut app = after("paxos nodes=5", "propose n1 X; step 10; deliver n1>n2 propose; isolate n1");
-    assert_says(&stall(&mut app), "it has 1 of the 3 Accepted replies");
+    stall(&mut app);
+    assert_says(&explanation(&app), "n1 has 1 acceptance and needs 2 more");
     assert_says(&shown(&mut app), "n1  [  ] [  ] awaits 2 replies");
 }
 
@@ -107,8 +112,19 @@ fn check_standing(fault: &str, in_notice: &str, in_answer: &str) {
         let facts = &lab(&app).facts;
         let is_lost = facts.nodes[0].field("role") == Some("candidate".into()) && facts.messages.is_empty();
         let verdict = if is_lost { "n1 cannot win this election: " } else { "n1 is waiting: " };
-        assert!(notice.contains(verdict), "{cluster}: {notice}");
-        assert_says(&notice, &format!("that it needs. {in_notice} n3 is down."));
+        assert_says(&notice, in_notice);
+
+        // The notice has what the words lack.
+        let words = explanation(&app);
+        let is_counted = ["needs", "cannot win", "cannot decide", "cannot answer"]
+            .iter()
+            .any(|count| words.contains(count));
+        assert_ne!(notice.contains(verdict), is_counted, "{cluster}: {words} {notice}");
+        assert_ne!(
+            notice.contains("n3 is down."),
+            words.contains("n3, which is down"),
+            "{cluster}: {words} {notice}"
+        );
 
         let said =
             answer(&app, if lab(&app).facts.clients.is_empty() { "no leader" } else { "still waiting" });
@@ -359,11 +375,9 @@ fn a_missing_majority_is_not_blamed_if_a_bug_needs_none() {
 #[test]
 fn a_candidate_that_cannot_win_is_not_said_to_wait() {
     let mut app = after("raft", &format!("{ELECTED}; isolate n3; write n1 x=1; settle; heal; timeout n3"));
-    let said = stall(&mut app);
-    assert!(
-        said.starts_with("n3 cannot win this election") && said.ends_with("n1 and n2 refused."),
-        "{said}"
-    );
+    press(&mut app, "→ →");
+    assert_says(&explanation(&app), "n3 cannot win term 2 n1 and n2 refused");
+    assert!(lab(&app).notice.is_none(), "{:?}", lab(&app).notice);
     assert_says(&shown(&mut app), "[  ] cannot win");
 }
 

@@ -4,7 +4,7 @@
 //! when the screen changes. It takes its wording from the catalog, with [`Frame::shows`] or [`super::frame::has_key`].
 
 use super::frame::Frame;
-use super::{hints, rounds, status, tracker, trail, words};
+use super::{algorithm, hints, omissions, rounds, status, tracker, trail, words};
 
 pub const RAFT: &str = "raft";
 pub const PAXOS: &str = "paxos";
@@ -42,8 +42,17 @@ pub fn each<T>(cases: impl IntoIterator<Item = T>, mut passes: impl FnMut(T) -> 
 /// The rules to check. `SYNOD_WALK_RULE=Tracker` leaves only those whose fault contains that text.
 pub fn chosen() -> impl Iterator<Item = &'static Rule> {
     let wanted = std::env::var("SYNOD_WALK_RULE").unwrap_or_default();
-    let all = [words::RULES, trail::RULES, tracker::RULES, rounds::RULES, status::RULES, hints::RULES]
-        .into_iter()
-        .flatten();
+    let all = [
+        words::RULES,
+        omissions::RULES,
+        algorithm::RULES,
+        trail::RULES,
+        tracker::RULES,
+        rounds::RULES,
+        status::RULES,
+        hints::RULES,
+    ]
+    .into_iter()
+    .flatten();
     all.filter(move |rule| rule.fault.contains(&wanted))
 }

@@ -1,7 +1,10 @@
 //! The walk's rules for the trail and its results. They see the rows before the screen crops them.
 
 use super::frame::{Frame, RawStep, is_refusal, is_reply, named};
-use super::rule::{EVERYWHERE, MULTI_PAXOS, PAXOS, RAFT, Rule, TWO_PHASE_COMMIT, Verdict, each, rule};
+use super::omissions::prints;
+use super::rule::{
+    EVERYWHERE, MULTI_PAXOS, PASSIVE, PAXOS, RAFT, Rule, TWO_PHASE_COMMIT, Verdict, each, rule,
+};
 use std::collections::BTreeMap;
 use synod::i18n::Language;
 use synod::model::{Event, NodeSet, UiText};
@@ -38,6 +41,13 @@ pub const RULES: &[Rule] = &[
         each(results(frame), |result| result.prefers_grants())
     }),
     rule("Result: it is about another node than the words", EVERYWHERE, result_follows_words),
+    rule(
+        "Result: it does not say that a message came too late to matter",
+        &[RAFT, PASSIVE],
+        late_messages_are_late,
+    ),
+    rule("Result: it counts the votes of a lost election", &[RAFT], lost_elections_have_no_count),
+    rule("Trail: it lacks the message that the words lead with", EVERYWHERE, lead_is_drawn),
 ];
 
 /// How many of the last rows even a small screen has.
@@ -148,7 +158,11 @@ fn denials_are_drawn_once(frame: &Frame<'_>) -> Verdict {
     };
 
     each(denials, |denial| match places.get(&denial.step.number) {
-        Some(row) => !has_other_row || !is_repetition(*row),
+        Some(row) => {
+            !has_other_row
+                || !is_repetition(*row)
+                || rows[*row].steps.contains(&frame.explained().step.number)
+        }
         None => {
             places.contains_key(&denial.message().unwrap().step())
                 && places.keys().any(|number| *number > frame.before.facts.step)
@@ -160,8 +174,9 @@ fn picture_is_legible(frame: &Frame<'_>) -> Verdict {
     let mut area = frame.layout.map;
     area.height = area.height.min(frame.lab.cache.trail.rows.len() as u16 + 8);
     let picture = frame.text(area);
-    let is_cut_off =
-        frame.buffer.area.width >= 120 && picture.lines().any(|line| line.trim_end().ends_with('…'));
+    // A line with `▾` has the clients.
+    let is_cut_off = frame.buffer.area.width >= 120
+        && picture.lines().any(|line| line.trim_end().ends_with('…') && !line.contains('▾'));
     (!area.is_empty()).then(|| !is_cut_off && !picture.contains("╳┃──") && !picture.contains("──┃╳"))
 }
 
@@ -237,4 +252,46 @@ fn result_follows_words(frame: &Frame<'_>) -> Verdict {
         is_new && result.deliveries.iter().any(|raw| std::ptr::eq(*raw, explained))
     });
     each(of_explained, |result| !of_words.among(result.nodes).is_empty())
+}
+
+/// Otherwise the result would seem to deny what the later message has done to the same nodes.
+fn late_messages_are_late(frame: &Frame<'_>) -> Verdict {
+    let is_overtaken = |raw: &&RawStep| {
+        let late = raw.message().unwrap();
+        let mut earlier = frame.new_steps().iter().filter(|other| other.step.number < raw.step.number);
+        let is_overtaken = earlier.any(|other| {
+            let is_later =
+                other.delivered().is_some_and(|it| it.from() == late.from() && it.step() > late.step());
+            is_later && other.node() == raw.node() && !other.changes.is_empty()
+        });
+        let has_data = late.field("entries").is_none_or(|entries| entries.to_string().contains(':'));
+        let is_acknowledged = raw.step.sent.iter().any(|it| it.kind().line.ends_with("-reply"));
+        is_overtaken && has_data && is_acknowledged && raw.changes.is_empty() && !raw.sends_refusal
+    };
+    let late = results(frame).filter(|result| result.deliveries.iter().all(is_overtaken));
+    each(late, |result| result.text.key.ends_with(".late"))
+}
+
+/// A candidate asks only once, so it has lost when nothing is in flight that could change its count.
+fn lost_elections_have_no_count(frame: &Frame<'_>) -> Verdict {
+    let counts = results(frame).filter(|result| {
+        let is_awaited = |node| frame.in_flight().any(|it| it.from() == node || it.to() == node);
+        let is_vote = |raw: &&RawStep| raw.message().unwrap().kind().line.ends_with("vote-reply");
+        result.deliveries.iter().all(is_vote) && !result.nodes.iter().any(is_awaited)
+    });
+    each(counts, |result| !prints(result.text, "quorum") || !frame.shows(frame.layout.map, result.text))
+}
+
+fn lead_is_drawn(frame: &Frame<'_>) -> Verdict {
+    let lead = frame.explained();
+    let message = lead.message()?;
+    let mut rows = frame.lab.cache.trail.rows.iter();
+    Some(rows.any(|row| {
+        // The missing lane of a dead receiver stands for a loss.
+        let has_broadcast = row
+            .steps
+            .iter()
+            .any(|step| frame.step(*step).message().is_some_and(|it| it.step() == message.step()));
+        row.steps.contains(&lead.step.number) || (has_broadcast && row.down.contains(message.to()))
+    }))
 }

@@ -1,6 +1,7 @@
 //! The walk's rules for the words, and for the parts that follow them: the algorithm, `w` and the cards.
 
-use super::frame::{Frame, RawStep, is_refusal, named};
+use super::frame::{Frame, RawStep, argument, is_refusal, named};
+use super::omissions::is_veto;
 use super::rule::{
     EVERYWHERE, MULTI_PAXOS, PASSIVE, PAXOS, RAFT, Rule, TWO_PHASE_COMMIT, Verdict, each, rule,
 };
@@ -42,7 +43,7 @@ pub const RULES: &[Rule] = &[
 ];
 
 /// The steps of the last key that a sentence can be about: those in which one of its nodes applied its rule.
-fn steps_behind<'a>(text: &UiText, frame: &Frame<'a>) -> Vec<&'a RawStep> {
+pub fn steps_behind<'a>(text: &UiText, frame: &Frame<'a>) -> Vec<&'a RawStep> {
     let mut steps: Vec<&RawStep> =
         if frame.keeps_words() { frame.steps } else { frame.new_steps() }.iter().collect();
     let Some(rule) = text.key.strip_prefix("rule.").and_then(|key| key.split('.').nth(1)) else {
@@ -58,7 +59,9 @@ fn steps_behind<'a>(text: &UiText, frame: &Frame<'a>) -> Vec<&'a RawStep> {
     let is_rule = |name: &str| {
         family(rule).starts_with(&family(name)) || rule == "accept" && name.starts_with("accept-")
     };
-    steps.retain(|raw| raw.is_at(nodes));
+    // That several slots are chosen is about the acceptors of any of them.
+    let is_about_all = named(text, "node").is_empty() && argument(text, "span").is_truthy();
+    steps.retain(|raw| is_about_all || raw.is_at(nodes));
     let has_exact_name =
         |raw: &&RawStep| raw.step.reasons.iter().any(|reason| family(reason.rule.name) == family(rule));
     if rule != "accept" && steps.iter().any(has_exact_name) {
@@ -78,7 +81,7 @@ fn leads_with_change(frame: &Frame<'_>) -> Verdict {
     let changes = frame
         .new_steps()
         .iter()
-        .filter(|raw| raw.is_grant() || raw.has_changed("role") || !raw.step.told.is_empty());
+        .filter(|raw| raw.is_grant() || is_veto(raw) || raw.has_changed("role") || !raw.step.told.is_empty());
     let leads_to_change = |first: &&RawStep| {
         changes.clone().any(|raw| raw.node() == first.node() && raw.step.number >= first.step.number)
     };
@@ -138,10 +141,12 @@ fn questions_follow_words(frame: &Frame<'_>) -> Verdict {
 
     let menu = Menu::new(MenuKind::Why, frame.lab, frame.app.language);
     let UiCommand::Action(Action::Ask(question)) = &menu.items[0].command else { return Some(false) };
-    each(&question.parts, |part| match part {
-        Part::Deed { step, .. } => is_behind(*step),
-        _ => true,
-    })
+    // One question covers all nodes that it can be asked about, whichever sentence names them.
+    let deeds = question.parts.iter().filter_map(|part| match part {
+        Part::Deed { step, .. } => Some(*step),
+        _ => None,
+    });
+    deeds.map(is_behind).reduce(|any, one| any || one)
 }
 
 /// The lines that a node's card must have. Each may be any one of several texts.

@@ -169,6 +169,7 @@ impl Audit<'_> {
         texts.extend(lab.cache.hint.clone());
         texts.extend(observations::texts(&lab.cache.overview.table.grid));
         let card_texts = cards::texts(&lab.cache.overview);
+        let words = lab.explanation_texts();
         let mut stall = Vec::new();
         match &lab.notice {
             Some(Notice::Stall(sentences)) => stall.clone_from(sentences),
@@ -188,7 +189,7 @@ impl Audit<'_> {
                 self.check(Claim { raw, text, round: Some(round) });
             }
         }
-        for (name, verdict) in stalls::verdicts(&stall, &rounds, raw) {
+        for (name, verdict) in stalls::verdicts(&stall, &words, &rounds, raw) {
             self.record(&name, &stall, verdict);
         }
         self.check_clients(raw);

@@ -18,12 +18,13 @@ use synod::sim::script::ScriptCommand;
 
 mod paxos;
 mod raft;
+mod series;
 mod trail;
 
 /// The number of phases that are played after each random run.
 const PHASES: usize = 6;
 /// The parts of a wording that only restate the values of the rule that a node applied.
-const USUAL_PARTS: [&str; 6] = ["outcome", "brief", "short", "cause", "consequence", "several"];
+const USUAL_PARTS: [&str; 7] = ["outcome", "brief", "short", "general", "cause", "consequence", "several"];
 
 /// The steps of a branch, and the state before the first and after each.
 struct Trace {
@@ -156,6 +157,10 @@ fn has_bug(step: &Step) -> bool {
 fn holds(claim: Claim<'_>) -> Option<bool> {
     let path: Vec<&str> = claim.text.key.split('.').collect();
     match path[..] {
+        ["rule", _, rule, part] if part.ends_with("span") || part == "summary" => {
+            series::holds(claim, rule, part)
+        }
+        ["rule", _, _, "late"] => Some(series::is_late(claim)),
         ["rule", "raft", rule, part] => raft::holds(claim, rule, part).or_else(|| usual(claim, rule, part)),
         ["rule", "paxos" | "multi-paxos", rule, part] => {
             paxos::holds(claim, rule, part).or_else(|| usual(claim, rule, part))

@@ -95,7 +95,8 @@ fn false_and_incomplete_stall_notices_are_refuted() {
     let mut results = Results::default();
     for (script, keys, notice, fault) in cases {
         let audit = open(script, keys, &mut results);
-        let mut verdicts = stalls::verdicts(&notice, &lab(&audit.app).cache.overview.rounds, &audit.raw());
+        let mut verdicts =
+            stalls::verdicts(&notice, &[], &lab(&audit.app).cache.overview.rounds, &audit.raw());
         verdicts.retain(|(_, holds)| *holds != Some(true));
         assert_eq!(verdicts, [(String::from(fault), Some(false))], "{script}");
     }

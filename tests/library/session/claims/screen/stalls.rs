@@ -4,6 +4,7 @@ use super::exchange::{Exchange, Purpose, is_refusal};
 use super::raw::{Raw, common, has_cuts, is_cut, last_index, leads, peer_number};
 use super::tracker::{self, has_write, state};
 use super::{Check, Claim};
+use synod::i18n::Language;
 use synod::model::overview::{Round, RoundState};
 use synod::model::{AnyEnvelope, Event, NodeFacts, NodeSet, UiText};
 
@@ -12,7 +13,12 @@ pub const COMPLETE: &str = "a stall names every missing voter";
 
 /// The verdict on each sentence of a notice, and on its completeness. A notice does not name its round, so it is judged by
 /// the open round that it fits best.
-pub fn verdicts(notice: &[UiText], rounds: &[Round], raw: &Raw) -> Vec<(String, Option<bool>)> {
+pub fn verdicts(
+    notice: &[UiText],
+    words: &[UiText],
+    rounds: &[Round],
+    raw: &Raw,
+) -> Vec<(String, Option<bool>)> {
     if notice.is_empty() {
         return Vec::new();
     }
@@ -25,7 +31,7 @@ pub fn verdicts(notice: &[UiText], rounds: &[Round], raw: &Raw) -> Vec<(String, 
             notice.iter().map(|text| Claim { raw, text, round: Some(round) }).collect();
         let mut verdicts: Vec<_> =
             claims.iter().map(|claim| (claim.text.key.to_string(), claim.holds())).collect();
-        verdicts.push((COMPLETE.into(), Some(is_complete(&claims))));
+        verdicts.push((COMPLETE.into(), Some(is_complete(&claims, words))));
         verdicts
     });
 
@@ -34,8 +40,9 @@ pub fn verdicts(notice: &[UiText], rounds: &[Round], raw: &Raw) -> Vec<(String, 
     best.unwrap_or_else(|| vec![("a stall has an open round".into(), Some(false))])
 }
 
-/// Whether the sentences after a count name exactly the missing voters. They may also say that the owner is paused.
-fn is_complete(claims: &[Claim<'_>]) -> bool {
+/// Whether the sentences after a count name exactly the missing voters, apart from those that the words name. They may
+/// also say that the owner is paused.
+fn is_complete(claims: &[Claim<'_>], words: &[UiText]) -> bool {
     let Some(count) = claims.iter().position(|claim| claim.text.key.starts_with("round.has-")) else {
         return true;
     };
@@ -43,7 +50,10 @@ fn is_complete(claims: &[Claim<'_>]) -> bool {
 
     let named: NodeSet = claims[count + 1..].iter().flat_map(|claim| claim.names().iter()).collect();
     let paused_owner = exchange.owner.paused.then_some(exchange.owner.id);
-    named == exchange.missing().iter().chain(paused_owner).collect()
+    let missing: NodeSet = exchange.missing().iter().chain(paused_owner).collect();
+    let words: String = words.iter().map(|text| Language::En.catalog().format(text)).collect();
+    named.iter().all(|node| missing.contains(node))
+        && missing.iter().all(|node| named.contains(node) || words.contains(&node.to_string()))
 }
 
 pub fn check(key: &str) -> Option<Check> {

@@ -62,7 +62,7 @@ fn acceptor(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
         ("accept", "again") => {
             claim.each_step(|_, before, after| before.field("accepted") == after.field("accepted"))
         }
-        ("accept", "chosen" | "majority") => {
+        ("accept", "chosen" | "chosen-brief" | "majority") => {
             let has_accepted = |node| {
                 let is_that = |it: &dyn AnyEnvelope| is_of_ballot(it) && claim.agrees(it, "value", "value");
                 // A given state has acceptances from before the trace.

@@ -83,6 +83,9 @@ fn election(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
             let index = claim.number("index");
             committed.entry(index).is_some() && committed.entry(index) == before.log().unwrap().entry(index)
         }),
+        ("too-few-would-vote", "denied") => {
+            claim.each("from", |from| claim.received(from, "prevote-reply").any(is_refusal))
+        }
         (_, "refused") => claim.each("node", |node| claim.has_sent(node, "vote-reply", is_refusal)),
         ("up-to-date", "longer" | "later" | "empty" | "several") => claim.each_step(|step, before, _| {
             let Some(request) = step.letter.as_deref() else { return false };

@@ -1,0 +1,160 @@
+//! Condenses the statements of a phase into its *net change*, which has each kind of thing that happened once.
+//!
+//! 1. What a later step has outdated is dropped, such as an earlier count of votes.
+//! 2. A *series* becomes one statement: a node has followed one rule for several entries, slots or transactions.
+//! 3. Nodes that did the same share a statement.
+//! 4. If there are still too many for an explanation, [`summarize`] gives up the details in which they differ.
+
+use crate::account::order::Occurrence;
+use crate::account::statement::Detail;
+use crate::account::{Account, Form, Narrator, Rank, Scene, Statement, Weight};
+use crate::model::text::join;
+use crate::model::{Datum, Event};
+use std::collections::BTreeSet;
+
+/// The net change of consecutive steps, the last of which has led to this scene.
+pub(super) fn net_change(accounts: &[Account], scene: &Scene<'_>) -> Vec<Statement> {
+    let narrator = Narrator::of(scene.cluster.profile());
+    let mut statements = current_statements(accounts, narrator);
+    (narrator.update)(&mut statements, scene);
+
+    let series = into_series(statements, accounts);
+    let mut statements = merge(series.into_iter().flat_map(|series| join_series(series, narrator)));
+    (narrator.conclude)(&mut statements, scene);
+    statements
+}
+
+/// The statements of the steps in order, without the counts that a later one has made outdated.
+fn current_statements(accounts: &[Account], narrator: &Narrator) -> Vec<Statement> {
+    let mut statements: Vec<Statement> = Vec::new();
+    let mut counts: Vec<Statement> = Vec::new();
+    for statement in accounts.iter().flat_map(statements_of) {
+        if statement.rule.is_some() && statement.weight >= Weight::Tally {
+            counts.retain(|count| !is_outdated(count, &statement, narrator));
+        }
+        if is_count(&statement) { counts.push(statement) } else { statements.push(statement) }
+    }
+
+    statements.extend(counts);
+    statements.sort_by_key(|statement| statement.occurrences[0]);
+    statements
+}
+
+/// The statements of a step, each with its place in time.
+fn statements_of(account: &Account) -> Vec<Statement> {
+    let chosen = account.chosen.iter().map(|chosen| &chosen.statement);
+    let mut statements = match crash_with_bug(account) {
+        Some(crash) => vec![crash],
+        None => account.statements().into_iter().chain(chosen).cloned().collect(),
+    };
+    for (index, statement) in statements.iter_mut().enumerate() {
+        statement.occurrences = vec![Occurrence::in_account(account, index)];
+    }
+    statements
+}
+
+/// A crash in which a bug acts. What the bug loses takes the place of the usual cause.
+fn crash_with_bug(account: &Account) -> Option<Statement> {
+    let Event::Crash(_) = account.step.event else { return None };
+    let bug = account.actions.iter().find(|action| action.weight == Weight::Bug)?;
+
+    let mut crash = account.event.clone();
+    crash.cause = Detail::Other(bug.outcome(Form::Full));
+    crash.consequence = bug.cause().map_or(Detail::Omitted, Detail::Other);
+    Some(crash)
+}
+
+/// Whether a statement says how far one node has come. Bookkeeping that names a list of nodes says who took part, and
+/// would be wrong without some of them.
+fn is_count(statement: &Statement) -> bool {
+    statement.weight == Weight::Tally && !statement.outcome(Form::Full).can_be_shared()
+}
+
+/// Whether a count has been overtaken by its node's next action on the same slot or transaction.
+fn is_outdated(count: &Statement, later: &Statement, narrator: &Narrator) -> bool {
+    let positions = narrator.position_of(count).zip(narrator.position_of(later));
+    let is_about_other = positions.is_some_and(|(ours, theirs)| ours != theirs);
+    let is_bookkeeping = || later.weight == Weight::Tally && !is_count(later);
+    !is_about_other && count.actors() == later.actors() && !is_bookkeeping()
+}
+
+/// Groups the statements that belong to one series. A step that violates a guarantee keeps its own, with their causes.
+fn into_series(statements: Vec<Statement>, accounts: &[Account]) -> Vec<Vec<Statement>> {
+    let violating = accounts.iter().filter(|account| !account.step.violations().is_empty());
+    let violating: Vec<u64> = violating.map(|account| account.step.number).collect();
+
+    let mut all: Vec<Vec<Statement>> = Vec::new();
+    for statement in statements {
+        let can_join = !violating.contains(&statement.occurrences[0].step);
+        match all.iter_mut().find(|series| can_join && statement.continues(&series[0])) {
+            Some(series) => series.push(statement),
+            None => all.push(vec![statement]),
+        }
+    }
+    all
+}
+
+/// One statement for a series, unless that is about a single position.
+fn join_series(series: Vec<Statement>, narrator: &Narrator) -> Vec<Statement> {
+    // The last step that has had an effect gives the values. `max_by_key` returns the last among equals.
+    let latest = series.iter().max_by_key(|statement| statement.rank());
+    let Some(latest) = latest.filter(|_| series.len() > 1) else { return series };
+    let mut joined = latest.for_series(&series);
+
+    // A wording such as "commits up to index 3" needs no list, and the cause of the last step still fits it.
+    if !joined.outcome(Form::Full).mentions("span") {
+        let others = series.iter().filter(|statement| !std::ptr::eq(*statement, latest));
+        joined.occurrences.extend(others.flat_map(|statement| &statement.occurrences));
+        return vec![joined];
+    }
+
+    let positions: BTreeSet<u64> = series.iter().flat_map(|statement| narrator.span_of(statement)).collect();
+    if positions.len() < 2 {
+        return series;
+    }
+    joined.set("span", ranges(&positions)).omit_details();
+    joined.occurrences = series.into_iter().flat_map(|statement| statement.occurrences).collect();
+    vec![joined]
+}
+
+/// Numbers as a list of ranges, such as `1–3, 5`.
+fn ranges(numbers: &BTreeSet<u64>) -> String {
+    let numbers = Vec::from_iter(numbers);
+    let runs = numbers.chunk_by(|one, next| **one + 1 == **next);
+    join(runs.map(|run| Datum::range(*run[0], *run[run.len() - 1])), ", ")
+}
+
+/// Drops repeated statements, and lets nodes that did the same share one.
+fn merge(statements: impl Iterator<Item = Statement>) -> Vec<Statement> {
+    let mut said = BTreeSet::new();
+    let distinct = statements.filter(|statement| said.insert(statement.outcome(Form::Brief).meaning()));
+    merge_by(distinct, Statement::merged_with)
+}
+
+/// Merges statements of a rank with others that say the same, without their causes and with this part of their
+/// wording as the outcome.
+pub(super) fn summarize(statements: Vec<Statement>, part: Option<&str>, rank: Rank) -> Vec<Statement> {
+    let gives_way = |statement: &Statement| {
+        statement.rank() == rank
+            && part.map_or_else(|| statement.cause(), |part| statement.part(part)).is_some()
+    };
+    merge_by(statements, |one, other| {
+        let is_worth_trying = gives_way(one) || gives_way(other);
+        is_worth_trying.then(|| one.in_general(part).merged_with(&other.in_general(part)))?
+    })
+}
+
+/// Merges each statement with the first earlier one that allows it.
+fn merge_by(
+    statements: impl IntoIterator<Item = Statement>,
+    merged: impl Fn(&Statement, &Statement) -> Option<Statement>,
+) -> Vec<Statement> {
+    let mut result: Vec<Statement> = Vec::new();
+    for statement in statements {
+        match result.iter_mut().find_map(|earlier| Some((merged(earlier, &statement)?, earlier))) {
+            Some((both, earlier)) => *earlier = both,
+            None => result.push(statement),
+        }
+    }
+    result
+}

@@ -1,0 +1,226 @@
+//! The walk's rules for what the words must not leave out, and for what the notice must not say again.
+//!
+//! Only a sentence that is whole on the screen counts, and only the arguments that it prints.
+
+use super::frame::{Frame, RawStep, argument, has_key, is_refusal, is_reply, named};
+use super::rule::{
+    ACTIVE, EVERYWHERE, MULTI_PAXOS, PAXOS, RAFT, Rule, TWO_PHASE_COMMIT, Verdict, each, rule,
+};
+use super::words::steps_behind;
+use ratatui::layout::Rect;
+use synod::i18n::Language;
+use synod::model::{Datum, NodeId, NodeSet, UiText};
+use synod::tui::lab::Notice;
+
+const REFUSING: &[&str] = &[RAFT, PAXOS, MULTI_PAXOS, TWO_PHASE_COMMIT];
+
+pub const RULES: &[Rule] = &[
+    rule("Words: they omit a node that has changed", EVERYWHERE, changes_are_told),
+    rule("Words: they name some nodes and omit others that did the same", EVERYWHERE, fellows_are_named),
+    rule(
+        "Words: they tell of only some of a node's entries, slots or transactions",
+        &[RAFT, MULTI_PAXOS, TWO_PHASE_COMMIT, ACTIVE],
+        positions_are_covered,
+    ),
+    rule("Words: they omit a node that refuses", REFUSING, refusals_are_told),
+    rule("Words: they count replies, and omit the refusals among them", &[RAFT], counts_have_refusals),
+    rule("Words: a veto is not the outcome", &[TWO_PHASE_COMMIT], veto_is_outcome),
+    rule("Notice: it repeats the words", REFUSING, notice_adds_news),
+];
+
+/// The arguments by which a rule says which part of a log or which transaction it is about.
+const POSITIONS: [&str; 5] = ["range", "slot", "transaction", "place", "number"];
+
+/// Whether a text would read differently without this argument.
+pub fn prints(text: &UiText, name: &str) -> bool {
+    let mut other = text.clone();
+    for (_, value) in other.values.iter_mut().filter(|(known, _)| *known == name) {
+        *value = Datum::Number(999);
+    }
+    Language::En.catalog().format(text) != Language::En.catalog().format(&other)
+}
+
+/// The sentences that are whole on the screen.
+fn sentences(frame: &Frame<'_>) -> Vec<UiText> {
+    let shown = frame.text(area_of_words(frame)).replace([' ', '\n'], "");
+    let mut texts = frame.lab.explanation_texts();
+    texts.retain(|text| shown.contains(&frame.app.catalog().format(text).replace(' ', "")));
+    texts
+}
+
+/// The words share their rows with the hint, and make way for a notice.
+fn area_of_words(frame: &Frame<'_>) -> Rect {
+    let area = frame.layout.explanation.union(frame.layout.hint);
+    let is_notice =
+        |row: &Rect| row.positions().any(|cell| Some(frame.buffer[cell].fg) == frame.app.theme.warn.fg);
+    Rect { height: area.rows().take_while(|row| !is_notice(row)).count() as u16, ..area }
+}
+
+/// The steps that the words must cover. A violation and its cause take all their room, and a single row has only the
+/// outcome.
+fn steps_to_tell<'a>(frame: &Frame<'a>) -> &'a [RawStep] {
+    let has_violation = frame.new_steps().iter().any(|raw| !raw.step.broke.is_empty());
+    let has_one_row = area_of_words(frame).height < 2;
+    if has_violation || has_one_row || frame.keeps_words() { &[] } else { frame.new_steps() }
+}
+
+/// Whether a sentence names a node as one that has acted.
+fn is_subject(node: NodeId, text: &UiText) -> bool {
+    ["node", "names"].iter().any(|name| is_named(name, node, text))
+}
+
+fn is_named(argument: &str, node: NodeId, text: &UiText) -> bool {
+    named(text, argument).contains(node) && prints(text, argument)
+}
+
+fn is_mentioned(node: NodeId, text: &UiText) -> bool {
+    Language::En.catalog().format(text).contains(&node.to_string())
+}
+
+fn changes_are_told(frame: &Frame<'_>) -> Verdict {
+    let sentences = sentences(frame);
+    let changed = steps_to_tell(frame).iter().filter(|raw| !raw.changes.is_empty()).filter_map(RawStep::node);
+    each(changed, |node| sentences.iter().any(|text| is_subject(node, text)))
+}
+
+fn fellows_are_named(frame: &Frame<'_>) -> Verdict {
+    let sentences = sentences(frame);
+    let rules = |raw: &RawStep| raw.step.reasons.iter().map(|reason| reason.rule.name).collect::<Vec<_>>();
+    let did_the_same = |one: &RawStep, other: &RawStep| {
+        one.contents == other.contents
+            && (&one.changes, one.has_effect) == (&other.changes, other.has_effect)
+            && rules(one) == rules(other)
+    };
+
+    // The receivers of a broadcast differ, and the senders of its replies.
+    let mut fellows = NodeSet::default();
+    for text in sentences.iter().filter(|text| text.key.starts_with("rule.")) {
+        for told in steps_behind(text, frame) {
+            let Some(message) = told.delivered() else { continue };
+            let others = steps_to_tell(frame).iter().filter(|raw| did_the_same(raw, told));
+            for other in others.filter_map(RawStep::delivered).filter(|other| other.id() != message.id()) {
+                if is_reply(message) && other.to() == message.to() && is_named("from", message.from(), text) {
+                    fellows.insert(other.from());
+                } else if !is_reply(message)
+                    && other.from() == message.from()
+                    && is_named("node", message.to(), text)
+                {
+                    fellows.insert(other.to());
+                }
+            }
+        }
+    }
+    each(fellows.iter(), |node| sentences.iter().any(|text| is_mentioned(node, text)))
+}
+
+/// The numbers in a value such as `2` or `1–3, 5`.
+pub fn numbers(value: &Datum) -> Vec<u64> {
+    let mut numbers = Vec::new();
+    for part in value.to_string().split(", ") {
+        let (first, last) = part.split_once('–').unwrap_or((part, part));
+        if let (Ok(first), Ok(last)) = (first.parse::<u64>(), last.parse()) {
+            numbers.extend(first..=last);
+        }
+    }
+    numbers
+}
+
+/// Whether a sentence tells of this position. One that prints none, or only the last, tells of all up to there.
+fn covers(text: &UiText, name: &str, position: u64) -> bool {
+    match ["span", name].into_iter().find(|name| prints(text, name)) {
+        Some("number") => numbers(&argument(text, "number"))[0] >= position,
+        Some(name) => numbers(&argument(text, name)).contains(&position),
+        None => {
+            numbers(&argument(text, "last")).iter().all(|last| *last >= position) || !prints(text, "last")
+        }
+    }
+}
+
+/// If the words say that a node has followed a rule, they do so for each position at which that has changed the node.
+fn positions_are_covered(frame: &Frame<'_>) -> Verdict {
+    let sentences = sentences(frame);
+    let mut cases = Vec::new();
+    for raw in steps_to_tell(frame).iter().filter(|raw| !raw.changes.is_empty()) {
+        for reason in &raw.step.reasons {
+            let Some(name) = POSITIONS.into_iter().find(|name| reason.value(name).is_truthy()) else {
+                continue;
+            };
+            let is_about_it = |text: &&UiText| {
+                let is_at_node = raw.is_at(named(text, "node")) || raw.is_at(named(text, "names"));
+                is_at_node && text.key.split('.').nth(2) == Some(reason.rule.name)
+            };
+
+            let about: Vec<&UiText> = sentences.iter().filter(is_about_it).collect();
+            if !about.is_empty() {
+                let is_covered = |position| about.iter().any(|text| covers(text, name, position));
+                cases.push(numbers(&reason.value(name)).into_iter().all(is_covered));
+            }
+        }
+    }
+    each(cases, |is_covered| is_covered)
+}
+
+fn tells_of(raw: &RawStep, text: &UiText, frame: &Frame<'_>) -> bool {
+    // Refusals for different reasons may share a sentence.
+    raw.is_at(named(text, "node")) && steps_behind(text, frame).iter().any(|behind| behind.sends_refusal)
+}
+
+fn refusals_are_told(frame: &Frame<'_>) -> Verdict {
+    let sentences = sentences(frame);
+    let refusals = steps_to_tell(frame).iter().filter(|raw| raw.sends_refusal);
+    each(refusals, |raw| sentences.iter().any(|text| tells_of(raw, text, frame)))
+}
+
+fn counts_have_refusals(frame: &Frame<'_>) -> Verdict {
+    let sentences = sentences(frame);
+    let outcome = frame.outcome.as_ref().filter(|outcome| prints(outcome, "quorum"))?;
+    let replies = steps_to_tell(frame).iter().filter(|raw| raw.is_at(named(outcome, "node")));
+    let refusals = replies.filter_map(RawStep::delivered).filter(|reply| is_refusal(*reply));
+
+    // Among several counts, there is no room for the voters of each.
+    let is_only_count = sentences.iter().filter(|text| prints(text, "quorum")).count() == 1;
+    each(refusals.filter(|_| is_only_count), |reply| {
+        sentences.iter().any(|text| is_mentioned(reply.from(), text))
+    })
+}
+
+/// A *veto* is a refusal in a round that needs every voter.
+pub fn is_veto(raw: &RawStep) -> bool {
+    !raw.changes.is_empty() && raw.step.sent.iter().any(|reply| reply.kind().line == "no")
+}
+
+fn veto_is_outcome(frame: &Frame<'_>) -> Verdict {
+    let vetoes: Vec<&RawStep> = steps_to_tell(frame).iter().filter(|raw| is_veto(raw)).collect();
+    let outcome = frame.outcome.as_ref().filter(|_| !vetoes.is_empty())?;
+    Some(vetoes.iter().any(|raw| tells_of(raw, outcome, frame)))
+}
+
+fn notice_adds_news(frame: &Frame<'_>) -> Verdict {
+    let Some(Notice::Stall(texts)) = &frame.lab.notice else { return None };
+    let sentences = sentences(frame);
+
+    let is_counted = |owner: NodeId| {
+        let is_count = |text: &UiText| {
+            argument(text, "quorum").is_truthy() || has_key(text, "rule.two-phase-commit.yes-missing.outcome")
+        };
+        frame.outcome.as_ref().is_some_and(|outcome| is_count(outcome) && is_subject(owner, outcome))
+    };
+    let has_failed = |node: NodeId, raw: &RawStep| {
+        raw.message().is_some_and(|message| match raw.delivered() {
+            Some(_) => is_refusal(message) && message.from() == node,
+            None => message.to() == node,
+        })
+    };
+    let is_accounted_for = |node: NodeId| {
+        let mut about = sentences.iter().filter(|text| is_mentioned(node, text));
+        frame.new_steps().iter().any(|raw| has_failed(node, raw))
+            && about.any(|text| prints(text, "to") || text.key.ends_with(".refused"))
+    };
+
+    each(texts, |text| {
+        let is_standing =
+            ["round.refused", "round.down", "round.cut-off"].iter().any(|key| has_key(text, key));
+        let repeats_count = prints(text, "have") && named(text, "node").iter().any(is_counted);
+        !repeats_count && !(is_standing && named(text, "names").iter().any(is_accounted_for))
+    })
+}
