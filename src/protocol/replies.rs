@@ -55,13 +55,18 @@ impl Replies {
             return replies;
         }
 
+        // The search goes back only to each voter's last request.
         let exchange = &tally.exchange;
-        let sent = source.sent.iter().map(|message| &**message);
-        for message in sent.skip_while(|message| !exchange.is_request(*message, message.to())) {
+        let others = tally.voters.all().without(tally.own_vote().into_iter().collect());
+        let mut remaining = others;
+        for message in source.sent.iter().rev().map(|message| &**message) {
             let voter = message.from();
-            if exchange.is_request(message, message.to()) {
-                replies.refused.remove(message.to());
+            if remaining.is_empty() {
+                break;
+            } else if exchange.is_request(message, message.to()) {
+                remaining.remove(message.to());
             } else if message.to() == exchange.owner
+                && remaining.contains(voter)
                 && source.cause_of(message).is_some_and(|request| exchange.is_request(request, voter))
             {
                 replies.answered.insert(voter);
@@ -76,7 +81,7 @@ impl Replies {
         let in_flight = source.facts.messages.iter().map(|flight| flight.message());
         let asked = in_flight.filter(|it| exchange.is_request(*it, it.to())).map(|request| request.to());
         Replies {
-            answered: replies.answered.or(agreed.without(tally.own_vote().into_iter().collect())),
+            answered: replies.answered.or(agreed.among(others)),
             refused: replies.refused.without(agreed).without(asked.collect()),
         }
     }

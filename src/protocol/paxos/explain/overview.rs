@@ -451,23 +451,24 @@ pub(crate) fn decide_phase(
         learners.insert(owner.id);
     }
     let uninformed = learners.without(informed);
-    let last = round.phases.len() - 1;
     if uninformed.is_empty() {
-        let own_view = still_announcing(round.clone().at(last, None), slot, facts).map(Box::new);
+        let own_view = still_announcing(&round, slot, facts).map(Box::new);
         return Round { own_view, ..round.done() };
     }
 
+    let last = round.phases.len() - 1;
     let count = Count::new("tracker.count-know", informed.among(learners).len(), learners.len());
     let sentence = UiText::plain("round.chosen").with("value", value).with("slot", slot);
     round.at(last, Some(count)).spreading(vec![Pattern::of(&DECIDE).with("slot", slot)], uninformed, sentence)
 }
 
 /// A round as long as a Decide of its own is in flight, although every node knows the decision from another ballot.
-fn still_announcing(round: Round, slot: Option<u64>, facts: &Facts) -> Option<Round> {
+fn still_announcing(round: &Round, slot: Option<u64>, facts: &Facts) -> Option<Round> {
     let (Topic::Field(name, ballot), Some(owner)) = (&round.topic, round.node) else { return None };
     let decide = Pattern::of(&DECIDE).with(name, ballot.clone()).with("slot", slot);
     facts.messages.iter().find(|flight| decide.matches(flight.message()))?;
 
+    let round = round.clone().at(round.phases.len() - 1, None);
     let is_down = facts.down().contains(owner);
     Some(if is_down { round.stuck(UiText::plain("tracker.down").with("node", owner)) } else { round })
 }
