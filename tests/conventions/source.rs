@@ -249,6 +249,7 @@ fn every_protocol_is_in_its_list() {
         "node_facts",
         "ordered_map",
         "plant",
+        "replies",
         "same_order",
         "symmetry",
         "world",
