@@ -74,7 +74,10 @@ impl Lab {
                 self.show_captions(captions);
                 self.selection.node = most_active_node(&self.facts);
                 self.explain_last_phase();
-                self.notice = Some(Notice::Info(notice));
+                // The new run may have ended a comparison, and the reason is the greater news.
+                if !self.has_refused() {
+                    self.notice = Some(Notice::Info(notice));
+                }
             }
             Err(stop) => self.refuse(stop),
         }

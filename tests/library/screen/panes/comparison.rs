@@ -336,6 +336,19 @@ fn the_lab_compares_protocols_only_while_at_most_twenty_requests_have_waited() {
 }
 
 #[test]
+fn opening_a_run_with_too_many_waiting_requests_says_why_the_comparison_ends() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("waiting.synod");
+    std::fs::write(&file, format!("cluster raft nodes=5 format=5\n{}", waiting_writes(21))).unwrap();
+
+    let mut app = home_lab("raft", &format!("{OPEN} :"));
+    app.paste(&format!("open {}", file.display()));
+    press(&mut app, "enter");
+    assert!(lab(&app).facts.clients.len() == 21 && lab(&app).session.twin().is_none());
+    assert_shows(&mut app, "more than 20 requests waiting at once");
+}
+
+#[test]
 fn the_playing_client_stops_while_three_writes_wait() {
     let mut app = home_lab("raft", &format!("{OPEN} <elect-leader> 2 k 3 k 4 k +*4 p"));
     pass_quarters(&mut app, 24);
