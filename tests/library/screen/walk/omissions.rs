@@ -205,22 +205,18 @@ fn notice_adds_news(frame: &Frame<'_>) -> Verdict {
         };
         frame.outcome.as_ref().is_some_and(|outcome| is_count(outcome) && is_subject(owner, outcome))
     };
-    let has_failed = |node: NodeId, raw: &RawStep| {
-        raw.message().is_some_and(|message| match raw.delivered() {
-            Some(_) => is_refusal(message) && message.from() == node,
-            None => message.to() == node,
-        })
-    };
-    let is_accounted_for = |node: NodeId| {
-        let mut about = sentences.iter().filter(|text| is_mentioned(node, text));
-        frame.new_steps().iter().any(|raw| has_failed(node, raw))
-            && about.any(|text| prints(text, "to") || text.key.ends_with(".refused"))
+    let is_told = |node: NodeId, tells: fn(&UiText) -> bool| {
+        sentences.iter().any(|text| is_mentioned(node, text) && tells(text))
     };
 
     each(texts, |text| {
-        let is_standing =
-            ["round.refused", "round.down", "round.cut-off"].iter().any(|key| has_key(text, key));
-        let repeats_count = prints(text, "have") && named(text, "node").iter().any(is_counted);
-        !repeats_count && !(is_standing && named(text, "names").iter().any(is_accounted_for))
+        let mut names = named(text, "names").iter();
+        if has_key(text, "round.refused") {
+            !names.any(|node| is_told(node, |text| text.key.ends_with(".refused")))
+        } else if has_key(text, "round.down") || has_key(text, "round.cut-off") {
+            !names.any(|node| is_told(node, |text| prints(text, "to")))
+        } else {
+            !prints(text, "have") || !named(text, "node").iter().any(is_counted)
+        }
     })
 }
