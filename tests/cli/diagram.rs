@@ -59,7 +59,7 @@ fn a_paxos_run_reads_like_a_textbook() {
     2  ↺         │         │    Prepare(1.n1)              n1 promises ballot 1.n1
     3  ●────────▶│         │    Prepare(1.n1)              n2 promises ballot 1.n1
     4  ●───────────────╳   │    Prepare(1.n1)              dropped on its way to n3
-    5  ↺         │         │    Promise(1.n1)              n1 gets a promise from itself
+    5  ↺         │         │    Promise(1.n1)              n1 has 1 promise and needs 1 more
     6  │◀────────●         │    Promise(1.n1)              n1 proposes X
     7  ●────────▶│         │    Propose(1.n1, X)           n2 accepts X (1 of 3)
     8  ╳         │         │    Propose(1.n1, X)           dropped on its way to n1
@@ -68,7 +68,7 @@ fn a_paxos_run_reads_like_a_textbook() {
    11  ┆         │         ◆    client request Y           n3 starts ballot 1.n3
    12  ┆         │         ↺    Prepare(1.n3)              n3 promises ballot 1.n3
    13  ┆         │◀────────●    Prepare(1.n3)              n2 promises ballot 1.n3 and reports X from 1.n1
-   14  ┆         │         ↺    Promise(1.n3)              n3 gets a promise from itself
+   14  ┆         │         ↺    Promise(1.n3)              n3 has 1 promise and needs 1 more
    15  ┆         ●────────▶│    Promise(1.n3, accepted X)  n3 must propose X instead of Y
 16–17  ┆╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌▶│    Propose(1.n1, X)           arrives late from n1; n3 rejects X, having promised 1.n3
    18  ┆         │◀────────●    Propose(1.n3, X)           n2 accepts X (1 of 3)
