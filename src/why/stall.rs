@@ -19,6 +19,8 @@ pub(crate) struct Stall {
     pub lacks_nodes: bool,
     /// Whether a new ballot would spread the decision, and the sentences do not say how to begin one.
     pub needs_ballot: bool,
+    /// Whether the sentences end with keys to press.
+    pub has_advice: bool,
     /// The node whose round it is.
     pub owner: NodeId,
 }
@@ -50,6 +52,7 @@ impl Stall {
             has_cut: false,
             lacks_nodes: false,
             needs_ballot: false,
+            has_advice: false,
             owner,
         };
         match &round.status {
@@ -88,6 +91,7 @@ impl Stall {
         };
         let proposer = missing.nodes.among(facts.config.proposers()).iter().find(can_run_ballot);
         self.needs_ballot = proposer.is_none() && !facts.has_cuts();
+        self.has_advice = proposer.is_some();
         self.sentences.push(match proposer {
             Some(node) => {
                 UiText::plain("round.propose-to-learn").with("node", node).with("number", node.index() + 1)

@@ -27,15 +27,6 @@ pub(super) fn node_hint(key: &'static str, node: NodeId) -> UiText {
 /// Explains the keys for the messages in flight. It is not drawn where those keys stand beside the messages.
 pub(in crate::tui::lab) const MESSAGE_KEYS_HINT: &str = "hint.election-message";
 
-/// Offers the first step toward a connected majority.
-pub(super) fn recovery_hint(recovery: Recovery) -> UiText {
-    match recovery {
-        Recovery::Restart(node) => node_hint("hint.no-majority", node),
-        Recovery::Resume(node) => node_hint("hint.resume", node),
-        Recovery::Heal => "hint.heal".into(),
-    }
-}
-
 /// Whether a log has all entries of `prefix`, and more.
 fn extends(log: &Log, prefix: &Log) -> bool {
     log.last_index() > prefix.last_index() && log.common(prefix) == prefix.last_index()
@@ -44,7 +35,11 @@ fn extends(log: &Log, prefix: &Log) -> bool {
 impl Lab {
     /// Offers the first step toward a connected majority, if there is none. It prefers the node that `r` would restart.
     pub(super) fn recovery_hint(&self) -> Option<UiText> {
-        self.facts.recovery_preferring(self.restart_target()).map(recovery_hint)
+        Some(match self.facts.recovery_preferring(self.restart_target())? {
+            Recovery::Restart(node) => node_hint("hint.no-majority", node),
+            Recovery::Resume(node) => node_hint("hint.resume", node),
+            Recovery::Heal => "hint.heal".into(),
+        })
     }
 
     /// An experiment that cannot wait until the cluster is quiet.

@@ -1,6 +1,5 @@
 //! Decides when the lab reports a stalled round, and which keys it offers then.
 
-use super::experiments::recovery_hint;
 use crate::account::Explanation;
 use crate::model::NodeId;
 use crate::sim::Step;
@@ -30,15 +29,15 @@ impl Lab {
         let words = self.shown_explanation().unwrap_or(&no_words);
         let mut stall =
             Stall::find(&self.cache.overview.rounds, matters, words, self.session.history(), &self.facts)?;
+        let is_final = stall.needs_ballot || !(stall.has_advice || self.has_scheduled_event());
+        let wants_hint = (is_final || self.is_stall_of_tour(stall.owner)) && !self.is_replaying();
         if stall.has_cut && stall.lacks_nodes {
-            stall.sentences.extend(self.facts.recovery().map(recovery_hint));
+            stall.sentences.extend(self.recovery_hint());
         } else if stall.has_cut {
             stall.sentences.push(advice.into());
-        } else if stall.needs_ballot && !self.is_replaying() {
-            stall.sentences.extend(self.facts.recovery().map(recovery_hint).or_else(|| self.tour_hint()));
-        } else if self.is_stall_of_tour(stall.owner) {
+        } else if wants_hint && self.mode.task().is_none() && !self.shows_trace() {
             // The notice covers the hint.
-            stall.sentences.extend(self.tour_hint());
+            stall.sentences.extend(self.recovery_hint().or_else(|| self.tour_hint()));
         }
         (!stall.sentences.is_empty()).then_some(Notice::Stall(stall.sentences))
     }
@@ -47,7 +46,7 @@ impl Lab {
     fn is_stall_of_tour(&self, owner: NodeId) -> bool {
         let down = self.facts.down();
         let has_fault = if self.facts.has_cuts() { self.has_scheduled_event() } else { !down.is_empty() };
-        has_fault && !down.contains(owner) && !self.is_replaying()
+        has_fault && !down.contains(owner)
     }
 }
 

@@ -69,6 +69,7 @@ fn check_small(protocol: &str, options: &[(&str, &str)], run: &str) {
 #[test]
 fn trackers_follow_refusals_and_open_rounds() {
     check_small("two-phase-commit", &[], "→,→,→,→,c,→,1 k,→");
+    check_small("raft", &[("option", "prevote=on")], "→,→,→,→,→,→,1 t,→,→");
     check_small("multi-paxos", &[], "→,2 c,→,→");
     check("paxos", &["→,k,k,r,c,→,→,→,→,→,5 c,→"]);
 }
@@ -89,7 +90,7 @@ fn the_status_line_the_wall_and_the_bands_agree_with_the_cards() {
 
 #[test]
 fn hints_offer_one_key_that_helps() {
-    check("paxos", &["1 k,2 k,→,→,→,→"]);
+    check("paxos", &["→,k,→,r,→,→", "1 k,2 k,→,→,→,→"]);
     check_small("multi-paxos", &[], "→,2 k,1 k,k,→");
 }
 

@@ -1,8 +1,9 @@
 //! The walk's rules for the hint, and for the advice that ends a notice.
 
 use super::frame::{Frame, has_key, named};
-use super::rule::{MULTI_PAXOS, PAXOS, RAFT, Rule, Verdict, WITH_MAJORITIES, rule};
+use super::rule::{ACTIVE, MULTI_PAXOS, PAXOS, RAFT, Rule, Verdict, WITH_MAJORITIES, rule};
 use crate::screen::harness::is_cut;
+use ratatui::layout::Rect;
 use synod::model::{Event, NodeId, UiText};
 use synod::tui::lab::Notice;
 
@@ -20,6 +21,7 @@ pub const RULES: &[Rule] = &[
         advice_among(&REQUESTS, frame)?;
         has_majority(frame)
     }),
+    rule("Hint: a cluster that is stalled for good has no key", &[PAXOS, MULTI_PAXOS, ACTIVE], stall_has_key),
     rule("Hint: it restarts another node than the footer", WITH_MAJORITIES, restarts_node_of_footer),
     rule(
         "Hint: it explains the bar of a timer again, or after a fault",
@@ -67,6 +69,17 @@ fn new_ballot_is_possible(frame: &Frame<'_>) -> Verdict {
     let Some(Notice::Stall(texts)) = &frame.lab.notice else { return None };
     let position = texts.iter().position(|text| has_key(text, "round.not-resent"))?;
     Some(is_cut(frame.app) || position + 1 < texts.len())
+}
+
+/// A text that names keys has them between backticks, or has another form for touch screens.
+fn stall_has_key(frame: &Frame<'_>) -> Verdict {
+    let is_still = frame.lab.session.present().next().is_none();
+    let last = advice(frame).filter(|_| is_still && matches!(frame.lab.notice, Some(Notice::Stall(_))))?;
+    let has_keys =
+        frame.forms(last)[0].contains('`') || frame.app.catalog().has(&format!("{}-touch", last.key));
+
+    let screen = frame.buffer.area;
+    Some(has_keys && frame.shows(Rect { y: screen.bottom() - 4, height: 3, ..screen }, last))
 }
 
 /// In a whole network, one voter is as good as another.

@@ -14,7 +14,7 @@ pub const RULES: &[Rule] = &[
         &[RAFT, MULTI_PAXOS, PASSIVE],
         epoch_is_leaders,
     ),
-    rule("Wall: it counts other nodes than the voters", WITH_MAJORITIES, wall_counts_voters),
+    rule("Wall: it counts other nodes than the voters", &[RAFT, PAXOS], wall_counts_voters),
     rule(
         "Wall: it counts nodes in a protocol without majorities",
         &[TWO_PHASE_COMMIT, PASSIVE, ACTIVE],

@@ -65,7 +65,7 @@ fn open_subject(request: &dyn AnyEnvelope, frame: &Frame<'_>) -> Option<(&'stati
     let is_current = |doing| owner.status.doing == doing && owner.status.epoch == request.epoch();
     let has_client = |index: &Datum| {
         let mut waiting = facts.clients.newest().filter(|(_, it)| matches!(it.answer, Answer::Nothing));
-        waiting.any(|(_, it)| it.node == owner.id && *index == it.ticket.index.into())
+        waiting.any(|(_, it)| it.node == owner.id && it.ticket.index > 0 && *index == it.ticket.index.into())
     };
 
     let (name, value) = match (facts.profile.name, request.kind().line) {
