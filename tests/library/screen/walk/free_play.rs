@@ -12,7 +12,7 @@ use super::rule::{ACTIVE, MULTI_PAXOS, PASSIVE, PAXOS, RAFT, TWO_PHASE_COMMIT};
 use super::user::{Fault, User};
 use crate::common::random::Numbers;
 use crate::common::sessions::session;
-use crate::common::tier::{by_tier, in_parallel};
+use crate::common::tier::in_parallel;
 use crate::screen::harness::{NARROW, WIDE, is_cut, lab};
 use std::ops::Range;
 use synod::i18n::Language;
@@ -150,15 +150,22 @@ fn play(seeds: Range<u64>) -> Findings {
 }
 
 #[test]
-#[ignore = "the screen still has faults in free play"]
-fn heavy_a_sample_of_free_play_leaves_the_screen_consistent() {
-    play(0..by_tier(8, 200)).assert_none("free play");
+fn a_sample_of_free_play_leaves_the_screen_consistent() {
+    play(0..PROTOCOLS.len() as u64).assert_none("free play");
 }
 
+/// Takes about two minutes unoptimized.
 #[test]
-#[ignore = "the screen still has faults in free play"]
-fn heavy_every_rule_applies_and_holds_in_free_play() {
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn every_rule_applies_and_holds_in_free_play() {
     let findings = play(0..400);
     findings.assert_none("free play");
     findings.assert_every_rule_applied();
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn heavy_free_play_with_new_seeds_leaves_the_screen_consistent() {
+    let first = number("SYNOD_MONKEY_SEED").unwrap_or(400);
+    play(first..first + 2_000).assert_none("free play");
 }
