@@ -101,7 +101,15 @@ impl Coupling {
 
         if self.is_moving() && self.allowance_ms > 0 && twin.present().next().is_some() {
             let rest = Rest::of(main);
-            self.catch_up(twin, step.time, |twin| rest == Rest::Busy || Rest::of(twin) >= rest)?;
+            let is_as_calm = |twin: &dyn Simulation| rest == Rest::Busy || Rest::of(twin) >= rest;
+            self.catch_up(twin, step.time, is_as_calm)?;
+
+            // The main run has made up for lost messages. The twin's retry may be slower, and must not miss the next fault.
+            if !step.acknowledged().is_empty() && twin.present().oldest().is_none() {
+                let waiting = main.clients().pending_count();
+                self.catch_up(twin, step.time, |twin| twin.clients().pending_count() <= waiting)?;
+                self.catch_up(twin, step.time, is_as_calm)?;
+            }
         }
         copied
     }
@@ -363,7 +371,11 @@ fn is_steady(node: &NodeFacts, facts: &Facts) -> bool {
     let mut is_timer_reset = false;
     for leader in facts.leaders().filter(|leader| sends_heartbeats(leader) && !leader.paused) {
         if leader.id == node.id {
-            is_timer_reset |= Voters::of(node, facts).is_quorum(facts.connected_to(node.id));
+            let has_quorum = Voters::of(node, facts).is_quorum(facts.connected_to(node.id));
+            if has_quorum && awaits_acknowledgments(node) {
+                return false;
+            }
+            is_timer_reset |= has_quorum;
         } else if facts.arrives(leader.id, node.id) {
             // Heartbeats leave a deposed leader's surplus entries alone.
             let is_behind = progress(node) != progress(leader) || log_end(node) < log_end(leader);
@@ -374,4 +386,9 @@ fn is_steady(node: &NodeFacts, facts: &Facts) -> bool {
         }
     }
     is_timer_reset || node.timers.iter().all(|(timer, _)| timer.is_heartbeat())
+}
+
+/// Whether a leader has an entry that the replies to its next heartbeat can commit. That must be one of its own term.
+fn awaits_acknowledgments(leader: &NodeFacts) -> bool {
+    leader.log().is_some_and(|log| log.last_term() == leader.epoch && !leader.is_final(log.last_index()))
 }

@@ -60,13 +60,16 @@ impl Ties {
         messages.retain(|message| (first_step..step.number).contains(&message.step()));
         messages.sort_by_key(|message| message.id());
 
-        for message in messages {
-            let link = (roles.stand_in(message.from()), roles.stand_in(message.to()));
-            // On a slow link, holding back an earlier heartbeat would double its delay, and could cause an election.
-            let needs_same_step = self.is_slow(link) && message.step() > first_step;
-            let first = if needs_same_step { twin_step(message.step() - 1) + 1 } else { 0 };
-            let steps = (first, twin_step(message.step()));
-            self.all.push(Tie { message: message.id(), link, steps, partner: None });
+        for broadcast in messages.chunk_by(|one, other| one.step() == other.step()) {
+            let sent = broadcast[0].step();
+            let last = twin_step(sent);
+            for message in broadcast {
+                let link = (roles.stand_in(message.from()), roles.stand_in(message.to()));
+                // On a slow link, holding back an earlier heartbeat would double its delay, and could cause an election.
+                let needs_same_step = self.is_slow(link) && sent > first_step;
+                let first = if needs_same_step { twin_step(sent - 1) + 1 } else { 0 };
+                self.all.push(Tie { message: message.id(), link, steps: (first, last), partner: None });
+            }
         }
     }
 
