@@ -107,7 +107,15 @@ impl LogFigure {
     }
 
     fn of_table(table: &NodeTable, step: u64, catalog: &MessageCatalog) -> LogFigure {
-        let mut notes = vec![catalog.format(&table.legend.clone().with("mark", String::from(COMMITTED)))];
+        let mut legend = table.legend.clone().with("mark", String::from(COMMITTED));
+        let mut tiles = table.grid.columns.iter().flat_map(|column| column.tiles.iter().flatten());
+        if let Some(key) = table.legend_without_commits
+            && !tiles.any(|tile| tile.committed)
+        {
+            legend.key = key.into();
+        }
+
+        let mut notes = vec![catalog.format(&legend)];
         let first = table.grid.columns.first().map_or(1, |column| column.position);
         if first > 1 {
             notes.push(catalog.format(&UiText::plain("sequence.logs-omitted").with("count", first - 1)));

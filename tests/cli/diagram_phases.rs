@@ -242,3 +242,15 @@ fn the_lab_saves_the_same_drawing_and_replaces_no_file() {
     assert_eq!(read("raft.phases-2.svg"), diagram(&read("pic.png"), &AS_SVG));
     assert_eq!(read("raft.phases-3.svg"), diagram(&read("later.synod"), &WITH_LOGS));
 }
+
+#[test]
+fn figure_8_names_the_term_of_each_election_and_the_majority_but_no_unused_mark() {
+    let svg = diagram(FIGURE_8, &WITH_LOGS);
+    let elections = [3, 4, 4, 5].map(|term| format!("RequestVote (term {term},"));
+    assert_in_order(
+        &svg,
+        &[&elections[0], &elections[1], "entry 2 is on a majority", &elections[2], &elections[3]],
+    );
+    assert!(svg.contains("written in term 1") && !svg.contains('✓'), "{svg}");
+    assert!(diagram(FAILOVER, &WITH_LOGS).contains("✓ = this node knows"));
+}

@@ -480,6 +480,8 @@ fn every_sentence_is_used() {
                 .find_map(|form| key.strip_suffix(form));
         label.filter(|_| key.starts_with("message.")).map_or(key.clone(), String::from)
     });
+    // A result's form for an exported figure is used wherever the result is.
+    let all = all.map(|key| key.replace(".outcome-figure", ".outcome"));
     // The usual parts of a wording are used wherever the wording is.
     let is_part = |key: &String| {
         key.rsplit_once('.').is_some_and(|(wording, part)| PARTS.contains(&part) && used.contains(wording))

@@ -92,6 +92,12 @@ impl TrailRow {
         self.steps.last().is_some_and(|last| *last > step)
     }
 
+    /// Whether its messages are a candidate's requests for votes.
+    #[cfg(feature = "screen")]
+    pub(crate) fn asks_for_votes(&self) -> bool {
+        self.candidacy.is_some() && self.arrows.first().is_some_and(|arrow| !arrow.message.is_reply())
+    }
+
     /// The result before it is translated.
     pub fn result_text(&self) -> Option<&UiText> {
         self.result.as_ref().map(|sentence| &sentence.text)

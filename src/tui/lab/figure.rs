@@ -13,6 +13,7 @@ use crate::model::NodeNamesGuard;
 use crate::model::overview::NodeTable;
 use crate::session::Session;
 use crate::tui::widgets::lanes::{LaneScene, figure};
+use std::sync::Arc;
 
 /// The trail from one step to the current one.
 pub(crate) fn since(
@@ -31,6 +32,10 @@ pub(crate) fn since(
     let view = Viewpoint { history, moment: history.cursor(), facts: &facts, show: &map_show(&facts) };
     let mut rows = trail.last_rows(view, &[]);
     trail.elections.mark_rows(&mut rows, facts.step);
+    // No card shows a candidate's term here, so its request names it, as an outdated message does.
+    for row in rows.iter_mut().filter(|row| row.asks_for_votes()) {
+        Arc::make_mut(row).qualifiers.is_outdated = true;
+    }
 
     let (diagram, table) = (map_diagram(&facts), NodeTable::default());
     let map = map::scene(&diagram, &table, None);

@@ -3,6 +3,7 @@
 
 use super::past::{earlier_timeouts, fan_of};
 use super::{LaneScene, Lanes, Retrospect};
+use crate::account::Sentence;
 use crate::diagram::areas::Area;
 use crate::diagram::export::canvas;
 use crate::diagram::export::phases::{FigureRow, PhaseFigure, Shapes, Subject};
@@ -78,7 +79,7 @@ impl<'a> Lanes<'a, '_> {
 
         let is_on_lanes = shapes.subject == Subject::Cluster && !shapes.labels.is_empty();
         let sentence = row.result.as_ref().filter(|_| !is_on_lanes);
-        let mut result = sentence.map(|sentence| sentence.fitted(usize::MAX, catalog)).unwrap_or_default();
+        let mut result = sentence.map(|sentence| result_text(sentence, catalog)).unwrap_or_default();
         let mut tone = row.result.as_ref().map_or(Tone::Neutral, |sentence| sentence.tone());
         if row.has_violation {
             result = catalog.fill("sequence.with-violation", &[("text", result.into())]);
@@ -133,6 +134,16 @@ impl<'a> Lanes<'a, '_> {
         let walls = if subject == Subject::Cluster { Vec::new() } else { self.walls.clone() };
         let ink = ink_of(color, &self.painter.theme);
         Shapes { subject, symbols: points.into_iter().collect(), walls, labels, ink }
+    }
+}
+
+/// A figure has no words below it, so the catalog may have a fuller form of a result, whose key ends in `-figure`.
+fn result_text(sentence: &Sentence, catalog: &MessageCatalog) -> String {
+    let key = format!("{}-figure", sentence.text.key);
+    if catalog.has(&key) {
+        catalog.fill(&key, &sentence.text.values)
+    } else {
+        sentence.fitted(usize::MAX, catalog)
     }
 }
 
