@@ -174,6 +174,23 @@ impl Trail {
         Trail { hides_denials: true, ..Trail::after(history, start) }
     }
 
+    /// Changes whether denied votes are hidden. Returns whether rows were given up, which [`Trail::follow`] adds again.
+    #[cfg(feature = "screen")]
+    pub fn hide_denials(&mut self, hides: bool, history: &History) -> bool {
+        if std::mem::replace(&mut self.hides_denials, hides) == hides {
+            return false;
+        }
+
+        let is_denial =
+            |entry: &&Entry| entry.passage().is_some_and(|passage| news::is_denied_vote(&*passage.message));
+        let denials = self.rows.iter().flat_map(|row| &row.entries).filter(is_denial);
+        let first = denials.map(|entry| entry.moment).min().and_then(|moment| history.moment(moment));
+        let Some(first) = first else { return false };
+        self.truncate(history.depth(first.parent));
+        self.end = first.parent;
+        true
+    }
+
     /// Draws the message of this step, until another is named.
     #[cfg(feature = "screen")]
     pub fn lead_with(&mut self, step: Option<u64>) {

@@ -46,6 +46,11 @@ fn first_setup() -> Result<Setup, Diagnostic> {
     Ok(setup)
 }
 
+/// Whether a run has neither violated a guarantee nor contradicted a client.
+pub(super) fn is_safe(facts: &Facts) -> bool {
+    facts.safety().violations.is_empty() && facts.clients.contradiction.is_none()
+}
+
 impl Lab {
     /// A lab with Raft beside Multi-Paxos. It has no journal, so the user's last run can still be resumed.
     pub(crate) fn comparing_protocols() -> Result<Lab, Diagnostic> {
@@ -97,6 +102,11 @@ impl Lab {
         self.shows_comparison() && side::has_leader_in_title(&self.facts)
     }
 
+    /// Whether the other run is shown, and has violated a guarantee or contradicted a client.
+    pub(super) fn shows_other_run_failing(&self) -> bool {
+        self.shows_comparison() && self.compared_run.as_ref().is_some_and(|other| !is_safe(&other.facts))
+    }
+
     /// The bug that only the other run has.
     pub(super) fn compared_bug(&self) -> Option<&'static InjectedBug> {
         let other = self.compared_run.as_ref().filter(|other| matches!(other.kind, OtherRun::Rules(_)))?;
@@ -120,10 +130,6 @@ impl Lab {
                 return;
             }
             Some(earlier) => (earlier.trail, earlier.rows),
-            None if matches!(twin.other(), OtherRun::SameFaults(_)) => {
-                (Trail::of_lab(history, 0), Vec::new())
-            }
-            // As in a story, a denied vote may be the very difference.
             None => (Trail::after(history, 0), Vec::new()),
         };
 

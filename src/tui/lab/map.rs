@@ -83,6 +83,7 @@ pub(super) fn draw_lanes(painter: &mut Painter<'_>, area: Rect, rows: LaneRows, 
         card_rows: rows.cards,
         top_margin: rows.clients,
         bottom_margin: rows.margin,
+        has_wall_between_cards: lab.shows_comparison(),
         next: next.filter(|_| !lab.selection.is_hidden),
         ..lane_scene(&map, lab)
     };

@@ -110,8 +110,11 @@ impl StatusLine {
         if !has_title {
             right.push((injected_bugs(cx, wording), theme.warn));
         }
-        let is_safe = lab.facts.safety().violations.is_empty() && lab.facts.clients.contradiction.is_none();
-        right.push((verdict(cx, wording), if is_safe { theme.good() } else { theme.bad }));
+        let is_safe = super::comparison::is_safe(&lab.facts);
+        // Above two runs, a check mark would seem to vouch for both.
+        if !(is_safe && lab.shows_other_run_failing()) {
+            right.push((verdict(cx, wording), if is_safe { theme.good() } else { theme.bad }));
+        }
         // The hints of a failing run cite step numbers, which then matter more than that the run is paused.
         let is_at_stop = lab.is_watching() && !lab.clock.playing;
         if squeeze < Squeeze::NoPlayback && lab.clock.has_played && !is_at_stop {

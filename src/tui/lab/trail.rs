@@ -30,6 +30,12 @@ impl Lab {
         let moment = history.cursor();
         let recent_after = history.depth(self.cache.narration.from);
 
+        // In a story or beside another run, a denied vote may be the very point.
+        let hides_denials = self.session.twin().is_none() && self.story_of_run().is_none();
+        if self.trail.hide_denials(hides_denials, history) {
+            self.cache.trail.rows.clear();
+        }
+
         // Beside another run, a heartbeat that only this side draws would pass for a difference.
         let lead = self.cache.narration.account().filter(|_| self.session.twin().is_none());
         self.trail.lead_with(lead.map(|account| account.step.number));

@@ -76,6 +76,8 @@ pub struct LaneScene<'a> {
     pub has_numbers: bool,
     /// Whether the picture is one of two. It then has short labels, and blank rows between its round trips if there is room.
     pub is_compared: bool,
+    /// Whether a wall separates the cards even above rows from before its partition, so that two runs have the same cards.
+    pub(crate) has_wall_between_cards: bool,
     /// Whether rows below the lanes name the faults of the network.
     pub has_notes: bool,
     /// The fields that the labels of messages spell out.
@@ -108,6 +110,7 @@ impl<'a> LaneScene<'a> {
             facts: None,
             has_numbers: false,
             is_compared: false,
+            has_wall_between_cards: false,
             has_notes: true,
             message_fields: &[],
             cuts_values: false,
@@ -210,7 +213,7 @@ impl<'a> Lanes<'a, '_> {
         self.set_groups(scene.map.diagram.groups());
         self.draw_cards();
         // Above rows from before the partition, its wall would seem to have been there first.
-        if plan.trail.first().is_none_or(|row| row.groups.len() > 1) {
+        if scene.has_wall_between_cards || plan.trail.first().is_none_or(|row| row.groups.len() > 1) {
             self.draw_walls(head);
         }
 

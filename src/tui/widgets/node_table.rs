@@ -65,6 +65,8 @@ pub struct TableView<'a> {
     pub shrinks: bool,
     /// Whether what the last step has changed is underlined. It is bold in any case.
     pub underlines: bool,
+    /// Whether a lost request is named in the row of headings if there is no other room.
+    pub names_losses: bool,
 }
 
 /// Where the parts of a table were drawn, for clicks.
@@ -118,6 +120,7 @@ impl<'a> TableView<'a> {
             grid_width: None,
             shrinks: false,
             underlines: true,
+            names_losses: true,
         }
     }
 

@@ -138,8 +138,8 @@ fn bugs_title(facts: &Facts, catalog: &MessageCatalog) -> String {
 
 /// Says how to see the point of the other run's bug, as long as the user's commands do not bring it out.
 fn bug_remark(other: &Facts, cx: Context<'_>) -> Option<String> {
-    let is_harmless = other.safety().violations.is_empty() && other.clients.contradiction.is_none();
-    (is_harmless && cx.lab.compared_bug().is_some()).then(|| cx.catalog.get("versus.bug-harmless").into())
+    (super::is_safe(other) && cx.lab.compared_bug().is_some())
+        .then(|| cx.catalog.get("versus.bug-harmless").into())
 }
 
 /// Says why Multi-Paxos does not replace its leader although it could: ours has no failure detector.

@@ -112,7 +112,9 @@ fn draw_around_picture(
     }
     let logs = cut_top(&mut rest, parts.table);
     if !logs.is_empty() {
-        TableView { columns: Some(&[]), shrinks: true, ..TableView::new(side.table) }.draw(painter, logs);
+        // The list of requests says which of them are lost.
+        TableView { columns: Some(&[]), shrinks: true, names_losses: false, ..TableView::new(side.table) }
+            .draw(painter, logs);
     }
     painter.lines(below(rest, parts.margin), &side.request_lines(parts.requests.into(), columns, cx));
     picture
@@ -150,6 +152,7 @@ fn draw_other_picture(painter: &mut Painter<'_>, area: Rect, card_rows: u16, lab
         recent_after: twin.history().depth(before_key),
         has_results: true,
         prefers_trail: true,
+        has_wall_between_cards: true,
         loss: twin.history().present().loss(),
         facts: Some(&other.facts),
         ..LaneScene::new(&map)

@@ -64,7 +64,7 @@ pub(super) fn draw(
         [right_of(grid_end + 1, heading_row), right_of(spare_end + 1, spare_row)],
         &columns,
     );
-    if spare_row.is_empty() {
+    if spare_row.is_empty() && view.names_losses {
         observations::cover_with_losses(painter, heading_row, grid_end, grid, &unplaced);
     }
 

@@ -215,7 +215,7 @@ fn a_request_before_the_first_election_needs_only_one_ballot() {
     press(&mut app, "→*5");
     assert!(is_last_write_confirmed(&twin(&app)));
     assert_eq!(twin(&app).newest_leader().unwrap().status.epoch, 1);
-    assert_shows(&mut app, "Your own run is idle.");
+    assert_shows(&mut app, "Your side has nothing left to do.");
 }
 
 #[test]
@@ -250,7 +250,7 @@ fn a_narrow_card_has_its_symbol_if_it_is_selected_but_not_if_its_leader_is_stale
     let mut app = home_lab("raft", &format!("{OPEN} <elect-leader>"));
     assert_shows(&mut app, "[n1]●");
     press(&mut app, "x [Isolate] →*4 2 k");
-    assert_shows(&mut app, "n1 [n2]⊗ n3 n4● n5");
+    assert_shows(&mut app, "n1 ┃[n2]⊗ n3 n4● n5");
 }
 
 #[test]
@@ -297,7 +297,7 @@ fn a_bug_that_has_done_no_harm_says_how_to_see_some() {
 }
 
 #[test]
-fn a_bug_that_has_violated_a_guarantee_needs_no_remark() {
+fn a_bug_that_has_violated_a_guarantee_gets_no_remark_and_no_check_mark() {
     let script =
         "cluster raft nodes=3\ntimeout n1\ntimeout n2\ndeliver n1>n3 vote\ndeliver n2>n3 vote\nsettle\n";
     let mut app = home_lab("raft", ":");
@@ -307,6 +307,10 @@ fn a_bug_that_has_violated_a_guarantee_needs_no_remark() {
     app.screens.lab_mut().unwrap().compare(Some(OtherRun::toggled([bug], &[])));
     assert!(!twin(&app).ledger.violations.is_empty());
     assert!(!shown(&mut app).contains("No violation so far."));
+    assert!(!shown(&mut app).contains("✓ no violation"));
+
+    press(&mut app, "esc");
+    assert_shows(&mut app, "✓ no violation");
 }
 
 /// A script in which this many writes wait at a leader without a majority.

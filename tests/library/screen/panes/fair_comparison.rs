@@ -76,6 +76,46 @@ fn raft_does_not_replicate_a_write_whose_proposer_crashed_before_it_could_propos
     assert_eq!(both(&app).map(|facts| holders(&facts, "x=1")), [[], []]);
 }
 
+#[test]
+fn after_lost_acknowledgments_a_crash_finds_both_sides_waiting_or_both_confirmed() {
+    let mut seen = Vec::new();
+    for steps in 0..12 {
+        let spaces = "space ".repeat(steps);
+        let mut app = home_lab("raft", &format!("{START} c enter → d d d d {spaces}"));
+        let [raft, paxos] = both(&app).map(|facts| answers(&facts));
+        assert_eq!(raft, paxos, "after {steps} steps");
+        seen.push(raft[1]);
+
+        press_without_frames(&mut app, "1 k →*6");
+        let [raft, paxos] = both(&app).map(|facts| answers(&facts));
+        assert_eq!(raft, paxos, "after {steps} steps and a crash");
+    }
+    assert_eq!((seen[0], seen[11]), ("waiting", "confirmed"));
+}
+
+#[test]
+fn both_rows_of_nodes_have_the_wall_of_a_partition() {
+    let screen = screen(&mut home_lab("raft", &format!("{START} x [in the minority]")), (120, 30));
+    assert_eq!(screen.lines().nth(2).unwrap().matches('┃').count(), 2, "{screen}");
+}
+
+#[test]
+fn denied_votes_have_a_row_for_as_long_as_runs_are_compared() {
+    let mut app = home_lab("raft", &format!("{START} 5 k 1 c enter →*3 1 k 5 r 5 t →*2 5 c enter"));
+    assert_shows(&mut app, "✗ denied");
+    press(&mut app, "esc");
+    assert!(!shown(&mut app).contains("✗ denied"));
+    press(&mut app, "v [Compare runs] [Multi-Paxos]");
+    assert_shows(&mut app, "✗ denied");
+}
+
+#[test]
+fn a_lost_write_is_named_only_in_the_list_of_requests() {
+    let keys = format!("{START} x [in the minority] c enter →*12 c enter →*4 x [Heal] →*12");
+    let screen = screen(&mut home_lab("raft", &keys), (120, 30));
+    assert!(screen.contains("can never commit") && !screen.contains("is lost"), "{screen}");
+}
+
 /// Checks that after these keys, the twin's trail ends with one row for each label, which reaches that many nodes.
 fn assert_trail_ends_with(keys: &str, labels: &[&str], nodes: usize) {
     let screen = screen(&mut home_lab("raft", &format!("{START} {keys}")), (120, 50));
