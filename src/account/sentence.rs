@@ -74,7 +74,7 @@ impl Sentence {
     }
 
     /// The clause without details. While it is wider than `columns`, it gives up its addition, the members in a change of
-    /// members, the names in a list of nodes, and at last its subject.
+    /// members, the names in a list of nodes, its subject, and at last both.
     #[cfg(feature = "screen")]
     pub fn fitted(&self, columns: usize, catalog: &MessageCatalog) -> String {
         let catalog = catalog.language.with_detail(false).catalog();
@@ -92,9 +92,11 @@ impl Sentence {
             }
         }
         let named = catalog.format(&text);
-        let counted = with_count_of_nodes(&named, &text.values, catalog);
-        let mut shorter = [named, counted.clone()].into_iter().chain(catalog.format_after("node", &text));
-        shorter.find(fits).unwrap_or(counted)
+        let predicate = NODE_ARGUMENTS.iter().find_map(|subject| catalog.format_after(subject, &text));
+        let count = |clause: &str| with_count_of_nodes(clause, &text.values, catalog);
+        let clauses = std::iter::once(&named).chain(&predicate);
+        let mut shorter = clauses.flat_map(|clause| [clause.clone(), count(clause)]);
+        shorter.find(fits).unwrap_or_else(|| count(&named))
     }
 
     /// The clause without its subject, if it begins with the acting node.
