@@ -140,6 +140,8 @@ pub struct Round {
     pub(crate) first_phase: usize,
     /// Whether it is one of several elections of a term, none of which can be won.
     pub(crate) is_split_vote: bool,
+    /// Whether a higher ballot has preempted it, although its owner still counts replies.
+    pub(crate) is_preempted: bool,
     /// Which messages are its own.
     pub(crate) topic: Topic,
     /// The color of the round's term or ballot, or 0.

@@ -109,6 +109,7 @@ fn remainder(slots: &Slots, round: &Round) -> Option<UiText> {
     let (key, group) = match (slots.state, &slots.groups[..]) {
         (SlotsState::Beaten, _) if round.is_split_vote => return Some("tracker.split-vote".into()),
         (SlotsState::Beaten, _) => return Some(beaten_key(slots.wanted).into()),
+        (SlotsState::Waiting, _) if round.is_preempted => return Some("observed.preempted".into()),
         (SlotsState::Waiting, [group]) => (awaited_key(slots.wanted), group),
         (SlotsState::RuleChanged | SlotsState::Passed, [group]) => ("tracker.missing-with-bug", group),
         _ => return None,

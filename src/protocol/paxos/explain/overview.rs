@@ -279,7 +279,7 @@ pub(crate) fn preempted(round: Round, ballot: Ballot, blockers: NodeSet, facts: 
     let mut arriving = facts.messages.iter().filter(|flight| facts.can_arrive(flight));
     let is_awaiting =
         round.slots.is_some() && arriving.any(|flight| ballot_of(flight.message()) == Some(ballot));
-    let own_view = is_awaiting.then(|| Box::new(round.clone()));
+    let own_view = is_awaiting.then(|| Box::new(Round { is_preempted: true, ..round.clone() }));
 
     let sentence = UiText::plain("round.preempted").with("ballot", ballot).with("names", blockers);
     Round { own_view, ..round.stopped("tracker.preempted", sentence) }

@@ -87,9 +87,9 @@ fn rounds(source: &Source<'_>, repairs: &[Repair]) -> Vec<Round> {
 fn explained_votes(raft: &Raft, source: &Source<'_>) -> Option<Tally> {
     let message = source.explained.filter(|_| raft.role == Role::Candidate)?;
     let votes = status::votes(raft, source.facts);
-    let is_own =
-        votes.exchange.is_request(message, message.to()) || votes.exchange.is_grant(message, message.from());
-    is_own.then_some(votes)
+    let is_reply =
+        votes.exchange.has_reply_type(message) && message.to() == raft.id && message.epoch() >= raft.term();
+    (is_reply || votes.exchange.is_request(message, message.to())).then_some(votes)
 }
 
 /// How close a server is to leading its term: the number of its votes, and more than any such number for a leader.
