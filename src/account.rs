@@ -74,6 +74,7 @@ impl Account {
         account.replace_changed_checks(scene);
         event::explain_restart(&mut account, scene);
         event::explain_heal(&mut account, scene);
+        event::explain_loss(&mut account, scene);
         account.omit_unheard_replies(scene.cluster.clients());
         account
     }

@@ -158,6 +158,16 @@ fn message_statement(step: &Step, message: &dyn AnyEnvelope) -> Statement {
     statement
 }
 
+/// Blames the cut for a message whose receiver is also down. The message meets the cut first.
+pub(super) fn explain_loss(account: &mut Account, scene: &Scene<'_>) {
+    if Obstacle::of(scene.step) == Some(Obstacle::ReceiverDown)
+        && let Some(message) = scene.step.message()
+        && scene.cluster.facts().is_cut(message.from(), message.to())
+    {
+        account.event.wording.key = "account.cut-off".into();
+    }
+}
+
 /// Rewords a `heal` of all links if no link has been cut or slowed since the previous one.
 pub(super) fn explain_heal(account: &mut Account, scene: &Scene<'_>) {
     if account.step.event != Event::Heal(None) {

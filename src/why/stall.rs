@@ -115,11 +115,15 @@ impl Stall {
 
             // News is neither asked for nor confirmed, and the round's own sentence has named who lacks it.
             let is_about_reply = matches!(standing, Standing::Unconfirmed | Standing::NotAsked);
-            if (exchange.grant.is_some() || !is_about_reply) && !is_told(&standing, node, words) {
+            if exchange.grant.is_some() || !is_about_reply {
                 standings.push((node, standing));
             }
         }
 
+        // A sentence names all nodes with its standing, unless the words already tell of each.
+        let untold = standings.iter().filter(|(node, standing)| !is_told(standing, *node, words));
+        let news: Vec<&str> = untold.map(|(_, standing)| standing.key()).collect();
+        standings.retain(|(_, standing)| news.contains(&standing.key()));
         self.sentences.extend(describe(exchange.owner, &standings));
     }
 }

@@ -89,7 +89,7 @@ impl Standing {
     }
 
     /// The catalog key of a short sentence about the nodes `names` in the round of `node`.
-    fn key(&self) -> &'static str {
+    pub(super) fn key(&self) -> &'static str {
         match self {
             Standing::Down => "round.down",
             Standing::Paused => "round.paused",

@@ -161,12 +161,14 @@ fn add_passive_context(account: &mut Account, scene: &Scene<'_>) {
     }
 }
 
-/// Removes the Acks up to the newest write of which the phase says whether its client is answered.
+/// Removes a primary's Acks up to the newest write of which the phase says whether that primary has answered it.
 fn drop_earlier_acks(statements: &mut Vec<Statement>, _: &Scene<'_>) {
     let answers = statements.iter().filter(|statement| statement.follows_any(&[&TELL, &WAIT]));
-    let answered = answers.map(|answer| answer.number("number")).max();
-    statements
-        .retain(|statement| !statement.follows(&BACKUP_HAS) || Some(statement.number("number")) > answered);
+    let answered: Vec<_> = answers.map(|answer| (answer.node(), answer.number("number"))).collect();
+    let is_covered = |ack: &Statement| {
+        answered.iter().any(|(primary, number)| *primary == ack.node() && *number >= ack.number("number"))
+    };
+    statements.retain(|statement| !statement.follows(&BACKUP_HAS) || !is_covered(statement));
 }
 
 /// Names the backups that a waiting primary has not heard from.

@@ -12,7 +12,7 @@ use super::message::COMMAND;
 use crate::model::overview::{
     Count, NodeRow, NodeTable, Overview, Pattern, Round, Source, StateColumn, Tile, log_grid, store_line,
 };
-use crate::model::{Command, Datum, Facts, Log, NodeFacts, NodeSet, Request, UiText};
+use crate::model::{Command, Datum, Facts, Log, NodeFacts, NodeId, NodeSet, Request, UiText};
 
 const PHASES: [&str; 2] = ["tracker.broadcast", "tracker.execute"];
 const EXECUTE_PHASE: usize = 1;
@@ -78,7 +78,15 @@ fn round(write: &Request, writes: &[&Request], facts: &Facts) -> Round {
     let round = if requests > 1 {
         Round { sentence: Some(text("round.unapplied-repeat").with("names", lacking)), ..round }
     } else {
-        round.spreading(vec![Pattern::of(&COMMAND).with("text", command)], lacking, text("round.unapplied"))
+        let has_other_gap = |node: &NodeId| has_other_gap(&facts.nodes[node.index()], command, writes, facts);
+        let others: NodeSet = lacking.iter().filter(has_other_gap).collect();
+        let key = match others.len() {
+            0 => "round.unapplied",
+            count if count == lacking.len() => "round.unapplied-more",
+            _ => "round.unapplied-some-more",
+        };
+        let news = vec![Pattern::of(&COMMAND).with("text", command)];
+        round.spreading(news, lacking, text(key).with("others", others))
     };
     match facts.nodes.len() - lacking.len() {
         0 => round,
@@ -86,6 +94,13 @@ fn round(write: &Request, writes: &[&Request], facts: &Facts) -> Round {
             round.at(EXECUTE_PHASE, Some(Count::new("tracker.count-nodes", executors, facts.nodes.len())))
         }
     }
+}
+
+/// Whether a node that lacks a command also lacks another, which is not on its way.
+fn has_other_gap(node: &NodeFacts, command: &Command, writes: &[&Request], facts: &Facts) -> bool {
+    let coming = facts.messages.iter().filter(|flight| flight.message().to() == node.id);
+    let others_coming = coming.filter(|flight| flight.field("text") != Some(command.into())).count();
+    executed(node).last_index() as usize + others_coming + 1 < writes.len()
 }
 
 fn times_executed(node: &NodeFacts, command: &Command) -> usize {

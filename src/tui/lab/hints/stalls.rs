@@ -1,7 +1,7 @@
 //! Decides when the lab reports a stalled round, and which keys it offers then.
 
 use crate::account::Explanation;
-use crate::model::NodeId;
+use crate::model::{NodeId, UiText};
 use crate::sim::Step;
 use crate::tui::lab::{Lab, Notice};
 use crate::why::stall::Stall;
@@ -30,14 +30,17 @@ impl Lab {
         let mut stall =
             Stall::find(&self.cache.overview.rounds, matters, words, self.session.history(), &self.facts)?;
         let is_final = stall.needs_ballot || !(stall.has_advice || self.has_scheduled_event());
-        let wants_hint = (is_final || self.is_stall_of_tour(stall.owner)) && !self.is_replaying();
+        // Only in a protocol with majorities does a new round make up for one that has stalled for good.
+        let needs_new_round = is_final && self.facts.decides_by_majority();
+        let wants_hint = (needs_new_round || self.is_stall_of_tour(stall.owner)) && !self.is_replaying();
         if stall.has_cut && stall.lacks_nodes {
             stall.sentences.extend(self.recovery_hint());
         } else if stall.has_cut {
             stall.sentences.push(advice.into());
         } else if wants_hint && self.mode.task().is_none() && !self.shows_trace() {
-            // The notice covers the hint.
-            stall.sentences.extend(self.recovery_hint().or_else(|| self.tour_hint()));
+            // The notice covers the hint. Healing would pass for a remedy, even if nothing will cross the link.
+            let helps = |hint: &UiText| hint.key != "hint.cut" || self.has_scheduled_event();
+            stall.sentences.extend(self.recovery_hint().or_else(|| self.tour_hint().filter(helps)));
         }
         (!stall.sentences.is_empty()).then_some(Notice::Stall(stall.sentences))
     }

@@ -177,6 +177,10 @@ fn fact(name: &str) -> Option<Check> {
         "unapplied" | "unapplied-repeat" => {
             |claim| claim.names() == claim.raw.those(|node| !tracker::has_applied(claim, node))
         }
+        "unapplied-more" | "unapplied-some-more" => |claim| {
+            claim.names() == claim.raw.those(|node| !tracker::has_applied(claim, node))
+                && claim.each_of("others", |node| tracker::lacks_other_command(claim, node))
+        },
         "unreplicated" => |claim| {
             let mut own = claim.raw.steps.iter().filter(|step| step.node == Some(claim.node("node").id));
             let has_answered =

@@ -193,7 +193,16 @@ pub fn knows(claim: Claim<'_>, node: &NodeFacts) -> bool {
 
 /// Whether a replica has applied a command as often as it was requested.
 pub fn has_applied(claim: Claim<'_>, node: &NodeFacts) -> bool {
-    let command = claim.value("value").to_string();
+    has_applied_command(&claim.value("value").to_string(), claim, node)
+}
+
+pub fn lacks_other_command(claim: Claim<'_>, node: &NodeFacts) -> bool {
+    let writes = claim.now().clients.newest().filter(|(_, request)| request.mode.is_none());
+    let mut commands = writes.map(|(_, request)| request.command.to_string());
+    commands.any(|it| it != claim.value("value").to_string() && !has_applied_command(&it, claim, node))
+}
+
+fn has_applied_command(command: &str, claim: Claim<'_>, node: &NodeFacts) -> bool {
     let requests = claim.now().clients.newest().filter(|(_, request)| *request.command == *command).count();
     let entries = node.log().unwrap().entries();
     entries.iter().filter(|(_, entry)| entry.to_string() == command).count() >= requests
