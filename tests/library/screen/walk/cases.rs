@@ -66,6 +66,69 @@ fn check_small(protocol: &str, options: &[(&str, &str)], run: &str) {
     check_keys(User::in_lab(session(protocol, &settings), NARROW, Language::En), run).assert_none(protocol);
 }
 
+/// Checks a run as free play prints it, in both languages.
+fn check_free_play(protocol: &str, flags: &str, size: (u16, u16), run: &str) {
+    let settings: Vec<_> = flags.split("--").filter_map(|flag| flag.trim().split_once(' ')).collect();
+    for language in [Language::En, Language::Zh] {
+        check_keys(User::in_lab(session(protocol, &settings), size, language), run).assert_none(flags);
+    }
+}
+
+#[test]
+fn a_denied_vote_keeps_its_election_in_the_tracker() {
+    let flags = "--nodes 3 --seed 848 --option prevote=on --option check_quorum=on";
+    let run = "space,→,→,space,→,→,→,→,→,→,→,→,c,c,c,1 k,k,→,→,→,1 r,→,→,→,3 t,→,→,1 k,k";
+    check_free_play("raft", flags, NARROW, run);
+}
+
+#[test]
+fn a_notice_adds_that_a_voter_who_refused_is_down() {
+    let run = "→,→,space,→,→,space,→,c,3 t,1 c,→,space,2 k,1 k,→";
+    check_free_play("raft", "--nodes 3 --seed 644 --option members=3", (120, 30), run);
+}
+
+#[test]
+fn a_late_ack_is_not_a_confirmation_of_the_newest_write() {
+    check_free_play("passive", "--nodes 6 --seed 531", NARROW, "→,→,→,→,→,c,5 k,2 c,→,5 r,space,4 c,→");
+}
+
+#[test]
+fn a_result_about_many_senders_is_whole() {
+    check_free_play("raft", "--nodes 6 --seed 199", (120, 30), "→,space,5 k,5 r,4 c,→,→,→,→");
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn seven_nodes_with_several_requests_are_told_consistently() {
+    let run = "→,7 k,→,→,→,space,7 c,→,4 c,6 c,→,→,→,→,→,→,5 c,→,c,space,7 r,→";
+    check_free_play("raft", "--nodes 7 --seed 761", super::LARGE, run);
+
+    let flags = "--nodes 7 --seed 177 --option prevote=on --option members=5";
+    let run = "space,5 k,5 r,→,→,→,→,→,→,→,→,7 c,→,2 k,2 r,→,3 c,space,→,c,→,→,1 t,space,5 c,→,→,→,3 c,→";
+    check_free_play("raft", flags, super::LARGE, run);
+}
+
+#[test]
+fn a_notice_names_every_node_that_is_cut_off() {
+    check_free_play("passive", "--nodes 3", (120, 30), "c,c,space,x,→,c,→");
+    check_free_play("two-phase-commit", "--nodes 6 --seed 154", NARROW, "→,→,→,6 c,→,x 1,→,→");
+}
+
+#[test]
+fn a_notice_tells_of_all_missed_commands_and_promises_no_repair() {
+    check_free_play("active", "--nodes 3", (120, 30), "c,c,space,d,2 k,→,x,c,→");
+}
+
+#[test]
+fn a_message_to_a_dead_node_is_lost_at_the_wall() {
+    check_free_play("raft", "--nodes 3", NARROW, "W,c,space,x,c,→,3 t,→,→,c,1 k,→,→");
+}
+
+#[test]
+fn a_preempted_ballot_is_preempted_in_the_tracker_too() {
+    check_small("paxos", &[], "→,c,→,→,k,k");
+}
+
 #[test]
 fn trackers_follow_refusals_and_open_rounds() {
     check_small("two-phase-commit", &[], "→,→,→,→,c,→,1 k,→");

@@ -21,7 +21,15 @@ pub const RULES: &[Rule] = &[
         advice_among(&REQUESTS, frame)?;
         has_majority(frame)
     }),
-    rule("Hint: a cluster that is stalled for good has no key", &[PAXOS, MULTI_PAXOS, ACTIVE], stall_has_key),
+    rule("Hint: a cluster that is stalled for good has no key", &[PAXOS, MULTI_PAXOS], stall_has_key),
+    rule(
+        "Hint: it offers healing as the remedy for a round that nothing will resume",
+        &[PAXOS, ACTIVE],
+        |frame| {
+            let last = advice(frame).filter(|_| is_stalled_for_good(frame) && is_cut(frame.app))?;
+            Some(!has_key(last, "hint.cut"))
+        },
+    ),
     rule("Hint: it restarts another node than the footer", WITH_MAJORITIES, restarts_node_of_footer),
     rule(
         "Hint: it explains the bar of a timer again, or after a fault",
@@ -71,10 +79,16 @@ fn new_ballot_is_possible(frame: &Frame<'_>) -> Verdict {
     Some(is_cut(frame.app) || position + 1 < texts.len())
 }
 
-/// A text that names keys has them between backticks, or has another form for touch screens.
+fn is_stalled_for_good(frame: &Frame<'_>) -> bool {
+    frame.lab.session.present().next().is_none() && matches!(frame.lab.notice, Some(Notice::Stall(_)))
+}
+
+/// One key helps if it leads to a majority, or to a new round in a whole network.
 fn stall_has_key(frame: &Frame<'_>) -> Verdict {
-    let is_still = frame.lab.session.present().next().is_none();
-    let last = advice(frame).filter(|_| is_still && matches!(frame.lab.notice, Some(Notice::Stall(_))))?;
+    let can_be_helped = !has_majority(frame)? || !is_cut(frame.app);
+    let last = advice(frame).filter(|_| can_be_helped && is_stalled_for_good(frame))?;
+
+    // A text that names keys has them between backticks, or has another form for touch screens.
     let has_keys =
         frame.forms(last)[0].contains('`') || frame.app.catalog().has(&format!("{}-touch", last.key));
 

@@ -4,11 +4,12 @@
 
 use super::frame::{Frame, RawStep, argument, has_key, is_refusal, is_reply, named};
 use super::rule::{
-    ACTIVE, EVERYWHERE, MULTI_PAXOS, PAXOS, RAFT, Rule, TWO_PHASE_COMMIT, Verdict, each, rule,
+    ACTIVE, EVERYWHERE, MULTI_PAXOS, PASSIVE, PAXOS, RAFT, Rule, TWO_PHASE_COMMIT, Verdict, each, rule,
 };
 use super::words::steps_behind;
 use ratatui::layout::Rect;
 use synod::i18n::Language;
+use synod::model::overview::{RoundState, SlotsState};
 use synod::model::{Datum, NodeId, NodeSet, UiText};
 use synod::tui::lab::Notice;
 
@@ -26,6 +27,21 @@ pub const RULES: &[Rule] = &[
     rule("Words: they count replies, and omit the refusals among them", &[RAFT], counts_have_refusals),
     rule("Words: a veto is not the outcome", &[TWO_PHASE_COMMIT], veto_is_outcome),
     rule("Notice: it repeats the words", REFUSING, notice_adds_news),
+    rule(
+        "Notice: it names only some of the voters that are down or cut off",
+        &[RAFT, PAXOS, MULTI_PAXOS, TWO_PHASE_COMMIT, PASSIVE],
+        notice_names_all,
+    ),
+    rule(
+        "Notice: it names one of several commands that a replica has missed",
+        &[ACTIVE],
+        notice_has_all_gaps,
+    ),
+    rule(
+        "Words: they blame a dead receiver for a loss at the wall",
+        &[RAFT, TWO_PHASE_COMMIT, PASSIVE],
+        wall_comes_first,
+    ),
 ];
 
 /// The arguments by which a rule says which part of a log or which transaction it is about.
@@ -95,7 +111,7 @@ fn fellows_are_named(frame: &Frame<'_>) -> Verdict {
     // The receivers of a broadcast differ, and the senders of its replies.
     let mut fellows = NodeSet::default();
     for text in sentences.iter().filter(|text| text.key.starts_with("rule.")) {
-        for told in steps_behind(text, frame) {
+        for told in steps_behind(text, frame).into_iter().filter(|raw| is_stated(raw, text)) {
             let Some(message) = told.delivered() else { continue };
             let others = steps_to_tell(frame).iter().filter(|raw| did_the_same(raw, told));
             for other in others.filter_map(RawStep::delivered).filter(|other| other.id() != message.id()) {
@@ -111,6 +127,13 @@ fn fellows_are_named(frame: &Frame<'_>) -> Verdict {
         }
     }
     each(fellows.iter(), |node| sentences.iter().any(|text| is_mentioned(node, text)))
+}
+
+/// A sentence that says how far a node has confirmed is not about that node's lower confirmations.
+fn is_stated(raw: &RawStep, text: &UiText) -> bool {
+    let is_confirmation = raw.delivered().is_some_and(is_reply) && prints(text, "from");
+    let mut printed = ["match", "number"].into_iter().filter(|name| is_confirmation && prints(text, name));
+    printed.all(|name| raw.step.reasons.iter().any(|reason| reason.value(name) == argument(text, name)))
 }
 
 /// The numbers in a value such as `2` or `1–3, 5`.
@@ -212,11 +235,67 @@ fn notice_adds_news(frame: &Frame<'_>) -> Verdict {
     each(texts, |text| {
         let mut names = named(text, "names").iter();
         if has_key(text, "round.refused") {
-            !names.any(|node| is_told(node, |text| text.key.ends_with(".refused")))
+            !names.all(|node| is_told(node, |text| text.key.ends_with(".refused")))
         } else if has_key(text, "round.down") || has_key(text, "round.cut-off") {
-            !names.any(|node| is_told(node, |text| prints(text, "to")))
+            !names.all(|node| is_told(node, |text| prints(text, "to")))
         } else {
             !prints(text, "have") || !named(text, "node").iter().any(is_counted)
         }
+    })
+}
+
+fn notice_names_all(frame: &Frame<'_>) -> Verdict {
+    let Some(Notice::Stall(texts)) = &frame.lab.notice else { return None };
+    let facts = &frame.lab.facts;
+
+    let lists = texts.iter().filter(|text| has_key(text, "round.down") || has_key(text, "round.cut-off"));
+    let verdicts = lists.filter_map(|text| {
+        let owner = named(text, "node").iter().next()?;
+        let mut rounds = frame.lab.cache.overview.rounds.iter();
+        let round = rounds.rfind(|round| round.node == Some(owner) && round.state != RoundState::Done)?;
+        let slots = round.slots.as_ref().filter(|slots| slots.state != SlotsState::Passed)?;
+
+        // A transaction involves only some of the participants.
+        let is_involved = |node: NodeId| {
+            let transaction = Some(argument(&round.title, "index"));
+            facts.profile.name != TWO_PHASE_COMMIT
+                || frame.sent().any(|it| it.to() == node && it.field("transaction") == transaction)
+        };
+        let is_missing = |node: &NodeId| {
+            *node != owner
+                && is_involved(*node)
+                && slots.groups.iter().all(|group| !group.filled.contains(node))
+                && !frame.in_flight().any(|reply| reply.from() == *node && reply.to() == owner)
+        };
+        let is_alike = |node: &NodeId| {
+            let is_down = facts.down().contains(*node);
+            if has_key(text, "round.down") { is_down } else { !is_down && facts.is_cut(owner, *node) }
+        };
+        let mut alike = frame.voters_of(owner).iter().filter(is_missing).filter(is_alike);
+        Some(alike.all(|node| named(text, "names").contains(node)))
+    });
+    each(verdicts, |names_all| names_all)
+}
+
+fn notice_has_all_gaps(frame: &Frame<'_>) -> Verdict {
+    let Some(Notice::Stall(texts)) = &frame.lab.notice else { return None };
+    let keys = ["round.unapplied", "round.unapplied-more", "round.unapplied-some-more"];
+    let text = texts.iter().find(|text| keys.iter().any(|key| has_key(text, key)))?;
+
+    each(named(text, "names").iter(), |node| {
+        let dropped = frame.steps.iter().filter(|raw| raw.delivered().is_none()).filter_map(RawStep::message);
+        let mut lost = dropped.filter(|command| command.to() == node);
+        let has_other_gap = lost.any(|command| command.field("text") != Some(argument(text, "value")));
+        has_other_gap == (has_key(text, keys[1]) || is_named("others", node, text))
+    })
+}
+
+/// The picture ends a message at the wall, whatever has become of its receiver.
+fn wall_comes_first(frame: &Frame<'_>) -> Verdict {
+    let sentences = sentences(frame);
+    let losses = sentences.iter().filter(|text| has_key(text, "account.undeliverable.outcome"));
+    each(losses, |text| {
+        let is_cut = |from| named(text, "to").iter().any(|to| frame.lab.facts.is_cut(from, to));
+        !named(text, "from").iter().any(is_cut)
     })
 }

@@ -1,9 +1,10 @@
 //! The walk's rules for the status line, the wall of a partition and the bands of ballots.
 
-use super::frame::{Frame, has_key, named};
+use super::frame::{Frame, argument, has_key, named};
 use super::rule::{
     ACTIVE, MULTI_PAXOS, PASSIVE, PAXOS, RAFT, Rule, TWO_PHASE_COMMIT, Verdict, WITH_MAJORITIES, each, rule,
 };
+use super::tracker::tracked;
 use ratatui::layout::Rect;
 use synod::model::overview::Overview;
 use synod::model::{Ballot, Datum, UiText};
@@ -24,6 +25,11 @@ pub const RULES: &[Rule] = &[
         let now = preempted(&frame.lab.cache.overview);
         each(preempted(&frame.before.overview), |ballot| now.contains(&ballot))
     }),
+    rule(
+        "Band: it calls a ballot preempted, while the tracker only awaits replies",
+        &[PAXOS],
+        tracker_agrees_with_bands,
+    ),
     rule("Band: it stands on the frame of its pane", &[PAXOS], bands_are_inside),
 ];
 
@@ -78,6 +84,20 @@ fn preempted(overview: &Overview) -> Vec<Ballot> {
     let preempted =
         bands.filter(|band| band.outcome.as_ref().is_some_and(|it| has_key(&it.text, "observed.preempted")));
     preempted.map(|band| band.ballot).collect()
+}
+
+fn tracker_agrees_with_bands(frame: &Frame<'_>) -> Verdict {
+    let preempted = preempted(&frame.lab.cache.overview);
+    let rows = tracked(frame).zip(frame.layout.tracker.rows());
+    let of_preempted = rows.filter(|(round, _)| {
+        preempted.iter().any(|ballot| argument(&round.title, "ballot") == (*ballot).into())
+    });
+    each(of_preempted.filter_map(|(round, row)| Some((round.slots.as_ref()?, row))), |(slots, row)| {
+        let awaits = |key| UiText::plain(key).with("missing", slots.groups[0].missing());
+        !["tracker.awaits-promises", "tracker.awaits-acceptances"]
+            .into_iter()
+            .any(|key| frame.shows(row, &awaits(key)))
+    })
 }
 
 /// Only a remark on a lost value may stand in the lower edge.
