@@ -6,10 +6,12 @@
 use super::format::{CHAPTERS, Lesson, Level};
 use super::read::read_as;
 use crate::i18n::Language;
+use crate::model::NodeNamesGuard;
 use crate::model::config::RunFormat;
 use crate::model::source_files::is_source;
 use include_dir::{Dir, include_dir};
 use serde::Deserialize;
+use std::panic::AssertUnwindSafe;
 use std::sync::{Arc, OnceLock};
 
 static FILES: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/lessons");
@@ -44,6 +46,9 @@ pub struct LessonCard {
     /// The [`SUMMARY_TABLES`] of the file, once they have been parsed.
     #[serde(skip)]
     summary: OnceLock<toml::Table>,
+    /// The whole lesson, once it has been parsed. It never changes, so a card remains safe to use after a panic.
+    #[serde(skip)]
+    lesson: OnceLock<AssertUnwindSafe<Arc<Lesson>>>,
 }
 
 impl LessonCard {
@@ -167,8 +172,15 @@ impl LessonCard {
         self.heads_of_kind("mission").filter_map(|head| head.parse().ok())
     }
 
-    /// Parses the whole lesson. Panics if the file is invalid.
+    /// The whole lesson, which is parsed on the first call. Panics if the file is invalid.
     pub fn lesson(&self) -> Arc<Lesson> {
+        Arc::clone(self.lesson.get_or_init(|| AssertUnwindSafe(self.parse_lesson())))
+    }
+
+    fn parse_lesson(&self) -> Arc<Lesson> {
+        // The lab of a recorded run may be open, and have its own names for the nodes.
+        let _standard_names = NodeNamesGuard::new(None);
+
         // Built-in lessons are written for the newest format, so no other needs to be tried.
         match read_as(self.file, RunFormat::CURRENT) {
             (Some(lesson), faults) if faults.is_empty() => Arc::new(lesson),
