@@ -212,7 +212,15 @@ impl NodeSet {
 
     /// Iterates over the nodes in order.
     pub fn iter(self) -> impl Iterator<Item = NodeId> {
-        NodeId::all(MAX_NODES).filter(move |node| self.contains(*node))
+        let mut rest = self;
+        std::iter::from_fn(move || {
+            if rest.is_empty() {
+                return None;
+            }
+            let lowest = NodeId(rest.0.trailing_zeros() as u8);
+            rest.remove(lowest);
+            Some(lowest)
+        })
     }
 }
 

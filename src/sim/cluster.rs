@@ -107,7 +107,7 @@ impl<P: Protocol> Cluster<P> {
 
     /// Returns the injected bugs, or none if they are secret.
     fn visible_bugs(&self) -> Vec<&'static InjectedBug> {
-        if self.config.secret {
+        if self.config.secret || self.bugs == BugSet::default() {
             return Vec::new();
         }
         P::PROFILE.bugs().filter(|bug| self.bugs.has(bug)).collect()
