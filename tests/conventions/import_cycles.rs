@@ -3,6 +3,7 @@
 
 use crate::source::{library_sources, without_tests};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::LazyLock;
 
 /// The path of a file's module.
 type Module = Vec<String>;
@@ -115,6 +116,9 @@ fn imports(own: &Module, text: &str, files: &BTreeMap<Module, String>) -> BTreeS
 /// The modules that each module imports.
 type Arrows = BTreeMap<Module, BTreeSet<Module>>;
 
+/// Reading all sources takes a second, so the tests share the result.
+static ARROWS_BETWEEN_FILES: LazyLock<Arrows> = LazyLock::new(arrows_between_files);
+
 fn arrows_between_files() -> Arrows {
     let files: BTreeMap<Module, String> = library_sources()
         .into_iter()
@@ -154,7 +158,7 @@ fn arrows_within(parent: &str, files: &Arrows) -> Arrows {
 
 #[test]
 fn no_files_import_each_other_in_a_cycle() {
-    let cycles = cycles(&arrows_between_files());
+    let cycles = cycles(&ARROWS_BETWEEN_FILES);
     assert!(cycles.is_empty(), "these files import each other in cycles: {cycles:#?}");
 }
 
@@ -174,7 +178,7 @@ fn an_import_is_seen_however_it_is_written() {
 
 #[test]
 fn protocols_and_their_shared_modules_form_no_cycle() {
-    let mut files = arrows_between_files();
+    let mut files = ARROWS_BETWEEN_FILES.clone();
     let found = cycles(&arrows_within("protocol", &files));
     assert!(found.is_empty(), "these modules import each other in cycles: {found:#?}");
 

@@ -212,7 +212,6 @@ fn errors_have_a_line_a_column_and_a_cause() {
 
 #[test]
 fn cut_and_deeply_nested_input_never_panics() {
-    let text = "[#a{:process 0, :type :invoke, :f :cas, :value [\"é\\\"\" [\\é #{1}]]}] ; é\n0 :ok :read [1 \"é\"]\nA 0 ? cas \"é\\é\" 1 2";
     let others = ["{\"é\":null}", "é：├─Ré→“é”─┤ <Wx1> [", "é｜0｜？｜W（é，‘é’）\ninit é＝é。"];
     for text in others {
         for cut in boundaries(text) {
@@ -221,13 +220,18 @@ fn cut_and_deeply_nested_input_never_panics() {
             }
         }
     }
+    assert_eq!(parse(&format!("{{:value {}", "[".repeat(50_000))).unwrap_err().key, "linearizable.unclosed");
+}
 
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn no_part_of_a_history_in_mixed_formats_panics() {
+    let text = "[#a{:process 0, :type :invoke, :f :cas, :value [\"é\\\"\" [\\é #{1}]]}] ; é\n0 :ok :read [1 \"é\"]\nA 0 ? cas \"é\\é\" 1 2";
     for start in boundaries(text) {
         for end in boundaries(text).filter(|end| *end >= start) {
             assert!(parse(&text[start..end]).err().is_none_or(|error| error.line <= 3));
         }
     }
-    assert_eq!(parse(&format!("{{:value {}", "[".repeat(50_000))).unwrap_err().key, "linearizable.unclosed");
 }
 
 #[test]

@@ -136,6 +136,14 @@ fn each_bug_that_does_harm_has_a_row_with_a_guarantee_of_its_protocol() {
 }
 
 #[test]
+fn the_search_finds_the_shortest_rows_of_the_table() {
+    let shortest = rows_of_tier().filter(|(_, row)| row.events <= 3);
+    let checked = in_parallel(shortest, |(profile, row)| check(profile, row));
+    assert!(!checked.is_empty(), "no row was checked");
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_search_finds_what_the_table_says() {
     let checked = in_parallel(sample(rows_of_tier(), 3), |(profile, row)| check(profile, row));
     assert!(!checked.is_empty(), "no row was checked");

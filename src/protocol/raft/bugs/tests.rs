@@ -3,7 +3,7 @@
 use crate::model::{AdminCommand, BugSet, Config, NodeId, NodeSet};
 use crate::protocol::raft::{self, Disk, Message, Raft, Role, rules};
 use crate::protocol::{Effect, Effects, Input, Protocol, World};
-use proptest::prelude::{Just, Strategy, any, prop_oneof, proptest};
+use proptest::prelude::{Just, ProptestConfig, Strategy, any, prop_oneof, proptest};
 
 const NODES: u8 = 3;
 
@@ -118,12 +118,10 @@ impl Cluster {
     }
 }
 
-proptest! {
-    #[test]
-    fn both_paths_have_the_same_effects(
-        enabled in any::<[bool; 5]>(),
-        schedule in proptest::collection::vec((action(), 1..=NODES, 0..6_usize), 150),
-    ) {
+/// Runs this many random schedules, each with random options.
+fn compare_paths(cases: u32) {
+    let schedules = proptest::collection::vec((action(), 1..=NODES, 0..6_usize), 150);
+    proptest!(ProptestConfig::with_cases(cases), |(enabled in any::<[bool; 5]>(), schedule in schedules)| {
         let mut config = Config::default();
         let options = [&raft::PREVOTE, &raft::CHECK_QUORUM, &raft::LEASE, &raft::LEADER_NOOP, &raft::SERIALS];
         for (option, is_on) in options.into_iter().zip(enabled) {
@@ -134,5 +132,16 @@ proptest! {
         for (number, (action, node, pick)) in (1..).zip(schedule) {
             cluster.perform(action, number, NodeId::new(node).unwrap(), pick);
         }
-    }
+    });
+}
+
+#[test]
+fn both_paths_have_the_same_effects() {
+    compare_paths(24);
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn both_paths_have_the_same_effects_in_many_runs() {
+    compare_paths(256);
 }
