@@ -1,7 +1,7 @@
 //! The requests and answers of clients, on the screen and as text.
 
 use crate::screen::driver::press;
-use crate::screen::harness::{app, lab, look, screen, session};
+use crate::screen::harness::{NARROW, app, home_lab, lab, look, screen, session};
 use synod::i18n::Language;
 use synod::model::{Answer, Contradiction};
 use synod::session::Session;
@@ -145,4 +145,16 @@ fn an_entry_that_only_conflicts_with_the_leader_is_not_marked() {
     let lines = [&WRITES_ON_BOTH_SIDES[..9], &["request n2 x=3"]].concat();
     let text = screen(&mut app(session("raft", &[], &lines), Language::En), (160, 45));
     assert!(!text.contains("x=2 !") && !text.contains("never commit"), "{text}");
+}
+
+#[test]
+fn the_value_that_a_client_got_instead_fits_above_the_last_card() {
+    let keys = "`:request n4 Momo` enter `:settle` enter `:request n5 Kiki` enter `:settle` enter";
+    let mut app = home_lab("paxos", keys);
+    for language in [Language::En, Language::Zh] {
+        app.language = language;
+        let text = screen(&mut app, NARROW);
+        let row = text.lines().find(|row| row.contains('▾')).unwrap();
+        assert!(row.contains("Kiki") && row.ends_with("Momo"), "{text}");
+    }
 }
