@@ -323,6 +323,7 @@ fn explanation(step: &Step) -> Option<String> {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn mistakes_in_voting_fail_the_first_level() {
     Grading::new("raft").check("", &["votes-twice misspells-field"]);
 }

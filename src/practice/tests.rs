@@ -118,6 +118,7 @@ fn is_unused(key: &str, used: &BTreeSet<String>) -> bool {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn first_round_answers_and_positions_vary() {
     // The answers are shuffled at random, so a single round may leave out a position.
     let mut indexes = BTreeSet::new();

@@ -77,6 +77,7 @@ fn file_errors_are_reported_in_the_users_language() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_closed_pipe_ends_it_quietly() {
     let place = Place::new();
     place.write("s", format!("cluster raft nodes=5 seed=3\nstep {}\n", by_tier(1_000, 9_000)));
@@ -143,6 +144,7 @@ fn a_pipe_instead_of_the_settings_file_does_not_block() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn files_are_read_as_any_editor_saves_them() {
     let place = Place::new();
     let utf16 = |text: &str| {

@@ -81,6 +81,7 @@ fn a_paxos_run_reads_like_a_textbook() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn every_step_of_every_protocol_is_in_exactly_one_row() {
     for entry in PROTOCOLS {
         let (name, value) = (entry.profile.name, (entry.profile.wish)(1));
@@ -232,6 +233,7 @@ fn mermaid_parts(text: &str) -> (String, String) {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn values_stay_text_in_every_format() {
     let values = [
         "<script>a</script>",
@@ -268,6 +270,7 @@ fn values_stay_text_in_every_format() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_diagram_that_is_too_long_for_mermaid_has_a_warning() {
     let script = format!("cluster multi-paxos nodes=9\n{}", "request n1 x=1\nsettle\n".repeat(30));
     let long = attempt("en", &script, &["--format", "mermaid"]);

@@ -406,6 +406,7 @@ fn every_step_of_a_stored_trace_is_judged() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn lessons_from_old_releases_pass_the_check_and_play() {
     for version in VERSIONS {
         let place = learner(version);

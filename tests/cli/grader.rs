@@ -159,6 +159,7 @@ fn rows(text: &str) -> usize {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_crash_is_shown_once() {
     if is_installed(PYTHON) {
         let (command, _folder) =
@@ -210,6 +211,7 @@ fn a_failure_shows_debug_prints_and_is_the_same_every_time() {
 
 #[cfg(unix)]
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn saving_interrupts_a_server_that_hangs() {
     let folder = tempfile::tempdir().unwrap();
     let (file, started) = (folder.path().join("my server.sh"), folder.path().join("started"));
@@ -513,6 +515,7 @@ fn skipping_back_several_entries_is_no_mistake() {
 
 #[cfg(unix)]
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_save_is_noticed_after_an_unknown_key() {
     const KEYPAD_5: &str = "\x1b[E";
     let folder = tempfile::tempdir().unwrap();

@@ -29,6 +29,7 @@ const UNKNOWN: [bool; 2] = [true, true];
 const APPLIED: [bool; 2] = [false, true];
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn only_an_explicit_failure_has_no_effect() {
     for (column, success, status, expected) in [
         ("status", json!("ok"), json!("fail"), NO_EFFECT),
@@ -340,6 +341,7 @@ fn write_and_read(write: &str, read: &str) -> String {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_rival_reading_that_changes_the_verdict_is_named_with_options_for_both_verdicts() {
     let durations = "client,start,response_time,op,value\nA,1,5,put,1\nA,10,12,put,2\nB,13,30,get,1";
     for (log, options, code) in [

@@ -203,6 +203,7 @@ fn a_line_whose_words_fit_gets_no_other_command() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_mistaken_script_command_gets_the_one_that_was_meant() {
     let place = Place::new();
     let results = in_parallel(SCRIPT_HINTS.to_vec(), |(line, expected)| {

@@ -105,6 +105,7 @@ fn a_handout_has_its_answers_on_the_last_page() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn all_answers_are_a_page_to_revise_from() {
     let place = Place::new();
     assert_eq!(place.synod(&["page", "--revise", "-o", "revise.html"]).good(), "");
@@ -261,6 +262,7 @@ fn a_slide_names_the_injected_bug() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn no_slide_before_the_last_gives_the_lessons_rule_away() {
     const RULE: &str = "no other can have been chosen earlier";
     assert!(include_str!("../../lessons/paxos/paxos-adopt.toml").contains(RULE));

@@ -259,6 +259,7 @@ fn a_compact_trace_grows_linearly_and_is_judged_like_the_full_one() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_written_script_that_passes_only_in_format_4_still_passes() {
     let script = include_str!("../fixtures/catch-up.synod");
     let (_, commands) = script.split_once('\n').unwrap();

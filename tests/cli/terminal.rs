@@ -426,6 +426,7 @@ fn where_symbols_take_two_columns_the_lab_is_drawn_in_ascii() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 #[cfg(not(full_tests))]
 fn a_long_search_mentions_the_optimized_build_once() {
     let state = folder();

@@ -15,6 +15,7 @@ fn places(state: &Path) -> [Terminal; 2] {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn ctrl_c_quits_from_every_screen() {
     for keys in ["", "?", ":crash", "x", "p", "b"] {
         let state = folder();

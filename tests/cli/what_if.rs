@@ -110,6 +110,7 @@ fn without_a_finding_no_file_is_written_and_nothing_is_called_safe() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_same_seed_gives_the_same_report() {
     let place = Place::new();
     let with_seed =
@@ -193,6 +194,7 @@ fn unchanged_protocols_report_nothing() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn clusters_of_any_size_are_searched() {
     let protocols = ["raft", "paxos", "multi-paxos", "passive", "active", "two-phase-commit"];
     in_parallel(

@@ -70,6 +70,7 @@ impl Exam {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn some_exams_of_each_format_are_those_of_the_release() {
     for (format, step) in [("--json", 9), ("--sheet", 13)] {
         let exams = released_exams().filter(|exam| exam.arguments.contains(&format));

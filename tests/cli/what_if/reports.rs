@@ -82,6 +82,7 @@ fn heavy_a_server_is_described_by_what_it_did() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn only_the_harm_is_called_violated() {
     let out = Place::new().synod(&["what-if", "paxos", "--break", "quorum-half", "--steps", "20000"]).out;
     assert_in_order(
@@ -92,6 +93,7 @@ fn only_the_harm_is_called_violated() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_decision_without_a_majority_is_only_a_note() {
     if has_python() {
         let arguments = ["paxos", "--nodes", "4", "--steps", by_tier("1500", "100000")];
@@ -149,6 +151,7 @@ fn heavy_a_change_that_alters_only_the_records_of_a_node_is_marked() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn with_separate_roles_only_a_bug_fails_and_only_acceptors_are_counted() {
     let cluster = ["what-if", "paxos", "--nodes", "5", "--option", "acceptors=3", "--steps", "4000"];
     assert_in_order(&Place::new().synod(&cluster).out, &["no violation found", "never stuck"]);

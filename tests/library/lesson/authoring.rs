@@ -18,6 +18,7 @@ fn synod(folder: &Path, arguments: &[&str], input: &str) -> ProcessOutput {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_new_lesson_is_written_once_and_is_valid() {
     let folder = tempfile::tempdir().unwrap();
     let new = |arguments: &[&str]| {

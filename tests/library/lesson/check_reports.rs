@@ -24,6 +24,7 @@ fn lessons_are_reported_in_the_order_of_their_files() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_proof_says_what_was_searched() {
     let (code, out, err) = run(&[("a.toml", &lesson("right"))], &["a.toml"]);
     assert_eq!((code, err.as_str()), (Some(0), ""));
@@ -33,6 +34,7 @@ fn a_proof_says_what_was_searched() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_text_may_be_missing_in_a_draft_but_an_unreadable_file_is_an_error() {
     let draft = BASE.replacen("zh = \"一个任期只投一票\"\n", "", 1);
     let (code, out, err) = run(&[("a.toml", &draft)], &["a.toml", "--draft"]);

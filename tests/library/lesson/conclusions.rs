@@ -84,6 +84,7 @@ fn an_earlier_goal_of_a_mission_need_not_hold_at_its_end() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_goal_that_adds_two_logs_together_is_won_without_a_majority() {
     let sound = include_str!("../../../lessons/challenges/golf-figure-8.toml");
     let reach = sound.lines().find(|line| line.starts_with("reach = ")).unwrap();

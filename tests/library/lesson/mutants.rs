@@ -217,6 +217,7 @@ fn each_mutant_is_rejected_with_its_location_and_a_correction() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_program_reports_file_line_and_column_and_knows_the_other_lessons() {
     let unknown = changed("\"raft-election\"", "\"raft-electon\"");
     let (code, out, err) = run(&[("a.toml", &unknown)], &["a.toml"]);

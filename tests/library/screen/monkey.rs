@@ -266,6 +266,7 @@ fn random_mouse_events_break_nothing() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_seed_gives_the_same_frames_and_final_state_every_time() {
     /// The keys for each of the home screen, a lab and a lesson.
     const SHORT_VISIT: u64 = by_tier(120, 400);

@@ -114,6 +114,7 @@ fn heavy_every_view_gives_the_same_cause_for_each_injected_bug() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn every_view_says_that_a_bug_has_changed_a_check() {
     let script =
         "raft bug=append-at-end; timeout n1; settle; write n1 x=1; settle; write n1 x=2; deliver n1>n2";

@@ -276,6 +276,7 @@ fn refute(protocol: &str, states: u64, expected: &[&str]) {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn explanations_of_raft_are_true() {
     let rare = [
         "why-not.wins-later",
@@ -308,6 +309,7 @@ fn explanations_of_raft_are_true() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn explanations_of_joint_consensus_are_true() {
     let rare = [
         "why-not.votes-missing-joint",
@@ -320,6 +322,7 @@ fn explanations_of_joint_consensus_are_true() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn explanations_of_paxos_are_true() {
     refute(
         "paxos",
@@ -329,11 +332,13 @@ fn explanations_of_paxos_are_true() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn explanations_of_separate_roles_are_true() {
     refute(runs::SEPARATE_PAXOS, by_tier(4, 60), &["why-not.proposer-not-told", "outlook.impossible"]);
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn explanations_of_multi_paxos_are_true() {
     let usual = ["why-not.did-choose", "why.chosen", "outlook.chosen", "why-not.slot-open", "show leaders"];
     refute("multi-paxos", by_tier(2, 200), &[&usual[..], &["why-not.gap", "why-not.slot-untold"]].concat());
@@ -349,6 +354,7 @@ fn explanations_of_two_phase_commit_are_true() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn explanations_of_simple_replication_are_true() {
     refute("active", by_tier(6, 100), &["why.executed-is"]);
     refute("passive", by_tier(6, 100), &["health.leads", "why-not.not-pending"]);

@@ -49,6 +49,7 @@ fn entries_append_after_a_log_that_shares_nothing_with_them() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_million_entries_are_dropped_on_a_small_stack() {
     let log: Log = (0..1_000_000).map(|_| Entry { term: 1, command: None, serial: 0 }).collect();
     let kept = log.up_to(3);

@@ -292,6 +292,7 @@ fn said(stop: &Stop) -> String {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn commands_and_searches_fail_or_finish_at_once() {
     let mut wrong = Vec::new();
     for protocol in ["raft", "paxos"] {

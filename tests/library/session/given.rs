@@ -278,6 +278,7 @@ fn a_typed_slot_may_not_show_whether_a_value_was_chosen() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn states_of_five_acceptors_always_get_a_verdict() {
     let mut random = crate::common::random::Numbers(5);
     for _ in 0..by_tier(5, 2000) {

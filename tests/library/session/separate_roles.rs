@@ -71,6 +71,7 @@ fn logs_tell_the_ballots_of_one_round_apart() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_model_checker_finds_a_violation_only_with_a_bug() {
     let query = by_tier("violated|length > 0 --timeouts 0", "violated|length > 0 --timeouts 0 --drops any");
     assert_eq!(search_end(&play(CLUSTER), query), Some(SearchEnd::Exhausted));

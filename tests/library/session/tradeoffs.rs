@@ -72,6 +72,7 @@ fn heavy_the_claims_hold_for_48_of_50_seeds() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn what_a_conclusion_says_about_other_experiments_holds_as_often_as_it_says() {
     in_parallel(sample(questions(), 7), |question| {
         for variation in &question.variations {
@@ -273,6 +274,7 @@ fn writes_after_repair(mut session: Session) -> BTreeSet<String> {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_figures_agree_with_a_replay_of_the_saved_run() {
     in_parallel(sample(questions(), 4), |question| {
         for (record, session) in question.experiment().start().map(Run::finish) {
@@ -300,6 +302,7 @@ fn edit(experiment: &mut Experiment, random: &mut Numbers) {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn under_random_edits_runs_end_with_true_figures_and_only_the_announced_failures() {
     in_parallel(0..by_tier(2, 40), |seed| {
         let mut random = Numbers(seed + 1);
@@ -346,6 +349,7 @@ fn a_healthy_write_costs_an_update_and_a_heartbeat_for_each_backup_with_their_re
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn after_a_crash_the_gap_follows_the_election_whichever_nodes_are_dead() {
     for dead in ["n1.n2.n3", "n1.n6.n7"] {
         for record in

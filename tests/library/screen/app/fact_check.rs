@@ -72,6 +72,7 @@ fn no_claim_cites_a_step_of_the_tutorial() {
 
 /// A run opens only if its `expect` commands hold.
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn each_run_shows_all_its_captions_and_returns_to_its_claim() {
     let files = paths_in("assets/article/runs");
     assert_eq!(files.len(), CLAIMS);

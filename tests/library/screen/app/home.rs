@@ -105,6 +105,7 @@ fn assert_titles_are_whole(state: &mut State) -> usize {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn no_title_is_cut_off() {
     for language in Language::all() {
         assert!(assert_titles_are_whole(&mut home(language)) > library().len());

@@ -326,6 +326,7 @@ fn assert_explains_rule(state: &mut State) {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_wrong_answer_says_what_its_rule_protects_and_leads_to_its_lesson_and_back() {
     for rule in sample(all_rules(""), 7) {
         let mut state = State { reduced_motion: true, ..home(Language::En) };
@@ -385,6 +386,7 @@ fn the_space_that_follows_a_digit_by_habit_leaves_the_verdict_on_the_screen() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_verdict_can_be_read_again_and_the_same_question_follows_it() {
     let mut state = begin(Language::En);
     for is_right in [true, false] {

@@ -230,6 +230,7 @@ fn the_goals_take_as_few_taps() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_status_line_is_never_cut_off_on_a_phone() {
     for (entry, language) in PROTOCOLS.iter().flat_map(|it| [(it, Language::En), (it, Language::Zh)]) {
         let mut state = open(&format!("lab=cluster {} nodes=5", entry.profile.name), language);

@@ -64,6 +64,7 @@ fn the_first_question_in_both_languages_in_ascii_and_on_a_small_screen() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn every_conclusion_and_the_clients_timeout_fit_at_80x24() {
     in_parallel(sample(questions(), 4), |question| {
         let mut app = open(&question.id, "");
@@ -93,6 +94,7 @@ fn the_charts_grow_before_the_conclusion_appears() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_lost_write_is_traced_to_its_step_in_the_lab() {
     let mut app = open("wait-or-not", "→ ←");
     assert_shows(&mut app, "n1 confirms x=57 after 10 ms. The write is lost: at 4.0");
@@ -183,6 +185,7 @@ fn prevote_does_not_make_too_short_timeouts_look_safe() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn an_edited_design_says_who_answers_its_reads_and_what_is_read() {
     assert_says(&open("follower-reads", "o ↓ enter ↑ enter"), "read=index at the leader");
     assert_says(&open("follower-reads", "d enter"), "The reader always asks for the newest write.");

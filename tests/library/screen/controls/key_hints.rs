@@ -160,6 +160,7 @@ fn each_key_of_the_lab_does_what_its_label_says() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn every_key_that_the_help_lists_does_something() {
     for line in help_lines() {
         let key = keys::key(line.label).0;

@@ -60,6 +60,7 @@ fn a_step_moves_in_every_protocol_unless_motion_is_off() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_same_keys_give_the_same_run_and_last_frame_at_any_speed() {
     const KEYS: [&str; 24] = [
         "→",

@@ -47,6 +47,7 @@ fn a_slow_link_makes_a_follower_time_out_and_depose_the_leader() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_slow_message_arrives_when_it_is_due_and_after_earlier_timers() {
     const SLOW: [&str; 4] = ["n2 30..200ms", "n1>n2 400ms", "n1 400ms", "n1-n3 60ms"];
     const KEYS: [&str; 8] = ["→", "→", "→ →", "→ →", "space space", "c enter", "5 k 1", "`:loss 10%` enter"];
@@ -176,6 +177,7 @@ fn the_letters_of_the_matrix_work_in_the_network_menu() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_ready_made_partitions_keep_neighbors_together() {
     for nodes in 3..=9_u8 {
         for keys in [

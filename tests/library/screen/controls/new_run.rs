@@ -39,6 +39,7 @@ fn the_four_classic_situations_take_two_keys_in_every_lab() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn every_situation_shows_what_its_script_expects_and_ends_with_a_conclusion() {
     for path in paths_in("assets/situations") {
         let (expected, stop) = Session::from_script(&std::fs::read_to_string(&path).unwrap()).unwrap();

@@ -38,6 +38,7 @@ fn first_found(protocol: &str, keys: &str, query: &str) -> (App, String) {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_palette_finds_questions_situations_and_lessons_before_bugs() {
     for (query, start) in [
         ("no leader", "Why is there no leader?"),

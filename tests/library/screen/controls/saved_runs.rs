@@ -40,6 +40,7 @@ fn assert_replays(app: &mut App, typed: &str) {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn every_run_that_is_saved_after_random_keys_replays() {
     const KEYS: [&str; 32] = [
         "→",

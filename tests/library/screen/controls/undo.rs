@@ -89,6 +89,7 @@ fn act(app: &mut App, keys: &str) {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn random_keys_are_undone_one_by_one_and_the_saved_run_and_the_journal_replay() {
     for (index, entry) in (0..).zip(PROTOCOLS) {
         for seed in 0..by_tier(1, 30) {
@@ -253,6 +254,7 @@ fn a_new_branch_is_named_and_shown_beside_the_one_that_was_left() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_step_forward_shows_the_same_as_a_jump_to_that_step() {
     let mut random = Numbers(5);
     for entry in PROTOCOLS.iter().cycle().take(by_tier(6, 120)) {

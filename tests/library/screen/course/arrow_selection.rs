@@ -103,6 +103,7 @@ fn assert_each_has_an_arrow(state: &mut State) {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn each_message_on_the_way_to_a_solution_is_selected_on_its_arrow() {
     in_parallel(sample(course::route(), 7), |card| {
         for (index, size) in exercises(card).into_iter().flat_map(|index| [(index, NORMAL), (index, RING)]) {

@@ -87,6 +87,7 @@ fn play_exercises(card: &LessonCard) {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn every_exercise_explains_its_moves_gives_its_hints_says_solved_and_starts_over() {
     in_parallel(sample(library(), 20), play_exercises);
 }

@@ -19,6 +19,7 @@ fn play(id: &str, task: &str, keys: &str, language: Language) -> (String, bool) 
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn one_scheme_is_shown_and_the_learner_breaks_the_other_before_seeing_a_ballot_or_a_prepare() {
     let solutions = [("first-value", "space space"), ("every-value", "space space 5 c space space")];
     for (task, keys) in solutions {

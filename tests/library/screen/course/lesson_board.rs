@@ -69,6 +69,7 @@ fn the_indexes_that_a_text_names_are_columns() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_board_of_a_paxos_lesson_has_the_same_area_in_every_task() {
     for id in ["paxos-four-messages", "paxos-adopt", "paxos-duel"] {
         let mut areas = Vec::new();

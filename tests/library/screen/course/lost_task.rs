@@ -144,6 +144,7 @@ fn heavy_random_moves_in_every_task_of_the_route_always_leave_a_way_on() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_notice_names_the_losing_move_and_one_key_goes_back_to_before_it() {
     let mut state = open("one-server", "you-decide");
     let text = after(&mut state, "space*4");
@@ -193,6 +194,7 @@ fn a_search_that_proves_nothing_says_so() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_mistake_that_another_key_makes_up_for_is_no_loss() {
     for (id, task, keys) in [
         ("kill-a-leader", "successor", "5 k"),
@@ -216,6 +218,7 @@ fn the_key_that_recovers_is_in_the_footer_and_has_a_button() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_lost_task_marks_the_condition_that_was_broken() {
     let mut state = open("paxos-four-messages", "overtake");
     let text = after(&mut state, "space space");
@@ -226,6 +229,7 @@ fn a_lost_task_marks_the_condition_that_was_broken() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_lost_task_keeps_its_instructions_and_gives_its_hints_before_the_solution() {
     let mut state = open("one-server", "you-decide");
     after(&mut state, "space space");
@@ -290,6 +294,7 @@ fn the_first_task_lists_all_its_messages_on_a_small_screen() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_lesson_from_a_file_gets_the_same_guidance() {
     for mistake in ["2 k", "2 x", "2 t 2 t"] {
         let mut state = goal_allowing("");
@@ -308,6 +313,7 @@ fn on_a_detour_the_written_hints_lead_to_one_from_the_learners_state() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn after_a_loss_the_highlighted_key_is_undo() {
     let mut state = open("paxos-four-messages", "overtake");
     for (keys, expected) in [("space", "space"), ("space", "u"), ("u", "space")] {

@@ -12,6 +12,7 @@ use synod::progress::record::Progress;
 use synod::tui::lesson::update;
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_missed_goal_says_why_and_can_be_reached_after_one_undo() {
     for (task, mistake, why, remedy) in [
         ("stop-writes", "→*3 c enter →*3 2 k 4 k 3 k", "Too few nodes", "5 k 3 c enter r →*4"),
@@ -76,6 +77,7 @@ fn open_released(task: &str) -> App {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn missions_written_for_version_0_7_play_as_before() {
     let lines = include_str!("../../../fixtures/v0.7.0/mission-keys.txt")
         .lines()
@@ -123,6 +125,7 @@ fn a_second_window_that_is_behind_loses_no_goal() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_solved_mission_stays_solved_until_its_conclusion_is_read_and_can_then_be_played_again() {
     for is_alone in [false, true] {
         let folder = tempfile::tempdir().unwrap();
@@ -165,6 +168,7 @@ fn a_mission_that_is_reopened_after_one_ending_reports_no_miss() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_second_ending_counts_if_it_comes_first() {
     for kill in ["", "4 k"] {
         let folder = tempfile::tempdir().unwrap();

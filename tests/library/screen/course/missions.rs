@@ -44,6 +44,7 @@ pub fn assert_shows(app: &mut App, keys: &str, wanted: &str) {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn each_mission_is_solved_by_keys_in_two_ways() {
     assert_eq!(missions().len(), 8);
     for mission in missions() {
@@ -61,6 +62,7 @@ fn each_mission_is_solved_by_keys_in_two_ways() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn holding_space_or_the_arrow_solves_no_mission() {
     for mission in missions() {
         for keys in [format!("space*{}", by_tier(25, 300)), format!("→*{}", by_tier(6, 40))] {

@@ -55,6 +55,7 @@ fn assert_no_key_is_ignored(fresh: impl Fn() -> State) {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn no_key_of_the_lab_is_ignored_at_the_start_of_an_exercise() {
     in_parallel(sample(course::route(), 14), |card| {
         for index in exercises(card) {
@@ -64,6 +65,7 @@ fn no_key_of_the_lab_is_ignored_at_the_start_of_an_exercise() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn no_key_of_the_lab_is_ignored_later_in_an_exercise() {
     for keys in sample([CAMPAIGN, SOLUTION, "3 k 3", "3 k 5 t i", "3 k 5 t w", "tab", "3 k 5 t tab"], 7) {
         assert_no_key_is_ignored(|| election(keys));
@@ -71,6 +73,7 @@ fn no_key_of_the_lab_is_ignored_later_in_an_exercise() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn no_key_of_the_lab_is_ignored_in_a_mission_or_on_its_page() {
     in_parallel(sample(missions(), 8), |mission| {
         let index = mission.lesson.lesson().task(&mission.task).unwrap();

@@ -104,6 +104,7 @@ fn check_picture(app: &mut App, tag: &str) -> bool {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn every_featured_bug_violates_its_guarantee_and_the_same_moves_without_it_violate_none() {
     for entry in PROTOCOLS.iter().filter(|entry| entry.profile.bugs().next().is_some()) {
         let bugs: Vec<_> = featured::of(entry.profile).collect();

@@ -188,6 +188,7 @@ fn check_labels(app: &App, map: &Map, case: &str) -> usize {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn no_label_overlaps_anything() {
     for (entry, nodes) in PROTOCOLS.iter().flat_map(|entry| [(entry, 5), (entry, 9)]) {
         let (name, mut labels, mut most) = (entry.profile.name, 0, 0);

@@ -39,6 +39,7 @@ fn visible_indexes(seen: &str) -> Vec<u64> {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn long_logs_fit_on_small_screens() {
     for profile in PROTOCOLS.iter().map(|entry| entry.profile).filter(|profile| profile.name != "paxos") {
         let mut lines = vec![format!("cluster {} nodes=5", profile.name)];

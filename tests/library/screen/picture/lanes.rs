@@ -131,6 +131,7 @@ pub fn check(app: &App, map: &Map, seen: &mut Seen, case: &str) {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn in_random_runs_nothing_overlaps_and_no_message_is_hidden_without_a_count() {
     let mut seen = Seen::default();
     let mut random = Numbers(93);

@@ -112,6 +112,7 @@ fn check_round(round: &Round, facts: &Facts) {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn tracker_and_table_agree_with_the_facts() {
     for (entry, seed) in
         PROTOCOLS.iter().flat_map(|entry| (1..=by_tier(2, 40)).map(move |seed: u64| (entry, seed)))

@@ -147,6 +147,7 @@ struct Places {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn in_random_runs_nothing_overlaps_moves_or_is_cut_off() {
     let mut audit = Audit::default();
     for (entry, seed) in

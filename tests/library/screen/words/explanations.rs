@@ -9,6 +9,7 @@ use synod::catalog::PROTOCOLS;
 use synod::tui::app::screen_reader::screen_reader_lines;
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn an_explanation_never_repeats_a_sentence() {
     let mut random = Numbers(13);
     for entry in PROTOCOLS.iter().cycle().take(by_tier(6, 120)) {

@@ -85,6 +85,7 @@ fn after_a_key_the_headline_is_about_that_key() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn sentences_name_links_and_messages_in_words() {
     let has_sign = |text: &str| {
         let is_number = |word: &str| word.strip_prefix('m').is_some_and(|rest| rest.parse::<u64>().is_ok());

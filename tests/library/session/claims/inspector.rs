@@ -122,6 +122,7 @@ fn check_delivery(session: &mut Session, flight: &AnyInFlight) -> Option<Step> {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_receiver_does_what_the_inspector_has_announced() {
     let mut steps = Vec::new();
     at_random_moments(|session, random| {

@@ -224,6 +224,7 @@ fn refute(protocol: &str) {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_trail_of_raft_is_true() {
     refute("raft");
     refute(runs::JOINT_RAFT);
