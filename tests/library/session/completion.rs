@@ -57,19 +57,27 @@ fn all_lines(session: &Session) -> Vec<String> {
     {
         all.extend(lines(session, text));
     }
-    // With these bugs, a leader and a follower can reply to each other forever.
-    let is_endless =
-        session.facts().broken.iter().any(|it| ["refuse-all", "article-append"].contains(&it.name));
-    all.retain(|line| line != "settle" || !is_endless);
     // Only the lab writes files, and the fields of disks differ between protocols.
     all.retain(|line| !line.starts_with("save") && !line.starts_with("cluster"));
     all
 }
 
+fn has_bug(session: &Session) -> bool {
+    !session.facts().broken.is_empty()
+}
+
+/// Whether a command has run. With a bug, two nodes may reply to each other forever, and `settle` then stops and says so.
+fn has_run(done: &Result<(), Stop>, session: &Session) -> bool {
+    let Err(Stop::Trouble(trouble)) = done else { return true };
+    trouble.what.key == "refusal.settle" && has_bug(session)
+}
+
 /// Goes to a random state: most moves follow the schedule, and the others run any suggested command.
 fn wander(session: &mut Session, moves: &[u16]) {
     for number in moves {
-        let all = if number % 4 == 0 { all_lines(session) } else { vec![String::from("step")] };
+        let mut all = if number % 4 == 0 { all_lines(session) } else { vec![String::from("step")] };
+        // An endless exchange would make every later copy of the run very slow.
+        all.retain(|line| line != "settle" || !has_bug(session));
         let line = &all[usize::from(*number / 4) % all.len()];
         let done = run(session, line);
         let dry = line == "step" && session.present().next().is_none();
@@ -86,7 +94,7 @@ proptest! {
         wander(&mut session, &moves);
         for line in all_lines(&session) {
             let done = run(&mut fork(&session), &line);
-            prop_assert!(!matches!(done, Err(Stop::Trouble(_))), "{}: {:?}\n{}", line, done, session.script());
+            prop_assert!(has_run(&done, &session), "{}: {:?}\n{}", line, done, session.script());
         }
     }
 
