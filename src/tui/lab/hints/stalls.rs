@@ -1,7 +1,7 @@
 //! Decides when the lab reports a stalled round, and which keys it offers then.
 
 use crate::account::Explanation;
-use crate::model::{NodeId, UiText};
+use crate::model::NodeId;
 use crate::sim::Step;
 use crate::tui::lab::{Lab, Notice};
 use crate::why::stall::Stall;
@@ -38,9 +38,8 @@ impl Lab {
         } else if stall.has_cut {
             stall.sentences.push(advice.into());
         } else if wants_hint && self.mode.task().is_none() && !self.shows_trace() {
-            // The notice covers the hint. Healing would pass for a remedy, even if nothing will cross the link.
-            let helps = |hint: &UiText| hint.key != "hint.cut" || self.has_scheduled_event();
-            stall.sentences.extend(self.recovery_hint().or_else(|| self.tour_hint().filter(helps)));
+            // The notice covers the hint.
+            stall.sentences.extend(self.recovery_hint().or_else(|| self.tour_hint_after_stall()));
         }
         (!stall.sentences.is_empty()).then_some(Notice::Stall(stall.sentences))
     }

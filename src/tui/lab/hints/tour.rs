@@ -51,6 +51,16 @@ impl Tried {
 impl Lab {
     /// The next stop of the tour, once the cluster is quiet.
     pub(crate) fn tour_hint(&self) -> Option<UiText> {
+        self.next_stop(true)
+    }
+
+    /// The same for the end of a stalled round's notice. There, healing would pass for a remedy even if nothing will cross
+    /// the link.
+    pub(super) fn tour_hint_after_stall(&self) -> Option<UiText> {
+        self.next_stop(self.has_scheduled_event())
+    }
+
+    fn next_stop(&self, offers_healing: bool) -> Option<UiText> {
         let facts = &self.facts;
         // The screen already announces the request that opens a run.
         if self.mode.task().is_some()
@@ -75,7 +85,7 @@ impl Lab {
             return Some(self.first_request_hint());
         }
         if facts.has_cuts() {
-            return Some("hint.cut".into());
+            return offers_healing.then(|| "hint.cut".into());
         }
         if let Some(hint) = self.surplus_hint() {
             return Some(hint);
