@@ -28,7 +28,6 @@ pub(crate) use rival::{Candidacy, Rival};
 pub use slots::{SlotGroup, Slots, SlotsState};
 pub use status::Missing;
 pub(crate) use status::{Exchange, Pattern, RoundStatus, Tally, Wanted};
-#[cfg(feature = "screen")]
 pub(crate) use table::ReplacedEntry;
 pub use table::{Band, Grid, GridColumn, NodeRow, NodeTable, StateCell, StateColumn, Tile};
 pub(crate) use table::{Brief, CardKind};
