@@ -1,4 +1,4 @@
-//! Picks the explanation of a step or a phase: at most three sentences about its [net change](net_change).
+//! Picks the explanation of a step or a phase: at most three sentences about its [net change](mod@net_change).
 //!
 //! 1. The *main* statement, which has the highest [rank](super::Rank), gives the outcome.
 //! 2. The other changes and the refusals are *news*. If there is too much of it, it is summarized.
