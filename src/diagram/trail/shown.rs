@@ -132,13 +132,39 @@ impl Trail {
     pub fn last_rows(&mut self, view: Viewpoint<'_>, known: &[Arc<TrailRow>]) -> Vec<Arc<TrailRow>> {
         self.follow(view.history, view.moment);
 
-        let parts = self.last_parts(view.history.depth(view.moment));
+        let step = view.history.depth(view.moment);
+        let parts = self.last_parts(step);
+        let temporary: Vec<RowPart> =
+            parts.iter().copied().filter(|part| !self.is_drawn_at(part.index, step)).collect();
+
         let rows = parts.into_iter().rev().map(|part| {
             let moment = self.entries(part)[part.entries - 1].moment;
             let unchanged = known.iter().find(|row| row.moment == moment).cloned();
-            unchanged.unwrap_or_else(|| Arc::new(self.describe(part, view)))
+            let mut row = unchanged.unwrap_or_else(|| Arc::new(self.describe(part, view)));
+            self.update_tails(&mut row, part, &temporary);
+            row
         });
         rows.collect()
+    }
+
+    /// A row that is drawn only while the words lead with it can overtake the messages below it. Their tails are hollow
+    /// for that long.
+    fn update_tails(&self, row: &mut Arc<TrailRow>, part: RowPart, temporary: &[RowPart]) {
+        let higher = temporary.iter().filter(|other| other.index < part.index);
+        let overtakers = higher.flat_map(|other| self.entries(*other)).filter_map(Entry::passage);
+
+        for passage in self.entries(part).iter().filter_map(Entry::passage) {
+            let message = &passage.message;
+            let is_overtaken = overtakers
+                .clone()
+                .any(|other| other.message.from() == message.from() && other.message.step() > message.step());
+            let is_hollow = passage.is_sent_earlier || is_overtaken;
+
+            let position = row.arrows.iter().position(|arrow| arrow.message.id == message.id().0);
+            if let Some(position) = position.filter(|at| row.arrows[*at].is_sent_earlier != is_hollow) {
+                Arc::make_mut(row).arrows[position].is_sent_earlier = is_hollow;
+            }
+        }
     }
 
     /// The number of rows that are shown at a moment.

@@ -231,3 +231,8 @@ fn rare_pairs_of_faults_are_told_consistently() {
     );
     check("passive", &["→,→,→,k,→,→,→,c,→,→,1 r,→,→,x,c,→,space,space,5 t,→,→"]);
 }
+
+#[test]
+fn a_denial_that_is_drawn_for_the_words_overtakes_an_earlier_grant() {
+    check("raft", &["W,→,→,→,k,→,→,→,→,5 k,5 r,→,→,→"]);
+}
