@@ -12,7 +12,7 @@
 
 use crate::account::event::is_reply;
 use crate::history::{History, MomentId};
-use crate::model::{Activity, AnyInFlight, Event, Facts, NodeFacts, NodeId, Verb, Voters};
+use crate::model::{Activity, AnyInFlight, Datum, Event, Facts, NodeFacts, NodeId, Verb, Voters};
 use crate::sim::{Refusal, Simulation, Step};
 use roles::Roles;
 use ties::{Ties, apply_where, is_own, link_of};
@@ -177,19 +177,32 @@ impl Coupling {
             (Activity::Asks, Activity::Leads) if asked.profile != twin_asked.profile => {
                 self.preparing = Some(asked.id);
             }
-            (Activity::Leads, Activity::Asks) => {
-                // Its own Prepare arrives at once, and then its own promise, which counts first like a candidate's own vote.
-                for _ in 0..2 {
-                    apply_where(Verb::Deliver, is_own, twin, step.time + self.lead_ms)?;
-                }
-                self.catch_up(twin, step.time, |twin| has_finished_asking(twin, twin_asked.id))?;
-            }
+            (Activity::Leads, Activity::Asks) => self.collect_promises(twin, twin_asked.id, step.time)?,
             _ => {}
         }
 
         // A proposer accepts its own proposal at once, as a Raft leader stores its own entry.
         let time = step.time + self.lead_ms;
         apply_where(Verb::Deliver, |message| is_own(message) && !is_reply(message), twin, time)
+    }
+
+    /// Runs the twin's phase 1. It stands for an election that the main run has already won, so chance loses none of its
+    /// messages.
+    fn collect_promises(&mut self, twin: &mut History, node: NodeId, main_time: u64) -> Result<(), Refusal> {
+        // Its own Prepare arrives at once, and then its own promise, which counts first like a candidate's own vote.
+        for _ in 0..2 {
+            apply_where(Verb::Deliver, is_own, twin, main_time + self.lead_ms)?;
+        }
+
+        while !has_finished_asking(twin.present(), node)
+            && let Some((event, time)) = self.next_event(twin.present())
+            && self.run_ahead_to(time, main_time)
+        {
+            let arrival = event.message().map(Event::Deliver);
+            let possible = arrival.filter(|arrival| twin.present().check(arrival).is_ok());
+            twin.act(&possible.unwrap_or(event), time, true)?;
+        }
+        Ok(())
     }
 
     /// Lets the twin go on once the main run's proposal has been sent, or will not be sent soon.
@@ -217,10 +230,12 @@ impl Coupling {
 
     /// The next event of the schedule. As in the lab's phases, messages arrive in the order in which they were sent, unless
     /// a link is slow. Otherwise the twin's trail would look more tangled than the main run's, whatever its protocol.
+    /// They also go before a timer that is [overdue](is_overdue).
     fn next_event(&self, twin: &dyn Simulation) -> Option<(Event, u64)> {
         let (scheduled, time) = twin.next()?;
-        let keeps_order = scheduled.message().is_some() && !self.has_slow_links;
-        Some((if keeps_order { twin.oldest()? } else { scheduled }, time))
+        let keeps_order =
+            !self.has_slow_links && (scheduled.message().is_some() || is_overdue(&scheduled, twin));
+        Some((keeps_order.then(|| twin.oldest()).flatten().unwrap_or(scheduled), time))
     }
 
     /// Like [`Coupling::next_event`], but tied messages wait for the main run. As in the lab's phases, so do the timers,
@@ -265,7 +280,10 @@ impl Coupling {
         }
 
         let may_fire = is_timeout || tied_links.iter().all(|link| ties.is_slow(*link));
-        let timeout = next_timeout(twin, &facts).filter(|_| may_fire);
+        let must_wait = |timeout: &Event| {
+            !self.has_slow_links && is_overdue(timeout, twin) && timer_of(timeout) != timer_of(&step.event)
+        };
+        let timeout = next_timeout(twin, &facts).filter(|(timeout, _)| may_fire && !must_wait(timeout));
         arrivals.into_iter().chain(timeout).min_by_key(|(_, time)| *time)
     }
 
@@ -295,16 +313,22 @@ impl Coupling {
     ) -> Result<(), Refusal> {
         while !is_done(twin.present())
             && let Some((event, time)) = self.next_event(twin.present())
+            && self.run_ahead_to(time, main_time)
         {
-            let wait_ms = time.saturating_sub(main_time + self.lead_ms);
-            if wait_ms > self.allowance_ms {
-                break;
-            }
-            self.allowance_ms -= wait_ms;
-            self.lead_ms += wait_ms;
             twin.act(&event, time, true)?;
         }
         Ok(())
+    }
+
+    /// Moves the twin's clock to a time, and returns whether its allowance was enough for that.
+    fn run_ahead_to(&mut self, time: u64, main_time: u64) -> bool {
+        let wait_ms = time.saturating_sub(main_time + self.lead_ms);
+        if wait_ms > self.allowance_ms {
+            return false;
+        }
+        self.allowance_ms -= wait_ms;
+        self.lead_ms += wait_ms;
+        true
     }
 }
 
@@ -314,6 +338,17 @@ fn next_timeout(cluster: &dyn Simulation, facts: &Facts) -> Option<(Event, u64)>
     let timers = running.flat_map(|node| node.timers.iter().map(|&(timer, due)| (node.id, timer, due)));
     let (node, timer, due) = timers.min_by_key(|(.., due)| *due)?;
     Some((Event::Fire(node, timer, cluster.choices(timer).iter().next()), due.max(facts.time)))
+}
+
+fn timer_of(event: &Event) -> Option<&'static str> {
+    if let Event::Fire(_, timer, _) = event { Some(timer.name) } else { None }
+}
+
+/// Whether an event is a timeout that has been held back. Such timers expire together, so followers would campaign before
+/// the next heartbeat could reach them.
+fn is_overdue(event: &Event, cluster: &dyn Simulation) -> bool {
+    let Event::Fire(node, timer, _) = event else { return false };
+    cluster.node(*node).timers.iter().any(|(other, due)| other == timer && *due < cluster.time())
 }
 
 /// Whether a node leads and has received its late replies too, or else no message is in transit.
@@ -365,7 +400,6 @@ impl Rest {
 /// Whether a node will neither time out nor learn anything from a heartbeat.
 fn is_steady(node: &NodeFacts, facts: &Facts) -> bool {
     let sends_heartbeats = |node: &NodeFacts| node.timers.iter().any(|(timer, _)| timer.is_heartbeat());
-    let progress = |node: &NodeFacts| (node.epoch, node.committed());
     let log_end = |node: &NodeFacts| node.log().map(|log| log.last_index());
 
     let mut is_timer_reset = false;
@@ -377,8 +411,9 @@ fn is_steady(node: &NodeFacts, facts: &Facts) -> bool {
             }
             is_timer_reset |= has_quorum;
         } else if facts.arrives(leader.id, node.id) {
-            // Heartbeats leave a deposed leader's surplus entries alone.
-            let is_behind = progress(node) != progress(leader) || log_end(node) < log_end(leader);
+            // Heartbeats leave a deposed leader's surplus entries alone, and its higher commit index too.
+            let lacks_commit = matches!(leader.committed(), Datum::Number(index) if !node.is_final(index));
+            let is_behind = node.epoch != leader.epoch || lacks_commit || log_end(node) < log_end(leader);
             if node.activity() != Activity::Rests || is_behind {
                 return false;
             }

@@ -16,7 +16,7 @@ impl Lab {
 
     /// Whether no link is cut, slow or lossy.
     pub(crate) fn is_network_whole(&self) -> bool {
-        self.facts.cuts.iter().all(|cut| cut.is_empty()) && self.facts.slow.is_empty() && self.loss() == 0
+        !self.facts.has_cuts() && self.facts.slow.is_empty() && self.loss() == 0
     }
 
     /// Whether the link from one node to another has been given its own latency.
@@ -66,7 +66,9 @@ impl Lab {
         if events.is_empty() || !is_allowed(&heal) {
             return heal.into();
         }
-        events.push(heal);
+        if self.facts.has_cuts() {
+            events.push(heal);
+        }
         ScriptCommand::Each(events)
     }
 

@@ -94,6 +94,30 @@ fn after_lost_acknowledgments_a_crash_finds_both_sides_waiting_or_both_confirmed
 }
 
 #[test]
+fn random_loss_spares_the_ballot_that_stands_for_an_election_already_won() {
+    let keys =
+        "`:cluster seed=131` enter v [Compare runs] [Multi-Paxos] →*5 x [Lose] 1 c enter space*4 1 k k";
+    let [raft, paxos] = both(&home_lab("raft", keys)).map(|facts| holders(&facts, "x=1"));
+    assert_eq!(raft.len(), 3);
+    assert_eq!(raft, paxos);
+}
+
+#[test]
+fn a_deposed_leaders_higher_commit_index_does_not_leave_multi_paxos_waiting() {
+    repair_all(153);
+}
+
+#[test]
+fn healing_is_one_event_if_only_a_node_was_slow() {
+    let mut app =
+        home_lab("multi-paxos", "v [Compare runs] [Raft] 1 c enter →*5 5 x [Slow down] 1 c enter →*7");
+    let before = lab(&app).facts.step;
+    press(&mut app, "x [Heal]");
+    assert!(lab(&app).facts.slow.is_empty());
+    assert_eq!(lab(&app).facts.step, before + 1);
+}
+
+#[test]
 fn both_rows_of_nodes_have_the_wall_of_a_partition() {
     let screen = screen(&mut home_lab("raft", &format!("{START} x [in the minority]")), (120, 30));
     assert_eq!(screen.lines().nth(2).unwrap().matches('┃').count(), 2, "{screen}");
@@ -259,38 +283,66 @@ fn after_a_crash_the_same_followers_hold_the_write() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn after_all_repairs_no_request_of_the_twin_waits() {
-    in_parallel(seeds(), |seed| {
-        for (protocol, other) in [("raft", "Multi-Paxos"), ("multi-paxos", "Raft"), ("raft", "PreVote")] {
-            let mut player = Player::new(protocol, seed);
-            player.press(&format!("v [Compare runs] [{other}] →*4"));
-            (0..12).for_each(|_| player.make_move(&MOVES));
-            player.press("x [Isolate] x [Heal] r*5");
-            player.play_until_idle();
+    in_parallel(seeds(), repair_all);
+}
 
-            let [_, twin] = both(&player.app);
-            assert!(!answers(&twin).contains(&"waiting"), "{}", player.keys);
-            assert!(twin.ledger.violations.is_empty(), "{}", player.keys);
-        }
-    });
+fn repair_all(seed: u64) {
+    for (protocol, other) in [("raft", "Multi-Paxos"), ("multi-paxos", "Raft"), ("raft", "PreVote")] {
+        let mut player = Player::new(protocol, seed);
+        player.press(&format!("v [Compare runs] [{other}] →*4"));
+        (0..12).for_each(|_| player.make_move(&MOVES));
+        player.press("x [Isolate] x [Heal] r*5");
+        player.play_until_idle();
+
+        let [_, twin] = both(&player.app);
+        assert!(!answers(&twin).contains(&"waiting"), "{}", player.keys);
+        assert!(twin.ledger.violations.is_empty(), "{}", player.keys);
+    }
+}
+
+/// Slows down a leader until Raft has replaced it, and then heals the network.
+fn heal_slow_leader(seed: u64) {
+    let mut player = Player::new("multi-paxos", seed);
+    player.press(&format!("v [Compare runs] [Raft] 1 c enter →*5 {SLOW} c enter →*{}", 12 + seed % 3));
+    let [_, before] = both(&player.app);
+
+    player.press("x [Heal]");
+    player.play_until_idle();
+    let [_, after] = both(&player.app);
+    let leader = |facts: &Facts| facts.newest_leader().map(|leader| (leader.id, leader.epoch));
+    let is_replaced = leader(&before).is_some_and(|(_, term)| term > 1);
+    let has_candidate =
+        before.nodes.iter().any(|node| Some(node.epoch) > leader(&before).map(|(_, term)| term));
+    assert!(leader(&after).is_some(), "{}", player.keys);
+    if is_replaced && !has_candidate {
+        assert_eq!(leader(&after), leader(&before), "{}", player.keys);
+    }
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn healing_a_slow_node_does_not_depose_its_successor() {
+    in_parallel(seeds(), heal_slow_leader);
 }
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn raft_beside_raft_gives_the_same_answers() {
-    in_parallel(seeds(), |seed| {
-        let mut player = Player::new("raft", seed);
-        player.press("→*4");
-        (0..16).for_each(|_| player.make_move(&MOVES));
-        player.press("x [Isolate] x [Heal] r*5");
-        player.play_until_idle();
+    in_parallel(seeds(), compare_with_itself);
+}
 
-        // The twin of a run that is said to have PreVote has none, just like this run.
-        let session = &lab(&player.app).session;
-        let mut setup = session.setup().clone();
-        setup.set("option", "prevote=on").unwrap();
-        let twin =
-            Comparison::new(OtherRun::SameFaults(Variation::PreVote), &setup, session.history()).unwrap();
-        assert_eq!(twin.facts().config, session.facts().config);
-        assert_eq!(answers(&twin.facts()), answers(&session.facts()), "{}", player.keys);
-    });
+fn compare_with_itself(seed: u64) {
+    let mut player = Player::new("raft", seed);
+    player.press("→*4");
+    (0..16).for_each(|_| player.make_move(&MOVES));
+    player.press("x [Isolate] x [Heal] r*5");
+    player.play_until_idle();
+
+    // The twin of a run that is said to have PreVote has none, just like this run.
+    let session = &lab(&player.app).session;
+    let mut setup = session.setup().clone();
+    setup.set("option", "prevote=on").unwrap();
+    let twin = Comparison::new(OtherRun::SameFaults(Variation::PreVote), &setup, session.history()).unwrap();
+    assert_eq!(twin.facts().config, session.facts().config);
+    assert_eq!(answers(&twin.facts()), answers(&session.facts()), "{}", player.keys);
 }
