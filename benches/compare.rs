@@ -1,6 +1,7 @@
 //! Measures what comparing two runs costs: `cargo bench --bench compare`. Nothing here passes or fails.
 //!
 //! - `memory`: the lab plays at top speed without a majority. Only its history should grow, by the same in each minute.
+//!   The yardstick is the same lab without a comparison.
 //! - `keys`: the same keys are pressed with and without a comparison, each followed by a frame. The goal is a ratio of at
 //!   most three, however long the run is.
 //! - `events`: following an event should cost the same late in a run as early.
@@ -55,11 +56,22 @@ fn main() {
 
 fn print_memory() {
     let seconds = 60 / SHRINK;
-    println!("| Playing without a majority | At the start | Every {seconds} s | Requests | Slowest second |");
-    println!("|---|---|---|---|---|");
+    println!(
+        "| Playing without a majority | At the start | Every {seconds} s | Steps | Requests | Slowest second |"
+    );
+    println!("|---|---|---|---|---|---|");
 
+    // The first lab stays open, so that the second cannot reuse its memory.
+    let _compared =
+        print_growth("Raft beside Multi-Paxos", Some(OtherRun::SameFaults(Variation::Protocol)), seconds);
+    print_growth("Raft alone", None, seconds);
+}
+
+/// Plays for three periods of this many seconds, and returns the lab.
+fn print_growth(name: &str, other: Option<OtherRun>, seconds: usize) -> State {
+    let is_compared = other.is_some();
     let mut state = open(&(script("raft", 1) + "kill n2,n3,n4\n"));
-    state.screens.lab_mut().unwrap().compare(Some(OtherRun::SameFaults(Variation::Protocol)));
+    state.screens.lab_mut().unwrap().compare(other);
     for key in "++++p".chars() {
         with_frame(&mut state, |state| update::key(state, Char(key).into()));
     }
@@ -76,12 +88,11 @@ fn print_memory() {
     }
 
     let lab = state.screens.lab().unwrap();
-    assert!(lab.clock.playing && lab.session.twin().is_some(), "the comparison is still playing");
+    assert!(lab.clock.playing && lab.session.twin().is_some() == is_compared, "it is still playing");
+    let steps = lab.session.history().len() + lab.session.twin().map_or(0, |twin| twin.history().len());
     let requests = lab.facts.clients.len();
-    println!(
-        "| Raft beside Multi-Paxos | {at_start} | {} | {requests} | {slowest_ms:.0} ms |",
-        sizes.join(", ")
-    );
+    println!("| {name} | {at_start} | {} | {steps} | {requests} | {slowest_ms:.0} ms |", sizes.join(", "));
+    state
 }
 
 /// The memory of this process, which only Linux tells.
