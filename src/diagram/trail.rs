@@ -483,6 +483,11 @@ impl Passage {
     fn is_reply(&self) -> bool {
         is_reply(&*self.message)
     }
+
+    /// Whether its sender sent it after another message.
+    fn overtakes(&self, earlier: &dyn AnyEnvelope) -> bool {
+        self.message.from() == earlier.from() && self.message.step() > earlier.step()
+    }
 }
 
 fn are_alike(one: &dyn AnyEnvelope, other: &dyn AnyEnvelope) -> bool {

@@ -41,7 +41,9 @@ impl Trail {
         let row = &self.rows[index];
         let route = |passage: &Passage| (passage.message.from(), passage.message.to());
         let has_route = row.passages().any(|other| route(other) == route(passage));
-        if has_route || (row.has_hidden_replies() && (self.was_passed(index) || self.has_overtaken(index))) {
+        if has_route
+            || (row.has_hidden_replies() && (self.was_passed(index, u64::MAX) || self.has_overtaken(index)))
+        {
             return false;
         }
 
@@ -49,12 +51,12 @@ impl Trail {
         (is_notable && row.drawn_since.is_some()) || row.passages().any(|other| self.origin(other) == origin)
     }
 
-    /// Whether a message has joined a higher row although it would have to be below this one.
-    fn was_passed(&self, index: usize) -> bool {
+    /// Whether a message up to a step has joined a higher row although it would have to be below this one.
+    pub(super) fn was_passed(&self, index: usize, last_step: u64) -> bool {
         let first = &self.rows[index].entries[0];
         let higher =
             self.rows[index.saturating_sub(MAX_JOIN_DISTANCE)..index].iter().flat_map(|row| &row.entries);
-        let mut later = higher.filter(|entry| entry.step > first.step);
+        let mut later = higher.filter(|entry| (first.step + 1..=last_step).contains(&entry.step));
         later.any(|entry| {
             let mut passed = self.rows[index].entries.iter().filter(|passed| passed.step < entry.step);
             passed.any(|passed| entry.passage().is_some_and(|passage| passed.must_precede(passage)))
@@ -65,11 +67,7 @@ impl Trail {
     fn has_overtaken(&self, index: usize) -> bool {
         let mut lower =
             self.rows[index + 1..].iter().flat_map(Row::passages).filter(|passage| !passage.is_sent_earlier);
-        lower.any(|Passage { message: late, .. }| {
-            self.rows[index]
-                .passages()
-                .any(|own| own.message.from() == late.from() && own.message.step() > late.step())
-        })
+        lower.any(|late| self.rows[index].passages().any(|own| own.overtakes(&*late.message)))
     }
 
     /// The step that sent a request, or the request that a reply answers.
@@ -92,14 +90,15 @@ impl Trail {
             return true;
         }
 
-        let is_ahead = |other: &dyn AnyEnvelope| {
-            let is_same_broadcast = other.step() == message.step() && are_alike(other, message);
-            is_same_broadcast || (other.from() == message.from() && other.step() > message.step())
+        let is_ahead = |other: &Passage| {
+            let is_same_broadcast =
+                other.message.step() == message.step() && are_alike(&*other.message, message);
+            is_same_broadcast || other.overtakes(message)
         };
         let higher = self.rows[horizon..row].iter().filter(|row| !row.has_hidden_replies());
         higher.flat_map(|row| &row.entries).filter(|entry| entry.step > message.step()).any(|entry| {
             let has_moved_on = entry.is_turning_point && entry.node() == Some(message.from());
-            has_moved_on || entry.passage().is_some_and(|other| is_ahead(&*other.message))
+            has_moved_on || entry.passage().is_some_and(is_ahead)
         })
     }
 }

@@ -1,4 +1,5 @@
 //! Who has campaigned for each term along a [trail](super), and so which candidates are [rivals](Rival) at a step.
+//! The picture gives each rival a color of its own, in place of their term's.
 
 use super::shown::TrailRow;
 use crate::model::overview::{Candidacy, Overview, Rival, Round, RoundKind};

@@ -155,9 +155,7 @@ impl Trail {
 
         for passage in self.entries(part).iter().filter_map(Entry::passage) {
             let message = &passage.message;
-            let is_overtaken = overtakers
-                .clone()
-                .any(|other| other.message.from() == message.from() && other.message.step() > message.step());
+            let is_overtaken = overtakers.clone().any(|other| other.overtakes(&**message));
             let is_hollow = passage.is_sent_earlier || is_overtaken;
 
             let position = row.arrows.iter().position(|arrow| arrow.message.id == message.id().0);
@@ -210,12 +208,13 @@ impl Trail {
         indexes
     }
 
-    /// The row of the step that the words lead with, and its companions, as far as they are hidden at a step.
+    /// The row of the step that the words lead with, and its companions, as far as they are hidden at a step. A row
+    /// that a later message has passed stays hidden, because it would misstate the order on its lane.
     fn hidden_rows_of_lead(&self, step: u64) -> BTreeSet<usize> {
         let is_hidden = |index| !self.is_drawn_at(index, step);
         let lead = self.lead.filter(|lead| *lead <= step).and_then(|lead| self.place_of(lead)?.row);
 
-        let mut pending = Vec::from_iter(lead.filter(|row| is_hidden(*row)));
+        let mut pending = Vec::from_iter(lead.filter(|row| is_hidden(*row) && !self.was_passed(*row, step)));
         let mut indexes = BTreeSet::new();
         while let Some(index) = pending.pop() {
             if indexes.insert(index) {

@@ -5,6 +5,7 @@ use super::omissions::prints;
 use super::rule::{
     EVERYWHERE, MULTI_PAXOS, PASSIVE, PAXOS, RAFT, Rule, TWO_PHASE_COMMIT, Verdict, each, rule,
 };
+use super::words::steps_behind;
 use std::collections::BTreeMap;
 use synod::i18n::Language;
 use synod::model::{Event, NodeSet, UiText};
@@ -282,9 +283,14 @@ fn lost_elections_have_no_count(frame: &Frame<'_>) -> Verdict {
     each(counts, |result| !prints(result.text, "quorum") || !frame.shows(frame.layout.map, result.text))
 }
 
+/// A sentence about several messages to one node may show a later one instead.
 fn lead_is_drawn(frame: &Frame<'_>) -> Verdict {
     let lead = frame.explained();
     let message = lead.message()?;
+    let mut told = frame.outcome.as_ref().map(|outcome| steps_behind(outcome, frame)).unwrap_or_default();
+    told.retain(|raw| raw.node().is_some() && raw.node() == lead.node());
+    told.push(lead);
+
     let mut rows = frame.lab.cache.trail.rows.iter();
     Some(rows.any(|row| {
         // The missing lane of a dead receiver stands for a loss.
@@ -292,6 +298,7 @@ fn lead_is_drawn(frame: &Frame<'_>) -> Verdict {
             .steps
             .iter()
             .any(|step| frame.step(*step).message().is_some_and(|it| it.step() == message.step()));
-        row.steps.contains(&lead.step.number) || (has_broadcast && row.down.contains(message.to()))
+        told.iter().any(|raw| row.steps.contains(&raw.step.number))
+            || (has_broadcast && row.down.contains(message.to()))
     }))
 }
