@@ -9,7 +9,7 @@
 //! voters so far, and the [`NodeTable`] shows each node's role, term and log. A [`Headline`] is one line in the list
 //! of past events, such as "n1 became leader".
 
-use super::{AnyEnvelope, Datum, Event, Facts, MessageId, NodeId, NodeSet, Rule, UiText};
+use super::{AnyEnvelope, Datum, Event, Facts, MessageId, NodeId, NodeSet, Rule, Ticket, UiText};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
@@ -143,6 +143,8 @@ pub struct Round {
     pub(crate) is_preempted: bool,
     /// Which messages are its own.
     pub(crate) topic: Topic,
+    /// The client's request that it serves, if there is one.
+    pub(crate) ticket: Option<Ticket>,
     /// The color of the round's term or ballot, or 0.
     pub(crate) hue: u64,
     /// What replaces that color in a contested election.
@@ -210,6 +212,12 @@ impl Round {
     #[must_use]
     pub(crate) fn about(self, field: &'static str, value: impl Into<Datum>) -> Round {
         Round { topic: Topic::Field(field, value.into()), ..self }
+    }
+
+    /// Names the client's request that the round serves.
+    #[must_use]
+    pub(crate) fn serving(self, ticket: Ticket) -> Round {
+        Round { ticket: Some(ticket), ..self }
     }
 
     /// Says which replies have ended an earlier phase.

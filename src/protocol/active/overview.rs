@@ -68,7 +68,9 @@ fn round(write: &Request, writes: &[&Request], facts: &Facts) -> Round {
     let text = |key| UiText::plain(key).with("value", Tile::label(Some(command))).with("count", requests);
 
     let title = text(if requests > 1 { "tracker.command-repeated" } else { "tracker.command" });
-    let round = Round::new(title.with("node", write.node), Some(write.node), &PHASES).about("text", command);
+    let round = Round::new(title.with("node", write.node), Some(write.node), &PHASES)
+        .about("text", command)
+        .serving(write.ticket);
     let lacking = facts.nodes.iter().filter(|node| times_executed(node, command) < requests);
     let lacking: NodeSet = lacking.map(|node| node.id).collect();
     if lacking.is_empty() {

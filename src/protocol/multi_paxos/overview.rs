@@ -148,7 +148,8 @@ fn slot_round(
         UiText::plain("tracker.slot").with("index", slot).with("value", label(value)).with("node", leader.id);
     let mut round = Round::new(title, Some(leader.id), &SLOT_PHASES)
         .colored(proposer.ballot.hue())
-        .about("ballot", proposer.ballot);
+        .about("ballot", proposer.ballot)
+        .serving(value.ticket());
     let tally = tally(leader, slot, facts);
     if tally.is_none() {
         let replies = status::acceptances(proposer.ballot, Some(slot), NodeSet::default(), facts);

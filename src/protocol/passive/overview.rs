@@ -13,7 +13,7 @@ use crate::model::overview::{
     Count, Exchange, Grid, NodeRow, NodeTable, Overview, Pattern, Round, Source, StateCell, StateColumn,
     Tally, Tile, Tone, Wanted, acknowledged, log_grid, store_line,
 };
-use crate::model::{Facts, MessageKind, NodeFacts, NodeSet, UiText, Voters};
+use crate::model::{Facts, MessageKind, NodeFacts, NodeSet, Ticket, UiText, Voters};
 use crate::protocol::raft::terms;
 
 const PHASES: [&str; 3] = ["tracker.execute", "tracker.update", "tracker.reply"];
@@ -87,7 +87,7 @@ fn round(primary: &Passive, source: &Source<'_>) -> Round {
     let label = Tile::label(write.command.as_deref());
     let title =
         UiText::plain("tracker.write").with("index", number).with("node", primary.id).with("value", label);
-    let round = new_round(title, primary, facts);
+    let round = new_round(title, primary, facts).serving(Ticket { epoch: write.term, index: number });
     if is_pending {
         return round.at(UPDATE_PHASE, None).collecting(UPDATE_PHASE, acks(primary, number, facts), source);
     }

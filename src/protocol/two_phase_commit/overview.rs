@@ -78,7 +78,8 @@ fn round(number: u64, source: &Source<'_>) -> Round {
     let round = Round::new(title, Some(coordinator::ID), &PHASES)
         .of_kind(RoundKind::Transaction)
         .colored(number)
-        .about("transaction", number);
+        .about("transaction", number)
+        .serving(coordinator::ticket(number));
     let participants = facts.safety().of::<Outcomes>().participants(number);
 
     match votes(number, facts) {

@@ -91,7 +91,7 @@ impl AttemptRow {
     }
 
     /// Only a read has a mode, which names the way to read.
-    fn is_read(&self) -> bool {
+    pub fn is_read(&self) -> bool {
         self.request.mode.is_some()
     }
 

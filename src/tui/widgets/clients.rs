@@ -1,4 +1,4 @@
-//! The latest request to each node, above its card, with what its client knows.
+//! A request to each node, above its card, with what its client knows.
 //!
 //! ```text
 //! ▾ client: X no reply                              client: Y waiting ▾

@@ -10,7 +10,7 @@
 use super::repair::{self, Repair};
 use super::status::{self, can_still_win, current_entry};
 use crate::model::overview::{Overview, Round, RoundKind, Source, Tally, Tile, Wanted, acknowledged};
-use crate::model::{Entry, Facts, NodeSet, UiText};
+use crate::model::{Entry, Facts, NodeSet, Ticket, UiText};
 use crate::protocol::raft::{Raft, Role, terms};
 
 mod cards;
@@ -192,8 +192,10 @@ fn entry_round(leader: &Raft, index: u64, entry: &Entry, source: &Source<'_>) ->
         entry.command.is_some() && !leader.is_unanswered_change(index)
     };
     let phases = if has_client { &ENTRY_PHASES[..] } else { &ENTRY_PHASES[..REPLY_PHASE] };
-    let round =
-        Round::new(title, Some(leader.id), phases).of_kind(RoundKind::Entry(index)).colored(entry.term);
+    let round = Round::new(title, Some(leader.id), phases)
+        .of_kind(RoundKind::Entry(index))
+        .colored(entry.term)
+        .serving(Ticket { epoch: entry.term, index });
 
     let tally = status::copies(leader, index, facts);
     if is_committed {

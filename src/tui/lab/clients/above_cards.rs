@@ -2,7 +2,7 @@
 
 use super::knowledge;
 use crate::i18n::MessageCatalog;
-use crate::model::{Activity, Answer, NodeId, UiText};
+use crate::model::{Activity, Answer, NodeId, Request, UiText};
 use crate::session::clients::attempts::AttemptRow;
 use crate::tui::lab::Lab;
 use crate::tui::lab::context::Context;
@@ -32,13 +32,39 @@ pub(in crate::tui::lab) fn draw(
     clients::draw(painter, row, &shown);
 }
 
+/// The request to show above a node. If the latest one is a write without news, it gives way to that of the tracker.
+fn request_at(node: NodeId, lab: &Lab) -> Option<&AttemptRow> {
+    let latest = latest_request(node, lab)?;
+    if latest.is_read() || has_news(latest, lab) {
+        return Some(latest);
+    }
+    tracked_request(node, lab).or(Some(latest))
+}
+
+/// Whether a request has just been sent, or the last key has ended its wait.
+fn has_news(row: &AttemptRow, lab: &Lab) -> bool {
+    let earlier = lab.cache.facts_before.as_ref().and_then(|facts| facts.clients.get(row.number - 1));
+    let has_ended = !row.request.is_pending() && earlier.is_none_or(Request::is_pending);
+    row.attempt.sent.step == lab.facts.step || has_ended
+}
+
+/// The request that a node's round in the tracker serves.
+fn tracked_request(node: NodeId, lab: &Lab) -> Option<&AttemptRow> {
+    let round = lab.tracked_round().filter(|round| round.is_open() || round.has_just_passed())?;
+    let ticket = round.ticket.filter(|_| round.node == Some(node))?;
+    let mut taken = lab.cache.requests.iter().filter(|row| !row.is_retried && !is_rejected(row));
+    taken.rfind(|row| row.node() == node && row.request.ticket == ticket)
+}
+
+fn is_rejected(row: &AttemptRow) -> bool {
+    row.attempt.is_refused() && (row.is_retried || !row.request.is_aborted)
+}
+
 /// The latest request to a node. A rejection is shown only in its own step, so that it hides no other client. A client
 /// with an answer from a former leader leaves when another node takes a request.
-fn request_at(node: NodeId, lab: &Lab) -> Option<&AttemptRow> {
+fn latest_request(node: NodeId, lab: &Lab) -> Option<&AttemptRow> {
     let facts = &lab.facts;
     let newest_first = || lab.cache.requests.iter().rev();
-    let is_rejected =
-        |row: &AttemptRow| row.attempt.is_refused() && (row.is_retried || !row.request.is_aborted);
     let is_current = |request: &AttemptRow| !is_rejected(request) || request.attempt.sent.step == facts.step;
     let request = newest_first().find(|request| request.node() == node && is_current(request))?;
 

@@ -199,7 +199,9 @@ impl Audit<'_> {
         for node in raw.now.config.all() {
             let shown = lab(&self.app).client_at(node, Language::En.catalog());
             if let Some(required) = clients::required(node, raw) {
-                let is_shown = shown.as_ref().is_some_and(|(number, _)| *number == required);
+                let is_shown = shown.as_ref().is_some_and(|(number, _)| {
+                    *number == required || clients::is_tracked(*number, lab(&self.app).tracked_round(), raw)
+                });
                 self.record(
                     "client shown",
                     &[UiText::plain("lanes.client").with("node", node)],

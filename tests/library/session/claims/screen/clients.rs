@@ -2,7 +2,8 @@
 
 use super::raw::Raw;
 use crate::screen::picture::overview::argument;
-use synod::model::{Answer, Event, NodeId, Request, UiText};
+use synod::model::overview::Round;
+use synod::model::{Answer, Datum, Event, NodeId, Request, UiText};
 
 /// The screen looks only at the latest requests.
 const RECENT_REQUESTS: usize = 8;
@@ -33,7 +34,7 @@ pub fn is_true(text: &UiText, request: &Request, node: NodeId, raw: &Raw) -> boo
 }
 
 /// The number of the request that must stand above a node: its last one that was not rejected, if that has no answer or
-/// is the newest of all.
+/// is the newest of all. Only that of the tracker may take its place.
 pub fn required(node: NodeId, raw: &Raw) -> Option<u64> {
     if has_retries(raw) || is_just_asked(node, raw) {
         return None;
@@ -43,6 +44,17 @@ pub fn required(node: NodeId, raw: &Raw) -> Option<u64> {
     let taken = recent.filter(|(_, it)| was_taken(it, raw));
     let (age, (index, request)) = taken.enumerate().find(|(_, (_, it))| it.node == node)?;
     (age == 0 || matches!(request.answer, Answer::Nothing | Answer::Unknown)).then_some(index + 1)
+}
+
+/// Whether a round is about the request with this number.
+pub fn is_tracked(number: u64, round: Option<&Round>, raw: &Raw) -> bool {
+    let request = raw.now.clients.get(number - 1).unwrap();
+    let is_subject = |(name, value): &(&str, Datum)| match *name {
+        "index" => *value == request.ticket.index.into(),
+        "value" => value.to_string() == *request.command,
+        _ => false,
+    };
+    round.is_some_and(|round| round.node == Some(request.node) && round.title.values.iter().any(is_subject))
 }
 
 /// Whether a request was not rejected in the step in which it was made.
