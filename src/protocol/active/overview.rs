@@ -12,7 +12,7 @@ use super::message::COMMAND;
 use crate::model::overview::{
     Count, NodeRow, NodeTable, Overview, Pattern, Round, Source, StateColumn, Tile, log_grid, store_line,
 };
-use crate::model::{Command, Datum, Facts, Log, NodeFacts, NodeId, NodeSet, Request, UiText};
+use crate::model::{Command, Datum, Facts, Log, NodeFacts, NodeSet, Request, UiText};
 
 const PHASES: [&str; 2] = ["tracker.broadcast", "tracker.execute"];
 const EXECUTE_PHASE: usize = 1;
@@ -80,15 +80,12 @@ fn round(write: &Request, writes: &[&Request], facts: &Facts) -> Round {
     let round = if requests > 1 {
         Round { sentence: Some(text("round.unapplied-repeat").with("names", lacking)), ..round }
     } else {
-        let has_other_gap = |node: &NodeId| has_other_gap(&facts.nodes[node.index()], command, writes, facts);
-        let others: NodeSet = lacking.iter().filter(has_other_gap).collect();
-        let key = match others.len() {
-            0 => "round.unapplied",
-            count if count == lacking.len() => "round.unapplied-more",
-            _ => "round.unapplied-some-more",
-        };
+        // To name only those that lack this command would deny the gaps of the others.
+        let others = facts.nodes.iter().filter(|node| has_other_gap(node, command, writes, facts));
+        let others: NodeSet = others.map(|node| node.id).collect();
+        let key = if others.is_empty() { "round.unapplied" } else { "round.unapplied-more" };
         let news = vec![Pattern::of(&COMMAND).with("text", command)];
-        round.spreading(news, lacking, text(key).with("others", others))
+        round.spreading(news, lacking, text(key).with("others", others.or(lacking)))
     };
     match facts.nodes.len() - lacking.len() {
         0 => round,
@@ -98,11 +95,12 @@ fn round(write: &Request, writes: &[&Request], facts: &Facts) -> Round {
     }
 }
 
-/// Whether a node that lacks a command also lacks another, which is not on its way.
+/// Whether a node lacks a command other than this one, which is not on its way.
 fn has_other_gap(node: &NodeFacts, command: &Command, writes: &[&Request], facts: &Facts) -> bool {
     let coming = facts.messages.iter().filter(|flight| flight.message().to() == node.id);
     let others_coming = coming.filter(|flight| flight.field("text") != Some(command.into())).count();
-    executed(node).last_index() as usize + others_coming + 1 < writes.len()
+    let others_executed = executed(node).last_index() as usize - times_executed(node, command);
+    others_executed + others_coming + 1 < writes.len()
 }
 
 fn times_executed(node: &NodeFacts, command: &Command) -> usize {

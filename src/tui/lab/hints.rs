@@ -11,12 +11,16 @@ use super::Lab;
 use super::pane::Pane;
 use super::requests::serves;
 use crate::model::{Datum, Event, Facts, NodeId, UiText};
-pub(super) use experiments::MESSAGE_KEYS_HINT;
+use crate::tui::widgets::hit_map::HitMap;
+use experiments::MESSAGE_KEYS_HINT;
 use experiments::node_hint;
 
 mod experiments;
 mod stalls;
 mod tour;
+
+/// Explains the bar under a card.
+const TIMER_HINT: &str = "hint.timer";
 
 /// The number of recorded steps that are searched for something that the user did.
 const REPLAY_HORIZON: usize = 400;
@@ -42,6 +46,12 @@ fn opening_ballot(facts: &Facts) -> Option<Datum> {
 fn has_timer_bar(facts: &Facts) -> bool {
     let mut timers = facts.nodes.iter().filter(|node| node.up).flat_map(|node| &node.timers);
     timers.any(|(timer, _)| !timer.beats)
+}
+
+/// The hints that a picture makes pointless: it has their keys already, or it lacks what they explain.
+pub(super) fn pointless_beside(picture: &HitMap) -> impl Iterator<Item = &'static str> {
+    let has_bars = picture.cards.iter().any(|(_, card)| card.rows > 1);
+    picture.has_message_keys.then_some(MESSAGE_KEYS_HINT).into_iter().chain((!has_bars).then_some(TIMER_HINT))
 }
 
 impl Lab {
@@ -225,7 +235,7 @@ impl Lab {
             .is_some_and(|before| has_timer_bar(before) && opening_ballot(before).is_none());
 
         let is_due = facts.step <= last_step && is_new && !follows_fault && self.compared_run.is_none();
-        (is_due && has_timer_bar(facts)).then(|| "hint.timer".into())
+        (is_due && has_timer_bar(facts)).then(|| TIMER_HINT.into())
     }
 
     /// A hint that names the digits which select nodes, such as `1-5`.

@@ -8,7 +8,7 @@
 //! which describes the selection or suggests what to try next.
 
 use super::context::{Context, with_keys};
-use super::hints::MESSAGE_KEYS_HINT;
+use super::hints;
 use super::mission::Stage;
 use super::pane::Pane;
 use super::timeline::{MAX_NAME_WIDTH, legend};
@@ -394,7 +394,7 @@ fn draw_hint(painter: &mut Painter<'_>, row: Rect, cx: Context<'_>) {
 
     let whole = hint(cx, Wording::Full).filter(|(text, _)| drawn_width(text, theme) <= columns);
     let Some((mut text, style)) = whole.or_else(|| hint(cx, Wording::Short)) else { return };
-    if painter.hit_map.has_message_keys && text == cx.catalog.format(&MESSAGE_KEYS_HINT.into()) {
+    if hints::pointless_beside(&painter.hit_map).any(|key| text == cx.catalog.format(&key.into())) {
         return;
     }
     if drawn_width(&text, theme) > columns {

@@ -5,7 +5,7 @@
 //! A hint is a catalog key with arguments. Many have a second key with `select-` in its name, for when the user must
 //! first select the node that the hint is about.
 
-use crate::model::{Activity, Answer, Datum, Log, NodeFacts, NodeId, Recovery, UiText};
+use crate::model::{Activity, Answer, Datum, Log, NodeFacts, NodeId, NodeSet, Recovery, UiText};
 use crate::protocol::news;
 use crate::tui::lab::Lab;
 use crate::tui::lab::requests::serves;
@@ -13,10 +13,10 @@ use crate::tui::lab::requests::serves;
 /// The number of requests that are searched for a waiting client.
 const RECENT_REQUESTS: usize = 8;
 
-/// A follower has entries after the end of its leader's log. Only a new entry of the leader removes them.
+/// Followers have entries after the end of their leader's log. Only a new entry of the leader removes them.
 struct SurplusEntry {
     leader: NodeId,
-    follower: NodeId,
+    followers: NodeSet,
 }
 
 /// A hint that can name a node and the digit that selects it.
@@ -24,8 +24,8 @@ pub(super) fn node_hint(key: &'static str, node: NodeId) -> UiText {
     UiText::plain(key).with("node", node).with("number", u64::from(node.number()))
 }
 
-/// Explains the keys for the messages in flight. It is not drawn where those keys stand beside the messages.
-pub(in crate::tui::lab) const MESSAGE_KEYS_HINT: &str = "hint.election-message";
+/// Explains the keys for the messages in flight.
+pub(super) const MESSAGE_KEYS_HINT: &str = "hint.election-message";
 
 /// Whether a log has all entries of `prefix`, and more.
 fn extends(log: &Log, prefix: &Log) -> bool {
@@ -61,8 +61,8 @@ impl Lab {
 
     /// Suggests the write that removes a follower's extra entries, if it has any.
     pub(super) fn surplus_hint(&self) -> Option<UiText> {
-        let SurplusEntry { leader, follower } = self.surplus_entry()?;
-        Some(self.request_hint(leader, "hint.surplus", "hint.select-surplus").with("other", follower))
+        let SurplusEntry { leader, followers } = self.surplus_entry()?;
+        Some(self.request_hint(leader, "hint.surplus", "hint.select-surplus").with("other", followers))
     }
 
     /// A hint to act on a node. If another node is selected, it uses the key `select_first`, which names the digit too.
@@ -89,11 +89,11 @@ impl Lab {
 
     /// Says that waiting will not remove a follower's extra entries, if it has any.
     pub(super) fn surplus_advice(&self) -> Option<UiText> {
-        let SurplusEntry { leader, follower } = self.surplus_entry()?;
+        let SurplusEntry { leader, followers } = self.surplus_entry()?;
         if self.recipient().node != leader {
             return None;
         }
-        Some(UiText::plain("phase.idle-surplus").with("other", follower))
+        Some(UiText::plain("phase.idle-surplus").with("other", followers))
     }
 
     /// In an idle cluster, points out a last entry from an earlier term that the leader has not committed.
@@ -194,18 +194,19 @@ impl Lab {
             .map(|leader| leader.id)
     }
 
-    /// Finds a follower in the leader's term whose log continues after the end of the leader's.
+    /// Finds the followers in the leader's term whose logs continue after the end of the leader's.
     fn surplus_entry(&self) -> Option<SurplusEntry> {
         let leader = self.facts.newest_leader().filter(|leader| serves(leader))?;
         let leader_log = log_of_entries(leader)?;
 
-        let mut followers = self
+        let reached = self
             .facts
             .nodes
             .iter()
             .filter(|node| self.facts.arrives(leader.id, node.id) && node.epoch == leader.epoch);
-        let follower = followers.find(|node| node.log().is_some_and(|log| extends(&log, &leader_log)))?;
-        Some(SurplusEntry { leader: leader.id, follower: follower.id })
+        let longer = reached.filter(|node| node.log().is_some_and(|log| extends(&log, &leader_log)));
+        let followers: NodeSet = longer.map(|node| node.id).collect();
+        (!followers.is_empty()).then_some(SurplusEntry { leader: leader.id, followers })
     }
 }
 

@@ -279,14 +279,17 @@ fn notice_names_all(frame: &Frame<'_>) -> Verdict {
 
 fn notice_has_all_gaps(frame: &Frame<'_>) -> Verdict {
     let Some(Notice::Stall(texts)) = &frame.lab.notice else { return None };
-    let keys = ["round.unapplied", "round.unapplied-more", "round.unapplied-some-more"];
-    let text = texts.iter().find(|text| keys.iter().any(|key| has_key(text, key)))?;
+    let text = texts
+        .iter()
+        .find(|text| has_key(text, "round.unapplied") || has_key(text, "round.unapplied-more"))?;
 
-    each(named(text, "names").iter(), |node| {
-        let dropped = frame.steps.iter().filter(|raw| raw.delivered().is_none()).filter_map(RawStep::message);
-        let mut lost = dropped.filter(|command| command.to() == node);
-        let has_other_gap = lost.any(|command| command.field("text") != Some(argument(text, "value")));
-        has_other_gap == (has_key(text, keys[1]) || is_named("others", node, text))
+    let dropped = frame.steps.iter().filter(|raw| raw.delivered().is_none()).filter_map(RawStep::message);
+    each(dropped, |lost| {
+        if prints(text, "value") {
+            is_named("names", lost.to(), text) && lost.field("text") == Some(argument(text, "value"))
+        } else {
+            is_named("others", lost.to(), text)
+        }
     })
 }
 

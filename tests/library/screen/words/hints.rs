@@ -268,7 +268,7 @@ fn following_the_hints_shows_a_write_stall_in_the_minority_and_get_replaced() {
     for (keys, text) in [
         ("x [in the minority]", "Leader n1 is in the minority. Press c to try a write there."),
         ("c enter → →", "n3, n4 and n5 are cut off from n1. Press → to continue, or x, then enter, to heal."),
-        ("→*4 x [Heal] →*3", "n1 has entries that the leader lacks. Press c"),
+        ("→*4 x [Heal] →*3", "n1 and n2 have extra entries. Press c"),
         ("c enter →", "n1 and n2 replace x=1 with x=2 at index 1"),
     ] {
         press(&mut app, keys);

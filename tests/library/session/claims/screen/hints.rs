@@ -199,8 +199,8 @@ fn has_late_promise(claim: Claim<'_>) -> bool {
 }
 
 fn has_surplus(claim: Claim<'_>) -> bool {
-    let follower = claim.node("other");
-    claim.now().newest_leader().is_some_and(|leader| common(leader, follower) < last_index(follower))
+    let Some(leader) = claim.now().newest_leader() else { return false };
+    claim.each_of("other", |follower| common(leader, follower) < last_index(follower))
 }
 
 /// The first recorded event that the cluster does not cause by itself.

@@ -177,9 +177,10 @@ fn fact(name: &str) -> Option<Check> {
         "unapplied" | "unapplied-repeat" => {
             |claim| claim.names() == claim.raw.those(|node| !tracker::has_applied(claim, node))
         }
-        "unapplied-more" | "unapplied-some-more" => |claim| {
-            claim.names() == claim.raw.those(|node| !tracker::has_applied(claim, node))
-                && claim.each_of("others", |node| tracker::lacks_other_command(claim, node))
+        "unapplied-more" => |claim| {
+            let lacks_other = |node: &NodeFacts| tracker::lacks_other_command(claim, node);
+            !claim.raw.those(lacks_other).is_empty()
+                && claim.each_of("others", |node| !tracker::has_applied(claim, node) || lacks_other(node))
         },
         "unreplicated" => |claim| {
             let mut own = claim.raw.steps.iter().filter(|step| step.node == Some(claim.node("node").id));
