@@ -235,6 +235,12 @@ impl Server {
         self.open.keys().next_back().copied()
     }
 
+    /// The transactions of which a coordinator's disk has no more than the beginning.
+    pub(crate) fn only_begun(&self) -> impl Iterator<Item = u64> {
+        let begun = self.disk.fates.iter().filter(|(_, state)| **state == TransactionState::Begun);
+        begun.map(|(number, _)| *number)
+    }
+
     /// Passes a message to its handler.
     fn handle_message(&mut self, from: NodeId, message: Message, out: &mut Out) {
         let number = message.transaction;

@@ -67,7 +67,7 @@ fn refine_restart(account: &mut Account) {
 
 fn add_context(account: &mut Account, scene: &Scene<'_>) {
     explain_yes_vote(account, scene);
-    explain_undecided_transaction(account, scene);
+    explain_undecided_transactions(account, scene);
     explain_unpersisted_commit(account, scene);
     explain_repeated_inquiry(account, scene);
 }
@@ -113,12 +113,16 @@ fn explain_yes_vote(account: &mut Account, scene: &Scene<'_>) {
     }
 }
 
-/// Says that a restarted coordinator will never commit the transaction that was open at its crash.
-fn explain_undecided_transaction(account: &mut Account, scene: &Scene<'_>) {
-    if let Some(restart) = account.action_mut(&RESTART) {
-        let before = scene.before_crash(restart.node());
-        if let Some(transaction) = before.and_then(|node| node.of::<Server>().newest_open()) {
-            restart.set("transaction", transaction).set_cause("rule.two-phase-commit.restart.undecided");
-        }
+/// Says that a restarted coordinator will never commit the transaction that was open at its crash, nor any other of which
+/// it has recorded only the beginning.
+fn explain_undecided_transactions(account: &mut Account, scene: &Scene<'_>) {
+    let Some(restart) = account.action_mut(&RESTART) else { return };
+    let newest = scene.before_crash(restart.node()).and_then(|node| node.of::<Server>().newest_open());
+    if let Some(transaction) = newest {
+        restart.set("transaction", transaction).set_cause("rule.two-phase-commit.restart.undecided");
+    }
+
+    if scene.cluster.node(restart.node()).of::<Server>().only_begun().any(|number| Some(number) != newest) {
+        restart.set_consequence("rule.two-phase-commit.restart.presumes");
     }
 }

@@ -367,6 +367,9 @@ fn replication(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
         ("restart", "undecided") => {
             claim.each_step(|_, _, after| !state(after, "commit") && !state(after, "open"))
         }
+        ("restart", "presumes") => {
+            claim.each_step(|_, _, after| after.field("transactions").unwrap().to_string().contains(":abort"))
+        }
         ("take-state", "loses" | "loses-many" | "lacks") => claim.each_step(|_, before, after| {
             let [old, new] =
                 [before, after].map(|node| node.read(synod::protocol::passive::fields::WRITES.whole()));
