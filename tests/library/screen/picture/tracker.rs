@@ -160,7 +160,7 @@ fn a_round_that_too_many_have_refused_awaits_nobody() {
 fn the_tracker_shows_the_request_that_the_words_are_about() {
     for (mut app, expected) in [
         (home_lab("raft", "<elect-leader> c enter c enter"), "Entry 2"),
-        (played("cluster multi-paxos nodes=3", "→*3 c enter"), "Slot 2"),
+        (played("cluster multi-paxos nodes=3", "→*3 c enter"), "n1's slot 2"),
         (played("cluster two-phase-commit nodes=3", "→*4 c enter → 1 k →"), "Txn 2"),
     ] {
         assert!(tracker(&mut app).starts_with(expected), "{}", shown(&mut app));
