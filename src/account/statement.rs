@@ -290,9 +290,8 @@ impl Statement {
 
     /// One statement about the nodes of both, if they did the same.
     pub(super) fn merged_with(&self, other: &Statement) -> Option<Statement> {
-        // What is mere bookkeeping beside one node's other changes may be all that another node does.
-        let is_ordinary = |weight| matches!(weight, Weight::Tally | Weight::Change);
-        if self.weight != other.weight && !(is_ordinary(self.weight) && is_ordinary(other.weight)) {
+        // The same deed may matter more at one node than at another, but only some may have broken a rule by it.
+        if (self.weight == Weight::Bug) != (other.weight == Weight::Bug) {
             return None;
         }
         let subject = self.outcome(Form::Full).shared_subject(&other.outcome(Form::Full))?;
