@@ -232,7 +232,11 @@ fn with_count_of_nodes(clause: &str, values: &Values, catalog: &MessageCatalog) 
         return clause.into();
     };
 
-    let named = catalog.fill("trail.named-nodes", &[("names", list.into())]);
+    // The list may call the subject "itself".
+    let spell = |subject| catalog.fill("trail.named-nodes", &[("names", list.into()), ("node", subject)]);
+    let mut spellings = [Datum::Nothing, value(values, "node").clone()].into_iter().map(spell);
+    let Some(named) = spellings.find(|named| clause.contains(named)) else { return clause.into() };
+
     let counted = catalog.fill("trail.counted-nodes", &[("count", list.len().into())]);
     crate::i18n::join_chinese(clause.replacen(&named, &counted, 1))
 }

@@ -42,8 +42,8 @@ const MIN_PITCH: u16 = 5;
 /// The least width of a column of labels, and the width from which the cards grow instead.
 const MIN_LABEL_COLUMNS: u16 = 13;
 const AMPLE_LABEL_COLUMNS: u16 = 17;
-/// The least width of the results, and the width from which the cards grow instead.
-const MIN_RESULT_COLUMNS: u16 = 28;
+/// The least width of the results with the blank before them, and the width from which the cards grow instead.
+const MIN_RESULT_COLUMNS: u16 = 29;
 const AMPLE_RESULT_COLUMNS: u16 = 46;
 /// The width of a picture from which the cards narrow to keep the results. A terminal of 120 columns has this much.
 const NARROWING_COLUMNS: u16 = 116;

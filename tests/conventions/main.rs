@@ -11,6 +11,7 @@ mod folders;
 mod import_cycles;
 mod messages;
 mod names;
+mod result_widths;
 mod screen_tests;
 mod source;
 mod views;

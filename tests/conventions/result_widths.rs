@@ -1,0 +1,63 @@
+//! What a node does by a rule fits the narrowest column of results, so that the trail need not cut it off.
+//!
+//! This measures the shortest form that the column can make: without the subject, and with a count in place of a list of
+//! nodes. Numbers have one digit, and commands are those that the lab suggests. A user's longer text is cut.
+
+use synod::catalog::PROTOCOLS;
+use synod::i18n::text_layout::width;
+use synod::i18n::{Language, MessageCatalog};
+
+const NARROWEST_COLUMN: usize = 28;
+/// The parts of a wording that are never a result in the lab.
+const OTHER_PARTS: [&str; 6] = ["about", "brief", "figure", "refused", "span", "summary"];
+
+/// The keys of the clauses that have no shorter form.
+fn shortest_clauses(protocol: &str) -> Vec<String> {
+    let english = Language::En.with_detail(false).catalog();
+    let section = format!("rule.{protocol}.");
+    let entries = english.all().filter(|(key, _)| key.starts_with(&section));
+    let clauses = entries.filter(|(key, entry)| {
+        let short =
+            key.strip_suffix(".outcome").map_or(format!("{key}-short"), |name| format!("{name}.short"));
+        !entry.ends_with('.') && !english.has(&short) && !OTHER_PARTS.iter().any(|part| key.ends_with(part))
+    });
+    clauses.map(|(key, _)| key).collect()
+}
+
+fn typical_value(placeholder: &str, protocol: &str, catalog: &MessageCatalog) -> String {
+    match placeholder.split('|').map(str::trim).collect::<Vec<_>>()[..] {
+        [_, _, plural] => plural.into(),
+        [_, _] => catalog.fill("trail.counted-nodes", &[("count", 7_u64.into())]),
+        ["value" | "command" | "wish"] => if protocol == "paxos" { "X" } else { "x=1" }.into(),
+        ["ballot" | "promised" | "reported"] => "2.n2".into(),
+        ["range"] => "1–2".into(),
+        ["node" | "from" | "heir" | "leader" | "primary"] => "n1".into(),
+        _ => "1".into(),
+    }
+}
+
+fn shortest_text(key: &str, protocol: &str, catalog: &MessageCatalog) -> String {
+    let entry = catalog.get(key);
+    let subjects = ["{{ node }} ", "{{ node | and }} ", "{{ from | and }} "];
+    let predicate = subjects.iter().find_map(|subject| entry.strip_prefix(subject)).unwrap_or(entry);
+
+    let pieces = predicate.split("{{").map(|piece| match piece.split_once("}}") {
+        Some((placeholder, rest)) => typical_value(placeholder, protocol, catalog) + rest,
+        None => piece.into(),
+    });
+    pieces.collect()
+}
+
+#[test]
+fn every_result_of_a_rule_has_a_form_that_fits() {
+    let mut too_wide = Vec::new();
+    for protocol in PROTOCOLS.iter().map(|entry| entry.profile.name) {
+        let keys = shortest_clauses(protocol);
+        assert!(!keys.is_empty(), "{protocol} has no wordings");
+        for catalog in Language::all().map(|language| language.with_detail(false).catalog()) {
+            let texts = keys.iter().map(|key| (key.clone(), shortest_text(key, protocol, catalog)));
+            too_wide.extend(texts.filter(|(_, text)| width(text) > NARROWEST_COLUMN));
+        }
+    }
+    assert!(too_wide.is_empty(), "give these a short form: {too_wide:#?}");
+}
