@@ -236,3 +236,57 @@ fn rare_pairs_of_faults_are_told_consistently() {
 fn a_denial_that_is_drawn_for_the_words_overtakes_an_earlier_grant() {
     check("raft", &["W,→,→,→,k,→,→,→,→,5 k,5 r,→,→,→"]);
 }
+
+#[test]
+fn a_result_counts_a_list_of_nodes_that_includes_its_subject() {
+    check_free_play("paxos", "--nodes 6 --seed 195", (120, 30), "x 1,→,c,6 c,→,→,→,4 k,k,→");
+}
+
+#[test]
+fn primaries_that_step_down_together_share_a_sentence_and_a_result() {
+    let run = "→,→,c,→,x 1,5 k,5 r,→,1 c,→,3 c,→,→,→,→,space,space,→,x,3 c,→,→,→,→,x,→";
+    check_free_play("passive", "--nodes 7 --seed 84 --option ack=majority", NARROW, run);
+}
+
+#[test]
+fn the_client_above_a_card_is_that_of_the_tracker() {
+    check_small("two-phase-commit", &[], "c,c,→");
+    check_small("passive", &[], "c,c,space,d");
+}
+
+#[test]
+fn a_restarted_coordinator_says_that_it_presumes_aborts() {
+    check_small("two-phase-commit", &[], "c,c,→,→,space,k,k,→,c,r");
+    check_small("two-phase-commit", &[], "c,c,k,r");
+}
+
+#[test]
+fn no_hint_explains_a_bar_that_small_cards_lack() {
+    check_free_play("paxos", "--nodes 7 --seed 4", NARROW, "→,→");
+}
+
+#[test]
+fn the_slots_of_two_leaders_are_told_apart() {
+    let run = "c,→,→,c,c,d,d,space,space,space,space,1 k,k,2 c,3 c,→,→,→,→,→";
+    check_free_play("multi-paxos", "--nodes 3 --seed 7", NARROW, run);
+}
+
+#[test]
+fn a_hint_names_all_followers_with_extra_entries() {
+    check("raft", &["→,→,→,→,x,c,→,→,→,→,→,→,x,→,→,→,→"]);
+}
+
+#[test]
+fn an_aborted_client_does_not_stay_under_the_commit_of_another() {
+    check_free_play(
+        "two-phase-commit",
+        "--nodes 4",
+        NARROW,
+        "→,c,→,d,→,1 k,k,→,→,1 r,→,→,3 k,c,→,→,→,3 r,→,→,→",
+    );
+}
+
+#[test]
+fn a_notice_names_every_replica_with_a_gap() {
+    check_free_play("active", "--nodes 4", NARROW, "→,d,3 k,→,2 c,→,3 r,3 c,x,→");
+}

@@ -154,6 +154,19 @@ fn a_sample_of_free_play_leaves_the_screen_consistent() {
     play(0..PROTOCOLS.len() as u64).assert_none("free play");
 }
 
+/// Each of these seeds has shown a fault that the first 400 do not.
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn rare_runs_of_free_play_leave_the_screen_consistent() {
+    let mut findings = Findings::default();
+    for found in
+        in_parallel([807, 1184, 1384, 2108, 2216, 2245, 2371, 990_362], |seed| Player::new(seed).play())
+    {
+        findings.merge(found);
+    }
+    findings.assert_none("free play");
+}
+
 /// Takes about two minutes unoptimized.
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]

@@ -4,7 +4,7 @@ use super::frame::{Frame, has_key, named};
 use super::rule::{ACTIVE, MULTI_PAXOS, PAXOS, RAFT, Rule, Verdict, WITH_MAJORITIES, rule};
 use crate::screen::harness::is_cut;
 use ratatui::layout::Rect;
-use synod::model::{Event, NodeId, UiText};
+use synod::model::{Event, NodeFacts, NodeId, UiText};
 use synod::tui::lab::Notice;
 
 pub const RULES: &[Rule] = &[
@@ -35,6 +35,16 @@ pub const RULES: &[Rule] = &[
         "Hint: it explains the bar of a timer again, or after a fault",
         &[PAXOS, MULTI_PAXOS],
         timer_is_explained_once,
+    ),
+    rule("Hint: it explains a bar that no card has", &[PAXOS, MULTI_PAXOS], |frame| {
+        let hint = advice_among(&["hint.timer"], frame)?;
+        let has_bars = frame.app.hit_map.cards.iter().any(|(_, card)| card.rows > 1);
+        Some(has_bars || !frame.shows(frame.buffer.area, hint))
+    }),
+    rule(
+        "Hint: it names only some of the followers that have the same extra entries",
+        &[RAFT],
+        surplus_has_all_nodes,
     ),
     rule("Hint: it repeats the keys beside the messages", &[RAFT], |frame| {
         let hint = advice_among(&["hint.election-message"], frame)?;
@@ -115,4 +125,17 @@ fn timer_is_explained_once(frame: &Frame<'_>) -> Verdict {
     let is_fault =
         matches!(frame.steps.last()?.step.event, Event::Crash(_) | Event::Drop(_) | Event::Partition(_));
     Some(!is_fault && frame.before.hint.as_ref() != Some(hint))
+}
+
+fn surplus_has_all_nodes(frame: &Frame<'_>) -> Verdict {
+    let hint = advice_among(&["hint.surplus", "hint.select-surplus", "phase.idle-surplus"], frame)?;
+    let facts = &frame.lab.facts;
+    let followers = named(hint, "other");
+    let first = &facts.nodes[followers.iter().next()?.index()];
+
+    let leader = facts.newest_leader()?.id;
+    let is_alike = |node: &&NodeFacts| {
+        facts.arrives(leader, node.id) && node.epoch == first.epoch && node.field("log") == first.field("log")
+    };
+    Some(facts.nodes.iter().filter(is_alike).all(|node| followers.contains(node.id)))
 }

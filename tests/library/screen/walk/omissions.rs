@@ -10,7 +10,7 @@ use super::words::steps_behind;
 use ratatui::layout::Rect;
 use synod::i18n::Language;
 use synod::model::overview::{RoundState, SlotsState};
-use synod::model::{Datum, NodeId, NodeSet, UiText};
+use synod::model::{AnyEnvelope, Datum, Event, NodeId, NodeSet, UiText};
 use synod::tui::lab::Notice;
 
 const REFUSING: &[&str] = &[RAFT, PAXOS, MULTI_PAXOS, TWO_PHASE_COMMIT];
@@ -25,6 +25,11 @@ pub const RULES: &[Rule] = &[
     ),
     rule("Words: they omit a node that refuses", REFUSING, refusals_are_told),
     rule("Words: they count replies, and omit the refusals among them", &[RAFT], counts_have_refusals),
+    rule(
+        "Words: a refusal of several slots does not say whose they are",
+        &[MULTI_PAXOS],
+        refused_slots_have_owner,
+    ),
     rule("Words: a veto is not the outcome", &[TWO_PHASE_COMMIT], veto_is_outcome),
     rule("Notice: it repeats the words", REFUSING, notice_adds_news),
     rule(
@@ -33,7 +38,7 @@ pub const RULES: &[Rule] = &[
         notice_names_all,
     ),
     rule(
-        "Notice: it names one of several commands that a replica has missed",
+        "Notice: it names only some of the missed commands, or of the replicas that have missed one",
         &[ACTIVE],
         notice_has_all_gaps,
     ),
@@ -41,6 +46,16 @@ pub const RULES: &[Rule] = &[
         "Words: they blame a dead receiver for a loss at the wall",
         &[RAFT, TWO_PHASE_COMMIT, PASSIVE],
         wall_comes_first,
+    ),
+    rule(
+        "Words: they do not say why a restarted coordinator has aborts",
+        &[TWO_PHASE_COMMIT],
+        aborts_are_presumed,
+    ),
+    rule(
+        "Words: two sentences differ only in their nodes",
+        &[RAFT, MULTI_PAXOS, TWO_PHASE_COMMIT, PASSIVE],
+        fellows_share_sentence,
     ),
 ];
 
@@ -160,6 +175,7 @@ fn covers(text: &UiText, name: &str, position: u64) -> bool {
 }
 
 /// If the words say that a node has followed a rule, they do so for each position at which that has changed the node.
+/// An entry that has replaced another has a sentence of its own.
 fn positions_are_covered(frame: &Frame<'_>) -> Verdict {
     let sentences = sentences(frame);
     let mut cases = Vec::new();
@@ -175,7 +191,12 @@ fn positions_are_covered(frame: &Frame<'_>) -> Verdict {
 
             let about: Vec<&UiText> = sentences.iter().filter(is_about_it).collect();
             if !about.is_empty() {
-                let is_covered = |position| about.iter().any(|text| covers(text, name, position));
+                let is_replaced = |position: u64| {
+                    let mut at_node = sentences.iter().filter(|text| raw.is_at(named(text, "node")));
+                    at_node.any(|text| prints(text, "index") && argument(text, "index") == position.into())
+                };
+                let is_covered =
+                    |position| is_replaced(position) || about.iter().any(|text| covers(text, name, position));
                 cases.push(numbers(&reason.value(name)).into_iter().all(is_covered));
             }
         }
@@ -237,7 +258,9 @@ fn notice_adds_news(frame: &Frame<'_>) -> Verdict {
         if has_key(text, "round.refused") {
             !names.all(|node| is_told(node, |text| text.key.ends_with(".refused")))
         } else if has_key(text, "round.down") || has_key(text, "round.cut-off") {
-            !names.all(|node| is_told(node, |text| prints(text, "to")))
+            let is_end =
+                |node, text: &UiText| ["from", "to"].iter().any(|end| named(text, end).contains(node));
+            !names.all(|node| sentences.iter().any(|text| prints(text, "to") && is_end(node, text)))
         } else {
             !prints(text, "have") || !named(text, "node").iter().any(is_counted)
         }
@@ -301,4 +324,49 @@ fn wall_comes_first(frame: &Frame<'_>) -> Verdict {
         let is_cut = |from| named(text, "to").iter().any(|to| frame.lab.facts.is_cut(from, to));
         !named(text, "from").iter().any(is_cut)
     })
+}
+
+/// While the coordinator is down, its row has only what is on its disk, and an abort is not.
+fn aborts_are_presumed(frame: &Frame<'_>) -> Verdict {
+    let has_restart = steps_to_tell(frame).iter().any(|raw| raw.step.event == Event::Restart(NodeId::FIRST));
+    let columns = frame.before.overview.table.grid.columns.iter().filter(|_| has_restart);
+    let presumed = columns.filter(|column| {
+        column.tiles[0].as_ref().is_some_and(|tile| has_key(&tile.text, "table.presumed-abort"))
+    });
+
+    let words = frame.lab.explanation_texts();
+    each(presumed, |column| {
+        words.iter().any(|text| {
+            let is_about_it = argument(text, "transaction") == column.position.into();
+            has_key(text, "rule.two-phase-commit.restart.presumes")
+                || (has_key(text, "rule.two-phase-commit.restart.undecided") && is_about_it)
+        })
+    })
+}
+
+/// The receivers of one broadcast share a sentence, unless a cause follows that holds for only some.
+fn fellows_share_sentence(frame: &Frame<'_>) -> Verdict {
+    let mut outcomes = sentences(frame);
+    let has_cause = outcomes.iter().any(|text| Language::En.catalog().format(text).ends_with('.'));
+    outcomes.retain(|text| !has_cause && text.key.starts_with("rule.") && prints(text, "node"));
+
+    let broadcast = |text: &UiText| steps_behind(text, frame).first()?.delivered().map(AnyEnvelope::step);
+    let without_nodes = |text: &UiText| {
+        let mut text = text.clone();
+        text.values.retain(|(name, _)| *name != "node");
+        Language::En.catalog().format(&text.with("node", NodeId::FIRST))
+    };
+    let pairs = (0..outcomes.len()).flat_map(|later| (0..later).map(move |earlier| (earlier, later)));
+    each(pairs.map(|(earlier, later)| (&outcomes[earlier], &outcomes[later])), |(one, other)| {
+        broadcast(one).is_none()
+            || broadcast(one) != broadcast(other)
+            || without_nodes(one) != without_nodes(other)
+    })
+}
+
+/// Slots are refused only if there are two proposers.
+fn refused_slots_have_owner(frame: &Frame<'_>) -> Verdict {
+    let sentences = sentences(frame);
+    let series = sentences.iter().filter(|text| has_key(text, "rule.paxos.refuse-propose.span"));
+    each(series, |text| prints(text, "from") || prints(text, "ballot"))
 }

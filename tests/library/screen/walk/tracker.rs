@@ -5,10 +5,13 @@ use super::rule::{
     ACTIVE, EVERYWHERE, MULTI_PAXOS, PASSIVE, PAXOS, RAFT, Rule, TWO_PHASE_COMMIT, Verdict, each, rule,
 };
 use synod::model::overview::{Round, RoundState, SlotsState};
-use synod::model::{Activity, Answer, AnyEnvelope, Datum, NodeSet, UiText};
+use synod::model::{Activity, Answer, AnyEnvelope, Datum, NodeSet, Request, UiText};
 
 /// The protocols in which a voter is asked once, and may refuse.
 const WITH_REFUSALS: &[&str] = &[RAFT, PAXOS, MULTI_PAXOS, TWO_PHASE_COMMIT];
+
+/// How many requests the lab keeps in view.
+const RECENT_REQUESTS: usize = 8;
 
 pub const RULES: &[Rule] = &[
     rule("Tracker: it shows another round than the words", EVERYWHERE, follows_words),
@@ -22,6 +25,16 @@ pub const RULES: &[Rule] = &[
     rule("Tracker: it awaits a node that has refused, or gives up too early", WITH_REFUSALS, refusals_decide),
     rule("Tracker: Decide has a check mark while it is in flight", &[PAXOS, MULTI_PAXOS], decide_has_arrived),
     rule("Tracker: a repair names only some of the nodes that reject", &[RAFT], repair_names_all),
+    rule(
+        "Tracker: with two leaders, it does not say whose round it shows",
+        &[RAFT, MULTI_PAXOS, PASSIVE],
+        names_owner,
+    ),
+    rule(
+        "Client: a newer request without news hides the one in the tracker",
+        &[RAFT, MULTI_PAXOS, TWO_PHASE_COMMIT, PASSIVE, ACTIVE],
+        client_follows_tracker,
+    ),
 ];
 
 /// Each phase that counts replies, with the type of its request.
@@ -115,6 +128,13 @@ fn follows_words(frame: &Frame<'_>) -> Verdict {
     let message = step.message().or(step.step.sent.first().map(|message| &**message))?;
     let request = if is_reply(message) { cause_of(message, frame)? } else { message };
     let (name, value) = open_subject(request, frame)?;
+    // A rejection of entries belongs to a repair, and a dead follower has none.
+    if message.kind().line == "append-reply"
+        && is_refusal(message)
+        && frame.lab.facts.down().contains(message.from())
+    {
+        return None;
+    }
 
     let owner = if frame.lab.facts.profile.name == TWO_PHASE_COMMIT {
         frame.lab.facts.nodes[0].id
@@ -251,4 +271,38 @@ fn repair_names_all(frame: &Frame<'_>) -> Verdict {
     });
     let is_running = repair.state == RoundState::Running;
     each(at_index.filter(|_| is_running), |reply| named(&repair.title, "follower").contains(reply.from()))
+}
+
+/// A request that has only just been sent or answered is news, and may stand there instead.
+fn client_follows_tracker(frame: &Frame<'_>) -> Verdict {
+    let facts = &frame.lab.facts;
+    let round = frame.lab.tracked_round().filter(|round| is_open(round))?;
+    let node = round.node?;
+    let is_waiting = |request: &Request| matches!(request.answer, Answer::Nothing);
+    let is_tracked = |request: &Request| {
+        if facts.profile.name == TWO_PHASE_COMMIT {
+            argument(&round.title, "index") == request.ticket.index.into()
+        } else {
+            argument(&round.title, "value").to_string() == *request.command
+        }
+    };
+
+    let mut at_node =
+        facts.clients.newest().take(RECENT_REQUESTS).filter(|(_, request)| request.node == node);
+    let is_unchanged = |(number, request): &(u64, &Request)| {
+        frame.before.facts.clients.get(*number).is_some_and(|old| is_waiting(old) == is_waiting(request))
+    };
+    at_node.next().filter(is_unchanged)?;
+    let (number, _) = at_node.find(|(_, request)| request.ticket.index > 0 && is_tracked(request))?;
+    let (shown, _) = frame.lab.client_at(node, frame.app.catalog())?;
+    Some(shown == number + 1)
+}
+
+fn names_owner(frame: &Frame<'_>) -> Verdict {
+    let has_rivals = frame.lab.facts.leaders().count() > 1;
+    let of_entries = tracked(frame)
+        .filter(|round| has_rivals && !is_repair(round) && argument(&round.title, "index").is_truthy());
+    each(of_entries, |round| {
+        frame.forms(&round.title).iter().all(|form| form.contains(&round.node.unwrap().to_string()))
+    })
 }
