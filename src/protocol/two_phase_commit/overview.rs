@@ -12,7 +12,7 @@ use crate::model::overview::{
     Brief, Count, Exchange, NodeRow, NodeTable, Overview, Pattern, Round, RoundKind, Source, StateCell,
     StateColumn, Tally, Tile, Wanted, log_grid,
 };
-use crate::model::{Datum, Facts, MessageKind, NodeFacts, NodeId, NodeSet, UiText, Voters, labels};
+use crate::model::{Datum, Event, Facts, MessageKind, NodeFacts, NodeId, NodeSet, UiText, Voters, labels};
 use std::collections::BTreeSet;
 
 const PHASES: [&str; 4] = ["tracker.prepare", "tracker.vote", "tracker.outcome", "tracker.done"];
@@ -127,14 +127,24 @@ fn outcome_phase(mut round: Round, number: u64, participants: NodeSet, source: &
     let uninformed: NodeSet =
         participants.iter().filter(|node| is_uninformed(*node, number, facts)).collect();
 
-    // An abort is not persisted, so only its messages and their effects show that the coordinator has decided.
-    let abort = Pattern::of(&ABORT).with("transaction", number);
-    let has_aborted = participants.iter().any(|node| has_state(node, number, TransactionState::Abort, facts))
-        || source.sent.iter().any(|message| abort.matches(&**message));
-    if !commits && !has_aborted && !uninformed.is_empty() {
+    if !commits && !uninformed.is_empty() && !has_aborted(number, participants, source) {
         round = round.at(VOTE_PHASE, None);
     }
     mark_if_blocked(round, number, uninformed, facts)
+}
+
+/// Whether the coordinator aborted a transaction before its last crash. An abort is not persisted, so this shows only in its
+/// messages, in their effects, or in a restart, which presumes it.
+fn has_aborted(number: u64, participants: NodeSet, source: &Source<'_>) -> bool {
+    let facts = source.facts;
+    let abort = Pattern::of(&ABORT).with("transaction", number);
+    let request = number.checked_sub(1).and_then(|index| facts.clients.get(index));
+    let age = request.map_or(0, |request| facts.step.saturating_sub(request.asked.step));
+    let mut later_steps = source.steps.iter().rev().take(age as usize);
+
+    participants.iter().any(|node| has_state(node, number, TransactionState::Abort, facts))
+        || source.sent.iter().any(|message| abort.matches(&**message))
+        || later_steps.any(|step| step.event == Event::Restart(coordinator::ID))
 }
 
 /// Marks a round as stuck if participants have voted Yes and can only ask the coordinator, which is down.
