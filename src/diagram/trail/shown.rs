@@ -212,9 +212,11 @@ impl Trail {
     /// that a later message has passed stays hidden, because it would misstate the order on its lane.
     fn hidden_rows_of_lead(&self, step: u64) -> BTreeSet<usize> {
         let is_hidden = |index| !self.is_drawn_at(index, step);
+        let is_visible = |index, arrival| arrival <= step && !is_hidden(index);
         let lead = self.lead.filter(|lead| *lead <= step).and_then(|lead| self.place_of(lead)?.row);
 
-        let mut pending = Vec::from_iter(lead.filter(|row| is_hidden(*row) && !self.was_passed(*row, step)));
+        let mut pending =
+            Vec::from_iter(lead.filter(|row| is_hidden(*row) && !self.was_passed(*row, is_visible)));
         let mut indexes = BTreeSet::new();
         while let Some(index) = pending.pop() {
             if indexes.insert(index) {
