@@ -265,15 +265,22 @@ fn no_hint_explains_a_bar_that_small_cards_lack() {
     check_free_play("paxos", "--nodes 7 --seed 4", NARROW, "→,→");
 }
 
-#[test]
-fn the_slots_of_two_leaders_are_told_apart() {
-    let run = "c,→,→,c,c,d,d,space,space,space,space,1 k,k,2 c,3 c,→,→,→,→,→";
-    check_free_play("multi-paxos", "--nodes 3 --seed 7", NARROW, run);
+/// Screens that seeded keys seldom reach: the rejected slots of a stale leader, and two followers with extra entries.
+pub fn rare_screens() -> Findings {
+    let mut findings = Findings::default();
+    for language in [Language::En, Language::Zh] {
+        let user = User::in_lab(session("multi-paxos", &[("nodes", "3"), ("seed", "7")]), NARROW, language);
+        findings.merge(check_keys(user, "c,→,→,c,c,d,d,space,space,space,space,1 k,k,2 c,3 c,→,→,→,→,→"));
+
+        let user = User::after(Setting { language, ..Setting::large("raft") }, &[]);
+        findings.merge(check_keys(user, "→,→,→,→,x,c,→,→,→,→,→,→,x,→,→,→,→"));
+    }
+    findings
 }
 
 #[test]
-fn a_hint_names_all_followers_with_extra_entries() {
-    check("raft", &["→,→,→,→,x,c,→,→,→,→,→,→,x,→,→,→,→"]);
+fn a_stale_leaders_slots_and_extra_entries_are_told_consistently() {
+    rare_screens().assert_none("rare screens");
 }
 
 #[test]

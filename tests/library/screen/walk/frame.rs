@@ -106,6 +106,9 @@ impl RawStep {
                     changes.push((field.name, value));
                 }
             }
+            if before.log().zip(after.log()).is_some_and(|(old, new)| old.common(&new) < old.last_index()) {
+                changes.push(("loss", String::new()));
+            }
             if before.status.doing != after.status.doing {
                 changes.push(("role", after.status.word.into()));
             }

@@ -158,10 +158,12 @@ fn a_sample_of_free_play_leaves_the_screen_consistent() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn rare_runs_of_free_play_leave_the_screen_consistent() {
+    let seeds = [
+        807, 1184, 1384, 2108, 2216, 2245, 2371, 990_362, 3_000_285, 3_000_463, 3_000_739, 3_001_099,
+        3_001_127,
+    ];
     let mut findings = Findings::default();
-    for found in
-        in_parallel([807, 1184, 1384, 2108, 2216, 2245, 2371, 990_362], |seed| Player::new(seed).play())
-    {
+    for found in in_parallel(seeds, |seed| Player::new(seed).play()) {
         findings.merge(found);
     }
     findings.assert_none("free play");
@@ -171,7 +173,8 @@ fn rare_runs_of_free_play_leave_the_screen_consistent() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn every_rule_applies_and_holds_in_free_play() {
-    let findings = play(0..400);
+    let mut findings = play(0..400);
+    findings.merge(super::cases::rare_screens());
     findings.assert_none("free play");
     findings.assert_every_rule_applied();
 }

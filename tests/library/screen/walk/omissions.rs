@@ -247,7 +247,11 @@ fn notice_adds_news(frame: &Frame<'_>) -> Verdict {
         let is_count = |text: &UiText| {
             argument(text, "quorum").is_truthy() || has_key(text, "rule.two-phase-commit.yes-missing.outcome")
         };
-        frame.outcome.as_ref().is_some_and(|outcome| is_count(outcome) && is_subject(owner, outcome))
+        // A count that has succeeded is about the round before that of the notice.
+        let has_new_round =
+            frame.new_steps().iter().any(|raw| raw.node() == Some(owner) && raw.has_changed("current_term"));
+        !has_new_round
+            && frame.outcome.as_ref().is_some_and(|outcome| is_count(outcome) && is_subject(owner, outcome))
     };
     let is_told = |node: NodeId, tells: fn(&UiText) -> bool| {
         sentences.iter().any(|text| is_mentioned(node, text) && tells(text))
