@@ -10,7 +10,7 @@ use std::sync::Arc;
 use synod::history::History;
 use synod::i18n::Language;
 use synod::model::overview::Overview;
-use synod::model::{AnyEnvelope, Datum, Event, Facts, NodeId, NodeSet, UiText};
+use synod::model::{AnyEnvelope, Datum, Event, Facts, NodeFacts, NodeId, NodeSet, UiText};
 use synod::sim::{Simulation, Step};
 use synod::tui::lab::Lab;
 use synod::tui::lab::cache::ShownTrail;
@@ -92,6 +92,13 @@ pub fn named(text: &UiText, name: &str) -> NodeSet {
     }
 }
 
+/// Whether a backup has discarded writes, which its variables alone do not show.
+fn has_lost_writes(before: &NodeFacts, after: &NodeFacts) -> bool {
+    let field = after.profile.fields.iter().find(|field| field.name == "writes");
+    let writes = |node: &NodeFacts| node.read(field?.whole()).log().cloned();
+    writes(before).zip(writes(after)).is_some_and(|(old, new)| old.common(&new) < old.last_index())
+}
+
 impl RawStep {
     fn of(step: Step) -> RawStep {
         let mut changes = Vec::new();
@@ -106,7 +113,7 @@ impl RawStep {
                     changes.push((field.name, value));
                 }
             }
-            if before.log().zip(after.log()).is_some_and(|(old, new)| old.common(&new) < old.last_index()) {
+            if has_lost_writes(before, after) {
                 changes.push(("loss", String::new()));
             }
             if before.status.doing != after.status.doing {

@@ -10,7 +10,7 @@ use super::words::steps_behind;
 use ratatui::layout::Rect;
 use synod::i18n::Language;
 use synod::model::overview::{RoundState, SlotsState};
-use synod::model::{AnyEnvelope, Datum, Event, NodeId, NodeSet, UiText};
+use synod::model::{AnyEnvelope, Datum, Event, NodeId, NodeSet, Reason, UiText};
 use synod::tui::lab::Notice;
 
 const REFUSING: &[&str] = &[RAFT, PAXOS, MULTI_PAXOS, TWO_PHASE_COMMIT];
@@ -174,19 +174,34 @@ fn covers(text: &UiText, name: &str, position: u64) -> bool {
     }
 }
 
+/// That a slot had to wait for a gap is no part of the net change once its node has applied it.
+fn is_over(reason: &Reason, raw: &RawStep, frame: &Frame<'_>) -> bool {
+    let applied = raw.node().and_then(|node| frame.lab.facts.nodes[node.index()].field("last_applied"));
+    reason.rule.name == "hole"
+        && applied.is_some_and(|applied| numbers(&applied) >= numbers(&reason.value("slot")))
+}
+
+/// Two rules with the same outcome may share a sentence.
+fn states_rule(text: &UiText, rule: &str, frame: &Frame<'_>) -> bool {
+    let english = Language::En.catalog();
+    let outcome = format!("rule.{}.{rule}.outcome", frame.lab.facts.profile.name);
+    text.key.split('.').nth(2) == Some(rule)
+        || (english.has(&outcome) && english.get(&outcome) == english.get(&text.key))
+}
+
 /// If the words say that a node has followed a rule, they do so for each position at which that has changed the node.
 /// An entry that has replaced another has a sentence of its own.
 fn positions_are_covered(frame: &Frame<'_>) -> Verdict {
     let sentences = sentences(frame);
     let mut cases = Vec::new();
     for raw in steps_to_tell(frame).iter().filter(|raw| !raw.changes.is_empty()) {
-        for reason in &raw.step.reasons {
+        for reason in raw.step.reasons.iter().filter(|reason| !is_over(reason, raw, frame)) {
             let Some(name) = POSITIONS.into_iter().find(|name| reason.value(name).is_truthy()) else {
                 continue;
             };
             let is_about_it = |text: &&UiText| {
                 let is_at_node = raw.is_at(named(text, "node")) || raw.is_at(named(text, "names"));
-                is_at_node && text.key.split('.').nth(2) == Some(reason.rule.name)
+                is_at_node && states_rule(text, reason.rule.name, frame)
             };
 
             let about: Vec<&UiText> = sentences.iter().filter(is_about_it).collect();

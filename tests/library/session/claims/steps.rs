@@ -345,6 +345,10 @@ fn replication(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
             let applied = |node: &NodeFacts| node.log().unwrap().last_index();
             claim.now().nodes.iter().any(|other| applied(other) > applied(after))
         }),
+        // Nodes with either reason share this sentence.
+        ("locked" | "too-little", "outcome") => {
+            claim.each_step(|_, before, after| !state(before, "no") && state(after, "no"))
+        }
         ("yes", "persisted") => !forgets_votes,
         ("yes", "volatile") => forgets_votes,
         ("abort" | "yes-missing", "cause") => {
