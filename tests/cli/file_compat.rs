@@ -23,7 +23,7 @@ macro_rules! kept {
     };
 }
 
-const VERSIONS: [&str; 5] = ["0.2.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0"];
+const VERSIONS: [&str; 6] = ["0.2.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"];
 
 /// A file that this version wrote.
 fn stored(version: &str, name: &str) -> String {
@@ -57,7 +57,7 @@ fn assert_has_progress(place: &Place, expected: &str) {
 
 #[test]
 fn settings_load_completely() {
-    for (version, is_detailed) in VERSIONS.into_iter().zip([false, true, true, true, true]) {
+    for (version, is_detailed) in VERSIONS.into_iter().zip([false, true, true, true, true, true]) {
         let place = learner(version);
         let chinese = place.bare().env("LANG", "en_US.UTF-8").arg("progress").output().unwrap();
         assert!(
@@ -73,12 +73,17 @@ fn settings_load_completely() {
 
 #[test]
 fn edited_tradeoffs_reopen_from_the_settings_and_from_links() {
-    let place = learner("0.9.0");
+    assert_tradeoffs_reopen("0.9.0", &["wait-or-not", "data-centers", "short-or-long", "follower-reads"]);
+    assert_tradeoffs_reopen("0.10.0", &["three-or-four", "data-centers"]);
+}
+
+fn assert_tradeoffs_reopen(version: &str, ids: &[&str]) {
+    let place = learner(version);
     Settings::read(Some(place.path("state"))).remember_theme("mono");
     let start = |settings| State::restored(settings, ThemeName::Dark, Language::En);
 
-    let settings: toml::Table = stored("0.9.0", "settings.toml").parse().unwrap();
-    for id in ["wait-or-not", "data-centers", "short-or-long", "follower-reads"] {
+    let settings: toml::Table = stored(version, "settings.toml").parse().unwrap();
+    for id in ids {
         let link = settings[&format!("tradeoff-{id}")].as_str().unwrap();
 
         let mut owner = start(Settings::read(Some(place.path("state"))));
@@ -226,6 +231,14 @@ fn a_mission_of_0_9_resumes_as_solved_with_or_without_the_goal_that_was_cut() {
         assert!(shown.contains("resumes after goal 3") && shown.contains("Solved!"), "{shown}");
         assert!(place.read("state/progress.toml").contains("solved-one-down = true"));
     }
+}
+
+#[test]
+fn progress_of_0_10_survives_a_save_with_a_solved_exercise_and_an_outage() {
+    let place = learner("0.10.0");
+    place.synod(&["learn", "--plain", "quorum"]).good();
+    assert_has_progress(&place, &stored("0.10.0", "progress.json"));
+    assert!(place.read("state/progress.toml").contains("exercise-successor = true"));
 }
 
 #[test]
@@ -386,6 +399,7 @@ fn a_saved_run_replays_to_the_same_states_and_trace_fields() {
         "  33    477 ms",
         "  43    493 ms",
         "  26    453 ms",
+        "  48    753 ms",
     ]) {
         let place = learner(version);
         assert_replays(version, "saved.synod", "saved.trace.jsonl");
@@ -398,7 +412,7 @@ fn a_saved_run_replays_to_the_same_states_and_trace_fields() {
 #[test]
 fn every_step_of_a_stored_trace_is_judged() {
     for (version, steps) in
-        VERSIONS.into_iter().zip(["22 steps", "19 steps", "32 steps", "42 steps", "26 steps"])
+        VERSIONS.into_iter().zip(["22 steps", "19 steps", "32 steps", "42 steps", "26 steps", "48 steps"])
     {
         let verdict = learner(version).synod(&["judge", "saved.trace.jsonl"]).good();
         assert!(verdict.contains(steps), "{verdict}");
