@@ -119,7 +119,7 @@ fn decided_tile(value: &Datum) -> Tile {
 /// The ballot or slot that the message belongs to, at the phase of the message.
 fn round(view: &NodeView<'_>) -> Option<Round> {
     let ballot_title = UiText::plain("tracker.ballot").with("ballot", view.message_field("ballot"));
-    let slot_title = UiText::plain("tracker.slot-short").with("index", slot(view));
+    let slot_title = UiText::plain("practice.table.slot-round").with("index", slot(view));
     match view.message_kind() {
         "prepare" => Some(round_in_phase(ballot_title, &BALLOT_PHASES, "tracker.prepare")),
         "promise" => Some(round_in_phase(ballot_title, &BALLOT_PHASES, "tracker.promise")),
