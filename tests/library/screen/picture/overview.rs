@@ -147,10 +147,12 @@ fn tracker_and_table_agree_with_the_facts() {
         }
         assert!(counts > 0 || seed > 1, "{name}: no count was checked");
 
-        // Stepping through the run gives the same trail as jumping to its end.
+        // Stepping through the run gives the same trail as jumping. Both end with a step, so that their words are the same.
         let steps = run.facts().step.min(by_tier(20, 120));
         let mut app = app(run, Language::En);
         let lab = app.screens.lab_mut().unwrap();
+        lab.run(ScriptCommand::Back(1));
+        lab.run(ScriptCommand::Forward(1));
         let after_jump = lab.cache.trail.rows.clone();
         lab.run(ScriptCommand::Back(steps));
         for _ in 0..steps {

@@ -386,6 +386,6 @@ fn fellows_share_sentence(frame: &Frame<'_>) -> Verdict {
 /// Slots are refused only if there are two proposers.
 fn refused_slots_have_owner(frame: &Frame<'_>) -> Verdict {
     let sentences = sentences(frame);
-    let series = sentences.iter().filter(|text| has_key(text, "rule.paxos.refuse-propose.span"));
+    let series = sentences.iter().filter(|text| text.key.ends_with("refuse-propose.span"));
     each(series, |text| prints(text, "from") || prints(text, "ballot"))
 }
