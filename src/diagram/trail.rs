@@ -326,15 +326,16 @@ impl Trail {
             self.appearances.push(index);
             self.rows[index].drawn_since = Some(step);
         }
-        for row in self.companions(index, |row| !self.drawn.contains(&row)) {
+        for row in self.companions(index, step, |row| !self.drawn.contains(&row)) {
             self.reveal(row, step);
         }
     }
 
-    /// The hidden rows that must be drawn with a row: the requests that it answers, and the rest of its broadcast.
-    fn companions(&self, index: usize, is_hidden: impl Fn(usize) -> bool) -> Vec<usize> {
+    /// The hidden rows that must be drawn with a row at a step: the requests that it answers, and the rest of its broadcast.
+    fn companions(&self, index: usize, step: u64, is_hidden: impl Fn(usize) -> bool) -> Vec<usize> {
         let mut hidden = Vec::new();
-        for passage in self.rows[index].passages() {
+        let entries = self.rows[index].entries.iter().take_while(|entry| entry.step <= step);
+        for passage in entries.filter_map(Entry::passage) {
             if passage.is_reply() {
                 let request = self.place_of(passage.message.step()).and_then(|cause| cause.row);
                 hidden.extend(request.filter(|row| is_hidden(*row)));

@@ -41,10 +41,7 @@ impl Trail {
         let row = &self.rows[index];
         let route = |passage: &Passage| (passage.message.from(), passage.message.to());
         let has_route = row.passages().any(|other| route(other) == route(passage));
-        if has_route
-            || (row.has_hidden_replies()
-                && (self.was_passed(index, |_, _| true) || self.has_overtaken(index)))
-        {
+        if has_route || (row.has_hidden_replies() && (self.was_passed(index) || self.has_overtaken(index))) {
             return false;
         }
 
@@ -52,18 +49,15 @@ impl Trail {
         (is_notable && row.drawn_since.is_some()) || row.passages().any(|other| self.origin(other) == origin)
     }
 
-    /// Whether a message has joined a higher row although it would have to be below this one. `counts` gets that row's
-    /// index and the message's step.
-    pub(super) fn was_passed(&self, index: usize, counts: impl Fn(usize, u64) -> bool) -> bool {
-        let entries = &self.rows[index].entries;
-        let has_passed = |entry: &Entry| {
-            let mut earlier = entries.iter().filter(|earlier| earlier.step < entry.step);
-            earlier.any(|earlier| entry.passage().is_some_and(|passage| earlier.must_precede(passage)))
-        };
-
-        let mut higher = index.saturating_sub(MAX_JOIN_DISTANCE)..index;
-        higher.any(|row| {
-            self.rows[row].entries.iter().any(|entry| has_passed(entry) && counts(row, entry.step))
+    /// Whether a message has joined a higher row although it would have to be below this one.
+    fn was_passed(&self, index: usize) -> bool {
+        let first = &self.rows[index].entries[0];
+        let higher =
+            self.rows[index.saturating_sub(MAX_JOIN_DISTANCE)..index].iter().flat_map(|row| &row.entries);
+        let mut later = higher.filter(|entry| entry.step > first.step);
+        later.any(|entry| {
+            let mut passed = self.rows[index].entries.iter().filter(|passed| passed.step < entry.step);
+            passed.any(|passed| entry.passage().is_some_and(|passage| passed.must_precede(passage)))
         })
     }
 

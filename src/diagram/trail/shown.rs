@@ -208,22 +208,31 @@ impl Trail {
         indexes
     }
 
-    /// The row of the step that the words lead with, and its companions, as far as they are hidden at a step. A row
-    /// that a later message has passed stays hidden, because it would misstate the order on its lane.
+    /// The row of the step that the words lead with, and its companions, as far as they are hidden at a step.
     fn hidden_rows_of_lead(&self, step: u64) -> BTreeSet<usize> {
         let is_hidden = |index| !self.is_drawn_at(index, step);
-        let is_visible = |index, arrival| arrival <= step && !is_hidden(index);
         let lead = self.lead.filter(|lead| *lead <= step).and_then(|lead| self.place_of(lead)?.row);
 
         let mut pending =
-            Vec::from_iter(lead.filter(|row| is_hidden(*row) && !self.was_passed(*row, is_visible)));
+            Vec::from_iter(lead.filter(|row| is_hidden(*row) && self.keeps_lanes_in_order(*row, step)));
         let mut indexes = BTreeSet::new();
         while let Some(index) = pending.pop() {
             if indexes.insert(index) {
-                pending.extend(self.companions(index, is_hidden));
+                pending.extend(self.companions(index, step, is_hidden));
             }
         }
         indexes
+    }
+
+    /// Whether a hidden row may appear at a step. It may not if a later arrival on one of its lanes is drawn above it.
+    fn keeps_lanes_in_order(&self, index: usize, step: u64) -> bool {
+        let higher =
+            (index.saturating_sub(MAX_JOIN_DISTANCE)..index).filter(|row| self.is_drawn_at(*row, step));
+        let mut above = higher.flat_map(|row| &self.rows[row].entries).filter(|entry| entry.step <= step);
+        !above.any(|later| {
+            let mut earlier = self.rows[index].entries.iter().filter(|own| own.step < later.step);
+            later.node().is_some() && earlier.any(|own| own.node() == later.node())
+        })
     }
 
     fn entries(&self, part: RowPart) -> &[Entry] {

@@ -297,3 +297,8 @@ fn an_aborted_client_does_not_stay_under_the_commit_of_another() {
 fn a_notice_names_every_replica_with_a_gap() {
     check_free_play("active", "--nodes 4", NARROW, "→,d,3 k,→,2 c,→,3 r,3 c,x,→");
 }
+
+#[test]
+fn a_late_acceptance_is_drawn_for_the_words_below_the_decide_that_passed_its_tail() {
+    check("paxos", &["→,→,→,→,→,→,1 k,1 r,c,5 k,k,5 r,c,→,→,→,space,space,↓ d,→"]);
+}
