@@ -128,7 +128,8 @@ fn ranges(numbers: &BTreeSet<u64>) -> String {
 fn merge(statements: impl Iterator<Item = Statement>) -> Vec<Statement> {
     let mut said = BTreeSet::new();
     let distinct = statements.filter(|statement| said.insert(statement.outcome(Form::Brief).meaning()));
-    merge_by(distinct, Statement::merged_with)
+    // Statements that their causes kept apart fit together once merging has cost one of them its cause.
+    merge_by(merge_by(distinct, Statement::merged_with), Statement::merged_with)
 }
 
 /// Merges statements of a rank with others that say the same, without their causes and with this part of their
