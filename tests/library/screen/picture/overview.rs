@@ -71,7 +71,7 @@ fn check_round(round: &Round, facts: &Facts) {
     assert!(have < needed, "a phase ends with its quorum: {round:?}");
     match (key, argument(&round.title, "ballot")) {
         ("tracker.count-votes" | "tracker.count-beaten" | "tracker.count-promises", _) => {
-            assert_eq!((have, needed), polled(node, facts))
+            assert_eq!((have, needed), polled(node, facts), "{round:?}")
         }
         ("tracker.count-copies", _) => {
             let Some(Datum::PerNode(matched)) = node.field("match_index") else { panic!("no matchIndex") };

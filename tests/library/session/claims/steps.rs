@@ -155,6 +155,10 @@ fn has_bug(step: &Step) -> bool {
 }
 
 fn holds(claim: Claim<'_>) -> Option<bool> {
+    if let Some(holds) = raft::refusal_holds(claim) {
+        return Some(holds);
+    }
+
     let path: Vec<&str> = claim.text.key.split('.').collect();
     match path[..] {
         ["rule", _, rule, part] if part.ends_with("span") || part == "summary" => {
@@ -234,7 +238,7 @@ pub fn quotation_holds(run: &Run, text: &UiText) -> Option<bool> {
     Some(holds(Claim { trace: &trace, shown: &shown, text: &quoted }) == Some(true))
 }
 
-/// Whether two sentences name what a node did in one step in the wrong order.
+/// Whether two sentences name what a node did in one step in the wrong order. A series is told as its last member.
 fn is_out_of_order(trace: &Trace, shown: &Shown) -> bool {
     let steps = &trace.steps[shown.from..shown.to];
     let is_only_step = |step: &&Arc<Step>| steps.iter().filter(|other| other.node == step.node).count() == 1;
@@ -245,7 +249,7 @@ fn is_out_of_order(trace: &Trace, shown: &Shown) -> bool {
             let rule = text.key.strip_prefix("rule.")?.split('.').nth(1).filter(|_| is_about_node)?;
             step.reasons
                 .iter()
-                .position(|it| it.rule.name == rule && it.value("slot") == argument(text, "slot"))
+                .rposition(|it| it.rule.name == rule && it.value("slot") == argument(text, "slot"))
         });
         !positions.is_sorted()
     })

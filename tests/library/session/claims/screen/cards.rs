@@ -26,7 +26,10 @@ pub fn check(key: &str) -> Option<Check> {
 fn status(name: &str) -> Option<Check> {
     Some(match name {
         "term" => |claim| claim.number("term") == highest_term(claim),
-        "view" => |claim| claim.number("view") == highest_term(claim),
+        "view" => |claim| {
+            let primaries = claim.now().nodes.iter().filter(|node| leads(node));
+            claim.number("view") == primaries.map(|node| node.epoch).max().unwrap_or(highest_term(claim))
+        },
         "leader" => |claim| {
             let leader = claim.node("node");
             leads(leader)

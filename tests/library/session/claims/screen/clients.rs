@@ -51,7 +51,8 @@ pub fn is_tracked(number: u64, round: Option<&Round>, raw: &Raw) -> bool {
     let request = raw.now.clients.get(number - 1).unwrap();
     let is_subject = |(name, value): &(&str, Datum)| match *name {
         "index" => *value == request.ticket.index.into(),
-        "value" => value.to_string() == *request.command,
+        // With a bug, a proposer puts `null` in place of the command.
+        "value" => [&*request.command, "null"].contains(&&*value.to_string()),
         _ => false,
     };
     round.is_some_and(|round| round.node == Some(request.node) && round.title.values.iter().any(is_subject))

@@ -3,6 +3,7 @@
 use super::super::obstacles::transaction_state;
 use super::Claim;
 use super::raw::{Raw, field, nodes_in, part, peer_number, voter_sets};
+use crate::screen::picture::overview::argument;
 use synod::model::{AnyEnvelope, Datum, NodeFacts, NodeSet};
 
 /// What the node of a round is collecting or announcing.
@@ -61,8 +62,12 @@ impl<'a> Exchange<'a> {
         let owner = claim.owner();
         let index = claim.value("index");
 
+        // The claim's own term may be that of another node.
+        let is_for_later_term =
+            matches!(argument(&round?.title, "term"), Datum::Number(term) if term > owner.epoch);
+
         let purpose = match round?.title.key.strip_prefix("tracker.")? {
-            "election-of" if claim.number("term") > owner.epoch => {
+            "election-of" if is_for_later_term => {
                 let request = raw.sent().rfind(|it| it.from() == owner.id && it.kind().line == "prevote")?;
                 Purpose::PreVotes(request.field("question")?)
             }

@@ -220,3 +220,30 @@ fn command(node: &NodeFacts, index: u64) -> Datum {
 fn log_end(node: &NodeFacts) -> (u64, u64) {
     node.log().map_or((0, 0), |log| (log.last_term(), log.last_index()))
 }
+
+/// Voters that refuse by different rules share a sentence, which names no reason. `None` for any other sentence.
+pub(super) fn refusal_holds(claim: Claim<'_>) -> Option<bool> {
+    let name = claim.text.key.strip_prefix("rule.raft.")?;
+    let (kind, term) = match &*name.replace(".summary", ".outcome") {
+        "one-vote.short" | "one-vote-own.short" | "up-to-date.short" => ("vote", Some(claim.number("term"))),
+        "stale-vote.short" => ("vote", Some(claim.number("old"))),
+        "lease-holds.outcome"
+        | "one-vote.outcome"
+        | "one-vote-own.outcome"
+        | "up-to-date.outcome"
+        | "stale-vote.outcome" => ("vote", None),
+        "stale-append.general" | "entry-missing.outcome" | "entry-differs.outcome" => ("append", None),
+        "leads-itself.outcome" | "hears-leader.outcome" | "would-refuse.outcome" => ("prevote", None),
+        _ => return None,
+    };
+    let holds = claim.each_step(|step, _, _| {
+        let is_named = |request: &dyn AnyEnvelope| {
+            request.kind().line == kind
+                && (name.ends_with(".summary") || request.from() == claim.node("from"))
+                && term.is_none_or(|it| it == request.epoch())
+        };
+        step.letter.as_deref().is_some_and(is_named) && step.sent.iter().any(|reply| is_refusal(&**reply))
+    });
+    // A lease refuses pre-votes in the same words, and then the rule's own check applies.
+    Some(holds).filter(|holds| *holds || !name.starts_with("lease-holds"))
+}

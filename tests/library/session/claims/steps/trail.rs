@@ -156,34 +156,14 @@ fn is_true_of_row(text: &UiText, row: &[u64], trace: &Trace) -> bool {
     row.iter().any(|last| {
         let shown = Shown { from: row[0] as usize - 1, to: *last as usize, texts: Vec::new() };
         let claim = Claim { trace, shown: &shown, text };
-        // A lease refuses pre-votes in the same words, and then the rule's own check applies.
-        let is_lease = text.key == "rule.raft.lease-holds.outcome";
-        refusal_holds(claim).filter(|is_true| *is_true || !is_lease).or_else(|| holds(claim)) == Some(true)
+        holds(claim) == Some(true)
     })
 }
 
-/// Voters that refuse by different rules share a sentence, which names no reason. `None` for any other sentence.
-fn refusal_holds(claim: Claim<'_>) -> Option<bool> {
-    let (kind, term) = match claim.text.key.strip_prefix("rule.raft.")? {
-        "one-vote.short" | "one-vote-own.short" | "up-to-date.short" => ("vote", Some(claim.number("term"))),
-        "stale-vote.short" => ("vote", Some(claim.number("old"))),
-        "lease-holds.outcome"
-        | "one-vote.outcome"
-        | "one-vote-own.outcome"
-        | "up-to-date.outcome"
-        | "stale-vote.outcome" => ("vote", None),
-        "stale-append.general" | "entry-missing.outcome" | "entry-differs.outcome" => ("append", None),
-        "leads-itself.outcome" | "hears-leader.outcome" | "would-refuse.outcome" => ("prevote", None),
-        _ => return None,
-    };
-    Some(claim.each_step(|step, _, _| {
-        let is_named = |request: &dyn AnyEnvelope| {
-            request.kind().line == kind
-                && request.from() == claim.node("from")
-                && term.is_none_or(|it| it == request.epoch())
-        };
-        moved(step).is_some_and(is_named) && step.sent.iter().any(|reply| is_refusal(&**reply))
-    }))
+/// The trail draws what the words lead with, and after a jump they skip idle heartbeats.
+fn repeat_last_step(lab: &mut Lab) {
+    lab.run(ScriptCommand::Back(1));
+    lab.run(ScriptCommand::Forward(1));
 }
 
 fn refute(protocol: &str) {
@@ -193,10 +173,11 @@ fn refute(protocol: &str) {
         let mut session = Run::random(protocol, seed, random).session;
         let trace = Trace::of(session.history());
         let length = trace.steps.len();
-        let at_once = open(session.past(session.history().cursor()));
+        let mut at_once = open(session.past(session.history().cursor()));
         if length == 0 {
             continue;
         }
+        repeat_last_step(&mut at_once);
 
         session.read(&format!("back {length}"), &mut |_| {}).unwrap();
         let mut lab = open(session);
@@ -215,6 +196,7 @@ fn refute(protocol: &str) {
         for _ in 0..3 {
             let (moment, expected) = random.one_of(&seen);
             lab.run(ScriptCommand::Goto(moment as u64));
+            repeat_last_step(&mut lab);
             assert_eq!(lab.cache.trail.rows, expected, "seed {seed}, moment {moment}");
             lab.run(Event::Crash(NodeId::new(2).unwrap()).into());
             lab.play_phase();
