@@ -1,7 +1,6 @@
 //! Measures `synod what-if`: `cargo bench --bench what_if`. It needs Python 3.
 //!
-//! The yardsticks are the model checker on the same bug, and the Python server on its own. Nothing here passes or fails;
-//! `docs/performance.md` has the results.
+//! The yardsticks are the model checker on the same bug, and the Python server on its own. Nothing here passes or fails.
 
 #![allow(
     clippy::unwrap_used,
