@@ -69,6 +69,9 @@ fn check_round(round: &Round, facts: &Facts) {
         return;
     };
     assert!(have < needed, "a phase ends with its quorum: {round:?}");
+    // The protocol's poll is about only one of the open transactions.
+    let is_vetoed = key == "tracker.count-beaten" && facts.profile.name == "two-phase-commit";
+    let key = if is_vetoed { "tracker.count-yes" } else { key };
     match (key, argument(&round.title, "ballot")) {
         ("tracker.count-votes" | "tracker.count-beaten" | "tracker.count-promises", _) => {
             assert_eq!((have, needed), polled(node, facts), "{round:?}")

@@ -228,6 +228,7 @@ pub(super) fn refusal_holds(claim: Claim<'_>) -> Option<bool> {
         "one-vote.short" | "one-vote-own.short" | "up-to-date.short" => ("vote", Some(claim.number("term"))),
         "stale-vote.short" => ("vote", Some(claim.number("old"))),
         "lease-holds.outcome"
+        | "outside-candidate.short"
         | "one-vote.outcome"
         | "one-vote-own.outcome"
         | "up-to-date.outcome"
