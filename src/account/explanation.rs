@@ -18,7 +18,7 @@ use crate::history::timeline::Timeline;
 use crate::i18n::MessageCatalog;
 use crate::model::text::grouped;
 use crate::model::{Event, NodeId, NodeSet, UiText};
-use net_change::{net_change, summarize};
+use net_change::{merge_lookalikes, net_change, summarize};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
@@ -106,7 +106,7 @@ impl Explanation {
         let mut statements = net_change(accounts, scene);
         // A summary would lose the cause of a violation.
         if violation.is_none() {
-            statements = make_room(statements, accounts);
+            statements = make_room(merge_lookalikes(statements), accounts);
         }
 
         let Some(selection) = Selection::of(&statements, accounts) else { return Explanation::default() };

@@ -128,8 +128,19 @@ fn ranges(numbers: &BTreeSet<u64>) -> String {
 fn merge(statements: impl Iterator<Item = Statement>) -> Vec<Statement> {
     let mut said = BTreeSet::new();
     let distinct = statements.filter(|statement| said.insert(statement.outcome(Form::Brief).meaning()));
-    // Statements that their causes kept apart fit together once merging has cost one of them its cause.
-    merge_by(merge_by(distinct, Statement::merged_with), Statement::merged_with)
+    merge_by(distinct, Statement::merged_with)
+}
+
+/// Merges statements that only their causes keep apart. An explanation has at most one cause, and a small screen omits
+/// that too, so they would read as the same sentence twice.
+pub(super) fn merge_lookalikes(statements: Vec<Statement>) -> Vec<Statement> {
+    merge_by(statements, |one, other| {
+        one.outcome(Form::Brief).shared_subject(&other.outcome(Form::Brief))?;
+
+        let mut without_cause = one.clone();
+        without_cause.cause = Detail::Omitted;
+        without_cause.merged_with(other)
+    })
 }
 
 /// Merges statements of a rank with others that say the same, without their causes and with this part of their
