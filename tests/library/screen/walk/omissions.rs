@@ -268,14 +268,13 @@ fn notice_adds_news(frame: &Frame<'_>) -> Verdict {
         !has_new_round
             && frame.outcome.as_ref().is_some_and(|outcome| is_count(outcome) && is_subject(owner, outcome))
     };
-    let is_told = |node: NodeId, tells: fn(&UiText) -> bool| {
-        sentences.iter().any(|text| is_mentioned(node, text) && tells(text))
-    };
+    let has_refused =
+        |node: NodeId| sentences.iter().any(|text| text.key.ends_with(".refused") && is_subject(node, text));
 
     each(texts, |text| {
         let mut names = named(text, "names").iter();
         if has_key(text, "round.refused") {
-            !names.all(|node| is_told(node, |text| text.key.ends_with(".refused")))
+            !names.all(has_refused)
         } else if has_key(text, "round.down") || has_key(text, "round.cut-off") {
             let is_end =
                 |node, text: &UiText| ["from", "to"].iter().any(|end| named(text, end).contains(node));
