@@ -18,6 +18,7 @@ use crate::history::timeline::Timeline;
 use crate::i18n::MessageCatalog;
 use crate::model::text::grouped;
 use crate::model::{Event, NodeId, NodeSet, UiText};
+use crate::protocol::news::is_rejection;
 use net_change::{merge_lookalikes, net_change, summarize};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -179,9 +180,13 @@ impl<'a> Selection<'a> {
         let earlier = statements[..main_index].iter().filter(|other| !is_implied(other, main));
 
         let mut others: Vec<&Statement> = earlier.chain(&statements[main_index + 1..]).collect();
-        others.retain(|other| adds_to(other, main));
+        others.retain(|other| adds_to(other, main) || counts_against(other, main, accounts));
         others.sort_by_key(|other| Reverse(other.rank()));
-        let is_news = |other: &&Statement| other.weight >= Weight::Change || other.has_wording_of(main);
+        let is_news = |other: &&Statement| {
+            other.weight >= Weight::Change
+                || other.has_wording_of(main)
+                || counts_against(other, main, accounts)
+        };
         let (news, mut details): (Vec<_>, Vec<_>) = others.into_iter().partition(is_news);
 
         // Beside what the nodes did, lost messages matter only if they are most of the phase.
@@ -314,11 +319,28 @@ fn index_of_main(statements: &[Statement], accounts: &[Account]) -> Option<usize
         _ => None,
     };
 
-    (0..statements.len()).max_by_key(|&index| {
+    let best = (0..statements.len()).max_by_key(|&index| {
         let statement = &statements[index];
         let is_by_violator = violating_node.is_some_and(|node| statement.actors().contains(node));
         (is_by_violator, statement.rank(), statement.rule.is_some(), Reverse(index))
-    })
+    })?;
+    Some(index_of_last_ignored(&statements[best], statements).unwrap_or(best))
+}
+
+/// If a node has only ignored messages, the last of them leads. The trail may have left no place for an earlier one.
+fn index_of_last_ignored(first: &Statement, statements: &[Statement]) -> Option<usize> {
+    let is_alike = |other: &Statement| {
+        let is_ignored_message = other.rule.is_some() && other.weight == Weight::Ignored;
+        is_ignored_message && other.rank() == first.rank() && other.actors() == first.actors()
+    };
+    if !is_alike(first) {
+        return None;
+    }
+
+    let last_step =
+        |index: usize| statements[index].occurrences.iter().map(|occurrence| occurrence.step).max();
+    let alike = (0..statements.len()).filter(|index| is_alike(&statements[*index]));
+    alike.max_by_key(|index| (last_step(*index), Reverse(*index)))
 }
 
 /// Whether an earlier statement is an ordinary part of the main one's own steps, such as the term that precedes a vote.
@@ -340,6 +362,18 @@ fn adds_to(other: &Statement, main: &Statement) -> bool {
     // That a node ignored a message matters only if nothing else happened.
     let is_ignored_message = other.rule.is_some() && other.rank().weight == Weight::Ignored;
     !is_ignored_message || main.rank() == other.rank()
+}
+
+/// Whether a statement tells of a rejection among the replies that the main one counts. Even if the node ignores it, its
+/// sender would otherwise seem not to have answered.
+fn counts_against(other: &Statement, main: &Statement, accounts: &[Account]) -> bool {
+    let is_count = main.weight == Weight::Tally && main.optional("quorum").is_truthy();
+    if !is_count || other.actors() != main.actors() {
+        return false;
+    }
+
+    let account = accounts.iter().find(|account| account.step.number == other.occurrences[0].step);
+    account.and_then(|account| account.step.message()).is_some_and(is_rejection)
 }
 
 /// Whether only one step replies to clients, and this statement is its main one and the reason for that.

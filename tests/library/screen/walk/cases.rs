@@ -302,3 +302,22 @@ fn a_notice_names_every_replica_with_a_gap() {
 fn a_late_acceptance_is_drawn_for_the_words_below_the_decide_that_passed_its_tail() {
     check("paxos", &["→,→,→,→,→,→,1 k,1 r,c,5 k,k,5 r,c,→,→,→,space,space,↓ d,→"]);
 }
+
+#[test]
+fn a_notice_adds_a_refusal_by_the_rival_that_the_words_only_mention() {
+    let run = "→,x 2,→,↓*0 d,c,2 c,c,x enter,→,→,↓ d,→";
+    check_free_play("raft", "--nodes 5 --seed 490 --option members=3", NARROW, run);
+}
+
+#[test]
+fn a_count_of_acceptances_comes_with_the_rejection_that_was_ignored() {
+    let run = "→,x 2,4 c,→,→,→,c,2 k,space,x enter,→,→,space,5 k,→";
+    check_free_play("multi-paxos", "--nodes 5 --seed 619", NARROW, run);
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn words_about_ignored_replies_lead_with_one_that_is_drawn() {
+    let run = "→,→,→,c,→,1 c,→,4 k,k,→,→,4 r,→,→,→,space,→";
+    check_free_play("paxos", "--nodes 7 --seed 231", super::LARGE, run);
+}
