@@ -8,59 +8,92 @@
 //! there, which would freeze a slower twin in the middle of a round. So the twin may *catch up* until it is as much at
 //! [rest](Rest) as the main run. Its times are therefore not comparable.
 //!
+//! [`Coupling::follow`] lists the stages of one step. The [`TiedScheduler`] keeps pace with the main run, and the
+//! [`FreeScheduler`] catches up.
+//!
 //! The twin depends only on the events of the main run and on their times, and not on the keys that caused them.
 
 use crate::account::event::is_reply;
 use crate::history::{History, MomentId};
-use crate::model::{Activity, AnyInFlight, Datum, Event, Facts, NodeFacts, NodeId, Verb, Voters};
+use crate::model::{Activity, Event, Facts, NodeFacts, NodeId, Verb};
 use crate::sim::{Refusal, Simulation, Step};
+use clock::Clock;
+use free_scheduler::FreeScheduler;
+use rest::Rest;
 use roles::Roles;
-use ties::{Ties, apply_where, is_own, link_of};
+use std::sync::Arc;
+use tied_scheduler::TiedScheduler;
+use ties::{Ties, apply_where, is_own};
 
+mod clock;
+mod free_scheduler;
+mod rest;
 mod roles;
+mod tied_scheduler;
 mod ties;
-
-/// How far the twin may catch up after each outside event or change of leader: two of the longest election timeouts.
-const CATCH_UP_MS: u64 = 600;
 
 /// What ties the twin to the main run at one moment.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Coupling {
-    /// How far the twin's clock is ahead.
-    lead_ms: u64,
-    /// How much further it may get ahead.
-    allowance_ms: u64,
-    /// Whether the twin's timers wait for the main run's first candidate.
-    awaits_candidate: bool,
-    main_leader: Option<NodeId>,
-    /// Whether a leader of the main run reaches a majority.
-    is_main_available: bool,
-    has_slow_links: bool,
-    /// The main run's node that needs promises for a request which the twin's leader has already sent out. The twin stands
-    /// still meanwhile, so that its entry travels with the main run's proposal.
-    preparing: Option<NodeId>,
-    /// The main run's step in which that wait last ended. Its older messages hold back none of the twin's.
-    prepared_in: u64,
+    clock: Clock,
+    pace: Pace,
+    /// The main run before the step that is being followed, until [`Coupling::observe`] has seen that step.
+    main: Observed,
     roles: Roles,
+}
+
+/// Whether the twin's messages and timers move. Outside events are copied in any case.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Pace {
+    /// They wait for the main run's first candidate.
+    AwaitsCandidate,
+    /// This node of the main run needs promises for a request which the twin's leader has already sent out. The twin stands
+    /// still meanwhile, so that its entry travels with the main run's proposal.
+    AwaitsProposal(NodeId),
+    /// They move. Messages that the main run has sent before this step hold back none of the twin's.
+    Moving { first_tied_step: u64 },
+}
+
+impl Pace {
+    const MOVING: Pace = Pace::Moving { first_tied_step: 0 };
+
+    fn at_start(main: &dyn Simulation, twin: &dyn Simulation) -> Pace {
+        let has_equal_timeouts = [main, twin].into_iter().any(|cluster| {
+            let range = cluster.profile().timers.first().map(|timer| timer.timeout_range(cluster.config()));
+            range.is_some_and(|range| range.start() == range.end())
+        });
+        let has_leader = leader_of(&main.facts()).is_some();
+        if has_leader || has_equal_timeouts { Pace::MOVING } else { Pace::AwaitsCandidate }
+    }
+}
+
+/// What is remembered about the main run, because its facts are too costly to gather at every step.
+#[derive(Clone, Copy, Debug)]
+struct Observed {
+    leader: Option<NodeId>,
+    /// Whether a leader reaches a majority.
+    is_available: bool,
+    has_slow_links: bool,
+}
+
+impl Observed {
+    fn of(main: &dyn Simulation) -> Observed {
+        let facts = main.facts();
+        Observed {
+            leader: leader_of(&facts),
+            is_available: is_available(main),
+            has_slow_links: !facts.slow.is_empty(),
+        }
+    }
 }
 
 impl Coupling {
     /// The coupling of two runs in their initial states.
     pub fn new(main: &dyn Simulation, twin: &dyn Simulation) -> Coupling {
-        let has_equal_timeouts = [main, twin].into_iter().any(|cluster| {
-            let range = cluster.profile().timers.first().map(|timer| timer.timeout_range(cluster.config()));
-            range.is_some_and(|range| range.start() == range.end())
-        });
-        let main_leader = leader_of(&main.facts());
         Coupling {
-            lead_ms: 0,
-            allowance_ms: CATCH_UP_MS,
-            awaits_candidate: main_leader.is_none() && !has_equal_timeouts,
-            main_leader,
-            is_main_available: is_available(main),
-            has_slow_links: false,
-            preparing: None,
-            prepared_in: 0,
+            clock: Clock::START,
+            pace: Pace::at_start(main, twin),
+            main: Observed::of(main),
             roles: Roles::default(),
         }
     }
@@ -74,48 +107,38 @@ impl Coupling {
         step: &Step,
         twin_moment: impl Fn(u64) -> MomentId,
     ) -> Result<(), Refusal> {
-        let new_status = step.change.as_ref().filter(|(before, after)| before.status != after.status);
-        if self.is_moving() {
-            let ties = self.ties(twin, main, step, twin_moment);
-            self.run_until(twin, step, &ties)?;
-            ties.mirror(main, step, twin, step.time + self.lead_ms)?;
-        } else if self.awaits_candidate
-            && let Some((_, node)) = new_status
-            && matches!(node.activity(), Activity::Asks | Activity::Leads)
-        {
-            self.start_first_election(twin, node.id, step)?;
+        // 1. Keep pace: let the same time pass, and do to a tied message what the step has done to its partner.
+        self.clock.follow(step.time);
+        match self.pace {
+            Pace::AwaitsCandidate => self.start_first_election(twin, step)?,
+            Pace::AwaitsProposal(_) => {}
+            Pace::Moving { first_tied_step } => {
+                let ties = self.ties(twin, main, step, first_tied_step, twin_moment);
+                self.keep_pace(twin, main, step, &ties)?;
+            }
         }
 
+        // 2. Copy an outside event. The other stages run even if that is impossible.
         let copied = if is_from_outside(&step.event) { self.copy(twin, main, step) } else { Ok(()) };
 
-        if new_status.is_some() || is_from_outside(&step.event) {
-            let facts = main.facts();
-            self.has_slow_links = !facts.slow.is_empty();
-            let leader = leader_of(&facts);
-            if std::mem::replace(&mut self.main_leader, leader) != leader {
-                self.allowance_ms = CATCH_UP_MS;
-            }
-        }
-        self.is_main_available = is_available(main);
-        self.stop_waiting_for_promises(twin, main, step)?;
+        // 3. Observe the main run. The stages above needed its leader from before the step, which a fault may have killed.
+        self.observe(main, step);
+        self.stop_waiting_for_proposal(twin, main, step)?;
 
-        if self.is_moving() && self.allowance_ms > 0 && twin.present().next().is_some() {
-            let rest = Rest::of(main);
-            let is_as_calm = |twin: &dyn Simulation| rest == Rest::Busy || Rest::of(twin) >= rest;
-            self.catch_up(twin, step.time, is_as_calm)?;
+        // 4. Catch up, if the main run has come to rest.
+        self.catch_up(twin, main, step)?;
 
-            // The main run has made up for lost messages. The twin's retry may be slower, and must not miss the next fault.
-            if !step.acknowledged().is_empty() && twin.present().oldest().is_none() {
-                let waiting = main.clients().pending_count();
-                self.catch_up(twin, step.time, |twin| twin.clients().pending_count() <= waiting)?;
-                self.catch_up(twin, step.time, is_as_calm)?;
-            }
-        }
+        self.assert_invariants(twin.present(), main);
         copied
     }
 
-    fn is_moving(&self) -> bool {
-        !self.awaits_candidate && self.preparing.is_none()
+    /// What holds between any two steps of the main run.
+    fn assert_invariants(&self, twin: &dyn Simulation, main: &dyn Simulation) {
+        debug_assert!(twin.time() <= self.clock.now(), "the twin gets ahead only by its allowance");
+        debug_assert!(self.roles.is_permutation_of(main.config().all().collect()), "no stand-in is shared");
+        if let Pace::AwaitsProposal(node) = self.pace {
+            debug_assert!(is_asking(&main.node(node)), "the twin waits only for a proposal that can come");
+        }
     }
 
     fn ties(
@@ -123,46 +146,65 @@ impl Coupling {
         twin: &History,
         main: &dyn Simulation,
         step: &Step,
+        first_tied_step: u64,
         twin_moment: impl Fn(u64) -> MomentId,
     ) -> Ties {
         if !Ties::are_possible(main, twin.present()) {
             return Ties::default();
         }
 
-        let roles = self.roles.for_messages(self.main_leader, &step.event, twin.present());
-        let slow_links = if self.has_slow_links { twin.present().facts().slow } else { Vec::new() };
+        let roles = self.roles.for_messages(self.main.leader, &step.event, twin.present());
+        let slow_links = if self.main.has_slow_links { twin.present().facts().slow } else { Vec::new() };
         let mut ties = Ties::new(slow_links.into_iter().map(|(link, _)| link).collect());
 
         let twin_step = |main_step| twin.depth(twin_moment(main_step));
-        ties.add_messages(main, step, self.prepared_in, roles, twin_step);
+        ties.add_messages(main, step, first_tied_step, roles, twin_step);
         twin.present().flights().iter().rev().for_each(|flight| ties.add_partner(flight.message()));
         ties
     }
 
+    fn keep_pace(
+        &self,
+        twin: &mut History,
+        main: &dyn Simulation,
+        step: &Step,
+        ties: &Ties,
+    ) -> Result<(), Refusal> {
+        let scheduler =
+            TiedScheduler { main_event: &step.event, ties, has_slow_links: self.main.has_slow_links };
+        scheduler.run_until(twin, self.clock.now())?;
+        ties.mirror(main, step, twin, self.clock.now())
+    }
+
     /// Lets the same node campaign first, so that the two pictures differ only where the algorithms do.
-    fn start_first_election(&mut self, twin: &mut History, node: NodeId, step: &Step) -> Result<(), Refusal> {
-        self.awaits_candidate = false;
-        let Some(&(timer, _)) = twin.present().node(node).timers.first() else { return Ok(()) };
-        twin.act(&Event::Fire(node, timer, None), step.time, false)?;
+    fn start_first_election(&mut self, twin: &mut History, step: &Step) -> Result<(), Refusal> {
+        let campaigns = |node: &&NodeFacts| matches!(node.activity(), Activity::Asks | Activity::Leads);
+        let Some(candidate) = with_new_status(step).filter(campaigns) else { return Ok(()) };
+        self.pace = Pace::MOVING;
+
+        let Some(&(timer, _)) = twin.present().node(candidate.id).timers.first() else { return Ok(()) };
+        apply(twin, &Event::Fire(candidate.id, timer, None), step.time, Origin::MainRun)?;
 
         // Multi-Paxos campaigns because of a request, which Raft would reject during its election.
         if is_from_outside(&step.event) {
-            self.catch_up(twin, step.time, |twin| Rest::of(twin) > Rest::Busy)?;
+            self.run_ahead(twin, |twin| Rest::of(twin) > Rest::Busy)?;
         }
         Ok(())
     }
 
     fn copy(&mut self, twin: &mut History, main: &dyn Simulation, step: &Step) -> Result<(), Refusal> {
         // The user has waited for the main run's election, and could not wait for the twin's.
-        if self.is_main_available {
-            self.catch_up(twin, step.time, is_available)?;
+        if self.main.is_available {
+            self.run_ahead(twin, is_available)?;
         }
-        self.allowance_ms = CATCH_UP_MS;
+        self.clock.renew_allowance();
 
-        let event = self.roles.translate(&step.event, main, self.main_leader, &twin.present().facts())?;
-        let copied = twin.act(&event, step.time + self.lead_ms, false)?;
+        let event = self.roles.translate(&step.event, main, self.main.leader, &twin.present().facts())?;
+        let copied = apply(twin, &event, self.clock.now(), Origin::MainRun)?;
         // A request can make Multi-Paxos campaign before Raft does, and that ballot must not stand still.
-        self.awaits_candidate &= copied.sent.is_empty();
+        if self.pace == Pace::AwaitsCandidate && !copied.sent.is_empty() {
+            self.pace = Pace::MOVING;
+        }
 
         if is_request(&event) {
             self.align_request(twin, step, &copied)?;
@@ -175,188 +217,117 @@ impl Coupling {
         let (Some((_, asked)), Some((_, twin_asked))) = (&step.change, &copied.change) else { return Ok(()) };
         match (asked.activity(), twin_asked.activity()) {
             (Activity::Asks, Activity::Leads) if asked.profile != twin_asked.profile => {
-                self.preparing = Some(asked.id);
+                self.pace = Pace::AwaitsProposal(asked.id);
             }
-            (Activity::Leads, Activity::Asks) => self.collect_promises(twin, twin_asked.id, step.time)?,
+            (Activity::Leads, Activity::Asks) => {
+                self.free_scheduler().collect_promises(twin, &mut self.clock, twin_asked.id)?;
+            }
             _ => {}
         }
 
         // A proposer accepts its own proposal at once, as a Raft leader stores its own entry.
-        let time = step.time + self.lead_ms;
-        apply_where(Verb::Deliver, |message| is_own(message) && !is_reply(message), twin, time)
+        apply_where(Verb::Deliver, |message| is_own(message) && !is_reply(message), twin, self.clock.now())
     }
 
-    /// Runs the twin's phase 1. It stands for an election that the main run has already won, so chance loses none of its
-    /// messages.
-    fn collect_promises(&mut self, twin: &mut History, node: NodeId, main_time: u64) -> Result<(), Refusal> {
-        // Its own Prepare arrives at once, and then its own promise, which counts first like a candidate's own vote.
-        for _ in 0..2 {
-            apply_where(Verb::Deliver, is_own, twin, main_time + self.lead_ms)?;
+    fn observe(&mut self, main: &dyn Simulation, step: &Step) {
+        if with_new_status(step).is_none() && !is_from_outside(&step.event) {
+            self.main.is_available = is_available(main);
+            return;
         }
 
-        while !has_finished_asking(twin.present(), node)
-            && let Some((event, time)) = self.next_event(twin.present())
-            && self.run_ahead_to(time, main_time)
-        {
-            let arrival = event.message().map(Event::Deliver);
-            let possible = arrival.filter(|arrival| twin.present().check(arrival).is_ok());
-            twin.act(&possible.unwrap_or(event), time, true)?;
+        let before = std::mem::replace(&mut self.main, Observed::of(main));
+        if before.leader != self.main.leader {
+            self.clock.renew_allowance();
         }
-        Ok(())
     }
 
     /// Lets the twin go on once the main run's proposal has been sent, or will not be sent soon.
-    fn stop_waiting_for_promises(
+    fn stop_waiting_for_proposal(
         &mut self,
         twin: &mut History,
         main: &dyn Simulation,
         step: &Step,
     ) -> Result<(), Refusal> {
-        let Some(node) = self.preparing.map(|node| main.node(node)) else { return Ok(()) };
+        let Pace::AwaitsProposal(proposer) = self.pace else { return Ok(()) };
+        let proposer = main.node(proposer);
         let is_stalled = main.oldest().is_none() || matches!(step.event, Event::Fire(..));
-        if node.up && node.activity() == Activity::Asks && !is_stalled {
+        if is_asking(&proposer) && !is_stalled {
             return Ok(());
         }
-        self.preparing = None;
-        self.prepared_in = step.number;
-        if node.up {
+        self.pace = Pace::Moving { first_tied_step: step.number };
+        if proposer.up {
             return Ok(());
         }
 
         // The node has crashed before it could propose, so the twin's entry must not get out either.
         let down = twin.present().facts().down();
-        apply_where(Verb::Drop, |message| down.contains(message.from()), twin, step.time + self.lead_ms)
+        apply_where(Verb::Drop, |message| down.contains(message.from()), twin, self.clock.now())
     }
 
-    /// The next event of the schedule. As in the lab's phases, messages arrive in the order in which they were sent, unless
-    /// a link is slow. Otherwise the twin's trail would look more tangled than the main run's, whatever its protocol.
-    /// They also go before a timer that is [overdue](is_overdue).
-    fn next_event(&self, twin: &dyn Simulation) -> Option<(Event, u64)> {
-        let (scheduled, time) = twin.next()?;
-        let keeps_order =
-            !self.has_slow_links && (scheduled.message().is_some() || is_overdue(&scheduled, twin));
-        Some((keeps_order.then(|| twin.oldest()).flatten().unwrap_or(scheduled), time))
-    }
-
-    /// Like [`Coupling::next_event`], but tied messages wait for the main run. As in the lab's phases, so do the timers,
-    /// unless one fires in the main run's `step` or only slow links have tied messages.
-    fn next_untied_event(&self, twin: &dyn Simulation, step: &Step, ties: &Ties) -> Option<(Event, u64)> {
-        if ties.is_empty() {
-            return self.next_event(twin);
+    /// Runs the twin ahead until it is as much at rest as the main run.
+    fn catch_up(&mut self, twin: &mut History, main: &dyn Simulation, step: &Step) -> Result<(), Refusal> {
+        let is_moving = matches!(self.pace, Pace::Moving { .. });
+        if !is_moving || !self.clock.has_allowance() || twin.present().next().is_none() {
+            return Ok(());
         }
 
-        // Usually the oldest message is tied, and everything waits for it.
-        let is_timeout = matches!(step.event, Event::Fire(..));
-        let oldest = twin.oldest().and_then(|arrival| arrival.message());
-        if !is_timeout && !self.has_slow_links && oldest.is_some_and(|oldest| ties.contains(oldest)) {
-            return None;
-        }
+        let rest = Rest::of(main);
+        self.settle(twin, rest)?;
 
-        let facts = twin.facts();
-        let paused = facts.paused();
-        let in_transit =
-            facts.messages.iter().filter(|flight| !flight.held && !paused.contains(flight.message().to()));
-        let mut tied_links = Vec::new();
-        let mut arrivals = Vec::new();
-        for flight in in_transit {
-            let message = flight.message();
-            let is_behind_tied = if self.has_slow_links {
-                tied_links.contains(&link_of(message))
-            } else {
-                !tied_links.is_empty()
-            };
-            // A proposer's own reply arrives with the tied ones.
-            let is_own_reply = is_own(message) && is_reply(message);
-            if ties.contains(message.id()) {
-                tied_links.push(link_of(message));
-            } else if !is_behind_tied && !is_own_reply {
-                let arrives = facts.arrives(message.from(), message.to()) && !twin.will_lose(message.id());
-                let verb = if arrives { Verb::Deliver } else { Verb::Drop };
-                arrivals.push((verb.event(message.id()), flight.due.max(facts.time)));
-            }
-        }
-        if !self.has_slow_links {
-            arrivals.truncate(1);
-        }
-
-        let may_fire = is_timeout || tied_links.iter().all(|link| ties.is_slow(*link));
-        let must_wait = |timeout: &Event| {
-            !self.has_slow_links && is_overdue(timeout, twin) && timer_of(timeout) != timer_of(&step.event)
-        };
-        let timeout = next_timeout(twin, &facts).filter(|(timeout, _)| may_fire && !must_wait(timeout));
-        arrivals.into_iter().chain(timeout).min_by_key(|(_, time)| *time)
-    }
-
-    /// Runs the twin up to the time of a step of the main run.
-    fn run_until(&self, twin: &mut History, step: &Step, ties: &Ties) -> Result<(), Refusal> {
-        let end = step.time + self.lead_ms;
-        while let Some((event, time)) = self.next_untied_event(twin.present(), step, ties) {
-            // A timer that expires at this very instant may not have fired in the main run either.
-            let is_early = match (&event, &step.event) {
-                (Event::Fire(node, ..), Event::Fire(fired, ..)) => node != fired,
-                (event, _) => matches!(event, Event::Fire(..)),
-            };
-            if time > end || (time == end && is_early) {
-                break;
-            }
-            twin.act(&event, time, true)?;
+        // Only a twin that has settled shows whether its messages were lost, or merely late.
+        if !step.acknowledged().is_empty() && twin.present().oldest().is_none() {
+            self.await_retry(twin, main, rest)?;
         }
         Ok(())
     }
 
-    /// Runs the twin ahead until a condition holds, or its allowance is used up.
-    fn catch_up(
+    fn settle(&mut self, twin: &mut History, rest: Rest) -> Result<(), Refusal> {
+        self.run_ahead(twin, |twin| rest == Rest::Busy || Rest::of(twin) >= rest)
+    }
+
+    /// The main run has made up for lost messages. The twin's retry may be slower, and must not miss the next fault.
+    fn await_retry(&mut self, twin: &mut History, main: &dyn Simulation, rest: Rest) -> Result<(), Refusal> {
+        let waiting = main.clients().pending_count();
+        self.run_ahead(twin, |twin| twin.clients().pending_count() <= waiting)?;
+
+        // The reply to the client is not the last message of the retry.
+        self.settle(twin, rest)
+    }
+
+    fn run_ahead(
         &mut self,
         twin: &mut History,
-        main_time: u64,
         is_done: impl Fn(&dyn Simulation) -> bool,
     ) -> Result<(), Refusal> {
-        while !is_done(twin.present())
-            && let Some((event, time)) = self.next_event(twin.present())
-            && self.run_ahead_to(time, main_time)
-        {
-            twin.act(&event, time, true)?;
-        }
-        Ok(())
+        self.free_scheduler().run_ahead(twin, &mut self.clock, is_done)
     }
 
-    /// Moves the twin's clock to a time, and returns whether its allowance was enough for that.
-    fn run_ahead_to(&mut self, time: u64, main_time: u64) -> bool {
-        let wait_ms = time.saturating_sub(main_time + self.lead_ms);
-        if wait_ms > self.allowance_ms {
-            return false;
-        }
-        self.allowance_ms -= wait_ms;
-        self.lead_ms += wait_ms;
-        true
+    fn free_scheduler(&self) -> FreeScheduler {
+        FreeScheduler { has_slow_links: self.main.has_slow_links }
     }
 }
 
-/// The timeout that is due first, and its time.
-fn next_timeout(cluster: &dyn Simulation, facts: &Facts) -> Option<(Event, u64)> {
-    let running = facts.nodes.iter().filter(|node| node.up && !node.paused);
-    let timers = running.flat_map(|node| node.timers.iter().map(|&(timer, due)| (node.id, timer, due)));
-    let (node, timer, due) = timers.min_by_key(|(.., due)| *due)?;
-    Some((Event::Fire(node, timer, cluster.choices(timer).iter().next()), due.max(facts.time)))
+/// Where an event of the twin comes from.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Origin {
+    /// The twin's network or timers.
+    Schedule,
+    /// The main run, so the twin's history shows it as the user's doing.
+    MainRun,
 }
 
-fn timer_of(event: &Event) -> Option<&'static str> {
-    if let Event::Fire(_, timer, _) = event { Some(timer.name) } else { None }
+fn apply(twin: &mut History, event: &Event, time: u64, origin: Origin) -> Result<Arc<Step>, Refusal> {
+    twin.act(event, time, origin == Origin::Schedule)
 }
 
-/// Whether an event is a timeout that has been held back. Such timers expire together, so followers would campaign before
-/// the next heartbeat could reach them.
-fn is_overdue(event: &Event, cluster: &dyn Simulation) -> bool {
-    let Event::Fire(node, timer, _) = event else { return false };
-    cluster.node(*node).timers.iter().any(|(other, due)| other == timer && *due < cluster.time())
+/// The node whose role, term or round a step has changed.
+fn with_new_status(step: &Step) -> Option<&NodeFacts> {
+    let (before, after) = step.change.as_ref()?;
+    (before.status != after.status).then_some(after)
 }
 
-/// Whether a node leads and has received its late replies too, or else no message is in transit.
-fn has_finished_asking(cluster: &dyn Simulation, node: NodeId) -> bool {
-    let Some(oldest) = cluster.oldest().and_then(|arrival| arrival.message()) else { return true };
-    let is_its_own = |flight: &AnyInFlight| flight.message().from() == node;
-    cluster.node(node).activity() == Activity::Leads
-        && cluster.flights_up_to(oldest).last().is_some_and(is_its_own)
+fn is_asking(node: &NodeFacts) -> bool {
+    node.up && node.activity() == Activity::Asks
 }
 
 pub(super) fn is_request(event: &Event) -> bool {
@@ -374,56 +345,4 @@ fn is_available(cluster: &dyn Simulation) -> bool {
 /// The newest leader, unless a majority has moved on without its knowledge.
 pub(crate) fn leader_of(facts: &Facts) -> Option<NodeId> {
     facts.newest_leader().filter(|leader| facts.superseded_by(leader).is_none()).map(|leader| leader.id)
-}
-
-/// How little is left to happen in a cluster.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Rest {
-    Busy,
-    /// No message is in transit.
-    Quiet,
-    /// Nor will a timer cause more than idle heartbeats.
-    Steady,
-}
-
-impl Rest {
-    fn of(cluster: &dyn Simulation) -> Rest {
-        if cluster.oldest().is_some() {
-            return Rest::Busy;
-        }
-        let facts = cluster.facts();
-        let mut running = facts.nodes.iter().filter(|node| node.up && !node.paused);
-        if running.all(|node| is_steady(node, &facts)) { Rest::Steady } else { Rest::Quiet }
-    }
-}
-
-/// Whether a node will neither time out nor learn anything from a heartbeat.
-fn is_steady(node: &NodeFacts, facts: &Facts) -> bool {
-    let sends_heartbeats = |node: &NodeFacts| node.timers.iter().any(|(timer, _)| timer.is_heartbeat());
-    let log_end = |node: &NodeFacts| node.log().map(|log| log.last_index());
-
-    let mut is_timer_reset = false;
-    for leader in facts.leaders().filter(|leader| sends_heartbeats(leader) && !leader.paused) {
-        if leader.id == node.id {
-            let has_quorum = Voters::of(node, facts).is_quorum(facts.connected_to(node.id));
-            if has_quorum && awaits_acknowledgments(node) {
-                return false;
-            }
-            is_timer_reset |= has_quorum;
-        } else if facts.arrives(leader.id, node.id) {
-            // Heartbeats leave a deposed leader's surplus entries alone, and its higher commit index too.
-            let lacks_commit = matches!(leader.committed(), Datum::Number(index) if !node.is_final(index));
-            let is_behind = node.epoch != leader.epoch || lacks_commit || log_end(node) < log_end(leader);
-            if node.activity() != Activity::Rests || is_behind {
-                return false;
-            }
-            is_timer_reset = true;
-        }
-    }
-    is_timer_reset || node.timers.iter().all(|(timer, _)| timer.is_heartbeat())
-}
-
-/// Whether a leader has an entry that the replies to its next heartbeat can commit. That must be one of its own term.
-fn awaits_acknowledgments(leader: &NodeFacts) -> bool {
-    leader.log().is_some_and(|log| log.last_term() == leader.epoch && !leader.is_final(log.last_index()))
 }

@@ -79,6 +79,11 @@ impl Roles {
         self.0[node.index()].unwrap_or(node)
     }
 
+    /// Whether each of these nodes is the stand-in of exactly one of them.
+    pub fn is_permutation_of(self, nodes: NodeSet) -> bool {
+        nodes.iter().map(|node| self.stand_in(node)).collect::<NodeSet>() == nodes
+    }
+
     /// Gives a node another stand-in, unless a fault that outlasts the event tells that one from the present one.
     fn assign(&mut self, node: NodeId, wanted: NodeId, event: &Event, twin: &Facts) {
         let present = self.stand_in(node);

@@ -6,6 +6,7 @@
 //! follows the twin's schedule, but does not overtake a tied one.
 
 use super::roles::Roles;
+use super::{Origin, apply};
 use crate::account::event::is_reply;
 use crate::history::History;
 use crate::model::{AnyEnvelope, AnyInFlight, Event, MessageId, NodeId, Verb};
@@ -14,7 +15,7 @@ use crate::sim::{Refusal, Simulation, Step};
 /// With more messages than this in flight, none is tied, because each step would have to look at them all.
 const MAX_IN_FLIGHT: usize = 200;
 
-type Link = (NodeId, NodeId);
+pub(super) type Link = (NodeId, NodeId);
 
 /// A message of the main run.
 struct Tie {
@@ -182,7 +183,7 @@ pub(super) fn apply_where(
 
 fn apply_if_possible(event: &Event, twin: &mut History, time: u64) -> Result<(), Refusal> {
     if twin.present().check(event).is_ok() {
-        twin.act(event, time, true)?;
+        apply(twin, event, time, Origin::Schedule)?;
     }
     Ok(())
 }

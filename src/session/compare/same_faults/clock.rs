@@ -1,0 +1,48 @@
+//! The twin's clock, which advances with that of the main run and may get ahead of it by a limited amount.
+
+/// How far the twin may catch up after each outside event or change of leader: two of the longest election timeouts.
+const CATCH_UP_MS: u64 = 600;
+
+/// The time up to which the twin may run.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Clock {
+    /// The time of the main run's last step.
+    main_ms: u64,
+    /// How far the twin is ahead. It never shrinks.
+    lead_ms: u64,
+    /// How much further it may get ahead.
+    allowance_ms: u64,
+}
+
+impl Clock {
+    pub const START: Clock = Clock { main_ms: 0, lead_ms: 0, allowance_ms: CATCH_UP_MS };
+
+    pub fn now(self) -> u64 {
+        self.main_ms + self.lead_ms
+    }
+
+    /// Advances by as much as the main run has.
+    pub fn follow(&mut self, main_ms: u64) {
+        debug_assert!(main_ms >= self.main_ms, "the steps of the main run come in order");
+        self.main_ms = main_ms;
+    }
+
+    pub fn has_allowance(self) -> bool {
+        self.allowance_ms > 0
+    }
+
+    pub fn renew_allowance(&mut self) {
+        self.allowance_ms = CATCH_UP_MS;
+    }
+
+    /// Advances to a time without the main run, and returns whether the allowance was enough for that.
+    pub fn run_ahead_to(&mut self, time: u64) -> bool {
+        let wait_ms = time.saturating_sub(self.now());
+        if wait_ms > self.allowance_ms {
+            return false;
+        }
+        self.allowance_ms -= wait_ms;
+        self.lead_ms += wait_ms;
+        true
+    }
+}

@@ -1,0 +1,56 @@
+//! How much is left to happen in a cluster, which decides how far the twin catches up.
+
+use crate::model::{Activity, Datum, Facts, NodeFacts, Voters};
+use crate::sim::Simulation;
+
+/// How little is left to happen in a cluster.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Rest {
+    Busy,
+    /// No message is in transit.
+    Quiet,
+    /// Nor will a timer cause more than idle heartbeats.
+    Steady,
+}
+
+impl Rest {
+    pub fn of(cluster: &dyn Simulation) -> Rest {
+        if cluster.oldest().is_some() {
+            return Rest::Busy;
+        }
+        let facts = cluster.facts();
+        let mut running = facts.nodes.iter().filter(|node| node.up && !node.paused);
+        if running.all(|node| is_steady(node, &facts)) { Rest::Steady } else { Rest::Quiet }
+    }
+}
+
+/// Whether a node will neither time out nor learn anything from a heartbeat.
+fn is_steady(node: &NodeFacts, facts: &Facts) -> bool {
+    let sends_heartbeats = |node: &NodeFacts| node.timers.iter().any(|(timer, _)| timer.is_heartbeat());
+    let log_end = |node: &NodeFacts| node.log().map(|log| log.last_index());
+
+    let mut is_timer_reset = false;
+    for leader in facts.leaders().filter(|leader| sends_heartbeats(leader) && !leader.paused) {
+        if leader.id == node.id {
+            let has_quorum = Voters::of(node, facts).is_quorum(facts.connected_to(node.id));
+            if has_quorum && awaits_acknowledgments(node) {
+                return false;
+            }
+            is_timer_reset |= has_quorum;
+        } else if facts.arrives(leader.id, node.id) {
+            // Heartbeats leave a deposed leader's surplus entries alone, and its higher commit index too.
+            let lacks_commit = matches!(leader.committed(), Datum::Number(index) if !node.is_final(index));
+            let is_behind = node.epoch != leader.epoch || lacks_commit || log_end(node) < log_end(leader);
+            if node.activity() != Activity::Rests || is_behind {
+                return false;
+            }
+            is_timer_reset = true;
+        }
+    }
+    is_timer_reset || node.timers.iter().all(|(timer, _)| timer.is_heartbeat())
+}
+
+/// Whether a leader has an entry that the replies to its next heartbeat can commit. That must be one of its own term.
+fn awaits_acknowledgments(leader: &NodeFacts) -> bool {
+    leader.log().is_some_and(|log| log.last_term() == leader.epoch && !leader.is_final(log.last_index()))
+}
