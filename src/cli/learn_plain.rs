@@ -12,7 +12,7 @@ use super::report::{CommandResult, Failure, Output};
 use super::script::LineReader;
 use crate::i18n::MessageCatalog;
 use crate::lesson::markup::{Block, plain};
-use crate::lesson::{Page, Runner, playthrough, runner::ParagraphKind};
+use crate::lesson::{Page, Runner, runner::ParagraphKind};
 use crate::model::lookalike::fold;
 use crate::model::text::{join, number};
 use crate::model::{Event, Facts, UiText};
@@ -421,7 +421,8 @@ impl PlainLesson {
                 lines.push(line_of(&event, cluster));
             }
         }
-        lines.retain(|line| playthrough::allows(self.runner.task(), line).is_ok());
+        let task = self.runner.position().task;
+        lines.retain(|line| self.runner.lesson().allows(task, line).is_ok());
         self.print_message(&UiText::plain("learn.possible").with("lines", join(lines, ", ")));
     }
 

@@ -134,6 +134,8 @@ pub(super) struct TaskExtras {
     pub mission: Option<Arc<Mission>>,
     /// The condition that loses an exercise.
     pub avoid: Option<Arc<SpannedExpr>>,
+    /// The verbs to which an exercise is limited. Empty if it has no such limit.
+    pub allow: Vec<&'static str>,
 }
 
 /// What a mission has beyond an exercise.

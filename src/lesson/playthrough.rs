@@ -350,10 +350,23 @@ impl Lesson {
         }
     }
 
+    /// The verbs in the `allow` list of the exercise or the goal with this index. Empty if it has none.
+    pub(crate) fn listed_verbs(&self, task: usize) -> &[&'static str] {
+        match &self.tasks[task].goal {
+            Some(goal) => &goal.allow,
+            None => self.extras(task).map_or(&[], |extras| &extras.allow),
+        }
+    }
+
+    /// Whether the learner may use commands with this verb in the exercise or the goal with this index.
+    pub(crate) fn allows_verb(&self, task: usize, verb: &str) -> bool {
+        is_allowed(&self.tasks[task], self.listed_verbs(task), verb)
+    }
+
     /// Checks that the learner may use a command in the task with this index.
     pub(crate) fn allows(&self, task: usize, command: &ScriptCommand) -> Result<(), UiText> {
         if !self.is_mission(task) {
-            return allows(&self.tasks[task], command);
+            return check_command(command, |verb| self.allows_verb(task, verb));
         }
 
         let verb = verb_of(command);
@@ -365,14 +378,19 @@ impl Lesson {
     }
 }
 
-/// Checks that the learner may use a command in an exercise or the goal, where the scheduler never runs.
+/// Checks that the learner may use a command in an exercise or the goal, where the scheduler never runs. The `allow`
+/// list of an exercise is not part of its [`Task`], so only a [`Runner`](super::Runner) applies that.
 pub fn allows(task: &Task, line: &ScriptCommand) -> Result<(), UiText> {
+    check_command(line, |verb| allows_verb(task, verb))
+}
+
+fn check_command(line: &ScriptCommand, allows_verb: impl Fn(&str) -> bool) -> Result<(), UiText> {
     if matches!(line, ScriptCommand::Step(_) | ScriptCommand::RunFor(_) | ScriptCommand::RunUntil(..)) {
         return Err(UiText::plain("lesson.by-hand"));
     }
 
     let verb = verb_of(line);
-    if !allows_verb(task, &verb) {
+    if !allows_verb(&verb) {
         return Err(UiText::plain("lesson.not-allowed").with("word", verb));
     }
     Ok(())
@@ -388,6 +406,10 @@ pub(super) fn verb_of(command: &ScriptCommand) -> String {
 /// `mend` must occur in the solution.
 pub fn allows_verb(task: &Task, verb: &str) -> bool {
     let listed_verbs = task.goal.as_ref().map(|goal| goal.allow.as_slice()).unwrap_or_default();
+    is_allowed(task, listed_verbs, verb)
+}
+
+fn is_allowed(task: &Task, listed_verbs: &[&str], verb: &str) -> bool {
     match verb {
         "back" | "forward" | "goto" | "branch" | "switch" | "expect" | "show" | "help" | "save" => true,
         // The learner's run must continue from the lesson's.

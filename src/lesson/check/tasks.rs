@@ -124,6 +124,7 @@ fn check_exercise(checker: &mut Checker<'_>, index: usize, played: &PlayedTask, 
             }
         }
         check_avoid(checker, index, played, playthrough);
+        check_allow(checker, index);
     }
 
     let start = playthrough.cluster_at(played.begin.moment);
@@ -132,6 +133,19 @@ fn check_exercise(checker: &mut Checker<'_>, index: usize, played: &PlayedTask, 
         && orders.into_iter().any(|order| step_key_solves(task, lesson.avoid(index), start.fork(), order))
     {
         checker.report(&task.id.span(), UiText::plain("check.act-by-space"));
+    }
+}
+
+/// Checks that the solution of an exercise keeps to its `allow` list, if it has one.
+fn check_allow(checker: &mut Checker<'_>, index: usize) {
+    let lesson = checker.lesson;
+    if lesson.listed_verbs(index).is_empty() {
+        return;
+    }
+    for command in lesson.tasks[index].lines() {
+        if let Err(refusal) = lesson.allows(index, &command.line) {
+            checker.report(&command.written.span(), refusal);
+        }
     }
 }
 

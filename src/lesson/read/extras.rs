@@ -22,6 +22,7 @@ impl LessonReader {
         }
 
         let avoid: Option<SpannedText> = fields.optional("avoid");
+        let allowed_verbs: Vec<SpannedText> = fields.optional("allow");
         TaskExtras {
             picture: self.read_picture(fields),
             groups,
@@ -33,6 +34,7 @@ impl LessonReader {
             is_guess: fields.optional("guess"),
             mission: None,
             avoid: avoid.and_then(|source| self.read_expression(source)).map(Arc::new),
+            allow: self.read_verbs(&allowed_verbs),
         }
     }
 

@@ -79,6 +79,9 @@ impl LessonReader {
         if extras.avoid.is_some() && conditions.is_empty() {
             self.report(&task.id, UiText::plain("lesson.avoid-act"));
         }
+        if !extras.allow.is_empty() && conditions.is_empty() {
+            self.report(&task.id, UiText::plain("lesson.allow-act"));
+        }
         self.task_extras.push(extras);
 
         // An unknown kind has been reported, and says nothing about the fields that the task needs.
@@ -230,7 +233,7 @@ impl LessonReader {
     }
 
     /// Parses script verbs, each of which may be given by any of its names.
-    fn read_verbs(&mut self, names: &[SpannedText]) -> Vec<&'static str> {
+    pub(super) fn read_verbs(&mut self, names: &[SpannedText]) -> Vec<&'static str> {
         let mut known = Vec::new();
         for &verb in ALL_VERBS {
             known.extend(verb_names(verb).iter().map(|name| (*name, verb)));

@@ -1,11 +1,11 @@
-//! The moves that an exercise offers: deliveries, the kinds of event in its solution, and those that its goal lists.
+//! The moves that an exercise offers: deliveries, the kinds of event in its solution, and those in its `allow`.
 //!
 //! Moves are named by the verbs of script commands, such as `crash`, or `fire` for a timeout. They determine the bounds
 //! of a search for a solution: if the author's solution crashes no node, neither does the search.
 
 use super::Exercise;
 use crate::lesson::format::{Lesson, Task};
-use crate::lesson::playthrough::{allows_verb, verb_of};
+use crate::lesson::playthrough::verb_of;
 use crate::model::{Command, Event, MAX_NODES, NodeId, NodeSet};
 use crate::search::{Bounds, Grain};
 use crate::sim::script::ScriptCommand;
@@ -24,14 +24,15 @@ pub(super) struct Moves {
 impl Moves {
     pub fn of(exercise: &Exercise) -> Moves {
         let task = exercise.task();
-        let listed = task.goal.iter().flat_map(|goal| &goal.allow).map(|verb| verb.to_string());
+        let listed = exercise.lesson.listed_verbs(exercise.task_index).iter().map(|verb| verb.to_string());
         let verbs = solution_verbs(task).chain(listed).filter(|verb| verb != "expect");
         Moves { verbs: verbs.collect() }
     }
 
     /// All moves that the task allows and the model checker knows, whether or not its solution needs them.
-    pub fn allowed_in(task: &Task) -> Moves {
-        let verbs = SEARCHED_VERBS.into_iter().filter(|verb| allows_verb(task, verb));
+    pub fn allowed_in(exercise: &Exercise) -> Moves {
+        let verbs =
+            SEARCHED_VERBS.into_iter().filter(|verb| exercise.lesson.allows_verb(exercise.task_index, verb));
         Moves { verbs: verbs.map(String::from).collect() }
     }
 

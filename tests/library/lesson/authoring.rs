@@ -163,7 +163,7 @@ fn the_reference_names_every_key_and_misconception() {
 }
 
 #[test]
-fn a_wrong_avoid_or_any_order_is_reported() {
+fn a_wrong_avoid_allow_or_any_order_is_reported() {
     let guides =
         [include_str!("../../../docs/write-a-lesson.md"), include_str!("../../../docs/write-a-mission.md")];
     let examples = guides.map(|guide| guide.split("```toml\n").nth(1).unwrap().split("```").next().unwrap());
@@ -174,6 +174,9 @@ fn a_wrong_avoid_or_any_order_is_reported() {
         ("act", r#"avoid = "n2.up""#, Some("check.avoid-done")),
         ("act", r#"avoid = "n2.role == 'candidate'""#, Some("check.solution-spoiled")),
         ("mission", r#"avoid = "n1.up""#, Some("lesson.avoid-act")),
+        ("act", r#"allow = ["timeout", "deliver", "settle"]"#, None),
+        ("act", r#"allow = ["drop"]"#, Some("lesson.not-allowed")),
+        ("mission", r#"allow = ["drop"]"#, Some("lesson.allow-act")),
         ("mission", "any_order = true", Some("mission.no-second-ending")),
     ] {
         let line = format!("kind = \"{kind}\"\n");

@@ -205,3 +205,11 @@ fn runs_that_version_0_8_misjudged_get_the_verdict_of_the_text() {
         assert_eq!((game.moves.join("; ").as_str(), game.is_won()), (moves, wins));
     }
 }
+
+#[test]
+fn an_exercise_refuses_the_moves_that_its_allow_list_lacks() {
+    let mut runner = open(&lesson("paxos-adopt").unwrap(), "ask-others");
+    let refusal = runner.act("timeout n5", &mut |_| {}).unwrap_err();
+    assert!(format!("{refusal:?}").contains("lesson.not-allowed"), "{refusal:?}");
+    runner.act("deliver n5>n2", &mut |_| {}).unwrap();
+}

@@ -5,7 +5,6 @@
 //! by the task's own moves.
 
 use super::{Finder, Finding, Outcome, Trial};
-use crate::lesson::playthrough::allows;
 use crate::lesson::way::moves::{Moves, key_verb, request_value};
 use crate::model::{Event, Facts, NodeId};
 use crate::sim::Simulation;
@@ -20,7 +19,7 @@ const TIMEOUTS_PER_NODE: u64 = 1;
 impl Finder<'_> {
     /// A way from a state in which the task's own moves have none.
     pub(super) async fn recover(&self, from: &dyn Simulation) -> Option<Vec<Event>> {
-        let with_all_keys = Finder { moves: Moves::allowed_in(self.exercise.task()), ..*self };
+        let with_all_keys = Finder { moves: Moves::allowed_in(self.exercise), ..*self };
         let way = match self.try_remedies(from).await {
             Some(way) => way,
             None => with_all_keys.search_briefly(from, STATES_WITH_ALL_KEYS).await?,
@@ -104,7 +103,8 @@ impl Finder<'_> {
     /// Whether the task allows an event, and shows the node that the learner has to select for it.
     fn is_available(&self, event: &Event) -> bool {
         let shown = self.exercise.lesson.show(self.exercise.task_index).nodes;
-        let is_allowed = allows(self.exercise.task(), &ScriptCommand::Event(event.clone())).is_ok();
+        let command = ScriptCommand::Event(event.clone());
+        let is_allowed = self.exercise.lesson.allows(self.exercise.task_index, &command).is_ok();
         is_allowed && event.node().is_none_or(|node| shown.contains(node))
     }
 }

@@ -196,11 +196,9 @@ fn a_search_that_proves_nothing_says_so() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_mistake_that_another_key_makes_up_for_is_no_loss() {
-    for (id, task, keys) in [
-        ("kill-a-leader", "successor", "5 k"),
-        ("kill-a-leader", "successor", "3 k 1 k 2 k"),
-        ("paxos-adopt", "ask-others", "space ↓ space"),
-    ] {
+    for (id, task, keys) in
+        [("kill-a-leader", "successor", "5 k"), ("kill-a-leader", "successor", "3 k 1 k 2 k")]
+    {
         let mut state = open(id, task);
         let text = after(&mut state, keys);
         assert!(!text.contains(OFFER), "{text}");
@@ -305,8 +303,8 @@ fn a_lesson_from_a_file_gets_the_same_guidance() {
 
 #[test]
 fn on_a_detour_the_written_hints_lead_to_one_from_the_learners_state() {
-    let mut state = open("paxos-adopt", "ask-others");
-    after(&mut state, "space ↓ space");
+    let mut state = open("kill-a-leader", "successor");
+    after(&mut state, "3 k 1 t");
     let first = after(&mut state, "H");
     assert!(!first.contains(HINT), "{first}");
     assert!((0..3).any(|_| after(&mut state, "H").contains(HINT)));
