@@ -18,7 +18,7 @@ use crate::model::{
     AdminCommand, AnyEnvelope, Ballot, Command, Datum, Ends, Event, Groups, Link, MessageKind, NodeFacts,
     NodeSet, Profile, TimeRange, UiText, Violation, labels,
 };
-use crate::protocol::news::is_rejection;
+use crate::protocol::news::{Reply, is_rejection};
 use crate::sim::Step;
 
 /// Why a dropped message could not have arrived.
@@ -40,40 +40,19 @@ impl Obstacle {
     }
 }
 
-/// The catalog keys of the nouns for a type of reply, if it agrees and if it rejects. Other messages have none.
-fn reply_nouns(kind: &str) -> Option<(&'static str, &'static str)> {
-    Some(match kind {
-        "vote-reply" => ("account.vote", "account.refusal"),
-        "prevote-reply" => ("account.pre-vote", "account.refusal"),
-        "append-reply" | "update-reply" => ("account.acknowledgment", "account.rejection"),
-        "promise" => ("account.promise", "account.rejection"),
-        "accepted" | "refuse" => ("account.acceptance", "account.rejection"),
-        "yes" | "no" => ("account.yes", "account.no"),
-        "done" => ("account.done", "account.done"),
-        "inquire" => ("account.inquiry", "account.inquiry"),
-        _ => return None,
-    })
-}
-
 /// The catalog key of the noun for a reply, such as a vote or a rejection.
 fn reply_noun(message: &dyn AnyEnvelope) -> Option<&'static str> {
-    let (if_agrees, if_rejects) = reply_nouns(message.kind().line)?;
+    let (if_agrees, if_rejects) = match Reply::of(message)? {
+        Reply::Vote => ("account.vote", "account.refusal"),
+        Reply::PreVote => ("account.pre-vote", "account.refusal"),
+        Reply::Acknowledgment => ("account.acknowledgment", "account.rejection"),
+        Reply::Promise => ("account.promise", "account.rejection"),
+        Reply::Acceptance => ("account.acceptance", "account.rejection"),
+        Reply::TransactionVote => ("account.yes", "account.no"),
+        Reply::Done => ("account.done", "account.done"),
+        Reply::Inquiry => ("account.inquiry", "account.inquiry"),
+    };
     Some(if is_rejection(message) { if_rejects } else { if_agrees })
-}
-
-/// Whether a message is one of several that a leader, a candidate or a coordinator collects.
-pub(crate) fn is_reply(message: &dyn AnyEnvelope) -> bool {
-    is_reply_kind(message.kind().line)
-}
-
-/// The same for the name that a type of message has in scripts.
-pub(crate) fn is_reply_kind(kind: &str) -> bool {
-    reply_nouns(kind).is_some()
-}
-
-/// Whether a message only confirms that entries, a state or a heartbeat have arrived.
-pub(crate) fn is_acknowledgment(message: &dyn AnyEnvelope) -> bool {
-    matches!(message.kind().line, "append-reply" | "update-reply") && !is_rejection(message)
 }
 
 pub(super) fn is_request(event: &Event) -> bool {

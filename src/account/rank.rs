@@ -1,8 +1,8 @@
 //! Which of the things that several steps did comes first, both in the words and in the results of the trail.
 
-use super::{Narrator, Statement, Weight, event};
+use super::{Narrator, Statement, Weight};
 use crate::model::Event;
-use crate::protocol::news::is_rejection;
+use crate::protocol::news::{is_acknowledgment, is_rejection, is_reply};
 use crate::sim::Step;
 
 /// What a step did to its node.
@@ -41,7 +41,7 @@ impl Effect {
         match &step.change {
             _ if is_refusal(step) => Effect::Refusal,
             Some((before, after)) if !before.has_same_state(after) => Effect::Change,
-            Some(_) if step.message().is_some_and(event::is_acknowledgment) => Effect::Repetition,
+            Some(_) if step.message().is_some_and(is_acknowledgment) => Effect::Repetition,
             _ => Effect::None,
         }
     }
@@ -60,7 +60,7 @@ pub(crate) fn is_refusal(step: &Step) -> bool {
 
     let narrator = Narrator::of(after.profile);
     let mut followed = step.reasons.iter().filter(|reason| reason.broken.is_none());
-    !event::is_reply(message)
+    !is_reply(message)
         && followed.any(|reason| narrator.is_surprise(reason.rule))
         && before.has_same_state(after)
 }

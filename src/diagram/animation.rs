@@ -360,7 +360,7 @@ fn notable_rounds(rounds: Vec<RecordedRound>, start: &Diagram) -> Vec<RecordedRo
         let previous = notable.last().map_or(start, |last| &last.round.picture);
         let changes_state = !round.picture.same_state_as(previous);
         // A lost message or a rejection changes nothing but is worth seeing.
-        let has_setback = round.moves.iter().any(|moved| moved.lost || moved.message().is_rejection());
+        let has_setback = round.moves.iter().any(|moved| moved.lost || moved.message().class().is_rejection);
 
         if changes_state || has_setback {
             notable.extend(last_omitted.take().filter(|omitted| round.replies_to(&omitted.round)));

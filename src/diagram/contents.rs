@@ -13,8 +13,7 @@ use crate::model::{
     Activity, Answer, AnyEnvelope, Distribution, Facts, Field, MAX_NODES, MessageId, NodeFacts, NodeId,
     NodeSet, PictureSlot, Status, UiText,
 };
-use crate::protocol::news::has_misleading_term;
-use crate::protocol::news::have_same_contents;
+use crate::protocol::news::{MessageClass, has_misleading_term, have_same_contents};
 
 mod quorum;
 mod table;
@@ -277,7 +276,7 @@ impl ShownMessage {
             id: message.id().0,
             from: message.from(),
             to: message.to(),
-            word: show.short_label(message, facts.profile, is_later),
+            word: with_class(show.short_label(message, facts.profile, is_later), MessageClass::of(message)),
             from_term: from_term.filter(|_| !has_misleading_term(message)),
             arrives: true,
             hue: hue::of_message(message, facts, show),
@@ -294,11 +293,10 @@ impl ShownMessage {
         self.word.key == other.word.key
     }
 
-    /// Whether the message is one of several that its receiver collects.
-    pub(crate) fn is_reply(&self) -> bool {
-        let name = self.word.key.rsplit('.').next().unwrap_or_default();
-        let kind = ["-gist", "-later", "-yes", "-no"].into_iter().fold(name, str::trim_end_matches);
-        crate::account::event::is_reply_kind(kind)
+    /// Whether the message is a reply or a rejection, however its label is worded.
+    pub(crate) fn class(&self) -> MessageClass {
+        let has = |argument: &str| self.word.values.iter().any(|(name, _)| *name == argument);
+        MessageClass { is_reply: has(REPLY_ARGUMENT), is_rejection: has(REJECTION_ARGUMENT) }
     }
 
     /// Whether two messages can share a row of the lanes, as parts of one broadcast or as like replies to one node.
@@ -312,13 +310,7 @@ impl ShownMessage {
         (is_same_broadcast || is_fellow_reply)
             && self.is_of_kind(other)
             && have_same_contents(&self.label().values, &other.label().values)
-            && other.is_reply() == is_fellow_reply
-    }
-
-    /// Whether the message is a rejection.
-    pub fn is_rejection(&self) -> bool {
-        // Of the message, this type keeps only the label.
-        [".no", "reply-no", "reply-no-later", "refuse"].iter().any(|ending| self.word.key.ends_with(ending))
+            && other.class().is_reply == is_fellow_reply
     }
 
     /// Describes the message and its receiver.
@@ -332,6 +324,21 @@ impl ShownMessage {
     pub fn key(&self, own: &'static str, between: &'static str) -> &'static str {
         if self.from == self.to { own } else { between }
     }
+}
+
+const REPLY_ARGUMENT: &str = "is_reply";
+const REJECTION_ARGUMENT: &str = "is_rejection";
+
+/// Stores the class of a message in arguments that no label prints. [`ShownMessage`] and the types that contain it are
+/// released with only public fields, so none of them can gain a field for it.
+fn with_class(mut label: UiText, class: MessageClass) -> UiText {
+    if class.is_reply {
+        label = label.with(REPLY_ARGUMENT, true);
+    }
+    if class.is_rejection {
+        label = label.with(REJECTION_ARGUMENT, true);
+    }
+    label
 }
 
 /// The number of nodes whose requests are shown at once.
@@ -371,7 +378,7 @@ fn clients(facts: &Facts) -> Vec<Client> {
 /// The messages in flight between the nodes that are shown. Those among `earlier` keep their labels.
 fn messages_in_flight(facts: &Facts, show: &Show, earlier: Vec<ShownMessage>) -> Vec<ShownMessage> {
     // The label of a rejection depends on the present term of its receiver.
-    let lasting = earlier.into_iter().filter(|message| !message.is_rejection());
+    let lasting = earlier.into_iter().filter(|message| !message.class().is_rejection);
     let mut known = lasting.peekable();
 
     let mut shown = Vec::with_capacity(facts.messages.len());

@@ -7,8 +7,8 @@
 //! protocol that has something like one.
 
 use super::Show;
-use crate::account::event::is_reply;
 use crate::model::{Activity, AnyEnvelope, Ballot, Datum, Facts, Field, NodeFacts, NodeId};
+use crate::protocol::news::is_reply;
 
 /// The hue of something that has no color.
 pub(super) const NONE: u64 = 0;

@@ -20,12 +20,12 @@
 
 use super::contents::connected_groups;
 use super::sequence::NodeEvent;
-use crate::account::event::{Obstacle, is_reply};
+use crate::account::event::Obstacle;
 use crate::account::is_refusal;
 use crate::history::timeline::Timeline;
 use crate::history::{History, HistoryReader, MomentId};
 use crate::model::{AnyEnvelope, Event, MAX_NODES, NodeId, NodeSet, Voters};
-use crate::protocol::news::{self, Qualifiers};
+use crate::protocol::news::{self, Qualifiers, is_reply};
 use crate::sim::{Simulation, Step};
 use relevance::Futility;
 use rivals::Elections;

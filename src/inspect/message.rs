@@ -6,6 +6,7 @@ use crate::i18n::MessageCatalog;
 use crate::model::text::join;
 use crate::model::text::{camel_case, capitalized};
 use crate::model::{AnyEnvelope, AnyInFlight, Datum, NodeSet, Profile, UiText};
+use crate::protocol::news::is_heartbeat;
 use std::sync::Arc;
 
 /// The name of the row that has the rule by which the sender is refused.
@@ -131,13 +132,11 @@ pub(crate) fn fields_only(
 }
 
 fn title(message: &dyn AnyEnvelope, receivers: NodeSet, catalog: &MessageCatalog) -> String {
-    let is_heartbeat = message.field("entries").is_some_and(|entries| entries.length() == 0);
-
     // Scripts name the reply to `vote` `vote-reply`.
     let script_name = message.kind().script_name();
     let (key, request) = match script_name.strip_suffix("-reply") {
         Some(request) => ("inspect.reply-title", request),
-        None if is_heartbeat => ("inspect.heartbeat-title", script_name),
+        None if is_heartbeat(message) => ("inspect.heartbeat-title", script_name),
         None => ("inspect.message-title", script_name),
     };
 

@@ -3,6 +3,8 @@
 //! Those layers may not name a protocol, so they ask here about rejections, members and proposers. Nodes and messages
 //! arrive without their types, so their fields are read by name, as [`Datum`]s. The functions about proposers and
 //! acceptors return `None` for a protocol that has none.
+//!
+//! This is the only place that classifies messages. A new type of reply needs a row in [`Reply::of`].
 
 use super::paxos::message::REFUSE;
 use super::raft::message::{PREVOTE_REPLY, VOTE, VOTE_REPLY};
@@ -14,6 +16,62 @@ use crate::model::{Facts, Log};
 
 pub(crate) use super::raft::explain::members::describe as members;
 pub(crate) use super::raft::explain::status::pending_read;
+
+/// A type of message of which a leader, a candidate or a coordinator collects several. It may agree or
+/// [reject](is_rejection).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Reply {
+    Vote,
+    PreVote,
+    /// The answer to entries, a state or a heartbeat.
+    Acknowledgment,
+    Promise,
+    Acceptance,
+    /// A participant's Yes or No.
+    TransactionVote,
+    Done,
+    Inquiry,
+}
+
+impl Reply {
+    /// Types are matched by their names in scripts, which several protocols may share.
+    pub fn of(message: &dyn AnyEnvelope) -> Option<Reply> {
+        Some(match message.kind().script_name() {
+            "vote-reply" => Reply::Vote,
+            "prevote-reply" => Reply::PreVote,
+            "append-reply" | "update-reply" => Reply::Acknowledgment,
+            "promise" => Reply::Promise,
+            "accepted" | "refuse" => Reply::Acceptance,
+            "yes" | "no" => Reply::TransactionVote,
+            "done" => Reply::Done,
+            "inquire" => Reply::Inquiry,
+            _ => return None,
+        })
+    }
+}
+
+/// What a picture needs to know about a message of which it keeps only the label.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct MessageClass {
+    pub is_reply: bool,
+    pub is_rejection: bool,
+}
+
+impl MessageClass {
+    pub fn of(message: &dyn AnyEnvelope) -> MessageClass {
+        MessageClass { is_reply: is_reply(message), is_rejection: is_rejection(message) }
+    }
+}
+
+/// Whether a message is a [`Reply`].
+pub(crate) fn is_reply(message: &dyn AnyEnvelope) -> bool {
+    Reply::of(message).is_some()
+}
+
+/// Whether a message only confirms that entries, a state or a heartbeat have arrived.
+pub(crate) fn is_acknowledgment(message: &dyn AnyEnvelope) -> bool {
+    Reply::of(message) == Some(Reply::Acknowledgment) && !is_rejection(message)
+}
 
 /// Whether a message refuses what was asked: a vote, entries, a ballot or a transaction.
 pub(crate) fn is_rejection(message: &dyn AnyEnvelope) -> bool {

@@ -3,7 +3,7 @@
 use crate::conformance::parse::read::{LinePreview, TraceReader};
 use crate::diagram::Show;
 use crate::diagram::animation::{AnimatedMessage, Animation};
-use crate::diagram::contents::{Card, Diagram};
+use crate::diagram::contents::{Card, Diagram, ShownMessage};
 use crate::diagram::placement::EntryLabel;
 use crate::history::History;
 use crate::i18n::MessageCatalog;
@@ -18,6 +18,14 @@ use crate::sim::Step;
 use crate::why::Findings;
 use crate::why::past::Past;
 use std::sync::Arc;
+
+impl ShownMessage {
+    /// Whether the message is a rejection.
+    pub fn is_rejection(&self) -> bool {
+        // A caller may have built the message itself, with nothing but a label.
+        [".no", "reply-no", "reply-no-later", "refuse"].iter().any(|ending| self.word.key.ends_with(ending))
+    }
+}
 
 impl Facts {
     /// Returns a summary of availability if the run has had three or more leaderships.

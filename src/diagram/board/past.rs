@@ -2,7 +2,6 @@
 
 use super::focus::Part;
 use super::{BoardState, Parts};
-use crate::account::event::is_acknowledgment;
 use crate::diagram::animation::AnimatedMessage;
 use crate::diagram::sequence::NodeEvent;
 use crate::diagram::trail::shown::{TrailRow, Viewpoint};
@@ -10,7 +9,7 @@ use crate::diagram::trail::{Trail, belongs_to_heartbeat};
 use crate::history::timeline::Timeline;
 use crate::history::{History, MomentId};
 use crate::model::{Event, Facts};
-use crate::protocol::news::is_rejection;
+use crate::protocol::news::{is_acknowledgment, is_rejection};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

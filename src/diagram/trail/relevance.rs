@@ -4,11 +4,11 @@
 //! `✗` of a row in view. Of a series of timeouts that achieve nothing, such as the elections of a minority, the trail
 //! shows the last and counts the others.
 
-use crate::account::event::{Obstacle, is_acknowledgment, is_reply};
+use crate::account::event::Obstacle;
 use crate::account::{Weight, has_bug_acted, is_idle, weight_of_rules};
 use crate::history::timeline::Timeline;
 use crate::model::{Activity, AnyEnvelope, Event};
-use crate::protocol::news::{self, Qualifiers, is_rejection};
+use crate::protocol::news::{self, Qualifiers, is_acknowledgment, is_rejection, is_reply};
 use crate::sim::Step;
 
 /// Whether a step makes its row appear. `is_cause_drawn` is about the step that sent its message.

@@ -1,7 +1,6 @@
 //! The last rows of a [trail](super), as plain values that a picture draws without a replay.
 
 use super::{End, Entry, MAX_JOIN_DISTANCE, Passage, Subject, Trail};
-use crate::account::event::is_reply;
 use crate::account::{Account, AccountReader, Effect, Rank, Sentence, Weight};
 use crate::diagram::Show;
 use crate::diagram::contents::ShownMessage;
@@ -11,7 +10,7 @@ use crate::history::{History, Moment, MomentId};
 use crate::model::AdminCommand;
 use crate::model::overview::{Candidacy, Rival, Tile};
 use crate::model::{Activity, Event, Facts, NodeId, NodeSet, UiText};
-use crate::protocol::news::{self, Qualifiers};
+use crate::protocol::news::{self, Qualifiers, is_reply};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -95,7 +94,7 @@ impl TrailRow {
     /// Whether its messages are a candidate's requests for votes.
     #[cfg(feature = "screen")]
     pub(crate) fn asks_for_votes(&self) -> bool {
-        self.candidacy.is_some() && self.arrows.first().is_some_and(|arrow| !arrow.message.is_reply())
+        self.candidacy.is_some() && self.arrows.first().is_some_and(|arrow| !arrow.message.class().is_reply)
     }
 
     /// The result before it is translated.

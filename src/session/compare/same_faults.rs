@@ -13,9 +13,9 @@
 //!
 //! The twin depends only on the events of the main run and on their times, and not on the keys that caused them.
 
-use crate::account::event::is_reply;
 use crate::history::{History, MomentId};
 use crate::model::{Activity, Event, Facts, NodeFacts, NodeId, Verb};
+use crate::protocol::news::is_reply;
 use crate::sim::{Refusal, Simulation, Step};
 use clock::Clock;
 use free_scheduler::FreeScheduler;

@@ -3,9 +3,9 @@
 
 use super::Lab;
 use super::context::Context;
-use crate::account::event::is_reply;
 use crate::model::overview::{Round, RoundKind, RoundState, Topic};
 use crate::model::{Activity, AnyEnvelope};
+use crate::protocol::news::is_reply;
 use crate::tui::widgets::paint::Painter;
 use crate::tui::widgets::tracker;
 use ratatui::layout::Rect;

@@ -76,7 +76,7 @@ impl LessonScreen {
                 if arrow.end == End::Lost {
                     marks.push(Symbol::Dropped);
                 }
-                if arrow.end == End::Refused || arrow.message.is_rejection() {
+                if arrow.end == End::Refused || arrow.message.class().is_rejection {
                     marks.push(Symbol::Refused);
                 }
                 if arrow.is_sent_earlier {
@@ -87,7 +87,7 @@ impl LessonScreen {
                 if is_blocked(message, diagram) {
                     marks.push(Symbol::Dropped);
                 }
-                if message.is_rejection() {
+                if message.class().is_rejection {
                     marks.push(Symbol::Refused);
                 }
             }

@@ -3,9 +3,9 @@
 use super::free_scheduler::{FreeScheduler, is_overdue};
 use super::ties::{Link, Ties, is_own, link_of};
 use super::{Origin, apply};
-use crate::account::event::is_reply;
 use crate::history::History;
 use crate::model::{Event, Facts, Verb};
+use crate::protocol::news::is_reply;
 use crate::sim::{Refusal, Simulation};
 
 /// Chooses the twin's events that come before one event of the main run.

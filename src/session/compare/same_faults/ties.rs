@@ -7,9 +7,9 @@
 
 use super::roles::Roles;
 use super::{Origin, apply};
-use crate::account::event::is_reply;
 use crate::history::History;
 use crate::model::{AnyEnvelope, AnyInFlight, Event, MessageId, NodeId, Verb};
+use crate::protocol::news::is_reply;
 use crate::sim::{Refusal, Simulation, Step};
 
 /// With more messages than this in flight, none is tied, because each step would have to look at them all.

@@ -75,7 +75,7 @@ impl<'a> Scene<'a> {
                 continue;
             }
             used_links.push(link(past.message));
-            if past.is_lost || past.message.is_rejection() {
+            if past.is_lost || past.message.class().is_rejection {
                 setbacks.push(past);
             }
         }

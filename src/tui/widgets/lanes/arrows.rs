@@ -216,7 +216,7 @@ impl Lanes<'_, '_> {
     /// The color of a refusal, or else of the message's candidate, term or ballot.
     pub(super) fn color_of(&self, arrow: &Arrow<'_>) -> Style {
         let theme = self.painter.theme;
-        if arrow.message.is_rejection() {
+        if arrow.message.class().is_rejection {
             return theme.bad.not_bold();
         }
         theme.candidate_text(self.tile_hue(arrow).unwrap_or(arrow.message.hue), arrow.rival)

@@ -48,7 +48,7 @@ impl Lanes<'_, '_> {
 
         let ending = self.ending(fan);
         for form in &mut forms {
-            if message.is_rejection() {
+            if message.class().is_rejection {
                 form.text = format!("{} {}", self.character(Symbol::Refused), form.text);
             }
             form.text += &ending;
@@ -121,7 +121,7 @@ impl Lanes<'_, '_> {
 
         // The reason for a rejection would seem to be about these fields.
         let mut forms = Vec::new();
-        if !message.is_rejection() {
+        if !message.class().is_rejection {
             forms.push(self.form(&self.label_text(label), &fields, None));
             forms.push(self.form(&text, &fields, None));
         }
@@ -230,7 +230,7 @@ impl Lanes<'_, '_> {
         };
         let among_others = Qualifiers {
             is_outdated: others.clone().any(|other| other.hue != message.hue && other.is_of_kind(message)),
-            has_deciding_field: message.is_reply() && others.any(is_lookalike),
+            has_deciding_field: message.class().is_reply && others.any(is_lookalike),
         };
 
         // The messages are alike, so the first stands for all.

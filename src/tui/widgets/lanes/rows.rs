@@ -357,11 +357,11 @@ impl<'a> Plan<'a> {
 }
 
 fn has_lost_replies(row: &TrailRow) -> bool {
-    row.arrows.first().is_some_and(|arrow| arrow.message.is_reply() && arrow.end == End::Lost)
+    row.arrows.first().is_some_and(|arrow| arrow.message.class().is_reply && arrow.end == End::Lost)
 }
 
 pub(super) fn is_between_round_trips(upper: &TrailRow, lower: &TrailRow) -> bool {
-    let has_replies = |row: &TrailRow| row.arrows.first().is_some_and(|arrow| arrow.message.is_reply());
+    let has_replies = |row: &TrailRow| row.arrows.first().is_some_and(|arrow| arrow.message.class().is_reply);
     has_replies(upper) && !has_replies(lower)
 }
 
