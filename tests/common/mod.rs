@@ -6,5 +6,6 @@ pub mod program;
 #[cfg(unix)]
 pub mod pty;
 pub mod random;
+pub mod seeds;
 pub mod sessions;
 pub mod tier;

@@ -2,9 +2,11 @@
 //!
 //! A user follows the hints from a home lab, or else presses `→`. At every point of that *tour*, and one or two steps
 //! into each phase, the walk branches into each fault, and then plays on. [`frame`] replays the raw steps behind each
-//! screen, and each [`rule`] compares the screen with them. [`free_play`] leaves the tour. No case is excused.
+//! screen, and each [`rule`] compares the screen with them. [`free_play`] leaves the tour. No case is excused,
+//! but a [new seed](crate::common::seeds) may find a few untidy screens.
 
 use crate::common::random::Numbers;
+use crate::common::seeds::Seed;
 use crate::common::tier::in_parallel;
 use crate::screen::harness::NARROW;
 use findings::Findings;
@@ -90,11 +92,13 @@ impl Setting {
     }
 
     /// Walks branches in which a second fault soon follows the first.
-    fn walk_pairs(self, count: u64, seed: u64) {
+    fn walk_pairs(self, count: u64, seed: Seed) {
         let mut findings = Findings::default();
         let branches = self.branches(&mut findings);
+        findings.assert_none(&format!("{self:?}, the tour"));
+
         let walk_pair = |number: u64| {
-            let random = &mut Numbers(seed.wrapping_mul(count).wrapping_add(number));
+            let random = &mut Numbers(seed.number.wrapping_mul(count).wrapping_add(number));
             let mut user = self.begin(&random.one_of(&branches));
             user.make_moves(random.one_of(&[0, 1, 2, 3, 4]));
             for _ in 0..random.one_of(&[0, 1, 2]) {
@@ -108,7 +112,7 @@ impl Setting {
         for found in in_parallel(0..count, walk_pair) {
             findings.merge(found);
         }
-        findings.assert_none(&format!("{self:?}, pairs of seed {seed}"));
+        findings.assert_passes(seed, &format!("{self:?}, pairs of faults"));
     }
 
     fn begin(self, branch: &Branch) -> User {
@@ -146,13 +150,15 @@ fn heavy_every_single_fault_in_the_other_protocols_leaves_the_screen_consistent(
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn heavy_pairs_of_faults_leave_screens_of_all_sizes_consistent() {
-    let seed = std::env::var("SYNOD_MONKEY_SEED").map_or(1, |seed| seed.parse().unwrap());
+    let seed = Seed::new_or(1);
     let screens =
         [(LARGE, Language::En), ((120, 30), Language::En), ((120, 36), Language::Zh), (NARROW, Language::En)];
     let settings = HOME_LABS
         .into_iter()
         .flat_map(|protocol| screens.map(|(size, language)| Setting { protocol, size, language }));
-    in_parallel(settings.zip(seed..), |(setting, seed)| setting.walk_pairs(500 / stride() as u64, seed));
+    in_parallel(settings.zip(seed.number..), |(setting, number)| {
+        setting.walk_pairs(500 / stride() as u64, Seed { number, ..seed });
+    });
 }
 
 /// `SYNOD_WALK_STRIDE=7` walks only every seventh branch, for a quick look while the screen is being changed.

@@ -11,6 +11,7 @@ use super::findings::Findings;
 use super::rule::{ACTIVE, MULTI_PAXOS, PASSIVE, PAXOS, RAFT, TWO_PHASE_COMMIT};
 use super::user::{Fault, User};
 use crate::common::random::Numbers;
+use crate::common::seeds::Seed;
 use crate::common::sessions::session;
 use crate::common::tier::in_parallel;
 use crate::screen::harness::{NARROW, WIDE, is_cut, lab};
@@ -60,8 +61,7 @@ impl Player {
             }
         }
         self.user.undo();
-        self.user.findings.runs += 1;
-        self.user.findings
+        self.user.findings.into_run()
     }
 
     fn make_move(&mut self) {
@@ -182,6 +182,6 @@ fn every_rule_applies_and_holds_in_free_play() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn heavy_free_play_with_new_seeds_leaves_the_screen_consistent() {
-    let first = number("SYNOD_MONKEY_SEED").unwrap_or(400);
-    play(first..first + 2_000).assert_none("free play");
+    let seed = Seed::new_or(400);
+    play(seed.number..seed.number + 2_000).assert_passes(seed, "free play");
 }

@@ -1,14 +1,14 @@
 //! The walk's rules for the hint, and for the advice that ends a notice.
 
 use super::frame::{Frame, has_key, named};
-use super::rule::{ACTIVE, MULTI_PAXOS, PAXOS, RAFT, Rule, Verdict, WITH_MAJORITIES, rule};
+use super::rule::{ACTIVE, MULTI_PAXOS, PAXOS, RAFT, Rule, Verdict, WITH_MAJORITIES, rule, untidy};
 use crate::screen::harness::is_cut;
 use ratatui::layout::Rect;
 use synod::model::{Event, NodeFacts, NodeId, UiText};
 use synod::tui::lab::Notice;
 
 pub const RULES: &[Rule] = &[
-    rule(
+    untidy(
         "Hint: in a whole network, it asks for a new ballot without saying how",
         &[PAXOS],
         new_ballot_is_possible,
@@ -21,7 +21,7 @@ pub const RULES: &[Rule] = &[
         advice_among(&REQUESTS, frame)?;
         has_majority(frame)
     }),
-    rule("Hint: a cluster that is stalled for good has no key", &[PAXOS, MULTI_PAXOS], stall_has_key),
+    untidy("Hint: a cluster that is stalled for good has no key", &[PAXOS, MULTI_PAXOS], stall_has_key),
     rule(
         "Hint: it offers healing as the remedy for a round that nothing will resume",
         &[PAXOS, ACTIVE],
@@ -31,7 +31,7 @@ pub const RULES: &[Rule] = &[
         },
     ),
     rule("Hint: it restarts another node than the footer", WITH_MAJORITIES, restarts_node_of_footer),
-    rule(
+    untidy(
         "Hint: it explains the bar of a timer again, or after a fault",
         &[PAXOS, MULTI_PAXOS],
         timer_is_explained_once,
@@ -41,12 +41,12 @@ pub const RULES: &[Rule] = &[
         let has_bars = frame.app.hit_map.cards.iter().any(|(_, card)| card.rows > 1);
         Some(has_bars || !frame.shows(frame.buffer.area, hint))
     }),
-    rule(
+    untidy(
         "Hint: it names only some of the followers that have the same extra entries",
         &[RAFT],
         surplus_has_all_nodes,
     ),
-    rule("Hint: it repeats the keys beside the messages", &[RAFT], |frame| {
+    untidy("Hint: it repeats the keys beside the messages", &[RAFT], |frame| {
         let hint = advice_among(&["hint.election-message"], frame)?;
         let has_keys = frame.shows(frame.layout.map, &"lab.in-flight-keys".into());
         Some(!has_keys || !frame.shows(frame.layout.hint, hint))

@@ -5,6 +5,7 @@
 use super::frame::{Frame, RawStep, argument, has_key, is_refusal, is_reply, named};
 use super::rule::{
     ACTIVE, EVERYWHERE, MULTI_PAXOS, PASSIVE, PAXOS, RAFT, Rule, TWO_PHASE_COMMIT, Verdict, each, rule,
+    untidy,
 };
 use super::words::steps_behind;
 use ratatui::layout::Rect;
@@ -16,28 +17,28 @@ use synod::tui::lab::Notice;
 const REFUSING: &[&str] = &[RAFT, PAXOS, MULTI_PAXOS, TWO_PHASE_COMMIT];
 
 pub const RULES: &[Rule] = &[
-    rule("Words: they omit a node that has changed", EVERYWHERE, changes_are_told),
-    rule("Words: they name some nodes and omit others that did the same", EVERYWHERE, fellows_are_named),
-    rule(
+    untidy("Words: they omit a node that has changed", EVERYWHERE, changes_are_told),
+    untidy("Words: they name some nodes and omit others that did the same", EVERYWHERE, fellows_are_named),
+    untidy(
         "Words: they tell of only some of a node's entries, slots or transactions",
         &[RAFT, MULTI_PAXOS, TWO_PHASE_COMMIT, ACTIVE],
         positions_are_covered,
     ),
-    rule("Words: they omit a node that refuses", REFUSING, refusals_are_told),
-    rule("Words: they count replies, and omit the refusals among them", &[RAFT], counts_have_refusals),
-    rule(
+    untidy("Words: they omit a node that refuses", REFUSING, refusals_are_told),
+    untidy("Words: they count replies, and omit the refusals among them", &[RAFT], counts_have_refusals),
+    untidy(
         "Words: a refusal of several slots does not say whose they are",
         &[MULTI_PAXOS],
         refused_slots_have_owner,
     ),
-    rule("Words: a veto is not the outcome", &[TWO_PHASE_COMMIT], veto_is_outcome),
-    rule("Notice: it repeats the words", REFUSING, notice_adds_news),
-    rule(
+    untidy("Words: a veto is not the outcome", &[TWO_PHASE_COMMIT], veto_is_outcome),
+    untidy("Notice: it repeats the words", REFUSING, notice_adds_news),
+    untidy(
         "Notice: it names only some of the voters that are down or cut off",
         &[RAFT, PAXOS, MULTI_PAXOS, TWO_PHASE_COMMIT, PASSIVE],
         notice_names_all,
     ),
-    rule(
+    untidy(
         "Notice: it names only some of the missed commands, or of the replicas that have missed one",
         &[ACTIVE],
         notice_has_all_gaps,
@@ -47,12 +48,12 @@ pub const RULES: &[Rule] = &[
         &[RAFT, TWO_PHASE_COMMIT, PASSIVE],
         wall_comes_first,
     ),
-    rule(
+    untidy(
         "Words: they do not say why a restarted coordinator has aborts",
         &[TWO_PHASE_COMMIT],
         aborts_are_presumed,
     ),
-    rule(
+    untidy(
         "Words: two sentences differ only in their nodes",
         &[RAFT, MULTI_PAXOS, TWO_PHASE_COMMIT, PASSIVE],
         fellows_share_sentence,

@@ -1,7 +1,7 @@
 //! The walk's rules for the tracker that are particular to the ballots of Paxos and the elections of Raft.
 
 use super::frame::{Frame, argument, has_key, is_refusal, named};
-use super::rule::{PAXOS, RAFT, Rule, Verdict, each, rule};
+use super::rule::{PAXOS, RAFT, Rule, Verdict, each, rule, untidy};
 use super::tracker::tracked;
 use synod::model::overview::{Round, RoundState, SlotsState};
 use synod::model::{Activity, AnyEnvelope, Event, NodeId, NodeSet};
@@ -20,7 +20,7 @@ pub const RULES: &[Rule] = &[
             round.state == RoundState::Done
         })
     }),
-    rule("Tracker: it hides a proposer that is at work", &[PAXOS], shows_working_proposers),
+    untidy("Tracker: it hides a proposer that is at work", &[PAXOS], shows_working_proposers),
 ];
 
 /// The rounds of single-decree Paxos. Selecting a node can bring any of them into the tracker.

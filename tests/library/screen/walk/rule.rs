@@ -5,6 +5,7 @@
 
 use super::frame::Frame;
 use super::{algorithm, hints, omissions, rounds, status, tracker, trail, words};
+use crate::common::seeds::Kind;
 
 pub const RAFT: &str = "raft";
 pub const PAXOS: &str = "paxos";
@@ -21,17 +22,28 @@ pub type Verdict = Option<bool>;
 pub struct Rule {
     /// What is wrong with a screen that fails.
     pub fault: &'static str,
+    pub kind: Kind,
     /// The protocols in which it must apply at least once. It is checked in all.
     pub applies_in: &'static [&'static str],
     pub check: fn(&Frame<'_>) -> Verdict,
 }
 
+/// A rule against a screen that states something false. If in doubt, use this one.
 pub const fn rule(
     fault: &'static str,
     applies_in: &'static [&'static str],
     check: fn(&Frame<'_>) -> Verdict,
 ) -> Rule {
-    Rule { fault, applies_in, check }
+    Rule { fault, kind: Kind::False, applies_in, check }
+}
+
+/// A rule against a screen that is true, but incomplete or untidy.
+pub const fn untidy(
+    fault: &'static str,
+    applies_in: &'static [&'static str],
+    check: fn(&Frame<'_>) -> Verdict,
+) -> Rule {
+    Rule { fault, kind: Kind::Untidy, applies_in, check }
 }
 
 /// Whether all cases pass, if there are any.

@@ -3,6 +3,7 @@
 use super::frame::{Frame, argument, has_key, named};
 use super::rule::{
     ACTIVE, MULTI_PAXOS, PASSIVE, PAXOS, RAFT, Rule, TWO_PHASE_COMMIT, Verdict, WITH_MAJORITIES, each, rule,
+    untidy,
 };
 use super::tracker::tracked;
 use ratatui::layout::Rect;
@@ -30,7 +31,7 @@ pub const RULES: &[Rule] = &[
         &[PAXOS],
         tracker_agrees_with_bands,
     ),
-    rule("Band: it stands on the frame of its pane", &[PAXOS], bands_are_inside),
+    untidy("Band: it stands on the frame of its pane", &[PAXOS], bands_are_inside),
 ];
 
 fn epoch_is_leaders(frame: &Frame<'_>) -> Verdict {

@@ -3,6 +3,7 @@
 use super::frame::{Frame, argument, has_key, is_refusal, is_reply, named};
 use super::rule::{
     ACTIVE, EVERYWHERE, MULTI_PAXOS, PASSIVE, PAXOS, RAFT, Rule, TWO_PHASE_COMMIT, Verdict, each, rule,
+    untidy,
 };
 use synod::model::overview::{Round, RoundState, SlotsState};
 use synod::model::{Activity, Answer, AnyEnvelope, Datum, NodeSet, Request, UiText};
@@ -15,7 +16,7 @@ const RECENT_REQUESTS: usize = 8;
 
 pub const RULES: &[Rule] = &[
     rule("Tracker: it shows another round than the words", EVERYWHERE, follows_words),
-    rule(
+    untidy(
         "Tracker: a finished round hides a newer open one",
         &[PAXOS, TWO_PHASE_COMMIT, ACTIVE],
         hides_no_open_round,
@@ -24,13 +25,13 @@ pub const RULES: &[Rule] = &[
     rule("Tracker: a round that has had a reply is still at its request", WITH_REFUSALS, replies_move_it_on),
     rule("Tracker: it awaits a node that has refused, or gives up too early", WITH_REFUSALS, refusals_decide),
     rule("Tracker: Decide has a check mark while it is in flight", &[PAXOS, MULTI_PAXOS], decide_has_arrived),
-    rule("Tracker: a repair names only some of the nodes that reject", &[RAFT], repair_names_all),
-    rule(
+    untidy("Tracker: a repair names only some of the nodes that reject", &[RAFT], repair_names_all),
+    untidy(
         "Tracker: with two leaders, it does not say whose round it shows",
         &[RAFT, MULTI_PAXOS, PASSIVE],
         names_owner,
     ),
-    rule(
+    untidy(
         "Client: a newer request without news hides the one in the tracker",
         &[RAFT, MULTI_PAXOS, TWO_PHASE_COMMIT, PASSIVE, ACTIVE],
         client_follows_tracker,

@@ -3,7 +3,7 @@
 use super::frame::{Frame, RawStep, is_refusal, is_reply, named};
 use super::omissions::prints;
 use super::rule::{
-    EVERYWHERE, MULTI_PAXOS, PASSIVE, PAXOS, RAFT, Rule, TWO_PHASE_COMMIT, Verdict, each, rule,
+    EVERYWHERE, MULTI_PAXOS, PASSIVE, PAXOS, RAFT, Rule, TWO_PHASE_COMMIT, Verdict, each, rule, untidy,
 };
 use super::words::steps_behind;
 use std::collections::BTreeMap;
@@ -11,8 +11,8 @@ use synod::i18n::Language;
 use synod::model::{Event, NodeSet, UiText};
 
 pub const RULES: &[Rule] = &[
-    rule("Trail: a change of the last key has no bright row", EVERYWHERE, changes_are_bright),
-    rule(
+    untidy("Trail: a change of the last key has no bright row", EVERYWHERE, changes_are_bright),
+    untidy(
         "Trail: a reply lacks its request",
         &[RAFT, PAXOS, MULTI_PAXOS, TWO_PHASE_COMMIT],
         replies_have_requests,
@@ -24,7 +24,7 @@ pub const RULES: &[Rule] = &[
         &[RAFT, PAXOS, MULTI_PAXOS],
         late_tails_are_hollow,
     ),
-    rule(
+    untidy(
         "Trail: a denied vote repeats the mark of its request, or a key leaves no row",
         &[RAFT],
         denials_are_drawn_once,
@@ -34,21 +34,21 @@ pub const RULES: &[Rule] = &[
         EVERYWHERE,
         picture_is_legible,
     ),
-    rule("Wall: the sides are not in the order of the lanes", EVERYWHERE, sides_are_in_order),
-    rule("Result: it omits a node that did the same", EVERYWHERE, |frame| {
+    untidy("Wall: the sides are not in the order of the lanes", EVERYWHERE, sides_are_in_order),
+    untidy("Result: it omits a node that did the same", EVERYWHERE, |frame| {
         each(results(frame), |result| result.is_complete())
     }),
-    rule("Result: a refusal hides a grant", EVERYWHERE, |frame| {
+    untidy("Result: a refusal hides a grant", EVERYWHERE, |frame| {
         each(results(frame), |result| result.prefers_grants())
     }),
-    rule("Result: it is about another node than the words", EVERYWHERE, result_follows_words),
+    untidy("Result: it is about another node than the words", EVERYWHERE, result_follows_words),
     rule(
         "Result: it does not say that a message came too late to matter",
         &[RAFT, PASSIVE],
         late_messages_are_late,
     ),
     rule("Result: it counts the votes of a lost election", &[RAFT], lost_elections_have_no_count),
-    rule("Trail: it lacks the message that the words lead with", EVERYWHERE, lead_is_drawn),
+    untidy("Trail: it lacks the message that the words lead with", EVERYWHERE, lead_is_drawn),
 ];
 
 /// How many of the last rows even a small screen has.

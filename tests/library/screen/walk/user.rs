@@ -3,6 +3,7 @@
 use super::findings::{Example, Findings};
 use super::frame::{Frame, RawRun, Shown};
 use super::{MOVES_AFTER_FAULT, Setting, rule};
+use crate::common::seeds::Kind;
 use crate::screen::driver::{menu, press_without_frames};
 use crate::screen::harness::{App, lab, new_state, render};
 use crate::screen::words::tour::keys_in;
@@ -123,19 +124,19 @@ impl User {
         let frame = Frame::new(&self.app, buffer, &self.run, before);
 
         let protocol = frame.lab.facts.profile.name;
-        let mut faults = Vec::from_iter(known_fault);
+        let mut faults = Vec::from_iter(known_fault.map(|fault| (fault, Kind::False)));
         for rule in rule::chosen() {
             let Some(passes) = (rule.check)(&frame) else { continue };
             self.findings.count((rule.fault, protocol), 1);
             self.findings.count((rule.fault, self.app.language.code()), 1);
-            faults.extend((!passes).then_some(rule.fault));
+            faults.extend((!passes).then_some((rule.fault, rule.kind)));
         }
 
         self.findings.frames += 1;
         self.findings.faulty_frames += usize::from(!faults.is_empty());
         self.findings.states.insert(frame.lab.session.present().fingerprint());
-        for fault in faults {
-            let example = Example { count: 1, keys: self.keys.clone(), screen: frame.whole_text() };
+        for (fault, kind) in faults {
+            let example = Example { kind, count: 1, keys: self.keys.clone(), screen: frame.whole_text() };
             self.findings.add((fault, protocol), example);
         }
     }
@@ -216,7 +217,6 @@ impl User {
     pub fn finish(mut self) -> Findings {
         self.make_moves(MOVES_AFTER_FAULT);
         self.undo();
-        self.findings.runs += 1;
-        self.findings
+        self.findings.into_run()
     }
 }

@@ -3,7 +3,7 @@
 use super::frame::{Frame, RawStep, argument, is_refusal, named};
 use super::omissions::is_veto;
 use super::rule::{
-    EVERYWHERE, MULTI_PAXOS, PASSIVE, PAXOS, RAFT, Rule, TWO_PHASE_COMMIT, Verdict, each, rule,
+    EVERYWHERE, MULTI_PAXOS, PASSIVE, PAXOS, RAFT, Rule, TWO_PHASE_COMMIT, Verdict, each, rule, untidy,
 };
 use crate::screen::harness::unframed;
 use ratatui::layout::Rect;
@@ -14,32 +14,32 @@ use synod::tui::lab::overlay::menu::Menu;
 use synod::why::question::Part;
 
 pub const RULES: &[Rule] = &[
-    rule("Words: no outcome is in bold", EVERYWHERE, |frame| {
+    untidy("Words: no outcome is in bold", EVERYWHERE, |frame| {
         let has_room = !frame.layout.algorithm.is_empty() && frame.lab.notice.is_none();
         has_room.then_some(frame.outcome.is_some())
     }),
-    rule(
+    untidy(
         "Words: they lead with a refusal or a side issue, although a node has changed",
         EVERYWHERE,
         leads_with_change,
     ),
-    rule("Words: they lead with idle replies", EVERYWHERE, leads_with_effect),
+    untidy("Words: they lead with idle replies", EVERYWHERE, leads_with_effect),
     rule("Algorithm: its lines are not those of the words", EVERYWHERE, algorithm_follows_words),
-    rule("Algorithm: it does not show the node and its lines", EVERYWHERE, algorithm_names_node),
+    untidy("Algorithm: it does not show the node and its lines", EVERYWHERE, algorithm_names_node),
     rule("Causes: they begin at another step than the words", EVERYWHERE, causes_follow_words),
-    rule(
+    untidy(
         "Why: the first question is about another step than the words",
         &[RAFT, PAXOS],
         questions_follow_words,
     ),
-    rule(
+    untidy(
         "Card: it lacks a part of the node's state",
         &[RAFT, PAXOS, MULTI_PAXOS, TWO_PHASE_COMMIT, PASSIVE],
         cards_show_state,
     ),
     rule("Marks: they are not the changes of the last key", EVERYWHERE, marks_follow_key),
     rule("Inspector: a decided node has no acceptances", &[PAXOS], decided_node_has_acceptances),
-    rule("Inspector: an old vote passes without a reason", &[RAFT], old_vote_has_reason),
+    untidy("Inspector: an old vote passes without a reason", &[RAFT], old_vote_has_reason),
 ];
 
 /// The steps of the last key that a sentence can be about: those in which one of its nodes applied its rule.
