@@ -3,6 +3,8 @@
 A mutant changes one comparison, condition, bound or loop, or leaves out one statement. The tests of the grader use
 them to check that `synod try` has a case at each boundary of a rule. Usage: python3 tests/mutate.py FILE
 """
+from __future__ import annotations
+
 import ast
 import copy
 import json
