@@ -1,5 +1,6 @@
 # The lessons, the example scripts, and exported pages in Chromium.
 install_tools chromium
+use_oldest_python
 prepare build cargo build --locked
 synod=target/debug/synod
 

@@ -7,7 +7,14 @@ github_runs_every_stage() {
         <(sed -n 's/.*inputs.stages || //p' .github/workflows/ci.yml | grep -oE '[a-z-]+' | sort)
 }
 
+merges_and_releases_use_one_fixed_rust() {
+    local version
+    version=$(sed -n 's/^ *RUST_VERSION: \([0-9.]*\).*/\1/p' .github/workflows/release.yml)
+    grep -F "rust:$version-" .github/workflows/ci.yml && ! grep -wE 'stable|latest' .github/workflows/{ci,release}.yml
+}
+
 check github_runs_every_stage
+check merges_and_releases_use_one_fixed_rust
 check "$tools/actionlint/bin/actionlint" .github/workflows/*.yml
 check when_idle cargo fmt --check
 # The solved handlers are only part of a file; the stage `templates` checks the whole.

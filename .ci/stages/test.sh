@@ -9,5 +9,6 @@ every_snapshot_is_read() {
 prepare build cargo test --locked --no-run
 check build .ci/no-rebuild
 install_tools python languages
+use_oldest_python
 check_alone cargo test --locked --no-fail-fast && check every_snapshot_is_read
 check_alone cargo test --locked --no-fail-fast --lib --test library --test cli -- --ignored --skip heavy_

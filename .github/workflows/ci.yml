@@ -9,6 +9,9 @@ on:
       stages:
         description: A JSON list with the arguments of .ci/run for each job
         type: string
+      seed:
+        description: The value of SOAK_SEED. Without one, the tests use their fixed seeds.
+        type: string
 permissions:
   contents: read
 jobs:
@@ -21,12 +24,13 @@ jobs:
         stages: ${{ fromJSON(inputs.stages || '["lint", "oldest-rust", "test", "lessons templates", "web"]') }}
     runs-on: ubuntu-24.04
     # Debian, because .ci/run installs its packages. Ubuntu has Chromium only as a snap.
-    container: { image: "rust:1-bookworm", options: --init }
+    # A newer Rust has new lints, so the version is fixed. release.yml has the same one.
+    container: { image: "rust:1.95.0-bookworm", options: --init }
     timeout-minutes: 90
     steps:
       - run: apt-get update -qq && apt-get install -qq --no-install-recommends python3-venv
       - uses: actions/setup-node@v6
-        with: { node-version: 24 }
+        with: { node-version: 20.20.2 }
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - id: rust
@@ -39,5 +43,7 @@ jobs:
             !target/ci
           key: ${{ matrix.stages }}-${{ steps.rust.outputs.version }}-${{ hashFiles('Cargo.lock', 'Cargo.toml', '.ci/stages/*') }}
       - run: .ci/run ${{ matrix.stages }}
+        env:
+          SOAK_SEED: ${{ inputs.seed }}
       - if: cancelled() # a stage prints its output only when it ends
         run: tail -n 200 target/ci/*.log

@@ -1,4 +1,4 @@
-# Compiles every change on Windows and macOS, and runs the README's `cargo test` there.
+# Compiles every change on Windows and macOS with the newest Rust, and runs the README's `cargo test` there.
 name: platforms
 on:
   push:

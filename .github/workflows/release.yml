@@ -5,18 +5,22 @@ on:
     tags: ["v*"]
 permissions:
   contents: read
+env:
+  RUST_VERSION: 1.95.0 # as in ci.yml
 jobs:
   ci:
     uses: ./.github/workflows/ci.yml
-  soak:
-    uses: ./.github/workflows/soak.yml
+  soak: # with the fixed seeds
+    uses: ./.github/workflows/ci.yml
+    with:
+      stages: '["soak"]'
   check:
     needs: [ci, soak]
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v7
         with: { fetch-depth: 0, persist-credentials: false }
-      - run: rustup toolchain install stable --profile minimal && rustup default stable
+      - run: rustup toolchain install "$RUST_VERSION" --profile minimal && rustup default "$RUST_VERSION"
       - run: .ci/release "$GITHUB_REF_NAME"
   page:
     needs: check
@@ -25,7 +29,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
-      - run: rustup toolchain install stable --profile minimal && rustup default stable
+      - run: rustup toolchain install "$RUST_VERSION" --profile minimal && rustup default "$RUST_VERSION"
       - run: .ci/release-page
       - run: .ci/release-upload "$GITHUB_REF_NAME" web/dist/synod.html
         env:
@@ -43,6 +47,7 @@ jobs:
     needs: check
     permissions: { contents: write } # to upload to the release
     strategy:
+      fail-fast: false
       matrix:
         include:
           - { on: ubuntu-24.04, target: x86_64-unknown-linux-musl }
@@ -57,7 +62,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
-      - run: rustup toolchain install stable --profile minimal && rustup default stable
+      - run: rustup toolchain install "$RUST_VERSION" --profile minimal && rustup default "$RUST_VERSION"
       - run: .ci/release-binary ${{ matrix.target }}
       - if: runner.os != 'Linux' # which the jobs `ci` and `soak` have tested
         run: .ci/portable-tests --profile dist --target ${{ matrix.target }}

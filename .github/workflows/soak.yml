@@ -1,10 +1,9 @@
-# Runs `.ci/run soak` every night, and before a release. The log begins and ends with the seed.
+# Runs `.ci/run soak` every night, with a new seed. The log begins and ends with the seed.
 name: soak
 on:
   schedule:
     - cron: "17 3 * * *"
   workflow_dispatch:
-  workflow_call:
 permissions:
   contents: read
 jobs:
@@ -12,3 +11,4 @@ jobs:
     uses: ./.github/workflows/ci.yml
     with:
       stages: '["soak"]'
+      seed: new
