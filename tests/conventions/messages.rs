@@ -234,7 +234,7 @@ fn picture_keys() -> Vec<String> {
 
 /// Keys of actions in the lab: a short form and a sentence.
 fn action_keys() -> impl Iterator<Item = String> {
-    let all = ROWS.iter().map(|row| row.name);
+    let all = ROWS.iter().map(|row| row.action.name());
     // The names of these depend on the state.
     let is_named = |name: &&str| !["up", "down"].contains(name);
     let names = all.clone().filter(is_named).map(|name| format!("keys.{name}"));

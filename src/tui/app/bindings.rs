@@ -117,12 +117,12 @@ fn in_lab(state: &State, key: KeyEvent) -> Option<Binding> {
         return bind(close_label(state, lab), UiCommand::Close);
     }
 
-    let (name, Ok(command)) = keys::resolve(lab, key)? else { return None };
+    let (action, Ok(command)) = keys::resolve(lab, key)? else { return None };
     // A web page cannot quit.
     if IN_BROWSER && command == UiCommand::Quit {
         return None;
     }
-    Some((keys::action_label(lab, name), command))
+    Some((keys::action_label(lab, action), command))
 }
 
 /// The label of `esc` in the lab. It closes something, or else returns to the screen that the lab was opened from.

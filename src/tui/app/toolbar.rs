@@ -7,6 +7,7 @@ use super::State;
 use super::bindings::binding_of;
 use super::screens::Screen;
 use crate::tui::action::{MenuKind, UiCommand};
+use crate::tui::lab::keys::LabAction;
 use crate::tui::lab::overlay::Overlay;
 use crate::tui::lab::view;
 use crate::tui::lesson::touch::next_button;
@@ -37,8 +38,8 @@ impl Toolbar {
             left.push(key_button(state, "leave", "esc", "keys.close"));
         }
         if let Screen::Lab(lab) = state.screens.below_help() {
-            let actions = [("enter", "browser.deliver"), ("drop", "keys.drop")];
-            left.extend(actions.map(|(name, label)| view::touch::button(lab, name, catalog.get(label))));
+            let actions = [(LabAction::Deliver, "browser.deliver"), (LabAction::Drop, "keys.drop")];
+            left.extend(actions.map(|(action, label)| view::touch::button(lab, action, catalog.get(label))));
         }
         Toolbar { left, middle: back_and_forward(state), right: other_actions(state) }
     }
@@ -81,7 +82,9 @@ fn back_and_forward(state: &State) -> Vec<Item> {
             Overlay::Prompt(_) => {
                 vec![back("esc"), Item::main(catalog.get("keys.confirm"), [UiCommand::Open])]
             }
-            Overlay::Links(_) | Overlay::Form(_) => vec![back("esc"), main("enter", "keys.confirm")],
+            Overlay::Links(_) | Overlay::Form(_) => {
+                vec![back("esc"), main("enter", "keys.confirm")]
+            }
             Overlay::Menu(menu) if menu.kind == MenuKind::BreakRule => {
                 vec![back("esc"), main("g", "failure.key-watch")]
             }
@@ -98,7 +101,7 @@ fn other_actions(state: &State) -> Vec<Item> {
     match state.screens.below_help() {
         Screen::Lab(lab) => {
             let mut actions = view::touch::node_actions(lab, catalog);
-            actions.push(view::touch::button(lab, "palette", catalog.get("browser.more")));
+            actions.push(view::touch::button(lab, LabAction::Palette, catalog.get("browser.more")));
             actions
         }
         Screen::Lesson(_) | Screen::Home => {

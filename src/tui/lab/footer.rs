@@ -4,7 +4,7 @@
 //! come and go stand before `?` and cover the last main ones, so that no key ever pushes another aside.
 
 use super::Lab;
-use super::keys::{self, DIGITS, FooterKey, Group, Place};
+use super::keys::{self, DIGITS, FooterKey, Group, LabAction, Place};
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::width;
 use crate::model::UiText;
@@ -62,10 +62,12 @@ impl ShownKey {
     fn new(offer: FooterKey, room: Room, state: &State, lab: &Lab) -> ShownKey {
         let (key, key_label) = offer.key;
         let format = |word: UiText| state.catalog().format_as(&word, room == Room::Tight);
-        let text = match offer.row.name {
+        let text = match offer.row.action {
             // Where `esc` leads depends on the screens below the lab.
-            "close" => binding(state, key).map(|(description, _)| format(description)).unwrap_or_default(),
-            "help" if room == Room::Tight => String::new(),
+            LabAction::Close => {
+                binding(state, key).map(|(description, _)| format(description)).unwrap_or_default()
+            }
+            LabAction::Help if room == Room::Tight => String::new(),
             _ => format(offer.word(lab)),
         };
 

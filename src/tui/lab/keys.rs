@@ -1,4 +1,4 @@
-//! The lab's keys. [`ROWS`] has one row for each action: its name, its key, its group in the help, its place in the
+//! The lab's keys. [`ROWS`] has one row for each [`LabAction`]: its key, its group in the help, its place in the
 //! footer, and what it does. Key handling, the footer, the help, the palette and the touch screen all read it, and so
 //! do missions and exercises.
 
@@ -11,9 +11,11 @@ use std::sync::OnceLock;
 
 pub(super) mod actions;
 mod footer;
+mod lab_action;
 mod table;
 
 pub use footer::{FooterKey, Place, footer_keys};
+pub use lab_action::LabAction;
 pub use table::ROWS;
 pub(super) use table::has_log_per_node;
 
@@ -149,10 +151,10 @@ pub(crate) enum ExerciseKey {
 /// Chooses the catalog key of a text in the footer.
 type FooterWord = fn(&Lab) -> &'static str;
 
-/// A row of [`ROWS`]. Its label is the catalog entry `keys.<name>`, and its description is `help.<name>`.
+/// A row of [`ROWS`].
 #[derive(Clone, Copy, Debug)]
 pub struct KeyAction {
-    pub name: &'static str,
+    pub action: LabAction,
     /// The script verb of the action if lessons offer it too, and otherwise empty.
     pub verb: &'static str,
     /// `None` if the key needs the lab, or has a meaning of its own in lessons.
@@ -185,9 +187,9 @@ struct SharedLine {
 }
 
 impl KeyAction {
-    const fn new(name: &'static str, effect: Effect) -> KeyAction {
+    const fn new(action: LabAction, effect: Effect) -> KeyAction {
         KeyAction {
-            name,
+            action,
             verb: "",
             exercise_key: None,
             effect,
@@ -294,13 +296,8 @@ impl KeyAction {
         if let Some(SharedLine { label, description }) = self.shared_line {
             return Some(HelpLine { label, description: description.into() });
         }
-        Some(HelpLine { label: self.key?, description: format!("help.{}", self.name) })
+        Some(HelpLine { label: self.key?, description: self.action.help_key() })
     }
-}
-
-/// The row with this name.
-pub fn by_name(name: &str) -> Option<&'static KeyAction> {
-    ROWS.iter().find(|row| row.name == name)
 }
 
 /// The rows whose keys run a script verb in exercises.
@@ -308,22 +305,22 @@ pub fn lesson_actions() -> impl Iterator<Item = &'static KeyAction> {
     ROWS.iter().filter(|row| !row.verb.is_empty())
 }
 
-/// Resolves a key to the name of a row, and either its command or the reason why it is disabled.
-pub fn resolve(lab: &Lab, key: KeyEvent) -> Option<(&'static str, Result<UiCommand, UiText>)> {
+/// Resolves a key to an action, and either its command or the reason why it is disabled.
+pub fn resolve(lab: &Lab, key: KeyEvent) -> Option<(LabAction, Result<UiCommand, UiText>)> {
     if let KeyCode::Char(digit @ '1'..='9') = key.code {
         let action = actions::select_node(lab, digit as u8 - b'0');
-        return Some(("node", action.map(UiCommand::Action)));
+        return Some((LabAction::SelectNode, action.map(UiCommand::Action)));
     }
     if let Some(by) = jump_of(key.code) {
-        return Some(("down", Ok(UiCommand::Action(Action::MoveSelection(by)))));
+        return Some((LabAction::Down, Ok(UiCommand::Action(Action::MoveSelection(by)))));
     }
 
     // Of the rows that share a key, the first possible one wins. If none is, the last one gives the reason.
     let mut refusal = None;
     for row in rows_of(key) {
         match row.command(lab) {
-            Ok(command) => return Some((row.name, Ok(command))),
-            Err(reason) => refusal = Some((row.name, Err(reason))),
+            Ok(command) => return Some((row.action, Ok(command))),
+            Err(reason) => refusal = Some((row.action, Err(reason))),
         }
     }
     refusal
@@ -360,20 +357,20 @@ fn bound_rows() -> &'static [(Key, &'static KeyAction)] {
     })
 }
 
-/// The label of the row with this name, in menus and on buttons.
-pub fn action_label(lab: &Lab, name: &'static str) -> UiText {
-    let key: String = match name {
-        "drop" => "keys.drop-this".into(),
-        "change-line" => {
+/// The label of an action, in menus and on buttons.
+pub fn action_label(lab: &Lab, action: LabAction) -> UiText {
+    let key: String = match action {
+        LabAction::Drop => "keys.drop-this".into(),
+        LabAction::ChangeLine => {
             lab.listing().selected_action().map_or("keys.change-line", |(label, _)| label).into()
         }
-        "step" if lab.is_task_solved() => "keys.go-on".into(),
-        "time-out" => "keys.time-out-of".into(),
-        "writes" if lab.clock.is_writing_off => "keys.writes-on".into(),
-        "watch" => story::keys::watch_label(lab).into(),
-        "undo" if lab.can_leave_story() => "failure.key-return".into(),
-        "up" | "down" => "keys.choose".into(),
-        _ => format!("keys.{name}"),
+        LabAction::Step if lab.is_task_solved() => "keys.go-on".into(),
+        LabAction::TimeOut => "keys.time-out-of".into(),
+        LabAction::Writes if lab.clock.is_writing_off => "keys.writes-on".into(),
+        LabAction::Watch => story::keys::watch_label(lab).into(),
+        LabAction::Undo if lab.can_leave_story() => "failure.key-return".into(),
+        LabAction::Up | LabAction::Down => "keys.choose".into(),
+        _ => action.label_key(),
     };
 
     // Finding the selected message takes a pass over all of them, and few labels name it.
@@ -381,6 +378,6 @@ pub fn action_label(lab: &Lab, name: &'static str) -> UiText {
     let selected = if names_message { lab.selected_message() } else { None };
     let message = selected.map(|flight| format!("{} → {}", flight.message().from(), flight.message().to()));
 
-    let node = if name == "restart" { lab.restart_target() } else { lab.selection.node };
+    let node = if action == LabAction::Restart { lab.restart_target() } else { lab.selection.node };
     UiText::plain(key).with("node", node).with("message", message)
 }

@@ -12,7 +12,7 @@ use crate::lesson::sheet::{SheetItem, Tone};
 use crate::tui::action::{Action, CodeChoice, UiCommand};
 use crate::tui::app::State;
 use crate::tui::app::bindings::{binding_of, command_of};
-use crate::tui::lab::keys::lesson_actions;
+use crate::tui::lab::keys::{LabAction, lesson_actions};
 use crate::tui::widgets::paint::{Painter, to_area};
 use crate::tui::widgets::touch::text::{self, button_label, is_key};
 use crate::tui::widgets::touch::{Item, Look, Panel, Picture, ScreenKind};
@@ -168,7 +168,7 @@ fn turn_controls(state: &State, screen: &LessonScreen, items: &[SheetItem]) -> V
     let catalog = state.catalog();
     let mut actions = action_buttons(state, screen, items);
     // Dropping is the only action that applies to a message and not to a node.
-    let has_node_actions = actions.iter().any(|action| action.name != "drop");
+    let has_node_actions = actions.iter().any(|button| button.name != LabAction::Drop.name());
 
     // A tap selects an arrow, but some may be out of view, and a screen reader cannot tap them.
     actions.push(Item::button("select", &button_label("↓", catalog), command_of(state, "↓")));
@@ -191,16 +191,16 @@ fn rewind_button(state: &State) -> Item {
 fn action_buttons(state: &State, screen: &LessonScreen, items: &[SheetItem]) -> Vec<Item> {
     let catalog = state.catalog();
     let mut buttons = Vec::new();
-    for action in lesson_actions() {
-        let Some(key) = action.label() else { continue };
-        if !screen.needs(action.verb) && !names_key(items, key) {
+    for row in lesson_actions() {
+        let Some(key) = row.label() else { continue };
+        if !screen.needs(row.verb) && !names_key(items, key) {
             continue;
         }
 
-        let command = screen.command_for(action.verb);
+        let command = screen.command_for(row.verb);
         let heals = command.as_deref() == Some("heal");
         let label = if heals { catalog.get("keys.mend-all").into() } else { button_label(key, catalog) };
-        buttons.push(Item::button(action.name, &label, command.map(|_| UiCommand::Do(action.verb))));
+        buttons.push(Item::button(row.action.name(), &label, command.map(|_| UiCommand::Do(row.verb))));
     }
     buttons
 }

@@ -48,7 +48,8 @@ impl App {
 
     /// Performs an action of the lab by its name.
     pub fn act(&mut self, name: &str) -> Flow {
-        let row = ROWS.iter().find(|row| row.name == name).unwrap_or_else(|| panic!("there is no {name}"));
+        let row =
+            ROWS.iter().find(|row| row.action.name() == name).unwrap_or_else(|| panic!("there is no {name}"));
         match row.command(lab(self)) {
             Ok(command) => update::perform(self, command),
             Err(why) => panic!("{name}: {why:?}"),

@@ -1,6 +1,6 @@
 //! Which keys the lab's footer offers, and with which words.
 
-use super::{Key, KeyAction, Mode, action_label, bound_rows};
+use super::{Key, KeyAction, LabAction, Mode, action_label, bound_rows};
 use crate::model::UiText;
 use crate::tui::action::Action;
 use crate::tui::lab::{Lab, story};
@@ -37,10 +37,11 @@ pub struct FooterKey {
 impl FooterKey {
     /// What the key does, in a word or two.
     pub fn word(&self, lab: &Lab) -> UiText {
-        let node = if self.row.name == "restart" { lab.restart_target() } else { lab.selection.node };
+        let node =
+            if self.row.action == LabAction::Restart { lab.restart_target() } else { lab.selection.node };
         match self.row.footer_word {
             Some(word) => UiText::plain(word(lab)).with("node", node),
-            None => action_label(lab, self.row.name),
+            None => action_label(lab, self.row.action),
         }
     }
 
@@ -56,9 +57,9 @@ pub fn footer_keys(lab: &Lab) -> Vec<FooterKey> {
     let shows_story = lab.pictured_story().is_some();
     let mut offered = Vec::new();
     for &(key, row) in bound_rows() {
-        let place = if shows_story { place_in_story(row.name, lab) } else { (row.place)(lab) };
+        let place = if shows_story { place_in_story(row.action, lab) } else { (row.place)(lab) };
         // A comparison is played like the lab, so a narrow footer keeps the keys for faults.
-        let place = if row.name == "close" && lab.shows_comparison() && !lab.is_detour() {
+        let place = if row.action == LabAction::Close && lab.shows_comparison() && !lab.is_detour() {
             Place::Extra(0)
         } else {
             place
@@ -79,7 +80,7 @@ pub fn footer_keys(lab: &Lab) -> Vec<FooterKey> {
 
     // The key that pauses must be seen even if the footer ends before its usual place.
     if lab.clock.playing
-        && let Some(&play) = offered.iter().find(|offer| offer.row.name == "play")
+        && let Some(&play) = offered.iter().find(|offer| offer.row.action == LabAction::Play)
     {
         offered.push(FooterKey { place: Place::Urgent(1), ..play });
     }
@@ -89,17 +90,17 @@ pub fn footer_keys(lab: &Lab) -> Vec<FooterKey> {
 }
 
 /// The place of an action in the footer of a story, which has only a few keys.
-fn place_in_story(name: &str, lab: &Lab) -> Place {
-    match name {
-        "watch" if story::keys::watch(lab) == Ok(Action::Watch) => Place::Main(1),
-        "close" if lab.is_detour() && !lab.clock.playing => Place::Urgent(3),
-        "break" if lab.has_bugs() => Place::Main(2),
-        "undo" => Place::Main(3),
-        "back" => Place::Main(4),
-        "why" => Place::Main(5),
-        "step" => Place::Main(6),
-        "algorithm" => Place::Main(7),
-        "help" => Place::Last,
+fn place_in_story(action: LabAction, lab: &Lab) -> Place {
+    match action {
+        LabAction::Watch if story::keys::watch(lab) == Ok(Action::Watch) => Place::Main(1),
+        LabAction::Close if lab.is_detour() && !lab.clock.playing => Place::Urgent(3),
+        LabAction::BreakRule if lab.has_bugs() => Place::Main(2),
+        LabAction::Undo => Place::Main(3),
+        LabAction::Back => Place::Main(4),
+        LabAction::Why => Place::Main(5),
+        LabAction::Step => Place::Main(6),
+        LabAction::Algorithm => Place::Main(7),
+        LabAction::Help => Place::Last,
         _ => Place::Hidden,
     }
 }

@@ -3,7 +3,7 @@
 //! One row, with every part explained:
 //!
 //! ```text
-//! row("crash", |lab| run_if_up(…))    its name, and a function that gives the action or why it is impossible
+//! row(LabAction::Crash, |lab| …)      the action, and a function that gives its effect or why it is impossible
 //!     .key("k", Group::First)         its key, and the group of the help that lists it
 //!     .footer(|lab| Main(5)…)         whether the footer shows it now, and where
 //!     .footer_text(|lab| …)           the catalog key of its text in the footer, if menus have another
@@ -20,7 +20,8 @@
 //! - `needs` leaves a row out of the menus of the protocols in which it is never possible.
 //! - `in_exercises` gives any other meaning on the page of an exercise. Without one, the key says there that it needs the lab.
 //!
-//! To add an action, add a row here, and `keys.<name>` and `help.<name>` to the catalogs.
+//! To add an action, add a row here, its name at the same place in `lab_action.rs`, and `keys.<name>` and
+//! `help.<name>` to the catalogs.
 
 use super::actions::{
     add_node, allow_if, change_members, deliver, drop_sent, for_open_goal, hold, new_run,
@@ -28,7 +29,7 @@ use super::actions::{
     run_if_up, select_node, step, time_out, transfer, unless_at_start, unless_in_exercise, unless_in_mission,
 };
 use super::footer::Place::{Extra, Last, Main, Urgent};
-use super::{DIGITS, Effect, ExerciseKey, Group, KeyAction, Mode};
+use super::{DIGITS, Effect, ExerciseKey, Group, KeyAction, LabAction, Mode};
 use crate::model::{AdminCommand, Event, Profile, UiText};
 use crate::sim::script::{MemberChange, ScriptCommand, Verb};
 use crate::tui::action::{Action, MenuKind, UiCommand};
@@ -46,209 +47,226 @@ const NO_CLOCK: ExerciseKey = ExerciseKey::Off("exercise.no-clock");
 /// is possible wins.
 pub static ROWS: &[KeyAction] = &[
     // Moving through the run. A phase is a group of steps that belong together, such as all votes of an election.
-    row("phase", phase)
+    row(LabAction::Phase, phase)
         .key("→", Group::First)
         .footer(|_| Main(1))
         .footer_text(|_| "footer.phase")
         .in_exercises(ExerciseKey::Phase),
-    row("step", step).key("space", Group::First).footer(|_| Main(2)).in_exercises(ExerciseKey::Deliver),
-    row("undo", |lab| allow_if(lab.can_undo(), Action::Undo, "notice.no-undo"))
+    row(LabAction::Step, step)
+        .key("space", Group::First)
+        .footer(|_| Main(2))
+        .in_exercises(ExerciseKey::Deliver),
+    row(LabAction::Undo, |lab| allow_if(lab.can_undo(), Action::Undo, "notice.no-undo"))
         .key("u", Group::First)
         .footer(|_| Main(3))
         .in_exercises(ExerciseKey::Undo),
-    row("back", |lab| unless_at_start(lab, Action::Run(ScriptCommand::Back(1))))
+    row(LabAction::Back, |lab| unless_at_start(lab, Action::Run(ScriptCommand::Back(1))))
         .key("←", Group::Run)
         .footer(|_| Main(18))
         .in_exercises(ExerciseKey::StepBack),
-    row("phase-back", |lab| unless_at_start(lab, Action::PreviousPhase))
+    row(LabAction::PhaseBack, |lab| unless_at_start(lab, Action::PreviousPhase))
         .key("shift-←", Group::Run)
         .in_exercises(ExerciseKey::Undo),
-    row("other-branch", other_branch).key("B", Group::Run),
-    row("rewind", |lab| for_open_goal(lab, Action::RewindMission))
+    row(LabAction::OtherBranch, other_branch).key("B", Group::Run),
+    row(LabAction::Rewind, |lab| for_open_goal(lab, Action::RewindMission))
         .key("R", Group::Run)
         .listed_in(Mode::Mission)
         .footer(|_| Extra(4))
         .in_exercises(ExerciseKey::Rewind),
     // Running on without a key for each step.
-    row("change", |lab| unless_in_exercise(lab, Action::RunToChange))
+    row(LabAction::RunToChange, |lab| unless_in_exercise(lab, Action::RunToChange))
         .key("n", Group::Run)
         .in_exercises(NO_CLOCK),
-    row("play", |lab| unless_in_exercise(lab, Action::Play))
+    row(LabAction::Play, |lab| unless_in_exercise(lab, Action::Play))
         .key("p", Group::Run)
         .footer(|lab| Main(12).only_if(!lab.is_exercise()))
         .footer_text(|lab| if lab.clock.playing { "footer.pause" } else { "keys.play" })
         .room_for(|lab| if lab.clock.playing { "keys.play" } else { "footer.pause" })
         .in_exercises(NO_CLOCK),
-    row("faster", |lab| unless_in_exercise(lab, Action::Speed(1)))
+    row(LabAction::Faster, |lab| unless_in_exercise(lab, Action::Speed(1)))
         .key("+", Group::Run)
         .listed_as("+ -", "lab.keys-speed")
         .footer(|lab| Urgent(4).only_if(lab.clock.playing))
         .in_exercises(NO_CLOCK),
-    row("slower", |lab| unless_in_exercise(lab, Action::Speed(-1)))
+    row(LabAction::Slower, |lab| unless_in_exercise(lab, Action::Speed(-1)))
         .unlisted_key("-")
         .footer(|lab| Extra(1).only_if(lab.clock.playing))
         .in_exercises(NO_CLOCK),
     // The selected node. Once it is down, `k` drops the messages that it has sent, and `r` takes its place in the footer.
-    row("node", |lab| select_node(lab, 1))
+    row(LabAction::SelectNode, |lab| select_node(lab, 1))
         .key(DIGITS, Group::First)
         .footer(|_| Main(4))
         .footer_text(|_| "keys.server")
         .in_exercises(ExerciseKey::SelectNode),
-    row("drop-sent", drop_sent).unlisted_key("k").footer(|lab| Extra(2).only_if(!lab.is_selected_up())),
-    row("crash", |lab| run_if_up(lab, Event::Crash(lab.selection.node)))
+    row(LabAction::DropSent, drop_sent)
+        .unlisted_key("k")
+        .footer(|lab| Extra(2).only_if(!lab.is_selected_up())),
+    row(LabAction::Crash, |lab| run_if_up(lab, Event::Crash(lab.selection.node)))
         .key("k", Group::First)
         .footer(|lab| Main(5).only_if(lab.is_selected_up()))
         .footer_text(|_| "footer.crash")
         .room_for(|_| "footer.restart")
         .exercise_move("crash"),
-    row("restart", restart)
+    row(LabAction::Restart, restart)
         .key("r", Group::First)
         .footer(|lab| if lab.is_selected_up() { Extra(3) } else { Main(5) })
         .footer_text(|_| "footer.restart")
         .room_for(|_| "footer.crash")
         .exercise_move("restart"),
-    row("request", request)
+    row(LabAction::Request, request)
         .key("c", Group::First)
         .footer(|_| Main(6))
         .footer_text(request_footer_text)
         .exercise_move("request"),
-    row("time-out", time_out)
+    row(LabAction::TimeOut, time_out)
         .needs(|profile| !profile.timers.is_empty())
         .key("t", Group::Events)
         .footer(|_| Main(20))
         .exercise_move("fire"),
     // Moving the selection.
-    row("down", |_| Ok(Action::MoveSelection(1)))
+    row(LabAction::Down, |_| Ok(Action::MoveSelection(1)))
         .key("↓", Group::Events)
         .listed_as("↑↓", "lab.keys-select")
         .in_exercises(ExerciseKey::SelectMessage(1)),
-    row("up", |_| Ok(Action::MoveSelection(-1)))
+    row(LabAction::Up, |_| Ok(Action::MoveSelection(-1)))
         .unlisted_key("↑")
         .in_exercises(ExerciseKey::SelectMessage(-1)),
     // The meanings of `enter`. Each belongs to a pane, and the last one delivers the selected message.
-    row("play-found", play_found).unlisted_key("enter").footer(|_| Urgent(2)),
-    row("change-line", change_line).unlisted_key("enter").footer(|_| Urgent(2)),
-    row("walk", follow_link).unlisted_key("enter").footer(|_| Urgent(2)),
-    row("go-there", go_to_step).unlisted_key("enter").footer(|_| Urgent(2)),
-    row("enter", deliver)
+    row(LabAction::PlayFound, play_found).unlisted_key("enter").footer(|_| Urgent(2)),
+    row(LabAction::ChangeLine, change_line).unlisted_key("enter").footer(|_| Urgent(2)),
+    row(LabAction::FollowLink, follow_link).unlisted_key("enter").footer(|_| Urgent(2)),
+    row(LabAction::GoToStep, go_to_step).unlisted_key("enter").footer(|_| Urgent(2)),
+    row(LabAction::Deliver, deliver)
         .key("enter", Group::Events)
         .listed_as("enter", "lab.keys-enter")
         .in_exercises(ExerciseKey::Deliver),
     // Faults of the network.
-    row("drop", |lab| on_selected_message(lab, Verb::Drop)).key("d", Group::Events).exercise_move("drop"),
-    row("links", |_| Ok(Action::Menu(MenuKind::Network)))
+    row(LabAction::Drop, |lab| on_selected_message(lab, Verb::Drop))
+        .key("d", Group::Events)
+        .exercise_move("drop"),
+    row(LabAction::Network, |_| Ok(Action::Menu(MenuKind::Network)))
         .key("x", Group::First)
         .footer(|_| Main(7))
         .footer_text(|_| "footer.network")
         .exercise_move("cut"),
-    row("hint", |lab| for_open_goal(lab, Action::GoalHint))
+    row(LabAction::Hint, |lab| for_open_goal(lab, Action::GoalHint))
         .key("H", Group::Understand)
         .listed_in(Mode::Mission)
         .footer(|_| Urgent(5))
         .in_exercises(ExerciseKey::Hint),
-    row("inspect", |_| Ok(Action::TogglePane(Pane::Inspector)))
+    row(LabAction::Inspect, |_| Ok(Action::TogglePane(Pane::Inspector)))
         .key("i", Group::First)
         .footer(|_| Main(9))
         .in_exercises(ExerciseKey::Inspect),
     // Bugs and searches.
-    row("break", break_rule)
+    row(LabAction::BreakRule, break_rule)
         .needs(has_bugs)
         .key("b", Group::Run)
         .listed_in(Mode::Free)
         .footer(|lab| Main(13).only_if(lab.has_bugs() && lab.mode.task().is_none()))
         .footer_text(|lab| if lab.is_watching() { "failure.key-another" } else { "footer.break" }),
-    row("watch", watch).needs(has_bugs).key("g", Group::Run).listed_in(Mode::Free).footer(|_| Extra(0)),
-    row("find-bug", find_bug).needs(has_bugs).unlisted_key("/").listed_in(Mode::Free),
-    row("search", |lab| unless_in_mission(lab, Action::Prompt("/".into(), String::new())))
+    row(LabAction::Watch, watch)
+        .needs(has_bugs)
+        .key("g", Group::Run)
+        .listed_in(Mode::Free)
+        .footer(|_| Extra(0)),
+    row(LabAction::FindBug, find_bug).needs(has_bugs).unlisted_key("/").listed_in(Mode::Free),
+    row(LabAction::Search, |lab| unless_in_mission(lab, Action::Prompt("/".into(), String::new())))
         .key("/", Group::Understand)
         .listed_in(Mode::Free),
-    row("next-page", pages::next).unlisted_key("tab").footer(|_| Urgent(4)),
-    row("next-pane", |_| Ok(Action::NextPane)).key("tab", Group::Understand),
+    row(LabAction::NextPage, pages::next).unlisted_key("tab").footer(|_| Urgent(4)),
+    row(LabAction::NextPane, |_| Ok(Action::NextPane)).key("tab", Group::Understand),
     // Questions and views.
-    row("why", ask_why).key("w", Group::First).footer(|_| Main(11)).in_exercises(ExerciseKey::Why),
-    row("sequence", |_| Ok(Action::ToggleSequence))
+    row(LabAction::Why, ask_why).key("w", Group::First).footer(|_| Main(11)).in_exercises(ExerciseKey::Why),
+    row(LabAction::Sequence, |_| Ok(Action::ToggleSequence))
         .key("s", Group::Understand)
         .footer(|_| Main(16))
         .footer_text(|_| "footer.sequence"),
-    row("algorithm", |_| Ok(Action::TogglePane(Pane::Algorithm)))
+    row(LabAction::Algorithm, |_| Ok(Action::TogglePane(Pane::Algorithm)))
         .key("a", Group::Understand)
         .footer(|_| Main(17)),
-    row("view", |_| Ok(Action::Menu(MenuKind::View))).key("v", Group::Understand).footer(|_| Main(15)),
+    row(LabAction::View, |_| Ok(Action::Menu(MenuKind::View)))
+        .key("v", Group::Understand)
+        .footer(|_| Main(15)),
     // Other runs, and the program.
-    row("new-run", |lab| new_run(lab, Action::Menu(MenuKind::NewRun)))
+    row(LabAction::NewRun, |lab| new_run(lab, Action::Menu(MenuKind::NewRun)))
         .key("N", Group::Run)
         .listed_in(Mode::Free)
         .footer(|_| Main(14))
         .footer_text(|_| "footer.new-run")
         .in_exercises(ExerciseKey::Off("exercise.no-new-run")),
-    global_row("close", &UiCommand::Close).key("esc", Group::Program).footer(|lab| {
+    global_row(LabAction::Close, &UiCommand::Close).key("esc", Group::Program).footer(|lab| {
         Urgent(3)
             .only_if(lab.has_open_pane() || lab.is_detour() || (lab.is_exercise() && !lab.is_task_solved()))
     }),
-    row("line", |_| Ok(Action::Prompt(":".into(), String::new()))).key(":", Group::Program),
-    row("palette", |_| Ok(Action::Menu(MenuKind::Palette)))
+    row(LabAction::CommandLine, |_| Ok(Action::Prompt(":".into(), String::new()))).key(":", Group::Program),
+    row(LabAction::Palette, |_| Ok(Action::Menu(MenuKind::Palette)))
         .key("f", Group::Program)
         .second_key("ctrl-p")
         .listed_as("f ctrl-p", "help.palette"),
-    global_row("language", &UiCommand::Language).key("L", Group::Program),
-    global_row("words", &UiCommand::ToggleDetail).key("F", Group::Program),
-    global_row("theme", &UiCommand::Theme).found_as("f theme", "help.theme"),
-    global_row("mouse", &UiCommand::ToggleMouse).found_as("f mouse", "help.mouse"),
-    global_row("help", &UiCommand::Help).key("?", Group::Program).footer(|_| Last),
-    global_row("quit", &UiCommand::Quit).key("q", Group::Program),
+    global_row(LabAction::Language, &UiCommand::Language).key("L", Group::Program),
+    global_row(LabAction::Detail, &UiCommand::ToggleDetail).key("F", Group::Program),
+    global_row(LabAction::Theme, &UiCommand::Theme).found_as("f theme", "help.theme"),
+    global_row(LabAction::Mouse, &UiCommand::ToggleMouse).found_as("f mouse", "help.mouse"),
+    global_row(LabAction::Help, &UiCommand::Help).key("?", Group::Program).footer(|_| Last),
+    global_row(LabAction::Quit, &UiCommand::Quit).key("q", Group::Program),
     // The remaining actions have no key.
-    row("writes", |lab| allow_if(lab.takes_automatic_writes(), Action::ToggleWrites, "notice.no-writes"))
-        .needs(|profile| !profile.purpose.one),
+    row(LabAction::Writes, |lab| {
+        allow_if(lab.takes_automatic_writes(), Action::ToggleWrites, "notice.no-writes")
+    })
+    .needs(|profile| !profile.purpose.one),
     // New runs.
-    row("start-over", |lab| new_run(lab, Action::StartOver)),
-    row("size", |lab| new_run(lab, Action::Menu(MenuKind::Size))),
-    row("protocol", |lab| new_run(lab, Action::Menu(MenuKind::Protocol))),
-    row("both-protocols", |lab| new_run(lab, Action::CompareProtocols)),
-    row("logs", |lab| new_run(lab, Action::Logs)).needs(has_log_per_node),
-    row("choose-options", |lab| new_run(lab, Action::Menu(MenuKind::Options)))
+    row(LabAction::StartOver, |lab| new_run(lab, Action::StartOver)),
+    row(LabAction::Size, |lab| new_run(lab, Action::Menu(MenuKind::Size))),
+    row(LabAction::Protocol, |lab| new_run(lab, Action::Menu(MenuKind::Protocol))),
+    row(LabAction::BothProtocols, |lab| new_run(lab, Action::CompareProtocols)),
+    row(LabAction::Logs, |lab| new_run(lab, Action::Logs)).needs(has_log_per_node),
+    row(LabAction::ChooseOptions, |lab| new_run(lab, Action::Menu(MenuKind::Options)))
         .needs(|profile| !profile.options().is_empty()),
     // The selected node.
-    row("read", |lab| Ok(read(lab))).needs(|profile| !profile.reads.is_empty()),
-    row("pause-node", |lab| run_if_possible(lab, Event::Pause(lab.selection.node))),
-    row("wipe", |lab| run_if_possible(lab, Event::Wipe(lab.selection.node))),
+    row(LabAction::Read, |lab| Ok(read(lab))).needs(|profile| !profile.reads.is_empty()),
+    row(LabAction::PauseNode, |lab| run_if_possible(lab, Event::Pause(lab.selection.node))),
+    row(LabAction::Wipe, |lab| run_if_possible(lab, Event::Wipe(lab.selection.node))),
     // Membership changes.
-    row("add", add_node).needs(has_administrator),
-    row("promote", |lab| change_members(lab, MemberChange::Promote(lab.selection.node)))
+    row(LabAction::AddNode, add_node).needs(has_administrator),
+    row(LabAction::Promote, |lab| change_members(lab, MemberChange::Promote(lab.selection.node)))
         .needs(has_administrator),
-    row("remove", |lab| change_members(lab, MemberChange::Remove(lab.selection.node)))
+    row(LabAction::Remove, |lab| change_members(lab, MemberChange::Remove(lab.selection.node)))
         .needs(has_administrator),
     // The history of the run.
-    row("time-line", |_| Ok(Action::ToggleTimeline)),
+    row(LabAction::Timeline, |_| Ok(Action::ToggleTimeline)),
     // The selected message.
-    row("hold", hold),
-    row("duplicate", |lab| on_selected_message(lab, Verb::Duplicate)),
+    row(LabAction::Hold, hold),
+    row(LabAction::Duplicate, |lab| on_selected_message(lab, Verb::Duplicate)),
     // An administrator's commands.
-    row("compact", |lab| run_admin_command(lab, lab.selection.node, AdminCommand::Compact))
+    row(LabAction::Compact, |lab| run_admin_command(lab, lab.selection.node, AdminCommand::Compact))
         .needs(has_administrator),
-    row("transfer", transfer).needs(has_administrator),
+    row(LabAction::Transfer, transfer).needs(has_administrator),
     // Panes.
-    row("map", |_| Ok(Action::ToggleMap)),
-    row("outlook", |lab| unless_in_mission(lab, Action::TogglePane(Pane::Outlook))),
-    row("verdicts", |lab| lab.check_verdicts_apply().map(|()| Action::TogglePane(Pane::Verdicts))),
-    row("clients", |_| Ok(Action::TogglePane(Pane::Clients))),
-    row("guarantees", |_| Ok(Action::TogglePane(Pane::Guarantees))),
-    row("beside", |_| Ok(Action::Menu(MenuKind::Compare))),
-    row("zoom", |lab| allow_if(lab.panes.side().is_some(), Action::Zoom, "notice.close-first")),
+    row(LabAction::Map, |_| Ok(Action::ToggleMap)),
+    row(LabAction::Outlook, |lab| unless_in_mission(lab, Action::TogglePane(Pane::Outlook))),
+    row(LabAction::Verdicts, |lab| lab.check_verdicts_apply().map(|()| Action::TogglePane(Pane::Verdicts))),
+    row(LabAction::Clients, |_| Ok(Action::TogglePane(Pane::Clients))),
+    row(LabAction::Guarantees, |_| Ok(Action::TogglePane(Pane::Guarantees))),
+    row(LabAction::Compare, |_| Ok(Action::Menu(MenuKind::Compare))),
+    row(LabAction::Zoom, |lab| allow_if(lab.panes.side().is_some(), Action::Zoom, "notice.close-first")),
     // Jumping to either end of the run, and exporting it.
-    row("first", |_| Ok(Action::Rewind)),
-    row("newest", |lab| Ok(Action::Run(ScriptCommand::Switch(lab.branch())))),
-    row("copy", |_| Ok(Action::Copy)),
-    row("save-phases", |lab| allow_if(lab.facts.step > 0, Action::SavePhases, "notice.nothing-to-draw")),
+    row(LabAction::FirstStep, |_| Ok(Action::Rewind)),
+    row(LabAction::NewestStep, |lab| Ok(Action::Run(ScriptCommand::Switch(lab.branch())))),
+    row(LabAction::Copy, |_| Ok(Action::Copy)),
+    row(LabAction::SavePhases, |lab| {
+        allow_if(lab.facts.step > 0, Action::SavePhases, "notice.nothing-to-draw")
+    }),
 ];
 
 /// A row for an action of the lab.
-const fn row(name: &'static str, action: fn(&Lab) -> Result<Action, UiText>) -> KeyAction {
-    KeyAction::new(name, Effect::InLab(action))
+const fn row(action: LabAction, effect: fn(&Lab) -> Result<Action, UiText>) -> KeyAction {
+    KeyAction::new(action, Effect::InLab(effect))
 }
 
 /// A row for a command that every screen has.
-const fn global_row(name: &'static str, command: &'static UiCommand) -> KeyAction {
-    KeyAction::new(name, Effect::Anywhere(command))
+const fn global_row(action: LabAction, command: &'static UiCommand) -> KeyAction {
+    KeyAction::new(action, Effect::Anywhere(command))
 }
 
 fn has_bugs(profile: &Profile) -> bool {

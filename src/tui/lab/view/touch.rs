@@ -2,8 +2,8 @@
 //! messages in flight and the panes with choices are text and buttons.
 //!
 //! The host, a web page, lays out the text and the buttons itself from the description in a [`Panel`]. Most buttons
-//! stand for a row of the table of [`keys`], and are found by its name. `Pane::Next` is the list of messages in flight,
-//! and `Pane::Now` the full explanation of a step.
+//! stand for a [`LabAction`], and have its name. `Pane::Next` is the list of messages in flight, and `Pane::Now` the
+//! full explanation of a step.
 
 use super::{MIN_SIZE, TEXT_ONLY_AREA};
 use crate::diagram::free_rows::FreeRows;
@@ -16,6 +16,7 @@ use crate::tui::app::State;
 use crate::tui::app::bindings::screen_binding;
 use crate::tui::lab::algorithm::view;
 use crate::tui::lab::context::Context;
+use crate::tui::lab::keys::LabAction;
 use crate::tui::lab::mission::Stage;
 use crate::tui::lab::pages;
 use crate::tui::lab::pane::{Pane, Target};
@@ -35,21 +36,21 @@ use crate::tui::widgets::touch::{Item, Look, Panel, Picture, ScreenKind, capital
 use ratatui::layout::Rect;
 
 /// The actions that are listed under More.
-const OTHER_ACTIONS: [&str; 14] = [
-    "break",
-    "view",
-    "algorithm",
-    "back",
-    "phase-back",
-    "change",
-    "faster",
-    "slower",
-    "writes",
-    "search",
-    "line",
-    "copy",
-    "save-phases",
-    "palette",
+const OTHER_ACTIONS: [LabAction; 14] = [
+    LabAction::BreakRule,
+    LabAction::View,
+    LabAction::Algorithm,
+    LabAction::Back,
+    LabAction::PhaseBack,
+    LabAction::RunToChange,
+    LabAction::Faster,
+    LabAction::Slower,
+    LabAction::Writes,
+    LabAction::Search,
+    LabAction::CommandLine,
+    LabAction::Copy,
+    LabAction::SavePhases,
+    LabAction::Palette,
 ];
 /// The sequence diagram replaces the table unless the picture has this many rows more than twice the table's.
 const SEQUENCE_ROWS: u16 = 9;
@@ -195,7 +196,7 @@ fn show_search(panel: &mut Panel, task: &SearchTask, cx: Context<'_>) {
 fn show_algorithm(panel: &mut Panel, cx: Context<'_>) {
     let Context { lab, catalog, .. } = cx;
     view::touch::add_to(panel, cx);
-    let find = button(lab, "find-bug", catalog.get("keys.find-bug"));
+    let find = button(lab, LabAction::FindBug, catalog.get("keys.find-bug"));
     panel.controls = vec![vec![close_button(catalog), find], run_controls(lab, catalog)];
 }
 
@@ -242,9 +243,12 @@ fn show_story(panel: &mut Panel, cx: Context<'_>) {
     }
     add_messages(panel, cx);
 
-    let labeled = |name| button(lab, name, &catalog.format(&keys::action_label(lab, name)));
-    let watch = Item { look: Look::Main, ..labeled("watch") };
-    panel.controls = vec![["back", "step", "why"].map(labeled).into(), vec![labeled("undo"), watch]];
+    let labeled = |action| button(lab, action, &catalog.format(&keys::action_label(lab, action)));
+    let watch = Item { look: Look::Main, ..labeled(LabAction::Watch) };
+    panel.controls = vec![
+        [LabAction::Back, LabAction::Step, LabAction::Why].map(labeled).into(),
+        vec![labeled(LabAction::Undo), watch],
+    ];
 }
 
 /// The current goal of a mission, with the buttons for a hint and for going back to its start.
@@ -257,12 +261,12 @@ fn add_mission(panel: &mut Panel, cx: Context<'_>) {
         Stage::Solved => Look::Right,
     };
     // Once the mission is solved, the button for `space` has another name.
-    let space = capitalized(&catalog.format(&keys::action_label(lab, "step")));
+    let space = capitalized(&catalog.format(&keys::action_label(lab, LabAction::Step)));
     panel.add([item_with_keys(look, &mission.line.replace("`space`", &format!("`{space}`")), catalog)]);
 
     if lab.has_open_goal() {
-        let hint = button(lab, "hint", catalog.get("keys.hint"));
-        panel.body.push(vec![hint, button(lab, "rewind", catalog.get("keys.rewind"))]);
+        let hint = button(lab, LabAction::Hint, catalog.get("keys.hint"));
+        panel.body.push(vec![hint, button(lab, LabAction::Rewind, catalog.get("keys.rewind"))]);
     }
 }
 
@@ -273,17 +277,20 @@ fn close_button(catalog: &MessageCatalog) -> Item {
 /// The button for what `enter` does in a pane: follow a link, play a run or inject a bug.
 fn enter_button(lab: &Lab, catalog: &MessageCatalog) -> Option<Item> {
     let (enter, _) = keys::key("enter");
-    let (name, action) = keys::resolve(lab, enter)?;
-    // The row named `enter` delivers a message, and each message has its own button for that.
-    if name == "enter" {
+    let (action, command) = keys::resolve(lab, enter)?;
+    // Each message has its own button that delivers it.
+    if action == LabAction::Deliver {
         return None;
     }
-    let label = catalog.format(&keys::action_label(lab, name));
-    Some(Item::button(name, &label, [action.ok()?]))
+    let label = catalog.format(&keys::action_label(lab, action));
+    Some(Item::button(action.name(), &label, [command.ok()?]))
 }
 
 fn scroll_buttons(lab: &Lab, catalog: &MessageCatalog) -> [Item; 2] {
-    [button(lab, "up", catalog.get("browser.up")), button(lab, "down", catalog.get("browser.down"))]
+    [
+        button(lab, LabAction::Up, catalog.get("browser.up")),
+        button(lab, LabAction::Down, catalog.get("browser.down")),
+    ]
 }
 
 /// The answer to the last tap, if there is one.
@@ -308,23 +315,23 @@ pub fn notice(cx: Context<'_>) -> Option<Item> {
 /// The items of the More menu, each with its description from the help.
 pub fn other_actions(lab: &Lab, catalog: &MessageCatalog) -> Vec<Item> {
     let mut items = Vec::new();
-    let exists = |name: &&str| keys::by_name(name).is_some_and(|row| row.exists_in(lab.facts.profile));
-    for name in OTHER_ACTIONS.into_iter().filter(exists) {
-        let label = capitalized(&catalog.format(&keys::action_label(lab, name)));
-        let note = catalog.get(&format!("help.{name}")).replace('`', "");
-        items.push(Item { note, ..Item::choice(name, &label, command(lab, name)) });
+    let exists = |action: &LabAction| action.row().exists_in(lab.facts.profile);
+    for action in OTHER_ACTIONS.into_iter().filter(exists) {
+        let label = capitalized(&catalog.format(&keys::action_label(lab, action)));
+        let note = catalog.get(&action.help_key()).replace('`', "");
+        items.push(Item { note, ..Item::choice(action.name(), &label, command(lab, action)) });
     }
     items
 }
 
-/// The command of the action with this name, if it is possible now.
-fn command(lab: &Lab, name: &str) -> Option<UiCommand> {
-    keys::by_name(name)?.command(lab).ok()
+/// The command of an action, if it is possible now.
+fn command(lab: &Lab, action: LabAction) -> Option<UiCommand> {
+    action.row().command(lab).ok()
 }
 
-/// The button for the action with this name. It is disabled while the action is impossible.
-pub(crate) fn button(lab: &Lab, name: &str, label: &str) -> Item {
-    Item::button(name, label, command(lab, name))
+/// The button for an action. It is disabled while the action is impossible.
+pub(crate) fn button(lab: &Lab, action: LabAction, label: &str) -> Item {
+    Item::button(action.name(), label, command(lab, action))
 }
 
 fn node_buttons(lab: &Lab) -> Vec<Item> {
@@ -339,16 +346,16 @@ fn node_buttons(lab: &Lab) -> Vec<Item> {
 /// What can happen to the selected node, to the network and to the run.
 pub(crate) fn node_actions(lab: &Lab, catalog: &MessageCatalog) -> Vec<Item> {
     let crash_or_restart = if lab.is_selected_up() {
-        button(lab, "crash", &lab_button_label("k", catalog))
+        button(lab, LabAction::Crash, &lab_button_label("k", catalog))
     } else {
-        button(lab, "restart", &lab_button_label("r", catalog))
+        button(lab, LabAction::Restart, &lab_button_label("r", catalog))
     };
     vec![
-        button(lab, "request", &lab_button_label("c", catalog)),
+        button(lab, LabAction::Request, &lab_button_label("c", catalog)),
         crash_or_restart,
-        button(lab, "time-out", &lab_button_label("t", catalog)),
-        button(lab, "links", catalog.get("keys.links")),
-        button(lab, "new-run", catalog.get("footer.new-run")),
+        button(lab, LabAction::TimeOut, &lab_button_label("t", catalog)),
+        button(lab, LabAction::Network, catalog.get("keys.links")),
+        button(lab, LabAction::NewRun, catalog.get("footer.new-run")),
     ]
 }
 
@@ -356,17 +363,23 @@ pub(crate) fn node_actions(lab: &Lab, catalog: &MessageCatalog) -> Vec<Item> {
 fn run_controls(lab: &Lab, catalog: &MessageCatalog) -> Vec<Item> {
     let play_label = if lab.clock.playing { "footer.pause" } else { "keys.play" };
     let mut row = vec![
-        Item::button("back", catalog.get("keys.undo"), command(lab, "undo")),
-        button(lab, "why", catalog.get("keys.why")),
-        button(lab, "play", catalog.get(play_label)),
+        Item::button("back", catalog.get("keys.undo"), command(lab, LabAction::Undo)),
+        button(lab, LabAction::Why, catalog.get("keys.why")),
+        button(lab, LabAction::Play, catalog.get(play_label)),
     ];
 
-    let phase = Item { name: "phase".into(), ..Item::main(catalog.get("keys.phase"), command(lab, "phase")) };
+    let phase = Item {
+        name: "phase".into(),
+        ..Item::main(catalog.get("keys.phase"), command(lab, LabAction::Phase))
+    };
     if lab.is_task_solved() {
         row.push(Item { look: Look::Button, ..phase });
-        row.push(Item::main(catalog.get("keys.go-on"), command(lab, "step")));
+        row.push(Item::main(catalog.get("keys.go-on"), command(lab, LabAction::Step)));
     } else {
-        row.push(Item { look: Look::Button, ..Item::main(catalog.get("keys.step"), command(lab, "step")) });
+        row.push(Item {
+            look: Look::Button,
+            ..Item::main(catalog.get("keys.step"), command(lab, LabAction::Step))
+        });
         row.push(phase);
     }
     row
@@ -377,7 +390,7 @@ fn run_controls(lab: &Lab, catalog: &MessageCatalog) -> Vec<Item> {
 fn add_sequence(panel: &mut Panel, cx: Context<'_>) {
     let Context { lab, catalog, .. } = cx;
     let label = if lab.panes.has_sequence() { "pane.map" } else { "sequence.title" };
-    let mut row = vec![button(lab, "sequence", catalog.get(label))];
+    let mut row = vec![button(lab, LabAction::Sequence, catalog.get(label))];
     if lab.panes.has_sequence() {
         row.extend(scroll_buttons(lab, catalog));
         row.extend(enter_button(lab, catalog));
@@ -471,28 +484,32 @@ fn add_messages(panel: &mut Panel, cx: Context<'_>) {
 fn message_actions(lab: &Lab, flight: &AnyInFlight, catalog: &MessageCatalog) -> Vec<Item> {
     let hold_label = if flight.held { "browser.release" } else { "browser.delay" };
     vec![
-        button(lab, "enter", catalog.get("browser.deliver")),
-        button(lab, "drop", catalog.get("keys.drop")),
-        button(lab, "hold", catalog.get(hold_label)),
-        button(lab, "duplicate", catalog.get("browser.duplicate")),
+        button(lab, LabAction::Deliver, catalog.get("browser.deliver")),
+        button(lab, LabAction::Drop, catalog.get("keys.drop")),
+        button(lab, LabAction::Hold, catalog.get(hold_label)),
+        button(lab, LabAction::Duplicate, catalog.get("browser.duplicate")),
     ]
 }
 
 /// The buttons for what a hint offers by a key or a command that has no button of its own.
 fn add_offers(panel: &mut Panel, cx: Context<'_>) {
     let Context { lab, catalog, .. } = cx;
-    if let Some(watch) = command(lab, "watch") {
+    if let Some(watch) = command(lab, LabAction::Watch) {
         panel.add([Item::button("watch", catalog.get("keys.watch"), [watch])]);
     }
-    if let Some(drop) = command(lab, "drop-sent") {
+    if let Some(drop) = command(lab, LabAction::DropSent) {
         panel.add([Item::button("drop-sent", catalog.get("keys.drop-sent"), [drop])]);
     }
     if lab.restart_target() != lab.selection.node {
-        let label = catalog.format(&keys::action_label(lab, "restart"));
-        panel.add([Item::button("restart-other", &label, command(lab, "restart"))]);
+        let label = catalog.format(&keys::action_label(lab, LabAction::Restart));
+        panel.add([Item::button("restart-other", &label, command(lab, LabAction::Restart))]);
     }
     if lab.can_skip_recorded_action() && lab.selection.event.is_none() {
-        panel.add([Item::button("skip", catalog.get("browser.go-on-without"), command(lab, "enter"))]);
+        panel.add([Item::button(
+            "skip",
+            catalog.get("browser.go-on-without"),
+            command(lab, LabAction::Deliver),
+        )]);
     }
 
     let earlier_branch =

@@ -98,7 +98,7 @@ fn make_move(screen: &LessonScreen, row: &KeyAction) -> Resolved {
     let node = screen.target_of(row.verb);
     if screen.command_for(row.verb).is_some() {
         let message = screen.selected_message().map(|message| format!("m{}", message.id));
-        let label = UiText::plain(format!("keys.{}", row.name)).with("node", node).with("message", message);
+        let label = UiText::plain(row.action.label_key()).with("node", node).with("message", message);
         return Ok((label, UiCommand::Do(row.verb)));
     }
 

@@ -80,8 +80,8 @@ fn heavy_buttons_lead_through_every_lesson_and_offer_every_action_that_it_needs(
                 () if screen.page() == Page::End => break,
                 () if screen.awaits_mission() => "hint",
                 () if screen.awaits_action() => {
-                    for action in lesson_actions().filter(|action| screen.needs(action.verb)) {
-                        assert!(has(action.name), "{}: no button {}", panel.page, action.name);
+                    for row in lesson_actions().filter(|row| screen.needs(row.verb)) {
+                        assert!(has(row.action.name()), "{}: no button {:?}", panel.page, row.action);
                     }
                     "hint"
                 }

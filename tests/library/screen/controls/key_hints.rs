@@ -149,7 +149,8 @@ fn each_key_of_the_lab_does_what_its_label_says() {
         let app = at();
         for (key, label) in help_keys(&app) {
             let Some((_, UiCommand::Action(_))) = binding(&app, key) else { continue };
-            let (name, _) = keys::resolve(lab(&app), key).unwrap();
+            let (action, _) = keys::resolve(lab(&app), key).unwrap();
+            let name = action.name();
             let (mut app, before) = (at(), Observed::of(lab(&app)));
             let _ = app.key(key);
             assert!(did(name, &before, &app), "{scene}: {label} is called {name}, and does something else");
@@ -196,7 +197,8 @@ fn lessons_name_the_keys_of_the_table() {
     for (name, label) in synod::lesson::markup::KEYS {
         // In a lesson, `tab` opens the lab first.
         let label = label.strip_prefix("tab ").unwrap_or(label);
-        assert!(keys::by_name(name).is_none_or(|row| row.label() == Some(label)), "{name}");
+        let row = keys::ROWS.iter().find(|row| row.action.name() == name);
+        assert!(row.is_none_or(|row| row.label() == Some(label)), "{name}");
     }
 }
 

@@ -11,7 +11,7 @@ use synod::session::Session;
 use synod::storage::settings::Settings;
 use synod::tui::action::{Action, UiCommand};
 use synod::tui::app::{address, update};
-use synod::tui::lab::keys;
+use synod::tui::lab::keys::LabAction;
 
 /// A screen on which a notice with the path of a temporary file is not wrapped.
 const ROOM_FOR_PATHS: (u16, u16) = (300, 24);
@@ -76,8 +76,18 @@ fn every_run_that_is_saved_after_random_keys_replays() {
         "`:switch run-1` enter",
         "`:branch mine` enter",
     ];
-    const ACTIONS: [&str; 10] =
-        ["add", "add", "promote", "remove", "hold", "duplicate", "compact", "transfer", "first", "play"];
+    const ACTIONS: [LabAction; 10] = [
+        LabAction::AddNode,
+        LabAction::AddNode,
+        LabAction::Promote,
+        LabAction::Remove,
+        LabAction::Hold,
+        LabAction::Duplicate,
+        LabAction::Compact,
+        LabAction::Transfer,
+        LabAction::FirstStep,
+        LabAction::Play,
+    ];
 
     let mut app = home_lab("raft", "x [in the minority]");
     app.act("add");
@@ -98,9 +108,9 @@ fn every_run_that_is_saved_after_random_keys_replays() {
         let mut typed = format!("{protocol}:");
         for _ in 0..by_tier(12, 40) {
             if random.below(4) == 0 {
-                let name = random.one_of(&ACTIONS);
-                typed += &format!(" <{name}>");
-                if let Ok(command) = keys::by_name(name).unwrap().command(lab(&app)) {
+                let action = random.one_of(&ACTIONS);
+                typed += &format!(" <{}>", action.name());
+                if let Ok(command) = action.row().command(lab(&app)) {
                     update::perform(&mut app, command);
                 }
             } else {

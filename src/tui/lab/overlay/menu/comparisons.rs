@@ -7,6 +7,7 @@ use crate::session::compare::Variation;
 use crate::session::{Comparison, OtherRun};
 use crate::tui::action::{Action, MenuKind};
 use crate::tui::lab::Lab;
+use crate::tui::lab::keys::LabAction;
 
 /// Each variation, with the catalog key of the text that says how to see its point.
 const VARIATIONS: [(Variation, &str); 4] = [
@@ -30,7 +31,7 @@ pub fn items(lab: &Lab) -> Vec<MenuItem> {
             let label = variation.title(twin.profile(), &twin.config);
             items.push(comparison_item(lab, label, OtherRun::SameFaults(variation)).described(about));
         } else if variation == Variation::Protocol {
-            items.extend(action_item(lab, "both-protocols"));
+            items.extend(action_item(lab, LabAction::BothProtocols));
         }
     }
 

@@ -1,8 +1,7 @@
 //! The items of the smaller menus: views, new runs, protocols and leaders.
 //!
 //! Each public function returns the items of one menu. Labels and descriptions are keys of the message catalog. Some
-//! items reuse a row of the table of [`keys`], which is found by its name. A *situation* is a prepared run, such as a
-//! split vote.
+//! items reuse a row of the table of [`keys`]. A *situation* is a prepared run, such as a split vote.
 
 use super::{DIGITS, MenuItem, item, options};
 use crate::catalog::{PROTOCOLS, ProtocolEntry, Setup};
@@ -13,7 +12,7 @@ use crate::session::situations::{self, Situation};
 use crate::sim::script::{ClusterCommand, ScriptCommand};
 use crate::tui::action::{Action, UiCommand};
 use crate::tui::lab::Lab;
-use crate::tui::lab::keys::{self, KeyAction};
+use crate::tui::lab::keys::{self, KeyAction, LabAction};
 use crate::tui::lab::pages;
 use crate::tui::lab::pane::Pane;
 
@@ -35,8 +34,8 @@ pub fn row_item(lab: &Lab, row: &KeyAction) -> MenuItem {
         key: "",
         checked: false,
         disabled: command.is_err(),
-        label: keys::action_label(lab, row.name),
-        description: vec![UiText::plain(format!("help.{}", row.name))],
+        label: keys::action_label(lab, row.action),
+        description: vec![UiText::plain(row.action.help_key())],
         command: command.unwrap_or_else(|why| UiCommand::Action(Action::Refuse(why))),
     }
 }
@@ -56,17 +55,19 @@ pub fn views(lab: &Lab) -> Vec<MenuItem> {
     let guarantees = pane_item(lab, open_page.unwrap_or(Pane::Guarantees)).described("menu.guarantees-about");
 
     let mut items = Vec::new();
-    items.extend(action_item(lab, "sequence").map(|item| MenuItem { checked: panes.has_sequence(), ..item }));
+    items.extend(
+        action_item(lab, LabAction::Sequence).map(|item| MenuItem { checked: panes.has_sequence(), ..item }),
+    );
     items.push(pane_item(lab, Pane::Algorithm));
     items.push(MenuItem { checked: panes.has_timeline(), ..timeline });
     items.push(MenuItem { label: UiText::plain(Pane::Guarantees.title()), ..guarantees });
     items.push(pane_item(lab, Pane::Clients));
-    items.extend(action_item(lab, "beside").map(|item| MenuItem {
+    items.extend(action_item(lab, LabAction::Compare).map(|item| MenuItem {
         checked: lab.session.twin().is_some(),
         label: "pane.beside".into(),
         ..item
     }));
-    items.extend(action_item(lab, "map").map(|item| MenuItem {
+    items.extend(action_item(lab, LabAction::Map).map(|item| MenuItem {
         checked: panes.has_map(),
         label: "pane.map".into(),
         ..item
@@ -92,17 +93,19 @@ pub fn printed_item(lab: &Lab, view: &PrintedView) -> MenuItem {
 
 /// The same cluster again, other clusters, and the prepared situations. A digit means the same in every lab.
 pub fn new_runs(lab: &Lab) -> Vec<MenuItem> {
-    let mut items: Vec<MenuItem> =
-        ["start-over", "size"].iter().filter_map(|name| action_item(lab, name)).collect();
+    let mut items: Vec<MenuItem> = [LabAction::StartOver, LabAction::Size]
+        .into_iter()
+        .filter_map(|action| action_item(lab, action))
+        .collect();
 
     let switch = UiText::plain("menu.switch").with("kind", format!("protocol.{}", other_protocol(lab)));
-    items.extend(action_item(lab, "protocol").map(|item| MenuItem { label: switch, ..item }));
-    items.extend(action_item(lab, "logs"));
+    items.extend(action_item(lab, LabAction::Protocol).map(|item| MenuItem { label: switch, ..item }));
+    items.extend(action_item(lab, LabAction::Logs));
     for (situation, &key) in situations::offered(lab.facts.profile.name).zip(&DIGITS[FIRST_SITUATION..]) {
         items.push(MenuItem { key, ..situation_item(lab, situation) });
     }
-    items.extend(action_item(lab, "both-protocols").map(|item| MenuItem { key: "v", ..item }));
-    items.extend(action_item(lab, "choose-options").map(|item| MenuItem { key: "0", ..item }));
+    items.extend(action_item(lab, LabAction::BothProtocols).map(|item| MenuItem { key: "v", ..item }));
+    items.extend(action_item(lab, LabAction::ChooseOptions).map(|item| MenuItem { key: "0", ..item }));
     items
 }
 
@@ -181,9 +184,10 @@ pub fn situation_item(lab: &Lab, situation: &'static Situation) -> MenuItem {
     MenuItem { description, ..item(label, Action::Situation(situation.for_cluster(&lab.facts.config))) }
 }
 
-/// The item for the action with this name, if the protocol has it.
-pub fn action_item(lab: &Lab, name: &str) -> Option<MenuItem> {
-    keys::by_name(name).filter(|row| row.exists_in(lab.facts.profile)).map(|row| row_item(lab, row))
+/// The item for an action, if the protocol has it.
+pub fn action_item(lab: &Lab, action: LabAction) -> Option<MenuItem> {
+    let row = action.row();
+    row.exists_in(lab.facts.profile).then(|| row_item(lab, row))
 }
 
 /// One item per protocol. Each starts a new run, and Paxos has the same form as on the home screen.

@@ -13,32 +13,33 @@ use crate::sim::script::ScriptCommand;
 use crate::tui::action::{Action, UiCommand};
 use crate::tui::home::theme_texts;
 use crate::tui::lab::Lab;
-use crate::tui::lab::keys::{self, KeyAction, Mode};
+use crate::tui::lab::keys::{self, KeyAction, LabAction, Mode};
 use crate::tui::lab::pane::Target;
 use crate::tui::terminal::IN_BROWSER;
 use crate::tui::theme::ThemeName;
 
-/// The actions that the palette does not list. It has an item for each node in place of `node`.
-const UNLISTED_ACTIONS: [&str; 5] = ["palette", "node", "close", "up", "down"];
+/// The actions that the palette does not list. It has an item for each node in place of `SelectNode`.
+const UNLISTED_ACTIONS: [LabAction; 5] =
+    [LabAction::Palette, LabAction::SelectNode, LabAction::Close, LabAction::Up, LabAction::Down];
 
 /// What the selected node or message can do. These actions come first.
-const ON_SELECTION: [&str; 16] = [
-    "request",
-    "read",
-    "crash",
-    "drop-sent",
-    "restart",
-    "wipe",
-    "pause-node",
-    "time-out",
-    "compact",
-    "transfer",
-    "promote",
-    "remove",
-    "enter",
-    "drop",
-    "hold",
-    "duplicate",
+const ON_SELECTION: [LabAction; 16] = [
+    LabAction::Request,
+    LabAction::Read,
+    LabAction::Crash,
+    LabAction::DropSent,
+    LabAction::Restart,
+    LabAction::Wipe,
+    LabAction::PauseNode,
+    LabAction::TimeOut,
+    LabAction::Compact,
+    LabAction::Transfer,
+    LabAction::Promote,
+    LabAction::Remove,
+    LabAction::Deliver,
+    LabAction::Drop,
+    LabAction::Hold,
+    LabAction::Duplicate,
 ];
 
 /// What only typing finds: every theme, node, question, option, situation and script command.
@@ -63,15 +64,17 @@ pub fn other_items(lab: &Lab) -> Vec<MenuItem> {
 pub fn action_items(lab: &Lab) -> Vec<MenuItem> {
     let mut rows: Vec<&KeyAction> =
         Mode::of(lab).rows().filter(|row| row.exists_in(lab.facts.profile)).collect();
-    rows.sort_by_key(|row| ON_SELECTION.iter().position(|name| *name == row.name).unwrap_or(usize::MAX));
+    rows.sort_by_key(|row| {
+        ON_SELECTION.iter().position(|action| *action == row.action).unwrap_or(usize::MAX)
+    });
     if lab.phases.captions.is_some() {
         // A lecturer returns to the script's start after opening it, and after each experiment.
-        rows.sort_by_key(|row| row.name != "first");
+        rows.sort_by_key(|row| row.action != LabAction::FirstStep);
     }
 
     let mut items = Vec::new();
     for row in rows {
-        if !UNLISTED_ACTIONS.contains(&row.name) && !is_shadowed(row, lab) {
+        if !UNLISTED_ACTIONS.contains(&row.action) && !is_shadowed(row, lab) {
             items.push(MenuItem { key: row.label().unwrap_or_default(), ..row_item(lab, row) });
         }
     }
@@ -89,7 +92,7 @@ pub fn action_items(lab: &Lab) -> Vec<MenuItem> {
 fn is_shadowed(row: &KeyAction, lab: &Lab) -> bool {
     let Some(label) = row.label() else { return false };
     let (event, _) = keys::key(label);
-    keys::resolve(lab, event).is_some_and(|(name, _)| name != row.name)
+    keys::resolve(lab, event).is_some_and(|(action, _)| action != row.action)
 }
 
 /// The items that select a node.
