@@ -74,6 +74,10 @@ fn read(text: &str, overrides: &Overrides) -> Result<History, ParseError> {
     }
 
     let locate = |problem| ParseError::new(text, problem);
+    if edn::begins_with_python_dict(text) {
+        let first_line = text.lines().find(|line| !edn::is_json_comment(line)).unwrap_or(text);
+        return Err(locate(Problem { key: "linearizable.python-dict", at: first_line }));
+    }
     if edn::begins_with_map(text) {
         return jepsen::read_edn(text, text).map_err(locate);
     }
@@ -100,12 +104,19 @@ fn without_lines(text: &str, is_removed: impl Fn(&str) -> bool) -> String {
     join(text.lines().map(|line| if is_removed(line) { "" } else { line }), "\n")
 }
 
-/// The error for a text that is mostly JSON objects, but begins with something else.
+/// The error for a text that is mostly JSON objects or Python dictionaries, but begins with something else.
 fn text_before_json(text: &str) -> Option<Problem<'_>> {
     let lines = || text.lines().filter(|line| !edn::is_json_comment(line));
+    let is_most = |count: usize| 2 * count >= lines().count();
+
+    let mut dictionaries = lines().filter(|line| edn::begins_with_python_dict(line));
+    if is_most(dictionaries.clone().count()) {
+        return Some(Problem { key: "linearizable.python-dict", at: dictionaries.next()? });
+    }
+
     let objects = lines().filter(|line| edn::begins_with_json(line)).count();
     let problem = Problem { key: "linearizable.not-an-object", at: lines().next()? };
-    (2 * objects >= lines().count()).then_some(problem)
+    is_most(objects).then_some(problem)
 }
 
 /// Reads initial values, such as `0` or `x=0,y=1`.

@@ -222,6 +222,24 @@ pub(crate) struct Unwritten<'a> {
     pub later_write: Option<&'a Operation>,
 }
 
+impl Unwritten<'_> {
+    /// An operation that is marked as failed, and would have written the value. The last one above the reader is preferred.
+    pub(crate) fn failed_write<'h>(&self, history: &'h History) -> Option<&'h Operation> {
+        let writes_value = |action: &Action| match action {
+            Action::Write(new) | Action::Cas { new, .. } => new == self.value,
+            Action::Append(text) => self.value.as_ref() == Some(text),
+            _ => false,
+        };
+        let candidates = history
+            .failed_writes
+            .iter()
+            .filter(|write| write.steps().any(|(key, action)| key == self.key && writes_value(action)));
+
+        let reader = self.operation.line;
+        candidates.min_by_key(|write| (write.line > reader, write.line.abs_diff(reader)))
+    }
+}
+
 /// For each key, the first operation that found an [`Unwritten`] value, in the order of their ends. On a key with
 /// appends, only the beginning of the value is examined.
 pub(crate) fn unwritten(history: &History) -> impl Iterator<Item = Unwritten<'_>> {

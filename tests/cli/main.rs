@@ -18,6 +18,7 @@ mod help;
 mod history_forms;
 mod history_logs;
 mod history_notations;
+mod history_pitfalls;
 mod history_shapes;
 mod history_verdicts;
 mod homework;

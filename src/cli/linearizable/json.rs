@@ -30,6 +30,7 @@ struct Report<'a> {
     ambiguity: Option<Ambiguity<'a>>,
     choices: Option<Vec<Choice>>,
     unchecked_columns: &'a [String],
+    rounded_times: bool,
 }
 
 /// How a column was read.
@@ -131,6 +132,7 @@ pub(super) fn render(findings: &Findings) -> String {
         columns: column_roles(&history.notes),
         statuses: status_counts(&history.notes),
         unchecked_columns: &history.notes.unchecked_columns,
+        rounded_times: history.notes.has_rounded_times && !history.is_untimed,
         ..Report::default()
     };
 

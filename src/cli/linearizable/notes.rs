@@ -19,7 +19,13 @@ pub(super) fn describe(findings: &Findings, lists_all: bool, catalog: &MessageCa
     let history = &findings.history;
     let notes = &history.notes;
     let mut texts = Vec::new();
-    if matches!(findings.conclusion(), Conclusion::Linearizable(_)) && !notes.unchecked_columns.is_empty() {
+    let passes = matches!(findings.conclusion(), Conclusion::Linearizable(_));
+    // Rounding both times only makes more operations overlap, so a violation stands. With a duration, it moves them.
+    let has_durations = notes.columns.iter().any(|(_, role)| *role == Some(Column::Duration));
+    if notes.has_rounded_times && (passes || has_durations) {
+        texts.push(UiText::plain("linearizable.rounded-times"));
+    }
+    if passes && !notes.unchecked_columns.is_empty() {
         texts.push(about_columns("linearizable.unchecked", notes.unchecked_columns.iter()));
     }
     if (notes.has_outcomes() || history.failed > 0) && !history.operations.is_empty() {

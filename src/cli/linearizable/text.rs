@@ -181,34 +181,42 @@ impl Printer<'_> {
 
     /// Points out a value that was read but never written, and suggests `--initial` if that would help.
     fn unwritten_value(&mut self, findings: &Findings) {
-        let Some(Unwritten { operation, value, later_write, .. }) = findings.unwritten() else {
-            return;
-        };
-        let quoted_value = quote(value.as_deref());
-        if let Some(write) = later_write {
-            let mut arguments = sentence_arguments(write);
-            arguments.extend([("found", quoted_value.into()), ("reader", operation.line.into())]);
-            return self.paragraph("linearizable.written-later", &arguments);
-        }
+        let Some(unwritten) = findings.unwritten() else { return };
+        let Unwritten { operation, value, later_write, .. } = unwritten;
+        let failed_write = unwritten.failed_write(&findings.history);
 
-        let mut arguments = vec![("found", quoted_value.into()), ("line", operation.line.into())];
+        let quoted_value = quote(value.as_deref());
+        for (key, write) in
+            [("linearizable.written-later", later_write), ("linearizable.write-failed", failed_write)]
+        {
+            let Some(write) = write else { continue };
+            let mut arguments = sentence_arguments(write);
+            arguments.extend([("found", quoted_value.clone().into()), ("reader", operation.line.into())]);
+            self.paragraph(key, &arguments);
+        }
+        if later_write.is_some() {
+            return;
+        }
 
         let is_string = value.as_ref().is_some_and(|value| value.starts_with('"'));
-        if is_string {
-            self.paragraph("linearizable.unwritten-string", &arguments);
-            return;
-        }
-        let Some(hint) = &findings.initial_hint else {
-            self.paragraph("linearizable.unwritten", &arguments);
-            return;
+        let hint = findings.initial_hint.as_ref().filter(|_| !is_string);
+        let key = match (failed_write, hint) {
+            (Some(_), None) => return,
+            (Some(_), Some(_)) => "linearizable.or-initial",
+            (None, Some(_)) => "linearizable.unwritten-initial",
+            (None, None) if is_string => "linearizable.unwritten-string",
+            (None, None) => "linearizable.unwritten",
         };
 
-        let options = hint.iter().map(|initial| match &initial.key {
+        let options = hint.into_iter().flatten().map(|initial| match &initial.key {
             Some(key) => format!("{}={}", quote(Some(key)), quote(initial.value.as_deref())),
             None => quote(initial.value.as_deref()),
         });
-        arguments.push(("option", join(options, " --initial ").into()));
-        self.paragraph("linearizable.unwritten-initial", &arguments);
+        let option = join(options, " --initial ");
+        self.paragraph(
+            key,
+            &[("found", quoted_value.into()), ("line", operation.line.into()), ("option", option.into())],
+        );
     }
 
     /// Draws and lists a valid order. It may leave out operations, which are then drawn last.

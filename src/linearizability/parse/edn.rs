@@ -145,9 +145,19 @@ pub(super) fn begins_with_map(text: &str) -> bool {
 
 /// Returns whether the text begins with a JSON object, or with an array of them. Comments may come first.
 pub(super) fn begins_with_json(text: &str) -> bool {
+    quote_of_first_key(text) == Some('"')
+}
+
+/// The same for dictionaries as Python prints them.
+pub(super) fn begins_with_python_dict(text: &str) -> bool {
+    quote_of_first_key(text) == Some('\'')
+}
+
+/// The character after the `{` or `[{` with which a text begins.
+fn quote_of_first_key(text: &str) -> Option<char> {
     let lines = text.lines().filter(|line| !is_json_comment(line));
     let signs: String = lines.flat_map(str::chars).filter(|ch| !ch.is_whitespace()).take(3).collect();
-    signs.starts_with("{\"") || signs == "[{\""
+    signs.strip_prefix('[').unwrap_or(&signs).strip_prefix('{')?.chars().next()
 }
 
 /// JSON has no comments, but people add lines that begin with `#` or `//`. An empty line also counts.

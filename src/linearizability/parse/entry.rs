@@ -1,6 +1,6 @@
 //! Collects the operations of a list or a log into a history.
 //!
-//! A failed operation had no effect, so it is only counted.
+//! A failed operation had no effect, so it is set aside.
 
 use super::call::{Call, Kind, Reply};
 use super::history::{History, MAX_OPERATIONS, Status};
@@ -8,7 +8,7 @@ use super::input::{Parsed, Problem};
 use super::layout::Layout;
 use super::outcome::{Outcome, truth};
 use super::questions;
-use super::times::{Span, align, count_from_first_start};
+use super::times::{Span, align, count_from_first_start, look_rounded};
 use super::words::is_one_of;
 use crate::linearizability::operation::{Action, Operation};
 use crate::model::dates::Clock;
@@ -16,6 +16,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// In seconds. Times of day that are further apart may lie on both sides of midnight.
 const HALF_A_DAY: u64 = 12 * 3600;
+/// In seconds. Minutes and seconds that jump by more may lie on both sides of a full hour.
+const HALF_AN_HOUR: u64 = 1800;
 
 /// An operation as one line describes it.
 pub(super) struct Entry {
@@ -95,6 +97,8 @@ pub(super) struct Entries {
     spans: Vec<Span>,
     /// The kind of the times so far.
     clock: Option<Clock>,
+    /// Whether some time has had only minutes and seconds.
+    lacks_hours: bool,
     /// How often each status occurs, and the kinds of the operations whose outcome it has decided.
     statuses: BTreeMap<Status, (usize, BTreeSet<Kind>)>,
     read_from: BTreeSet<usize>,
@@ -105,7 +109,7 @@ impl Entries {
     /// Adds the entry that was read from `source`, which begins on this line.
     pub(super) fn add<'a>(&mut self, entry: Entry, source: &'a str, line: usize) -> Parsed<'a, ()> {
         let Entry { operation, span, evidence } = entry;
-        let history = &mut self.history;
+        let history = &self.history;
         if history.operations.len() == MAX_OPERATIONS {
             return Err(Problem { key: "linearizable.too-long", at: source });
         }
@@ -114,18 +118,7 @@ impl Entries {
         {
             return Err(Problem { key: "linearizable.some-keys", at: source });
         }
-        let first_clock = *self.clock.get_or_insert(span.clock);
-        if first_clock != span.clock {
-            return Err(Problem { key: "linearizable.mixed-times", at: source });
-        }
-        if matches!(span.clock, Clock::Wall { has_date: false, .. })
-            && self
-                .spans
-                .first()
-                .is_some_and(|first| first.start.whole.abs_diff(span.start.whole) > HALF_A_DAY)
-        {
-            return Err(Problem { key: "linearizable.midnight", at: source });
-        }
+        let span = self.on_common_clock(span, source)?;
 
         let outcome = evidence.outcome();
         for status in evidence.statuses {
@@ -138,12 +131,39 @@ impl Entries {
         self.read_from.extend(evidence.read_from);
 
         if outcome == Some(Outcome::Failed) {
-            history.failed += 1;
+            self.history.add_failure(Some(Operation { line, ..operation }));
         } else {
             self.spans.push(Span { end: operation.end.and(span.end), ..span });
-            history.operations.push(Operation { line, ..operation });
+            self.history.operations.push(Operation { line, ..operation });
         }
         Ok(())
+    }
+
+    /// Makes sure that the next times can be compared with the earlier ones.
+    fn on_common_clock<'a>(&mut self, mut span: Span, source: &'a str) -> Parsed<'a, Span> {
+        if *self.clock.get_or_insert(span.clock) != span.clock {
+            return Err(Problem { key: "linearizable.mixed-times", at: source });
+        }
+
+        if span.lacks_hours() && !self.lacks_hours {
+            self.lacks_hours = true;
+            self.spans.iter_mut().for_each(Span::reread_as_minutes);
+        }
+        if self.lacks_hours {
+            span.reread_as_minutes();
+        }
+
+        let distance =
+            |other: Option<&Span>| other.map_or(0, |other| other.start.whole.abs_diff(span.start.whole));
+        if self.lacks_hours && distance(self.spans.last()) > HALF_AN_HOUR {
+            return Err(Problem { key: "linearizable.full-hour", at: source });
+        }
+        if matches!(span.clock, Clock::Wall { has_date: false, .. })
+            && distance(self.spans.first()) > HALF_A_DAY
+        {
+            return Err(Problem { key: "linearizable.midnight", at: source });
+        }
+        Ok(span)
     }
 
     /// Brings the times of all operations to one scale, and returns the history. `text` is where the entries were read.
@@ -164,6 +184,7 @@ impl Entries {
         questions::about_sources(&self.read_from, layout, notes);
         notes.statuses = self.statuses.into_iter().map(|(status, (count, _))| (status, count)).collect();
 
+        notes.has_rounded_times = look_rounded(&self.spans);
         notes.has_dates = self.clock != Some(Clock::Number);
         if notes.has_dates {
             count_from_first_start(&mut history.operations);

@@ -3,7 +3,7 @@
 use super::columns::Column;
 use super::outcome::Outcome;
 use super::overrides::Override;
-use crate::linearizability::operation::{Initial, Operation};
+use crate::linearizability::operation::{Action, Initial, Operation};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The most operations in a history.
@@ -18,12 +18,22 @@ pub(crate) struct History {
     pub is_untimed: bool,
     /// The number of operations that are marked as failed. They are not in `operations`.
     pub failed: usize,
+    /// Those of them that are not reads, to explain a verdict. Their times cannot be compared with the others.
+    pub failed_writes: Vec<Operation>,
     /// Whether the format lets a word such as `None` replace a value, as all but Jepsen's do.
     pub has_untyped_values: bool,
     pub notes: ReadingNotes,
 }
 
 impl History {
+    /// Counts a failed operation. It is `None` if its arguments cannot be read.
+    pub(super) fn add_failure(&mut self, operation: Option<Operation>) {
+        self.failed += 1;
+        if self.failed_writes.len() < MAX_OPERATIONS {
+            self.failed_writes.extend(operation.filter(|failed| !matches!(failed.action, Action::Read(_))));
+        }
+    }
+
     /// The number of operations whose outcome is unknown.
     pub(crate) fn unanswered(&self) -> usize {
         self.operations.iter().filter(|operation| operation.end.is_none()).count()
@@ -55,6 +65,8 @@ pub(crate) struct ReadingNotes {
     pub nil_words: BTreeSet<String>,
     /// Whether the times were dates. They are now seconds since the first start.
     pub has_dates: bool,
+    /// Whether the times seem too coarse to show the order of the operations.
+    pub has_rounded_times: bool,
     /// The column of durations, if the file does not show how their unit relates to that of the start.
     pub assumed_unit: Option<String>,
     /// Other plausible ways to read a column or a status, each as the option that selects it.

@@ -1,4 +1,4 @@
-//! The start and end times of a typed operation: numbers, or dates with times of day as in ISO 8601.
+//! The start and end times of a typed operation: numbers, minutes and seconds, or dates with times of day as in ISO 8601.
 //!
 //! Times are read exactly, because rounding could change which operations overlap. Once all are read, [`align`] gives
 //! them the same decimal places, so that they can be compared as integers: beside `0.001`, `1.25` becomes 1250. It drops
@@ -54,6 +54,18 @@ pub(super) fn unit_of_start(word: &str, heading: &str, duration: Option<u32>) ->
     named_unit(heading).or(by_size.filter(|_| time.decimals > 0 || by_size >= duration))
 }
 
+/// What the spelling of a time says about the rest of its log.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Spelling {
+    /// Two parts with a fraction, such as `07:02.5`.
+    MinutesAndSeconds,
+    /// Two parts without one, such as `07:02`: this many minutes since midnight, or seconds if the log has the above.
+    TwoParts(u16),
+    /// An exponent stands for its last digits, as in `1.77262E+12`.
+    Abbreviated,
+    Other,
+}
+
 /// A time with all its digits.
 #[derive(Clone, Copy)]
 pub(super) struct ExactTime {
@@ -62,11 +74,12 @@ pub(super) struct ExactTime {
     fraction: u128,
     /// The number of decimal places that were written.
     decimals: u32,
+    spelling: Spelling,
 }
 
 impl From<u64> for ExactTime {
     fn from(whole: u64) -> ExactTime {
-        ExactTime { whole, fraction: 0, decimals: 0 }
+        ExactTime { whole, fraction: 0, decimals: 0, spelling: Spelling::Other }
     }
 }
 
@@ -76,7 +89,7 @@ impl ExactTime {
         let padding = 10_u128.pow(EXACT_DECIMALS.checked_sub(decimals)?);
         let unit = 10_u128.pow(decimals);
         let whole = u64::try_from(digits / unit).ok().filter(|whole| *whole <= MAX_TIME)?;
-        Some(ExactTime { whole, fraction: digits % unit * padding, decimals })
+        Some(ExactTime { whole, fraction: digits % unit * padding, decimals, spelling: Spelling::Other })
     }
 
     /// What times are compared by.
@@ -89,7 +102,16 @@ impl ExactTime {
         let whole = self.whole + other.whole + (fraction / ONE) as u64;
         // A sum has no thousands separator, which three decimal places would suggest.
         let decimals = self.decimals.max(if other.decimals == 3 { 4 } else { other.decimals });
-        ExactTime { whole, fraction: fraction % ONE, decimals }
+        ExactTime { whole, fraction: fraction % ONE, decimals, spelling: self.spelling }
+    }
+
+    /// Takes two parts for minutes and seconds, instead of hours and minutes.
+    fn reread_as_minutes(&mut self) {
+        if let Spelling::TwoParts(count) = self.spelling {
+            let count = u64::from(count);
+            self.whole = self.whole - 60 * count + count;
+            self.spelling = Spelling::MinutesAndSeconds;
+        }
     }
 
     /// Its digits up to this decimal place, which is at most [`MAX_DECIMALS`].
@@ -110,6 +132,33 @@ pub(super) struct Span {
     pub start: ExactTime,
     pub end: Option<ExactTime>,
     pub clock: Clock,
+}
+
+impl Span {
+    /// Whether one of its times has only minutes and seconds.
+    pub(super) fn lacks_hours(&self) -> bool {
+        self.end.iter().chain([&self.start]).any(|time| time.spelling == Spelling::MinutesAndSeconds)
+    }
+
+    /// Adapts it to a log whose times [lack hours](Span::lacks_hours).
+    pub(super) fn reread_as_minutes(&mut self) {
+        self.end.iter_mut().chain([&mut self.start]).for_each(ExactTime::reread_as_minutes);
+    }
+
+    fn may_be_rounded(&self) -> bool {
+        let is_instant = self.end.is_some_and(|end| end.value() == self.start.value());
+        is_instant || self.start.spelling == Spelling::Abbreviated
+    }
+}
+
+/// Whether rounding seems to have given most operations the same start as another one.
+pub(super) fn look_rounded(spans: &[Span]) -> bool {
+    let suspects = spans.iter().filter(|span| span.may_be_rounded());
+    let mut starts: Vec<_> = suspects.map(|span| span.start.value()).collect();
+    starts.sort_unstable();
+
+    let ties = starts.chunk_by(PartialEq::eq).map(<[_]>::len).filter(|count| *count > 1);
+    2 * ties.sum::<usize>() > spans.len()
 }
 
 /// Reads the two times that come next in a line, written together or as separate words. `missing` is the key of the
@@ -189,11 +238,16 @@ pub(super) fn read_span<'a>(start_word: &'a str, end_word: &'a str) -> Parsed<'a
     if end_clock != clock {
         return Err(Problem { key: "linearizable.mixed-times", at: end_word });
     }
-    if end.value() < start.value() {
+
+    let mut span = Span { start, end: Some(end), clock };
+    if span.lacks_hours() {
+        span.reread_as_minutes();
+    }
+    if span.end.is_some_and(|end| end.value() < span.start.value()) {
         let key = if end.may_be_thousands() { "linearizable.thousands" } else { "linearizable.backward" };
         return Err(Problem { key, at: end_word });
     }
-    Ok(Span { start, end: Some(end), clock })
+    Ok(span)
 }
 
 /// Reads the start of an operation and how long it took. Unless both units are known, they count as equal.
@@ -241,6 +295,32 @@ fn begins_with_date(text: &str) -> bool {
 }
 
 fn read_wall_time(word: &str) -> Option<(ExactTime, Clock)> {
+    let (whole, fraction) = word.split_at(word.find(['.', ',']).unwrap_or(word.len()));
+    let has_zone = !fraction.bytes().skip(1).all(|byte| byte.is_ascii_digit());
+    let Some((first, second)) = read_two_parts(whole).filter(|_| !has_zone) else {
+        return read_iso_time(word);
+    };
+
+    if fraction.is_empty() {
+        let (time, clock) = read_iso_time(word)?;
+        return Some((ExactTime { spelling: Spelling::TwoParts(60 * first + second), ..time }, clock));
+    }
+
+    // ISO 8601 would read a fraction of a minute, but stopwatches and spreadsheets mean seconds.
+    let (time, clock) = read_iso_time(&format!("{:02}:{:02}:{second:02}{fraction}", first / 60, first % 60))?;
+    Some((ExactTime { spelling: Spelling::MinutesAndSeconds, ..time }, clock))
+}
+
+/// Reads the numbers of a text such as `7:02`.
+fn read_two_parts(text: &str) -> Option<(u16, u16)> {
+    let (first, second) = text.split_once(':')?;
+    if !is_number(first) || !is_number(second) {
+        return None;
+    }
+    Some((first.parse().ok()?, second.parse().ok()?))
+}
+
+fn read_iso_time(word: &str) -> Option<(ExactTime, Clock)> {
     let written = dates::read(word)?;
     let mut time = ExactTime::new(written.nanoseconds.try_into().ok()?, 9)?;
     time.fraction += ONE * u128::from(written.is_leap);
@@ -288,7 +368,8 @@ fn read_number<'a>(word: &'a str, shift: i64, error_key: &'static str) -> Parsed
     let zeros = "0".repeat(usize::try_from(-decimals).unwrap_or(0));
     let digits = [whole, fraction, &zeros].concat().parse().ok();
     let time = digits.and_then(|digits| ExactTime::new(digits, decimals.max(0) as u32));
-    time.ok_or(Problem { key: "linearizable.late", at: word })
+    let time = time.ok_or(Problem { key: "linearizable.late", at: word })?;
+    Ok(if zeros.is_empty() { time } else { ExactTime { spelling: Spelling::Abbreviated, ..time } })
 }
 
 /// Reads the usual forms, `4` and `0.5`, in one pass.

@@ -142,14 +142,17 @@ impl<'a> Pairing<'a> {
         let mut lines = LineCounter::new(text);
         for invocation in &self.invocations {
             let line = lines.advance_to(invocation.event.process);
+            let operation =
+                invocation.to_operation(has_pairs).map(|operation| Operation { line, ..operation });
             if invocation.completed_with("fail").is_some() {
-                history.failed += 1;
+                history.add_failure(operation.ok());
             } else {
-                history.operations.push(Operation { line, ..invocation.to_operation(has_pairs)? });
+                history.operations.push(operation?);
             }
         }
 
         decode(&mut history.operations);
+        decode(&mut history.failed_writes);
         Ok(history)
     }
 

@@ -1,0 +1,100 @@
+//! `synod linearizable` on logs that a spreadsheet or a careless harness has changed.
+
+use crate::history_notations::check;
+
+/// The exit status, and the output as one line.
+fn judge(log: &str) -> (i32, String) {
+    let output = check(log.as_bytes(), &[]);
+    (output.code.unwrap(), (output.out + &output.err).replace('\n', " "))
+}
+
+/// Two writes and a read of the first value, with these times. It passes unless the read follows both writes.
+fn old_read(second_column: &str, [first, second, read]: [&str; 3]) -> String {
+    format!(
+        "client;start;{second_column};op;key;value\nA;{first};put;x;1\nB;{second};put;x;2\nC;{read};get;x;1\n"
+    )
+}
+
+#[test]
+fn two_parts_are_minutes_and_seconds_in_a_log_with_fractions() {
+    for (column, times, expected) in [
+        ("latency_ms", ["07:01.0;100", "07:02.0;900", "07:02.5;100"], 0),
+        ("latency_ms", ["07:01.0;100", "07:02.0;400", "07:02.5;100"], 1),
+        ("latency_ms", ["7:01,0;100", "7:02,0;900", "7:02,5;100"], 0),
+        ("latency_ms", ["59:58.0;100", "59:59.8;900", "60:00.5;100"], 0),
+        ("latency_ms", ["59:58.0;100", "59:59.8;600", "01:00:00.5;100"], 1),
+        ("latency_ms", ["17:01;100", "17:02;900", "17:02.5;100"], 0),
+        ("latency_ms", ["17:01;100", "17:02;400", "17:02.5;100"], 1),
+        ("end", ["07:01;07:01.5", "07:02.5;07:03", "07:04;07:05"], 1),
+        // These have hours.
+        ("latency_ms", ["07:00;100", "07:02;5000", "07:03;100"], 1),
+        ("latency_ms", ["07:00;100", "07:02;5000", "07:02:04.5;100"], 0),
+        ("latency_ms", ["T07:01.0;100", "T07:02.0;900", "T07:02.5;100"], 1),
+    ] {
+        let (status, text) = judge(&old_read(column, times));
+        assert_eq!(status, expected, "{times:?}: {text}");
+    }
+}
+
+#[test]
+fn minutes_that_may_cross_the_hour_get_no_verdict() {
+    let (status, text) = judge(&old_read("latency_ms", ["59:58.0;100", "59:59.8;900", "00:00.5;100"]));
+    assert!(status == 2 && text.contains(":4:") && text.contains("Add hours"), "{text}");
+}
+
+#[test]
+fn times_that_look_rounded_get_a_notice() {
+    for (column, times, is_rounded) in [
+        ("end", ["1.77262E+12;1.77262E+12"; 3], true),
+        ("end", ["1772620000000;1772620000000"; 3], true),
+        ("end", ["2026-03-04 10:26;2026-03-04 10:26"; 3], true),
+        ("latency_ms", ["1,77262E+12;5"; 3], true),
+        ("end", ["0;10"; 3], false),
+        ("end", ["1;1", "3;3", "2;2"], false),
+        ("end", ["1e3;2e3", "3e3;6e3", "4e3;5e3"], false),
+    ] {
+        let log = old_read(column, times);
+        let (status, text) = judge(&log);
+        assert_eq!((status, text.contains("look rounded")), (0, is_rounded), "{times:?}: {text}");
+
+        let report: serde_json::Value =
+            serde_json::from_str(&check(log.as_bytes(), &["--json"]).out).unwrap();
+        assert_eq!(report["rounded_times"], is_rounded);
+    }
+}
+
+#[test]
+fn a_read_of_a_failed_write_names_it_and_passes_once_it_is_unknown() {
+    let jepsen = "{:process 0, :type :invoke, :f :write, :value 5}
+                  {:process 0, :type :ok, :f :write, :value 5}
+                  {:process 1, :type :invoke, :f :write, :value 6}
+                  {:process 1, :type :fail, :f :write, :value 6, :error :timeout}
+                  {:process 2, :type :invoke, :f :read, :value nil}
+                  {:process 2, :type :ok, :f :read, :value 6}";
+    let table =
+        "client,start,end,op,key,value,status\nA,0,1,put,y,6,fail\nB,2,3,put,x,6,fail\nC,4,5,get,x,6,ok";
+
+    for (log, unknown) in [(jepsen, "info"), (table, "unknown")] {
+        let (status, text) = judge(log);
+        assert!(status == 1 && text.contains("(line 3) tried to write it"), "{text}");
+        assert!(text.contains("A timeout must be logged as `unknown`") && !text.contains("nobody"), "{text}");
+        assert_eq!(judge(&log.replace("fail", unknown)).0, 0);
+    }
+
+    assert!(judge(table).1.contains("--initial 6"));
+    assert!(judge(&table.replace("put,x,6", "put,x,7")).1.contains("nobody had written"));
+}
+
+#[test]
+fn python_dictionaries_are_not_json() {
+    let row = "{'client': 'A', 'start': 0, 'end': 4, 'op': 'put', 'key': 'x', 'value': None}";
+    for log in [
+        format!("Run 7\n{row}\n{row}"),
+        format!("{row}\n{row}"),
+        format!("[{row},\n {row}]"),
+        format!("# run 7\n[\n  {row}\n]"),
+    ] {
+        let (status, text) = judge(&log);
+        assert!(status == 2 && text.contains("not JSON") && text.contains("`json.dumps`"), "{text}");
+    }
+}
