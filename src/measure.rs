@@ -9,6 +9,7 @@
 
 use crate::catalog::Setup;
 use crate::expr::{CompiledExpr, Value};
+use crate::model::text::join;
 use crate::model::{Diagnostic, Distribution, UiText};
 use crate::session::{Session, Stop};
 use crate::sim::script::ScriptCommand;
@@ -67,6 +68,13 @@ impl fmt::Display for Stopped {
 }
 
 impl std::error::Error for Stopped {}
+
+/// A [`Stopped`] with the variant in which it happened.
+pub(crate) struct StoppedVariant {
+    /// Such as `nodes=3 ack=all`. Empty if nothing varies.
+    pub settings: String,
+    pub stopped: Box<Stopped>,
+}
 
 /// The results of all runs.
 #[derive(Clone, Debug, PartialEq)]
@@ -150,6 +158,12 @@ impl Plan {
         &self.choices
     }
 
+    /// The varied options with their values in a variant, such as `nodes=3 ack=all`.
+    fn settings(&self, variant: &Variant) -> String {
+        let pairs = self.varied.iter().zip(&variant.set);
+        join(pairs.map(|(name, value)| format!("{name}={value}")), " ")
+    }
+
     /// The total number of runs.
     pub fn all(&self) -> usize {
         self.runs * self.variants().len()
@@ -164,9 +178,23 @@ impl Plan {
         threads: usize,
         done: &AtomicUsize,
     ) -> Result<Values, Stopped> {
+        self.play_variants(lines, expression, threads, done).map_err(|error| *error.stopped)
+    }
+
+    /// Like [`Plan::play`], but an error names its variant.
+    pub(crate) fn play_variants(
+        &self,
+        lines: &[impl AsRef<str>],
+        expression: &str,
+        threads: usize,
+        done: &AtomicUsize,
+    ) -> Result<Values, StoppedVariant> {
         let mut scripts = Vec::new();
         for variant in self.variants() {
-            scripts.push(MeasuredScript::parse(&variant.setup, lines, expression)?);
+            let script = MeasuredScript::parse(&variant.setup, lines, expression).map_err(Box::new);
+            scripts.push(
+                script.map_err(|stopped| StoppedVariant { settings: self.settings(variant), stopped })?,
+            );
         }
         let samples = self.run_all(&scripts, threads, done)?;
 
@@ -182,7 +210,7 @@ impl Plan {
         scripts: &[MeasuredScript<'_>],
         threads: usize,
         done: &AtomicUsize,
-    ) -> Result<Vec<Option<Sample>>, Stopped> {
+    ) -> Result<Vec<Option<Sample>>, StoppedVariant> {
         // Runs are numbered by variant and then by seed. Until one fails, `first_failure` is beyond all of them.
         let run_count = self.all();
         let first_failure = AtomicUsize::new(run_count);
@@ -206,7 +234,10 @@ impl Plan {
 
         let mut samples = Vec::new();
         for result in results.into_iter().flatten() {
-            samples.push(result.map_err(|stopped| *stopped)?);
+            let variant = &self.variants()[samples.len() / self.runs];
+            samples.push(
+                result.map_err(|stopped| StoppedVariant { settings: self.settings(variant), stopped })?,
+            );
         }
         Ok(samples)
     }
@@ -215,16 +246,8 @@ impl Plan {
     pub fn distributions(&self, values: &Values) -> Vec<Distribution> {
         let mut distributions = Vec::new();
         for (variant, runs) in self.variants().iter().zip(values.all.chunks(self.runs)) {
-            let option_values = &variant.set;
-            let settings: Vec<String> = self
-                .varied
-                .iter()
-                .zip(option_values)
-                .map(|(name, value)| format!("{name}={value}"))
-                .collect();
-
-            let mut distribution = Distribution::of(option_values.join(" "), runs, values.are_flags);
-            distribution.set = settings.join(" ");
+            let mut distribution = Distribution::of(variant.set.join(" "), runs, values.are_flags);
+            distribution.set = self.settings(variant);
             distribution.is_time = values.are_times;
             distributions.push(distribution);
         }

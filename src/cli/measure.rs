@@ -10,7 +10,7 @@ use super::script::{self, LineReader};
 use crate::diagram::chart;
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::width;
-use crate::measure::{Plan, Stopped, Values, Variant};
+use crate::measure::{Plan, Stopped, StoppedVariant, Values, Variant};
 use crate::model::{Diagnostic, Distribution, NOTHING, UiText, text::number};
 use crate::search;
 use crate::tui::theme::{ASCII, Glyphs, UNICODE};
@@ -49,11 +49,12 @@ pub fn measure(arguments: &MeasureArguments, ascii: bool, catalog: &'static Mess
     let glyphs = if ascii { &ASCII } else { &UNICODE };
     let values = match play_with_progress(&plan, &lines, &arguments.value, glyphs) {
         Ok(values) => values,
-        Err(stopped) => {
+        Err(StoppedVariant { settings, stopped }) => {
             if let Some(seed) = stopped.seed {
-                report::notice(&UiText::plain("measure.stopped").with("seed", seed), catalog);
+                let key = if settings.is_empty() { "measure.stopped" } else { "measure.stopped-variant" };
+                report::notice(&UiText::plain(key).with("seed", seed).with("settings", settings), catalog);
             }
-            return Err(locate(stopped, &reader.name, &line_numbers));
+            return Err(locate(*stopped, &reader.name, &line_numbers));
         }
     };
 
@@ -99,13 +100,14 @@ fn play_with_progress(
     lines: &[String],
     expression: &str,
     glyphs: &Glyphs,
-) -> Result<Values, Stopped> {
+) -> Result<Values, StoppedVariant> {
     let Glyphs { full, empty, .. } = glyphs;
     let total_runs = plan.all();
     let finished_runs = AtomicUsize::new(0);
     let mut progress_line = ProgressLine::begin();
     std::thread::scope(|scope| {
-        let runs = scope.spawn(|| plan.play(lines, expression, search::processors(), &finished_runs));
+        let runs =
+            scope.spawn(|| plan.play_variants(lines, expression, search::processors(), &finished_runs));
         while progress_line.is_visible() && !runs.is_finished() {
             std::thread::sleep(POLL_INTERVAL);
             let filled = finished_runs.load(Ordering::Relaxed) * BAR_WIDTH / total_runs;

@@ -114,3 +114,11 @@ fn each_seed_loses_other_messages() {
     let elected = done.out.lines().filter(|line| line.ends_with(",1")).count();
     assert!((30..=70).contains(&elected), "{elected}: {}", done.err);
 }
+
+#[test]
+fn a_run_that_stops_early_is_named_by_its_settings_and_its_seed() {
+    let script = "cluster paxos\npropose n1 plum\nrun until chosen within 300\n";
+    let line = "measure - --value time --runs 5 --vary latency=5..15,400..500 --vary nodes=3,5";
+    let error = crate::common::program::synod("en", &Vec::from_iter(line.split(' ')), script).err;
+    assert!(error.contains("`latency=400..500 nodes=3` and `--seed 1`"), "{error}");
+}
