@@ -72,7 +72,7 @@ fn write_page(
     let with_detail = catalog.language.is_detailed();
     let mut sheets = Vec::new();
     for (source, number) in sources.iter().zip(1..) {
-        let mut sheet = if source.ends_with(".toml") || is_built_in_lesson(source) {
+        let mut sheet = if source.to_ascii_lowercase().ends_with(".toml") || is_built_in_lesson(source) {
             lesson::sheet(source, &mut renderer, arguments.handout, with_detail)?
         } else {
             run::sheet(source, &mut renderer, catalog)?

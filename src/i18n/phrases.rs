@@ -55,6 +55,12 @@ impl<'a> Placeholder<'a> {
         self.key == "why.chosen"
     }
 
+    /// Whether an answer's value has no term or ballot before it. The general answer for any field assumes so.
+    fn is_bare_value(&self) -> bool {
+        let starts = ["why.decided-is", "why.chosen", "why.executed", "why.field"];
+        self.key == "why.decided" || starts.iter().any(|start| self.key.starts_with(start))
+    }
+
     /// Whether the value is a log entry with its term, or a proposal with its ballot.
     fn is_entry(&self) -> bool {
         match self.name {
@@ -148,9 +154,8 @@ impl MessageCatalog {
             return Some(self.command_phrase(text));
         }
 
-        // A queried text may be an entry too, unless the sentence is the general one for any field.
-        let is_about_any_field = placeholder.key.starts_with("why.field");
-        if placeholder.is_queried_state && !is_about_any_field {
+        // A queried text may be an entry too. A bare value such as `12:30` only looks like one.
+        if placeholder.is_queried_state && !placeholder.is_bare_value() {
             return self.entry_phrase(text);
         }
         None

@@ -484,3 +484,14 @@ fn completions_and_man_pages_are_printed() {
     assert!(!without_speed_keys.contains("\\-\n"), "no line ends within an option");
     assert_eq!(place.synod(&["--version"]).good(), concat!("synod ", env!("CARGO_PKG_VERSION"), "\n"));
 }
+
+#[test]
+fn an_answer_does_not_take_a_value_with_a_colon_for_an_entry() {
+    for (protocol, question) in
+        [("paxos", "decided n2"), ("multi-paxos", "decided n2"), ("active", "executed n2")]
+    {
+        let script = format!("cluster {protocol}\nrequest n1 12:30\nsettle\nshow why {question}\n");
+        let answer = Place::new().fed(&["play", "--quiet", "-"], &script).good();
+        assert!(answer.contains("12:30") && !answer.contains("term 12"), "{answer}");
+    }
+}

@@ -345,3 +345,24 @@ fn the_messages_that_the_user_drops_get_a_slide() {
     );
     assert!(slides.len() == 5 && caption(&slides[3]).contains("dropped"), "{}", slides[3]);
 }
+
+#[test]
+fn a_screen_reader_gets_a_value_with_a_colon_as_it_is() {
+    let place = crate::commands::Place::new();
+    for (protocol, show, start, entry) in [
+        ("paxos", r#""accepted","decided""#, "", "1.n1 12:30;"),
+        ("paxos", r#""decided""#, "", " 12:30;"),
+        ("multi-paxos", r#""accepted""#, "", " 12:30;"),
+        ("raft", r#""log""#, r#""timeout n1","settle","#, "t1 12:30;"),
+    ] {
+        let lesson = include_str!("../fixtures/colon.toml")
+            .replace("protocol = \"paxos\"", &format!("protocol = \"{protocol}\""))
+            .replace(r#""promised","accepted","decided""#, show)
+            .replace("start = [", &format!("start = [{start}"));
+        place.write("colon.TOML", lesson);
+        place.synod(&["page", "colon.TOML", "-o", "colon.html"]).good();
+
+        let page = place.read("colon.html");
+        assert!(page.contains(entry) && !page.contains("t12 30"), "{protocol}: {show}");
+    }
+}

@@ -371,7 +371,8 @@ pub(super) fn alt_text(diagram: &Diagram, state: &BoardState, catalog: &MessageC
     for card in &diagram.cards {
         let mut parts = vec![card.id.to_string(), card.role_text(catalog)];
         parts.extend(card.facts(catalog));
-        parts.extend(card.entries().into_iter().map(|entry| format!("{} {}", entry.head, entry.text)));
+        let entries = card.entries_under(&diagram.columns);
+        parts.extend(entries.into_iter().map(|entry| format!("{} {}", entry.head, entry.text)));
         parts.retain(|part| !part.trim().is_empty());
         descriptions.push(parts.join(" "));
     }

@@ -3,7 +3,7 @@
 //! A *card* is the box that shows one node, and its *entries* are the log below it. Its *main number* is a value without
 //! a name, such as the balance of an account.
 
-use crate::diagram::contents::{Card, CardLine, Cell};
+use crate::diagram::contents::{Card, CardLine, Cell, TableColumn};
 use crate::i18n::MessageCatalog;
 use crate::model::{Activity, NOTHING, text::number};
 
@@ -23,12 +23,43 @@ pub struct EntryLabel {
     pub done: bool,
 }
 
+/// What a cell has before its value and a colon. The value may contain colons too, so the text alone does not tell.
+#[derive(Clone, Copy)]
+enum Prefix {
+    Term,
+    Ballot,
+    Nothing,
+}
+
+impl Prefix {
+    fn of(column: &TableColumn) -> Prefix {
+        let field = column.word;
+        match (field, column.index) {
+            ("log", Some(_)) => Prefix::Term,
+            // The slots of Multi-Paxos have the same name, but hold only values.
+            ("accepted", None) => Prefix::Ballot,
+            _ => Prefix::Nothing,
+        }
+    }
+
+    /// The likely prefix of a cell whose column is unknown.
+    fn guess(cell: &Cell) -> Prefix {
+        match cell.text.split_once(':') {
+            Some((head, _)) if head.parse::<u64>().is_ok() => Prefix::Term,
+            Some(_) => Prefix::Ballot,
+            None => Prefix::Nothing,
+        }
+    }
+}
+
 impl EntryLabel {
-    /// Splits the text of a cell, such as `2:+50` or `1.n3:X`, at its colon.
-    fn of(cell: &Cell) -> EntryLabel {
-        let (head, text) = cell.text.split_once(':').unwrap_or(("", &cell.text));
-        let is_term = head.parse::<u64>().is_ok();
-        let head = if is_term { format!("t{head}") } else { head.into() };
+    /// Splits the text of a cell, such as `2:+50` or `1.n3:X`, after its prefix.
+    fn of(cell: &Cell, prefix: Prefix) -> EntryLabel {
+        let (head, text) = match (prefix, cell.text.split_once(':')) {
+            (Prefix::Term, Some((term, command))) => (format!("t{term}"), command),
+            (Prefix::Ballot, Some((ballot, value))) => (ballot.into(), value),
+            (Prefix::Nothing, _) | (_, None) => (String::new(), cell.text.as_str()),
+        };
         EntryLabel { head, text: text.into(), hue: cell.hue, done: cell.done }
     }
 
@@ -87,10 +118,17 @@ impl Card {
     }
 
     /// The node's entries. A decided value that equals the previous entry marks that entry instead of being
-    /// repeated.
+    /// repeated. A card does not know its columns, so a value such as `12:30` is taken for an entry of term 12.
     pub fn entries(&self) -> Vec<EntryLabel> {
+        self.entries_under(&[])
+    }
+
+    /// Like [`Card::entries`], but exact, given the columns of the card's diagram.
+    pub(crate) fn entries_under(&self, columns: &[TableColumn]) -> Vec<EntryLabel> {
         let mut labels: Vec<EntryLabel> = Vec::new();
-        for label in self.row.iter().map(EntryLabel::of) {
+        for (index, cell) in self.row.iter().enumerate() {
+            let prefix = columns.get(index).map_or_else(|| Prefix::guess(cell), Prefix::of);
+            let label = EntryLabel::of(cell, prefix);
             match labels.last_mut() {
                 Some(previous) if label.repeats(previous) => previous.done = true,
                 _ => labels.push(label),
