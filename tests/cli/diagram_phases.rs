@@ -7,6 +7,7 @@ use crate::common::random::Numbers;
 use crate::common::tier::by_tier;
 use crate::diagram::{attempt, diagram, svg_parts};
 use std::collections::BTreeSet;
+use std::ops::Range;
 use synod::catalog::PROTOCOLS;
 use synod::session::Session;
 
@@ -152,6 +153,40 @@ fn in_random_runs_every_row_keeps_its_arrows_and_has_its_label_above_them() {
         }
     }
     assert!(arrows > 20, "{arrows}");
+}
+
+/// The pixels that a label covers from left to right, at 6 for a character, and its baseline.
+fn extent_of(label: &str) -> (Range<f32>, f32) {
+    let text = label.split(['>', '<']).nth(2).unwrap();
+    let width = 6.0 * text.chars().count() as f32;
+    let shares = [("anchor=\"middle", 0.5), ("anchor=\"end", 1.0)];
+    let share_before =
+        shares.iter().find(|(anchor, _)| label.contains(anchor)).map_or(0.0, |(_, share)| *share);
+
+    let left = numbers(label, "x")[0] - share_before * width;
+    (left..left + width, numbers(label, "y")[0])
+}
+
+#[test]
+fn no_two_labels_overlap() {
+    const FONT_SIZE: f32 = 14.0;
+    let mut random = Numbers(12);
+    let mut scripts = vec![include_str!("../fixtures/crowded-labels.synod").to_string()];
+    for protocol in ["raft", "paxos", "multi-paxos"].repeat(by_tier(1, 30)) {
+        scripts.push(random_script(protocol, &mut random));
+    }
+
+    for script in scripts {
+        let svg = diagram(&script, &WITH_LOGS);
+        let labels: Vec<_> = svg.lines().filter(|line| line.contains("aria-hidden")).map(extent_of).collect();
+        assert!(!labels.is_empty(), "{script}");
+        for (index, (lower, lower_y)) in labels.iter().enumerate() {
+            for (upper, upper_y) in &labels[..index] {
+                let is_beside = upper.end <= lower.start || lower.end <= upper.start;
+                assert!(is_beside || lower_y - upper_y > FONT_SIZE, "at y = {lower_y}:\n{script}");
+            }
+        }
+    }
 }
 
 #[test]

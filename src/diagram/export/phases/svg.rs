@@ -13,7 +13,7 @@ use crate::diagram::sequence::svg::{
 };
 use crate::i18n::MessageCatalog;
 use crate::model::NodeId;
-use grid::{Grid, LABEL_GAP, MARK_WIDTH, PlacedLabel};
+use grid::{Grid, LABEL_GAP, MARK_WIDTH, PlacedLabel, separate_labels};
 use std::ops::Range;
 
 mod grid;
@@ -128,7 +128,10 @@ impl<'a> Layout<'a> {
         let fixed_height = HEADER_HEIGHT + 2.0 * FOOT_MARGIN;
         let row_height = ((SLIDE_HEIGHT - fixed_height) / rows).floor().clamp(MIN_ROW_HEIGHT, ROW_HEIGHT);
         let size = (width, fixed_height + rows * row_height);
-        Layout { grid, labels: place_labels(grid), results_start, row_height, legend, size }
+
+        let mut labels = place_labels(grid);
+        separate_labels(&mut labels, row_height);
+        Layout { grid, labels, results_start, row_height, legend, size }
     }
 
     fn draw_row(&self, canvas: &mut Canvas, shapes: &Shapes, label: Option<&PlacedLabel<'_>>, y: f32) {
@@ -140,10 +143,10 @@ impl<'a> Layout<'a> {
 
         if shapes.subject == Subject::Cluster {
             canvas.line(&[(MARGIN, y), (self.results_start - MARGIN, y)], canvas::DIM, DASHED);
-            if let Some(PlacedLabel { extent, .. }) = label {
+            if let Some(PlacedLabel { extent, lift, .. }) = label {
                 let size = (extent.end - extent.start + 2.0 * LABEL_GAP, BOX_HEIGHT);
                 canvas.rectangle(
-                    (extent.start - LABEL_GAP, y - BOX_HEIGHT / 2.0),
+                    (extent.start - LABEL_GAP, y - lift - BOX_HEIGHT / 2.0),
                     size,
                     canvas::PAPER,
                     "none",

@@ -16,6 +16,8 @@ const CLEARANCE: f32 = 4.0;
 /// How far a label is above its arrow, and how far if it must also clear the marks at the arrow's ends.
 const LABEL_LIFT: f32 = 10.5;
 const OVERHANG_LIFT: f32 = 13.0;
+/// The least distance between the middles of two labels, one above the other.
+const LINE_HEIGHT: f32 = 16.0;
 /// The distance from the first lane to the last that leaves room for the results on a slide.
 const LANES_WIDTH: f32 = 720.0;
 /// The least and the greatest usual distance between two lanes.
@@ -135,6 +137,18 @@ impl Grid {
 
     fn walls(self, shapes: &Shapes) -> impl Iterator<Item = f32> {
         shapes.walls.iter().map(move |wall| self.x(*wall))
+    }
+}
+
+/// Raises each label that would touch the one in the next row, as one beside a mark does above that of an arrow.
+pub(super) fn separate_labels(labels: &mut [Option<PlacedLabel<'_>>], row_height: f32) {
+    for row in (1..labels.len()).rev() {
+        if let [Some(upper), Some(lower)] = &mut labels[row - 1..=row]
+            && upper.extent.start < lower.extent.end
+            && lower.extent.start < upper.extent.end
+        {
+            upper.lift = upper.lift.max(lower.lift + LINE_HEIGHT - row_height);
+        }
     }
 }
 
