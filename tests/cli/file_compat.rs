@@ -1,6 +1,6 @@
 //! Files of versions 0.2.0 (commit `bf05e922`), 0.6.0 (`164cae70`), 0.7.0 (`96775ffb`), 0.8.0 (`a71dec76`), 0.9.0
-//! (`fd04b106`) and 0.10.0 (`153b8d8f`), and the names of 0.2.0: they can still be opened, and mean the same. Those releases
-//! wrote the files in `tests/fixtures`. Never regenerate them, because users have such files.
+//! (`fd04b106`), 0.10.0 (`153b8d8f`) and 0.11.0 (`f0160313`), and the names of 0.2.0: they can still be opened, and mean the
+//! same. Those releases wrote the files in `tests/fixtures`. Never regenerate them, because users have such files.
 
 use crate::commands::Place;
 use crate::common::tier::in_parallel;
@@ -23,7 +23,7 @@ macro_rules! kept {
     };
 }
 
-const VERSIONS: [&str; 6] = ["0.2.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"];
+const VERSIONS: [&str; 7] = ["0.2.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0"];
 
 /// A file that this version wrote.
 fn stored(version: &str, name: &str) -> String {
@@ -57,7 +57,7 @@ fn assert_has_progress(place: &Place, expected: &str) {
 
 #[test]
 fn settings_load_completely() {
-    for (version, is_detailed) in VERSIONS.into_iter().zip([false, true, true, true, true, true]) {
+    for (version, is_detailed) in VERSIONS.into_iter().zip([false, true, true, true, true, true, true]) {
         let place = learner(version);
         let chinese = place.bare().env("LANG", "en_US.UTF-8").arg("progress").output().unwrap();
         assert!(
@@ -75,6 +75,7 @@ fn settings_load_completely() {
 fn edited_tradeoffs_reopen_from_the_settings_and_from_links() {
     assert_tradeoffs_reopen("0.9.0", &["wait-or-not", "data-centers", "short-or-long", "follower-reads"]);
     assert_tradeoffs_reopen("0.10.0", &["three-or-four", "data-centers"]);
+    assert_tradeoffs_reopen("0.11.0", &["three-or-four"]);
 }
 
 fn assert_tradeoffs_reopen(version: &str, ids: &[&str]) {
@@ -259,6 +260,23 @@ fn half_done_missions_of_0_10_need_only_their_remaining_moves() {
     assert_missions_end(&endings, || course_of("0.10.0", "course-progress.toml"));
 }
 
+#[test]
+fn progress_of_0_11_survives_a_save_with_its_answers_exercise_outage_and_missions() {
+    let place = learner("0.11.0");
+    place.synod(&["learn", "--plain", "quorum"]).good();
+    assert_has_progress(&place, &stored("0.11.0", "progress.json"));
+
+    let files = [place.read("state/progress.toml"), stored("0.11.0", "progress.toml")];
+    let [new, old]: [Value; 2] = files.map(|text| toml::from_str(&text).unwrap());
+    assert!(new["lessons"]["quorum"].is_object() && has(&new["lessons"], &old["lessons"]), "{new}");
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn half_done_missions_of_0_11_need_only_their_remaining_moves() {
+    assert_missions_end(&stored("0.11.0", "mission-endings.txt"), || learner("0.11.0"));
+}
+
 /// Each line of `endings` has a stored mission, and the commands that must solve it.
 fn assert_missions_end(endings: &str, stored_files: fn() -> Place) {
     in_parallel(endings.lines().skip(1), |line| {
@@ -400,6 +418,7 @@ fn a_saved_run_replays_to_the_same_states_and_trace_fields() {
         "  43    493 ms",
         "  26    453 ms",
         "  48    753 ms",
+        "  30    724 ms",
     ]) {
         let place = learner(version);
         assert_replays(version, "saved.synod", "saved.trace.jsonl");
@@ -411,8 +430,9 @@ fn a_saved_run_replays_to_the_same_states_and_trace_fields() {
 
 #[test]
 fn every_step_of_a_stored_trace_is_judged() {
-    for (version, steps) in
-        VERSIONS.into_iter().zip(["22 steps", "19 steps", "32 steps", "42 steps", "26 steps", "48 steps"])
+    for (version, steps) in VERSIONS
+        .into_iter()
+        .zip(["22 steps", "19 steps", "32 steps", "42 steps", "26 steps", "48 steps", "26 steps"])
     {
         let verdict = learner(version).synod(&["judge", "saved.trace.jsonl"]).good();
         assert!(verdict.contains(steps), "{verdict}");
