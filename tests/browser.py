@@ -283,7 +283,7 @@ def every_slide(browser: Browser, program: str, folder: pathlib.Path, lessons: S
     faults = []
     for name in lessons:
         file = folder / f"slides-{name}.html"
-        subprocess.run([program, "--lang", "en", "page", name, "-o", file], check=True)
+        subprocess.run([program, "--state-dir", folder, "--lang", "en", "page", name, "-o", file], check=True)
         for language in ["en", "zh"]:
             browser.open(f"{file.as_uri()}#{language}-1")
             faults += [f"{name} {fault}" for fault in browser.run(SLIDE_FAULTS)]
@@ -323,7 +323,7 @@ def main() -> None:
         }
         for name, command in commands.items():
             file = folder / (name + ".html")
-            subprocess.run([program, "--lang", "en", *command, "-o", file], check=True)
+            subprocess.run([program, "--state-dir", folder, "--lang", "en", *command, "-o", file], check=True)
             pages[name] = file.as_uri()
         wants(browser, "reduce")
         for test in [lesson, turn, slides, course, script, phone, handout, address, without_scripts, motion]:

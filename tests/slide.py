@@ -11,7 +11,7 @@ def main() -> None:
     program, picture = sys.argv[1:]
     with browsing() as (browser, folder):
         page = folder / "slides.html"
-        subprocess.run([program, "--lang", "en", "--theme", "light", "page", "paxos-adopt", "-o", page], check=True)
+        subprocess.run([program, "--state-dir", folder, "--lang", "en", "--theme", "light", "page", "paxos-adopt", "-o", page], check=True)
 
         wants(browser, "reduce")
         browser.emulate(PROJECTOR)

@@ -210,7 +210,8 @@ fn decoded(text: &str) -> String {
         .filter_map(value)
         .flat_map(|value| (0..6).rev().map(move |bit| (value >> bit & 1) as u8))
         .collect();
-    let bytes = bits.chunks_exact(8).map(|byte| byte.iter().fold(0, |all, bit| all << 1 | bit)).collect();
+    let (octets, _) = bits.as_chunks::<8>();
+    let bytes = octets.iter().map(|byte| byte.iter().fold(0, |all, bit| all << 1 | bit)).collect();
     String::from_utf8(bytes).unwrap()
 }
 

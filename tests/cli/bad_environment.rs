@@ -1,11 +1,10 @@
 //! Difficult environments: scripts that would write files, endless input, invalid files, and output that no one reads.
 
 use crate::commands::{ELECTION, Place};
-use crate::common::program::{self, ProcessOutput, finish};
+use crate::common::program::{self, ProcessOutput, finish, isolated};
 #[cfg(unix)]
 use crate::common::pty;
 use crate::common::tier::by_tier;
-use std::process::Command;
 #[cfg(unix)]
 use synod::storage::settings::Settings;
 
@@ -71,8 +70,9 @@ fn file_errors_are_reported_in_the_users_language() {
     let place = Place::new();
     let said = program::run(&place.path("state"), &place.path("."), "zh", &["play", "."], "").refused();
     assert_eq!(said, "synod: 无法读取 .：该路径是目录。\n");
-    let mut command = Command::new(env!("CARGO_BIN_EXE_synod"));
+    let mut command = isolated(env!("CARGO_BIN_EXE_synod"));
     command.args(["--lang", "en", "rules", "raft"]).env("SYNOD_STATE_DIR", "");
+    command.envs(["HOME", "XDG_STATE_HOME", "APPDATA"].map(|name| (name, place.path("home"))));
     ProcessOutput::of(command.output().unwrap()).good();
 }
 
@@ -101,7 +101,7 @@ fn a_plain_lesson_stops_asking_when_its_output_is_closed() {
     for lesson in ["quorum --task rooms", "raft-replicate"] {
         let state = tempfile::tempdir().unwrap();
         let pipeline = format!("yes junk | \"$0\" learn {lesson} --plain | head -n 100");
-        let mut command = Command::new("sh");
+        let mut command = isolated("sh");
         command.args(["-c", &pipeline, env!("CARGO_BIN_EXE_synod")]).env("SYNOD_STATE_DIR", state.path());
         command.env("LC_ALL", "C").stdout(std::process::Stdio::piped());
         assert_eq!(finish(command, "").out.lines().count(), 100, "{lesson}");
@@ -137,7 +137,7 @@ fn a_pipe_instead_of_the_settings_file_does_not_block() {
     let place = tempfile::tempdir().unwrap();
     let settings = || Settings::read(Some(place.path().into()));
     let pipe = place.path().join("settings.toml");
-    assert!(Command::new("mkfifo").arg(&pipe).status().unwrap().success());
+    assert!(std::process::Command::new("mkfifo").arg(&pipe).status().unwrap().success());
     assert_eq!(settings().theme(), None);
     settings().remember_theme("light");
     assert_eq!(settings().theme(), Some("light"));

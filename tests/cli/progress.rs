@@ -1,7 +1,8 @@
 //! `synod progress` in the real program: its output, what it deletes, and that it loses nothing else.
 
+use crate::common::program::isolated;
 use std::path::PathBuf;
-use std::process::{Command, Output, Stdio};
+use std::process::{Output, Stdio};
 use synod::lesson::library::library;
 use synod::progress::record::{LessonRecord, Progress};
 use synod::progress::store::ProgressStore;
@@ -46,9 +47,9 @@ impl Place {
     }
 
     fn run(&self, language: &str, arguments: &[&str]) -> Output {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_synod"));
+        let mut command = isolated(env!("CARGO_BIN_EXE_synod"));
         command.current_dir(self.0.path());
-        command.env_remove("SYNOD_STATE_DIR").stdin(Stdio::null());
+        command.stdin(Stdio::null());
         command.arg("--state-dir").arg(self.0.path()).args(["--lang", language, "progress"]).args(arguments);
         command.output().unwrap()
     }

@@ -1,9 +1,10 @@
 //! Progress only grows: with two programs running at once, and when another file is imported.
 
+use crate::common::program::isolated;
 use crossterm::event::{KeyCode, KeyEvent};
 use proptest::prelude::*;
 use std::path::Path;
-use std::process::{Command, Output};
+use std::process::Output;
 use synod::i18n::Language;
 use synod::lesson::library;
 use synod::progress::record::{LessonRecord, Progress};
@@ -17,7 +18,7 @@ const OTHER: &str = include_str!("../fixtures/progress/take-other.toml");
 const LESSON: &str = "one-server";
 
 fn progress(folder: &Path, arguments: &[&str]) -> Output {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_synod"));
+    let mut command = isolated(env!("CARGO_BIN_EXE_synod"));
     command.current_dir(folder).arg("--state-dir").arg(folder).args(["--lang", "en", "progress"]);
     command.args(arguments).output().unwrap()
 }

@@ -29,13 +29,40 @@ impl ProcessOutput {
     }
 }
 
-/// The program in a folder, with separate state, and without the language and colours of the environment.
-pub fn bare(state: &Path, folder: &Path) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_synod"));
-    for name in ["LC_ALL", "LC_MESSAGES", "LC_CTYPE", "LANGUAGE", "NO_COLOR", "SYNOD_STATE_DIR"] {
+/// The variables that change synod's mode, language, appearance or state folder. No test inherits them.
+pub const VARIABLES: [&str; 16] = [
+    "LANG",
+    "LANGUAGE",
+    "LC_ALL",
+    "LC_CTYPE",
+    "LC_MESSAGES",
+    "TERM",
+    "TMUX",
+    "COLORTERM",
+    "COLUMNS",
+    "LINES",
+    "NO_COLOR",
+    "NO_MOTION",
+    "RUST_BACKTRACE",
+    "SYNOD_CATALOG_DIR",
+    "SYNOD_REQUIRE_ARGUMENTS",
+    "SYNOD_STATE_DIR",
+];
+
+/// synod, or a shell that starts it, in English and without the [`VARIABLES`]. The caller must name a state folder.
+pub fn isolated(program: &str) -> Command {
+    let mut command = Command::new(program);
+    for name in VARIABLES {
         command.env_remove(name);
     }
-    command.env("LANG", LOCALE).env("SYNOD_REQUIRE_ARGUMENTS", "1");
+    command.env("LANG", LOCALE);
+    command
+}
+
+/// The [isolated] program in a folder, with separate state.
+pub fn bare(state: &Path, folder: &Path) -> Command {
+    let mut command = isolated(env!("CARGO_BIN_EXE_synod"));
+    command.env("SYNOD_REQUIRE_ARGUMENTS", "1");
     command.current_dir(folder).arg("--state-dir").arg(state);
     command.stdout(Stdio::piped()).stderr(Stdio::piped());
     command

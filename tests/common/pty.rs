@@ -116,18 +116,7 @@ impl Terminal {
         let pair = native_pty_system().openpty(size((120, 36))).unwrap();
         let cooked = modes(&*pair.master);
         let mut command = CommandBuilder::new(program);
-        for name in [
-            "LC_ALL",
-            "LC_MESSAGES",
-            "LC_CTYPE",
-            "LANGUAGE",
-            "NO_COLOR",
-            "NO_MOTION",
-            "COLORTERM",
-            "TMUX",
-            "SYNOD_STATE_DIR",
-            "RUST_BACKTRACE",
-        ] {
+        for name in super::program::VARIABLES {
             command.env_remove(name);
         }
         command.env("LANG", super::program::LOCALE);

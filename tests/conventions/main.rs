@@ -6,6 +6,7 @@ mod architecture;
 mod catalog_keys;
 mod chinese_terms;
 mod computed_keys;
+mod environment;
 #[path = "../common/folders.rs"]
 mod folders;
 mod import_cycles;

@@ -5,12 +5,12 @@
 
 use super::{pages, root};
 use crate::commands::Place;
-use crate::common::program::{ProcessOutput, finish};
+use crate::common::program::{ProcessOutput, finish, isolated};
 use crate::common::pty::{CTRL_C, Terminal};
 use crate::common::tier::{FULL, in_parallel};
 use crate::progress_class::own_lesson;
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 /// Commands whose exit status 1 is a verdict and not an error.
 const VERDICTS: [&str; 5] = ["judge", "linearizable", "search", "try", "what-if"];
@@ -26,8 +26,10 @@ struct Block<'a> {
 
 fn blocks(page: &str) -> Vec<Block<'_>> {
     let parts: Vec<&str> = page.split("```").collect();
-    let pairs = parts.chunks_exact(2).map(|pair| (pair[0].trim_end(), pair[1].split_once('\n').unwrap()));
+    let (pairs, _) = parts.as_chunks::<2>();
     pairs
+        .iter()
+        .map(|[before, block]| (before.trim_end(), block.split_once('\n').unwrap()))
         .map(|(before, (language, code))| Block {
             language,
             code,
@@ -60,8 +62,8 @@ fn environment(place: &Place) -> [(&'static str, String); 3] {
 }
 
 fn shell(place: &Place, line: &str) -> ProcessOutput {
-    let mut command = Command::new("sh");
-    command.args(["-c", line]).current_dir(place.path("")).envs(environment(place)).env_remove("LANGUAGE");
+    let mut command = isolated("sh");
+    command.args(["-c", line]).current_dir(place.path("")).envs(environment(place));
     command.stdout(Stdio::piped()).stderr(Stdio::piped());
     finish(command, "")
 }

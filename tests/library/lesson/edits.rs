@@ -1,6 +1,7 @@
 //! A valid lesson with all features, single changes to it, and the mistakes that the checker reports.
 
-use std::process::{Command, Output};
+use crate::common::program::isolated;
+use std::process::Output;
 use synod::lesson::check;
 use synod::lesson::file::Fault;
 
@@ -36,7 +37,7 @@ pub fn run(files: &[(&str, &str)], arguments: &[&str]) -> (Option<i32>, String, 
         std::fs::create_dir_all(path.parent().unwrap()).unwrap();
         std::fs::write(path, text).unwrap();
     }
-    let mut command = Command::new(env!("CARGO_BIN_EXE_synod"));
+    let mut command = isolated(env!("CARGO_BIN_EXE_synod"));
     command.args(["check", "--state-dir", "state", "--lang", "en"]).args(arguments);
     let Output { status, stdout, stderr } = command.current_dir(folder.path()).output().unwrap();
     (status.code(), String::from_utf8(stdout).unwrap(), String::from_utf8(stderr).unwrap())

@@ -1,8 +1,9 @@
 //! Expressions that would run forever, fill the memory or overflow the stack are refused or answered at once, wherever
 //! expressions are allowed; so are similar commands.
 
+use crate::common::program::isolated;
 use crate::common::tier::{is_in_time, sample};
-use std::process::{Command, Output};
+use std::process::Output;
 use std::time::{Duration, Instant};
 use synod::catalog::{self, Setup};
 use synod::expr::{MAX_BYTES, MAX_TOKENS};
@@ -335,7 +336,7 @@ fn commands_and_searches_fail_or_finish_at_once() {
 fn synod(folder: &tempfile::TempDir, arguments: &[&str]) -> (Output, Duration) {
     let start = Instant::now();
     let program = env!("CARGO_BIN_EXE_synod");
-    let mut command = Command::new(if cfg!(unix) { "sh" } else { program });
+    let mut command = isolated(if cfg!(unix) { "sh" } else { program });
     if cfg!(unix) {
         let limited = format!("ulimit -v {MEMORY} 2>/dev/null; exec \"$@\"");
         command.args(["-c", &limited, "sh", program]);
