@@ -299,6 +299,11 @@ impl LineReader {
             None => None,
         };
 
+        if let Some(line) = first_line.as_ref().filter(|_| named.is_none() && !self.is_interactive) {
+            let lines = self.whole_text.as_deref().unwrap_or_default().lines();
+            incidents::check_first_command(line, lines).map_err(|error| self.fail(error.at(1).into()))?;
+        }
+
         let mut setup = match named {
             Some(entry) => Setup::new(entry),
             None => Setup::new(self.protocol_of(cluster.as_ref())?),

@@ -89,10 +89,24 @@ fn parse_in_newest<'a>(runs: &'a [Session], line: &str) -> Option<(&'a Session, 
     None
 }
 
+/// Fails if the first command of a script is at fault for not being `cluster`: it is no command at all, or one of the
+/// other lines is the `cluster` command.
+pub(crate) fn check_first_command(line: &str, mut others: std::str::Lines<'_>) -> Result<(), Diagnostic> {
+    let is_cluster = |line: &str| !matches!(parse::parse_cluster(line), Ok(None));
+    let word = line.split_whitespace().next().unwrap_or_default();
+    if !is_cluster(line) && (parse::stored_verb(word).is_none() || others.any(is_cluster)) {
+        return Err(Diagnostic::word("error.before-cluster", word));
+    }
+    Ok(())
+}
+
 /// Consumes the first command of a script, which must be `cluster`, and starts a session with that setup.
 fn start_session(lines: &mut std::str::Lines<'_>) -> Result<Session, Diagnostic> {
     let cluster = match lines.find(|line| !parse::is_blank(line)) {
-        Some(line) => parse::parse_cluster(line)?.unwrap_or_default(),
+        Some(line) => {
+            check_first_command(line, lines.clone())?;
+            parse::parse_cluster(line)?.unwrap_or_default()
+        }
         None => ClusterCommand::default(),
     };
 

@@ -388,7 +388,7 @@ fn a_script_that_cannot_start_is_rejected_with_its_location() {
         (b"crash n1", "synod: ", "does not specify a protocol"),
         (b"", "synod: ", "does not specify a protocol"),
         (b"\xff", "s:1:1: ", "UTF-8"),
-        (b"\x00\x01", "synod: ", ""),
+        (b"\x00\x01", "s:1:1: ", "its first command"),
     ];
     let place = Place::new();
     place.write("kept", "old");

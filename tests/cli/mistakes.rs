@@ -284,3 +284,22 @@ fn without_a_terminal_no_command_that_needs_one_is_suggested() {
         assert!(said.contains("needs a terminal") && !said.contains("Try:"), "{said}");
     }
 }
+
+#[test]
+fn a_wrong_line_in_place_of_the_cluster_command_is_named() {
+    let place = Place::new();
+    for (script, line, word) in [
+        ("// my run\ncluster paxos\npropose n1 tea\n", 1, "`//`"),
+        ("# my run\n\nclustr paxos\n", 3, "`clustr`"),
+        ("kill n1\ncluster raft\n", 1, "`kill`"),
+    ] {
+        place.write("run.synod", script);
+        for command in ["play", "diagram", "page"] {
+            let error = place.synod(&[command, "run.synod"]).refused();
+            assert!(error.starts_with(&format!("run.synod:{line}:")) && error.contains(word), "{error}");
+        }
+
+        let error = synod::session::Session::from_script(script).err().unwrap().to_string();
+        assert!(error.contains(word), "{error}");
+    }
+}
