@@ -22,7 +22,8 @@
 //! advance together, which keeps an external server busy.
 
 use crate::catalog::Setup;
-use crate::model::{Diagnostic, UiText, Violation};
+use crate::model::{Config, Diagnostic, Profile, UiText, Violation};
+use crate::protocol::news::elects_by_ballot;
 use crate::sim::tasks::{self, Task};
 use plan::{Variant, VariantRun};
 use run::Context;
@@ -169,6 +170,11 @@ impl Shared {
     }
 }
 
+/// The episodes start the ballots of Multi-Paxos with requests. With elections, they would try almost nothing.
+pub(crate) fn check_supported(profile: &Profile, config: &Config) -> Result<(), UiText> {
+    if elects_by_ballot(profile, config) { Err(UiText::plain("what-if.no-elections")) } else { Ok(()) }
+}
+
 /// A search for both verdicts. It works only during [`WhatIf::advance`]; to cancel it, drop it.
 pub(crate) struct WhatIf {
     shared: Arc<Shared>,
@@ -184,6 +190,8 @@ impl WhatIf {
     /// Prepares the search for a setup's protocol, options, injected bugs and external server. Runs start from empty
     /// disks, whatever initial state the setup has.
     pub(crate) fn new(setup: &Setup, budget: Budget) -> Result<WhatIf, Diagnostic> {
+        check_supported(setup.profile(), &setup.config).map_err(Diagnostic::new)?;
+
         let context = Arc::new(Context {
             checks_steps: budget.checks_steps,
             has_retries: budget.retries || plan::has_retries(setup, &[]),

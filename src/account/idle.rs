@@ -4,14 +4,14 @@
 //! step may have changed and sent, and that is enough to tell.
 
 use crate::history::timeline::{ChangedFields, Timeline};
-use crate::model::Event;
-use crate::protocol::news::is_rejection;
+use crate::model::{AnyEnvelope, Event};
+use crate::protocol::news::{is_catch_up, is_rejection};
 
 /// A round of heartbeats is a chain of three steps: the timer fires, the heartbeat arrives, and its reply arrives.
 const ROUND_STEPS: usize = 3;
 
-/// Whether a step is part of a round of heartbeats and changes nothing. A rejection counts as a change, and so does a
-/// message that the user drops.
+/// Whether a step is part of a round of heartbeats and changes nothing. A rejection counts as a change, and so do a
+/// request to catch up and a message that the user drops.
 pub(crate) fn is_idle(timeline: &Timeline<'_>, step: u64) -> bool {
     let Some(moment) = timeline.moment(step) else { return false };
     let summary = &moment.mark;
@@ -22,7 +22,7 @@ pub(crate) fn is_idle(timeline: &Timeline<'_>, step: u64) -> bool {
 
     let is_routine = match moment.event {
         Event::Fire(..) => true,
-        Event::Deliver(_) => summary.sent.iter().all(|reply| !is_rejection(&**reply)),
+        Event::Deliver(_) => summary.sent.iter().all(|reply| !reports_trouble(&**reply)),
         // The network has dropped the message, and not the user.
         Event::Drop(_) => moment.scheduled,
         _ => false,
@@ -30,7 +30,11 @@ pub(crate) fn is_idle(timeline: &Timeline<'_>, step: u64) -> bool {
     if !is_routine || !follows_heartbeat(timeline, step) {
         return false;
     }
-    timeline.message(step).is_none_or(|message| !is_rejection(&**message))
+    timeline.message(step).is_none_or(|message| !reports_trouble(&**message))
+}
+
+fn reports_trouble(message: &dyn AnyEnvelope) -> bool {
+    is_rejection(message) || is_catch_up(message)
 }
 
 /// Whether a step is a heartbeat timer, or acts on a heartbeat or on the reply to one.

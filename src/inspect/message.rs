@@ -136,7 +136,9 @@ fn title(message: &dyn AnyEnvelope, receivers: NodeSet, catalog: &MessageCatalog
     let script_name = message.kind().script_name();
     let (key, request) = match script_name.strip_suffix("-reply") {
         Some(request) => ("inspect.reply-title", request),
-        None if is_heartbeat(message) => ("inspect.heartbeat-title", script_name),
+        None if is_heartbeat(message) && script_name != "heartbeat" => {
+            ("inspect.heartbeat-title", script_name)
+        }
         None => ("inspect.message-title", script_name),
     };
 

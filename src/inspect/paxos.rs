@@ -4,8 +4,11 @@ use super::message::{Comparison, number};
 use super::node::read;
 use super::{Guide, Variable};
 use crate::model::labels::NO_OP;
-use crate::model::{AnyEnvelope, Ballot, Datum, Field, MAX_NODES, NodeFacts, NodeId, NodeSet, Selector};
-use crate::protocol::multi_paxos::fields as multi;
+use crate::model::{
+    Activity, AnyEnvelope, Ballot, Datum, Field, MAX_NODES, NodeFacts, NodeId, NodeSet, Selector,
+};
+use crate::protocol::multi_paxos::message::HEARTBEAT;
+use crate::protocol::multi_paxos::{MultiPaxos, fields as multi};
 use crate::protocol::paxos::message::{ACCEPTED, PREPARE, PROMISE, PROPOSE, REFUSE};
 use crate::protocol::paxos::roles::Role;
 use crate::protocol::paxos::{Paxos, fields as single};
@@ -90,6 +93,9 @@ fn volatile_multi(node: &NodeFacts) -> Vec<Variable> {
         ("inspect.name.round-seen", &multi::SEEN),
     ];
     let mut variables = vec![Variable::new("inspect.name.own-ballot", proposer_part(node, "ballot"))];
+    if node.of::<MultiPaxos>().has_elections() && node.activity() == Activity::Rests {
+        variables.extend(read(node, &[("inspect.name.known-leader", &multi::LEADER)]));
+    }
     variables.extend(read(node, &others));
     variables
 }
@@ -147,7 +153,7 @@ fn compare_ballot(message: &dyn AnyEnvelope, receiver: &NodeFacts) -> Option<Com
     let ballot = as_ballot(message.field("ballot"))?;
     let kind = message.kind();
 
-    if [&PREPARE, &PROPOSE].contains(&kind) {
+    if [&PREPARE, &PROPOSE, &HEARTBEAT].contains(&kind) {
         let promised = as_ballot(receiver.field("promised"));
         let own = Comparison::with("field.promise", promised);
         return Some(match promised.map(|promised| ballot.cmp(&promised)) {

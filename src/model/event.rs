@@ -54,6 +54,11 @@ impl Timer {
         self.only.is_some()
     }
 
+    /// Returns whether it exists in this configuration.
+    pub(crate) fn is_used(&self, config: &Config) -> bool {
+        self.only.is_none_or(|option| !config.is(option, option.default_value()))
+    }
+
     /// Returns the range from which its timeouts are drawn, in virtual milliseconds.
     pub(crate) fn timeout_range(&self, config: &Config) -> RangeInclusive<u64> {
         (self.patience)(config)

@@ -179,6 +179,11 @@ impl Facts {
         self.profile.has_leaders()
     }
 
+    /// Returns whether a majority replaces a silent leader without being asked to.
+    pub(crate) fn holds_elections(&self) -> bool {
+        self.has_leaders() || (self.decides_by_majority() && self.profile.has_heartbeats(&self.config))
+    }
+
     /// Returns the nodes that are down.
     pub fn down(&self) -> NodeSet {
         self.nodes.iter().filter(|node| !node.up).map(|node| node.id).collect()

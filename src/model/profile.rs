@@ -168,6 +168,11 @@ impl Profile {
         self.facts.iter().any(|fact| fact.name.name == "led")
     }
 
+    /// Returns whether a leader sends heartbeats in this configuration.
+    pub(crate) fn has_heartbeats(&self, config: &Config) -> bool {
+        self.timers.iter().any(|timer| timer.is_heartbeat() && timer.is_used(config))
+    }
+
     /// Iterates over the injected bugs. A bug that affects several rules appears once.
     pub fn bugs(&self) -> impl Iterator<Item = &'static InjectedBug> {
         let mut seen = BugSet::default();

@@ -9,9 +9,10 @@
 //! no later slot can be executed either, so the leader fills it with a no-op. From then on each command needs phase 2
 //! only, in the next free slot.
 //!
-//! Slots may be decided in any order, and are [executed](replica) in sequence. There is no election, and there may be
-//! two leaders. That costs messages, but not safety: an acceptor refuses the lower ballot, and a refused proposer stops
-//! leading.
+//! Slots may be decided in any order, and are [executed](replica) in sequence. There may be two leaders. That costs
+//! messages, but not safety: an acceptor refuses the lower ballot, and a refused proposer stops leading.
+//!
+//! By default, a node starts a ballot when a client needs one. With [`elections`], it does so when the leader falls silent.
 
 use crate::model::overview::{Overview, Source};
 use crate::model::{
@@ -28,6 +29,7 @@ use std::sync::Arc;
 mod acceptor;
 mod bugs;
 mod catch_up;
+pub(crate) mod elections;
 pub mod fields;
 mod given;
 pub mod guarantees;
@@ -45,8 +47,18 @@ pub use proposer::Proposer;
 /// The description of Multi-Paxos for the layers above.
 pub static PROFILE: Profile = Profile {
     name: "multi-paxos",
-    kinds: &[&PREPARE, &message::PROMISE, &PROPOSE, &ACCEPTED, &DECIDE, &REFUSE, &message::LEARN],
-    timers: &[&RETRY],
+    kinds: &[
+        &PREPARE,
+        &message::PROMISE,
+        &PROPOSE,
+        &ACCEPTED,
+        &DECIDE,
+        &REFUSE,
+        &message::LEARN,
+        &message::HEARTBEAT,
+    ],
+    timers: &[&RETRY, &elections::ELECTION, &elections::HEARTBEAT],
+    choices: &[&elections::ELECTIONS],
     rules: rules::ALL,
     // The shortest counterexample of each injected bug.
     shortest: rules::SHORTEST,
@@ -83,6 +95,7 @@ pub static PROFILE: Profile = Profile {
     why_not: liveness::WHY_NOT,
     // The fields that `why` explains when it is asked about a whole node.
     told: &[&PROMISED, &SLOTS, &fields::DECIDED, &fields::PROPOSER],
+    refuses: |node| node.of::<MultiPaxos>().rejects_requests(),
     ..Profile::PLAIN
 };
 
@@ -170,6 +183,12 @@ pub struct MultiPaxos {
     store: Store,
     /// The requests that have been executed, so that none is executed twice.
     served: replica::Executions,
+    /// Whether [`elections`] are on. Otherwise the fields below stay empty.
+    has_elections: bool,
+    /// The ballot of the last leader that this node has heard from, until it times out.
+    followed: Option<Ballot>,
+    /// How many requests for decisions it has answered, by the node that asked.
+    answers: BTreeMap<NodeId, u64>,
 }
 
 impl Protocol for MultiPaxos {
@@ -191,6 +210,11 @@ impl Protocol for MultiPaxos {
         let disk = OpenDisk { promised: disk.promised, accepted, highest_round: disk.highest_round };
         let mut node = MultiPaxos { id, disk, ..MultiPaxos::default() };
         node.update_log(1);
+
+        node.has_elections = elections::are_on(&PROFILE, &out.world.config);
+        if node.has_elections {
+            out.arm(&elections::ELECTION);
+        }
         node
     }
 
@@ -204,6 +228,8 @@ impl Protocol for MultiPaxos {
                 self.seen_round = self.seen_round.max(message.epoch());
                 self.receive(from, message, out);
             }
+            Input::Timeout(timer, _) if timer.is_heartbeat() => self.handle_heartbeat_timeout(out),
+            Input::Timeout(..) if self.has_elections => self.handle_election_timeout(out),
             Input::Timeout(..) => self.handle_retry_timeout(out),
             Input::Request(command, request) => {
                 self.handle_request(SlotValue { command: Some(command), request, reads: false }, out);
@@ -299,6 +325,14 @@ impl MultiPaxos {
             Message::Promise(ballot, accepted) => self.handle_promise(from, ballot, &accepted, out),
             Message::Learn(after) => self.send_decisions(from, after, &[], out),
             Message::LearnMissing(after, known) => self.handle_learn(from, after, &known, out),
+            Message::Heartbeat { ballot, last_applied, answers } => {
+                if self.accept_heartbeat(from, ballot, out) {
+                    self.ask_if_behind(from, last_applied, answers, out);
+                }
+            }
+            Message::Behind { last_applied, known, answers } => {
+                self.handle_behind(from, last_applied, &known, answers, out);
+            }
             Message::Paxos(slot, message) => match message {
                 Prepare(ballot) => self.handle_prepare(from, ballot, out),
                 Propose(ballot, value) => self.handle_propose(from, slot, (ballot, value), out),

@@ -6,14 +6,17 @@
 //!
 //! This is the only place that classifies messages. A new type of reply needs a row in [`Reply::of`].
 
+use super::multi_paxos::message::{HEARTBEAT, LEARN};
+use super::multi_paxos::{MultiPaxos, elections};
 use super::paxos::message::REFUSE;
 use super::raft::message::{PREVOTE_REPLY, VOTE, VOTE_REPLY};
 use super::two_phase_commit::message::NO;
 use crate::model::overview::Candidacy;
-use crate::model::{Activity, AnyEnvelope, Ballot, Datum, Field, NodeFacts, UiText};
+use crate::model::{Activity, AnyEnvelope, Ballot, Config, Datum, Field, NodeFacts, Profile, Timer, UiText};
 #[cfg(feature = "screen")]
 use crate::model::{Facts, Log};
 
+pub(crate) use super::multi_paxos::elections::are_on as elects_by_ballot;
 pub(crate) use super::raft::explain::members::describe as members;
 pub(crate) use super::raft::explain::status::pending_read;
 
@@ -109,9 +112,36 @@ pub(crate) fn candidacy(message: &dyn AnyEnvelope) -> Option<Candidacy> {
     Some(Candidacy { term: message.epoch(), node })
 }
 
-/// Whether a message is an AppendEntries without entries.
+/// Whether a message is a heartbeat. In Raft, that is an AppendEntries without entries.
 pub(crate) fn is_heartbeat(message: &dyn AnyEnvelope) -> bool {
     matches!(message.field("entries"), Some(Datum::Entries(entries)) if entries.is_empty())
+        || *message.kind() == HEARTBEAT
+}
+
+/// Whether a message asks for decisions that its sender has missed.
+pub(crate) fn is_catch_up(message: &dyn AnyEnvelope) -> bool {
+    *message.kind() == LEARN
+}
+
+/// The timer that does the job of this one. With elections, the election timer of Multi-Paxos replaces its retry timer.
+pub(crate) fn acting_timer(timer: &'static Timer, profile: &Profile, config: &Config) -> &'static Timer {
+    if *timer == super::paxos::RETRY && elects_by_ballot(profile, config) {
+        &elections::ELECTION
+    } else {
+        timer
+    }
+}
+
+/// Whether the heartbeat of a Multi-Paxos leader has news for a node, or is rejected by it.
+pub(crate) fn is_out_of_step(node: &NodeFacts, leader: &NodeFacts) -> Option<bool> {
+    let server = node.any_state().downcast_ref::<MultiPaxos>()?;
+    Some(node.id != leader.id && !server.is_in_step_with(leader.of()))
+}
+
+/// Whether a Multi-Paxos node leads and has proposals that it does not know to be chosen.
+pub(crate) fn has_open_slots(node: &NodeFacts) -> Option<bool> {
+    let server = node.any_state().downcast_ref::<MultiPaxos>()?;
+    Some(server.proposals().is_some_and(|proposals| !proposals.is_empty()))
 }
 
 /// Whether an acknowledgment covers no entry that its leader has yet to commit.

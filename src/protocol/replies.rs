@@ -18,10 +18,22 @@ struct Replies {
 impl Round {
     /// Says which replies the round's node has counted toward the end of a phase.
     #[must_use]
-    pub(crate) fn collecting(mut self, phase: usize, mut tally: Tally, source: &Source<'_>) -> Round {
+    pub(crate) fn collecting(self, phase: usize, tally: Tally, source: &Source<'_>) -> Round {
+        self.collecting_with(NodeSet::default(), phase, tally, source)
+    }
+
+    /// The same if some voters are known to have `agreed`. Refusing a resent request does not undo that.
+    #[must_use]
+    pub(crate) fn collecting_with(
+        mut self,
+        agreed: NodeSet,
+        phase: usize,
+        mut tally: Tally,
+        source: &Source<'_>,
+    ) -> Round {
         let facts = source.facts;
         let replies = Replies::to(&tally, source);
-        let possible = tally.voters.all().without(replies.refused);
+        let possible = tally.voters.all().without(replies.refused.without(agreed));
         tally.is_beaten |= facts.rules_hold() && !tally.voters.is_quorum(possible);
 
         if !replies.answered.is_empty() {

@@ -24,6 +24,7 @@ use super::plan::SearchPlan;
 use super::{Bounds, Event, Search, SearchEnd, ask_proposers, default_bounds, with_limits};
 use crate::expr::CompiledExpr;
 use crate::model::{Diagnostic, MAX_NODES, NodeSet, Profile};
+use crate::protocol::news::elects_by_ballot;
 use crate::sim::Simulation;
 use crate::what_if;
 
@@ -67,11 +68,22 @@ pub fn dead_end_bounds(profile: &'static Profile) -> Bounds {
     with_limits(bounds, timer_limits, profile)
 }
 
+/// Like [`dead_end_bounds`], with the options of a cluster. An elected leader of Multi-Paxos needs a heartbeat to resend its
+/// proposals.
+pub(super) fn dead_end_bounds_of(cluster: &dyn Simulation) -> Bounds {
+    let bounds = dead_end_bounds(cluster.profile());
+    if elects_by_ballot(cluster.profile(), cluster.config()) {
+        Bounds { heartbeats: Some(1), ..bounds }
+    } else {
+        bounds
+    }
+}
+
 /// Like [`dead_end_bounds`], for a given state. If work is pending, clients may send as many requests as in the
 /// outlook, because a leader may need a new command to commit earlier ones.
 pub fn dead_end_bounds_from(from: &dyn Simulation) -> Bounds {
     let profile = from.profile();
-    let mut bounds = ask_proposers(dead_end_bounds(profile), from.config());
+    let mut bounds = ask_proposers(dead_end_bounds_of(from), from.config());
     if has_work_in_flight(from) || has_pending_request(from) {
         let outlook_bounds = with_limits(bounds, profile.purpose.outlook, profile);
         bounds.requests = outlook_bounds.requests;

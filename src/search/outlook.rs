@@ -11,10 +11,11 @@
 //!
 //! Values that no client has requested yet are not considered.
 
+use super::dead_end::dead_end_bounds_of;
 use super::outage::{self, Outage};
 use super::{
     Background, Bounds, Event, Exploration, Reads, SearchEnd, SearchGoal, SearchProgress, Targets,
-    ask_proposers, dead_end_bounds, highest_epoch, with_limits,
+    ask_proposers, highest_epoch, with_limits,
 };
 use crate::history::History;
 use crate::model::{Diagnostic, Facts};
@@ -76,7 +77,7 @@ fn satisfied(prospects: &[Prospect], facts: &Facts) -> Targets {
 /// The bounds of an outlook.
 pub fn outlook_bounds(from: &dyn Simulation) -> Bounds {
     let profile = from.profile();
-    let bounds = Bounds { states: Some(MAX_STATES), ..dead_end_bounds(profile) };
+    let bounds = Bounds { states: Some(MAX_STATES), ..dead_end_bounds_of(from) };
     let bounds = ask_proposers(with_limits(bounds, profile.purpose.outlook, profile), from.config());
 
     // The protocol's limit counts the terms or rounds beyond the present one.

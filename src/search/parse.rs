@@ -12,7 +12,7 @@ use crate::expr::tokens;
 use crate::i18n::MessageCatalog;
 use crate::model::lookalike::{as_option, fold};
 use crate::model::text::{distinct, join, number};
-use crate::model::{Datum, Diagnostic, MAX_NODES, NodeSet, Profile};
+use crate::model::{Config, Datum, Diagnostic, MAX_NODES, NodeSet, Profile};
 use crate::sim::Simulation;
 use crate::sim::explore::Grain;
 use crate::sim::parse::{self, CommandWords, Word};
@@ -354,15 +354,26 @@ pub fn describe_bounds(bounds: &Bounds, profile: &Profile, catalog: &MessageCata
     join(phrases, &catalog.comma())
 }
 
-/// Describes how many states were explored, within which bounds, and what was not tried.
+/// Describes how many states were explored, within which bounds, and what was not tried with the default options.
 pub fn describe_coverage(
     states: u64,
     bounds: &Bounds,
     profile: &Profile,
     catalog: &MessageCatalog,
 ) -> String {
+    describe_coverage_with(states, bounds, profile, &Config::default(), catalog)
+}
+
+/// Like [`describe_coverage`], for a cluster with these options.
+pub(crate) fn describe_coverage_with(
+    states: u64,
+    bounds: &Bounds,
+    profile: &Profile,
+    config: &Config,
+    catalog: &MessageCatalog,
+) -> String {
     let values = [("states", states.into()), ("bounds", describe_bounds(bounds, profile, catalog).into())];
-    untried::append_to(catalog.fill("search.tries", &values), bounds, profile, catalog)
+    untried::append_to(catalog.fill("search.tries", &values), bounds, profile, config, catalog)
 }
 
 old_names!(search::parse);

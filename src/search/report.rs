@@ -6,10 +6,10 @@
 //! In a *dead-end check*, the goal is any progress at all. Such a check may need no search: if a majority is down, no
 //! progress is possible, and if a *recovery*, one orderly run without faults, succeeds, that is the answer.
 
-use super::parse::{describe_bounds, describe_coverage};
+use super::parse::{describe_bounds, describe_coverage_with};
 use super::{Background, Bounds, Search, SearchEnd, SearchProgress, Verdict, as_options, untried};
 use crate::i18n::MessageCatalog;
-use crate::model::{Datum, Diagnostic, Profile, UiText};
+use crate::model::{Config, Datum, Diagnostic, Profile, UiText};
 use crate::sim::script::ScriptCommand;
 use crate::sim::threads::slice;
 
@@ -39,6 +39,7 @@ pub struct Report {
     /// If the majority is lost, the explanation. There was no search then.
     lost_majority: Option<UiText>,
     profile: &'static Profile,
+    config: Config,
 }
 
 impl Search {
@@ -58,6 +59,7 @@ impl Search {
             is_from_recovery: self.recovery_run().is_some(),
             lost_majority: self.lost_majority.clone(),
             profile: self.from.profile(),
+            config: *self.from.config(),
         }
     }
 
@@ -85,7 +87,7 @@ impl Report {
         if let Some(lost) = &self.lost_majority {
             return catalog.format(lost);
         }
-        describe_coverage(self.progress.states, &self.bounds, self.profile, catalog)
+        describe_coverage_with(self.progress.states, &self.bounds, self.profile, &self.config, catalog)
     }
 
     /// Describes the result, the size of the search and its limits, given the elapsed time.
@@ -134,7 +136,13 @@ impl Report {
         // Not all runs of the greatest length were seen.
         let covered_length = u64::from(self.progress.depth.saturating_sub(1));
         let values = [("bounds", self.within(catalog)), ("count", covered_length.into())];
-        untried::append_to(catalog.fill("search.wider", &values), &self.bounds, self.profile, catalog)
+        untried::append_to(
+            catalog.fill("search.wider", &values),
+            &self.bounds,
+            self.profile,
+            &self.config,
+            catalog,
+        )
     }
 
     /// Whether the search came to its own end and covered some bounds completely.

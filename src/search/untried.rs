@@ -2,12 +2,12 @@
 
 use super::{Bounds, Grain};
 use crate::i18n::MessageCatalog;
-use crate::model::Profile;
 use crate::model::text::join;
+use crate::model::{Config, Profile};
 
 /// The catalog keys of the kinds of events that the protocol has, but that no run within these bounds contains.
-fn untried_kinds(bounds: &Bounds, profile: &Profile) -> Vec<&'static str> {
-    let has_heartbeats = profile.timers.iter().any(|timer| timer.is_heartbeat());
+fn untried_kinds(bounds: &Bounds, profile: &Profile, config: &Config) -> Vec<&'static str> {
+    let has_heartbeats = profile.has_heartbeats(config);
     // The limits on lost and late messages apply only if a request and its reply are one step. If each message is a step,
     // any of them may arrive late or never.
     let in_exchanges = bounds.grain == Grain::Exchange;
@@ -38,9 +38,10 @@ pub(super) fn append_to(
     text: String,
     bounds: &Bounds,
     profile: &Profile,
+    config: &Config,
     catalog: &MessageCatalog,
 ) -> String {
-    let kinds = untried_kinds(bounds, profile);
+    let kinds = untried_kinds(bounds, profile, config);
     if kinds.is_empty() {
         return text;
     }

@@ -9,7 +9,7 @@ use crate::i18n::MessageCatalog;
 use crate::model::UiText;
 use crate::search::exact::{ExactOutlook, Inexact};
 use crate::search::outlook::{Outlook, OutlookSearch, ProspectStatus};
-use crate::search::parse::{describe_bounds, describe_coverage};
+use crate::search::parse::{describe_bounds, describe_coverage_with};
 
 pub(crate) mod verdicts;
 
@@ -85,7 +85,14 @@ pub fn effort(outlook: &Outlook, catalog: &MessageCatalog) -> Vec<String> {
         return sentences;
     }
 
-    sentences.push(describe_coverage(outlook.states, &outlook.bounds, outlook.from.profile(), catalog));
+    let from = &outlook.from;
+    sentences.push(describe_coverage_with(
+        outlook.states,
+        &outlook.bounds,
+        from.profile(),
+        from.config(),
+        catalog,
+    ));
 
     // "Not soon" is explained once, however many outcomes have that status.
     for status in &outlook.standings {

@@ -14,6 +14,7 @@ use crate::model::text::{distinct, number};
 use crate::model::{
     Datum, Diagnostic, Event, Facts, NodeFacts, NodeId, Obstacle, QuestionArgument, UiText, WhyNot,
 };
+use crate::protocol::news::acting_timer;
 use crate::sim::parse::{CommandWords, Grammar, Word, rest, wrong};
 use crate::sim::script::{ALL_VERBS, ScriptCommand};
 use std::fmt;
@@ -226,8 +227,8 @@ fn ineffective_events(node: &NodeFacts, facts: &Facts) -> Vec<Event> {
 
     for timer in node.profile.timers {
         let is_armed = node.timers.iter().any(|(armed, _)| armed == timer);
-        // An optional timer is used only if its option differs from the default.
-        let is_used = timer.only.is_none_or(|option| !facts.config.is(option, option.usual));
+        let is_used =
+            timer.is_used(&facts.config) && acting_timer(timer, node.profile, &facts.config) == *timer;
         if is_used && !is_armed {
             events.push(Event::Fire(node.id, timer, None));
         }

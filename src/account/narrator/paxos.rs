@@ -11,6 +11,7 @@ use crate::account::statement::Detail;
 use crate::account::{Account, Chosen, Scene, Statement, Weight};
 use crate::model::text::distinct;
 use crate::model::{Activity, AnyEnvelope, Ballot, Command, Datum, Event, NodeFacts, NodeSet, UiText};
+use crate::protocol::multi_paxos::elections::ELECTION;
 use crate::protocol::multi_paxos::guarantees::slots;
 use crate::protocol::multi_paxos::{fields as multi_fields, rules as multi};
 use crate::protocol::paxos::Ballots;
@@ -22,6 +23,7 @@ use crate::protocol::paxos::rules::*;
 use crate::protocol::paxos::safety_history::ballots;
 use crate::sim::Step;
 
+mod elections;
 mod forgetting;
 
 #[rustfmt::skip]
@@ -48,14 +50,18 @@ pub(super) static NARRATOR: Narrator = Narrator {
 pub(super) static MULTI_NARRATOR: Narrator = Narrator {
     surprises: &[
         &REFUSE_PREPARE, &multi::REFUSE_PROPOSE, &multi::ADOPT_HIGHEST, &multi::HOLE, &multi::FILL_HOLE,
-        &multi::LEAD_ENDS,
+        &multi::LEAD_ENDS, &multi::STEP_DOWN, &multi::REFUSE_HEARTBEAT,
     ],
     weights: &[
-        (Weight::Loss, &[&multi::LEAD_ENDS]),
+        (Weight::Loss, &[&multi::LEAD_ENDS, &multi::STEP_DOWN]),
         (Weight::Success, &[&multi::LEAD, &multi::CHOSEN, &LEARN, &multi::READ]),
+        (Weight::Surprise, &[&multi::NOT_LEADER, &multi::NO_LEADER]),
         (Weight::Change, &[&multi::FILL_HOLE]),
-        (Weight::Tally, &[&PROMISES_MISSING, &ACCEPTED_MISSING, &RETRY, &multi::EXECUTE]),
-        (Weight::Ignored, &[&STALE_PROMISE, &DECISION_KNOWN, &STALE_REFUSAL, &multi::ALREADY_TOLD]),
+        (Weight::Tally, &[&PROMISES_MISSING, &ACCEPTED_MISSING, &RETRY, &multi::ELECTION_TIMEOUT, &multi::EXECUTE]),
+        (Weight::Ignored, &[
+            &STALE_PROMISE, &DECISION_KNOWN, &STALE_REFUSAL, &multi::ALREADY_TOLD, &multi::HEARTBEAT, &multi::RESEND,
+            &multi::HEAR_LEADER,
+        ]),
     ],
     setters: &[
         (&multi_fields::DECIDED, &[&multi::CHOSEN, &LEARN]),
@@ -63,7 +69,9 @@ pub(super) static MULTI_NARRATOR: Narrator = Narrator {
         (&multi_fields::APPLIED, &[&multi::EXECUTE, &multi::EXECUTE_ONCE]),
         (&multi_fields::STORE, &[&multi::EXECUTE]),
         (&multi_fields::ROUND, &[&NEW_BALLOT]),
-        (&multi_fields::PROPOSER, &[&NEW_BALLOT, &multi::LEAD, &multi::LEAD_ENDS]),
+        (&multi_fields::PROPOSER, &[&NEW_BALLOT, &multi::LEAD, &multi::LEAD_ENDS, &multi::STEP_DOWN, &multi::WITHDRAW]),
+        (&multi_fields::PROMISED, &[&multi::PROMISE, &multi::ACCEPT, &multi::HEAR_LEADER]),
+        (&multi_fields::SLOTS, &[&multi::ACCEPT]),
         (&multi_fields::PROMISES, &[&PROMISES_MISSING, &multi::LEAD]),
     ],
     position: Some("slot"),
@@ -134,6 +142,7 @@ fn refine_multi(account: &mut Account) {
     refine_repetition(account);
     refine_repeated_acceptance(account);
     refine_crash_of_leader(account);
+    elections::refine(account);
 
     if let Some(promise) = account.action_mut(&multi::PROMISE) {
         let is_empty = *promise.value("accepted") == Datum::Slots(Vec::new());
@@ -519,6 +528,8 @@ fn explain_new_ballot(statements: &mut [Statement], scene: &Scene<'_>) {
 
     if let Event::Request(_, command) = &scene.step.event {
         new_ballot.set("wish", command).set_cause("rule.paxos.new-ballot.asked");
+    } else if matches!(scene.step.event, Event::Fire(_, timer, _) if *timer == ELECTION) {
+        new_ballot.set_cause("rule.paxos.new-ballot.campaigns");
     } else if let Event::Fire(..) = scene.step.event {
         new_ballot.set_cause("rule.paxos.new-ballot.retried");
     }

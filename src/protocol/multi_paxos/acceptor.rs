@@ -18,6 +18,7 @@ impl MultiPaxos {
             return out.send(from, Message::Paxos(ALL_SLOTS, Refuse(ballot, promised)));
         }
 
+        self.give_way_to(ballot, out);
         let reason = out.because(&rules::PROMISE).with("ballot", ballot).had("promised", promised, &PROMISED);
         let accepted = Arc::new(self.disk.accepted.to_map());
         reason.had("accepted", Accepted(&accepted), &SLOTS);
@@ -31,6 +32,9 @@ impl MultiPaxos {
         let (ballot, value) = proposal;
         let promised = self.disk.promised;
         let higher_promise = promised.filter(|promised| *promised > ballot);
+        if higher_promise.is_none() {
+            self.follow(ballot, out);
+        }
 
         let rule = if higher_promise.is_some() { &rules::REFUSE_PROPOSE } else { &rules::ACCEPT };
         let reason = out.because(rule).with("slot", slot).with("ballot", ballot).with("value", value.clone());

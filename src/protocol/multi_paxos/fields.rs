@@ -134,6 +134,13 @@ fields! {
         read_part: |server, selector| slot_or_whole(&server.disk.accepted, selector, SlotLog::of(server)),
         diagram: Table,
     }
+
+    /// With elections: the other node that it takes for the leader.
+    LEADER {
+        name: "leader",
+        storage: MEMORY,
+        read: |server| server.known_leader(),
+    }
 }
 
 /// Accepted proposals by slot, each with its ballot.

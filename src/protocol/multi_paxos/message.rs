@@ -9,6 +9,8 @@ use std::sync::Arc;
 pub static PROMISE: MessageKind = MessageKind::named("promise", "promise", "Promise (1b)");
 /// The request for missed decisions.
 pub static LEARN: MessageKind = MessageKind::named("learn", "learn", "Learn");
+/// The leader's sign of life, with `elections=on`.
+pub(crate) static HEARTBEAT: MessageKind = MessageKind::named("heartbeat", "heartbeat", "Heartbeat");
 
 /// The names and types of the message fields.
 pub static FIELDS: &[FactName] = &[
@@ -19,6 +21,7 @@ pub static FIELDS: &[FactName] = &[
     FactName::new("promised", "ballot"),
     FactName::new("last_applied", "number"),
     FactName::new("known", "list of numbers"),
+    FactName::new("answers", "number"),
 ];
 
 /// A Multi-Paxos message.
@@ -32,6 +35,26 @@ pub enum Message {
     Learn(u64),
     /// Requests the decisions after this slot, except for those in the sorted list, which the sender knows.
     LearnMissing(u64, Arc<[u64]>),
+    /// Says that the sender leads. Only runs with `elections=on` send it.
+    #[non_exhaustive]
+    Heartbeat {
+        /// The leader's ballot.
+        ballot: Ballot,
+        /// The leader knows all decisions up to this slot.
+        last_applied: u64,
+        /// How many of the receiver's requests for decisions it has answered.
+        answers: u64,
+    },
+    /// The Learn of a node that a heartbeat has found behind.
+    #[non_exhaustive]
+    Behind {
+        /// The sender knows all decisions up to this slot.
+        last_applied: u64,
+        /// The later slots whose decisions it knows, in order.
+        known: Arc<[u64]>,
+        /// The number in the heartbeat.
+        answers: u64,
+    },
 }
 
 impl protocol::Message for Message {
@@ -39,7 +62,8 @@ impl protocol::Message for Message {
         match self {
             Message::Paxos(_, message) => message.kind(),
             Message::Promise(..) => &PROMISE,
-            Message::Learn(_) | Message::LearnMissing(..) => &LEARN,
+            Message::Learn(_) | Message::LearnMissing(..) | Message::Behind { .. } => &LEARN,
+            Message::Heartbeat { .. } => &HEARTBEAT,
         }
     }
 
@@ -56,21 +80,34 @@ impl protocol::Message for Message {
             }
             Message::Learn(after) => vec![("last_applied", (*after).into())],
             Message::LearnMissing(after, known) => {
-                let known = Datum::List(known.iter().copied().map(Datum::from).collect());
-                vec![("last_applied", (*after).into()), ("known", known)]
+                vec![("last_applied", (*after).into()), ("known", list(known))]
             }
+            Message::Heartbeat { ballot, last_applied, answers } => vec![
+                ("ballot", (*ballot).into()),
+                ("last_applied", (*last_applied).into()),
+                ("answers", (*answers).into()),
+            ],
+            Message::Behind { last_applied, known, answers } => vec![
+                ("last_applied", (*last_applied).into()),
+                ("known", list(known)),
+                ("answers", (*answers).into()),
+            ],
         }
     }
 
     fn epoch(&self) -> u64 {
         match self {
             Message::Paxos(_, message) => message.epoch(),
-            Message::Promise(ballot, _) => ballot.round,
-            Message::Learn(_) | Message::LearnMissing(..) => 0,
+            Message::Promise(ballot, _) | Message::Heartbeat { ballot, .. } => ballot.round,
+            Message::Learn(_) | Message::LearnMissing(..) | Message::Behind { .. } => 0,
         }
     }
 
     /// The fields in the short label of a message, each with the text that precedes it.
     const LABEL: &'static [(&'static str, &'static str)] =
         &[("slot", " "), ("ballot", " "), ("value", ":"), ("promised", " < "), ("last_applied", " ")];
+}
+
+fn list(slots: &[u64]) -> Datum {
+    Datum::List(slots.iter().copied().map(Datum::from).collect())
 }

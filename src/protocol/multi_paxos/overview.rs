@@ -5,6 +5,7 @@
 //! node, with columns for its state and a grid of [`Tile`]s. Strings such as `table.ballot` are keys in the message
 //! catalog, and a *hue* is the number of a color.
 
+use super::elections::{self, ELECTION};
 use super::fields::{APPLIED, PROMISED, STORE};
 use super::guarantees::slots;
 use super::{MultiPaxos, Proposer, RETRY, SlotValue};
@@ -180,7 +181,7 @@ fn slot_round(
         if is_decided {
             round = round.at(PROPOSE_PHASE, None);
         }
-        round = round.collecting(PROPOSE_PHASE, tally, source);
+        round = round.collecting_with(voters, PROPOSE_PHASE, tally, source);
     }
     if is_decided { round } else { mark_if_preempted(round, proposer.ballot, voters, facts) }
 }
@@ -214,13 +215,19 @@ fn table(source: &Source<'_>, focus: Option<u64>) -> NodeTable {
         cell.text = row.role.clone();
     }
 
+    let (timer, timer_heading) = if elections::are_on(facts.profile, &facts.config) {
+        (&ELECTION, "table.election-timeout")
+    } else {
+        (&RETRY, "table.retry-timeout")
+    };
+
     // The numbers are priorities: if space is short, the columns with the lowest ones stay.
     let columns = vec![
         roles,
         StateColumn::of_field(&PROMISED, 1, facts)
             .colored(facts, |node| promised(node).map_or(0, Ballot::hue)),
         StateColumn::of_field(&APPLIED, 2, facts),
-        StateColumn::timer(&RETRY, "table.retry-timeout", 3, facts),
+        StateColumn::timer(timer, timer_heading, 3, facts),
         StateColumn::of_field(&STORE, 4, facts).at_least(12),
     ];
 

@@ -2,6 +2,7 @@
 //!
 //! `out.because(rule)` and the calls on its result only record why the node acts, for the explanation of the step.
 
+use super::elections::ELECTION;
 use super::fields::{PROMISED, PROMISES, PROPOSER, ROUND, SEEN};
 use super::{ALL_SLOTS, Message, MultiPaxos, Out, RETRY, SlotValue, Slots, bugs, rules};
 use crate::model::{Ballot, NodeId, NodeSet};
@@ -26,8 +27,12 @@ pub struct Proposer {
 
 impl MultiPaxos {
     /// A client asks this node to execute a command. A leader proposes it at once, and any other node needs promises
-    /// first.
+    /// first or, with elections, rejects it.
     pub(super) fn handle_request(&mut self, value: SlotValue, out: &mut Out) {
+        if self.rejects_requests() {
+            return self.redirect_to_leader(value, out);
+        }
+
         out.take(value.ticket());
         let is_pending = self.waiting.contains(&value);
         let is_first_client = self.waiting.is_empty();
@@ -43,8 +48,8 @@ impl MultiPaxos {
 
         let Some(proposer) = &self.proposer else { return self.start_phase_1(out) };
 
-        // The retry timer runs while any client is waiting.
-        if is_first_client {
+        // The retry timer runs while any client is waiting, unless heartbeats repeat the proposals.
+        if is_first_client && !self.has_elections {
             out.arm(&RETRY);
         }
         if proposer.leads {
@@ -72,7 +77,7 @@ impl MultiPaxos {
     }
 
     /// Phase 1(a): choose a new ballot and send one Prepare for all slots.
-    fn start_phase_1(&mut self, out: &mut Out) {
+    pub(super) fn start_phase_1(&mut self, out: &mut Out) {
         let reason = out.because(&NEW_BALLOT).looked_at(&ROUND).looked_at(&PROMISED);
         if self.seen_round > 0 {
             reason.looks_at(&SEEN);
@@ -85,7 +90,7 @@ impl MultiPaxos {
 
         self.proposer =
             Some(Proposer { leads: false, ballot, promises: NodeSet::default(), slots: Slots::new() });
-        out.arm(&RETRY);
+        out.arm(if self.has_elections { &ELECTION } else { &RETRY });
         out.send_each(out.world.config.all(), &Message::Paxos(ALL_SLOTS, Prepare(ballot)));
     }
 
@@ -124,6 +129,9 @@ impl MultiPaxos {
         let reported = std::mem::take(&mut proposer.slots);
         proposer.leads = true;
         self.propose_open_slots(promises, &reported, out);
+        if self.has_elections {
+            self.start_heartbeats(out);
+        }
     }
 
     /// Phase 2(a) for all slots: finish the reported proposals, fill the holes, then propose the commands of this node's
@@ -216,6 +224,9 @@ impl MultiPaxos {
 
         if refused.is_some_and(|proposer| proposer.leads) {
             self.proposer = None;
+            if self.has_elections {
+                self.leave_office(out);
+            }
         }
     }
 }

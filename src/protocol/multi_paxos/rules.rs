@@ -60,7 +60,7 @@ crate::protocol::rules! {
 
     // Each section of the rule card, with its rows.
     card {
-        "proposer": "number", "promises", "adopt", "free", "refused";
+        "proposer": "number", "promises", "adopt", "free", "refused", "elections";
         "acceptor": "promise", "accept", "lower", "disk";
         "learner": "chosen", "learn", "execute";
     }
@@ -91,4 +91,16 @@ crate::protocol::rules! {
 
     // A request for missed decisions has crossed the answer to an earlier one.
     ALREADY_TOLD = "already-told", cite "§2.3, §3", row "learn";
+
+    // With `elections=on`.
+    ELECTION_TIMEOUT = "election-timeout", cite "§2.4", first in row "elections";
+    HEARTBEAT = "heartbeat", cite "§2.4", row "elections";
+    RESEND = "resend", cite "§3", row "elections";
+    HEAR_LEADER = "hear-leader", cite "§2.4", row "elections";
+    REFUSE_HEARTBEAT = "refuse-heartbeat", cite "§2.2, §2.4", row "lower";
+    BEHIND = "behind", cite "§2.3, §3", row "learn";
+    STEP_DOWN = "step-down", cite "§2.2, §2.4", row "elections";
+    WITHDRAW = "withdraw", cite "§2.2, §2.4", row "elections";
+    NOT_LEADER = "not-leader", cite "§3", row "elections";
+    NO_LEADER = "no-leader", cite "§3", row "elections";
 }

@@ -15,6 +15,7 @@ use super::{Value, ballot_in, value_of};
 use crate::model::{
     Activity, AdminCommand, AnyEnvelope, Ballot, Command, Config, Datum, Event, MessageKind, NodeId, NodeSet,
 };
+use crate::protocol::multi_paxos::elections::{self, ELECTION, HEARTBEAT};
 use crate::protocol::multi_paxos::{self, MultiPaxos};
 use crate::protocol::paxos::message::{PREPARE, PROMISE, PROPOSE};
 use crate::protocol::paxos::{Paxos, RETRY, ballots};
@@ -152,6 +153,10 @@ impl Driver {
         proposer.activity() == Activity::Leads && proposer.status.epoch == ballot.round
     }
 
+    fn has_elections(&self) -> bool {
+        elections::are_on(self.sim.profile(), self.sim.config())
+    }
+
     fn is_idle(&self, node: NodeId) -> bool {
         self.sim.node(node).activity() == Activity::Rests
     }
@@ -185,7 +190,12 @@ impl Driver {
         if goal.slot.is_none() {
             driver.outbid_promises(proposer)?;
         }
-        driver.apply(Event::Request(proposer, goal.command()))?;
+        let start = if self.has_elections() {
+            Event::Fire(proposer, &ELECTION, None)
+        } else {
+            Event::Request(proposer, goal.command())
+        };
+        driver.apply(start)?;
         let ballot = driver.active_ballot(proposer)?;
         driver.with_ballot(ballot, goal)
     }
@@ -280,6 +290,10 @@ impl Driver {
         }
         if !had_proposal && self.has_proposal(leader, slot) {
             return Some(());
+        }
+
+        if self.has_elections() {
+            return self.apply(Event::Fire(leader, &HEARTBEAT, None));
         }
 
         // Otherwise a retry repeats the open proposals and fills holes. Its timer runs only while a client waits.

@@ -5,6 +5,7 @@
 
 use super::{Address, Routes, ScriptCommand, Verb};
 use crate::model::{AnyInFlight, Event, MessageId, NOTHING, NodeId, UiText};
+use crate::protocol::news::acting_timer;
 use crate::sim::{Refusal, Simulation};
 
 /// The maximum number of messages that an error lists.
@@ -20,7 +21,9 @@ pub fn event_of(command: &ScriptCommand, sim: &dyn Simulation) -> Option<Result<
         ScriptCommand::Event(Event::Fire(node, timer, choice)) => {
             // The command may have been parsed for another protocol, so look the timer up by its name.
             match sim.profile().timers.iter().find(|known| known.name == timer.name) {
-                Some(timer) => Ok(Event::Fire(*node, timer, *choice)),
+                Some(timer) => {
+                    Ok(Event::Fire(*node, acting_timer(timer, sim.profile(), sim.config()), *choice))
+                }
                 None => Err(UiText::plain("refusal.no-timer").with("timer", timer.name)),
             }
         }

@@ -57,7 +57,7 @@ impl Lab {
         match self.facts.node(self.selection.node).filter(|node| !node.paused).map(|node| node.status.doing) {
             Some(Activity::Knows) if decides_one_value => "prompt.has-decided",
             Some(Activity::Asks | Activity::Leads) if decides_one_value => "prompt.is-proposing",
-            Some(Activity::Rests | Activity::Asks) if self.facts.has_leaders() => "prompt.not-leader",
+            Some(Activity::Rests | Activity::Asks) if self.facts.holds_elections() => "prompt.not-leader",
             _ => "prompt.will-reject",
         }
     }

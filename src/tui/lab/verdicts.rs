@@ -9,7 +9,7 @@ use super::pane::Pane;
 use crate::catalog::Setup;
 use crate::model::UiText;
 use crate::search::Background;
-use crate::what_if::{Finding, Report};
+use crate::what_if::{Finding, Report, check_supported};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -58,7 +58,10 @@ impl Lab {
         let is_special = self.facts.config.secret
             || self.mode.task().is_some()
             || self.session.setup().recording.is_some();
-        if is_special { Err(UiText::plain("algorithm.no-verdicts")) } else { Ok(()) }
+        if is_special {
+            return Err(UiText::plain("algorithm.no-verdicts"));
+        }
+        check_supported(self.facts.profile, &self.facts.config)
     }
 
     /// Whether the open pane shows verdicts.

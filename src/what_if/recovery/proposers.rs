@@ -4,8 +4,9 @@
 //! round is higher than all others. The recovery is complete when every node has applied a request or knows the
 //! decision.
 
-use super::{Outcome, Recovery, TIMEOUTS_PER_TURN};
+use super::{Outcome, Recovery, TIMEOUTS_PER_TURN, settle};
 use crate::model::{NodeId, NodeSet};
+use crate::protocol::multi_paxos::elections::{self, ELECTION, HEARTBEAT};
 use crate::what_if::failure::Obstacle;
 use crate::what_if::run::Family;
 
@@ -47,6 +48,9 @@ impl Recovery<'_> {
         let rounds_behind = self.highest_round().saturating_sub(self.run.node(node).epoch);
         let retries = rounds_behind.min(MAX_ROUNDS_BEHIND) + TIMEOUTS_PER_TURN as u64;
 
+        if elections::are_on(self.run.sim.profile(), self.run.sim.config()) {
+            return self.campaign_and_propose(node, retries).await;
+        }
         if self.takes_request(node) {
             self.send_request(node).await;
         }
@@ -57,6 +61,18 @@ impl Recovery<'_> {
             let has_timed_out = self.time_out(node).await;
             if !has_timed_out {
                 return;
+            }
+        }
+    }
+
+    /// With elections, only a leader takes requests. A heartbeat shows whether an old one still is.
+    async fn campaign_and_propose(&mut self, node: NodeId, retries: u64) {
+        for _ in 0..=retries {
+            let timer = if self.run.leads(node) { &HEARTBEAT } else { &ELECTION };
+            self.run.fire(node, timer).await;
+            settle(self.run).await;
+            if self.run.leads(node) {
+                return self.send_request(node).await;
             }
         }
     }

@@ -5,8 +5,11 @@
 //! term, a round or a view.
 
 use super::{Part, Question, Survey};
+use crate::catalog;
+use crate::model::overview::{RoundStatus, Source};
 use crate::model::why_not::TrialStart;
 use crate::model::{Activity, AnyEnvelope, Datum, Facts, NodeFacts, NodeId, NodeSet, UiText};
+use crate::protocol::news::elects_by_ballot;
 use crate::why::deed::Deed;
 use crate::why::inquiry::Inquiry;
 use crate::why::{Findings, NonEvent, Past, Place, Subject, health, trial};
@@ -16,8 +19,11 @@ impl Survey<'_> {
     /// with the node whose timer expires first, among those with the newest configuration.
     pub(super) fn about_missing_leader(&self) -> Option<Question> {
         let facts = self.facts;
-        if !facts.has_leaders() || facts.newest_leader().is_some() {
+        if !facts.holds_elections() || facts.newest_leader().is_some() {
             return None;
+        }
+        if elects_by_ballot(facts.profile, &facts.config) {
+            return Some(self.about_missing_promises());
         }
 
         let mut nodes = health::candidates(facts);
@@ -37,6 +43,31 @@ impl Survey<'_> {
             parts.extend(NonEvent::named("lead", vec![node.into()], facts).map(Part::WhyNot));
         }
         Some(Question { text: UiText::plain("why.nobody-leads"), parts })
+    }
+
+    /// Why Multi-Paxos has no leader: what each ballot lacks, or else when the next one starts.
+    fn about_missing_promises(&self) -> Question {
+        let facts = self.facts;
+        let mut sentences = Vec::from_iter(facts.lost_majority());
+        for round in catalog::overview(&Source::new(facts)).rounds {
+            if let Some(RoundStatus::Collecting(tally)) = round.status {
+                sentences.push(tally.sentence());
+            }
+        }
+        if facts.nodes.iter().all(|node| node.activity() != Activity::Asks) {
+            sentences.push(UiText::plain("why.no-candidate"));
+        }
+
+        let running = facts.nodes.iter().filter(|node| !node.paused);
+        let timers = running.filter_map(|node| Some((node.id, trial::election_timer(node)?)));
+        if let Some((node, (timer, due))) = timers.min_by_key(|(_, (_, due))| *due) {
+            let next = UiText::plain("show.timer").with("node", node).with("timer", timer.name);
+            sentences.push(next.with("time", due.saturating_sub(facts.time)));
+        }
+        Question {
+            text: UiText::plain("why.nobody-leads"),
+            parts: sentences.into_iter().map(Part::Sentence).collect(),
+        }
     }
 
     /// Leaders that have a successor and have heard nothing of it.

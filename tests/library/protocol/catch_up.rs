@@ -74,3 +74,41 @@ fn a_run_in_format_4_replays_with_all_its_messages() {
     // As counted by synod 0.7.0.
     assert_eq!(session.facts().sent, 444);
 }
+
+/// How often each slot is sent to n3, which returns over a link with this latency and gets no request.
+fn copies_after_heartbeats(latency: &str, more_lines: &[&str]) -> Vec<usize> {
+    const MISSED: usize = 20;
+    let writes = "write n1 x=1\nsettle\n".repeat(MISSED);
+    let script = format!(
+        "cluster multi-paxos option=elections=on\ntimeout n1\nsettle\nkill n3\n{writes}\
+         slow n1-n3 {latency}\nrun 500ms\nrestart n3"
+    );
+    let (mut session, stop) = Session::from_script(&script).unwrap();
+    assert!(stop.is_none(), "{stop:?}");
+
+    let mut sent = Vec::new();
+    for line in more_lines.iter().chain(&["run 1500ms"]) {
+        session.read(line, &mut |step| sent.extend(step.sent.iter().cloned())).unwrap();
+    }
+    assert!(applied_by_n3(&session) >= MISSED as u64);
+
+    sent.retain(|message| message.to().number() == 3 && message.kind().line == "decide");
+    let copies = |slot: u64| sent.iter().filter(|message| message.field("slot") == Some(slot.into())).count();
+    (1..=MISSED as u64).map(copies).collect()
+}
+
+#[test]
+fn with_elections_each_missed_slot_is_sent_once_however_slow_the_link_is() {
+    for latency in ["100ms", "400ms"] {
+        assert_eq!(copies_after_heartbeats(latency, &[]), [1; 20], "{latency}");
+    }
+    assert_eq!(copies_after_heartbeats("100ms", &["write n1 y=1", "run 30ms"].repeat(10)), [1; 20]);
+}
+
+#[test]
+fn with_elections_a_lost_answer_is_sent_again() {
+    assert_eq!(
+        copies_after_heartbeats("100ms", &["run 160ms", "cut n1>n3", "run 90ms", "heal n1>n3"]),
+        [2; 20]
+    );
+}

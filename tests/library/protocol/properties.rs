@@ -294,6 +294,14 @@ fn no_schedule_breaks_multi_paxos() {
 }
 
 #[test]
+fn no_schedule_breaks_multi_paxos_with_elections() {
+    for nodes in ["3", "5"] {
+        let settings = [("nodes", nodes), ("option", "elections=on")];
+        holds("no_schedule_breaks_multi_paxos_with_elections", "multi-paxos", &settings, &schedule());
+    }
+}
+
+#[test]
 fn no_schedule_breaks_raft() {
     for nodes in ["3", "5"] {
         // These two need retries and changes of members, which other tests have.

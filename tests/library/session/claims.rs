@@ -345,6 +345,12 @@ fn explanations_of_multi_paxos_are_true() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn explanations_of_multi_paxos_with_elections_are_true() {
+    refute(runs::ELECTING_PAXOS, by_tier(4, 100), &["why.nobody-leads", "why-not.slot-open"]);
+}
+
+#[test]
 fn explanations_of_two_phase_commit_are_true() {
     refute(
         "two-phase-commit",

@@ -95,7 +95,9 @@ fn random_command(facts: &Facts, random: &mut Numbers) -> String {
     if is_spreading && random.below(6) == 0 {
         return format!("crash {victim}");
     }
-    if facts.profile.name == "raft" && leaders.is_empty() && random.below(2) == 0 {
+    let mut timers = facts.nodes.iter().flat_map(|node| &node.timers);
+    let has_elections = facts.profile.name == "raft" || timers.any(|(timer, _)| timer.name == "election");
+    if has_elections && leaders.is_empty() && random.below(2) == 0 {
         return if message.is_some() { "settle".into() } else { format!("fire {node} election") };
     }
 
@@ -110,7 +112,7 @@ fn random_command(facts: &Facts, random: &mut Numbers) -> String {
         (12..=15, _) if facts.profile.name != "paxos" => "settle".into(),
         (12..=19, Some(message)) => format!("drop {message}"),
         (20..=37, Some(message)) => format!("deliver {message}"),
-        _ if facts.profile.name == "raft" => format!("fire {node} election"),
+        _ if has_elections => format!("fire {node} election"),
         _ => format!("request {node} {}", fresh_command(facts)),
     }
 }
@@ -191,6 +193,7 @@ fn check(claim: Claim, request: &Request, session: &Session, random: &mut Number
     }
 }
 
+/// `protocol` may be followed by options.
 fn check_random_runs(protocol: &str, expected: &[Claim]) {
     let runs = in_parallel(0..by_tier(12, 400), |seed| {
         let mut checked = Vec::new();
@@ -258,6 +261,12 @@ fn the_fates_of_paxos_proposals_come_true() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_fates_of_multi_paxos_commands_come_true() {
     check_random_runs("multi-paxos", &ALL_CLAIMS);
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn the_fates_of_commands_come_true_with_elections() {
+    check_random_runs("multi-paxos option=elections=on", &ALL_CLAIMS);
 }
 
 #[test]

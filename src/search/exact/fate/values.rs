@@ -8,7 +8,7 @@
 //! proposer can adopt its value, or is still proposing it.
 
 use super::Fate;
-use crate::model::{AnyEnvelope, ClientReply, Command, Datum, Facts, NodeFacts, Request};
+use crate::model::{AnyEnvelope, Ballot, ClientReply, Command, Datum, Facts, NodeFacts, Request};
 use crate::protocol::multi_paxos::{self, MultiPaxos, SlotValue};
 use crate::protocol::paxos::message::PROPOSE;
 use crate::protocol::paxos::{Ballots, ballots};
@@ -47,8 +47,8 @@ pub(super) fn in_slots(sim: &dyn Simulation, facts: &Facts, request: &Request) -
     let command = &request.command;
     let value = SlotValue { command: Some(command.clone()), request: request.ticket.index, reads: false };
 
-    // A node proposes its client's command in one slot after another until it is chosen.
-    if replicas(facts).any(|replica| replica.has_client_for(&value)) {
+    // Without elections, a node proposes its client's command in one slot after another until it is chosen.
+    if replicas(facts).any(|replica| !replica.has_elections() && replica.has_client_for(&value)) {
         return Some(Fate::MayCommit);
     }
 
@@ -93,6 +93,15 @@ fn is_adoptable_in(slot: u64, command: &Command, value: &SlotValue, facts: &Fact
     // A message shows its command but not its request, so it counts only if no other request has that command.
     if is_only_request_for(command, facts) {
         accept_proposals_in_flight(facts, Some(slot), command, value, &mut acceptors);
+    }
+
+    // An elected leader resends its proposal with each heartbeat.
+    let elected = replicas(facts).filter(|replica| replica.has_elections()).filter_map(MultiPaxos::proposals);
+    for (ballot, _) in elected.filter_map(|slots| slots.get(&slot)).filter(|(_, proposed)| proposed == value)
+    {
+        for (node, accepted) in facts.nodes.iter().zip(&mut acceptors) {
+            accept(node, *ballot, value, accepted);
+        }
     }
     acceptors::adoptable(&acceptors, value).is_some()
 }
@@ -168,12 +177,14 @@ fn accept_proposals_in_flight<V: Clone>(
     for proposal in proposals_of(Some(command), facts).filter(|proposal| slot_of(*proposal) == slot) {
         let Some(ballot) = ballot_in(proposal.field("ballot")) else { continue };
         let receiver = proposal.to().index();
-        let promised = ballot_in(facts.nodes[receiver].field("promised"));
-        let accepted = acceptors[receiver].as_ref().map(|(ballot, _)| *ballot);
+        accept(&facts.nodes[receiver], ballot, value, &mut acceptors[receiver]);
+    }
+}
 
-        // An acceptor rejects a proposal if it has seen a higher ballot.
-        if promised.max(accepted) <= Some(ballot) {
-            acceptors[receiver] = Some((ballot, value.clone()));
-        }
+/// Replaces what an acceptor has `accepted`, unless it has seen a higher ballot.
+fn accept<V: Clone>(acceptor: &NodeFacts, ballot: Ballot, value: &V, accepted: &mut Accepted<V>) {
+    let promised = ballot_in(acceptor.field("promised"));
+    if promised.max(accepted.as_ref().map(|(ballot, _)| *ballot)) <= Some(ballot) {
+        *accepted = Some((ballot, value.clone()));
     }
 }

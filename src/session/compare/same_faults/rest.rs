@@ -1,6 +1,7 @@
 //! How much is left to happen in a cluster, which decides how far the twin catches up.
 
 use crate::model::{Activity, Datum, Facts, NodeFacts, Voters};
+use crate::protocol::news;
 use crate::sim::Simulation;
 
 /// How little is left to happen in a cluster.
@@ -27,7 +28,6 @@ impl Rest {
 /// Whether a node will neither time out nor learn anything from a heartbeat.
 fn is_steady(node: &NodeFacts, facts: &Facts) -> bool {
     let sends_heartbeats = |node: &NodeFacts| node.timers.iter().any(|(timer, _)| timer.is_heartbeat());
-    let log_end = |node: &NodeFacts| node.log().map(|log| log.last_index());
 
     let mut is_timer_reset = false;
     for leader in facts.leaders().filter(|leader| sends_heartbeats(leader) && !leader.paused) {
@@ -38,10 +38,7 @@ fn is_steady(node: &NodeFacts, facts: &Facts) -> bool {
             }
             is_timer_reset |= has_quorum;
         } else if facts.arrives(leader.id, node.id) {
-            // Heartbeats leave a deposed leader's surplus entries alone, and its higher commit index too.
-            let lacks_commit = matches!(leader.committed(), Datum::Number(index) if !node.is_final(index));
-            let is_behind = node.epoch != leader.epoch || lacks_commit || log_end(node) < log_end(leader);
-            if node.activity() != Activity::Rests || is_behind {
+            if node.activity() != Activity::Rests || is_behind(node, leader) {
                 return false;
             }
             is_timer_reset = true;
@@ -50,7 +47,19 @@ fn is_steady(node: &NodeFacts, facts: &Facts) -> bool {
     is_timer_reset || node.timers.iter().all(|(timer, _)| timer.is_heartbeat())
 }
 
-/// Whether a leader has an entry that the replies to its next heartbeat can commit. That must be one of its own term.
+/// Whether the next heartbeat changes a node, or is rejected by it.
+fn is_behind(node: &NodeFacts, leader: &NodeFacts) -> bool {
+    news::is_out_of_step(node, leader).unwrap_or_else(|| {
+        // Heartbeats leave a deposed leader's surplus entries alone, and its higher commit index too.
+        let lacks_commit = matches!(leader.committed(), Datum::Number(index) if !node.is_final(index));
+        let log_end = |node: &NodeFacts| node.log().map(|log| log.last_index());
+        node.epoch != leader.epoch || lacks_commit || log_end(node) < log_end(leader)
+    })
+}
+
+/// Whether a leader has an entry that the replies to its next heartbeat can commit. In Raft, that must be one of its own term.
 fn awaits_acknowledgments(leader: &NodeFacts) -> bool {
-    leader.log().is_some_and(|log| log.last_term() == leader.epoch && !leader.is_final(log.last_index()))
+    news::has_open_slots(leader).unwrap_or_else(|| {
+        leader.log().is_some_and(|log| log.last_term() == leader.epoch && !leader.is_final(log.last_index()))
+    })
 }

@@ -74,7 +74,7 @@ fn latest_request(node: NodeId, lab: &Lab) -> Option<&AttemptRow> {
         Answer::Refused(_) | Answer::Told(_) => {
             let last_taken = newest_first().find(|request| !is_rejected(request))?;
             last_taken.node() == node
-                || !facts.has_leaders()
+                || !facts.holds_elections()
                 || facts.node(node)?.activity() == Activity::Leads
         }
     };

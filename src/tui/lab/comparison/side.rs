@@ -144,7 +144,7 @@ fn bug_remark(other: &Facts, cx: Context<'_>) -> Option<String> {
 
 /// Says why Multi-Paxos does not replace its leader although it could: ours has no failure detector.
 fn idle_remark(facts: &Facts, catalog: &MessageCatalog) -> Option<String> {
-    let has_heartbeats = facts.profile.timers.iter().any(|timer| timer.is_heartbeat());
+    let has_heartbeats = facts.profile.has_heartbeats(&facts.config);
     if has_heartbeats || facts.leaders().any(|leader| facts.leads_majority(leader)) {
         return None;
     }

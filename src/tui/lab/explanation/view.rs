@@ -9,7 +9,7 @@ use super::{Related, Relation};
 use crate::account::{Account, Explanation, Statement, Weight};
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::wrap_looks;
-use crate::protocol::news::can_campaign;
+use crate::protocol::news::{can_campaign, elects_by_ballot};
 use crate::session::describe;
 use crate::sim::{Simulation, Step};
 use crate::tui::lab::context::{Context, record_click, with_keys};
@@ -166,7 +166,11 @@ fn start_advice(cx: Context<'_>) -> String {
         return cx.catalog.get("mission.start").into();
     }
 
-    let protocol_key = format!("lab.start-{}", cx.lab.facts.profile.name);
+    let protocol_key = if elects_by_ballot(cx.lab.facts.profile, &cx.lab.facts.config) {
+        "lab.start-elections".into()
+    } else {
+        format!("lab.start-{}", cx.lab.facts.profile.name)
+    };
 
     // The protocol's own text is about a cluster that starts with empty disks.
     let setup = cx.lab.session.setup();

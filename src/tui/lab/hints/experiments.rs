@@ -79,7 +79,7 @@ impl Lab {
     fn election_hint(&self) -> Option<UiText> {
         let facts = &self.facts;
         let has_had_one_leader =
-            facts.has_leaders() && facts.clients.service.leaderships().take(2).count() == 1;
+            facts.holds_elections() && facts.clients.service.leaderships().take(2).count() == 1;
         if !has_had_one_leader || facts.newest_leader().is_some() || self.server().is_some() {
             return None;
         }
@@ -185,7 +185,7 @@ impl Lab {
 
     /// A leader on the minority side of a partition.
     pub(super) fn stranded_leader(&self) -> Option<NodeId> {
-        if !self.facts.has_leaders() {
+        if !self.facts.holds_elections() {
             return None;
         }
         self.facts

@@ -7,6 +7,7 @@ use super::experiments::node_hint;
 use crate::history::History;
 use crate::model::facts::Office;
 use crate::model::{Activity, Answer, Event, NodeFacts, NodeSet, UiText};
+use crate::protocol::news;
 use crate::tui::lab::Lab;
 
 /// A longer run is past its tour, and is not searched.
@@ -157,8 +158,11 @@ impl Lab {
         let members = self.session.members().unwrap_or_else(|_| facts.config.all().collect());
         let mut followers =
             facts.connected_to(leader.id).among(members).iter().filter_map(|id| facts.node(id));
-        !sends_heartbeats
-            || followers.all(|node| node.epoch == leader.epoch && node.committed() == leader.committed())
+        let is_behind = |node: &NodeFacts| {
+            news::is_out_of_step(node, leader)
+                .unwrap_or_else(|| node.epoch != leader.epoch || node.committed() != leader.committed())
+        };
+        !sends_heartbeats || !followers.any(is_behind)
     }
 
     /// Whether the last request is still open at a node that will retry it or give it up.
@@ -168,7 +172,10 @@ impl Lab {
         let has_timeout = facts
             .node(request.node)
             .is_some_and(|node| node.up && node.timers.iter().any(|(timer, _)| !timer.beats));
-        matches!(request.answer, Answer::Nothing) && has_timeout && !facts.has_leaders() && !facts.has_cuts()
+        matches!(request.answer, Answer::Nothing)
+            && has_timeout
+            && !facts.holds_elections()
+            && !facts.has_cuts()
     }
 
     /// Suggests restarting one of these nodes, if possible the one that the footer offers.
@@ -183,7 +190,7 @@ impl Lab {
 
     /// Suggests killing the leader, or else a node that the next request does not go to.
     fn kill_hint(&self) -> Option<UiText> {
-        if let Some(leader) = self.facts.newest_leader().filter(|_| self.facts.has_leaders()) {
+        if let Some(leader) = self.facts.newest_leader().filter(|_| self.facts.holds_elections()) {
             return Some(self.action_hint(leader.id, "hint.kill", "hint.select-kill"));
         }
 

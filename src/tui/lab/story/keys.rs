@@ -15,6 +15,9 @@ pub fn watch(lab: &Lab) -> ActionResult {
     if let Some(bug) = lab.compared_bug() {
         return Ok(Action::WatchBug(bug));
     }
+    if !lab.facts.broken.is_empty() {
+        crate::what_if::check_supported(lab.facts.profile, &lab.facts.config)?;
+    }
     let can_search = !lab.facts.broken.is_empty() && lab.check_verdicts_apply().is_ok();
     let reason = if lab.has_bugs() { "algorithm.nothing-to-watch" } else { "algorithm.no-bugs" };
     allow_if(can_search || lab.failing_run().is_some(), Action::Watch, reason)

@@ -42,6 +42,12 @@ fn multi_paxos_serves_every_client_correctly() {
 }
 
 #[test]
+fn multi_paxos_with_elections_keeps_the_same_contract() {
+    const WITH_ELECTIONS: Contract = Contract { options: &[&["elections=on"]], ..MULTI_PAXOS };
+    holds(&WITH_ELECTIONS);
+}
+
+#[test]
 fn passive_replication_serves_every_client_correctly() {
     holds(&PASSIVE);
 }

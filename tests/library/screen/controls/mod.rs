@@ -1,6 +1,7 @@
 //! How the user drives the lab: keys, menus, the mouse, faults, playback and saved runs.
 
 mod crashes;
+mod elections;
 mod footer;
 mod help;
 mod input_method;

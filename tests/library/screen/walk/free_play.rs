@@ -122,6 +122,7 @@ fn options(protocol: &str, nodes: usize, random: &mut Numbers) -> Vec<String> {
         PAXOS if nodes >= 5 => {
             return Vec::from_iter(random.one_of(&[None, Some(format!("acceptors={}", nodes - 2))]));
         }
+        MULTI_PAXOS => return Vec::from_iter(random.one_of(&[None, Some("elections=on".into())])),
         PASSIVE => vec!["ack=majority".into()],
         TWO_PHASE_COMMIT => vec!["resend=on".into()],
         _ => Vec::new(),

@@ -119,6 +119,12 @@ fn leaders(claim: &Claim<'_>, key: &str, random: &mut Numbers) -> Option<bool> {
             .collect()
     };
 
+    if key == "show.timer" {
+        let due = facts.time + claim.number("time");
+        let mut timers = run.node(claim.node("node")).timers.iter();
+        return Some(timers.any(|(timer, time)| timer.name == "election" && due == facts.time.max(*time)));
+    }
+
     Some(match key.strip_prefix("why.")? {
         "own-copy" => {
             let mut unanswered = facts.clients.newest().filter(|(_, request)| request.reply().is_none());

@@ -240,6 +240,8 @@ fn has_effect(rule: &str, step: &Step) -> Option<bool> {
         "append-entries" => changes("log"),
         "back-up" => changes("next_index"),
         "commit-by-majority" | "follow-commit" => changes("commit_index"),
+        "withdraw" => before.status.doing == Activity::Asks && after.status.doing == Activity::Rests,
+        "behind" => sends("learn"),
         "send-snapshot" => sends("snapshot"),
         "promise" | "promise-reports" => sends("promise"),
         "accept" | "accept-raises-promise" => sends("accepted"),
@@ -309,7 +311,8 @@ pub fn reason_holds(claim: &Claim<'_>) -> Option<bool> {
         "majority-of-votes" => !is_plain_raft() || is_majority("votes"),
         "commit-by-majority" => !is_plain_raft() || is_majority("holders"),
         "promise" | "promise-reports" | "accept" | "accept-raises-promise" => has_no_higher_promise(),
-        "refuse-prepare" | "refuse-propose" => !has_no_higher_promise(),
+        "refuse-prepare" | "refuse-propose" | "refuse-heartbeat" => !has_no_higher_promise(),
+        "behind" => !before.is_final(claim.number("hole")) && claim.number("hole") <= claim.number("last"),
         "lead" => is_majority("promises"),
         "chosen" => is_majority("voters"),
         "free-choice" if before.profile.name == "paxos" => {

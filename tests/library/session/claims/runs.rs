@@ -28,6 +28,9 @@ pub const JOINT_RAFT: &str = "raft with joint consensus";
 /// In place of a protocol's name: Paxos runs with two separate proposers, some of whose rounds are given.
 pub const SEPARATE_PAXOS: &str = "paxos with separate roles";
 
+/// In place of a protocol's name: Multi-Paxos runs with `elections=on`.
+pub const ELECTING_PAXOS: &str = "multi-paxos with elections";
+
 /// Runs from this seed on also have lost disks, reads, given states and more bugs.
 pub const MESSY: u64 = 1000;
 
@@ -54,10 +57,14 @@ impl Run {
     pub fn random(name: &str, seed: u64, random: &mut Numbers) -> Run {
         let is_joint = name == JOINT_RAFT;
         let is_separate = name == SEPARATE_PAXOS;
+        let has_elections = name == ELECTING_PAXOS;
         let name = name.split(' ').next().unwrap();
         let mut session = Session::new(Setup::new(protocol(name).unwrap())).unwrap();
         let cluster = cluster(session.setup().profile(), is_joint, seed, random);
         session.read(&cluster, &mut |_| {}).unwrap();
+        if has_elections {
+            session.read(&format!("{cluster} option=elections=on"), &mut |_| {}).unwrap();
+        }
         if is_separate {
             let count = session.facts().nodes.len();
             session
@@ -202,12 +209,16 @@ fn at_proposer(line: &str, facts: &Facts) -> Vec<String> {
     lines
 }
 
+fn has_elections(session: &Session) -> bool {
+    session.setup().profile().name == "raft" || session.setup().line().contains("elections=on")
+}
+
 /// Runs a random command for each number. Number 0 starts the protocol.
 fn wander(session: &mut Session, numbers: Range<usize>, has_mishaps: bool, random: &mut Numbers) {
     let name = session.setup().profile().name;
     for number in numbers {
         let line = match number {
-            0 if name == "raft" => String::from("fire n1 election"),
+            0 if has_elections(session) => String::from("fire n1 election"),
             0 => request(name, 1, 0),
             _ => command(session, number, random),
         };
@@ -231,8 +242,9 @@ fn shuffle(session: &mut Session, most: usize, random: &mut Numbers) {
 fn contest(session: &mut Session, seed: u64, random: &mut Numbers) {
     let name = session.setup().profile().name;
     let nodes = session.facts().nodes.len();
+    let has_elections = has_elections(session);
     let campaign = |node: usize| match name {
-        "raft" => vec![format!("fire n{node} election")],
+        _ if has_elections => vec![format!("fire n{node} election")],
         "passive" if node > 1 => vec![format!("fire n{node} takeover"), request(name, node, node)],
         _ => vec![request(name, node, node - 1)],
     };

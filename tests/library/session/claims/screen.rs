@@ -306,6 +306,12 @@ fn the_screen_of_multi_paxos_is_true() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn the_screen_of_multi_paxos_with_elections_is_true() {
+    refute(super::runs::ELECTING_PAXOS, by_tier(2, 40), &["tracker.count-promises"]);
+}
+
+#[test]
 fn the_screen_of_two_phase_commit_is_true() {
     refute("two-phase-commit", by_tier(2, 40), &["round.has-yes-votes", "round.blocked"]);
 }

@@ -586,6 +586,13 @@ fn steps_and_phases_of_multi_paxos_are_explained_truly() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn steps_and_phases_of_multi_paxos_with_elections_are_explained_truly() {
+    let expected = ["rule.multi-paxos.hear-leader.follows", "rule.paxos.new-ballot.campaigns"];
+    refute(super::runs::ELECTING_PAXOS, by_tier(8, 200), &expected);
+}
+
+#[test]
 fn steps_and_phases_of_two_phase_commit_are_explained_truly() {
     refute("two-phase-commit", by_tier(4, 300), &["rule.two-phase-commit.yes.persisted"]);
 }

@@ -89,7 +89,7 @@ fn command_item(lab: &Lab, label: UiText, about: UiText, command: ScriptCommand)
 /// The running node that drives the cluster: the leader, or else a coordinator, or else the node of the newest round.
 fn driver(lab: &Lab) -> Option<&NodeFacts> {
     let facts = &lab.facts;
-    let leader = if facts.has_leaders() { facts.newest_leader() } else { None };
+    let leader = if facts.holds_elections() { facts.newest_leader() } else { None };
     let coordinators = facts.nodes.iter().filter(|node| node.status.office() == Some(Office::Coordinator));
     let round_starters = lab.cache.overview.rounds.iter().rev().filter_map(|round| facts.node(round.node?));
 

@@ -7,7 +7,28 @@ use synod::model::{AnyEnvelope, Datum, Event, Facts, NodeId, NodeSet};
 use synod::sim::Step;
 
 pub(super) fn holds(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
-    acceptor(claim, rule, part).or_else(|| proposer(claim, rule, part))
+    acceptor(claim, rule, part)
+        .or_else(|| proposer(claim, rule, part))
+        .or_else(|| elections(claim, rule, part))
+}
+
+/// The sentences of Multi-Paxos with `elections=on`.
+fn elections(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
+    Some(match (rule, part) {
+        ("new-ballot", "campaigns") => claim.each_step(|step, _, _| {
+            matches!(step.event, Event::Fire(_, timer, _) if timer.name == "election")
+                && step.sent.iter().any(|it| it.kind().line == "prepare")
+        }),
+        ("hear-leader", "follows") => claim.each_step(|_, _, after| {
+            after.field("promised") == Some(claim.value("ballot"))
+                && after.field("proposer") == Some(Datum::Nothing)
+        }),
+        ("behind", "cause") => claim.each_step(|step, before, _| {
+            !before.is_final(claim.number("hole"))
+                && step.letter.as_ref().is_some_and(|it| claim.agrees(&**it, "last_applied", "last"))
+        }),
+        _ => return None,
+    })
 }
 
 /// Whether the value of a sentence is chosen in single-decree Paxos.

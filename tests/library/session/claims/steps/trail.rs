@@ -224,6 +224,12 @@ fn the_trail_of_multi_paxos_is_true() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn the_trail_of_multi_paxos_with_elections_is_true() {
+    refute(crate::session::claims::runs::ELECTING_PAXOS);
+}
+
+#[test]
 fn the_trails_of_the_other_protocols_are_true() {
     for protocol in ["two-phase-commit", "passive", "active"] {
         refute(protocol);

@@ -1,0 +1,42 @@
+//! The lab of Multi-Paxos with `elections=on`.
+
+use crate::screen::driver::press;
+use crate::screen::harness::{App, assert_shows, home_lab, lab, shown};
+
+fn open(keys: &str) -> App {
+    home_lab("multi-paxos", &format!("N [Options] [elections=on] {keys}"))
+}
+
+#[test]
+fn a_dead_leader_is_replaced_and_catches_up_without_a_request() {
+    let mut app = open("→*4 c enter →*3 k w enter");
+    assert_shows(&mut app, "n4's election timer expires in");
+    press(&mut app, "esc →*4");
+    assert_shows(&mut app, "n2, n3 and n5 now follow n4.");
+
+    press(&mut app, "r →*3");
+    assert_shows(&mut app, "CatchUp");
+    assert_eq!(shown(&mut app).matches("applied 1").count(), 5);
+}
+
+#[test]
+fn idle_heartbeats_need_no_key_and_leave_no_row() {
+    let mut app = open("→*4");
+    let step = lab(&app).facts.step;
+    press(&mut app, "→");
+    assert_shows(&mut app, "Only heartbeats remain.");
+    assert_eq!(lab(&app).facts.step, step);
+
+    press(&mut app, "space*10 c enter");
+    assert!(!shown(&mut app).contains("─ heartbeat"));
+}
+
+#[test]
+fn the_inspector_names_the_leader_that_a_node_follows() {
+    assert_shows(&mut open("→*4 2 i"), "known leader n1");
+}
+
+#[test]
+fn the_search_for_a_failing_run_says_that_it_needs_the_option_off() {
+    assert_shows(&mut open("→*4 `:break own-value` enter g"), "do not support Multi-Paxos with elections=on");
+}
