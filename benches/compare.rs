@@ -5,6 +5,9 @@
 //! - `keys`: the same keys are pressed with and without a comparison, each followed by a frame. The goal is a ratio of at
 //!   most three, however long the run is.
 //! - `events`: following an event should cost the same late in a run as early.
+//! - `limit`: many writes wait at once. The comparison should open, or be refused, within 2 s and 200 MB. Run this part
+//!   alone for its memory.
+//! - `catch-up`: a Multi-Paxos node returns over a slow link. It should get each slot at most twice.
 //!
 //! The name of a part after `--` runs only that one. An unoptimized build measures a tenth as much.
 
@@ -21,6 +24,7 @@ use ratatui::layout::Rect;
 use std::time::{Duration, Instant};
 use synod::catalog;
 use synod::i18n::Language;
+use synod::model::Datum;
 use synod::session::compare::Variation;
 use synod::session::{OtherRun, Session};
 use synod::storage::settings::Settings;
@@ -45,7 +49,13 @@ const GO_BACK: &[KeyCode] = &[Left, Char(' '), Char('u'), Char('u'), Char('u')];
 fn main() {
     let wanted = std::env::args().skip(1).find(|argument| !argument.starts_with('-'));
     // Memory comes first, because the process keeps what the other parts have freed.
-    let parts: [(&str, fn()); 3] = [("memory", print_memory), ("keys", print_keys), ("events", print_events)];
+    let parts: [(&str, fn()); 5] = [
+        ("memory", print_memory),
+        ("limit", print_limit),
+        ("catch-up", print_catch_up),
+        ("keys", print_keys),
+        ("events", print_events),
+    ];
     for (name, print) in parts {
         if wanted.as_ref().is_none_or(|wanted| wanted == name) {
             print();
@@ -95,10 +105,66 @@ fn print_growth(name: &str, other: Option<OtherRun>, seconds: usize) -> State {
     state
 }
 
-/// The memory of this process, which only Linux tells.
+fn print_limit() {
+    println!("| Run | Beside | Result | Opening the run | Opening the comparison | Peak memory so far |");
+    println!("|---|---|---|---|---|---|");
+    let writes = 200 / SHRINK;
+    let runs = [
+        ("at once to a healthy cluster", "write n1 x=1\n".repeat(writes) + "run 200ms\n"),
+        (
+            "50 ms apart without a majority",
+            format!("kill n2,n3,n4\n{}", "write n1 x=1\nrun 50ms\n".repeat(writes)),
+        ),
+    ];
+    for (name, commands) in runs {
+        for (other, variation) in [("PreVote", Variation::PreVote), ("Multi-Paxos", Variation::Protocol)] {
+            let start = Instant::now();
+            let mut state = open(&(script("raft", 1) + &commands));
+            let alone_ms = start.elapsed().as_millis();
+
+            let twin = Some(OtherRun::SameFaults(variation));
+            let ms = with_frame(&mut state, |state| state.screens.lab_mut().unwrap().compare(twin));
+            let result =
+                if state.screens.lab().unwrap().session.twin().is_some() { "opens" } else { "refused" };
+            let peak = megabytes("VmHWM:");
+            println!("| {writes} writes {name} | {other} | {result} | {alone_ms} ms | {ms:.0} ms | {peak} |");
+        }
+    }
+}
+
+fn print_catch_up() {
+    println!("| Link | Missing slots | Fewest copies of one | Most |");
+    println!("|---|---|---|---|");
+    let slots = 1_000 / SHRINK;
+    let writes = "write n1 x=1\nsettle\n".repeat(slots);
+    for latency in ["100ms", "80..120ms"] {
+        let script = format!(
+            "cluster multi-paxos nodes=5 option=elections=on\ntimeout n1\nsettle\nkill n5\n{writes}\
+             slow n5 {latency}\nrun 200ms\nrestart n5"
+        );
+        let mut session = Session::from_script(&script).unwrap().0;
+        let mut sent = Vec::new();
+        session.read("run 2s", &mut |step| sent.extend(step.sent.iter().cloned())).unwrap();
+
+        let mut copies = vec![0; slots];
+        for message in sent.iter().filter(|message| message.to().number() == 5) {
+            if let Some(Datum::Number(slot)) = message.field("slot") {
+                copies[slot as usize - 1] += 1;
+            }
+        }
+        copies.sort_unstable();
+        println!("| {latency} | {slots} | {} | {} |", copies[0], copies[slots - 1]);
+    }
+}
+
 fn resident_megabytes() -> String {
+    megabytes("VmRSS:")
+}
+
+/// A figure about the memory of this process, which only Linux tells.
+fn megabytes(label: &str) -> String {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
-    let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"));
+    let line = status.lines().find_map(|line| line.strip_prefix(label));
     let kilobytes = line.and_then(|line| line.split_whitespace().next()?.parse::<u64>().ok());
     kilobytes.map_or("unknown".into(), |kilobytes| format!("{} MB", kilobytes / 1024))
 }

@@ -18,11 +18,13 @@ use crate::sim::script::resolve;
 use crate::sim::{Refusal, Simulation, Step, parse};
 use same_faults::Coupling;
 use std::sync::Arc;
+use workload::Workload;
 
 pub mod difference;
 mod same_faults;
 pub mod text;
 mod variation;
+mod workload;
 
 pub use difference::{Aspect, Difference, First, FirstDifferences};
 #[cfg(feature = "screen")]
@@ -34,9 +36,6 @@ pub const RIGHT: &str = "right";
 /// The other run stops following once it has this many more messages in flight than the main run, because no
 /// command delivers them.
 const MAX_EXTRA_IN_FLIGHT: usize = 1_000;
-/// The most requests that may wait at once while the lab compares protocols or options. Multi-Paxos repeats each of them
-/// at every timeout, so time and memory grow with their number times the length of the wait.
-pub(crate) const MAX_WAITING: usize = 20;
 
 /// The run to compare with.
 #[derive(Clone, Debug, PartialEq)]
@@ -150,7 +149,7 @@ impl OtherRun {
 /// What a comparison records about each step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Detail {
-    /// Only where the other run is, which is enough to draw it. Someone waits for the picture, so [`MAX_WAITING`] applies.
+    /// Only where the other run is, which is enough to draw it. Someone waits for the picture, so its [`Workload`] is limited.
     Position,
     /// Also how the runs differ. Finding that takes longer as their logs grow.
     Differences,
@@ -169,8 +168,8 @@ pub struct Comparison {
     counterparts: Vec<Counterpart>,
     /// The new differences since the last call of [`Comparison::take_differences`]. `None` before the first call.
     uncollected: Option<Vec<NewDifferences>>,
-    /// Whether the other run has stopped following, because more than [`MAX_WAITING`] requests were waiting.
-    is_overloaded: bool,
+    /// Once this is excessive, the other run stops following.
+    workload: Workload,
 }
 
 /// Where the other run is at one moment of the main run, and how the two differ there.
@@ -254,7 +253,7 @@ impl Comparison {
             history,
             counterparts: vec![first],
             uncollected: None,
-            is_overloaded: false,
+            workload: Workload::default(),
         };
 
         let mut reader = HistoryReader::new(run, 0);
@@ -262,7 +261,7 @@ impl Comparison {
             if let Some(step) = reader.read(run, id) {
                 comparison.add_counterpart(run, id, reader.sim(), &step);
             }
-            if comparison.is_overloaded {
+            if comparison.workload.is_excessive() {
                 break;
             }
         }
@@ -278,7 +277,7 @@ impl Comparison {
 
     #[cfg(feature = "screen")]
     pub(crate) fn is_overloaded(&self) -> bool {
-        self.is_overloaded
+        self.workload.is_excessive()
     }
 
     /// The same comparison for a run that replaces the main run, if it goes on there. A branch belongs to the old run, and
@@ -354,14 +353,14 @@ impl Comparison {
     /// `main_step`.
     fn add_counterpart(&mut self, run: &History, id: MomentId, main: &dyn Simulation, main_step: &Step) {
         let Some(moment) = run.moment(id) else { return };
-        if self.has_too_many_waiting(main, main_step) {
-            self.is_overloaded = true;
+        if self.workload.is_excessive() {
             return;
         }
 
         // 1. Repeat the command, starting from the counterpart of the moment before.
         let mut counterpart = self.counterparts[moment.parent].clone();
         self.go_to(counterpart.moment);
+        let steps_before = self.history.len();
         let repeated = match &mut counterpart.coupling {
             Some(coupling) => {
                 let timeline = Timeline::through(run, id);
@@ -376,6 +375,9 @@ impl Comparison {
         };
         counterpart.moment = self.history.cursor();
         counterpart.refusal = refusal.clone();
+        if self.detail == Detail::Position {
+            self.workload.add(self.history.len() - steps_before, main);
+        }
 
         // Branches are compared until one of them ends.
         let has_ended = refusal.is_some() && self.is_branch();
@@ -399,11 +401,6 @@ impl Comparison {
         {
             uncollected.push(NewDifferences { moment: id, refusal, differences });
         }
-    }
-
-    fn has_too_many_waiting(&self, main: &dyn Simulation, step: &Step) -> bool {
-        let has_limit = self.detail == Detail::Position && matches!(self.other, OtherRun::SameFaults(_));
-        has_limit && same_faults::is_request(&step.event) && main.clients().pending_count() > MAX_WAITING
     }
 
     /// How the two steps differ: in their commands, in what they did to nodes, and in the messages that they sent.

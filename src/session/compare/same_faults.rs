@@ -115,6 +115,7 @@ impl Coupling {
             Pace::Moving { first_tied_step } => {
                 let ties = self.ties(twin, main, step, first_tied_step, twin_moment);
                 self.keep_pace(twin, main, step, &ties)?;
+                self.copy_timeout(twin, main, step)?;
             }
         }
 
@@ -185,7 +186,7 @@ impl Coupling {
         let Some(&(timer, _)) = twin.present().node(candidate.id).timers.first() else { return Ok(()) };
         apply(twin, &Event::Fire(candidate.id, timer, None), step.time, Origin::MainRun)?;
 
-        // Multi-Paxos campaigns because of a request, which Raft would reject during its election.
+        // Without elections, Multi-Paxos campaigns because of a request, which Raft would reject during its election.
         if is_from_outside(&step.event) {
             self.run_ahead(twin, |twin| Rest::of(twin) > Rest::Busy)?;
         }
@@ -201,32 +202,42 @@ impl Coupling {
 
         let event = self.roles.translate(&step.event, main, self.main.leader, &twin.present().facts())?;
         let copied = apply(twin, &event, self.clock.now(), Origin::MainRun)?;
-        // A request can make Multi-Paxos campaign before Raft does, and that ballot must not stand still.
-        if self.pace == Pace::AwaitsCandidate && !copied.sent.is_empty() {
-            self.pace = Pace::MOVING;
-        }
 
-        if is_request(&event) {
-            self.align_request(twin, step, &copied)?;
+        // Without elections, Multi-Paxos may need promises for a request that Raft's leader sends out at once.
+        if let (Some((_, asked)), Some((_, twin_asked))) = (&step.change, &copied.change)
+            && is_request(&event)
+            && !main.profile().has_heartbeats(main.config())
+            && (asked.activity(), twin_asked.activity()) == (Activity::Asks, Activity::Leads)
+        {
+            self.pace = Pace::AwaitsProposal(asked.id);
         }
         Ok(())
     }
 
-    /// Brings both runs to the same point of a new request, although only one of them may need promises first.
-    fn align_request(&mut self, twin: &mut History, step: &Step, copied: &Step) -> Result<(), Refusal> {
-        let (Some((_, asked)), Some((_, twin_asked))) = (&step.change, &copied.change) else { return Ok(()) };
-        match (asked.activity(), twin_asked.activity()) {
-            (Activity::Asks, Activity::Leads) if asked.profile != twin_asked.profile => {
-                self.pace = Pace::AwaitsProposal(asked.id);
-            }
-            (Activity::Leads, Activity::Asks) => {
-                self.free_scheduler().collect_promises(twin, &mut self.clock, twin_asked.id)?;
-            }
-            _ => {}
+    /// Fires the other protocol's timer of the same name, in two cases. A timeout before its time is the user's doing. And
+    /// the heartbeats of two leaders leave together, so that they can be tied.
+    fn copy_timeout(&self, twin: &mut History, main: &dyn Simulation, step: &Step) -> Result<(), Refusal> {
+        let (Event::Fire(node, timer, _), Some((before, _))) = (&step.event, &step.change) else {
+            return Ok(());
+        };
+        if !have_like_timers(main, twin.present()) {
+            return Ok(());
         }
 
-        // A proposer accepts its own proposal at once, as a Raft leader stores its own entry.
-        apply_where(Verb::Deliver, |message| is_own(message) && !is_reply(message), twin, self.clock.now())
+        let roles = self.roles.for_messages(self.main.leader, &step.event, twin.present());
+        let stand_in = twin.present().node(roles.stand_in(*node));
+        let Some(&(same, due)) = stand_in.timers.iter().find(|(other, _)| other.name == timer.name) else {
+            return Ok(());
+        };
+
+        let is_forced = before.timers.iter().any(|(own, due)| own == timer && *due > step.time);
+        let period_ms = *same.timeout_range(twin.present().config()).start();
+        let is_out_of_phase = same.is_heartbeat() && due < self.clock.now() + period_ms;
+        if is_forced || is_out_of_phase {
+            let origin = if is_forced { Origin::MainRun } else { Origin::Schedule };
+            apply(twin, &Event::Fire(stand_in.id, same, None), self.clock.now(), origin)?;
+        }
+        Ok(())
     }
 
     fn observe(&mut self, main: &dyn Simulation, step: &Step) {
@@ -267,7 +278,19 @@ impl Coupling {
     /// Runs the twin ahead until it is as much at rest as the main run.
     fn catch_up(&mut self, twin: &mut History, main: &dyn Simulation, step: &Step) -> Result<(), Refusal> {
         let is_moving = matches!(self.pace, Pace::Moving { .. });
-        if !is_moving || !self.clock.has_allowance() || twin.present().next().is_none() {
+        if !is_moving {
+            return Ok(());
+        }
+
+        // If a message that only the twin sends took time, the same timers would no longer fire together on both sides.
+        if main.oldest().is_none() && have_like_timers(main, twin.present()) {
+            self.free_scheduler().empty_network(twin, self.clock.now())?;
+            // Heartbeats never leave a slow link empty.
+            if twin.present().oldest().is_some() {
+                return Ok(());
+            }
+        }
+        if !self.clock.has_allowance() {
             return Ok(());
         }
 
@@ -316,8 +339,21 @@ enum Origin {
     MainRun,
 }
 
+/// Takes a step. A proposer promises its own ballot and accepts its own proposal at once, as in Raft a node votes for itself
+/// and stores its own entry.
 fn apply(twin: &mut History, event: &Event, time: u64, origin: Origin) -> Result<Arc<Step>, Refusal> {
-    twin.act(event, time, origin == Origin::Schedule)
+    let step = twin.act(event, time, origin == Origin::Schedule)?;
+    // After a promise, the new leader's first proposals wait for the other promises, which keeps the trail in order.
+    if event.message().is_some() {
+        return Ok(step);
+    }
+
+    for message in step.sent.iter().map(|message| &**message) {
+        if is_own(message) && !is_reply(message) {
+            apply(twin, &Event::Deliver(message.id()), time, Origin::Schedule)?;
+        }
+    }
+    Ok(step)
 }
 
 /// The node whose role, term or round a step has changed.
@@ -326,11 +362,16 @@ fn with_new_status(step: &Step) -> Option<&NodeFacts> {
     (before.status != after.status).then_some(after)
 }
 
+/// Whether two protocols have the same timers, as Raft and Multi-Paxos with elections do.
+fn have_like_timers(main: &dyn Simulation, twin: &dyn Simulation) -> bool {
+    main.profile() != twin.profile() && main.profile().has_heartbeats(main.config())
+}
+
 fn is_asking(node: &NodeFacts) -> bool {
     node.up && node.activity() == Activity::Asks
 }
 
-pub(super) fn is_request(event: &Event) -> bool {
+fn is_request(event: &Event) -> bool {
     matches!(event, Event::Request(..) | Event::Read(..) | Event::Again(..))
 }
 

@@ -2,6 +2,7 @@
 
 use crate::catalog::{self, Setup};
 use crate::model::{Config, Profile, ProtocolOption, UiText};
+use crate::protocol::multi_paxos::elections::ELECTIONS;
 use crate::protocol::{multi_paxos, raft};
 
 /// The one respect in which a twin differs from the main run. The twin has whichever alternative the main run has not.
@@ -38,6 +39,7 @@ impl Variation {
     /// Names the alternative that a cluster has.
     pub(crate) fn title(self, profile: &Profile, config: &Config) -> UiText {
         UiText::plain(match self {
+            Variation::Protocol if !profile.has_heartbeats(config) => "versus.without-elections",
             Variation::Protocol => return UiText::plain(format!("protocol.{}", profile.name)),
             Variation::PreVote if config.is(&raft::PREVOTE, "on") => "versus.with-prevote",
             Variation::PreVote => "versus.without-prevote",
@@ -82,5 +84,8 @@ fn in_other_protocol(main: &Setup) -> Option<Setup> {
     setup.config.nodes = main.config.nodes;
     setup.config.seed = main.config.seed;
     setup.latency = main.latency.clone();
+    if other == &multi_paxos::PROFILE {
+        ELECTIONS.set(&mut setup.config, "on")?;
+    }
     Some(setup)
 }

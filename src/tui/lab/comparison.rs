@@ -12,7 +12,7 @@ use crate::model::overview::NodeTable;
 use crate::model::{Diagnostic, Facts, InjectedBug, UiText};
 use crate::search::exact::fate::Fates;
 use crate::session::clients::attempts::{self, AttemptRow};
-use crate::session::compare::{MAX_WAITING, Variation};
+use crate::session::compare::Variation;
 use crate::session::{OtherRun, Session};
 use crate::storage::journal::Journal;
 use crate::tui::home::{NODES, SEED};
@@ -62,7 +62,10 @@ impl Lab {
     /// Shows another run beside this one, or with `None` stops doing so.
     pub fn compare(&mut self, other: Option<OtherRun>) {
         if matches!(other, Some(OtherRun::SameFaults(_))) {
-            self.notice = Some(Notice::Info("versus.opened".into()));
+            let copies_timeouts =
+                other == Some(OtherRun::SameFaults(Variation::Protocol)) && self.facts.holds_elections();
+            let key = if copies_timeouts { "versus.opened-protocols" } else { "versus.opened" };
+            self.notice = Some(Notice::Info(key.into()));
         }
         if let Err(error) = self.session.compare_pictures(other) {
             return self.refuse(error);
@@ -119,7 +122,7 @@ impl Lab {
         let Some(twin) = self.session.twin() else { return };
         if twin.is_overloaded() {
             self.compare(None);
-            return self.refuse(UiText::plain("versus.too-many-waiting").with("most", MAX_WAITING));
+            return self.refuse(UiText::plain("versus.too-much-work"));
         }
 
         let history = twin.history();

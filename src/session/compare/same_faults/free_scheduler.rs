@@ -1,10 +1,10 @@
 //! Runs the twin on its own schedule, whatever is in flight in the main run.
 
 use super::clock::Clock;
-use super::ties::{apply_where, is_own};
+use super::ties::link_of;
 use super::{Origin, apply};
 use crate::history::History;
-use crate::model::{Activity, AnyInFlight, Event, NodeId, Verb};
+use crate::model::{AnyEnvelope, AnyInFlight, Event, Facts};
 use crate::sim::{Refusal, Simulation};
 
 /// Chooses the twin's events by looking only at the twin.
@@ -24,6 +24,24 @@ impl FreeScheduler {
         Some((keeps_order.then(|| twin.oldest()).flatten().unwrap_or(scheduled), time))
     }
 
+    /// Lets all messages arrive without any time passing, except those on slow links.
+    pub fn empty_network(self, twin: &mut History, time: u64) -> Result<(), Refusal> {
+        while let Some(arrival) = self.oldest_fast_arrival(twin.present()) {
+            apply(twin, &arrival, time, Origin::Schedule)?;
+        }
+        Ok(())
+    }
+
+    fn oldest_fast_arrival(self, twin: &dyn Simulation) -> Option<Event> {
+        if !self.has_slow_links {
+            return twin.oldest();
+        }
+        let facts = twin.facts();
+        let is_fast =
+            |flight: &&AnyInFlight| facts.slow.iter().all(|(link, _)| *link != link_of(flight.message()));
+        in_transit(&facts).find(is_fast).map(|flight| arrival_of(flight.message(), twin, &facts))
+    }
+
     /// Runs the twin ahead until a condition holds, or the clock's allowance is used up.
     pub fn run_ahead(
         self,
@@ -39,30 +57,18 @@ impl FreeScheduler {
         }
         Ok(())
     }
+}
 
-    /// Runs the twin's phase 1. It stands for an election that the main run has already won, so chance loses none of its
-    /// messages.
-    pub fn collect_promises(
-        self,
-        twin: &mut History,
-        clock: &mut Clock,
-        node: NodeId,
-    ) -> Result<(), Refusal> {
-        // Its own Prepare arrives at once, and then its own promise, which counts first like a candidate's own vote.
-        for _ in 0..2 {
-            apply_where(Verb::Deliver, is_own, twin, clock.now())?;
-        }
+/// The messages that are neither held nor waiting for a paused node, the oldest first.
+pub(super) fn in_transit(facts: &Facts) -> impl Iterator<Item = &AnyInFlight> {
+    let paused = facts.paused();
+    facts.messages.iter().filter(move |flight| !flight.held && !paused.contains(flight.message().to()))
+}
 
-        while !has_finished_asking(twin.present(), node)
-            && let Some((event, time)) = self.next_event(twin.present())
-            && clock.run_ahead_to(time)
-        {
-            let arrival = event.message().map(Event::Deliver);
-            let possible = arrival.filter(|arrival| twin.present().check(arrival).is_ok());
-            apply(twin, &possible.unwrap_or(event), time, Origin::Schedule)?;
-        }
-        Ok(())
-    }
+/// The delivery of a message, or its loss.
+pub(super) fn arrival_of(message: &dyn AnyEnvelope, twin: &dyn Simulation, facts: &Facts) -> Event {
+    let arrives = facts.arrives(message.from(), message.to()) && !twin.will_lose(message.id());
+    if arrives { Event::Deliver(message.id()) } else { Event::Drop(message.id()) }
 }
 
 /// Whether an event is a timeout that has been held back. Such timers expire together, so followers would campaign before
@@ -70,12 +76,4 @@ impl FreeScheduler {
 pub(super) fn is_overdue(event: &Event, cluster: &dyn Simulation) -> bool {
     let Event::Fire(node, timer, _) = event else { return false };
     cluster.node(*node).timers.iter().any(|(other, due)| other == timer && *due < cluster.time())
-}
-
-/// Whether a node leads and has received its late replies too, or else no message is in transit.
-fn has_finished_asking(cluster: &dyn Simulation, node: NodeId) -> bool {
-    let Some(oldest) = cluster.oldest().and_then(|arrival| arrival.message()) else { return true };
-    let is_its_own = |flight: &AnyInFlight| flight.message().from() == node;
-    cluster.node(node).activity() == Activity::Leads
-        && cluster.flights_up_to(oldest).last().is_some_and(is_its_own)
 }

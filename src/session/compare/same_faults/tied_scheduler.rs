@@ -1,10 +1,10 @@
 //! Runs the twin through the time that one step of the main run has taken, while its [tied](super::ties) messages wait.
 
-use super::free_scheduler::{FreeScheduler, is_overdue};
+use super::free_scheduler::{FreeScheduler, arrival_of, in_transit, is_overdue};
 use super::ties::{Link, Ties, is_own, link_of};
 use super::{Origin, apply};
 use crate::history::History;
-use crate::model::{Event, Facts, Verb};
+use crate::model::{Event, Facts};
 use crate::protocol::news::is_reply;
 use crate::sim::{Refusal, Simulation};
 
@@ -74,12 +74,9 @@ impl TiedScheduler<'_> {
     }
 
     fn traffic(&self, twin: &dyn Simulation, facts: &Facts) -> Traffic {
-        let paused = facts.paused();
-        let in_transit =
-            facts.messages.iter().filter(|flight| !flight.held && !paused.contains(flight.message().to()));
         let mut tied_links = Vec::new();
         let mut arrivals = Vec::new();
-        for flight in in_transit {
+        for flight in in_transit(facts) {
             let message = flight.message();
             let is_behind_tied = if self.has_slow_links {
                 tied_links.contains(&link_of(message))
@@ -87,13 +84,12 @@ impl TiedScheduler<'_> {
                 !tied_links.is_empty()
             };
             // A proposer's own reply arrives with the tied ones.
-            let is_own_reply = is_own(message) && is_reply(message);
+            let is_own_reply =
+                is_own(message) && is_reply(message) && self.ties.holds_fast_link_of(message.to());
             if self.ties.contains(message.id()) {
                 tied_links.push(link_of(message));
             } else if !is_behind_tied && !is_own_reply {
-                let arrives = facts.arrives(message.from(), message.to()) && !twin.will_lose(message.id());
-                let verb = if arrives { Verb::Deliver } else { Verb::Drop };
-                arrivals.push((verb.event(message.id()), flight.due.max(facts.time)));
+                arrivals.push((arrival_of(message, twin, facts), flight.due.max(facts.time)));
             }
         }
         if !self.has_slow_links {

@@ -9,7 +9,7 @@ use super::roles::Roles;
 use super::{Origin, apply};
 use crate::history::History;
 use crate::model::{AnyEnvelope, AnyInFlight, Event, MessageId, NodeId, Verb};
-use crate::protocol::news::is_reply;
+use crate::protocol::news::{is_rejection, is_reply};
 use crate::sim::{Refusal, Simulation, Step};
 
 /// With more messages than this in flight, none is tied, because each step would have to look at them all.
@@ -94,6 +94,12 @@ impl Ties {
         self.slow_links.contains(&link)
     }
 
+    /// Whether a tied message is on its way to or from a node of the twin, at the usual speed.
+    pub fn holds_fast_link_of(&self, node: NodeId) -> bool {
+        let mut links = self.all.iter().filter(|tie| tie.partner.is_some()).map(|tie| tie.link);
+        links.any(|(from, to)| (from == node || to == node) && !self.is_slow((from, to)))
+    }
+
     /// Whether a message of the twin is tied.
     pub fn contains(&self, message: MessageId) -> bool {
         self.all.iter().any(|tie| tie.partner == Some(message))
@@ -139,17 +145,18 @@ impl Ties {
         };
 
         let is_answer = is_reply(partner);
-        let contents = if is_answer { partner.fields() } else { Vec::new() };
-
         let comes_first = |other: &&dyn AnyEnvelope| {
             if other.to() != partner.to() || self.is_slow(link_of(*other)) {
                 false
             } else if !is_answer || !is_reply(*other) {
                 other.from() == partner.from() && other.id() < partner.id()
-            } else if other.reply_to() < partner.reply_to() {
-                is_own(*other) || other.fields() != contents
+            } else if is_own(*other) {
+                other.reply_to() < partner.reply_to() || is_same_round(*other, partner)
             } else {
-                is_own(*other) && other.fields() == contents
+                // Whether a rejection overtakes another node's reply decides what a client is told, so that order stays.
+                let is_race =
+                    other.from() != partner.from() && (is_rejection(*other) || is_rejection(partner));
+                other.reply_to() < partner.reply_to() && !is_same_round(*other, partner) && !is_race
             }
         };
         let mut earlier: Vec<_> = messages.filter(comes_first).collect();
@@ -157,6 +164,14 @@ impl Ties {
             earlier.sort_by_key(|message| message.reply_to());
         }
         earlier.iter().map(|message| message.id()).collect()
+    }
+}
+
+/// Whether two replies are about the same thing. Promises of one ballot are, whatever they report.
+fn is_same_round(one: &dyn AnyEnvelope, other: &dyn AnyEnvelope) -> bool {
+    match one.field("ballot") {
+        None => one.fields() == other.fields(),
+        ballot => ballot == other.field("ballot") && one.field("slot") == other.field("slot"),
     }
 }
 

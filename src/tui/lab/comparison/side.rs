@@ -46,7 +46,6 @@ impl<'a> Side<'a> {
                 describe_impossible(refusal, catalog)
             }
         });
-        let remark = |facts| idle_remark(facts, catalog).filter(|_| has_same_faults);
         Some([
             Side {
                 title,
@@ -54,7 +53,7 @@ impl<'a> Side<'a> {
                 facts: &lab.facts,
                 table: &lab.cache.overview.table,
                 requests: &lab.cache.requests,
-                remark: remark(&lab.facts),
+                remark: idle_remark(&lab.facts, catalog).filter(|_| has_same_faults),
             },
             Side {
                 title: other_title,
@@ -62,7 +61,7 @@ impl<'a> Side<'a> {
                 facts: &other.facts,
                 table: &other.table,
                 requests: &other.requests,
-                remark: refusal.or_else(|| remark(&other.facts)).or_else(|| bug_remark(&other.facts, cx)),
+                remark: refusal.or_else(|| bug_remark(&other.facts, cx)),
             },
         ])
     }
@@ -142,7 +141,7 @@ fn bug_remark(other: &Facts, cx: Context<'_>) -> Option<String> {
         .then(|| cx.catalog.get("versus.bug-harmless").into())
 }
 
-/// Says why Multi-Paxos does not replace its leader although it could: ours has no failure detector.
+/// Says why Multi-Paxos does not replace its leader although it could, if it has no elections.
 fn idle_remark(facts: &Facts, catalog: &MessageCatalog) -> Option<String> {
     let has_heartbeats = facts.profile.has_heartbeats(&facts.config);
     if has_heartbeats || facts.leaders().any(|leader| facts.leads_majority(leader)) {

@@ -38,10 +38,9 @@ fn without_and_with(option: &str, name: &str, keys: &str) -> [[Facts; 2]; 2] {
 #[test]
 fn both_protocols_cope_with_a_killed_leader_and_a_partition() {
     let mut app = home_lab("paxos", OPEN);
-    assert_shows(&mut app, "but forced timeouts are not");
+    assert_shows(&mut app, "and forced timeouts are copied");
     press(&mut app, "<elect-leader> <commit-write> → k <elect-leader>");
-    assert!(twin(&app).newest_leader().is_none());
-    assert_shows(&mut app, "The next request starts a ballot.");
+    assert_eq!(leader(&twin(&app)), leader(&lab(&app).facts));
     look("protocols", &app, NARROW);
 
     press(&mut app, "<commit-write> r →*4 x [in the minority] c enter →*6 <commit-write> x [Heal] →*6");
@@ -80,7 +79,7 @@ fn the_comparison_outlasts_other_views_and_starting_over_but_not_esc() {
 
 #[test]
 fn a_fault_of_the_leader_hits_the_twins_own_leader() {
-    let mut app = home_lab("raft", &format!("{OPEN} <elect-leader> <commit-write> → 2 t →*3"));
+    let mut app = home_lab("raft", "v [Compare runs] [CheckQuorum] <elect-leader> <commit-write> → 2 t →*3");
     let own_leader = leader(&twin(&app));
     assert_ne!(own_leader, leader(&lab(&app).facts));
 
@@ -99,6 +98,17 @@ fn raft_beside_multi_paxos_has_the_same_first_leader_and_replaces_it_unasked() {
     assert!(is_last_write_confirmed(&twin(&app)));
     press(&mut app, "k");
     assert!(twin(&app).newest_leader().is_some() && lab(&app).facts.newest_leader().is_none());
+    assert_shows(&mut app, "Multi-Paxos without elections");
+    assert_shows(&mut app, "The next request starts a ballot.");
+}
+
+#[test]
+fn multi_paxos_with_elections_can_be_the_users_side() {
+    let mut app =
+        home_lab("multi-paxos", "N [Options] [elections=on] v [Compare runs] [Raft] →*4 c enter →*3");
+    press(&mut app, "k 3 t →*3 c enter →*3");
+    assert_eq!([leader(&lab(&app).facts).number(), leader(&twin(&app)).number()], [3, 3]);
+    assert!(is_last_write_confirmed(&twin(&app)) && !shown(&mut app).contains("without elections"));
 }
 
 #[test]
@@ -209,11 +219,11 @@ fn under_random_faults_the_twin_is_safe_recovers_and_depends_only_on_the_step() 
 }
 
 #[test]
-fn a_request_before_the_first_election_needs_only_one_ballot() {
+fn a_request_before_the_first_election_is_rejected_on_both_sides() {
     let mut app = home_lab("raft", &format!("{OPEN} c enter →"));
     assert!(!shown(&mut app).contains("bar under a card"));
     press(&mut app, "→*5");
-    assert!(is_last_write_confirmed(&twin(&app)));
+    assert_eq!(shown(&mut app).matches("no known leader").count(), 2);
     assert_eq!(twin(&app).newest_leader().unwrap().status.epoch, 1);
     assert_shows(&mut app, "Your side has nothing left to do.");
 }
@@ -275,7 +285,7 @@ fn both_halves_keep_their_logs_at_120x30_however_many_requests_there_are() {
 fn the_status_line_leaves_the_leader_to_the_title() {
     let mut app = home_lab("raft", &format!("{OPEN} <elect-leader>"));
     let screen = shown(&mut app);
-    assert!(screen.matches("leader n1").count() == 1 && screen.contains("term 1"), "{screen}");
+    assert!(screen.matches("leader n1").count() == 2 && screen.contains("term 1"), "{screen}");
     press(&mut app, "esc");
     assert_shows(&mut app, "term 1 · leader n1");
 }
@@ -313,43 +323,57 @@ fn a_bug_that_has_violated_a_guarantee_gets_no_remark_and_no_check_mark() {
     assert_shows(&mut app, "✓ no violation");
 }
 
-/// A script in which this many writes wait at a leader without a majority.
-fn waiting_writes(count: usize) -> String {
-    format!("timeout n1\nsettle\nkill n2,n3,n4\n{}", "write n1 x=1\n".repeat(count))
+/// Opens a script of Raft, after its first election, while the lab compares.
+fn open_while_comparing(other: &str, commands: &str) -> App {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("run.synod");
+    std::fs::write(&file, format!("cluster raft nodes=5 format=5\ntimeout n1\nsettle\n{commands}")).unwrap();
+
+    let mut app = home_lab("raft", &format!("v [Compare runs] [{other}] :"));
+    app.paste(&format!("open {}", file.display()));
+    press(&mut app, "enter");
+    app
+}
+
+fn writes(count: usize) -> String {
+    "write n1 x=1\n".repeat(count)
 }
 
 #[test]
-fn the_lab_compares_protocols_only_while_at_most_twenty_requests_have_waited() {
-    const REFUSAL: &str = "more than 20 requests waiting at once";
-    let mut app = home_lab("raft", ":");
-    app.paste(&waiting_writes(20));
-    press(&mut app, "enter v [Compare runs] [Multi-Paxos]");
-    assert_eq!(twin(&app).clients.len(), 20);
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn many_writes_at_once_to_a_healthy_cluster_are_compared() {
+    for (other, count) in [("Multi-Paxos", 21), ("PreVote", 21), ("Multi-Paxos", 200)] {
+        let twin = twin(&open_while_comparing(other, &format!("{}run 200ms", writes(count))));
+        assert_eq!(twin.clients.newest().filter(|(_, request)| request.reply().is_some()).count(), count);
+    }
+}
 
-    press(&mut app, "c enter");
-    assert!(lab(&app).session.twin().is_none() && words(&mut app, NARROW).contains(REFUSAL));
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn only_a_comparison_that_resends_too_much_ends_and_says_why() {
+    let commands = format!("isolate n1\n{}run 8s", writes(100));
+    assert_eq!(twin(&open_while_comparing("PreVote", &commands)).clients.len(), 100);
 
-    // The twin would have to go through the wait even if it is over.
-    press(&mut app, "r r r →*6 v [Compare runs] [PreVote]");
-    assert!(is_last_write_confirmed(&lab(&app).facts));
-    assert!(lab(&app).session.twin().is_none() && words(&mut app, NARROW).contains(REFUSAL));
+    let mut app = open_while_comparing("Multi-Paxos", &commands);
+    assert!(lab(&app).facts.clients.len() == 100 && lab(&app).session.twin().is_none());
+    assert!(words(&mut app, NARROW).contains("would take too much time and memory"));
 
     let session = &mut app.screens.lab_mut().unwrap().session;
     session.compare(Some(OtherRun::SameFaults(Variation::Protocol))).unwrap();
-    assert_eq!(session.twin().unwrap().facts().clients.len(), 21, "the library has no limit");
+    assert!(
+        session.twin().unwrap().facts().time >= session.present().time() - 50,
+        "the library has no limit"
+    );
 }
 
 #[test]
-fn opening_a_run_with_too_many_waiting_requests_says_why_the_comparison_ends() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("waiting.synod");
-    std::fs::write(&file, format!("cluster raft nodes=5 format=5\n{}", waiting_writes(21))).unwrap();
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn heavy_a_long_comparison_goes_on_if_it_is_healthy_or_only_twenty_requests_wait() {
+    let healthy = format!("{}run 100ms\n", writes(25)).repeat(200);
+    assert!(is_last_write_confirmed(&twin(&open_while_comparing("Multi-Paxos", &healthy))));
 
-    let mut app = home_lab("raft", &format!("{OPEN} :"));
-    app.paste(&format!("open {}", file.display()));
-    press(&mut app, "enter");
-    assert!(lab(&app).facts.clients.len() == 21 && lab(&app).session.twin().is_none());
-    assert_shows(&mut app, "more than 20 requests waiting at once");
+    let waiting = format!("kill n2,n3,n4\n{}run 60s", writes(20));
+    assert!(twin(&open_while_comparing("Multi-Paxos", &waiting)).time > 59_000);
 }
 
 #[test]

@@ -12,13 +12,13 @@ use synod::session::{Comparison, OtherRun};
 /// Raft beside Multi-Paxos, after x=1 is confirmed.
 const START: &str = "N [beside Multi-Paxos] →*4 c enter →*3";
 
-fn both(app: &App) -> [Facts; 2] {
+pub(super) fn both(app: &App) -> [Facts; 2] {
     let session = &lab(app).session;
     [session.facts(), session.twin().unwrap().facts()]
 }
 
 /// What each client knows, the oldest first.
-fn answers(facts: &Facts) -> Vec<&'static str> {
+pub(super) fn answers(facts: &Facts) -> Vec<&'static str> {
     let answers = facts.clients.newest().rev().map(|(_, request)| match request.answer {
         Answer::Nothing => "waiting",
         Answer::Refused(_) => "refused",
@@ -53,7 +53,7 @@ fn a_leader_that_crashes_in_a_broadcast_leaves_the_write_with_the_same_follower(
 #[test]
 fn a_deposed_leaders_surplus_entry_does_not_leave_multi_paxos_waiting() {
     let app = home_lab("raft", &format!("{START} x [in the minority] c enter →*6 x [Heal] →*13"));
-    assert_eq!(answers(&both(&app)[1]), ["confirmed", "confirmed"]);
+    assert_eq!(both(&app).map(|facts| answers(&facts)), [["confirmed", "unknown"]; 2]);
 }
 
 #[test]
@@ -65,7 +65,7 @@ fn a_request_is_not_redirected_across_a_partition() {
 
 #[test]
 fn no_remark_promises_a_first_ballot_while_a_proposer_in_the_minority_runs_one() {
-    let mut app = home_lab("raft", &format!("{START} k →*4 x [in the minority] c enter →*3"));
+    let mut app = home_lab("multi-paxos", "v [Compare runs] [Raft] 1 x [Isolate] c enter →*3");
     assert!(!shown(&mut app).contains("The next request"));
     assert_shows(&mut app, "A request to an idle node");
 }
@@ -94,7 +94,7 @@ fn after_lost_acknowledgments_a_crash_finds_both_sides_waiting_or_both_confirmed
 }
 
 #[test]
-fn random_loss_spares_the_ballot_that_stands_for_an_election_already_won() {
+fn random_loss_leaves_a_write_with_the_same_followers() {
     let keys =
         "`:cluster seed=131` enter v [Compare runs] [Multi-Paxos] →*5 x [Lose] 1 c enter space*4 1 k k";
     let [raft, paxos] = both(&home_lab("raft", keys)).map(|facts| holders(&facts, "x=1"));
@@ -140,6 +140,15 @@ fn a_lost_write_is_named_only_in_the_list_of_requests() {
     assert!(screen.contains("can never commit") && !screen.contains("is lost"), "{screen}");
 }
 
+#[test]
+fn replies_to_a_leader_that_is_about_to_be_deposed_arrive_in_the_same_order() {
+    let faults = "5 k →*3 2 c enter →*3 1 k →*2 4 c enter →*3 `:isolate n3` enter →*4 3 c enter →*2";
+    let mut app = home_lab("raft", "");
+    press_without_frames(&mut app, &format!("{START} {faults} `:heal` enter 5 r 1 r →*4"));
+    let [raft, paxos] = both(&app).map(|facts| answers(&facts));
+    assert_eq!((raft[3], &raft), ("confirmed", &paxos));
+}
+
 /// Checks that after these keys, the twin's trail ends with one row for each label, which reaches that many nodes.
 fn assert_trail_ends_with(keys: &str, labels: &[&str], nodes: usize) {
     let screen = screen(&mut home_lab("raft", &format!("{START} {keys}")), (120, 50));
@@ -147,7 +156,10 @@ fn assert_trail_ends_with(keys: &str, labels: &[&str], nodes: usize) {
     let rows: Vec<String> = right_half.filter(|row| row.contains(['◀', '▶', '↺'])).collect();
 
     for (row, label) in rows.iter().rev().zip(labels.iter().rev()) {
-        assert!(row.contains(label) && row.matches(['◀', '▶', '●', '○', '◆']).count() == nodes, "{screen}");
+        assert!(
+            row.contains(label) && row.matches(['◀', '▶', '●', '○', '◆', '◷']).count() == nodes,
+            "{screen}"
+        );
     }
     assert!(rows.len() > labels.len(), "{screen}");
 }
@@ -167,21 +179,21 @@ fn two_writes_at_once_do_not_tangle_the_twins_trail() {
 // ---------------------------------------------------------------------------------------------- properties
 
 /// A lab with a seed, which remembers its keys for the message of a failure.
-struct Player {
-    app: App,
-    random: Numbers,
-    keys: String,
+pub(super) struct Player {
+    pub app: App,
+    pub random: Numbers,
+    pub keys: String,
 }
 
 impl Player {
-    fn new(protocol: &str, seed: u64) -> Player {
+    pub fn new(protocol: &str, seed: u64) -> Player {
         let mut player =
             Player { app: home_lab(protocol, ""), random: Numbers(seed), keys: format!("{protocol}:") };
         player.press(&format!("`:cluster seed={seed}` enter"));
         player
     }
 
-    fn press(&mut self, keys: &str) {
+    pub fn press(&mut self, keys: &str) {
         press_without_frames(&mut self.app, keys);
         self.keys += &format!(" {keys}");
         // A prompt or a menu stays open if its action is impossible.
@@ -196,7 +208,13 @@ impl Player {
         self.press(&keys);
     }
 
-    fn play_until_idle(&mut self) {
+    /// Heals the network, restarts all nodes, and waits.
+    pub fn repair_all(&mut self) {
+        self.press("x [Isolate] x [Heal] r*5");
+        self.play_until_idle();
+    }
+
+    pub fn play_until_idle(&mut self) {
         for _ in 0..100 {
             let step = lab(&self.app).facts.step;
             self.press("→");
@@ -209,10 +227,10 @@ impl Player {
 }
 
 const HOLD: &str = "f `delay` enter";
-const LOSS: &str = "x [Lose|Heal]";
-const SLOW: &str = "x [Slow down|Heal]";
+pub(super) const LOSS: &str = "x [Lose|Heal]";
+pub(super) const SLOW: &str = "x [Slow down|Heal]";
 
-/// Everything that is copied to the twin. A forced timeout is not.
+/// What is copied to every twin.
 const MOVES: [&str; 16] = [
     "→",
     "→*3",
@@ -291,8 +309,7 @@ fn repair_all(seed: u64) {
         let mut player = Player::new(protocol, seed);
         player.press(&format!("v [Compare runs] [{other}] →*4"));
         (0..12).for_each(|_| player.make_move(&MOVES));
-        player.press("x [Isolate] x [Heal] r*5");
-        player.play_until_idle();
+        player.repair_all();
 
         let [_, twin] = both(&player.app);
         assert!(!answers(&twin).contains(&"waiting"), "{}", player.keys);
@@ -335,8 +352,7 @@ fn compare_with_itself(seed: u64) {
     let mut player = Player::new("raft", seed);
     player.press("→*4");
     (0..16).for_each(|_| player.make_move(&MOVES));
-    player.press("x [Isolate] x [Heal] r*5");
-    player.play_until_idle();
+    player.repair_all();
 
     // The twin of a run that is said to have PreVote has none, just like this run.
     let session = &lab(&player.app).session;

@@ -6,6 +6,7 @@ mod comparison;
 mod fair_comparison;
 mod inspector;
 mod outlook;
+mod same_outcomes;
 mod search_prompt;
 mod sequence;
 mod tree;
