@@ -193,12 +193,14 @@ impl CheckedFile<'_> {
     }
 }
 
-/// The ids of the built-in lessons that are not being checked, either themselves or as a copy.
+/// The ids of the built-in lessons that are not being checked, either themselves or as a copy. A copy from another
+/// release is known by the name of its file.
 fn other_built_in_ids(sources: &[SourceFile]) -> Vec<&'static str> {
     let mut ids = Vec::new();
     for (name, bytes) in library::files() {
-        let is_checked =
-            sources.iter().any(|source| Path::new(&source.name).ends_with(name) || source.bytes == bytes);
+        let has_same_name =
+            |source: &SourceFile| Path::new(&source.name).file_name() == Path::new(name).file_name();
+        let is_checked = sources.iter().any(|source| has_same_name(source) || source.bytes == bytes);
         if !is_checked && let Ok(text) = std::str::from_utf8(bytes) {
             ids.extend(cross_references::id_of(text));
         }
