@@ -13,6 +13,7 @@ use synod::lesson::library::LessonCard;
 use synod::lesson::{Lesson, Runner, course, lesson};
 
 mod texts;
+mod verdicts;
 
 /// Every exercise and `[goal]` of the course.
 fn exercises() -> Vec<(&'static LessonCard, String)> {
@@ -175,7 +176,19 @@ fn heavy_rare_variations_are_judged_by_the_text_too() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_check_refutes_each_exercise_without_its_avoid_condition() {
-    in_parallel(exercises(), |(card, task)| {
+    // Any other `avoid` only announces a loss early, which the variations above check.
+    let with_prohibitions = [
+        ("kill-a-leader", "successor"),
+        ("raft-election", "step-down"),
+        ("raft-replicate", "thief"),
+        ("raft-election-restriction", "anyway"),
+        ("raft-figure-8", "save"),
+        ("raft-figure-8", "goal"),
+    ];
+    let mut exercises = exercises();
+    exercises.retain(|(card, task)| with_prohibitions.contains(&(card.id.as_str(), task.as_str())));
+
+    in_parallel(exercises, |(card, task)| {
         let path = format!("{}/lessons/{}/{}.toml", env!("CARGO_MANIFEST_DIR"), card.chapter, card.id);
         let mut file: toml::Table = std::fs::read_to_string(path).unwrap().parse().unwrap();
         let index = card.lesson().task(&task).unwrap();

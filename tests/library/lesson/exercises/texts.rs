@@ -13,7 +13,7 @@ pub fn of(lesson: &str, task: &str) -> Text {
         ("one-server", "you-decide") => balances_agree,
         ("one-decides", "thief") => deposit_disappears,
         ("one-decides", "cable") => brain_is_split,
-        ("kill-a-leader", "successor") => |now, _| now.leads(node(5)) && !now.is_up(3),
+        ("kill-a-leader", "successor") => n5_succeeds_the_killed_leader,
         ("kill-a-leader", "riddle") => all_votes_are_too_few,
         ("quorum", "witness") => n1_wins_this_election,
         ("raft-election", "step-down") => n5_steps_down_before_a_heartbeat,
@@ -76,15 +76,23 @@ fn balances_agree(now: &Scene, run: &[Scene]) -> bool {
     !has_sent_another && now.nodes().all(has_executed_both) && now.nodes().all(agrees)
 }
 
-fn deposit_disappears(now: &Scene, _: &[Scene]) -> bool {
+fn n5_succeeds_the_killed_leader(now: &Scene, run: &[Scene]) -> bool {
+    // Only a crash ends a leadership within its term.
+    now.leads(node(5)) && !now.is_up(3) && term(now, node(3)) == term(&run[0], node(3))
+}
+
+fn deposit_disappears(now: &Scene, run: &[Scene]) -> bool {
     let primaries = running(now).into_iter().filter(|node| has_role(now, *node, "primary"));
-    let balances = [1, 2].map(|number| balance(now, node(number)));
-    !now.is_up(1) && primaries.eq([node(2)]) && balances == [290, 240].map(Datum::Number)
+    let has_deposit = |scene: &Scene, number| matches!(balance(scene, node(number)), Datum::Number(290..));
+    // A later deposit does not bring this one back.
+    let is_on_disk =
+        has_deposit(now, 1) && run.iter().all(|scene| has_deposit(scene, 1) || has_deposit(scene, 3));
+    !now.is_up(1) && is_on_disk && primaries.eq([node(2)]) && balance(now, node(2)) == Datum::Number(240)
 }
 
 fn brain_is_split(now: &Scene, _: &[Scene]) -> bool {
-    let primaries = running(now).into_iter().filter(|node| has_role(now, *node, "primary"));
-    primaries.count() > 1 && now.facts.cuts.iter().any(|cut| !cut.is_empty())
+    let primaries = || running(now).into_iter().filter(|node| has_role(now, *node, "primary"));
+    primaries().any(|one| primaries().any(|other| now.facts.is_cut(one, other)))
 }
 
 fn all_votes_are_too_few(now: &Scene, run: &[Scene]) -> bool {

@@ -184,7 +184,7 @@ fn one_habitual_space_loses_no_exercise_of_the_first_part() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn whoever_achieves_the_title_wins_in_any_order() {
     for (id, task, keys) in [
-        ("kill-a-leader", "successor", "5 t → → 3 k"),
+        ("kill-a-leader", "successor", "5 t 3 k → →"),
         ("raft-replicate", "stop-writes", "space →*3 c enter →*3 2 k 4 k 5 k c enter r r r →*4"),
         ("raft-commit", "both-sides", "x [Isolate] 3 t → → c enter →*3 1 c enter x [Heal] →*6"),
         ("raft-figure-8", "mid-write", "d d k →*3 c enter →*3 R k →*5 c enter →*3"),
