@@ -36,6 +36,8 @@ pub(crate) struct Score {
     /// The questions that were answered correctly at the first attempt.
     right: usize,
     corrected: usize,
+    /// The guesses that were answered.
+    guesses: usize,
     /// The exercises and missions that were solved.
     solved: usize,
     /// The questions that were left out in finished lessons.
@@ -55,6 +57,7 @@ impl Score {
             score.right += usize::from(answer.right);
             score.corrected += usize::from(answer.is_corrected());
         }
+        score.guesses = record.answers.len() - score.answered;
         score
     }
 
@@ -83,6 +86,7 @@ impl Score {
         self.answered += other.answered;
         self.right += other.right;
         self.corrected += other.corrected;
+        self.guesses += other.guesses;
         self.solved += other.solved;
         self.unanswered += other.unanswered;
         self.unsolved += other.unsolved;
@@ -116,6 +120,15 @@ impl Score {
             catalog.fill("course.results", &[("first", first.into()), ("second", second.into())])
         };
         phrases.into_iter().reduce(join)
+    }
+
+    /// The [text](Score::text) of a total, which says why it has fewer answers than the learner has given.
+    fn text_of_total(&self, catalog: &MessageCatalog) -> Option<String> {
+        let score = self.text(catalog)?;
+        if self.guesses == 0 {
+            return Some(score);
+        }
+        Some(catalog.fill("course.guesses", &[("score", score.into()), ("count", self.guesses.into())]))
     }
 }
 
@@ -164,7 +177,7 @@ impl Scores {
     pub fn page(&self, part: &str, catalog: &MessageCatalog) -> Vec<SheetItem> {
         let mut items = vec![SheetItem::plain(Tone::Was, course::section_title(part, catalog))];
 
-        if let Some(score) = self.total(Some(part)).text(catalog) {
+        if let Some(score) = self.total(Some(part)).text_of_total(catalog) {
             items.push(SheetItem::plain(
                 Tone::Say,
                 catalog.fill("course.your-score", &[("score", score.into())]),
@@ -178,7 +191,7 @@ impl Scores {
 
     /// The only sentence that calls the course complete. It includes the score, if there is one.
     pub fn completion(&self, catalog: &MessageCatalog) -> String {
-        match self.total(None).text(catalog) {
+        match self.total(None).text_of_total(catalog) {
             Some(score) => catalog.fill("course.complete-scored", &[("score", score.into())]),
             None => catalog.get("course.complete").into(),
         }

@@ -248,7 +248,10 @@ fn guesses_of_0_10_are_still_reported_but_no_longer_scored() {
     assert_eq!(place.synod(&["progress"]).good(), stored("0.10.0", "course-progress.txt"));
 
     let ending = place.synod(&["learn", "--plain", "quorum", "--task", "guarantees"]).good();
-    assert!(ending.contains("Your score: 0 of 1 answer correct, 1 puzzle solved."), "{ending}");
+    assert!(
+        ending.contains("Your score: 0 of 1 answer correct, 1 puzzle solved, 4 guesses not scored."),
+        "{ending}"
+    );
     assert!(ending.contains("retry 1 missed question,"), "{ending}");
     assert_has_progress(&place, &stored("0.10.0", "course-progress.json"));
 }
@@ -275,6 +278,39 @@ fn progress_of_0_11_survives_a_save_with_its_answers_exercise_outage_and_mission
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn half_done_missions_of_0_11_need_only_their_remaining_moves() {
     assert_missions_end(&stored("0.11.0", "mission-endings.txt"), || learner("0.11.0"));
+}
+
+/// Wins of 0.11 that the built-in exercises no longer accept. Its stored progress has them.
+const WINS_OF_0_11: [(&str, &str, &str); 3] = [
+    ("kill-a-leader", "successor", "timeout n5\nsettle\ncrash n3\n"),
+    ("raft-one-way", "keep", "crash n3\nrestart n3\ndrop n3>n1,n2\n"),
+    ("golf-kept", "goal", "crash n1\ntimeout n2\nsettle\nrequest n2 balance+=50\nsettle\n"),
+];
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn exercises_solved_in_0_11_stay_solved_although_their_goals_are_stricter() {
+    let place = course_of("0.11.0", "course-progress.toml");
+    assert_has_progress(&place, &stored("0.11.0", "course-progress.json"));
+
+    for (id, task, _) in WINS_OF_0_11 {
+        place.synod(&["learn", "--plain", id, "--task", task]).good();
+        assert!(place.read("state/progress.toml").contains(&format!("exercise-{task} = true")), "{id}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn lessons_of_0_11_keep_their_own_goals_as_outside_files() {
+    in_parallel(&WINS_OF_0_11[..2], |&(id, task, moves)| {
+        let place = Place::new();
+        let file = format!("{id}.toml");
+        place.write(&file, stored("0.11.0", &format!("lessons/{file}")));
+        place.synod(&["check", &file]).good();
+
+        let shown = place.fed(&["learn", "--plain", &file, "--task", task], moves).good();
+        assert!(place.read("state/progress.toml").contains(&format!("exercise-{task} = true")), "{shown}");
+    });
 }
 
 /// Each line of `endings` has a stored mission, and the commands that must solve it.

@@ -196,7 +196,12 @@ fn a_plain_part_ends_with_its_score_and_offers_the_missed_questions() {
     place.fed(&["learn", "--plain", "kill-a-leader", "--task", "one-back"], "1\n").good();
     let last_page = ["learn", "--plain", "quorum", "--task", "guarantees"];
     let declined = place.synod(&last_page).good();
-    let offer = ["Your rules so far", "Your score: 0 of 1 answer correct.", "retry 1 missed", "Next lesson"];
+    let offer = [
+        "Your rules so far",
+        "Your score: 0 of 1 answer correct, 1 guess not scored.",
+        "retry 1 missed",
+        "Next lesson",
+    ];
     crate::common::program::assert_in_order(&declined, &offer);
 
     place.fed(&last_page, "retry\n2\n").good();

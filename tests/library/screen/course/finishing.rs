@@ -38,11 +38,12 @@ fn play(runner: &mut Runner, guesses: &[String]) {
     }
 }
 
-/// What a learner has done that counts.
+/// What a learner has done.
 #[derive(Clone, Copy, Default)]
 struct Tally {
     answers: usize,
     puzzles: usize,
+    guesses: usize,
 }
 
 impl Tally {
@@ -52,13 +53,14 @@ impl Tally {
             let lesson = card.lesson();
             let count = |kind| lesson.tasks.iter().filter(|task| task.kind == kind).count();
             tally.answers += count(TaskKind::Predict) - guesses(card).len();
+            tally.guesses += guesses(card).len();
             tally.puzzles += count(TaskKind::Act);
         }
         tally
     }
 
     fn text(self, language: Language) -> String {
-        let Tally { answers, puzzles } = self;
+        let Tally { answers, puzzles, .. } = self;
         let plural = |count| if count == 1 { "" } else { "s" };
         let (answered, solved, comma) = if language == Language::En {
             let answered = format!("{answers} of {answers} answer{} correct", plural(answers));
@@ -67,6 +69,12 @@ impl Tally {
             (format!("答对 {answers}/{answers} 题"), format!("解出 {puzzles} 道动手题"), "，")
         };
         if answers == 0 { solved } else { format!("{answered}{comma}{solved}") }
+    }
+
+    /// Only a total accounts for the guesses.
+    fn total(self, language: Language) -> String {
+        let values = [("score", self.text(language).into()), ("count", self.guesses.into())];
+        language.catalog().fill("course.guesses", &values)
     }
 }
 
@@ -82,7 +90,8 @@ fn assert_reads(state: &mut State, texts: &[String]) {
         for text in texts {
             assert!(without_blanks(&seen).contains(&without_blanks(text)), "no {text:?} in\n{seen}");
         }
-        assert!(!["guess", "猜", "Retry", "重做"].iter().any(|word| seen.contains(word)), "{seen}");
+        let is_unexpected = |word: &&str| seen.contains(word) && !texts.concat().contains(word);
+        assert!(!["guess", "猜", "Retry", "重做"].iter().any(is_unexpected), "{seen}");
     }
     assert_eq!(state.hit_map.text_rows.1, 0, "the page does not fit");
 }
@@ -98,9 +107,8 @@ fn ticked_rows(part: &str, language: Language) -> Vec<String> {
 }
 
 fn take_course(language: Language) {
-    let with_score =
-        |key, tally: Tally| language.catalog().fill(key, &[("score", tally.text(language).into())]);
-    let completion = with_score("course.complete-scored", Tally::of(course::route()));
+    let with_score = |key, score: String| language.catalog().fill(key, &[("score", score.into())]);
+    let completion = with_score("course.complete-scored", Tally::of(course::route()).total(language));
 
     let mut state = after(&[], language);
     for part in ["agree", "raft", "paxos"] {
@@ -113,12 +121,14 @@ fn take_course(language: Language) {
             lesson::update::save_progress(&mut state);
 
             let is_last = course::route().last().is_some_and(|last| last.id == card.id);
-            let result = with_score("course.lesson-done-scored", Tally::of([card].into_iter()));
+            let result =
+                with_score("course.lesson-done-scored", Tally::of([card].into_iter()).text(language));
             assert_reads(&mut state, &[if is_last { completion.clone() } else { result }]);
             lesson::update::open_next(&mut state);
         }
-        assert_reads(&mut state, &[with_score("course.your-score", Tally::of(cards()))]);
-        assert_reads(&mut state, &ticked_rows(part, language));
+        let mut rows = ticked_rows(part, language);
+        rows.push(with_score("course.your-score", Tally::of(cards()).total(language)));
+        assert_reads(&mut state, &rows);
     }
     press(&mut state, "enter");
     assert_reads(&mut state, &[completion]);

@@ -252,7 +252,10 @@ fn the_course_is_called_complete_with_its_score_in_which_removed_questions_count
         press(&mut state, keys);
         let seen = text(&mut state).split_whitespace().collect::<Vec<_>>().join(" ");
         assert!(seen.contains("The course is complete: 1 of 1 answer correct, "), "{seen}");
-        assert!(seen.contains("questions not answered, 8 missions not solved."), "{seen}");
+        assert!(
+            seen.contains("questions not answered, 8 missions not solved, 1 guess not scored."),
+            "{seen}"
+        );
         assert_eq!(state.hit_map.text_rows.1, 0, "more than fits: {seen}");
     }
 }
