@@ -107,6 +107,7 @@ eq_by_field! {
     event::Backup, moment;
     event::MessageKind, line;
     rule::InjectedBug, name;
+    rule::Rule, name;
     why_not::WhyNot, word;
 }
 

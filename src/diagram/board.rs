@@ -12,6 +12,7 @@ use super::Diagram;
 use super::animation::Extent;
 use super::contents::RECENT_REQUESTS;
 use super::contents::ShownMessage;
+use super::contents::clients::shown_requests;
 use super::trail::shown::TrailRow;
 use super::{Animation, Show, overview};
 use crate::history::timeline::Timeline;
@@ -221,7 +222,7 @@ impl Parts {
             bugs: notes::injected_bugs(facts, self.hides_verdicts).filter(|_| !hides_bugs),
             bug_titles: facts.broken.iter().map(|bug| bug.title()).collect(),
             violated: violations.iter().rev().map(|violation| violation.guarantee).collect(),
-            requests: notes::latest_requests(facts),
+            requests: shown_requests(facts).into_iter().cloned().collect(),
             hides_verdicts: self.hides_verdicts,
             labels: self
                 .labels
@@ -378,7 +379,7 @@ impl Parts {
     /// The column of a field, with the short values that a card would show.
     fn column(&self, field: &'static Field, facts: &Facts) -> StateColumn {
         let mut column = StateColumn::of_field(field, 0, facts);
-        column.cells = facts.nodes.iter().map(|node| self.cell(field, node)).collect();
+        column.cells = facts.nodes.iter().map(|node| self.cell(field, node, facts)).collect();
         if field.spot == PictureSlot::Bare {
             column.min_width = ACCOUNT.len();
             // In a lesson about the bank, the store is the balance of the account.
@@ -390,8 +391,8 @@ impl Parts {
         column
     }
 
-    fn cell(&self, field: &'static Field, node: &NodeFacts) -> StateCell {
-        let text = self.show.brief(&node.read(field.whole()));
+    fn cell(&self, field: &'static Field, node: &NodeFacts, facts: &Facts) -> StateCell {
+        let text = self.show.value_of(node, field, facts);
         let is_lost = !node.up && !field.is_on_disk();
         if text.is_empty() || is_lost { StateCell::new(Datum::Nothing) } else { StateCell::new(text) }
     }

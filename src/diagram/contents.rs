@@ -7,14 +7,15 @@
 //! numbers, called [hues](hue), and texts as keys of the message catalog, which translates them.
 
 use super::hue;
-use super::show::{self, Show};
+use super::show::Show;
 use crate::i18n::MessageCatalog;
 use crate::model::{
-    Activity, Answer, AnyEnvelope, Distribution, Facts, Field, MAX_NODES, MessageId, NodeFacts, NodeId,
-    NodeSet, PictureSlot, Status, UiText,
+    Activity, AnyEnvelope, Distribution, Facts, Field, MAX_NODES, MessageId, NodeFacts, NodeId, NodeSet,
+    PictureSlot, Status, UiText,
 };
 use crate::protocol::news::{MessageClass, has_misleading_term, have_same_contents};
 
+pub(super) mod clients;
 mod quorum;
 mod table;
 
@@ -35,7 +36,7 @@ pub struct Diagram {
     pub slow: Vec<(NodeId, NodeId)>,
     /// The messages in flight, in the order sent.
     pub notes: Vec<ShownMessage>,
-    /// The latest client request to each of the last two nodes that received one, newest last.
+    /// The latest client request to the last two nodes that received one, and to any other where it waits; newest last.
     pub clients: Vec<Client>,
     /// The distributions of a measurement over many runs. If present, only they are shown.
     pub spreads: Vec<Distribution>,
@@ -186,7 +187,7 @@ impl Diagram {
             cuts: cut_links(show.nodes, &groups, facts),
             slow: slow_links(&groups, facts),
             notes: Vec::new(),
-            clients: if show.clients { clients(facts) } else { Vec::new() },
+            clients: if show.clients { clients::shown(facts) } else { Vec::new() },
             spreads: facts.chart.as_ref().map_or(Vec::new(), |chart| chart.spreads.clone()),
             cards,
             columns,
@@ -341,38 +342,12 @@ fn with_class(mut label: UiText, class: MessageClass) -> UiText {
     label
 }
 
-/// The number of nodes whose requests are shown at once.
-const MAX_CLIENTS: usize = 2;
 /// Without this limit, a long run would be searched to its start for every diagram.
 pub(super) const RECENT_REQUESTS: usize = 100;
 
 /// The index of the side of a partition that has this node; 0 if none has it.
 pub(crate) fn group_of(groups: &[NodeSet], node: NodeId) -> usize {
     groups.iter().position(|group| group.contains(node)).unwrap_or(0)
-}
-
-/// The latest request to each of the last nodes that received one, newest last.
-fn clients(facts: &Facts) -> Vec<Client> {
-    let mut clients = Vec::new();
-    let mut seen_nodes = NodeSet::default();
-    for (_, request) in facts.clients.newest().take(RECENT_REQUESTS) {
-        if !seen_nodes.insert(request.node) {
-            continue;
-        }
-        let answer = match request.answer {
-            Answer::Nothing => "picture.waits",
-            Answer::Refused(_) => "picture.refused",
-            Answer::Told(_) => "picture.told",
-            Answer::Unknown => "picture.unknown",
-        };
-        clients.push(Client { node: request.node, command: show::request(request), answer });
-        if clients.len() == MAX_CLIENTS {
-            break;
-        }
-    }
-
-    clients.reverse();
-    clients
 }
 
 /// The messages in flight between the nodes that are shown. Those among `earlier` keep their labels.
@@ -403,7 +378,7 @@ fn messages_in_flight(facts: &Facts, show: &Show, earlier: Vec<ShownMessage>) ->
 /// A node's card, without its row of the table.
 fn card(node: &NodeFacts, facts: &Facts, show: &Show) -> Card {
     let fields = node.profile.fields.iter().copied().filter(|field| is_on_card(field, show));
-    let mut lines: Vec<CardLine> = fields.map(|field| card_line(node, field, show)).collect();
+    let mut lines: Vec<CardLine> = fields.map(|field| card_line(node, field, facts, show)).collect();
 
     let mut tally = quorum::tally(node, facts, show).filter(|_| !show.hides_ballots());
     // A tally cannot show the two majorities of a joint configuration.
@@ -438,7 +413,7 @@ fn is_on_card(field: &'static Field, show: &Show) -> bool {
     })
 }
 
-fn card_line(node: &NodeFacts, field: &'static Field, show: &Show) -> CardLine {
+fn card_line(node: &NodeFacts, field: &'static Field, facts: &Facts, show: &Show) -> CardLine {
     let value = if !node.up && !field.is_on_disk() {
         String::new()
     } else if let PictureSlot::Members(..) = field.spot
@@ -446,7 +421,7 @@ fn card_line(node: &NodeFacts, field: &'static Field, show: &Show) -> CardLine {
     {
         joint.label()
     } else {
-        show.brief(&node.read(field.whole()))
+        show.value_of(node, field, facts)
     };
     CardLine { word: super::show::name_of(field), bare: field.spot == PictureSlot::Bare, value }
 }

@@ -8,6 +8,7 @@ use crate::catalog;
 use crate::history::{History, MomentId};
 use crate::model::overview::{NodeTable, Overview, Source};
 use crate::model::{AnyEnvelope, Facts};
+use crate::pseudocode::ChangedCheck;
 
 mod recent;
 mod slots;
@@ -66,6 +67,10 @@ pub(crate) fn after_step(
     let focus = focus.or_else(|| changed_log_end(before?.facts, facts));
     let mut overview = catalog::overview(&Source { facts, sent, focus, steps: &recent.steps, explained });
     slots::fill(&mut overview.rounds, history, moment, recent);
+
+    // A note on a check that a bug has replaced is false, and a true one would give a secret bug away.
+    let notes = &mut overview.table.grid.observations;
+    notes.retain(|note| !note.check.is_some_and(|check| ChangedCheck::includes(check, facts)));
     let Some(before) = before else { return overview };
 
     // The changes are found by comparing with the earlier table, scrolled to the same position.

@@ -10,8 +10,8 @@ use crate::i18n::Language;
 use crate::model::labels::{self, ACCOUNT};
 use crate::model::text::join;
 use crate::model::{
-    AnyEnvelope, Datum, Diagnostic, Entry, Facts, Field, NOTHING, NodeId, NodeSet, PictureSlot, Profile,
-    Request, UiText,
+    AnyEnvelope, Datum, Diagnostic, Entry, Facts, Field, NOTHING, NodeFacts, NodeId, NodeSet, PictureSlot,
+    Profile, Request, UiText,
 };
 
 pub use crate::model::labels::{change, command};
@@ -151,6 +151,20 @@ impl Show {
             Datum::Entries(entries) => entries.last().map_or_else(String::new, |entry| self.entry(entry)),
             other => labels::brief(other),
         }
+    }
+
+    /// Formats a node's field briefly. A lone value keeps its key if another node stores other keys.
+    pub(super) fn value_of(&self, node: &NodeFacts, field: &'static Field, facts: &Facts) -> String {
+        let value = node.read(field.whole());
+        let Datum::Store(store) = &value else { return self.brief(&value) };
+
+        let is_ambiguous = store.iter().next().is_some_and(|(key, _)| {
+            let has_other_key = |other: &NodeFacts| {
+                matches!(other.read(field.whole()), Datum::Store(data) if data.iter().any(|(name, _)| name != key))
+            };
+            &**key != ACCOUNT && facts.nodes.iter().any(has_other_key)
+        });
+        if is_ambiguous { value.to_string() } else { self.brief(&value) }
     }
 
     /// Formats a log entry. The term is included only if logs are shown.

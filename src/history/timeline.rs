@@ -181,6 +181,11 @@ impl ChangedFields {
         self.landmark
     }
 
+    /// A bit for each changed field, in the order of the protocol's list.
+    pub(crate) fn bits(self) -> u64 {
+        self.fields
+    }
+
     /// Whether this part may have changed.
     pub fn may_change(self, part: FieldPart, profile: &Profile) -> bool {
         // The log entries before the first changed one are the same.

@@ -9,7 +9,7 @@
 //! voters so far, and the [`NodeTable`] shows each node's role, term and log. A [`Headline`] is one line in the list
 //! of past events, such as "n1 became leader".
 
-use super::{AnyEnvelope, Datum, Event, Facts, MessageId, NodeId, NodeSet, Rule, Ticket, UiText};
+use super::{AnyEnvelope, Datum, Event, Facts, Field, MessageId, NodeId, NodeSet, Rule, Ticket, UiText};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
@@ -60,6 +60,15 @@ pub(crate) struct RecentStep {
     pub event: Event,
     /// The number of messages that it has sent.
     pub sent: usize,
+    /// A bit for each field of its node that it has changed, in the order of the protocol's list.
+    pub changed_fields: u64,
+}
+
+impl RecentStep {
+    pub fn has_changed(&self, field: &Field, facts: &Facts) -> bool {
+        let position = facts.profile.fields.iter().position(|listed| *listed == field);
+        position.is_some_and(|position| self.changed_fields & (1 << position) != 0)
+    }
 }
 
 impl<'a> Source<'a> {

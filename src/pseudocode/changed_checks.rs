@@ -79,6 +79,11 @@ impl ChangedCheck {
         changing_bug(rule, checks, &facts).map(ChangedCheck::Skipped)
     }
 
+    /// Whether an injected bug has removed or replaced the check of this rule. A secret one may have changed any.
+    pub fn includes(check: &Rule, facts: &Facts) -> bool {
+        facts.config.secret || changing_bug(check, &[check], facts).is_some()
+    }
+
     /// The name of the bug.
     pub fn bug_name(self) -> String {
         let (ChangedCheck::Skipped(bug) | ChangedCheck::Miscounted(bug, _)) = self;

@@ -2,7 +2,6 @@
 
 use super::shards::Resharding;
 use super::story::{Phrase, StoryState};
-use crate::diagram::contents::RECENT_REQUESTS;
 use crate::i18n::MessageCatalog;
 use crate::model::overview::{Overview, RoundKind, RoundState, Tone};
 use crate::model::text::join;
@@ -30,7 +29,7 @@ pub(crate) struct Notes {
     pub bug_titles: Vec<UiText>,
     /// The ids of the violated guarantees, the newest first.
     pub violated: Vec<&'static str>,
-    /// The latest request to each node.
+    /// The requests of the clients that are shown.
     pub requests: Vec<Request>,
     pub hides_verdicts: bool,
     /// The lines that the lesson adds to the cards.
@@ -164,10 +163,4 @@ fn rival_leaders(violation: &Violation, facts: &Facts) -> NodeSet {
     let Datum::Nodes(leaders) = violation.value("leaders") else { return NodeSet::default() };
     let in_term = facts.nodes.iter().filter(|node| node.epoch == violation.number("term"));
     leaders.among(in_term.map(|node| node.id).collect())
-}
-
-pub(super) fn latest_requests(facts: &Facts) -> Vec<Request> {
-    let mut seen = NodeSet::default();
-    let requests = facts.clients.newest().take(RECENT_REQUESTS).map(|(_, request)| request);
-    requests.filter(|request| seen.insert(request.node)).cloned().collect()
 }

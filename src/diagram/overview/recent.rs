@@ -40,7 +40,11 @@ impl RecentMessages {
             let oldest = self.steps.remove(0);
             self.messages.drain(..oldest.sent);
         }
-        self.steps.push(RecentStep { event: step.event.clone(), sent: step.mark.sent.len() });
+        self.steps.push(RecentStep {
+            event: step.event.clone(),
+            sent: step.mark.sent.len(),
+            changed_fields: step.mark.touch.bits(),
+        });
         self.messages.extend(step.mark.sent.iter().cloned());
     }
 }

@@ -180,6 +180,7 @@ impl Runner {
         let mut items = self.exam_items();
         if items.is_empty() {
             let (heading, summary) = self.summary();
+            items.push(SheetItem::marked(Tone::Right, catalog.get("course.lesson-done")));
             items.push(SheetItem::plain(Tone::Was, heading));
             items.push(SheetItem::plain(Tone::Keep, summary));
         }

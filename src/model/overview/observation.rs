@@ -4,7 +4,7 @@
 //! heard so, or that it never will be, is an [`Observation`], which a front end sets apart from them.
 
 use super::Tone;
-use crate::model::{NodeSet, UiText};
+use crate::model::{NodeSet, Rule, UiText};
 
 /// A statement about an entry, a ballot or a request that needs the state of several nodes.
 #[derive(Clone, Debug, PartialEq)]
@@ -22,6 +22,8 @@ pub struct Observation {
     pub(crate) is_overlap: bool,
     /// The entry that it is about, if no log has that any more.
     pub(crate) lost_entry: Option<LostEntry>,
+    /// The check by which it explains what a node has done, if it does.
+    pub(crate) check: Option<&'static Rule>,
 }
 
 /// The entry of a lost write.
@@ -43,6 +45,7 @@ impl Observation {
             position: Some(position),
             is_overlap: false,
             lost_entry: None,
+            check: None,
         }
     }
 

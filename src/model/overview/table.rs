@@ -226,6 +226,8 @@ pub struct Tile {
     pub(crate) is_reply_to_prepare: bool,
     /// Whether it says that an acceptor has rejected a ballot.
     pub(crate) is_rejection: bool,
+    /// Whether it says why a promise has not been counted.
+    pub(crate) is_marked: bool,
 }
 
 /// The shortest form of a [`Tile`].
@@ -510,7 +512,7 @@ impl NodeTable {
         self
     }
 
-    /// The size of one side of a partition, as in "minority: 2 of 5".
+    /// The running members on one side of a partition, as in "minority: 2 of 5".
     #[cfg(feature = "screen")]
     pub(crate) fn describe_group(&self, group: NodeSet) -> Option<UiText> {
         if self.lacks_majorities {
@@ -521,29 +523,26 @@ impl NodeTable {
         let up = group.among(self.rows.iter().filter(|row| row.up).map(|row| row.id).collect());
         let has_other_members = self.rows.iter().flat_map(|row| &row.voter_sets).any(|voters| *voters != all);
 
-        let key = if up.is_empty() && group.is_majority_of(all) {
+        let key = if up.is_empty() && (has_other_members || group.is_majority_of(all)) {
             "map.none-up"
         } else if has_other_members {
-            return self.count_members(group);
+            return self.count_members(up);
         } else if up.is_majority_of(all) {
             "map.majority"
         } else if group.is_majority_of(all) {
             "map.too-few-up"
-        } else if all.without(group).is_majority_of(all) {
+        } else if all.without(up).is_majority_of(all) {
             "map.minority"
         } else {
             "map.half"
         };
-        Some(UiText::plain(key).with("count", group.len()).with("all", all.len()).with("up", up.len()))
+        Some(UiText::plain(key).with("count", up.len()).with("all", all.len()))
     }
 
-    /// Counts a side in the configuration that its running nodes use, or else its crashed ones; `None` unless they agree
-    /// on one.
+    /// Counts the running nodes of a side in the configuration that they use; `None` unless they agree on one.
     #[cfg(feature = "screen")]
     fn count_members(&self, group: NodeSet) -> Option<UiText> {
-        let side = self.rows.iter().filter(|row| group.contains(row.id));
-        let has_running = side.clone().any(|row| row.up);
-        let mut witnesses = side.filter(|row| row.up == has_running);
+        let mut witnesses = self.rows.iter().filter(|row| group.contains(row.id));
         let voter_sets = &witnesses.next()?.voter_sets;
         if witnesses.any(|row| row.voter_sets != *voter_sets) {
             return None;

@@ -41,6 +41,7 @@ fn refine_deletion(account: &mut Account, old_log: &Log, new_log: &Log) {
     if is_single_entry
         && let Some(old_command) = command_at(old_log, index)
         && let Some(new_command) = command_at(new_log, index)
+        && old_command != new_command
     {
         deletion.set("command", old_command).set("other", new_command);
         deletion.set_outcome("rule.raft.delete-conflict.replaces-one");

@@ -9,7 +9,7 @@
 //! message catalog, and a *hue* is the number of a color.
 
 use super::fields::{DECIDED, PROMISED};
-use super::rules::{NO_PROMISE, PROMISES_MISSING};
+use super::rules::PROMISES_MISSING;
 use super::safety_history::ballots;
 use super::status;
 use crate::model::overview::{
@@ -21,10 +21,12 @@ use crate::model::{
 };
 use crate::protocol::paxos::message::{ACCEPTED, DECIDE, PREPARE, PROMISE, PROPOSE, REFUSE};
 use crate::protocol::paxos::{Paxos, Phase, Proposer, RETRY};
-use std::collections::{BTreeMap, BTreeSet};
+use replies::{Replies, prepare_replies};
+use std::collections::BTreeSet;
 
 pub(crate) mod bands;
 pub(crate) mod cards;
+mod replies;
 
 const PHASES: [&str; 4] = ["tracker.prepare", "tracker.promise", "tracker.propose", "tracker.decide"];
 const PROMISE_PHASE: usize = 1;
@@ -33,12 +35,6 @@ const DECIDE_PHASE: usize = 3;
 
 /// The number of ballots that get a round.
 const MAX_ROUNDS: usize = 8;
-
-/// The color of a tile that belongs to no ballot.
-const NO_HUE: u64 = 0;
-
-/// The promise or refusal of each acceptor, by ballot and by the index of the node.
-type Replies = BTreeMap<(Ballot, usize), Tile>;
 
 /// Describes the current state of a Paxos cluster.
 pub(crate) fn overview(source: &Source<'_>) -> Overview {
@@ -125,51 +121,6 @@ fn known_ballots(source: &Source<'_>) -> Vec<Ballot> {
         all_ballots.extend(paxos.proposer.as_ref().map(|proposer| proposer.ballot));
     }
     all_ballots.into_iter().collect()
-}
-
-/// How each acceptor has last answered each ballot, short of accepting it, as far as that is still known.
-fn prepare_replies(source: &Source<'_>) -> Replies {
-    let mut replies = Replies::new();
-    for node in &source.facts.nodes {
-        if let Some(ballot) = promised(node) {
-            replies.insert((ballot, node.id.index()), reply_tile("table.promised".into(), ballot.hue()));
-        }
-    }
-
-    // Messages add the replies to earlier ballots, and the values that promises have reported.
-    let mut promisers = BTreeSet::new();
-    for message in messages(source) {
-        let Some(ballot) = ballot_of(message) else { continue };
-        let key = (ballot, message.from().index());
-        if *message.kind() == PROMISE {
-            // Of the replies to a repeated Prepare, one is enough.
-            let is_first = promisers.insert(key);
-            let tile = match message.field("accepted_value") {
-                _ if source.facts.broken.contains(&&NO_PROMISE) => {
-                    reply_tile("table.answered".into(), ballot.hue())
-                }
-                Some(Datum::Text(_)) if is_first && source.is_lost(message.id()) => {
-                    reply_tile("table.report-lost".into(), NO_HUE)
-                }
-                Some(value @ Datum::Text(_)) => {
-                    reply_tile(UiText::plain("table.reported").with("value", value), ballot.hue())
-                }
-                _ => reply_tile("table.promised".into(), ballot.hue()),
-            };
-            replies.insert(key, tile);
-        } else if *message.kind() == REFUSE {
-            let text = match source.cause_of(message).and_then(|request| request.field("value")) {
-                Some(value) => UiText::plain("table.rejected-value").with("value", value),
-                None => UiText::plain("table.rejected"),
-            };
-            replies.insert(key, Tile { is_rejection: true, ..reply_tile(text, ballot.hue()) });
-        }
-    }
-    replies
-}
-
-fn reply_tile(text: UiText, hue: u64) -> Tile {
-    Tile { is_reply_to_prepare: true, ..Tile::new(text, hue) }
 }
 
 /// The proposer of a node that is still working on a ballot.

@@ -87,5 +87,6 @@ fn loss(text: UiText, command: &str) -> Observation {
         position: None,
         is_overlap: false,
         lost_entry: None,
+        check: None,
     }
 }

@@ -60,17 +60,19 @@ fn is_rejected(row: &AttemptRow) -> bool {
     row.attempt.is_refused() && (row.is_retried || !row.request.is_aborted)
 }
 
-/// The latest request to a node. A rejection is shown only in its own step, so that it hides no other client. A client
-/// with an answer from a former leader leaves when another node takes a request.
+/// The latest request to a node. A rejection is shown only in its own step, so that it hides no waiting client. A client
+/// with an answer does not come back after that, and leaves a former leader when another node takes a request.
 fn latest_request(node: NodeId, lab: &Lab) -> Option<&AttemptRow> {
     let facts = &lab.facts;
     let newest_first = || lab.cache.requests.iter().rev();
     let is_current = |request: &AttemptRow| !is_rejected(request) || request.attempt.sent.step == facts.step;
     let request = newest_first().find(|request| request.node() == node && is_current(request))?;
 
+    let last_sent = newest_first().find(|request| request.node() == node)?.attempt.sent;
     let is_present = match request.attempt.answer {
         Answer::Nothing | Answer::Unknown => !request.is_retried,
         Answer::Refused(_) if is_rejected(request) => true,
+        Answer::Told(ref reply) if reply.when < last_sent => false,
         Answer::Refused(_) | Answer::Told(_) => {
             let last_taken = newest_first().find(|request| !is_rejected(request))?;
             last_taken.node() == node

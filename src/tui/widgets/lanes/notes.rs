@@ -13,7 +13,7 @@ use crate::diagram::links::{FaultyLinks, LinkGroup, each_link_once, groups};
 use crate::diagram::sequence::lanes::Symbol;
 use crate::i18n::text_layout::{cut, width};
 use crate::model::text::{distinct, join};
-use crate::model::{Datum, NodeId, NodeSet, UiText};
+use crate::model::{Datum, NodeId, UiText};
 use crate::tui::theme::Theme;
 use crate::tui::widgets::frame::SIDES;
 use crate::tui::widgets::map::{MapScene, letter_of, size_text};
@@ -95,16 +95,9 @@ impl Lanes<'_, '_> {
     /// The sizes of all groups in each form, such as `minority`, `2 of 5` and `2`. All sizes of a form count the same thing.
     fn size_forms(&self) -> Vec<Vec<String>> {
         let MapScene { table, diagram, .. } = self.scene.map;
-        if table.lacks_majorities {
-            return Vec::new();
-        }
-
-        let all = self.seats.len();
-        let groups: Vec<NodeSet> = self.shown_groups().iter().map(|group| diagram.groups()[*group]).collect();
-        let of_nodes =
-            |group: &NodeSet| UiText::plain("lanes.share").with("count", group.len()).with("all", all);
-        let named: Option<Vec<UiText>> = groups.iter().map(|group| size_text(table, all, *group)).collect();
-        let sizes = named.unwrap_or_else(|| groups.iter().map(of_nodes).collect());
+        let size_of = |group: &usize| size_text(table, self.seats.len(), diagram.groups()[*group]);
+        let sizes: Option<Vec<UiText>> = self.shown_groups().iter().map(size_of).collect();
+        let Some(sizes) = sizes else { return Vec::new() };
 
         let catalog = self.painter.catalog;
         let mut forms: Vec<Vec<String>> =

@@ -228,7 +228,11 @@ fn draw_reply(
     name: Option<NodeId>,
 ) {
     let theme = painter.theme;
-    let text = Wording::Short.format(&tile.text, painter.catalog);
+    let text = if tile.is_marked && name.is_none() {
+        painter.fitting(&tile.text, cell.width.into())
+    } else {
+        Wording::Short.format(&tile.text, painter.catalog)
+    };
     let text = if let Some(name) = name { format!("{name} {text}") } else { text };
     let style = match tile.hue {
         0 => theme.dim,

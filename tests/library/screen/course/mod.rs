@@ -22,4 +22,6 @@ mod placement;
 mod progress;
 mod shared_keys;
 mod shown_parts;
+mod stated_causes;
+pub mod true_labels;
 mod verdicts;

@@ -141,7 +141,15 @@ fn only_acceptors_count_toward_the_majorities_of_separate_proposers() {
 fn nine_nodes_have_a_column_for_each_ballot() {
     let script = "cluster paxos nodes=9; propose n1 X; run until chosen|length > 0; kill n1; settle; \
                   propose n9 Y; deliver n9>n2,n3,n4,n5,n6,n7,n8,n9 prepare; deliver n2,n3,n4,n5,n6>n9 promise";
-    assert_shows_once(script, &["accepted X reported X ◂ in both", "ballot 1.n1: X"]);
+    assert_shows_once(
+        script,
+        &[
+            "n6 2.n9 X in 1.n1 – accepted X reported X ◂",
+            "n7 2.n9 X in 1.n1 – accepted X in flight: X",
+            "in both",
+            "1.n1: X",
+        ],
+    );
 }
 
 #[test]
@@ -164,7 +172,7 @@ fn three_proposers_have_three_bands_with_their_rejections() {
         &[
             &format!("{rejected} 1.n1 wants X preempted"),
             &format!("{rejected} 1.n2 wants Y preempted"),
-            "promised 1.n3 wants Z",
+            "promise sent 1.n3 wants Z",
         ],
     );
 }
@@ -242,7 +250,9 @@ fn entries_that_are_cut_off_are_named_too() {
 fn a_band_is_one_row_beside_separate_proposers() {
     let seen = words(&mut home_lab("paxos", "→*2 5 c enter →*3"), NARROW);
     assert!(
-        seen.contains("rejected X 1.n4 proposes X preempted promised promised promised 1.n5 wants Y"),
+        seen.contains(
+            "rejected X 1.n4 proposes X preempted promise sent promise sent promise sent 1.n5 wants Y"
+        ),
         "{seen}"
     );
 }

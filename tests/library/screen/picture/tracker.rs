@@ -85,7 +85,10 @@ fn participants_that_all_abort_a_committed_transaction_violate_atomicity() {
 fn a_ballot_that_its_own_proposer_replaced_is_not_called_preempted() {
     let lines = ["request n1 X", "step 3", "fire n1 retry", "deliver n1>n2 prepare", "deliver n1>n3 prepare"];
     let shown = words(&mut app(session("paxos", &[], &lines), Language::En), WIDE);
-    assert!(shown.contains("promised promised promised 1.n1") && !shown.contains("preempted"), "{shown}");
+    assert!(
+        shown.contains("promise in flight promise in flight 1.n1") && !shown.contains("preempted"),
+        "{shown}"
+    );
 }
 
 #[test]

@@ -76,7 +76,7 @@ fn wall_counts_voters(frame: &Frame<'_>) -> Verdict {
 
 fn wall_has_no_count(frame: &Frame<'_>) -> Verdict {
     let row = wall_row(frame).filter(|_| !WITH_MAJORITIES.contains(&frame.lab.facts.profile.name))?;
-    let verdicts = ["map.majority-short", "map.minority-short", "map.half-short", "map.none-up-short"];
+    let verdicts = ["map.majority-short", "map.minority-short", "map.half-short", "map.none-up"];
     Some(totals(row, frame).is_empty() && !verdicts.into_iter().any(|key| frame.shows(row, &key.into())))
 }
 

@@ -96,7 +96,7 @@ fn outcome(ballot: Ballot, position: u64, replies: &Replies, source: &Source<'_>
 }
 
 /// The acceptors that took part in a choice, and have reported its value in the majority of promises that a later
-/// ballot's proposer has counted.
+/// ballot's proposer has counted. `None` if the table shows that the two ballots share other acceptors too.
 fn overlap(
     choice: &Choice<Command>,
     later: Ballot,
@@ -116,5 +116,8 @@ fn overlap(
     let reporters: NodeSet = reports.map(|report| report.from()).collect();
 
     let in_both = reporters.among(owner.promises).among(choice.acceptors);
-    (!in_both.is_empty()).then(|| Observation::overlap("observed.in-both".into(), in_both, position))
+    let supporters = owner.promises.or(ballots(source.facts.safety()).voters(later));
+    let is_whole = in_both == supporters.among(choice.acceptors);
+    (is_whole && !in_both.is_empty())
+        .then(|| Observation::overlap("observed.in-both".into(), in_both, position))
 }

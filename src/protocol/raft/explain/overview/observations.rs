@@ -5,6 +5,7 @@ use crate::model::overview::{Observation, Source, Tone};
 use crate::model::{Facts, Log, NodeSet, UiText};
 use crate::protocol::raft::explain::safety_history::{committed_log, has_conflicting_commits};
 use crate::protocol::raft::message::VOTE_REPLY;
+use crate::protocol::raft::rules::UP_TO_DATE;
 use crate::protocol::raft::{Raft, Role};
 
 pub(super) fn observe(source: &Source<'_>) -> Vec<Observation> {
@@ -35,7 +36,8 @@ fn denied_votes(source: &Source<'_>) -> Option<Observation> {
 
         let index = deniers.iter().map(|voter| committed_in(voter)).min()?;
         let text = UiText::plain("observed.denies").with("node", candidate.id);
-        Some(Observation::overlap(text, deniers.iter().map(|voter| voter.id).collect(), index))
+        let overlap = Observation::overlap(text, deniers.iter().map(|voter| voter.id).collect(), index);
+        Some(Observation { check: Some(&UP_TO_DATE), ..overlap })
     })
 }
 

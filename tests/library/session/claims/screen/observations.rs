@@ -2,8 +2,9 @@
 
 use super::raw::{accepted, field, is_majority, last_index, part};
 use super::{Check, Claim};
+use crate::screen::course::true_labels::fate_of_promise;
 use synod::model::overview::{Grid, Observation};
-use synod::model::{AnyEnvelope, Datum, Event, NodeFacts, NodeSet, Request, UiText, labels};
+use synod::model::{AnyEnvelope, Datum, NodeFacts, NodeSet, Request, UiText, labels};
 
 /// The observations, and the texts of the bands. They get their nodes as `names`, and their column as `index` or `ballot`.
 pub fn texts(grid: &Grid) -> Vec<UiText> {
@@ -202,6 +203,21 @@ fn has_replied(claim: Claim<'_>, kind: &str, test: impl Fn(&dyn AnyEnvelope) -> 
     sent_in(claim, kind, claim.value("ballot")).any(|it| it.from() == claim.node("node").id && test(it))
 }
 
+fn has_reported(claim: Claim<'_>) -> bool {
+    has_replied(claim, "promise", |it| it.field("accepted_value") == Some(claim.value("value")))
+}
+
+fn has_fate(claim: Claim<'_>, fate: &str) -> bool {
+    let Datum::Ballot(ballot) = claim.value("ballot") else { return false };
+    fate_of_promise(ballot, claim.node("node").id, &claim.raw.steps, claim.now()) == Some(fate)
+}
+
+fn is_outranked(claim: Claim<'_>) -> bool {
+    let reported = |promise: &dyn AnyEnvelope| promise.field("accepted_ballot").unwrap();
+    sent_in(claim, "promise", claim.value("ballot"))
+        .any(|other| has_replied(claim, "promise", |own| is_above(&reported(other), &reported(own))))
+}
+
 fn is_wanted(claim: Claim<'_>) -> bool {
     let Datum::Ballot(ballot) = claim.value("ballot") else { return false };
     let is_current = part(&field(claim.raw.node(ballot.proposer), "proposer"), "ballot") == ballot.into();
@@ -233,18 +249,17 @@ fn band(key: &str) -> Option<Check> {
                 request.is_some_and(|it| it.field("value") == Some(claim.value("value")))
             })
         },
-        "table.report-lost" => |claim| {
-            let is_dropped =
-                |it: &dyn AnyEnvelope| claim.raw.steps.iter().any(|step| step.event == Event::Drop(it.id()));
-            has_replied(claim, "promise", is_dropped) && !has_replied(claim, "promise", |it| !is_dropped(it))
-        },
+        "table.promise-lost" | "table.report-lost" => |claim| has_fate(claim, "-lost"),
+        "table.promise-late" => |claim| has_fate(claim, "-late"),
+        "table.promise-in-flight" => |claim| has_fate(claim, "-in-flight"),
+        "table.report-late" => |claim| has_reported(claim) && has_fate(claim, "-late"),
+        "table.report-in-flight" => |claim| has_reported(claim) && has_fate(claim, "-in-flight"),
+        "table.older-report" => |claim| has_reported(claim) && has_fate(claim, "") && is_outranked(claim),
         "table.promised" | "table.answered" => |claim| {
             field(claim.node("node"), "promised") == claim.value("ballot")
                 || has_replied(claim, "promise", |_| true)
         },
-        "table.reported" => |claim| {
-            has_replied(claim, "promise", |it| it.field("accepted_value") == Some(claim.value("value")))
-        },
+        "table.reported" => |claim| has_reported(claim) && has_fate(claim, ""),
         "table.accepted-value" => |claim| {
             let by_value = claim.raw.acceptors(&claim.value("ballot"), &Datum::Nothing);
             by_value.iter().any(|(value, nodes)| {

@@ -1,0 +1,55 @@
+//! The requests that a diagram shows above its nodes.
+
+use super::{Client, RECENT_REQUESTS};
+use crate::diagram::show;
+use crate::model::{Answer, Facts, NodeId, NodeSet, Request};
+use std::cmp::Reverse;
+
+/// The number of nodes whose latest requests are shown in any case.
+const RECENT_NODES: usize = 2;
+
+/// The clients of the [`shown_requests`].
+pub(super) fn shown(facts: &Facts) -> Vec<Client> {
+    shown_requests(facts).into_iter().map(client).collect()
+}
+
+/// The latest request to each of the last nodes that received one, newest last. That of another node stays while it
+/// waits, and with its answer until the next request.
+pub(in crate::diagram) fn shown_requests(facts: &Facts) -> Vec<&Request> {
+    let latest = latest_by_node(facts);
+    let newest_sending = latest.first().map(|(_, request)| request.last_sent);
+
+    let mut shown = Vec::new();
+    for (age, (node, request)) in latest.into_iter().enumerate().rev() {
+        let is_current = request.is_pending() || request.reply().map(|reply| reply.when) > newest_sending;
+        // A client that has retried elsewhere leaves its place empty.
+        if request.node == node && (age < RECENT_NODES || is_current) {
+            shown.push(request);
+        }
+    }
+    shown
+}
+
+/// Each node with the request that was last sent to it, newest first.
+fn latest_by_node(facts: &Facts) -> Vec<(NodeId, &Request)> {
+    let mut sendings = Vec::new();
+    for (_, request) in facts.clients.newest().take(RECENT_REQUESTS) {
+        sendings.push((request.last_sent, request.node, request));
+        sendings.extend(request.earlier.iter().map(|attempt| (attempt.sent, attempt.node, request)));
+    }
+    sendings.sort_by_key(|(sent, ..)| Reverse(*sent));
+
+    let mut seen = NodeSet::default();
+    sendings.retain(|(_, node, _)| seen.insert(*node));
+    sendings.into_iter().map(|(_, node, request)| (node, request)).collect()
+}
+
+fn client(request: &Request) -> Client {
+    let answer = match request.answer {
+        Answer::Nothing => "picture.waits",
+        Answer::Refused(_) => "picture.refused",
+        Answer::Told(_) => "picture.told",
+        Answer::Unknown => "picture.unknown",
+    };
+    Client { node: request.node, command: show::request(request), answer }
+}
