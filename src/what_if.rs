@@ -133,6 +133,8 @@ pub(crate) struct Report {
     pub untried: Vec<UiText>,
     /// Whether there is an injected bug or an external server.
     pub has_change: bool,
+    /// Whether a bug in a timer is injected. Timers fire at will here, so the search cannot see its harm.
+    pub has_timer_bug: bool,
     /// Whether a violation is being shrunk, so that a shorter run is about to be reported.
     pub is_shrinking: bool,
     /// What synod keeps in a crash for an external server that has no restart handler.
@@ -204,6 +206,7 @@ impl WhatIf {
             sizes: plan::sizes(&variants),
             untried: plan::untried(&variants),
             has_change: variants.iter().any(|variant| variant.unchanged.is_some()),
+            has_timer_bug: setup.broken.iter().any(|bug| bug.is_timer_bug()),
             ..Report::default()
         });
         let shared =

@@ -120,16 +120,21 @@ impl ItemIndex {
     }
 }
 
-/// The document of an item. If the catalog has the label's key with `-keywords`, that lists more names for the item.
+/// The document of an item, with the [`keywords`] of its label.
 pub(crate) fn describe(label: &UiText, description: &[UiText], catalog: &MessageCatalog) -> Document {
     let mut document = vec![(Role::Name, catalog.format(label))];
     document.extend(description.iter().map(|text| (Role::Summary, catalog.format(text))));
-
-    let keywords = format!("{}-keywords", label.key);
-    if catalog.has(&keywords) {
-        document.extend(catalog.get(&keywords).split([',', '、']).map(|name| (Role::Name, name.into())));
-    }
+    document.extend(keywords(&label.key, catalog));
     document
+}
+
+/// More names for the text with this key, which the catalog may list under the same key with `-keywords`.
+pub(crate) fn keywords(key: &str, catalog: &MessageCatalog) -> Document {
+    let key = format!("{key}-keywords");
+    if !catalog.has(&key) {
+        return Document::new();
+    }
+    catalog.get(&key).split([',', '、']).map(|name| (Role::Name, name.into())).collect()
 }
 
 /// The lessons that match a query, the best first.

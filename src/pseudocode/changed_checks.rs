@@ -131,7 +131,8 @@ fn changing_bug(rule: &Rule, checks: &[&Rule], facts: &Facts) -> Option<&'static
         if !checks.iter().any(|check| line.has_rule(check.name)) {
             continue;
         }
-        for bug in &facts.broken {
+        // A timer bug replaces a line, but keeps its check.
+        for bug in facts.broken.iter().filter(|bug| !bug.is_timer_bug()) {
             if line.change(bug.name).is_some_and(|change| change.removes) {
                 return Some(bug);
             }

@@ -3,7 +3,7 @@
 use super::{Session, clients};
 use crate::i18n::MessageCatalog;
 use crate::model::{Datum, Diagnostic, UiText};
-use crate::what_if::{Failure, Finding, Obstacle, Verdict};
+use crate::what_if::{Failure, Finding, Obstacle, Report, Verdict};
 
 impl Session {
     /// A session that has played a failing run to its end.
@@ -26,12 +26,14 @@ pub(crate) fn safety(verdict: &Verdict, catalog: &MessageCatalog) -> String {
 }
 
 /// The verdict on progress, as in "stuck: …".
-pub(crate) fn progress(verdict: &Verdict, catalog: &MessageCatalog) -> String {
+pub(crate) fn progress(report: &Report, catalog: &MessageCatalog) -> String {
+    let verdict = &report.progress;
     if let Some(finding) = &verdict.finding {
         return failure(finding, catalog);
     }
     if verdict.runs > 0 {
-        return catalog.fill("what-if.never-stuck", &counts(verdict));
+        let key = if report.has_timer_bug { "what-if.ignores-clock" } else { "what-if.never-stuck" };
+        return catalog.fill(key, &counts(verdict));
     }
 
     let ended_without_trial = verdict.is_final && verdict.steps > 0;

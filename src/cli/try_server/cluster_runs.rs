@@ -101,7 +101,7 @@ impl Grader<'_> {
     /// The verdicts on safety and on progress, each with its label.
     fn verdicts(&self, report: &Report) -> [String; 2] {
         let safety = what_if::safety(&report.safety, self.catalog);
-        let progress = what_if::progress(&report.progress, self.catalog);
+        let progress = what_if::progress(report, self.catalog);
         [
             self.catalog.fill("try.safety", &[("verdict", safety.into())]),
             self.catalog.fill("try.progress", &[("verdict", progress.into())]),

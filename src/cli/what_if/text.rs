@@ -52,7 +52,7 @@ impl Question {
     fn describe_verdict(self, report: &Report, catalog: &MessageCatalog) -> String {
         match self {
             Question::Safety => what_if::safety(&report.safety, catalog),
-            Question::Progress => what_if::progress(&report.progress, catalog),
+            Question::Progress => what_if::progress(report, catalog),
         }
     }
 
@@ -64,9 +64,10 @@ impl Question {
     }
 
     /// The catalog key of the sentence which says that no failure was found that needs the change.
-    fn no_new_failure_key(self) -> &'static str {
+    fn no_new_failure_key(self, report: &Report) -> &'static str {
         match self {
             Question::Safety => "what-if.no-new-violation",
+            Question::Progress if report.has_timer_bug => "what-if.ignores-clock",
             Question::Progress => "what-if.no-new-stuck",
         }
     }
@@ -119,7 +120,7 @@ impl<'a> Printer<'a> {
             self.print_run(failure)?;
         } else if verdict.finding.is_some() {
             // The unchanged protocol has this failure too, so it is only mentioned below the answer.
-            let answer = self.catalog.fill(question.no_new_failure_key(), &what_if::counts(verdict));
+            let answer = self.catalog.fill(question.no_new_failure_key(report), &what_if::counts(verdict));
             self.print_labeled(label, &answer);
             self.print_indented(&description);
         } else {

@@ -11,8 +11,8 @@
 //! from which its explanation is made, and `broken(bug)` adds that the bug has violated this rule. The other calls on
 //! a reason only add the values and fields that the explanation mentions.
 
-use super::{Message, Out, Raft};
-use crate::model::{BugSet, NodeId, PerNode};
+use super::{Message, Out, Raft, rules};
+use crate::model::{BugSet, InjectedBug, NodeId, PerNode};
 use crate::protocol::World;
 
 mod append;
@@ -39,6 +39,14 @@ pub(super) struct BugState {
 /// Whether any injected bug is enabled, so that the handlers of this folder must be used.
 pub(super) fn any_enabled(world: &World) -> bool {
     world.broken != BugSet::default()
+}
+
+impl InjectedBug {
+    /// Whether it is a *timer bug*, which changes only when a timer expires. A search that fires timers at will cannot see
+    /// its harm, and neither can a twin that repeats another run's timeouts.
+    pub(crate) fn is_timer_bug(&self) -> bool {
+        [&rules::OLD_HEARTBEAT, &rules::REFUSAL_RESETS_TIMER].contains(&self)
+    }
 }
 
 impl Raft {

@@ -2,6 +2,7 @@
 
 use super::{report, verdicts};
 use crate::commands::Place;
+use crate::common::program::synod;
 use crate::common::tier::{by_tier, in_parallel};
 use Expected::{Both, Nothing, Safe, Stuck, Violated};
 use std::collections::BTreeSet;
@@ -35,7 +36,7 @@ const VERDICTS: &[(&str, Expected, &str)] = &[
     ("raft", Both, "length-confirm-3"),
     ("raft", Stuck, "give-up refuse-all up-to-date-strict commit-never never-leave-joint step-down-early"),
     ("raft", Safe, "vote-by-list"),
-    ("raft", Nothing, "vote-once old-heartbeat transfer-keeps-serving"),
+    ("raft", Nothing, "vote-once old-heartbeat refusal-resets-timer transfer-keeps-serving"),
     (
         "paxos",
         Violated,
@@ -113,4 +114,12 @@ fn append_at_end_gets_a_cluster_stuck_once_its_members_can_change() {
     assert_eq!(verdicts(&changing)[1], "stuck");
     let script = changing["stuck"]["script"].as_str().unwrap();
     place.play(format!("{script}run 10s\nexpect leaders|length == 0\n"), &["--quiet"]).good();
+}
+
+#[test]
+fn progress_is_unknown_with_a_bug_in_a_timer() {
+    for bug in ["old-heartbeat", "refusal-resets-timer"] {
+        let text = synod("en", &["what-if", "raft", "--bug", bug, "--steps", "200"], "").out;
+        assert!(text.contains("ignores the clock") && !text.contains("never stuck"), "{text}");
+    }
 }

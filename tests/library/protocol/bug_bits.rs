@@ -9,7 +9,7 @@ const RAFT: &str = "forget-vote forget-suffix forget-term give-up random-leader 
     commit-all-sent match-log-end commit-at-once commit-never length-confirm-1 length-confirm-3 \
     commit-own-length clear-log count-learners commit-old-term leader-local-read transfer-keeps-serving \
     direct-reconfig reconfig-no-barrier append-clears-vote up-to-date-strict snapshot-discards-log \
-    leave-joint-early never-leave-joint step-down-early";
+    leave-joint-early never-leave-joint step-down-early refusal-resets-timer";
 const PAXOS: &str = "forget-promise forget-all reuse-number lock-on-prepare no-promise report-nothing quorum-half \
     adopt-nothing own-value adopt-lowest adopt-if-majority adopt-most-common refuse-numbers \
     first-come-vote accept-strict accept-keeps-promise no-ballots count-values promise-as-accepted \

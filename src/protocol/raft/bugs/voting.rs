@@ -32,6 +32,8 @@ enum Mistake {
     DeniesEqualLog,
     /// `length-only` denies the vote to a candidate whose log is shorter, but more up-to-date.
     DeniesShorterLog,
+    /// `refusal-resets-timer` rightly denies the vote to an outdated log, but resets the election timer.
+    DeniesAndResetsTimer,
     /// This bug votes for a candidate whose log is less up-to-date.
     GrantsOutdatedLog(&'static InjectedBug),
 }
@@ -54,6 +56,10 @@ impl Raft {
                 self.disk.voted_for = Some(from);
                 self.reset_election_timer(out);
                 true
+            }
+            Mistake::DeniesAndResetsTimer => {
+                self.reset_election_timer(out);
+                false
             }
             Mistake::DeniesAll
             | Mistake::DeniesKnownCandidate
@@ -105,7 +111,8 @@ impl Raft {
         if voted_for_rival {
             return None;
         }
-        self.log_comparison_mistake(request, world)
+        let resets_timer = world.breaks(&rules::REFUSAL_RESETS_TIMER) && !should_grant;
+        self.log_comparison_mistake(request, world).or(resets_timer.then_some(Mistake::DeniesAndResetsTimer))
     }
 
     /// The mistake that an enabled bug makes in the election restriction (§5.4.1), if it changes the answer.
@@ -164,6 +171,10 @@ impl Raft {
             Mistake::DeniesShorterLog => {
                 self.explain_vote(&rules::UP_TO_DATE, request, out);
                 out.reason().broken_with_text(&rules::LENGTH_ONLY, "refuses");
+            }
+            Mistake::DeniesAndResetsTimer => {
+                self.explain_vote(&rules::UP_TO_DATE, request, out);
+                out.reason().broken(&rules::REFUSAL_RESETS_TIMER);
             }
             Mistake::GrantsOutdatedLog(bug) => {
                 self.explain_vote(&rules::UP_TO_DATE, request, out);

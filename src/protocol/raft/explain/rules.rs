@@ -99,6 +99,8 @@ crate::protocol::rules! {
         WITNESS_VOTES_BLIND = "witness-votes-blind", sources ["dragonboat PR #92", "TiKV RFC #31"]
             => breaks "leader_completeness" in 9 events
                    within ["option": "witnesses=1", "drops": "any", "requests": "1"];
+        REFUSAL_RESETS_TIMER = "refusal-resets-timer", bit 45, sources ["etcd-io/raft PR #167", "raft-rs #14"],
+            breaks no guarantee;
     };
     GRANT_VOTE = "grant-vote", cite "§5.2, §5.4.1", first in row "one-vote", broken by {
         VOTE_BY_LIST = "vote-by-list", sources ["sofa-jraft #940", "hashicorp/raft #524"], breaks no guarantee;

@@ -9,7 +9,7 @@ use crate::model::text::join;
 use crate::session::what_if;
 use crate::tui::lab::context::{Context, with_keys};
 use crate::tui::widgets::paint::TextRows;
-use crate::what_if::{Finding, Verdict};
+use crate::what_if::{Finding, Report, Verdict};
 
 /// A verdict as text. A failure is a sentence of its own, without a label.
 pub struct Row {
@@ -37,13 +37,13 @@ pub fn rows(cx: Context<'_>) -> Vec<Row> {
         return vec![Row { label, text: catalog.format(error), has_failed: true }];
     }
 
-    let unstarted = Verdict::default();
-    let safety = verdicts.map_or(&unstarted, |verdicts| &verdicts.report.safety);
-    let progress = verdicts.map_or(&unstarted, |verdicts| &verdicts.report.progress);
+    let unstarted = Report::default();
+    let report = verdicts.map_or(&unstarted, |verdicts| &verdicts.report);
+    let Report { safety, progress, .. } = report;
     let mut rows = vec![verdict_row("what-if.safety", safety, what_if::safety(safety, catalog), cx)];
     // Once safety has failed, progress is worth a row only if it fails too.
     if safety.finding.is_none() || progress.finding.is_some() {
-        rows.push(verdict_row("what-if.progress", progress, what_if::progress(progress, catalog), cx));
+        rows.push(verdict_row("what-if.progress", progress, what_if::progress(report, catalog), cx));
     }
     rows
 }

@@ -142,6 +142,10 @@ fn describe(item: &MenuItem, catalog: &MessageCatalog) -> Document {
     let description: &[_] = if injected_bug(item).is_some() { &[] } else { &item.description };
     let mut document = index::describe(&item.label, description, catalog);
 
+    if let Some(name) = bug(item) {
+        document.extend(index::keywords(&format!("bug.{name}.title"), catalog));
+    }
+
     // A command is also found by the other names of its verb.
     if let Some(line) = line(item) {
         let (verb, arguments) = line.split_once(' ').unwrap_or((line, ""));
