@@ -41,6 +41,9 @@ pub fn play(arguments: &PlayArguments, catalog: &'static MessageCatalog) -> Comm
     let columns = report::stdout_columns().filter(|columns| *columns >= MIN_WRAPPED_COLUMNS);
     let mut player = ScriptPlayer { catalog, out: Output::new(), quiet: arguments.quiet, columns };
     let result = player.run_script(&mut session, &mut lines, arguments.run.twin.as_deref());
+    if session.twin().is_some_and(|twin| twin.hides_timer_bug(session.history())) {
+        report::notice(&"versus.timeouts-copied".into(), catalog);
+    }
 
     // The trace is written even if the script has failed.
     if let Some(file) = trace_file {

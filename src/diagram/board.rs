@@ -221,6 +221,7 @@ impl Parts {
         let notes = Notes {
             bugs: notes::injected_bugs(facts, self.hides_verdicts).filter(|_| !hides_bugs),
             bug_titles: facts.broken.iter().map(|bug| bug.title()).collect(),
+            hides_timer_bug: false,
             violated: violations.iter().rev().map(|violation| violation.guarantee).collect(),
             requests: shown_requests(facts).into_iter().cloned().collect(),
             hides_verdicts: self.hides_verdicts,

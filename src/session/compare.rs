@@ -285,6 +285,9 @@ impl Comparison {
     pub(super) fn carry_over(self, setup: &Setup, run: &History) -> Result<Option<Comparison>, Diagnostic> {
         let goes_on = match self.other {
             OtherRun::Branch(_) => false,
+            OtherRun::SameFaults(Variation::Bugs) if !setup.broken.iter().any(|bug| bug.is_timer_bug()) => {
+                false
+            }
             OtherRun::SameFaults(variation) => variation.setup(setup).is_some(),
             OtherRun::Rules(_) | OtherRun::Cluster(_) => self.detail == Detail::Differences,
         };

@@ -2,7 +2,7 @@
 //!
 //! The rest of a script becomes the recorded future. Its `expect` commands check what the situation's texts say.
 
-use crate::model::Config;
+use crate::model::{Config, InjectedBug};
 
 /// The comment that marks where the learner joins.
 const JOIN: &str = "# The learner joins here.";
@@ -14,7 +14,7 @@ pub struct Situation {
     pub name: &'static str,
     /// Whether the labs of the other protocols offer it too.
     pub is_classic: bool,
-    script: &'static str,
+    pub(crate) script: &'static str,
 }
 
 /// Makes a situation from the script of this name.
@@ -47,6 +47,14 @@ static WITH_SEPARATE_ROLES: [Situation; 2] = [
     situation!("dueling-proposers-separate", is_classic: false),
     situation!("adopted-value-separate", is_classic: false),
 ];
+
+/// The situations in which a timer bug prevents an election. Each is named after its bug, and has no title or description.
+static OF_TIMER_BUGS: [Situation; 2] =
+    [situation!("refusal-resets-timer", is_classic: false), situation!("old-heartbeat", is_classic: false)];
+
+pub(crate) fn of_timer_bug(bug: &InjectedBug) -> Option<&'static Situation> {
+    OF_TIMER_BUGS.iter().find(|situation| situation.name == bug.name)
+}
 
 pub(crate) fn all() -> impl Iterator<Item = &'static Situation> {
     SITUATIONS.iter()

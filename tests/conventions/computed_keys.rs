@@ -13,7 +13,10 @@ pub fn of_lab() -> Vec<String> {
     for file in paths_in("assets/situations") {
         let name = file.file_stem().unwrap().to_string_lossy().into_owned();
         let base = name.trim_end_matches("-separate");
-        keys.extend(["", "-about"].map(|end| format!("situation.{base}{end}")));
+        // No menu lists the situation of a bug.
+        if PROTOCOLS.iter().all(|entry| entry.profile.bug(base).is_none()) {
+            keys.extend(["", "-about"].map(|end| format!("situation.{base}{end}")));
+        }
         keys.extend(["-start", "-end"].map(|end| format!("situation.{name}{end}")));
         keys.extend(
             Some(format!("situation.{name}-end-short")).filter(|key| Language::En.catalog().has(key)),

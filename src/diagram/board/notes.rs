@@ -27,6 +27,8 @@ pub(crate) struct Notes {
     /// That bugs are injected. The text may take their titles as `names`.
     pub bugs: Option<UiText>,
     pub bug_titles: Vec<UiText>,
+    /// Whether this is a twin whose copied timeouts hide the effect of a timer bug.
+    pub hides_timer_bug: bool,
     /// The ids of the violated guarantees, the newest first.
     pub violated: Vec<&'static str>,
     /// The requests of the clients that are shown.
@@ -96,6 +98,7 @@ impl Notes {
         let mut lines: Vec<String> =
             self.violated.iter().map(|guarantee| describe_violation(guarantee, catalog)).collect();
         lines.extend(self.bugs_text(catalog).map(|bugs| catalog.format(&bugs)));
+        lines.extend(self.hides_timer_bug.then(|| catalog.get("versus.timeouts-copied").into()));
         lines.extend(self.labels.iter().map(|(node, text)| format!("{node}: {}", text.get(catalog))));
         for group in &self.groups {
             let name = String::from(group.name(catalog));

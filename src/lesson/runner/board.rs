@@ -20,6 +20,7 @@ use crate::i18n::MessageCatalog;
 use crate::lesson::article::Excerpt;
 use crate::lesson::format::TaskKind;
 use crate::model::Facts;
+use crate::session::compare::text::differ_in_timer_bugs;
 use std::sync::Arc;
 
 /// The diagram and the overview of one run.
@@ -195,6 +196,8 @@ impl Runner {
         if let (Some(twin), Some(path)) = (&facts.twin, self.twin_path()) {
             let parts = self.page_parts(self.twin_parts(self.task_index, &facts, twin), &path);
             let mut overview = parts.with_trail(path.history, path.moments[self.beats_done()], twin);
+            overview.notes.hides_timer_bug =
+                differ_in_timer_bugs(&facts, twin) && path.has_forced_timeout(self.beats_done());
             overview.table.share_timer_scale(&mut views[0].overview.table);
             views.push(RunView { diagram: Diagram::of(twin, &parts.show), overview });
         }

@@ -8,7 +8,7 @@ use crate::diagram::animation::{first_shown, last_episode};
 use crate::diagram::board::focus::OwnMessages;
 use crate::diagram::board::past::TrailSpan;
 use crate::history::{History, MomentId};
-use crate::model::MessageId;
+use crate::model::{Event, MessageId};
 
 /// The way of the lesson's run, or of its twin, through the current task.
 pub(super) struct TaskPath<'a> {
@@ -17,6 +17,15 @@ pub(super) struct TaskPath<'a> {
     pub before_start: MomentId,
     /// The moment of the first page, and the one after each beat.
     pub moments: Vec<MomentId>,
+}
+
+impl TaskPath<'_> {
+    /// Whether a command has fired a timer by the end of so many beats. During `run`, a twin follows its own timers.
+    pub fn has_forced_timeout(&self, beats: usize) -> bool {
+        let path = self.history.path(self.moments[beats]);
+        let mut moments = path.into_iter().filter_map(|id| self.history.moment(id));
+        moments.any(|moment| matches!(moment.event, Event::Fire(..)) && !moment.scheduled)
+    }
 }
 
 /// The messages that are delivered or dropped on the way through these moments. After a jump back, their numbers would

@@ -62,7 +62,8 @@ impl Pace {
             let range = cluster.profile().timers.first().map(|timer| timer.timeout_range(cluster.config()));
             range.is_some_and(|range| range.start() == range.end())
         });
-        let has_leader = leader_of(&main.facts()).is_some();
+        // Even a superseded leader sends heartbeats, which may keep the main run from ever having a candidate.
+        let has_leader = main.facts().leaders().next().is_some();
         if has_leader || has_equal_timeouts { Pace::MOVING } else { Pace::AwaitsCandidate }
     }
 }
@@ -194,6 +195,13 @@ impl Coupling {
     }
 
     fn copy(&mut self, twin: &mut History, main: &dyn Simulation, step: &Step) -> Result<(), Refusal> {
+        // A twin with the same protocol and options differs only by having no bugs.
+        let stays_correct =
+            twin.present().profile() == main.profile() && twin.present().config() == main.config();
+        if stays_correct && matches!(step.event, Event::Break(_) | Event::Mend(_)) {
+            return Ok(());
+        }
+
         // The user has waited for the main run's election, and could not wait for the twin's.
         if self.main.is_available {
             self.run_ahead(twin, is_available)?;

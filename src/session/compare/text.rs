@@ -119,7 +119,20 @@ fn describe_variant(variation: Variation, facts: &Facts, catalog: &MessageCatalo
     title
 }
 
+/// Whether only one of two runs has some timer bug. A secret one is not given away.
+pub(crate) fn differ_in_timer_bugs(one: &Facts, other: &Facts) -> bool {
+    let mut timer_bugs = one.broken.iter().chain(&other.broken).filter(|bug| bug.is_timer_bug());
+    let is_secret = one.config.secret || other.config.secret;
+    !is_secret && timer_bugs.any(|bug| one.broken.contains(bug) != other.broken.contains(bug))
+}
+
 impl Comparison {
+    /// Whether the other run repeats the timeouts of the main run, although only one of them has some timer bug.
+    pub(crate) fn hides_timer_bug(&self, run: &History) -> bool {
+        let copies_timeouts = matches!(self.other, OtherRun::Rules(_) | OtherRun::Cluster(_));
+        copies_timeouts && differ_in_timer_bugs(&run.present().facts(), &self.facts())
+    }
+
     /// The headings of the main run and of the other run, given their facts.
     pub(crate) fn titles(&self, run: &History, facts: [&Facts; 2], catalog: &MessageCatalog) -> [String; 2] {
         if let OtherRun::SameFaults(variation) = self.other {
@@ -171,6 +184,9 @@ impl Comparison {
         }
         if firsts.earliest().is_none() && !has_own_steps {
             output.push(catalog.get("compare.never").into());
+        }
+        if self.hides_timer_bug(history) {
+            output.push(catalog.get("versus.timeouts-copied").into());
         }
         lines(output)
     }

@@ -17,6 +17,8 @@ pub enum Variation {
     CheckQuorum,
     /// Raft with equal or random election timeouts.
     EqualTimeouts,
+    /// With or without the injected bugs. The twin is always the correct one.
+    Bugs,
 }
 
 impl Variation {
@@ -26,10 +28,10 @@ impl Variation {
         raft::PROFILE.name
     }
 
-    /// The option that differs, unless the protocol does.
+    /// The option that differs, if one does.
     fn option(self) -> Option<&'static ProtocolOption> {
         match self {
-            Variation::Protocol => None,
+            Variation::Protocol | Variation::Bugs => None,
             Variation::PreVote => Some(&raft::PREVOTE),
             Variation::CheckQuorum => Some(&raft::CHECK_QUORUM),
             Variation::EqualTimeouts => Some(&raft::TIMEOUTS),
@@ -40,7 +42,9 @@ impl Variation {
     pub(crate) fn title(self, profile: &Profile, config: &Config) -> UiText {
         UiText::plain(match self {
             Variation::Protocol if !profile.has_heartbeats(config) => "versus.without-elections",
-            Variation::Protocol => return UiText::plain(format!("protocol.{}", profile.name)),
+            Variation::Protocol | Variation::Bugs => {
+                return UiText::plain(format!("protocol.{}", profile.name));
+            }
             Variation::PreVote if config.is(&raft::PREVOTE, "on") => "versus.with-prevote",
             Variation::PreVote => "versus.without-prevote",
             Variation::CheckQuorum if config.is(&raft::CHECK_QUORUM, "on") => "versus.with-check-quorum",
@@ -54,6 +58,11 @@ impl Variation {
     pub(crate) fn setup(self, main: &Setup) -> Option<Setup> {
         if main.recording.is_some() || main.program.is_some() {
             return None;
+        }
+        if self == Variation::Bugs {
+            let mut setup = main.clone();
+            setup.broken.clear();
+            return (!main.config.secret).then_some(setup);
         }
         let Some(option) = self.option() else { return in_other_protocol(main) };
         if main.profile() != &raft::PROFILE {

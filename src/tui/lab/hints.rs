@@ -178,7 +178,7 @@ impl Lab {
         if let Some(story) = self.story() {
             return Some(self.story_hint(story));
         }
-        if self.failing_run().is_some() {
+        if self.failing_run().is_some() || (self.shows_verdicts() && self.timer_bug_situation().is_some()) {
             return Some("hint.watch-failure".into());
         }
 

@@ -94,8 +94,11 @@ impl Lab {
             None => self.continue_idle_cluster(from),
         };
 
-        if self.caption().is_some() && self.cache.moment != from {
-            // Advice would cover the caption, and would lead away from the script.
+        let shows_timer_bug =
+            self.phases.situation.is_some_and(|situation| self.cache.moment <= situation.end)
+                && self.timer_bug_situation().is_some();
+        if (self.caption().is_some() || shows_timer_bug) && self.cache.moment != from {
+            // Advice would cover the caption or the conclusion, and would lead away from the script.
             self.notice = None;
         } else if self.notice.is_none() {
             self.notice = self.stall_after(&steps).or_else(|| self.overtaken_by(&steps).map(Notice::Info));

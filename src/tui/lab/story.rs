@@ -9,6 +9,7 @@ use crate::account::Sentence;
 use crate::catalog::Setup;
 use crate::history::MomentId;
 use crate::model::{InjectedBug, UiText, Violation};
+use crate::session::situations::{self, Situation};
 use crate::sim::script::ScriptCommand;
 use crate::what_if::Finding;
 use featured::FeaturedBug;
@@ -143,6 +144,12 @@ impl Lab {
     fn injected_featured_bug(&self) -> Option<FeaturedBug> {
         let [bug] = self.facts.broken[..] else { return None };
         featured::find(self.facts.profile, bug).filter(|_| self.runs_basic_algorithm())
+    }
+
+    /// The situation that shows the harm of the injected bugs, if all of them are in timers.
+    pub(super) fn timer_bug_situation(&self) -> Option<&'static Situation> {
+        let bugs = &self.facts.broken;
+        situations::of_timer_bug(bugs.first()?).filter(|_| bugs.iter().all(|bug| bug.is_timer_bug()))
     }
 
     /// Whether no option or external server changes the algorithm. The roles of Paxos do not.

@@ -123,3 +123,13 @@ fn progress_is_unknown_with_a_bug_in_a_timer() {
         assert!(text.contains("ignores the clock") && !text.contains("never stuck"), "{text}");
     }
 }
+
+#[test]
+fn a_twin_does_not_vouch_for_a_bug_in_a_timer_either() {
+    for (bug, is_in_timer) in [("old-heartbeat", true), ("vote-once", false)] {
+        let output = synod("en", &["play", "raft", "-", "--twin", bug], "run 200ms\nshow twin\n");
+        for text in [output.out, output.err] {
+            assert_eq!(text.contains("The timeouts were copied"), is_in_timer, "{text}");
+        }
+    }
+}

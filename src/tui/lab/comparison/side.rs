@@ -33,7 +33,9 @@ impl<'a> Side<'a> {
 
         let [title, other_title] = match other.kind {
             OtherRun::Branch(_) => twin.names(history, catalog),
-            OtherRun::Rules(_) => [&*lab.facts, &other.facts].map(|facts| bugs_title(facts, catalog)),
+            OtherRun::Rules(_) | OtherRun::SameFaults(Variation::Bugs) => {
+                [&*lab.facts, &other.facts].map(|facts| bugs_title(facts, catalog))
+            }
             OtherRun::Cluster(_) | OtherRun::SameFaults(_) => {
                 twin.titles(history, [&lab.facts, &other.facts], catalog)
             }
@@ -135,8 +137,11 @@ fn bugs_title(facts: &Facts, catalog: &MessageCatalog) -> String {
     join(facts.broken.iter().map(|bug| catalog.format(&bug.title())), &catalog.comma())
 }
 
-/// Says how to see the point of the other run's bug, as long as the user's commands do not bring it out.
+/// Says why a bug makes no difference here, or how to see its point.
 fn bug_remark(other: &Facts, cx: Context<'_>) -> Option<String> {
+    if cx.lab.session.twin()?.hides_timer_bug(cx.lab.session.history()) {
+        return Some(cx.catalog.get("versus.timeouts-copied").into());
+    }
     (super::is_safe(other) && cx.lab.compared_bug().is_some())
         .then(|| cx.catalog.get("versus.bug-harmless").into())
 }

@@ -1,10 +1,11 @@
 //! The bugs to try first. Each breaks a rule of the basic algorithm, and has a short script in `assets/stories`.
 //!
 //! A script marks the step at which the correct rule prevents the harm, and its last line names the violated guarantee.
+//! A replay would repeat the timeouts, so the script of a timer bug is one of the [`situations`] instead.
 
 use super::Subject;
 use crate::model::{InjectedBug, Profile, UiText};
-use crate::session::{Session, Stop};
+use crate::session::{Session, Stop, situations};
 use include_dir::{Dir, include_dir};
 
 static SCRIPTS: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/assets/stories");
@@ -17,12 +18,13 @@ struct Group {
 }
 
 /// The headings of the menu, with their bugs. A protocol features those for which it has a script.
-const GROUPS: [Group; 6] = [
+const GROUPS: [Group; 7] = [
     Group {
         heading: "failure.elections",
         bug_names: &["vote-for-all", "forget-vote", "late-vote", "no-up-to-date", "length-only"],
     },
     Group { heading: "failure.logs", bug_names: &["commit-at-once", "append-at-end", "commit-old-term"] },
+    Group { heading: "failure.timers", bug_names: &["refusal-resets-timer"] },
     Group {
         heading: "failure.proposers",
         bug_names: &["own-value", "adopt-lowest", "reuse-number", "count-old-promise", "quorum-half"],
@@ -47,8 +49,12 @@ pub struct FeaturedBug {
 pub fn of(profile: &'static Profile) -> impl Iterator<Item = FeaturedBug> {
     GROUPS.into_iter().flat_map(move |Group { heading, bug_names }| {
         bug_names.iter().filter_map(move |name| {
-            let script = SCRIPTS.get_file(format!("{}/{name}.synod", profile.name))?.contents_utf8()?;
-            Some(FeaturedBug { bug: profile.bug(name)?, heading, script })
+            let bug = profile.bug(name)?;
+            let script = match situations::of_timer_bug(bug) {
+                Some(situation) => situation.script,
+                None => SCRIPTS.get_file(format!("{}/{name}.synod", profile.name))?.contents_utf8()?,
+            };
+            Some(FeaturedBug { bug, heading, script })
         })
     })
 }

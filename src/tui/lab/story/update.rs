@@ -8,7 +8,8 @@ use crate::history::commands::Scheduled;
 use crate::history::{History, MomentId};
 use crate::model::{Event, InjectedBug};
 use crate::pseudocode::Pseudocode;
-use crate::session::compare::Comparison;
+use crate::session::compare::{Comparison, Variation};
+use crate::session::situations::{self, Situation};
 use crate::session::{OtherRun, Session, Stop};
 use crate::sim::script::ScriptCommand;
 use crate::tui::lab::Lab;
@@ -30,6 +31,8 @@ impl Lab {
                 return self.toggle_play();
             }
             self.open_correct_version(story.subject.clone())
+        } else if let Some(situation) = self.timer_bug_situation() {
+            return self.open_beside_correct_run(situation);
         } else if let Some(finding) = self.failing_run().cloned() {
             self.open_finding(finding)
         } else if let Some(featured) = self.injected_featured_bug().filter(|_| !self.shows_verdicts()) {
@@ -42,6 +45,10 @@ impl Lab {
 
     /// Plays the stored story of a bug. Where options change the algorithm, injects the bug and searches instead.
     pub(crate) fn watch_bug(&mut self, bug: &'static InjectedBug) {
+        if let Some(situation) = situations::of_timer_bug(bug) {
+            return self.open_beside_correct_run(situation);
+        }
+
         let is_stored_apt = self.runs_basic_algorithm() || self.is_watching();
         if let Some(featured) = featured::find(self.facts.profile, bug).filter(|_| is_stored_apt) {
             let opened = self.open_featured(featured);
@@ -54,6 +61,25 @@ impl Lab {
         if !self.has_refused() {
             self.watch();
         }
+    }
+
+    /// Opens the situation of a timer bug, or returns to its start. The correct run beside it has its own timers.
+    fn open_beside_correct_run(&mut self, situation: &'static Situation) {
+        self.pause();
+        match self.phases.situation.filter(|open| open.name == situation.name) {
+            Some(open) => {
+                // The way through its end leaves any branch of the user's own.
+                self.run(ScriptCommand::Goto(open.end as u64));
+                self.run(ScriptCommand::Goto(open.start as u64));
+            }
+            None => self.open_situation(situation),
+        }
+        if self.has_refused() {
+            return;
+        }
+
+        self.compare(Some(OtherRun::SameFaults(Variation::Bugs)));
+        self.cache.hint = self.suggestion();
     }
 
     /// Shows the way to the current step as a story, if that step violates a guarantee.

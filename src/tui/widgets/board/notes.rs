@@ -49,6 +49,10 @@ pub(crate) fn draw_heading(
         painter.clear(row, theme.background);
     }
 
+    if notes.hides_timer_bug {
+        spans.push((format!("{GAP}{}", catalog.get("versus.timeouts-copied-short")), theme.warn));
+    }
+
     // Messages in flight get the first row below the cards.
     let has_note_row = layout.network.rows > layout.card().rows + u16::from(!diagram.messages().is_empty());
     if name.is_some() && !has_note_row && !diagram.cuts.is_empty() {

@@ -47,8 +47,12 @@ fn every_situation_shows_what_its_script_expects_and_ends_with_a_conclusion() {
         let key = format!("situation.{}", path.file_stem().unwrap().to_string_lossy());
         let open = if key.ends_with("-separate") { home_lab } else { five_node_lab };
         let mut app = open(expected.setup().profile().name, "N");
-        let label = app.catalog().get(key.trim_end_matches("-separate")).split(" (").next().unwrap();
-        press(&mut app, &format!("[{label}]"));
+        if let [bug] = expected.setup().broken[..] {
+            press(&mut app, &format!("esc `:break {}` enter g", bug.name));
+        } else {
+            let label = app.catalog().get(key.trim_end_matches("-separate")).split(" (").next().unwrap();
+            press(&mut app, &format!("[{label}]"));
+        }
         while lab(&app).session.history().has_future() {
             press(&mut app, "→");
         }

@@ -116,6 +116,13 @@ fn a_twin_has_its_own_trail_and_its_own_labels() {
 }
 
 #[test]
+fn a_twin_with_a_timer_bug_says_that_forced_timeouts_are_copied() {
+    let task = |bug| format!("start = ['timeout n2']\ntwin = ['{bug}']\nsides.en = ['A', 'B']");
+    assert_has(&page(RAFT, &task("old-heartbeat"), ""), &["timeouts copied"], &[]);
+    assert_has(&page(RAFT, &task("vote-once"), ""), &[], &["timeouts copied"]);
+}
+
+#[test]
 fn a_client_stands_above_its_node_and_a_finished_round_has_no_count() {
     let seen = page(RAFT, &format!("{WRITE}show = ['role', 'store', 'clients']"), "");
     let mut rows = seen.lines().skip_while(|row| !row.contains("▾ client: x=1 ✓ confirmed"));

@@ -107,12 +107,14 @@ fn check_picture(app: &mut App, tag: &str) -> bool {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn every_featured_bug_violates_its_guarantee_and_the_same_moves_without_it_violate_none() {
     for entry in PROTOCOLS.iter().filter(|entry| entry.profile.bugs().next().is_some()) {
-        let bugs: Vec<_> = featured::of(entry.profile).collect();
+        // `timer_bugs.rs` has the one that violates nothing.
+        let bugs: Vec<_> =
+            featured::of(entry.profile).filter(|it| it.bug.name != "refusal-resets-timer").collect();
         let folder = format!("{}/assets/stories/{}", env!("CARGO_MANIFEST_DIR"), entry.profile.name);
         assert_eq!(paths_in(folder).len(), bugs.len());
 
         let mut app = home_lab(entry.profile.name, "b");
-        assert_eq!(labels(&app).len(), bugs.len() + 2);
+        assert_eq!(labels(&app).len(), featured::of(entry.profile).count() + 2);
         let mut fitting = 0;
         for bug in &bugs {
             fitting += usize::from(check_story(&mut app, bug));
@@ -230,7 +232,7 @@ fn a_search_for_a_condition_that_ends_in_a_violation_is_a_story() {
 
 #[test]
 fn the_menu_and_a_story_are_drawn_at_every_size() {
-    let mut app = from_home(Language::Zh, "↑ ↑ ↑");
+    let mut app = from_home(Language::Zh, "↑ ↑ ↑ ↑");
     for _ in 0..4 {
         for size in [(40, 12), (41, 13), (60, 16), (200, 12), (40, 60), (200, 60)] {
             assert!(screen(&mut app, size).contains(['g', 'b']));

@@ -9,5 +9,6 @@ mod outlook;
 mod same_outcomes;
 mod search_prompt;
 mod sequence;
+mod timer_bugs;
 mod tree;
 mod views;

@@ -1,6 +1,6 @@
 //! The menus that inject a bug: the featured ones, those of one line, and all of them.
 
-use super::{MenuItem, item};
+use super::{DIGITS, MenuItem, item};
 use crate::model::{InjectedBug, UiText};
 use crate::pseudocode::{Line, Pseudocode};
 use crate::tui::action::{Action, CodeChoice, MenuKind};
@@ -26,7 +26,8 @@ pub fn featured(lab: &Lab) -> Vec<MenuItem> {
     }
 
     let by_line = item("algorithm.other-line".into(), Action::Code(CodeChoice::NextChangeable));
-    items.push(by_line.described("algorithm.other-line-about"));
+    let key = DIGITS.get(items.len()).copied().unwrap_or("0");
+    items.push(MenuItem { key, ..by_line.described("algorithm.other-line-about") });
     let by_name = item("algorithm.other-name".into(), Action::Menu(MenuKind::FindBug));
     items.push(MenuItem { key: "/", ..by_name.described("help.find-bug") });
     items

@@ -21,10 +21,7 @@ const VARIATIONS: [(Variation, &str); 4] = [
 pub fn items(lab: &Lab) -> Vec<MenuItem> {
     let setup = lab.session.setup();
     let mut items = other_branches(lab);
-    if !lab.facts.broken.is_empty() || !setup.broken.is_empty() {
-        let correct = OtherRun::exactly(&[], lab.facts.profile);
-        items.push(comparison_item(lab, "versus.without-bug".into(), correct).described("menu.right-about"));
-    }
+    items.extend(without_bugs(lab));
 
     for (variation, about) in VARIATIONS {
         if let Some(twin) = variation.setup(setup) {
@@ -43,6 +40,22 @@ pub fn items(lab: &Lab) -> Vec<MenuItem> {
         items.push(item("menu.alone".into(), Action::Compare(None)).described("menu.alone-about"));
     }
     items
+}
+
+/// The same run without its bugs. The same steps would include the timeouts, so a timer bug needs a twin with its own.
+fn without_bugs(lab: &Lab) -> Option<MenuItem> {
+    let setup = lab.session.setup();
+    if lab.facts.broken.is_empty() && setup.broken.is_empty() {
+        return None;
+    }
+
+    let has_timer_bug = lab.facts.broken.iter().chain(&setup.broken).any(|bug| bug.is_timer_bug());
+    let (correct, about) = if has_timer_bug && Variation::Bugs.setup(setup).is_some() {
+        (OtherRun::SameFaults(Variation::Bugs), "versus.own-clock-about")
+    } else {
+        (OtherRun::exactly(&[], lab.facts.profile), "menu.right-about")
+    };
+    Some(comparison_item(lab, "versus.without-bug".into(), correct).described(about))
 }
 
 /// The same commands with each single bug.
