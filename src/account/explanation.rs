@@ -53,9 +53,6 @@ pub(crate) struct Explanation {
     pub dispensable: Option<usize>,
     /// Whether the last sentence names a violation.
     pub ends_with_violation: bool,
-    /// The nodes of which it says how many replies they have.
-    #[cfg(feature = "screen")]
-    pub counting: NodeSet,
 }
 
 impl Explanation {
@@ -116,23 +113,8 @@ impl Explanation {
             first_step: accounts[0].step.number,
             #[cfg(feature = "screen")]
             late_reporter: accounts.last().and_then(Account::late_reporter),
-            #[cfg(feature = "screen")]
-            counting: selection.counting_nodes(scene),
             ..selection.explain(violation, accounts)
         }
-    }
-
-    /// Whether a sentence names this node.
-    #[cfg(feature = "screen")]
-    pub fn names(&self, node: NodeId) -> bool {
-        self.sentences.iter().any(|sentence| sentence.named_nodes().contains(node))
-    }
-
-    /// Whether it says what has become of a message from this node or to it. Only such a sentence has a receiver.
-    #[cfg(feature = "screen")]
-    pub fn tells_of_loss(&self, node: NodeId) -> bool {
-        let mut losses = self.sentences.iter().filter(|sentence| sentence.mentions("to"));
-        losses.any(|sentence| sentence.named_nodes().contains(node))
     }
 
     /// The whole text, followed by ever shorter versions for where space is short.
@@ -244,19 +226,6 @@ impl<'a> Selection<'a> {
             ends_with_violation,
             ..Explanation::default()
         }
-    }
-
-    #[cfg(feature = "screen")]
-    fn counting_nodes(&self, scene: &Scene<'_>) -> NodeSet {
-        let narrator = super::Narrator::of(scene.cluster.profile());
-
-        // A count that cannot succeed weighs more than its rule.
-        let is_count = |statement: &&Statement| {
-            let rule_weight = statement.rule.map(|rule| narrator.weight(rule));
-            rule_weight == Some(Weight::Tally) && statement.weight > Weight::Ignored
-        };
-        let counts = self.news.iter().copied().chain([self.main]).filter(is_count);
-        counts.map(Statement::actors).fold(NodeSet::default(), NodeSet::or)
     }
 
     /// Adds all details of a rule or none, and likewise the losses. To name only some would deny the others.

@@ -177,13 +177,6 @@ impl Sentence {
         catalog.prints(&self.text.key, argument) || catalog.lists(&self.text.key, argument)
     }
 
-    /// The nodes that the wording prints.
-    #[cfg(feature = "screen")]
-    pub(super) fn named_nodes(&self) -> NodeSet {
-        let printed = NODE_ARGUMENTS.iter().filter(|argument| self.mentions(argument));
-        printed.map(|argument| nodes(&self.text.values, argument)).fold(NodeSet::default(), NodeSet::or)
-    }
-
     /// Whether the wording has a list of nodes, to which others can be added.
     pub(super) fn can_be_shared(&self) -> bool {
         ["node", "from"].iter().any(|argument| reference_catalog().lists(&self.text.key, argument))

@@ -72,8 +72,8 @@ pub(crate) struct Trail {
     shown_rows: usize,
     /// Whether a denied vote is hidden if it only repeats the mark of its request.
     hides_denials: bool,
-    /// The step that the words on the screen lead with. Its row is drawn for that long, even if it is hidden.
-    lead: Option<u64>,
+    /// The steps that the words on the screen lead with. Their rows are drawn for that long, even if they are hidden.
+    lead: Vec<u64>,
     pub elections: Elections,
 }
 
@@ -163,7 +163,7 @@ impl Trail {
             wanted: Vec::new(),
             shown_rows: USUAL_SHOWN_ROWS,
             hides_denials: false,
-            lead: None,
+            lead: Vec::new(),
             elections: Elections::default(),
         }
     }
@@ -191,10 +191,10 @@ impl Trail {
         true
     }
 
-    /// Draws the message of this step, until another is named.
+    /// Draws the messages of these steps, until others are named.
     #[cfg(feature = "screen")]
-    pub fn lead_with(&mut self, step: Option<u64>) {
-        self.lead = step;
+    pub fn lead_with(&mut self, steps: Vec<u64>) {
+        self.lead = steps;
     }
 
     /// Also draws the messages of these moments, which must be in ascending order.

@@ -16,6 +16,7 @@ use crate::session::{Session, Stop};
 use crate::sim::{Simulation, Step};
 use crate::storage::journal::Journal;
 use crate::why::question::Question;
+use crate::why::stall::Stall;
 use cache::Cache;
 use commands::CommandQueue;
 use explanation::Explanation;
@@ -78,8 +79,7 @@ pub mod view;
 #[derive(Debug)]
 pub enum Notice {
     Info(UiText),
-    /// The sentences about a round that has stalled.
-    Stall(Vec<UiText>),
+    Stall(Stall),
     /// The learner has met the conditions of the lesson's task.
     Success(UiText),
     /// Announces the next goal of a mission. Keys are between backticks.

@@ -1,26 +1,31 @@
 //! Says what a stalled round is missing.
 //!
-//! A round has stalled if it is still open although no message to or from its owner can arrive. The sentences say how
-//! far it has come, and where each missing node stands, unless the words above them already do.
+//! A round has stalled if it is still open although no message to or from its owner can arrive. The sentences say where
+//! each missing node stands. They have no count, which is the tracker's job, and do not depend on the explanation.
 
 use super::Past;
 use super::standing::{Standing, describe};
-use crate::account::Explanation;
 use crate::history::History;
 use crate::model::overview::{Missing, Round, RoundKind, RoundState, RoundStatus};
 use crate::model::{Activity, Facts, NodeId, UiText};
 
 /// The description of a stalled round.
-pub(crate) struct Stall {
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Stall {
+    /// The round's title, which opens the notice unless the first sentence names the round.
+    pub title: UiText,
+    pub(crate) needs_title: bool,
+    /// What is true of the round, and where the missing nodes stand.
     pub sentences: Vec<UiText>,
+    /// The keys to press.
+    pub advice: Vec<UiText>,
     /// Whether a missing node is behind a cut link that a message may still try to cross.
-    pub has_cut: bool,
+    pub(crate) has_cut: bool,
     /// Whether too few of its voters are running, so that healing the network is not enough.
-    pub lacks_nodes: bool,
+    pub(crate) lacks_nodes: bool,
     /// Whether a new ballot would spread the decision, and the sentences do not say how to begin one.
-    pub needs_ballot: bool,
-    /// Whether the sentences end with keys to press.
-    pub has_advice: bool,
+    pub(crate) needs_ballot: bool,
     /// The node whose round it is.
     pub owner: NodeId,
 }
@@ -30,49 +35,52 @@ impl Stall {
     pub(crate) fn find(
         rounds: &[Round],
         matters: impl Fn(NodeId) -> bool,
-        words: &Explanation,
         history: &History,
         facts: &Facts,
     ) -> Option<Stall> {
         for (index, round) in rounds.iter().enumerate().rev() {
             let Some(owner) = round.node else { continue };
             if is_current(index, rounds, facts) && matters(owner) && !facts.has_traffic(owner) {
-                return Some(Stall::of(round, owner, words, &Past::new(history), facts));
+                return Some(Stall::of(round, owner, &Past::new(history), facts));
             }
         }
         None
     }
 
-    fn of(round: &Round, owner: NodeId, words: &Explanation, past: &Past<'_>, facts: &Facts) -> Stall {
-        // The count of an election or a ballot also says whether it is lost.
-        let is_counted = words.counting.contains(owner);
-        let is_verdict_told = is_counted && matches!(round.kind, RoundKind::Election | RoundKind::Other);
+    /// The sentences, followed by the advice.
+    pub fn texts(&self) -> impl Iterator<Item = &UiText> {
+        self.sentences.iter().chain(&self.advice)
+    }
+
+    fn of(round: &Round, owner: NodeId, past: &Past<'_>, facts: &Facts) -> Stall {
         let mut stall = Stall {
-            sentences: Vec::from_iter(round.sentence.clone().filter(|_| !is_verdict_told)),
+            title: round.title.clone(),
+            needs_title: round.sentence.is_none(),
+            sentences: Vec::from_iter(round.sentence.clone()),
+            advice: Vec::new(),
             has_cut: false,
             lacks_nodes: false,
             needs_ballot: false,
-            has_advice: false,
             owner,
         };
         match &round.status {
             Some(RoundStatus::Collecting(tally)) => {
                 let running = tally.voters.all().without(facts.down().or(facts.paused()));
                 stall.lacks_nodes = !tally.voters.is_quorum(tally.counted.or(running));
-                stall.sentences.extend((!is_counted).then(|| tally.sentence()));
-                stall.add_standings(&tally.missing(), words, past, facts);
+                stall.add_standings(&tally.missing(), past, facts);
             }
             Some(RoundStatus::Spreading(missing)) => {
-                stall.add_standings(missing, words, past, facts);
+                stall.add_standings(missing, past, facts);
                 if round.kind == RoundKind::Decision && !stall.has_cut {
                     stall.add_way_to_learn(missing, facts);
                 }
             }
-            None if round.sentence.is_some() => {}
-            None => {
-                let key = if facts.down().contains(owner) { "round.crashed" } else { "round.unfinished" };
-                stall.sentences.push(UiText::plain(key).with("node", owner));
-            }
+            None => {}
+        }
+
+        if stall.sentences.is_empty() {
+            let key = if facts.down().contains(owner) { "round.crashed" } else { "round.unfinished" };
+            stall.sentences.push(UiText::plain(key).with("node", owner));
         }
         stall
     }
@@ -91,17 +99,17 @@ impl Stall {
         };
         let proposer = missing.nodes.among(facts.config.proposers()).iter().find(can_run_ballot);
         self.needs_ballot = proposer.is_none() && !facts.has_cuts();
-        self.has_advice = proposer.is_some();
-        self.sentences.push(match proposer {
+        match proposer {
             Some(node) => {
-                UiText::plain("round.propose-to-learn").with("node", node).with("number", node.index() + 1)
+                let advice = UiText::plain("round.propose-to-learn").with("node", node);
+                self.advice.push(advice.with("number", node.index() + 1));
             }
-            None => UiText::plain("round.not-resent"),
-        });
+            None => self.sentences.push("round.not-resent".into()),
+        }
     }
 
     /// Adds one sentence for all nodes that have the same standing. A paused owner is named too.
-    fn add_standings(&mut self, missing: &Missing, words: &Explanation, past: &Past<'_>, facts: &Facts) {
+    fn add_standings(&mut self, missing: &Missing, past: &Past<'_>, facts: &Facts) {
         let Missing { nodes, exchange } = missing;
         let mut standings = Vec::new();
         if facts.paused().contains(exchange.owner) {
@@ -120,25 +128,7 @@ impl Stall {
             }
         }
 
-        // A sentence names all nodes with its standing, unless the words already tell of each.
-        let untold = standings.iter().filter(|(node, standing)| !is_told(standing, *node, words));
-        let news: Vec<&str> = untold.map(|(_, standing)| standing.key()).collect();
-        standings.retain(|(_, standing)| news.contains(&standing.key()));
         self.sentences.extend(describe(exchange.owner, &standings));
-    }
-}
-
-/// Whether the words already say why a node is missing.
-fn is_told(standing: &Standing, node: NodeId, words: &Explanation) -> bool {
-    match standing {
-        Standing::Refused => words.names(node),
-        Standing::Down | Standing::CutOff | Standing::Undelivered(..) => words.tells_of_loss(node),
-        // The words do not say that a cut has only one direction.
-        Standing::Cut(_)
-        | Standing::Paused
-        | Standing::Unconfirmed
-        | Standing::Uncounted
-        | Standing::NotAsked => false,
     }
 }
 

@@ -207,10 +207,11 @@ impl Trail {
         indexes
     }
 
-    /// The row of the step that the words lead with, and its companions, as far as they are hidden at a step.
+    /// The rows of the steps that the words lead with, and their companions, as far as they are hidden at a step.
     fn hidden_rows_of_lead(&self, step: u64) -> BTreeSet<usize> {
         let is_hidden = |index| !self.is_drawn_at(index, step);
-        let lead = self.lead.filter(|lead| *lead <= step).and_then(|lead| self.place_of(lead)?.row);
+        let lead =
+            self.lead.iter().filter(|lead| **lead <= step).filter_map(|lead| self.place_of(*lead)?.row);
 
         let mut pending =
             Vec::from_iter(lead.filter(|row| is_hidden(*row) && self.keeps_lanes_in_order(*row, step)));

@@ -9,6 +9,7 @@
 
 use super::context::{Context, with_keys};
 use super::hints;
+use super::layout::LabLayout;
 use super::mission::Stage;
 use super::pane::Pane;
 use super::timeline::{MAX_NAME_WIDTH, legend};
@@ -28,6 +29,7 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use summary::MAX_OMITTED;
 
+pub(super) mod stall;
 pub(crate) mod summary;
 
 /// The maximum number of rows of a notice.
@@ -287,9 +289,7 @@ pub fn notice(cx: Context<'_>) -> Option<(String, Style)> {
     let Context { theme, catalog, .. } = cx;
     Some(match cx.lab.notice.as_ref()? {
         Notice::Info(text) => (catalog.format(text), theme.warn),
-        Notice::Stall(texts) => {
-            (describe::sentences(texts.iter().map(|text| catalog.format(text))).replace('`', ""), theme.warn)
-        }
+        Notice::Stall(stall) => (stall::whole(stall, catalog), theme.warn),
         Notice::Success(text) => (format!("{} {}", theme.glyphs.yes, catalog.format(text)), theme.good()),
         Notice::Stopped(Stop::Trouble(error)) => (describe::diagnostic(error, catalog), theme.warn),
         Notice::Stopped(Stop::False(failed)) => {
@@ -354,8 +354,16 @@ pub fn violation(cx: Context<'_>) -> Option<String> {
 
 /// The rows of the notice on this screen.
 pub fn notice_lines(cx: Context<'_>, screen: Rect) -> Vec<String> {
-    let Some((text, _)) = notice_or_goal(cx, screen) else { return Vec::new() };
-    shortened(&text, usize::from(screen.width) - 2, MAX_NOTICE_ROWS, cx.theme.glyphs.more)
+    let columns = usize::from(screen.width) - 2;
+    let text = if let Some(Notice::Stall(stall)) = &cx.lab.notice {
+        let rows = stall::free_rows(&LabLayout::of_lab(screen, cx), cx).unwrap_or(MAX_NOTICE_ROWS);
+        stall::fitting(stall, columns, rows.min(MAX_NOTICE_ROWS), cx.catalog)
+    } else if let Some((text, _)) = notice_or_goal(cx, screen) {
+        text
+    } else {
+        return Vec::new();
+    };
+    shortened(&text, columns, MAX_NOTICE_ROWS, cx.theme.glyphs.more)
 }
 
 /// Explains the selected state column of the table, or its grid.

@@ -4,7 +4,9 @@ use super::cache::{ShownTrail, map_show};
 use super::{Lab, map};
 use crate::diagram::trail::Trail;
 use crate::diagram::trail::shown::Viewpoint;
+use crate::history::timeline::Timeline;
 use crate::history::{History, MomentId};
+use crate::protocol::news;
 use std::sync::Arc;
 
 /// An empty trail that will keep all rows of a story, and draw its marked step even if that changes nothing.
@@ -36,9 +38,7 @@ impl Lab {
             self.cache.trail.rows.clear();
         }
 
-        // Beside another run, a heartbeat that only this side draws would pass for a difference.
-        let lead = self.cache.narration.account().filter(|_| self.session.twin().is_none());
-        self.trail.lead_with(lead.map(|account| account.step.number));
+        self.trail.lead_with(self.leading_steps());
         let others = std::mem::take(&mut self.cache.narration.other_accounts);
         self.trail.find_results(history, others.iter().chain(self.cache.narration.account()));
         let view = Viewpoint { history, moment, facts: &self.facts, show: &map_show(&self.facts) };
@@ -47,6 +47,24 @@ impl Lab {
         self.trail.elections.mark_rows(&mut self.cache.trail.rows, self.facts.step);
         self.cache.trail.rivals_in_flight = self.trail.elections.rivals_in_flight(&self.facts);
         self.cache.trail.least_height = map::least_lane_rows(self);
+    }
+
+    /// The steps whose messages are drawn because the words lead with them.
+    fn leading_steps(&self) -> Vec<u64> {
+        // Beside another run, a heartbeat that only this side draws would pass for a difference.
+        let lead = self.cache.narration.account().filter(|_| self.session.twin().is_none());
+        let Some(lead) = lead.map(|account| account.step.number) else { return Vec::new() };
+
+        // The denials of a phase appear together, or a rival candidate would seem to have had none.
+        let timeline = Timeline::of(self.session.history());
+        let is_denial =
+            |step: &u64| timeline.message(*step).is_some_and(|reply| news::is_denied_vote(&**reply));
+        match self.shown_explanation() {
+            Some(words) if is_denial(&lead) => {
+                (words.first_step..=self.facts.step).filter(is_denial).collect()
+            }
+            _ => vec![lead],
+        }
     }
 
     /// Marks rival candidates in an overview that has just been computed.

@@ -113,7 +113,7 @@ impl LabLayout {
         let columns = usize::from(screen.inner(SIDES).width);
         let has_cards = !lab.panes.has_sequence() && !has_panel(cx);
         let ending = Ending::of(cx);
-        let needs = Needs {
+        let mut needs = Needs {
             nodes,
             trackers: lab.tracker_rows(),
             // During playback, the cards would jump with every message.
@@ -129,6 +129,7 @@ impl LabLayout {
                 .filter(|_| ending.is_none())
                 .map_or(0, |text| wrap(&text, columns).len() as u16),
             has_long_explanation: lab.phases.captions.is_some(),
+            has_long_notice: false,
             story: lab.pictured_story().map(|story| StoryNeeds {
                 trail: u16::try_from(story.height).unwrap_or(u16::MAX),
                 ending: ending.map(|ending| ending.lines(columns, cx).len() as u16),
@@ -138,6 +139,9 @@ impl LabLayout {
         let mut layout = LabLayout::of(screen, &needs, &lab.panes);
         if lab.shows_comparison() && !has_panel(cx) {
             layout.place_comparison();
+        } else if status::stall::is_crowded(&layout, cx) {
+            needs.has_long_notice = true;
+            layout = LabLayout::of(screen, &needs, &lab.panes);
         }
 
         // A menu over the lanes would cover half of the inspector.

@@ -49,6 +49,13 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, omits_violation: bool, cx: Co
     record_click(painter, area, Pane::Now, None);
 }
 
+/// The rows that the whole explanation takes, even while it waits for its messages.
+pub(crate) fn height(cx: Context<'_>, columns: usize) -> usize {
+    let explanation = cx.lab.shown_explanation().filter(|_| cx.lab.introduction().is_none());
+    let spans = explanation.map_or_else(|| sentences(cx), |explanation| styled(explanation, None, cx));
+    caption_lines(cx, columns).len() + wrap_looks(&spans.concat(), columns).len()
+}
+
 /// The caption that a script gives the step. It gets its rows before the explanation does.
 fn caption_lines(cx: Context<'_>, columns: usize) -> Vec<Spans> {
     let caption = cx.lab.caption().unwrap_or_default();

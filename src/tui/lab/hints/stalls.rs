@@ -1,6 +1,5 @@
 //! Decides when the lab reports a stalled round, and which keys it offers then.
 
-use crate::account::Explanation;
 use crate::model::NodeId;
 use crate::sim::Step;
 use crate::tui::lab::{Lab, Notice};
@@ -25,23 +24,21 @@ impl Lab {
             return None;
         }
 
-        let no_words = Explanation::default();
-        let words = self.shown_explanation().unwrap_or(&no_words);
         let mut stall =
-            Stall::find(&self.cache.overview.rounds, matters, words, self.session.history(), &self.facts)?;
-        let is_final = stall.needs_ballot || !(stall.has_advice || self.has_scheduled_event());
+            Stall::find(&self.cache.overview.rounds, matters, self.session.history(), &self.facts)?;
+        let is_final = stall.needs_ballot || (stall.advice.is_empty() && !self.has_scheduled_event());
         // Only in a protocol with majorities does a new round make up for one that has stalled for good.
         let needs_new_round = is_final && self.facts.decides_by_majority();
         let wants_hint = (needs_new_round || self.is_stall_of_tour(stall.owner)) && !self.is_replaying();
         if stall.has_cut && stall.lacks_nodes {
-            stall.sentences.extend(self.recovery_hint());
+            stall.advice.extend(self.recovery_hint());
         } else if stall.has_cut {
-            stall.sentences.push(advice.into());
+            stall.advice.push(advice.into());
         } else if wants_hint && self.mode.task().is_none() && !self.shows_trace() {
             // The notice covers the hint.
-            stall.sentences.extend(self.recovery_hint().or_else(|| self.tour_hint_after_stall()));
+            stall.advice.extend(self.recovery_hint().or_else(|| self.tour_hint_after_stall()));
         }
-        (!stall.sentences.is_empty()).then_some(Notice::Stall(stall.sentences))
+        Some(Notice::Stall(stall))
     }
 
     /// Whether a round lacks a node that the user has killed, or is being retried in a partition.

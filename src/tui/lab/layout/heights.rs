@@ -34,6 +34,8 @@ pub(in crate::tui::lab) struct Needs {
     pub violation: u16,
     /// Whether the explanation comes with a caption.
     pub has_long_explanation: bool,
+    /// Whether the notice needs a second row of its own.
+    pub has_long_notice: bool,
     pub story: Option<StoryNeeds>,
 }
 
@@ -178,14 +180,29 @@ impl Heights {
 
         // A second tracker takes the blank row above the clients. The other blank row is above the words.
         let below_tracker = free.take(1);
-        rows.table += free.take(u16::from(has_bare_table && !needs.has_observations));
+        let above_words = free.take(u16::from(has_bare_table && !needs.has_observations));
+        rows.table += above_words;
         if needs.trackers > 1 {
             rows.tracker += below_tracker;
         } else {
             rows.gap = below_tracker;
         }
+        messages += free.remaining;
 
-        rows.cluster = frame + clients + cards + messages + free.remaining;
+        // A long notice borrows a row from below the cards, so that they stay in their places. A ring needs all its rows.
+        if needs.has_long_notice && above_words > 0 {
+            rows.table -= 1;
+            rows.hint += 1;
+        } else if needs.has_long_notice
+            && messages > MIN_LANE_ROWS
+            && !panes.has_map()
+            && !panes.has_inspector()
+        {
+            messages -= 1;
+            rows.hint += 1;
+        }
+
+        rows.cluster = frame + clients + cards + messages;
         Heights { lanes: LaneRows { clients, cards, margin: u16::from(frame == 0) }, ..rows }
     }
 

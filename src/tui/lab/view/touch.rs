@@ -10,6 +10,7 @@ use crate::diagram::free_rows::FreeRows;
 use crate::diagram::map::LAB_CARD_ROWS;
 use crate::i18n::MessageCatalog;
 use crate::model::AnyInFlight;
+use crate::session::describe;
 use crate::sim::script::ScriptCommand;
 use crate::tui::action::{Action, UiCommand};
 use crate::tui::app::State;
@@ -297,9 +298,10 @@ fn scroll_buttons(lab: &Lab, catalog: &MessageCatalog) -> [Item; 2] {
 pub fn notice(cx: Context<'_>) -> Option<Item> {
     let item = match cx.lab.notice.as_ref()? {
         Notice::Info(text) => Item::text(Look::Warning, text::reworded(text, cx.catalog)),
-        Notice::Stall(texts) => {
-            let sentences = texts.iter().map(|text| text::reworded(text, cx.catalog));
-            Item::text(Look::Warning, crate::session::describe::sentences(sentences))
+        Notice::Stall(stall) => {
+            let sentences = describe::sentences(stall.texts().map(|text| text::reworded(text, cx.catalog)));
+            let text = status::stall::with_title(stall, sentences, Wording::Full, cx.catalog);
+            item_with_keys(Look::Warning, &text, cx.catalog)
         }
         Notice::Success(text) => Item::text(Look::Right, text::reworded(text, cx.catalog)),
         Notice::GoalReached(text) => item_with_keys(Look::Right, text, cx.catalog),

@@ -17,8 +17,8 @@ fn back_one_phase(app: &mut App) {
 
 /// The notice about a stalled round, or an empty text.
 fn notice(app: &App) -> String {
-    let Some(synod::tui::lab::Notice::Stall(texts)) = &lab(app).notice else { return String::new() };
-    texts.iter().map(|text| app.catalog().format(text) + " ").collect()
+    let Some(synod::tui::lab::Notice::Stall(stall)) = &lab(app).notice else { return String::new() };
+    stall.texts().map(|text| app.catalog().format(text) + " ").collect()
 }
 
 /// Presses `→` at the end of a branch, and checks the phase that it played.

@@ -266,6 +266,8 @@ fn a_narrow_card_has_its_symbol_if_it_is_selected_but_not_if_its_leader_is_stale
 #[test]
 fn a_broadcast_that_is_lost_at_a_partition_fits_in_one_row() {
     let mut app = home_lab("raft", "v [Compare runs] [PreVote] →*4 3 x [Isolate] →*4");
+    // A long error leaves the words one row.
+    press(&mut app, "`:kil n1` enter");
     assert_shows(&mut app, "n3's RequestVote does not reach n1, n2, n4 and n5.");
 }
 

@@ -43,8 +43,8 @@ fn printed(app: &App, view: &str) -> String {
 fn stall(app: &mut App) -> String {
     for _ in 0..4 {
         press(app, "→");
-        if let Some(Notice::Stall(sentences)) = &lab(app).notice {
-            return english(sentences);
+        if let Some(Notice::Stall(stall)) = &lab(app).notice {
+            return english(&Vec::from_iter(stall.texts().cloned()));
         }
     }
     panic!("no round stalls:\n{}", lab(app).session.script());
@@ -108,23 +108,8 @@ fn check_standing(fault: &str, in_notice: &str, in_answer: &str) {
     for (cluster, commands) in OPEN_ROUNDS {
         let mut app = after(cluster, &format!("{commands}; kill n3; {fault}"));
         let notice = stall(&mut app);
-        // A candidate never asks twice in one term.
-        let facts = &lab(&app).facts;
-        let is_lost = facts.nodes[0].field("role") == Some("candidate".into()) && facts.messages.is_empty();
-        let verdict = if is_lost { "n1 cannot win this election: " } else { "n1 is waiting: " };
         assert_says(&notice, in_notice);
-
-        // The notice has what the words lack.
-        let words = explanation(&app);
-        let is_counted = ["needs", "cannot win", "cannot decide", "cannot answer"]
-            .iter()
-            .any(|count| words.contains(count));
-        assert_ne!(notice.contains(verdict), is_counted, "{cluster}: {words} {notice}");
-        assert_ne!(
-            notice.contains("n3 is down."),
-            words.contains("n3, which is down"),
-            "{cluster}: {words} {notice}"
-        );
+        assert_says(&notice, "n3 is down.");
 
         let said =
             answer(&app, if lab(&app).facts.clients.is_empty() { "no leader" } else { "still waiting" });
@@ -377,7 +362,7 @@ fn a_candidate_that_cannot_win_is_not_said_to_wait() {
     let mut app = after("raft", &format!("{ELECTED}; isolate n3; write n1 x=1; settle; heal; timeout n3"));
     press(&mut app, "→ →");
     assert_says(&explanation(&app), "n3 cannot win term 2 n1 and n2 refused");
-    assert!(lab(&app).notice.is_none(), "{:?}", lab(&app).notice);
+    assert_says(&shown(&mut app), "Election of n3, term 2: n1 and n2 refused.");
     assert_says(&shown(&mut app), "[  ] cannot win");
 }
 

@@ -60,7 +60,7 @@ const REQUESTS: [&str; 5] =
 /// The end of the notice, or else the hint.
 fn advice<'a>(frame: &Frame<'a>) -> Option<&'a UiText> {
     match &frame.lab.notice {
-        Some(Notice::Stall(texts)) => texts.last(),
+        Some(Notice::Stall(stall)) => stall.texts().last(),
         Some(Notice::Info(text)) => Some(text),
         Some(_) => None,
         None => frame.lab.cache.hint.as_ref(),
@@ -84,9 +84,9 @@ fn has_majority(frame: &Frame<'_>) -> Option<bool> {
 }
 
 fn new_ballot_is_possible(frame: &Frame<'_>) -> Verdict {
-    let Some(Notice::Stall(texts)) = &frame.lab.notice else { return None };
-    let position = texts.iter().position(|text| has_key(text, "round.not-resent"))?;
-    Some(is_cut(frame.app) || position + 1 < texts.len())
+    let Some(Notice::Stall(stall)) = &frame.lab.notice else { return None };
+    stall.texts().find(|text| has_key(text, "round.not-resent"))?;
+    Some(is_cut(frame.app) || !stall.advice.is_empty())
 }
 
 fn is_stalled_for_good(frame: &Frame<'_>) -> bool {

@@ -1,4 +1,4 @@
-//! The walk's rules for what the words must not leave out, and for what the notice must not say again.
+//! The walk's rules for what the words and the notice must not leave out.
 //!
 //! Only a sentence that is whole on the screen counts, and only the arguments that it prints.
 
@@ -32,7 +32,7 @@ pub const RULES: &[Rule] = &[
         refused_slots_have_owner,
     ),
     untidy("Words: a veto is not the outcome", &[TWO_PHASE_COMMIT], veto_is_outcome),
-    untidy("Notice: it repeats the words", REFUSING, notice_adds_news),
+    rule("Notice: it does not name its round", REFUSING, notice_names_round),
     untidy(
         "Notice: it names only some of the voters that are down or cut off",
         &[RAFT, PAXOS, MULTI_PAXOS, TWO_PHASE_COMMIT, PASSIVE],
@@ -255,42 +255,24 @@ fn veto_is_outcome(frame: &Frame<'_>) -> Verdict {
     Some(vetoes.iter().any(|raw| tells_of(raw, outcome, frame)))
 }
 
-fn notice_adds_news(frame: &Frame<'_>) -> Verdict {
-    let Some(Notice::Stall(texts)) = &frame.lab.notice else { return None };
-    let sentences = sentences(frame);
-
-    let is_counted = |owner: NodeId| {
-        let is_count = |text: &UiText| {
-            argument(text, "quorum").is_truthy() || has_key(text, "rule.two-phase-commit.yes-missing.outcome")
-        };
-        // A count that has succeeded is about the round before that of the notice.
-        let has_new_round =
-            frame.new_steps().iter().any(|raw| raw.node() == Some(owner) && raw.has_changed("current_term"));
-        !has_new_round
-            && frame.outcome.as_ref().is_some_and(|outcome| is_count(outcome) && is_subject(owner, outcome))
-    };
-    let has_refused =
-        |node: NodeId| sentences.iter().any(|text| text.key.ends_with(".refused") && is_subject(node, text));
-
-    each(texts, |text| {
-        let mut names = named(text, "names").iter();
-        if has_key(text, "round.refused") {
-            !names.all(has_refused)
-        } else if has_key(text, "round.down") || has_key(text, "round.cut-off") {
-            let is_end =
-                |node, text: &UiText| ["from", "to"].iter().any(|end| named(text, end).contains(node));
-            !names.all(|node| sentences.iter().any(|text| prints(text, "to") && is_end(node, text)))
-        } else {
-            !prints(text, "have") || !named(text, "node").iter().any(is_counted)
-        }
-    })
+/// A notice that says more than its keys opens with the title of its round, or with the round's own sentence.
+fn notice_names_round(frame: &Frame<'_>) -> Verdict {
+    let Some(Notice::Stall(stall)) = &frame.lab.notice else { return None };
+    let area = frame.layout.explanation.union(frame.layout.hint);
+    let first = &stall.sentences[0];
+    let is_standing =
+        ["round.down", "round.cut-off", "round.refused", "round.request-lost", "round.reply-lost"]
+            .iter()
+            .any(|key| has_key(first, key));
+    (is_standing && !frame.layout.hint.is_empty() && frame.shows(area, first))
+        .then(|| frame.shows(area, &stall.title))
 }
 
 fn notice_names_all(frame: &Frame<'_>) -> Verdict {
-    let Some(Notice::Stall(texts)) = &frame.lab.notice else { return None };
+    let Some(Notice::Stall(stall)) = &frame.lab.notice else { return None };
     let facts = &frame.lab.facts;
 
-    let lists = texts.iter().filter(|text| has_key(text, "round.down") || has_key(text, "round.cut-off"));
+    let lists = stall.texts().filter(|text| has_key(text, "round.down") || has_key(text, "round.cut-off"));
     let verdicts = lists.filter_map(|text| {
         let owner = named(text, "node").iter().next()?;
         let mut rounds = frame.lab.cache.overview.rounds.iter();
@@ -320,9 +302,9 @@ fn notice_names_all(frame: &Frame<'_>) -> Verdict {
 }
 
 fn notice_has_all_gaps(frame: &Frame<'_>) -> Verdict {
-    let Some(Notice::Stall(texts)) = &frame.lab.notice else { return None };
-    let text = texts
-        .iter()
+    let Some(Notice::Stall(stall)) = &frame.lab.notice else { return None };
+    let text = stall
+        .texts()
         .find(|text| has_key(text, "round.unapplied") || has_key(text, "round.unapplied-more"))?;
 
     let dropped = frame.steps.iter().filter(|raw| raw.delivered().is_none()).filter_map(RawStep::message);

@@ -158,12 +158,9 @@ fn denials_are_drawn_once(frame: &Frame<'_>) -> Verdict {
         rows[row].steps.iter().all(|step| is_idle_denial(frame.step(*step)) && is_mark_in_view(step))
     };
 
+    // If the words lead with a denial, all those of the phase are drawn.
     each(denials, |denial| match places.get(&denial.step.number) {
-        Some(row) => {
-            !has_other_row
-                || !is_repetition(*row)
-                || rows[*row].steps.contains(&frame.explained().step.number)
-        }
+        Some(row) => !has_other_row || !is_repetition(*row) || is_idle_denial(frame.explained()),
         None => {
             places.contains_key(&denial.message().unwrap().step())
                 && places.keys().any(|number| *number > frame.before.facts.step)

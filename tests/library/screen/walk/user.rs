@@ -145,9 +145,9 @@ impl User {
     pub fn make_move(&mut self) -> bool {
         let lab = lab(&self.app);
         let texts = match &lab.notice {
-            Some(Notice::Stall(texts)) => &texts[..],
-            Some(Notice::Info(text)) => std::slice::from_ref(text),
-            _ => lab.cache.hint.as_slice(),
+            Some(Notice::Stall(stall)) => stall.texts().collect(),
+            Some(Notice::Info(text)) => vec![text],
+            _ => Vec::from_iter(&lab.cache.hint),
         };
         let advice: String = texts.iter().map(|text| Language::En.catalog().format(text) + " ").collect();
         let keys = keys_in(&advice.replace('`', "")).join(" ");

@@ -9,6 +9,7 @@ mod hints;
 pub mod narration;
 mod opening;
 mod questions;
+mod stalls;
 mod terminology;
 pub mod tour;
 mod true_words;

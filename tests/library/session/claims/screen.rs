@@ -155,7 +155,7 @@ impl Audit<'_> {
         let lab = lab(&self.app);
         match &lab.notice {
             Some(Notice::Info(text)) if text.key.starts_with("phase.") => Some(text.clone()),
-            Some(Notice::Stall(sentences)) => sentences.last().cloned(),
+            Some(Notice::Stall(stall)) => stall.texts().last().cloned(),
             _ => lab.cache.hint.clone(),
         }
     }
@@ -169,10 +169,15 @@ impl Audit<'_> {
         texts.extend(lab.cache.hint.clone());
         texts.extend(observations::texts(&lab.cache.overview.table.grid));
         let card_texts = cards::texts(&lab.cache.overview);
-        let words = lab.explanation_texts();
+        let mut stalled = None;
         let mut stall = Vec::new();
         match &lab.notice {
-            Some(Notice::Stall(sentences)) => stall.clone_from(sentences),
+            Some(Notice::Stall(notice)) => {
+                stall.extend(notice.texts().cloned());
+                stalled = rounds
+                    .iter()
+                    .rfind(|round| round.title == notice.title && round.node == Some(notice.owner));
+            }
             Some(Notice::Info(_)) => texts.extend(self.advice()),
             _ => {}
         }
@@ -189,7 +194,7 @@ impl Audit<'_> {
                 self.check(Claim { raw, text, round: Some(round) });
             }
         }
-        for (name, verdict) in stalls::verdicts(&stall, &words, &rounds, raw) {
+        for (name, verdict) in stalls::verdicts(&stall, stalled, raw) {
             self.record(&name, &stall, verdict);
         }
         self.check_clients(raw);
@@ -281,28 +286,28 @@ fn the_screen_of_raft_is_true() {
     refute(
         "raft",
         by_tier(1, 40),
-        &["round.has-votes", "round.reply-cut", "hint.no-majority", "table.stored"],
+        &[stalls::COMPLETE, "round.reply-cut", "hint.no-majority", "table.stored"],
     );
 }
 
 #[test]
 fn the_screen_of_joint_consensus_is_true() {
-    refute(runs::JOINT_RAFT, by_tier(1, 40), &["round.has-joint", "tracker.joint"]);
+    refute(runs::JOINT_RAFT, by_tier(1, 40), &[stalls::COMPLETE, "tracker.joint"]);
 }
 
 #[test]
 fn the_screen_of_paxos_is_true() {
-    refute("paxos", by_tier(2, 40), &["round.has-promises", "round.chosen", "tracker.preempted"]);
+    refute("paxos", by_tier(2, 40), &[stalls::COMPLETE, "round.chosen", "tracker.preempted"]);
 }
 
 #[test]
 fn the_screen_of_separate_roles_is_true() {
-    refute(runs::SEPARATE_PAXOS, by_tier(1, 12), &["round.has-promises"]);
+    refute(runs::SEPARATE_PAXOS, by_tier(1, 12), &[stalls::COMPLETE]);
 }
 
 #[test]
 fn the_screen_of_multi_paxos_is_true() {
-    refute("multi-paxos", by_tier(1, 40), &["round.has-acceptances", "tracker.count-know"]);
+    refute("multi-paxos", by_tier(1, 40), &[stalls::COMPLETE, "tracker.count-know"]);
 }
 
 #[test]
@@ -313,12 +318,12 @@ fn the_screen_of_multi_paxos_with_elections_is_true() {
 
 #[test]
 fn the_screen_of_two_phase_commit_is_true() {
-    refute("two-phase-commit", by_tier(2, 40), &["round.has-yes-votes", "round.blocked"]);
+    refute("two-phase-commit", by_tier(2, 40), &[stalls::COMPLETE, "round.blocked"]);
 }
 
 #[test]
 fn the_screen_of_simple_replication_is_true() {
-    refute("passive", by_tier(1, 40), &["round.has-acks", "round.unreplicated"]);
+    refute("passive", by_tier(1, 40), &[stalls::COMPLETE, "round.unreplicated"]);
     refute("active", by_tier(1, 40), &["round.unapplied"]);
 }
 
@@ -398,9 +403,9 @@ fn every_hint_notice_count_and_remark_in_the_catalog_has_a_check() {
     // The speed of playback is no claim about the run.
     keys.retain(|key| claims.iter().any(|start| key.starts_with(start)) && !key.starts_with("phase.speed"));
 
-    // Practice shares the section `round`. Only answers say what a read is waiting for.
+    // Practice shares the section `round`. Only answers have counts.
     let rounds: toml::Table = include_str!("../../../../assets/i18n/en/rounds.toml").parse().unwrap();
-    let stalls = rounds["round"].as_table().unwrap().keys().filter(|name| *name != "has-confirmations");
+    let stalls = rounds["round"].as_table().unwrap().keys().filter(|name| !name.starts_with("has-"));
     keys.extend(stalls.map(|name| format!("round.{name}")));
 
     let unchecked: Vec<&String> = keys.iter().filter(|key| check_of(key).is_none()).collect();

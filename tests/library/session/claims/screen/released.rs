@@ -67,27 +67,23 @@ fn false_hints_counts_and_verdicts_are_refuted() {
 
 #[test]
 fn false_and_incomplete_stall_notices_are_refuted() {
-    let count = |key, have: u64, needed: u64| about(key, 1).with("have", have).with("needed", needed);
     let cases = [
         (
             "paxos nodes=5; propose n1 X; step 10; deliver n1>n2 propose; isolate n1",
             "→ →",
-            [
-                count("round.has-acceptances", 2, 3),
-                about("round.cut-off", 1).with("names", names(&[2, 3, 4, 5])),
-            ],
-            "round.has-acceptances",
+            [about("round.cut-off", 1).with("names", names(&[3, 4, 5]))],
+            stalls::COMPLETE,
         ),
         (
             "raft; timeout n1; settle; cut n2>n1; cut n3>n1; write n1 x=1",
             "→",
-            [count("round.has-copies", 1, 2), about("round.request-cut", 1).with("names", names(&[2, 3]))],
+            [about("round.request-cut", 1).with("names", names(&[2, 3]))],
             "round.request-cut",
         ),
         (
             "raft; timeout n1; settle; kill n3; write n1 x=1; drop n1>n2",
             "→",
-            [count("round.has-copies", 1, 2), about("round.down", 1).with("names", names(&[3]))],
+            [about("round.down", 1).with("names", names(&[3]))],
             stalls::COMPLETE,
         ),
     ];
@@ -96,7 +92,7 @@ fn false_and_incomplete_stall_notices_are_refuted() {
     for (script, keys, notice, fault) in cases {
         let audit = open(script, keys, &mut results);
         let mut verdicts =
-            stalls::verdicts(&notice, &[], &lab(&audit.app).cache.overview.rounds, &audit.raw());
+            stalls::verdicts(&notice, lab(&audit.app).cache.overview.rounds.last(), &audit.raw());
         verdicts.retain(|(_, holds)| *holds != Some(true));
         assert_eq!(verdicts, [(String::from(fault), Some(false))], "{script}");
     }

@@ -1,86 +1,51 @@
-//! Checks a stall notice: its count is the owner's, and it says truly where each missing voter stands.
+//! Checks a stall notice: it says truly where each missing voter of its round stands.
 
-use super::exchange::{Exchange, Purpose, is_refusal};
+use super::exchange::{Exchange, is_refusal};
 use super::raw::{Raw, common, has_cuts, is_cut, last_index, leads, peer_number};
 use super::tracker::{self, has_write, state};
 use super::{Check, Claim};
-use synod::i18n::Language;
 use synod::model::overview::{Round, RoundState};
 use synod::model::{AnyEnvelope, Event, NodeFacts, NodeSet, UiText};
 
 /// The name of the verdict on a notice as a whole.
 pub const COMPLETE: &str = "a stall names every missing voter";
 
-/// The verdict on each sentence of a notice, and on its completeness. A notice does not name its round, so it is judged by
-/// the open round that it fits best.
-pub fn verdicts(
-    notice: &[UiText],
-    words: &[UiText],
-    rounds: &[Round],
-    raw: &Raw,
-) -> Vec<(String, Option<bool>)> {
+/// The verdict on each sentence of a notice, and on its completeness, by the round that it names.
+pub fn verdicts(notice: &[UiText], round: Option<&Round>, raw: &Raw) -> Vec<(String, Option<bool>)> {
     if notice.is_empty() {
         return Vec::new();
     }
+    if !round.is_some_and(|round| matches!(round.state, RoundState::Running | RoundState::Stuck(_))) {
+        return vec![("a stall has an open round".into(), Some(false))];
+    }
 
-    let is_open = |round: &&Round| {
-        round.node.is_some() && matches!(round.state, RoundState::Running | RoundState::Stuck(_))
-    };
-    let by_round = rounds.iter().rev().filter(is_open).map(|round| {
-        let claims: Vec<Claim<'_>> =
-            notice.iter().map(|text| Claim { raw, text, round: Some(round) }).collect();
-        let mut verdicts: Vec<_> =
-            claims.iter().map(|claim| (claim.text.key.to_string(), claim.holds())).collect();
-        verdicts.push((COMPLETE.into(), Some(is_complete(&claims, words))));
-        verdicts
-    });
-
-    let best =
-        by_round.min_by_key(|verdicts| verdicts.iter().filter(|(_, holds)| *holds != Some(true)).count());
-    best.unwrap_or_else(|| vec![("a stall has an open round".into(), Some(false))])
+    let claims: Vec<Claim<'_>> = notice.iter().map(|text| Claim { raw, text, round }).collect();
+    let mut verdicts: Vec<_> =
+        claims.iter().map(|claim| (claim.text.key.to_string(), claim.holds())).collect();
+    // Only a round that counts replies opens with a standing.
+    if is_standing(&claims[0]) {
+        verdicts.push((COMPLETE.into(), Some(is_complete(&claims))));
+    }
+    verdicts
 }
 
-/// Whether the sentences after a count name exactly the missing voters, apart from those that the words name. They may
-/// also say that the owner is paused.
-fn is_complete(claims: &[Claim<'_>], words: &[UiText]) -> bool {
-    let Some(count) = claims.iter().position(|claim| claim.text.key.starts_with("round.has-")) else {
-        return true;
-    };
-    let Some(exchange) = Exchange::of(claims[count]) else { return false };
+fn is_standing(claim: &Claim<'_>) -> bool {
+    claim.text.key.strip_prefix("round.").and_then(standing).is_some()
+}
 
-    let named: NodeSet = claims[count + 1..].iter().flat_map(|claim| claim.names().iter()).collect();
+/// Whether the sentences name exactly the missing voters. They may also say that the owner is paused.
+fn is_complete(claims: &[Claim<'_>]) -> bool {
+    let Some(exchange) = Exchange::of(claims[0]) else { return false };
+
+    let standings = claims.iter().filter(|claim| is_standing(claim));
+    let named: NodeSet = standings.flat_map(|claim| claim.names().iter()).collect();
     let paused_owner = exchange.owner.paused.then_some(exchange.owner.id);
-    let missing: NodeSet = exchange.missing().iter().chain(paused_owner).collect();
-    let words: String = words.iter().map(|text| Language::En.catalog().format(text)).collect();
-    named.iter().all(|node| missing.contains(node))
-        && missing.iter().all(|node| named.contains(node) || words.contains(&node.to_string()))
+    named == exchange.missing().iter().chain(paused_owner).collect()
 }
 
 pub fn check(key: &str) -> Option<Check> {
     let name = key.strip_prefix("round.")?;
-    count(name).or_else(|| standing(name)).or_else(|| fact(name)).or_else(|| tracker::dead_end(name))
-}
-
-fn count(name: &str) -> Option<Check> {
-    Some(match name {
-        "has-pre-votes" => |claim| counts(claim, |it| matches!(it, Purpose::PreVotes(_))),
-        "has-votes" => |claim| counts(claim, |it| matches!(it, Purpose::Votes)),
-        "has-copies" => |claim| counts(claim, |it| matches!(it, Purpose::Copies(_))),
-        "has-promises" => |claim| counts(claim, |it| matches!(it, Purpose::Promises(_))),
-        "has-acceptances" => |claim| counts(claim, |it| matches!(it, Purpose::Acceptances { .. })),
-        "has-acks" => |claim| counts(claim, |it| matches!(it, Purpose::Acks(_))),
-        "has-yes-votes" => |claim| counts(claim, |it| matches!(it, Purpose::YesVotes(_))),
-        "has-joint" => |claim| counts(claim, |_| true),
-        "has-with-bug" => |claim| counts(claim, |_| true) && !claim.now().broken.is_empty(),
-        _ => return None,
-    })
-}
-
-fn counts(claim: Claim<'_>, is_wanted: fn(&Purpose) -> bool) -> bool {
-    let Some(exchange) = Exchange::of(claim) else { return false };
-    claim.node("node").id == exchange.owner.id
-        && is_wanted(&exchange.purpose)
-        && exchange.is_counted_by(claim)
+    standing(name).or_else(|| fact(name)).or_else(|| tracker::dead_end(name))
 }
 
 /// What has become of a message.
