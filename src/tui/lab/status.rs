@@ -329,11 +329,26 @@ fn goal(cx: Context<'_>) -> Option<(String, Style)> {
 
 /// The notice or, on a screen that is too small for the row of a mission's goal, that goal.
 fn notice_or_goal(cx: Context<'_>, screen: Rect) -> Option<(String, Style)> {
-    let is_small = screen.width < GOAL_ROW_SIZE.0 || screen.height < GOAL_ROW_SIZE.1;
-    if cx.lab.notice.is_some() || !is_small || cx.lab.panes.is_covered() || cx.lab.has_open_pane() {
+    if cx.lab.notice.is_some() || has_goal_row(screen) || cx.lab.panes.is_covered() || cx.lab.has_open_pane()
+    {
         return notice(cx);
     }
     goal(cx).map(|(text, style)| (cx.theme.spell_arrows(&text).replace('`', ""), style))
+}
+
+/// Whether the goal of a mission keeps its row below the notice. It need not if the notice states it.
+pub(super) fn keeps_goal_row(cx: Context<'_>, screen: Rect) -> bool {
+    let Some((goal, _)) = goal(cx).filter(|_| cx.lab.has_open_goal()) else { return false };
+    let would_hide_goal = match &cx.lab.notice {
+        None | Some(Notice::GoalReached(_) | Notice::Text(_)) => false,
+        Some(Notice::GoalHint(text)) => !text.contains(&goal),
+        Some(_) => true,
+    };
+    would_hide_goal && has_goal_row(screen) && !cx.lab.panes.is_covered()
+}
+
+fn has_goal_row(screen: Rect) -> bool {
+    screen.width >= GOAL_ROW_SIZE.0 && screen.height >= GOAL_ROW_SIZE.1
 }
 
 /// A hint that takes priority over the suggestion of what to try next.
@@ -385,7 +400,13 @@ pub fn draw_notice(painter: &mut Painter<'_>, row: Rect, fallback: Rect, cx: Con
     let height = lines.len() as u16;
     let top = if row.is_empty() { fallback.y } else { row.y };
 
-    let area = Rect { y: top.min(screen.bottom() - 1 - height), height, ..screen };
+    let mut bottom = screen.bottom() - 1;
+    if !row.is_empty() && keeps_goal_row(cx, screen) {
+        draw_hint(painter, row, cx);
+        bottom = row.y;
+    }
+
+    let area = Rect { y: top.min(bottom - height), height, ..screen };
     painter.clear(area, if height > 1 { cx.theme.raised } else { cx.theme.background });
     for (line, row) in lines.iter().zip(area.rows()) {
         painter.put(row, (row.x + 1, row.y), line, style);

@@ -165,7 +165,8 @@ fn explanation_area(layout: &LabLayout, screen: Rect, cx: Context<'_>) -> Rect {
     }
     let lab = cx.lab;
     let has_hint = lab.cache.hint.is_some() || status::hint(cx, Wording::Short).is_some();
-    let taken = (status::notice_lines(cx, screen).len() as u16).max(has_hint.into());
+    let notice_rows = status::notice_lines(cx, screen).len() as u16;
+    let taken = notice_rows.max(has_hint.into()) + u16::from(status::keeps_goal_row(cx, screen));
     Rect {
         height: (layout.explanation.height + layout.hint.height).saturating_sub(taken),
         ..layout.explanation
