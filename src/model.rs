@@ -43,6 +43,7 @@ pub mod rule;
 pub mod safety;
 pub mod service;
 pub mod shared_map;
+mod slow_links;
 pub(crate) mod source_files;
 pub mod statistics;
 pub mod store;

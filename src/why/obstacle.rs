@@ -28,11 +28,10 @@ impl Inquiry<'_, '_> {
                 continue;
             };
             has_trial = true;
-            match remedy::find(self.past.present(), self.facts, &aim) {
+            match remedy::find(self.past, self.facts, &aim) {
                 Report::Violation(sentences) => answer.says = [sentences, answer.says].concat(),
                 Report::Loss(sentence) => answer.add_sentence(sentence),
-                Report::Warning(sentences) => closing.extend(sentences),
-                Report::Remedy(sentence) => closing.push(sentence),
+                Report::Warning(sentences) | Report::Remedy(sentences) => closing.extend(sentences),
             }
         }
 

@@ -1,14 +1,16 @@
 //! Finds out what it takes for something to happen, by trying it on copies of the cluster.
 //!
-//! The trials give the cluster more and more help: only time, then the end of its outage, and then a client's request
+//! The trials give the cluster more and more help: only time, then the end of all faults, and then a client's request
 //! after each of these. The answer names the first help that reaches the goal. So a dropped message is not blamed if
 //! the node would resend it anyway, or if something else would still be in the way. A trial also ends when the goal is
 //! lost for good, or when a guarantee is violated.
 
+use super::Past;
 use crate::model::why_not::Goal;
-use crate::model::{Activity, Datum, Event, Facts, NodeFacts, NodeId, Obstacle, UiText, Violation};
+use crate::model::{Activity, Datum, Ends, Event, Facts, NodeFacts, NodeId, Obstacle, UiText, Violation};
 use crate::search::outage;
 use crate::sim::Simulation;
+use std::collections::BTreeMap;
 
 /// How long each stage of a trial lasts, in virtual milliseconds and at most in events.
 const STAGE_MS: u64 = 1000;
@@ -37,7 +39,7 @@ impl<'a> Aim<'a> {
 /// The sentences that report a trial run.
 pub(super) enum Report {
     /// What reaches the goal, or that nothing did.
-    Remedy(UiText),
+    Remedy(Vec<UiText>),
     /// The goal is lost for good if the run just continues.
     Loss(UiText),
     /// The question is settled by a violation.
@@ -83,6 +85,39 @@ impl Help {
     }
 }
 
+/// A slow link or a changed timeout. It blocks no message, so no other part of an answer names it.
+struct TimingFault {
+    repair: Event,
+    sentence: UiText,
+}
+
+impl TimingFault {
+    fn all(past: &Past<'_>, facts: &Facts) -> Vec<TimingFault> {
+        let mut faults = Vec::new();
+        for ends in facts.slow_ends() {
+            let sentence = match ends {
+                Ends::Node(node) => UiText::plain("why-not.slow-node").with("node", node),
+                Ends::Link(link) => {
+                    UiText::plain("why-not.slow-link").with("from", link.from).with("to", link.to)
+                }
+            };
+            faults.push(TimingFault { repair: Event::Slow(ends, None), sentence });
+        }
+
+        let mut timeouts = BTreeMap::new();
+        for moment in (1..=past.current_step()).filter_map(|step| past.timeline().moment(step)) {
+            if let Event::Timeouts(node, range) = moment.event {
+                timeouts.insert(node, range);
+            }
+        }
+        for (node, _) in timeouts.into_iter().filter(|(_, range)| range.is_some()) {
+            let sentence = UiText::plain("why-not.changed-timeouts").with("node", node);
+            faults.push(TimingFault { repair: Event::Timeouts(node, None), sentence });
+        }
+        faults
+    }
+}
+
 /// How a trial has ended.
 enum Ending {
     /// The goal is reached, as this text says.
@@ -94,24 +129,29 @@ enum Ending {
 }
 
 /// Runs the stages of a trial until one of them has a result.
-pub(super) fn find(cluster: &dyn Simulation, facts: &Facts, aim: &Aim<'_>) -> Report {
+pub(super) fn find(past: &Past<'_>, facts: &Facts, aim: &Aim<'_>) -> Report {
+    let cluster = past.present();
+
     // 1. Only wait.
     let mut unchanged = Trial::new(cluster, facts.time, aim);
     if let Some(ending) = unchanged.run_stage(&[]) {
-        return report(ending, Help::Nothing, aim.contact);
+        return report(ending, Help::Nothing, aim.contact, &[]);
     }
     // Each trial without a result is kept for step 3, with the help that it will have had then.
     let mut trials = vec![(unchanged, Help::Request)];
 
-    // 2. End the outage, if there is one, and wait.
+    // 2. End the faults, if there are any, and wait.
+    let timing_faults = TimingFault::all(past, facts);
     let mut repairs = outage::ending(facts);
+    repairs.extend(timing_faults.iter().map(|fault| fault.repair.clone()));
     if cluster.loss() > 0 {
         repairs.push(Event::Loss(0));
     }
     if !repairs.is_empty() {
         let mut repaired = Trial::new(cluster, facts.time, aim);
+        repaired.last_slow_arrival = last_slow_arrival(facts);
         if let Some(ending) = repaired.run_stage(&repairs) {
-            return report(ending, Help::Repair, aim.contact);
+            return report(ending, Help::Repair, aim.contact, &timing_faults);
         }
         trials.push((repaired, Help::RepairAndRequest));
     }
@@ -126,10 +166,17 @@ pub(super) fn find(cluster: &dyn Simulation, facts: &Facts, aim: &Aim<'_>) -> Re
             continue;
         }
         if let Some(ending) = trial.run_stage(&[request]) {
-            return report(ending, help, contact);
+            return report(ending, help, contact, &timing_faults);
         }
     }
-    Report::Remedy(UiText::plain("why-not.tried-all").with("contact", contact))
+    Report::Remedy(vec![UiText::plain("why-not.tried-all").with("contact", contact)])
+}
+
+/// When the last message that is now on a slow link is due, or 0.
+fn last_slow_arrival(facts: &Facts) -> u64 {
+    let slowed =
+        facts.messages.iter().filter(|flight| facts.is_slow(flight.message().from(), flight.message().to()));
+    slowed.map(|flight| flight.due).max().unwrap_or(0)
 }
 
 /// The protocol's default command for the next client.
@@ -140,9 +187,16 @@ pub(super) fn next_command(facts: &Facts) -> String {
 }
 
 /// Words the ending of a trial together with the help that it needed.
-fn report(ending: Ending, help: Help, contact: NodeId) -> Report {
+fn report(ending: Ending, help: Help, contact: NodeId, timing_faults: &[TimingFault]) -> Report {
     match ending {
-        Ending::Reached(result) => Report::Remedy(sentence(help.remedy_key(), result, help, contact)),
+        Ending::Reached(result) => {
+            let mut sentences = Vec::new();
+            if matches!(help, Help::Repair | Help::RepairAndRequest) {
+                sentences.extend(timing_faults.iter().map(|fault| fault.sentence.clone()));
+            }
+            sentences.push(sentence(help.remedy_key(), result, help, contact));
+            Report::Remedy(sentences)
+        }
         Ending::Lost(result) => {
             let text = sentence("why-not.trial-loses", result, help, contact);
             if help == Help::Nothing { Report::Loss(text) } else { Report::Warning(vec![text]) }
@@ -169,17 +223,19 @@ fn sentence(key: &'static str, result: UiText, help: Help, contact: NodeId) -> U
 struct Trial<'a> {
     sim: Box<dyn Simulation>,
     now: u64,
+    /// A repair does not speed up what is already on a slow link, so a stage is counted from this time at the earliest.
+    last_slow_arrival: u64,
     aim: &'a Aim<'a>,
 }
 
 impl<'a> Trial<'a> {
     fn new(cluster: &dyn Simulation, now: u64, aim: &'a Aim<'a>) -> Trial<'a> {
-        Trial { sim: cluster.fork(), now, aim }
+        Trial { sim: cluster.fork(), now, last_slow_arrival: 0, aim }
     }
 
     /// Applies some events at once, and follows the schedule for one stage.
     fn run_stage(&mut self, first_events: &[Event]) -> Option<Ending> {
-        let end = self.now + STAGE_MS;
+        let end = self.now.max(self.last_slow_arrival) + STAGE_MS;
         for event in first_events {
             if let Some(ending) = self.apply(event, self.now) {
                 return Some(ending);

@@ -1,7 +1,7 @@
 //! What is wrong with the lab's network, and the command that repairs all of it.
 
 use super::Lab;
-use crate::model::{Activity, Ends, Event, Link, NodeFacts, NodeId, TimeRange, UiText};
+use crate::model::{Activity, Event, NodeFacts, NodeId, TimeRange, UiText};
 use crate::sim::Step;
 use crate::sim::script::ScriptCommand;
 
@@ -21,13 +21,7 @@ impl Lab {
 
     /// Whether the link from one node to another has been given its own latency.
     pub fn is_slow(&self, from: NodeId, to: NodeId) -> bool {
-        self.facts.slow.iter().any(|(link, _)| *link == (from, to))
-    }
-
-    /// Whether all links to and from a node are slow.
-    pub(crate) fn is_node_slow(&self, node: NodeId) -> bool {
-        let mut links = Ends::Node(node).directions(self.facts.config.nodes);
-        !self.facts.slow.is_empty() && links.all(|(from, to)| self.is_slow(from, to))
+        self.facts.is_slow(from, to)
     }
 
     /// If a phase is a timeout that came before its node's messages on slow links, says how far those still have to go.
@@ -57,7 +51,7 @@ impl Lab {
         let is_allowed = |event: &Event| self.forbidden(&event.clone().into()).is_none();
 
         let mut events: Vec<Event> =
-            self.slow_ends().into_iter().map(|ends| Event::Slow(ends, None)).collect();
+            self.facts.slow_ends().into_iter().map(|ends| Event::Slow(ends, None)).collect();
         if self.loss() > 0 {
             events.push(Event::Loss(0));
         }
@@ -70,18 +64,5 @@ impl Lab {
             events.push(heal);
         }
         ScriptCommand::Each(events)
-    }
-
-    /// The slow links. A node stands for all of its links if they are all slow.
-    fn slow_ends(&self) -> Vec<Ends> {
-        let mut all = Vec::new();
-        for &((from, to), _) in &self.facts.slow {
-            let slow_node = [from, to].into_iter().find(|node| self.is_node_slow(*node));
-            let ends = slow_node.map_or(Ends::Link(Link::one_way(from, to)), Ends::Node);
-            if !all.contains(&ends) {
-                all.push(ends);
-            }
-        }
-        all
     }
 }

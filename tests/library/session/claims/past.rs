@@ -118,10 +118,27 @@ fn message(claim: &Claim<'_>, key: &str) -> Option<bool> {
 
 fn outage(claim: &Claim<'_>, key: &str) -> Option<bool> {
     let since = |holds: &dyn Fn(&Facts) -> bool| claim.run.exactly_since(claim.number("moment"), holds);
+    let is_slow = |from, to| claim.run.now().slow.iter().any(|(link, _)| *link == (from, to));
     Some(match key {
         "why-not.down" => since(&|facts| facts.down().contains(claim.node("node"))),
         "why-not.paused" => since(&|facts| facts.paused().contains(claim.node("node"))),
         "why-not.cut" => since(&|facts| facts.is_cut(claim.node("from"), claim.node("to"))),
+        "why-not.slow-link" => is_slow(claim.node("from"), claim.node("to")),
+        "why-not.slow-node" => {
+            let node = claim.node("node");
+            claim
+                .run
+                .now()
+                .config
+                .all()
+                .all(|other| other == node || (is_slow(node, other) && is_slow(other, node)))
+        }
+        "why-not.changed-timeouts" => {
+            let mut events = claim.run.steps.iter().map(|step| &step.event);
+            let last = events
+                .rfind(|event| matches!(event, Event::Timeouts(node, _) if *node == claim.node("node")));
+            matches!(last, Some(Event::Timeouts(_, Some(_))))
+        }
         "why-not.commit-down" | "why-not.decide-down" | "why.memory-lost" => {
             !claim.run.node(claim.node("node")).up
         }

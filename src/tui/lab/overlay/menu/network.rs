@@ -53,7 +53,7 @@ fn isolate_item(lab: &Lab) -> MenuItem {
 
 /// Slows down the links of the selected node, or restores their speed.
 fn slow_item(lab: &Lab) -> MenuItem {
-    let (label, about, latency) = if lab.is_node_slow(lab.selection.node) {
+    let (label, about, latency) = if lab.facts.is_node_slow(lab.selection.node) {
         ("network.usual-speed", "network.usual-speed-about", None)
     } else {
         ("network.slow", "network.slow-about", Some(SLOW_LATENCY))
