@@ -3,10 +3,10 @@
 //! [`election`], [`log`] and [`reads`] choose the wordings that name the votes, entries and nodes which decided a step.
 
 use super::Narrator;
-use crate::account::{Account, Scene, Weight};
+use crate::account::{Account, Effect, Scene, Weight};
 #[allow(clippy::wildcard_imports, reason = "a narrator names most rules of its protocol")]
 use crate::protocol::raft::rules::*;
-use crate::protocol::raft::{Raft, fields};
+use crate::protocol::raft::{PROFILE, Raft, fields};
 
 mod election;
 mod log;
@@ -71,6 +71,13 @@ fn refine(account: &mut Account) {
 
     election::refine(account, before);
     log::refine(account, before, after);
+
+    // CheckQuorum notes who has replied, which does not make news of a reply that has none.
+    let mut changed = PROFILE.fields.iter().filter(|field| (field.differs)(before, after));
+    if account.follows(&MATCH_KNOWN) && changed.all(|field| **field == fields::ANSWERED) {
+        account.effect = Effect::Repetition;
+        account.mark_minor(&[&QUORUM_ANSWERS]);
+    }
 
     // These rules only say that nothing changed, so they are left out if the node did anything else.
     for rule in [&NO_NEW_MAJORITY, &NOTHING_NEW, &ALREADY_THERE, &COVERED, &MATCH_KNOWN] {

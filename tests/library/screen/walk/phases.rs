@@ -105,3 +105,9 @@ fn the_first_heartbeat_is_drawn_while_the_words_are_about_it() {
     let mut app = home_lab("raft", "→*4");
     assert_says(&mut app, NARROW, &["now follow n1", "─ heartbeat ─"], &[]);
 }
+
+#[test]
+fn check_quorum_makes_no_news_of_the_replies_to_a_heartbeat() {
+    let mut app = lab_of("raft", &[("nodes", "5"), ("option", "check_quorum=on")], "→*4");
+    assert_says(&mut app, NARROW, &["now follow"], &["acknowledge"]);
+}
