@@ -35,7 +35,14 @@ fn extends(log: &Log, prefix: &Log) -> bool {
 impl Lab {
     /// Offers the first step toward a connected majority, if there is none. It prefers the node that `r` would restart.
     pub(super) fn recovery_hint(&self) -> Option<UiText> {
+        let config = &self.facts.config;
+        let running = config.proposers().without(self.facts.down().or(self.facts.paused()));
+        let is_missing_proposer =
+            |node| config.has_separate_roles() && running.is_empty() && config.proposers().contains(node);
+
         Some(match self.facts.recovery_preferring(self.restart_target())? {
+            Recovery::Restart(node) if is_missing_proposer(node) => node_hint("hint.no-proposer", node),
+            Recovery::Resume(node) if is_missing_proposer(node) => node_hint("hint.resume-proposer", node),
             Recovery::Restart(node) => node_hint("hint.no-majority", node),
             Recovery::Resume(node) => node_hint("hint.resume", node),
             Recovery::Heal => "hint.heal".into(),

@@ -111,3 +111,9 @@ fn check_quorum_makes_no_news_of_the_replies_to_a_heartbeat() {
     let mut app = lab_of("raft", &[("nodes", "5"), ("option", "check_quorum=on")], "→*4");
     assert_says(&mut app, NARROW, &["now follow"], &["acknowledge"]);
 }
+
+#[test]
+fn without_a_proposer_the_hint_does_not_blame_the_majority() {
+    let shown = words(&mut home_lab("paxos", "4 k 5 k"), NARROW);
+    assert!(shown.contains("No proposer is running. Press 5, then r"), "{shown}");
+}

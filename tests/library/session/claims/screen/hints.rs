@@ -77,6 +77,10 @@ fn partition(name: &str) -> Option<Row> {
             (|claim| leads_to_majority(claim, &Event::Restart(claim.node("node").id)), &[Restart])
         }
         "resume" => (|claim| leads_to_majority(claim, &Event::Resume(claim.node("node").id)), &[Resume]),
+        "no-proposer" => (|claim| brings_proposer(claim, &Event::Restart(claim.node("node").id)), &[Restart]),
+        "resume-proposer" => {
+            (|claim| brings_proposer(claim, &Event::Resume(claim.node("node").id)), &[Resume])
+        }
         "heal" => (|claim| leads_to_majority(claim, &Event::Heal(None)), &[Heal]),
         "cut" => (|claim| has_cuts(claim.now()), &[Heal]),
         "slow" => (|claim| !claim.now().slow.is_empty(), &[Advance, Heal]),
@@ -87,6 +91,12 @@ fn partition(name: &str) -> Option<Row> {
         "majority-waits" => (has_waiting_client, &[]),
         _ => return None,
     })
+}
+
+fn brings_proposer(claim: Claim<'_>, repair: &Event) -> bool {
+    let acceptors = crate::common::options::acceptors(claim.now());
+    let running = claim.raw.those(|node| node.up && !node.paused && !acceptors.contains(node.id));
+    running.is_empty() && !acceptors.contains(claim.node("node").id) && leads_to_majority(claim, repair)
 }
 
 fn history(name: &str) -> Option<Row> {
