@@ -16,6 +16,7 @@ use crate::model::{Datum, Event, Facts, MessageKind, NodeFacts, NodeId, NodeSet,
 use std::collections::BTreeSet;
 
 const PHASES: [&str; 4] = ["tracker.prepare", "tracker.vote", "tracker.outcome", "tracker.done"];
+const PREPARE_PHASE: usize = 0;
 const VOTE_PHASE: usize = 1;
 const OUTCOME_PHASE: usize = 2;
 
@@ -128,7 +129,8 @@ fn outcome_phase(mut round: Round, number: u64, participants: NodeSet, source: &
         participants.iter().filter(|node| is_uninformed(*node, number, facts)).collect();
 
     if !commits && !uninformed.is_empty() && !has_aborted(number, participants, source) {
-        round = round.at(VOTE_PHASE, None);
+        let has_vote = participants.iter().any(|node| server(node, facts).state_of(number).is_some());
+        round = round.at(if has_vote { VOTE_PHASE } else { PREPARE_PHASE }, None);
     }
     mark_if_blocked(round, number, uninformed, facts)
 }

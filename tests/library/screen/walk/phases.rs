@@ -117,3 +117,12 @@ fn without_a_proposer_the_hint_does_not_blame_the_majority() {
     let shown = words(&mut home_lab("paxos", "4 k 5 k"), NARROW);
     assert!(shown.contains("No proposer is running. Press 5, then r"), "{shown}");
 }
+
+#[test]
+fn a_crash_of_the_coordinator_does_not_advance_its_transaction() {
+    for (keys, phase) in [("→ k", "tracker.prepare"), ("→ k space", "tracker.vote")] {
+        let app = lab_of("two-phase-commit", &[], keys);
+        let round = lab(&app).tracked_round().unwrap();
+        assert_eq!(round.phases[round.current].key, phase);
+    }
+}
