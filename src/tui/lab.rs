@@ -79,6 +79,8 @@ pub mod view;
 #[derive(Debug)]
 pub enum Notice {
     Info(UiText),
+    /// A hint that answers a key. Its backticks mark keys, and are not shown.
+    Hint(UiText),
     Stall(Stall),
     /// The learner has met the conditions of the lesson's task.
     Success(UiText),

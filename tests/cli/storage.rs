@@ -51,6 +51,7 @@ fn damaged_progress_is_renamed_and_reported() {
     std::fs::write(state.path().join("state/progress.toml"), "schema = 1\n[lessons.raft").unwrap();
     let mut terminal = Terminal::start(state.path(), &["--lang", "en"], &[]);
     terminal.see("Your progress file is corrupted");
+    terminal.see("unclosed");
     terminal.quit();
     let aside = std::fs::read_to_string(state.path().join("state/progress.damaged-1.toml")).unwrap();
     assert_eq!(aside, "schema = 1\n[lessons.raft");

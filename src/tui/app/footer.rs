@@ -7,7 +7,7 @@ use super::State;
 use super::bindings::{binding, footer_keys, help_keys, screen_binding};
 use super::screens::Screen;
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::{cut, width};
+use crate::i18n::text_layout::width;
 use crate::lesson::format::CHAPTERS;
 use crate::model::text::grouped;
 use crate::tui::action::UiCommand;
@@ -16,12 +16,13 @@ use crate::tui::lab::keys::{ARROWS_AND_DIGITS, DIGITS, Key};
 use crate::tui::lab::marks;
 use crate::tui::lesson;
 use crate::tui::terminal::{KeyCode, KeyEvent};
-use crate::tui::widgets::paint::{HelpRow, Painter, widest};
+use crate::tui::widgets::paint::{HelpRow, Painter, shortened, widest};
 use ratatui::layout::{Margin, Rect};
 use ratatui::widgets::{Block, Widget};
 
 /// The minimum height at which there is an empty row above the keys.
 const ROOMY_HEIGHT: u16 = 12;
+const MAX_NOTICE_ROWS: usize = 4;
 /// The minimum width at which the key that opens the lab is shown.
 const LAB_KEY_WIDTH: u16 = 60;
 /// The usual columns between two keys.
@@ -38,20 +39,20 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
     let theme = painter.theme;
     let row = Rect { y: area.bottom() - 1, height: 1, ..area };
 
-    // A lasting warning must not hide the keys.
+    // A lasting warning gets a single row, and must not hide the keys.
     let warning = state.unsaved_warning().filter(|_| area.height >= ROOMY_HEIGHT);
     if let Some(notice) = state.notice.as_ref().or(warning) {
         let room = usize::from(area.width).saturating_sub(2);
-        let text = cut(&painter.catalog.format(notice), room, theme.glyphs.more);
+        let max_rows = if state.notice.is_some() { MAX_NOTICE_ROWS } else { 1 };
+        let lines = shortened(&painter.catalog.format(notice), room, max_rows, theme.glyphs.more);
+        let bottom = if area.height < ROOMY_HEIGHT { area.bottom() } else { row.y };
+        for (line, y) in lines.iter().rev().zip((area.y..bottom).rev()) {
+            painter.clear(Rect { y, ..row }, theme.background);
+            painter.put(area, (1, y), line, theme.warn);
+        }
         if area.height < ROOMY_HEIGHT {
-            painter.put(area, (1, row.y), &text, theme.warn);
             return;
         }
-        if let Screen::Lesson(_) = state.screens.top() {
-            // The notice replaces the legend.
-            painter.clear(Rect { y: row.y - 1, ..row }, theme.background);
-        }
-        painter.put(area, (1, row.y - 1), &text, theme.warn);
     }
 
     if let Screen::Lab(lab) = state.screens.top() {

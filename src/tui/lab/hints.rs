@@ -7,9 +7,9 @@
 //! one are *recorded*, and the hint says which of them will be replayed. During playback it says what the keys do.
 //! Otherwise it suggests one of the [`experiments`] or the next stop of the [`tour`], or it stays empty.
 
-use super::Lab;
 use super::pane::Pane;
 use super::requests::serves;
+use super::{Lab, Notice};
 use crate::model::{Datum, Event, Facts, NodeId, UiText};
 use crate::tui::widgets::hit_map::HitMap;
 use experiments::MESSAGE_KEYS_HINT;
@@ -121,12 +121,14 @@ impl Lab {
     }
 
     /// Says that waiting would change nothing, and what to do instead.
-    pub(crate) fn idle_advice(&self) -> UiText {
-        if !self.shows_trace()
-            && let Some(advice) =
-                self.recovery_hint().or_else(|| self.surplus_advice()).or_else(|| self.earlier_term_advice())
-        {
-            return advice;
+    pub(crate) fn idle_advice(&self) -> Notice {
+        if !self.shows_trace() {
+            if let Some(hint) = self.recovery_hint() {
+                return Notice::Hint(hint);
+            }
+            if let Some(advice) = self.surplus_advice().or_else(|| self.earlier_term_advice()) {
+                return Notice::Info(advice);
+            }
         }
 
         let event = if self.shows_trace() { None } else { self.wake_up_event() };
@@ -137,7 +139,7 @@ impl Lab {
             Some(Event::Restart(node)) => node_hint("phase.idle-restart", *node),
             _ => "phase.over".into(),
         };
-        advice.with("kind", String::from(self.result_of_waiting()))
+        Notice::Info(advice.with("kind", String::from(self.result_of_waiting())))
     }
 
     /// The catalog key that says what an idle cluster would still do by itself.

@@ -171,7 +171,7 @@ impl Lab {
             return Vec::new();
         }
         let Some(request) = self.opening_request() else {
-            self.notice = Some(Notice::Info(self.idle_advice()));
+            self.notice = Some(self.idle_advice());
             return Vec::new();
         };
 

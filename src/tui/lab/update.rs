@@ -315,10 +315,11 @@ fn unknown_key_notice(overlay: &Overlay, key: KeyEvent) -> &'static str {
     }
 }
 
-/// Closes the innermost window, and finally the lab, which keeps its state.
+/// Closes the innermost window or an error, and finally the lab, which keeps its state.
 pub fn close(state: &mut State) {
     let had_overlay = state.screens.close_overlay();
     let Some(lab) = state.screens.lab_mut() else { return };
+    let had_error = lab.has_refused();
     let closed_notice = lab.notice.take();
     let had_printed_text = matches!(closed_notice, Some(Notice::Text(_)));
     if had_overlay || had_printed_text {
@@ -327,7 +328,7 @@ pub fn close(state: &mut State) {
 
     let had_timeline = lab.panes.has_timeline();
     let closed_something = lab.close();
-    if !closed_something {
+    if !closed_something && !had_error {
         leave(state);
     } else if had_timeline && !lab.panes.has_timeline() {
         remember_views(state);

@@ -95,7 +95,7 @@ fn with_backticks(blocks: &[Block]) -> String {
 pub(crate) fn play_phase(lab: &mut Lab, catalog: &MessageCatalog) {
     let before = lab.cache.moment;
     lab.play_phase();
-    lab.notice.take_if(|notice| matches!(notice, Notice::Info(_)));
+    lab.notice.take_if(|notice| matches!(notice, Notice::Info(_) | Notice::Hint(_)));
 
     if lab.cache.moment == before
         && !lab.has_refused()

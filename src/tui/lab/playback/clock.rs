@@ -98,7 +98,8 @@ impl Lab {
         let deserves_look = self.session.history().last().is_some_and(|step| self.stops_playback(step));
         if self.cache.moment == from || deserves_look || self.has_nothing_to_play() {
             // A notice left by an earlier key would cover the hint, which says why playback has stopped.
-            self.notice.take_if(|notice| matches!(notice, Notice::Info(_) | Notice::Stall(_)));
+            self.notice
+                .take_if(|notice| matches!(notice, Notice::Info(_) | Notice::Hint(_) | Notice::Stall(_)));
             self.pause();
         }
     }

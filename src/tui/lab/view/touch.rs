@@ -298,6 +298,7 @@ fn scroll_buttons(lab: &Lab, catalog: &MessageCatalog) -> [Item; 2] {
 pub fn notice(cx: Context<'_>) -> Option<Item> {
     let item = match cx.lab.notice.as_ref()? {
         Notice::Info(text) => Item::text(Look::Warning, text::reworded(text, cx.catalog)),
+        Notice::Hint(text) => item_with_keys(Look::Warning, &text::reworded(text, cx.catalog), cx.catalog),
         Notice::Stall(stall) => {
             let sentences = describe::sentences(stall.texts().map(|text| text::reworded(text, cx.catalog)));
             let text = status::stall::with_title(stall, sentences, Wording::Full, cx.catalog);

@@ -61,7 +61,7 @@ const REQUESTS: [&str; 5] =
 fn advice<'a>(frame: &Frame<'a>) -> Option<&'a UiText> {
     match &frame.lab.notice {
         Some(Notice::Stall(stall)) => stall.texts().last(),
-        Some(Notice::Info(text)) => Some(text),
+        Some(Notice::Info(text) | Notice::Hint(text)) => Some(text),
         Some(_) => None,
         None => frame.lab.cache.hint.as_ref(),
     }

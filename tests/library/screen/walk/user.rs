@@ -146,7 +146,7 @@ impl User {
         let lab = lab(&self.app);
         let texts = match &lab.notice {
             Some(Notice::Stall(stall)) => stall.texts().collect(),
-            Some(Notice::Info(text)) => vec![text],
+            Some(Notice::Info(text) | Notice::Hint(text)) => vec![text],
             _ => Vec::from_iter(&lab.cache.hint),
         };
         let advice: String = texts.iter().map(|text| Language::En.catalog().format(text) + " ").collect();

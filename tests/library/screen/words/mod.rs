@@ -7,6 +7,7 @@ mod false_sentences;
 mod headlines;
 mod hints;
 pub mod narration;
+mod notices;
 mod opening;
 mod questions;
 mod stalls;

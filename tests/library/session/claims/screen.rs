@@ -178,7 +178,7 @@ impl Audit<'_> {
                     .iter()
                     .rfind(|round| round.title == notice.title && round.node == Some(notice.owner));
             }
-            Some(Notice::Info(_)) => texts.extend(self.advice()),
+            Some(Notice::Info(_) | Notice::Hint(_)) => texts.extend(self.advice()),
             _ => {}
         }
 
