@@ -235,6 +235,7 @@ fn add_multi_context(account: &mut Account, scene: &Scene<'_>) {
     explain_bugs(account, scene);
     forgetting::explain(account, scene);
     explain_stale_proposal(account, scene);
+    explain_outdated_catch_up(account, scene);
 
     let Some(Datum::Number(slot)) = account.step.message().and_then(|message| message.field("slot")) else {
         return;
@@ -252,6 +253,17 @@ fn add_multi_context(account: &mut Account, scene: &Scene<'_>) {
     {
         chosen.statement.set("slot", slot).set_outcome("rule.multi-paxos.accept.chosen");
         account.chosen = Some(chosen);
+    }
+}
+
+/// Says so if a node resends only decisions that their receiver has learned since it asked.
+fn explain_outdated_catch_up(account: &mut Account, scene: &Scene<'_>) {
+    let Some(answer) = account.action_mut(&multi::TELL) else { return };
+    let is_known = |decision: &dyn AnyEnvelope| matches!(decision.field("slot"), Some(Datum::Number(slot)) if scene.cluster.node(decision.to()).is_final(slot));
+
+    let sent = &scene.step.sent;
+    if !sent.is_empty() && sent.iter().all(|decision| is_known(&**decision)) {
+        answer.set_outcome("rule.multi-paxos.tell.outdated").set_cause("rule.multi-paxos.tell.known");
     }
 }
 

@@ -126,3 +126,13 @@ fn a_crash_of_the_coordinator_does_not_advance_its_transaction() {
         assert_eq!(round.phases[round.current].key, phase);
     }
 }
+
+#[test]
+fn a_request_to_catch_up_that_its_decisions_have_overtaken_is_called_outdated() {
+    assert_says(
+        &mut lab_of("multi-paxos", &[], "→ c enter →*6"),
+        NARROW,
+        &["outdated"],
+        &["helps", "to help"],
+    );
+}
