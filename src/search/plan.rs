@@ -7,6 +7,7 @@
 use super::{Bounds, SearchEnd, default_bounds, fit_to_state, with_limits};
 use crate::model::text::distinct;
 use crate::model::{BugEffect, MAX_NODES, MinimalCounterexample, NodeSet};
+use crate::protocol::news::elects_by_ballot;
 use crate::sim::Simulation;
 use std::cmp::Reverse;
 use std::collections::VecDeque;
@@ -34,7 +35,15 @@ pub fn tries(from: &dyn Simulation, until: &str) -> Vec<Bounds> {
     }
 
     let counterexamples = known_counterexamples(from, until).into_iter();
-    let known_to_work = counterexamples.map(|example| with_limits(defaults, example.within, profile));
+    let known_to_work = counterexamples.map(|example| {
+        let bounds = with_limits(defaults, example.within, profile);
+        // Those of Multi-Paxos start their ballots with requests. With elections, only a timeout does.
+        if elects_by_ballot(profile, from.config()) {
+            Bounds { timeouts: defaults.timeouts, ..bounds }
+        } else {
+            bounds
+        }
+    });
 
     // The next bounds add any number of lost messages and a crash. The last also add a late message, a heartbeat and one
     // more term or round.

@@ -446,3 +446,11 @@ fn heavy_symmetry_reduction_changes_no_result() {
         }
     }
 }
+
+#[test]
+fn with_elections_the_first_bounds_for_a_bug_allow_a_ballot_to_start() {
+    let mut setup = setup("multi-paxos", &["forget-promise"]);
+    setup.set("option", "elections=on").unwrap();
+    let first = synod::search::tries(&*setup.start().unwrap(), "violated")[0];
+    assert_eq!((first.timeouts, first.crashes), (None, Some(1)));
+}
