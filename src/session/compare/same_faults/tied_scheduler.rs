@@ -4,7 +4,7 @@ use super::free_scheduler::{FreeScheduler, arrival_of, in_transit, is_overdue};
 use super::ties::{Link, Ties, is_own, link_of};
 use super::{Origin, apply};
 use crate::history::History;
-use crate::model::{Event, Facts};
+use crate::model::{AnyEnvelope, Event, Facts};
 use crate::protocol::news::is_reply;
 use crate::sim::{Refusal, Simulation};
 
@@ -73,6 +73,16 @@ impl TiedScheduler<'_> {
         arrivals.into_iter().chain(timeout).min_by_key(|(_, time)| *time)
     }
 
+    /// One message of Raft stands for those of several slots, of which only the last is its partner. The others must not
+    /// arrive sooner, or their replies would win races that Raft's reply loses.
+    fn travels_with_partner(&self, message: &dyn AnyEnvelope, facts: &Facts) -> bool {
+        let link = link_of(message);
+        let mut on_link = in_transit(facts).map(|flight| flight.message()).filter(|it| link_of(*it) == link);
+        !self.ties.is_slow(link)
+            && message.field("slot").is_some()
+            && on_link.any(|other| other.kind() == message.kind() && self.ties.contains(other.id()))
+    }
+
     fn traffic(&self, twin: &dyn Simulation, facts: &Facts) -> Traffic {
         let mut tied_links = Vec::new();
         let mut arrivals = Vec::new();
@@ -86,14 +96,13 @@ impl TiedScheduler<'_> {
             // A proposer's own reply arrives with the tied ones.
             let is_own_reply =
                 is_own(message) && is_reply(message) && self.ties.holds_fast_link_of(message.to());
-            if self.ties.contains(message.id()) {
+            let may_be_next = !is_behind_tied && (self.has_slow_links || arrivals.is_empty());
+            if self.ties.contains(message.id()) || (may_be_next && self.travels_with_partner(message, facts))
+            {
                 tied_links.push(link_of(message));
-            } else if !is_behind_tied && !is_own_reply {
+            } else if may_be_next && !is_own_reply {
                 arrivals.push((arrival_of(message, twin, facts), flight.due.max(facts.time)));
             }
-        }
-        if !self.has_slow_links {
-            arrivals.truncate(1);
         }
         Traffic { tied_links, arrivals }
     }

@@ -74,6 +74,12 @@ fn check(seeds: Range<u64>) {
 }
 
 #[test]
+fn the_proposals_of_several_slots_arrive_with_the_one_append_that_stands_for_them() {
+    let ending = experiment(1052);
+    assert!(ending.has_same_answers, "{}", ending.report);
+}
+
+#[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_sample_of_experiments_ends_alike() {
     check(0..20);
