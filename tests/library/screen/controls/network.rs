@@ -222,7 +222,7 @@ fn a_side_is_not_called_a_majority_if_too_few_of_its_nodes_are_up() {
     assert!(words(&mut app, (120, 36)).contains("majority: 3 of 5"));
     press(&mut app, "4 k");
     let shown = words(&mut app, (120, 36));
-    assert!(shown.contains("3 of 5, only 2 up") && !shown.contains("majority: 3"), "{shown}");
+    assert!(shown.contains("only 2 of 5 up here") && !shown.contains("majority: 3"), "{shown}");
 }
 
 #[test]
