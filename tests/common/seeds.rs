@@ -69,7 +69,7 @@ impl Tally {
 
         if untidy_runs > 0 {
             // The test harness would hide what `eprintln!` prints in a test that passes.
-            writeln!(std::io::stderr(), "\nTolerated with {summary}\n{report}").unwrap();
+            writeln!(std::io::stderr().lock(), "\nTolerated with {summary}\n{report}").unwrap();
         }
     }
 }

@@ -10,6 +10,7 @@ use ratatui::layout::Rect;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::session::describe;
+use synod::tui::lab::Notice;
 use synod::tui::lab::layout::LabLayout;
 use synod::tui::theme::{Depth, Theme, ThemeName};
 
@@ -119,9 +120,15 @@ impl Audit {
             self.lost_writes += 1;
         }
 
+        // A crowded stall notice borrows one row from above the words.
+        let is_stalled = matches!(lab(app).notice, Some(Notice::Stall(_)));
+        let borrowed = u16::from(is_stalled && layout.hint.height == 2);
+        let explanation = Rect { y: layout.explanation.y + borrowed, ..layout.explanation };
+        let hint = Rect { y: layout.hint.y + borrowed, height: layout.hint.height - borrowed, ..layout.hint };
+
         // Cards and logs may give up a blank row. Otherwise only a violation or the first entry moves anything.
         let places = Places {
-            words: [layout.explanation, layout.hint],
+            words: [explanation, hint],
             cards: map.cards.iter().map(|(_, card)| *card).collect(),
             logs: layout.logs,
             violation_rows: layout.violation.height,

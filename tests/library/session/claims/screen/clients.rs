@@ -34,7 +34,8 @@ pub fn is_true(text: &UiText, request: &Request, node: NodeId, raw: &Raw) -> boo
 }
 
 /// The number of the request that must stand above a node: its last one that was not rejected, if that has no answer or
-/// is the newest of all. Only that of the tracker may take its place.
+/// is the newest of all. Only that of the tracker may take its place. An answered request does not return after a later
+/// one to its node.
 pub fn required(node: NodeId, raw: &Raw) -> Option<u64> {
     if has_retries(raw) || is_just_asked(node, raw) {
         return None;
@@ -43,6 +44,10 @@ pub fn required(node: NodeId, raw: &Raw) -> Option<u64> {
     let recent = raw.now.clients.newest().take(RECENT_REQUESTS);
     let taken = recent.filter(|(_, it)| was_taken(it, raw));
     let (age, (index, request)) = taken.enumerate().find(|(_, (_, it))| it.node == node)?;
+    let (_, last) = raw.now.clients.newest().find(|(_, it)| it.node == node)?;
+    if request.reply().is_some_and(|reply| reply.when.step < last.asked.step) {
+        return None;
+    }
     (age == 0 || matches!(request.answer, Answer::Nothing | Answer::Unknown)).then_some(index + 1)
 }
 
