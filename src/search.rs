@@ -85,7 +85,8 @@ impl SearchGoal for CompiledExpr {
         let is_symmetric_in_values = names.iter().all(|name| name == "violated");
 
         Reads {
-            nodes: reads_named_node || reads_any(self, &["nodes", "leaders", "down", "quorum"]),
+            nodes: reads_named_node
+                || reads_any(self, &["nodes", "leaders", "primaries", "in_doubt", "down", "quorum"]),
             messages: names.contains("messages"),
             rules: names.contains("rules"),
             last_rules: names.contains("last_rules"),

@@ -62,3 +62,12 @@ fn the_summary_names_what_was_not_tried() {
     }
     assert_eq!(untried("paxos", &["--crashes", "1", "--drops", "any", "--late", "1"]), "duplicates.");
 }
+
+#[test]
+fn a_fact_that_is_derived_from_the_nodes_gets_the_shortest_run() {
+    let folder = tempfile::tempdir().unwrap();
+    let search = |until| synod_in(folder.path(), &["search", "2pc", "--until", until]).out;
+    for until in ["in_doubt|length == 2", "in_doubt|length == 2 and n1.up"] {
+        assert!(search(until).contains("# Found a run of 4 events."), "{until}");
+    }
+}
