@@ -53,6 +53,8 @@ pub struct Cluster<P: Protocol> {
     pub(super) time: u64,
     /// The length of the longest causal chain of messages that have been delivered.
     pub(super) depth: u64,
+    /// Whether steps check the guarantees and the availability. Only a search turns that off.
+    pub(super) checks_guarantees: bool,
     /// Whether the last check of the guarantees read the other nodes.
     pub(super) read_other_nodes: bool,
     /// A recorded run that the nodes replay until an event diverges from it.
@@ -218,6 +220,9 @@ impl<P: Protocol> Simulation for Cluster<P> {
         }
 
         // 4. Check the guarantees and the availability.
+        if !self.checks_guarantees {
+            return Ok(step);
+        }
         if let Some(before) = before {
             self.record_change(before, &mut step);
         }

@@ -32,7 +32,7 @@
 //! `bfs` drives the search, and `replay` turns a solution into events. `cache`, `tables` and `local_tables` make sure
 //! that each step of a node is computed only once.
 
-use crate::model::{Diagnostic, Event, Facts, NodeSet};
+use crate::model::{Command, Diagnostic, Event, Facts, NodeId, NodeSet};
 use std::fmt::Debug;
 use std::sync::Arc;
 
@@ -193,6 +193,26 @@ pub trait SearchGoal: Debug + Send + Sync {
     /// enlarges the state space.
     fn reads_clients(&self) -> bool {
         false
+    }
+
+    /// Returns whether it reads violations, or what is recorded to find them, such as the chosen values. If not, the
+    /// search checks no guarantee, and runs that differ only in that record reach the same state.
+    #[doc(hidden)]
+    fn reads_guarantees(&self) -> bool {
+        true
+    }
+
+    /// Returns the command that clients send to a node, in place of those that the search invents. Such a goal must not
+    /// be symmetric.
+    #[doc(hidden)]
+    fn request_to(&self, _node: NodeId) -> Option<Command> {
+        None
+    }
+
+    /// Returns an index beyond its conditions, which [`SearchGoal::met`] includes for a state that no run may go through.
+    #[doc(hidden)]
+    fn dead_end(&self) -> Option<usize> {
+        None
     }
 
     /// Returns the number of conditions.

@@ -59,6 +59,7 @@ impl<P: Protocol> Cluster<P> {
             step: 0,
             time: START_TIME,
             depth: 0,
+            checks_guarantees: true,
             read_other_nodes: false,
             recording: None,
             program: None,

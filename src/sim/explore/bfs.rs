@@ -129,7 +129,7 @@ impl<P: Protocol> BreadthFirstSearch<P> {
         let symmetry = usable_symmetry(&start, &bounds, reads);
 
         // 2. Encode the start state, which is the whole first level.
-        let mut tables = Tables::new(&start, reads, symmetry, &commands);
+        let mut tables = Tables::new(&start, &*goal, symmetry, &commands);
         let start_state = encode_start(&start, reads, &mut tables);
         let shared = SharedTables::new(tables);
 

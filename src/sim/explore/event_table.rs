@@ -15,6 +15,7 @@
 //!
 //! Timeouts are appended to the list as the search finds them.
 
+use super::SearchGoal;
 use super::numbers::EventNumber;
 use crate::model::{Command, Config, Event, SearchRead};
 
@@ -71,12 +72,18 @@ impl EventLayout {
 }
 
 /// Returns the events of all rows, in the order of their numbers.
-pub fn initial_events(config: &Config, commands: &[Command], read: Option<&SearchRead>) -> Vec<Event> {
+pub fn initial_events(
+    config: &Config,
+    commands: &[Command],
+    read: Option<&SearchRead>,
+    goal: &dyn SearchGoal,
+) -> Vec<Event> {
     let mut events = Vec::new();
     events.extend(config.all().map(Event::Crash));
     events.extend(config.all().map(Event::Restart));
     for command in commands {
-        events.extend(config.all().map(|node| Event::Request(node, command.clone())));
+        let command_for = |node| goal.request_to(node).unwrap_or_else(|| command.clone());
+        events.extend(config.all().map(|node| Event::Request(node, command_for(node))));
     }
     if let Some(read) = read {
         events.extend(config.all().map(|node| Event::Read(node, read.key.clone(), read.mode)));

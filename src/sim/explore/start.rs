@@ -22,6 +22,7 @@ const DEFAULT_KEY: &str = "x";
 pub fn prepare_start<P: Protocol>(start: &Cluster<P>, bounds: &Bounds, goal: &dyn SearchGoal) -> Cluster<P> {
     let mut start = start.clone();
     start.recording = None;
+    start.checks_guarantees = goal.reads_guarantees();
 
     // The read asks for the key that was written last.
     let last_write = start.clients().newest().find(|(_, request)| !request.is_read());

@@ -290,6 +290,12 @@ impl Frontier {
         &self.words[start..self.ends[index]]
     }
 
+    /// Removes the last state.
+    pub fn pop(&mut self) {
+        self.ends.pop();
+        self.words.truncate(self.ends.last().copied().unwrap_or(0));
+    }
+
     /// Appends the first `count` states of another list.
     pub fn extend(&mut self, other: &Frontier, count: usize) {
         let offset = self.words.len();

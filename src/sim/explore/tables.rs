@@ -14,7 +14,6 @@
 //! Interned numbers depend on thread timing, so they may only be compared for equality. Fingerprints are computed
 //! from the contents.
 
-use super::Reads;
 use super::cache::{
     KnownStates, MessageInfo, NodeOutcome, PendingTransition, SlotInfo, StatePart, Transition,
     TransitionResult,
@@ -24,6 +23,7 @@ use super::event_table::{EventLayout, initial_events};
 use super::hash_tables::Memo;
 use super::numbers::{EventNumber, HistoryNumber, MessageNumber, OutcomeNumber, SlotNumber};
 use super::state::{self, Delivery, Flight, flights};
+use super::{Reads, SearchGoal};
 use crate::model::{Activity, Command, Event, Facts, MessageId, NodeRenaming, SafetyHistory};
 use crate::protocol::{Message, Protocol, Symmetry};
 use crate::sim::Simulation;
@@ -73,7 +73,7 @@ impl<P: Protocol> PreparedMove<P> {
 
         // What the node did in an earlier epoch no longer matters, unless it can return to that epoch.
         let slot = &cluster.nodes[node_index];
-        if slot.node.epoch() > old_epoch {
+        if cluster.checks_guarantees && slot.node.epoch() > old_epoch {
             P::leave(&mut cluster.safety, cluster.bugs, slot.id, old_epoch);
         }
         let slot = StrippedSlot::new(slot, reads);
@@ -116,20 +116,25 @@ pub struct Tables<P: Protocol> {
 
 impl<P: Protocol> Tables<P> {
     /// Creates the tables for a search in which clients request these commands, in order.
-    pub fn new(start: &Cluster<P>, reads: Reads, symmetry: Symmetry, commands: &[Command]) -> Tables<P> {
+    pub fn new(
+        start: &Cluster<P>,
+        goal: &dyn SearchGoal,
+        symmetry: Symmetry,
+        commands: &[Command],
+    ) -> Tables<P> {
         let mut base = start.clone();
         base.network.in_flight.clear();
 
         Tables {
             base,
-            reads,
+            reads: goal.reads(),
             symmetry,
             known: KnownStates::default(),
             slots: Vec::new(),
             messages: Vec::new(),
             extra_fields: Vec::new(),
             histories: Vec::new(),
-            events: initial_events(start.config(), commands, start.safety.read.as_ref()),
+            events: initial_events(start.config(), commands, start.safety.read.as_ref(), goal),
             event_layout: EventLayout { nodes: start.nodes.len(), requests: commands.len() },
             slot_numbers: Memo::default(),
             message_numbers: Memo::default(),

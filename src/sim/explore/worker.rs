@@ -153,7 +153,8 @@ pub struct Worker<P: Protocol> {
 
 impl<P: Protocol> Worker<P> {
     pub fn new(generator: MoveGenerator<P>, goal: Arc<dyn SearchGoal>) -> Worker<P> {
-        let checker = GoalChecker { reads: goal.reads(), goal, answers: Memo::default() };
+        let checker =
+            GoalChecker { reads: goal.reads(), dead_end: goal.dead_end(), goal, answers: Memo::default() };
         Worker { generator, checker, recent: vec![0; RECENT_FINGERPRINTS] }
     }
 
@@ -191,6 +192,11 @@ impl<P: Protocol> Worker<P> {
                 if is_new || self.checker.reads.last_rules {
                     let met = self.check_goal(link, batch);
                     wanted = wanted.without(met);
+
+                    if is_new && self.checker.dead_end.is_some_and(|index| met.has(index)) {
+                        batch.candidates.pop();
+                        batch.states.pop();
+                    }
                 }
             }
         }
@@ -258,6 +264,7 @@ fn mark_seen(fingerprint: u128, recent: &mut [u128], visited: Option<&mut Visite
 struct GoalChecker {
     /// The facts that the goal reads.
     reads: Reads,
+    dead_end: Option<usize>,
     goal: Arc<dyn SearchGoal>,
     /// The conditions that hold, by safety history and digest of the nodes. The digest is 0 if the goal does not read
     /// the nodes.
