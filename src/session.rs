@@ -23,6 +23,7 @@ use std::borrow::Cow;
 use std::fmt;
 use std::sync::{Arc, OnceLock};
 
+mod broadcast;
 pub mod clients;
 pub mod compare;
 pub mod complete;

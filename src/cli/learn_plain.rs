@@ -177,6 +177,9 @@ impl PlainLesson {
     fn print_page(&mut self, page: Page) {
         // The text may cite the results of searches, so they are run first.
         self.runner.prove(WAIT_FOR_RESULT);
+        if let Some(notice) = self.runner.continuation_notice() {
+            self.print_message(&notice);
+        }
 
         if matches!(page, Page::Film(_)) {
             self.print_new_paragraphs(page);
@@ -302,7 +305,7 @@ impl PlainLesson {
                 "?" | "help" => self.print_possible_commands(),
                 "back" => self.go_back(Runner::undo),
                 "undo" => self.go_back(Runner::undo_key),
-                "phase" => self.report_moves(|runner| runner.deliver_phase(None)),
+                "phase" => self.report_moves(Runner::deliver_phase),
                 "rewind" => self.start_over(),
                 "hint" => {
                     let hint = self.give_hint();

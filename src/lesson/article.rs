@@ -115,6 +115,16 @@ impl Excerpt {
         rows
     }
 
+    /// The [rows](Excerpt::rows) that a question may depend on: all but the comments of code.
+    pub(crate) fn essential_rows(&self, language: Language, columns: u16) -> Vec<(usize, String)> {
+        let lines: Vec<&str> = self.lines(language).collect();
+        let is_comment = |line: &str| self.kind == ExcerptKind::Code && line.trim_start().starts_with('#');
+
+        let mut rows = self.rows(language, columns);
+        rows.retain(|(number, _)| !is_comment(lines[number - 1]));
+        rows
+    }
+
     /// Whether an injected bug makes nodes execute this excerpt. Otherwise it is only displayed.
     pub fn can_run(&self) -> bool {
         !self.lines_by_bug.is_empty()

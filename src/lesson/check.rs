@@ -29,6 +29,7 @@ mod literals;
 mod mission;
 mod page_sizes;
 mod prose;
+mod questions;
 mod searches;
 mod tasks;
 mod unproved;

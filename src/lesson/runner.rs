@@ -29,11 +29,13 @@ use std::sync::{Arc, OnceLock};
 
 mod background_work;
 mod board;
+mod continuation;
 mod displayed_state;
 mod exam;
 mod guidance;
 mod hints;
 mod items;
+mod key_moves;
 mod known_terms;
 mod layout;
 mod learner_run;
@@ -128,8 +130,9 @@ pub struct Runner {
     task_index: usize,
     page: Page,
     exam_place: exam::ExamPlace,
-    /// Whether the [`verdict`] on an answer shares the page of the question's last beat.
-    pub(crate) merges_verdicts: bool,
+    /// Whether the lesson is played on a screen, and not printed. Moves are then made with keys, and the [`verdict`] on
+    /// an answer shares the page of the question's last beat.
+    pub(crate) is_on_screen: bool,
     /// The progress in each task.
     progress: Vec<TaskProgress>,
     /// The part of the progress that is saved.
@@ -175,7 +178,7 @@ impl Runner {
             task_index: 0,
             page: Page::Text,
             exam_place: exam::ExamPlace::OnPath,
-            merges_verdicts: false,
+            is_on_screen: false,
             progress: lesson.tasks.iter().map(|_| TaskProgress::default()).collect(),
             record: LessonRecord::default(),
             searches: BTreeMap::new(),

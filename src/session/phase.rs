@@ -17,7 +17,7 @@ use crate::account::{self, event::Obstacle};
 use crate::catalog;
 use crate::history::timeline::{ChangedFields, Timeline};
 use crate::model::overview::{Round, Source};
-use crate::model::{AnyEnvelope, AnyInFlight, Event, Facts, MessageId, Timer, UiText};
+use crate::model::{AnyEnvelope, AnyInFlight, Event, Facts, Timer, UiText};
 use crate::sim::{Simulation, Step};
 use std::cell::OnceCell;
 use std::iter::successors;
@@ -66,14 +66,14 @@ impl Session {
         Ok(())
     }
 
-    /// The deliveries of one phase, without timers or losses: a message, by default the oldest that can arrive, and then
-    /// those that belong with it.
-    pub(crate) fn phase_deliveries(&self, first: Option<MessageId>) -> Vec<Event> {
+    /// The deliveries of one phase, without timers or losses: the oldest message that can arrive, and then those that
+    /// belong with it.
+    pub(crate) fn phase_deliveries(&self) -> Vec<Event> {
         let facts = self.facts();
         let messages = in_transit(&facts).map(AnyInFlight::message);
         let mut arriving: Vec<_> =
             messages.filter(|message| facts.arrives(message.from(), message.to())).collect();
-        arriving.sort_by_key(|message| (Some(message.id()) != first, message.id()));
+        arriving.sort_by_key(|message| message.id());
 
         let Some(&leading) = arriving.first() else { return Vec::new() };
         let planner = Planner::new(self);

@@ -19,8 +19,8 @@ use crate::lesson::markup::Block;
 use crate::lesson::runner::{Page, PageLayout, Runner};
 use crate::lesson::runner::{RunView, TextRows};
 use crate::lesson::sheet::SheetItem;
-use crate::lesson::way::moves::{request_value, solution_verbs};
-use crate::model::{InjectedBug, NodeId, NodeSet};
+use crate::lesson::way::moves::solution_verbs;
+use crate::model::{Event, InjectedBug, MessageId, NodeId, UiText};
 use crate::progress::milestone::Milestone;
 use crate::storage::files::WriteTime;
 use crate::tradeoffs::{Question, questions};
@@ -70,9 +70,9 @@ pub struct LessonScreen {
     pub node: NodeId,
     /// The id of the message that the learner has selected.
     pub message: Option<u64>,
-    /// The id of the newest message before the learner's last action on a node. Later messages were caused by that action,
-    /// and are offered first.
-    pub since: u64,
+    /// The id of the first message that each action on a node and each broadcast has caused. The messages from the last of
+    /// these on are offered first.
+    first_caused: Vec<u64>,
     /// Whether the learner has selected a node since the last message.
     pub(crate) is_node_in_focus: bool,
     /// Whether the last key has made a move for which the lab would ask for `enter`.
@@ -281,13 +281,25 @@ impl LessonScreen {
         self.overview.in_flight(&self.diagram).filter(|message| message.arrives)
     }
 
-    /// The message that `space` delivers: the selected one, or the oldest that can arrive, preferably of those that the
+    /// All messages in flight that are shown. The blocked ones come last, so they are the first to scroll out of view.
+    pub(crate) fn selectable(&self) -> impl Iterator<Item = &ShownMessage> {
+        let blocked = self.overview.in_flight(&self.diagram).filter(|message| !message.arrives);
+        self.deliverable().chain(blocked)
+    }
+
+    /// The message that the keys act on. By default it is the oldest that can arrive, preferably of those that the
     /// learner's last action caused.
     pub fn selected_message(&self) -> Option<&ShownMessage> {
-        self.deliverable()
+        let oldest_from = |first: &u64| self.deliverable().find(|message| message.id >= *first);
+        self.selectable()
             .find(|message| Some(message.id) == self.message)
-            .or_else(|| self.deliverable().find(|message| message.id > self.since))
-            .or_else(|| self.deliverable().next())
+            .or_else(|| self.first_caused.iter().rev().find_map(oldest_from))
+            .or_else(|| self.selectable().next())
+    }
+
+    /// The selected message, unless it is blocked.
+    pub(crate) fn message_to_deliver(&self) -> Option<&ShownMessage> {
+        self.selected_message().filter(|message| message.arrives)
     }
 
     /// The node that a verb acts on: the selected one, but as in the lab, a restart finds a node that is down.
@@ -299,38 +311,16 @@ impl LessonScreen {
         self.show.nodes.iter().find(is_down).unwrap_or(self.node)
     }
 
-    /// The command with this verb that the learner can run now, if any.
-    pub fn command_for(&self, verb: &str) -> Option<String> {
-        let node = self.target_of(verb);
-        let facts = self.runner.facts();
-        let state = facts.node(node)?;
-
-        match verb {
-            "crash" if state.up => Some(format!("crash {node}")),
-            "restart" if !state.up => Some(format!("restart {node}")),
-            "fire" if state.up => {
-                // Any other timer is preferred to a heartbeat.
-                let (timer, _) = state.timers.iter().min_by_key(|(timer, _)| timer.beats)?;
-                Some(format!("fire {node} {timer}"))
-            }
-            "request" if state.up => {
-                let value = request_value(self.runner.lesson(), self.runner.task(), node);
-                Some(format!("request {node} {value}"))
-            }
-            "drop" => self.selected_message().map(|message| format!("drop m{}", message.id)),
-            "cut" if facts.cuts.iter().any(|cut| !cut.is_empty()) => Some(String::from("heal")),
-            "cut" if facts.nodes.len() > 1 => {
-                let others: NodeSet = facts.config.others(node).collect();
-                Some(format!("cut {node} | {others}"))
-            }
-            _ => None,
-        }
+    /// The move that the key with this verb makes now, or why it makes none.
+    pub fn move_for(&self, verb: &str) -> Result<Event, UiText> {
+        let message = self.selected_message().map(|message| MessageId(message.id));
+        self.runner.key_move(verb, self.target_of(verb), message)
     }
 
     /// The enabled keys that the task needs, other than delivery, in the order of its solution.
     pub fn needed_keys(&self) -> impl Iterator<Item = &'static str> {
         let mut actions: Vec<&KeyAction> = lesson_actions()
-            .filter(|action| self.needs(action.verb) && self.command_for(action.verb).is_some())
+            .filter(|action| self.needs(action.verb) && self.move_for(action.verb).is_ok())
             .collect();
 
         // An action that the rest of the solution does not use comes last.

@@ -213,6 +213,17 @@ fn a_trade_off_prints_its_figures_and_its_conclusion() {
 }
 
 #[test]
+fn a_lesson_says_so_only_if_it_continues_from_other_nodes_than_the_learners() {
+    let says_so = |input| {
+        let done = synod("en", &["learn", "paxos-learn", "--plain", "--task", "riddle"], input);
+        assert!(done.out.contains("Solved in"), "{}", done.out);
+        done.out.contains("continues from the reference solution")
+    };
+    assert!(says_so("deliver n2>n1,n2,n3 propose\ncrash n2\n"));
+    assert!(!says_so("deliver n2>n3,n1 propose\ncrash n2\n"));
+}
+
+#[test]
 fn an_exercise_takes_the_words_of_a_mission() {
     let input = "undo\ncrash n3\nphase\nfire n5 election\nphase\nundo\nphase\nback\nphase\nphase\n";
     let done = synod("en", &["learn", "kill-a-leader", "--plain", "--task", "successor"], input);

@@ -309,8 +309,9 @@ impl BoardSizes<'_> {
     fn saves_messages_with_table(&self, area: Area, on_cards: StatePlace) -> bool {
         let needed = |place: StatePlace| self.heights(Area { rows: AMPLE_ROWS, ..area }, place).0.needs;
         let with_cards = needed(on_cards);
+        let lacks_messages = area.rows + self.spare_lane_rows < with_cards.messages;
         area.rows < with_cards.state
-            || (area.rows < with_cards.messages && needed(StatePlace::Table).messages < with_cards.messages)
+            || (lacks_messages && needed(StatePlace::Table).messages < with_cards.messages)
     }
 
     /// Hands out the rows of an area in the order of importance, and returns those that are left.

@@ -130,6 +130,8 @@ pub(crate) struct BoardSizes<'a> {
     pub(super) has_clients: bool,
     pub(super) look: Look,
     pub(super) lanes: LaneRows,
+    /// How many of the least rows of the lanes are given up before the cards are.
+    pub(super) spare_lane_rows: u16,
     pub(super) bands: u16,
     pub(super) has_overlap: bool,
     /// What each card has besides its fields, in each state.
@@ -184,6 +186,7 @@ impl<'a> BoardSizes<'a> {
             has_clients: diagrams.iter().any(|diagram| !diagram.clients.is_empty()),
             look,
             lanes: LaneRows::USUAL,
+            spare_lane_rows: 0,
             bands: largest(states, |state| state.table.grid.len as usize).clamp(1, MAX_BANDS),
             has_overlap: states
                 .iter()
@@ -228,6 +231,19 @@ impl<'a> BoardSizes<'a> {
         }
         self.has_rounds = !state.rounds.is_empty();
         self.lanes = LaneRows::of(diagram, state);
+    }
+
+    /// In an exercise, only the messages that can arrive are worth the room of the cards. The trail can go, and blocked
+    /// messages need only one row, which counts them.
+    pub fn prefer_deliverable(&mut self, diagram: &Diagram, state: &BoardState) {
+        let blocked: Vec<u64> =
+            state.in_flight(diagram).filter(|message| !message.arrives).map(|message| message.id).collect();
+        let count_rows = u16::from(!blocked.is_empty());
+
+        let bare =
+            BoardState { hidden_messages: blocked, focus: state.focus.clone(), ..BoardState::default() };
+        let essential = LaneRows::of(diagram, &bare).least + count_rows;
+        self.spare_lane_rows = self.lanes.least.saturating_sub(essential.max(1));
     }
 
     /// Makes room for all that another board needs, so that two runs look alike.

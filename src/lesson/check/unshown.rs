@@ -61,6 +61,8 @@ pub fn warnings(lesson: &Arc<Lesson>) -> Vec<Fault> {
 
     for (index, task) in lesson.tasks.iter().enumerate() {
         runner.go_to(index);
+        warnings.extend(super::questions::warnings(&mut runner));
+
         let texts = texts(task).flat_map(Translated::all).filter(|(language, _)| language.has_catalog());
         for (language, prose) in texts {
             for part in Part::ALL {

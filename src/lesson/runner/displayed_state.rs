@@ -8,7 +8,7 @@
 
 use super::{AnimationRange, Page, Runner, Turn};
 use crate::lesson::article;
-use crate::lesson::format::{SpannedExpr, TaskKind};
+use crate::lesson::format::{SpannedExpr, Task, TaskKind};
 use crate::model::Facts;
 use crate::session::Session;
 use std::sync::Arc;
@@ -28,31 +28,24 @@ impl Runner {
         let is_displayed = match self.page {
             Page::Text | Page::Film(_) => false,
             Page::Turn => true,
-            Page::Answer | Page::Exam | Page::End => {
-                !self.progress().shows_solution && self.conclusion_holds(&turn.facts())
-            }
+            Page::Answer | Page::Exam | Page::End => self.concludes_with_own_run(self.task_index),
         };
         if is_displayed { Some(turn) } else { None }
     }
 
-    fn conclusion_holds(&self, facts: &Arc<Facts>) -> bool {
-        self.conclusion_claims().all(|claim| claim.is_true(facts))
-    }
-
-    /// The claims that the task's conclusion makes.
-    fn conclusion_claims(&self) -> impl Iterator<Item = &SpannedExpr> {
-        let task = self.task();
-        task.claims
-            .iter()
-            .filter(|(id, _)| task.conclusion().cites_claim(id.get_ref()))
-            .map(|(_, claim)| claim)
+    /// Whether the learner's run stays on the screen for the conclusion of the task with this index.
+    pub(super) fn concludes_with_own_run(&self, task: usize) -> bool {
+        let progress = &self.progress[task];
+        let Some(turn) = progress.turn.as_ref().filter(|_| !progress.shows_solution) else { return false };
+        let facts = turn.facts();
+        conclusion_claims(&self.lesson.tasks[task]).all(|claim| claim.is_true(&facts))
     }
 
     /// Whether the diagram shows the end of the lesson's solution because the conclusion does not hold in the learner's
     /// run. During layout, whether that can happen.
     pub fn is_elsewhere(&self) -> bool {
         if self.is_measuring_layout {
-            return self.task().kind == TaskKind::Act && self.conclusion_claims().next().is_some();
+            return self.task().kind == TaskKind::Act && conclusion_claims(self.task()).next().is_some();
         }
         let has_acted = self.turn().is_some() && !self.progress().shows_solution;
         self.page == Page::Answer && has_acted && self.displayed_turn().is_none()
@@ -123,4 +116,9 @@ impl Runner {
         }
         article::executed_lines(quote.excerpt, &self.past())
     }
+}
+
+/// The claims that a task's conclusion makes.
+fn conclusion_claims(task: &Task) -> impl Iterator<Item = &SpannedExpr> {
+    task.claims.iter().filter(|(id, _)| task.conclusion().cites_claim(id.get_ref())).map(|(_, claim)| claim)
 }

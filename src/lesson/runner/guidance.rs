@@ -7,9 +7,9 @@
 use super::{Page, Runner};
 use crate::diagram::contents::ShownMessage;
 use crate::history::Moment;
-use crate::lesson::markup::{Block, Span, Style};
+use crate::lesson::markup::{Block, Span, Style, paragraph};
 use crate::lesson::way::moves::key_verb;
-use crate::lesson::way::{Assessment, Exercise, Loss, assess};
+use crate::lesson::way::{Assessment, Exercise, Loss, assess, find_losing_move};
 use crate::model::{Event, UiText, labels};
 use crate::search::Background;
 use crate::search::background::spawn;
@@ -25,6 +25,10 @@ pub(super) struct Guidance {
     exercise: Arc<Exercise>,
     /// The latest run that is known to solve the exercise.
     known_solution: Vec<Event>,
+    /// The latest of those runs that needed only the moves which the task offers.
+    offered_solution: Vec<Event>,
+    /// Whether the author's solution still won after the last moves that were assessed.
+    can_follow_author: bool,
     /// The latest loss. It applies for as long as the learner's moves begin with it.
     loss: Option<Loss>,
     /// The moves that were or are being assessed.
@@ -40,16 +44,31 @@ pub(super) struct Guidance {
 impl Guidance {
     /// Forgets the hint and the running assessment, which were for other moves.
     fn reset_for(&mut self, moves: Vec<Event>) {
+        self.can_follow_author |= moves.is_empty();
         self.assessed_moves = moves;
         self.wants_hint = false;
         self.search = None;
+    }
+
+    fn run(&mut self, work: impl Future<Output = Assessment> + Send + 'static, wait: bool) {
+        if wait {
+            self.take_result(finish(work));
+        } else {
+            self.search = Some(spawn(work));
+        }
     }
 
     fn take_result(&mut self, assessment: Assessment) {
         self.search = None;
         self.loss = None;
         match assessment {
-            Assessment::Open(solution) => self.known_solution = solution,
+            Assessment::Open(way) => {
+                if way.is_offered {
+                    self.offered_solution = way.run.clone();
+                }
+                self.can_follow_author = way.can_follow_author;
+                self.known_solution = way.run;
+            }
             Assessment::Lost(loss) => self.loss = Some(loss),
         }
     }
@@ -95,11 +114,20 @@ impl Runner {
         }
 
         let work = assess(guidance.exercise.clone(), moves, guidance.known_solution.clone(), earlier_loss);
+        guidance.run(work, wait);
         if wait {
-            guidance.take_result(finish(work));
-        } else {
-            guidance.search = Some(spawn(work));
+            self.locate_loss(wait);
         }
+    }
+
+    /// Starts to look for the move that lost the exercise, if a loss has just been found.
+    fn locate_loss(&mut self, wait: bool) {
+        let Some(loss) = self.loss().filter(|loss| !loss.is_located).cloned() else { return };
+        let moves = self.moves_to_assess().into_iter().take(loss.moves.len()).cloned().collect();
+        let Some(guidance) = &mut self.progress_mut().guidance else { return };
+
+        let solution = guidance.offered_solution.clone();
+        guidance.run(find_losing_move(guidance.exercise.clone(), moves, solution, loss.is_proved), wait);
     }
 
     /// The events of the author's solution to the current exercise.
@@ -119,6 +147,8 @@ impl Runner {
         };
         Guidance {
             known_solution: exercise.solution.clone(),
+            offered_solution: exercise.solution.clone(),
+            can_follow_author: true,
             exercise: Arc::new(exercise),
             loss: None,
             assessed_moves: Vec::new(),
@@ -135,6 +165,8 @@ impl Runner {
         let (Some(assessment), _) = search.poll() else { return false };
 
         guidance.take_result(assessment);
+        let wait = false;
+        self.locate_loss(wait);
         true
     }
 
@@ -176,6 +208,10 @@ impl Runner {
 
     /// The [statement](Runner::loss_statement), and the key that goes back.
     pub(super) fn loss_notice(&self) -> Option<Vec<Block>> {
+        if !self.loss()?.is_located {
+            return Some(paragraph(self.language.catalog().get("way.locating")));
+        }
+
         let statement = self.loss_statement()?;
         let notice = self.language.catalog().get("way.notice");
         let (before, after) = notice.split_once("{{ key }}")?;
@@ -183,6 +219,12 @@ impl Runner {
         let before = before.replace("{{ statement }}", &statement);
         let key = Span { words: (self.keys)("undo")?, style: Style { key: true, ..Style::default() } };
         Some(vec![Block::of_spans(vec![Span::plain(before), key, Span::plain(after)])])
+    }
+
+    /// Whether the learner would have to go back in order to follow the author's hints.
+    pub(super) fn has_passed_written_hints(&self) -> bool {
+        let Some(guidance) = &self.progress().guidance else { return false };
+        self.loss().is_some() || !guidance.can_follow_author
     }
 
     /// Whether the learner can ask for the next move: they have moved, have not asked since, and have not lost.
@@ -236,10 +278,17 @@ impl Runner {
     /// The hint that names the next move, if the learner has asked for it.
     pub(super) fn next_move_hint(&self) -> Option<String> {
         let catalog = self.language.catalog();
-        if self.is_assessing() && self.progress().guidance.as_ref()?.wants_hint {
+        if self.is_assessing() && self.loss().is_none() && self.progress().guidance.as_ref()?.wants_hint {
             return Some(catalog.get("way.searching").into());
         }
-        let phrase = self.move_phrase(self.hinted_move()?, self.turn()?.run.present());
+
+        let event = self.hinted_move()?;
+        let present = self.turn()?.run.present();
+        let phrase = if self.is_on_screen && !self.has_key_for(event) {
+            catalog.fill("way.command-in-lab", &[("command", line_of(event, present).to_string().into())])
+        } else {
+            self.move_phrase(event, present)
+        };
         Some(catalog.format(&UiText::plain("way.next").with("move", phrase)))
     }
 

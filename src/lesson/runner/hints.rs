@@ -1,10 +1,11 @@
 //! The hints of an exercise, and its solution.
 //!
-//! The author's hints come first, one after another. A learner who has moved, and has not lost, then gets the next move
-//! from their own state, which [`guidance`](super::guidance) finds. When no hint is left, the solution is shown.
+//! The author's hints come first, one after another. They describe the author's solution, so they say to go back if
+//! that no longer wins. A learner who has moved, and has not lost, then gets the next move from their own state, which
+//! [`guidance`](super::guidance) finds. When no hint is left, the solution is shown.
 
 use super::{Page, Runner};
-use crate::lesson::markup::{Block, paragraph};
+use crate::lesson::markup::{Block, Span, paragraph};
 
 impl Runner {
     /// Shows one more hint; after the last one, the solution as an animation. Returns false if there is nothing to
@@ -77,7 +78,16 @@ impl Runner {
         if (self.is_solved() && !self.is_measuring_layout) || self.has_hinted_move() {
             return None;
         }
-        self.every_hint().into_iter().take(self.hints_seen()).next_back()
+
+        let mut hint = self.every_hint().into_iter().take(self.hints_seen()).next_back()?;
+        if self.has_passed_written_hints() {
+            let catalog = self.language.catalog();
+            let space = if catalog.full_stop().is_ascii() { " " } else { "" };
+            hint.first_mut()?
+                .spans
+                .insert(0, Span::plain(format!("{}{space}", catalog.get("way.hint-passed"))));
+        }
+        Some(hint)
     }
 
     /// The number of hints seen in this task.

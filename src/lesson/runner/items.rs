@@ -90,13 +90,26 @@ impl Runner {
 
     fn condition_items(&self) -> Vec<SheetItem> {
         let mut items = Vec::new();
-        for (index, (condition, is_met)) in self.aims().into_iter().enumerate() {
+        for (index, (mut condition, is_met)) in self.aims().into_iter().enumerate() {
+            if !is_met
+                && self.holds_in_spoiled_run(index)
+                && let Some(last) = condition.last_mut()
+            {
+                last.spans
+                    .push(Span::plain(format!(" {}", self.language.catalog().get("exercise.not-counted"))));
+            }
+
             // A solution may break a condition for a while, so it is marked only once the exercise is lost.
             let is_broken = !is_met && self.lost_moves().is_some() && self.held_at_start(index);
             let tone = if is_broken { Tone::BrokenAim } else { Tone::Aim(is_met) };
             items.push(SheetItem::new(tone, condition).keyed("-", Click::None));
         }
         items
+    }
+
+    fn holds_in_spoiled_run(&self, condition: usize) -> bool {
+        let Some(turn) = self.turn().filter(|turn| turn.attempt.spoiled) else { return false };
+        self.task().expect.get(condition).is_some_and(|condition| condition.is_true(&turn.facts()))
     }
 
     fn held_at_start(&self, condition: usize) -> bool {

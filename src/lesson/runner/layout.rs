@@ -18,7 +18,7 @@ use crate::lesson::sheet::pages::total_rows;
 use crate::lesson::sheet::pages::unbroken_rows;
 use crate::lesson::sheet::{Compactness, SheetItem};
 use crate::model::Facts;
-use arrange::Picture;
+use arrange::{ExcerptUse, Picture};
 use frame::TextRows;
 use frame::{Frame, text_columns};
 use std::sync::Arc;
@@ -84,6 +84,15 @@ impl Runner {
             surplus: self.overflow_rows(size, page_items),
             ..self.task_layout(size, text, &self.views()).page
         }
+    }
+
+    /// Whether a screen of this size shows the page's whole text at once, and the essential rows of its excerpt.
+    pub(in crate::lesson) fn fits_on(&mut self, size: (u16, u16)) -> bool {
+        let text = self.text_rows(&self.items(), text_columns(size.0).into());
+        let PageLayout { code, words, .. } = self.task_layout(size, text, &self.views()).page;
+        let code_rows =
+            self.excerpt().map_or(0, |excerpt| excerpt.essential_rows(self.language, code.columns).len());
+        text.total <= words.rows.into() && code_rows <= code.rows.into()
     }
 
     /// Measures the text of the current page, which has these items.
@@ -152,6 +161,7 @@ impl Runner {
                 language: self.language,
                 boards: self.board_sizes(task, &diagrams),
                 excerpt: self.lesson.quote(task).map(|quote| quote.excerpt),
+                excerpt_use: ExcerptUse::Followed,
             };
             largest = largest.combine(picture.needs(columns), u16::max);
         }
@@ -164,8 +174,17 @@ impl Runner {
             if self.has_cluster() { self.board_sizes(self.task_index, diagrams) } else { Vec::new() };
         for (board, view) in boards.iter_mut().zip(views) {
             board.fit_to(&view.diagram, &view.overview);
+            if self.page == Page::Turn {
+                board.prefer_deliverable(&view.diagram, &view.overview);
+            }
         }
-        Picture { language: self.language, boards, excerpt: self.excerpt() }
+
+        let excerpt_use = match (self.page, self.task().kind) {
+            (Page::Text, TaskKind::Predict) => ExcerptUse::AskedAbout,
+            (Page::Turn, _) => ExcerptUse::Background,
+            _ => ExcerptUse::Followed,
+        };
+        Picture { language: self.language, boards, excerpt: self.excerpt(), excerpt_use }
     }
 
     /// All diagrams of the current task: one list for the main run, and a second if there is a twin.

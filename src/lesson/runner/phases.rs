@@ -1,18 +1,27 @@
-//! Plays a whole phase of an exercise with one key, and undoes it with one key.
+//! Delivers several messages of an exercise with one key or command, and undoes them with one.
 //!
-//! The phase consists of ordinary moves: each delivery must be allowed, is checked against the conditions and counts
+//! Such a *phase* consists of ordinary moves: each delivery must be allowed, is checked against the conditions and counts
 //! toward a score. No timer fires, because in an exercise that is the learner's decision.
 
 use super::Runner;
 use crate::history::MomentId;
-use crate::model::{MessageId, UiText};
+use crate::model::{Event, MessageId, UiText};
 use crate::session::Stop;
 use crate::sim::script::ScriptCommand;
 
 impl Runner {
-    /// Delivers a message, by default the oldest, and the others of its phase. Stops as soon as the exercise is solved.
-    pub(crate) fn deliver_phase(&mut self, first: Option<MessageId>) -> Result<(), Stop> {
-        let deliveries = self.turn().map_or(Vec::new(), |turn| turn.run.phase_deliveries(first));
+    /// Delivers the oldest message, and the others of its phase in the lab.
+    pub(crate) fn deliver_phase(&mut self) -> Result<(), Stop> {
+        self.deliver_all(self.turn().map_or(Vec::new(), |turn| turn.run.phase_deliveries()))
+    }
+
+    /// Delivers a message, and the others of its broadcast.
+    pub(crate) fn deliver_broadcast(&mut self, first: Option<MessageId>) -> Result<(), Stop> {
+        self.deliver_all(self.turn().map_or(Vec::new(), |turn| turn.run.broadcast_deliveries(first)))
+    }
+
+    /// Stops as soon as the exercise is solved.
+    fn deliver_all(&mut self, deliveries: Vec<Event>) -> Result<(), Stop> {
         if deliveries.is_empty() {
             return Err(UiText::plain("exercise.no-phase").into());
         }

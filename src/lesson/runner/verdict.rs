@@ -10,7 +10,7 @@ impl Runner {
     /// The index of the beat whose page has the verdict, if that has no page of its own.
     pub(super) fn verdict_beat(&self) -> Option<usize> {
         let task = self.task();
-        if self.merges_verdicts && task.kind == TaskKind::Predict {
+        if self.is_on_screen && task.kind == TaskKind::Predict {
             task.beats.len().checked_sub(1)
         } else {
             None

@@ -1,11 +1,13 @@
 //! Looks for a *way* from one state of an exercise: a list of events after which all its conditions hold.
 //!
 //! Most detours are harmless, so the rest of a known solution is tried first. It is played leniently: a command that is
-//! impossible now is skipped. If that fails, the model checker searches within bounds. The limits count events and
-//! states, not time, so the result is the same on every machine.
+//! impossible now is skipped. If that fails, the model checker searches within bounds. It finds only short ways, so
+//! [`second_attempts`] and [`random_runs`] look for long ones. The limits count events and states, not time, so the result
+//! is the same on every machine.
 
 use super::Exercise;
-use super::moves::{Moves, is_searched, request_value};
+use super::goal::SOLVED;
+use super::moves::{Moves, is_searched, key_verb, request_value};
 use crate::history::Moment;
 use crate::model::Event;
 use crate::search::{Bounds, SearchEnd, SearchGoal};
@@ -15,7 +17,9 @@ use crate::sim::script::resolve::{event_of, line_of};
 use crate::sim::tasks::pause;
 use std::sync::Arc;
 
+mod random_runs;
 mod recovery;
+mod second_attempts;
 
 /// The number of commands that trying the known solutions may take, and that shortening a way may take.
 const MAX_COMMANDS: usize = 4_000;
@@ -28,8 +32,6 @@ const MAX_PROOF_STATES: u64 = 60_000;
 /// The states to expand between two pauses.
 const STATES_PER_SLICE: u64 = 50;
 const THREADS: usize = 1;
-/// A search can look for several targets at once. An exercise has one, with this index.
-const ONLY_TARGET: usize = 0;
 
 /// The limits of one search: how often each node may time out, and how many states are explored.
 struct Stage {
@@ -131,10 +133,7 @@ impl<'a> Finder<'a> {
 
     /// Looks for a way from the state after the learner's moves.
     pub async fn find(&self, path: &[Moment]) -> Finding {
-        let mut attempt = Trial::new(self.exercise, &*self.exercise.start);
-        for moment in path {
-            attempt.apply(moment.event.clone(), moment.time);
-        }
+        let attempt = self.replay(path);
         if attempt.outcome == Outcome::Spoiled {
             return Finding::Impossible;
         }
@@ -148,6 +147,50 @@ impl<'a> Finder<'a> {
             Finding::Way(way) => Finding::Way(self.shortened(from, way).await),
             no_way => self.recover(from).await.map_or(no_way, Finding::Way),
         }
+    }
+
+    /// Like [`Finder::find`], but a way with other moves does not count if the task's own are proved to have none.
+    pub async fn find_with_offered_moves(&self, path: &[Moment]) -> Finding {
+        let finding = self.find(path).await;
+        let needs_other_moves = matches!(&finding, Finding::Way(way) if !self.offers(way));
+        if needs_other_moves && self.search_all_runs(&*self.replay(path).sim).await == Finding::Impossible {
+            return Finding::Impossible;
+        }
+        finding
+    }
+
+    /// Whether a way has only the task's moves, and those that repair a crash or a cut.
+    pub fn offers(&self, way: &[Event]) -> bool {
+        way.iter().all(|event| match event {
+            Event::Restart(_) | Event::Heal(_) | Event::Drop(_) => true,
+            _ => key_verb(event).is_none_or(|verb| self.moves.has(verb)),
+        })
+    }
+
+    /// The task's moves in a state, other than deliveries.
+    fn offered_actions(&self, sim: &dyn Simulation) -> Vec<Event> {
+        let mut events = sim.enabled();
+        for node in sim.config().all() {
+            events
+                .push(Event::Request(node, request_value(&self.exercise.lesson, self.exercise.task(), node)));
+        }
+        events.retain(|event| key_verb(event).is_some_and(|verb| self.moves.has(verb)));
+        events
+    }
+
+    /// Whether the author's solution, or its end, still wins after the learner's moves.
+    pub async fn can_follow_author(&self, path: &[Moment]) -> bool {
+        let solution = self.to_script(&*self.exercise.start, &self.exercise.solution);
+        let scripts = vec![with_settling(&solution), solution];
+        self.try_suffixes_of(scripts, &*self.replay(path).sim).await.is_some()
+    }
+
+    fn replay(&self, path: &[Moment]) -> Trial<'a> {
+        let mut attempt = Trial::new(self.exercise, &*self.exercise.start);
+        for moment in path {
+            attempt.apply(moment.event.clone(), moment.time);
+        }
+        attempt
     }
 
     /// Looks for a way among the solutions that are already known.
@@ -167,10 +210,19 @@ impl<'a> Finder<'a> {
     async fn try_suffixes(&self, from: &dyn Simulation) -> Option<Vec<Event>> {
         let start = &*self.exercise.start;
         let solution = self.to_script(start, &self.exercise.solution);
-        let mut scripts =
-            vec![self.to_script(start, self.known_solution), with_settling(&solution), solution];
-        scripts.dedup();
+        // The first attempt at an election may only catch up with the term.
+        let twice = [with_settling(&solution), with_settling(&solution)].concat();
 
+        let known = self.to_script(start, self.known_solution);
+        let scripts = if known == solution { vec![known, twice] } else { vec![known, twice, solution] };
+        self.try_suffixes_of(scripts, from).await
+    }
+
+    async fn try_suffixes_of(
+        &self,
+        mut scripts: Vec<Vec<ScriptCommand>>,
+        from: &dyn Simulation,
+    ) -> Option<Vec<Event>> {
         let mut commands_played = 0;
         for script in &mut scripts {
             script.push(ScriptCommand::Settle);
@@ -187,23 +239,35 @@ impl<'a> Finder<'a> {
         None
     }
 
-    /// Runs the model checker: first over all runs if they are finitely many, and then within small bounds.
+    /// Searches all runs if they are finitely many, and otherwise a part of them.
     async fn search(&self, from: &dyn Simulation) -> Finding {
+        let finding = self.search_all_runs(from).await;
+        if finding != Finding::Inconclusive {
+            return finding;
+        }
+        if let Some(way) = self.try_second_attempts(from).await {
+            return Finding::Way(way);
+        }
+        if let Some(way) = self.search_in_stages(from).await {
+            return Finding::Way(way);
+        }
+        if let Some(way) = self.try_random_runs(from).await {
+            return Finding::Way(way);
+        }
+        self.search_after_opening(from).await.map_or(Finding::Inconclusive, Finding::Way)
+    }
+
+    /// The only search that can prove that the task's moves have no way.
+    async fn search_all_runs(&self, from: &dyn Simulation) -> Finding {
         let nodes_stay_down = self.moves.are_all_searched() && !self.moves.has("restart");
         if nodes_stay_down && self.exercise.needs_restart(&from.facts()) {
             return Finding::Impossible;
         }
 
-        if let Some(bounds) = self.proof_bounds() {
-            let finding = self.explore(from, bounds, MAX_PROOF_STATES).await;
-            if finding != Finding::Inconclusive {
-                return finding;
-            }
+        match self.proof_bounds() {
+            Some(bounds) => self.explore(from, bounds, MAX_PROOF_STATES).await,
+            None => Finding::Inconclusive,
         }
-        if let Some(way) = self.search_in_stages(from).await {
-            return Finding::Way(way);
-        }
-        self.search_after_opening(from).await.map_or(Finding::Inconclusive, Finding::Way)
     }
 
     /// The model checker cannot make moves such as a partition. So this plays the author's solution up to the last such
@@ -262,13 +326,7 @@ impl<'a> Finder<'a> {
             return Finding::Impossible;
         }
 
-        // The model checker invents its own requests. The learner can send only those of the lesson.
-        let mut events = search.found(ONLY_TARGET).unwrap_or_default();
-        for event in &mut events {
-            if let Event::Request(node, command) = event {
-                *command = request_value(&self.exercise.lesson, self.exercise.task(), *node);
-            }
-        }
+        let events = search.found(SOLVED).unwrap_or_default();
         self.try_script(from, &self.to_script(from, &events))
             .await
             .map_or(Finding::Inconclusive, Finding::Way)
@@ -323,11 +381,8 @@ impl<'a> Finder<'a> {
     }
 }
 
-/// A script without its deliveries: all messages arrive between its other commands. It is played twice, because the
-/// first attempt at an election may only catch up with the term.
+/// A script without its deliveries: all messages arrive between its other commands.
 fn with_settling(script: &[ScriptCommand]) -> Vec<ScriptCommand> {
     let actions = script.iter().filter(|command| !matches!(command, ScriptCommand::Message(..)));
-    let once: Vec<ScriptCommand> =
-        actions.flat_map(|action| [ScriptCommand::Settle, action.clone()]).collect();
-    [once.clone(), once].concat()
+    actions.flat_map(|action| [ScriptCommand::Settle, action.clone()]).collect()
 }

@@ -4,15 +4,45 @@
 //! attempt if it holds first.
 
 use super::Exercise;
+use super::moves::request_value;
 use crate::expr::CompiledExpr;
 use crate::lesson::format::SpannedExpr;
-use crate::model::{Diagnostic, Facts, NodeId, NodeSet};
+use crate::model::{Command, Diagnostic, Facts, NodeId, NodeSet};
 use crate::search::{Reads, SearchGoal, Targets};
+
+/// The indexes of what a search can find in a state.
+pub(super) const SOLVED: usize = 0;
+const SPOILED: usize = 1;
+/// The facts besides single nodes that a search knows without checking the guarantees.
+const PLAIN_FACTS: [&str; 11] = [
+    "nodes",
+    "leaders",
+    "primaries",
+    "in_doubt",
+    "down",
+    "cuts",
+    "messages",
+    "clients",
+    "rules",
+    "broken",
+    "time",
+];
 
 impl Exercise {
     /// The conditions that must all hold.
     fn conditions(&self) -> impl Iterator<Item = &CompiledExpr> {
         self.task().expect.iter().map(SpannedExpr::compiled)
+    }
+
+    /// The `avoid` condition, if a search stops at it. It cannot if that depends on how a state was reached.
+    fn searched_avoid(&self) -> Option<&CompiledExpr> {
+        let avoid = self.lesson.avoid(self.task_index)?.compiled();
+        let reads_path = avoid.names().contains("last_rules");
+        if reads_path { None } else { Some(avoid) }
+    }
+
+    fn searched_expressions(&self) -> impl Iterator<Item = &CompiledExpr> {
+        self.conditions().chain(self.searched_avoid())
     }
 
     /// Whether the state fails the attempt for good.
@@ -44,12 +74,10 @@ fn holds(condition: &CompiledExpr, facts: &Facts) -> bool {
     condition.holds(facts).unwrap_or(false)
 }
 
-/// The search ignores the `avoid` condition. It can then only find more runs, so a proof that there is none still
-/// holds. A run that it finds is played afterward, which checks `avoid`.
 impl SearchGoal for Exercise {
     fn reads(&self) -> Reads {
         let mut combined = Reads::default();
-        for reads in self.conditions().map(SearchGoal::reads) {
+        for reads in self.searched_expressions().map(SearchGoal::reads) {
             combined.nodes |= reads.nodes;
             combined.messages |= reads.messages;
             combined.rules |= reads.rules;
@@ -60,7 +88,20 @@ impl SearchGoal for Exercise {
     }
 
     fn reads_clients(&self) -> bool {
-        self.conditions().any(SearchGoal::reads_clients)
+        self.searched_expressions().any(SearchGoal::reads_clients)
+    }
+
+    fn reads_guarantees(&self) -> bool {
+        let mut names = self.searched_expressions().flat_map(CompiledExpr::names);
+        names.any(|name| name.parse::<NodeId>().is_err() && !PLAIN_FACTS.contains(&name.as_str()))
+    }
+
+    fn request_to(&self, node: NodeId) -> Option<Command> {
+        Some(request_value(&self.lesson, self.task(), node))
+    }
+
+    fn dead_end(&self) -> Option<usize> {
+        Some(SPOILED)
     }
 
     /// All conditions together are a single target.
@@ -69,6 +110,9 @@ impl SearchGoal for Exercise {
     }
 
     fn met(&self, facts: Facts) -> Result<Targets, Diagnostic> {
+        if self.searched_avoid().is_some_and(|avoid| holds(avoid, &facts)) {
+            return Ok(Targets::default().with(SPOILED));
+        }
         Ok(Targets::first(self.is_met(&facts).into()))
     }
 }

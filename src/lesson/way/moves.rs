@@ -94,7 +94,7 @@ pub(crate) fn key_verb(event: &Event) -> Option<&'static str> {
         Event::Crash(_) => Some("crash"),
         Event::Restart(_) => Some("restart"),
         Event::Request(..) => Some("request"),
-        Event::Heal(None) => Some("cut"),
+        Event::Partition(_) | Event::Heal(None) => Some("cut"),
         _ => None,
     }
 }

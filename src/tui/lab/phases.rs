@@ -105,9 +105,9 @@ impl Lab {
         }
     }
 
-    /// The deliveries of the selected message's phase.
+    /// The deliveries that `→` makes in an exercise: those of the selected message's broadcast.
     pub(super) fn phase_deliveries(&self) -> Vec<Event> {
-        self.session.phase_deliveries(self.selected_message().map(|flight| flight.message().id()))
+        self.session.broadcast_deliveries(self.selected_message().map(|flight| flight.message().id()))
     }
 
     /// Plays a phase of an exercise as the learner's own moves, up to the one that solves it.

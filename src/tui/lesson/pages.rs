@@ -1,6 +1,7 @@
 //! The pages of a text that is too long for the rows below the picture.
 
 use super::LessonScreen;
+use crate::diagram::board::layout::Fit;
 use crate::i18n::MessageCatalog;
 use crate::lesson::runner::TextRows;
 
@@ -27,12 +28,19 @@ impl LessonScreen {
             return paginate(&why.items, columns, room);
         }
 
+        // On a very low screen, the last row of the text may have to name the selected message.
+        let lacks_arrows = cached.boards.iter().any(|board| board.fit < Fit::Messages);
+        let touches_footer = area.row + area.rows + 1 == screen_rows;
+        let names_selection =
+            lacks_arrows && touches_footer && self.awaits_action() && self.selected_message().is_some();
+        let room = usize::from(area.rows) - usize::from(names_selection);
+
         let mut items = self.text_items(language.catalog());
-        if self.is_under_way(&items) && total_rows(&items, columns) > area.rows.into() {
-            shorten(&mut items, columns, area.rows.into());
+        if self.is_under_way(&items) && total_rows(&items, columns) > room {
+            shorten(&mut items, columns, room);
             // The space bar delivers messages now, so there is only one page, with the latest news.
             let rows = paginate(&items, columns, total_rows(&items, columns)).concat();
-            return vec![rows[rows.len().saturating_sub(area.rows.into())..].to_vec()];
+            return vec![rows[rows.len().saturating_sub(room)..].to_vec()];
         }
         paginate(&items, columns, area.rows.into())
     }
@@ -66,16 +74,13 @@ impl LessonScreen {
         items.retain(|item| item.tone != Tone::Past);
         let mut rows = self.runner.text_rows(&items, columns);
 
-        let mut shortest =
-            self.with_last_move(items, self.runner.language.catalog()).pop().unwrap_or_default();
-        if self.runner.is_mission() || self.is_under_way(&shortest) {
+        let shortest = self.with_last_move(items, self.runner.language.catalog()).pop().unwrap_or_default();
+        if self.runner.is_mission() || self.is_exercise() {
             rows.unbroken = total_rows(&shortest, columns);
             rows.prefers_one_page = true;
         }
         if self.is_exercise() {
-            // `shorten` may leave out the conditions.
-            shortest.retain(|item| !matches!(item.tone, Tone::Aim(_)));
-            rows.instructions = total_rows(&shortest, columns);
+            rows.instructions = rows.unbroken;
         }
         rows
     }
@@ -113,18 +118,13 @@ impl LessonScreen {
     }
 }
 
-/// Makes room for the instructions of an exercise by leaving out conditions, first those that are met. If that is not
-/// enough, as on a very small screen, the conditions take the place of the instructions.
-fn shorten(items: &mut Vec<SheetItem>, columns: usize, room: usize) {
-    let mut kept = items.clone();
-    while total_rows(&kept, columns) > room {
-        let last_with = |tone| kept.iter().rposition(|item| item.tone == tone);
-        let Some(index) = last_with(Tone::Aim(true)).or_else(|| last_with(Tone::Aim(false))) else {
-            let first_aim = items.iter().position(|item| matches!(item.tone, Tone::Aim(_) | Tone::BrokenAim));
-            items.drain(..first_aim.unwrap_or(0));
-            return;
-        };
-        kept.remove(index);
+/// Makes room for the goals of an exercise, its hint and its result. The instructions go first, from their last
+/// paragraph on, and then the explanation of the last move.
+fn shorten(items: &mut [SheetItem], columns: usize, room: usize) {
+    while total_rows(items, columns) > room {
+        let is_prose =
+            |item: &&mut SheetItem| matches!(item.tone, Tone::Tell | Tone::Say) && !item.blocks.is_empty();
+        let Some(prose) = items.iter_mut().find(is_prose) else { return };
+        prose.blocks.pop();
     }
-    *items = kept;
 }

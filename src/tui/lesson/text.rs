@@ -55,7 +55,7 @@ impl LessonScreen {
         room == 0 || total_rows(items, cached.layout.words.columns.into()) <= room
     }
 
-    /// The messages that can be delivered, for a screen reader or a picture that has no room for their arrows.
+    /// The messages in flight, for a screen reader or a picture that has no room for their arrows.
     pub(crate) fn arrows_in_words(&self, catalog: &MessageCatalog) -> Vec<SheetItem> {
         if !self.awaits_action() || self.why.is_some() {
             return Vec::new();
@@ -63,8 +63,11 @@ impl LessonScreen {
 
         let selected = self.selected_message().map(|message| message.id);
         let mut items = Vec::new();
-        for message in self.deliverable() {
-            let text = message.description(catalog) + &self.term_suffix(message, catalog);
+        for message in self.selectable() {
+            let mut text = message.description(catalog) + &self.term_suffix(message, catalog);
+            if !message.arrives {
+                text = catalog.fill("exercise.blocked-message", &[("message", text.into())]);
+            }
             let item = SheetItem::plain(Tone::Message(selected == Some(message.id)), text);
             items.push(item.keyed("", Click::Message(message.id)));
         }

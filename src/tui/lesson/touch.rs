@@ -9,6 +9,7 @@ use crate::lesson::markup::Block;
 use crate::lesson::runner::TextRows;
 use crate::lesson::runner::{Page, TaskLayout};
 use crate::lesson::sheet::{SheetItem, Tone};
+use crate::model::Event;
 use crate::tui::action::{Action, CodeChoice, UiCommand};
 use crate::tui::app::State;
 use crate::tui::app::bindings::{binding_of, command_of};
@@ -149,7 +150,7 @@ pub(crate) fn next_button(state: &State, screen: &LessonScreen) -> Item {
     let catalog = state.catalog();
     match binding_of(state, "space") {
         Some((_, UiCommand::Deliver)) => {
-            let message = screen.selected_message();
+            let message = screen.message_to_deliver();
             let note = message.map(|message| message.description(catalog)).unwrap_or_default();
             Item { note, ..Item::main(catalog.get("browser.deliver"), message.map(|_| UiCommand::Deliver)) }
         }
@@ -197,10 +198,10 @@ fn action_buttons(state: &State, screen: &LessonScreen, items: &[SheetItem]) -> 
             continue;
         }
 
-        let command = screen.command_for(row.verb);
-        let heals = command.as_deref() == Some("heal");
+        let event = screen.move_for(row.verb).ok();
+        let heals = event == Some(Event::Heal(None));
         let label = if heals { catalog.get("keys.mend-all").into() } else { button_label(key, catalog) };
-        buttons.push(Item::button(row.action.name(), &label, command.map(|_| UiCommand::Do(row.verb))));
+        buttons.push(Item::button(row.action.name(), &label, event.map(|_| UiCommand::Do(row.verb))));
     }
     buttons
 }

@@ -21,6 +21,7 @@ use crate::lesson::{Lesson, from_script, tracks};
 use crate::model::{MessageId, NodeId, UiText};
 use crate::progress::course;
 use crate::session::Stop;
+use crate::sim::script::ScriptCommand;
 use crate::tui::action::{UiCommand, step_wrapping};
 use crate::tui::app::screens::Screen;
 use crate::tui::app::{State, store};
@@ -106,7 +107,7 @@ fn show(state: &mut State, mut screen: LessonScreen) {
 /// Creates the screen for the runner's current page.
 pub fn new_screen(mut runner: Runner) -> LessonScreen {
     runner.leave_out_exam();
-    runner.merges_verdicts = true;
+    runner.is_on_screen = true;
 
     let show = runner.lesson().show(runner.position().task).clone();
     let diagram = Diagram::of(&runner.facts(), &show);
@@ -124,7 +125,7 @@ pub fn new_screen(mut runner: Runner) -> LessonScreen {
         rewound: false,
         autoplay_in: None,
         message: None,
-        since: 0,
+        first_caused: Vec::new(),
         is_node_in_focus: false,
         expects_enter: false,
         is_inspecting: false,
@@ -161,7 +162,7 @@ pub fn enter_page(screen: &mut LessonScreen, reduced_motion: bool) {
     screen.playback = None;
     screen.rewound = false;
     screen.message = None;
-    screen.since = 0;
+    screen.first_caused.clear();
     screen.is_node_in_focus = false;
 
     // The page's search runs in the background, and `tick` notices when it ends.
@@ -261,7 +262,7 @@ pub fn perform(state: &mut State, command: UiCommand) {
         }
         UiCommand::Continue | UiCommand::SkipPage
             if screen.why.is_none() && screen.page() != Page::Turn && screen.read_on() => {}
-        UiCommand::Continue => notice = turn_forward(screen, reduced_motion),
+        UiCommand::Continue => notice = enter_page_if_turned(screen.runner.advance(), screen, reduced_motion),
         UiCommand::SkipPage => notice = skip_page(screen, reduced_motion),
         UiCommand::Back if screen.scroll > 0 => screen.scroll -= 1,
         UiCommand::Back => turn_back(screen),
@@ -292,32 +293,6 @@ pub fn perform(state: &mut State, command: UiCommand) {
     state.notice = notice;
     save_progress(state);
     route::close_lone_task(state);
-}
-
-/// Shows the next page, or returns why it is not possible yet.
-fn turn_forward(screen: &mut LessonScreen, reduced_motion: bool) -> Option<UiText> {
-    let learners_diagram = screen.runner.turn().map(|_| screen.diagram.clone());
-    let solution = screen.runner.playthrough().scenes[screen.runner.position().task].end().clone();
-    let notice = enter_page_if_turned(screen.runner.advance(), screen, reduced_motion);
-
-    // After an exercise, the lesson continues from its own solution, which the learner must not take for theirs.
-    if let Some(learners_diagram) = learners_diagram
-        && screen.runner.turn().is_none()
-    {
-        let history = screen.runner.playthrough().run.history();
-        let continues_solution = history.leads_to(solution.moment, screen.runner.checkpoint().moment);
-        let start =
-            if continues_solution { &Diagram::of(&solution.facts, &screen.show) } else { &screen.diagram };
-        screen.rewound |= has_other_terms(start, &learners_diagram);
-    }
-    notice
-}
-
-/// Whether some node is shown in different terms or ballots by two diagrams.
-fn has_other_terms(one: &Diagram, other: &Diagram) -> bool {
-    // The hue is 0 where a diagram shows no term.
-    let mut with_terms = one.cards.iter().filter(|card| card.hue > 0);
-    with_terms.any(|card| other.card(card.id).is_some_and(|twin| twin.hue > 0 && twin.hue != card.hue))
 }
 
 /// Shows the previous page, if there is one.
@@ -365,7 +340,7 @@ fn show_hint(screen: &mut LessonScreen, reduced_motion: bool) -> Option<UiText> 
     if has_hint { None } else { Some(TaskNotice::NoHint.text()) }
 }
 
-/// Shows the new page, or returns why it is not possible yet.
+/// Shows the new page and returns its notice, or else returns why the page cannot be turned yet.
 fn enter_page_if_turned(
     turned: Result<(), UiText>,
     screen: &mut LessonScreen,
@@ -374,7 +349,7 @@ fn enter_page_if_turned(
     if turned.is_ok() {
         enter_page(screen, reduced_motion);
     }
-    turned.err()
+    turned.err().or_else(|| screen.runner.continuation_notice())
 }
 
 /// Performs a command in the learner's turn. Returns the reason if it fails.
@@ -382,13 +357,13 @@ fn perform_in_turn(screen: &mut LessonScreen, command: &UiCommand) -> Option<UiT
     let selected = screen.selected_message().map(|message| message.id);
     match command {
         UiCommand::Deliver => return deliver(screen),
-        UiCommand::DeliverPhase => return deliver_phase(screen),
+        UiCommand::DeliverPhase => return deliver_broadcast(screen),
         UiCommand::SelectMessage(id) if selected == Some(*id) => return deliver(screen),
-        UiCommand::SelectMessage(id) => return select_message(screen, *id),
+        UiCommand::SelectMessage(id) => select_message(screen, *id),
         UiCommand::MoveSelection(by) => {
-            let deliverable: Vec<u64> = screen.deliverable().map(|message| message.id).collect();
-            let index = deliverable.iter().position(|id| Some(*id) == selected)?;
-            return select_message(screen, deliverable[step_wrapping(index, *by, deliverable.len())]);
+            let ids: Vec<u64> = screen.selectable().map(|message| message.id).collect();
+            let index = ids.iter().position(|id| Some(*id) == selected)?;
+            select_message(screen, ids[step_wrapping(index, *by, ids.len())]);
         }
         UiCommand::SelectNode(node) => {
             screen.node = *node;
@@ -404,13 +379,9 @@ fn perform_in_turn(screen: &mut LessonScreen, command: &UiCommand) -> Option<UiT
     None
 }
 
-fn select_message(screen: &mut LessonScreen, id: u64) -> Option<UiText> {
-    if screen.deliverable().all(|message| message.id != id) {
-        return Some(UiText::plain("exercise.blocked"));
-    }
+fn select_message(screen: &mut LessonScreen, id: u64) {
     screen.message = Some(id);
     screen.is_node_in_focus = false;
-    None
 }
 
 fn take_back(screen: &mut LessonScreen, undo: fn(&mut Runner) -> bool) {
@@ -418,19 +389,33 @@ fn take_back(screen: &mut LessonScreen, undo: fn(&mut Runner) -> bool) {
     screen.message = None;
     screen.close_explanation();
     refresh(screen);
+
+    let newest = newest_message(screen);
+    screen.first_caused.retain(|id| Some(*id) <= newest);
 }
 
-/// Applies a script verb to the selected node or message. The first message that this causes is selected next.
-fn act(screen: &mut LessonScreen, verb: &str) -> Option<UiText> {
-    let line = screen.command_for(verb)?;
-    screen.node = screen.target_of(verb);
-    let newest_id = screen.diagram.messages().iter().map(|message| message.id).max().unwrap_or(0);
-    let refusal = run_command(screen, &line);
+fn newest_message(screen: &LessonScreen) -> Option<u64> {
+    screen.selectable().map(|message| message.id).max()
+}
 
-    if screen.deliverable().any(|message| message.id > newest_id) {
-        screen.since = newest_id;
+/// Selects the first message that a move has caused, given the newest one before it. A selection that the move has
+/// blocked is given up.
+fn select_caused_message(screen: &mut LessonScreen, newest_before: Option<u64>) {
+    let caused = screen.deliverable().map(|message| message.id).find(|id| Some(*id) > newest_before);
+    screen.first_caused.extend(caused);
+    if caused.is_some() || screen.message_to_deliver().is_none() {
         screen.message = None;
     }
+}
+
+/// Applies a script verb to the selected node or message.
+fn act(screen: &mut LessonScreen, verb: &str) -> Option<UiText> {
+    let command = ScriptCommand::from(screen.move_for(verb).ok()?);
+    screen.node = screen.target_of(verb);
+
+    let newest = newest_message(screen);
+    let refusal = run_command(screen, &command.to_string());
+    select_caused_message(screen, newest);
     refusal
 }
 
@@ -439,7 +424,7 @@ fn select_hinted_move(screen: &mut LessonScreen) {
     let Some(event) = screen.runner.hinted_move() else { return };
     if let Some((_, id)) = event.on_message() {
         screen.message = Some(id.0);
-    } else if let Some(node) = event.node() {
+    } else if let Some(node) = screen.runner.node_to_select(event) {
         screen.node = node;
     }
 }
@@ -447,8 +432,11 @@ fn select_hinted_move(screen: &mut LessonScreen) {
 /// Delivers the selected message, and selects the next one.
 fn deliver(screen: &mut LessonScreen) -> Option<UiText> {
     let ids: Vec<u64> = screen.deliverable().map(|message| message.id).collect();
-    let Some(selected) = screen.selected_message().map(|message| message.id) else {
+    if ids.is_empty() {
         return stuck_notice(screen).or_else(|| Some(UiText::plain("exercise.no-message")));
+    }
+    let Some(selected) = screen.message_to_deliver().map(|message| message.id) else {
+        return Some(UiText::plain("exercise.blocked"));
     };
     let refusal = run_command(screen, &format!("deliver m{selected}"));
 
@@ -460,12 +448,15 @@ fn deliver(screen: &mut LessonScreen) -> Option<UiText> {
     if refusal.is_none() && is_stuck { stuck_notice(screen) } else { refusal }
 }
 
-/// Delivers the selected message and the others of its phase.
-fn deliver_phase(screen: &mut LessonScreen) -> Option<UiText> {
-    let selected = screen.selected_message().map(|message| MessageId(message.id));
-    let result = screen.runner.deliver_phase(selected);
-    screen.message = None;
-    show_result(screen, result)
+/// Delivers the selected message and the others of its broadcast.
+fn deliver_broadcast(screen: &mut LessonScreen) -> Option<UiText> {
+    let selected = screen.message_to_deliver().map(|message| MessageId(message.id));
+    let newest = newest_message(screen);
+
+    let result = screen.runner.deliver_broadcast(selected);
+    let refusal = show_result(screen, result);
+    select_caused_message(screen, newest);
+    refusal
 }
 
 /// What to do when no message can be delivered. The page of a lost task already says so.
@@ -577,15 +568,19 @@ fn autoplay_next_page(screen: &mut LessonScreen, reduced_motion: bool) -> Option
         return None;
     }
 
-    let refusal = if screen.read_on() {
-        None
-    } else {
-        enter_page_if_turned(screen.runner.advance(), screen, reduced_motion)
-    };
-    if refusal.is_none() && !waits_for_learner(screen) {
+    let mut notice = None;
+    if !screen.read_on() {
+        if let Err(refusal) = screen.runner.advance() {
+            return Some(refusal);
+        }
+        enter_page(screen, reduced_motion);
+        notice = screen.runner.continuation_notice();
+    }
+
+    if !waits_for_learner(screen) {
         screen.autoplay_in = Some(reading_time(screen));
     }
-    refusal
+    notice
 }
 
 /// Takes the result of the assessment, or says that it is still running. Returns whether the screen has changed.
@@ -603,7 +598,8 @@ fn follow_assessment(screen: &mut LessonScreen, notice: &mut Option<UiText>, tim
     }
 
     screen.assessing_for += time;
-    let is_announced = screen.assessing_for >= QUIET_ASSESSMENT && notice.is_none();
+    let is_open = screen.runner.lost_moves().is_none();
+    let is_announced = is_open && screen.assessing_for >= QUIET_ASSESSMENT && notice.is_none();
     if is_announced {
         *notice = Some(TaskNotice::Checking.text());
     }

@@ -13,6 +13,7 @@ use crate::lesson::article::MARK;
 use crate::lesson::runner::{TaskLayout, text_columns};
 use crate::lesson::sheet::pages::paginate;
 use crate::lesson::sheet::{SheetItem, SheetRow, Tone};
+use crate::model::MessageId;
 use crate::tui::action::UiCommand;
 use crate::tui::lab::events::message_order;
 use crate::tui::widgets::board::{self, Scene};
@@ -216,7 +217,10 @@ fn run_titles(screen: &LessonScreen, boards: &[BoardLayout], catalog: &MessageCa
 fn draw_code(painter: &mut Painter<'_>, area: Rect, screen: &LessonScreen, task: usize) {
     let Some(quote) = screen.runner.lesson().quote(task) else { return };
     let theme = painter.theme;
-    let rows = quote.excerpt.rows(painter.catalog.language, area.width);
+    let mut rows = quote.excerpt.rows(painter.catalog.language, area.width);
+    if screen.is_question() && rows.len() > area.height.into() {
+        rows = quote.excerpt.essential_rows(painter.catalog.language, area.width);
+    }
 
     let room = usize::from(area.height).min(rows.len());
     let last_executed = rows.iter().rposition(|(line, _)| screen.executed_lines.contains(line)).unwrap_or(0);
@@ -240,6 +244,7 @@ fn static_scene(screen: &LessonScreen) -> Scene<'_> {
         scene.order = message_order(&screen.runner.facts());
     }
     if screen.awaits_action() {
+        scene.order = screen.selectable().map(|message| MessageId(message.id)).collect();
         scene.message = screen.selected_message().map(|message| message.id);
     }
     if screen.is_node_in_focus || (screen.awaits_action() && screen.has_node_actions()) {

@@ -36,6 +36,30 @@ fn a_text_about_an_absent_part_gets_a_warning_and_no_error() {
     }
 }
 
+/// The warnings about a question with these keys, which follows a page with `earlier_keys`.
+fn question_warnings(earlier_keys: &str, keys: &str) -> Vec<String> {
+    let source = format!(
+        "{}[[task]]\nid = 'ask'\nkind = 'predict'\n{keys}\ntext.en = 'Will it run?'\n\
+         [[task.beat]]\ndo = ['crash n1']\nsay.en = 'It stops.'\n\
+         [[task.option]]\nid = 'yes'\nholds = 'n1.up'\ntext.en = 'Yes.'\nwhy.en = 'It stops.'\n\
+         [[task.option]]\nid = 'no'\nholds = 'not n1.up'\ntext.en = 'No.'\n",
+        lesson(earlier_keys, "en", "Look.")
+    );
+    warnings(&source).into_iter().map(|(key, _)| key).collect()
+}
+
+#[test]
+fn a_question_that_lacks_earlier_labels_or_a_part_of_its_code_gets_a_warning() {
+    let label = "label = [{ nodes = ['n1'], text = { en = 'far away' } }]";
+    assert_eq!(question_warnings(label, ""), ["unshown.labels"]);
+    assert!(question_warnings(label, label).is_empty());
+
+    let crowded = "article = 'append-entries'\nshow = ['role', 'term', 'votes', 'log']\n\
+                   start = ['timeout n1', 'timeout n2', 'timeout n3']";
+    assert_eq!(question_warnings("", crowded), ["unshown.question"]);
+    assert!(question_warnings("", "article = 'append-entries'\nhide = ['cluster']").is_empty());
+}
+
 #[test]
 fn a_text_about_a_part_that_is_shown_gets_none() {
     for (keys, text) in [

@@ -131,7 +131,7 @@ pub fn labels(state: &State) -> Vec<String> {
     labels_in(state.language, menu(state))
 }
 
-fn labels_in(language: Language, menu: &Menu) -> Vec<String> {
+pub fn labels_in(language: Language, menu: &Menu) -> Vec<String> {
     menu.visible_items().iter().map(|item| language.catalog().format(&item.label)).collect()
 }
 

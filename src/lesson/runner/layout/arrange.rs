@@ -17,12 +17,24 @@ const NODE_COLUMNS: u16 = 16;
 /// The rows that an excerpt keeps before the boards get more than the state of their nodes.
 const MIN_EXCERPT_ROWS: u16 = 3;
 
+/// What a page does with its excerpt, which decides how much of it has to be seen.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum ExcerptUse {
+    /// A question depends on all but its comments.
+    AskedAbout,
+    /// It scrolls to the lines that ran.
+    Followed,
+    /// In an exercise, it gives way to the messages.
+    Background,
+}
+
 /// Everything that the picture of one task has to show.
 pub(super) struct Picture<'a> {
     pub language: Language,
     /// The board of the lesson's run, and that of its twin if it has one.
     pub boards: Vec<BoardSizes<'a>>,
     pub excerpt: Option<&'static Excerpt>,
+    pub excerpt_use: ExcerptUse,
 }
 
 impl Picture<'_> {
@@ -49,9 +61,12 @@ impl Picture<'_> {
 
         let Some(excerpt) = self.excerpt else { return needs };
         let excerpt_rows = excerpt.rows(self.language, columns).len() as u16 + 1;
-        // An excerpt can scroll.
+        let least_rows = match self.excerpt_use {
+            ExcerptUse::AskedAbout => excerpt.essential_rows(self.language, columns).len() as u16 + 1,
+            ExcerptUse::Followed | ExcerptUse::Background => excerpt_rows.min(MIN_EXCERPT_ROWS + 1),
+        };
         Needs {
-            messages: excerpt_rows.min(MIN_EXCERPT_ROWS + 1) + needs.messages,
+            messages: least_rows + needs.messages,
             parts: excerpt_rows + needs.messages,
             whole: excerpt_rows + needs.whole,
             ..needs
@@ -74,7 +89,12 @@ impl Picture<'_> {
         let with_messages =
             self.boards.iter().map(|board| board.needs(board_columns).messages).max().unwrap_or(0);
 
-        let wanted = room.saturating_sub(with_messages).max(MIN_EXCERPT_ROWS);
+        let beside_messages = room.saturating_sub(with_messages);
+        if self.excerpt_use == ExcerptUse::Background && beside_messages < MIN_EXCERPT_ROWS.min(full_rows) {
+            return 0;
+        }
+
+        let wanted = beside_messages.max(MIN_EXCERPT_ROWS);
         full_rows.min(wanted).min(room.saturating_sub(self.min_board_rows()))
     }
 

@@ -33,7 +33,7 @@ pub(crate) struct TextRows {
     pub total: usize,
     /// The most rows that must be seen together, such as a question with its options.
     pub unbroken: usize,
-    /// In an exercise, the rows without its conditions. For these, a long list of messages scrolls.
+    /// In an exercise, the rows of its whole text. For these, a long list of messages scrolls.
     pub instructions: usize,
     /// Whether the picture gives up all but its messages to keep the whole text on one page.
     pub prefers_one_page: bool,

@@ -30,23 +30,31 @@ impl Finder<'_> {
     }
 
     async fn try_remedies(&self, from: &dyn Simulation) -> Option<Vec<Event>> {
-        for remedy in self.remedies(&from.facts()) {
+        for remedy in self.remedies(from) {
+            let is_repair = remedy.iter().all(|event| matches!(event, Event::Restart(_) | Event::Heal(_)));
             let script: Vec<ScriptCommand> = remedy.into_iter().map(ScriptCommand::Event).collect();
             let trial = Trial::new(self.exercise, from).play(&script).await;
 
             let rest = match trial.outcome {
                 Outcome::Solved => Some(Vec::new()),
                 Outcome::Spoiled => None,
-                Outcome::Open => match self.try_suffixes(&*trial.sim).await {
-                    None => self.search_briefly(&*trial.sim, STATES_PER_REMEDY).await,
-                    adapted => adapted,
-                },
+                Outcome::Open => self.continue_after_remedy(&*trial.sim, is_repair).await,
             };
             if let Some(rest) = rest {
                 return Some([trial.events, rest].concat());
             }
         }
         None
+    }
+
+    async fn continue_after_remedy(&self, from: &dyn Simulation, is_repair: bool) -> Option<Vec<Event>> {
+        if let Some(way) = self.try_suffixes(from).await {
+            return Some(way);
+        }
+        if is_repair && let Some(way) = self.try_second_attempts(from).await {
+            return Some(way);
+        }
+        self.search_briefly(from, STATES_PER_REMEDY).await
     }
 
     async fn search_briefly(&self, from: &dyn Simulation, states: u64) -> Option<Vec<Event>> {
@@ -57,19 +65,21 @@ impl Finder<'_> {
     }
 
     /// The events of each remedy. The first ones repair the learner's crashes and cuts, and the others follow that repair.
-    fn remedies(&self, facts: &Facts) -> Vec<Vec<Event>> {
+    fn remedies(&self, from: &dyn Simulation) -> Vec<Vec<Event>> {
+        let facts = from.facts();
         let down_at_start = self.exercise.start.facts().down();
         let killed = facts.down().iter().filter(|node| !down_at_start.contains(*node));
-        let mut repair: Vec<Event> = killed.map(Event::Restart).collect();
+        let mut repair: Vec<Event> =
+            killed.map(Event::Restart).filter(|restart| !self.spoils(restart, from)).collect();
 
         // The task may rely on a partition, so the restarts are also tried alone.
         let mut remedies = vec![repair.clone()];
-        if facts.cuts.iter().any(|cut| !cut.is_empty()) {
+        if facts.cuts.iter().any(|cut| !cut.is_empty()) && !self.spoils(&Event::Heal(None), from) {
             repair.push(Event::Heal(None));
             remedies.push(repair.clone());
         }
 
-        for action in self.actions(facts) {
+        for action in self.actions(&facts) {
             let was_searched = action.iter().filter_map(key_verb).all(|verb| self.moves.has(verb));
             if !was_searched {
                 remedies.push([repair.clone(), action].concat());
@@ -82,6 +92,13 @@ impl Finder<'_> {
         remedies.retain(|remedy| !remedy.is_empty());
         remedies.dedup();
         remedies
+    }
+
+    /// Whether an event meets the `avoid` condition, as restarting a node does that has to stay down.
+    fn spoils(&self, event: &Event, from: &dyn Simulation) -> bool {
+        let mut trial = Trial::new(self.exercise, from);
+        trial.apply(event.clone(), from.time());
+        trial.outcome == Outcome::Spoiled
     }
 
     /// What the keys can do, the mildest first. An event that turns out to be impossible is skipped when it is played.

@@ -4,7 +4,7 @@
 //! message, such as a crash.
 
 use super::{WIDE, hint_label, why_label};
-use crate::model::{NodeId, UiText};
+use crate::model::{Event, NodeId, UiText};
 use crate::tui::action::{Binding, UiCommand};
 use crate::tui::app::State;
 use crate::tui::lab::keys::{ARROWS_AND_DIGITS, DIGITS, ExerciseKey, KeyAction, rows_of};
@@ -45,8 +45,11 @@ pub(super) fn resolve(state: &State, screen: &LessonScreen, key: KeyEvent) -> Op
         }
         ExerciseKey::Deliver if is_solved || is_reading => return None,
         ExerciseKey::Deliver => Ok((deliver_label(screen, state), UiCommand::Deliver)),
-        ExerciseKey::Phase | ExerciseKey::SelectMessage(_) if is_solved => refuse("lab.reached"),
-        ExerciseKey::Phase if screen.selected_message().is_none() => refuse("exercise.no-phase"),
+        ExerciseKey::Phase | ExerciseKey::Move | ExerciseKey::SelectMessage(_) if is_solved => {
+            refuse("lab.reached")
+        }
+        ExerciseKey::Phase if screen.deliverable().next().is_none() => refuse("exercise.no-phase"),
+        ExerciseKey::Phase if screen.message_to_deliver().is_none() => refuse("exercise.blocked"),
         ExerciseKey::Phase => allow("footer.phase", UiCommand::DeliverPhase),
         ExerciseKey::Move => make_move(screen, row),
 
@@ -86,7 +89,7 @@ fn select_node(screen: &LessonScreen, digit: KeyCode) -> Resolved {
 
 fn select_message(screen: &LessonScreen, by: isize) -> Resolved {
     let inspects_node = screen.is_inspecting && screen.is_node_in_focus;
-    match screen.deliverable().count() {
+    match screen.selectable().count() {
         0 => refuse("exercise.no-message"),
         1 if !inspects_node => refuse("exercise.one-message"),
         _ => allow("keys.message", UiCommand::MoveSelection(by)),
@@ -95,27 +98,16 @@ fn select_message(screen: &LessonScreen, by: isize) -> Resolved {
 
 /// Runs the verb of a row on the selected node or message.
 fn make_move(screen: &LessonScreen, row: &KeyAction) -> Resolved {
-    let node = screen.target_of(row.verb);
-    if screen.command_for(row.verb).is_some() {
-        let message = screen.selected_message().map(|message| format!("m{}", message.id));
-        let label = UiText::plain(row.action.label_key()).with("node", node).with("message", message);
-        return Ok((label, UiCommand::Do(row.verb)));
-    }
-
-    let is_up = screen.diagram.card(node).is_some_and(|card| card.up);
-    let reason = match row.verb {
-        "restart" => "notice.none-down",
-        "drop" => "exercise.no-message",
-        "cut" => "exercise.no-links",
-        "fire" if is_up => "notice.no-timer",
-        _ => "refusal.down",
+    let label = match screen.move_for(row.verb)? {
+        Event::Heal(_) => UiText::plain("keys.mend-all"),
+        _ => UiText::plain(row.action.label_key()).with("node", screen.target_of(row.verb)),
     };
-    Err(UiText::plain(reason).with("node", node))
+    Ok((label, UiCommand::Do(row.verb)))
 }
 
 /// The keys for the footer of an open exercise. Those that the solution needs come first.
 pub(super) fn footer_keys(screen: &LessonScreen, has_more_text: bool) -> Vec<&'static str> {
-    let has_choice = screen.deliverable().nth(1).is_some();
+    let has_choice = screen.selectable().nth(1).is_some();
     let both_selections = if has_choice { ARROWS_AND_DIGITS } else { DIGITS };
     if screen.is_inspecting {
         return vec!["i", both_selections, "space"];
@@ -125,7 +117,7 @@ pub(super) fn footer_keys(screen: &LessonScreen, has_more_text: bool) -> Vec<&'s
     }
 
     let mut keys: Vec<&str> = screen.needed_keys().collect();
-    let can_deliver = screen.selected_message().is_some();
+    let can_deliver = screen.message_to_deliver().is_some();
 
     // `space` scrolls or delivers. It comes first, unless the learner has to act on a node before delivering.
     if has_more_text || (can_deliver && !screen.starts_with_node_action()) {
@@ -148,7 +140,7 @@ pub(super) fn footer_keys(screen: &LessonScreen, has_more_text: bool) -> Vec<&'s
 /// The label for delivering the selected message. It includes the route and name only if there is room, since
 /// the diagram marks the message anyway.
 fn deliver_label(screen: &LessonScreen, state: &State) -> UiText {
-    let Some(message) = screen.selected_message() else { return UiText::plain("keys.nothing") };
+    let Some(message) = screen.message_to_deliver() else { return UiText::plain("keys.nothing") };
     let name = state.catalog().format(message.label()) + &screen.term_suffix(message, state.catalog());
     let (columns, _) = state.size;
     let wide_columns = if screen.has_node_actions() { WIDE + NODE_ACTION_COLUMNS } else { WIDE };

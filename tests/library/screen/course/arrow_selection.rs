@@ -28,7 +28,7 @@ fn selected(state: &State) -> u64 {
 }
 
 /// A cell of the last frame in which a click selects this message.
-fn cell_of(state: &State, message: u64) -> Option<(u16, u16)> {
+pub fn cell_of(state: &State, message: u64) -> Option<(u16, u16)> {
     let mut corners = state.hit_map.regions.iter().map(|(area, _)| (area.column, area.row));
     corners.find(|(column, row)| state.hit_map.at(*column, *row) == Some(&UiCommand::SelectMessage(message)))
 }
@@ -55,12 +55,17 @@ fn a_click_or_a_tap_selects_an_arrow_and_a_second_one_delivers_it() {
 }
 
 #[test]
-fn a_click_on_a_message_that_cannot_arrive_says_so() {
+fn a_message_that_cannot_arrive_can_be_selected_and_dropped_but_not_delivered() {
     let mut state = campaign();
     screen(&mut state, NORMAL);
     let blocked = page(&state).diagram.notes.iter().find(|message| !message.arrives).unwrap().id;
     click(&mut state, blocked);
+    assert_eq!(selected(&state), blocked);
+
+    click(&mut state, blocked);
     assert!(screen(&mut state, NORMAL).concat().contains("That message cannot arrive now."));
+    press(&mut state, "d");
+    assert!(page(&state).diagram.notes.iter().all(|message| message.id != blocked));
 }
 
 #[test]
@@ -94,7 +99,7 @@ fn the_selected_message_stays_in_view_on_the_smallest_screen() {
 
 /// Selects each message in turn. It must have an arrow, and no line in the text.
 fn assert_each_has_an_arrow(state: &mut State) {
-    for _ in 0..page(state).deliverable().count() {
+    for _ in 0..page(state).diagram.notes.len() {
         press(state, "↓");
         let seen = screen(state, state.size).join("\n");
         let in_words = page(state).selected_message().unwrap().description(state.catalog());

@@ -224,7 +224,12 @@ fn no_goal_is_ticked_by_a_forbidden_move_or_after_it() {
     for (id, task, keys, goals) in [
         ("raft-election", "step-down", "5 k", "○ n5 keeps running"),
         ("raft-election", "step-down", "5 k r", "○ n5 keeps running"),
-        ("raft-election-restriction", "anyway", "1 r k 2 t →*6 3 t → →", "○ n3 is the leader. ✗ n1"),
+        (
+            "raft-election-restriction",
+            "anyway",
+            "1 r k 2 t →*6 3 t → →",
+            "○ n3 is the leader. (does not count) ✗ n1",
+        ),
     ] {
         let mut state = open(id, task);
         assert!(loses(&mut state, keys));

@@ -113,7 +113,8 @@ fn go_astray(state: &mut State, seed: u64, length: usize) -> usize {
         if text.contains(OFFER) {
             losses += 1;
             assert!(!after(state, "u").contains(OFFER), "still lost after going back from: {text}");
-            assert_eq!(moves(state), before);
+            // An earlier move is blamed if only keys that the task does not offer could have made up for it.
+            assert!(moves(state) <= before);
         } else if moves(state) > before {
             let text = hint(state);
             assert!(text.contains(HINT), "neither a notice nor a way: {text}");
@@ -204,6 +205,21 @@ fn a_mistake_that_another_key_makes_up_for_is_no_loss() {
         assert!(!text.contains(OFFER), "{text}");
         follow_hints(&mut state);
     }
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_late_loss_is_blamed_on_the_move_after_which_only_other_keys_could_win() {
+    let lines = include_str!("../../../../lessons/paxos/paxos-adopt.toml").lines();
+    let with_all_keys: Vec<&str> = lines.filter(|line| !line.starts_with("allow =")).collect();
+    let lesson = Arc::new(Lesson::read(with_all_keys.join("\n").as_bytes()).unwrap());
+    let mut state = State { reduced_motion: true, ..home(Language::En) };
+    synod::tui::lesson::update::open(&mut state, lesson.clone(), lesson.task("ask-others")).unwrap();
+
+    // A timeout would still let n5 ask other acceptors.
+    assert!(!after(&mut state, "→ →").contains(OFFER));
+    let text = after(&mut state, "→");
+    assert!(text.contains(&format!("{PROVED}deliver “Promise")), "{text}");
 }
 
 #[test]

@@ -295,7 +295,7 @@ fn a_mystery_opens_no_lab_with_the_moves_that_its_exercise_asks_for() {
 #[test]
 fn a_proposal_that_is_shut_out_is_marked_as_rejected() {
     let mut state = crate::screen::course::lost_task::open("paxos-four-messages", "overtake");
-    press(&mut state, "↑ → →");
+    press(&mut state, "↑ → ↑ →");
     let rows = screen(&mut state, (120, 30));
     let proposal = rows.iter().find(|row| row.contains("Propose(1.n4, Momo)")).unwrap();
     assert_eq!(proposal.matches('✗').count(), 3, "{}", rows.join("\n"));

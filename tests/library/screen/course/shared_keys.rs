@@ -97,7 +97,7 @@ fn a_phase_is_the_same_as_its_deliveries_one_by_one() {
 
 #[test]
 fn a_phase_is_that_of_the_selected_message() {
-    let state = election("3 k 5 t space ↑ →");
+    let state = election("3 k 5 t space ↓ ↓ →");
     assert_eq!(moves(&state), 4);
     assert!(page(&state).deliverable().all(|message| message.from.number() == 5));
 }

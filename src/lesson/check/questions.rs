@@ -1,0 +1,44 @@
+//! Warns when a question may depend on something that is not on its screen.
+
+use crate::lesson::file::Fault;
+use crate::lesson::format::{Lesson, TaskKind};
+use crate::lesson::runner::Runner;
+use crate::model::{Facts, UiText};
+
+/// The default size of most terminals.
+const USUAL_SCREEN: (u16, u16) = (80, 24);
+
+/// The warnings about the task at whose first page the runner is.
+pub(super) fn warnings(runner: &mut Runner) -> Vec<Fault> {
+    let lesson = runner.lesson().clone();
+    let index = runner.position().task;
+    let task = &lesson.tasks[index];
+    if task.kind != TaskKind::Predict {
+        return Vec::new();
+    }
+
+    let mut warnings = Vec::new();
+    if runner.has_cluster() && drops_labels(&lesson, index, &runner.facts()) {
+        warnings.push(UiText::plain("unshown.labels"));
+    }
+
+    let own_language = runner.language;
+    for &language in &lesson.languages {
+        runner.language = language;
+        if !runner.fits_on(USUAL_SCREEN) {
+            warnings.push(UiText::plain("unshown.question").with("language", language.code().to_string()));
+        }
+    }
+    runner.language = own_language;
+
+    warnings.into_iter().map(|warning| lesson.file.say(&task.id.span(), warning)).collect()
+}
+
+/// Whether the task before this one has labels of its own, and this one shows the same state without any.
+fn drops_labels(lesson: &Lesson, task: usize, facts: &Facts) -> bool {
+    let has_labels = |task| {
+        let mut labels = lesson.extras(task).into_iter().flat_map(|extras| &extras.picture.labels);
+        labels.any(|label| label.text_in(facts).is_some())
+    };
+    task.checked_sub(1).is_some_and(has_labels) && !has_labels(task) && lesson.task_start(task).is_empty()
+}

@@ -1,0 +1,151 @@
+//! Looks for a way by applying the author's idea again, after its first chance has passed.
+//!
+//! A second attempt may need a *prelude*, such as a new heartbeat or election, and other nodes may have to play the parts.
+//! It ignores the messages that the first attempt has left in flight. Such a way is usually too long for a search.
+
+use super::{Finder, Outcome, Trial};
+use crate::lesson::way::moves::request_value;
+use crate::model::{AnyInFlight, Event, MessageId, NodeId};
+use crate::sim::Simulation;
+use crate::sim::script::ScriptCommand;
+use crate::sim::tasks::pause;
+
+/// The events of all attempts together.
+const MAX_EVENTS: usize = 2_500;
+
+/// An event of the author's solution, in a form that fits other runs.
+enum PlannedMove {
+    /// Delivers the message on this route that has `newer` others behind it.
+    Deliver {
+        route: Route,
+        newer: usize,
+    },
+    Act(Event),
+}
+
+#[derive(Clone, Copy, PartialEq)]
+struct Route {
+    from: NodeId,
+    to: NodeId,
+    kind: &'static str,
+}
+
+impl Route {
+    fn of(flight: &AnyInFlight) -> Route {
+        let message = flight.message();
+        Route { from: message.from(), to: message.to(), kind: message.kind().script_name() }
+    }
+
+    /// The messages in flight on this route, the newest first.
+    fn messages(self, flights: &[AnyInFlight]) -> Vec<MessageId> {
+        let on_route = flights.iter().rev().filter(|flight| Route::of(flight) == self);
+        on_route.map(|flight| flight.message().id()).collect()
+    }
+}
+
+impl Finder<'_> {
+    pub(super) async fn try_second_attempts(&self, from: &dyn Simulation) -> Option<Vec<Event>> {
+        let plan = self.plan();
+        let casts = casts(&Vec::from_iter(from.config().all()));
+        let mut events_played = 0;
+
+        for prelude in self.preludes(from) {
+            let prepared = Trial::new(self.exercise, from).play(&prelude).await;
+            if prepared.outcome == Outcome::Solved {
+                return prepared.way();
+            }
+
+            for cast in casts.iter().filter(|_| prepared.outcome == Outcome::Open) {
+                let attempt = self.attempt(&plan, cast, &*prepared.sim).await;
+                if attempt.outcome == Outcome::Solved {
+                    return Some([prepared.events.clone(), attempt.events].concat());
+                }
+
+                events_played += attempt.events.len();
+                if events_played > MAX_EVENTS {
+                    return None;
+                }
+            }
+        }
+        None
+    }
+
+    /// The author's solution, without its drops.
+    fn plan(&self) -> Vec<PlannedMove> {
+        let mut sim = self.exercise.start.fork();
+        let mut plan = Vec::new();
+        for event in &self.exercise.solution {
+            match event {
+                Event::Deliver(id) => plan.extend(planned_delivery(*id, &sim.flights())),
+                _ if event.message().is_some() => {}
+                _ => plan.push(PlannedMove::Act(event.clone())),
+            }
+            if sim.apply(event, sim.time()).is_err() {
+                break;
+            }
+        }
+        plan
+    }
+
+    /// Nothing, or one action, each with and without the deliveries that follow.
+    fn preludes(&self, from: &dyn Simulation) -> Vec<Vec<ScriptCommand>> {
+        let mut preludes = vec![Vec::new(), vec![ScriptCommand::Settle]];
+        for action in self.offered_actions(from).into_iter().filter(|action| action.message().is_none()) {
+            let action = ScriptCommand::Event(action);
+            preludes.push(vec![action.clone()]);
+            preludes.push(vec![action, ScriptCommand::Settle]);
+        }
+        preludes
+    }
+
+    /// Plays the plan with `cast[i]` in place of the node with the index `i`, and skips the moves that are impossible.
+    async fn attempt(&self, plan: &[PlannedMove], cast: &[NodeId], from: &dyn Simulation) -> Trial<'_> {
+        let mut trial = Trial::new(self.exercise, from);
+        for planned in plan {
+            if let Some(event) = self.event_for(planned, cast, &*trial.sim) {
+                trial.apply(event, trial.sim.time());
+            }
+            pause().await;
+        }
+        trial
+    }
+
+    fn event_for(&self, planned: &PlannedMove, cast: &[NodeId], sim: &dyn Simulation) -> Option<Event> {
+        let actor = |node: &NodeId| cast[node.index()];
+        Some(match planned {
+            PlannedMove::Deliver { route, newer } => {
+                let route = Route { from: actor(&route.from), to: actor(&route.to), ..*route };
+                let messages = route.messages(&sim.flights());
+                Event::Deliver(*messages.get(*newer).or(messages.last())?)
+            }
+            PlannedMove::Act(Event::Crash(node)) => Event::Crash(actor(node)),
+            PlannedMove::Act(Event::Restart(node)) => Event::Restart(actor(node)),
+            PlannedMove::Act(Event::Fire(node, timer, choice)) => Event::Fire(actor(node), timer, *choice),
+            PlannedMove::Act(Event::Request(node, _)) => Event::Request(
+                actor(node),
+                request_value(&self.exercise.lesson, self.exercise.task(), actor(node)),
+            ),
+            PlannedMove::Act(other) => other.clone(),
+        })
+    }
+}
+
+fn planned_delivery(id: MessageId, flights: &[AnyInFlight]) -> Option<PlannedMove> {
+    let route = Route::of(flights.iter().find(|flight| flight.message().id() == id)?);
+    let newer = route.messages(flights).iter().position(|other| *other == id)?;
+    Some(PlannedMove::Deliver { route, newer })
+}
+
+/// The nodes in each rotation, and with each pair swapped. For three nodes, that is every order.
+fn casts(nodes: &[NodeId]) -> Vec<Vec<NodeId>> {
+    let mut casts = Vec::new();
+    for first in 0..nodes.len() {
+        casts.push([&nodes[first..], &nodes[..first]].concat());
+        for second in 0..first {
+            let mut swapped = nodes.to_vec();
+            swapped.swap(first, second);
+            casts.push(swapped);
+        }
+    }
+    casts
+}

@@ -1,0 +1,133 @@
+//! Ways of playing that once broke a rule.
+
+use super::player::Player;
+use synod::i18n::Language;
+use synod::lesson::lesson;
+
+/// Presses keys at `lesson/task`.
+fn after(place: &str, keys: &str) -> Player {
+    let (id, task) = place.split_once('/').unwrap();
+    let mut player = Player::open(id, lesson(id).unwrap().task(task).unwrap_or(0), Language::En);
+    player.press(keys);
+    player
+}
+
+#[track_caller]
+fn assert_fair(player: &Player) {
+    let findings: Vec<&str> = player.outcome.findings.values().map(String::as_str).collect();
+    assert!(findings.is_empty(), "{}", findings.join("\n"));
+}
+
+/// Presses keys, and then wins by the hints.
+#[track_caller]
+fn finish(place: &str, keys: &str) -> Player {
+    let mut player = after(place, keys);
+    player.finish_exercise();
+    assert_fair(&player);
+    player
+}
+
+#[test]
+fn the_arrow_delivers_no_message_of_another_sender() {
+    assert!(!finish("one-server/you-decide", "↓*3 →").outcome.has_lost);
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn the_arrow_leaves_older_heartbeats_in_flight() {
+    for place in ["mystery-b/again", "golf-kept/goal"] {
+        let player = after(place, "c →");
+        assert_fair(&player);
+        assert_eq!(player.moves().len(), 3, "{}", player.screen);
+    }
+}
+
+#[test]
+fn a_second_arrow_delivers_the_replies() {
+    let player = after("raft-election/step-down", "↓*4 → →");
+    assert_fair(&player);
+    assert!(player.page().is_reached(), "{}", player.screen);
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn keys_and_hints_work_beside_cut_links() {
+    finish("raft-one-way/keep", "3 x x d");
+    finish("all-or-nothing/worst-moment", "→ → x k d");
+    finish("one-decides/cable", "1 x");
+}
+
+#[test]
+fn a_timeout_that_names_a_leader_needs_no_typing() {
+    assert_fair(&after("broken-random-leader/prevent", "t"));
+}
+
+#[test]
+fn a_written_hint_says_to_go_back_while_the_run_is_past_it() {
+    let mut player = after("one-decides/thief", "space H H");
+    assert!(player.screen.contains("Go back first to follow this hint. Kill"), "{}", player.screen);
+    player.press("u k");
+    assert!(player.shows("Kill n1") && !player.says("way.hint-passed"), "{}", player.screen);
+}
+
+#[test]
+fn goals_stay_below_many_messages() {
+    assert_fair(&after("golf-vanished/goal", "c 2 t ↓ space ↓ space c space"));
+}
+
+#[test]
+fn a_question_shows_all_of_its_code() {
+    let mut player = after("broken-request-vote/", "");
+    while !player.page().is_question() {
+        player.press("space");
+    }
+    player.press("1");
+    assert_fair(&player);
+    assert!(player.shows("return True"), "{}", player.screen);
+}
+
+#[test]
+fn the_lesson_says_when_it_leaves_the_learners_run() {
+    assert!(finish("paxos-learn/riddle", "→ 2 k").says("exercise.continues"));
+}
+
+#[test]
+fn a_loss_is_blamed_on_the_promise_and_not_on_its_consequences() {
+    let player = after("paxos-adopt/ask-others", "→*3");
+    assert!(player.shows("The mistake was to deliver “Promise"), "{}", player.screen);
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_win_follows_from_before_the_blamed_move() {
+    assert!(finish("paxos-adopt/ask-others", "→*3").outcome.has_lost);
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_long_way_with_the_lessons_own_request_is_found() {
+    assert!(!finish("raft-retry/twice", "t").outcome.has_lost);
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_missed_chance_is_no_loss_if_the_same_idea_works_again() {
+    for (place, keys) in
+        [("mystery-a/again", "3 t → →"), ("mystery-b/again", "→"), ("mystery-c/again", "3 t")]
+    {
+        assert!(!finish(place, keys).outcome.has_lost, "{place}");
+    }
+}
+
+#[test]
+fn a_stray_move_after_the_win_unticks_no_goal() {
+    let player = after("one-decides/cable", "3 x t x k");
+    assert!(player.page().is_reached() && !player.shows("○ The network"), "{}", player.screen);
+    assert_eq!(player.moves().len(), 2);
+}
+
+#[test]
+fn a_goal_that_came_true_too_late_says_that_it_does_not_count() {
+    let player = after("kill-a-leader/successor", "5 t → →");
+    assert!(player.shows("○ n5 is the leader. (does not count)"), "{}", player.screen);
+}

@@ -1,0 +1,103 @@
+//! Reads the hints of an exercise, and does what they say.
+
+use super::player::{Player, has_words_of, squeezed};
+use super::rule::Rule;
+use synod::lesson::markup::plain;
+use synod::lesson::sheet::Tone;
+use synod::model::Event;
+use synod::tui::lesson::update::refresh;
+
+/// The phrase for each move, and the key that makes it.
+const KEYS: [(&str, &str); 10] = [
+    ("way.drop", "d"),
+    ("way.deliver-own", "space"),
+    ("way.deliver", "space"),
+    ("way.request", "c"),
+    ("way.heartbeat", "t"),
+    ("way.time-out", "t"),
+    ("way.crash", "k"),
+    ("way.restart", "r"),
+    ("way.isolate", "x"),
+    ("way.heal", "x"),
+];
+const MAX_HINTS: usize = 80;
+
+fn hint(player: &Player) -> Option<String> {
+    let item = player.page().runner.items().into_iter().find(|item| item.tone == Tone::Hint)?;
+    Some(plain(&item.blocks).concat())
+}
+
+pub fn check_written(player: &mut Player) {
+    if !player.page().awaits_action() || hint(player).is_none() {
+        return;
+    }
+    let goes_back = player.says("way.hint-passed");
+    player.require(Rule::WrittenHint, goes_back || !player.is_lost(), "the run has passed the hint");
+    player.require(Rule::WrittenHint, !goes_back || player.page().has_acted(), "there is no way back");
+}
+
+/// Wins by the computed hints. Before the first move there are none, so that move is the author's.
+pub fn follow(player: &mut Player) {
+    if !player.page().has_acted() {
+        let first = player.page().runner.task().lines().next().unwrap().line.to_string();
+        player.outcome.has_followed_hints = true;
+        type_command(player, &first);
+    }
+
+    for _ in 0..MAX_HINTS {
+        if player.page().is_reached() {
+            return;
+        }
+        player.outcome.has_followed_hints = true;
+        while player.page().runner.has_hint() {
+            player.press("H");
+        }
+
+        let hint = hint(player).unwrap_or_default();
+        if player.is_lost() || !player.shows(&hint) || !obey(player, &hint) {
+            return player.require(Rule::ComputedHint, false, &format!("a dead end at the hint {hint:?}"));
+        }
+    }
+    player.require(Rule::ComputedHint, false, "the hints lead nowhere");
+}
+
+fn type_command(player: &mut Player, command: &str) {
+    let page = player.state.screens.lesson_mut().unwrap();
+    page.runner.act(command, &mut |_| {}).unwrap();
+    refresh(page);
+    player.look();
+}
+
+/// Presses the one key that a hint stands for. Returns whether that made the move which the hint names.
+fn obey(player: &mut Player, hint: &str) -> bool {
+    if player.says("way.command-in-lab") {
+        type_command(player, hint.split('`').nth(1).unwrap().trim_start_matches(':'));
+        return true;
+    }
+
+    let catalog = player.state.catalog();
+    let Some((phrase, key)) = KEYS.into_iter().find(|(phrase, _)| has_words_of(catalog.get(phrase), hint))
+    else {
+        return false;
+    };
+    let selected = player.page().selected_message().cloned();
+    let moves = player.moves().len();
+    player.press(key);
+
+    let values = match (&player.moves()[moves..], selected) {
+        ([Event::Deliver(_) | Event::Drop(_)], Some(message)) => {
+            let label = catalog.format(&message.word);
+            vec![("message", label.into()), ("from", message.from.into()), ("node", message.to.into())]
+        }
+        ([Event::Crash(node) | Event::Restart(node) | Event::Fire(node, ..)], _) => {
+            vec![("node", (*node).into())]
+        }
+        ([Event::Partition(groups)], _) if phrase == "way.isolate" => {
+            vec![("node", groups.0[0].iter().next().into())]
+        }
+        ([Event::Request(node, _)], _) => return hint.contains(node.name()),
+        ([Event::Heal(None)], _) => return phrase == "way.heal",
+        _ => return false,
+    };
+    squeezed(hint).contains(&squeezed(&catalog.fill(phrase, &values)))
+}

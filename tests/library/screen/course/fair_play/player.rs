@@ -1,0 +1,216 @@
+//! Presses keys in a lesson, and notes each rule that a key or a screen breaks.
+
+use super::rule::Rule;
+use super::{hints, keys, visible};
+use crate::screen::course::lesson::{NORMAL, learn, screen};
+use crate::screen::course::lost_task::{moves, page};
+use crate::screen::course::true_labels;
+use crate::screen::driver::{Input, key, labels_in, menu, parse, send};
+use std::collections::BTreeMap;
+use std::time::Duration;
+use synod::diagram::Diagram;
+use synod::i18n::Language;
+use synod::model::Event;
+use synod::tui::app::{State, update};
+use synod::tui::lab::mission::Stage;
+use synod::tui::lesson::LessonScreen;
+use synod::tui::lesson::update::wake_in;
+
+#[derive(Default)]
+pub struct Outcome {
+    /// The lesson and the task at which the run began.
+    pub place: String,
+    pub is_won: bool,
+    pub has_lost: bool,
+    pub has_followed_hints: bool,
+    /// The first finding for each rule, with its keys and its screen.
+    pub findings: BTreeMap<Rule, String>,
+}
+
+pub struct Player {
+    pub state: State,
+    pub screen: String,
+    pub outcome: Outcome,
+    pressed: Vec<String>,
+}
+
+/// A text without the blanks and bars that wrapping adds, and without the backticks around keys.
+pub fn squeezed(text: &str) -> String {
+    text.chars().filter(|ch| !ch.is_whitespace() && !"┃`".contains(*ch)).collect()
+}
+
+/// Whether a text has the fixed words of a catalog message, in their order.
+pub fn has_words_of(template: &str, text: &str) -> bool {
+    let text = squeezed(text);
+    let mut rest = Some(text.as_str());
+    for part in template.split("}}") {
+        let words = squeezed(part.split("{{").next().unwrap());
+        rest = rest.and_then(|rest| Some(rest.split_once(&words)?.1));
+    }
+    rest.is_some()
+}
+
+impl Player {
+    pub fn open(id: &str, task: usize, language: Language) -> Player {
+        let state = learn(id, task, "", language);
+        let place = format!("{id}/{}", page(&state).runner.task().id.get_ref());
+        let outcome = Outcome { place, ..Outcome::default() };
+
+        let mut player = Player { state, screen: String::new(), outcome, pressed: Vec::new() };
+        player.look();
+        player
+    }
+
+    pub fn page(&self) -> &LessonScreen {
+        page(&self.state)
+    }
+
+    pub fn stage(&self) -> Option<Stage> {
+        Some(self.state.screens.lab()?.mode.mission()?.stage)
+    }
+
+    /// The learner's moves in the current task.
+    pub fn moves(&self) -> Vec<Event> {
+        let history = self.page().runner.turn().unwrap().run.history();
+        let path = history.path(history.cursor());
+        let own = &path[path.len() - moves(&self.state) as usize..];
+        own.iter().map(|id| history.moment(*id).unwrap().event.clone()).collect()
+    }
+
+    pub fn shows(&self, text: &str) -> bool {
+        squeezed(&self.screen).contains(&squeezed(text))
+    }
+
+    /// Whether the screen has the catalog message with this key.
+    pub fn says(&self, key: &str) -> bool {
+        let catalog = self.state.catalog();
+        catalog.has(key) && has_words_of(catalog.get(key), &self.screen)
+    }
+
+    pub fn is_lost(&self) -> bool {
+        self.says("way.lost") || self.says("way.none-found")
+    }
+
+    pub fn require(&mut self, rule: Rule, holds: bool, fault: &str) {
+        if !holds {
+            let keys = self.pressed.join(" ");
+            let finding = format!("{rule:?}: {} `{keys}`: {fault}\n{}", self.outcome.place, self.screen);
+            self.outcome.findings.entry(rule).or_insert(finding);
+        }
+    }
+
+    pub fn press(&mut self, keys: &str) {
+        self.pressed.push(keys.into());
+        for input in parse(keys) {
+            self.send(input);
+        }
+    }
+
+    /// Presses keys in a mission. A menu that lacks the wanted item is closed.
+    pub fn press_until_solved(&mut self, keys: &str) {
+        self.pressed.push(keys.into());
+        for input in parse(keys) {
+            match input {
+                _ if self.page().is_reached() => return,
+                Input::MenuItem(label) if !self.has_menu_item(label) => {
+                    self.send(Input::Key(key("esc").unwrap()))
+                }
+                _ => self.send(input),
+            }
+        }
+    }
+
+    fn has_menu_item(&self, label: &str) -> bool {
+        labels_in(Language::En, menu(&self.state)).iter().any(|item| item.contains(label))
+    }
+
+    fn send(&mut self, input: Input<'_>) {
+        let before = keys::Before::of(self, input);
+        send(&mut self.state, input);
+        self.look();
+        if let Some(before) = before {
+            before.check(self);
+        }
+    }
+
+    /// Waits for the verdict on the last move, and checks the screen.
+    pub fn look(&mut self) {
+        while self.page().awaits_action() && wake_in(self.page()).is_some() {
+            update::tick(&mut self.state, Duration::ZERO);
+        }
+        self.screen = screen(&mut self.state, NORMAL).join("\n");
+        for (name, check) in true_labels::CHECKS {
+            if let Some(fault) = check(&self.state, &self.screen) {
+                self.require(Rule::Labels, false, &format!("{name}: {fault}"));
+            }
+        }
+        visible::check(self);
+        hints::check_written(self);
+    }
+
+    /// Goes back if the exercise is lost, wins it, and reads on.
+    pub fn finish_exercise(&mut self) {
+        if self.is_lost() {
+            self.win_from_before_blamed_move();
+        } else {
+            hints::follow(self);
+        }
+
+        if self.page().is_reached() {
+            self.outcome.is_won = true;
+            self.read_on();
+        }
+    }
+
+    fn win_from_before_blamed_move(&mut self) {
+        self.outcome.has_lost = true;
+        if self.page().runner.has_hint() {
+            self.press("H");
+        }
+        self.press("←");
+        let kept_moves = self.moves().len();
+        hints::follow(self);
+        self.require(Rule::Blame, self.page().is_reached(), "no win from before the blamed move");
+
+        let mut solution = self.page().runner.task().lines().map(|command| command.line.to_string());
+        let offers_only_deliveries = solution.all(|line| line.starts_with("deliver") || line == "settle");
+        drop(solution);
+        let starts_round = |event: &Event| matches!(event, Event::Fire(..) | Event::Request(..));
+        let needs_new_round = self.moves()[kept_moves..].iter().any(starts_round);
+        self.require(Rule::Blame, !(offers_only_deliveries && needs_new_round), "an earlier move lost");
+    }
+
+    pub fn undo_missed_goal(&mut self) {
+        if self.stage() == Some(Stage::Missed) {
+            self.outcome.has_lost = true;
+            self.press("u");
+            self.require(Rule::Blame, self.stage() != Some(Stage::Missed), "the goal is still missed");
+        }
+    }
+
+    /// Turns from a solved task to the next page with a picture, and compares that with the last one that was seen.
+    pub fn read_on(&mut self) {
+        let task = self.page().runner.position().task;
+        let mut seen = self.page().runner.facts();
+        while !self.page().is_last() && self.page().runner.position().task == task {
+            seen = self.page().runner.facts();
+            self.press("pgdn");
+        }
+        while !self.page().is_last() && self.page().cached_layout.as_ref().unwrap().layout.stages.is_empty() {
+            self.press("pgdn");
+        }
+
+        let page = self.page();
+        let solution = page.runner.playthrough().scenes[task].end();
+        let path = page.runner.playthrough().run.history().path(page.runner.checkpoint().moment);
+        let continues = !page.is_last() && path.contains(&solution.moment);
+        let nodes = |facts| -> Vec<_> {
+            let cards = Diagram::of(facts, &page.show).cards.into_iter();
+            cards.map(|card| (card.role_key(), card.lines, card.row)).collect()
+        };
+
+        let is_due = continues && nodes(&seen) != nodes(&solution.facts);
+        let fault = if is_due { "the nodes change in silence" } else { "there is nothing to announce" };
+        self.require(Rule::Continuation, self.says("exercise.continues") == is_due, fault);
+    }
+}

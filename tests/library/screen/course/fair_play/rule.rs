@@ -1,0 +1,36 @@
+//! What holds in every lesson, however it is played.
+
+use crate::common::seeds::Kind;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Rule {
+    /// In an exercise, `→` delivers one broadcast or the replies to one, and then selects what that caused.
+    Broadcast,
+    /// A key that the footer or the help offers works, and does what its label says.
+    Key,
+    /// A computed hint works now, and such hints lead to a win.
+    ComputedHint,
+    /// A written hint says to go back first if the exercise is lost, and never before the first move.
+    WrittenHint,
+    /// The selected message is on the screen, `↓` reaches every other, and a blocked one is the default only if all are.
+    Selection,
+    /// The goals of an exercise, or the current goal of a mission, are on the screen.
+    Goals,
+    /// A question is on the screen together with its answers, its code and the labels of the page before.
+    Question,
+    /// A lesson says that it continues from its own solution exactly if a node then looks different.
+    Continuation,
+    /// The task can be won from before the move that is blamed for its loss, with the moves that it offers.
+    Blame,
+    /// The marks of promises, the labels and the notes agree with the run; see `true_labels.rs`.
+    Labels,
+}
+
+impl Rule {
+    pub fn kind(self) -> Kind {
+        match self {
+            Rule::Selection | Rule::Goals | Rule::Question => Kind::Untidy,
+            _ => Kind::False,
+        }
+    }
+}

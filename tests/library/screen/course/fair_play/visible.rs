@@ -1,0 +1,81 @@
+//! What has to be on the screen.
+
+use super::player::Player;
+use super::rule::Rule;
+use crate::screen::course::arrow_selection::cell_of;
+use crate::screen::course::lesson::NORMAL;
+use crate::screen::driver::press_without_frames;
+use std::collections::BTreeSet;
+use synod::lesson::Page;
+use synod::lesson::markup::plain;
+use synod::tui::lab::mission::Stage;
+
+pub fn check(player: &mut Player) {
+    let page = player.page();
+    if player.state.screens.lab().is_some() {
+        check_mission(player);
+    } else if page.is_question() && player.state.hit_map.text_rows.1 == 0 {
+        check_question(player);
+    } else if page.page() == Page::Turn && !page.runner.is_mission() {
+        check_goals(player);
+        check_selection(player);
+    }
+}
+
+fn check_mission(player: &mut Player) {
+    if player.stage() != Some(Stage::Open) || player.state.screens.overlay().is_some() {
+        return;
+    }
+    // A run may head for a later ending first, so the current goal need not be the first open one.
+    let goals = player.page().runner.aims();
+    let is_shown = goals.iter().any(|(goal, is_reached)| !is_reached && player.shows(&plain(goal).concat()));
+    player.require(Rule::Goals, is_shown, "the mission's goal is missing");
+}
+
+fn check_goals(player: &mut Player) {
+    for (goal, _) in player.page().runner.aims() {
+        player.require(Rule::Goals, player.shows(&plain(&goal).concat()), "a goal is missing");
+    }
+}
+
+fn check_question(player: &mut Player) {
+    let runner = &player.page().runner;
+    let mut parts: Vec<String> = runner.options().iter().flat_map(|option| plain(option)).collect();
+    // A row of a table or a timeline is known by its first cell.
+    let text = plain(&runner.fill(&runner.task().text, &runner.facts()));
+    parts.extend(text.iter().filter_map(|row| row.split(" | ").next()).map(String::from));
+
+    let has_picture = !player.page().cached_layout.as_ref().unwrap().layout.stages.is_empty();
+    if let Some(quote) = runner.lesson().quote(runner.position().task).filter(|_| has_picture) {
+        let rows = quote.excerpt.rows(runner.language, NORMAL.0).into_iter().map(|(_, row)| row);
+        parts.extend(rows.filter(|row| !row.trim_start().starts_with('#')));
+    }
+    for part in parts {
+        player.require(Rule::Question, player.shows(&part), &format!("{part:?} is missing"));
+    }
+}
+
+fn check_selection(player: &mut Player) {
+    let page = player.page();
+    if !page.awaits_action() {
+        return;
+    }
+    let in_flight: BTreeSet<u64> = page.diagram.notes.iter().map(|message| message.id).collect();
+    let chosen = page.message;
+
+    if let Some(selected) = page.selected_message() {
+        let is_sensible =
+            selected.arrives || chosen == Some(selected.id) || page.deliverable().next().is_none();
+        let is_drawn = cell_of(&player.state, selected.id).is_some();
+        player.require(Rule::Selection, is_sensible, "a blocked message is the default");
+        player.require(Rule::Selection, is_drawn, "the selected message has no arrow");
+    }
+
+    let mut reached = BTreeSet::new();
+    for _ in &in_flight {
+        press_without_frames(&mut player.state, "↓");
+        reached.extend(player.page().selected_message().map(|message| message.id));
+    }
+    player.state.screens.lesson_mut().unwrap().message = chosen;
+    player.require(Rule::Selection, reached == in_flight, "↓ misses a message");
+}
