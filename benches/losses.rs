@@ -1,0 +1,140 @@
+//! How soon a lost exercise says so, in the build of `cargo run`: `cargo bench --profile dev --bench losses`.
+//!
+//! Seeded keys play each built-in exercise until it is won or lost. The search runs on this thread, and is timed from
+//! the key to the notice, and on to the blamed move. An argument selects the lessons whose id contains it. The yardstick
+//! is the model checker on a new Raft cluster. Nothing here passes or fails.
+
+#![allow(
+    clippy::unwrap_used,
+    clippy::print_stdout,
+    missing_docs,
+    reason = "a benchmark prints its results and may panic"
+)]
+
+#[allow(dead_code, reason = "the tests use the rest")]
+#[path = "../tests/common/random.rs"]
+mod random;
+
+use random::Numbers;
+use ratatui::crossterm::event::KeyCode;
+use std::sync::{Arc, LazyLock};
+use std::time::{Duration, Instant};
+use synod::i18n::Language;
+use synod::lesson::format::TaskKind;
+use synod::lesson::sheet::Tone;
+use synod::lesson::{Lesson, library};
+use synod::search::{Bounds, Search, default_bounds_from};
+use synod::session::Session;
+use synod::storage::settings::Settings;
+use synod::tui::app::{State, update};
+use synod::tui::lesson::{self, LessonScreen};
+use synod::tui::theme::{Depth, Theme, ThemeName};
+
+const GOAL: Duration = Duration::from_secs(3);
+const RUNS: u64 = 3;
+const MOVES_PER_RUN: usize = 8;
+const YARDSTICK_STATES: u64 = 20_000;
+
+struct Loss {
+    announced: Duration,
+    blamed: Duration,
+    keys: String,
+}
+
+fn main() {
+    synod::tui::make_deterministic();
+    let only = std::env::args().skip(1).find(|argument| !argument.starts_with('-')).unwrap_or_default();
+    println!("yardstick: {YARDSTICK_STATES} states in {:.2?}", yardstick());
+
+    let mut losses = Vec::new();
+    for card in library().iter().filter(|card| card.id.contains(&only)) {
+        let lesson = card.lesson();
+        for (index, task) in lesson.tasks.iter().enumerate() {
+            if task.kind != TaskKind::Act || lesson.is_mission(index) {
+                continue;
+            }
+            for loss in (0..RUNS).filter_map(|seed| play(&lesson, index, seed)) {
+                let Loss { announced, blamed, keys } = &loss;
+                println!("{announced:>9.2?} {blamed:>9.2?}  {}/{}:{keys}", card.id, task.id.get_ref());
+                losses.push(loss);
+            }
+        }
+    }
+
+    report("announced", losses.iter().map(|loss| loss.announced).collect());
+    report("blamed", losses.iter().map(|loss| loss.blamed).collect());
+}
+
+fn report(name: &str, mut times: Vec<Duration>) {
+    times.sort();
+    let Some(longest) = times.last() else { return };
+    let median = times[times.len() / 2];
+    let slow = times.iter().filter(|time| **time > GOAL).count();
+    println!("{name}: median {median:.2?}, longest {longest:.2?}, {slow} of {} above {GOAL:?}", times.len());
+}
+
+/// The processor time of this thread on Linux, and the elapsed time elsewhere.
+fn clock() -> Duration {
+    static START: LazyLock<Instant> = LazyLock::new(Instant::now);
+    let statistics = std::fs::read_to_string("/proc/thread-self/schedstat").unwrap_or_default();
+    let nanoseconds = statistics.split(' ').next().and_then(|number| number.parse().ok());
+    nanoseconds.map_or_else(|| START.elapsed(), Duration::from_nanos)
+}
+
+fn yardstick() -> Duration {
+    let (run, _) = Session::from_script("cluster raft nodes=3").unwrap();
+    let bounds = Bounds { states: Some(YARDSTICK_STATES), ..default_bounds_from(run.present()) };
+
+    let start = clock();
+    let mut search = Search::new(run.present(), "n1.current_term > 99", &bounds, 1).unwrap();
+    while search.advance(YARDSTICK_STATES).unwrap().end.is_none() {}
+    clock() - start
+}
+
+fn page(state: &State) -> &LessonScreen {
+    state.screens.lesson().unwrap()
+}
+
+fn play(lesson: &Arc<Lesson>, task: usize, seed: u64) -> Option<Loss> {
+    let mut state =
+        State::new(Theme::new(ThemeName::Dark, Depth::True, false), Language::En, Settings::default());
+    lesson::update::open(&mut state, lesson.clone(), Some(task)).unwrap();
+
+    let mut random = Numbers(seed);
+    let mut keys = String::new();
+    for _ in 0..MOVES_PER_RUN {
+        let start = clock();
+        for key in random_move(page(&state), &mut random) {
+            keys += &format!(" {key}");
+            update::key(&mut state, key.into());
+        }
+        if page(&state).is_reached() {
+            return None;
+        }
+        if let Some(announced) = wait_for_loss(&mut state) {
+            return Some(Loss { announced: announced - start, blamed: clock() - start, keys });
+        }
+    }
+    None
+}
+
+fn random_move(page: &LessonScreen, random: &mut Numbers) -> Vec<KeyCode> {
+    let node = KeyCode::Char(char::from(b'0' + random.one_of(&page.diagram.cards).id.number()));
+    match random.below(5) {
+        0 | 1 => vec![KeyCode::Right],
+        2 => vec![KeyCode::Down, KeyCode::Char(' ')],
+        _ => vec![node, KeyCode::Char(random.one_of(&['t', 't', 'c', 'k', 'd']))],
+    }
+}
+
+/// Lets the search finish. Returns the time at which the page first had a notice of a loss, if it has one.
+fn wait_for_loss(state: &mut State) -> Option<Duration> {
+    let mut announced = None;
+    while lesson::update::wake_in(page(state)).is_some() {
+        let has_changed = update::tick(state, Duration::ZERO);
+        if has_changed && page(state).runner.items().iter().any(|item| item.tone == Tone::Keep) {
+            announced.get_or_insert_with(clock);
+        }
+    }
+    announced
+}
