@@ -5,7 +5,7 @@
 //! bugs can be enabled at once. If two of them affect the same decision, the one that a handler tests first wins. Most
 //! bugs of extensions are single branches in the extension's own file.
 //!
-//! A new bug needs a row in [`rules`], a branch here, and its messages.
+//! A new bug needs a row in [`mod@rules`], a branch here, and its messages.
 //!
 //! `world.breaks(bug)` says whether the user has enabled a bug. `out.because(rule)` records a *reason* for the step,
 //! from which its explanation is made, and `broken(bug)` adds that the bug has violated this rule. The other calls on
