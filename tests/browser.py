@@ -13,6 +13,7 @@ import contextlib
 import json
 import os
 import pathlib
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -298,7 +299,10 @@ def wants(browser: Browser, motion: str) -> None:
 @contextlib.contextmanager
 def browsing() -> Iterator[tuple[Browser, pathlib.Path]]:
     """A browser, and a folder for what it opens. Whatever it complains of is an error."""
-    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as folder:
+    with contextlib.ExitStack() as cleanup:
+        folder = tempfile.mkdtemp()
+        # Chromium may still write to its profile while it ends.
+        cleanup.callback(shutil.rmtree, folder, ignore_errors=True)
         driver = subprocess.Popen(["chromedriver", "--port=0"], stdout=subprocess.PIPE, text=True)
         browser = Browser(driver, folder + "/profile")
         try:
