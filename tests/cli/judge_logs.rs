@@ -85,6 +85,14 @@ fn a_time_zone_may_be_written_in_any_way() {
 }
 
 #[test]
+fn two_parts_with_a_fraction_are_minutes_and_seconds() {
+    let at = |line: &str, time: &str| line.replacen('{', &format!(r#"{{"time":"{time}","#), 1);
+    for [first, second] in [["07:02.5", "0:07:03"], ["59:59.5", "1:00:00"]] {
+        assert_judged(&[&at(LEADS, second), &at(CAMPAIGNS, first)], 0, " 2 steps");
+    }
+}
+
+#[test]
 fn input_that_is_no_trace_gets_json_with_the_usual_fields() {
     let parse = |text: &str| serde_json::from_str::<serde_json::Map<_, _>>(text).unwrap();
     let usual = parse(&judge(&[("run", [HEADER, CAMPAIGNS].join("\n"))], &["--json"]).out);

@@ -16,7 +16,15 @@ pub(super) fn milliseconds(time: f64) -> f64 {
 /// Reads the format of RFC 3339, `2026-12-24T10:00:00.123+01:00`, in milliseconds since 1970, or since midnight without
 /// a date.
 pub(super) fn parse_timestamp(text: &str) -> Option<f64> {
-    dates::read(text).map(|time| time.milliseconds()).or_else(|| parse_unpadded(text))
+    parse_minutes_and_seconds(text)
+        .or_else(|| dates::read(text).map(|time| time.milliseconds()))
+        .or_else(|| parse_unpadded(text))
+}
+
+/// Reads two parts with a fraction, such as `07:02.5`.
+fn parse_minutes_and_seconds(text: &str) -> Option<f64> {
+    let [minutes, seconds] = split_numbers(text, ':')?.try_into().ok()?;
+    text.contains('.').then_some((minutes * 60.0 + seconds) * 1e3)
 }
 
 /// Reads a time whose numbers may have any length, such as the elapsed time `0:00:01.5`.
