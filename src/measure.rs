@@ -269,8 +269,14 @@ pub fn in_parallel<T: Send>(count: usize, threads: usize, task: impl Fn(usize) -
 struct MeasuredScript<'a> {
     setup: &'a Setup,
     /// Each command with the index of its line.
-    commands: Vec<(usize, ScriptCommand)>,
+    commands: Vec<(usize, Line)>,
     expression: CompiledExpr,
+}
+
+enum Line {
+    Parsed(ScriptCommand),
+    /// A line such as `kill leader`, which each run parses when it gets there.
+    Deferred(String),
 }
 
 impl<'a> MeasuredScript<'a> {
@@ -279,9 +285,13 @@ impl<'a> MeasuredScript<'a> {
 
         let mut commands = Vec::new();
         for (index, line) in lines.iter().enumerate() {
+            if session.depends_on_state(line.as_ref()) {
+                commands.push((index, Line::Deferred(line.as_ref().into())));
+                continue;
+            }
             let command = session.parse(line.as_ref()).map_err(|error| invalid_input(Some(index), error))?;
             if let Some(command) = command {
-                commands.push((index, command));
+                commands.push((index, Line::Parsed(command)));
             }
         }
 
@@ -298,8 +308,8 @@ impl<'a> MeasuredScript<'a> {
 
         let mut session =
             Session::new(setup).map_err(|error| Stopped { line: None, seed, why: error.into() })?;
-        for (index, command) in &self.commands {
-            let result = run_command(&mut session, command, max_events);
+        for (index, line) in &self.commands {
+            let result = run_line(&mut session, line, max_events);
             result.map_err(|why| Stopped { line: Some(*index), seed, why })?;
         }
 
@@ -324,6 +334,15 @@ impl<'a> MeasuredScript<'a> {
 /// An error that is found before the first run, and so has no seed.
 fn invalid_input(line: Option<usize>, error: Diagnostic) -> Stopped {
     Stopped { line, seed: None, why: Stop::Trouble(error) }
+}
+
+fn run_line(session: &mut Session, line: &Line, max_events: u64) -> Result<(), Stop> {
+    match line {
+        Line::Parsed(command) => run_command(session, command, max_events),
+        Line::Deferred(text) => {
+            session.parse(text)?.map_or(Ok(()), |command| run_command(session, &command, max_events))
+        }
+    }
 }
 
 /// Executes a command. Fails if the run exceeds `max_events`.

@@ -255,6 +255,12 @@ impl Session {
         parsed.map_err(|error| self.improve_hint(line, error))
     }
 
+    /// Whether a line may stand for another command at another moment, as `kill leader` does.
+    pub(crate) fn depends_on_state(&self, line: &str) -> bool {
+        let rewritten = [self.expand_shorthand(line), self.resolve_leader(line)];
+        !matches!(rewritten, [Ok(Cow::Borrowed(_)), Ok(Cow::Borrowed(_))])
+    }
+
     /// Replaces `leader` with the leader's name, padded so that later columns stay the same.
     fn resolve_leader<'a>(&self, line: &'a str) -> Result<Cow<'a, str>, Diagnostic> {
         let mut words = parse::CommandWords::new(line, 1);

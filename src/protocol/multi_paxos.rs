@@ -75,6 +75,9 @@ pub static PROFILE: Profile = Profile {
             guarantees::list_values(history, |ballots| &ballots.decided)
         }),
         paxos::explain::BALLOT,
+        Fact::value("leaders", "list of node facts", |facts| {
+            Datum::Servers(facts.leaders().map(|node| node.id).collect())
+        }),
     ],
     // Adds a step to the history that the guarantees are checked against.
     record: guarantees::record,

@@ -33,6 +33,16 @@ fn each_choice_has_its_numbers_and_its_bar() {
 }
 
 #[test]
+fn each_run_has_its_own_leader() {
+    let failover = "run until leaders|length == 1\nkill leader\nrun until leaders|length == 1\n";
+    for cluster in ["raft", "multi-paxos option=elections=on"] {
+        let script = format!("cluster {cluster}\n{failover}");
+        let done = measured(&script, &["--value", "n1.up", "--runs", "12", "--csv"]);
+        assert!(done.out.contains("true") && done.out.contains("false"), "{}{}", done.out, done.err);
+    }
+}
+
+#[test]
 fn programs_get_the_value_of_every_run() {
     let arguments = ["--value", "clients[0].latency > 20", "--runs", "50", "--vary", "nodes=3,5"];
     let json: Value =
