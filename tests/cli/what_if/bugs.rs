@@ -121,6 +121,10 @@ fn progress_is_unknown_with_a_bug_in_a_timer() {
     for bug in ["old-heartbeat", "refusal-resets-timer"] {
         let text = synod("en", &["what-if", "raft", "--bug", bug, "--steps", "200"], "").out;
         assert!(text.contains("ignores the clock") && !text.contains("never stuck"), "{text}");
+        assert_eq!(
+            report(&Place::new(), &["raft", "--bug", bug, "--steps", "200"], &[])["ignores_timer_bug"],
+            true
+        );
     }
 }
 
