@@ -106,7 +106,7 @@ impl Lab {
     }
 
     /// The deliveries that `→` makes in an exercise: those of the selected message's broadcast.
-    pub(super) fn phase_deliveries(&self) -> Vec<Event> {
+    pub(super) fn broadcast_deliveries(&self) -> Vec<Event> {
         self.session.broadcast_deliveries(self.selected_message().map(|flight| flight.message().id()))
     }
 
@@ -114,7 +114,7 @@ impl Lab {
     pub(super) fn deliver_phase(&mut self) {
         let from = self.cache.moment;
         let mut steps = Vec::new();
-        for delivery in self.phase_deliveries() {
+        for delivery in self.broadcast_deliveries() {
             self.run(delivery.into());
             steps.extend(self.session.history().last().map(|step| Step::clone(step)));
 

@@ -76,7 +76,7 @@ pub fn for_open_goal(lab: &Lab, action: Action) -> ActionResult {
 /// Plays a phase. In an exercise, that consists only of deliveries.
 pub fn phase(lab: &Lab) -> ActionResult {
     if lab.is_exercise() {
-        let Some(delivery) = lab.phase_deliveries().pop() else { return refuse("exercise.no-phase") };
+        let Some(delivery) = lab.broadcast_deliveries().pop() else { return refuse("exercise.no-phase") };
         require_allowed(lab, &delivery.into())?;
     }
     Ok(Action::NextPhase)
