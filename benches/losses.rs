@@ -31,7 +31,7 @@ use synod::tui::lesson::{self, LessonScreen};
 use synod::tui::theme::{Depth, Theme, ThemeName};
 
 const GOAL: Duration = Duration::from_secs(3);
-const RUNS: u64 = 3;
+const RUNS: u64 = 5;
 const MOVES_PER_RUN: usize = 8;
 const YARDSTICK_STATES: u64 = 20_000;
 

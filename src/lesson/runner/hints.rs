@@ -69,7 +69,7 @@ impl Runner {
     /// The hint on the page: the next move if the learner has asked for it, or else the last of the author's.
     pub(super) fn newest_hint(&self) -> Option<Vec<Block>> {
         if self.is_mission() && !self.is_measuring_layout {
-            return self.goal_hint();
+            return self.goal_hint(&self.facts());
         }
         if let Some(hint) = self.next_move_hint() {
             return Some(paragraph(hint));
@@ -79,15 +79,18 @@ impl Runner {
             return None;
         }
 
-        let mut hint = self.every_hint().into_iter().take(self.hints_seen()).next_back()?;
-        if self.has_passed_written_hints() {
-            let catalog = self.language.catalog();
-            let space = if catalog.full_stop().is_ascii() { " " } else { "" };
-            hint.first_mut()?
-                .spans
-                .insert(0, Span::plain(format!("{}{space}", catalog.get("way.hint-passed"))));
+        let hint = self.every_hint().into_iter().take(self.hints_seen()).next_back()?;
+        Some(if self.has_passed_written_hints() { self.after_going_back(hint) } else { hint })
+    }
+
+    /// A hint that the run has passed, after the sentence that says to go back.
+    pub(super) fn after_going_back(&self, mut hint: Vec<Block>) -> Vec<Block> {
+        let catalog = self.language.catalog();
+        let space = if catalog.full_stop().is_ascii() { " " } else { "" };
+        if let Some(first) = hint.first_mut() {
+            first.spans.insert(0, Span::plain(format!("{}{space}", catalog.get("way.hint-passed"))));
         }
-        Some(hint)
+        hint
     }
 
     /// The number of hints seen in this task.

@@ -109,11 +109,13 @@ impl Runner {
         }
     }
 
-    /// The hint that was asked for last. After the last one comes `None`, and then the first one again.
-    pub(crate) fn goal_hint(&self) -> Option<Vec<Block>> {
+    /// The hint that was asked for last, in this state of the run. After the last one comes `None`, and then the first one
+    /// again.
+    pub(crate) fn goal_hint(&self, facts: &Facts) -> Option<Vec<Block>> {
         let hints = self.hints_of(self.current_goal()?);
         let index = self.mission_progress()?.hints_asked.checked_sub(1)? % (hints.len() + 1);
-        hints.into_iter().nth(index)
+        let hint = hints.into_iter().nth(index)?;
+        Some(if self.why_missed(facts).is_some() { self.after_going_back(hint) } else { hint })
     }
 
     /// Gives the learner a new run from the start of the mission.

@@ -167,14 +167,19 @@ impl<'a> Finder<'a> {
         })
     }
 
-    /// The task's moves in a state, other than deliveries.
+    /// The task's moves in a state, other than deliveries and requests that would be rejected.
     fn offered_actions(&self, sim: &dyn Simulation) -> Vec<Event> {
         let mut events = sim.enabled();
-        for node in sim.config().all() {
+        for node in sim.config().all().filter(|node| !(sim.profile().refuses)(&sim.node(*node))) {
             events
                 .push(Event::Request(node, request_value(&self.exercise.lesson, self.exercise.task(), node)));
         }
         events.retain(|event| key_verb(event).is_some_and(|verb| self.moves.has(verb)));
+
+        // The author's bug may no longer work where another one does.
+        if self.moves.has("break") && sim.facts().broken.is_empty() {
+            events.extend(sim.profile().bugs().map(Event::Break));
+        }
         events
     }
 
@@ -248,10 +253,10 @@ impl<'a> Finder<'a> {
         if let Some(way) = self.try_second_attempts(from).await {
             return Finding::Way(way);
         }
-        if let Some(way) = self.search_in_stages(from).await {
+        if let Some(way) = self.try_random_runs(from).await {
             return Finding::Way(way);
         }
-        if let Some(way) = self.try_random_runs(from).await {
+        if let Some(way) = self.search_in_stages(from).await {
             return Finding::Way(way);
         }
         self.search_after_opening(from).await.map_or(Finding::Inconclusive, Finding::Way)

@@ -49,14 +49,19 @@ impl Finder<'_> {
         let casts = casts(&Vec::from_iter(from.config().all()));
         let mut events_played = 0;
 
-        for prelude in self.preludes(from) {
+        // The learner may have played the beginning of the plan with other nodes.
+        let continuations = entry_points(&plan).map(|first| (Vec::new(), &plan[first..]));
+        let repetitions = self.preludes(from).into_iter().map(|prelude| (prelude, &plan[..]));
+        let attempts: Vec<_> = continuations.chain(repetitions).collect();
+
+        for (prelude, moves) in attempts {
             let prepared = Trial::new(self.exercise, from).play(&prelude).await;
             if prepared.outcome == Outcome::Solved {
                 return prepared.way();
             }
 
             for cast in casts.iter().filter(|_| prepared.outcome == Outcome::Open) {
-                let attempt = self.attempt(&plan, cast, &*prepared.sim).await;
+                let attempt = self.attempt(moves, cast, &*prepared.sim).await;
                 if attempt.outcome == Outcome::Solved {
                     return Some([prepared.events.clone(), attempt.events].concat());
                 }
@@ -87,13 +92,24 @@ impl Finder<'_> {
         plan
     }
 
-    /// Nothing, or one action, each with and without the deliveries that follow.
+    /// Nothing, or one action. All messages may arrive before it, and after it.
     fn preludes(&self, from: &dyn Simulation) -> Vec<Vec<ScriptCommand>> {
-        let mut preludes = vec![Vec::new(), vec![ScriptCommand::Settle]];
-        for action in self.offered_actions(from).into_iter().filter(|action| action.message().is_none()) {
-            let action = ScriptCommand::Event(action);
-            preludes.push(vec![action.clone()]);
-            preludes.push(vec![action, ScriptCommand::Settle]);
+        let settle = [ScriptCommand::Settle];
+        let mut settled = Trial::new(self.exercise, from);
+        settled.deliver_all();
+
+        let mut starts = vec![(&[][..], from)];
+        if !settled.events.is_empty() {
+            starts.push((&settle, &*settled.sim));
+        }
+
+        let mut preludes: Vec<_> = starts.iter().map(|(before, _)| before.to_vec()).collect();
+        for (before, sim) in starts {
+            for action in self.offered_actions(sim).into_iter().filter(|action| action.message().is_none()) {
+                let action = [ScriptCommand::Event(action)];
+                preludes.push([before, &action].concat());
+                preludes.push([before, &action, &settle].concat());
+            }
         }
         preludes
     }
@@ -128,6 +144,12 @@ impl Finder<'_> {
             PlannedMove::Act(other) => other.clone(),
         })
     }
+}
+
+/// The indexes at which the rest of a plan may begin: at each action after the first move, and after each action.
+fn entry_points(plan: &[PlannedMove]) -> impl Iterator<Item = usize> {
+    let is_action = |index: usize| matches!(plan[index], PlannedMove::Act(_));
+    (1..plan.len()).filter(move |index| is_action(*index) || is_action(index - 1))
 }
 
 fn planned_delivery(id: MessageId, flights: &[AnyInFlight]) -> Option<PlannedMove> {

@@ -113,7 +113,7 @@ pub(crate) fn show_hint(state: &mut State) {
     screen.runner.ask_for_goal_hint();
 
     lab.pause();
-    lab.notice = Some(match screen.runner.goal_hint() {
+    lab.notice = Some(match screen.runner.goal_hint(&lab.facts) {
         Some(hint) => {
             Notice::GoalHint(catalog.fill("mission.hint", &[("text", with_backticks(&hint).into())]))
         }

@@ -19,6 +19,7 @@ use synod::tui::lab::mission::Stage;
 mod cases;
 mod hints;
 mod keys;
+mod mission_ways;
 mod player;
 mod rule;
 mod visible;

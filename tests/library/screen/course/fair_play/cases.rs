@@ -120,6 +120,29 @@ fn a_missed_chance_is_no_loss_if_the_same_idea_works_again() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_way_with_other_leaders_or_another_bug_is_found() {
+    let runs = [
+        ("golf-vanished/goal", "3 t →*3 ↓ space 2 c 2 t"),
+        ("broken-repair-ladder/goal", "2 c → 2 t"),
+        ("mystery-b/again", "3 t →"),
+        ("mystery-c/again", "2 c 1 t →*3"),
+        ("mystery-c/again", "2 c 3 c →"),
+    ];
+    let lost: Vec<_> = runs.iter().filter(|(place, keys)| finish(place, keys).outcome.has_lost).collect();
+    assert!(lost.is_empty(), "{lost:?}");
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_node_that_the_solution_never_asks_gets_the_deposit_that_the_text_names() {
+    for place in ["golf-figure-8/goal", "golf-vanished/goal"] {
+        let player = after(place, "3 c");
+        assert!(player.shows("$20 at another node") && player.shows("(+20)"), "{}", player.screen);
+    }
+}
+
+#[test]
 fn a_stray_move_after_the_win_unticks_no_goal() {
     let player = after("one-decides/cable", "3 x t x k");
     assert!(player.page().is_reached() && !player.shows("○ The network"), "{}", player.screen);
@@ -130,4 +153,15 @@ fn a_stray_move_after_the_win_unticks_no_goal() {
 fn a_goal_that_came_true_too_late_says_that_it_does_not_count() {
     let player = after("kill-a-leader/successor", "5 t → →");
     assert!(player.shows("○ n5 is the leader. (does not count)"), "{}", player.screen);
+}
+
+#[test]
+fn the_hint_for_a_missed_goal_says_to_go_back_and_the_goal_can_then_be_reached() {
+    let mut player = after("paxos-four-messages/one-down", "space 4 c enter →*3");
+    player.undo_missed_goal();
+    assert!(player.outcome.has_lost);
+    assert_fair(&player);
+
+    player.press("H H");
+    assert!(player.shows("Any of the three") && !player.says("way.hint-passed"), "{}", player.screen);
 }

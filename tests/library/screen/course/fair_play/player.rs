@@ -1,7 +1,7 @@
 //! Presses keys in a lesson, and notes each rule that a key or a screen breaks.
 
 use super::rule::Rule;
-use super::{hints, keys, visible};
+use super::{hints, keys, mission_ways, visible};
 use crate::screen::course::lesson::{NORMAL, learn, screen};
 use crate::screen::course::lost_task::{moves, page};
 use crate::screen::course::true_labels;
@@ -183,9 +183,26 @@ impl Player {
     pub fn undo_missed_goal(&mut self) {
         if self.stage() == Some(Stage::Missed) {
             self.outcome.has_lost = true;
+            self.press("H");
+            let goes_back = self.says("way.hint-passed") || self.says("mission.no-hint");
+            self.require(Rule::WrittenHint, goes_back, "the run has passed the hint");
+
             self.press("u");
             self.require(Rule::Blame, self.stage() != Some(Stage::Missed), "the goal is still missed");
+            let has_way = mission_ways::reach_goal(self.replayed());
+            self.require(Rule::Blame, has_way, "no win from before the blamed move");
         }
+    }
+
+    /// A second copy of the open mission, after the same keys.
+    fn replayed(&self) -> State {
+        let runner = &self.page().runner;
+        let (id, _) = self.outcome.place.split_once('/').unwrap();
+        let mut copy = Player::open(id, runner.position().task, runner.language);
+        for keys in &self.pressed {
+            copy.press_until_solved(keys);
+        }
+        copy.state
     }
 
     /// Turns from a solved task to the next page with a picture, and compares that with the last one that was seen.
