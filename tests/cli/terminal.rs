@@ -44,7 +44,7 @@ fn a_learner_moves_a_cluster_by_keys() {
     terminal.get(LEFT, "step 5");
     terminal.get(LEFT, "step 4");
     terminal.get("1k", "branch-2");
-    terminal.dismiss("The steps that you took back");
+    terminal.dismiss("The former next steps");
     terminal.get(ESCAPE, "Resume your run");
     terminal.quit();
 }

@@ -152,7 +152,11 @@ impl AttemptRow {
     /// What is true, if the client does not know it. Nothing is said about a request that is waiting and may still
     /// succeed.
     pub fn truth(&self, catalog: &MessageCatalog) -> Option<String> {
-        let text = match self.fate.as_ref()? {
+        self.truth_text().map(|text| catalog.format(&text))
+    }
+
+    pub(crate) fn truth_text(&self) -> Option<UiText> {
+        Some(match self.fate.as_ref()? {
             Fate::MayCommit if matches!(self.attempt.answer, Answer::Nothing) => return None,
             Fate::MayCommit if self.chooses_values => UiText::plain("fate.may-be-chosen"),
             Fate::MayCommit => UiText::plain("fate.may-commit"),
@@ -168,8 +172,7 @@ impl AttemptRow {
                 let value = value.clone().unwrap_or_else(|| NO_OP.into());
                 UiText::plain("fate.contradicted").with("value", value)
             }
-        };
-        Some(catalog.format(&text))
+        })
     }
 
     /// Whether the row is good news, bad news, or an open question for the client.

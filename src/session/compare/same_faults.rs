@@ -195,10 +195,8 @@ impl Coupling {
     }
 
     fn copy(&mut self, twin: &mut History, main: &dyn Simulation, step: &Step) -> Result<(), Refusal> {
-        // A twin with the same protocol and options differs only by having no bugs.
-        let stays_correct =
-            twin.present().profile() == main.profile() && twin.present().config() == main.config();
-        if stays_correct && matches!(step.event, Event::Break(_) | Event::Mend(_)) {
+        if differ_only_in_bugs(main, twin.present()) && matches!(step.event, Event::Break(_) | Event::Mend(_))
+        {
             return Ok(());
         }
 
@@ -222,13 +220,14 @@ impl Coupling {
         Ok(())
     }
 
-    /// Fires the other protocol's timer of the same name, in two cases. A timeout before its time is the user's doing. And
-    /// the heartbeats of two leaders leave together, so that they can be tied.
+    /// Fires the twin's timer of the same name, in two cases. A timeout before its time is the user's doing. And the
+    /// heartbeats of two protocols leave together, so that they can be tied.
     fn copy_timeout(&self, twin: &mut History, main: &dyn Simulation, step: &Step) -> Result<(), Refusal> {
         let (Event::Fire(node, timer, _), Some((before, _))) = (&step.event, &step.change) else {
             return Ok(());
         };
-        if !have_like_timers(main, twin.present()) {
+        let is_other_protocol = have_like_timers(main, twin.present());
+        if !is_other_protocol && !differ_only_in_bugs(main, twin.present()) {
             return Ok(());
         }
 
@@ -240,7 +239,7 @@ impl Coupling {
 
         let is_forced = before.timers.iter().any(|(own, due)| own == timer && *due > step.time);
         let period_ms = *same.timeout_range(twin.present().config()).start();
-        let is_out_of_phase = same.is_heartbeat() && due < self.clock.now() + period_ms;
+        let is_out_of_phase = is_other_protocol && same.is_heartbeat() && due < self.clock.now() + period_ms;
         if is_forced || is_out_of_phase {
             let origin = if is_forced { Origin::MainRun } else { Origin::Schedule };
             apply(twin, &Event::Fire(stand_in.id, same, None), self.clock.now(), origin)?;
@@ -373,6 +372,10 @@ fn with_new_status(step: &Step) -> Option<&NodeFacts> {
 /// Whether two protocols have the same timers, as Raft and Multi-Paxos with elections do.
 fn have_like_timers(main: &dyn Simulation, twin: &dyn Simulation) -> bool {
     main.profile() != twin.profile() && main.profile().has_heartbeats(main.config())
+}
+
+fn differ_only_in_bugs(main: &dyn Simulation, twin: &dyn Simulation) -> bool {
+    main.profile() == twin.profile() && main.config() == twin.config()
 }
 
 fn is_asking(node: &NodeFacts) -> bool {

@@ -61,10 +61,10 @@ impl Lab {
 
     /// Shows another run beside this one, or with `None` stops doing so.
     pub fn compare(&mut self, other: Option<OtherRun>) {
-        if matches!(other, Some(OtherRun::SameFaults(_))) {
+        if let Some(OtherRun::SameFaults(variation)) = other {
             let copies_timeouts =
-                other == Some(OtherRun::SameFaults(Variation::Protocol)) && self.facts.holds_elections();
-            let key = if copies_timeouts { "versus.opened-protocols" } else { "versus.opened" };
+                matches!(variation, Variation::Protocol | Variation::Bugs) && self.facts.holds_elections();
+            let key = if copies_timeouts { "versus.opened-with-timeouts" } else { "versus.opened" };
             self.notice = Some(Notice::Info(key.into()));
         }
         if let Err(error) = self.session.compare_pictures(other) {

@@ -176,7 +176,7 @@ pub(crate) enum Wording {
 
 impl Wording {
     /// Both forms, in the order in which to try them.
-    pub(super) const LONGEST_FIRST: [Wording; 2] = [Wording::Full, Wording::Short];
+    pub(crate) const LONGEST_FIRST: [Wording; 2] = [Wording::Full, Wording::Short];
 
     pub(crate) fn is_short(self) -> bool {
         self == Wording::Short

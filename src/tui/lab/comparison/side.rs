@@ -10,6 +10,7 @@ use crate::session::compare::text::{describe_impossible, rules};
 use crate::session::compare::{Variation, leader_of};
 use crate::tui::lab::clients::knowledge;
 use crate::tui::lab::context::Context;
+use crate::tui::widgets::paint::Wording;
 use ratatui::text::{Line, Span};
 
 /// One of the two runs.
@@ -78,12 +79,13 @@ impl<'a> Side<'a> {
             let (known, style) = knowledge(request, cx);
             let mut line = Line::from(vec![subject, Span::styled(known, style)]);
 
-            if let Some(truth) = request.truth(catalog) {
-                let truth =
-                    Span::styled(format!(" {} {truth}", theme.glyphs.dot), theme.tone(request.tone()));
-                if line.width() + truth.width() <= columns {
-                    line.push_span(truth);
-                }
+            if let Some(truth) = request.truth_text() {
+                let forms = Wording::LONGEST_FIRST.map(|wording| {
+                    let text = format!(" {} {}", theme.glyphs.dot, wording.format(&truth, catalog));
+                    Span::styled(text, theme.tone(request.tone()))
+                });
+                let room = columns.saturating_sub(line.width());
+                line.spans.extend(forms.into_iter().find(|form| form.width() <= room));
             }
             lines.push(line);
         }

@@ -38,5 +38,8 @@ fn the_inspector_names_the_leader_that_a_node_follows() {
 
 #[test]
 fn the_search_for_a_failing_run_says_that_it_needs_the_option_off() {
-    assert_shows(&mut open("→*4 `:break own-value` enter g"), "do not support Multi-Paxos with elections=on");
+    assert_shows(
+        &mut open("→*4 `:break own-value` enter g"),
+        "does not support Multi-Paxos with elections=on",
+    );
 }

@@ -36,6 +36,13 @@ fn without_and_with(option: &str, name: &str, keys: &str) -> [[Facts; 2]; 2] {
 }
 
 #[test]
+fn a_narrow_screen_has_the_fate_of_a_write_on_both_sides() {
+    let mut app = home_lab("raft", &format!("{OPEN} <elect-leader> → c enter k"));
+    let shown = screen(&mut app, NARROW);
+    assert!(shown.contains("may still commit") && shown.contains("may be chosen"), "{shown}");
+}
+
+#[test]
 fn both_protocols_cope_with_a_killed_leader_and_a_partition() {
     let mut app = home_lab("paxos", OPEN);
     assert_shows(&mut app, "and forced timeouts are copied");

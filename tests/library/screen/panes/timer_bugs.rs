@@ -67,6 +67,15 @@ fn a_bug_that_never_acts_makes_no_difference() {
 }
 
 #[test]
+fn forced_timeouts_hit_both_sides() {
+    for keys in ["k 2 t 4 t → →", "→*4 3 t → →", "→*4 1 t → 2 t 5 t →"] {
+        let app = home_lab("raft", &format!("`:break old-heartbeat` enter {WITHOUT_BUG} {keys}"));
+        let mut pairs = lab(&app).facts.nodes.iter().zip(twin(&app).nodes);
+        assert!(pairs.all(|(own, other)| own.has_same_state(&other)), "{keys}");
+    }
+}
+
+#[test]
 fn a_twin_with_the_bug_says_that_its_timeouts_are_copied() {
     let mut app = home_lab("raft", "v [Compar] [With a bug] `stale leader reset` enter");
     assert_shows(&mut app, "The timeouts were copied");
