@@ -127,7 +127,7 @@ fn in_lab(state: &State, key: KeyEvent) -> Option<Binding> {
 
 /// The label of `esc` in the lab. It closes something, or else returns to the screen that the lab was opened from.
 fn close_label(state: &State, lab: &Lab) -> &'static str {
-    if lab.is_anything_open() || lab.has_refused() {
+    if lab.is_anything_open() || lab.shows_command_error() {
         return "keys.close";
     }
     match state.screens.below_lab() {

@@ -42,6 +42,8 @@ pub struct CommandQueue {
     pub running: Option<(MultiStepCommand, CommandStart)>,
     /// An action that a command has requested, such as opening an overlay.
     pub(super) pending_action: Option<Action>,
+    /// Whether the last refusal was of a typed command, and not of a key.
+    pub(super) was_refusal_typed: bool,
 }
 
 /// A command as it was typed, and the state before it ran.
@@ -81,11 +83,17 @@ impl Lab {
     /// Shows why something was not done.
     pub fn refuse(&mut self, why: impl Into<Stop>) {
         self.notice = Some(Notice::Stopped(why.into()));
+        self.commands.was_refusal_typed = false;
     }
 
     /// Whether the notice says that something was not done.
     pub(crate) fn has_refused(&self) -> bool {
         matches!(self.notice, Some(Notice::Stopped(_)))
+    }
+
+    /// Whether the notice is the error of a typed command.
+    pub(crate) fn shows_command_error(&self) -> bool {
+        self.has_refused() && self.commands.was_refusal_typed
     }
 
     /// Runs and journals a command without a notice.
@@ -168,6 +176,7 @@ impl Lab {
             self.run_text(line, catalog);
             if self.has_refused() {
                 self.commands.pending.clear();
+                self.commands.was_refusal_typed = true;
             }
         }
     }

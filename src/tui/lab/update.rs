@@ -315,11 +315,11 @@ fn unknown_key_notice(overlay: &Overlay, key: KeyEvent) -> &'static str {
     }
 }
 
-/// Closes the innermost window or an error, and finally the lab, which keeps its state.
+/// Closes the innermost window or a command's error, and finally the lab, which keeps its state.
 pub fn close(state: &mut State) {
     let had_overlay = state.screens.close_overlay();
     let Some(lab) = state.screens.lab_mut() else { return };
-    let had_error = lab.has_refused();
+    let had_error = lab.shows_command_error();
     let closed_notice = lab.notice.take();
     let had_printed_text = matches!(closed_notice, Some(Notice::Text(_)));
     if had_overlay || had_printed_text {

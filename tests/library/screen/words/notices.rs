@@ -23,6 +23,15 @@ fn escape_dismisses_an_error_before_it_leaves_the_lab() {
 }
 
 #[test]
+fn escape_leaves_at_once_after_a_refused_key() {
+    assert!(home_lab("raft", "`:kil n1` enter r esc").is_home());
+
+    let mut app = missions::open("both-sides", Language::En);
+    press(&mut app, "→ R esc");
+    assert!(app.screens.lab().is_none());
+}
+
+#[test]
 fn the_goal_of_a_mission_stays_below_a_hint_an_undo_and_a_refusal() {
     let mut app = missions::open("stop-writes", Language::En);
     for keys in ["H", "space u", "z"] {
