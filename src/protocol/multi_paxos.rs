@@ -190,6 +190,8 @@ pub struct MultiPaxos {
     has_elections: bool,
     /// The ballot of the last leader that this node has heard from, until it times out.
     followed: Option<Ballot>,
+    /// The reports that it has ignored at its election because of `own-value`, to explain its later proposals.
+    ignored_reports: Slots,
     /// How many requests for decisions it has answered, by the node that asked.
     answers: BTreeMap<NodeId, u64>,
 }

@@ -53,7 +53,7 @@ impl MultiPaxos {
             out.arm(&RETRY);
         }
         if proposer.leads {
-            return self.propose_next(value, &Slots::new(), out);
+            return self.propose_next(value, &self.ignored_reports.clone(), out);
         }
         out.because(&rules::REQUEST_WAITS).with("command", value).has("ballot", proposer.ballot, &PROPOSER);
     }
@@ -130,6 +130,7 @@ impl MultiPaxos {
         proposer.leads = true;
         self.propose_open_slots(promises, &reported, out);
         if self.has_elections {
+            self.ignored_reports = if bugs::ignores_reports(&out.world) { reported } else { Slots::new() };
             self.start_heartbeats(out);
         }
     }

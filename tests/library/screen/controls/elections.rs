@@ -43,3 +43,9 @@ fn the_search_for_a_failing_run_says_that_it_needs_the_option_off() {
         "does not support Multi-Paxos with elections=on",
     );
 }
+
+#[test]
+fn a_leader_that_has_ignored_a_report_shows_the_bug_at_its_first_proposal() {
+    let mut app = open("→*4 `:break own-value` enter c enter → k 2 t →*3 2 c enter");
+    assert_shows(&mut app, "It should propose x=1");
+}
