@@ -69,7 +69,11 @@ impl Guidance {
                 self.can_follow_author = way.can_follow_author;
                 self.known_solution = way.run;
             }
-            Assessment::Lost(loss) => self.loss = Some(loss),
+            Assessment::Lost(loss) => {
+                // The learner goes back to where the task's own moves win, so the hints should use those.
+                self.known_solution = self.offered_solution.clone();
+                self.loss = Some(loss);
+            }
         }
     }
 }

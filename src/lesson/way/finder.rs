@@ -143,20 +143,32 @@ impl<'a> Finder<'a> {
             Some(way) => Finding::Way(way),
             None => self.search(from).await,
         };
-        match finding {
-            Finding::Way(way) => Finding::Way(self.shortened(from, way).await),
-            no_way => self.recover(from).await.map_or(no_way, Finding::Way),
-        }
+        let way = match finding {
+            Finding::Way(way) => self.shortened(from, way).await,
+            no_way => match self.recover(from).await {
+                Some(way) => way,
+                None => return no_way,
+            },
+        };
+        Finding::Way(self.after_healing(from, &way).await.unwrap_or(way))
     }
 
-    /// Like [`Finder::find`], but a way with other moves does not count if the task's own are proved to have none.
+    /// The key that partitions the network heals it while a link is cut. So a way that begins with another partition
+    /// heals first, if it still wins then.
+    async fn after_healing(&self, from: &dyn Simulation, way: &[Event]) -> Option<Vec<Event>> {
+        let heal = Event::Heal(None);
+        let is_cut = from.facts().cuts.iter().any(|cut| !cut.is_empty());
+        if !is_cut || !matches!(way.first(), Some(Event::Partition(_))) || !self.is_available(&heal) {
+            return None;
+        }
+        self.try_script(from, &self.to_script(from, &[&[heal], way].concat())).await
+    }
+
+    /// Like [`Finder::find`], but a way with other moves does not count.
     pub async fn find_with_offered_moves(&self, path: &[Moment]) -> Finding {
         let finding = self.find(path).await;
         let needs_other_moves = matches!(&finding, Finding::Way(way) if !self.offers(way));
-        if needs_other_moves && self.search_all_runs(&*self.replay(path).sim).await == Finding::Impossible {
-            return Finding::Impossible;
-        }
-        finding
+        if needs_other_moves { self.search_all_runs(&*self.replay(path).sim).await } else { finding }
     }
 
     /// Whether a way has only the task's moves, and those that repair a crash or a cut.

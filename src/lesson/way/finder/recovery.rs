@@ -118,7 +118,7 @@ impl Finder<'_> {
     }
 
     /// Whether the task allows an event, and shows the node that the learner has to select for it.
-    fn is_available(&self, event: &Event) -> bool {
+    pub(super) fn is_available(&self, event: &Event) -> bool {
         let shown = self.exercise.lesson.show(self.exercise.task_index).nodes;
         let command = ScriptCommand::Event(event.clone());
         let is_allowed = self.exercise.lesson.allows(self.exercise.task_index, &command).is_ok();

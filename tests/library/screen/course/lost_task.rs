@@ -118,6 +118,9 @@ fn go_astray(state: &mut State, seed: u64, length: usize) -> usize {
         } else if moves(state) > before {
             let text = hint(state);
             assert!(text.contains(HINT), "neither a notice nor a way: {text}");
+        } else if text.contains(HINT) {
+            // The keys have selected a blocked message instead of the one that the hint had selected.
+            after(state, "u");
         }
     }
     losses

@@ -38,6 +38,10 @@ pub fn check_written(player: &mut Player) {
 
 /// Wins by the computed hints. Before the first move there are none, so that move is the author's.
 pub fn follow(player: &mut Player) {
+    // A hint selects what it names, but stray keys may have selected something else since.
+    if player.page().awaits_action() && player.says("way.next") {
+        player.press("u");
+    }
     if !player.page().has_acted() {
         let first = player.page().runner.task().lines().next().unwrap().line.to_string();
         player.outcome.has_followed_hints = true;

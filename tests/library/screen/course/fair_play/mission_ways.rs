@@ -3,12 +3,13 @@
 use crate::common::random::Numbers;
 use crate::screen::driver::{parse, send};
 use synod::lesson::Runner;
+use synod::model::Facts;
 use synod::tui::app::State;
 
 const MAX_ATTEMPTS: usize = 3_000;
 const MOVES_PER_ATTEMPT: usize = 10;
 
-/// Whether random moves reach one more goal of the mission that is open in the lab, without going back any further.
+/// Whether the author's moves or random ones reach one more goal of the mission that is open in the lab, without going back any further.
 pub fn reach_goal(mut state: State) -> bool {
     while state.screens.lab().is_some() {
         parse("esc").into_iter().for_each(|input| send(&mut state, input));
@@ -16,6 +17,13 @@ pub fn reach_goal(mut state: State) -> bool {
     let runner = &mut state.screens.lesson_mut().unwrap().runner;
     let start = runner.turn().unwrap().run.history().cursor();
     let before = goals_reached(runner);
+
+    for command in fresh_attempt(runner) {
+        _ = runner.act(&command, &mut |_| {});
+        if goals_reached(runner) > before {
+            return true;
+        }
+    }
 
     let mut random = Numbers(0);
     for _ in 0..MAX_ATTEMPTS {
@@ -40,19 +48,35 @@ fn goals_reached(runner: &Runner) -> usize {
     runner.aims().iter().filter(|(_, is_reached)| *is_reached).count()
 }
 
+/// Clears up, and repeats the events before the mission and the first ending of its solution.
+fn fresh_attempt(runner: &Runner) -> Vec<String> {
+    let playthrough = runner.playthrough();
+    let opening = playthrough.run.past(playthrough.scenes[runner.position().task].begin.moment).script();
+    let solution = runner.task().lines().map(|command| command.line.to_string());
+
+    let mut commands = for_each_message("drop", &runner.facts());
+    commands.push("restart all".into());
+    commands.extend(opening.lines().filter(|line| !line.starts_with("cluster")).map(String::from));
+    commands.extend(solution.take_while(|line| !line.starts_with("back")));
+    commands
+}
+
+fn for_each_message(verb: &str, facts: &Facts) -> Vec<String> {
+    facts.messages.iter().map(|flight| format!("{verb} {}", flight.letter.id())).collect()
+}
+
 fn random_move(runner: &Runner, random: &mut Numbers) -> Vec<String> {
     let facts = runner.facts();
     let node = random.one_of(&facts.nodes).id;
-    let to_all_messages =
-        |verb: &str| facts.messages.iter().map(|flight| format!("{verb} {}", flight.letter.id())).collect();
 
-    match random.below(9) {
+    match random.below(10) {
         0 => facts.down().iter().map(|node| format!("restart {node}")).collect(),
         1 => vec![format!("kill {node}")],
         2 => vec![format!("timeout {node}")],
         3 | 4 => vec![format!("request {node} Bobo")],
-        5 => to_all_messages("drop"),
-        6 => to_all_messages("deliver"),
+        5 => for_each_message("drop", &facts),
+        6 => for_each_message("deliver", &facts),
+        7 => Vec::from_iter(random.pick(&for_each_message("deliver", &facts))),
         _ => vec!["settle".into()],
     }
 }
