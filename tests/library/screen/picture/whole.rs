@@ -179,6 +179,10 @@ fn in_random_runs_nothing_overlaps_moves_or_is_cut_off() {
         audit.last = None;
         for _ in 0..20 {
             press_without_frames(&mut app, &random_keys(nodes, random));
+            // With the bug `random-leader`, a timeout asks which node it appoints.
+            if app.screens.overlay().is_some() {
+                press_without_frames(&mut app, "enter");
+            }
             audit.check(&mut app, size);
         }
     }

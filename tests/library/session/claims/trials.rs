@@ -175,9 +175,11 @@ pub fn check_first_obstacle(run: &Run, word: &str, values: &[Datum], sentences: 
         ("commit", [Datum::Node(node), Datum::Number(index)]) if !run.node(*node).is_final(*index) => {
             let committed = &terms(&facts.ledger).committed;
             let log = run.node(*node).log().unwrap();
+            // A bug can get two entries committed at one index. The conflict with the applied one then comes first.
+            let has_rival = committed.common(&log) < committed.last_index().min(*index);
             assert_eq!(
                 position("why-not.commit-known") == first,
-                super::committed::is_committed_after(&log, *index, &run.states),
+                !has_rival && super::committed::is_committed_after(&log, *index, &run.states),
                 "{}",
                 context()
             );

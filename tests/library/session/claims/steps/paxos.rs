@@ -80,15 +80,16 @@ fn acceptor(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
         ("promise", "nothing" | "reports") => claim.each_step(|_, before, _| {
             (before.field("accepted") == Some(Datum::Slots(Vec::new()))) == (part == "nothing")
         }),
-("tell", "outdated" | "outdated-short" | "known") => claim.each("from", |asker| {
-claim.steps().iter().any(|step| {
-let state = &claim.trace.states[step.number as usize];
-let is_known = |it: &dyn AnyEnvelope| {
-it.to() == asker && matches!(it.field("slot"), Some(Datum::Number(slot)) if state.nodes[asker.index()].is_final(slot))
-};
-!step.sent.is_empty() && step.sent.iter().all(|it| is_known(&**it))
-})
-}),
+        ("tell", "outdated" | "outdated-short" | "known") => claim.each("from", |asker| {
+            claim.steps().iter().any(|step| {
+                let state = &claim.trace.states[step.number as usize].nodes[asker.index()];
+                let is_known = |it: &dyn AnyEnvelope| {
+                    it.to() == asker
+                        && matches!(it.field("slot"), Some(Datum::Number(slot)) if state.is_final(slot))
+                };
+                !step.sent.is_empty() && step.sent.iter().all(|it| is_known(&**it))
+            })
+        }),
         ("accept", "again") => {
             claim.each_step(|_, before, after| before.field("accepted") == after.field("accepted"))
         }
