@@ -120,9 +120,11 @@ fn leaders(claim: &Claim<'_>, key: &str, random: &mut Numbers) -> Option<bool> {
     };
 
     if key == "show.timer" {
-        let due = facts.time + claim.number("time");
+        // Time may have passed since the last step.
+        let now = run.session.facts().time;
+        let due = now + claim.number("time");
         let mut timers = run.node(claim.node("node")).timers.iter();
-        return Some(timers.any(|(timer, time)| timer.name == "election" && due == facts.time.max(*time)));
+        return Some(timers.any(|(timer, time)| timer.name == "election" && due == now.max(*time)));
     }
 
     Some(match key.strip_prefix("why.")? {
