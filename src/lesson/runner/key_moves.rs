@@ -35,7 +35,7 @@ impl Runner {
 
         match verb {
             "drop" => message.map(Event::Drop).ok_or("exercise.no-message"),
-            "cut" if facts.cuts.iter().any(|cut| !cut.is_empty()) => Ok(Event::Heal(None)),
+            "cut" if facts.has_cuts() => Ok(Event::Heal(None)),
             "cut" if facts.nodes.len() == 1 => Err("exercise.no-links"),
             "cut" => {
                 let sides = vec![NodeSet::from_iter([node]), facts.config.others(node).collect()];

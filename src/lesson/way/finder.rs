@@ -157,7 +157,7 @@ impl<'a> Finder<'a> {
     /// heals first, if it still wins then.
     async fn after_healing(&self, from: &dyn Simulation, way: &[Event]) -> Option<Vec<Event>> {
         let heal = Event::Heal(None);
-        let is_cut = from.facts().cuts.iter().any(|cut| !cut.is_empty());
+        let is_cut = from.facts().has_cuts();
         if !is_cut || !matches!(way.first(), Some(Event::Partition(_))) || !self.is_available(&heal) {
             return None;
         }

@@ -74,7 +74,7 @@ impl Finder<'_> {
 
         // The task may rely on a partition, so the restarts are also tried alone.
         let mut remedies = vec![repair.clone()];
-        if facts.cuts.iter().any(|cut| !cut.is_empty()) && !self.spoils(&Event::Heal(None), from) {
+        if facts.has_cuts() && !self.spoils(&Event::Heal(None), from) {
             repair.push(Event::Heal(None));
             remedies.push(repair.clone());
         }
