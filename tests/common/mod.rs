@@ -8,4 +8,5 @@ pub mod pty;
 pub mod random;
 pub mod seeds;
 pub mod sessions;
+pub mod stopwatch;
 pub mod tier;

@@ -26,7 +26,7 @@ pub fn sample<T>(cases: impl IntoIterator<Item = T>, step: usize) -> impl Iterat
     cases.into_iter().step_by(by_tier(step, 1))
 }
 
-/// Whether a time limit was met. Limits are promises about optimized code, so only the full tier enforces them.
+/// Whether a limit on processor time was met. Limits are promises about optimized code, so only the full tier enforces them.
 pub fn is_in_time(took: Duration, limit: Duration) -> bool {
     !FULL || took < limit
 }

@@ -8,7 +8,7 @@ const HARNESS: &str = "tests/library/screen/harness.rs";
 
 /// What a screen test must not use, and what to do instead.
 const FORBIDDEN: [(&[&str], &str); 4] = [
-    (&["Instant", "SystemTime", "is_in_time"], "pass the time to `update::tick`"),
+    (&["Instant", "SystemTime", "Stopwatch", "is_in_time"], "pass the time to `update::tick`"),
     (&["thread::", "::thread", "sleep("], "background work advances with each `update::tick`"),
     (&["current_exe", "set_current_dir"], "name the files in a temporary folder"),
     (&["State::new("], "use `harness::new_state`"),

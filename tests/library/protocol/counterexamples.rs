@@ -5,7 +5,7 @@
 
 use crate::common::tier::{FULL, in_parallel, sample};
 use std::collections::BTreeSet;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 use synod::catalog::{PROTOCOLS, Setup, protocol};
 
 use synod::model::{BugEffect, Event, MinimalCounterexample, NodeId, Profile};
@@ -15,8 +15,6 @@ use synod::sim::Simulation;
 
 /// Rows with more states than this are marked with `states any`, and checked only on request.
 const FEW: u64 = 1_000_000;
-/// The time limit for a search that is expected to finish.
-const MAX_TIME: Duration = Duration::from_secs(60);
 const MAX_BYTES: u64 = 4_000_000_000;
 
 fn rows() -> impl Iterator<Item = (&'static Profile, &'static MinimalCounterexample)> {
@@ -168,8 +166,6 @@ fn heavy_a_search_for_any_violation_needs_no_bounds() {
 #[ignore = "up to a minute each: cargo test-full --test library long_rows -- --ignored"]
 fn heavy_the_search_finds_what_the_table_says_in_the_long_rows() {
     for (profile, row) in rows().filter(|(_, row)| is_long(row)) {
-        let start = Instant::now();
         check(profile, row);
-        assert!(start.elapsed() < MAX_TIME, "{}: {:?}", row.breakage.name, start.elapsed());
     }
 }

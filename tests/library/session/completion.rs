@@ -1,6 +1,7 @@
 //! Suggestions are valid: in random states, every suggested command runs, and every possible event is reachable.
 
 use crate::common::sessions::{session, session_after};
+use crate::common::stopwatch::Stopwatch;
 use crate::common::tier::{by_tier, is_in_time};
 use proptest::collection::vec;
 use proptest::prelude::*;
@@ -117,13 +118,14 @@ fn completion_is_quick_with_many_messages_in_flight() {
     for _ in 0..100 {
         run(&mut session, "fire n1 election").unwrap();
     }
-    let start = std::time::Instant::now();
+    let stopwatch = Stopwatch::start();
     for _ in 0..by_tier(2, 100) {
         assert_eq!(offered(&session, "drop ").len(), 200);
         assert!(offered(&session, "").len() > 10);
     }
-    // Much more than needed, for busy machines.
-    assert!(is_in_time(start.elapsed(), std::time::Duration::from_secs(2)), "{:?}", start.elapsed());
+    let took = stopwatch.used();
+    // Much more than needed, for slow machines.
+    assert!(is_in_time(took, std::time::Duration::from_secs(2)), "{took:?}");
 }
 
 // ---------------------------------------------------------------------------------------------- what is offered

@@ -2,6 +2,7 @@
 //! expressions are allowed; so are similar commands.
 
 use crate::common::program::isolated;
+use crate::common::stopwatch::Stopwatch;
 use crate::common::tier::{is_in_time, sample};
 use std::process::Output;
 use std::time::{Duration, Instant};
@@ -12,7 +13,7 @@ use synod::search::{self, Search};
 use synod::session::complete::complete;
 use synod::session::{Session, Stop};
 
-/// The longest time for any of them.
+/// The most processor time for any of them.
 const AT_ONCE: Duration = Duration::from_secs(1);
 /// The longest time to prove a lesson with three of them, on a busy machine.
 const TIMEOUT: Duration = Duration::from_secs(60);
@@ -272,9 +273,9 @@ fn brief(text: &str) -> String {
 
 /// Runs it, and returns what is wrong with its time or its message, which must be one or two lines.
 fn timed(text: &str, place: &str, act: impl FnOnce() -> Option<String>) -> Option<String> {
-    let start = Instant::now();
+    let stopwatch = Stopwatch::start();
     let said = act();
-    let took = start.elapsed();
+    let took = stopwatch.used();
     let fits = |said: &String| !said.is_empty() && said.lines().count() <= 2;
     let wrong = !is_in_time(took, AT_ONCE) || !said.as_ref().is_none_or(fits);
     wrong.then(|| format!("{place}, {took:?}, {}: {said:?}", brief(text)))

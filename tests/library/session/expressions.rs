@@ -1,5 +1,6 @@
 //! Expressions have the same results as in minijinja, and errors have their position.
 
+use crate::common::stopwatch::Stopwatch;
 use crate::common::tier::{by_tier, is_in_time};
 use minijinja::{Environment, Value};
 use proptest::prelude::*;
@@ -307,12 +308,9 @@ fn expressions_about_long_logs_take_less_than_a_second() {
             false,
         ),
     ] {
-        let start = std::time::Instant::now();
+        let stopwatch = Stopwatch::start();
         assert_eq!(question(text, &facts).holds(&facts).is_ok(), answered, "{text}");
-        assert!(
-            is_in_time(start.elapsed(), std::time::Duration::from_secs(1)),
-            "{text}: {:?}",
-            start.elapsed()
-        );
+        let took = stopwatch.used();
+        assert!(is_in_time(took, std::time::Duration::from_secs(1)), "{text}: {took:?}");
     }
 }
