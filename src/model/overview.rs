@@ -78,9 +78,11 @@ impl<'a> Source<'a> {
     }
 
     /// The number in a field of the explained message, or the last index of its entries, if it is from or for this node.
+    /// A reply without that field, such as a refusal, has the position of the node's request.
     pub(crate) fn explained_position(&self, node: NodeId, field: &str) -> Option<u64> {
         let message = self.explained.filter(|message| [message.from(), message.to()].contains(&node))?;
-        message.field(field).map(status::position)
+        let request = self.cause_of(message).filter(|request| request.from() == node && message.to() == node);
+        message.field(field).or_else(|| request?.field(field)).map(status::position)
     }
 
     /// The recent message that this one is a reply to.

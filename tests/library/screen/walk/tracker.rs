@@ -194,6 +194,8 @@ struct Poll<'a> {
     round: &'a Round,
     asked: NodeSet,
     replies: Vec<&'a dyn AnyEnvelope>,
+    /// The acceptors that have accepted the proposal, possibly before it was resent.
+    accepted: NodeSet,
 }
 
 fn polls<'a>(frame: &'a Frame<'a>) -> impl Iterator<Item = Poll<'a>> {
@@ -217,7 +219,14 @@ fn polls<'a>(frame: &'a Frame<'a>) -> impl Iterator<Item = Poll<'a>> {
             Some(reply.to()) == round.node && requests.iter().any(|it| Some(it.id()) == reply.reply_to())
         };
         let replies = frame.sent().filter(is_answer).collect();
-        Some(Poll { round, asked: requests.iter().map(|it| it.to()).collect(), replies })
+
+        let is_same_proposal = |request: &dyn AnyEnvelope| {
+            ["ballot", "slot"].iter().all(|it| request.field(it) == requests[0].field(it))
+        };
+        let acceptances = frame.sent().filter(|it| *kind == "propose" && it.kind().line == "accepted");
+        let acceptances = acceptances.filter(|it| cause_of(*it, frame).is_some_and(is_same_proposal));
+        let accepted = acceptances.map(|it| it.from()).collect();
+        Some(Poll { round, asked: requests.iter().map(|it| it.to()).collect(), replies, accepted })
     })
 }
 
@@ -226,9 +235,9 @@ fn replies_move_it_on(frame: &Frame<'_>) -> Verdict {
     each(answered, |Poll { round, .. }| round.current >= round.slots.as_ref().unwrap().phase)
 }
 
-/// An election can also be lost in other ways.
+/// An election can also be lost in other ways. Refusing a resent proposal does not undo its acceptance.
 fn refusals_decide(frame: &Frame<'_>) -> Verdict {
-    let verdicts = polls(frame).filter_map(|Poll { round, asked, replies }| {
+    let verdicts = polls(frame).filter_map(|Poll { round, asked, replies, accepted }| {
         let slots = round.slots.as_ref()?;
         let refused: NodeSet = replies.iter().filter(|it| is_refusal(**it)).map(|it| it.from()).collect();
         let is_beaten = slots.state == SlotsState::Beaten;
@@ -236,7 +245,7 @@ fn refusals_decide(frame: &Frame<'_>) -> Verdict {
         let counted: NodeSet = slots.groups[0].filled.iter().copied().collect();
         let willing =
             asked.among(frame.voters_of(round.node?)).iter().filter(|node| !refused.contains(*node));
-        let possible: NodeSet = willing.chain(counted.iter()).collect();
+        let possible: NodeSet = willing.chain(counted.iter()).chain(accepted.iter()).collect();
         let is_election = has_key(&round.phases[slots.phase], "tracker.votes");
         let has_too_few = possible.len() < slots.groups[0].needed;
         (is_beaten || !refused.is_empty()).then_some(is_beaten == has_too_few || is_beaten && is_election)
