@@ -70,7 +70,7 @@ impl Runner {
             return message
                 .is_some_and(|message| shown.contains(message.from()) && shown.contains(message.to()));
         }
-        matches!(event, Event::Heal(None)) || self.node_to_select(event).is_some()
+        self.node_to_select(event).is_some()
     }
 
     /// The first node with which a key makes this move.

@@ -93,7 +93,7 @@ impl<'a> Trial<'a> {
         }
     }
 
-    /// Plays a script until the outcome is decided, and skips the commands that are impossible.
+    /// Plays a script until the outcome is decided, and skips the commands that are impossible or heal nothing.
     async fn play(mut self, script: &[ScriptCommand]) -> Trial<'a> {
         for command in script {
             if self.outcome != Outcome::Open {
@@ -101,12 +101,19 @@ impl<'a> Trial<'a> {
             }
             if matches!(command, ScriptCommand::Settle) {
                 self.deliver_all();
-            } else if let Some(Ok(event)) = event_of(command, &*self.sim) {
+            } else if let Some(Ok(event)) = event_of(command, &*self.sim)
+                && !self.heals_nothing(&event)
+            {
                 self.apply(event, self.sim.time());
             }
             pause().await;
         }
         self
+    }
+
+    /// The simulation accepts such an event, but no key makes it.
+    fn heals_nothing(&self, event: &Event) -> bool {
+        matches!(event, Event::Heal(_)) && !self.sim.facts().has_cuts()
     }
 
     /// Unlike `settle`, this leaves a message in flight if it cannot arrive.
