@@ -12,6 +12,8 @@ pub struct MissionStatus {
     /// The current goal, or what to do instead. Keys are between backticks.
     pub line: String,
     pub stage: Stage,
+    /// Whether the run is where the mission begins, so that there is nothing to rewind.
+    pub is_at_start: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,6 +49,10 @@ impl Lab {
         let (account, _) = values.first()?.split_once("+=")?;
         let mut deposits = (1..=self.facts.clients.len() + 1).map(|tens| format!("{account}+={tens}0"));
         deposits.find(|deposit| is_unused(deposit))
+    }
+
+    pub(super) fn is_at_mission_start(&self) -> bool {
+        self.mode.mission().is_some_and(|mission| mission.is_at_start)
     }
 
     /// Whether the lab is open for a mission that has goals left.

@@ -71,7 +71,7 @@ pub static ROWS: &[KeyAction] = &[
     row(LabAction::Rewind, |lab| for_open_goal(lab, Action::RewindMission))
         .key("R", Group::Run)
         .listed_in(Mode::Mission)
-        .footer(|_| Extra(4))
+        .footer(|lab| Extra(4).only_if(!lab.is_at_mission_start()))
         .in_exercises(ExerciseKey::Rewind),
     // Running on without a key for each step.
     row(LabAction::RunToChange, |lab| unless_in_exercise(lab, Action::RunToChange))

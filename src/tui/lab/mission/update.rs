@@ -70,7 +70,9 @@ fn status(runner: &Runner, lab: &Lab) -> MissionStatus {
         .with("count", goals)
         .with("why", why.unwrap_or_default())
         .with("text", goal_text(runner));
-    MissionStatus { line: runner.language.catalog().format(&text), stage }
+    let cursor = lab.session.history().cursor();
+    let is_at_start = runner.mission_progress().is_some_and(|progress| progress.start == cursor);
+    MissionStatus { line: runner.language.catalog().format(&text), stage, is_at_start }
 }
 
 fn goal_text(runner: &Runner) -> String {
