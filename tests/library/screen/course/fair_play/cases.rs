@@ -3,6 +3,7 @@
 use super::player::Player;
 use synod::i18n::Language;
 use synod::lesson::lesson;
+use synod::tui::app::bindings::footer_keys;
 
 /// Presses keys at `lesson/task`.
 fn after(place: &str, keys: &str) -> Player {
@@ -164,4 +165,41 @@ fn the_hint_for_a_missed_goal_says_to_go_back_and_the_goal_can_then_be_reached()
 
     player.press("H H");
     assert!(player.shows("Any of the three") && !player.says("way.hint-passed"), "{}", player.screen);
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_missed_goal_that_needs_a_new_round_can_be_reached_after_going_back() {
+    let runs = [
+        (
+            "paxos-adopt/half-accepted",
+            "space space 4 k d d 1 k k space 5 c enter →*4 R d space d d d 2 k space 5 c enter →*4",
+        ),
+        ("raft-figure-8/mid-write", "space k →*6 c enter d →*3 R d 2 d space k →"),
+    ];
+    for (place, keys) in runs {
+        let mut player = after(place, keys);
+        player.undo_missed_goal();
+        assert!(player.outcome.has_lost, "{}", player.screen);
+        assert_fair(&player);
+    }
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn no_hint_heals_a_partition_that_was_undone() {
+    for (place, keys) in
+        [("raft-retry/twice", "1 t 1 space 1 k u 2 t 1 x u"), ("golf-vanished/goal", "→ 2 t 3 t 2 d → 2 x u")]
+    {
+        assert!(finish(place, keys).outcome.is_won, "{place}");
+    }
+}
+
+#[test]
+fn the_footer_offers_to_rewind_a_mission_only_after_its_start() {
+    for (keys, is_offered) in [("", false), ("k", true), ("k u", false), ("k R", false), ("k R k", true)] {
+        let player = after("raft-figure-8/mid-write", &format!("space {keys}"));
+        let has_rewind = footer_keys(&player.state).iter().any(|(_, label)| *label == "R");
+        assert_eq!(has_rewind, is_offered, "{keys}");
+    }
 }

@@ -17,6 +17,7 @@ pub fn reach_goal(mut state: State) -> bool {
     let runner = &mut state.screens.lesson_mut().unwrap().runner;
     let start = runner.turn().unwrap().run.history().cursor();
     let before = goals_reached(runner);
+    let cleanup = clear_up(&runner.facts());
 
     for command in fresh_attempt(runner) {
         _ = runner.act(&command, &mut |_| {});
@@ -25,23 +26,39 @@ pub fn reach_goal(mut state: State) -> bool {
         }
     }
 
-    let mut random = Numbers(0);
+    // Some ways need the messages in flight. Others need a new round, for which random moves rarely clear the way.
+    let mut strategies = [(Vec::new(), Numbers(0)), (cleanup, Numbers(1))];
     for _ in 0..MAX_ATTEMPTS {
-        runner.act(&format!("goto {start}"), &mut |_| {}).unwrap();
-        for _ in 0..MOVES_PER_ATTEMPT {
-            for command in random_move(runner, &mut random) {
-                // A command that is impossible now changes nothing.
-                _ = runner.act(&command, &mut |_| {});
-            }
-            if goals_reached(runner) > before {
+        for (opening, random) in &mut strategies {
+            runner.act(&format!("goto {start}"), &mut |_| {}).unwrap();
+            try_all(runner, opening);
+            if random_moves_reach_goal(runner, before, random) {
                 return true;
-            }
-            if runner.why_missed(&runner.facts()).is_some() {
-                break;
             }
         }
     }
     false
+}
+
+fn random_moves_reach_goal(runner: &mut Runner, goals_before: usize, random: &mut Numbers) -> bool {
+    for _ in 0..MOVES_PER_ATTEMPT {
+        let commands = random_move(runner, random);
+        try_all(runner, &commands);
+        if goals_reached(runner) > goals_before {
+            return true;
+        }
+        if runner.why_missed(&runner.facts()).is_some() {
+            break;
+        }
+    }
+    false
+}
+
+/// Runs the commands. One that is impossible now changes nothing.
+fn try_all(runner: &mut Runner, commands: &[String]) {
+    for command in commands {
+        _ = runner.act(command, &mut |_| {});
+    }
 }
 
 fn goals_reached(runner: &Runner) -> usize {
@@ -54,10 +71,15 @@ fn fresh_attempt(runner: &Runner) -> Vec<String> {
     let opening = playthrough.run.past(playthrough.scenes[runner.position().task].begin.moment).script();
     let solution = runner.task().lines().map(|command| command.line.to_string());
 
-    let mut commands = for_each_message("drop", &runner.facts());
-    commands.push("restart all".into());
+    let mut commands = clear_up(&runner.facts());
     commands.extend(opening.lines().filter(|line| !line.starts_with("cluster")).map(String::from));
     commands.extend(solution.take_while(|line| !line.starts_with("back")));
+    commands
+}
+
+fn clear_up(facts: &Facts) -> Vec<String> {
+    let mut commands = for_each_message("drop", facts);
+    commands.push("restart all".into());
     commands
 }
 
