@@ -26,7 +26,8 @@ jobs:
     # Debian, because .ci/run installs its packages. Ubuntu has Chromium only as a snap.
     # A newer Rust has new lints, so the version is fixed. release.yml has the same one.
     container: { image: "rust:1.95.0-bookworm", options: --init }
-    timeout-minutes: 90
+    # The soak takes about an hour on two cores, and twice that on a slow machine.
+    timeout-minutes: ${{ matrix.stages == 'soak' && 180 || 90 }}
     steps:
       - run: apt-get update -qq && apt-get install -qq --no-install-recommends python3-venv
       - uses: actions/setup-node@v6
