@@ -598,6 +598,20 @@ def labs_by_mouse(reader: Reader) -> None:
         reader.has_address(f"{option}=")
 
 
+def comparison(reader: Reader) -> None:
+    """Raft beside Multi-Paxos confirms a write before its leader dies, and another one afterwards."""
+    reader.open(size=LAPTOP)
+    reader.click("Raft lab")
+    reader.browser.press("N", "v")
+    reader.place("Multi-Paxos")
+
+    elect_and_write = ["right"] * 4 + ["c", ENTER] + ["right"] * 3
+    reader.browser.press(*elect_and_write)
+    reader.hears("Raft leader n1\nx=1 to n1  ✓ confirmed", "Multi-Paxos leader n1\nx=1 to n1  ✓ confirmed")
+    reader.browser.press("k", *elect_and_write)
+    reader.hears("Raft leader n5", "Multi-Paxos leader n5", "x=2 to n5  ✓ confirmed")
+
+
 def homework(reader: Reader) -> None:
     """A teacher makes a link, a student works through it by mouse, and the class report has the results."""
     reader.open(size=LAPTOP)
@@ -700,7 +714,7 @@ def lesson_text_stays_text(reader: Reader) -> None:
 TESTS: list[Callable[[Reader], None]] = [
     home_by_thumb, lab_by_thumb, break_a_rule_by_thumb, tradeoffs_by_thumb, practice_by_thumb, back_button, zoom,
     keyboard, mouse, links, address_limit, missing_features, search, trace, progress,
-    first_lesson_by_mouse, mission_by_mouse, labs_by_mouse, homework,
+    first_lesson_by_mouse, mission_by_mouse, labs_by_mouse, comparison, homework,
     released_lesson_link, bad_lesson_links, lesson_text_stays_text,
 ]
 
