@@ -14,11 +14,14 @@
 #[allow(dead_code, reason = "the tests use the rest")]
 #[path = "../tests/common/random.rs"]
 mod random;
+#[path = "../tests/common/stopwatch.rs"]
+mod stopwatch;
 
 use random::Numbers;
 use ratatui::crossterm::event::KeyCode;
-use std::sync::{Arc, LazyLock};
-use std::time::{Duration, Instant};
+use std::sync::Arc;
+use std::time::Duration;
+use stopwatch::Stopwatch;
 use synod::i18n::Language;
 use synod::lesson::format::TaskKind;
 use synod::lesson::sheet::Tone;
@@ -73,22 +76,14 @@ fn report(name: &str, mut times: Vec<Duration>) {
     println!("{name}: median {median:.2?}, longest {longest:.2?}, {slow} of {} above {GOAL:?}", times.len());
 }
 
-/// The processor time of this thread on Linux, and the elapsed time elsewhere.
-fn clock() -> Duration {
-    static START: LazyLock<Instant> = LazyLock::new(Instant::now);
-    let statistics = std::fs::read_to_string("/proc/thread-self/schedstat").unwrap_or_default();
-    let nanoseconds = statistics.split(' ').next().and_then(|number| number.parse().ok());
-    nanoseconds.map_or_else(|| START.elapsed(), Duration::from_nanos)
-}
-
 fn yardstick() -> Duration {
     let (run, _) = Session::from_script("cluster raft nodes=3").unwrap();
     let bounds = Bounds { states: Some(YARDSTICK_STATES), ..default_bounds_from(run.present()) };
 
-    let start = clock();
+    let stopwatch = Stopwatch::start();
     let mut search = Search::new(run.present(), "n1.current_term > 99", &bounds, 1).unwrap();
     while search.advance(YARDSTICK_STATES).unwrap().end.is_none() {}
-    clock() - start
+    stopwatch.used()
 }
 
 fn page(state: &State) -> &LessonScreen {
@@ -103,7 +98,7 @@ fn play(lesson: &Arc<Lesson>, task: usize, seed: u64) -> Option<Loss> {
     let mut random = Numbers(seed);
     let mut keys = String::new();
     for _ in 0..MOVES_PER_RUN {
-        let start = clock();
+        let stopwatch = Stopwatch::start();
         for key in random_move(page(&state), &mut random) {
             keys += &format!(" {key}");
             update::key(&mut state, key.into());
@@ -111,8 +106,8 @@ fn play(lesson: &Arc<Lesson>, task: usize, seed: u64) -> Option<Loss> {
         if page(&state).is_reached() {
             return None;
         }
-        if let Some(announced) = wait_for_loss(&mut state) {
-            return Some(Loss { announced: announced - start, blamed: clock() - start, keys });
+        if let Some(announced) = wait_for_loss(&mut state, &stopwatch) {
+            return Some(Loss { announced, blamed: stopwatch.used(), keys });
         }
     }
     None
@@ -128,12 +123,12 @@ fn random_move(page: &LessonScreen, random: &mut Numbers) -> Vec<KeyCode> {
 }
 
 /// Lets the search finish. Returns the time at which the page first had a notice of a loss, if it has one.
-fn wait_for_loss(state: &mut State) -> Option<Duration> {
+fn wait_for_loss(state: &mut State, stopwatch: &Stopwatch) -> Option<Duration> {
     let mut announced = None;
     while lesson::update::wake_in(page(state)).is_some() {
         let has_changed = update::tick(state, Duration::ZERO);
         if has_changed && page(state).runner.items().iter().any(|item| item.tone == Tone::Keep) {
-            announced.get_or_insert_with(clock);
+            announced.get_or_insert_with(|| stopwatch.used());
         }
     }
     announced
