@@ -175,6 +175,10 @@ fn a_missed_goal_that_needs_a_new_round_can_be_reached_after_going_back() {
             "paxos-adopt/half-accepted",
             "space space 4 k d d 1 k k space 5 c enter →*4 R d space d d d 2 k space 5 c enter →*4",
         ),
+        (
+            "paxos-adopt/half-accepted",
+            "space d space d k u space 4 k 2 k 5 t c enter H →*5 R d d k d d space d 3 space k 5 k u c enter →*5",
+        ),
         ("raft-figure-8/mid-write", "space k →*6 c enter d →*3 R d 2 d space k →"),
     ];
     for (place, keys) in runs {

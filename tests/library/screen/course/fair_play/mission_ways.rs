@@ -15,13 +15,16 @@ pub fn reach_goal(mut state: State) -> bool {
         parse("esc").into_iter().for_each(|input| send(&mut state, input));
     }
     let runner = &mut state.screens.lesson_mut().unwrap().runner;
-    let start = runner.turn().unwrap().run.history().cursor();
+    let start = cursor(runner);
     let before = goals_reached(runner);
     let cleanup = clear_up(&runner.facts());
 
-    for command in fresh_attempt(runner) {
-        _ = runner.act(&command, &mut |_| {});
-        if goals_reached(runner) > before {
+    // A node that is busy with a request may refuse the author's until it has crashed.
+    let crashes = runner.facts().nodes.iter().map(|node| format!("kill {}", node.id)).collect();
+    for opening in [Vec::new(), crashes] {
+        runner.act(&format!("goto {start}"), &mut |_| {}).unwrap();
+        try_all(runner, &opening);
+        if solution_reaches_goal(runner, before) {
             return true;
         }
     }
@@ -35,6 +38,22 @@ pub fn reach_goal(mut state: State) -> bool {
             if random_moves_reach_goal(runner, before, random) {
                 return true;
             }
+        }
+    }
+    false
+}
+
+fn solution_reaches_goal(runner: &mut Runner, goals_before: usize) -> bool {
+    let start = cursor(runner);
+    for command in fresh_attempt(runner) {
+        // The solution goes back between its endings. If some of its moves were impossible, that may be too far.
+        let steps_back = command.strip_prefix("back ").map_or(0, |steps| steps.parse().unwrap());
+        if cursor(runner) < start + steps_back {
+            break;
+        }
+        _ = runner.act(&command, &mut |_| {});
+        if goals_reached(runner) > goals_before {
+            return true;
         }
     }
     false
@@ -61,11 +80,15 @@ fn try_all(runner: &mut Runner, commands: &[String]) {
     }
 }
 
+fn cursor(runner: &Runner) -> usize {
+    runner.turn().unwrap().run.history().cursor()
+}
+
 fn goals_reached(runner: &Runner) -> usize {
     runner.aims().iter().filter(|(_, is_reached)| *is_reached).count()
 }
 
-/// Clears up, and repeats the events before the mission and the first ending of its solution.
+/// Clears up, and repeats the events before the mission and each ending of its solution.
 fn fresh_attempt(runner: &Runner) -> Vec<String> {
     let playthrough = runner.playthrough();
     let opening = playthrough.run.past(playthrough.scenes[runner.position().task].begin.moment).script();
@@ -73,7 +96,7 @@ fn fresh_attempt(runner: &Runner) -> Vec<String> {
 
     let mut commands = clear_up(&runner.facts());
     commands.extend(opening.lines().filter(|line| !line.starts_with("cluster")).map(String::from));
-    commands.extend(solution.take_while(|line| !line.starts_with("back")));
+    commands.extend(solution);
     commands
 }
 
