@@ -1,5 +1,6 @@
 //! Ways of playing that once broke a rule.
 
+use super::mission_ways::reach_goal;
 use super::player::Player;
 use synod::i18n::Language;
 use synod::lesson::lesson;
@@ -179,6 +180,9 @@ fn a_missed_goal_that_needs_a_new_round_can_be_reached_after_going_back() {
             "paxos-adopt/half-accepted",
             "space d space d k u space 4 k 2 k 5 t c enter H →*5 R d d k d d space d 3 space k 5 k u c enter →*5",
         ),
+        ("raft-replicate/stop-writes", "space →*3 c enter H →*3 2 2 t k d 4 space k space 5 space k"),
+        ("paxos-adopt/half-accepted", "space H d d d k space 4 k 2 k 5 t c enter t →*5"),
+        ("raft-figure-8/mid-write", "space space k H k 2 t →*3 t c enter →*5 R 2 x [Isolate] k 3 →"),
         ("raft-figure-8/mid-write", "space k →*6 c enter d →*3 R d 2 d space k →"),
     ];
     for (place, keys) in runs {
@@ -186,6 +190,16 @@ fn a_missed_goal_that_needs_a_new_round_can_be_reached_after_going_back() {
         player.undo_missed_goal();
         assert!(player.outcome.has_lost, "{}", player.screen);
         assert_fair(&player);
+    }
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn the_search_finds_no_way_to_a_goal_that_is_lost_for_good() {
+    for place in ["paxos-adopt/half-accepted", "raft-figure-8/mid-write"] {
+        assert!(reach_goal(after(place, "space").state, 300), "{place}");
+        // The value is now chosen, or the entry committed.
+        assert!(!reach_goal(after(place, "space → →").state, 300), "{place}");
     }
 }
 

@@ -6,49 +6,40 @@ use synod::lesson::Runner;
 use synod::model::Facts;
 use synod::tui::app::State;
 
-const MAX_ATTEMPTS: usize = 3_000;
-const MOVES_PER_ATTEMPT: usize = 10;
+/// Generous, because a search that gives up fails the test, and one that finds a way stops early.
+pub const MAX_ATTEMPTS: usize = 30_000;
+const MAX_RANDOM_MOVES: usize = 12;
 
 /// Whether the author's moves or random ones reach one more goal of the mission that is open in the lab, without going back any further.
-pub fn reach_goal(mut state: State) -> bool {
+pub fn reach_goal(mut state: State, attempts: usize) -> bool {
     while state.screens.lab().is_some() {
         parse("esc").into_iter().for_each(|input| send(&mut state, input));
     }
     let runner = &mut state.screens.lesson_mut().unwrap().runner;
-    let start = cursor(runner);
+    let start = runner.turn().unwrap().run.history().cursor();
     let before = goals_reached(runner);
-    let cleanup = clear_up(&runner.facts());
+    if solution_reaches_goal(runner, before) {
+        return true;
+    }
 
-    // A node that is busy with a request may refuse the author's until it has crashed.
-    let crashes = runner.facts().nodes.iter().map(|node| format!("kill {}", node.id)).collect();
-    for opening in [Vec::new(), crashes] {
+    let mut random = Numbers(0);
+    (0..attempts).any(|_| {
         runner.act(&format!("goto {start}"), &mut |_| {}).unwrap();
-        try_all(runner, &opening);
-        if solution_reaches_goal(runner, before) {
-            return true;
+        // Some ways need the messages in flight. Others need a new round, for which random moves rarely clear the way.
+        if random.below(2) == 0 {
+            try_all(runner, &clear_up(&runner.facts()));
         }
-    }
-
-    // Some ways need the messages in flight. Others need a new round, for which random moves rarely clear the way.
-    let mut strategies = [(Vec::new(), Numbers(0)), (cleanup, Numbers(1))];
-    for _ in 0..MAX_ATTEMPTS {
-        for (opening, random) in &mut strategies {
-            runner.act(&format!("goto {start}"), &mut |_| {}).unwrap();
-            try_all(runner, opening);
-            if random_moves_reach_goal(runner, before, random) {
-                return true;
-            }
-        }
-    }
-    false
+        // Random moves may also prepare for the solution, as by raising a ballot or crashing a busy proposer.
+        random_moves_reach_goal(runner, before, &mut random) || solution_reaches_goal(runner, before)
+    })
 }
 
 fn solution_reaches_goal(runner: &mut Runner, goals_before: usize) -> bool {
-    let start = cursor(runner);
+    let first_step = runner.facts().step;
     for command in fresh_attempt(runner) {
         // The solution goes back between its endings. If some of its moves were impossible, that may be too far.
-        let steps_back = command.strip_prefix("back ").map_or(0, |steps| steps.parse().unwrap());
-        if cursor(runner) < start + steps_back {
+        let steps_back: Option<u64> = command.strip_prefix("back ").map(|steps| steps.parse().unwrap());
+        if steps_back.is_some_and(|steps| runner.facts().step < first_step + steps) {
             break;
         }
         _ = runner.act(&command, &mut |_| {});
@@ -60,7 +51,7 @@ fn solution_reaches_goal(runner: &mut Runner, goals_before: usize) -> bool {
 }
 
 fn random_moves_reach_goal(runner: &mut Runner, goals_before: usize, random: &mut Numbers) -> bool {
-    for _ in 0..MOVES_PER_ATTEMPT {
+    for _ in 0..=random.below(MAX_RANDOM_MOVES) {
         let commands = random_move(runner, random);
         try_all(runner, &commands);
         if goals_reached(runner) > goals_before {
@@ -78,10 +69,6 @@ fn try_all(runner: &mut Runner, commands: &[String]) {
     for command in commands {
         _ = runner.act(command, &mut |_| {});
     }
-}
-
-fn cursor(runner: &Runner) -> usize {
-    runner.turn().unwrap().run.history().cursor()
 }
 
 fn goals_reached(runner: &Runner) -> usize {
@@ -102,7 +89,7 @@ fn fresh_attempt(runner: &Runner) -> Vec<String> {
 
 fn clear_up(facts: &Facts) -> Vec<String> {
     let mut commands = for_each_message("drop", facts);
-    commands.push("restart all".into());
+    commands.extend(["heal".into(), "restart all".into()]);
     commands
 }
 
@@ -110,11 +97,12 @@ fn for_each_message(verb: &str, facts: &Facts) -> Vec<String> {
     facts.messages.iter().map(|flight| format!("{verb} {}", flight.letter.id())).collect()
 }
 
+/// One command, or a sequence that single random commands would rarely form.
 fn random_move(runner: &Runner, random: &mut Numbers) -> Vec<String> {
     let facts = runner.facts();
     let node = random.one_of(&facts.nodes).id;
 
-    match random.below(10) {
+    match random.below(14) {
         0 => facts.down().iter().map(|node| format!("restart {node}")).collect(),
         1 => vec![format!("kill {node}")],
         2 => vec![format!("timeout {node}")],
@@ -122,6 +110,12 @@ fn random_move(runner: &Runner, random: &mut Numbers) -> Vec<String> {
         5 => for_each_message("drop", &facts),
         6 => for_each_message("deliver", &facts),
         7 => Vec::from_iter(random.pick(&for_each_message("deliver", &facts))),
+        8 => vec![format!("timeout {node}"), "settle".into()],
+        9 => facts.nodes.iter().map(|node| format!("request {} Bobo", node.id)).collect(),
+        10 => vec!["heal".into()],
+        11 => {
+            facts.nodes.iter().map(|node| format!("kill {}", node.id)).chain(["restart all".into()]).collect()
+        }
         _ => vec!["settle".into()],
     }
 }

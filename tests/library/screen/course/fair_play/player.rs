@@ -189,8 +189,8 @@ impl Player {
 
             self.press("u");
             self.require(Rule::Blame, self.stage() != Some(Stage::Missed), "the goal is still missed");
-            let has_way = mission_ways::reach_goal(self.replayed());
-            self.require(Rule::Blame, has_way, "no win from before the blamed move");
+            let has_way = mission_ways::reach_goal(self.replayed(), mission_ways::MAX_ATTEMPTS);
+            self.require(Rule::Blame, has_way, "the search found no win from before the blamed move");
         }
     }
 
