@@ -17,6 +17,7 @@ use synod::session::incidents::incidents;
 use synod::tui::lab::mission::Stage;
 
 mod cases;
+mod deliveries;
 mod hints;
 mod keys;
 mod mission_ways;

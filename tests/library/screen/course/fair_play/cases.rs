@@ -1,5 +1,6 @@
 //! Ways of playing that once broke a rule.
 
+use super::deliveries;
 use super::mission_ways::reach_goal;
 use super::player::Player;
 use synod::i18n::Language;
@@ -201,6 +202,17 @@ fn the_search_finds_no_way_to_a_goal_that_is_lost_for_good() {
         // The value is now chosen, or the entry committed.
         assert!(!reach_goal(after(place, "space → →").state, 300), "{place}");
     }
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_mistake_that_was_made_up_for_is_not_blamed() {
+    // The new heartbeat replaces the dropped one.
+    for (keys, can_win) in [("3 d", false), ("3 d 3 t ↓ →", true), ("3 d 3 t ↓ → 1 t", false)] {
+        let player = after("mystery-d/again", keys);
+        assert_eq!(deliveries::win_after(&player, &player.moves()), can_win, "{keys}");
+    }
+    assert!(finish("mystery-d/again", "3 d 3 t ↓ → 1 t").outcome.has_lost);
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Presses keys in a lesson, and notes each rule that a key or a screen breaks.
 
 use super::rule::Rule;
-use super::{hints, keys, mission_ways, visible};
+use super::{deliveries, hints, keys, mission_ways, visible};
 use crate::screen::course::lesson::{NORMAL, learn, screen};
 use crate::screen::course::lost_task::{moves, page};
 use crate::screen::course::true_labels;
@@ -176,8 +176,15 @@ impl Player {
         let offers_only_deliveries = solution.all(|line| line.starts_with("deliver") || line == "settle");
         drop(solution);
         let starts_round = |event: &Event| matches!(event, Event::Fire(..) | Event::Request(..));
-        let needs_new_round = self.moves()[kept_moves..].iter().any(starts_round);
-        self.require(Rule::Blame, !(offers_only_deliveries && needs_new_round), "an earlier move lost");
+        let has_new_round = self.moves()[kept_moves..].iter().any(starts_round);
+        if offers_only_deliveries && has_new_round {
+            let has_way = deliveries::win_after(self, &self.moves()[..kept_moves]);
+            self.require(
+                Rule::Blame,
+                has_way,
+                "no deliveries were found that win from before the blamed move",
+            );
+        }
     }
 
     pub fn undo_missed_goal(&mut self) {
@@ -194,11 +201,16 @@ impl Player {
         }
     }
 
-    /// A second copy of the open mission, after the same keys.
-    fn replayed(&self) -> State {
+    /// A second player at the start of the current task.
+    pub fn reopened(&self) -> Player {
         let runner = &self.page().runner;
         let (id, _) = self.outcome.place.split_once('/').unwrap();
-        let mut copy = Player::open(id, runner.position().task, runner.language);
+        Player::open(id, runner.position().task, runner.language)
+    }
+
+    /// A second copy of the open mission, after the same keys.
+    fn replayed(&self) -> State {
+        let mut copy = self.reopened();
         for keys in &self.pressed {
             copy.press_until_solved(keys);
         }
