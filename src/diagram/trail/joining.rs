@@ -22,11 +22,21 @@ impl Trail {
         (farthest..self.rows.len()).rfind(|index| self.rows[*index].fold.is_some()).unwrap_or(farthest)
     }
 
-    /// The newest like row, unless the message must be below a lower row.
+    /// A loss at a dead receiver prefers its own broadcast to a newer like one, whose row may lack the lane to show it.
     fn row_to_join(&self, passage: &Passage) -> Option<usize> {
+        if passage.is_to_dead_node
+            && let Some(own) = self.newest_like_row(passage, |row| self.shares_origin(row, passage))
+        {
+            return Some(own);
+        }
+        self.newest_like_row(passage, |_| true)
+    }
+
+    /// The newest like row that is wanted, unless the message must be below a lower row.
+    fn newest_like_row(&self, passage: &Passage, is_wanted: impl Fn(&Row) -> bool) -> Option<usize> {
         for index in (self.horizon()..self.rows.len()).rev() {
             let row = &self.rows[index];
-            if row.is_like(passage) {
+            if row.is_like(passage) && is_wanted(row) {
                 return Some(index);
             }
             if !row.has_hidden_replies() && row.entries.iter().any(|entry| entry.must_precede(passage)) {
@@ -45,8 +55,12 @@ impl Trail {
             return false;
         }
 
+        (is_notable && row.drawn_since.is_some()) || self.shares_origin(row, passage)
+    }
+
+    fn shares_origin(&self, row: &Row, passage: &Passage) -> bool {
         let origin = self.origin(passage);
-        (is_notable && row.drawn_since.is_some()) || row.passages().any(|other| self.origin(other) == origin)
+        row.passages().any(|other| self.origin(other) == origin)
     }
 
     /// Whether a message has joined a higher row although it would have to be below this one.

@@ -160,12 +160,31 @@ fn a_sample_of_free_play_leaves_the_screen_consistent() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn rare_runs_of_free_play_leave_the_screen_consistent() {
     let seeds = [
-        807, 1184, 1384, 2108, 2216, 2245, 2371, 990_362, 3_000_285, 3_000_463, 3_000_739, 3_001_099,
-        3_001_127, 4_001_443, 4_001_495, 4_001_602, 5_000_104, 5_001_328, 5_001_480,
+        807,
+        1184,
+        1384,
+        2108,
+        2216,
+        2245,
+        2371,
+        990_362,
+        3_000_285,
+        3_000_463,
+        3_000_739,
+        3_001_099,
+        3_001_127,
+        4_001_443,
+        4_001_495,
+        4_001_602,
+        5_000_104,
+        5_001_328,
+        5_001_480,
+        177_515_930,
+        644_770_298,
+        644_770_808,
     ];
-    let with_refusals = [644_770_298, 644_770_808];
     let mut findings = Findings::default();
-    for found in in_parallel(seeds.into_iter().chain(with_refusals), |seed| Player::new(seed).play()) {
+    for found in in_parallel(seeds, |seed| Player::new(seed).play()) {
         findings.merge(found);
     }
     findings.assert_none("free play");
