@@ -180,8 +180,13 @@ fn rare_runs_of_free_play_leave_the_screen_consistent() {
         5_001_328,
         5_001_480,
         177_515_930,
+        177_517_026,
+        462_540_178,
+        519_799_338,
         644_770_298,
         644_770_808,
+        939_519_066,
+        968_149_786,
     ];
     let mut findings = Findings::default();
     for found in in_parallel(seeds, |seed| Player::new(seed).play()) {

@@ -222,6 +222,7 @@ impl RowResult<'_> {
             are_both_votes
                 || (is_deed
                     && one.changes == other.changes
+                    && !leave_roles_differently(one, other)
                     && one.sends_refusal == other.sends_refusal
                     && one.step.told.len() == other.step.told.len())
         };
@@ -236,6 +237,13 @@ impl RowResult<'_> {
         !self.deliveries.iter().any(|raw| raw.is_grant())
             || named_steps.any(|raw| raw.is_grant() || raw.has_changed("role"))
     }
+}
+
+/// A leader that steps down and a proposer that abandons its ballot end in the same state, but have not done the same.
+fn leave_roles_differently(one: &RawStep, other: &RawStep) -> bool {
+    let former_role = |raw: &RawStep| raw.step.change.as_ref().map(|(before, _)| before.status.doing);
+    let rules = |raw: &RawStep| raw.step.reasons.iter().map(|reason| reason.rule.name).collect::<Vec<_>>();
+    one.has_changed("role") && former_role(one) != former_role(other) && rules(one) != rules(other)
 }
 
 fn result_follows_words(frame: &Frame<'_>) -> Verdict {
