@@ -90,17 +90,19 @@ pub fn finish(command: Command, input: &str) -> ProcessOutput {
 }
 
 pub fn finish_within(mut command: Command, input: &str, limit: Duration) -> ProcessOutput {
-    let what = format!("{command:?}");
+    command.stdin(Stdio::piped());
+    let mut child = command.spawn().unwrap_or_else(|error| panic!("{command:?} does not start: {error}"));
+
     let input = input.to_string();
     let (done, ended) = mpsc::channel();
     std::thread::spawn(move || {
-        command.stdin(Stdio::piped());
-        let mut child = command.spawn().unwrap();
         // A program that reads nothing may have ended already.
         let _ = child.stdin.take().unwrap().write_all(input.as_bytes());
-        let _ = done.send(ProcessOutput::of(child.wait_with_output().unwrap()));
+        let _ = done.send(child.wait_with_output());
     });
-    ended.recv_timeout(limit).unwrap_or_else(|_| panic!("{what} does not end"))
+
+    let output = ended.recv_timeout(limit).unwrap_or_else(|_| panic!("{command:?} does not end"));
+    ProcessOutput::of(output.unwrap())
 }
 
 /// Runs the program in a language, with separate folders for its state and its files.
