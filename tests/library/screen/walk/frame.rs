@@ -150,6 +150,11 @@ impl RawStep {
         self.node().is_some_and(|node| nodes.contains(node))
     }
 
+    /// The names of the protocol's rules that its node followed.
+    pub fn rules(&self) -> Vec<&'static str> {
+        self.step.reasons.iter().map(|reason| reason.rule.name).collect()
+    }
+
     pub fn has_changed(&self, name: &str) -> bool {
         self.changes.iter().any(|(changed, _)| *changed == name)
     }

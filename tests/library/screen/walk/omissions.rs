@@ -117,11 +117,10 @@ fn changes_are_told(frame: &Frame<'_>) -> Verdict {
 
 fn fellows_are_named(frame: &Frame<'_>) -> Verdict {
     let sentences = sentences(frame);
-    let rules = |raw: &RawStep| raw.step.reasons.iter().map(|reason| reason.rule.name).collect::<Vec<_>>();
     let did_the_same = |one: &RawStep, other: &RawStep| {
         one.contents == other.contents
             && (&one.changes, one.has_effect) == (&other.changes, other.has_effect)
-            && rules(one) == rules(other)
+            && one.rules() == other.rules()
     };
 
     // The receivers of a broadcast differ, and the senders of its replies.

@@ -242,8 +242,7 @@ impl RowResult<'_> {
 /// A leader that steps down and a proposer that abandons its ballot end in the same state, but have not done the same.
 fn leave_roles_differently(one: &RawStep, other: &RawStep) -> bool {
     let former_role = |raw: &RawStep| raw.step.change.as_ref().map(|(before, _)| before.status.doing);
-    let rules = |raw: &RawStep| raw.step.reasons.iter().map(|reason| reason.rule.name).collect::<Vec<_>>();
-    one.has_changed("role") && former_role(one) != former_role(other) && rules(one) != rules(other)
+    one.has_changed("role") && former_role(one) != former_role(other) && one.rules() != other.rules()
 }
 
 fn result_follows_words(frame: &Frame<'_>) -> Verdict {
