@@ -1,4 +1,4 @@
-//! The messages that one key delivers in an exercise.
+//! The messages that one key delivers in an exercise, or in the lab if a message is selected.
 //!
 //! A [phase](super::phase) may mix the messages of several senders, and old ones with new ones. In an exercise their order
 //! is the puzzle, so a key delivers only one *broadcast*, or the replies to one. A broadcast consists of the messages of
@@ -11,7 +11,7 @@ use crate::protocol::news::is_reply;
 
 /// What the messages that are delivered together have in common.
 #[derive(PartialEq)]
-struct Group {
+pub(super) struct Group {
     /// The step that sent the broadcast.
     step: u64,
     kind: &'static str,
@@ -20,7 +20,7 @@ struct Group {
 }
 
 impl Group {
-    fn of(message: &dyn AnyEnvelope, timeline: &Timeline<'_>) -> Group {
+    pub fn of(message: &dyn AnyEnvelope, timeline: &Timeline<'_>) -> Group {
         let request = timeline.message(message.step()).filter(|_| is_reply(message));
         let broadcast = request.map_or(message, |request| &**request);
         Group {

@@ -17,7 +17,7 @@ use crate::account::{self, event::Obstacle};
 use crate::catalog;
 use crate::history::timeline::{ChangedFields, Timeline};
 use crate::model::overview::{Round, Source};
-use crate::model::{AnyEnvelope, AnyInFlight, Event, Facts, Timer, UiText};
+use crate::model::{AnyEnvelope, AnyInFlight, Event, Facts, MessageId, Timer, UiText};
 use crate::sim::{Simulation, Step};
 use std::cell::OnceCell;
 use std::iter::successors;
@@ -56,6 +56,26 @@ impl Session {
         let mut planner = Planner::new(self);
         planner.play_phase(&self.facts());
         Plan { steps: planner.steps, phase: None }
+    }
+
+    /// Plans the arrival of a message, and then of the rest of its [broadcast](super::broadcast). The network loses or
+    /// blocks them as in any phase. `None` if that message has to wait, or a trace gives the order.
+    #[cfg(feature = "screen")]
+    pub(crate) fn plan_broadcast(&self, first: MessageId) -> Option<Plan> {
+        use super::broadcast::Group;
+
+        let facts = self.facts();
+        let mut planner = Planner::new(self);
+        let mut ready = planner.ready_messages(&facts);
+        let leading =
+            ready.iter().find(|flight| flight.message().id() == first && !planner.is_replaying())?;
+
+        let group = Group::of(leading.message(), &planner.timeline);
+        ready.retain(|flight| Group::of(flight.message(), &planner.timeline) == group);
+        planner.play_arrivals(ready, Some(first), &facts);
+
+        let has_arrived = planner.steps.first()?.event.message() == Some(first);
+        has_arrived.then_some(Plan { steps: planner.steps, phase: Some(0) })
     }
 
     /// Applies the events of a plan that does not follow a recorded future.
@@ -345,7 +365,7 @@ impl<'a> Planner<'a> {
         let mut ready = self.ready_messages(facts);
         if let Some(&oldest) = ready.first() {
             ready.retain(|flight| self.belongs_with(flight.message(), oldest.message()));
-            self.play_arrivals(ready, facts);
+            self.play_arrivals(ready, None, facts);
         } else if let Some((timeout, time)) = self.sim.next() {
             self.play_event(&timeout, time, facts);
         }
@@ -383,9 +403,9 @@ impl<'a> Planner<'a> {
         self.sim.time().max(self.session.now())
     }
 
-    /// Delivers or drops the messages of one phase, in the order in which they are due.
-    fn play_arrivals(&mut self, mut phase: Vec<&AnyInFlight>, facts: &Facts) {
-        phase.sort_by_key(|flight| (flight.due, flight.message().id()));
+    /// Delivers or drops the messages of one phase: `first`, and then the others in the order in which they are due.
+    fn play_arrivals(&mut self, mut phase: Vec<&AnyInFlight>, first: Option<MessageId>, facts: &Facts) {
+        phase.sort_by_key(|flight| (Some(flight.message().id()) != first, flight.due, flight.message().id()));
 
         for flight in phase {
             let message = flight.message();

@@ -5,6 +5,7 @@
 
 use super::captions::Captions;
 use super::narration::{Arrival, Narration};
+use super::pane::Target;
 use super::playback::motion::Motion;
 use super::{Lab, Notice};
 use crate::history::MomentId;
@@ -61,7 +62,8 @@ impl Lab {
         Some(UiText::plain(format!("situation.{}-end", situation.name)))
     }
 
-    /// Plays the next phase that a learner would notice. If there is none, says why.
+    /// Plays the broadcast of the selected message, or else the next phase that a learner would notice. If there is
+    /// none, says why.
     pub fn play_phase(&mut self) {
         if let Some(advice) = self.violation_advice() {
             self.notice = Some(Notice::Info(advice));
@@ -72,8 +74,10 @@ impl Lab {
         }
 
         let from = self.cache.moment;
-        let plan = self.session.plan_phase(self.steps_in_caption());
-        let result = self.apply_plan(&plan);
+        let chosen = self.plan_for_selection();
+        let is_chosen = chosen.is_some();
+        let plan = chosen.unwrap_or_else(|| self.session.plan_phase(self.steps_in_caption()));
+        let result = if is_chosen { self.take_new_steps(&plan) } else { self.apply_plan(&plan) };
         self.clock.playing = false;
         self.clock.motion = Motion::default();
         self.selection.event = None;
@@ -103,6 +107,13 @@ impl Lab {
         } else if self.notice.is_none() {
             self.notice = self.stall_after(&steps).or_else(|| self.overtaken_by(&steps).map(Notice::Info));
         }
+    }
+
+    /// The plan for a message that the user has selected. A story and a captioned script keep their own order.
+    fn plan_for_selection(&self) -> Option<Plan> {
+        let Target::Message(id) = self.selection.event? else { return None };
+        let is_scripted = self.is_watching() || (self.phases.captions.is_some() && self.is_replaying());
+        if is_scripted { None } else { self.session.plan_broadcast(id) }
     }
 
     /// The deliveries that `→` makes in an exercise: those of the selected message's broadcast.
@@ -156,7 +167,10 @@ impl Lab {
         if self.is_replaying() {
             return self.run_silently(ScriptCommand::Forward(plan.steps.len() as u64)).map(drop);
         }
+        self.take_new_steps(plan)
+    }
 
+    fn take_new_steps(&mut self, plan: &Plan) -> Result<(), Stop> {
         let mut saved = self.session.saved_position();
         let played = self.session.play(plan);
         self.record_events(&mut saved);
