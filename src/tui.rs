@@ -17,6 +17,7 @@ pub mod home;
 pub mod lab;
 #[doc(hidden)]
 pub mod lesson;
+mod list;
 #[doc(hidden)]
 pub mod practice;
 #[doc(hidden)]

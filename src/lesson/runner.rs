@@ -35,6 +35,8 @@ mod exam;
 mod guidance;
 mod hints;
 mod items;
+#[cfg(feature = "screen")]
+mod kept_moves;
 mod key_moves;
 mod known_terms;
 mod layout;
@@ -51,6 +53,8 @@ mod verdict;
 
 #[cfg(feature = "screen")]
 pub(crate) use board::RunView;
+#[cfg(feature = "screen")]
+pub(crate) use kept_moves::KeptMoves;
 pub use layout::PageLayout;
 pub(super) use layout::overflow::TextMeasurer;
 #[cfg(feature = "screen")]

@@ -5,6 +5,9 @@
 //! newer version. If a write fails, as on a full disk, the file keeps the commands that were
 //! written whole, and each later command tries to write the rest. If the file is deleted or replaced meanwhile, the
 //! whole run is written to a new one.
+//!
+//! Looking around, such as watching the story of a bug, must not replace the user's run. Its commands are written only
+//! when a change follows them.
 
 use super::files::{self, File, Kind, modified};
 use super::settings::Settings;
@@ -32,6 +35,10 @@ pub struct Journal {
     script: String,
     /// Whether a command has changed the run.
     has_changes: bool,
+    /// Whether the user only looks around.
+    is_looking: bool,
+    /// The length of the commands that belong in the file.
+    due_bytes: usize,
     file: Option<(PathBuf, File)>,
     written_bytes: usize,
     /// Why the last write failed.
@@ -148,6 +155,8 @@ impl Journal {
             folder: settings.folder().map(PathBuf::from),
             script: script.into(),
             has_changes: false,
+            is_looking: false,
+            due_bytes: 0,
             file: None,
             written_bytes: 0,
             failure: None,
@@ -162,7 +171,7 @@ impl Journal {
 
     /// Whether some changes could not be written.
     pub(crate) fn is_behind(&self) -> bool {
-        self.has_changes && self.written_bytes < self.script.len()
+        self.written_bytes < self.due_bytes
     }
 
     /// Says why some changes could not be written.
@@ -180,15 +189,38 @@ impl Journal {
         self.script = script.into();
     }
 
+    /// Whether a command has changed the run, other than by looking around.
+    #[cfg(feature = "screen")]
+    pub(crate) fn has_changes(&self) -> bool {
+        self.has_changes
+    }
+
+    /// Says whether the next commands only look around. Returns whether the last ones did.
+    #[cfg(feature = "screen")]
+    pub(crate) fn set_looking(&mut self, is_looking: bool) -> bool {
+        std::mem::replace(&mut self.is_looking, is_looking)
+    }
+
     /// Records a command, if possible.
     pub fn line(&mut self, line: &str) {
-        if self.folder.is_none() {
+        let moves_in_own_run = self.has_changes && self.due_bytes == self.script.len();
+        if self.folder.is_some() {
+            self.script += &format!("{line}\n");
+        }
+        if changes_run(line) || moves_in_own_run {
+            self.keep();
+        }
+    }
+
+    /// Counts the commands so far as a change and writes them, unless the user only looks around.
+    pub(crate) fn keep(&mut self) {
+        self.has_changes |= !self.is_looking;
+        if self.is_looking || self.folder.is_none() {
             return;
         }
 
         let was_behind = self.is_behind();
-        self.script += &format!("{line}\n");
-        self.has_changes |= changes_run(line);
+        self.due_bytes = self.script.len();
         self.catch_up();
 
         // Warn once when the journal falls behind, and not at all if it catches up before the warning is shown.
@@ -235,8 +267,8 @@ impl Journal {
             None => self.file.insert(claim(folder)?),
         };
 
-        let Err(error) = file.write_all(&self.script.as_bytes()[self.written_bytes..]) else {
-            self.written_bytes = self.script.len();
+        let Err(error) = file.write_all(&self.script.as_bytes()[self.written_bytes..self.due_bytes]) else {
+            self.written_bytes = self.due_bytes;
             return Ok(());
         };
 

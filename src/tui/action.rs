@@ -25,7 +25,10 @@ pub enum UiCommand {
     Home,
     /// Act like this key. A text that names a key can be clicked.
     Press(KeyCode),
+    /// Open or close the help.
     Help,
+    /// Show the page of the help with this index.
+    HelpPage(usize),
     /// Switch to the next language.
     Language,
     /// Switch the level of detail.
@@ -71,7 +74,7 @@ pub enum UiCommand {
     Rewind,
     /// Open the lesson's exam question.
     Exam,
-    /// Go back to the previous beat or page.
+    /// Go back to the previous beat or page, or to the menu that has opened this one.
     Back,
     SkipPage,
     /// Show the next hint, or the solution after the last hint.
@@ -153,7 +156,8 @@ pub enum Action {
     MoveSelection(isize),
     /// Select something in a pane, and focus it.
     Select(Pane, Option<Target>),
-    NextPane,
+    /// Move the focus on by this many panes, or back if the number is negative.
+    MoveFocus(isize),
     /// Open or close a pane.
     TogglePane(Pane),
     ToggleTimeline,
@@ -273,31 +277,7 @@ pub fn bind(label: &'static str, command: UiCommand) -> Option<Binding> {
     Some((UiText::plain(label), command))
 }
 
-/// Moves an index within a list of `count` items. A single step wraps around; a larger one stops at the end.
-pub fn step_wrapping(index: usize, by: isize, count: usize) -> usize {
-    let last = count.saturating_sub(1);
-    if by == -1 && index == 0 {
-        last
-    } else if by == 1 && index >= last {
-        0
-    } else {
-        index.min(last).saturating_add_signed(by).min(last)
-    }
-}
-
 /// The index that a digit from `1` to `9` selects in a list.
 pub(crate) fn digit_index(digit: char) -> usize {
     usize::from(digit as u8 - b'1')
-}
-
-/// How far a key moves the selection of a list, if it is one of those that skip items.
-pub(crate) fn jump_of(code: KeyCode) -> Option<isize> {
-    const PAGE_ITEMS: isize = 8;
-    match code {
-        KeyCode::Home => Some(-isize::MAX),
-        KeyCode::End => Some(isize::MAX),
-        KeyCode::PageUp => Some(-PAGE_ITEMS),
-        KeyCode::PageDown => Some(PAGE_ITEMS),
-        _ => None,
-    }
 }

@@ -13,6 +13,7 @@ use crate::storage::settings::Settings;
 use crate::tui::action::UiCommand;
 use crate::tui::home::Home;
 use crate::tui::lab::{Lab, Notice};
+use crate::tui::lesson::{ExerciseMoves, LessonScreen};
 use crate::tui::practice::Practice;
 use crate::tui::theme::{Depth, Theme, ThemeName};
 use crate::tui::widgets::hit_map::HitMap;
@@ -23,8 +24,10 @@ pub mod address;
 pub mod bindings;
 pub mod files;
 pub(crate) mod footer;
+pub mod help;
 pub mod own_lesson;
 pub(crate) mod preferences;
+pub(crate) mod screen_keys;
 pub mod screen_reader;
 pub mod screens;
 pub mod toolbar;
@@ -56,6 +59,10 @@ pub struct State {
     pub screens: Screens,
     /// An interrupted round or night shift.
     pub paused_practice: Option<Box<Practice>>,
+    /// The lesson from which practice or a trade-off was opened, and to which that returns.
+    pub paused_lesson: Option<Box<LessonScreen>>,
+    /// The learner's moves in the exercises of unfinished lessons.
+    pub exercise_moves: ExerciseMoves,
     /// The number of night shifts and sabotage games so far. Each gets a different seed.
     pub games_started: u64,
     /// The lab that was left last, so that it can be resumed.
@@ -106,6 +113,8 @@ impl State {
             home: Home::default(),
             screens: Screens::default(),
             paused_practice: None,
+            paused_lesson: None,
+            exercise_moves: ExerciseMoves::default(),
             games_started: 0,
             previous_lab: None,
             own_lesson: None,

@@ -17,6 +17,7 @@ use crate::progress::score::Scores;
 use crate::progress::status::{LessonStatus, QuestionId};
 use crate::session::situations::Situation;
 use crate::tradeoffs::{Question, questions};
+use crate::tui::list::{step_clamped, step_into};
 use crate::tui::theme::ThemeName;
 use crate::tui::widgets::input::TextInput;
 use crate::tui::widgets::playback::Playback;
@@ -29,6 +30,7 @@ pub(crate) mod keys;
 pub(crate) mod lines;
 pub(crate) mod missions;
 pub mod navigation;
+mod place;
 pub(crate) mod review;
 pub(crate) mod search;
 pub(crate) mod touch;
@@ -128,6 +130,11 @@ impl HomeItem {
             _ => "item",
         }
     }
+
+    /// Whether it leads to another list of the home screen.
+    fn opens_list(self) -> bool {
+        matches!(self, HomeItem::Section(_) | HomeItem::Rules(_) | HomeItem::Optional)
+    }
 }
 
 /// The state of the home screen.
@@ -143,6 +150,10 @@ pub struct Home {
     pub rules_of: Option<&'static str>,
     /// Whether there is a lab to resume.
     pub has_previous_lab: bool,
+    /// The item that has opened that lab. The item that resumes it stands directly below.
+    lab_opener: Option<LabOpener>,
+    /// The places from which this list was reached, the latest last. `esc` returns to that one.
+    earlier_places: Vec<place::Place>,
     /// The title of the last lesson that came from a link or a dropped file.
     pub(crate) own_lesson: Option<String>,
     /// The search that is being typed. Its results replace the list.
@@ -167,6 +178,15 @@ pub struct Home {
     pub playback: Option<Playback>,
     /// How often the animation still repeats.
     pub repeats_left: usize,
+}
+
+/// An item that opens a lab.
+#[derive(Clone, Copy, Debug)]
+struct LabOpener {
+    /// The section that lists it.
+    section: Option<&'static str>,
+    /// Its [kind](HomeItem::kind), which no other item of that list has.
+    kind: &'static str,
 }
 
 // A section is identified by its name. Every chapter of the course is a section, and these are the others.
@@ -300,12 +320,14 @@ impl Home {
 
     /// Moves the selection within a list of `count` items. Without a selection, it starts above the first one.
     fn move_selection(&mut self, by: isize, count: usize) {
-        let target = if self.selected == NO_SELECTION {
-            usize::try_from(by).unwrap_or(0).saturating_sub(1)
-        } else {
-            self.selected.saturating_add_signed(by)
+        self.selected = match self.selected {
+            NO_SELECTION => step_into(by, count),
+            selected => step_clamped(selected, by, count),
         };
-        self.selected = target.min(count.saturating_sub(1));
+    }
+
+    fn selected_item(&self) -> Option<HomeItem> {
+        self.shown_items().get(self.selected).copied()
     }
 
     /// The step that moves the selection to an item.
@@ -324,15 +346,24 @@ impl Home {
     }
 
     /// Edits the query of the search, if that is open. New results begin with the first one selected.
-    pub fn edit_query(&mut self, edit: impl FnOnce(&mut TextInput)) {
-        let has_changed = self.filter.as_mut().is_some_and(|search| search.edit(edit));
-        if has_changed {
+    pub fn edit_query<T>(&mut self, edit: impl FnOnce(&mut TextInput) -> T) -> Option<T> {
+        let search = self.filter.as_mut()?;
+        let earlier = search.text();
+        let result = edit(&mut search.input);
+
+        if search.text() != earlier {
+            search.update_results();
             self.selected = 0;
         }
+        Some(result)
     }
 
     /// The list that is shown: the results of a search, the open section, or the main list.
     pub fn items(&self, _language: Language) -> Vec<HomeItem> {
+        self.shown_items()
+    }
+
+    fn shown_items(&self) -> Vec<HomeItem> {
         if let Some(filter) = &self.filter {
             return filter.results.clone();
         }
@@ -340,6 +371,16 @@ impl Home {
             return all_rules(protocol).map(HomeItem::Rule).collect();
         }
 
+        let mut items = self.section_items();
+        if let Some(opener) = self.lab_opener.filter(|opener| opener.section == self.open) {
+            items.retain(|item| !matches!(item, HomeItem::PreviousLab));
+            let index = items.iter().position(|item| item.kind() == opener.kind);
+            items.insert(index.map_or(0, |index| index + 1), HomeItem::PreviousLab);
+        }
+        items
+    }
+
+    fn section_items(&self) -> Vec<HomeItem> {
         match self.open {
             None => self.main_items(),
             Some(MORE) => self.more_items(),

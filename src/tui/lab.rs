@@ -112,6 +112,8 @@ pub struct Lab {
     trail: Trail,
     /// A question about the run as it was opened, and the size of its history then. `w` offers it until the run changes.
     pub(crate) opening_question: Option<(Question, usize)>,
+    /// Whether it was opened without a run that the user has brought, such as a file.
+    is_stock: bool,
     stories: story::Stories,
     /// The protocols between which `tab` switches in the list of bugs. That replaces the lab, so only *Break a rule* has any.
     bug_tabs: Vec<&'static ProtocolEntry>,
@@ -139,6 +141,7 @@ impl Lab {
             notice: None,
             trail: Trail::of_lab(session.history(), 0),
             opening_question: None,
+            is_stock: false,
             stories: story::Stories::default(),
             bug_tabs: Vec::new(),
             compared_run: None,

@@ -25,11 +25,13 @@ use crate::progress::milestone::Milestone;
 use crate::storage::files::WriteTime;
 use crate::tradeoffs::{Question, questions};
 use crate::tui::lab::keys::{KeyAction, lesson_actions};
+use crate::tui::list::by_row;
 use crate::tui::tradeoffs::Tradeoffs;
 use crate::tui::widgets::playback::Playback;
 use std::path::PathBuf;
 use std::time::Duration;
 
+mod exercise_moves;
 pub(crate) mod keys;
 mod legend;
 mod pages;
@@ -39,6 +41,7 @@ pub(crate) mod touch;
 pub mod update;
 pub mod view;
 
+pub use exercise_moves::ExerciseMoves;
 pub use text::page_items;
 
 /// An open lesson.
@@ -62,6 +65,8 @@ pub struct LessonScreen {
     /// The layout of the current task for this screen and language.
     pub cached_layout: Option<CachedLayout>,
     pub playback: Option<Playback>,
+    /// Whether the page has an animation, playing or not.
+    has_animation: bool,
     /// Whether the lesson has gone back in time.
     pub rewound: bool,
     /// The time until the next page, while the lesson autoplays.
@@ -209,6 +214,11 @@ impl LessonScreen {
         self.runner.position().page
     }
 
+    /// Whether it was opened from practice or a trade-off, to which it returns.
+    pub(crate) fn is_detour(&self) -> bool {
+        self.is_from_practice || self.paused_tradeoffs.is_some()
+    }
+
     /// The catalog key of the label for leaving the lesson.
     pub(crate) fn leave_label(&self) -> &'static str {
         if self.is_from_practice {
@@ -281,10 +291,12 @@ impl LessonScreen {
         self.overview.in_flight(&self.diagram).filter(|message| message.arrives)
     }
 
-    /// All messages in flight that are shown. The blocked ones come last, so they are the first to scroll out of view.
+    /// All messages in flight that are shown, row by row. The blocked ones come last, so they are the first to scroll out
+    /// of view.
     pub(crate) fn selectable(&self) -> impl Iterator<Item = &ShownMessage> {
         let blocked = self.overview.in_flight(&self.diagram).filter(|message| !message.arrives);
-        self.deliverable().chain(blocked)
+        let groups: [Vec<&ShownMessage>; 2] = [self.deliverable().collect(), blocked.collect()];
+        groups.into_iter().flat_map(|messages| by_row(messages, |message| Some(*message)))
     }
 
     /// The message that the keys act on. By default it is the oldest that can arrive, preferably of those that the

@@ -54,7 +54,7 @@ pub struct Tradeoffs {
     /// How often the text was paged since it last changed.
     page: usize,
     /// The open menu, and the index of its selected entry.
-    menu: Option<(MenuKind, usize)>,
+    pub menu: Option<(MenuKind, usize)>,
 }
 
 impl Tradeoffs {

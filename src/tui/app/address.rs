@@ -149,10 +149,10 @@ fn open_from_home(state: &mut State, address: &str) -> Result<(), Diagnostic> {
     }
 
     match address {
-        PRACTICE => home::update::open_section(&mut state.home, PRACTICE),
-        ARTICLE => home::update::open_section(&mut state.home, ARTICLE),
-        STATEMENTS => home::update::open_section(&mut state.home, STATEMENTS),
-        REVIEW => home::update::open_section(&mut state.home, REVIEW),
+        PRACTICE => state.home.open_section(PRACTICE),
+        ARTICLE => state.home.open_section(ARTICLE),
+        STATEMENTS => state.home.open_section(STATEMENTS),
+        REVIEW => state.home.open_section(REVIEW),
         FIND => home::update::perform(state, &UiCommand::Find),
         LAST_LAB => lab::update::resume(state),
         "" | TRACE => {}
@@ -165,7 +165,7 @@ fn open_from_home(state: &mut State, address: &str) -> Result<(), Diagnostic> {
 fn open_round(state: &mut State, protocol: &str) {
     let protocol_rules: Vec<_> = rules(protocol).collect();
     if protocol_rules.is_empty() {
-        home::update::open_section(&mut state.home, PRACTICE);
+        state.home.open_section(PRACTICE);
     } else {
         practice::update::open_round(state, protocol_rules);
     }
@@ -174,8 +174,10 @@ fn open_round(state: &mut State, protocol: &str) {
 /// Closes everything.
 pub(crate) fn close(state: &mut State) {
     state.screens.close_help();
+    state.paused_lesson = None;
     let lab = state.screens.close_lab();
     if state.screens.lesson().is_some() {
+        lab::update::hand_back_run(state, lab);
         go_home(state);
     } else if state.screens.practice().is_some() {
         leave_practice(state);

@@ -5,7 +5,7 @@
 
 use super::bindings::{binding, footer_keys};
 use super::screens::Screen;
-use super::{State, footer};
+use super::{State, help};
 use crate::i18n::MessageCatalog;
 use crate::lesson::markup::plain;
 use crate::lesson::sheet::{SheetItem, Tone};
@@ -23,7 +23,7 @@ use crate::tui::widgets::tracker;
 pub fn screen_reader_lines(state: &State) -> Vec<String> {
     let catalog = state.catalog();
     let mut lines = match (state.screens.top(), state.screens.lab()) {
-        (Screen::Help(_), _) => return footer::help_rows(state, catalog).iter().map(help_line).collect(),
+        (Screen::Help(_), _) => return help::key_rows(state).iter().map(help_line).collect(),
         (Screen::Overlay(overlay), Some(lab)) => overlay.screen_reader_lines(lab, catalog),
         (Screen::Lab(lab), _) => lab::view::screen_reader_lines(Context { theme: state.theme, catalog, lab }),
         (Screen::Lesson(screen), _) => lesson_lines(screen, catalog),

@@ -25,7 +25,7 @@ pub enum Screen {
     Tradeoffs(Box<Tradeoffs>),
     Lab(Box<Lab>),
     Overlay(Box<Overlay>),
-    /// The list of keys, with its first visible row.
+    /// The list of keys, with the index of its visible page.
     Help(usize),
 }
 
@@ -112,9 +112,9 @@ impl Screens {
         &mut self.open
     }
 
-    /// The first visible row of the help, if it is open.
+    /// The index of the visible page of the help, if it is open.
     pub fn help(&self) -> Option<usize> {
-        if let Screen::Help(first) = self.top() { Some(*first) } else { None }
+        if let Screen::Help(page) = self.top() { Some(*page) } else { None }
     }
 
     /// The screen that gets the keys.
@@ -200,7 +200,11 @@ impl Screens {
 
     /// Returns whether an overlay was open.
     pub fn close_overlay(&mut self) -> bool {
-        self.close(Level::Overlay).is_some()
+        self.take_overlay().is_some()
+    }
+
+    pub(super) fn take_overlay(&mut self) -> Option<Overlay> {
+        if let Screen::Overlay(overlay) = self.close(Level::Overlay)? { Some(*overlay) } else { None }
     }
 
     pub fn close_lab(&mut self) -> Option<Box<Lab>> {

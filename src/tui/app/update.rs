@@ -12,16 +12,16 @@ use crate::i18n::Language;
 use crate::model::UiText;
 use crate::progress::status::rules_of_lesson;
 use crate::tui::action::{Action, UiCommand};
-use crate::tui::home::{self, Home};
+use crate::tui::home;
 use crate::tui::lab::{self, Notice, mission};
 use crate::tui::terminal::{KeyCode, KeyEvent, KeyModifiers};
-use crate::tui::widgets::input::TextInput;
 use crate::tui::{lesson, practice, tradeoffs};
 use std::time::Duration;
 
 pub mod overlay;
 mod pointer;
 pub mod touch;
+mod unbound;
 
 pub use pointer::mouse;
 
@@ -48,7 +48,9 @@ pub fn key(state: &mut State, key: KeyEvent) {
     let is_shortcut = has_control && command.is_some();
     let was_typed = match state.screens.top() {
         Screen::Overlay(_) if !is_shortcut => overlay::handle_typing(state, typed_key),
-        Screen::Home if !is_shortcut => type_into_filter(&mut state.home, typed_key),
+        Screen::Home if !is_shortcut => {
+            state.home.edit_query(|query| query.handle_filter_key(typed_key)) == Some(true)
+        }
         _ => false,
     };
     if was_typed {
@@ -57,32 +59,8 @@ pub fn key(state: &mut State, key: KeyEvent) {
 
     match command {
         Some(command) => perform(state, command),
-        None => reject_key(state, ascii_key),
+        None => unbound::answer(state, ascii_key),
     }
-}
-
-/// Says why a key does nothing. A character outside ASCII suggests that an input method is switched on.
-fn reject_key(state: &mut State, key: KeyEvent) {
-    if let KeyCode::Char(ch) = key.code
-        && !ch.is_ascii()
-        && !key.modifiers.contains(KeyModifiers::CONTROL)
-    {
-        notify(state, UiText::plain("input.key").with("character", ch.to_string()));
-    } else if let Screen::Lesson(screen) = state.screens.top() {
-        state.notice = Some(lesson::keys::refusal(state, screen, key));
-    } else {
-        lab::update::reject_key(state, key);
-    }
-}
-
-/// Types a key into the search of the home screen. Returns false if there is no search, or the key does something else.
-fn type_into_filter(home: &mut Home, key: KeyEvent) -> bool {
-    let turns_page = matches!(key.code, KeyCode::PageUp | KeyCode::PageDown);
-    let is_typed = home.filter.is_some() && TextInput::is_filter_key(key) && !turns_page;
-    if is_typed {
-        home.edit_query(|query| query.handle_key(key));
-    }
-    is_typed
 }
 
 /// Windows reports a character typed with AltGr, such as `|` or `@`, as Ctrl+Alt. ASCII letters and digits never
@@ -118,7 +96,9 @@ fn interrupt_command(state: &mut State) -> bool {
 pub fn paste(state: &mut State, text: &str) {
     match state.screens.top() {
         Screen::Overlay(_) => overlay::paste(state, text),
-        Screen::Home => state.home.edit_query(|query| query.insert(text)),
+        Screen::Home => {
+            state.home.edit_query(|query| query.insert(text));
+        }
         _ => {}
     }
 }
@@ -133,7 +113,11 @@ pub fn perform(state: &mut State, command: UiCommand) {
         UiCommand::Share => state.flow = Flow::Share,
         UiCommand::Home => show_main_list(state),
         UiCommand::Press(code) => key(state, code.into()),
-        UiCommand::Help => page_through_help(state),
+        UiCommand::Help if state.screens.help().is_none() => state.screens.open(Screen::Help(0)),
+        UiCommand::Help => {
+            state.screens.close_help();
+        }
+        UiCommand::HelpPage(page) => state.screens.open(Screen::Help(page)),
         UiCommand::Close => {
             let had_help = state.screens.close_help();
             if !had_help {
@@ -161,18 +145,8 @@ fn show_main_list(state: &mut State) {
     }
 
     address::close(state);
-    while state.home.open.is_some() {
+    while state.home.open.is_some() || state.home.filter.is_some() {
         home::update::perform(state, &UiCommand::Close);
-    }
-}
-
-/// Opens the help, shows its next page, or closes it after the last one.
-fn page_through_help(state: &mut State) {
-    let Some(first_row) = state.screens.help() else { return state.screens.open(Screen::Help(0)) };
-    if state.hit_map.has_more_text() {
-        state.screens.open(Screen::Help(first_row + state.hit_map.rows_shown()));
-    } else {
-        state.screens.close_help();
     }
 }
 
@@ -199,6 +173,7 @@ fn perform_on_screen(state: &mut State, command: UiCommand) {
         (Screen::Lab(_), _) => {}
         (Screen::Lesson(screen), UiCommand::Practice) => {
             let rules = rules_of_lesson(screen.id());
+            state.paused_lesson = state.screens.close_lesson();
             practice::update::open_round(state, rules);
         }
         (Screen::Lesson(_), UiCommand::OpenTradeoff) => tradeoffs::update::open_from_lesson(state),

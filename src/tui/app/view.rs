@@ -4,7 +4,7 @@
 //! update what a click or a scroll means.
 
 use super::screens::Screen;
-use super::{State, footer};
+use super::{State, footer, help};
 use crate::tui::lab::context::Context;
 use crate::tui::lab::overlay::{Overlay, Place};
 use crate::tui::lab::pane::Pane;
@@ -40,10 +40,10 @@ pub fn draw(state: &State, buffer: &mut Buffer) -> HitMap {
         _ => home::view::draw(&mut painter, area, state),
     }
 
-    if let Some(first_row) = state.screens.help() {
+    if let Some(page) = state.screens.help() {
         // Nothing behind the help can be clicked.
         painter.hit_map.regions.clear();
-        footer::draw_help(&mut painter, area, state, first_row);
+        help::draw(&mut painter, area, state, page);
     }
 
     if let Some(lab) = state.screens.lab()

@@ -178,7 +178,8 @@ fn section_line(section: &'static str, state: &State) -> HomeLine {
         CLOSING => HomeLine::new(catalog.get("course.to-closing")),
         PRACTICE if state.home.reviews_due > 0 => catalog_line("home.practice", "home.about-practice", state)
             .detail(count_text("home.waits", state.home.reviews_due, state)),
-        PRACTICE => catalog_line("home.practice", "home.about-practice", state),
+        PRACTICE => catalog_line("home.practice", "home.about-practice", state)
+            .detail(catalog.get("home.practice-topics")),
         MORE => {
             catalog_line("home.others", "home.about-others", state).detail(catalog.get("home.others-topics"))
         }
@@ -189,7 +190,9 @@ fn section_line(section: &'static str, state: &State) -> HomeLine {
         TRADEOFFS => {
             catalog_line("tradeoffs.title", "tradeoffs.about", state).detail(catalog.get("tradeoffs.topics"))
         }
-        MISSIONS => catalog_line("mission.list", "mission.about-list", state),
+        MISSIONS => {
+            catalog_line("mission.list", "mission.about-list", state).detail(catalog.get("mission.topics"))
+        }
         LAB_MISSIONS | SHORTEST_RUNS | HIDDEN_BUGS => group_line(section, state),
         SHORT => catalog_line("exam.short", "exam.about-short", state),
         REVIEW => catalog_line("exam.revise", "exam.about-revise", state),

@@ -1,7 +1,8 @@
-//! Returns to the home screen from the others, with a fitting item selected.
+//! Returns to the home screen from the others, at the [place](super::place) from which they were opened.
 
-use super::{ARTICLE, Home, HomeItem, PRACTICE, TRADEOFFS};
+use super::{Home, HomeItem, LabOpener, PRACTICE, TRADEOFFS};
 use crate::storage::journal;
+use crate::tui::app::screens::Screen;
 use crate::tui::app::{State, own_lesson, store};
 use crate::tui::lab::Lab;
 
@@ -11,101 +12,123 @@ pub(crate) fn leave_lab(state: &mut State, lab: Option<Box<Lab>>) {
         return;
     }
 
-    // A lab in which nothing has happened does not replace the last one.
-    let has_run = lab.as_deref().is_some_and(is_worth_resuming);
+    let lab = lab.filter(|lab| lab.is_worth_resuming());
+    let has_run = lab.is_some();
     if has_run {
         state.previous_lab = lab;
     }
 
-    let earlier = rebuild_home(state);
+    return_home(state);
     if has_run {
-        select(state, |item| matches!(item, HomeItem::PreviousLab));
-    } else if is_list(&earlier) {
-        return_to_list(state, &earlier);
+        select_previous_lab(state);
     }
 }
 
-/// Whether a lab has any steps, a given initial state, or other runs.
-fn is_worth_resuming(lab: &Lab) -> bool {
-    let session = &lab.session;
-    !session.history().is_empty() || !session.setup().plants.is_empty() || session.other_runs().count() > 0
+/// Selects the item that resumes the lab. It stands below the item that has opened the lab, if one has.
+fn select_previous_lab(state: &mut State) {
+    let home = &mut state.home;
+    let is_resume = |item: &HomeItem| matches!(item, HomeItem::PreviousLab);
+
+    match (home.selected_item(), &mut home.filter) {
+        (Some(HomeItem::PreviousLab), _) => return,
+        (Some(_), Some(search)) => {
+            let earlier_rows = search.results[..home.selected].iter().filter(|item| !is_resume(item)).count();
+            search.results.retain(|item| !is_resume(item));
+            search.results.insert(earlier_rows + 1, HomeItem::PreviousLab);
+            home.lab_opener = None;
+        }
+        (Some(item @ (HomeItem::FeaturedLab(_) | HomeItem::Lab(_) | HomeItem::BreakRule)), None) => {
+            home.lab_opener = Some(LabOpener { section: home.open, kind: item.kind() });
+        }
+        _ => {
+            home.lab_opener = None;
+            show_home(state);
+        }
+    }
+    select(state, is_resume);
 }
 
-/// Whether the home screen showed a list that it can return to, as opposed to a search or a page of the course.
-fn is_list(home: &Home) -> bool {
-    // If the program started on another screen, the home screen was never built, and has no statuses.
-    let was_shown = !home.statuses.is_empty();
-    was_shown && home.filter.is_none() && home.course_page().is_none_or(|page| page == ARTICLE)
-}
-
-/// Shows the list from which a screen was opened, with the same selection.
-fn return_to_list(state: &mut State, earlier: &Home) {
-    state.home.open = earlier.open;
-    state.home.rules_of = earlier.rules_of;
-    let last = state.home.items(state.language).len().saturating_sub(1);
-    state.home.selected = earlier.selected.min(last);
-}
-
-/// Goes from practice to the home screen, with practice selected.
+/// Goes from practice to where it was opened. If a link or a command has opened it, that is the item for practice.
 pub(crate) fn leave_practice(state: &mut State) {
+    use HomeItem::{NightShift, Round, Rule, Saboteur, Test};
+
     state.screens.close_practice();
-    show_home(state);
-    select(state, |item| matches!(item, HomeItem::Section(PRACTICE)));
+    if let Some(lesson) = state.paused_lesson.take() {
+        return state.screens.open(Screen::Lesson(lesson));
+    }
+
+    return_home(state);
+    if !matches!(state.home.selected_item(), Some(Round(_) | Rule(_) | NightShift | Saboteur | Test)) {
+        show_home(state);
+        select(state, |item| matches!(item, HomeItem::Section(PRACTICE)));
+    }
 }
 
-/// Goes from a trade-off to the list of all, with that one selected.
+/// Goes from a trade-off to where it was opened. If a link or a command has opened it, that is the list of all.
 pub(crate) fn leave_tradeoffs(state: &mut State) {
     let Some(screen) = state.screens.close_tradeoffs() else { return };
-    show_home(state);
-    state.home.open = Some(TRADEOFFS);
-    select(state, |item| matches!(item, HomeItem::Tradeoff(question) if question.id == screen.question().id));
+    if let Some(lesson) = state.paused_lesson.take() {
+        return state.screens.open(Screen::Lesson(lesson));
+    }
+
+    return_home(state);
+    let opens_it =
+        |item: &HomeItem| matches!(item, HomeItem::Tradeoff(question) if question.id == screen.question().id);
+    if !state.home.selected_item().as_ref().is_some_and(opens_it) {
+        show_home(state);
+        state.home.open = Some(TRADEOFFS);
+        select(state, opens_it);
+    }
 }
 
-/// Rebuilds the home screen from the learner's progress.
+/// Goes from a lesson to where it was opened.
+pub(crate) fn go_home(state: &mut State) {
+    state.screens.close_lesson();
+    return_home(state);
+}
+
+/// Rebuilds the home screen from the learner's progress, and shows its main list.
 pub fn show_home(state: &mut State) {
     rebuild_home(state);
 }
 
-/// Returns the home screen as it was. Only the fact-check is carried over.
+/// Rebuilds the home screen, and shows the place that it had.
+fn return_home(state: &mut State) {
+    let mut earlier = rebuild_home(state);
+
+    // If the program started on another screen, the home screen was never built, and has no statuses.
+    let was_shown = !earlier.statuses.is_empty();
+    if was_shown {
+        state.home.scored_part = earlier.scored_part;
+        state.home.return_to(earlier.take_place());
+        state.home.earlier_places = earlier.earlier_places;
+    }
+}
+
+/// Returns the home screen as it was.
 fn rebuild_home(state: &mut State) -> Home {
+    state.paused_lesson = None;
     let earlier = std::mem::take(&mut state.home);
     let has_previous_lab = state.previous_lab.is_some() || journal::last(&state.settings).is_some();
     let own_lesson = own_lesson::stored_title(state);
     let today = state.today;
     state.home = Home {
         has_previous_lab,
+        lab_opener: earlier.lab_opener,
         own_lesson,
         fact_check: earlier.fact_check.clone(),
         needs_animation: true,
         ..Home::of(store(state).progress(), today)
     };
 
-    // A learner who comes back most likely wants to continue with the course.
+    // A learner who comes back most likely wants to continue with the course. Only items that reopen something precede it.
     if !state.home.is_new() {
-        select_course(state);
+        select(state, |item| !matches!(item, HomeItem::PreviousLab | HomeItem::OwnLesson));
     }
     earlier
 }
 
-/// Selects the item that continues the course, which is the first one apart from those that reopen something else.
-fn select_course(state: &mut State) {
-    select(state, |item| !matches!(item, HomeItem::PreviousLab | HomeItem::OwnLesson));
-}
-
-/// Goes from a lesson to the section that it was opened from, or else to the course in the main list.
-pub(crate) fn go_home(state: &mut State) {
-    state.screens.close_lesson();
-    let earlier = rebuild_home(state);
-
-    if is_list(&earlier) {
-        return_to_list(state, &earlier);
-    }
-    if state.home.open.is_none() {
-        select_course(state);
-    }
-}
-
 /// Selects the first item that is wanted, or else the first of all.
 pub fn select(state: &mut State, is_wanted: impl Fn(&HomeItem) -> bool) {
-    state.home.selected = state.home.items(state.language).iter().position(is_wanted).unwrap_or(0);
+    state.home.select(is_wanted);
 }

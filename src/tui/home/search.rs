@@ -16,7 +16,7 @@ use crate::tui::widgets::input::TextInput;
 /// An open search.
 #[derive(Debug)]
 pub struct HomeSearch {
-    input: TextInput,
+    pub(super) input: TextInput,
     findable: Vec<Findable>,
     index: ItemIndex,
     /// The results, the best first. Until something is typed, these are all lessons.
@@ -39,22 +39,10 @@ impl HomeSearch {
         self.input.text()
     }
 
-    /// The position of the cursor in columns.
-    pub fn column(&self) -> usize {
-        self.input.column()
-    }
-
-    /// Edits the query. If that changes its text, searches again and returns true.
-    pub(super) fn edit(&mut self, edit: impl FnOnce(&mut TextInput)) -> bool {
-        let earlier = self.text();
-        edit(&mut self.input);
-
+    /// Searches again after the query has changed.
+    pub(super) fn update_results(&mut self) {
         let query = self.text();
-        if query == earlier {
-            return false;
-        }
         self.results = if query.trim().is_empty() { all_lessons() } else { self.search(&query) };
-        true
     }
 
     fn search(&mut self, query: &str) -> Vec<HomeItem> {

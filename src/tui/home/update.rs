@@ -3,8 +3,7 @@
 //! The home screen shows one list at a time: the main list, a *section* such as the lessons of a chapter, or the
 //! results of a search. Its animation plays a fixed script a few times, and then stays at its end.
 
-use super::navigation::select;
-use super::{ARTICLE, Home, HomeItem, HomeSearch, JUDGE, LESSONS, NODES, SHORT, parent};
+use super::{ARTICLE, Home, HomeItem, HomeSearch, JUDGE, LESSONS, NODES, SHORT};
 use crate::catalog::{Setup, protocol};
 use crate::diagram::{Animation, Show};
 use crate::lesson::course::{self, Next};
@@ -140,10 +139,11 @@ pub fn perform(state: &mut State, command: &UiCommand) {
         }
         UiCommand::SelectIndex(index) => home.selected = *index,
         UiCommand::Find => {
+            home.remember_place();
             home.filter = Some(HomeSearch::default());
             home.selected = 0;
         }
-        UiCommand::Close => close(state),
+        UiCommand::Close => home.go_back(),
         _ => {}
     }
 }
@@ -172,7 +172,7 @@ fn open(state: &mut State, item: HomeItem) {
         }
         HomeItem::Verdict(_, verdict) => {
             home.fact_check.judge(verdict);
-            open_section(home, ARTICLE);
+            home.open_section(ARTICLE);
         }
         HomeItem::ClaimRun => open_claim_run(state),
         HomeItem::NextClaim(index) => show_claim(home, index),
@@ -190,13 +190,15 @@ fn open(state: &mut State, item: HomeItem) {
         HomeItem::Situation(situation) => {
             if let Ok(entry) = protocol(situation.protocol()) {
                 lab::update::open(state, entry);
-                lab::update::perform(state, Action::Situation(situation));
+                if let Some(lab) = state.screens.lab_mut() {
+                    lab.look_around(|lab| lab.open_situation(situation));
+                }
             }
         }
         HomeItem::Theme(name) => set_theme(state, name),
-        HomeItem::Section(section) => open_section(home, section),
+        HomeItem::Section(section) => home.open_section(section),
         HomeItem::Optional => {
-            open_section(home, LESSONS);
+            home.open_section(LESSONS);
             // The optional chapters follow the parts of the course.
             home.selected = course::parts().len();
         }
@@ -213,6 +215,7 @@ fn open(state: &mut State, item: HomeItem) {
         HomeItem::FeaturedLab(entry) | HomeItem::Lab(entry) => lab::update::open(state, entry),
         HomeItem::Round(protocol) => practice::update::open_round(state, all_rules(protocol).collect()),
         HomeItem::Rules(protocol) => {
+            home.remember_place();
             home.rules_of = Some(protocol);
             home.selected = 0;
         }
@@ -242,30 +245,7 @@ fn open_claim_run(state: &mut State) {
 
 fn show_claim(home: &mut Home, index: usize) {
     home.fact_check.current = index;
-    open_section(home, ARTICLE);
-}
-
-pub(crate) fn open_section(home: &mut Home, section: &'static str) {
-    home.open = Some(section);
-    home.filter = None;
-    home.rules_of = None;
-    home.reset_selection();
-    home.scroll = 0;
-}
-
-/// Goes up one level, and selects the item that leads back down.
-fn close(state: &mut State) {
-    let home = &mut state.home;
-    if home.filter.is_some() {
-        home.filter = None;
-        home.reset_selection();
-    } else if let Some(protocol) = home.rules_of {
-        home.rules_of = None;
-        select(state, |item| matches!(item, HomeItem::Rules(name) if *name == protocol));
-    } else if let Some(section) = home.open {
-        home.open = parent(section);
-        select(state, |item| matches!(item, HomeItem::Section(name) if *name == section));
-    }
+    home.open_section(ARTICLE);
 }
 
 /// Opens the last lesson that came from a file or a link.

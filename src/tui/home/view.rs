@@ -9,6 +9,7 @@ use crate::lesson::{index, markup};
 use crate::tui::action::UiCommand;
 use crate::tui::app::State;
 use crate::tui::widgets::board::{self, Scene};
+use crate::tui::widgets::input::TextInput;
 use crate::tui::widgets::paint::{Painter, below, to_area};
 use ratatui::layout::{Rect, Size};
 use ratatui::style::Style;
@@ -72,9 +73,19 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
         painter.put(row, (row.x, row.y), text, *style);
     }
     if let Some(filter) = &home.filter {
-        painter.hit_map.cursor = Some((list.x + 2 + filter.column() as u16, list.y));
+        draw_query(painter, Rect { height: 1, ..list }, &filter.input);
     }
     draw_list(painter, below(list, header.len() as u16), &lines, home.selected);
+}
+
+/// Draws the field of the search, and places the cursor.
+fn draw_query(painter: &mut Painter<'_>, row: Rect, query: &TextInput) {
+    let theme = painter.theme;
+    let start = painter.put(row, row.as_position(), "/ ", theme.accent);
+    let visible = query.visible(row.right().saturating_sub(start + 1).into(), theme.glyphs.more);
+
+    painter.put(row, (start, row.y), &format!("{}▏", visible.text), theme.accent);
+    painter.hit_map.cursor = Some((start + visible.cursor, row.y));
 }
 
 /// The rows to keep for a description. On a narrow screen, the longest one decides.
@@ -173,7 +184,8 @@ fn header_rows(state: &State, columns: u16) -> Vec<(String, Style)> {
     let mut header = Vec::new();
     let heading = match &state.home.filter {
         Some(filter) => {
-            header.push((format!("/ {}▏", filter.text()), theme.accent));
+            // The query takes this row.
+            header.push((String::new(), theme.text));
             index::absent(&filter.text(), state.catalog())
         }
         None => Some(path(state).unwrap_or_else(|| course_pages::headline(state))),

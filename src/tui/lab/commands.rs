@@ -22,12 +22,14 @@ use crate::sim::script::resolve::on_message;
 use crate::sim::script::{MemberChange, ScriptCommand, Verb};
 use crate::storage::journal::Journal;
 use crate::tui::action::{Action, MenuKind};
-use crate::tui::terminal::{clipboard_sequence, until};
+use crate::tui::terminal::{IN_BROWSER, clipboard_sequence, until};
 use std::collections::VecDeque;
 use std::time::Duration;
 
 /// The first slice is longer, so that short commands finish without a progress notice.
 const FIRST_SLICE: Duration = Duration::from_millis(100);
+/// The commands that end vim or a shell.
+const QUIT_WORDS: [&str; 9] = ["q", "q!", "qa", "qa!", "wq", "wq!", "x", "quit", "exit"];
 
 /// The script commands of a lab: those that have run, the one that is running, and those that wait.
 #[derive(Debug, Default)]
@@ -114,6 +116,31 @@ impl Lab {
         for event_line in &event_lines {
             self.commands.journal.line(event_line);
         }
+
+        // The user's steps in a prepared situation are recorded ones. That of a bug in a timer is the bug's story.
+        if self.phases.situation.is_some() && self.timer_bug_situation().is_none() {
+            self.commands.journal.keep();
+        }
+    }
+
+    /// Does something that leaves the run to resume as it is, until the user takes a step of their own.
+    pub(crate) fn look_around(&mut self, look: impl FnOnce(&mut Lab)) {
+        let was_looking = self.commands.journal.set_looking(true);
+        look(self);
+        self.commands.journal.set_looking(was_looking);
+    }
+
+    /// Whether it takes the place of the last lab when it is left.
+    pub(crate) fn is_worth_resuming(&self) -> bool {
+        self.has_run() && (!self.is_stock || self.commands.journal.has_changes())
+    }
+
+    /// Whether it has any steps, a given initial state, or other runs.
+    pub(super) fn has_run(&self) -> bool {
+        let session = &self.session;
+        !session.history().is_empty()
+            || !session.setup().plants.is_empty()
+            || session.other_runs().count() > 0
     }
 
     /// Runs a command that a key or a menu stands for.
@@ -128,6 +155,11 @@ impl Lab {
         match self.session.parse_strictly(&line) {
             Ok(Some(command)) => self.run_typed(command, &line, catalog),
             Ok(None) => {}
+            Err(_) if QUIT_WORDS.contains(&line.trim()) => {
+                self.commands.pending.clear();
+                let advice = if IN_BROWSER { "notice.how-to-leave" } else { "notice.how-to-quit" };
+                self.notice = Some(Notice::Info(advice.into()));
+            }
             Err(error) => match file_to_open(&line) {
                 Some(file) => self.open_file(&file),
                 None => self.refuse(error),

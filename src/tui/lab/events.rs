@@ -11,7 +11,8 @@ use crate::history::timeline::Timeline;
 use crate::model::text::distinct;
 use crate::model::{AnyInFlight, Event, Facts, MessageId, NodeFacts, NodeId, UiText};
 use crate::sim::{Simulation, Step};
-use crate::tui::action::step_wrapping;
+use crate::tui::list::{by_row, step_wrapping};
+use std::collections::BTreeMap;
 
 pub(super) mod view;
 
@@ -51,6 +52,16 @@ impl Lab {
         // The sort is stable, so a message comes before a timer that is due at the same time.
         pending.sort_by_key(|(order, _)| *order);
         pending.into_iter().map(|(_, target)| target).collect()
+    }
+
+    /// The pending events in the order in which they are drawn.
+    pub(super) fn events_by_row(&self) -> Vec<Target> {
+        let shown: BTreeMap<_, _> =
+            self.cache.diagram.messages().iter().map(|message| (message.id, message)).collect();
+        by_row(self.pending_events(), |target| match target {
+            Target::Message(MessageId(number)) => shown.get(number).copied(),
+            _ => None,
+        })
     }
 
     /// The selected event, or by default the next one; `None` if nothing is pending.
@@ -125,7 +136,7 @@ impl Lab {
     /// The messages around the selected one, the later ones first; empty if the user has selected none.
     pub fn adjacent_messages(&self) -> Vec<Target> {
         let Some(selected) = self.selection.event else { return Vec::new() };
-        let mut messages = self.pending_events();
+        let mut messages = self.events_by_row();
         messages.retain(|target| matches!(target, Target::Message(_)));
         let Some(index) = messages.iter().position(|target| *target == selected) else { return Vec::new() };
 
@@ -190,7 +201,7 @@ impl Lab {
         self.panes.reset_scroll(Pane::Inspector);
 
         // A duplicated message is listed twice, and the selection could never pass its second copy.
-        let pending = distinct(self.pending_events());
+        let pending = distinct(self.events_by_row());
         let current = self.current_event();
         let index = pending.iter().position(|target| Some(*target) == current).unwrap_or(0);
         let next = pending.get(step_wrapping(index, by, pending.len())).copied();

@@ -10,7 +10,7 @@ use crate::i18n::text_layout::width;
 use crate::model::UiText;
 use crate::tui::action::UiCommand;
 use crate::tui::app::State;
-use crate::tui::app::bindings::{binding, screen_binding};
+use crate::tui::app::screen_keys::screen_binding;
 use crate::tui::terminal::IN_BROWSER;
 use crate::tui::widgets::paint::{HelpRow, Painter};
 use ratatui::layout::Rect;
@@ -65,7 +65,7 @@ impl ShownKey {
         let text = match offer.row.action {
             // Where `esc` leads depends on the screens below the lab.
             LabAction::Close => {
-                binding(state, key).map(|(description, _)| format(description)).unwrap_or_default()
+                screen_binding(state, key).map(|(description, _)| format(description)).unwrap_or_default()
             }
             LabAction::Help if room == Room::Tight => String::new(),
             _ => format(offer.word(lab)),
@@ -99,6 +99,7 @@ fn right_keys(offers: &[FooterKey], columns: usize, state: &State, lab: &Lab) ->
         let item = ShownKey::new(*offer, room, state, lab);
         let is_shown = match offer.place {
             Place::Last => true,
+            Place::Spare => false,
             Place::Urgent(_) if items.len() < always_shown => true,
             _ => room == Room::Wide && used + item.width <= columns / 3,
         };
@@ -137,6 +138,17 @@ fn placed_keys(columns: usize, state: &State, lab: &Lab) -> Vec<ShownKey> {
         column += item.width + gap;
         right.retain(|other| other.offer.key != offer.key);
         items.push(item);
+    }
+
+    // `esc` takes any room that is left, also if it has lost its place among the keys that come and go.
+    let is_close = |offer: &FooterKey| offer.row.action == LabAction::Close;
+    if let Some(close) = others.iter().find(|offer| is_close(offer))
+        && !right.iter().any(|item| is_close(&item.offer))
+    {
+        let item = ShownKey::new(*close, room, state, lab);
+        if column + item.width <= end {
+            items.push(ShownKey { column: end - item.width, ..item });
+        }
     }
 
     items.extend(right);

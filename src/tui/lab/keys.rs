@@ -2,10 +2,11 @@
 //! footer, and what it does. Key handling, the footer, the help, the palette and the touch screen all read it, and so
 //! do missions and exercises.
 
-use super::{Lab, story};
+use super::{Lab, pages, story};
 use crate::i18n::Language;
 use crate::model::{Profile, UiText};
-use crate::tui::action::{Action, UiCommand, jump_of};
+use crate::tui::action::{Action, UiCommand};
+use crate::tui::list::jump_of;
 use crate::tui::terminal::{IN_BROWSER, KeyCode, KeyEvent, KeyModifiers};
 use std::sync::OnceLock;
 
@@ -34,6 +35,7 @@ pub fn key(label: &'static str) -> Key {
         "enter" => KeyCode::Enter,
         "tab" => KeyCode::Tab,
         "esc" => KeyCode::Esc,
+        "backspace" => KeyCode::Backspace,
         "home" => KeyCode::Home,
         "end" => KeyCode::End,
         "pgup" => KeyCode::PageUp,
@@ -77,7 +79,7 @@ impl Mode {
 /// A group of keys in the help.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Group {
-    /// The ten keys that a beginner needs.
+    /// The keys that a beginner needs.
     First,
     Run,
     Understand,
@@ -313,6 +315,9 @@ pub fn resolve(lab: &Lab, key: KeyEvent) -> Option<(LabAction, Result<UiCommand,
     }
     if let Some(by) = jump_of(key.code) {
         return Some((LabAction::Down, Ok(UiCommand::Action(Action::MoveSelection(by)))));
+    }
+    if key.code == KeyCode::BackTab {
+        return Some((LabAction::NextPane, Ok(UiCommand::Action(pages::previous_page_or_pane(lab)))));
     }
 
     // Of the rows that share a key, the first possible one wins. If none is, the last one gives the reason.

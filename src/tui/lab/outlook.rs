@@ -8,7 +8,7 @@ use crate::history::MomentId;
 use crate::search::exact::{ExactOutlook, Finding, Inexact};
 use crate::search::{Background, Outlook};
 use crate::session::outlook::verdicts;
-use crate::tui::action::step_wrapping;
+use crate::tui::list::step_wrapping;
 
 pub(super) mod keys;
 pub(super) mod update;

@@ -4,7 +4,7 @@
 
 use super::Lab;
 use crate::i18n::MessageCatalog;
-use crate::tui::action::{Binding, MenuKind, UiCommand, bind};
+use crate::tui::action::{Action, Binding, LinkChoice, MenuKind, UiCommand, bind};
 use crate::tui::terminal::KeyCode;
 use crate::tui::widgets::frame::has_frames;
 use crate::tui::widgets::input::TextInput;
@@ -37,13 +37,35 @@ impl Overlay {
     /// The binding of a key in this overlay. Text input is handled separately.
     pub fn binding(&self, lab: &Lab, code: KeyCode) -> Option<Binding> {
         if code == KeyCode::Esc {
-            return bind("keys.close", UiCommand::Close);
+            return match self {
+                Overlay::Menu(menu) if menu.parent.is_some() => bind("keys.return", UiCommand::Back),
+                Overlay::Links(links) if links.returns_to_matrix() => {
+                    bind("keys.return", UiCommand::Action(Action::Link(LinkChoice::Groups)))
+                }
+                _ => bind("keys.close", UiCommand::Close),
+            };
         }
+
+        let confirms = code == KeyCode::Char(' ') && !self.has_text_field();
+        let code = if confirms { KeyCode::Enter } else { code };
         match self {
             Overlay::Menu(menu) => menu.binding(lab, code),
             Overlay::Links(links) => links.binding(lab, code),
             Overlay::Form(_) => form::binding(code),
             Overlay::Prompt(_) => None,
+        }
+    }
+
+    pub(crate) fn has_text_field(&self) -> bool {
+        self.has_filter() || matches!(self, Overlay::Form(_) | Overlay::Prompt(_))
+    }
+
+    /// Whether it has a list that typing narrows down.
+    pub(crate) fn has_filter(&self) -> bool {
+        match self {
+            Overlay::Menu(menu) => menu.input.is_some(),
+            Overlay::Prompt(prompt) => prompt.is_command() || prompt.is_search(),
+            Overlay::Links(_) | Overlay::Form(_) => false,
         }
     }
 

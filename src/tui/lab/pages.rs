@@ -65,6 +65,11 @@ pub(super) fn next(lab: &Lab) -> ActionResult {
     }
 }
 
+/// What `backtab` does: it opens the previous page, or in a view without pages, focuses the previous pane.
+pub(super) fn previous_page_or_pane(lab: &Lab) -> Action {
+    other_pages(lab).pop().map_or(Action::MoveFocus(-1), |page| page.open)
+}
+
 /// A button for each other page, for a touch screen.
 pub(super) fn buttons(cx: Context<'_>) -> Vec<Item> {
     let button =

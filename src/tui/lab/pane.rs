@@ -133,13 +133,6 @@ impl Panes {
         }
     }
 
-    /// Moves the focus to the next open pane.
-    pub(super) fn focus_next(&mut self) {
-        let open = self.open();
-        let index = open.iter().position(|pane| *pane == self.focus).unwrap_or(0);
-        self.focus = open[(index + 1) % open.len()];
-    }
-
     pub fn side(&self) -> Option<Pane> {
         self.side
     }

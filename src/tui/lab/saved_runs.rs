@@ -100,6 +100,7 @@ impl Lab {
         let has_steps = !self.session.history().is_empty();
         self.session.add_runs_of(opened)?;
         self.commands.journal.start_again(&self.session.script());
+        self.is_stock = false;
 
         let key = if has_steps { "notice.opened-beside" } else { "notice.opened" };
         let confirmation = UiText::plain(key).with("file", String::from(file)).with("name", earlier_run);

@@ -10,6 +10,7 @@ use super::timeline::tree;
 use super::{Lab, Notice};
 use crate::model::{Activity, Facts, NodeId, UiText};
 use crate::sim::script::ScriptCommand;
+use crate::tui::list::{step_clamped, step_wrapping};
 use crate::tui::widgets::hit_map::HitMap;
 
 /// The number of lines that one notch of the mouse wheel scrolls.
@@ -58,9 +59,12 @@ impl Lab {
         }
     }
 
-    /// Moves the focus to the next open pane.
-    pub fn next_pane(&mut self) {
-        self.panes.focus_next();
+    /// Moves the focus to the next or the previous open pane.
+    pub(super) fn move_focus(&mut self, by: isize) {
+        let open = self.panes.open();
+        let index = open.iter().position(|pane| *pane == self.panes.focus()).unwrap_or(0);
+        self.panes.set_focus(open[step_wrapping(index, by, open.len())]);
+
         self.load_focused_pane();
         self.describe_focus();
     }
@@ -124,6 +128,18 @@ impl Lab {
             }
             _ => self.move_selection(pane, by, hit_map),
         }
+    }
+
+    /// Whether the focused pane has nothing to select, and is too short to be scrolled.
+    pub(super) fn is_focused_pane_fixed(&self, hit_map: &HitMap) -> bool {
+        let pane = self.panes.focus();
+        let has_choice = match pane {
+            Pane::Next | Pane::Algorithm | Pane::Outlook | Pane::Servers => true,
+            Pane::Now => !self.explained().links.is_empty(),
+            Pane::Time => self.session.history().branches().len() > 1,
+            Pane::Inspector | Pane::Verdicts | Pane::Guarantees | Pane::Clients | Pane::Printed => false,
+        };
+        !has_choice && hit_map.max_scroll(pane) == 0
     }
 
     /// Selects the next or previous item in a pane, or scrolls it.
@@ -227,10 +243,4 @@ pub(crate) fn most_active_node(facts: &Facts) -> NodeId {
     let contender = facts.nodes.iter().rfind(|node| node.activity() == Activity::Asks);
     let running = facts.nodes.iter().find(|node| node.up && facts.config.proposers().contains(node.id));
     facts.newest_leader().or(contender).or(running).map_or(NodeId::FIRST, |node| node.id)
-}
-
-/// Moves an index within a list of `count` items, stopping at the ends.
-fn step_clamped(index: usize, by: isize, count: usize) -> usize {
-    let last = count.saturating_sub(1);
-    index.min(last).saturating_add_signed(by).min(last)
 }

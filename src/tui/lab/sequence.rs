@@ -151,7 +151,7 @@ impl Lab {
     /// Moves the selection in one list that consists of the diagram's rows and then the pending events.
     pub(super) fn move_in_sequence(&mut self, by: isize) {
         let rows = self.row_count();
-        let pending = self.pending_events();
+        let pending = self.events_by_row();
         let current = self.current_event();
         let position = match self.selected_step().and_then(|step| self.row_of(step)) {
             Some(row) => row,

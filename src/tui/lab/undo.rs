@@ -163,6 +163,14 @@ impl Lab {
     /// Goes back to before the last key that changed the run. Steps from before the lab was opened go phase by phase.
     /// All keys within stories count as one.
     pub fn undo(&mut self) {
+        // The way back from a story may begin a run or a branch, which is not work of the user's.
+        self.look_around(Lab::undo_last_key);
+        if self.commands.journal.has_changes() {
+            self.commands.journal.keep();
+        }
+    }
+
+    fn undo_last_key(&mut self) {
         self.pause();
         let here = self.position();
         let leaves_story = self.can_leave_story();

@@ -16,7 +16,7 @@ use super::overlay::menu::Menu;
 use super::overlay::prompt::Prompt;
 use super::pane::{Pane, Target};
 use super::undo::Checkpoint;
-use super::{Lab, Notice, keys, mission};
+use super::{Lab, Notice, mission};
 use crate::catalog::{self, ProtocolEntry, Setup};
 use crate::i18n::Language;
 use crate::lesson::runner::Page;
@@ -31,7 +31,6 @@ use crate::tui::app::{Flow, State};
 use crate::tui::home::navigation::leave_lab;
 use crate::tui::home::{FEATURED_LABS, NODES, SEED};
 use crate::tui::lesson;
-use crate::tui::terminal::{KeyCode, KeyEvent};
 use crate::tui::widgets::hit_map::HitMap;
 
 /// The commands that bring a new cluster to its first leader.
@@ -123,9 +122,9 @@ pub fn perform(state: &mut State, action: Action) {
         }
         Action::RunToChange => lab.run_to_change(),
         Action::Play => lab.toggle_play(),
-        Action::Watch => lab.watch(),
+        Action::Watch => lab.look_around(Lab::watch),
         Action::WatchBug(bug) => {
-            lab.watch_bug(bug);
+            lab.look_around(|lab| lab.watch_bug(bug));
             screens.close_overlay();
         }
         Action::TryBug(bug, is_wanted) => lab.try_bug(bug, is_wanted),
@@ -180,10 +179,13 @@ fn remember_views(state: &mut State) {
 /// Performs an action that selects, opens or explains something.
 fn perform_in_panes(lab: &mut Lab, action: Action, hit_map: &HitMap) {
     match action {
+        Action::MoveSelection(_) if lab.is_focused_pane_fixed(hit_map) => {
+            lab.refuse(UiText::plain("notice.all-shown"));
+        }
         Action::MoveSelection(by) if lab.panes.focus() == Pane::Now => lab.select_link(by, hit_map),
         Action::MoveSelection(by) => lab.move_selection(lab.panes.focus(), by, hit_map),
         Action::Select(pane, target) => lab.select(pane, target),
-        Action::NextPane => lab.next_pane(),
+        Action::MoveFocus(by) => lab.move_focus(by),
         Action::TogglePane(Pane::Inspector) => lab.toggle_inspector(),
         Action::TogglePane(pane) => lab.focus(if lab.panes.focus() == pane { Pane::Next } else { pane }),
         Action::ToggleSequence => lab.toggle_sequence(),
@@ -222,13 +224,22 @@ fn trigger(lab: &mut Lab, target: Target) {
 
 /// Delivers a message, after releasing it if it is held. If the user had selected it, its neighbor is selected next.
 fn deliver(lab: &mut Lab, id: MessageId) {
-    let neighbors = lab.adjacent_messages();
+    let mut neighbors = lab.adjacent_messages();
+    let is_last = lab.events_by_row().into_iter().rfind(|target| matches!(target, Target::Message(_)))
+        == lab.selection.event;
     if lab.in_flight(id).is_some_and(|flight| flight.held) {
         lab.run(on_message(Verb::Release, id, &lab.facts.messages));
     }
     lab.run(on_message(Verb::Deliver, id, &lab.facts.messages));
 
     if lab.selection.event.is_none() {
+        // As on the page of an exercise, what the last message has caused comes before those that were skipped.
+        if lab.is_exercise() && is_last && !neighbors.is_empty() {
+            let sent = lab.facts.messages.iter().map(|flight| flight.message());
+            let caused = sent.filter(|message| message.step() == lab.facts.step);
+            neighbors.splice(0..0, caused.map(|message| Target::Message(message.id())));
+        }
+
         let pending = lab.pending_events();
         lab.selection.event = neighbors
             .into_iter()
@@ -284,37 +295,6 @@ fn open_overlay(screens: &mut Screens, action: Action, language: Language) {
     screens.open_overlay(overlay);
 }
 
-/// Says why a key does nothing.
-pub fn reject_key(state: &mut State, key: KeyEvent) {
-    let overlay_notice = state.screens.overlay().map(|overlay| unknown_key_notice(overlay, key));
-    let Some(lab) = state.screens.lab_mut() else { return };
-
-    if let Some(notice) = overlay_notice {
-        lab.refuse(UiText::plain(notice));
-    } else if let Some((_, Err(reason))) = keys::resolve(lab, key) {
-        lab.refuse(reason);
-    } else {
-        lab.refuse(UiText::plain("notice.unknown-key"));
-    }
-}
-
-/// The catalog key of the answer to a key that an overlay does not take.
-fn unknown_key_notice(overlay: &Overlay, key: KeyEvent) -> &'static str {
-    // In the overlays about the network, `a` heals all links. It is unbound only if they all work.
-    let tries_to_heal = key.code == KeyCode::Char('a');
-    match overlay {
-        Overlay::Menu(menu) if menu.kind == MenuKind::Network && tries_to_heal => "notice.whole",
-        Overlay::Menu(_) => "notice.menu-key",
-        Overlay::Links(_) | Overlay::Form(_) | Overlay::Prompt(_) => {
-            if tries_to_heal {
-                "notice.whole"
-            } else {
-                "notice.close-first"
-            }
-        }
-    }
-}
-
 /// Closes the innermost window or a command's error, and finally the lab, which keeps its state.
 pub fn close(state: &mut State) {
     let had_overlay = state.screens.close_overlay();
@@ -341,24 +321,30 @@ fn leave(state: &mut State) {
     if matches!(state.screens.top(), Screen::Practice(_) | Screen::Tradeoffs(_)) {
         return;
     }
-    let Some(screen) = state.screens.lesson_mut() else {
+    if state.screens.lesson().is_none() {
         return leave_lab(state, lab);
-    };
-
-    if let Some(lab) = lab
-        && screen.page() == Page::Turn
-    {
-        screen.runner.take_over(lab.session);
-        screen.message = None;
-        screen.close_explanation();
-        screen.playback = None;
-        lesson::update::refresh(screen);
-
-        // The lab has already said that the mission is solved, so its conclusion comes next.
-        if screen.runner.is_mission() && screen.is_reached() {
-            lesson::update::perform(state, UiCommand::Continue);
-        }
     }
+    hand_back_run(state, lab);
+
+    // The lab has already said that the mission is solved, so its conclusion comes next.
+    if state.screens.lesson().is_some_and(|screen| screen.runner.is_mission() && screen.is_reached()) {
+        lesson::update::perform(state, UiCommand::Continue);
+    }
+}
+
+/// Gives the run of a closed lab back to its lesson, if it is the learner's turn.
+pub(crate) fn hand_back_run(state: &mut State, lab: Option<Box<Lab>>) {
+    let Some((screen, lab)) = state.screens.lesson_mut().zip(lab) else { return };
+    if screen.page() != Page::Turn {
+        return;
+    }
+
+    screen.runner.take_over(lab.session);
+    screen.message = None;
+    screen.close_explanation();
+    screen.playback = None;
+    lesson::update::refresh(screen);
+    state.exercise_moves.note(screen);
 }
 
 /// Returns to the page of an exercise, and performs a command there.
@@ -469,8 +455,14 @@ pub fn open_to_break_a_rule(state: &mut State, protocol: &str) {
     };
     let opening: &[&str] = if session.facts().has_leaders() { &FIRST_ELECTION } else { &[] };
     let election = opening.iter().try_for_each(|line| session.read(line, &mut |_| {}).map(drop));
+
+    // `tab` leads here from the lab of the other protocol, in which the user may have worked.
+    if let Some(lab) = state.screens.close_lab().filter(|lab| lab.is_worth_resuming()) {
+        state.previous_lab = Some(lab);
+    }
     open_session(state, session, election.err().map(Notice::Stopped));
     if let Some(lab) = state.screens.lab_mut() {
+        lab.is_stock = true;
         lab.bug_tabs = FEATURED_LABS.into_iter().rev().flat_map(catalog::protocol).collect();
     }
     perform(state, Action::Menu(MenuKind::BreakRule));
@@ -492,7 +484,8 @@ pub fn open_with_prompt(state: &mut State) {
 /// Opens a lab whose commands are journaled, with an optional notice.
 pub fn open_session(state: &mut State, session: Session, notice: Option<Notice>) {
     let journal = Journal::start(&state.settings, &session.script());
-    state.screens.open(Screen::Lab(Box::new(Lab { notice, ..Lab::new(session, journal) })));
+    let lab = Lab::new(session, journal);
+    state.screens.open(Screen::Lab(Box::new(Lab { notice, is_stock: !lab.has_run(), ..lab })));
     restore_views(state);
 }
 

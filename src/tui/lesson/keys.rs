@@ -8,6 +8,7 @@ use crate::progress::status::rules_of_lesson;
 use crate::tui::action::{Binding, UiCommand, bind, digit_index};
 use crate::tui::app::{State, own_lesson};
 use crate::tui::lab::keys::rows_of;
+use crate::tui::list;
 use crate::tui::terminal::{KeyCode, KeyEvent};
 
 mod exercise;
@@ -23,15 +24,13 @@ pub(crate) fn in_lesson(state: &State, screen: &LessonScreen, key: KeyEvent) -> 
     }
 }
 
-/// Why a key without a binding does nothing.
-pub(crate) fn refusal(state: &State, screen: &LessonScreen, key: KeyEvent) -> UiText {
+/// Why a key of the lab does nothing on this page.
+pub(crate) fn refusal(state: &State, screen: &LessonScreen, key: KeyEvent) -> Option<UiText> {
     if let Some(Err(reason)) = exercise::resolve(state, screen, key) {
-        reason
-    } else if screen.awaits_mission() && rows_of(key).next().is_some() {
-        UiText::plain("exercise.start-mission")
-    } else {
-        UiText::plain("notice.unknown-key")
+        return Some(reason);
     }
+    let needs_lab = screen.awaits_mission() && rows_of(key).next().is_some();
+    needs_lab.then(|| "exercise.start-mission".into())
 }
 
 /// The keys that turn, scroll or explain a page.
@@ -39,7 +38,7 @@ fn page_binding(state: &State, screen: &LessonScreen, code: KeyCode) -> Option<B
     let runner = &screen.runner;
     let is_turn = screen.page() == Page::Turn;
     let can_turn_page = !is_turn && !screen.is_question() && !screen.is_last();
-    let is_animated_page = matches!(screen.page(), Page::Film(_));
+    let is_animated_page = matches!(screen.page(), Page::Film(_)) && screen.has_animation;
 
     match code {
         KeyCode::Char(' ') if screen.why.is_some() && state.hit_map.has_more_text() => {
@@ -151,15 +150,14 @@ fn space_in_lesson(state: &State, screen: &LessonScreen) -> Option<Binding> {
 
 /// The keys that choose an answer to a lesson's question.
 fn in_question(screen: &LessonScreen, code: KeyCode) -> Option<Binding> {
-    let command = match code {
-        KeyCode::Up => UiCommand::MoveSelection(-1),
-        KeyCode::Down => UiCommand::MoveSelection(1),
+    match code {
         KeyCode::Char(digit @ '1'..='9') if digit_index(digit) < screen.runner.task().options.len() => {
-            UiCommand::SelectIndex(digit_index(digit))
+            bind("keys.choose", UiCommand::SelectIndex(digit_index(digit)))
         }
-        _ => return None,
-    };
-    bind("keys.choose", command)
+        // This key turns back a page, even if there is none.
+        KeyCode::PageUp => None,
+        _ => list::binding(code),
+    }
 }
 
 pub(crate) fn lesson_footer_keys(screen: &LessonScreen, has_more_text: bool) -> Vec<&'static str> {
@@ -183,7 +181,7 @@ pub(crate) fn lesson_footer_keys(screen: &LessonScreen, has_more_text: bool) -> 
         keys.extend(["H", "R"]);
     }
     if screen.shown_milestone().is_some() {
-        return vec!["space", "b", "e", "p", "T", "esc", "←"];
+        return vec!["space", "b", "e", "p", "T", "←"];
     }
     if screen.page() == Page::End {
         keys.extend(["v", "S", "T", "p"]);

@@ -22,9 +22,10 @@ use crate::model::{MessageId, NodeId, UiText};
 use crate::progress::course;
 use crate::session::Stop;
 use crate::sim::script::ScriptCommand;
-use crate::tui::action::{UiCommand, step_wrapping};
+use crate::tui::action::UiCommand;
 use crate::tui::app::screens::Screen;
 use crate::tui::app::{State, store};
+use crate::tui::list::{step_into, step_wrapping};
 use crate::tui::widgets::playback::Playback;
 use autoplay::{reading_time, waits_for_learner};
 use std::sync::Arc;
@@ -88,6 +89,7 @@ pub fn open(state: &mut State, lesson: Arc<Lesson>, task: Option<usize>) -> Resu
     if let Some(record) = store(state).lesson(&runner.lesson().record_name()) {
         runner.resume(record);
     }
+    state.exercise_moves.restore(&mut runner);
     if let Some(task) = task {
         runner.go_to(task);
     }
@@ -122,6 +124,7 @@ pub fn new_screen(mut runner: Runner) -> LessonScreen {
         executed_lines: Vec::new(),
 
         playback: None,
+        has_animation: false,
         rewound: false,
         autoplay_in: None,
         message: None,
@@ -160,6 +163,7 @@ pub fn enter_page(screen: &mut LessonScreen, reduced_motion: bool) {
     screen.show = screen.runner.lesson().show(screen.runner.position().task).clone();
     screen.close_explanation();
     screen.playback = None;
+    screen.has_animation = false;
     screen.rewound = false;
     screen.message = None;
     screen.first_caused.clear();
@@ -189,7 +193,8 @@ fn prepare_animation(screen: &mut LessonScreen, reduced_motion: bool) -> Option<
 
     let (animation, overviews) = screen.runner.animation()?;
     screen.animated_overviews = overviews;
-    if !reduced_motion && !animation.rounds.is_empty() {
+    screen.has_animation = !animation.rounds.is_empty();
+    if !reduced_motion && screen.has_animation {
         screen.playback = Some(Playback { animation, time: Duration::ZERO });
     }
     screen.animated_overviews.last().cloned()
@@ -271,7 +276,11 @@ pub fn perform(state: &mut State, command: UiCommand) {
             screen.turn_to_selection();
         }
         UiCommand::MoveSelection(by) if screen.is_question() => move_among_answers(screen, by),
-        UiCommand::Replay => enter_page(screen, reduced_motion),
+        UiCommand::Replay => {
+            // As in practice, an animation that the learner asks for plays in any case.
+            let reduced_motion = false;
+            enter_page(screen, reduced_motion);
+        }
         UiCommand::Rewind => {
             screen.runner.start_over();
             enter_page(screen, reduced_motion);
@@ -321,8 +330,8 @@ fn move_among_answers(screen: &mut LessonScreen, by: isize) {
     let count = screen.runner.task().options.len();
     let next = match screen.runner.chosen() {
         Some(selected) => step_wrapping(selected, by, count),
-        None if by > 0 => 0,
-        None => count.saturating_sub(1),
+        None if by == -1 => count.saturating_sub(1),
+        None => step_into(by, count),
     };
     screen.runner.choose(next);
     screen.turn_to_selection();
@@ -438,11 +447,17 @@ fn deliver(screen: &mut LessonScreen) -> Option<UiText> {
     let Some(selected) = screen.message_to_deliver().map(|message| message.id) else {
         return Some(UiText::plain("exercise.blocked"));
     };
+    let newest = newest_message(screen);
+    let has_skipped = ids.first() != Some(&selected);
     let refusal = run_command(screen, &format!("deliver m{selected}"));
 
     // The selection moves to the first message from that arrow on which can still be delivered.
     let mut later = ids.into_iter().skip_while(|id| *id != selected);
     screen.message = later.find(|id| screen.deliverable().any(|message| message.id == *id));
+    // Otherwise the next key would deliver the very message that the learner has skipped.
+    if has_skipped && screen.message.is_none() {
+        select_caused_message(screen, newest);
+    }
 
     let is_stuck = screen.deliverable().next().is_none() && !screen.is_reached();
     if refusal.is_none() && is_stuck { stuck_notice(screen) } else { refusal }
@@ -492,6 +507,7 @@ fn show_result(screen: &mut LessonScreen, result: Result<(), Stop>) -> Option<Ui
 /// Saves the learner's position in the open lesson. Its last page shows the progress that results.
 pub fn save_progress(state: &mut State) {
     let Some(screen) = state.screens.lesson() else { return };
+    state.exercise_moves.note(screen);
     let record = screen.runner.record();
     let id = screen.runner.lesson().record_name();
     let is_lone_task = screen.lone_task.is_some();

@@ -3,18 +3,18 @@
 use super::{Phase, Practice, PracticeMode};
 use crate::tui::action::{Binding, UiCommand, bind, digit_index};
 use crate::tui::app::State;
+use crate::tui::list;
 use crate::tui::terminal::KeyCode;
 
 pub(crate) fn in_practice(state: &State, practice: &Practice, code: KeyCode) -> Option<Binding> {
     match code {
         KeyCode::Esc if practice.is_animating() => bind("keys.skip-animation", UiCommand::Close),
+        KeyCode::Esc if state.paused_lesson.is_some() => bind("keys.to-lesson", UiCommand::Close),
         KeyCode::Esc => bind("keys.home", UiCommand::Close),
-        KeyCode::Char(' ') | KeyCode::Enter if state.hit_map.has_more_text() => {
+        KeyCode::Char(' ') | KeyCode::Enter | KeyCode::PageDown if state.hit_map.has_more_text() => {
             bind("keys.rest", UiCommand::ScrollDown)
         }
         KeyCode::Char(' ') | KeyCode::Enter => bind(continue_label(practice)?, UiCommand::Continue),
-        KeyCode::Up if practice.is_asking() => bind("keys.choose", UiCommand::MoveSelection(-1)),
-        KeyCode::Down if practice.is_asking() => bind("keys.choose", UiCommand::MoveSelection(1)),
         KeyCode::Char(digit @ '1'..='9') if practice.is_asking() => {
             let index = digit_index(digit);
             let is_an_answer = index < practice.case().answers().count();
@@ -25,6 +25,7 @@ pub(crate) fn in_practice(state: &State, practice: &Practice, code: KeyCode) -> 
         KeyCode::Char('i') if practice.has_fields() => bind("keys.fields", UiCommand::Fields),
         KeyCode::Char('r') if practice.mistake().is_some() => bind("keys.again", UiCommand::Replay),
         KeyCode::Tab if practice.mistake().is_some() => bind("keys.closer", UiCommand::Lab),
+        _ if practice.is_asking() => list::binding(code),
         _ => None,
     }
 }

@@ -19,14 +19,15 @@ use crate::search::background::{IS_OPTIMIZED, run_or_spawn, spawn};
 use crate::session::Session;
 use crate::sim::script::ScriptCommand;
 use crate::storage::journal::Journal;
-use crate::tui::action::{UiCommand, step_wrapping};
+use crate::tui::action::UiCommand;
 use crate::tui::app::screens::Screen;
 use crate::tui::app::{State, store};
-use crate::tui::home::navigation::leave_practice;
+use crate::tui::home::navigation::{leave_practice, show_home};
 use crate::tui::lab::mode::Mode;
 use crate::tui::lab::{Lab, Notice};
 use crate::tui::lesson;
 use crate::tui::lesson::update::FRAME;
+use crate::tui::list::{step_into, step_wrapping};
 use crate::tui::widgets::playback::Playback;
 use std::sync::Arc;
 use std::time::Duration;
@@ -169,7 +170,9 @@ pub fn perform(state: &mut State, command: &UiCommand) {
         UiCommand::SelectIndex(index) if practice.is_asking() => answer(state, *index),
         UiCommand::MoveSelection(by) if practice.is_asking() => {
             let count = practice.case().answers().count();
-            let next = practice.selected.map_or(0, |selected| step_wrapping(selected, *by, count));
+            let next = practice
+                .selected
+                .map_or(step_into(*by, count), |selected| step_wrapping(selected, *by, count));
             practice.selected = Some(next);
         }
         UiCommand::Continue | UiCommand::NextLesson => advance(state),
@@ -193,7 +196,7 @@ pub fn perform(state: &mut State, command: &UiCommand) {
     }
 }
 
-/// Returns to the home screen. An unfinished round can be resumed later.
+/// Returns to where practice was opened. An unfinished round can be resumed later.
 fn leave(state: &mut State) {
     let paused = state.screens.close_practice().filter(|practice| !practice.is_over() && !practice.is_test);
     leave_practice(state);
@@ -266,6 +269,8 @@ fn advance(state: &mut State) {
         Phase::End if practice.is_test => {
             let start = practice.start.unwrap_or(Next::Closing);
             leave(state);
+            // The test has led into the course, so that is where its lessons return to.
+            show_home(state);
             lesson::update::open_in_course(state, start);
         }
         Phase::End => match &practice.mode {

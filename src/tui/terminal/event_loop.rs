@@ -18,6 +18,8 @@ const MAX_SLEEP: Duration = Duration::from_millis(250);
 const MAX_TIME_WITHOUT_FRAME: Duration = Duration::from_millis(50);
 /// The number of SIGHUP. A closed terminal counts as that signal, even if a launcher has caught it.
 const HANGUP: i32 = 1;
+/// The key that writes the whole screen again. The state never sees it, so it interrupts nothing.
+const REDRAW_KEY: KeyEvent = KeyEvent::new(KeyCode::Char('l'), KeyModifiers::CONTROL);
 
 /// Why [`run`] returned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -168,10 +170,13 @@ fn tick(state: &mut State, last_tick: &mut Instant) -> bool {
 /// Handles an event, and does what the state then asks of the terminal. Returns why the loop ends, if it does.
 fn process_input(state: &mut State, screen: &mut Screen, event: &Event) -> io::Result<Option<Ended>> {
     // The terminal may have lost its contents, even if it has its old size again.
-    if matches!(event, Event::Resize(..)) {
+    let asks_for_redraw = matches!(event, Event::Key(key) if *key == REDRAW_KEY);
+    if asks_for_redraw || matches!(event, Event::Resize(..)) {
         screen.invalidate();
     }
-    handle(state, event);
+    if !asks_for_redraw {
+        handle(state, event);
+    }
     screen.set_mouse(state.is_mouse_on)?;
 
     match std::mem::take(&mut state.flow) {

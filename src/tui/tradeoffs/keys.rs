@@ -4,7 +4,8 @@ use super::command::{Command, MenuKind};
 use super::{SLOT_MS, Tradeoffs};
 use crate::i18n::MessageCatalog;
 use crate::tradeoffs::FaultAction;
-use crate::tui::action::{Binding, UiCommand, bind, jump_of, step_wrapping};
+use crate::tui::action::{Binding, UiCommand, bind};
+use crate::tui::list::{step_of, step_wrapping};
 use crate::tui::terminal::KeyCode;
 
 const SLOTS_PER_SECOND: u64 = 1000 / SLOT_MS;
@@ -48,14 +49,15 @@ fn in_menu(screen: &Tradeoffs, kind: MenuKind, code: KeyCode, catalog: &MessageC
     let command_at = |index: usize| menu.entries.get(index).map(|entry| entry.command.clone());
 
     let (label, command) = match code {
-        KeyCode::Up => ("keys.choose", move_by(-1)),
-        KeyCode::Down => ("keys.choose", move_by(1)),
         KeyCode::Enter | KeyCode::Char(' ') => ("tradeoffs.key-confirm", command_at(menu.selected)?),
         KeyCode::Char(digit @ '1'..='9') => {
             ("tradeoffs.key-confirm", command_at(menu.index_of_digit(digit)?)?)
         }
-        KeyCode::Esc => return bind("keys.close", UiCommand::Close),
-        _ => ("keys.choose", move_by(jump_of(code)?)),
+        KeyCode::Esc => match screen.return_from_submenu(kind, catalog) {
+            Some(command) => ("keys.return", command),
+            None => return bind("keys.close", UiCommand::Close),
+        },
+        _ => ("keys.choose", move_by(step_of(code)?)),
     };
     bind(label, UiCommand::Tradeoff(command))
 }
@@ -63,8 +65,8 @@ fn in_menu(screen: &Tradeoffs, kind: MenuKind, code: KeyCode, catalog: &MessageC
 /// The keys for the footer, the most important first. The view names the others beside what they change.
 pub(crate) fn footer_keys(screen: &Tradeoffs) -> Vec<&'static str> {
     if screen.menu.is_some() {
-        vec!["enter", "↓", "esc"]
+        vec!["enter", "↓"]
     } else {
-        vec!["←→", "↓", "enter", "k", "x", "u", "R", "esc"]
+        vec!["←→", "↓", "k", "x", "u", "enter", "R"]
     }
 }

@@ -86,6 +86,22 @@ impl Tradeoffs {
         Some(Menu { title, entries, selected })
     }
 
+    /// Opens the menu that leads to this one, at the entry that does. `None` if a key leads there.
+    pub(super) fn return_from_submenu(&self, submenu: MenuKind, catalog: &MessageCatalog) -> Option<Command> {
+        // A partition begins without any node.
+        let submenu =
+            if let MenuKind::Split(_) = submenu { MenuKind::Split(NodeSet::default()) } else { submenu };
+        let opens_it = |entry: &Entry| matches!(entry.command, Command::Menu(kind, _) if kind == submenu);
+
+        let parents = [
+            (MenuKind::Network, self.network_entries(catalog)),
+            (MenuKind::Settings, self.setting_entries(catalog)),
+        ];
+        parents
+            .into_iter()
+            .find_map(|(kind, entries)| Some(Command::Menu(kind, entries.iter().position(opens_it)?)))
+    }
+
     /// Opens the menu of a fault's targets. The nodes come first, for their digits, and the entry after them is selected.
     pub(super) fn choose_target(&self, action: FaultAction) -> Command {
         Command::Menu(MenuKind::Targets(action), self.nodes().count())

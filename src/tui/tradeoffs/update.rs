@@ -44,6 +44,7 @@ pub(crate) fn open_from_lesson(state: &mut State) {
     if let Some(paused) = lesson.paused_tradeoffs.take() {
         state.screens.open(Screen::Tradeoffs(paused));
     } else if let Some(question) = lesson.tradeoff() {
+        state.paused_lesson = state.screens.close_lesson();
         open(state, question);
     }
 }

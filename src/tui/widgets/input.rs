@@ -1,5 +1,7 @@
-//! A line of editable text. `tui-input` does the editing; this module adds the keys, a length limit and placeholders.
+//! A line of editable text. `tui-input` does the editing; this module adds the keys, a length limit, placeholders and
+//! scrolling.
 
+use crate::i18n::text_layout::{cut, width};
 use crate::tui::terminal::{KeyCode, KeyEvent, KeyModifiers};
 use tui_input::{Input, InputRequest};
 
@@ -12,6 +14,13 @@ pub struct TextInput {
     input: Input,
     /// Whether the text is only a suggestion, which typing replaces.
     is_placeholder: bool,
+}
+
+/// The part of a text that its field shows.
+pub(crate) struct VisibleText {
+    pub text: String,
+    /// The distance of the cursor from the left edge of the field.
+    pub cursor: u16,
 }
 
 impl TextInput {
@@ -53,11 +62,31 @@ impl TextInput {
         self.input.visual_cursor()
     }
 
-    /// Inserts text at the cursor, skipping control characters.
+    /// The text in a field of this width, scrolled so that the cursor is inside. An ellipsis marks where it is cut.
+    pub(crate) fn visible(&self, columns: usize, ellipsis: &str) -> VisibleText {
+        let text = self.input.value();
+        let (before, after) = text.split_at(self.byte_offset());
+
+        // The cursor needs the character that it is on, and an ellipsis if more follows.
+        let (at_cursor, rest) = after.split_at(after.chars().next().map_or(0, char::len_utf8));
+        let kept = width(at_cursor).max(1) + width(rest).min(width(ellipsis));
+        let room = columns.saturating_sub(kept);
+
+        let start = if width(before) <= room {
+            before.into()
+        } else {
+            format!("{ellipsis}{}", suffix(before, room.saturating_sub(width(ellipsis))))
+        };
+        let cursor = width(&start).min(columns.saturating_sub(1)) as u16;
+        VisibleText { text: cut(&format!("{start}{after}"), columns, ellipsis), cursor }
+    }
+
+    /// Inserts text at the cursor. A line break or a tab becomes a space, and other control characters are skipped.
     pub fn insert(&mut self, text: &str) {
         self.clear_placeholder();
         let room = MAX_CHARS.saturating_sub(self.input.value().chars().count());
-        for ch in text.chars().filter(|ch| !ch.is_control()).take(room) {
+        let line = text.replace("\r\n", " ").replace(['\r', '\n', '\t'], " ");
+        for ch in line.chars().filter(|ch| !ch.is_control()).take(room) {
             self.input.handle(InputRequest::InsertChar(ch));
         }
     }
@@ -82,9 +111,23 @@ impl TextInput {
         self.is_placeholder = false;
     }
 
-    /// Whether a key goes to the filter of a list. The others navigate, open or close the list.
-    pub fn is_filter_key(key: KeyEvent) -> bool {
-        !matches!(key.code, KeyCode::Up | KeyCode::Down | KeyCode::Enter | KeyCode::Esc)
+    /// Whether a key belongs to a text field. A letter does even with Alt, so that it never acts as a shortcut.
+    pub(crate) fn takes(key: KeyEvent) -> bool {
+        let is_character =
+            matches!(key.code, KeyCode::Char(_)) && !key.modifiers.contains(KeyModifiers::CONTROL);
+        is_character || editing_request(key).is_some()
+    }
+
+    /// Edits the filter of a list. Returns false if the key is left to the list, as `home` and `end` are once the cursor
+    /// is there.
+    pub(crate) fn handle_filter_key(&mut self, key: KeyEvent) -> bool {
+        if !TextInput::takes(key) {
+            return false;
+        }
+
+        let earlier_cursor = self.input.cursor();
+        self.handle_key(key);
+        !matches!(key.code, KeyCode::Home | KeyCode::End) || self.input.cursor() != earlier_cursor
     }
 
     /// Deletes back to the previous space, as a shell does. The words of `tui-input` would also end inside `n1>n2`.
@@ -107,6 +150,13 @@ impl TextInput {
             self.input = input;
         }
     }
+}
+
+/// The longest end of a text that fits into `columns`.
+fn suffix(text: &str, columns: usize) -> &str {
+    let starts = text.char_indices().rev().map(|(offset, _)| offset);
+    let start = starts.take_while(|offset| width(&text[*offset..]) <= columns).last();
+    &text[start.unwrap_or(text.len())..]
 }
 
 /// The character that a key types. On a Mac, Alt types symbols such as `|`, so only a letter with it is a shortcut.

@@ -3,40 +3,49 @@
 //! An [`Overlay`] is a menu, a form or a prompt that is open over the lab and takes its keys. It only keeps its own
 //! state. Whatever it decides, such as a command to run, is performed here, and usually closes it.
 
-use super::perform;
-use crate::tui::action::UiCommand;
+use super::{perform, unbound};
+use crate::tui::action::{Action, UiCommand};
 use crate::tui::app::State;
 use crate::tui::lab::overlay::Overlay;
+use crate::tui::lab::overlay::prompt::Typed;
 use crate::tui::lab::pane::Pane;
 use crate::tui::lab::{self, Notice};
 use crate::tui::terminal::{KeyCode, KeyEvent};
 
 /// Types into the overlay. Returns false if the key does something else there.
 pub fn handle_typing(state: &mut State, key: KeyEvent) -> bool {
-    let Some((_, overlay)) = state.screens.lab_and_overlay() else { return false };
+    let Some((lab, overlay)) = state.screens.lab_and_overlay() else { return false };
     match overlay {
         Overlay::Links(_) => false,
-        Overlay::Menu(menu) => menu.handle_typing(key),
-        Overlay::Form(form) => form.handle_key(key),
-        Overlay::Prompt(_) => {
-            type_into_prompt(state, key);
-            true
+        Overlay::Menu(menu) => {
+            lab.notice = None;
+            menu.handle_typing(key)
         }
+        Overlay::Form(form) => form.handle_key(key),
+        Overlay::Prompt(_) => type_into_prompt(state, key),
     }
 }
 
-/// Edits the prompt. On `enter`, starts the search or runs the commands.
-fn type_into_prompt(state: &mut State, key: KeyEvent) {
-    let Some((lab, Overlay::Prompt(prompt))) = state.screens.lab_and_overlay() else { return };
+/// Edits the prompt. On `enter`, starts the search or runs the commands. Returns false if the key does nothing there.
+fn type_into_prompt(state: &mut State, key: KeyEvent) -> bool {
+    let Some((lab, Overlay::Prompt(prompt))) = state.screens.lab_and_overlay() else { return false };
     if key.code == KeyCode::Esc {
-        state.screens.close_overlay();
-        return;
+        return state.screens.close_overlay();
     }
 
     // The verdicts pane does its own search for any violation.
     let uses_verdicts = prompt.asks_for_any_violation() && lab.check_verdicts_apply().is_ok();
-    let Some(text) = prompt.handle_key(key, &lab.commands.history, &lab.session) else { return };
+    match prompt.handle_key(key, &lab.commands.history, &lab.session) {
+        Typed::Ignored => return false,
+        Typed::Edited => {}
+        Typed::Submitted(text) => submit(state, &text, uses_verdicts),
+    }
+    true
+}
 
+/// Starts the search or runs the commands of the prompt.
+fn submit(state: &mut State, text: &str, uses_verdicts: bool) {
+    let Some((lab, Overlay::Prompt(prompt))) = state.screens.lab_and_overlay() else { return };
     if text.trim().is_empty() {
         state.screens.close_overlay();
     } else if uses_verdicts {
@@ -45,14 +54,14 @@ fn type_into_prompt(state: &mut State, key: KeyEvent) {
         lab.focus(Pane::Verdicts);
         state.screens.close_overlay();
     } else if prompt.is_search() {
-        if let Err(error) = lab.start_search(&text) {
+        if let Err(error) = lab.start_search(text) {
             return prompt.show_error(error);
         }
         state.screens.close_overlay();
     } else {
         let redirection = prompt.redirection().filter(|_| lab.has_just_selected_node());
         lab.notice = None;
-        lab.run_script(&text, state.language.catalog());
+        lab.run_script(text, state.language.catalog());
         if let Some(text) = redirection.filter(|_| !lab.has_refused()) {
             lab.notice = Some(Notice::Info(text));
         }
@@ -84,16 +93,22 @@ pub fn choose(state: &mut State, command: &UiCommand) {
 /// Inserts a suggestion. One that is complete, or was already selected, submits the prompt.
 fn choose_in_prompt(state: &mut State, command: &UiCommand) {
     let Some((lab, Overlay::Prompt(prompt))) = state.screens.lab_and_overlay() else { return };
-    match command {
-        UiCommand::MoveSelection(_) => prompt.switch_recipient(),
+    let code = match command {
+        UiCommand::MoveSelection(by) => prompt.key_for_step(*by, lab.commands.history.len()),
         UiCommand::SelectIndex(index) => {
             let submits = prompt.choose(*index, &lab.session);
-            if submits {
-                type_into_prompt(state, KeyCode::Enter.into());
+            if !submits {
+                return;
             }
+            KeyCode::Enter
         }
-        UiCommand::Open => type_into_prompt(state, KeyCode::Enter.into()),
-        _ => {}
+        UiCommand::Open => KeyCode::Enter,
+        _ => return,
+    };
+
+    let is_taken = type_into_prompt(state, code.into());
+    if !is_taken {
+        unbound::answer(state, code.into());
     }
 }
 
@@ -101,8 +116,16 @@ fn choose_in_prompt(state: &mut State, command: &UiCommand) {
 fn choose_in_menu(state: &mut State, command: &UiCommand) {
     let Some((lab, Overlay::Menu(menu))) = state.screens.lab_and_overlay() else { return };
     lab.notice = None;
-    if let Some(chosen) = menu.choose(command) {
-        state.screens.close_overlay();
-        perform(state, chosen);
+    let Some(chosen) = menu.choose(command) else { return };
+
+    let opens_menu = matches!(chosen, UiCommand::Action(Action::Menu(_)));
+    let closed = state.screens.take_overlay();
+    perform(state, chosen);
+
+    if opens_menu
+        && let Some(Overlay::Menu(parent)) = closed
+        && let Some(Overlay::Menu(opened)) = state.screens.overlay_mut()
+    {
+        opened.parent = Some(Box::new(parent));
     }
 }

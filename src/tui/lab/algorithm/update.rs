@@ -6,9 +6,10 @@
 use super::Listing;
 use crate::model::{Event, InjectedBug, UiText};
 use crate::pseudocode::LineId;
-use crate::tui::action::{CodeChoice, step_wrapping};
+use crate::tui::action::CodeChoice;
 use crate::tui::lab::pane::{CodeRow, Pane};
 use crate::tui::lab::{Lab, Notice};
+use crate::tui::list::step_wrapping;
 use std::cmp::Reverse;
 
 impl Lab {

@@ -8,10 +8,10 @@ use crate::tui::lab::context::Context;
 use crate::tui::lab::explanation::view::result;
 use crate::tui::lab::pane::Target;
 
-/// The messages by due time. A timer is listed only while it is next or selected.
+/// The messages by row, and otherwise by due time. A timer is listed only while it is next or selected.
 pub fn listed_events(lab: &Lab) -> Vec<Target> {
     let current = lab.current_event();
-    let mut targets = lab.pending_events();
+    let mut targets = lab.events_by_row();
     targets.retain(|target| matches!(target, Target::Message(_)) || Some(*target) == current);
     targets
 }

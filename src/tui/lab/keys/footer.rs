@@ -16,6 +16,8 @@ pub enum Place {
     Extra(u8),
     /// Always at the right edge.
     Last,
+    /// Shown in the room that all other keys leave.
+    Spare,
     Hidden,
 }
 
@@ -66,7 +68,7 @@ pub fn footer_keys(lab: &Lab) -> Vec<FooterKey> {
         };
         let place = place.only_if(row.is_listed_in(Mode::of(lab)));
         let is_offered = match place {
-            Place::Main(_) | Place::Last => true,
+            Place::Main(_) | Place::Last | Place::Spare => true,
             Place::Urgent(_) | Place::Extra(_) => row.command(lab).is_ok(),
             Place::Hidden => false,
         };
@@ -94,6 +96,7 @@ fn place_in_story(action: LabAction, lab: &Lab) -> Place {
     match action {
         LabAction::Watch if story::keys::watch(lab) == Ok(Action::Watch) => Place::Main(1),
         LabAction::Close if lab.is_detour() && !lab.clock.playing => Place::Urgent(3),
+        LabAction::Close => Place::Spare,
         LabAction::BreakRule if lab.has_bugs() => Place::Main(2),
         LabAction::Undo => Place::Main(3),
         LabAction::Back => Place::Main(4),

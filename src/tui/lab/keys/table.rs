@@ -28,7 +28,7 @@ use super::actions::{
     on_selected_message, other_branch, phase, read, request, restart, run_admin_command, run_if_possible,
     run_if_up, select_node, step, time_out, transfer, unless_at_start, unless_in_exercise, unless_in_mission,
 };
-use super::footer::Place::{Extra, Last, Main, Urgent};
+use super::footer::Place::{Extra, Last, Main, Spare, Urgent};
 use super::{DIGITS, Effect, ExerciseKey, Group, KeyAction, LabAction, Mode};
 use crate::model::{AdminCommand, Event, Profile, UiText};
 use crate::sim::script::{MemberChange, ScriptCommand, Verb};
@@ -175,7 +175,7 @@ pub static ROWS: &[KeyAction] = &[
         .key("/", Group::Understand)
         .listed_in(Mode::Free),
     row(LabAction::NextPage, pages::next).unlisted_key("tab").footer(|_| Urgent(4)),
-    row(LabAction::NextPane, |_| Ok(Action::NextPane)).key("tab", Group::Understand),
+    row(LabAction::NextPane, |_| Ok(Action::MoveFocus(1))).key("tab", Group::Understand),
     // Questions and views.
     row(LabAction::Why, ask_why).key("w", Group::First).footer(|_| Main(11)).in_exercises(ExerciseKey::Why),
     row(LabAction::Sequence, |_| Ok(Action::ToggleSequence))
@@ -190,14 +190,14 @@ pub static ROWS: &[KeyAction] = &[
         .footer(|_| Main(15)),
     // Other runs, and the program.
     row(LabAction::NewRun, |lab| new_run(lab, Action::Menu(MenuKind::NewRun)))
-        .key("N", Group::Run)
+        .key("N", Group::Program)
         .listed_in(Mode::Free)
         .footer(|_| Main(14))
         .footer_text(|_| "footer.new-run")
         .in_exercises(ExerciseKey::Off("exercise.no-new-run")),
-    global_row(LabAction::Close, &UiCommand::Close).key("esc", Group::Program).footer(|lab| {
-        Urgent(3)
-            .only_if(lab.has_open_pane() || lab.is_detour() || (lab.is_exercise() && !lab.is_task_solved()))
+    global_row(LabAction::Close, &UiCommand::Close).key("esc", Group::First).footer(|lab| {
+        let is_open_exercise = lab.is_exercise() && !lab.is_task_solved();
+        if lab.has_open_pane() || lab.is_detour() || is_open_exercise { Urgent(3) } else { Spare }
     }),
     row(LabAction::CommandLine, |_| Ok(Action::Prompt(":".into(), String::new()))).key(":", Group::Program),
     row(LabAction::Palette, |_| Ok(Action::Menu(MenuKind::Palette)))

@@ -16,8 +16,9 @@ use crate::model::text::{join, number};
 use crate::model::{Facts, MAX_NODES, NodeId};
 use crate::session::Session;
 use crate::sim::script::terms_of;
-use crate::tui::action::{Action, Binding, FormChoice, UiCommand, bind, step_wrapping};
+use crate::tui::action::{Action, Binding, FormChoice, UiCommand, bind};
 use crate::tui::lab::Lab;
+use crate::tui::list::step_wrapping;
 use crate::tui::terminal::{KeyCode, KeyEvent};
 use crate::tui::widgets::input::TextInput;
 use crate::tui::widgets::paint::{Painter, below};
@@ -249,7 +250,6 @@ impl LogForm {
     pub fn handle_key(&mut self, key: KeyEvent) -> bool {
         let count = self.nodes.len();
         match key.code {
-            KeyCode::Enter | KeyCode::Esc => return false,
             KeyCode::Up => self.row = step_wrapping(self.row, -1, count),
             KeyCode::Down => self.row = step_wrapping(self.row, 1, count),
             KeyCode::Tab => self.move_by_cells(1),
@@ -258,11 +258,10 @@ impl LogForm {
             KeyCode::Char('-') => self.resize(-1),
             KeyCode::Left if self.column == ROLE => self.cycle_role(-1),
             KeyCode::Right | KeyCode::Char(' ') if self.column == ROLE => self.cycle_role(1),
-            _ => {
-                if let Some(cell) = self.cell() {
-                    cell.handle_key(key);
-                }
-            }
+            _ => match self.cell() {
+                Some(cell) if TextInput::takes(key) => cell.handle_key(key),
+                _ => return false,
+            },
         }
         true
     }
@@ -276,7 +275,7 @@ impl LogForm {
 
     /// Pastes each line into a row of its own, from the selected cell down. Rows are added as far as that is possible.
     pub fn paste(&mut self, text: &str) {
-        let text = text.replace("\r\n", "\n").replace('\t', " ");
+        let text = text.replace("\r\n", "\n");
         let lines = text.trim_end_matches(['\r', '\n']).split(['\r', '\n']);
 
         for (row, line) in (self.row..MAX_NODES.into()).zip(lines) {
@@ -370,12 +369,15 @@ impl LogForm {
             let is_selected = self.is_selected(row, column);
             let style = if is_selected { theme.selected } else { theme.raised };
 
-            let text = node.text(column, painter.catalog);
+            let field = node.input(column).filter(|_| is_selected);
+            let visible = field.map(|input| input.visible(cell.width.into(), theme.glyphs.more));
+            if let Some(field) = &visible {
+                painter.hit_map.cursor = Some((left + field.cursor, line.y));
+            }
+
+            let text = visible.map_or_else(|| node.text(column, painter.catalog), |field| field.text);
             painter.put(line, (left, line.y), &pad(&text, cell.width.into(), theme.glyphs.more), style);
             painter.click(cell, Some(command(FormChoice::Cell(row, column))));
-            if is_selected && let Some(input) = node.input(column) {
-                painter.hit_map.cursor = Some((left + input.column() as u16, line.y));
-            }
         }
     }
 }

@@ -18,6 +18,7 @@ use crate::sim::script::ScriptCommand;
 use crate::tui::action::{Action, Binding, LinkChoice, UiCommand, bind, digit_index};
 use crate::tui::lab::Lab;
 use crate::tui::lab::network::SLOW_LATENCY;
+use crate::tui::list::{self, step_clamped};
 use crate::tui::terminal::KeyCode;
 use crate::tui::widgets::paint::{Painter, below};
 use crate::tui::widgets::touch::{Item, Look, Panel};
@@ -93,6 +94,11 @@ impl Links {
         self.is_for_groups = false;
     }
 
+    /// Whether the group editor was opened from the matrix.
+    pub(super) fn returns_to_matrix(&self) -> bool {
+        self.groups.is_some() && !self.is_for_groups
+    }
+
     /// The ends of the selected link; `None` on the diagonal.
     fn ends(&self, facts: &Facts) -> Option<(NodeId, NodeId)> {
         let from = facts.nodes.get(self.from)?.id;
@@ -117,9 +123,8 @@ impl Links {
     fn matrix_action(&self, lab: &Lab, code: KeyCode) -> Option<KeyEffect> {
         let facts = &lab.facts;
         let effect = match code {
-            KeyCode::Up | KeyCode::Down | KeyCode::Left | KeyCode::Right => {
-                KeyEffect::choose("link", self.neighbor(code, facts.nodes.len()))
-            }
+            KeyCode::Left => self.move_by(0, -1, facts),
+            KeyCode::Right => self.move_by(0, 1, facts),
             KeyCode::Enter => {
                 let (from, to) = self.ends(facts)?;
                 toggle_link(Link::one_way(from, to), facts)
@@ -139,22 +144,16 @@ impl Links {
             KeyCode::Char('o') => {
                 KeyEffect { name: "cut-off", action: Action::Run(isolate(self.from, facts)?) }
             }
-            _ => return None,
+            _ => self.move_by(list::step_of(code)?, 0, facts),
         };
         Some(effect)
     }
 
-    /// The cell that an arrow key moves to. The selection stops at the edges of the matrix.
-    fn neighbor(&self, arrow: KeyCode, nodes: usize) -> LinkChoice {
-        let mut from = self.from;
-        let mut to = self.to;
-        match arrow {
-            KeyCode::Up => from = from.saturating_sub(1),
-            KeyCode::Down => from += 1,
-            KeyCode::Left => to = to.saturating_sub(1),
-            _ => to += 1,
-        }
-        LinkChoice::Link { from: from.min(nodes - 1), to: to.min(nodes - 1) }
+    /// Selects another cell. The selection stops at the edges of the matrix.
+    fn move_by(&self, rows: isize, columns: isize, facts: &Facts) -> KeyEffect {
+        let from = step_clamped(self.from, rows, facts.nodes.len());
+        let to = step_clamped(self.to, columns, facts.nodes.len());
+        KeyEffect::choose("link", LinkChoice::Link { from, to })
     }
 
     pub fn screen_reader_lines(&self, lab: &Lab, catalog: &MessageCatalog) -> Vec<String> {

@@ -10,8 +10,9 @@ use crate::i18n::{Language, MessageCatalog};
 use crate::lesson::index::ItemIndex;
 use crate::model::UiText;
 use crate::model::text::join;
-use crate::tui::action::{Action, Binding, MenuKind, UiCommand, bind, jump_of, step_wrapping};
+use crate::tui::action::{Action, Binding, MenuKind, UiCommand, bind};
 use crate::tui::lab::Lab;
+use crate::tui::list::{self, step_wrapping};
 use crate::tui::terminal::{KeyCode, KeyEvent};
 use crate::tui::widgets::input::TextInput;
 use crate::tui::widgets::touch::{Item, Look, Panel};
@@ -133,6 +134,8 @@ pub struct Menu {
     lesson_language: Option<Language>,
     /// The protocols between which `tab` switches.
     tabs: Vec<&'static ProtocolEntry>,
+    /// The menu whose item has opened this one. `esc` returns to it.
+    pub(crate) parent: Option<Box<Menu>>,
 }
 
 impl Menu {
@@ -163,6 +166,7 @@ impl Menu {
             matching_items: Vec::new(),
             index: ItemIndex::default(),
             tabs: lab.bug_tabs.clone(),
+            parent: None,
             lesson_language: if offers_lessons { Some(language) } else { None },
         };
         menu.apply_filter();
@@ -242,31 +246,23 @@ impl Menu {
                 matrix_binding(lab, code)
             }
             KeyCode::Char('q') if self.input.is_none() => bind("keys.close", UiCommand::Close),
-            KeyCode::Up => bind("keys.choose", UiCommand::MoveSelection(-1)),
-            KeyCode::Down => bind("keys.choose", UiCommand::MoveSelection(1)),
             KeyCode::Enter => {
                 let injects_bug = matches!(self.kind, MenuKind::FindBug | MenuKind::LineBugs);
                 bind(if injects_bug { "keys.break-it" } else { "keys.confirm" }, UiCommand::Open)
             }
-            _ => bind("keys.choose", UiCommand::MoveSelection(jump_of(code)?)),
+            _ => list::binding(code),
         }
     }
 
     /// Types into the palette; false if the key does something else.
     pub fn handle_typing(&mut self, key: KeyEvent) -> bool {
-        let Some(input) = self.input.as_mut().filter(|_| TextInput::is_filter_key(key)) else { return false };
+        let Some(input) = &mut self.input else { return false };
         let earlier = input.text();
-        let earlier_column = input.column();
-        input.handle_key(key);
-
-        // `home` and `end` first move the cursor, and then the selection.
-        if jump_of(key.code).is_some() {
-            return input.column() != earlier_column;
-        }
+        let is_typed = input.handle_filter_key(key);
         if input.text() != earlier {
             self.apply_filter();
         }
-        true
+        is_typed
     }
 
     pub fn paste(&mut self, text: &str) {
@@ -279,7 +275,14 @@ impl Menu {
     /// Moves the selection, or returns the command of the item that is opened.
     pub fn choose(&mut self, command: &UiCommand) -> Option<UiCommand> {
         match *command {
-            UiCommand::Choose(index) => self.command_of(index),
+            UiCommand::Choose(index) if index < self.visible_items().len() => {
+                self.selected = index;
+                self.command_of(index)
+            }
+            UiCommand::Back => {
+                *self = *self.parent.take()?;
+                None
+            }
             UiCommand::Open => self.command_of(self.selected),
             UiCommand::SelectIndex(index) if index < self.visible_items().len() => {
                 self.selected = index;

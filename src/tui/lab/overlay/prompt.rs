@@ -10,9 +10,10 @@ use crate::model::labels::READ;
 use crate::model::{Diagnostic, NodeId, UiText};
 use crate::session::complete::{ANY_VIOLATION, Completion, Suggestion, complete, complete_search};
 use crate::session::{Session, describe};
-use crate::tui::action::{UiCommand, jump_of, step_wrapping};
+use crate::tui::action::UiCommand;
 use crate::tui::lab::Lab;
 use crate::tui::lab::requests::Recipient;
+use crate::tui::list::{jump_of, step_wrapping};
 use crate::tui::terminal::{KeyCode, KeyEvent};
 use crate::tui::widgets::input::TextInput;
 use crate::tui::widgets::touch::{Item, Look, Panel, Picture, capitalized};
@@ -37,6 +38,16 @@ pub struct Prompt {
     request: Option<RequestRoute>,
     /// Whether the last key was `→` on the suggested request. Another one sends it.
     is_suggestion_accepted: bool,
+    /// The answer to the last key or paste. It stands above the prompt until the next key.
+    pub(crate) remark: Option<UiText>,
+}
+
+/// What a prompt has made of a key.
+pub(crate) enum Typed {
+    Edited,
+    /// The whole text, which is to be run.
+    Submitted(String),
+    Ignored,
 }
 
 /// Where the request that is being typed goes.
@@ -98,6 +109,7 @@ impl Prompt {
             error: None,
             request: None,
             is_suggestion_accepted: false,
+            remark: None,
         };
         prompt.complete(session);
         prompt
@@ -121,7 +133,7 @@ impl Prompt {
     }
 
     /// Switches a request between the node that serves it and the selected one, which would reject it.
-    pub fn switch_recipient(&mut self) {
+    fn switch_recipient(&mut self) {
         if let Some(route) = &mut self.request
             && route.alternative().is_some()
         {
@@ -138,7 +150,7 @@ impl Prompt {
     }
 
     fn note(&self) -> Option<UiText> {
-        self.request?.note()
+        self.remark.clone().or_else(|| self.request?.note())
     }
 
     fn alternative(&self) -> Option<NodeId> {
@@ -182,22 +194,23 @@ impl Prompt {
         self.selected = if text.is_empty() && self.offers_ready_searches() { Some(0) } else { None };
     }
 
-    /// Handles a key. Returns the whole text on `enter`.
-    pub fn handle_key(&mut self, key: KeyEvent, history: &[String], session: &Session) -> Option<String> {
+    pub(crate) fn handle_key(&mut self, key: KeyEvent, history: &[String], session: &Session) -> Typed {
         self.error = None;
+        self.remark = None;
         let accepts_suggestion =
             key.code == KeyCode::Right && self.request.is_some() && self.input.is_placeholder();
         let was_accepted = std::mem::replace(&mut self.is_suggestion_accepted, accepts_suggestion);
         if let Some(by) = jump_of(key.code).filter(|_| self.offers_ready_searches()) {
             let index = step_wrapping(self.selected.unwrap_or(0), by, self.completion.choices.len());
             self.apply_suggestion(index, session);
-            return None;
+            return Typed::Edited;
         }
 
         match key.code {
-            KeyCode::Right if was_accepted => return Some(self.take_text(session)),
-            KeyCode::Enter => return Some(self.take_text(session)),
-            KeyCode::Tab | KeyCode::BackTab if self.request.is_some() => self.switch_recipient(),
+            KeyCode::Right if was_accepted => return Typed::Submitted(self.take_text(session)),
+            KeyCode::Enter => return Typed::Submitted(self.take_text(session)),
+            KeyCode::Tab | KeyCode::BackTab if self.note().is_some() => self.switch_recipient(),
+            KeyCode::Tab | KeyCode::BackTab if self.completion.choices.is_empty() => return Typed::Ignored,
             // In an empty search, the first suggestion is selected but not yet inserted.
             KeyCode::Tab if self.is_search() && self.input.text().is_empty() => {
                 self.cycle_suggestions(0, session)
@@ -212,12 +225,26 @@ impl Prompt {
             KeyCode::Down if self.is_command() && self.history_index < history.len() => {
                 self.recall(self.history_index + 1, history, session);
             }
-            _ => {
+            _ if TextInput::takes(key) => {
                 self.input.handle_key(key);
                 self.complete(session);
             }
+            _ => return Typed::Ignored,
         }
-        None
+        Typed::Edited
+    }
+
+    /// The key that `ctrl-n` or `ctrl-p` stands for. As in vim, they move in the suggestions for a command, except that
+    /// `ctrl-p` first leads into the history.
+    pub(crate) fn key_for_step(&self, by: isize, history_len: usize) -> KeyCode {
+        let is_in_history = self.history_index < history_len || (by < 0 && self.selected.is_none());
+        let is_in_suggestions = self.request.is_some() || (self.is_command() && !is_in_history);
+        match (is_in_suggestions, by < 0) {
+            (true, true) => KeyCode::BackTab,
+            (true, false) => KeyCode::Tab,
+            (false, true) => KeyCode::Up,
+            (false, false) => KeyCode::Down,
+        }
     }
 
     /// Selects a suggestion. Returns whether that submits the prompt, because it is complete or was selected already.
@@ -232,16 +259,27 @@ impl Prompt {
         was_selected || is_ready
     }
 
-    /// Inserts pasted text. At the command prompt, each line becomes a command.
+    /// Inserts pasted text. A search takes all of it, and at the command prompt, each line becomes a command. The rest of
+    /// a partial command is a single line.
     pub fn paste(&mut self, text: &str, session: &Session) {
         self.is_suggestion_accepted = false;
+        self.remark = None;
         let mut lines = text.split(['\r', '\n']);
-        self.input.insert(lines.next().unwrap_or_default());
-        for line in lines {
-            if self.is_command() && !self.input.text().trim().is_empty() {
-                self.pasted.push(std::mem::take(&mut self.input).text());
+
+        if self.is_search() {
+            self.input.insert(text);
+        } else if self.is_command() {
+            self.input.insert(lines.next().unwrap_or_default());
+            for line in lines {
+                if !self.input.text().trim().is_empty() {
+                    self.pasted.push(std::mem::take(&mut self.input).text());
+                }
+                self.input.insert(line);
             }
-            self.input.insert(line);
+        } else {
+            let mut lines = lines.filter(|line| !line.trim().is_empty());
+            self.input.insert(lines.next().unwrap_or_default());
+            self.remark = lines.next().map(|_| UiText::plain("prompt.first-line"));
         }
         self.complete(session);
     }
@@ -291,7 +329,7 @@ impl Prompt {
             return;
         }
         let next = match self.selected {
-            Some(index) => (index + count).wrapping_add_signed(by) % count,
+            Some(index) => step_wrapping(index, by, count),
             None if by >= 0 => 0,
             None => count - 1,
         };

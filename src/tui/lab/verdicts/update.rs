@@ -56,7 +56,7 @@ impl Lab {
         // The user may have asked to watch the failing run before there was one.
         let has_answer = has_ended || self.failing_run().is_some();
         if has_answer && std::mem::take(&mut self.searches.verdicts.is_awaited) {
-            self.watch();
+            self.look_around(Lab::watch);
             return Poll::Finished;
         }
         Poll::after_turn(has_ended)

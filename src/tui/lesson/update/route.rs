@@ -12,7 +12,7 @@ use crate::session::Session;
 use crate::storage::journal::Journal;
 use crate::tui::app::screens::Screen;
 use crate::tui::app::{State, store};
-use crate::tui::home::navigation::go_home;
+use crate::tui::home::navigation::{go_home, show_home};
 use crate::tui::home::{CHOICE, CLOSING, SCORE};
 use crate::tui::lab::Lab;
 use crate::tui::lab::mode::Mode;
@@ -24,6 +24,11 @@ pub fn open_next(state: &mut State) {
     let Some(screen) = state.screens.lesson() else { return };
     let is_on_track = screen.is_on_track;
     let Some(next) = screen.runner.next else { return leave(state) };
+
+    // The page of the course that has led to this lesson is now out of date.
+    if matches!(state.home.course_page(), Some(SCORE | CHOICE | CLOSING)) {
+        show_home(state);
+    }
     open_in_course(state, next);
     if is_on_track {
         follow_track(state);
@@ -49,8 +54,7 @@ pub(crate) fn open_in_course(state: &mut State, next: Next) {
 
 fn open_page(state: &mut State, page: &'static str) {
     go_home(state);
-    state.home.open = Some(page);
-    state.home.selected = 0;
+    state.home.open_section(page);
 }
 
 /// Plays the stored story of the bug that breaks the lesson's rule. It has no journal, so the learner's last run stays.
@@ -115,9 +119,14 @@ pub(crate) fn retry_missed(state: &mut State, part: Option<&str>) {
 }
 
 fn retry_next(state: &mut State) {
-    match state.home.retries.pop_front() {
-        Some((card, task)) => open_alone(state, card.lesson(), &task),
-        None => leave(state),
+    if let Some((card, task)) = state.home.retries.pop_front() {
+        return open_alone(state, card.lesson(), &task);
+    }
+
+    leave(state);
+    // Otherwise the key that has ended the last question would ask them all again.
+    if matches!(state.home.course_page(), Some(SCORE | CLOSING)) {
+        state.home.selected = 0;
     }
 }
 
@@ -132,7 +141,7 @@ pub(super) fn close_lone_task(state: &mut State) {
     }
 }
 
-/// Returns to where the lesson was opened: a trade-off, practice, a page with a score, or a list.
+/// Returns to where the lesson was opened: a trade-off, practice or the home screen.
 pub(super) fn leave(state: &mut State) {
     if let Some(paused) = state.screens.lesson_mut().and_then(|screen| screen.paused_tradeoffs.take()) {
         return state.screens.open(Screen::Tradeoffs(paused));
@@ -145,10 +154,5 @@ pub(super) fn leave(state: &mut State) {
         return state.screens.open(Screen::Practice(practice));
     }
 
-    let is_lone_task = screen.lone_task.is_some();
-    match state.home.course_page() {
-        Some(SCORE) if is_lone_task => open_in_course(state, Next::Score(state.home.scored_part)),
-        Some(CLOSING) if is_lone_task => open_in_course(state, Next::Closing),
-        _ => go_home(state),
-    }
+    go_home(state);
 }

@@ -37,7 +37,7 @@ fn a_line_is_edited_at_its_cursor() {
         &[KeyCode::Home, KeyCode::Delete, KeyCode::Char('c'), KeyCode::End, KeyCode::Backspace],
     );
     assert_eq!((input.text().as_str(), input.column()), ("crop n", 6));
-    input.insert("领\n导");
+    input.insert("领\u{7}导");
     assert_eq!((input.text().as_str(), input.column()), ("crop n领导", 10));
     input.handle_key(KeyEvent::new(KeyCode::Char('w'), KeyModifiers::CONTROL));
     assert_eq!(input.text(), "crop ");

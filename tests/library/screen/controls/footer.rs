@@ -11,7 +11,7 @@ use synod::tui::theme::{Depth, Theme, ThemeName};
 #[test]
 fn a_key_that_is_ignored_gets_a_visible_answer() {
     for size in [(40, 12), NARROW, (120, 36)] {
-        for keys in ["Z", "N Z", "N →", "x 9", "w space", "x [Single links] Z", "x a"] {
+        for keys in ["Z", "N Z", "N →", "x 9", "w Z", "x [Single links] Z", "x a"] {
             let shown = screen(&mut home_lab("raft", keys), size);
             assert!(
                 shown.contains(if keys == "x a" { "No link is cut" } else { "does nothing" }),

@@ -34,6 +34,6 @@ fn a_command_can_be_typed_while_the_help_is_open() {
 
 #[test]
 fn the_help_begins_with_the_keys_of_a_beginner() {
-    let first: Vec<&str> = help_lines().take(10).map(|line| line.label).collect();
-    assert_eq!(first, ["→", "space", "u", "1-9", "k", "r", "c", "x", "i", "w"]);
+    let first: Vec<&str> = help_lines().take(11).map(|line| line.label).collect();
+    assert_eq!(first, ["→", "space", "u", "1-9", "k", "r", "c", "x", "i", "w", "esc"]);
 }

@@ -272,7 +272,7 @@ fn assert_selection_is_pending(app: &App) {
 #[test]
 fn a_message_selected_in_an_exercise_is_not_selected_in_a_later_mission() {
     let exercise = synod::lesson::lesson("paxos-adopt").unwrap().task("ask-others").unwrap();
-    let mut app = App(learn("paxos-adopt", exercise, "↓ space*3", Language::En));
+    let mut app = App(learn("paxos-adopt", exercise, "↓ space ↑ space*2", Language::En));
     assert!(app.screens.lesson().unwrap().message.is_some());
 
     for _ in 0..20 {

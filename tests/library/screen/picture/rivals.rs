@@ -25,7 +25,7 @@ fn a_rival_has_one_color_on_its_tracker_card_messages_and_votes() {
     assert_eq!(colors(&app, "voted n2"), [first; 2]);
     assert_eq!(colors(&app, "voted n4"), [second; 3]);
     assert_eq!(colors(&app, "─ RequestVote"), [second, first, second]);
-    assert_eq!(colors(&app, "vote granted")[1..], [first, second]);
+    assert_eq!(colors(&app, "vote granted")[1..], [second, first]);
     assert_eq!(colors(&app, "(term 1)"), [], "their messages are of the same term");
 }
 

@@ -20,17 +20,18 @@ impl Menu {
     /// Draws the menu, and returns the room inside its frame.
     pub fn draw(&self, painter: &mut Painter<'_>, place: Place) -> Rect {
         let catalog = painter.catalog;
-        let typed = self.input.as_ref().map_or(String::new(), |input| format!(" {}", input.text()));
-        let title = format!("{}{typed}", catalog.get(self.title()));
         let window = place.panel;
+        let name = catalog.get(self.title());
+        // The corners and the blanks around the title and the field take seven columns.
+        let room = usize::from(window.width).saturating_sub(width(name) + 7);
+        let field = self.input.as_ref().map(|input| input.visible(room, painter.theme.glyphs.more));
+        let title = field.as_ref().map_or(name.into(), |field| format!("{name} {}", field.text));
 
         painter.click(window, None);
         let list = painter.window(window, &title);
         let items = self.visible_items();
-        if let Some(input) = &self.input {
-            let before_cursor = width(catalog.get(self.title())) + 1 + input.column();
-            let column = (list.x + before_cursor as u16).min(list.right());
-            painter.hit_map.cursor = Some((column, window.y));
+        if let Some(field) = field {
+            painter.hit_map.cursor = Some((list.x + width(name) as u16 + 1 + field.cursor, window.y));
         }
         if has_frames(painter.buffer.area) {
             painter.pane_keys(window, &title, &keys(painter, self));

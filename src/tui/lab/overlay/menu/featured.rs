@@ -88,7 +88,7 @@ impl Menu {
                 let is_injected = self.items[self.selected].checked;
                 bind(if is_injected { "failure.key-fix" } else { "failure.key-try" }, UiCommand::Open)
             }
-            KeyCode::Tab => {
+            KeyCode::Tab | KeyCode::BackTab => {
                 let other = self.tabs.iter().find(|entry| entry.profile.name != lab.facts.profile.name)?;
                 Some((protocol_name(other), UiCommand::Action(Action::BreakRuleOf(other.profile.name))))
             }

@@ -80,18 +80,13 @@ impl Prompt {
     fn draw_input(&self, painter: &mut Painter<'_>, y: u16) -> u16 {
         let theme = painter.theme;
         let screen = painter.buffer.area;
-        let prefix_width = width(&self.prefix);
-        let cursor = prefix_width + self.input.column();
+        let start = painter.put(screen, (0, y), &self.prefix, theme.strong);
+        let visible = self.input.visible(screen.width.saturating_sub(start).into(), theme.glyphs.more);
 
-        // Long input scrolls left so that the cursor stays visible.
-        let scrolled = cursor.saturating_sub(usize::from(screen.width) - 1);
-        let text = format!("{}{}", self.prefix, self.input.text());
-        let end = painter.put(screen, (0, y), skip_columns(&text, scrolled), theme.strong);
-        if self.input.is_placeholder() && scrolled == 0 {
-            painter.put(screen, (prefix_width as u16, y), &self.input.text(), theme.selected);
-        }
-
-        painter.hit_map.cursor = Some(((cursor - scrolled) as u16, y));
+        let style =
+            if self.input.is_placeholder() { theme.strong.patch(theme.selected) } else { theme.strong };
+        let end = painter.put(screen, (start, y), &visible.text, style);
+        painter.hit_map.cursor = Some((start + visible.cursor, y));
         end
     }
 
@@ -105,8 +100,8 @@ impl Prompt {
         // The pointer and the blanks around the field take five columns.
         let max_width = usize::from(screen.width).saturating_sub(width(label) + 7);
         let field_width = (width(&text) + 1).max(MIN_FIELD_WIDTH).min(max_width);
-        let scrolled = (self.input.column() + 1).saturating_sub(field_width);
-        let field = format!(" {}", pad(skip_columns(&text, scrolled), field_width, ""));
+        let visible = self.input.visible(field_width, theme.glyphs.more);
+        let field = format!(" {}", pad(&visible.text, field_width, ""));
 
         let columns = (width(label) + field_width + 5) as u16;
         let fits_right = card.x + columns <= screen.right();
@@ -124,7 +119,7 @@ impl Prompt {
         painter.put(row, (pointer_x, row.y), theme.glyphs.client, theme.key);
         let field_x = painter.put(row, (label_x, row.y), label, theme.key);
         painter.put(row, (field_x, row.y), &field, theme.highlight);
-        painter.hit_map.cursor = Some((field_x + 1 + (self.input.column() - scrolled) as u16, row.y));
+        painter.hit_map.cursor = Some((field_x + 1 + visible.cursor, row.y));
     }
 
     /// Names the prompt's keys at the right of the input, if that leaves room for them.
@@ -217,16 +212,4 @@ impl Prompt {
         }
         lines
     }
-}
-
-/// The rest of a text after the characters that begin in its first columns.
-fn skip_columns(text: &str, columns: usize) -> &str {
-    let mut skipped = 0;
-    for (offset, ch) in text.char_indices() {
-        if skipped >= columns {
-            return &text[offset..];
-        }
-        skipped += width(ch.encode_utf8(&mut [0; 4]));
-    }
-    ""
 }

@@ -1,0 +1,77 @@
+//! A *place* on the home screen: a list and its selected row. `esc` returns to the place that was left.
+
+use super::{Home, HomeItem, HomeSearch, NO_SELECTION, parent};
+
+#[derive(Debug)]
+pub(super) struct Place {
+    open: Option<&'static str>,
+    rules_of: Option<&'static str>,
+    filter: Option<HomeSearch>,
+    selected: usize,
+    /// The kind of the selected item, by which it is found if other rows come or go.
+    kind: Option<&'static str>,
+}
+
+impl Home {
+    /// The place that is shown. It takes the search with it.
+    pub(super) fn take_place(&mut self) -> Place {
+        let kind = self.selected_item().map(HomeItem::kind);
+        Place {
+            open: self.open,
+            rules_of: self.rules_of,
+            filter: self.filter.take(),
+            selected: self.selected,
+            kind,
+        }
+    }
+
+    /// Notes the place that is shown, before another list replaces it.
+    pub(super) fn remember_place(&mut self) {
+        let place = self.take_place();
+        self.earlier_places.push(place);
+    }
+
+    pub(crate) fn open_section(&mut self, section: &'static str) {
+        if self.open != Some(section) || self.filter.is_some() {
+            self.remember_place();
+        }
+        self.open = Some(section);
+        self.rules_of = None;
+        self.reset_selection();
+        self.scroll = 0;
+    }
+
+    pub(super) fn return_to(&mut self, place: Place) {
+        self.open = place.open;
+        self.rules_of = place.rules_of;
+        self.filter = place.filter;
+
+        let items = self.shown_items();
+        let has_kind = |item: &HomeItem| Some(item.kind()) == place.kind;
+        let is_in_its_row = place.selected == NO_SELECTION || items.get(place.selected).is_some_and(has_kind);
+        self.selected = if is_in_its_row {
+            place.selected
+        } else {
+            items.iter().position(has_kind).unwrap_or(place.selected.min(items.len().saturating_sub(1)))
+        };
+    }
+
+    /// Returns to the earlier place. A section that was not reached through a list leads to the one that has it.
+    pub(super) fn go_back(&mut self) {
+        if let Some(place) = self.earlier_places.pop() {
+            return self.return_to(place);
+        }
+
+        self.filter = None;
+        self.rules_of = None;
+        if let Some(section) = self.open {
+            self.open = parent(section);
+            self.select(|item| matches!(item, HomeItem::Section(name) if *name == section));
+        }
+    }
+
+    /// Selects the first item that is wanted, or else the first of all.
+    pub(super) fn select(&mut self, is_wanted: impl Fn(&HomeItem) -> bool) {
+        self.selected = self.shown_items().iter().position(is_wanted).unwrap_or(0);
+    }
+}

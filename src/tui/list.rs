@@ -1,0 +1,89 @@
+//! Moving in a list: the keys that do it, and where they lead. Every list, menu and question uses these, and so do the
+//! pages of the help. The messages in flight are a list too, in the order of their rows.
+
+use crate::diagram::contents::ShownMessage;
+use crate::tui::action::{Binding, UiCommand, bind};
+use crate::tui::terminal::KeyCode;
+
+/// The number of items that `pgup` and `pgdn` skip.
+const PAGE_ITEMS: isize = 8;
+
+/// What a key does in a list in which `j` and `k` are free.
+pub(crate) fn binding(code: KeyCode) -> Option<Binding> {
+    bind("keys.choose", UiCommand::MoveSelection(step_of(code)?))
+}
+
+/// What a key does with Ctrl in a list whose letters are typed into a filter.
+pub(crate) fn binding_with_control(code: KeyCode) -> Option<Binding> {
+    match code {
+        KeyCode::Char('p') => binding(KeyCode::Up),
+        KeyCode::Char('n') => binding(KeyCode::Down),
+        _ => None,
+    }
+}
+
+/// How far a key moves the selection down.
+pub(crate) fn step_of(code: KeyCode) -> Option<isize> {
+    match code {
+        KeyCode::Up | KeyCode::Char('k') => Some(-1),
+        KeyCode::Down | KeyCode::Char('j') => Some(1),
+        _ => jump_of(code),
+    }
+}
+
+/// Like [`step_of`], but only for the keys that skip items.
+pub(crate) fn jump_of(code: KeyCode) -> Option<isize> {
+    match code {
+        KeyCode::Home => Some(-isize::MAX),
+        KeyCode::End => Some(isize::MAX),
+        KeyCode::PageUp => Some(-PAGE_ITEMS),
+        KeyCode::PageDown => Some(PAGE_ITEMS),
+        _ => None,
+    }
+}
+
+/// Moves an index within a list of `count` items, and stops at its ends.
+pub(crate) fn step_clamped(index: usize, by: isize, count: usize) -> usize {
+    let last = count.saturating_sub(1);
+    index.min(last).saturating_add_signed(by).min(last)
+}
+
+/// Like [`step_clamped`], but a single step wraps around.
+pub(crate) fn step_wrapping(index: usize, by: isize, count: usize) -> usize {
+    let last = count.saturating_sub(1);
+    match by {
+        -1 if index == 0 => last,
+        1 if index >= last => 0,
+        _ => step_clamped(index, by, count),
+    }
+}
+
+/// The first selection in a list that has none. The move starts above the first item.
+pub(crate) fn step_into(by: isize, count: usize) -> usize {
+    step_clamped(0, by.saturating_sub(1), count)
+}
+
+/// Orders pending events as they are drawn: messages that can share a row follow the first of them.
+pub(crate) fn by_row<'a, T>(events: Vec<T>, message_of: impl Fn(&T) -> Option<&'a ShownMessage>) -> Vec<T> {
+    let mut rows: Vec<Vec<&ShownMessage>> = Vec::new();
+    let mut row_of = |message: Option<&'a ShownMessage>| {
+        let shared = message.and_then(|new| rows.iter().position(|row| can_join(row, new)));
+        let index = shared.unwrap_or(rows.len());
+        rows.resize(rows.len().max(index + 1), Vec::new());
+        rows[index].extend(message);
+        index
+    };
+
+    let mut numbered: Vec<(usize, T)> =
+        events.into_iter().map(|event| (row_of(message_of(&event)), event)).collect();
+    numbered.sort_by_key(|(row, _)| *row);
+    numbered.into_iter().map(|(_, event)| event).collect()
+}
+
+/// Whether a row has room for a message. Replies share one arrowhead, so either all of them arrive or none does.
+fn can_join(row: &[&ShownMessage], new: &ShownMessage) -> bool {
+    let Some(first) = row.first() else { return false };
+    first.can_share_row(new)
+        && (first.from == new.from || first.arrives == new.arrives)
+        && row.iter().all(|other| (other.from, other.to) != (new.from, new.to))
+}
