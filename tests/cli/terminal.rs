@@ -261,6 +261,22 @@ fn resizing_keeps_a_partly_typed_command() {
 }
 
 #[test]
+fn ctrl_l_writes_the_whole_screen_again() {
+    let state = folder();
+    let mut terminal = Terminal::lab(state.path(), &["raft"]);
+    terminal.get("?", "First keys");
+    terminal.rest();
+
+    let (screen, written) = (terminal.text(), terminal.bytes().len());
+    terminal.press("\x0c");
+    terminal.wait("the same picture", |terminal| {
+        terminal.bytes().len() > written + screen.len() / 2 && terminal.text() == screen
+    });
+    terminal.dismiss("First keys");
+    terminal.quit();
+}
+
+#[test]
 fn resizing_keeps_help_open() {
     let state = folder();
     let mut terminal = Terminal::lab(state.path(), &["raft"]);

@@ -5,6 +5,7 @@
 pub mod app;
 pub mod controls;
 pub mod course;
+pub mod keys;
 pub mod panes;
 pub mod picture;
 pub mod words;

@@ -114,7 +114,7 @@ fn play_mission(player: &mut Player, random: &mut Numbers) {
     }
 
     for keys in moves {
-        let stray = random.one_of(&["", "", "", "", "", "H", "→", "space", "d", "k", "t", "2", "k u"]);
+        let stray = random.one_of(&["", "", "", "", "↓ ↓ →", "H", "→", "space", "d", "k", "t", "2", "k u"]);
         for keys in [stray, &keys] {
             player.press_until_solved(keys);
             player.undo_missed_goal();

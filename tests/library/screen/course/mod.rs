@@ -10,7 +10,7 @@ mod learner_turn;
 pub mod lesson;
 mod lesson_board;
 mod lesson_pages;
-mod lost_task;
+pub mod lost_task;
 mod milestones;
 mod mission_goals;
 pub mod missions;

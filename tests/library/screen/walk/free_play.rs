@@ -23,6 +23,7 @@ use synod::model::{Answer, NodeId};
 const PROTOCOLS: [&str; 8] = [RAFT, PAXOS, MULTI_PAXOS, TWO_PHASE_COMMIT, RAFT, PASSIVE, ACTIVE, RAFT];
 const SIZES: [(u16, u16); 6] = [NARROW, NARROW, (120, 30), (120, 30), WIDE, LARGE];
 const MOVES: usize = 30;
+const SELECTIONS: usize = 3;
 const MAX_OPEN_REQUESTS: usize = 3;
 
 struct Player {
@@ -61,7 +62,21 @@ impl Player {
             }
         }
         self.user.undo();
+        self.play_selected_messages();
         self.user.findings.into_run()
+    }
+
+    /// Presses `→` after a selection. This comes last, so that each seed keeps the screens for which it was noted.
+    fn play_selected_messages(&mut self) {
+        for _ in 0..SELECTIONS {
+            if lab(&self.user.app).facts.messages.len() < 2 {
+                self.cause_fault();
+                self.make_move();
+            }
+            let arrows = 1 + self.random.below(lab(&self.user.app).facts.messages.len().max(1));
+            self.user.press(&format!("↓*{arrows} →"));
+        }
+        self.user.undo();
     }
 
     fn make_move(&mut self) {

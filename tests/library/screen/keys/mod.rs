@@ -1,0 +1,9 @@
+//! The keys that every screen shares: moving in a list, the way back, the help, text fields and unbound keys.
+
+mod common_keys;
+mod contexts;
+mod help_pages;
+mod looking_around;
+mod selection;
+mod text_fields;
+mod way_back;
