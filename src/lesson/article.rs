@@ -1,12 +1,13 @@
 //! Excerpts of the published tutorial that some lessons execute, and its statements with a verdict on each.
 //!
-//! An excerpt (`assets/article`) holds text or code from the tutorial. For each injected bug, it maps the reasons that
-//! a node gives for a step to lines of the excerpt, so the highlighted lines are derived from the run.
+//! An excerpt (`assets/article`) restates some steps or code of the tutorial, and its first line says so. For each
+//! injected bug, it maps the reasons that a node gives for a step to lines of the excerpt, so the highlighted lines are
+//! derived from the run.
 //!
 //! The [statements](statements()) are in the tutorial's order, each with its verdict, the correct fact, and the lesson
 //! that demonstrates it.
 //!
-//! The full tutorial is not included.
+//! The tutorial has no license, so all of this is in our own words. It must not be quoted or translated.
 
 use crate::i18n::Language;
 use crate::i18n::text_layout::wrap;
@@ -31,13 +32,13 @@ const CONTINUATION_INDENT: usize = 2;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ExcerptKind {
-    /// Source code.
+    /// Pseudocode.
     Code,
     /// Prose, with one step of the algorithm on each line.
     Words,
 }
 
-/// An excerpt of the tutorial.
+/// A paraphrase of a part of the tutorial.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Excerpt {
@@ -50,7 +51,7 @@ pub struct Excerpt {
     pub section: String,
     /// The name of the protocol that it describes.
     pub protocol: String,
-    /// The text by language code. The original is `zh`.
+    /// The text by language code.
     text: BTreeMap<String, String>,
     /// For each injected bug, the 1-based line numbers that belong to each reason a node can give.
     #[serde(rename = "runs")]

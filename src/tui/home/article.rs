@@ -36,7 +36,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
         items.push(item.keyed(mark, Click::Option(index)));
     }
 
-    draw_list(painter, area, state, catalog.get("home.article"), &items, &details(state));
+    draw_list(painter, area, state, catalog.get("article.list"), &items, &details(state));
 }
 
 /// The details of the selected statement.

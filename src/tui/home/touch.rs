@@ -113,7 +113,7 @@ fn add_details_list(panel: &mut Panel, state: &State, section: &str) {
 
     let mut items = Vec::new();
     let details = if section == STATEMENTS {
-        panel.title = catalog.get("home.article").into();
+        panel.title = catalog.get("article.list").into();
         for statement in statements() {
             items.push(SheetItem::plain(Tone::Open(false), statement.text(catalog.language)));
         }

@@ -3,7 +3,7 @@
 use crate::common::sessions::session_after;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
-use synod::lesson::article::{self, Excerpt, ExcerptKind, excerpts};
+use synod::lesson::article::{self, Excerpt, excerpts};
 use synod::lesson::library;
 use synod::lesson::statements::{StatementVerdict, statements};
 use synod::model::Profile;
@@ -21,13 +21,21 @@ fn runs(name: &str) -> toml::Table {
 }
 
 #[test]
-fn excerpts_have_the_same_code_in_each_language() {
+fn excerpts_have_the_same_indentation_and_comment_lines_in_each_language() {
+    let shape = |line: &str| (line.len() - line.trim_start().len(), line.trim_start().starts_with('#'));
+
     for excerpt in excerpts() {
-        let [en, zh] = [Language::En, Language::Zh].map(|code| excerpt.lines(code).collect::<Vec<_>>());
-        assert_eq!(en.len(), zh.len(), "{}", excerpt.name);
-        for (en, zh) in en.iter().zip(&zh).filter(|_| excerpt.kind == ExcerptKind::Code) {
-            let comment = en.trim_start().starts_with('#');
-            assert_eq!((comment, comment || en == zh), (zh.trim_start().starts_with('#'), true), "{en}");
+        let [en, zh] =
+            [Language::En, Language::Zh].map(|code| excerpt.lines(code).map(shape).collect::<Vec<_>>());
+        assert_eq!(en, zh, "{}", excerpt.name);
+    }
+}
+
+#[test]
+fn every_excerpt_begins_by_saying_that_it_is_paraphrased() {
+    for excerpt in excerpts() {
+        for (language, word) in [(Language::En, "paraphrased"), (Language::Zh, "转述")] {
+            assert!(excerpt.lines(language).next().unwrap().contains(word), "{}", excerpt.name);
         }
     }
 }
@@ -78,7 +86,7 @@ fn the_mark_follows_the_run_forwards_back_and_into_branches() {
         let lines = ran(&run, "request-vote");
         (lines.last().cloned().unwrap_or_default(), lines.len())
     };
-    let (yes, no) = ((String::from("return True"), 4), (String::from("return False"), 2));
+    let (yes, no) = ((String::from("grant the vote"), 3), (String::from("deny the vote"), 2));
     let nothing = (String::new(), 0);
     assert_eq!(then("duplicate n1>n2 vote"), nothing);
     assert_eq!(then("deliver n1>n2 vote"), yes);
@@ -95,13 +103,13 @@ fn the_mark_follows_the_run_forwards_back_and_into_branches() {
 fn an_empty_loop_runs_no_line_of_its_body() {
     let lead = ["fire n1 election", "deliver n1>n2 vote", "deliver n2>n1 vote-reply", "deliver n1>n2 append"];
     let lines = ran(&with_bug("raft", "article-append", &lead), "append-entries");
-    assert_eq!(lines.last().unwrap(), "return True");
-    assert!(!lines.iter().any(|line| line.contains("append")), "{lines:?}");
+    assert_eq!(lines.last().unwrap(), "reply with success");
+    assert!(!lines.iter().any(|line| line.starts_with("add")), "{lines:?}");
     let entry = ["mend article-append", "request n1 X", "deliver n1>n2 append", "break article-append"];
     let again = ["fire n1 heartbeat", "deliver n1>n2 append"];
     let all = [&lead[..], &entry[..], &again[..]].concat();
     let lines = ran(&with_bug("raft", "article-append", &all), "append-entries");
-    assert!(lines.contains(&"self.logs.append(self.logs[i])".into()), "{lines:?}");
+    assert!(lines.contains(&"add that entry to the end of log".into()), "{lines:?}");
 }
 
 #[test]

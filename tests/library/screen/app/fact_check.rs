@@ -110,12 +110,12 @@ fn the_whole_list_keeps_back_the_verdicts_that_are_yet_to_be_judged() {
     let fact = statements()[1].fact(Language::En);
     press(&mut app, "↓");
     assert_shows(&mut app, "§1 Background");
-    assert!(shows(&mut app, "? Performance and consistency") && !shows(&mut app, fact));
+    assert!(shows(&mut app, "? A design cannot maximize") && !shows(&mut app, fact));
 
     press(&mut app, "enter 1 enter");
     address::open(&mut app, "claims");
     press(&mut app, "↓");
-    assert!(shows(&mut app, "✓ Performance and consistency") && shows(&mut app, fact));
+    assert!(shows(&mut app, "✓ A design cannot maximize") && shows(&mut app, fact));
 }
 
 #[test]

@@ -245,7 +245,7 @@ fn a_log_is_compared_with_the_slots_of_multi_paxos() {
 #[test]
 fn a_question_about_code_shows_the_faulty_line() {
     let mut state = at("broken-commit-clears-log", "append-code", Page::Text);
-    assert_shows(&mut state, &["self.logs.append(self.logs[i])"]);
+    assert_shows(&mut state, &["add that entry to the end of log"]);
 }
 
 #[test]

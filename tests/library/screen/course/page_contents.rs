@@ -60,7 +60,7 @@ fn the_line_in_question_is_visible() {
     let mut state = learn("broken-request-vote", 2, "", Language::En);
     for size in [(120, 36), (160, 45)] {
         let seen = screen(&mut state, size).join("\n");
-        assert!(seen.contains("def requestVote") && seen.contains("return True"), "{seen}");
+        assert!(seen.contains("on RequestVote(") && seen.contains("grant the vote"), "{seen}");
     }
 }
 

@@ -86,7 +86,7 @@ fn a_question_shows_all_of_its_code() {
     }
     player.press("1");
     assert_fair(&player);
-    assert!(player.shows("return True"), "{}", player.screen);
+    assert!(player.shows("grant the vote"), "{}", player.screen);
 }
 
 #[test]
