@@ -22,6 +22,7 @@ use crate::sim::{Simulation, threads};
 use dead_end::Recovery;
 use plan::SearchPlan;
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 
 pub mod background;
 pub mod dead_end;
@@ -62,6 +63,8 @@ pub struct Search {
     exploration: Box<dyn Exploration>,
     /// The number of states that were explored within earlier bounds.
     earlier_states: u64,
+    /// Stops each exploration, and the further searches that a verdict needs.
+    stop: Arc<AtomicBool>,
 }
 
 /// The facts that do not depend on which node is which.
@@ -162,7 +165,14 @@ impl Search {
             plan,
             exploration,
             earlier_states: 0,
+            stop: Arc::default(),
         })
+    }
+
+    /// Lets another thread stop the search for good, by setting this flag. The search looks at it before every state.
+    pub(crate) fn stop_on(&mut self, flag: Arc<AtomicBool>) {
+        self.exploration.stop_on(flag.clone());
+        self.stop = flag;
     }
 
     /// Explores about this many more states, moving on to the plan's next bounds when the current ones are
@@ -180,6 +190,7 @@ impl Search {
             self.earlier_states += progress.states;
             self.exploration =
                 self.from.explore(&self.plan.bounds_of_pass(), self.goal.clone(), self.threads);
+            self.exploration.stop_on(self.stop.clone());
         }
         Ok(self.progress())
     }

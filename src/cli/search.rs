@@ -6,26 +6,18 @@ use super::report::{self, CommandResult, Failure, INTERRUPTED, ProgressLine};
 use super::script;
 use crate::i18n::MessageCatalog;
 use crate::model::{Diagnostic, text::number};
-use crate::search::{self, Search, SearchRequest, Verdict};
+use crate::search::{self, Report, Search, SearchRequest, Verdict};
 use crate::session::complete::ANY_VIOLATION;
 use crate::sim::Simulation;
 use clap::ArgMatches;
+use signal_hook::consts::SIGINT;
 use std::process::ExitCode;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-/// States between two checks for the time limit and for ctrl-c.
-const STATES_PER_CHECK: u64 = 50_000;
-
-/// Why a search has stopped.
-#[derive(PartialEq, Eq)]
-enum Ending {
-    /// It has reached its end or its time limit, so it has a result.
-    Finished,
-    /// The user has pressed ctrl-c.
-    Interrupted,
-}
+/// States between two updates of the progress line.
+const STATES_PER_UPDATE: u64 = 50_000;
 
 /// Runs the search. The run that it finds is printed as a script, followed by a summary in comments.
 pub fn search(
@@ -44,13 +36,9 @@ pub fn search(
     let time_limit = option_value(matches, SECONDS).map(parse_seconds).transpose()?;
     let mut search = Search::begin(session.present(), &request, search::processors())?;
     let start = Instant::now();
-    let ending = run(&mut search, time_limit, catalog)?;
-    if ending == Ending::Interrupted {
-        return Ok(ExitCode::from(INTERRUPTED));
-    }
+    let Some(result) = run(&mut search, time_limit, catalog)? else { return Ok(ExitCode::from(INTERRUPTED)) };
     external_server::check(session.setup().program.as_ref(), catalog)?;
 
-    let result = search.report();
     let mut summary = String::new();
     for line in result.summary(catalog, start.elapsed().as_secs_f64()) {
         summary += &format!("# {line}\n");
@@ -115,30 +103,43 @@ fn parse_seconds(word: &str) -> Result<Duration, Failure> {
     seconds.map(Duration::from_secs).ok_or_else(|| Diagnostic::word("error.seconds", word).into())
 }
 
-/// Searches until the end, the time limit or ctrl-c, and shows the progress.
+/// Searches until the end, the time limit or ctrl-c, and shows the progress. Returns `None` after ctrl-c.
 fn run(
     search: &mut Search,
     time_limit: Option<Duration>,
     catalog: &'static MessageCatalog,
-) -> Result<Ending, Failure> {
-    let interrupted = Arc::new(AtomicBool::new(false));
-    // If this fails, ctrl-c ends the program as usual.
-    let _ = signal_hook::flag::register(signal_hook::consts::SIGINT, interrupted.clone());
-    crate::tui::terminal::process_one::hand_over(&[signal_hook::consts::SIGINT]);
+) -> Result<Option<Report>, Failure> {
+    let stop = Arc::new(AtomicBool::new(false));
+    search.stop_on(stop.clone());
 
-    let start = Instant::now();
+    let interrupted = Arc::new(AtomicBool::new(false));
+    for flag in [&interrupted, &stop] {
+        // If this fails, ctrl-c ends the program as usual.
+        let _ = signal_hook::flag::register(SIGINT, flag.clone());
+    }
+    crate::tui::terminal::process_one::hand_over(&[SIGINT]);
+
+    if let Some(limit) = time_limit {
+        let stop = stop.clone();
+        std::thread::spawn(move || {
+            std::thread::sleep(limit);
+            stop.store(true, Ordering::Relaxed);
+        });
+    }
+
     let mut progress_line = ProgressLine::begin();
     loop {
-        let progress = search.advance(STATES_PER_CHECK)?;
+        let progress = search.advance(STATES_PER_UPDATE)?;
         let values = [("states", progress.states.into()), ("depth", u64::from(progress.depth).into())];
         progress_line.suggest_release(catalog);
         progress_line.update(&catalog.fill("search.progress", &values));
 
-        if interrupted.load(Ordering::Relaxed) {
-            return Ok(Ending::Interrupted);
-        }
-        if progress.end.is_some() || time_limit.is_some_and(|limit| start.elapsed() >= limit) {
-            return Ok(Ending::Finished);
+        if progress.end.is_some() || stop.load(Ordering::Relaxed) {
+            break;
         }
     }
+
+    // The verdict may take a further search.
+    let report = search.report();
+    Ok(if interrupted.load(Ordering::Relaxed) { None } else { Some(report) })
 }

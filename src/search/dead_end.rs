@@ -188,55 +188,59 @@ impl Search {
         }
 
         // No run makes progress. What that means depends on whether anything was asked of the cluster.
-        if is_pending {
+        let verdict = if is_pending {
             self.verdict_on_pending_request(outage)
         } else {
             self.verdict_without_request(outage)
-        }
+        };
+        verdict.unwrap_or(Verdict::Unknown)
     }
 
     /// The verdict if no run completes a pending request. An outage is to blame only if its end would help.
-    fn verdict_on_pending_request(&self, outage: Option<Outage>) -> Verdict {
-        let Some(outage) = outage else { return Verdict::Dead };
+    fn verdict_on_pending_request(&self, outage: Option<Outage>) -> Option<Verdict> {
+        let Some(outage) = outage else { return Some(Verdict::Dead) };
 
         let requests = self.bounds().requests.unwrap_or(0);
-        if self.recovers_after_outage(requests) { Verdict::Stuck(outage) } else { Verdict::Dead }
+        let is_outage_to_blame = self.recovers_after_outage(requests)?;
+        Some(if is_outage_to_blame { Verdict::Stuck(outage) } else { Verdict::Dead })
     }
 
     /// The verdict if no run makes progress, but no request is pending. It depends on what one new request would achieve.
-    fn verdict_without_request(&self, outage: Option<Outage>) -> Verdict {
+    fn verdict_without_request(&self, outage: Option<Outage>) -> Option<Verdict> {
         const ONE_REQUEST: u64 = 1;
 
         // After a failed recovery, the search has already seen a new request fail.
         if self.recovery == Recovery::Failed {
-            let Some(outage) = outage else { return Verdict::Dead };
-            let is_outage_to_blame = self.recovers_after_outage(ONE_REQUEST);
-            return if is_outage_to_blame { Verdict::Closed(outage) } else { Verdict::Dead };
+            let Some(outage) = outage else { return Some(Verdict::Dead) };
+            let is_outage_to_blame = self.recovers_after_outage(ONE_REQUEST)?;
+            return Some(if is_outage_to_blame { Verdict::Closed(outage) } else { Verdict::Dead });
         }
 
-        let Some(outage) = outage else { return Verdict::Idle };
-        let would_request_fail = self.is_dead(&*self.from, ONE_REQUEST);
-        if would_request_fail { Verdict::Closed(outage) } else { Verdict::Idle }
+        let Some(outage) = outage else { return Some(Verdict::Idle) };
+        let would_request_fail = self.is_dead(&*self.from, ONE_REQUEST)?;
+        Some(if would_request_fail { Verdict::Closed(outage) } else { Verdict::Idle })
     }
 
     /// Whether progress may be possible once the outage is over, given this many more requests.
-    fn recovers_after_outage(&self, requests: u64) -> bool {
+    fn recovers_after_outage(&self, requests: u64) -> Option<bool> {
         let repaired = outage::over(&*self.from);
-        !self.is_dead(&*repaired, requests)
+        self.is_dead(&*repaired, requests).map(|is_dead| !is_dead)
     }
 
     /// Runs a second, smaller search to its end. Returns whether it shows that no run from a state makes progress within
-    /// the same bounds, given this many more requests.
-    fn is_dead(&self, from: &dyn Simulation, requests: u64) -> bool {
+    /// the same bounds, given this many more requests, or `None` if it was [stopped](Search::stop_on).
+    fn is_dead(&self, from: &dyn Simulation, requests: u64) -> Option<bool> {
         let bounds = Bounds {
             states: Some(MAX_STATES),
             asked: NodeSet::full(MAX_NODES),
             requests: Some(requests),
             ..*self.bounds()
         };
-        let Ok(mut search) = Search::dead_end(from, &bounds, self.threads) else { return false };
-        let Ok(progress) = search.advance(u64::MAX) else { return false };
-        progress.end == Some(SearchEnd::Exhausted)
+        let Ok(mut search) = Search::dead_end(from, &bounds, self.threads) else { return Some(false) };
+        search.stop_on(self.stop.clone());
+
+        let Ok(progress) = search.advance(u64::MAX) else { return Some(false) };
+        progress.end.map(|end| end == SearchEnd::Exhausted)
     }
 }
 

@@ -121,6 +121,10 @@ impl Report {
         let key = match self.progress.end {
             Some(SearchEnd::Found) => "search.stopped",
             Some(_) if has_covered_other_bounds => return vec![self.describe_partial_pass(catalog)],
+            // The time limit has stopped a further search that the verdict needed.
+            Some(SearchEnd::Exhausted) if self.checks_dead_end && self.verdict == Verdict::Unknown => {
+                "search.seconds"
+            }
             Some(SearchEnd::Exhausted) => "search.exhausted",
             Some(SearchEnd::Depth) => "search.depth",
             Some(SearchEnd::States) => "search.states",

@@ -35,6 +35,7 @@
 use crate::model::{Command, Diagnostic, Event, Facts, NodeId, NodeSet};
 use std::fmt::Debug;
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 
 mod bfs;
 mod cache;
@@ -265,6 +266,10 @@ pub trait Explorable {
 pub trait Exploration: Debug + Send {
     /// Expands up to this many more states.
     fn advance(&mut self, states: u64) -> Result<SearchProgress, Diagnostic>;
+
+    /// Gives the search a flag that another thread can set. Then it expands no further state, and cannot be resumed.
+    #[doc(hidden)]
+    fn stop_on(&mut self, _flag: Arc<AtomicBool>) {}
 
     /// Returns the current statistics and status.
     fn progress(&self) -> SearchProgress;

@@ -71,3 +71,12 @@ fn a_fact_that_is_derived_from_the_nodes_gets_the_shortest_run() {
         assert!(search(until).contains("# Found a run of 4 events."), "{until}");
     }
 }
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_search_that_reaches_its_time_limit_says_so() {
+    let folder = tempfile::tempdir().unwrap();
+    let arguments = ["search", "raft", "--until", "leaders|length == 6", "--nodes", "5", "--seconds", "1"];
+    let stopped = synod_in(folder.path(), &arguments);
+    assert!(stopped.code == Some(1) && stopped.out.contains("reached the time limit"), "{stopped:?}");
+}

@@ -32,6 +32,7 @@ use crate::sim::cluster::Cluster;
 use crate::sim::threads::for_each_parallel;
 use std::ops::Range;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The number of states that a thread expands in one go.
 const CHUNK_SIZE: usize = 1024;
@@ -112,6 +113,8 @@ struct BreadthFirstSearch<P: Protocol> {
     solutions: Solutions,
     /// Why the goal could not be evaluated, which ends the search.
     error: Option<Diagnostic>,
+    /// See [`Exploration::stop_on`].
+    stop: Arc<AtomicBool>,
 }
 
 impl<P: Protocol> BreadthFirstSearch<P> {
@@ -170,6 +173,7 @@ impl<P: Protocol> BreadthFirstSearch<P> {
             progress: SearchProgress { states: 1, transitions: 0, depth: 0, bytes: 0, found, end },
             solutions,
             error,
+            stop: Arc::default(),
         };
         search.progress.bytes = search.bytes();
         search
@@ -221,7 +225,7 @@ impl<P: Protocol> BreadthFirstSearch<P> {
         }
 
         if is_sequential {
-            let chunk = Chunk { level: &self.level, level_start: self.level_start, range };
+            let chunk = Chunk { level: &self.level, level_start: self.level_start, range, stop: &self.stop };
             self.workers[0].expand_chunk(chunk, wanted, Some(self.visited.whole()), &mut self.batches[0]);
         } else {
             self.expand_in_parallel(range, wanted, batch_count);
@@ -229,7 +233,8 @@ impl<P: Protocol> BreadthFirstSearch<P> {
 
         for index in 0..batch_count {
             self.merge_batch(index);
-            if self.progress.end.is_some() {
+            // Later batches would leave a gap, so that a run found in them might not be the usual one.
+            if self.progress.end.is_some() || self.batches[index].is_cut_short {
                 break;
             }
             if let Some(error) = &self.batches[index].error {
@@ -248,6 +253,7 @@ impl<P: Protocol> BreadthFirstSearch<P> {
             level: &self.level,
             level_start: self.level_start,
             range: start..(start + CHUNK_SIZE).min(range.end),
+            stop: &self.stop,
         });
         for_each_parallel(&mut self.workers, chunks.zip(batches.iter_mut()), |worker, (chunk, batch)| {
             worker.expand_chunk(chunk, wanted, None, batch);
@@ -350,6 +356,10 @@ impl<P: Protocol> Exploration for BreadthFirstSearch<P> {
     fn advance(&mut self, states: u64) -> Result<SearchProgress, Diagnostic> {
         let mut remaining = usize::try_from(states).unwrap_or(usize::MAX);
         while remaining > 0 && self.progress.end.is_none() && self.error.is_none() {
+            if self.stop.load(Ordering::Relaxed) {
+                break;
+            }
+
             self.advance_level();
             if self.progress.end.is_some() {
                 break;
@@ -366,6 +376,10 @@ impl<P: Protocol> Exploration for BreadthFirstSearch<P> {
             Some(error) => Err(error.clone()),
             None => Ok(self.progress),
         }
+    }
+
+    fn stop_on(&mut self, flag: Arc<AtomicBool>) {
+        self.stop = flag;
     }
 
     fn progress(&self) -> SearchProgress {

@@ -40,6 +40,8 @@ pub struct Chunk<'a> {
     pub level_start: u32,
     /// The indexes of the states within the level.
     pub range: Range<usize>,
+    /// Once this is set, the rest of the chunk is left out.
+    pub stop: &'a AtomicBool,
 }
 
 /// A successor that may be a new state.
@@ -84,6 +86,8 @@ pub struct Batch {
     pub hits: Vec<Hit>,
     /// Why the goal could not be evaluated after the last transition.
     pub error: Option<Diagnostic>,
+    /// Whether the search was stopped before the end of the chunk.
+    pub is_cut_short: bool,
 }
 
 impl Batch {
@@ -93,6 +97,7 @@ impl Batch {
         self.hits.clear();
         self.transition_count = 0;
         self.error = None;
+        self.is_cut_short = false;
     }
 
     /// Adds the state that the latest transition has led to.
@@ -173,6 +178,11 @@ impl<P: Protocol> Worker<P> {
         batch.clear();
 
         for index in chunk.range {
+            if chunk.stop.load(Ordering::Relaxed) {
+                batch.is_cut_short = true;
+                return;
+            }
+
             self.generator.expand(chunk.level.state(index));
             if let Some(visited) = &visited {
                 visited.prefetch(self.generator.successors.iter().map(|next| next.fingerprint));

@@ -27,5 +27,6 @@ mod resend;
 mod search;
 mod search_bounds;
 mod stale_reads;
+mod stopped_search;
 mod symmetry;
 mod transcripts;
