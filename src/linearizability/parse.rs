@@ -28,6 +28,7 @@ mod placeholders;
 mod questions;
 mod record;
 mod rows;
+mod separators;
 mod statuses;
 mod table;
 mod times;

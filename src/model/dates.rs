@@ -28,6 +28,8 @@ pub(crate) struct WallTime {
     /// Since 1970. A leap second repeats the second before it.
     pub nanoseconds: i64,
     pub is_leap: bool,
+    /// Whether the hour has one digit, as in `9:07`, which ISO 8601 does not allow.
+    pub has_short_hour: bool,
     pub clock: Clock,
 }
 
@@ -54,6 +56,9 @@ pub(crate) fn read(word: &str) -> Option<WallTime> {
         return None;
     }
 
+    let has_short_hour = matches!(time.as_bytes(), [_, b':', _, _, ..]);
+    let time = if has_short_hour { &format!("0{time}") } else { time };
+
     // A fraction belongs to the last unit that is written.
     let digits = time.replace(':', "");
     let unit_seconds = match digits.len() {
@@ -75,6 +80,7 @@ pub(crate) fn read(word: &str) -> Option<WallTime> {
     Some(WallTime {
         nanoseconds: seconds.checked_mul(1_000_000_000)?.checked_add(fraction)?,
         is_leap: digits.get(4..) == Some("60"),
+        has_short_hour,
         clock: Clock::Wall { has_date: !date.is_empty(), has_zone: offset.is_some() },
     })
 }

@@ -26,7 +26,13 @@ fn two_parts_are_minutes_and_seconds_in_a_log_with_fractions() {
         ("latency_ms", ["17:01;100", "17:02;900", "17:02.5;100"], 0),
         ("latency_ms", ["17:01;100", "17:02;400", "17:02.5;100"], 1),
         ("end", ["07:01;07:01.5", "07:02.5;07:03", "07:04;07:05"], 1),
+        ("end", ["23:50;23:57.5", "23:58;24:00", "24:02;24:03"], 1),
+        ("latency_ms", ["23:57.5;100", "24:01;1500", "24:02;100"], 0),
+        ("latency_ms", ["9:01;100", "9:02;900", "9:02.5;100"], 0),
         // These have hours.
+        ("end", ["9:59:58;9:59:58.5", "9:59:59;9:59:59.5", "10:00:00;10:00:01"], 1),
+        ("end", ["0:00:01;0:00:01.5", "0:00:02;0:00:03.500000", "0:00:03;0:00:04"], 0),
+        ("latency_ms", ["2026-03-04 9:07:01;100", "2026-03-04 9:07:02;400", "2026-03-04 09:07:03;100"], 1),
         ("latency_ms", ["07:00;100", "07:02;5000", "07:03;100"], 1),
         ("latency_ms", ["07:00;100", "07:02;5000", "07:02:04.5;100"], 0),
         ("latency_ms", ["T07:01.0;100", "T07:02.0;900", "T07:02.5;100"], 1),
@@ -40,6 +46,45 @@ fn two_parts_are_minutes_and_seconds_in_a_log_with_fractions() {
 fn minutes_that_may_cross_the_hour_get_no_verdict() {
     let (status, text) = judge(&old_read("latency_ms", ["59:58.0;100", "59:59.8;900", "00:00.5;100"]));
     assert!(status == 2 && text.contains(":4:") && text.contains("Add hours"), "{text}");
+}
+
+#[test]
+fn a_twelve_hour_clock_that_starts_over_gets_no_verdict() {
+    let (status, text) = judge(&old_read("latency_ms", ["12:59:58;100", "12:59:59;100", "1:00:01;100"]));
+    assert!(status == 2 && text.contains(":4:") && text.contains("12-hour clock"), "{text}");
+}
+
+#[test]
+fn a_duration_that_may_have_a_thousands_separator_gets_no_verdict() {
+    for (column, times) in [
+        ("duration_ms", ["10:07:01.000;500", "10:07:02.000;3,250", "10:07:03.000;800"]),
+        ("duration_ms", ["10:07:01.000;1,000", "10:07:02.500;3,250 ms", "10:07:03.000;1,200"]),
+        ("duration_ms", ["10:07:01;500", "10:07:02;3.250", "10:07:03;800"]),
+        ("duration_ms", ["10:07:01,0;1.000", "10:07:02,5;3.250", "10:07:03,0;1.200"]),
+        ("duration", ["1,000;500", "2,000;300", "3,000;800"]),
+    ] {
+        let (status, text) = judge(&old_read(column, times));
+        assert!(status == 2 && text.contains("thousands separator"), "{times:?}: {text}");
+    }
+}
+
+#[test]
+fn other_numbers_show_that_a_duration_has_decimal_places() {
+    for (column, times) in [
+        ("duration_ms", ["10:07:01.000;500", "10:07:02.000;3.250", "10:07:03.000;800"]),
+        ("duration_ms", ["10:07:01,000;500", "10:07:02,000;3,250", "10:07:03,000;800"]),
+        ("duration_ms", ["10:07:01;0,750", "10:07:02;3,250", "10:07:03;8"]),
+        ("duration_ms", ["10:07:01;1.125", "10:07:02;3.250", "10:07:03;5000"]),
+        ("duration", ["1,000;1,125", "3,000;1,250", "5,000;1,000"]),
+        ("duration", ["1.000;1", "3.000;1", "5.000;1"]),
+    ] {
+        let (status, text) = judge(&old_read(column, times));
+        assert_eq!(status, 1, "{times:?}: {text}");
+    }
+
+    let json = r#"{"client":"A","start":1,"duration":2,"op":"put","value":1}
+        {"client":"B","start":4,"duration":1.125,"op":"get","value":1}"#;
+    assert_eq!(judge(json).0, 0);
 }
 
 #[test]

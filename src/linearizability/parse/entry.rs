@@ -158,6 +158,9 @@ impl Entries {
         if self.lacks_hours && distance(self.spans.last()) > HALF_AN_HOUR {
             return Err(Problem { key: "linearizable.full-hour", at: source });
         }
+        if self.spans.last().is_some_and(|previous| span.may_follow_twelve(previous)) {
+            return Err(Problem { key: "linearizable.twelve-hours", at: source });
+        }
         if matches!(span.clock, Clock::Wall { has_date: false, .. })
             && distance(self.spans.first()) > HALF_A_DAY
         {

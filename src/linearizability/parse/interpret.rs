@@ -14,6 +14,7 @@ use super::layout::Layout;
 use super::overrides::Overrides;
 use super::questions;
 use super::record::{Record, Row};
+use super::separators::Separators;
 use super::times::{Span, Units, named_unit, read_span, read_span_of_duration, unit_of_start};
 use super::words::text_of;
 use crate::model::text::join;
@@ -26,6 +27,7 @@ pub(super) struct Interpreter<'a, 'l> {
     ignored: IgnoredColumns,
     /// Those of the first row that has a duration.
     units: Option<Units>,
+    separators: Separators<'a>,
 }
 
 impl<'a, 'l> Interpreter<'a, 'l> {
@@ -37,6 +39,7 @@ impl<'a, 'l> Interpreter<'a, 'l> {
             open_calls: OpenCalls::new(layout),
             ignored: IgnoredColumns::of(layout),
             units: None,
+            separators: Separators::default(),
         }
     }
 
@@ -52,7 +55,23 @@ impl<'a, 'l> Interpreter<'a, 'l> {
 
         let entry = entry(&record, self.units.unwrap_or_default())?;
         self.ignored.add(&record, &entry.operation);
+        self.note_separators(&record, source);
         self.entries.add(entry, source, line)
+    }
+
+    /// Notes how the times of a row are written, if it has a duration.
+    fn note_separators(&mut self, record: &Record<'a, '_>, source: &str) {
+        let Some(duration) = record.first(Column::Duration) else { return };
+        let Some(start) = record.first(Column::Start) else { return };
+
+        let is_json = source.starts_with('{');
+        if is_json {
+            self.separators.assume_decimal_point();
+        }
+
+        let units = self.units.unwrap_or_default();
+        let is_same_unit = units.start.zip(units.duration).is_none_or(|(start, duration)| start == duration);
+        self.separators.add(start.content.at, duration.content.at, is_same_unit);
     }
 
     /// Returns the history. `text` is where the rows were read.
@@ -62,6 +81,7 @@ impl<'a, 'l> Interpreter<'a, 'l> {
             self.add_operation(call)?;
         }
 
+        self.separators.check()?;
         let mut history = self.entries.finish(text, self.layout)?;
         self.ignored.report(self.layout, &mut history);
         if let Some(position) = used_ids {

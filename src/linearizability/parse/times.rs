@@ -57,10 +57,12 @@ pub(super) fn unit_of_start(word: &str, heading: &str, duration: Option<u32>) ->
 /// What the spelling of a time says about the rest of its log.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Spelling {
-    /// Two parts with a fraction, such as `07:02.5`.
+    /// Two parts with a fraction, such as `07:02.5`, or too large for a time of day, such as `24:02`.
     MinutesAndSeconds,
     /// Two parts without one, such as `07:02`: this many minutes since midnight, or seconds if the log has the above.
     TwoParts(u16),
+    /// An hour of one digit, as in `1:07:02`, which may come from a 12-hour clock.
+    ShortHour,
     /// An exponent stands for its last digits, as in `1.77262E+12`.
     Abbreviated,
     Other,
@@ -100,7 +102,7 @@ impl ExactTime {
     fn plus(self, other: ExactTime) -> ExactTime {
         let fraction = self.fraction + other.fraction;
         let whole = self.whole + other.whole + (fraction / ONE) as u64;
-        // A sum has no thousands separator, which three decimal places would suggest.
+        // Three decimal places would suggest a thousands separator, which `Separators` rules out for a duration.
         let decimals = self.decimals.max(if other.decimals == 3 { 4 } else { other.decimals });
         ExactTime { whole, fraction: fraction % ONE, decimals, spelling: self.spelling }
     }
@@ -143,6 +145,12 @@ impl Span {
     /// Adapts it to a log whose times [lack hours](Span::lacks_hours).
     pub(super) fn reread_as_minutes(&mut self) {
         self.end.iter_mut().chain([&mut self.start]).for_each(ExactTime::reread_as_minutes);
+    }
+
+    /// Whether it begins at one o'clock after an earlier row at twelve, so that a 12-hour clock may have started over.
+    pub(super) fn may_follow_twelve(&self, previous: &Span) -> bool {
+        let hour = |span: &Span| span.start.whole / 3600 % 24;
+        self.start.spelling == Spelling::ShortHour && hour(self) == 1 && hour(previous) == 12
     }
 
     fn may_be_rounded(&self) -> bool {
@@ -301,8 +309,9 @@ fn read_wall_time(word: &str) -> Option<(ExactTime, Clock)> {
         return read_iso_time(word);
     };
 
-    if fraction.is_empty() {
-        let (time, clock) = read_iso_time(word)?;
+    if fraction.is_empty()
+        && let Some((time, clock)) = read_iso_time(word)
+    {
         return Some((ExactTime { spelling: Spelling::TwoParts(60 * first + second), ..time }, clock));
     }
 
@@ -324,6 +333,9 @@ fn read_iso_time(word: &str) -> Option<(ExactTime, Clock)> {
     let written = dates::read(word)?;
     let mut time = ExactTime::new(written.nanoseconds.try_into().ok()?, 9)?;
     time.fraction += ONE * u128::from(written.is_leap);
+    if written.has_short_hour {
+        time.spelling = Spelling::ShortHour;
+    }
     Some((time, written.clock))
 }
 
