@@ -140,7 +140,7 @@ struct ReorderBuffer {
     /// By the bits of the time, and the line number.
     lines: BTreeMap<(u64, usize), JsonLine>,
     /// The latest timestamp that was read. A line without one gets this, and so keeps its position.
-    last_time: f64,
+    last_time: Option<f64>,
     /// A header that follows the lines. No later line may move before it, so reading pauses there.
     header: Option<JsonLine>,
 }
@@ -156,12 +156,12 @@ impl ReorderBuffer {
             return;
         }
 
-        let time = LinePreview::of(&line.text).time;
+        let time = LinePreview::of(&line.text, self.last_time).time;
         if time > 0.0 {
-            self.last_time = time;
+            self.last_time = Some(time);
         }
         // The bits of floating-point numbers that are not negative have the same order as the numbers.
-        self.lines.insert((self.last_time.to_bits(), line.number), line);
+        self.lines.insert((self.last_time.unwrap_or(0.0).to_bits(), line.number), line);
     }
 
     /// Removes the earliest line.

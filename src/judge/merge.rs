@@ -83,6 +83,8 @@ struct MergedLines<'a> {
     files: &'a mut [TraceFile],
     /// The next line of each file, or `None` at its end.
     heads: Vec<Option<Head>>,
+    /// The time of the last line that was read and had one.
+    last_time: Option<f64>,
     /// Whether any line that was read sends a message. Until then, no line waits for one.
     has_sends: bool,
     /// The keys of the messages that the merged lines have sent.
@@ -94,7 +96,14 @@ struct MergedLines<'a> {
 impl<'a> MergedLines<'a> {
     fn new(files: &'a mut [TraceFile]) -> MergedLines<'a> {
         let heads = files.iter().map(|_| None).collect();
-        let mut lines = MergedLines { files, heads, has_sends: false, sent: BTreeSet::new(), error: None };
+        let mut lines = MergedLines {
+            files,
+            heads,
+            last_time: None,
+            has_sends: false,
+            sent: BTreeSet::new(),
+            error: None,
+        };
         for file in 0..lines.files.len() {
             lines.read_head(file);
         }
@@ -106,8 +115,14 @@ impl<'a> MergedLines<'a> {
         match self.files[file].next_line() {
             Ok(Some(line)) => {
                 // A preview parses the line, and a single file does not need one.
-                let preview =
-                    if self.files.len() > 1 { LinePreview::of(&line.text) } else { LinePreview::default() };
+                let preview = if self.files.len() > 1 {
+                    LinePreview::of(&line.text, self.last_time)
+                } else {
+                    LinePreview::default()
+                };
+                if preview.time != 0.0 {
+                    self.last_time = Some(preview.time);
+                }
                 self.has_sends |= !preview.sent.is_empty();
                 self.heads[file] = Some(Head { line, preview });
             }

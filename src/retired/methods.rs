@@ -140,7 +140,7 @@ impl TraceReader {
     /// Returns a line's timestamp, the key of the message it receives, and the keys of those it sends, for merging
     /// files.
     pub fn peek(line: &str) -> (f64, Option<u64>, Vec<u64>) {
-        let LinePreview { time, received, sent } = LinePreview::of(line);
+        let LinePreview { time, received, sent } = LinePreview::of(line, None);
         (time, received, sent)
     }
 }

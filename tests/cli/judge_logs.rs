@@ -1,5 +1,6 @@
 //! Tests of `synod judge` with logs of real programs: many formats, incomplete ones, several runs, a whole course.
 
+use crate::commands::Place;
 use crate::common::program::{PYTHON, run};
 use crate::judge::{self, judge, student};
 use serde_json::json;
@@ -89,6 +90,44 @@ fn two_parts_with_a_fraction_are_minutes_and_seconds() {
     let at = |line: &str, time: &str| line.replacen('{', &format!(r#"{{"time":"{time}","#), 1);
     for [first, second] in [["07:02.5", "0:07:03"], ["59:59.5", "1:00:00"]] {
         assert_judged(&[&at(LEADS, second), &at(CAMPAIGNS, first)], 0, " 2 steps");
+    }
+}
+
+/// The trace of a correct run whose leader is replaced, with the times of a clock that starts over at `wrap_ms`.
+fn trace_with_clock(wrap_ms: u64, has_hours: bool) -> Vec<serde_json::Value> {
+    let place = Place::new();
+    let script = "cluster raft seed=3\nrun 700ms\nkill leader\nrun 400ms\n";
+    place.play(script, &["--quiet", "--trace", "t"]).good();
+
+    let mut lines: Vec<serde_json::Value> =
+        place.read("t").lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    for line in &mut lines[1..] {
+        let ms = (line["time"].as_u64().unwrap() + 86_400_000 - wrap_ms) % 86_400_000;
+        let hours = if has_hours { format!("{:02}:", ms / 3_600_000) } else { String::new() };
+        line["time"] =
+            format!("{hours}{:02}:{:02}.{:03}", ms / 60_000 % 60, ms / 1000 % 60, ms % 1000).into();
+
+        // Without these, only the times show when a timer fires and whether a line is missing.
+        line.as_object_mut().unwrap().retain(|name, _| !["timers", "step"].contains(&name.as_str()));
+    }
+    lines
+}
+
+#[test]
+fn a_clock_without_a_date_may_start_over() {
+    for (wrap_ms, has_hours) in [(500, true), (500, false), (800, true)] {
+        let lines = trace_with_clock(wrap_ms, has_hours);
+        let file_of = |node: Option<&'static str>| {
+            let own = lines[1..].iter().filter(|line| node.is_none_or(|node| line["node"] == node));
+            let text: Vec<String> = lines[..1].iter().chain(own).map(ToString::to_string).collect();
+            (node.unwrap_or("run"), text.join("\n"))
+        };
+
+        let one_file = judge(&[file_of(None)], &[]);
+        let three_files = judge(&["n1", "n2", "n3"].map(Some).map(file_of), &[]);
+        for done in [one_file, three_files] {
+            assert!(done.code == Some(0) && !done.out.contains("earlier timestamp"), "{wrap_ms}: {done:?}");
+        }
     }
 }
 

@@ -36,12 +36,12 @@ pub(crate) struct LinePreview {
 }
 
 impl LinePreview {
-    /// The preview of an invalid line is empty.
-    pub fn of(line: &str) -> LinePreview {
+    /// The preview of an invalid line is empty. An earlier time of the trace tells whether its clock has started over.
+    pub fn of(line: &str, earlier_ms: Option<f64>) -> LinePreview {
         let row = parse::<Row<'_>>(line).unwrap_or_default();
         let received = if row.kind() == "deliver" { row.message.as_ref() } else { None };
         LinePreview {
-            time: row.time.ms.unwrap_or(0.0),
+            time: row.time.value.map_or(0.0, |timestamp| timestamp.near(earlier_ms)),
             received: received.map(TraceMessage::key),
             sent: row.sent_messages().map(TraceMessage::key).collect(),
         }
@@ -185,8 +185,8 @@ impl TraceReader {
 
         self.audit.location = location;
         self.check_step_number(location.file, row.step.get());
-        if let Some(time) = row.time.ms {
-            self.advance_clock(location.file, time);
+        if let Some(timestamp) = row.time.value {
+            self.advance_clock(location.file, timestamp.near(self.last_time));
         }
 
         let node = self.node_of_line(row)?;
@@ -258,6 +258,7 @@ impl TraceReader {
 
     /// Moves the clock forward to the time of a line, and warns if the line before it in this file had a later time.
     fn advance_clock(&mut self, file: u16, time: f64) {
+        self.last_time = Some(time);
         let previous = self.last_times.insert(file, time);
         if previous.is_some_and(|previous| time < previous) {
             self.audit.warn(Warning::OutOfOrder);

@@ -125,6 +125,8 @@ pub struct TraceReader {
     pub(super) start_time: Option<f64>,
     /// The latest time so far, in milliseconds since the start.
     pub(super) now: u64,
+    /// The time of the last line that had one.
+    pub(super) last_time: Option<f64>,
     /// The time of the last line of each file.
     pub(super) last_times: BTreeMap<u16, f64>,
     /// The step number of the last line of each file.

@@ -3,6 +3,31 @@
 use crate::model::dates::{self, EPOCH};
 use jiff::civil::Date;
 
+const HOUR_MS: f64 = 3_600_000.0;
+const DAY_MS: f64 = 24.0 * HOUR_MS;
+
+/// A reading of a clock, which may start over.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) struct Timestamp {
+    pub ms: f64,
+    /// After how long the clock starts over: a day if it shows no date, and an hour if it shows no hours either.
+    period_ms: Option<f64>,
+}
+
+impl Timestamp {
+    /// A reading of a clock that never starts over.
+    pub(super) fn absolute(ms: f64) -> Timestamp {
+        Timestamp { ms, period_ms: None }
+    }
+
+    /// Of all the times that the reading may stand for, the nearest to an earlier time of the trace, in milliseconds.
+    pub fn near(self, earlier_ms: Option<f64>) -> f64 {
+        let Some((earlier_ms, period_ms)) = earlier_ms.zip(self.period_ms) else { return self.ms };
+        let periods = ((earlier_ms - self.ms) / period_ms).round();
+        self.ms + periods * period_ms
+    }
+}
+
 /// Converts a time to milliseconds. The size of a time since 1970 shows its unit; small numbers are milliseconds.
 pub(super) fn milliseconds(time: f64) -> f64 {
     match time.abs() {
@@ -15,10 +40,14 @@ pub(super) fn milliseconds(time: f64) -> f64 {
 
 /// Reads the format of RFC 3339, `2026-12-24T10:00:00.123+01:00`, in milliseconds since 1970, or since midnight without
 /// a date.
-pub(super) fn parse_timestamp(text: &str) -> Option<f64> {
-    parse_minutes_and_seconds(text)
-        .or_else(|| dates::read(text).map(|time| time.milliseconds()))
-        .or_else(|| parse_unpadded(text))
+pub(super) fn parse_timestamp(text: &str) -> Option<Timestamp> {
+    let (ms, period_ms) = match parse_minutes_and_seconds(text) {
+        Some(ms) => (ms, HOUR_MS),
+        None => (dates::read(text).map(|time| time.milliseconds()).or_else(|| parse_unpadded(text))?, DAY_MS),
+    };
+
+    // A larger reading has a date, or is an elapsed time that goes on counting.
+    Some(Timestamp { ms, period_ms: (ms <= period_ms).then_some(period_ms) })
 }
 
 /// Reads two parts with a fraction, such as `07:02.5`.

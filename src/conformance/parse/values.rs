@@ -3,7 +3,7 @@
 //! A [`Number`] may be in quotes, a [`Flag`] may be 0 or 1, and a [`Time`] may be in seconds or a date. If one of these
 //! has a value that makes no sense, it is marked as invalid, so that the rest of its line can still be read.
 
-use super::timestamps::{milliseconds, parse_timestamp};
+use super::timestamps::{Timestamp, milliseconds, parse_timestamp};
 use serde::Deserialize;
 use serde::de::value::{MapAccessDeserializer, SeqAccessDeserializer};
 use serde::de::{Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
@@ -190,10 +190,10 @@ impl FieldValue for Flag {
     }
 }
 
-/// A time in milliseconds, from any unit and form.
+/// A time, from any unit and form.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(crate) struct Time {
-    pub ms: Option<f64>,
+    pub value: Option<Timestamp>,
     is_invalid: bool,
 }
 
@@ -303,18 +303,17 @@ impl<'de> Deserialize<'de> for Time {
 }
 
 fn to_time(scalar: Scalar<'_>) -> Time {
-    let ms = match scalar {
+    let of_number = |number: f64| Timestamp::absolute(milliseconds(number));
+    let timestamp = match scalar {
         Scalar::Null | Scalar::Text("") => return Time::default(),
-        Scalar::Whole(number) => Some(milliseconds(number as f64)),
-        Scalar::Real(number) => Some(milliseconds(number)),
-        Scalar::Text(text) => text.parse().ok().map(milliseconds).or_else(|| parse_timestamp(text)),
+        Scalar::Whole(number) => Some(of_number(number as f64)),
+        Scalar::Real(number) => Some(of_number(number)),
+        Scalar::Text(text) => text.parse().ok().map(of_number).or_else(|| parse_timestamp(text)),
         Scalar::Flag(_) | Scalar::Collection => None,
     };
 
-    match ms {
-        Some(ms) if ms.abs() < MAX_NUMBER as f64 => Time { ms: Some(ms), is_invalid: false },
-        _ => Time { ms: None, is_invalid: true },
-    }
+    let value = timestamp.filter(|timestamp| timestamp.ms.abs() < MAX_NUMBER as f64);
+    Time { value, is_invalid: value.is_none() }
 }
 
 /// A number for each node, by name or by position.
