@@ -13,6 +13,7 @@ use super::playthrough::{PlayedTask, Playthrough};
 use super::read::read_as;
 use crate::model::config::RunFormat;
 use crate::model::{Datum, Facts, UiText};
+use crate::session::migrate;
 use siphasher::sip::SipHasher13;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -45,12 +46,14 @@ impl Lesson {
     pub fn read_on(bytes: &[u8]) -> (Option<Lesson>, Vec<Fault>) {
         let newest = read_as(bytes, RunFormat::CURRENT);
         let (Some(lesson), _) = &newest else { return newest };
-        let candidates = candidates(lesson);
+        let commands = commands(lesson);
+        let candidates = candidates(lesson, &commands);
         if candidates.len() < 2 {
             return newest;
         }
 
-        let best = best_trials(bytes, &candidates, oldest_format(lesson));
+        let oldest = oldest_format(lesson).max(migrate::oldest_format(commands.iter().map(String::as_str)));
+        let best = best_trials(bytes, &candidates, oldest);
         let Some(chosen) = preferred(&best) else { return newest };
         let (lesson, faults) = read_as(bytes, chosen.format);
 
@@ -76,14 +79,18 @@ impl Lesson {
     }
 }
 
-/// The formats in which the lesson could behave differently, newest first. Empty if its format is known.
-fn candidates(lesson: &Lesson) -> Vec<RunFormat> {
+/// The commands that set up the lesson's clusters, and those that it runs.
+fn commands(lesson: &Lesson) -> Vec<String> {
     let twins = (0..lesson.tasks.len()).filter_map(|task| lesson.twin_at(task)).map(|twin| &twin.setup);
-    let clusters: Vec<String> = twins.chain([&lesson.setup]).map(|setup| setup.line()).collect();
+    let clusters = twins.chain([&lesson.setup]).map(|setup| setup.line());
     let task_commands = lesson.tasks.iter().flat_map(|task| task.lines());
     let commands = lesson.start.iter().chain(task_commands).map(|command| command.written.get_ref());
+    clusters.chain(commands.cloned()).collect()
+}
 
-    let candidates = RunFormat::candidates(clusters.iter().chain(commands).map(String::as_str));
+/// The formats in which the lesson could behave differently, newest first. Empty if its format is known.
+fn candidates(lesson: &Lesson, commands: &[String]) -> Vec<RunFormat> {
+    let candidates = RunFormat::candidates(commands.iter().map(String::as_str));
     if candidates.len() < 2 || names_format(lesson) || is_built_in(&lesson.file) {
         return Vec::new();
     }

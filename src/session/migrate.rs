@@ -2,7 +2,8 @@
 //!
 //! The same commands can give different runs in different releases. So the script is replayed in every format, and one
 //! of those in which it runs to its end is chosen. If they do not all give the same run, the user is told. The file
-//! itself is never changed: the version is added to the text that is executed.
+//! itself is never changed: the version is added to the text that is executed. A format that is older than one of the
+//! script's options or bugs is only a last resort.
 //!
 //! A script that somebody has written runs in format 5, unless it is about Multi-Paxos and passes only in format 4.
 
@@ -20,6 +21,22 @@ use std::hash::{Hash, Hasher};
 /// that wrote none, and it may also be a new script that only looks like a saved run.
 const FOR_SAVED_RUNS: [RunFormat; 5] =
     [RunFormat::V2, RunFormat::V1, RunFormat::V3, RunFormat::V4, RunFormat::V5];
+
+/// The options and injected bugs that no release of format 1 had, by the format of the first release that did.
+const LATER_NAMES: [(RunFormat, &str); 4] = [
+    (
+        RunFormat::V2,
+        "append-at-end commit-all-sent commit-at-once commit-early commit-never confirm-unwritten give-up \
+         lead-at-once match-log-end refuse-all refuse-numbers replace-all report-nothing vote-for-all yes-always",
+    ),
+    (
+        RunFormat::V3,
+        "joint resend append-clears-vote count-old-promise promise-as-accepted snapshot-discards-log \
+         up-to-date-strict",
+    ),
+    (RunFormat::V4, "leave-joint-early never-leave-joint step-down-early"),
+    (RunFormat::V5, "acceptors elections refusal-resets-timer skip-prepare"),
+];
 
 /// A script's complete run in one format.
 #[derive(Clone, Copy)]
@@ -138,10 +155,33 @@ pub(crate) fn mention_other_formats(script: &str) -> Option<UiText> {
     Some(notice.with("formats", numbers(&formats_like(newest, &replays))))
 }
 
-/// The replays in the formats in which a script runs to its end, in order of preference.
+/// The format of the oldest release that had all options and injected bugs of these commands.
+pub(crate) fn oldest_format<'a>(commands: impl IntoIterator<Item = &'a str>) -> RunFormat {
+    let used: Vec<&str> = commands.into_iter().flat_map(options_and_bugs).collect();
+    let newest = LATER_NAMES.iter().rfind(|(_, names)| names.split(' ').any(|name| used.contains(&name)));
+    newest.map_or(RunFormat::V1, |(format, _)| *format)
+}
+
+/// The words of a command that may name an option or an injected bug. A client's key or value never does.
+fn options_and_bugs(command: &str) -> impl Iterator<Item = &str> {
+    let may_name_one = verb(command) == "cluster" || parse::stored_verb(verb(command)) == Some("break");
+    let (command, _comment) = command.split_once(" #").unwrap_or((command, ""));
+    command.split([' ', '\t', '=', ',']).filter(move |_| may_name_one)
+}
+
+/// The replays in the formats in which a script runs to its end, in order of preference. Formats that are too old for
+/// the script count only if it runs in no other.
 fn replays(script: &str) -> Vec<Replay> {
+    let oldest = oldest_format(commands(script));
+    let (plausible, too_old) = FOR_SAVED_RUNS.into_iter().partition(|format| *format >= oldest);
+
+    let replays = replays_in(script, plausible);
+    if replays.is_empty() { replays_in(script, too_old) } else { replays }
+}
+
+fn replays_in(script: &str, formats: Vec<RunFormat>) -> Vec<Replay> {
     let mut replays = Vec::new();
-    for format in FOR_SAVED_RUNS {
+    for format in formats {
         if let Some(fingerprint) = fingerprint(&with_format(script, format)) {
             replays.push(Replay { format, fingerprint });
         }

@@ -192,7 +192,7 @@ fn an_edited_run_that_replays_in_two_ways_says_so() {
     let (replayed, notice) = replay(script);
     assert_eq!(replayed, replay(&with_format(script, "4")).0);
     assert!(
-        notice.contains("as in formats 4 and 5. For the result of formats 1, 2 and 3, add `format=3`"),
+        notice.contains("as in formats 4 and 5. For the result of formats 2 and 3, add `format=3`"),
         "{notice}"
     );
 }
@@ -283,4 +283,41 @@ fn a_written_script_that_passes_only_in_format_4_still_passes() {
         assert_ne!(place.fed(&["play"], &failing).code, Some(0));
     }
     place.play("cluster multi-paxos\nwrite n1 x=1\nsettle\n", &[]).good();
+}
+
+#[test]
+fn a_format_that_is_older_than_an_option_or_a_bug_is_tried_last() {
+    let missed_write = "run until leaders|length == 1\nwrite leader x=1\nrun 60ms\nkill leader\n\
+        run until leaders|length == 1\nwrite leader x=2\nrun 60ms\nrestart all\nrun 120ms\n";
+    let late_vote = "fire n1 election\ndeliver n1>n2 vote\nfire n1 election\ndeliver n2>n1 vote-reply\n";
+
+    for script in [
+        format!("cluster multi-paxos nodes=3 seed=5 option=elections=on\n{missed_write}"),
+        format!("cluster raft nodes=3 seed=1 break=lead-at-once\ninject refusal-resets-timer\n{late_vote}"),
+    ] {
+        let [in_format_3, in_format_5] = ["3", "5"].map(|format| replay(&with_format(&script, format)));
+        assert_ne!(in_format_3, in_format_5);
+        assert_eq!(replay(&script), in_format_5);
+    }
+}
+
+#[test]
+fn a_script_with_a_new_bug_still_plays_if_it_needs_an_old_format() {
+    let script = "cluster raft nodes=3 seed=1 break=lead-at-once\nbreak refusal-resets-timer\nfire n1 election\n\
+        deliver n1>n2 vote\nfire n1 election\ndeliver n2>n1 vote-reply\nexpect n1.role == 'leader'\n";
+    assert_eq!(replay(script).0, replay(&with_format(script, "3")).0);
+}
+
+#[test]
+fn a_value_that_spells_an_option_does_not_change_the_format() {
+    let script = "cluster raft nodes=3 seed=1 break=lead-at-once\nfire n1 election\ndeliver n1>n2 vote\n\
+        fire n1 election\ndeliver n2>n1 vote-reply\nrequest n1 elections=on\n";
+    assert_eq!(replay(script).0, replay(&with_format(script, "3")).0);
+}
+
+#[test]
+fn a_lesson_with_a_new_bug_plays_in_a_format_that_has_it() {
+    let lesson =
+        LESSON_WITH_CORRECTED_BUG.replace("\"lead-at-once\"", "\"lead-at-once\", \"refusal-resets-timer\"");
+    assert!(!elects_a_leader(&lesson));
 }
