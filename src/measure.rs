@@ -14,6 +14,7 @@ use crate::model::{Diagnostic, Distribution, UiText};
 use crate::session::{Session, Stop};
 use crate::sim::script::ScriptCommand;
 use crate::sim::threads::for_each_parallel;
+use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
@@ -21,6 +22,9 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 const MAX_RUNS: usize = 10_000_000;
 /// The maximum number of combinations of options.
 const MAX_VARIANTS: usize = 100;
+/// If no variant finishes any of its first runs, as many as this, the script is at fault and the rest is not tried.
+#[cfg(feature = "terminal")]
+const TRIAL_RUNS: usize = 20;
 
 /// The runs that make up a measurement.
 #[derive(Clone, Debug)]
@@ -76,6 +80,19 @@ pub(crate) struct StoppedVariant {
     pub stopped: Box<Stopped>,
 }
 
+/// The results of a measurement in which a command may have stopped some runs.
+#[cfg_attr(
+    not(feature = "terminal"),
+    expect(dead_code, reason = "only the command line reports unfinished runs")
+)]
+pub(crate) struct Measurement {
+    pub values: Values,
+    /// The positions in [`Values::all`] of the runs that did not finish, which have no value.
+    pub unfinished: BTreeSet<usize>,
+    /// What stopped the first of them.
+    pub first_stop: Option<StoppedVariant>,
+}
+
 /// The results of all runs.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Values {
@@ -94,6 +111,9 @@ struct Sample {
     number: f64,
     is_flag: bool,
 }
+
+/// The error is boxed because there may be millions of results.
+type RunResult = Result<Option<Sample>, Box<Stopped>>;
 
 /// One argument of `--vary`: a key of the `cluster` command, and the values to try for it.
 struct Variation<'a> {
@@ -178,17 +198,46 @@ impl Plan {
         threads: usize,
         done: &AtomicUsize,
     ) -> Result<Values, Stopped> {
-        self.play_variants(lines, expression, threads, done).map_err(|error| *error.stopped)
+        let scripts = self.parse(lines, expression).map_err(|error| *error.stopped)?;
+        let results = self.run_all(&scripts, threads, done, |_| true);
+
+        let measurement = self.collect(results, expression);
+        measurement.first_stop.map_or(Ok(measurement.values), |error| Err(*error.stopped))
     }
 
-    /// Like [`Plan::play`], but an error names its variant.
+    /// Like [`Plan::play`], but goes on after a run that a command has stopped, and an error names its variant.
+    #[cfg(feature = "terminal")]
     pub(crate) fn play_variants(
         &self,
         lines: &[impl AsRef<str>],
         expression: &str,
         threads: usize,
         done: &AtomicUsize,
-    ) -> Result<Values, StoppedVariant> {
+    ) -> Result<Measurement, StoppedVariant> {
+        let scripts = self.parse(lines, expression)?;
+        let mut trials = (0..self.runs.min(TRIAL_RUNS) as u64).flat_map(|seed_offset| {
+            scripts.iter().map(move |script| script.run(seed_offset, self.most_events))
+        });
+        let can_finish = trials.any(|result| result.is_ok());
+
+        // An error without a line is one of the measured expression.
+        let is_fatal = |stopped: &Stopped| !can_finish || stopped.line.is_none();
+        let results = self.run_all(&scripts, threads, done, is_fatal);
+        let has_failed = results.iter().any(|result| result.as_ref().is_err_and(|stopped| is_fatal(stopped)));
+
+        let mut measurement = self.collect(results, expression);
+        match measurement.first_stop.take_if(|_| has_failed) {
+            Some(error) => Err(error),
+            None => Ok(measurement),
+        }
+    }
+
+    /// Parses the script and the expression for each variant.
+    fn parse(
+        &self,
+        lines: &[impl AsRef<str>],
+        expression: &str,
+    ) -> Result<Vec<MeasuredScript<'_>>, StoppedVariant> {
         let mut scripts = Vec::new();
         for variant in self.variants() {
             let script = MeasuredScript::parse(&variant.setup, lines, expression).map_err(Box::new);
@@ -196,21 +245,17 @@ impl Plan {
                 script.map_err(|stopped| StoppedVariant { settings: self.settings(variant), stopped })?,
             );
         }
-        let samples = self.run_all(&scripts, threads, done)?;
-
-        let are_flags = samples.iter().flatten().all(|sample| sample.is_flag);
-        let are_times = !are_flags && (expression.ends_with(".latency") || expression == "time");
-        let numbers = samples.into_iter().map(|run| run.map(|sample| sample.number)).collect();
-        Ok(Values { all: numbers, are_flags, are_times })
+        Ok(scripts)
     }
 
-    /// Runs each script with each seed, on several threads.
+    /// Runs each script with each seed, on several threads. The results are complete up to the first fatal error.
     fn run_all(
         &self,
         scripts: &[MeasuredScript<'_>],
         threads: usize,
         done: &AtomicUsize,
-    ) -> Result<Vec<Option<Sample>>, StoppedVariant> {
+        is_fatal: impl Fn(&Stopped) -> bool + Sync,
+    ) -> Vec<RunResult> {
         // Runs are numbered by variant and then by seed. Until one fails, `first_failure` is beyond all of them.
         let run_count = self.all();
         let first_failure = AtomicUsize::new(run_count);
@@ -223,23 +268,34 @@ impl Plan {
             let script = &scripts[index / self.runs];
             let seed_offset = (index % self.runs) as u64;
             let result = script.run(seed_offset, self.most_events);
-            if result.is_err() {
+            if result.as_ref().is_err_and(&is_fatal) {
                 first_failure.fetch_min(index, Ordering::Relaxed);
             }
             done.fetch_add(1, Ordering::Relaxed);
-
-            // The error is boxed because there may be millions of results.
             Some(result.map_err(Box::new))
         });
+        results.into_iter().flatten().collect()
+    }
 
+    /// Separates the values of the runs from their errors.
+    fn collect(&self, results: Vec<RunResult>, expression: &str) -> Measurement {
         let mut samples = Vec::new();
-        for result in results.into_iter().flatten() {
-            let variant = &self.variants()[samples.len() / self.runs];
-            samples.push(
-                result.map_err(|stopped| StoppedVariant { settings: self.settings(variant), stopped })?,
-            );
+        let mut unfinished = BTreeSet::new();
+        let mut first_stop = None;
+        for (index, result) in results.into_iter().enumerate() {
+            samples.push(result.unwrap_or_else(|stopped| {
+                let variant = &self.variants()[index / self.runs];
+                first_stop
+                    .get_or_insert_with(|| StoppedVariant { settings: self.settings(variant), stopped });
+                unfinished.insert(index);
+                None
+            }));
         }
-        Ok(samples)
+
+        let are_flags = samples.iter().flatten().all(|sample| sample.is_flag);
+        let are_times = !are_flags && (expression.ends_with(".latency") || expression == "time");
+        let numbers = samples.into_iter().map(|run| run.map(|sample| sample.number)).collect();
+        Measurement { values: Values { all: numbers, are_flags, are_times }, unfinished, first_stop }
     }
 
     /// The distribution of the values for each variant.

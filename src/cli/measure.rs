@@ -2,7 +2,8 @@
 //!
 //! Each run has another seed. With `--vary`, the runs are repeated for each *variant*, which is one combination of the
 //! varied settings. The `Plan` lists the variants in its field `choices`, and `Values` has one result for each run. A
-//! result is a number, or a *flag* if the expression is true or false.
+//! result is a number, or a *flag* if the expression is true or false. A run that a command stops is *unfinished*: it is
+//! left out of the results, and the first one is reported as the error.
 
 use super::args::MeasureArguments;
 use super::report::{self, CommandResult, Failure, ProgressLine};
@@ -10,11 +11,12 @@ use super::script::{self, LineReader};
 use crate::diagram::chart;
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::width;
-use crate::measure::{Plan, Stopped, StoppedVariant, Values, Variant};
+use crate::measure::{Measurement, Plan, StoppedVariant, Values};
 use crate::model::{Diagnostic, Distribution, NOTHING, UiText, text::number};
 use crate::search;
 use crate::tui::theme::{ASCII, Glyphs, UNICODE};
 use serde_json::{Map, Value, json};
+use std::ops::Range;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
@@ -47,28 +49,39 @@ pub fn measure(arguments: &MeasureArguments, ascii: bool, catalog: &'static Mess
     let vary: Vec<&str> = arguments.vary.iter().map(String::as_str).collect();
     let plan = Plan::new(&setup, &vary, parse_runs(&arguments.runs)?)?;
     let glyphs = if ascii { &ASCII } else { &UNICODE };
-    let values = match play_with_progress(&plan, &lines, &arguments.value, glyphs) {
-        Ok(values) => values,
-        Err(StoppedVariant { settings, stopped }) => {
-            if let Some(seed) = stopped.seed {
-                let key = if settings.is_empty() { "measure.stopped" } else { "measure.stopped-variant" };
-                report::notice(&UiText::plain(key).with("seed", seed).with("settings", settings), catalog);
-            }
-            return Err(locate(*stopped, &reader.name, &line_numbers));
-        }
+    let measurement = match play_with_progress(&plan, &lines, &arguments.value, glyphs) {
+        Ok(measurement) => measurement,
+        Err(stop) => return Err(report_stop(stop, &reader.name, &line_numbers, catalog)),
     };
 
-    if arguments.json {
-        report::print_json(&json(&plan, &values, &arguments.value))
+    let status = if arguments.json {
+        report::print_json(&json(&plan, &measurement, &arguments.value))?
     } else if arguments.csv {
-        report::print(csv(&plan, &values))
+        report::print(csv(&plan, &measurement))?
     } else {
-        report::print(table(&plan, &values, &arguments.value, glyphs, catalog))
-    }
+        report::print(table(&plan, &measurement, &arguments.value, glyphs, catalog))?
+    };
+
+    let Some(stop) = measurement.first_stop else { return Ok(status) };
+    let counts = UiText::plain("measure.unfinished").with("count", measurement.unfinished.len());
+    report::notice(&counts.with("runs", plan.all()), catalog);
+    Err(report_stop(stop, &reader.name, &line_numbers, catalog))
 }
 
-/// The failure for a run that has stopped. `line_numbers` has the number in `file` of each line that was played.
-fn locate(stopped: Stopped, file: &str, line_numbers: &[usize]) -> Failure {
+/// Names a run that has stopped, and returns its failure. `line_numbers` has the number in `file` of each line that was
+/// played.
+fn report_stop(
+    stop: StoppedVariant,
+    file: &str,
+    line_numbers: &[usize],
+    catalog: &MessageCatalog,
+) -> Failure {
+    let StoppedVariant { settings, stopped } = stop;
+    if let Some(seed) = stopped.seed {
+        let key = if settings.is_empty() { "measure.stopped" } else { "measure.stopped-variant" };
+        report::notice(&UiText::plain(key).with("seed", seed).with("settings", settings), catalog);
+    }
+
     match stopped.line.and_then(|index| line_numbers.get(index)) {
         Some(&line) => Failure::at(file, line, stopped.why),
         None => Failure { location: None, stop: stopped.why, advice: String::new() },
@@ -81,12 +94,18 @@ fn first_seed(plan: &Plan) -> u64 {
     first_variant.setup.config.seed
 }
 
-/// Each variant with the results of its runs, in the order of their seeds.
-fn runs_by_variant<'a>(
-    plan: &'a Plan,
-    values: &'a Values,
-) -> impl Iterator<Item = (&'a Variant, &'a [Option<f64>])> {
-    plan.choices.iter().zip(values.all.chunks(plan.runs))
+/// The positions of a variant's runs among all results, in the order of their seeds.
+fn runs_of(variant_index: usize, plan: &Plan) -> Range<usize> {
+    variant_index * plan.runs..(variant_index + 1) * plan.runs
+}
+
+/// The distribution of each variant's finished runs.
+fn distributions(plan: &Plan, measurement: &Measurement) -> Vec<Distribution> {
+    let mut distributions = plan.distributions(&measurement.values);
+    for (index, distribution) in distributions.iter_mut().enumerate() {
+        distribution.runs -= measurement.unfinished.range(runs_of(index, plan)).count();
+    }
+    distributions
 }
 
 fn parse_runs(text: &str) -> Result<usize, Diagnostic> {
@@ -100,7 +119,7 @@ fn play_with_progress(
     lines: &[String],
     expression: &str,
     glyphs: &Glyphs,
-) -> Result<Values, StoppedVariant> {
+) -> Result<Measurement, StoppedVariant> {
     let Glyphs { full, empty, .. } = glyphs;
     let total_runs = plan.all();
     let finished_runs = AtomicUsize::new(0);
@@ -120,13 +139,13 @@ fn play_with_progress(
 /// One row per variant, with its numbers and a bar.
 fn table(
     plan: &Plan,
-    values: &Values,
+    measurement: &Measurement,
     expression: &str,
     glyphs: &Glyphs,
     catalog: &MessageCatalog,
 ) -> String {
-    let distributions = plan.distributions(values);
-    let headings: &[&str] = if values.are_flags {
+    let distributions = distributions(plan, measurement);
+    let headings: &[&str] = if measurement.values.are_flags {
         &["measure.true-runs", "measure.share"]
     } else {
         &["measure.count", "measure.least", "measure.median", "measure.p99", "measure.most"]
@@ -205,6 +224,10 @@ fn cells(distribution: &Distribution) -> Vec<String> {
 
 /// The share of the runs in which a flag is true. Only none or all of them are shown as 0% or 100%.
 fn percentage(distribution: &Distribution) -> String {
+    if distribution.runs == 0 {
+        return NOTHING.into();
+    }
+
     let exact = 100.0 * distribution.count as f64 / distribution.runs as f64;
     let is_mixed = (1..distribution.runs).contains(&distribution.count);
     format!("{}%", chart::number(if is_mixed { exact.clamp(0.01, 99.99) } else { exact }))
@@ -222,21 +245,29 @@ fn json_value(value: Option<f64>, values: &Values) -> Value {
     if truncated as f64 == number { truncated.into() } else { number.into() }
 }
 
+/// The result of the run at this position in JSON. It is `null` if the run did not finish.
+fn json_result(position: usize, Measurement { values, unfinished, .. }: &Measurement) -> Value {
+    if unfinished.contains(&position) { Value::Null } else { json_value(values.all[position], values) }
+}
+
 /// One object, with the statistics and all values of each variant.
-fn json(plan: &Plan, values: &Values, expression: &str) -> String {
+fn json(plan: &Plan, measurement: &Measurement, expression: &str) -> String {
     let mut variants = Vec::new();
-    for ((variant, runs), distribution) in runs_by_variant(plan, values).zip(plan.distributions(values)) {
+    for (index, (variant, distribution)) in
+        plan.choices.iter().zip(distributions(plan, measurement)).enumerate()
+    {
         let settings: Map<String, Value> =
             plan.varied.iter().zip(&variant.set).map(|(name, value)| (name.clone(), json!(value))).collect();
         let [least, median, p99, most] = match statistics(&distribution) {
-            Some(ranks) => ranks.map(|rank| json_value(Some(rank), values)),
+            Some(ranks) => ranks.map(|rank| json_value(Some(rank), &measurement.values)),
             None => [const { Value::Null }; 4],
         };
-        let runs: Vec<Value> = runs.iter().map(|value| json_value(*value, values)).collect();
+        let runs: Vec<Value> =
+            runs_of(index, plan).map(|position| json_result(position, measurement)).collect();
 
         variants.push(json!({
             "set": settings, "count": distribution.count, "least": least, "median": median, "p99": p99,
-            "most": most, "values": runs,
+            "most": most, "values": runs, "unfinished": plan.runs - distribution.runs,
         }));
     }
 
@@ -245,13 +276,13 @@ fn json(plan: &Plan, values: &Values, expression: &str) -> String {
 }
 
 /// One row per run.
-fn csv(plan: &Plan, values: &Values) -> String {
+fn csv(plan: &Plan, measurement: &Measurement) -> String {
     let mut text = plan.varied.iter().map(|name| format!("{name},")).collect::<String>() + "seed,value\n";
-    for (variant, runs) in runs_by_variant(plan, values) {
+    for (index, variant) in plan.choices.iter().enumerate() {
         let settings: String = variant.set.iter().map(|value| format!("{value},")).collect();
-        for (seed_offset, value) in runs.iter().enumerate() {
+        for (seed_offset, position) in runs_of(index, plan).enumerate() {
             let seed = variant.setup.config.seed.wrapping_add(seed_offset as u64);
-            let value = json_value(*value, values);
+            let value = json_result(position, measurement);
             let value = if value.is_null() { String::new() } else { value.to_string() };
             text.push_str(&format!("{settings}{seed},{value}\n"));
         }

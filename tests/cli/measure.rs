@@ -79,12 +79,47 @@ fn an_invalid_measurement_is_rejected_with_a_reason() {
         (WRITE, &["--value", "time", "--vary", "option=ack=some"], "`some`"),
         (WRITE, &["--value", "time", "--vary", "colour=red"], "`colour`"),
         ("cluster raft\ncrash n5\n", &["--value", "time", "--vary", "nodes=5,3"], "script:2:7: "),
-        ("cluster raft\nrun 200ms\nexpect leaders|length == 1\n", &["--value", "time"], "`--seed 2` stopped"),
+        ("cluster raft\nexpect leaders|length == 1\n", &["--value", "time"], "`--seed 1` stopped"),
     ] {
         let done = measured(script, arguments);
         assert!(done.code != Some(0) && done.err.contains(said), "{arguments:?}: {}", done.err);
         assert!(done.out.is_empty());
     }
+}
+
+/// Only some seeds elect a leader this early.
+const EARLY_ELECTION: &str = "cluster raft\nrun 200ms\n";
+
+#[test]
+fn unfinished_runs_are_counted_and_left_out() {
+    let csv = measured(EARLY_ELECTION, &["--value", "leaders|length == 1", "--runs", "12", "--csv"]).good();
+    let leaderless: Vec<&str> = csv.lines().filter_map(|row| row.strip_suffix(",false")).collect();
+    let finished = (12 - leaderless.len()).to_string();
+
+    for (command, code) in [("expect leaders|length == 1", 1), ("kill leader", 2)] {
+        let script = format!("{EARLY_ELECTION}{command}\n");
+        let done = measured(&script, &["--value", "time > 0", "--runs", "12"]);
+        let cells: Vec<&str> = done.out.lines().nth(3).unwrap().split_whitespace().collect();
+        assert_eq!((done.code, &cells[..2]), (Some(code), &[&finished, "100%"][..]), "{done:?}");
+
+        let count = format!("{} of 12 runs did not finish", leaderless.len());
+        let first = format!("`--seed {}` stopped", leaderless[0]);
+        assert!(done.err.contains(&count) && done.err.contains(&first), "{done:?}");
+    }
+}
+
+#[test]
+fn an_unfinished_run_has_no_value_even_if_a_whole_row_is_unfinished() {
+    let script = "cluster raft\nexpect nodes|length == 5\n";
+    let arguments = ["--value", "n1.up", "--runs", "2", "--vary", "nodes=3,5"];
+    let output = |format: &[&str]| measured(script, &[&arguments[..], format].concat()).out;
+
+    assert_eq!(output(&["--csv"]), "nodes,seed,value\n3,1,\n3,2,\n5,1,true\n5,2,true\n");
+    assert!(!output(&[]).contains("NaN") && output(&[]).contains("100%"));
+
+    let json: Value = serde_json::from_str(&output(&["--json"])).unwrap();
+    let [three, five] = [0, 1].map(|row| &json["choices"][row]);
+    assert!(three["unfinished"] == 2 && three["values"][0].is_null() && five["unfinished"] == 0, "{json}");
 }
 
 fn play(lines: &[&str], threads: usize) -> Result<Values, Stopped> {
