@@ -419,7 +419,21 @@ impl LineReader {
     /// The bytes of the next line, with its line break. They are empty at the end of the input.
     fn read_raw_line(&mut self) -> Result<Vec<u8>, Diagnostic> {
         let mut bytes = Vec::new();
-        while let Err(error) = self.source.read_until(b'\n', &mut bytes) {
+        self.read_with(|source| source.read_until(b'\n', &mut bytes))?;
+
+        // In UTF-16, the byte of a line break also occurs within other characters, so all lines are read at once.
+        if self.number == 0 && text::is_utf16(&bytes) {
+            self.read_with(|source| source.read_to_end(&mut bytes))?;
+        }
+        Ok(bytes)
+    }
+
+    /// Reads from the source, and waits if it is a non-blocking terminal.
+    fn read_with(
+        &mut self,
+        mut read: impl FnMut(&mut dyn BufRead) -> std::io::Result<usize>,
+    ) -> Result<(), Diagnostic> {
+        while let Err(error) = read(&mut self.source) {
             if error.kind() != ErrorKind::WouldBlock {
                 return Err(files::io_error("error.read", &self.name, &error));
             }
@@ -429,7 +443,7 @@ impl LineReader {
         if self.source.limit() == 0 {
             return Err(files::too_large(&self.name));
         }
-        Ok(bytes)
+        Ok(())
     }
 }
 

@@ -8,7 +8,7 @@
 //! | `socks*=2` | `socks ×2` | Any other key is named. |
 //! | `read x` | `x?` | A read changes nothing. |
 //! | `members=n1,n2,n3` | `n1–n3` | Consecutive nodes become a range. |
-//! | `x=1` | `x=1` | It is short already. |
+//! | `price=3` | `price=3` | It is short already. |
 //!
 //! [`command`] makes these labels, [`brief`] extends them to any value, and [`message`] labels a whole message.
 
@@ -188,7 +188,7 @@ pub fn command(text: &str) -> String {
 /// Whether a command is like `x=1`, and so is its own label.
 fn is_plain_assignment(command: &str) -> bool {
     let Some((key, value)) = command.split_once('=') else { return false };
-    is_placeholder(key) && key.bytes().chain(value.bytes()).all(|byte| byte.is_ascii_alphanumeric())
+    key != ACCOUNT && key.bytes().chain(value.bytes()).all(|byte| byte.is_ascii_alphanumeric())
 }
 
 /// Formats a command that assigns a list of nodes: `members=n1,n2,n3` is `n1–n3`.
@@ -211,7 +211,7 @@ fn node_list_label(command: &str) -> Option<String> {
 }
 
 /// Formats the update of a named key: `socks*=2` is `socks ×2`. Returns `None` for a command that is best shown as it
-/// is, such as `x=1`.
+/// is, such as `price=3`.
 fn update_label(command: &str) -> Option<String> {
     let (key, operator, value) = split(command)?;
     let is_simple = key.chars().all(char::is_alphanumeric) && !value.contains([' ', ',', '=']);
@@ -220,7 +220,7 @@ fn update_label(command: &str) -> Option<String> {
     }
 
     let change = match operator {
-        '=' => return Some(format_with_key(key, value)),
+        '=' => return (key == ACCOUNT).then(|| value.into()),
         '-' => format!("−{value}"),
         '*' => format!("×{value}"),
         _ => format!("{operator}{value}"),

@@ -39,6 +39,12 @@ pub fn normalize_text(bytes: &[u8]) -> Cow<'_, [u8]> {
     Cow::Owned(normalized)
 }
 
+/// Whether a text begins with a byte order mark of UTF-16.
+#[cfg(feature = "terminal")]
+pub(crate) fn is_utf16(bytes: &[u8]) -> bool {
+    matches!(bytes, [0xff, 0xfe, ..] | [0xfe, 0xff, ..])
+}
+
 /// Converts UTF-16 with the byte order of `read_unit`. An odd byte at the end is padded with 0.
 fn utf16_to_utf8(bytes: &[u8], read_unit: fn([u8; 2]) -> u16) -> Vec<u8> {
     let mut units = Vec::new();

@@ -1,6 +1,11 @@
-//! Scripts with values and names as exam papers print them.
+//! Scripts as users write them: with the names of exam papers and of synod's own sentences, and in UTF-16.
 
 use crate::commands::Place;
+use std::fs::File;
+use synod::catalog::PROTOCOLS;
+use synod::i18n::Language;
+use synod::model::Datum;
+use synod::sim::parse::{Grammar, parse};
 
 #[test]
 fn a_number_equals_the_value_that_spells_it() {
@@ -22,4 +27,36 @@ fn an_acceptors_proposal_may_be_a_pair() {
     let script = "cluster paxos nodes=3\ngiven A1: (4, Tea); A2: (6, 7)\n\
         expect n1.accepted_value == 'Tea' and n2.accepted_value == 7\n";
     Place::new().play(script, &[]).good();
+}
+
+#[test]
+fn a_timer_is_fired_by_the_name_that_sentences_use() {
+    for entry in PROTOCOLS {
+        let grammar = Grammar { profile: entry.profile, nodes: 3 };
+        let fire = |name: &str| parse(&format!("fire n2 {name}"), &grammar).unwrap().unwrap().to_string();
+
+        for timer in entry.profile.timers {
+            let shown = Language::En.catalog().fill("sequence.timer", &[("timer", Datum::Word(timer.name))]);
+            assert_eq!(fire(shown.trim_end_matches(" timer")), fire(timer.name));
+        }
+    }
+    assert!(Place::new().play("cluster raft\nfire n2 failover\n", &[]).refused().contains("`failover`"));
+}
+
+#[test]
+fn utf16_on_standard_input_plays_as_the_file_does() {
+    // One byte of `上` is that of a line break.
+    let text = "\u{feff}# 上线\r\ncluster paxos\r\npropose n1 上\r\nsettle\r\nexpect chosen == ['上']\r\n";
+    let place = Place::new();
+    let expected = place.play(text, &[]).good();
+
+    for to_bytes in [u16::to_le_bytes, u16::to_be_bytes] {
+        place.write("s", text.encode_utf16().flat_map(to_bytes).collect::<Vec<u8>>());
+        let mut command = place.bare();
+        command.args(["--lang", "en", "play", "-"]).stdin(File::open(place.path("s")).unwrap());
+
+        let output = command.output().unwrap();
+        assert_eq!(String::from_utf8(output.stdout).unwrap(), expected);
+        assert!(output.status.success());
+    }
 }

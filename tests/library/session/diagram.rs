@@ -165,8 +165,15 @@ fn only_the_requested_fields_and_nodes_are_shown() {
 
 #[test]
 fn a_command_label_omits_a_long_key_name() {
-    let said = ["balance+=20", "balance*=2", "balance=100", "x=1", "Momo", "socks+=1", "pays=Paris"];
-    assert_eq!(said.map(show::command), ["+20", "×2", "100", "x=1", "Momo", "socks +1", "pays: Paris"]);
+    let said = ["balance+=20", "balance*=2", "balance=100", "x=1", "Momo", "socks+=1"];
+    assert_eq!(said.map(show::command), ["+20", "×2", "100", "x=1", "Momo", "socks +1"]);
+}
+
+#[test]
+fn an_assignment_is_shown_as_it_was_typed() {
+    for typed in ["pays=Paris", "价格=3", "价=3", "größe=1", "城市=北京", "max_size=2"] {
+        assert_eq!(show::command(typed), typed);
+    }
 }
 
 #[test]

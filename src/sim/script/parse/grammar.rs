@@ -15,6 +15,10 @@ use crate::model::{
 use crate::protocol::plant;
 use crate::sim::script::{Address, Routes, ScriptCommand, Verb};
 
+/// The timers that sentences call by another name: that name, and the timer's own.
+const TIMER_ALIASES: [(&str, &str); 3] =
+    [("failover", "takeover"), ("vote", "patience"), ("inquiry", "inquire")];
+
 /// The context that determines which words are valid.
 #[derive(Clone, Copy, Debug)]
 pub struct Grammar {
@@ -196,7 +200,13 @@ impl Grammar {
             return Ok(Event::Fire(node, timer, None).into());
         }
 
-        let timer_name = words.need("timer")?;
+        let mut timer_name = words.need("timer")?;
+        for (alias, name) in TIMER_ALIASES {
+            if alias == timer_name.text && self.profile.timers.iter().any(|timer| timer.name == name) {
+                timer_name.text = name;
+            }
+        }
+
         let timer = self.one_of(self.profile.timers, |timer| timer.name, timer_name, "error.timer")?;
         let choice = words.next().map(|word| self.node(word)).transpose()?;
         Ok(Event::Fire(node, timer, choice).into())
