@@ -154,6 +154,7 @@ fn search(query: &str, items: &Index) -> Vec<Match> {
 
     let lesson_hits = ranking::hits(&terms, index).into_iter();
     let mut matches: Vec<Match> = lesson_hits.map(|hit| Match::new(documents[hit.document], hit)).collect();
+    prefer_title(query, &mut matches);
     if let Some(topic) = absent_topic(query) {
         promote(&topic.lesson, &mut matches);
     }
@@ -172,6 +173,25 @@ fn search(query: &str, items: &Index) -> Vec<Match> {
 
 fn sort_by_score(matches: &mut [Match]) {
     matches.sort_by(|one, other| other.score.total_cmp(&one.score));
+}
+
+/// Puts a lesson first if the query is a phrase with a filler, and only that lesson's title has it. Scores all but ignore
+/// fillers, so for them "one-way" is "one".
+fn prefer_title(query: &str, matches: &mut [Match]) {
+    let phrase = words::split(&fold(query));
+    if phrase.len() < 2 || !phrase.iter().any(|word| words::is_filler(word)) {
+        return;
+    }
+
+    let has_phrase =
+        |title: &str| words::split(&fold(title)).windows(phrase.len()).any(|words| words == phrase);
+    let is_titled = |card: &LessonCard| Language::all().any(|language| has_phrase(card.title(language)));
+    let best_score = matches.iter().map(|result| result.score).fold(0.0, f32::max);
+
+    let mut titled = matches.iter_mut().filter(|result| result.found.lesson().is_some_and(is_titled));
+    if let (Some(only), None) = (titled.next(), titled.next()) {
+        only.score = best_score.next_up();
+    }
 }
 
 /// Makes a lesson the best match.

@@ -26,6 +26,8 @@ const TAUGHT: &[(&str, &str)] = &[
     ("选举超时", "raft-split-vote"),
     ("split vote", "raft-split-vote"),
     ("瓜分选票", "raft-split-vote"),
+    ("one-way", "raft-one-way"),
+    ("one way", "raft-one-way"),
     ("AppendEntries", "raft-replicate"),
     ("log replication", "raft-replicate"),
     ("日志复制", "raft-replicate"),
