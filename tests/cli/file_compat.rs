@@ -1,6 +1,7 @@
 //! Files of versions 0.2.0 (commit `bf05e922`), 0.6.0 (`164cae70`), 0.7.0 (`96775ffb`), 0.8.0 (`a71dec76`), 0.9.0
-//! (`fd04b106`), 0.10.0 (`153b8d8f`) and 0.11.0 (`f0160313`), and the names of 0.2.0: they can still be opened, and mean the
-//! same. Those releases wrote the files in `tests/fixtures`. Never regenerate them, because users have such files.
+//! (`fd04b106`), 0.10.0 (`153b8d8f`), 0.11.0 (`f0160313`) and 0.12.0 (`ec828720`), and the names of 0.2.0: they can still be
+//! opened, and mean the same. Those releases wrote the files in `tests/fixtures`. Never regenerate them, because users have
+//! such files.
 
 use crate::commands::Place;
 use crate::common::tier::in_parallel;
@@ -23,7 +24,7 @@ macro_rules! kept {
     };
 }
 
-const VERSIONS: [&str; 7] = ["0.2.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0"];
+const VERSIONS: [&str; 8] = ["0.2.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0"];
 
 /// A file that this version wrote.
 fn stored(version: &str, name: &str) -> String {
@@ -57,7 +58,8 @@ fn assert_has_progress(place: &Place, expected: &str) {
 
 #[test]
 fn settings_load_completely() {
-    for (version, is_detailed) in VERSIONS.into_iter().zip([false, true, true, true, true, true, true]) {
+    for (version, is_detailed) in VERSIONS.into_iter().zip([false, true, true, true, true, true, true, true])
+    {
         let place = learner(version);
         let chinese = place.bare().env("LANG", "en_US.UTF-8").arg("progress").output().unwrap();
         assert!(
@@ -76,6 +78,7 @@ fn edited_tradeoffs_reopen_from_the_settings_and_from_links() {
     assert_tradeoffs_reopen("0.9.0", &["wait-or-not", "data-centers", "short-or-long", "follower-reads"]);
     assert_tradeoffs_reopen("0.10.0", &["three-or-four", "data-centers"]);
     assert_tradeoffs_reopen("0.11.0", &["three-or-four"]);
+    assert_tradeoffs_reopen("0.12.0", &["wait-or-not"]);
 }
 
 fn assert_tradeoffs_reopen(version: &str, ids: &[&str]) {
@@ -265,11 +268,24 @@ fn half_done_missions_of_0_10_need_only_their_remaining_moves() {
 
 #[test]
 fn progress_of_0_11_survives_a_save_with_its_answers_exercise_outage_and_missions() {
-    let place = learner("0.11.0");
-    place.synod(&["learn", "--plain", "quorum"]).good();
-    assert_has_progress(&place, &stored("0.11.0", "progress.json"));
+    assert_progress_survives_a_save("0.11.0");
+}
 
-    let files = [place.read("state/progress.toml"), stored("0.11.0", "progress.toml")];
+#[test]
+fn progress_of_0_12_survives_a_save_with_its_missions_and_the_lessons_of_the_tutorial() {
+    assert_progress_survives_a_save("0.12.0");
+
+    let place = learner("0.12.0");
+    assert!(line(&place, "broken-request-vote").unwrap().contains("3 steps (par 3)  2 of 3 answers correct"));
+    assert!(line(&place, "broken-commit-clears-log").unwrap().contains("at task lose-it  1 of 2 answers"));
+}
+
+fn assert_progress_survives_a_save(version: &str) {
+    let place = learner(version);
+    place.synod(&["learn", "--plain", "quorum"]).good();
+    assert_has_progress(&place, &stored(version, "progress.json"));
+
+    let files = [place.read("state/progress.toml"), stored(version, "progress.toml")];
     let [new, old]: [Value; 2] = files.map(|text| toml::from_str(&text).unwrap());
     assert!(new["lessons"]["quorum"].is_object() && has(&new["lessons"], &old["lessons"]), "{new}");
 }
@@ -278,6 +294,12 @@ fn progress_of_0_11_survives_a_save_with_its_answers_exercise_outage_and_mission
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn half_done_missions_of_0_11_need_only_their_remaining_moves() {
     assert_missions_end(&stored("0.11.0", "mission-endings.txt"), || learner("0.11.0"));
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn half_done_missions_of_0_12_need_only_their_remaining_moves() {
+    assert_missions_end(&stored("0.12.0", "mission-endings.txt"), || learner("0.12.0"));
 }
 
 /// Wins of 0.11 that the built-in exercises no longer accept. Its stored progress has them.
@@ -438,6 +460,7 @@ fn assert_replays(version: &str, run: &str, trace: &str) {
 #[test]
 fn saved_runs_and_journals_of_every_protocol_replay_to_the_same_states() {
     assert_replays("0.8.0", "lab-1.synod", "saved.trace.jsonl");
+    assert_replays("0.12.0", "elections.synod", "elections.trace.jsonl");
     for protocol in ["paxos", "multi-paxos", "primary-backup", "active-replication", "two-phase-commit"] {
         let trace = format!("runs/{protocol}.trace.jsonl");
         assert_replays("0.8.0", &format!("runs/{protocol}.synod"), &trace);
@@ -455,6 +478,7 @@ fn a_saved_run_replays_to_the_same_states_and_trace_fields() {
         "  26    453 ms",
         "  48    753 ms",
         "  30    724 ms",
+        "  35    526 ms",
     ]) {
         let place = learner(version);
         assert_replays(version, "saved.synod", "saved.trace.jsonl");
@@ -468,7 +492,7 @@ fn a_saved_run_replays_to_the_same_states_and_trace_fields() {
 fn every_step_of_a_stored_trace_is_judged() {
     for (version, steps) in VERSIONS
         .into_iter()
-        .zip(["22 steps", "19 steps", "32 steps", "42 steps", "26 steps", "48 steps", "26 steps"])
+        .zip(["22 steps", "19 steps", "32 steps", "42 steps", "26 steps", "48 steps", "26 steps", "31 steps"])
     {
         let verdict = learner(version).synod(&["judge", "saved.trace.jsonl"]).good();
         assert!(verdict.contains(steps), "{verdict}");
@@ -528,6 +552,21 @@ fn old_names_and_commands_are_recognized() {
     for (_, line) in names("line") {
         let known = parse_cluster(line).unwrap().is_some() || parse(line, &grammar).unwrap().is_some();
         assert!(known, "{line}");
+    }
+}
+
+#[test]
+fn the_first_format_of_every_later_option_and_bug_is_known() {
+    // These came after the list of names, but before format 2.
+    let late_in_0_2 = "count-learners transfer-keeps-serving vote-by-list witness-votes-blind witnesses";
+    let lists = [kept!("names.txt"), late_in_0_2, include_str!("../../src/session/migrate.rs")];
+    let known: BTreeSet<&str> = lists.iter().flat_map(|list| list.split([' ', '\n', '=', '"'])).collect();
+
+    for entry in PROTOCOLS {
+        let options = entry.profile.choices.iter().map(|option| option.name);
+        for name in options.chain(entry.profile.bugs().map(|bug| bug.name)) {
+            assert!(known.contains(name), "add {name} to LATER_NAMES in src/session/migrate.rs");
+        }
     }
 }
 
