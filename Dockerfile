@@ -6,12 +6,13 @@ FROM rust:1-slim-bookworm AS build
 WORKDIR /synod
 COPY . .
 RUN cargo build --profile dist --locked
+RUN bash .ci/notices "$(rustc --print host-tuple)" >THIRD-PARTY-NOTICES.txt
 
 FROM debian:bookworm-slim
 # For `synod try "python3 raft.py"`.
 RUN apt-get update && apt-get install -y --no-install-recommends python3 && rm -rf /var/lib/apt/lists/*
 ENV LANG=C.UTF-8 SYNOD_STATE_DIR=/state
 COPY --from=build /synod/target/dist/synod /usr/local/bin/
-COPY LICENSE-APACHE LICENSE-MIT /usr/share/doc/synod/
+COPY --from=build /synod/LICENSE-APACHE /synod/LICENSE-MIT /synod/THIRD-PARTY-NOTICES.txt /usr/share/doc/synod/
 WORKDIR /work
 ENTRYPOINT ["synod"]

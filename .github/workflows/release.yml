@@ -1,4 +1,5 @@
 # A tag such as v0.5.0 publishes synod for Linux, macOS, Windows and browsers, if it matches Cargo.toml and the changelog.
+# The release stays a draft until it has every file. If a platform fails, the owner can rerun its job or publish the draft.
 name: release
 on:
   push:
@@ -22,8 +23,18 @@ jobs:
         with: { fetch-depth: 0, persist-credentials: false }
       - run: rustup toolchain install "$RUST_VERSION" --profile minimal && rustup default "$RUST_VERSION"
       - run: .ci/release "$GITHUB_REF_NAME"
-  page:
+  draft:
     needs: check
+    permissions: { contents: write } # to create the release
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v7
+        with: { persist-credentials: false }
+      - run: .ci/release-upload draft "$GITHUB_REF_NAME"
+        env:
+          GH_TOKEN: ${{ github.token }}
+  page:
+    needs: draft
     permissions: { contents: write } # to upload to the release
     runs-on: ubuntu-24.04
     steps:
@@ -31,7 +42,7 @@ jobs:
         with: { persist-credentials: false }
       - run: rustup toolchain install "$RUST_VERSION" --profile minimal && rustup default "$RUST_VERSION"
       - run: .ci/release-page
-      - run: .ci/release-upload "$GITHUB_REF_NAME" web/dist/synod.html
+      - run: .ci/release-upload add "$GITHUB_REF_NAME" web/dist/synod.html
         env:
           GH_TOKEN: ${{ github.token }}
       - uses: actions/upload-pages-artifact@v5
@@ -44,7 +55,7 @@ jobs:
     steps:
       - uses: actions/deploy-pages@v5
   build:
-    needs: check
+    needs: draft
     permissions: { contents: write } # to upload to the release
     strategy:
       fail-fast: false
@@ -66,6 +77,16 @@ jobs:
       - run: .ci/release-binary ${{ matrix.target }}
       - if: runner.os != 'Linux' # which the jobs `ci` and `soak` have tested
         run: .ci/portable-tests --profile dist --target ${{ matrix.target }}
-      - run: .ci/release-upload "$GITHUB_REF_NAME" target/synod-${{ matrix.target }}.*
+      - run: .ci/release-upload add "$GITHUB_REF_NAME" target/synod-${{ matrix.target }}.*
+        env:
+          GH_TOKEN: ${{ github.token }}
+  publish:
+    needs: [page, build]
+    permissions: { contents: write } # to publish the release
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v7
+        with: { persist-credentials: false }
+      - run: .ci/release-upload publish "$GITHUB_REF_NAME"
         env:
           GH_TOKEN: ${{ github.token }}
