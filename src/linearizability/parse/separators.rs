@@ -9,13 +9,31 @@ use crate::model::lookalike::fold;
 /// The most digits before a first thousands separator, and the number of those after it.
 const GROUP_DIGITS: usize = 3;
 
+/// What stands around the separator of a time.
+enum Shape {
+    /// A number that may have a thousands separator, such as `3,250`.
+    Grouped,
+    /// Any other number, such as `3,25` or `0.250`.
+    Fraction,
+    /// A time of day, which a program may format by other rules than its numbers.
+    Clock,
+}
+
 /// What a log shows about the point, or about the comma.
 #[derive(Default)]
 struct Separator<'a> {
     /// Whether some number has it where it can only begin a fraction.
     is_decimal: bool,
+    /// Whether it probably begins the fraction of a start. That is not enough beside whole durations.
+    is_likely_decimal: bool,
     /// The first number in which it may separate thousands.
     doubtful: Option<&'a str>,
+}
+
+impl<'a> Separator<'a> {
+    fn doubt(&mut self, number: &'a str) {
+        self.doubtful.get_or_insert(number);
+    }
 }
 
 /// What the starts and durations of a log show about their separators.
@@ -39,37 +57,47 @@ impl<'a> Separators<'a> {
     pub(super) fn add(&mut self, start: &'a str, duration: &'a str, is_same_unit: bool) {
         let duration = duration.trim_end_matches(char::is_alphabetic).trim_end();
         self.has_small_duration |= is_first_group(&fold(duration));
-        self.add_number(duration, true);
+        match self.separator_of(duration) {
+            Some((separator, Shape::Grouped)) => separator.doubt(duration),
+            Some((separator, _)) => separator.is_decimal = true,
+            None => {}
+        }
 
         // Starts such as `1.000` are usually seconds, even beside whole durations.
         let may_be_grouped = is_same_unit && fold(start).contains(',');
-        let is_doubtful = self.add_number(start, may_be_grouped);
-        self.has_certain_start |= !is_doubtful;
+        match self.separator_of(start) {
+            Some((separator, Shape::Grouped)) if may_be_grouped => return separator.doubt(start),
+            Some((separator, Shape::Fraction)) => separator.is_decimal = true,
+            Some((separator, _)) => separator.is_likely_decimal = true,
+            None => {}
+        }
+        self.has_certain_start = true;
     }
 
-    /// Notes the separator of a number, if it has one. Returns whether the number is doubtful.
-    fn add_number(&mut self, word: &'a str, may_be_grouped: bool) -> bool {
-        let number = fold(word);
-        let Some((whole, fraction)) = number.split_once(['.', ',']) else { return false };
-        let has_comma = number[whole.len()..].starts_with(',');
-        let separator = if has_comma { &mut self.comma } else { &mut self.point };
+    /// The separator that a time has, if any, and what stands around it.
+    fn separator_of(&mut self, word: &str) -> Option<(&mut Separator<'a>, Shape)> {
+        let time = fold(word);
+        let (whole, fraction) = time.split_once(['.', ','])?;
 
-        let is_doubtful =
-            may_be_grouped && is_first_group(whole) && fraction.len() == GROUP_DIGITS && is_number(fraction);
-        if is_doubtful {
-            separator.doubtful.get_or_insert(word);
+        let shape = if !is_number(whole) {
+            Shape::Clock
+        } else if is_first_group(whole) && fraction.len() == GROUP_DIGITS && is_number(fraction) {
+            Shape::Grouped
         } else {
-            separator.is_decimal = true;
-        }
-        is_doubtful
+            Shape::Fraction
+        };
+        let has_comma = time[whole.len()..].starts_with(',');
+        Some((if has_comma { &mut self.comma } else { &mut self.point }, shape))
     }
 
     /// Fails if a number may have a thousands separator. A point counts as decimal unless the log suggests otherwise.
     pub(super) fn check(&self) -> Parsed<'a, ()> {
-        let may_comma_group = self.has_small_duration || self.has_certain_start;
-        let may_point_group = self.has_small_duration || self.comma.is_decimal;
+        let has_decimal_comma = self.comma.is_decimal || self.comma.is_likely_decimal;
 
-        for (separator, may_group) in [(&self.comma, may_comma_group), (&self.point, may_point_group)] {
+        for (separator, is_unusual) in
+            [(&self.comma, self.has_certain_start), (&self.point, has_decimal_comma)]
+        {
+            let may_group = self.has_small_duration || (is_unusual && !separator.is_likely_decimal);
             if let Some(at) = separator.doubtful.filter(|_| may_group && !separator.is_decimal) {
                 return Err(Problem { key: "linearizable.thousands", at });
             }
