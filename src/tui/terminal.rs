@@ -97,6 +97,7 @@ pub struct Screen {
     mouse: bool,
     /// How many colors the terminal has.
     pub(super) depth: Depth,
+    backgrounds: basic_colors::Backgrounds,
     signals: Signals,
 }
 
@@ -126,6 +127,7 @@ impl Screen {
             cursor: None,
             mouse,
             depth: Depth::True,
+            backgrounds: basic_colors::Backgrounds::of_terminal(),
             signals,
         })
     }
@@ -171,7 +173,7 @@ impl Screen {
         if self.depth > Depth::Sixteen {
             CrosstermBackend::new(&mut bytes).draw(changes.into_iter())?;
         } else {
-            basic_colors::write_cells(&mut bytes, &changes)?;
+            basic_colors::write_cells(&mut bytes, &changes, self.backgrounds)?;
         }
         match cursor {
             Some((column, row)) => queue!(bytes, cursor::MoveTo(column, row), cursor::Show)?,

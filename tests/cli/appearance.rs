@@ -277,6 +277,19 @@ fn a_terminal_gets_only_the_color_codes_that_it_knows() {
 }
 
 #[test]
+fn the_linux_console_gets_no_bright_background_and_no_black_on_blue() {
+    let state = folder();
+    for (term, is_console) in [("linux", true), ("screen", false)] {
+        let mut terminal = lab_in(state.path(), &[("TERM", term)]);
+        terminal.get("1t    ", "leader n1");
+
+        let has_bright_background = styles(&terminal.bytes()).iter().any(|code| (100..=107).contains(code));
+        assert_eq!(has_bright_background, !is_console, "{term}");
+        assert!(!terminal.written().contains(";30;44m"), "{term}");
+    }
+}
+
+#[test]
 fn the_theme_follows_the_background_and_keys_around_the_answer_count() {
     let state = folder();
     for (answer, theme) in [

@@ -2,6 +2,8 @@
 //!
 //! crossterm writes even the ANSI colors as entries of the 256-color palette (`38;5;n`), which such a terminal ignores
 //! or takes for blinking.
+//!
+//! The Linux console has only eight backgrounds, and shows a bright one as its dark counterpart.
 
 use crossterm::{cursor, queue};
 use ratatui::buffer::Cell;
@@ -20,8 +22,45 @@ const MODIFIER_CODES: [(Modifier, u8); 6] = [
     (Modifier::CROSSED_OUT, 9),
 ];
 
+/// The backgrounds that a terminal has.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Backgrounds {
+    Sixteen,
+    LinuxConsole,
+}
+
+impl Backgrounds {
+    pub fn of_terminal() -> Backgrounds {
+        let is_console = std::env::var("TERM").is_ok_and(|term| term.starts_with("linux"));
+        if is_console { Backgrounds::LinuxConsole } else { Backgrounds::Sixteen }
+    }
+
+    /// The colors of the text and of the background for a cell.
+    fn colors(self, cell: &Cell) -> (Color, Color) {
+        if self == Backgrounds::Sixteen {
+            return (cell.fg, cell.bg);
+        }
+        // Each has the text that is more readable on it, in the console's palette.
+        match cell.bg {
+            Color::Black | Color::DarkGray => (Color::White, Color::Black),
+            Color::Red | Color::LightRed => (Color::White, Color::Red),
+            Color::Yellow | Color::LightYellow => (Color::White, Color::Yellow),
+            Color::Blue | Color::LightBlue => (Color::White, Color::Blue),
+            Color::Magenta | Color::LightMagenta => (Color::White, Color::Magenta),
+            Color::Green | Color::LightGreen => (Color::Black, Color::Green),
+            Color::Cyan | Color::LightCyan => (Color::Black, Color::Cyan),
+            Color::Gray | Color::White => (Color::Black, Color::Gray),
+            Color::Reset | Color::Indexed(_) | Color::Rgb(..) => (cell.fg, cell.bg),
+        }
+    }
+}
+
 /// Writes each cell at its column and row, and then resets the style.
-pub(super) fn write_cells(out: &mut Vec<u8>, cells: &[(u16, u16, &Cell)]) -> io::Result<()> {
+pub(super) fn write_cells(
+    out: &mut Vec<u8>,
+    cells: &[(u16, u16, &Cell)],
+    backgrounds: Backgrounds,
+) -> io::Result<()> {
     let mut next_position = None;
     let mut style = None;
 
@@ -32,17 +71,18 @@ pub(super) fn write_cells(out: &mut Vec<u8>, cells: &[(u16, u16, &Cell)]) -> io:
         next_position = Some((column + 1, row));
 
         if style != Some(cell.style()) {
-            write_style(out, cell)?;
+            write_style(out, cell, backgrounds)?;
             style = Some(cell.style());
         }
         out.write_all(cell.symbol().as_bytes())?;
     }
-    write_style(out, &Cell::EMPTY)
+    write_style(out, &Cell::EMPTY, backgrounds)
 }
 
-fn write_style(out: &mut Vec<u8>, cell: &Cell) -> io::Result<()> {
+fn write_style(out: &mut Vec<u8>, cell: &Cell, backgrounds: Backgrounds) -> io::Result<()> {
+    let (foreground, background) = backgrounds.colors(cell);
     // These terminals show bold as a brighter color, which turns black into gray.
-    let modifiers = if cell.fg == Color::Black { cell.modifier - Modifier::BOLD } else { cell.modifier };
+    let modifiers = if foreground == Color::Black { cell.modifier - Modifier::BOLD } else { cell.modifier };
 
     write!(out, "\x1b[0")?;
     for (modifier, code) in MODIFIER_CODES {
@@ -50,10 +90,10 @@ fn write_style(out: &mut Vec<u8>, cell: &Cell) -> io::Result<()> {
             write!(out, ";{code}")?;
         }
     }
-    if let Some(code) = foreground_code(cell.fg) {
+    if let Some(code) = foreground_code(foreground) {
         write!(out, ";{code}")?;
     }
-    if let Some(code) = foreground_code(cell.bg) {
+    if let Some(code) = foreground_code(background) {
         write!(out, ";{}", code + BACKGROUND_OFFSET)?;
     }
     write!(out, "m")
