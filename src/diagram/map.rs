@@ -36,6 +36,9 @@ pub(crate) const MIN_LANE_ROWS: u16 = 3;
 
 /// The distance between cards that have room for their usual texts.
 const USUAL_PITCH: u16 = 16;
+/// The distance between cards that also have a blank before their texts, and the number of cards that get it first.
+const PADDED_PITCH: u16 = 19;
+const PADDED_CARDS: usize = 5;
 /// The distance between lanes that leaves room for `RequestVote`, and between cards that have room for `[n1]`.
 const LABELED_PITCH: u16 = 12;
 const MIN_PITCH: u16 = 5;
@@ -45,6 +48,8 @@ const AMPLE_LABEL_COLUMNS: u16 = 17;
 /// The least width of the results with the blank before them, and the width from which the cards grow instead.
 const MIN_RESULT_COLUMNS: u16 = 29;
 const AMPLE_RESULT_COLUMNS: u16 = 46;
+/// The width of the results that has room for the keys beside the selected message.
+const KEYED_RESULT_COLUMNS: u16 = 33;
 /// The width of a picture from which the cards narrow to keep the results. A terminal of 120 columns has this much.
 const NARROWING_COLUMNS: u16 = 116;
 /// The width of `n1 candidate`.
@@ -90,7 +95,10 @@ pub(crate) fn width_beside_results(columns: u16, count: usize) -> Option<u16> {
     let widest = pitch_beside(MIN_RESULT_COLUMNS);
     let narrowest = if columns >= NARROWING_COLUMNS { MIN_FRAMED_CARD + 1 } else { USUAL_PITCH };
 
-    let pitch = pitch_beside(AMPLE_RESULT_COLUMNS).clamp(USUAL_PITCH, MAX_PITCH).min(widest);
+    let is_padded = count == PADDED_CARDS && pitch_beside(KEYED_RESULT_COLUMNS) >= PADDED_PITCH;
+    let usual = if is_padded { PADDED_PITCH } else { USUAL_PITCH };
+
+    let pitch = pitch_beside(AMPLE_RESULT_COLUMNS).clamp(usual, MAX_PITCH).min(widest);
     (pitch >= narrowest).then_some(pitch * count as u16)
 }
 

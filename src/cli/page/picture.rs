@@ -20,7 +20,6 @@ use crate::tui::lab::{Lab, slide};
 use crate::tui::svg::{self, CELL, Rows};
 use crate::tui::theme::{Depth, Theme, ThemeName};
 use crate::tui::widgets::board::{self, Scene};
-use crate::tui::widgets::hit_map::HitMap;
 use crate::tui::widgets::paint::{Painter, to_rect};
 use crate::tui::widgets::{chart, tracker};
 use ratatui::buffer::{Buffer, Cell};
@@ -165,7 +164,7 @@ impl DiagramRenderer {
         draw: impl Fn(&mut Painter<'_>),
     ) -> [Buffer; 2] {
         for (buffer, theme) in frame.iter_mut().zip(self.themes) {
-            draw(&mut Painter { buffer, theme, catalog, hit_map: HitMap::default() });
+            draw(&mut Painter::new(buffer, theme, catalog));
         }
         frame
     }

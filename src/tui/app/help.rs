@@ -12,14 +12,12 @@ use crate::tui::action::{Binding, UiCommand, bind};
 use crate::tui::lab::{Lab, footer, marks};
 use crate::tui::list::{step_clamped, step_of};
 use crate::tui::terminal::KeyCode;
+use crate::tui::widgets::list::WINDOW_FRAME;
 use crate::tui::widgets::paint::{HelpRow, Painter, widest};
-use ratatui::layout::{Margin, Rect, Size};
-use ratatui::widgets::{Block, Widget};
+use ratatui::layout::{Rect, Size};
 
 /// The blanks between two columns, and between a key and its description.
 const GAP: u16 = 2;
-/// What the frame takes from the window on each side.
-const FRAME: Margin = Margin::new(2, 1);
 /// The number of the lab's sections of keys that stand in the left one of two columns.
 const LEFT_SECTIONS: usize = 2;
 
@@ -140,7 +138,7 @@ impl Page {
 
 /// The room for the text of a page. The last row of the screen is the footer.
 fn room(screen: Rect) -> Size {
-    let inside = Rect { height: screen.height.saturating_sub(1), ..screen }.inner(FRAME);
+    let inside = Rect { height: screen.height.saturating_sub(1), ..screen }.inner(WINDOW_FRAME);
     // A page needs a heading and one more row.
     Size::new(inside.width, inside.height.max(2))
 }
@@ -253,9 +251,9 @@ pub(super) fn draw(painter: &mut Painter<'_>, area: Rect, state: &State, index: 
     let window = window(area, state, page.size());
     painter.clear(window, theme.raised);
     painter.click(window, None);
-    Block::bordered().border_set(theme.glyphs.border).border_style(theme.dim).render(window, painter.buffer);
+    painter.window_frame(window, theme.dim);
 
-    let inner = window.inner(FRAME);
+    let inner = window.inner(WINDOW_FRAME);
     let mut x = inner.x;
     for column in &page.columns {
         column.draw(painter, Rect { x, width: column.width, ..inner }.intersection(inner));
@@ -267,12 +265,12 @@ pub(super) fn draw(painter: &mut Painter<'_>, area: Rect, state: &State, index: 
 fn window(screen: Rect, state: &State, text: Size) -> Rect {
     // The last row is the footer.
     let room = screen.height.saturating_sub(1);
-    let mut width = (text.width + 2 * FRAME.horizontal).min(screen.width);
+    let mut width = (text.width + 2 * WINDOW_FRAME.horizontal).min(screen.width);
     // A sliver of the screen behind the help would only distract.
     if screen.width - width < screen.width / 5 && state.screens.lab().is_some() {
         width = screen.width;
     }
-    let height = (text.height + 2 * FRAME.vertical).min(room);
+    let height = (text.height + 2 * WINDOW_FRAME.vertical).min(room);
 
     let spare_columns = screen.width - width;
     let spare_rows = room - height;

@@ -131,5 +131,6 @@ fn render_step(state: &mut State, panel: &Panel, buffer: &mut Buffer) {
     if !has_selectable_nodes && !matches!(state.screens.top(), Screen::Tradeoffs(_)) {
         painter.click(area, panel.on_picture.clone());
     }
+    painter.check_frame();
     state.hit_map = painter.hit_map;
 }

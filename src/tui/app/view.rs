@@ -6,19 +6,25 @@
 use super::screens::Screen;
 use super::{State, footer, help};
 use crate::tui::lab::context::Context;
-use crate::tui::lab::overlay::{Overlay, Place};
+use crate::tui::lab::overlay::Overlay;
 use crate::tui::lab::pane::Pane;
-use crate::tui::lab::{self, layout};
 use crate::tui::widgets::hit_map::HitMap;
 use crate::tui::widgets::paint::Painter;
-use crate::tui::{home, lesson, practice, tradeoffs};
+use crate::tui::{home, lab, lesson, practice, tradeoffs};
 use ratatui::buffer::Buffer;
 
 /// The columns and rows below which nothing fits.
 pub(super) const MIN_SIZE: (u16, u16) = (20, 6);
 
-/// Draws the current screen, then the help or an overlay on top of it, and then the footer.
+/// Draws a frame.
 pub fn draw(state: &State, buffer: &mut Buffer) -> HitMap {
+    let painter = paint(state, buffer);
+    painter.check_frame();
+    painter.hit_map
+}
+
+/// Draws the current screen, then the help on top of it, and then the footer.
+fn paint<'a>(state: &State, buffer: &'a mut Buffer) -> Painter<'a> {
     let area = buffer.area;
     let theme = state.theme;
     let catalog = state.catalog();
@@ -29,11 +35,13 @@ pub fn draw(state: &State, buffer: &mut Buffer) -> HitMap {
     let (min_columns, min_rows) = if state.screens.lab().is_some() { lab::view::MIN_SIZE } else { MIN_SIZE };
     if area.width < min_columns || area.height < min_rows {
         painter.paragraph(area, catalog.get("lab.too-small"), theme.text);
-        return painter.hit_map;
+        return painter;
     }
 
     match state.screens.full() {
-        Screen::Lab(lab) => lab::view::draw(&mut painter, Context { theme, catalog, lab }),
+        Screen::Lab(lab) => {
+            lab::view::draw(&mut painter, state.screens.overlay(), Context { theme, catalog, lab })
+        }
         Screen::Lesson(screen) => lesson::view::draw(&mut painter, area, screen),
         Screen::Practice(practice) => practice::view::draw(&mut painter, area, practice),
         Screen::Tradeoffs(screen) => tradeoffs::view::draw(&mut painter, area, screen),
@@ -46,19 +54,11 @@ pub fn draw(state: &State, buffer: &mut Buffer) -> HitMap {
         help::draw(&mut painter, area, state, page);
     }
 
-    if let Some(lab) = state.screens.lab()
-        && let Some(overlay) = state.screens.overlay()
-    {
-        let layout = layout::LabLayout::of_lab(area, Context { theme, catalog, lab });
-        let window = overlay.draw(&mut painter, lab, Place { panel: layout.window, table: layout.logs });
-        lab::view::draw_covered_notice(&mut painter, window, layout.hint, Context { theme, catalog, lab });
-    }
-
     // A prompt takes the footer's row.
     if !matches!(state.screens.overlay(), Some(Overlay::Prompt(_))) {
         footer::draw(&mut painter, area, state);
     }
-    painter.hit_map
+    painter
 }
 
 /// Draws the screen and stores the hit map. Draws again if the amount of visible text changed, because the
@@ -80,7 +80,8 @@ fn render_step(state: &mut State, buffer: &mut Buffer) {
     }
 
     let old_text_rows = state.hit_map.text_rows;
-    state.hit_map = draw(state, buffer);
+    let mut painter = paint(state, buffer);
+    state.hit_map = std::mem::take(&mut painter.hit_map);
     let has_new_legend = matches!(state.screens.full(), Screen::Lesson(_))
         && state
             .screens
@@ -88,5 +89,7 @@ fn render_step(state: &mut State, buffer: &mut Buffer) {
             .is_some_and(|screen| screen.postpone_marks_except(&state.hit_map.marks));
     if state.hit_map.text_rows != old_text_rows || has_new_legend {
         state.hit_map = draw(state, buffer);
+    } else {
+        painter.check_frame();
     }
 }

@@ -21,7 +21,7 @@
 
 use super::pane::{Pane, Panes};
 use crate::diagram::free_rows::FreeRows;
-use crate::diagram::map::card_rows_in;
+use crate::diagram::map::{LAB_CARD_ROWS, card_rows_in};
 use crate::tui::widgets::frame::{SIDES, has_frames, inside};
 use crate::tui::widgets::paint::cut_top;
 use crate::tui::widgets::paint::{below, to_area};
@@ -29,8 +29,10 @@ use heights::Heights;
 use ratatui::layout::Rect;
 
 mod heights;
+mod window;
 
 pub(super) use heights::{Needs, StoryNeeds, TableRows};
+pub(super) use window::WindowKind;
 
 /// The minimum width at which a pane is beside the map.
 const WIDE: u16 = 100;
@@ -43,10 +45,6 @@ const MAX_COLUMN_WIDTH: u16 = 68;
 const MIN_PANEL_WIDTH: u16 = 57;
 /// The minimum height of a pane. With less, it also covers the table.
 const MIN_PANEL_ROWS: u16 = 12;
-/// The minimum height of a menu. With less, it covers the tracker too.
-const MIN_MENU_ROWS: u16 = 13;
-/// The rows above the table with which a menu still leaves it visible.
-const ROWS_FOR_SCROLLING_MENU: u16 = 3;
 /// The rows that the inspector keeps in the column and below the lanes even if it needs fewer, so that it rarely moves.
 const COLUMN_INSPECTOR_ROWS: u16 = 14;
 const LANES_INSPECTOR_ROWS: u16 = 9;
@@ -84,9 +82,9 @@ pub struct LabLayout {
     pub timeline: Rect,
     /// The row for hints and notices. Without one, a notice covers the explanation.
     pub hint: Rect,
-    /// Where a side pane opens.
+    /// The open side pane.
     pub panel: Rect,
-    /// Where a menu opens.
+    /// The open menu, or what stands above a prompt.
     pub window: Rect,
 }
 
@@ -97,13 +95,20 @@ pub struct LaneRows {
     pub cards: u16,
     /// The blank row below the lanes, which messages may take.
     pub margin: u16,
+    /// Whether something that is open has taken rows from the lanes.
+    pub is_shortened: bool,
 }
 
 impl LaneRows {
-    /// The rows in an area that was not made to measure.
-    pub(super) fn within(area: Rect, nodes: usize) -> LaneRows {
-        let clients = u16::from(area.height > 3);
-        LaneRows { clients, cards: card_rows_in(to_area(below(area, clients)), nodes), margin: 0 }
+    /// A row for the clients, and whole cards.
+    pub(super) const USUAL: LaneRows =
+        LaneRows { clients: 1, cards: LAB_CARD_ROWS, margin: 0, is_shortened: false };
+
+    /// The rows in a smaller area. The cards may fold, but begin in the same row if the area has one there.
+    pub(super) fn within(self, area: Rect, nodes: usize) -> LaneRows {
+        let clients = self.clients.min(area.height.saturating_sub(1));
+        let cards = card_rows_in(to_area(below(area, clients)), nodes).min(self.cards);
+        LaneRows { clients, cards, margin: 0, ..self }
     }
 }
 
@@ -151,7 +156,6 @@ impl LabLayout {
         layout.map = map_inside(layout.cluster, screen);
 
         layout.place_panel(screen, middle, panes);
-        layout.place_window(screen, middle, panes);
         if panes.has_sequence() {
             layout.place_sequence(middle, is_framed);
         }
@@ -179,12 +183,17 @@ impl LabLayout {
     }
 
     /// The trail gets shorter. Then the table shrinks to the inspected nodes, and then the lanes
-    /// shrink. On a very low screen, the tracker and the explanation go too.
+    /// shrink. On a low screen, the blank row above the cards goes too, and then the tracker and the explanation.
     fn place_inspector_below_lanes(&mut self, wanted: u16, nodes: usize, screen: Rect) {
         let rows_between = |top: u16, bottom: u16| Rect { y: top, height: bottom - top, ..screen };
-        let mut room = rows_between(self.tracker.bottom(), self.logs.bottom());
         let least_lanes = 2 + self.cluster.height - self.map.height;
-        if room.height < LANES_INSPECTOR_ROWS + INSPECTED_TABLE_ROWS + least_lanes {
+        let least_room = LANES_INSPECTOR_ROWS + INSPECTED_TABLE_ROWS + least_lanes;
+
+        let mut room = rows_between(self.cluster.y, self.logs.bottom());
+        if room.height < least_room {
+            room = rows_between(self.tracker.bottom(), self.logs.bottom());
+        }
+        if room.height < least_room {
             room = rows_between(self.tracker.y, self.explanation.bottom());
             for covered in [&mut self.tracker, &mut self.timeline, &mut self.violation, &mut self.explanation]
             {
@@ -210,7 +219,7 @@ impl LabLayout {
 
         self.cluster = cut_top(&mut room, lanes);
         self.map = map_inside(self.cluster, screen);
-        self.lanes = LaneRows::within(self.map, nodes);
+        self.lanes = LaneRows { is_shortened: true, ..self.lanes.within(self.map, nodes) };
         self.inspector = cut_top(&mut room, inspector);
         let keeps_frame = has_frames(screen) && table >= self.logs.height;
         self.table = if keeps_frame { inside(room, screen) } else { room };
@@ -258,24 +267,10 @@ impl LabLayout {
         let fits_above_table = middle.bottom() > screen.y + MIN_PANEL_ROWS;
         let covers_map = panes.is_zoomed() && panes.side().is_some();
         if fits_above_table && screen.width >= WIDE && !self.map.is_empty() && !covers_map {
-            self.panel.width = self.algorithm.width.max(MIN_PANEL_WIDTH);
-            self.panel.x = screen.right() - self.panel.width;
-        }
-    }
-
-    /// A menu covers the right column or the lanes if they have room for it, and otherwise more of the screen.
-    fn place_window(&mut self, screen: Rect, middle: Rect, panes: &Panes) {
-        self.window = if panes.side() == Some(Pane::Algorithm) && self.panel.x > screen.x {
-            // The menu is about a line of that pane, which must stay visible.
-            Rect { width: self.panel.x - screen.x, ..middle }
-        } else if !self.algorithm.is_empty() {
-            self.algorithm
-        } else {
-            let below_cards = below(middle, self.map.y - middle.y + self.lanes.clients + self.lanes.cards);
-            if below_cards.height >= MIN_MENU_ROWS { below_cards } else { middle }
-        };
-        if self.window.height < MIN_MENU_ROWS {
-            self.window = full_width_area(screen, middle, ROWS_FOR_SCROLLING_MENU);
+            // Neighboring frames share their top row.
+            let rows = if has_frames(screen) { self.cluster } else { middle };
+            let width = self.algorithm.width.max(MIN_PANEL_WIDTH);
+            self.panel = Rect { x: screen.right() - width, width, ..rows };
         }
     }
 }

@@ -56,8 +56,8 @@ fn lane_scene<'a>(map: &'a MapScene<'a>, lab: &'a Lab) -> LaneScene<'a> {
         trail: &lab.cache.trail.rows,
         recent_after: lab.cache.trail.recent_after,
         has_results: true,
-        // A learner who must pick a message, or type its number, needs a row for each.
-        prefers_trail: !lab.is_exercise() && !lab.panes.is_typing_command(),
+        // A learner who must pick a message needs a row for each.
+        prefers_trail: !lab.is_exercise(),
         retrospect: lab.pictured_story().map(Story::retrospect),
         loss: lab.loss(),
         facts: Some(&lab.facts),
@@ -83,6 +83,7 @@ pub(super) fn draw_lanes(painter: &mut Painter<'_>, area: Rect, rows: LaneRows, 
         card_rows: rows.cards,
         top_margin: rows.clients,
         bottom_margin: rows.margin,
+        is_shortened: rows.is_shortened,
         has_wall_between_cards: lab.shows_comparison(),
         next: next.filter(|_| !lab.selection.is_hidden),
         ..lane_scene(&map, lab)
@@ -91,11 +92,16 @@ pub(super) fn draw_lanes(painter: &mut Painter<'_>, area: Rect, rows: LaneRows, 
 
     if rows.clients > 0 {
         let cards: Vec<_> = drawn.seats.iter().map(|(node, seat)| (*node, to_rect(*seat))).collect();
-        above_cards::draw(painter, Rect { height: 1, ..area }, &cards, cx);
+        let row = Rect { height: 1, ..area };
+        above_cards::draw(painter, row, &cards, cx);
+        painter.hit_map.client_row = Some(to_area(row));
     }
     if let Some(cell) = drawn.beside_selection.filter(|_| !lab.has_open_pane() && !lab.panes.is_covered()) {
-        painter.hit_map.has_message_keys =
-            painter.keys_if_fitting(cell, cx.catalog.get("lab.in-flight-keys"));
+        // In ASCII, the names of the arrow keys take more room.
+        let is_ascii = !cx.theme.glyphs.is_unicode;
+        painter.hit_map.has_message_keys = painter
+            .keys_if_fitting(cell, cx.catalog.get("lab.in-flight-keys"))
+            || (is_ascii && painter.keys_if_fitting(cell, cx.catalog.get("lab.in-flight-keys-short")));
     }
     if let Some(row) = drawn.next {
         record_click(painter, row, Pane::Next, lab.current_event());

@@ -3,11 +3,14 @@
 //! Each widget has one module with its state, key handling and drawing.
 
 use super::Lab;
+use super::context::Context;
+use super::layout::WindowKind;
 use crate::i18n::MessageCatalog;
 use crate::tui::action::{Action, Binding, LinkChoice, MenuKind, UiCommand, bind};
 use crate::tui::terminal::KeyCode;
 use crate::tui::widgets::frame::has_frames;
 use crate::tui::widgets::input::TextInput;
+use crate::tui::widgets::list::{inner_width, window_height};
 use crate::tui::widgets::paint::Painter;
 use crate::tui::widgets::touch::{Item, Panel};
 use form::LogForm;
@@ -120,59 +123,42 @@ impl Overlay {
         }
     }
 
-    /// Draws over the lab, and returns the room that it has used. A click outside closes the overlay, except for the
-    /// prompt, which would lose its text.
-    pub fn draw(&self, painter: &mut Painter<'_>, lab: &Lab, place: Place) -> Rect {
+    /// Which rows of the lab it may take.
+    pub(super) fn window_kind(&self) -> WindowKind {
+        match self {
+            Overlay::Prompt(_) => WindowKind::AbovePrompt,
+            Overlay::Menu(menu) if menu.input.is_some() => WindowKind::Filtered,
+            Overlay::Menu(_) | Overlay::Links(_) | Overlay::Form(_) => WindowKind::Menu,
+        }
+    }
+
+    /// The height that it wants for a window of this width; `None` if that is too narrow.
+    pub(super) fn height(&self, width: u16, cx: Context<'_>) -> Option<u16> {
+        let columns = inner_width(width);
+        let rows = match self {
+            Overlay::Prompt(prompt) => return Some(prompt.height(width, cx)),
+            Overlay::Menu(menu) if menu.kind == MenuKind::BreakRule => menu.featured_rows(columns, cx),
+            Overlay::Menu(menu) => menu.rows(columns, cx),
+            Overlay::Links(_) | Overlay::Form(_) if width < MIN_FORM_WIDTH => return None,
+            Overlay::Links(_) => links::rows(cx.lab),
+            Overlay::Form(form) => form.rows(columns, cx.catalog),
+        };
+        Some(window_height(rows))
+    }
+
+    /// Draws into the window that the layout has kept free. A click outside closes the overlay, except for the prompt,
+    /// which would lose its text.
+    pub(crate) fn draw(&self, painter: &mut Painter<'_>, window: Rect, cx: Context<'_>) {
         let outside = if matches!(self, Overlay::Prompt(_)) { None } else { Some(UiCommand::Close) };
         painter.click(painter.buffer.area, outside);
         match self {
-            Overlay::Menu(menu) if menu.kind == MenuKind::BreakRule => menu.draw_featured(painter, lab),
-            Overlay::Menu(menu) => menu.draw(painter, place),
-            Overlay::Links(links) => links.draw(painter, lab, place),
-            Overlay::Form(form) => {
-                form.draw(painter, place);
-                Rect::ZERO
+            Overlay::Menu(menu) if menu.kind == MenuKind::BreakRule => {
+                menu.draw_featured(painter, window, cx)
             }
-            Overlay::Prompt(prompt) => {
-                prompt.draw(painter, place);
-                Rect::ZERO
-            }
+            Overlay::Menu(menu) => menu.draw(painter, window, cx),
+            Overlay::Links(links) => links.draw(painter, window, cx.lab),
+            Overlay::Form(form) => form.draw(painter, window),
+            Overlay::Prompt(prompt) => prompt.draw(painter, window, cx),
         }
     }
-}
-
-/// Where a window opens.
-#[derive(Clone, Copy, Debug)]
-pub struct Place {
-    /// The lab's right column.
-    pub panel: Rect,
-    /// The node table with the logs.
-    pub table: Rect,
-}
-
-impl Place {
-    /// The rows between the status line and the table.
-    fn rows_above_table(self, screen: Rect) -> u16 {
-        let bottom = if self.table.is_empty() { screen.height - 1 } else { self.table.y };
-        bottom.saturating_sub(1)
-    }
-}
-
-/// Opens a window over the right column, and returns the room inside its frame. That has `rows` rows if the screen allows
-/// it. The window grows upward, and covers the table only if it needs more than all rows above it.
-fn window(painter: &mut Painter<'_>, place: Place, title: &str, rows: u16) -> Rect {
-    let screen = painter.buffer.area;
-    let panel = place.panel;
-    let above = place.rows_above_table(screen);
-    // Without a frame, a window still has the row of its title.
-    let edges = if has_frames(screen) { 2 } else { 1 };
-
-    // The first row is the status line, the last one the footer.
-    let height = (rows + edges).max(panel.height.min(above)).min(screen.height - 2);
-    let width = panel.width.max(MIN_FORM_WIDTH).min(screen.width);
-    let y = panel.y.min(1 + above.saturating_sub(height));
-    let area = Rect { x: screen.right() - width, y, width, height };
-
-    painter.click(area, None);
-    painter.window(area, title)
 }

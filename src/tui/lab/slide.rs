@@ -54,7 +54,7 @@ fn stop_at_drops(plan: &mut Plan) {
 /// Draws the tracker, any injected bugs, the cards with their lanes, and the logs or ballots.
 pub fn draw(painter: &mut Painter<'_>, lab: &Lab) {
     let cx = Context { theme: painter.theme, catalog: painter.catalog, lab };
-    let rows = LaneRows::within(AREA, lab.facts.nodes.len());
+    let rows = LaneRows::USUAL.within(AREA, lab.facts.nodes.len());
     // The spare row takes a lost write.
     let table_rows = table::rows(rows.cards > 1, cx).wanted + 1;
 

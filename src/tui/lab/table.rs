@@ -8,6 +8,7 @@ use super::layout::TableRows;
 use super::pane::{Pane, Target};
 use crate::diagram::map::row_seats;
 use crate::model::NodeId;
+use crate::tui::widgets::hit_map::HitMap;
 use crate::tui::widgets::node_table::{TableAreas, TableView, bands};
 use crate::tui::widgets::paint::{Painter, to_area, to_rect};
 use ratatui::layout::Rect;
@@ -25,16 +26,37 @@ const ON_CARDS: [&str; 9] =
     ["term", "vote", "promise", "accepted", "decided", "applied", "view", "balance", "locked"];
 
 /// The cards above the table.
-pub(super) struct Cards<'a> {
+pub(super) struct Cards {
     /// The screen columns of each card. Empty unless the cards stand in a row.
-    pub columns: &'a [(NodeId, Rect)],
+    columns: Vec<(NodeId, Rect)>,
     /// Whether they show the state of their nodes.
-    pub has_bodies: bool,
+    has_bodies: bool,
+}
+
+impl Cards {
+    /// The cards that have been drawn.
+    pub fn of(hit_map: &HitMap) -> Cards {
+        let mut columns: Vec<_> = hit_map.cards.iter().map(|(node, card)| (*node, to_rect(*card))).collect();
+        let has_bodies = columns.iter().any(|(_, card)| card.height > 1);
+        if columns.windows(2).any(|pair| pair[0].1.y != pair[1].1.y) {
+            columns.clear();
+        }
+        Cards { columns, has_bodies }
+    }
 }
 
 /// The height of the table without its spare row. It does not depend on the run.
 pub(super) fn rows(has_card_bodies: bool, cx: Context<'_>) -> TableRows {
-    if has_ballots(cx) && has_card_bodies && cx.lab.panes.focus() != Pane::Servers {
+    unfocused_rows(has_card_bodies && cx.lab.panes.focus() != Pane::Servers, cx)
+}
+
+/// The same while nothing is open, when a blank table is left out.
+pub(super) fn resting_rows(screen: Rect, cx: Context<'_>) -> TableRows {
+    if is_blank(screen, cx) { TableRows::NONE } else { unfocused_rows(true, cx) }
+}
+
+fn unfocused_rows(has_card_bodies: bool, cx: Context<'_>) -> TableRows {
+    if has_ballots(cx) && has_card_bodies {
         // The titles need the room below the proposers, which is two fifths of the width in a textbook's cluster.
         let config = &cx.lab.facts.config;
         let has_room =
@@ -47,20 +69,20 @@ pub(super) fn rows(has_card_bodies: bool, cx: Context<'_>) -> TableRows {
 }
 
 /// Whether there is no entry or ballot yet, and nothing else that cards with bodies do not show.
-pub(super) fn is_blank(screen: Rect, cx: Context<'_>) -> bool {
+fn is_blank(screen: Rect, cx: Context<'_>) -> bool {
     let grid = &cx.lab.cache.overview.table.grid;
     let has_tiles = grid.columns.iter().any(|column| column.tiles.iter().any(Option::is_some));
-    if has_tiles || grid.len > 0 || !grid.observations.is_empty() || cx.lab.panes.focus() == Pane::Servers {
+    if has_tiles || grid.len > 0 || !grid.observations.is_empty() {
         return false;
     }
 
     // The commit index and the store follow from the log.
-    let columns = state_columns(&Cards { columns: &[], has_bodies: true }, screen, cx);
+    let columns = state_columns(&Cards { columns: Vec::new(), has_bodies: true }, screen, cx);
     has_ballots(cx) || columns.iter().all(|id| matches!(*id, "commit" | "store"))
 }
 
 /// Draws the table. A row more than it needs takes a lost write or a stale read.
-pub(super) fn draw(painter: &mut Painter<'_>, area: Rect, cards: &Cards<'_>, cx: Context<'_>) {
+pub(super) fn draw(painter: &mut Painter<'_>, area: Rect, cards: &Cards, cx: Context<'_>) {
     let lab = cx.lab;
     let table = &lab.cache.overview.table;
     let has_focus = lab.panes.focus() == Pane::Servers;
@@ -80,13 +102,21 @@ pub(super) fn draw(painter: &mut Painter<'_>, area: Rect, cards: &Cards<'_>, cx:
         ..TableView::new(table)
     };
 
-    if let Some(places) = band_places(area, cards, cx).filter(|_| !has_focus) {
+    if let Some(places) = band_places(area, cards, cx) {
         bands::draw(&view, painter, area, &places);
     } else {
         let areas = view.draw(painter, area);
         record_table_clicks(painter, areas, cx);
     }
     record_pane(painter, area, Pane::Servers, table.grid.len as usize);
+}
+
+/// The heading of each acceptor's column, if the table is drawn as bands below the cards.
+pub(super) fn acceptor_headings(area: Rect, cards: &Cards, cx: Context<'_>) -> Vec<(NodeId, Rect)> {
+    let places = band_places(area, cards, cx).filter(|places| places.is_below_cards);
+    let mut columns = places.map_or(Vec::new(), |places| places.cells);
+    columns.retain(|(node, _)| cx.lab.facts.config.acceptors().contains(*node));
+    columns
 }
 
 /// Whether a further row would go to observations. The bands would fill it with another ballot unless a value is lost.
@@ -101,14 +131,14 @@ fn has_ballots(cx: Context<'_>) -> bool {
 }
 
 /// Where each node's reply goes, if the table is drawn as bands.
-fn band_places(area: Rect, cards: &Cards<'_>, cx: Context<'_>) -> Option<bands::Places> {
-    if !has_ballots(cx) || !cards.has_bodies {
+fn band_places(area: Rect, cards: &Cards, cx: Context<'_>) -> Option<bands::Places> {
+    if !has_ballots(cx) || !cards.has_bodies || cx.lab.panes.focus() == Pane::Servers {
         return None;
     }
 
     let is_below_cards = !cards.columns.is_empty();
     let cells: Vec<(NodeId, Rect)> = if is_below_cards {
-        cards.columns.to_vec()
+        cards.columns.clone()
     } else {
         let seats = row_seats(to_area(area), cx.lab.facts.nodes.len(), 1);
         cx.lab.facts.config.all().zip(seats.into_iter().map(to_rect)).collect()
@@ -118,7 +148,7 @@ fn band_places(area: Rect, cards: &Cards<'_>, cx: Context<'_>) -> Option<bands::
 }
 
 /// The ids of the state columns that say what no card does.
-fn state_columns(cards: &Cards<'_>, screen: Rect, cx: Context<'_>) -> Vec<&'static str> {
+fn state_columns(cards: &Cards, screen: Rect, cx: Context<'_>) -> Vec<&'static str> {
     let all = cx.lab.cache.overview.table.columns.iter().map(|column| column.id);
     // Where no majority decides on a log, the data itself is the point, and is on the cards.
     let is_store_on_cards = !cx.lab.facts.decides_by_majority();

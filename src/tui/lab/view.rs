@@ -10,7 +10,8 @@
 
 use super::context::{Context, draw_scrolled, record_click, record_pane};
 use super::inspector::view::text;
-use super::layout::{self, LabLayout, LaneRows, Needs, StoryNeeds, TableRows};
+use super::layout::{self, LabLayout, LaneRows, Needs, StoryNeeds, WindowKind};
+use super::overlay::Overlay;
 use super::pane::Pane;
 use super::story::view::Ending;
 use super::timeline::{self, legend};
@@ -18,10 +19,11 @@ use super::tracker;
 use super::{
     Notice, algorithm, comparison, explanation, inspector, map, search, sequence, side_panes, status, table,
 };
-use crate::i18n::text_layout::wrap;
+use crate::i18n::text_layout::{width, wrap};
+use crate::model::NodeId;
 use crate::tui::action::UiCommand;
 use crate::tui::widgets::frame::{SIDES, has_frames};
-use crate::tui::widgets::paint::{Painter, TextRow, Wording, below, to_rect};
+use crate::tui::widgets::paint::{Painter, TextRow, Wording, below};
 use crate::tui::widgets::tracker::describe_round;
 use crate::why::health;
 use ratatui::layout::Rect;
@@ -33,11 +35,18 @@ pub const MIN_SIZE: (u16, u16) = (40, 12);
 /// The area in which a pane is laid out if only its text is needed. It is so large that little is wrapped.
 const TEXT_ONLY_AREA: Rect = Rect { x: 0, y: 0, width: 240, height: 60 };
 
-/// Draws the regions of the lab, then an open pane over them, and then the notice or the hint.
-pub fn draw(painter: &mut Painter<'_>, cx: Context<'_>) {
+/// Draws the regions of the lab, then an open pane over them, the notice or the hint, and the overlay.
+pub fn draw(painter: &mut Painter<'_>, overlay: Option<&Overlay>, cx: Context<'_>) {
+    let layout = LabLayout::with_overlay(painter.buffer.area, overlay, cx);
+    draw_regions(painter, &layout, cx);
+    draw_notice(painter, &layout, cx);
+    if let Some(overlay) = overlay {
+        overlay.draw(painter, layout.window, cx);
+    }
+}
+
+fn draw_regions(painter: &mut Painter<'_>, layout: &LabLayout, cx: Context<'_>) {
     let screen = painter.buffer.area;
-    let layout = LabLayout::of_lab(screen, cx);
-    let has_panel = has_panel(cx);
 
     let regions: &[(Rect, DrawRegion)] = &[
         (layout.status.inner(SIDES), status::draw),
@@ -49,7 +58,7 @@ pub fn draw(painter: &mut Painter<'_>, cx: Context<'_>) {
         (layout.inspector, inspector::view::draw),
         (layout.timeline, draw_timeline),
     ];
-    let covered = if has_panel { layout.panel } else { Rect::ZERO };
+    let covered = layout.panel;
     for (area, draw_region) in regions {
         let area = left_of(*area, covered);
         if !area.is_empty() {
@@ -59,30 +68,53 @@ pub fn draw(painter: &mut Painter<'_>, cx: Context<'_>) {
 
     let cluster = left_of(layout.cluster, covered);
     if !cluster.is_empty() {
-        draw_cluster(painter, cluster, &layout, cx);
+        draw_cluster(painter, cluster, layout, cx);
     }
     let logs = left_of(layout.logs, covered);
     if !logs.is_empty() {
-        draw_logs(painter, logs, &layout, cx);
+        draw_logs(painter, logs, layout, cx);
     }
 
-    let words = left_of(explanation_area(&layout, screen, cx).inner(SIDES), covered);
+    let words = left_of(explanation_area(layout, screen, cx).inner(SIDES), covered);
     if let Some(ending) = Ending::of(cx) {
         ending.draw(painter, words, cx);
     } else if !words.is_empty() {
         sequence::view::draw_explanation(painter, words, !layout.violation.is_empty(), cx);
     }
 
-    if has_panel {
-        draw_panel(painter, layout.panel, cx);
-        super::pages::draw_list(painter, layout.panel, cx);
+    if !covered.is_empty() {
+        let panel = draw_divider(painter, covered);
+        draw_panel(painter, panel, cx);
+        super::pages::draw_list(painter, panel, cx);
+    }
+}
+
+/// Without frames, draws a line between the picture and a pane beside it. Returns the room for the pane.
+fn draw_divider(painter: &mut Painter<'_>, panel: Rect) -> Rect {
+    let screen = painter.buffer.area;
+    if has_frames(screen) || panel.x == screen.x {
+        return panel;
+    }
+    let theme = painter.theme;
+    for row in panel.rows() {
+        painter.put(row, row.as_position(), theme.glyphs.border.vertical_left, theme.accent.not_bold());
+    }
+    Rect { x: panel.x + 1, width: panel.width - 1, ..panel }
+}
+
+/// Draws the notice or the hint. Without a row for hints, a notice covers the explanation, or the last row of an open pane.
+fn draw_notice(painter: &mut Painter<'_>, layout: &LabLayout, cx: Context<'_>) {
+    if !layout.window.is_empty() {
+        // The window has left room for a notice, unless it belongs to a prompt.
+        if !layout.hint.is_empty() {
+            status::draw_notice(painter, layout.hint, layout.hint, cx);
+        }
+        return;
     }
 
-    // Without a row for hints, a notice covers the explanation, or the last row of an open pane.
-    let hint_row = if layout.hint.intersects(covered) { Rect::ZERO } else { layout.hint };
-    let last_panel_row = Rect { y: layout.panel.bottom() - 1, height: 1, ..layout.panel };
-    let fallback = if has_panel {
-        last_panel_row
+    let hint_row = if layout.hint.intersects(layout.panel) { Rect::ZERO } else { layout.hint };
+    let fallback = if !layout.panel.is_empty() {
+        below(layout.panel, layout.panel.height - 1)
     } else if layout.explanation.is_empty() {
         layout.logs
     } else if cx.lab.pictured_story().is_some() {
@@ -111,7 +143,9 @@ impl LabLayout {
         let lab = cx.lab;
         let nodes = lab.facts.nodes.len();
         let columns = usize::from(screen.inner(SIDES).width);
-        let has_cards = !lab.panes.has_sequence() && !has_panel(cx);
+        let needs_whole_table =
+            lab.panes.has_sequence() || has_panel(cx) || lab.panes.focus() == Pane::Servers;
+        let resting_table = table::resting_rows(screen, cx);
         let ending = Ending::of(cx);
         let mut needs = Needs {
             nodes,
@@ -119,11 +153,8 @@ impl LabLayout {
             // During playback, the cards would jump with every message.
             lanes: if lab.clock.playing { 0 } else { lab.cache.trail.least_height },
             has_observations: !lab.cache.overview.table.grid.observations.is_empty(),
-            table: if has_cards && table::is_blank(screen, cx) {
-                TableRows::NONE
-            } else {
-                table::rows(has_cards, cx)
-            },
+            table: if needs_whole_table { table::rows(false, cx) } else { resting_table },
+            resting_table,
             table_with_facts: table::rows(false, cx),
             violation: status::violation(cx)
                 .filter(|_| ending.is_none())
@@ -144,9 +175,10 @@ impl LabLayout {
             layout = LabLayout::of(screen, &needs, &lab.panes);
         }
 
-        // A menu over the lanes would cover half of the inspector.
-        let is_covered = has_panel(cx) || (lab.panes.is_covered() && layout.algorithm.is_empty());
-        if let Some(columns) = layout.inspector_width(screen, &lab.panes).filter(|_| !is_covered) {
+        if !has_panel(cx) {
+            layout.panel = Rect::ZERO;
+        }
+        if let Some(columns) = layout.inspector_width(screen, &lab.panes).filter(|_| !has_panel(cx)) {
             layout.place_inspector(
                 inspector::view::height(cx, columns, screen),
                 lab.facts.nodes.len(),
@@ -154,6 +186,24 @@ impl LabLayout {
             );
         }
 
+        layout
+    }
+
+    /// The same, with room for the window of an overlay.
+    pub fn with_overlay(screen: Rect, overlay: Option<&Overlay>, cx: Context<'_>) -> LabLayout {
+        let mut layout = LabLayout::of_lab(screen, cx);
+        if let Some(overlay) = overlay {
+            let kind = overlay.window_kind();
+            let notice_rows =
+                if kind == WindowKind::AbovePrompt { 0 } else { status::notice_lines(cx, screen).len() };
+            layout.open_window(
+                kind,
+                |width| overlay.height(width, cx),
+                notice_rows as u16,
+                screen,
+                &cx.lab.panes,
+            );
+        }
         layout
     }
 }
@@ -184,19 +234,8 @@ type DrawRegion = fn(&mut Painter<'_>, Rect, Context<'_>);
 
 /// What is left of a region beside an open pane. Nothing is left of a region behind it.
 fn left_of(region: Rect, pane: Rect) -> Rect {
-    if region.intersects(pane) { Rect { width: pane.x.saturating_sub(region.x), ..region } } else { region }
-}
-
-/// Draws the notice again, at the bottom of a window that covers its usual row.
-pub fn draw_covered_notice(painter: &mut Painter<'_>, window: Rect, hint: Rect, cx: Context<'_>) {
-    if cx.lab.notice.is_none() || window.is_empty() {
-        return;
-    }
-    let is_usual_row_hidden = hint.is_empty() || hint.y < window.bottom();
-    if is_usual_row_hidden {
-        let last_row = Rect { y: window.bottom() - 1, height: 1, ..window };
-        status::draw_notice(painter, last_row, last_row, cx);
-    }
+    let is_covered = !pane.is_empty() && region.intersects(pane);
+    if is_covered { Rect { width: pane.x.saturating_sub(region.x), ..region } } else { region }
 }
 
 /// Draws the picture in its frame.
@@ -210,35 +249,57 @@ fn draw_cluster(painter: &mut Painter<'_>, area: Rect, layout: &LabLayout, cx: C
 
     // Beside an open pane, the cards are narrower than the layout has assumed.
     let inner = layout::map_inside(area, screen);
-    let rows =
-        if area == layout.cluster { layout.lanes } else { LaneRows::within(inner, cx.lab.facts.nodes.len()) };
+    let rows = if area == layout.cluster {
+        layout.lanes
+    } else {
+        layout.lanes.within(inner, cx.lab.facts.nodes.len())
+    };
     map::draw(painter, inner, rows, cx);
 }
 
 fn draw_map(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
-    map::draw(painter, area, LaneRows::within(area, cx.lab.facts.nodes.len()), cx);
+    map::draw(painter, area, LaneRows::USUAL.within(area, cx.lab.facts.nodes.len()), cx);
 }
 
 /// Draws the table to match the cards that have been drawn above it.
 pub(super) fn draw_table(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
-    let mut columns: Vec<_> =
-        painter.hit_map.cards.iter().map(|(node, card)| (*node, to_rect(*card))).collect();
-    let has_bodies = columns.iter().any(|(_, card)| card.height > 1);
-    if columns.windows(2).any(|pair| pair[0].1.y != pair[1].1.y) {
-        columns.clear();
-    }
-    table::draw(painter, area, &table::Cards { columns: &columns, has_bodies }, cx);
+    let cards = table::Cards::of(&painter.hit_map);
+    table::draw(painter, area, &cards, cx);
 }
 
 /// Draws the table, in a frame if the layout has one for it.
 fn draw_logs(painter: &mut Painter<'_>, area: Rect, layout: &LabLayout, cx: Context<'_>) {
     let mut inner = layout.table.intersection(area);
     if layout.table != layout.logs {
-        painter.pane(area, &cx.catalog.format(&cx.lab.cache.overview.table.title), &[]);
+        let title = cx.catalog.format(&cx.lab.cache.overview.table.title);
+        let headings = table::acceptor_headings(inner, &table::Cards::of(&painter.hit_map), cx);
+        draw_table_frame(painter, area, &title, &headings);
         // Without a spare row, the lower edge of the frame takes a lost write.
         inner.height += u16::from(inner.height == table::rows(true, cx).least && table::has_last_line(cx));
     }
     draw_table(painter, inner, cx);
+}
+
+/// Draws the frame of the table. The headings of its columns stand in the upper edge, and the title follows them.
+fn draw_table_frame(painter: &mut Painter<'_>, area: Rect, title: &str, headings: &[(NodeId, Rect)]) {
+    let Some((_, last)) = headings.last() else {
+        painter.pane(area, title, &[]);
+        return;
+    };
+
+    let theme = painter.theme;
+    painter.outline(area, theme.glyphs.border, theme.border);
+    for (node, column) in headings {
+        let name = format!(" {node} ");
+        let x = column.x + column.width.saturating_sub(width(&name) as u16).div_ceil(2);
+        painter.put(area, (x, area.y), &name, theme.strong.not_dim());
+    }
+
+    let title = format!(" {title} ");
+    let x = last.right() + 1;
+    if x + (width(&title) as u16) < area.right() {
+        painter.put(area, (x, area.y), &title, theme.strong.not_dim());
+    }
 }
 
 fn draw_timeline(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {

@@ -6,6 +6,7 @@ use crate::diagram::contents::ShownMessage;
 use crate::diagram::sequence::lanes::Symbol;
 use crate::diagram::trail::End;
 use crate::i18n::MessageCatalog;
+use crate::i18n::text_layout::{cut, width};
 use crate::lesson::runner::LessonPosition;
 use crate::tui::theme::Theme;
 
@@ -46,8 +47,8 @@ impl LessonScreen {
         has_postponed
     }
 
-    /// The marks that are new on this page, with their meanings.
-    pub(super) fn legend(&self, theme: Theme, catalog: &MessageCatalog) -> Option<String> {
+    /// The marks that are new on this page with their meanings, in at most this many columns.
+    pub(super) fn legend(&self, columns: usize, theme: Theme, catalog: &MessageCatalog) -> Option<String> {
         if self.playback.is_some() || self.why.is_some() {
             return None;
         }
@@ -61,7 +62,10 @@ impl LessonScreen {
         if entries.is_empty() {
             return None;
         }
-        Some(catalog.fill("story.legend", &[("marks", entries.join("   ").into())]))
+
+        let marks = entries.join("   ");
+        let introduced = catalog.fill("story.legend", &[("marks", marks.clone().into())]);
+        Some(if width(&introduced) <= columns { introduced } else { cut(&marks, columns, theme.glyphs.more) })
     }
 
     fn drawn_marks(&self) -> Vec<Symbol> {

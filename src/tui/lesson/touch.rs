@@ -78,7 +78,7 @@ pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
         items.extend(screen.runner.exit_buttons());
     }
     panel.add(items.into_iter().filter_map(|item| text::of_sheet(item, catalog)));
-    panel.add(screen.legend(state.theme, catalog).map(|legend| Item::text(Look::Dim, legend)));
+    panel.add(screen.legend(usize::MAX, state.theme, catalog).map(|legend| Item::text(Look::Dim, legend)));
     if let Some(question) = screen.tradeoff().filter(|_| screen.is_last()) {
         let link = Item::choice("tradeoff", question.title.get(catalog.language), [UiCommand::OpenTradeoff]);
         panel.add([Item { aside: catalog.get("tradeoffs.one").into(), ..link }]);

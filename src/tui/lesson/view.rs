@@ -54,7 +54,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, screen: &LessonScreen) {
 
     // The legend has the row above the keys, unless the screen is so low that the text needs it.
     let text_area = to_rect(cached.layout.words);
-    if let Some(legend) = screen.legend(painter.theme, painter.catalog) {
+    if let Some(legend) = screen.legend(usize::from(area.width) - 2, painter.theme, painter.catalog) {
         let above_keys = Rect { height: area.height - 1, ..area };
         let x = area.right().saturating_sub(width(&legend) as u16 + 1);
         painter.put(above_keys, (x, text_area.bottom()), &legend, painter.theme.dim);

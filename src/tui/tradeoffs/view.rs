@@ -4,12 +4,13 @@ use super::charts::{Charts, design_style, is_free};
 use super::menu::Menu;
 use super::text::{self, Paragraph, Role};
 use super::{Tradeoffs, keys};
-use crate::i18n::text_layout::{cut, width, wrap};
+use crate::i18n::text_layout::{cut, width};
 use crate::tradeoffs::{FaultAction, Figure};
 use crate::tui::action::UiCommand;
 use crate::tui::terminal::KeyCode;
 use crate::tui::theme::Theme;
 use crate::tui::widgets::frame::SIDES;
+use crate::tui::widgets::list::{List, ListItem, inner_width, window_height};
 use crate::tui::widgets::paint::{Painter, TextRows, below};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
@@ -17,28 +18,67 @@ use ratatui::text::Line;
 /// The columns of the figures, and the blanks before them.
 const FIGURE_COLUMNS: u16 = 20;
 const FIGURE_GAP: u16 = 2;
-/// The columns and rows from which the figures are beside the charts.
-const ROOMY_SIZE: (u16, u16) = (70, 22);
+/// The columns and rows of the picture from which the figures are beside the charts.
+const ROOMY_SIZE: (u16, u16) = (68, 15);
 const MAX_TEXT_COLUMNS: u16 = 120;
 /// The room for the key that turns the page, if labels leave it none at the right.
 const PAGE_KEY_COLUMNS: u16 = 15;
-const MENU_COLUMNS: u16 = 46;
+/// The least height of the charts above a menu.
+const MIN_PICTURE_ROWS: u16 = 8;
 
 pub(crate) fn draw(painter: &mut Painter<'_>, terminal: Rect, screen: &Tradeoffs) {
     // The last row is the footer.
     let area = Rect { height: terminal.height - 1, ..terminal }.inner(SIDES);
-    let (roomy_columns, roomy_rows) = ROOMY_SIZE;
-    let is_roomy = terminal.width >= roomy_columns && terminal.height >= roomy_rows;
-
     let text_rows = (area.height / 4).min(9);
     let picture = Rect { y: area.y + 1, height: area.height - 1 - text_rows, ..area };
-    let charts = Charts::new(screen, picture, if is_roomy { FIGURE_GAP + FIGURE_COLUMNS } else { 0 });
-    if is_roomy {
+    let Some(menu) = screen.open_menu(painter.catalog) else {
+        let charts = draw_picture(painter, picture, screen);
+        draw_title(painter, area, screen);
+        return draw_text_and_keys(painter, area, picture, &charts, screen);
+    };
+
+    // A menu takes the place of the text. If it needs more rows, the charts get shorter, or make way.
+    let list = list_of(&menu);
+    let wanted = window_height(list.rows(inner_width(terminal.width))).max(text_rows);
+    let rows_above = area.height.saturating_sub(wanted);
+    if rows_above > MIN_PICTURE_ROWS {
+        let charts = draw_picture(painter, Rect { height: rows_above - 1, ..picture }, screen);
+        draw_title(painter, area, screen);
+        charts.explain_gaps(painter);
+    } else if rows_above > 0 {
+        draw_title(painter, Rect { height: 1, ..area }, screen);
+    }
+
+    painter.click(area, Some(UiCommand::Close));
+    let window = below(Rect { height: area.height, ..terminal }, rows_above);
+    list.draw_window(painter, window, &menu.title, "");
+}
+
+fn is_roomy(picture: Rect) -> bool {
+    let (columns, rows) = ROOMY_SIZE;
+    picture.width >= columns && picture.height >= rows
+}
+
+/// Draws the charts, and their figures if there is room.
+fn draw_picture<'a>(painter: &mut Painter<'_>, picture: Rect, screen: &'a Tradeoffs) -> Charts<'a> {
+    let charts =
+        Charts::new(screen, picture, if is_roomy(picture) { FIGURE_GAP + FIGURE_COLUMNS } else { 0 });
+    if is_roomy(picture) {
         draw_figures(painter, picture, &charts, screen);
     }
     charts.draw(painter);
-    draw_title(painter, area, screen);
+    charts
+}
 
+/// Draws the text below the charts, and names keys wherever those leave room.
+fn draw_text_and_keys(
+    painter: &mut Painter<'_>,
+    area: Rect,
+    picture: Rect,
+    charts: &Charts<'_>,
+    screen: &Tradeoffs,
+) {
+    let is_roomy = is_roomy(picture);
     let text_area = below(area, (charts.axis_y() + 1).min(picture.bottom()) - area.y);
     let has_pages = draw_text(painter, text_area, screen, is_roomy);
 
@@ -66,11 +106,6 @@ pub(crate) fn draw(painter: &mut Painter<'_>, terminal: Rect, screen: &Tradeoffs
         }
     }
     charts.explain_gaps(painter);
-
-    if let Some(menu) = screen.open_menu(painter.catalog) {
-        painter.click(area, Some(UiCommand::Close));
-        draw_menu(painter, area, &menu);
-    }
 }
 
 /// Draws the question, and what the clients do beside it or else below it.
@@ -126,7 +161,7 @@ fn draw_figures(painter: &mut Painter<'_>, area: Rect, charts: &Charts<'_>, scre
 /// Names a key at the right end of a row, if it does something and there is room. Returns whether it did.
 fn draw_key(painter: &mut Painter<'_>, area: Rect, y: u16, key: char, screen: &Tradeoffs) -> bool {
     let binding = keys::binding(screen, KeyCode::Char(key), painter.catalog);
-    let Some((label, command)) = binding.filter(|_| screen.menu.is_none()) else { return false };
+    let Some((label, command)) = binding else { return false };
     let name = if key == ' ' { String::from("space") } else { key.to_string() };
     let text = format!("{name} {}", painter.catalog.format(&label));
 
@@ -178,44 +213,12 @@ fn lines(paragraphs: &[Paragraph], columns: u16, theme: Theme) -> Vec<Line<'stat
     rows.into_lines()
 }
 
-/// Draws a menu above the footer, with the note of its selected entry.
-fn draw_menu(painter: &mut Painter<'_>, area: Rect, menu: &Menu) {
-    /// What the frame takes from a window.
-    const FRAME_COLUMNS: u16 = 4;
-    const FRAME_ROWS: u16 = 2;
-    const MAX_ENTRIES: usize = 11;
-
-    let theme = painter.theme;
-    let columns = MENU_COLUMNS.min(area.width);
-    let notes = menu.entries.iter().filter(|entry| !entry.note.is_empty());
-    let note_rows =
-        notes.map(|entry| wrap(&entry.note, (columns - FRAME_COLUMNS).into()).len()).max().unwrap_or(0);
-    let entry_rows = menu.entries.len().min(MAX_ENTRIES) as u16;
-    let rows = (entry_rows + note_rows as u16 + FRAME_ROWS).min(area.height);
-
-    let window = Rect::new(area.x, area.bottom() - rows, columns, rows);
-    painter.clear(Rect { width: area.width, ..window }, theme.background);
-    let inner = painter.window(window, &menu.title);
-    painter.click(window, None);
-
-    let list = Rect { height: entry_rows.min(inner.height), ..inner };
-    let first = painter.scroll_list(&vec![1; menu.entries.len()], menu.selected, list.height.into()).start;
-    for ((index, entry), row) in menu.entries.iter().enumerate().skip(first).zip(list.rows()) {
-        let is_selected = index == menu.selected;
-        let (mark, style) =
-            if is_selected { (theme.glyphs.selected, theme.highlight) } else { (" ", theme.text) };
-        if is_selected {
-            painter.clear(row, style);
-        }
-        painter.put(row, row.as_position(), &format!("{mark} {}", entry.label), style);
-        painter.put(
-            row,
-            (row.right().saturating_sub(width(&entry.aside) as u16), row.y),
-            &entry.aside,
-            style,
-        );
-        painter.click(row, Some(UiCommand::Choose(index)));
+/// The entries of a menu, with the note of the selected one.
+fn list_of(menu: &Menu) -> List {
+    let mut items = Vec::new();
+    for (index, entry) in menu.entries.iter().enumerate() {
+        let item = ListItem::new(entry.label.clone(), Some(UiCommand::Choose(index)));
+        items.push(ListItem { detail: entry.aside.clone(), description: entry.note.clone(), ..item });
     }
-    painter.scroll_marks(list, first > 0, first + usize::from(list.height) < menu.entries.len());
-    painter.paragraph(below(inner, list.height), &menu.entries[menu.selected].note, theme.dim);
+    List { items, selected: Some(menu.selected), is_filtered: false }
 }

@@ -135,6 +135,7 @@ pub(crate) fn draw_network(
                 has_notes: !state.focus.hides(Part::Links),
                 message_fields: &state.focus.message_fields,
                 follows_newest: true,
+                is_animated: scene.is_animated,
                 story: state.notes.story.as_ref().map(|state| &*state.story),
                 card_rows: layout.card().rows,
                 ..LaneScene::new(&map_scene)

@@ -5,8 +5,10 @@
 //! │ contents                │      contents
 //! ╰─────────────── d drop ──╯
 //! ```
-//! On a small screen, where a frame would cost contents, a pane has only the rule with its title.
+//! On a small screen, where a frame would cost contents, a pane has only the rule with its title. A *window*, such as a
+//! menu, has its frame on every screen.
 
+use super::list::WINDOW_FRAME;
 use super::paint::{Painter, below};
 
 use crate::i18n::text_layout::{cut, width};
@@ -48,27 +50,42 @@ impl Painter<'_> {
         inside(area, self.buffer.area)
     }
 
-    /// Draws a pane over whatever was there. Returns the room for text, which has a free column on each side.
+    /// Draws a pane over whatever was there, in the accent color. Returns the room for text, which has a free column on
+    /// each side.
     pub fn titled(&mut self, area: Rect, title: &str) -> Rect {
-        self.clear(area, self.theme.background);
-        self.focused_pane(area, title)
-    }
-
-    /// Like [`Painter::titled`], on the background of a window.
-    pub fn window(&mut self, area: Rect, title: &str) -> Rect {
-        self.clear(area, self.theme.raised);
-        self.focused_pane(area, title)
-    }
-
-    /// Draws a frame and a title in the accent color. Returns the room for text.
-    fn focused_pane(&mut self, area: Rect, title: &str) -> Rect {
         let screen = self.buffer.area;
         let line_style = self.theme.accent.not_bold();
+        self.clear(area, self.theme.background);
         self.frame(area, line_style);
         self.rule(title_row(area, screen), title, line_style);
 
         let inner = inside(area, screen);
         if has_frames(screen) { inner.inner(SIDES) } else { inner }
+    }
+
+    /// Draws a window with its title, and swallows the clicks on it. Returns the room for text.
+    pub fn window(&mut self, area: Rect, title: &str) -> Rect {
+        let line_style = self.theme.accent.not_bold();
+        self.clear(area, self.theme.raised);
+        self.click(area, None);
+        self.window_frame(area, line_style);
+
+        let title_row = Rect { height: 1, ..area }.inner(SIDES);
+        let title = cut(title, title_row.width.saturating_sub(2).into(), self.theme.glyphs.more);
+        self.put(title_row, title_row.as_position(), &format!(" {title} "), self.theme.strong.not_dim());
+        area.inner(WINDOW_FRAME)
+    }
+
+    /// Writes a remark into the lower edge of a window, and at its right the keys, if they fit. Either may be empty.
+    pub(crate) fn window_edge(&mut self, window: Rect, remark: &str, keys: &str) {
+        let mut row = Rect { y: window.bottom() - 1, height: 1, ..window }.inner(SIDES);
+        if !remark.is_empty() {
+            let end = self.write(row.as_position(), &format!(" {remark} "), row.width, self.theme.strong);
+            row = Rect { x: end, width: row.right() - end, ..row };
+        }
+        if !keys.is_empty() && self.note_width(keys) < row.width {
+            self.note(row, keys);
+        }
     }
 
     /// Draws the frame of a pane, if the screen has frames, with a gap before its title.
@@ -79,8 +96,16 @@ impl Painter<'_> {
         }
     }
 
+    /// Draws the full frame of a window, on a screen of any size. Only such a window may cover a part of a text.
+    pub(crate) fn window_frame(&mut self, area: Rect, style: Style) {
+        if let Some(ledger) = &mut self.ledger {
+            ledger.add_window(area);
+        }
+        self.outline(area, self.theme.glyphs.border, style);
+    }
+
     /// Draws the edges of an area. Unlike ratatui's `Block`, it does not visit the cells inside.
-    pub(super) fn outline(&mut self, area: Rect, border: border::Set<'_>, style: Style) {
+    pub(crate) fn outline(&mut self, area: Rect, border: border::Set<'_>, style: Style) {
         let area = area.intersection(self.buffer.area);
         if area.is_empty() {
             return;

@@ -21,6 +21,8 @@ pub struct HitMap {
     pub panes: Vec<ShownPane>,
     /// The cards of the lab's nodes.
     pub cards: Vec<(NodeId, Area)>,
+    /// The row for the clients above those cards, if they have one.
+    pub(crate) client_row: Option<Area>,
     /// Whether the keys for the messages in flight stand beside them.
     pub(crate) has_message_keys: bool,
     /// The symbols at the ends of the arrows that had room in a lesson's picture.

@@ -13,6 +13,7 @@
 //!
 //! As in a sequence diagram, each node has a vertical line, its *lane*, and time runs downward. The cards are those of
 //! the [ring](crate::tui::widgets::map). [`rows`] divides the height, and [`past`] and [`pending`] fill the two parts.
+//! [`folding`] saves rows among too many messages in flight.
 //! [`arrows`] draws the messages of a row, [`labels`] words them, and [`texts`] finds room for the words. [`notes`]
 //! names the faults of the network below the lanes.
 
@@ -37,6 +38,7 @@ use std::sync::Arc;
 
 mod arrows;
 pub(crate) mod figure;
+mod folding;
 mod labels;
 mod notes;
 mod past;
@@ -63,11 +65,15 @@ pub struct LaneScene<'a> {
     pub has_results: bool,
     /// Whether pending events move together to leave room for the past of the current round.
     pub prefers_trail: bool,
+    /// Whether something has taken rows from the picture. The trail then keeps every row that it has room for.
+    pub(crate) is_shortened: bool,
     /// Set if the picture is about the whole run, and not about what comes next.
     pub retrospect: Option<Retrospect>,
     pub next: Option<NextEvent>,
     /// Whether rows without a selection scroll to the latest activity. Otherwise they stay at the top.
     pub follows_newest: bool,
+    /// Whether the picture is a frame of an animation.
+    pub(crate) is_animated: bool,
     /// The share of messages that the network loses, in percent.
     pub loss: u8,
     /// The whole state, for details that a lesson leaves out, such as the delay of a link.
@@ -103,9 +109,11 @@ impl<'a> LaneScene<'a> {
             recent_after: 0,
             has_results: false,
             prefers_trail: false,
+            is_shortened: false,
             retrospect: None,
             next: None,
             follows_newest: false,
+            is_animated: false,
             loss: 0,
             facts: None,
             has_numbers: false,
@@ -194,15 +202,16 @@ impl<'a> Lanes<'a, '_> {
         let scene = self.scene;
         let mut rest = self.area;
         let head = cut_top(&mut rest, scene.top_margin + scene.card_rows);
-        if let Some(cell) = self.result_cell(Rect { y: head.bottom() - 1, ..head }) {
-            self.write(cell.x, cell, self.painter.catalog.get("trail.result"), self.painter.theme.strong);
-        }
-        if scene.retrospect.is_some() {
+        if scene.retrospect.is_some() && !rest.is_empty() {
+            self.draw_result_heading(head);
             self.draw_retrospect(rest);
             return Drawn::default();
         }
 
         let plan = Plan::of(scene, rest.height.into());
+        if !plan.trail.is_empty() || (scene.trail.is_empty() && !rest.is_empty()) {
+            self.draw_result_heading(head);
+        }
         for (index, row) in plan.trail.iter().enumerate() {
             if plan.is_spaced && index > 0 && rows::is_between_round_trips(&plan.trail[index - 1], row) {
                 self.draw_lanes(cut_top(&mut rest, 1), plan.trail[index - 1].down);
@@ -211,11 +220,11 @@ impl<'a> Lanes<'a, '_> {
         }
 
         self.set_groups(scene.map.diagram.groups());
-        self.draw_cards();
         // Above rows from before the partition, its wall would seem to have been there first.
         if scene.has_wall_between_cards || plan.trail.first().is_none_or(|row| row.groups.len() > 1) {
             self.draw_walls(head);
         }
+        self.draw_cards();
 
         let present_rows = usize::from(rest.height) - plan.notes.len() - plan.bottom_margin;
         let mut present = cut_top(&mut rest, present_rows as u16);
@@ -232,11 +241,19 @@ impl<'a> Lanes<'a, '_> {
 
         let window = plan.window(present.height.into(), scene.follows_newest);
         self.draw_notes(cut_top(&mut rest, plan.notes.len() as u16), &plan.notes, &window);
-        let drawn = self.draw_pending(present, &window, plan.notes.is_empty());
+        // In an animation, the count would take the place of the only arrow for a moment.
+        let counts_in_row = plan.notes.is_empty() && !scene.is_animated;
+        let drawn = self.draw_pending(present, &window, counts_in_row);
         if let Some(line) = divider {
             self.label_divider(line, &window);
         }
         drawn
+    }
+
+    fn draw_result_heading(&mut self, cards: Rect) {
+        if let Some(cell) = self.result_cell(Rect { y: cards.bottom() - 1, ..cards }) {
+            self.write(cell.x, cell, self.painter.catalog.get("trail.result"), self.painter.theme.strong);
+        }
     }
 
     fn draw_cards(&mut self) {
@@ -332,6 +349,7 @@ impl<'a> Lanes<'a, '_> {
     }
 
     /// Writes a text over the lanes, as far as the line reaches. Returns the column after it.
+    #[track_caller]
     fn write(&mut self, x: u16, line: Rect, text: &str, style: Style) -> u16 {
         self.painter.write((x, line.y), text, line.right().saturating_sub(x), cards::over_edge(style))
     }

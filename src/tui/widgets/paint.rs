@@ -4,6 +4,7 @@
 //! area does. The *catalog* holds the texts of the current language.
 
 use super::hit_map::HitMap;
+use super::torn::Ledger;
 use crate::diagram::areas::Area;
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{cut, width, wrap, wrap_looks};
@@ -24,30 +25,69 @@ pub struct Painter<'a> {
     pub theme: Theme,
     pub catalog: &'static MessageCatalog,
     pub hit_map: HitMap,
+    /// The cell after the last text.
+    pen: Position,
+    /// What has been written, if a test has asked for the [guard](super::torn).
+    pub(super) ledger: Option<Ledger>,
 }
 
 impl<'a> Painter<'a> {
     /// Starts a frame with an empty hit map.
     pub(crate) fn new(buffer: &'a mut Buffer, theme: Theme, catalog: &'static MessageCatalog) -> Self {
-        Painter { buffer, theme, catalog, hit_map: HitMap::default() }
+        Painter {
+            buffer,
+            theme,
+            catalog,
+            hit_map: HitMap::default(),
+            pen: Position::ORIGIN,
+            ledger: Ledger::if_wanted(),
+        }
+    }
+
+    /// Fails a test if the finished frame has a [torn](super::torn) text. Does nothing for a user.
+    pub(crate) fn check_frame(&self) {
+        if let Some(ledger) = &self.ledger {
+            ledger.assert_whole(self.buffer, self.theme.glyphs.more);
+        }
     }
 
     /// Writes a text within an area, with its arrows spelled out in ASCII mode. Returns the column after it.
+    #[track_caller]
     pub fn put(&mut self, area: Rect, at: impl Into<Position>, text: &str, style: Style) -> u16 {
         let at = at.into();
-        if at.y < area.y || at.y >= area.bottom() || at.x >= area.right() {
+        if at.y < area.y || at.y >= area.bottom() {
             return at.x;
         }
-        self.write(at, &self.theme.spell_arrows(text), area.right() - at.x, style)
+        self.write(at, &self.theme.spell_arrows(text), area.right().saturating_sub(at.x), style)
     }
 
-    /// Writes a text into at most `columns`. Returns the column after it.
+    /// Writes a text into at most `columns`, with an ellipsis if that cuts a word off. Returns the column after it.
+    #[track_caller]
     pub fn write(&mut self, at: impl Into<Position>, text: &str, columns: u16, style: Style) -> u16 {
-        let Position { x, y } = at.into();
-        let columns = columns.min(self.buffer.area.right().saturating_sub(x));
+        let at = at.into();
+        let columns = columns.min(self.buffer.area.right().saturating_sub(at.x));
         let text = self.theme.ascii_fallback(text);
 
-        if columns == 0 || !text.chars().all(is_one_cell) {
+        let end = self.set_cells(at, &text, columns, style);
+        // A text without any room is simply hidden, unless it continues the last one.
+        let is_begun = columns > 0 || (at == self.pen && at.x > 0);
+        if is_begun && end + 1 >= at.x + columns && loses_letters(&text, columns) {
+            self.set_ellipsis(Position { x: at.x + columns - 1, ..at });
+        }
+
+        self.pen = Position { x: end, ..at };
+        if let Some(ledger) = &mut self.ledger {
+            ledger.add_text(Rect::new(at.x, at.y, end - at.x, 1), &text);
+        }
+        end
+    }
+
+    /// Puts as much of a text into the cells as fits. Returns the column after it.
+    fn set_cells(&mut self, Position { x, y }: Position, text: &str, columns: u16, style: Style) -> u16 {
+        if columns == 0 {
+            return x;
+        }
+        if !text.chars().all(is_one_cell) {
             let (end, _) = self.buffer.set_stringn(x, y, text, columns.into(), style);
             return end;
         }
@@ -63,7 +103,23 @@ impl<'a> Painter<'a> {
         end
     }
 
+    fn set_ellipsis(&mut self, at: Position) {
+        self.remove_wide_character_before(at);
+        if let Some(cell) = self.buffer.cell_mut(at) {
+            cell.set_symbol(self.theme.glyphs.more);
+        }
+    }
+
+    /// Removes a wide character that reaches into a cell from the left, as it would hide what is written there.
+    fn remove_wide_character_before(&mut self, at: Position) {
+        let before = at.x.checked_sub(1).and_then(|x| self.buffer.cell_mut((x, at.y)));
+        if let Some(cell) = before.filter(|cell| cell.cell_width() > 1) {
+            cell.set_symbol(" ");
+        }
+    }
+
     /// Writes one line into each row of an area, as far as they fit.
+    #[track_caller]
     pub fn lines<'b>(&mut self, area: Rect, lines: impl IntoIterator<Item = &'b Line<'b>>) {
         for (line, row) in lines.into_iter().zip(area.rows()) {
             let mut column = row.x;
@@ -83,9 +139,13 @@ impl<'a> Painter<'a> {
         cut(&Wording::Short.format(text, self.catalog), columns, self.theme.glyphs.more)
     }
 
-    /// Writes a text with line breaks.
+    /// Writes a text with line breaks. If its rows are too few, the last one ends with an ellipsis.
+    #[track_caller]
     pub fn paragraph(&mut self, area: Rect, text: &str, style: Style) {
-        self.lines(area, &wrapped_lines(text, area.width.into(), style));
+        let lines = shortened(text, area.width.into(), area.height.max(1).into(), self.theme.glyphs.more);
+        for (line, row) in lines.iter().zip(area.rows()) {
+            self.write(row.as_position(), line, row.width, style);
+        }
     }
 
     /// Records the command for a click in an area. `None` swallows the click.
@@ -124,8 +184,7 @@ impl<'a> Painter<'a> {
         first..(first + count).min(heights.len())
     }
 
-    /// Clears an area. A wide character that reaches into it at the left is removed, too, as it would hide the first
-    /// column.
+    /// Clears an area.
     pub fn clear(&mut self, area: Rect, style: Style) {
         if area.width == 0 {
             return;
@@ -134,11 +193,7 @@ impl<'a> Painter<'a> {
         empty.set_style(style);
 
         for y in area.top()..area.bottom() {
-            if let Some(x) = area.x.checked_sub(1)
-                && self.buffer[(x, y)].cell_width() > 1
-            {
-                self.buffer[(x, y)].set_symbol(" ");
-            }
+            self.remove_wide_character_before(Position { x: area.x, y });
             let first = self.buffer.index_of(area.x, y);
             self.buffer.content[first..][..area.width.into()].fill(empty.clone());
         }
@@ -154,6 +209,11 @@ impl<'a> Painter<'a> {
     pub(crate) fn has_text_below(&self) -> bool {
         self.hit_map.has_more_text()
     }
+}
+
+/// Whether a letter or a digit of a text lies beyond its first columns.
+fn loses_letters(text: &str, columns: u16) -> bool {
+    width(text.trim_end_matches(|ch: char| !ch.is_alphanumeric())) > columns.into()
 }
 
 /// How many items of these heights fit into `room` rows, from the first.

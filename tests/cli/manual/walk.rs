@@ -121,6 +121,7 @@ fn wait(state: &mut State) {
 }
 
 pub fn draw(state: &mut State) -> Buffer {
+    synod::tui::widgets::torn::forbid_torn_text();
     state.notice = None;
     let mut screen = Buffer::empty(SCREEN);
     view::render(state, &mut screen);

@@ -18,6 +18,7 @@ use synod::tui::app::{Flow, State, update, view};
 use synod::tui::lab::keys::ROWS;
 use synod::tui::lab::{self, Lab};
 use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::widgets::torn::forbid_torn_text;
 
 pub const NARROW: (u16, u16) = (80, 24);
 pub const WIDE: (u16, u16) = (120, 36);
@@ -83,8 +84,9 @@ impl App {
     }
 }
 
-/// Draws a frame and stores what was drawn where.
+/// Draws a frame and stores what was drawn where. A torn text fails the test.
 pub fn render(state: &mut State) -> Buffer {
+    forbid_torn_text();
     synod::i18n::require_arguments();
     let mut buffer = Buffer::empty(Rect::new(0, 0, state.size.0, state.size.1));
     view::render(state, &mut buffer);
@@ -93,6 +95,7 @@ pub fn render(state: &mut State) -> Buffer {
 
 /// The state with which every screen test starts. Searches and long commands then advance only with `update::tick`.
 pub fn new_state(language: Language, settings: Settings) -> State {
+    forbid_torn_text();
     synod::tui::make_deterministic();
     State::new(theme(), language, settings)
 }

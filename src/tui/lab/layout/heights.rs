@@ -29,6 +29,8 @@ pub(in crate::tui::lab) struct Needs {
     /// Whether the table may need its spare row, as for a lost write.
     pub has_observations: bool,
     pub table: TableRows,
+    /// The same while no pane is open.
+    pub resting_table: TableRows,
     /// The same if the table also has the facts of the cards' bodies.
     pub table_with_facts: TableRows,
     pub violation: u16,
@@ -106,13 +108,31 @@ impl Heights {
         {
             return rows;
         }
+
+        // Whatever is open, the cards stay in the row that they have without it.
+        let resting_needs = Needs { table: needs.resting_table, ..*needs };
+        let resting = Heights::with_lanes(screen, columns, &resting_needs, &Panes::default(), None);
+        let below_tracker = resting.tracker.saturating_sub(1) + resting.gap;
+        let mut rows = Heights::with_lanes(screen, columns, needs, panes, Some(below_tracker));
+        rows.lanes.is_shortened = rows.cluster < resting.cluster;
+        rows
+    }
+
+    /// `below_tracker` is the number of rows between the first tracker and the picture, if that is already decided.
+    fn with_lanes(
+        screen: Rect,
+        columns: u16,
+        needs: &Needs,
+        panes: &Panes,
+        below_tracker: Option<u16>,
+    ) -> Heights {
         if bodies_fit(columns, needs.nodes) {
-            let rows = Heights::with_cards(LAB_CARD_ROWS, needs.table, screen, needs, panes);
+            let rows = Heights::with_cards(LAB_CARD_ROWS, needs.table, screen, needs, panes, below_tracker);
             if rows.lanes.cards == LAB_CARD_ROWS {
                 return rows;
             }
         }
-        Heights::with_cards(1, needs.table_with_facts, screen, needs, panes)
+        Heights::with_cards(1, needs.table_with_facts, screen, needs, panes, below_tracker)
     }
 
     /// A story has no tracker, and its trail comes before the bands and the hint.
@@ -145,7 +165,7 @@ impl Heights {
         trail += free.take(1);
         rows.hint = free.take(1);
         rows.cluster += clients + cards + trail + free.remaining;
-        Heights { lanes: LaneRows { clients, cards, margin: 0 }, ..rows }
+        Heights { lanes: LaneRows { clients, cards, ..LaneRows::default() }, ..rows }
     }
 
     /// A ring takes the table's rows if it must. `None` if even those are too few.
@@ -154,14 +174,21 @@ impl Heights {
         let frame = if has_frames(screen) { FRAME_ROWS } else { 0 };
         let mut choices = [needs.table, TableRows::NONE]
             .into_iter()
-            .map(|table| Heights::with_cards(LAB_CARD_ROWS, table, screen, &needs, panes));
+            .map(|table| Heights::with_cards(LAB_CARD_ROWS, table, screen, &needs, panes, None));
         choices.find(|rows| {
             let area = Area { columns, rows: rows.cluster - frame, ..Area::default() };
             lab_seats(area, needs.nodes, USUAL_CAPTION).is_some()
         })
     }
 
-    fn with_cards(card_rows: u16, table: TableRows, screen: Rect, needs: &Needs, panes: &Panes) -> Heights {
+    fn with_cards(
+        card_rows: u16,
+        table: TableRows,
+        screen: Rect,
+        needs: &Needs,
+        panes: &Panes,
+        below_tracker: Option<u16>,
+    ) -> Heights {
         let (mut rows, mut free) = Heights::least(screen, table, needs, panes);
         let frame = rows.cluster.saturating_sub(2);
         let has_bare_table = rows.table > 0 && !has_frames(screen);
@@ -173,13 +200,17 @@ impl Heights {
         rows.hint = free.take(1);
         messages += free.take(MIN_LANE_ROWS - messages);
         let cards = 1 + free.take_all_or_none(card_rows - 1);
+        // A row that holds the cards in place comes from the timeline rather than from the messages.
+        let below_tracker = below_tracker.map(|rows| free.take(rows));
+        let lacking = needs.lanes.saturating_sub(messages).min(below_tracker.unwrap_or(0));
+        messages += free.take(if panes.has_timeline() { lacking } else { 0 });
         rows.explanation += free.take(u16::from(needs.has_long_explanation || screen.height >= TALL_SCREEN));
         rows.lengthen_timeline(&mut free, screen, panes);
         rows.table += free.take_keeping(table.wanted - table.least, AMPLE_LANE_ROWS);
         messages += free.take(needs.lanes.max(USUAL_LANE_ROWS) - messages);
 
         // A second tracker takes the blank row above the clients. The other blank row is above the words.
-        let below_tracker = free.take(1);
+        let below_tracker = below_tracker.unwrap_or_else(|| free.take(1));
         let above_words = free.take(u16::from(has_bare_table && !needs.has_observations));
         rows.table += above_words;
         if needs.trackers > 1 {
@@ -203,7 +234,10 @@ impl Heights {
         }
 
         rows.cluster = frame + clients + cards + messages;
-        Heights { lanes: LaneRows { clients, cards, margin: u16::from(frame == 0) }, ..rows }
+        Heights {
+            lanes: LaneRows { clients, cards, margin: u16::from(frame == 0), is_shortened: false },
+            ..rows
+        }
     }
 
     /// Gives an open timeline its further branches and its legend.

@@ -9,9 +9,8 @@
 //!
 //! The form shows the `given` command that it produces, so that users learn it.
 
-use super::{Place, window};
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::{cut, pad};
+use crate::i18n::text_layout::{cut, pad, wrap};
 use crate::model::text::{join, number};
 use crate::model::{Facts, MAX_NODES, NodeId};
 use crate::session::Session;
@@ -21,7 +20,7 @@ use crate::tui::lab::Lab;
 use crate::tui::list::step_wrapping;
 use crate::tui::terminal::{KeyCode, KeyEvent};
 use crate::tui::widgets::input::TextInput;
-use crate::tui::widgets::paint::{Painter, below};
+use crate::tui::widgets::paint::{Painter, below, cut_top};
 use crate::tui::widgets::touch::{Item, Look, Panel};
 use ratatui::layout::Rect;
 use std::ops::Range;
@@ -81,8 +80,8 @@ const TERM: usize = 1;
 const VOTE: usize = 2;
 const ENTRIES: usize = 3;
 
-/// The rows of the window besides those of the nodes: the headings, the buttons, the explanation and the command.
-const OTHER_ROWS: u16 = 9;
+/// The rows of the headings, the buttons between two blank rows, and the command.
+const OTHER_ROWS: usize = 5;
 
 /// The state of the form. `row` and `column` are those of the selected cell.
 #[derive(Debug)]
@@ -334,11 +333,16 @@ impl LogForm {
         Item { selected, note, ..Item::choice(format!("cell-{row}-{column}"), &text, commands) }
     }
 
-    pub fn draw(&self, painter: &mut Painter<'_>, place: Place) {
+    /// The rows that the form wants inside a frame with this many columns.
+    pub(super) fn rows(&self, columns: u16, catalog: &MessageCatalog) -> usize {
+        self.nodes.len() + OTHER_ROWS + wrap(catalog.get("menu.form-about"), columns.into()).len()
+    }
+
+    pub fn draw(&self, painter: &mut Painter<'_>, window: Rect) {
         let theme = painter.theme;
         let catalog = painter.catalog;
         let node_rows = self.nodes.len() as u16;
-        let area = window(painter, place, catalog.get("menu.form"), node_rows + OTHER_ROWS);
+        let area = painter.window(window, catalog.get("menu.form"));
 
         for column in COLUMNS {
             painter.put(area, (area.x + column.offset, area.y), catalog.get(column.heading), theme.dim);
@@ -349,11 +353,12 @@ impl LogForm {
 
         let rest = below(area, node_rows + 2);
         draw_buttons(painter, rest);
-        painter.paragraph(below(rest, 2), catalog.get("menu.form-about"), theme.dim);
 
-        let script = self.given_command();
-        let script = cut(&script, area.width.into(), theme.glyphs.more);
-        painter.put(rest, (rest.x, rest.bottom().saturating_sub(1)), &script, theme.accent);
+        let mut words = below(rest, 2);
+        let about_rows = words.height.saturating_sub(1);
+        painter.paragraph(cut_top(&mut words, about_rows), catalog.get("menu.form-about"), theme.dim);
+        let script = cut(&self.given_command(), area.width.into(), theme.glyphs.more);
+        painter.put(words, words.as_position(), &script, theme.accent);
     }
 
     /// Draws the name and the cells of one node.

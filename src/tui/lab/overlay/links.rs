@@ -8,7 +8,6 @@
 //!      n3      →   →   ·
 //! ```
 
-use super::{Place, window};
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{pad, width};
 use crate::model::event::{Ends, Link};
@@ -33,7 +32,12 @@ const CELL_WIDTH: u16 = 5;
 /// The width of a sender's name, with the blank after it.
 const NAME_WIDTH: u16 = 3;
 /// Rows below the matrix that describe the selected link.
-const DESCRIPTION_ROWS: u16 = 3;
+const DESCRIPTION_ROWS: usize = 3;
+
+/// The rows that the matrix wants inside its frame.
+pub(super) fn rows(lab: &Lab) -> usize {
+    1 + lab.facts.nodes.len() + DESCRIPTION_ROWS
+}
 
 /// The state of the link matrix. Nodes are zero-based indexes.
 #[derive(Debug)]
@@ -193,16 +197,15 @@ impl Links {
         panel
     }
 
-    pub fn draw(&self, painter: &mut Painter<'_>, lab: &Lab, place: Place) -> Rect {
+    pub fn draw(&self, painter: &mut Painter<'_>, window: Rect, lab: &Lab) {
         let catalog = painter.catalog;
         let nodes = lab.facts.nodes.len() as u16;
-        let area = window(painter, place, catalog.get("links.title"), nodes + 1 + DESCRIPTION_ROWS);
+        let area = painter.window(window, catalog.get("links.title"));
         match &self.groups {
             Some(groups) => draw_groups(painter, area, &lab.facts, groups),
             None => self.draw_matrix(painter, area, lab),
         }
         painter.paragraph(below(area, nodes + 2), &self.describe_link(lab, catalog), painter.theme.text);
-        area
     }
 
     /// A row for each sender and a column for each receiver: the state of the link, and how many messages are on it.

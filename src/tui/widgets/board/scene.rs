@@ -21,6 +21,8 @@ pub(crate) struct Scene<'a> {
     pub message: Option<u64>,
     /// The order of the messages in flight. If it is empty, they are in the order sent.
     pub order: Vec<MessageId>,
+    /// Whether it is a frame of an animation that has not ended.
+    pub is_animated: bool,
 }
 
 impl<'a> Scene<'a> {
@@ -33,6 +35,7 @@ impl<'a> Scene<'a> {
             node: None,
             message: None,
             order: Vec::new(),
+            is_animated: false,
         }
     }
 
@@ -42,6 +45,7 @@ impl<'a> Scene<'a> {
         Scene {
             flying: frame.flying,
             past_messages: animation.moves_until(time_ms),
+            is_animated: time_ms < animation.ends(),
             ..Scene::of_diagram(frame.picture)
         }
     }

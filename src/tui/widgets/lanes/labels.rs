@@ -46,7 +46,7 @@ impl Lanes<'_, '_> {
         let mut forms =
             if is_explained { self.explained_forms(message) } else { self.usual_forms(message, qualifiers) };
 
-        let ending = self.ending(fan);
+        let ending = self.ending(fan) + &fan.folded.ending();
         for form in &mut forms {
             if message.class().is_rejection {
                 form.text = format!("{} {}", self.character(Symbol::Refused), form.text);
@@ -250,7 +250,7 @@ impl Lanes<'_, '_> {
     fn ending(&self, fan: &Fan<'_>) -> String {
         // Arrows that all end at the wall look like one.
         let ends_at_wall = |arrow: &Arrow<'_>| !arrow.fate.is_past() && self.wall_before(arrow).is_some();
-        if self.scene.prefers_trail && fan.arrows.iter().all(ends_at_wall) {
+        if self.scene.prefers_trail && !self.scene.has_numbers && fan.arrows.iter().all(ends_at_wall) {
             let catalog = self.painter.catalog;
             let receivers: NodeSet = fan.arrows.iter().map(|arrow| arrow.message.to).collect();
             let names = join(receivers.iter(), &catalog.comma());

@@ -182,7 +182,7 @@ pub(super) fn fan_of(row: &TrailRow) -> Fan<'_> {
         is_selected: false,
         rival: row.rival,
     });
-    Fan { arrows: arrows.collect() }
+    Fan::new(arrows.collect())
 }
 
 /// Counts the futile timeouts that are left out before a row, if there are any.

@@ -54,11 +54,11 @@ impl Lanes<'_, '_> {
         end <= line.right() && (x..end).all(|x| self.painter.buffer[(x, line.y)].symbol().starts_with(dash))
     }
 
-    /// Draws the visible rows. Without a note below it, a single row must itself count the hidden messages.
-    pub(super) fn draw_pending(&mut self, area: Rect, window: &Window<'_>, lacks_note: bool) -> Drawn {
+    /// Draws the visible rows. With `counts_in_row`, a single row itself counts the hidden messages.
+    pub(super) fn draw_pending(&mut self, area: Rect, window: &Window<'_>, counts_in_row: bool) -> Drawn {
         let mut drawn = Drawn::default();
         for (row, mut line) in window.rows.iter().zip(area.rows()) {
-            if lacks_note && window.hidden() > 0 {
+            if counts_in_row && window.hidden() > 0 {
                 self.painter.clear(line, self.painter.theme.background);
                 line = self.draw_hidden_count(line, window);
             }

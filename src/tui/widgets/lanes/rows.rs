@@ -4,8 +4,10 @@
 //! messages, and the recent rows of the trail. If that is not enough, the pending events scroll.
 //!
 //! The lab [prefers its trail](LaneScene::prefers_trail): it gives up separate rows before the divider, and before the
-//! last rows of the current round.
+//! last rows of the current round. Where it has eight rows, messages in flight never take the divider or the last three
+//! rows of the trail. They are [folded](super::folding) instead, and then scroll.
 
+use super::folding::{Folded, fold};
 use super::{LaneScene, NextEvent};
 use crate::account::Weight;
 use crate::diagram::contents::ShownMessage;
@@ -24,6 +26,9 @@ const MAX_SEPARATE_ROWS: usize = 8;
 const MAX_ROUND_ROWS: usize = 6;
 /// Those that also come before the bottom margin, unless a note would then touch the logs: a cause, a request and its replies.
 const ESSENTIAL_ROUND_ROWS: usize = 3;
+/// The rows of the lab's trail that messages in flight leave alone, and the height from which they do.
+const RESERVED_TRAIL_ROWS: usize = 3;
+const RESERVING_HEIGHT: usize = 8;
 /// Up to this height, a standing wall matters more than the rows from before it.
 const SHORT_HEIGHT: usize = 12;
 
@@ -73,9 +78,14 @@ pub(super) struct Arrow<'a> {
 /// The like messages of one row. All have the same sender, or all have the same receiver. There is at least one.
 pub(super) struct Fan<'a> {
     pub arrows: Vec<Arrow<'a>>,
+    pub folded: Folded,
 }
 
 impl<'a> Fan<'a> {
+    pub fn new(arrows: Vec<Arrow<'a>>) -> Fan<'a> {
+        Fan { arrows, folded: Folded::default() }
+    }
+
     pub fn first(&self) -> &Arrow<'a> {
         &self.arrows[0]
     }
@@ -118,6 +128,14 @@ impl Row<'_> {
         match self {
             Row::Messages(fan) => &fan.arrows,
             Row::Timer(_) => &[],
+        }
+    }
+
+    /// The number of messages that it stands for.
+    fn message_count(&self) -> usize {
+        match self {
+            Row::Messages(fan) => fan.arrows.len() * (1 + fan.folded.rows),
+            Row::Timer(_) => 0,
         }
     }
 
@@ -181,6 +199,15 @@ impl<'a> LaneScene<'a> {
         self.trail.iter().rev().take_while(|row| !self.has_wall() || row.groups.len() > 1).count()
     }
 
+    /// The most rows of the trail that a picture of this height shows, even if it has room for more.
+    fn worthwhile_rows(&self, height: usize) -> usize {
+        if self.prefers_trail && height <= SHORT_HEIGHT && !self.is_shortened {
+            self.rows_beside_wall().max(self.recent_rows())
+        } else {
+            self.trail.len()
+        }
+    }
+
     /// The notes to show, the most important first.
     fn notes(&self) -> Vec<Note> {
         if !self.has_notes {
@@ -201,6 +228,22 @@ impl<'a> LaneScene<'a> {
             notes.push(Note::Links);
         }
         notes
+    }
+
+    /// The rows of the trail that messages in flight leave alone, together with the divider; `None` if they need not.
+    fn reserved_trail_rows(&self, height: usize) -> Option<usize> {
+        let is_lab = self.has_results && !self.map.messages.is_empty();
+        (is_lab && height >= RESERVING_HEIGHT).then(|| self.worthwhile_rows(height).min(RESERVED_TRAIL_ROWS))
+    }
+
+    /// The pending rows in this density, or else closer together until they fit into `room` rows.
+    fn fitting_rows(&self, density: Density, room: usize) -> Vec<Row<'_>> {
+        let mut rows = self.pending_rows(density);
+        if rows.len() > room && density == Density::Separate {
+            rows = self.pending_rows(Density::Shared);
+        }
+        // A typed command needs the number of each message.
+        if rows.len() > room && !self.has_numbers { fold(rows, self.down()) } else { rows }
     }
 
     /// The rows of the messages in flight and of the timer, in the order of their first events.
@@ -228,7 +271,7 @@ impl<'a> LaneScene<'a> {
             });
             match like_row {
                 Some(fan) => fan.arrows.push(arrow),
-                None => rows.push(Row::Messages(Fan { arrows: vec![arrow] })),
+                None => rows.push(Row::Messages(Fan::new(vec![arrow]))),
             }
         }
         rows.extend(timer.map(Row::Timer));
@@ -290,30 +333,32 @@ impl<'a> Plan<'a> {
         let ample_height = wanted_rows + 1 + events + notes.len() + usize::from(scene.bottom_margin);
         let is_short = scene.prefers_trail && height < ample_height;
         // Earlier rounds do not get the rows that sharing saves.
-        let most_rows = if is_short {
-            round_rows.max(recent_rows)
-        } else if scene.prefers_trail && height <= SHORT_HEIGHT {
-            scene.rows_beside_wall().max(recent_rows)
-        } else {
-            scene.trail.len()
-        };
+        let saves_rows = is_short && !scene.is_shortened;
+        let most_rows = if saves_rows { round_rows.max(recent_rows) } else { scene.worthwhile_rows(height) };
 
+        let density =
+            if is_crowded || (is_short && !scene.has_numbers) { Density::Shared } else { Density::Separate };
+        let reserved = scene.reserved_trail_rows(height);
+        let room = height - reserved.map_or(0, |rows| rows + 1) - notes.len();
         let pending =
-            scene.pending_rows(if is_crowded || is_short { Density::Shared } else { Density::Separate });
-        if notes.is_empty() && pending.len() > height && height > 1 {
+            if reserved.is_some() { scene.fitting_rows(density, room) } else { scene.pending_rows(density) };
+        let pending_rows = pending.len().min(room);
+        if notes.is_empty() && pending.len() > room && room > 1 {
             notes.push(Note::OnlyCount);
         }
 
-        let mut free = height.saturating_sub(notes.len() + pending.len());
+        let mut free = room - pending_rows;
         let mut take = |wanted: usize| {
             let taken = wanted.min(free);
             free -= taken;
             taken
         };
-        let mut trail_rows = take(recent_rows);
+        let least_trail_rows = reserved.unwrap_or(0);
+        let mut trail_rows = least_trail_rows + take(recent_rows.saturating_sub(least_trail_rows));
         let mut bottom_margin = if scene.prefers_trail { 0 } else { take(scene.bottom_margin.into()) };
         let has_both_parts = events > 0 && (scene.has_results || !scene.trail.is_empty());
         let divider = match pending[..] {
+            _ if reserved.is_some() => Divider::OwnRow,
             [Row::Timer(_)] if is_short => Divider::WithTimer,
             // A timer directly below "in flight" would seem to be in flight itself.
             [Row::Timer(_), ..] if is_short => Divider::None,
@@ -324,13 +369,13 @@ impl<'a> Plan<'a> {
             trail_rows += take(wanted_rows.min(ESSENTIAL_ROUND_ROWS).saturating_sub(trail_rows));
         }
         bottom_margin += take(usize::from(scene.bottom_margin) - bottom_margin);
-        trail_rows += take(wanted_rows - trail_rows);
+        trail_rows += take(wanted_rows.saturating_sub(trail_rows));
         let gap = take(matches!(divider, Divider::OwnRow).into());
-        trail_rows += take(most_rows - trail_rows);
+        trail_rows += take(most_rows.saturating_sub(trail_rows));
 
         let mut trail = &scene.trail[scene.trail.len() - trail_rows..];
         // Without their request above them, lost replies only distract from the present round.
-        if is_short && trail_rows > recent_rows && has_lost_replies(&trail[0]) {
+        if saves_rows && trail_rows > recent_rows.max(least_trail_rows) && has_lost_replies(&trail[0]) {
             trail = &trail[1..];
         }
 
@@ -347,7 +392,7 @@ impl<'a> Plan<'a> {
         let end = (selected + 1).max(room).min(rows.len());
         let first = end.saturating_sub(room);
 
-        let count = |rows: &[Row<'_>]| rows.iter().map(|row| row.arrows().len()).sum();
+        let count = |rows: &[Row<'_>]| rows.iter().map(Row::message_count).sum();
         Window {
             rows: &rows[first..end],
             hidden_above: count(&rows[..first]),

@@ -1,7 +1,8 @@
 //! Finds room for the texts in a row of the lanes.
 //!
 //! The ends of the arrows and the walls divide a row into *gaps*. A text stays within one gap, so it covers none of them,
-//! and none of them divides it. A label that fits no gap takes a shorter form, first by giving up its parenthesis.
+//! and none of them divides it. A label stands only in a gap that adjoins its arrow. If it fits none, it takes a shorter
+//! form, first by giving up its parenthesis.
 //! Only the fields that a lesson explains cannot be given up, and may stand in the next gap instead.
 //!
 //! ```text
@@ -64,7 +65,10 @@ pub(super) struct Placed {
 enum Site {
     OnArrow,
     Beside,
+    /// Directly behind the wall at which the arrow ends.
     BeyondWall,
+    /// Behind a wall that the arrow does not reach.
+    Apart,
 }
 
 #[derive(Clone)]
@@ -79,6 +83,10 @@ pub(super) struct Gaps(Vec<Gap>);
 impl Gap {
     fn fits(&self, text: &str, padding: usize) -> bool {
         width(text) + padding <= self.columns.len()
+    }
+
+    fn takes_label(&self, text: &str) -> bool {
+        self.site != Site::Apart && self.fits(text, 0)
     }
 
     fn distance(&self, anchor: u16) -> u16 {
@@ -133,8 +141,8 @@ impl Gaps {
 
         let whole = label.forms.iter().find_map(|form| {
             let index = self
-                .best(anchor, |gap| gap.site != Site::BeyondWall && gap.fits(form, PADDING))
-                .or_else(|| self.best(anchor, |gap| gap.fits(form, 0)))?;
+                .best(anchor, |gap| gap.site <= Site::Beside && gap.fits(form, PADDING))
+                .or_else(|| self.best(anchor, |gap| gap.takes_label(form)))?;
             Some(vec![self.0[index].take(form, anchor, offset)])
         });
         whole.or_else(|| label.explained.iter().find_map(|parts| self.place_in_two_gaps(parts, anchor)))
@@ -142,7 +150,7 @@ impl Gaps {
 
     fn place_in_two_gaps(&mut self, [text, fields]: &[String; 2], anchor: u16) -> Option<Vec<Placed>> {
         let pairs = (1..self.0.len())
-            .filter(|right| self.0[right - 1].fits(text, 0) && self.0[*right].fits(fields, 0));
+            .filter(|right| self.0[right - 1].takes_label(text) && self.0[*right].takes_label(fields));
         let right = pairs.min_by_key(|right| {
             (self.0[right - 1].site.max(self.0[*right].site), self.0[*right].distance(anchor))
         })?;
@@ -199,12 +207,15 @@ impl Lanes<'_, '_> {
         let mut gaps = Vec::new();
         let mut start = self.area.x;
         for limit in limits {
+            let adjoins = |x: &u16| *x == limit || x + 1 == start;
             let site = if is_on_arrow(&start) {
                 Site::OnArrow
-            } else if ends.iter().any(|end| *end == limit || end + 1 == start) {
+            } else if ends.iter().any(adjoins) {
                 Site::Beside
-            } else {
+            } else if points.iter().map(|(x, _)| x).any(adjoins) {
                 Site::BeyondWall
+            } else {
+                Site::Apart
             };
             if start < limit {
                 gaps.push(Gap { columns: start..limit, site });

@@ -29,6 +29,8 @@ use ratatui::symbols::border;
 const NEARLY_OUT: f32 = 0.25;
 /// The share of a timer below which the edge of a filled card fades. A shorter gap would look like a flaw in the card.
 const FADING: f32 = 0.75;
+/// The last row of a filled card.
+const HALF_BLOCK: &str = "▀";
 /// The width of the letter of a partition's group.
 const LETTER_WIDTH: u16 = 3;
 /// The width below which a card has no edges, and shows only its name and the symbol of its role.
@@ -144,6 +146,11 @@ pub fn over_edge(style: Style) -> Style {
     Style::new().not_dim().patch(style)
 }
 
+/// The part of a row before a tag, which may be in another row.
+fn left_of(row: Rect, tag: Rect) -> Rect {
+    if row.intersects(tag) { Rect { width: tag.x - row.x, ..row } } else { row }
+}
+
 /// The first text that fits, or else the last one, cut.
 fn first_fitting(texts: &[String], columns: u16, theme: Theme) -> String {
     let columns = usize::from(columns);
@@ -197,10 +204,14 @@ impl<'a> CardPainter<'a, '_> {
             let indent = u16::from(area.width >= ROOMY_WIDTH && width(text) + 2 < area.width.into());
             self.painter.put(area, (area.x + 1 + indent, y), text, over_edge(*style));
         }
+
+        // The texts in the edges make way for the letter of a side.
+        let tag = letter.map_or(Rect::ZERO, |letter| self.draw_tag(area, &look, letter));
         if let Some((text, style)) = lines.get(inner_rows) {
-            self.draw_in_lower_edge(area, text, *style);
+            let lower_edge = Rect { x: area.x + 1, y: area.bottom() - 1, width: area.width - 2, height: 1 };
+            self.draw_in_lower_edge(left_of(lower_edge, tag), text, *style);
         }
-        self.draw_title_and_tag(area, &node, &look, letter);
+        self.draw_title(area, tag, &node, &look);
     }
 
     /// A framed card that is one column too narrow for its role grows into the gap after it.
@@ -219,41 +230,34 @@ impl<'a> CardPainter<'a, '_> {
         let theme = self.painter.theme;
         let card = node.card;
         let symbol = self.role_symbol(node).unwrap_or("");
-        let name = cut(&card.id.to_string(), usize::from(area.width - 1), "");
+        let name = cut(&card.id.to_string(), usize::from(area.width - 1), theme.glyphs.more);
         let name = if node.is_selected { format!("[{name}]") } else { name };
 
         let indent = area.width.saturating_sub(width(&name) as u16) / 2;
         self.painter.clear(area, theme.raised.patch(look.title));
         // The selected node may need the gap, for its closing bracket or for the symbol after that.
-        let room = area.width - indent + u16::from(node.is_selected);
+        let room = area.width - indent + u16::from(node.is_selected && letter.is_none());
         self.painter.write((area.x + indent, area.y), &(name + symbol), room, look.title);
         if let Some(letter) = letter {
             self.painter.write((area.right(), area.y), &letter.to_string(), 1, theme.bad);
         }
     }
 
-    /// Draws the title, and at the right the letter of the node's side in a partition, if it needs one.
-    fn draw_title_and_tag(&mut self, area: Rect, node: &Node<'_>, look: &Look, letter: Option<char>) {
-        let height = CardHeight::of(area);
-        let is_title_inside = height == CardHeight::Framed && !self.scene.has_captions;
-        let row = Rect { y: area.y + u16::from(is_title_inside), height: 1, ..area };
-        let Some(letter) = letter else { return self.draw_title(row, height, node, look) };
-
-        // A narrow card has no blanks around the letter.
-        let tag = if area.width > 3 * LETTER_WIDTH { format!(" {letter} ") } else { letter.into() };
-        let tag_width = tag.len() as u16;
-        let has_free_edge = node.row.body.len() + 2 <= usize::from(area.height);
-        let y = if area.width < ROOMY_WIDTH && has_free_edge { area.bottom() - 1 } else { area.y };
+    /// Draws the letter of a node's side in a partition, at the right of an edge. Returns its cells.
+    fn draw_tag(&mut self, area: Rect, look: &Look, letter: char) -> Rect {
+        // A narrow card has no blanks around the letter, and needs its upper edge for the title.
+        let text = if area.width > 3 * LETTER_WIDTH { format!(" {letter} ") } else { letter.into() };
+        let columns = text.len() as u16;
+        let y = if area.width < ROOMY_WIDTH { area.bottom() - 1 } else { area.y };
 
         // Only the narrowest card gives up its right edge for the tag.
-        let x = area.right() - tag_width - u16::from(area.width > MIN_EDGED_WIDTH);
-        let title_width = if y == row.y { x + 1 - area.x } else { area.width };
-        self.draw_title(Rect { width: title_width, ..row }, height, node, look);
+        let x = area.right() - columns - u16::from(area.width > MIN_EDGED_WIDTH);
 
         let theme = self.painter.theme;
-        let is_on_fill = look.border.is_none() && (y == row.y || !theme.has_pixels());
+        let is_on_fill = self.painter.buffer[(x, y)].symbol() != HALF_BLOCK && look.border.is_none();
         let style = if is_on_fill { look.title } else { theme.background.patch(theme.bad) };
-        self.painter.write((x, y), &tag, tag_width, over_edge(style));
+        self.painter.write((x, y), &text, columns, over_edge(style));
+        Rect::new(x, y, columns, 1)
     }
 
     /// Collects what the diagram and the table say about a node.
@@ -300,7 +304,7 @@ impl<'a> CardPainter<'a, '_> {
         let share = node.timer.filter(|share| *share < FADING).unwrap_or(1.0).max(0.0);
         let remaining = (share * f32::from(area.width)).ceil() as u16;
         let faded = if node.shape == Shape::Filled { theme.pale(node.hue) } else { theme.colors.raised };
-        let edge = "▀".repeat(area.width.into());
+        let edge = HALF_BLOCK.repeat(area.width.into());
         self.painter.write(last_row.as_position(), &edge, area.width, Style::new().fg(faded));
         self.painter.write(last_row.as_position(), &edge, remaining, Style::new().fg(color));
     }
@@ -327,13 +331,21 @@ impl<'a> CardPainter<'a, '_> {
         self.painter.write((area.x + 1, area.bottom() - 1), &bar, room, style);
     }
 
-    /// Writes the name and the role into a row. Rather than lose the role, a long title covers the corners.
-    fn draw_title(&mut self, row: Rect, height: CardHeight, node: &Node<'_>, look: &Look) {
+    /// Writes the name and the role. Rather than lose the role, a long title covers the corners, but never the `tag`.
+    fn draw_title(&mut self, card: Rect, tag: Rect, node: &Node<'_>, look: &Look) {
+        let height = CardHeight::of(card);
+        let is_inside = height == CardHeight::Framed && !self.scene.has_captions;
+        let whole_row = Rect { y: card.y + u16::from(is_inside), height: 1, ..card };
+        let free = left_of(whole_row, tag);
+        // The first cell of a tag counts as the right corner.
+        let has_tag = free != whole_row;
+        let row = Rect { width: free.width + u16::from(has_tag), ..free };
+
         let titles = self.titles(node, height);
         let between_corners =
             titles[..titles.len() - 1].iter().find(|title| width(title) + 2 <= row.width.into());
         // The brackets of the selected node may need the gap after its card.
-        let room = row.width + u16::from(node.is_selected && height == CardHeight::Framed);
+        let room = free.width + u16::from(node.is_selected && height == CardHeight::Framed && !has_tag);
         let covering = || first_fitting(&titles[1..], room, self.painter.theme);
         let mut title = between_corners.cloned().unwrap_or_else(covering);
 
@@ -341,11 +353,11 @@ impl<'a> CardPainter<'a, '_> {
         if is_airy && width(&title) + 4 <= row.width.into() {
             title = format!(" {title} ");
         }
-        if height == CardHeight::OneRow && width(&title) + 1 == usize::from(row.width) {
+        if height == CardHeight::OneRow && width(&title) + 1 == usize::from(row.width) && !has_tag {
             // One side alone would look like a part of the title.
             title.insert(0, ' ');
         }
-        let x = row.x + u16::from(width(&title) < row.width.into());
+        let x = row.x + u16::from(width(&title) < free.width.into());
         self.painter.write((x, row.y), &title, room, over_edge(look.title));
     }
 
@@ -423,11 +435,12 @@ impl<'a> CardPainter<'a, '_> {
     }
 
     /// Writes a text into the right part of the lower edge. A timer runs down toward the left, so its end stays visible.
-    fn draw_in_lower_edge(&mut self, area: Rect, text: &str, style: Style) {
-        let room = area.width - 2;
-        let text = if width(text) + 2 <= room.into() { format!(" {text} ") } else { text.into() };
-        let x = area.right() - 1 - width(&text) as u16;
-        self.painter.write((x, area.bottom() - 1), &text, room, over_edge(style));
+    fn draw_in_lower_edge(&mut self, edge: Rect, text: &str, style: Style) {
+        let room = usize::from(edge.width);
+        let more = self.painter.theme.glyphs.more;
+        let text = if width(text) + 2 <= room { format!(" {text} ") } else { cut(text, room, more) };
+        let x = edge.right() - width(&text) as u16;
+        self.painter.write((x, edge.y), &text, edge.width, over_edge(style));
     }
 
     /// A segment for each vote that is needed, filled if the node has it. A joint configuration needs two sets.

@@ -41,11 +41,13 @@ pub(super) fn draw(
     let mut margins = Vec::new();
     for (row, line) in rows {
         let end = draw_row(view, painter, *line, row.id, &columns).max(first_free);
-        let last_tile = columns.iter().rfind(|(placed, _)| placed.column.tiles[row.id.index()].is_some());
+        let last_column = columns.last().map(|(placed, _)| placed.column);
+        let with_tile = last_column.filter(|column| column.tiles[row.id.index()].is_some());
         margins.push(Margin {
             node: row.id,
             area: right_of(end + 1, *line),
-            follows: last_tile.map(|(placed, _)| placed.column.position),
+            beyond_grid: right_of(end.max(grid_end) + 1, *line),
+            adjoins: with_tile.map(|column| column.position),
         });
     }
     let (margins, unplaced) = if view.explains_itself {
@@ -53,10 +55,11 @@ pub(super) fn draw(
     } else {
         (margins, grid.observations.iter().collect())
     };
-    let unplaced = observations::draw_beside(painter, grid, unplaced, margins);
 
     let spare_row =
         Rect { y: heading_row.bottom() + rows.len() as u16, height: 1, ..area }.intersection(area);
+    let spare_columns = if spare_row.is_empty() { 0 } else { spare_row.width };
+    let unplaced = observations::draw_beside(painter, grid, unplaced, margins, spare_columns);
     let spare_end = observations::draw_below(painter, spare_row, grid, &unplaced);
     draw_key(
         view,
@@ -151,7 +154,9 @@ fn draw_key(
 
     let key_width = width(&key) as u16;
     if let Some(place) = places.into_iter().find(|place| place.height > 0 && place.width >= key_width) {
-        painter.put(place, (place.right() - key_width, place.y), &key, painter.theme.dim);
+        let x = place.right() - key_width;
+        let with_blanks = Rect { x: x - 1, width: key_width + 2, ..place };
+        observations::put_apart(painter, with_blanks, x, &key, painter.theme.dim);
     }
 }
 
@@ -191,7 +196,7 @@ fn draw_row(
 
         draw_repair_marks(painter, cell, placed, node);
 
-        // A lone mark leaves the rest of its cell to an observation, which then stays near its entry.
+        // A lone mark leaves the rest of its cell to an observation that has no other room.
         let is_filled = tile.is_some() || column.position < log_end;
         end = end.max(if is_filled { cell.right() } else { cell.x + MARK_WIDTH as u16 });
     }

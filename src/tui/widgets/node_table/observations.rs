@@ -1,11 +1,15 @@
 //! Writes each [`Observation`] once: beside the rows of its nodes if there is room, and otherwise below the table.
 //!
 //! What a node knows is on a tile. An observation is colored text outside the tiles, or italic where there is no color.
+//!
+//! A remark must not be read as being about another entry. So it omits the index, slot or ballot only directly after its
+//! own tile in the last visible column. Anywhere else it names that, and stands beyond the last column if it can.
 
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{cut, width, wrap};
 use crate::model::overview::{Grid, Observation, Tone};
-use crate::model::{NodeId, UiText};
+use crate::model::text::join;
+use crate::model::{NodeId, NodeSet, UiText};
 use crate::tui::theme::Theme;
 use crate::tui::widgets::paint::{Painter, Wording};
 use ratatui::layout::Rect;
@@ -24,8 +28,60 @@ const COUNT_WIDTH: usize = 5;
 pub(super) struct Margin {
     pub node: NodeId,
     pub area: Rect,
-    /// The position of the tile to its left.
-    pub follows: Option<u64>,
+    /// The part of that which is under no heading.
+    pub beyond_grid: Rect,
+    /// The position of the last visible column, if the node has a tile there.
+    pub adjoins: Option<u64>,
+}
+
+/// Where a remark stands in a margin.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Site {
+    /// Directly after its own tile, where it needs no name.
+    Adjoining,
+    BeyondGrid,
+    /// Perhaps under the heading of another column.
+    Anywhere,
+}
+
+/// A way to write a remark.
+#[derive(Clone, Copy)]
+pub(super) struct Place {
+    pub wording: Wording,
+    pub site: Site,
+}
+
+/// The ways to write a remark, from the best to the worst. The full wording matters more than the site.
+pub(super) const GOOD_PLACES: [Place; 4] = [
+    Place { wording: Wording::Full, site: Site::Adjoining },
+    Place { wording: Wording::Full, site: Site::BeyondGrid },
+    Place { wording: Wording::Full, site: Site::Anywhere },
+    Place { wording: Wording::Short, site: Site::Adjoining },
+];
+pub(super) const LAST_PLACES: [Place; 2] = [
+    Place { wording: Wording::Short, site: Site::BeyondGrid },
+    Place { wording: Wording::Short, site: Site::Anywhere },
+];
+
+impl Margin {
+    /// The room at a site for a remark about this position. It is empty if the margin has no such site.
+    pub fn room(&self, site: Site, position: Option<u64>) -> Rect {
+        match site {
+            Site::Adjoining if position.is_none() || self.adjoins != position => {
+                Rect { width: 0, ..self.area }
+            }
+            Site::Adjoining | Site::BeyondGrid => self.beyond_grid,
+            Site::Anywhere => self.area,
+        }
+    }
+}
+
+/// An observation that has found room.
+struct Placed {
+    block: Rect,
+    lines: Vec<String>,
+    /// Whether a pointer stands before it, and in the other rows that it is about.
+    has_pointers: bool,
 }
 
 pub(super) fn style(observation: &Observation, theme: Theme) -> Style {
@@ -33,94 +89,144 @@ pub(super) fn style(observation: &Observation, theme: Theme) -> Style {
     if theme.has_backgrounds() { style } else { style.italic() }
 }
 
-/// Draws the observations that fit beside their nodes, and returns the others.
+/// Draws the observations that fit beside their nodes, and returns the others, for a spare row of this width.
 pub(super) fn draw_beside<'a>(
     painter: &mut Painter<'_>,
     grid: &Grid,
     observations: Vec<&'a Observation>,
     mut margins: Vec<Margin>,
+    spare_columns: u16,
+) -> Vec<&'a Observation> {
+    let unplaced = draw_in_places(painter, grid, observations, &mut margins, &GOOD_PLACES);
+
+    // A short wording may lose the point, so the full one in the spare row is better.
+    if let [only] = unplaced[..]
+        && width(&named(only, Wording::Full, grid, painter.catalog)) + GAP <= spare_columns.into()
+    {
+        return unplaced;
+    }
+    draw_in_places(painter, grid, unplaced, &mut margins, &LAST_PLACES)
+}
+
+/// Draws each observation in the first of these places that has room, and returns those that have found none.
+fn draw_in_places<'a>(
+    painter: &mut Painter<'_>,
+    grid: &Grid,
+    observations: Vec<&'a Observation>,
+    margins: &mut Vec<Margin>,
+    places: &[Place],
 ) -> Vec<&'a Observation> {
     let theme = painter.theme;
     let mut unplaced = Vec::new();
     for observation in observations {
-        let style = style(observation, theme);
-        if observation.is_overlap {
-            for Margin { area, .. } in
-                margins.iter_mut().filter(|margin| observation.nodes.contains(margin.node))
-            {
-                painter.put(*area, (area.x, area.y), theme.glyphs.pointer, style);
-                *area = Rect { x: area.x + 1, width: area.width.saturating_sub(1), ..*area };
-            }
-        }
-
-        let Some((block, lines)) = find_place(observation, &margins, grid, painter.catalog) else {
+        let own: Vec<&Margin> =
+            margins.iter().filter(|margin| observation.nodes.contains(margin.node)).collect();
+        let Some(Placed { block, lines, has_pointers }) =
+            find_room(observation, &own, places, grid, painter.catalog)
+        else {
             unplaced.push(observation);
             continue;
         };
+
+        let style = style(observation, theme);
         for (line, row) in lines.iter().zip(block.rows()) {
-            painter.put(row, (row.x, row.y), line, style);
-            margins.retain(|margin| margin.area.y != row.y);
+            painter.put(row, row.as_position(), line, style);
         }
-        // Any other text after a pointer would seem to explain it.
-        margins.retain(|margin| !(observation.is_overlap && observation.nodes.contains(margin.node)));
+        let mut taken_rows: Vec<u16> = (block.y..).take(lines.len()).collect();
+
+        if has_pointers {
+            for margin in own {
+                let room = margin.room(Site::Adjoining, observation.position);
+                painter.put(room, room.as_position(), theme.glyphs.pointer, style);
+                // Any other text after a pointer would seem to explain it.
+                taken_rows.push(room.y);
+            }
+        }
+        margins.retain(|margin| !taken_rows.contains(&margin.area.y));
     }
     unplaced
 }
 
-/// The fewest adjacent margins of an observation's nodes that have room for it, and its lines there. Margins directly
-/// after its tile are preferred. Elsewhere it has to name its column.
-fn find_place(
+/// The first of these places that has room for an observation, in the margins of its nodes.
+fn find_room(
     observation: &Observation,
-    margins: &[Margin],
+    margins: &[&Margin],
+    places: &[Place],
     grid: &Grid,
     catalog: &MessageCatalog,
-) -> Option<(Rect, Vec<String>)> {
-    let own: Vec<&Margin> = margins.iter().filter(|margin| observation.nodes.contains(margin.node)).collect();
-    if own.is_empty() {
-        return None;
-    }
-    let mut adjoining = own.clone();
-    adjoining.retain(|margin| observation.position.is_none() || margin.follows == observation.position);
+) -> Option<Placed> {
+    places.iter().find_map(|&Place { wording, site }| {
+        let text = match site {
+            Site::Adjoining => wording.format(&observation.text, catalog),
+            Site::BeyondGrid | Site::Anywhere => named(observation, wording, grid, catalog),
+        };
 
-    Wording::LONGEST_FIRST.into_iter().find_map(|wording| {
-        wrap_into(&wording.format(&observation.text, catalog), &adjoining)
-            .or_else(|| wrap_into(&with_column(observation, wording, grid, catalog), &own))
+        let has_pointers = observation.is_overlap && site == Site::Adjoining;
+        let rooms = margins.iter().map(|margin| margin.room(site, observation.position));
+        let rooms: Vec<Rect> = rooms.map(|room| indented(room, has_pointers.into())).collect();
+        let (block, lines) = wrap_into(&text, &rooms)?;
+        Some(Placed { block, lines, has_pointers })
     })
 }
 
-fn wrap_into(text: &str, margins: &[&Margin]) -> Option<(Rect, Vec<String>)> {
-    (1..=MAX_LINES).flat_map(|count| margins.windows(count)).find_map(|rows| {
-        let all = rows.iter().map(|margin| margin.area).reduce(Rect::union)?;
-        let narrowest = rows.iter().map(|margin| margin.area).min_by_key(|area| area.width)?;
-        if usize::from(all.height) > rows.len() || narrowest.width <= MIN_WIDTH {
+fn indented(area: Rect, columns: u16) -> Rect {
+    Rect { x: area.x + columns, width: area.width.saturating_sub(columns), ..area }
+}
+
+/// The fewest adjacent rows that have room for a text, and its lines there.
+fn wrap_into(text: &str, rows: &[Rect]) -> Option<(Rect, Vec<String>)> {
+    (1..=MAX_LINES).flat_map(|count| rows.windows(count)).find_map(|rows| {
+        let height = rows.last()?.bottom() - rows[0].y;
+        let narrowest = rows.iter().min_by_key(|row| row.width)?;
+        if usize::from(height) > rows.len() || narrowest.width <= MIN_WIDTH {
             return None;
         }
 
-        let block = Rect { x: narrowest.x + 1, width: narrowest.width - 1, ..all };
+        let block = indented(Rect { y: rows[0].y, height, ..*narrowest }, 1);
         let lines = wrap(text, block.width.into());
         (lines.len() <= rows.len()).then_some((block, lines))
     })
 }
 
-/// An observation after the heading of its column, and after the term of its entry if that has a rival.
-fn with_column(observation: &Observation, wording: Wording, grid: &Grid, catalog: &MessageCatalog) -> String {
+/// An observation with the name of its column. One without a column names its request itself.
+fn named(observation: &Observation, wording: Wording, grid: &Grid, catalog: &MessageCatalog) -> String {
     let text = wording.format(&observation.text, catalog);
-    let Some((position, first)) = observation.position.zip(grid.columns.first()) else { return text };
+    match observation.position {
+        Some(position) => with_column(text, position, observation.nodes, grid, catalog),
+        None => text,
+    }
+}
 
+/// A text after the heading of its column, and after the term of these nodes' entry if that has a rival.
+pub(super) fn with_column(
+    text: String,
+    position: u64,
+    nodes: NodeSet,
+    grid: &Grid,
+    catalog: &MessageCatalog,
+) -> String {
     let mut columns = grid.earlier_choices.iter().chain(&grid.columns);
     let name = if let Some(column) = columns.find(|column| column.position == position) {
         let heading = catalog.format(&column.heading);
-        let own = observation.nodes.iter().find_map(|node| column.tiles[node.index()].as_ref());
+        let own = nodes.iter().find_map(|node| column.tiles[node.index()].as_ref());
         match own.filter(|own| column.tiles.iter().flatten().any(|tile| tile.prefix != own.prefix)) {
             Some(own) => format!("{heading} ({})", own.prefix),
             None => heading,
         }
-    } else if first.band.is_none() {
+    } else if let Some(first) = grid.columns.first().filter(|first| first.band.is_none()) {
         catalog.format(&UiText { key: first.heading.key.clone(), values: vec![("index", position.into())] })
     } else {
         return text;
     };
     catalog.fill("table.about-entry", &[("name", name.into()), ("text", text.into())])
+}
+
+/// Writes a text between two blanks, because its row may be the edge of a frame. Returns the column after the text.
+pub(super) fn put_apart(painter: &mut Painter<'_>, row: Rect, x: u16, text: &str, style: Style) -> u16 {
+    painter.put(row, (x - 1, row.y), " ", style);
+    let end = painter.put(row, (x, row.y), text, style);
+    painter.put(row, (end, row.y), " ", style);
+    end
 }
 
 /// Writes observations into one row, and counts those that do not fit. Returns the screen column after them.
@@ -130,32 +236,55 @@ pub(super) fn draw_below(
     grid: &Grid,
     observations: &[&Observation],
 ) -> u16 {
-    let theme = painter.theme;
+    let Painter { theme, catalog, .. } = *painter;
+    let forms: Vec<[String; 2]> = observations
+        .iter()
+        .map(|observation| {
+            Wording::LONGEST_FIRST.map(|wording| text_below(observation, wording, grid, theme, catalog))
+        })
+        .collect();
+
     let mut x = row.x + 1;
     for (index, observation) in observations.iter().enumerate() {
         let remaining = observations.len() - index;
-        let reserved = if remaining > 1 { COUNT_WIDTH } else { 0 };
-        let room = usize::from(row.right().saturating_sub(x)).saturating_sub(reserved);
+        let free = usize::from(row.right().saturating_sub(x));
+        let room = free.saturating_sub(if remaining > 1 { COUNT_WIDTH } else { 0 });
 
-        let [full, short] = Wording::LONGEST_FIRST.map(|wording| {
-            let text = with_column(observation, wording, grid, painter.catalog);
-            // Before “X is chosen”, the mark would read as a denial.
-            if observation.tone == Tone::Bad && observation.position.is_none() {
-                format!("{} {text}", theme.glyphs.no)
-            } else if observation.is_overlap {
-                format!("{} {text}", theme.glyphs.pointer)
-            } else {
-                text
-            }
-        });
-        let text = if width(&full) <= room / remaining { full } else { short };
-        if width(&text) > room && index > 0 {
-            return painter.put(row, (x + 1 - GAP as u16, row.y), &format!("+{remaining}"), theme.strong);
+        // The full wording may take its share of the row, or all that the later ones leave.
+        let [full, short] = &forms[index];
+        let later: usize = forms[index + 1..].iter().map(|[_, short]| GAP + width(short)).sum();
+        let text = if width(full) <= (room / remaining).max(free.saturating_sub(later).min(room)) {
+            full
+        } else {
+            short
+        };
+        if width(text) > room && index > 0 {
+            return put_apart(painter, row, x + 1 - GAP as u16, &format!("+{remaining}"), theme.strong);
         }
-        x = painter.put(row, (x, row.y), &cut(&text, room, theme.glyphs.more), style(observation, theme))
-            + GAP as u16;
+        let text = cut(text, room, theme.glyphs.more);
+        x = put_apart(painter, row, x, &text, style(observation, theme)) + GAP as u16;
     }
     x
+}
+
+/// An observation that stands apart from its rows.
+fn text_below(
+    observation: &Observation,
+    wording: Wording,
+    grid: &Grid,
+    theme: Theme,
+    catalog: &MessageCatalog,
+) -> String {
+    let text = named(observation, wording, grid, catalog);
+    let names_its_nodes = observation.nodes.iter().all(|node| text.contains(node.name()));
+    if observation.is_overlap && !names_its_nodes {
+        let names = observation.nodes.iter().map(|node| node.to_string());
+        return join(names.chain([text]), &catalog.comma());
+    }
+
+    // Before “X is chosen”, the mark would read as a denial.
+    let has_mark = observation.tone == Tone::Bad && observation.position.is_none();
+    if has_mark { format!("{} {text}", theme.glyphs.no) } else { text }
 }
 
 /// Writes the observations about requests that no node has over a row, because they matter more than what is there.

@@ -5,12 +5,12 @@
 //! n2   t1 x=1 ✓   t2 x=3 ✓  ◂ replaced t1 x=2
 //! ```
 
-use super::observations::{self, Margin};
+use super::observations::{self, GOOD_PLACES, LAST_PLACES, Margin, Place, Site};
 use super::tiles::{self, Form};
 use crate::i18n::text_layout::width;
-use crate::model::UiText;
 use crate::model::overview::{Grid, Observation, ReplacedEntry};
 use crate::model::text::join;
+use crate::model::{NodeSet, UiText};
 use crate::tui::widgets::paint::{Painter, Wording};
 use ratatui::layout::Rect;
 
@@ -28,12 +28,11 @@ pub(super) fn draw<'a>(
     for margin in margins {
         let entries: Vec<&ReplacedEntry> =
             grid.replaced.iter().filter(|entry| entry.node == margin.node).collect();
-        let Some(note) = note(painter, &entries, &margin) else {
+        let Some((area, note)) = note(painter, &entries, &margin, grid) else {
             free.push(margin);
             continue;
         };
 
-        let area = margin.area;
         let x = painter.put(area, (area.x, area.y), &note, painter.theme.warn) + GAP;
         if let [entry] = entries[..] {
             let rest = Rect { x, width: area.right().saturating_sub(x), ..area };
@@ -43,18 +42,31 @@ pub(super) fn draw<'a>(
     (free, observations)
 }
 
-/// The longest form of a note that fits. It points at the last tile of its row only if that has replaced an entry.
-fn note(painter: &Painter<'_>, entries: &[&ReplacedEntry], margin: &Margin) -> Option<String> {
+/// The longest form of a note that fits, and its room. Like an observation, it names its column unless it adjoins it.
+fn note(
+    painter: &Painter<'_>,
+    entries: &[&ReplacedEntry],
+    margin: &Margin,
+    grid: &Grid,
+) -> Option<(Rect, String)> {
     let catalog = painter.catalog;
-    let is_adjoining = margin.follows <= Some(entries.last()?.position);
-    let pointer = if is_adjoining { painter.theme.glyphs.pointer } else { " " };
-
+    let position = entries.first()?.position;
     let names = entries.iter().map(|entry| tiles::text(&entry.tile, Form::Whole(Wording::Short), catalog));
     let text = UiText::plain("table.replaced")
         .with("text", join(names, &catalog.comma()))
         .with("count", entries.len());
-    let notes = Wording::LONGEST_FIRST.map(|wording| format!("{pointer} {}", wording.format(&text, catalog)));
-    notes.into_iter().find(|note| width(note) <= margin.area.width.into())
+
+    GOOD_PLACES.into_iter().chain(LAST_PLACES).find_map(|Place { wording, site }| {
+        let words = wording.format(&text, catalog);
+        let note = match site {
+            Site::Adjoining => format!("{} {words}", painter.theme.glyphs.pointer),
+            Site::BeyondGrid | Site::Anywhere => {
+                format!(" {}", observations::with_column(words, position, NodeSet::default(), grid, catalog))
+            }
+        };
+        let room = margin.room(site, Some(position));
+        (width(&note) <= room.width.into()).then_some((room, note))
+    })
 }
 
 /// Draws an observation if it is about the loss of this entry and has room. Returns whether it did.

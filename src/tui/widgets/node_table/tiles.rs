@@ -73,7 +73,7 @@ pub(super) fn draw(view: &TableView<'_>, painter: &mut Painter<'_>, cell: Rect, 
 
     let mark_at = (form.mark_column(cell), cell.y);
     if tile.is_doomed {
-        painter.put(cell, mark_at, theme.glyphs.no, theme.bad);
+        painter.put(cell, mark_at, theme.glyphs.no, theme.alert());
     } else if is_committed {
         painter.put(cell, mark_at, theme.glyphs.yes, style);
     }

@@ -4,7 +4,7 @@
 
 use crate::common::folders::paths_in;
 use crate::screen::driver::press;
-use crate::screen::harness::{App, app, drawn, session};
+use crate::screen::harness::{App, app, drawn, home_lab, session};
 use ratatui::buffer::Cell;
 use ratatui::style::{Color, Style};
 use std::collections::BTreeSet;
@@ -289,12 +289,19 @@ fn scenes() -> Vec<(&'static str, App)> {
         ("prompt", lab("`:deliver `")),
         ("search", lab("/")),
         ("outlook", lab("f [possible outcomes]")),
+        ("doomed entries", home_lab("raft", "N [Figure 7]")),
+        ("log repair", home_lab("raft", "N [Log repair] → →")),
     ]
 }
 
 /// Whether a cell has a letter, and not a line, a symbol or nothing.
 fn is_text(cell: &Cell) -> bool {
     cell.symbol().chars().any(char::is_alphanumeric)
+}
+
+/// Whether a cell has a part of a line or of a frame, and not a letter or a mark.
+fn is_line(cell: &Cell) -> bool {
+    cell.symbol().chars().all(|ch| matches!(ch, '─'..='╰' | '╾' | '·' | '⠀'..='⣿'))
 }
 
 #[test]
@@ -314,7 +321,8 @@ fn all_drawn_text_is_readable() {
                     let contrast = contrast(cell.fg, cell.bg);
                     let is_frame = theme.name != ThemeName::Contrast && Some(cell.fg) == theme.border.fg;
                     let least_of_line = if is_frame { FRAMES } else { LINES };
-                    let least = if is_text(cell) { least(theme) } else { least_of_line };
+                    let least_of_mark = if is_text(cell) { least(theme) } else { TEXT };
+                    let least = if is_line(cell) { least_of_line } else { least_of_mark };
                     let what = cell.symbol();
                     let (ink, ground) = (cell.fg, cell.bg);
                     assert!(

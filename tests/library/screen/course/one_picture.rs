@@ -197,9 +197,9 @@ fn a_denied_vote_is_shown_with_both_logs() {
 }
 
 #[test]
-fn the_overlap_below_a_table_has_the_mark_of_its_rows() {
+fn the_overlap_below_a_table_names_its_nodes() {
     let seen = screen(&mut unfocused_at("paxos-adopt", "protected", Page::Film(0)), (80, 24)).join("\n");
-    assert!(seen.contains("◂ ballot 1.n5: in both majorities"), "{seen}");
+    assert!(seen.contains("ballot 1.n5: n2 and n3 are in both majorities") && !seen.contains('◂'), "{seen}");
 }
 
 #[test]

@@ -20,7 +20,7 @@ fn a_search_is_chosen_and_its_result_is_played_event_by_event() {
     let mut app = app(session("raft", &[], &[]), Language::En);
     press(&mut app, "/");
     let seen = screen(&mut app, WIDE);
-    assert!(seen.contains("▸any guarantee is violated") && seen.contains("leaders|length > 0"), "{seen}");
+    assert!(seen.contains("▸ any guarantee is violated") && seen.contains("leaders|length > 0"), "{seen}");
     press(&mut app, "↓*3 enter");
     assert!(app.wake_in().is_some(), "one looks how far it is");
     let seen = found(&mut app);

@@ -27,7 +27,11 @@ pub struct Map {
 }
 
 pub fn layout(app: &App, screen: Rect) -> LabLayout {
-    LabLayout::of_lab(screen, Context { theme: app.theme, catalog: app.catalog(), lab: lab(app) })
+    LabLayout::with_overlay(
+        screen,
+        app.screens.overlay(),
+        Context { theme: app.theme, catalog: app.catalog(), lab: lab(app) },
+    )
 }
 
 pub fn map(app: &mut App, size: (u16, u16)) -> Map {

@@ -55,7 +55,7 @@ fn separate_proposers_have_frames_and_no_acceptor_state() {
 fn the_letter_of_a_partition_does_not_cover_the_decision() {
     let mut app = played("cluster paxos nodes=5; propose n1 X; settle; partition n1,n3 | n2,n4,n5", "");
     let seen = words(&mut app, NARROW);
-    assert!(seen.matches("decided X").count() == 5 && seen.contains(" A ╗"), "{seen}");
+    assert!(seen.matches("decided X").count() == 5 && seen.contains(" A ╝"), "{seen}");
 }
 
 #[test]

@@ -3,6 +3,8 @@
 use crate::screen::controls::lab::{SIZES, WIDE, click, column, led};
 use crate::screen::driver::press;
 use crate::screen::harness::{App, NARROW, app, home_lab, lab, look, new_state, screen, session};
+use crate::screen::picture::busy_map;
+use ratatui::layout::Rect;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::lesson::lesson;
@@ -63,7 +65,7 @@ fn a_run_begins_with_logs_from_a_form() {
 #[test]
 fn likely_questions_come_first() {
     let first = |app: &App| {
-        column(app).split("Ask why 1").last().unwrap().split('?').next().unwrap().trim().to_string()
+        column(app).split("Ask why ▸1").last().unwrap().split('?').next().unwrap().trim().to_string()
     };
     let refused = ["fire n2 election", "fire n3 election", "deliver n2>n4 vote", "deliver n3>n4 vote"];
     for (lines, asks) in [
@@ -181,7 +183,7 @@ fn questions_start_with_the_violation_and_assume_nothing_false() {
     assert!(!lab(&app).facts.ledger.violations.is_empty());
     press(&mut app, "w");
     let menu = column(&app);
-    assert!(menu.contains("Ask why 1  Why was “Election Safety” violated?"), "{menu}");
+    assert!(menu.contains("Ask why ▸1  Why was “Election Safety” violated?"), "{menu}");
     for place in 0..4 {
         press(&mut app, &format!("↓*{place} enter"));
         assert!(!column(&app).contains(" granted n"), "{}", column(&app));
@@ -229,7 +231,7 @@ fn a_client_that_still_waits_is_named_when_nothing_changes() {
 }
 
 #[test]
-fn a_menu_never_hides_the_logs() {
+fn a_menu_hides_the_logs_only_if_it_needs_their_rows() {
     for (nodes, size) in
         [(5, NARROW), (9, NARROW), (5, (120, 36)), (9, (120, 30)), (3, (40, 12)), (5, (40, 12))]
     {
@@ -239,10 +241,14 @@ fn a_menu_never_hides_the_logs() {
         let is_row = |row: &&str| row.contains("t1 x=1");
         let table: Vec<&str> = plain.lines().rev().filter(is_row).take(nodes - 1).collect();
         assert_eq!(table.len(), nodes - 1, "{plain}");
-        for key in ["N", "x", "w", "v", "/"] {
+        let area = Rect::new(0, 0, size.0, size.1);
+        let rows_above_logs = busy_map::layout(&app, area).logs.y - 1;
+        for key in ["N", "x", "w", "v"] {
             press(&mut app, key);
             let covered = screen(&mut app, size);
-            assert!(table.iter().all(|row| covered.contains(row)), "{key}\n{covered}");
+            let shown = covered.lines().filter(is_row).count().min(table.len());
+            let fits_above = busy_map::layout(&app, area).window.height <= rows_above_logs;
+            assert_eq!(shown, if fits_above { table.len() } else { 0 }, "{key}\n{covered}");
             press(&mut app, "esc");
         }
     }

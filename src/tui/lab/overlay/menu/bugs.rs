@@ -27,7 +27,8 @@ pub fn featured(lab: &Lab) -> Vec<MenuItem> {
 
     let by_line = item("algorithm.other-line".into(), Action::Code(CodeChoice::NextChangeable));
     let key = DIGITS.get(items.len()).copied().unwrap_or("0");
-    items.push(MenuItem { key, ..by_line.described("algorithm.other-line-about") });
+    let heading = Some("failure.others");
+    items.push(MenuItem { key, heading, ..by_line.described("algorithm.other-line-about") });
     let by_name = item("algorithm.other-name".into(), Action::Menu(MenuKind::FindBug));
     items.push(MenuItem { key: "/", ..by_name.described("help.find-bug") });
     items

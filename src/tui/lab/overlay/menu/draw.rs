@@ -1,48 +1,64 @@
-//! Draws a menu in the lab's right column. Long items wrap.
-//!
-//! The description of the selected item has a fixed place below the list, so the items stay where they are.
+//! Draws a menu as a [list](crate::tui::widgets::list) in a window. What is typed into its filter follows the title.
 
 use super::{Menu, MenuItem};
-use crate::i18n::text_layout::{pad, width, wrap};
+use crate::i18n::text_layout::width;
 use crate::model::text::join;
 use crate::tui::action::UiCommand;
-use crate::tui::lab::overlay::Place;
+use crate::tui::lab::context::Context;
 use crate::tui::widgets::frame::has_frames;
-use crate::tui::widgets::paint::{Painter, below};
+use crate::tui::widgets::list::{FILTERED_ROWS, List, ListItem, WINDOW_FRAME};
+use crate::tui::widgets::paint::Painter;
 use ratatui::layout::Rect;
 
-/// The least width of the last row of a wrapped label.
-const MIN_LAST_ROW: usize = 6;
-/// A list of up to this many rows has none to spare.
-const SHORT_LIST_ROWS: usize = 11;
-
 impl Menu {
-    /// Draws the menu, and returns the room inside its frame.
-    pub fn draw(&self, painter: &mut Painter<'_>, place: Place) -> Rect {
-        let catalog = painter.catalog;
-        let window = place.panel;
+    /// The rows that the menu wants inside its frame. With a filter, they do not depend on what is typed.
+    pub(in crate::tui::lab::overlay) fn rows(&self, columns: u16, cx: Context<'_>) -> usize {
+        let list = self.list_of(self.items[..self.main_items].iter(), cx);
+        if self.input.is_some() { FILTERED_ROWS + list.rows_below_items(columns) } else { list.rows(columns) }
+    }
+
+    pub(in crate::tui::lab::overlay) fn draw(
+        &self,
+        painter: &mut Painter<'_>,
+        window: Rect,
+        cx: Context<'_>,
+    ) {
+        let catalog = cx.catalog;
+        let inner = window.inner(WINDOW_FRAME);
         let name = catalog.get(self.title());
-        // The corners and the blanks around the title and the field take seven columns.
-        let room = usize::from(window.width).saturating_sub(width(name) + 7);
-        let field = self.input.as_ref().map(|input| input.visible(room, painter.theme.glyphs.more));
+        let field_x = inner.x + width(name) as u16 + 1;
+        let field_width = inner.right().saturating_sub(field_x);
+        let field = self.input.as_ref().map(|input| input.visible(field_width.into(), cx.theme.glyphs.more));
         let title = field.as_ref().map_or(name.into(), |field| format!("{name} {}", field.text));
+        // On a small screen, the footer has the keys.
+        let keys = if has_frames(painter.buffer.area) { self.keys(cx) } else { String::new() };
 
-        painter.click(window, None);
-        let list = painter.window(window, &title);
-        let items = self.visible_items();
-        if let Some(field) = field {
-            painter.hit_map.cursor = Some((list.x + width(name) as u16 + 1 + field.cursor, window.y));
-        }
-        if has_frames(painter.buffer.area) {
-            painter.pane_keys(window, &title, &keys(painter, self));
-        }
+        let list = self.list_of(self.visible_items().into_iter(), cx);
+        list.draw_window(painter, window, &title, &keys);
 
-        if self.selected < items.len() {
-            draw_items(painter, list, &items, self.selected);
+        if list.items.is_empty() {
+            painter.paragraph(inner, catalog.get("palette.none"), cx.theme.text);
+        }
+        painter.hit_map.cursor = field.map(|field| (field_x + field.cursor, window.y));
+    }
+
+    /// These items as a list.
+    pub(super) fn list_of<'a>(&self, items: impl Iterator<Item = &'a MenuItem>, cx: Context<'_>) -> List {
+        let items = items.enumerate().map(|(index, item)| list_item(item, index, cx));
+        List { items: items.collect(), selected: Some(self.selected), is_filtered: self.input.is_some() }
+    }
+
+    /// The keys for the lower edge.
+    fn keys(&self, cx: Context<'_>) -> String {
+        let catalog = cx.catalog;
+        let choose = if self.input.is_none()
+            && let Some((lowest, highest)) = self.digit_range()
+        {
+            format!("`{lowest}-{highest}` {}", catalog.get("keys.pick"))
         } else {
-            painter.paragraph(list, catalog.get("palette.none"), painter.theme.text);
-        }
-        list
+            format!("`↑↓` {}  `enter` {}", catalog.get("keys.choose"), catalog.get("keys.confirm"))
+        };
+        format!("{choose}  `esc` {}", catalog.get("keys.close"))
     }
 
     /// The lowest and the highest digit that chooses an item, if there are several.
@@ -53,119 +69,22 @@ impl Menu {
     }
 }
 
-/// The keys for the lower border.
-fn keys(painter: &Painter<'_>, menu: &Menu) -> String {
-    let catalog = painter.catalog;
-    let choose = if menu.input.is_none()
-        && let Some((lowest, highest)) = menu.digit_range()
-    {
-        format!("`{lowest}-{highest}` {}", catalog.get("keys.pick"))
-    } else {
-        format!("`↑↓` {}  `enter` {}", catalog.get("keys.choose"), catalog.get("keys.confirm"))
-    };
-    format!("{choose}  `esc` {}", catalog.get("keys.close"))
-}
-
-/// Draws the list, and below it the description of the selected item.
-fn draw_items(painter: &mut Painter<'_>, area: Rect, items: &[&MenuItem], selected: usize) {
-    let theme = painter.theme;
-    let key_width = items.iter().map(|item| width(&theme.label(item.key))).max().unwrap_or(0);
-    // A label follows its key and two blanks. If any item is checked, the mark takes one more column.
-    let has_checks = items.iter().any(|item| item.checked);
-    let indent = key_width as u16 + if has_checks { 3 } else { 2 };
-
-    // Between frames, a label keeps its distance from the border.
-    let margin = u16::from(has_frames(painter.buffer.area));
-    let columns = usize::from(area.width.saturating_sub(indent + margin));
-    let labels: Vec<Vec<String>> =
-        items.iter().map(|item| wrap_label(&painter.catalog.format(&item.label), columns)).collect();
-    let heights: Vec<usize> = labels.iter().map(Vec::len).collect();
-
-    let layout = MenuLayout::new(painter, area, items, heights.iter().sum());
-    let shown = painter.scroll_list(&heights, selected, layout.list.height.into());
-    let mut rest = layout.list;
-    for index in shown.clone() {
-        rest = below(rest, layout.gap);
-        let rows = Rect { height: rest.height.min(heights[index] as u16), ..rest };
-        rest = below(rest, rows.height);
-
-        if index == selected {
-            let bar = Rect { x: rows.x - 1, width: rows.width + 2, ..rows };
-            painter.clear(bar, theme.raised.patch(theme.selected));
-        }
-        draw_key(painter, rows, items[index], key_width);
-        let style = if items[index].disabled { theme.dim } else { theme.text };
-        for (text, row) in labels[index].iter().zip(rows.rows()) {
-            painter.put(row, (row.x + indent, row.y), text, style);
-        }
-        painter.click(rows, Some(UiCommand::Choose(index)));
-    }
-    painter.scroll_marks(layout.list, shown.start > 0, shown.end < items.len());
-
-    let lines = description(painter, items[selected], area.width.into());
-    for (text, row) in lines.iter().zip(layout.description.rows()) {
-        painter.put(row, row.as_position(), text, theme.dim);
-    }
-}
-
-/// The parts of a menu. They do not depend on which item is selected.
-struct MenuLayout {
-    list: Rect,
-    /// The blank rows before each item.
-    gap: u16,
-    description: Rect,
-}
-
-impl MenuLayout {
-    fn new(painter: &Painter<'_>, area: Rect, items: &[&MenuItem], label_rows: usize) -> MenuLayout {
-        let height = usize::from(area.height);
-
-        // The longest description takes the spare rows, or up to half of a full window.
-        let max_rows = height.saturating_sub(label_rows).max(height.saturating_sub(1) / 2);
-        let descriptions = items.iter().map(|item| description(painter, item, area.width.into()).len());
-        let description_rows = descriptions.max().unwrap_or(0).min(max_rows);
-
-        let room = height - description_rows;
-        let gap = usize::from(label_rows + items.len() < room);
-        let list_rows = label_rows + gap * items.len();
-        // A blank row sets the description apart, unless it would cost a short list an item.
-        let blank = usize::from(description_rows > 0 && (list_rows < room || room > SHORT_LIST_ROWS));
-
-        let list = Rect { height: list_rows.min(room - blank) as u16, ..area };
-        MenuLayout { list, gap: gap as u16, description: below(area, list.height + blank as u16) }
-    }
-}
-
-/// Draws the key of an item, and after it the mark of a toggle that is on.
-fn draw_key(painter: &mut Painter<'_>, line: Rect, item: &MenuItem, key_width: usize) {
-    let theme = painter.theme;
-    let key = pad(&theme.label(item.key), key_width + 1, "");
-    let end = painter.put(line, (line.x, line.y), &key, theme.key);
-    if item.checked {
-        painter.put(line, (end, line.y), theme.glyphs.here, theme.accent);
-    }
-}
-
-/// Wraps a label. If its last row would have only a very short word, the rows are made narrower.
-fn wrap_label(label: &str, columns: usize) -> Vec<String> {
-    let rows = wrap(label, columns);
-    let has_stub = rows.len() > 1 && rows.last().is_some_and(|row| width(row) < MIN_LAST_ROW);
-    if !has_stub {
-        return rows;
-    }
-    let narrower = wrap(label, columns * 3 / 4);
-    if narrower.len() == rows.len() { narrower } else { rows }
-}
-
-/// The description of an item, wrapped to this width.
-fn description(painter: &Painter<'_>, item: &MenuItem, columns: usize) -> Vec<String> {
-    let catalog = painter.catalog;
+fn list_item(item: &MenuItem, index: usize, cx: Context<'_>) -> ListItem {
+    let Context { theme, catalog, .. } = cx;
     let mut sentences: Vec<String> = item.description.iter().map(|text| catalog.format(text)).collect();
     if item.disabled {
         sentences.insert(0, catalog.get("palette.not-now").into());
     }
 
-    let mut lines = wrap(&join(sentences, " "), columns);
-    lines.retain(|line| !line.is_empty());
-    lines
+    ListItem {
+        heading: item.heading.map(|key| catalog.get(key).into()),
+        key: theme.label(item.key).into(),
+        is_checked: item.checked,
+        is_disabled: item.disabled,
+        description: theme.spell_arrows(join(sentences, " ").trim()).into(),
+        ..ListItem::new(
+            theme.spell_arrows(&catalog.format(&item.label)).into(),
+            Some(UiCommand::Choose(index)),
+        )
+    }
 }

@@ -1,17 +1,16 @@
-//! Draws the menu of the featured bugs over the whole lab: the list, the changed handler, and the consequence.
+//! Draws the menu of the featured bugs: the list, the changed handler, and the consequence.
 
 use super::{Edit, Excerpt, protocol_name};
 use crate::diagram::free_rows::FreeRows;
-use crate::i18n::text_layout::{cut, width};
+use crate::i18n::text_layout::{cut, width, wrap};
 use crate::pseudocode::Pseudocode;
 use crate::tui::action::{Action, UiCommand};
-use crate::tui::lab::Lab;
-use crate::tui::lab::overlay::menu::Menu;
-use crate::tui::widgets::frame::SIDES;
-use crate::tui::widgets::paint::{Painter, below, shortened};
+use crate::tui::lab::context::Context;
+use crate::tui::lab::overlay::menu::{Menu, MenuItem};
+use crate::tui::widgets::list::List;
+use crate::tui::widgets::paint::{Painter, below, cut_top};
 use ratatui::layout::Rect;
 
-const MAX_WIDTH: u16 = 100;
 const MIN_LIST_ROWS: u16 = 4;
 /// The rows of the handler with its title: for a replaced line alone, with its neighbors, and on a tall screen.
 const MIN_CODE_ROWS: u16 = 3;
@@ -19,96 +18,142 @@ const USUAL_CODE_ROWS: u16 = 6;
 const MAX_CODE_ROWS: u16 = 12;
 /// The rows for the consequence and the systems that had the bug.
 const MIN_DESCRIPTION_ROWS: u16 = 2;
+/// The columns between the list and a handler beside it, and the least width of that handler.
+const GAP_COLUMNS: u16 = 3;
+const MIN_CODE_COLUMNS: u16 = 64;
+
+/// The rows that each part wants. They do not depend on the selection.
+struct Parts {
+    list: u16,
+    code: u16,
+    description: u16,
+    /// The width of the list, if the other parts have room beside it.
+    list_columns: Option<u16>,
+}
 
 impl Menu {
-    /// Returns the room that the menu has used.
-    pub(in crate::tui::lab::overlay) fn draw_featured(&self, painter: &mut Painter<'_>, lab: &Lab) -> Rect {
-        let screen = painter.buffer.area;
-        let window = Rect { height: screen.height - 1, ..screen };
-        painter.clear(screen, painter.theme.background);
-        painter.click(screen, None);
-        let area = Rect { width: window.width.min(MAX_WIDTH), ..window }.inner(SIDES);
-        self.draw_title(painter, area, lab);
-
-        let heights: Vec<usize> =
-            self.items.iter().map(|item| 1 + usize::from(item.heading.is_some())).collect();
-        let mut free = FreeRows::new(area.height - 1 - MIN_DESCRIPTION_ROWS);
-        let mut list = free.take(MIN_LIST_ROWS);
-        let mut code = free.take(MIN_CODE_ROWS);
-        list += free.take((heights.iter().sum::<usize>() as u16).saturating_sub(list));
-        code += free.take(USUAL_CODE_ROWS - code);
-        let gap = free.take(2) / 2;
-        code += free.take(MAX_CODE_ROWS - code);
-
-        self.draw_list(painter, Rect { height: list, ..below(area, 1) }, &heights);
-        let mut rest = below(area, 1 + list + gap);
-        if let Some(excerpt) = self.selected_bug().and_then(|bug| Excerpt::of(bug, lab, painter.catalog)) {
-            let height = code.min(excerpt.lines.len() as u16 + 1);
-            excerpt.draw(painter, Rect { height, ..rest }, Pseudocode::of(lab.facts.profile));
-            rest = below(rest, height + gap);
-        }
-        self.draw_description(painter, rest);
-        window
+    /// The rows that the menu wants inside its frame.
+    pub(in crate::tui::lab::overlay) fn featured_rows(&self, columns: u16, cx: Context<'_>) -> usize {
+        let Parts { list, code, description, list_columns } =
+            self.parts(&self.featured_list(cx), columns, cx);
+        let change = code + 1 + description;
+        usize::from(if list_columns.is_some() { list.max(change) } else { list + 1 + change })
     }
 
-    fn draw_title(&self, painter: &mut Painter<'_>, area: Rect, lab: &Lab) {
-        let (theme, catalog) = (painter.theme, painter.catalog);
-        let mut x = painter.put(area, area.as_position(), catalog.get(self.title()), theme.strong) + 3;
+    pub(in crate::tui::lab::overlay) fn draw_featured(
+        &self,
+        painter: &mut Painter<'_>,
+        window: Rect,
+        cx: Context<'_>,
+    ) {
+        let title = cx.catalog.get(self.title());
+        let inner = painter.window(window, title);
+        self.draw_tabs(painter, Rect { y: window.y, height: 1, ..inner }, width(title) as u16 + 2, cx);
+
+        let list = self.featured_list(cx);
+        let parts = self.parts(&list, inner.width, cx);
+        let (list_area, change_area) = parts.divide(inner);
+        let hidden = list.draw_items(painter, list_area);
+        painter.window_edge(window, &hidden.text(painter), "");
+        draw_change(painter, change_area, &self.items[self.selected], cx);
+    }
+
+    /// The items without their descriptions, which stand below the handler.
+    fn featured_list(&self, cx: Context<'_>) -> List {
+        let mut list = self.list_of(self.items.iter(), cx);
+        for item in &mut list.items {
+            item.description.clear();
+        }
+        list
+    }
+
+    fn parts(&self, list: &List, columns: u16, cx: Context<'_>) -> Parts {
+        let beside = columns.saturating_sub(list.width() + GAP_COLUMNS);
+        let list_columns = (beside >= MIN_CODE_COLUMNS).then(|| list.width());
+        let text_columns = if list_columns.is_some() { beside } else { columns };
+
+        let mut parts = Parts { list: list.rows(columns) as u16, code: 0, description: 0, list_columns };
+        for item in &self.items {
+            let code = excerpt_of(item, cx).map_or(0, |excerpt| excerpt.height());
+            parts.code = parts.code.max(code);
+            parts.description = parts.description.max(description_rows(item, text_columns, cx));
+        }
+        parts
+    }
+
+    /// Names the protocols in the upper edge, after this many columns.
+    fn draw_tabs(&self, painter: &mut Painter<'_>, edge: Rect, indent: u16, cx: Context<'_>) {
+        let mut x = edge.x + indent;
         for entry in &self.tabs {
             let name = entry.profile.name;
-            let style = if name == lab.facts.profile.name { theme.highlight } else { theme.dim };
-            let end = painter.put(
-                area,
-                (x, area.y),
-                &format!(" {} ", catalog.format(&protocol_name(entry))),
-                style,
-            );
+            let style = if name == cx.lab.facts.profile.name { cx.theme.highlight } else { cx.theme.dim };
+            let tab = format!(" {} ", cx.catalog.format(&protocol_name(entry)));
+            let end = painter.put(edge, (x, edge.y), &tab, style);
+
             let command = UiCommand::Action(Action::BreakRuleOf(name));
-            painter.click(Rect::new(x, area.y, end.saturating_sub(x), 1), Some(command));
-            x = end + 1;
-        }
-    }
-
-    fn draw_list(&self, painter: &mut Painter<'_>, area: Rect, heights: &[usize]) {
-        let (theme, catalog) = (painter.theme, painter.catalog);
-        let shown = painter.scroll_list(heights, self.selected, area.height.into());
-        let mut rows = area.rows();
-        for index in shown.clone() {
-            let item = &self.items[index];
-            if let Some(heading) = item.heading
-                && let Some(row) = rows.next()
-            {
-                painter.put(row, row.as_position(), catalog.get(heading), theme.dim);
-            }
-
-            let Some(row) = rows.next() else { break };
-            let style = |usual| if index == self.selected { theme.highlight } else { usual };
-            painter.clear(row, style(theme.background));
-            painter.put(row, (row.x + 1, row.y), item.key, style(theme.key));
-            if item.checked {
-                painter.put(row, (row.x + 2, row.y), theme.glyphs.here, style(theme.accent));
-            }
-            painter.put(row, (row.x + 4, row.y), &catalog.format(&item.label), style(theme.text));
-            painter.click(row, Some(UiCommand::Choose(index)));
-        }
-        painter.scroll_marks(area, shown.start > 0, shown.end < self.items.len());
-    }
-
-    fn draw_description(&self, painter: &mut Painter<'_>, mut area: Rect) {
-        let theme = painter.theme;
-        for (text, style) in self.items[self.selected].description.iter().zip([theme.strong, theme.dim]) {
-            let max_rows = usize::from(area.height.max(1));
-            let lines =
-                shortened(&painter.catalog.format(text), area.width.into(), max_rows, theme.glyphs.more);
-            for (line, row) in lines.iter().zip(area.rows()) {
-                painter.put(row, row.as_position(), line, style);
-            }
-            area = below(area, lines.len() as u16);
+            painter.click(Rect::new(x, edge.y, end - x, 1), Some(command));
+            x = end;
         }
     }
 }
 
+impl Parts {
+    /// The area of the list, and that of the handler with the description.
+    fn divide(&self, mut area: Rect) -> (Rect, Rect) {
+        if let Some(width) = self.list_columns {
+            let x = area.x + width + GAP_COLUMNS;
+            return (Rect { width, ..area }, Rect { x, width: area.right() - x, ..area });
+        }
+
+        let rows = area.height.saturating_sub(MIN_CODE_ROWS + MIN_DESCRIPTION_ROWS).max(MIN_LIST_ROWS);
+        let list = cut_top(&mut area, rows.min(self.list));
+        let gap = u16::from(area.height > self.code + self.description);
+        (list, below(area, gap))
+    }
+}
+
+/// Draws what the bug of an item changes, and below that its description.
+fn draw_change(painter: &mut Painter<'_>, mut area: Rect, item: &MenuItem, cx: Context<'_>) {
+    if let Some(excerpt) = excerpt_of(item, cx) {
+        let wanted_words = description_rows(item, area.width, cx);
+        let mut free = FreeRows::new(area.height);
+        let mut words = free.take(wanted_words.min(MIN_DESCRIPTION_ROWS));
+        let mut code = free.take(excerpt.height().min(USUAL_CODE_ROWS));
+        free.grow(&mut words, wanted_words);
+        let gap = free.take(1);
+        free.grow(&mut code, excerpt.height());
+
+        // A title alone would say nothing.
+        if code > 1 {
+            excerpt.draw(painter, cut_top(&mut area, code), Pseudocode::of(cx.lab.facts.profile));
+            area = below(area, gap);
+        }
+    }
+
+    for (text, style) in item.description.iter().zip([cx.theme.strong, cx.theme.dim]) {
+        let text = cx.catalog.format(text);
+        painter.paragraph(area, &text, style);
+        area = below(area, wrap(&text, area.width.into()).len() as u16);
+    }
+}
+
+fn description_rows(item: &MenuItem, columns: u16, cx: Context<'_>) -> u16 {
+    let texts = item.description.iter().map(|text| cx.catalog.format(text));
+    texts.map(|text| wrap(&text, columns.into()).len() as u16).sum()
+}
+
+/// The changed handler, if the item is a bug.
+fn excerpt_of(item: &MenuItem, cx: Context<'_>) -> Option<Excerpt> {
+    let UiCommand::Action(Action::TryBug(bug, _)) = item.command else { return None };
+    Excerpt::of(bug, cx.lab, cx.catalog)
+}
+
 impl Excerpt {
+    /// The rows that it wants, with its title.
+    fn height(&self) -> u16 {
+        (self.lines.len() as u16 + 1).min(MAX_CODE_ROWS)
+    }
+
     /// Draws the title of the handler, and the lines that are closest to a change.
     fn draw(&self, painter: &mut Painter<'_>, area: Rect, code: &Pseudocode) {
         let (theme, catalog) = (painter.theme, painter.catalog);

@@ -1,0 +1,86 @@
+//! Folds the rows of messages in flight when they are too many for the picture.
+//!
+//! A row is folded into an earlier one with the same links if it repeats that row, or if its receivers are down.
+//!
+//! ```text
+//! ● Append x=2 ×5 ▷···············▷       five such rows
+//! ╳··· heartbeat +2 ●                     and two other rows for a node that is down
+//! ```
+//! A folded message that is selected takes the place of the one that is shown, so the arrow keys still reach each.
+
+use super::rows::{Fan, Row};
+use crate::model::{NodeId, NodeSet};
+use crate::protocol::news::have_same_contents;
+
+/// What a row stands for besides its own messages.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Folded {
+    pub rows: usize,
+    /// Whether those rows do not all repeat it.
+    differs: bool,
+}
+
+impl Folded {
+    /// The end of the row's label.
+    pub fn ending(self) -> String {
+        match self {
+            Folded { rows: 0, .. } => String::new(),
+            Folded { rows, differs: true } => format!(" +{rows}"),
+            Folded { rows, differs: false } => format!(" ×{}", rows + 1),
+        }
+    }
+}
+
+/// The rows that remain after folding.
+pub(super) fn fold(rows: Vec<Row<'_>>, down: NodeSet) -> Vec<Row<'_>> {
+    let mut kept: Vec<Row<'_>> = Vec::new();
+    for row in rows {
+        let Row::Messages(fan) = row else {
+            kept.push(row);
+            continue;
+        };
+
+        let is_futile = fan.arrows.iter().all(|arrow| down.contains(arrow.message.to));
+        let earlier = kept.iter_mut().find_map(|row| match row {
+            Row::Messages(earlier)
+                if links(earlier) == links(&fan) && (is_futile || repeats(earlier, &fan)) =>
+            {
+                Some(earlier)
+            }
+            _ => None,
+        });
+        let Some(earlier) = earlier else {
+            kept.push(Row::Messages(fan));
+            continue;
+        };
+
+        earlier.folded.rows += 1;
+        earlier.folded.differs |= !repeats(earlier, &fan);
+        if fan.selected().is_some() {
+            earlier.arrows = fan.arrows;
+        }
+    }
+    kept
+}
+
+/// The senders and the receivers of a row. One of the two is a single node.
+fn links(fan: &Fan<'_>) -> [NodeSet; 2] {
+    let ends = fan.arrows.iter().map(|arrow| (arrow.message.from, arrow.message.to));
+    let (senders, receivers): (Vec<NodeId>, Vec<NodeId>) = ends.unzip();
+    [senders, receivers].map(NodeSet::from_iter)
+}
+
+/// Whether two rows with the same links have the same messages, with the same fates.
+fn repeats(earlier: &Fan<'_>, later: &Fan<'_>) -> bool {
+    let (first, second) = (earlier.first().message, later.first().message);
+    let has_same_fates = later.arrows.iter().all(|arrow| {
+        earlier
+            .arrows
+            .iter()
+            .any(|other| earlier.peer(other) == later.peer(arrow) && other.fate == arrow.fate)
+    });
+    first.is_of_kind(second)
+        && first.hue == second.hue
+        && have_same_contents(&first.label().values, &second.label().values)
+        && has_same_fates
+}
