@@ -24,6 +24,7 @@ mod phases;
 mod rounds;
 mod rule;
 mod status;
+mod sweep;
 mod tracker;
 mod trail;
 mod user;

@@ -12,7 +12,7 @@ use synod::tui::app::{Flow, State};
 
 /// A line of one column of the help.
 #[derive(Debug, PartialEq)]
-struct Line {
+pub struct Line {
     text: String,
     is_heading: bool,
 }
@@ -44,7 +44,7 @@ fn columns(state: &State, buffer: &Buffer) -> Vec<Vec<Line>> {
 }
 
 /// Checks all pages at one size, and returns the lines with keys or marks.
-fn check_pages(state: &mut State, size: (u16, u16)) -> Vec<Line> {
+pub fn check_pages(state: &mut State, size: (u16, u16)) -> Vec<Line> {
     state.size = size;
     let mut pages = Vec::new();
     press(state, "?");

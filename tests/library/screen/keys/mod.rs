@@ -2,7 +2,7 @@
 
 mod common_keys;
 mod contexts;
-mod help_pages;
+pub mod help_pages;
 mod looking_around;
 mod selection;
 mod text_fields;

@@ -32,6 +32,10 @@ impl Findings {
         *self.applied.entry(place).or_default() += frames;
     }
 
+    pub fn has_applied(&self, place: Place) -> bool {
+        self.applied.contains_key(&place)
+    }
+
     pub fn add(&mut self, place: Place, mut example: Example) {
         if let Some(known) = self.faults.remove(&place) {
             let count = known.count + example.count;
