@@ -23,7 +23,6 @@ const MAX_RUNS: usize = 10_000_000;
 /// The maximum number of combinations of options.
 const MAX_VARIANTS: usize = 100;
 /// If no variant finishes any of its first runs, as many as this, the script is at fault and the rest is not tried.
-#[cfg(feature = "terminal")]
 const TRIAL_RUNS: usize = 20;
 
 /// The runs that make up a measurement.
@@ -81,10 +80,6 @@ pub(crate) struct StoppedVariant {
 }
 
 /// The results of a measurement in which a command may have stopped some runs.
-#[cfg_attr(
-    not(feature = "terminal"),
-    expect(dead_code, reason = "only the command line reports unfinished runs")
-)]
 pub(crate) struct Measurement {
     pub values: Values,
     /// The positions in [`Values::all`] of the runs that did not finish, which have no value.
@@ -206,7 +201,6 @@ impl Plan {
     }
 
     /// Like [`Plan::play`], but goes on after a run that a command has stopped, and an error names its variant.
-    #[cfg(feature = "terminal")]
     pub(crate) fn play_variants(
         &self,
         lines: &[impl AsRef<str>],

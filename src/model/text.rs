@@ -40,7 +40,6 @@ pub fn normalize_text(bytes: &[u8]) -> Cow<'_, [u8]> {
 }
 
 /// Whether a text begins with a byte order mark of UTF-16.
-#[cfg(feature = "terminal")]
 pub(crate) fn is_utf16(bytes: &[u8]) -> bool {
     matches!(bytes, [0xff, 0xfe, ..] | [0xfe, 0xff, ..])
 }
