@@ -152,16 +152,21 @@ fn pages(state: &State, room: Size) -> Vec<Page> {
     }
 }
 
+/// The marks stand beside the keys if there is room. Keys that do not fit into their column continue above the marks.
 fn lesson_pages(state: &State, room: Size) -> Vec<Page> {
-    let sections = || {
+    let arrange = |has_two_columns: bool| {
         let mut keys = vec![heading(state.catalog().get("lab.keys-all"))];
         keys.extend(key_rows(state));
         let [_, messages] = marks::help_sections(state.theme, state.catalog());
-        [keys, messages]
+
+        let mut left = split(keys, room.height.into());
+        left.push(messages);
+        let right = if has_two_columns { left.split_off(1) } else { Vec::new() };
+        paginate(vec![left, right], state, room)
     };
 
-    let side_by_side = paginate(sections().map(|section| vec![section]).into(), state, room);
-    if fit(&side_by_side, room) { side_by_side } else { paginate(vec![sections().into()], state, room) }
+    let side_by_side = arrange(true);
+    if fit(&side_by_side, room) { side_by_side } else { arrange(false) }
 }
 
 /// The lab has many keys. So that its first page has them all, it takes two columns and short descriptions as needed.

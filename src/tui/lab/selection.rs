@@ -134,7 +134,8 @@ impl Lab {
     pub(super) fn is_focused_pane_fixed(&self, hit_map: &HitMap) -> bool {
         let pane = self.panes.focus();
         let has_choice = match pane {
-            Pane::Next | Pane::Algorithm | Pane::Outlook | Pane::Servers => true,
+            Pane::Next | Pane::Algorithm | Pane::Servers => true,
+            Pane::Outlook => self.outlook_rows() > 1,
             Pane::Now => !self.explained().links.is_empty(),
             Pane::Time => self.session.history().branches().len() > 1,
             Pane::Inspector | Pane::Verdicts | Pane::Guarantees | Pane::Clients | Pane::Printed => false,

@@ -225,16 +225,18 @@ fn trigger(lab: &mut Lab, target: Target) {
 /// Delivers a message, after releasing it if it is held. If the user had selected it, its neighbor is selected next.
 fn deliver(lab: &mut Lab, id: MessageId) {
     let mut neighbors = lab.adjacent_messages();
-    let is_last = lab.events_by_row().into_iter().rfind(|target| matches!(target, Target::Message(_)))
-        == lab.selection.event;
+    let last_message =
+        || lab.events_by_row().into_iter().rfind(|target| matches!(target, Target::Message(_)));
+    // As on the page of an exercise, what the last message causes comes before those that were skipped.
+    let prefers_caused = lab.is_exercise() && !neighbors.is_empty() && last_message() == lab.selection.event;
+
     if lab.in_flight(id).is_some_and(|flight| flight.held) {
         lab.run(on_message(Verb::Release, id, &lab.facts.messages));
     }
     lab.run(on_message(Verb::Deliver, id, &lab.facts.messages));
 
     if lab.selection.event.is_none() {
-        // As on the page of an exercise, what the last message has caused comes before those that were skipped.
-        if lab.is_exercise() && is_last && !neighbors.is_empty() {
+        if prefers_caused {
             let sent = lab.facts.messages.iter().map(|flight| flight.message());
             let caused = sent.filter(|message| message.step() == lab.facts.step);
             neighbors.splice(0..0, caused.map(|message| Target::Message(message.id())));

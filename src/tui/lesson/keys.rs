@@ -154,8 +154,8 @@ fn in_question(screen: &LessonScreen, code: KeyCode) -> Option<Binding> {
         KeyCode::Char(digit @ '1'..='9') if digit_index(digit) < screen.runner.task().options.len() => {
             bind("keys.choose", UiCommand::SelectIndex(digit_index(digit)))
         }
-        // This key turns back a page, even if there is none.
-        KeyCode::PageUp => None,
+        // The keys that skip items turn pages here, and a question has only a few answers.
+        _ if list::jump_of(code).is_some() => None,
         _ => list::binding(code),
     }
 }

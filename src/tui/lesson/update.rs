@@ -25,7 +25,7 @@ use crate::sim::script::ScriptCommand;
 use crate::tui::action::UiCommand;
 use crate::tui::app::screens::Screen;
 use crate::tui::app::{State, store};
-use crate::tui::list::{step_into, step_wrapping};
+use crate::tui::list::step_wrapping;
 use crate::tui::widgets::playback::Playback;
 use autoplay::{reading_time, waits_for_learner};
 use std::sync::Arc;
@@ -330,8 +330,8 @@ fn move_among_answers(screen: &mut LessonScreen, by: isize) {
     let count = screen.runner.task().options.len();
     let next = match screen.runner.chosen() {
         Some(selected) => step_wrapping(selected, by, count),
-        None if by == -1 => count.saturating_sub(1),
-        None => step_into(by, count),
+        None if by > 0 => 0,
+        None => count.saturating_sub(1),
     };
     screen.runner.choose(next);
     screen.turn_to_selection();

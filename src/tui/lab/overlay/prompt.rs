@@ -209,7 +209,7 @@ impl Prompt {
         match key.code {
             KeyCode::Right if was_accepted => return Typed::Submitted(self.take_text(session)),
             KeyCode::Enter => return Typed::Submitted(self.take_text(session)),
-            KeyCode::Tab | KeyCode::BackTab if self.note().is_some() => self.switch_recipient(),
+            KeyCode::Tab | KeyCode::BackTab if self.alternative().is_some() => self.switch_recipient(),
             KeyCode::Tab | KeyCode::BackTab if self.completion.choices.is_empty() => return Typed::Ignored,
             // In an empty search, the first suggestion is selected but not yet inserted.
             KeyCode::Tab if self.is_search() && self.input.text().is_empty() => {

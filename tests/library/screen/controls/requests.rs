@@ -17,8 +17,10 @@ fn a_request_goes_to_the_leader_unless_the_user_insists() {
         press(&mut app, "c tab enter");
         assert!(matches!(last_event(&app), Event::Request(to, _) if to == node(3)), "{protocol}");
 
-        press(&mut app, "k c tab");
+        press(&mut app, "k c");
         assert!(screen(&mut app, NARROW).contains("n3 is down, so this request goes to n1."));
+        press(&mut app, "tab enter");
+        assert!(matches!(last_event(&app), Event::Request(to, _) if to == node(1)), "{protocol}");
     }
     assert!(
         words(&mut home_lab("raft", "<elect-leader> k c"), NARROW)

@@ -91,8 +91,6 @@ macro_rules! contexts {
     };
 }
 
-/// Enough for the runs of a trade-off, and for the first possible outcomes.
-const MAX_TICKS: usize = 40;
 /// A Raft lab with votes in flight.
 const LAB: &str = "↓ ↓ enter → →";
 /// The first trade-off.
@@ -198,11 +196,9 @@ impl Context {
         let mut state = self.outside(language);
         play(&mut state, self.inside);
 
-        // These have nothing to select or open until their background work has results.
-        if matches!(Kind::of(&state), Kind::Tradeoffs(None) | Kind::Lab(Pane::Outlook)) {
-            for _ in 0..MAX_TICKS {
-                update::tick(&mut state, Duration::ZERO);
-            }
+        // The charts of a trade-off are computed in the background.
+        while matches!(Kind::of(&state), Kind::Tradeoffs(None)) && update::wake_in(&state).is_some() {
+            update::tick(&mut state, Duration::ZERO);
         }
         state
     }

@@ -119,6 +119,13 @@ fn every_help_breaks_between_sections_at_every_height() {
 }
 
 #[test]
+fn the_keys_of_an_exercise_continue_above_the_marks() {
+    let mut state = after("@golf-two-leaders t →", Language::En);
+    let lines = check_pages(&mut state, (80, 24));
+    assert_eq!((lines.len() > 21 + 12, page_count(&state)), (true, 1));
+}
+
+#[test]
 fn the_help_is_a_pager() {
     let mut state = after("↓ ↓ enter", Language::En);
     state.size = (80, 14);

@@ -198,13 +198,14 @@ fn the_arrows_visit_the_rows_from_top_to_bottom() {
 }
 
 #[test]
-fn after_skipping_a_message_the_exercise_selects_what_the_delivery_caused() {
-    let mut state = after("@golf-two-leaders t → → 2 t", Language::En);
-    let skipped = page(&state).selected_message().unwrap().id;
-    play(&mut state, "↓");
+fn after_skipping_a_message_an_exercise_selects_what_the_delivery_caused() {
+    let mut state = after("@golf-two-leaders t → → 2 t ↓", Language::En);
     let delivered = page(&state).selected_message().unwrap().clone();
-
     play(&mut state, "space");
     let reply = page(&state).selected_message().unwrap();
-    assert!(reply.id != skipped && (reply.from, reply.to) == (delivered.to, delivered.from), "{reply:?}");
+    assert_eq!((reply.from, reply.to), (delivered.to, delivered.from));
+
+    let state = after("@paxos-adopt/ask-others ↓ tab space", Language::En);
+    let reply = &state.screens.lab().unwrap().selected_message().unwrap().letter;
+    assert_eq!(reply.kind().line, "promise");
 }
