@@ -64,7 +64,9 @@ pub(crate) fn perform(state: &mut State, command: UiCommand) {
                 perform_and_save(state, entry.command);
             }
         }
-        UiCommand::ScrollDown if !was_growing => screen.page += 1,
+        UiCommand::ScrollDown if was_growing => {}
+        UiCommand::ScrollDown if state.hit_map.has_more_text() => screen.page += 1,
+        UiCommand::ScrollDown => state.notice = Some("notice.all-shown".into()),
         UiCommand::Lab => open_lab_if_ready(state),
         UiCommand::Open => open_lesson(state),
         UiCommand::Close if screen.menu.is_some() => screen.menu = None,

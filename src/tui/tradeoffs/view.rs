@@ -196,7 +196,12 @@ fn draw_text(painter: &mut Painter<'_>, area: Rect, screen: &Tradeoffs, has_figu
 
     let page = pages[screen.page % pages.len()];
     painter.lines(below(area, u16::from(page.len() < room)), page);
-    pages.len() > 1
+
+    let has_pages = pages.len() > 1;
+    if has_pages {
+        painter.record_text_rows(whole.len(), page.len());
+    }
+    has_pages
 }
 
 fn lines(paragraphs: &[Paragraph], columns: u16, theme: Theme) -> Vec<Line<'static>> {

@@ -58,7 +58,8 @@ impl Menu {
         } else {
             format!("`↑↓` {}  `enter` {}", catalog.get("keys.choose"), catalog.get("keys.confirm"))
         };
-        format!("{choose}  `esc` {}", catalog.get("keys.close"))
+        let leave = if self.parent.is_some() { "keys.return" } else { "keys.close" };
+        format!("{choose}  `esc` {}", catalog.get(leave))
     }
 
     /// The lowest and the highest digit that chooses an item, if there are several.
