@@ -478,6 +478,11 @@ impl Attempt {
         self.around_spoiling_move.iter().chain([facts]).all(|state| condition.is_true(state))
     }
 
+    /// Whether a condition held right after the move that spoiled the attempt.
+    pub(super) fn is_met_by_spoiling_move(&self, condition: &SpannedExpr) -> bool {
+        self.around_spoiling_move.last().is_some_and(|after| condition.is_true(after))
+    }
+
     /// Checks the states on the current path that have not been checked yet.
     pub fn check_new_states(&mut self, session: &Session, task: &Task) {
         let history = session.history();

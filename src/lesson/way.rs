@@ -59,8 +59,15 @@ pub(crate) struct Loss {
     pub moves: Vec<Event>,
     /// Whether it is established that the task's moves have no way. Otherwise a bounded search found none.
     pub is_proved: bool,
-    /// Whether the earlier moves have been examined. Until then, any of them may have lost the task.
-    pub is_located: bool,
+    /// A run that begins with those moves, and has no way from there to its end. It is empty until the earlier moves
+    /// have been examined, any of which may have lost the task.
+    examined: Vec<Event>,
+}
+
+impl Loss {
+    pub fn is_located(&self) -> bool {
+        !self.examined.is_empty()
+    }
 }
 
 /// Assesses the learner's moves, which are given as `path`. `known_solution` is any run that solves the exercise, and
@@ -83,41 +90,52 @@ pub(crate) async fn assess(
         Finding::Impossible => true,
         Finding::Inconclusive => false,
     };
-    if let Some(loss) = earlier_loss {
-        return Assessment::Lost(Loss { is_proved: loss.is_proved && is_impossible, ..loss });
-    }
+    let Some(loss) = earlier_loss else {
+        let loss = Loss { moves: events_of(&path), is_proved: is_impossible, examined: Vec::new() };
+        return Assessment::Lost(loss);
+    };
 
-    Assessment::Lost(Loss { moves: events_of(&path), is_proved: is_impossible, is_located: false })
+    // Moves that were not assessed one by one may have made up for the earlier loss, and then lost again.
+    let loss = Loss { is_proved: loss.is_proved && is_impossible, ..loss };
+    find_losing_move(exercise.clone(), path, known_solution.clone(), loss).await
 }
 
-/// Finds by bisection the first of the learner's moves after which there is no way. There is none after all of them,
-/// and `is_impossible` says whether that is proved. `known_solution` is the latest run that won with offered moves.
+/// Goes back to the last state that has a way with offered moves, and blames the move that followed it. No state can be
+/// skipped, because another key may have made up for a mistake.
+///
+/// There is no way at the end of `path`, and `loss` is what is known about it. `known_solution` is the latest run that
+/// won with offered moves.
 pub(crate) async fn find_losing_move(
     exercise: Arc<Exercise>,
     path: Vec<Moment>,
     known_solution: Vec<Event>,
-    is_impossible: bool,
+    loss: Loss,
 ) -> Assessment {
     let finder = Finder::new(&exercise, &known_solution);
+    let examined = events_of(&path);
+    let shared_with =
+        |run: &[Event]| examined.iter().zip(run).take_while(|(own, other)| own == other).count();
 
-    // There is a way after `open_moves` moves, and none after `lost_moves`. At first the former are the moves that the
-    // known solution also makes.
-    let mut open_moves =
-        path.iter().zip(&known_solution).take_while(|(made, known)| made.event == **known).count();
+    // There is a way after `open_moves` moves, and none after `lost_moves` or more.
+    let shared_moves = shared_with(&known_solution);
+    let open_moves = if finder.offers(&known_solution[shared_moves..]) { shared_moves } else { 0 };
     let mut lost_moves = path.len();
-    let mut is_proved = is_impossible;
+    let mut is_proved = loss.is_proved;
 
-    while open_moves + 1 < lost_moves {
-        let middle = open_moves.midpoint(lost_moves);
-        let finding = finder.find_with_offered_moves(&path[..middle]).await;
-        if matches!(finding, Finding::Way(_)) {
-            open_moves = middle;
-        } else {
-            lost_moves = middle;
-            is_proved = is_impossible && finding == Finding::Impossible;
+    while lost_moves > open_moves + 1 {
+        if loss.is_located() && lost_moves <= shared_with(&loss.examined) + 1 {
+            lost_moves = loss.moves.len();
+            break;
         }
+
+        match finder.find_with_offered_moves(&path[..lost_moves - 1]).await {
+            Finding::Way(_) => break,
+            Finding::Impossible => {}
+            Finding::Inconclusive => is_proved = false,
+        }
+        lost_moves -= 1;
     }
-    Assessment::Lost(Loss { moves: events_of(&path[..lost_moves]), is_proved, is_located: true })
+    Assessment::Lost(Loss { moves: examined[..lost_moves].to_vec(), is_proved, examined })
 }
 
 fn events_of(path: &[Moment]) -> Vec<Event> {

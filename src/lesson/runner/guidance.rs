@@ -126,12 +126,12 @@ impl Runner {
 
     /// Starts to look for the move that lost the exercise, if a loss has just been found.
     fn locate_loss(&mut self, wait: bool) {
-        let Some(loss) = self.loss().filter(|loss| !loss.is_located).cloned() else { return };
-        let moves = self.moves_to_assess().into_iter().take(loss.moves.len()).cloned().collect();
+        let Some(loss) = self.loss().filter(|loss| !loss.is_located()).cloned() else { return };
+        let moves = self.moves_to_assess().into_iter().cloned().collect();
         let Some(guidance) = &mut self.progress_mut().guidance else { return };
 
         let solution = guidance.offered_solution.clone();
-        guidance.run(find_losing_move(guidance.exercise.clone(), moves, solution, loss.is_proved), wait);
+        guidance.run(find_losing_move(guidance.exercise.clone(), moves, solution, loss), wait);
     }
 
     /// The events of the author's solution to the current exercise.
@@ -212,7 +212,7 @@ impl Runner {
 
     /// The [statement](Runner::loss_statement), and the key that goes back.
     pub(super) fn loss_notice(&self) -> Option<Vec<Block>> {
-        if !self.loss()?.is_located {
+        if !self.loss()?.is_located() {
             return Some(paragraph(self.language.catalog().get("way.locating")));
         }
 
@@ -225,10 +225,9 @@ impl Runner {
         Some(vec![Block::of_spans(vec![Span::plain(before), key, Span::plain(after)])])
     }
 
-    /// Whether the learner would have to go back in order to follow the author's hints.
-    pub(super) fn has_passed_written_hints(&self) -> bool {
-        let Some(guidance) = &self.progress().guidance else { return false };
-        self.loss().is_some() || !guidance.can_follow_author
+    /// Whether the author's solution fails from the learner's state. Their hints may still be of use.
+    pub(super) fn has_left_authors_solution(&self) -> bool {
+        self.progress().guidance.as_ref().is_some_and(|guidance| !guidance.can_follow_author)
     }
 
     /// Whether the learner can ask for the next move: they have moved, have not asked since, and have not lost.
@@ -309,6 +308,9 @@ impl Runner {
                 let is_heartbeat = timer.beats;
                 let key = if is_heartbeat { "way.heartbeat" } else { "way.time-out" };
                 UiText::plain(key).with("node", *node)
+            }
+            Event::Fire(node, _, Some(other)) => {
+                UiText::plain("way.appoint").with("node", *node).with("other", *other)
             }
             Event::Request(node, command) => {
                 UiText::plain("way.request").with("node", *node).with("command", labels::command(command))

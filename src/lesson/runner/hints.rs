@@ -1,8 +1,8 @@
 //! The hints of an exercise, and its solution.
 //!
-//! The author's hints come first, one after another. They describe the author's solution, so they say to go back if
-//! that no longer wins. A learner who has moved, and has not lost, then gets the next move from their own state, which
-//! [`guidance`](super::guidance) finds. When no hint is left, the solution is shown.
+//! The author's hints come first, one after another. They describe the author's solution, and say so once that no longer
+//! wins. Only after a loss do they say to go back. A learner who has moved, and has not lost, then gets the next move from
+//! their own state, which [`guidance`](super::guidance) finds. When no hint is left, the solution is shown.
 
 use super::{Page, Runner};
 use crate::lesson::markup::{Block, Span, paragraph};
@@ -80,15 +80,25 @@ impl Runner {
         }
 
         let hint = self.every_hint().into_iter().take(self.hints_seen()).next_back()?;
-        Some(if self.has_passed_written_hints() { self.after_going_back(hint) } else { hint })
+        Some(if self.lost_moves().is_some() {
+            self.after_going_back(hint)
+        } else if self.has_left_authors_solution() {
+            self.with_preface("way.hint-for-start", hint)
+        } else {
+            hint
+        })
     }
 
-    /// A hint that the run has passed, after the sentence that says to go back.
-    pub(super) fn after_going_back(&self, mut hint: Vec<Block>) -> Vec<Block> {
+    /// A hint for an exercise that is lost or a goal that is missed, after the sentence that says to go back.
+    pub(super) fn after_going_back(&self, hint: Vec<Block>) -> Vec<Block> {
+        self.with_preface("way.hint-passed", hint)
+    }
+
+    fn with_preface(&self, key: &str, mut hint: Vec<Block>) -> Vec<Block> {
         let catalog = self.language.catalog();
         let space = if catalog.full_stop().is_ascii() { " " } else { "" };
         if let Some(first) = hint.first_mut() {
-            first.spans.insert(0, Span::plain(format!("{}{space}", catalog.get("way.hint-passed"))));
+            first.spans.insert(0, Span::plain(format!("{}{space}", catalog.get(key))));
         }
         hint
     }

@@ -92,11 +92,10 @@ impl Runner {
         let mut items = Vec::new();
         for (index, (mut condition, is_met)) in self.aims().into_iter().enumerate() {
             if !is_met
-                && self.holds_in_spoiled_run(index)
+                && let Some(reason) = self.why_not_counted(index)
                 && let Some(last) = condition.last_mut()
             {
-                last.spans
-                    .push(Span::plain(format!(" {}", self.language.catalog().get("exercise.not-counted"))));
+                last.spans.push(Span::plain(format!(" {}", self.language.catalog().get(reason))));
             }
 
             // A solution may break a condition for a while, so it is marked only once the exercise is lost.
@@ -107,9 +106,12 @@ impl Runner {
         items
     }
 
-    fn holds_in_spoiled_run(&self, condition: usize) -> bool {
-        let Some(turn) = self.turn().filter(|turn| turn.attempt.spoiled) else { return false };
-        self.task().expect.get(condition).is_some_and(|condition| condition.is_true(&turn.facts()))
+    /// If a condition holds in a spoiled run, the catalog key of the reason why that does not count.
+    fn why_not_counted(&self, condition: usize) -> Option<&'static str> {
+        let turn = self.turn().filter(|turn| turn.attempt.spoiled)?;
+        let condition = self.task().expect.get(condition).filter(|it| it.is_true(&turn.facts()))?;
+        let came_with_mistake = turn.attempt.is_met_by_spoiling_move(condition);
+        Some(if came_with_mistake { "exercise.wrong-way" } else { "exercise.too-late" })
     }
 
     fn held_at_start(&self, condition: usize) -> bool {

@@ -146,9 +146,9 @@ impl<'a> Finder<'a> {
         }
 
         let from = &*attempt.sim;
-        let finding = match self.adapt_solutions(from, &attempt.events).await {
+        let finding = match self.continue_solution(from, &attempt.events).await {
             Some(way) => Finding::Way(way),
-            None => self.search(from).await,
+            None => self.rejoin_or_search(from).await,
         };
         let way = match finding {
             Finding::Way(way) => self.shortened(from, way).await,
@@ -173,9 +173,19 @@ impl<'a> Finder<'a> {
 
     /// Like [`Finder::find`], but a way with other moves does not count.
     pub async fn find_with_offered_moves(&self, path: &[Moment]) -> Finding {
-        let finding = self.find(path).await;
-        let needs_other_moves = matches!(&finding, Finding::Way(way) if !self.offers(way));
-        if needs_other_moves { self.search_all_runs(&*self.replay(path).sim).await } else { finding }
+        let attempt = self.replay(path);
+        if attempt.outcome == Outcome::Spoiled {
+            return Finding::Impossible;
+        }
+
+        let from = &*attempt.sim;
+        if let Some(way) = self.try_suffixes(from).await.filter(|way| self.offers(way)) {
+            return Finding::Way(way);
+        }
+        match self.search(from).await {
+            Finding::Way(way) => Finding::Way(way),
+            no_way => self.repair(from).await.map_or(no_way, Finding::Way),
+        }
     }
 
     /// Whether a way has only the task's moves, and those that repair a crash or a cut.
@@ -189,6 +199,10 @@ impl<'a> Finder<'a> {
     /// The task's moves in a state, other than deliveries and requests that would be rejected.
     fn offered_actions(&self, sim: &dyn Simulation) -> Vec<Event> {
         let mut events = sim.enabled();
+        if self.needs_drops() {
+            events.retain(|event| !matches!(event, Event::Drop(_)));
+            events.extend(sim.flights().iter().map(|flight| Event::Drop(flight.message().id())));
+        }
         for node in sim.config().all().filter(|node| !(sim.profile().refuses)(&sim.node(*node))) {
             events
                 .push(Event::Request(node, request_value(&self.exercise.lesson, self.exercise.task(), node)));
@@ -217,20 +231,26 @@ impl<'a> Finder<'a> {
         attempt
     }
 
-    /// Looks for a way among the solutions that are already known.
-    async fn adapt_solutions(&self, from: &dyn Simulation, moves: &[Event]) -> Option<Vec<Event>> {
-        // 1. If the learner has followed the known solution so far, try the rest of it.
-        if let Some(rest) = self.known_solution.strip_prefix(moves)
-            && let Some(way) = self.try_script(from, &self.to_script(from, rest)).await
-        {
-            return Some(way);
-        }
-
-        // 2. Otherwise they may have taken a detour that rejoins a solution somewhere.
-        self.try_suffixes(from).await
+    /// If the learner has followed the known solution so far, tries the rest of it.
+    async fn continue_solution(&self, from: &dyn Simulation, moves: &[Event]) -> Option<Vec<Event>> {
+        let rest = self.known_solution.strip_prefix(moves)?;
+        self.try_script(from, &self.to_script(from, rest)).await
     }
 
-    /// Tries every suffix of each known solution, from the shortest, and delivers all messages after it.
+    /// The learner may have taken a detour that rejoins a solution somewhere. If that needs a move which the task does not
+    /// offer, a way that the search finds is preferred.
+    async fn rejoin_or_search(&self, from: &dyn Simulation) -> Finding {
+        match self.try_suffixes(from).await {
+            Some(way) if self.offers(&way) => Finding::Way(way),
+            with_other_moves => match self.search(from).await {
+                Finding::Way(way) => Finding::Way(way),
+                no_way => with_other_moves.map_or(no_way, Finding::Way),
+            },
+        }
+    }
+
+    /// Tries every suffix of each known solution, from the shortest, and delivers all messages after it. A known solution
+    /// includes the learner's own moves, so one that the task does not offer wins only if nothing else does.
     async fn try_suffixes(&self, from: &dyn Simulation) -> Option<Vec<Event>> {
         let start = &*self.exercise.start;
         let solution = self.to_script(start, &self.exercise.solution);
@@ -248,19 +268,25 @@ impl<'a> Finder<'a> {
         from: &dyn Simulation,
     ) -> Option<Vec<Event>> {
         let mut commands_played = 0;
+        let mut with_other_moves = None;
         for script in &mut scripts {
             script.push(ScriptCommand::Settle);
             for first in (0..script.len()).rev() {
                 commands_played += script.len() - first;
                 if commands_played > MAX_COMMANDS {
-                    return None;
+                    return with_other_moves;
                 }
-                if let Some(way) = self.try_script(from, &script[first..]).await {
+
+                let Some(way) = self.try_script(from, &script[first..]).await else { continue };
+                if self.offers(&way) {
                     return Some(way);
                 }
+                // The longer suffixes have that move too.
+                with_other_moves.get_or_insert(way);
+                break;
             }
         }
-        None
+        with_other_moves
     }
 
     /// Searches all runs if they are finitely many, and otherwise a part of them.
@@ -311,14 +337,15 @@ impl<'a> Finder<'a> {
 
     /// The bounds within which finding nothing proves that there is no way.
     fn proof_bounds(&self) -> Option<Bounds> {
-        // These bounds have no drops. That loses nothing as long as the conditions cannot tell a dropped message from one
-        // that is never delivered.
+        // These bounds have no drops.
+        if self.needs_drops() { None } else { self.moves.exhaustive_bounds() }
+    }
+
+    /// Whether the task offers drops, and its conditions can tell a dropped message from one that is never delivered.
+    fn needs_drops(&self) -> bool {
         let reads = self.exercise.reads();
         let sees_drops = reads.messages || reads.counts || reads.last_rules || self.exercise.reads_clients();
-        if self.moves.has("drop") && sees_drops {
-            return None;
-        }
-        self.moves.exhaustive_bounds()
+        self.moves.has("drop") && sees_drops
     }
 
     async fn search_in_stages(&self, from: &dyn Simulation) -> Option<Vec<Event>> {

@@ -14,6 +14,8 @@ use crate::sim::script::ScriptCommand;
 const SEARCHED_VERBS: [&str; 7] = ["deliver", "settle", "drop", "fire", "crash", "restart", "request"];
 /// What a learner's client asks for in a lesson that has no request.
 const DEFAULT_REQUEST: &str = "x=1";
+/// The difference between the amounts that a learner's deposit may get.
+const AMOUNT_STEP: usize = 10;
 
 /// The script verbs of an exercise.
 #[derive(Debug)]
@@ -107,8 +109,26 @@ pub(crate) fn solution_verbs(task: &Task) -> impl Iterator<Item = String> {
 /// The command of a learner's request to a node. It comes from the task's solution, preferably from a request to this
 /// node, and otherwise from another task.
 pub(crate) fn request_value(lesson: &Lesson, task: &Task, node: NodeId) -> Command {
-    let mut tasks = std::iter::once(task).chain(&lesson.tasks);
-    tasks.find_map(|task| requested_in(task, node)).unwrap_or_else(|| DEFAULT_REQUEST.into())
+    if let Some(command) = requested_in(task, node) {
+        return command;
+    }
+    match lesson.tasks.iter().find_map(|task| requested_in(task, node)) {
+        Some(borrowed) => with_new_amount(&borrowed, lesson).unwrap_or(borrowed),
+        None => DEFAULT_REQUEST.into(),
+    }
+}
+
+/// A deposit with an amount that the lesson does not use, so that it cannot be mistaken for one that a goal names.
+fn with_new_amount(deposit: &Command, lesson: &Lesson) -> Option<Command> {
+    let (key, amount) = deposit.split_once("+=").filter(|_| !deposit.contains(' '))?;
+    let amount: u32 = amount.parse().ok()?;
+
+    let is_used = |command: &Command| {
+        let mut lines = lesson.lines().map(|command| &command.line);
+        lines.any(|line| matches!(line, ScriptCommand::Event(Event::Request(_, used)) if used == command))
+    };
+    let amounts = (u64::from(amount)..).step_by(AMOUNT_STEP);
+    amounts.map(|amount| Command::from(format!("{key}+={amount}"))).find(|command| !is_used(command))
 }
 
 /// The command of the task's first request to the preferred node, or else that of its last request.

@@ -20,7 +20,7 @@ impl Finder<'_> {
     /// A way from a state in which the task's own moves have none.
     pub(super) async fn recover(&self, from: &dyn Simulation) -> Option<Vec<Event>> {
         let with_all_keys = Finder { moves: Moves::allowed_in(self.exercise), ..*self };
-        let way = match self.try_remedies(from).await {
+        let way = match self.try_remedies(self.remedies(from), from).await {
             Some(way) => way,
             None => with_all_keys.search_briefly(from, STATES_WITH_ALL_KEYS).await?,
         };
@@ -29,8 +29,15 @@ impl Finder<'_> {
         way.iter().all(|event| self.is_available(event)).then_some(way)
     }
 
-    async fn try_remedies(&self, from: &dyn Simulation) -> Option<Vec<Event>> {
-        for remedy in self.remedies(from) {
+    /// Like [`Finder::recover`], but only with the remedies that count as [offered](Finder::offers).
+    pub(super) async fn repair(&self, from: &dyn Simulation) -> Option<Vec<Event>> {
+        let mut remedies = self.remedies(from);
+        remedies.retain(|remedy| self.offers(remedy));
+        self.try_remedies(remedies, from).await.filter(|way| self.offers(way))
+    }
+
+    async fn try_remedies(&self, remedies: Vec<Vec<Event>>, from: &dyn Simulation) -> Option<Vec<Event>> {
+        for remedy in remedies {
             let is_repair = remedy.iter().all(|event| matches!(event, Event::Restart(_) | Event::Heal(_)));
             let script: Vec<ScriptCommand> = remedy.into_iter().map(ScriptCommand::Event).collect();
             let trial = Trial::new(self.exercise, from).play(&script).await;

@@ -17,11 +17,11 @@ use synod::session::incidents::incidents;
 use synod::tui::lab::mission::Stage;
 
 mod cases;
-mod deliveries;
 mod hints;
 mod keys;
 mod mission_ways;
-mod player;
+mod own_moves;
+pub mod player;
 mod rule;
 mod visible;
 
@@ -166,12 +166,14 @@ fn play_all(ids: &[&'static str], is_played: fn(&Part) -> bool, runs: u64) {
     println!("lost on the way: {}", count(|run| run.has_lost));
 
     let findings = outcomes.iter().flat_map(|run| run.findings.values());
-    let headlines: Vec<&str> = findings.filter_map(|finding| finding.lines().next()).collect();
+    let headlines = findings.filter_map(|finding| finding.lines().next());
+    let report =
+        headlines.fold(String::from("seeded keys in lessons"), |report, line| report + "\n* " + line);
     let mut tally = Tally::default();
     for run in &outcomes {
         tally.add_run(run.findings.keys().map(|rule| rule.kind()));
     }
-    tally.assert_passes(first, &headlines.join("\n"));
+    tally.assert_passes(first, &report);
 }
 
 fn runs_or(usual: u64) -> u64 {

@@ -226,6 +226,13 @@ fn a_late_loss_is_blamed_on_the_move_after_which_only_other_keys_could_win() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_repair_counts_even_if_the_keys_leave_no_time_to_assess_it() {
+    let text = after(&mut open("mystery-d", "again"), "d ↓ space space 3 t 1 t");
+    assert!(text.contains(&format!("{PROVED}make n1 time out. {OFFER}")), "{text}");
+}
+
+#[test]
 fn the_key_that_recovers_is_in_the_footer_and_has_a_button() {
     let mut state = open("kill-a-leader", "successor");
     let text = after(&mut state, "5 k 5");

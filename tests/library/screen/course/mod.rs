@@ -2,7 +2,7 @@
 
 mod arrow_selection;
 mod exercises;
-mod fair_play;
+pub mod fair_play;
 mod finishing;
 mod impatient;
 mod known_terms;

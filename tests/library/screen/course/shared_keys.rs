@@ -193,7 +193,14 @@ fn no_exercise_explains_a_key_that_the_first_part_has_introduced() {
                 .filter_map(|gap| if let Insert::Key(name) = &gap.insert { Some(name.clone()) } else { None })
                 .collect();
 
-            assert!(named.is_disjoint(&known), "{}/{}: {named:?}", card.id, task.id.get_ref());
+            // The new key of this exercise loses at once, so its text also names the one to press before it.
+            let is_exception = (card.id.as_str(), task.id.get_ref().as_str()) == ("raft-figure-8", "goal");
+            assert!(
+                is_exception || named.is_disjoint(&known),
+                "{}/{}: {named:?}",
+                card.id,
+                task.id.get_ref()
+            );
             if card.chapter == first_part {
                 known.extend(named);
             }

@@ -1,7 +1,7 @@
 //! Ways of playing that once broke a rule.
 
-use super::deliveries;
 use super::mission_ways::reach_goal;
+use super::own_moves::{THOROUGH, win_after};
 use super::player::Player;
 use synod::i18n::Language;
 use synod::lesson::lesson;
@@ -9,8 +9,12 @@ use synod::tui::app::bindings::footer_keys;
 
 /// Presses keys at `lesson/task`.
 fn after(place: &str, keys: &str) -> Player {
+    after_in(Language::En, place, keys)
+}
+
+fn after_in(language: Language, place: &str, keys: &str) -> Player {
     let (id, task) = place.split_once('/').unwrap();
-    let mut player = Player::open(id, lesson(id).unwrap().task(task).unwrap_or(0), Language::En);
+    let mut player = Player::open(id, lesson(id).unwrap().task(task).unwrap_or(0), language);
     player.press(keys);
     player
 }
@@ -61,16 +65,58 @@ fn keys_and_hints_work_beside_cut_links() {
 }
 
 #[test]
-fn a_timeout_that_names_a_leader_needs_no_typing() {
-    assert_fair(&after("broken-random-leader/prevent", "t"));
+fn a_timeout_that_names_a_leader_needs_no_typing_and_loses_nothing() {
+    for keys in ["t", "t t"] {
+        assert!(!finish("broken-random-leader/prevent", keys).outcome.has_lost, "{keys}");
+    }
+
+    let player = after("broken-random-leader/prevent", "t t 2 t");
+    assert!(player.shows("The mistake was to make n2 time out and appoint n2."), "{}", player.screen);
 }
 
 #[test]
-fn a_written_hint_says_to_go_back_while_the_run_is_past_it() {
+fn a_written_hint_names_the_start_while_the_run_is_past_it() {
     let mut player = after("one-decides/thief", "space H H");
-    assert!(player.screen.contains("Go back first to follow this hint. Kill"), "{}", player.screen);
+    assert!(player.shows("(Written for the starting position.) Kill"), "{}", player.screen);
     player.press("u k");
-    assert!(player.shows("Kill n1") && !player.says("way.hint-passed"), "{}", player.screen);
+    assert!(player.shows("Kill n1") && !player.says("way.hint-for-start"), "{}", player.screen);
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_learner_who_follows_a_hint_in_another_way_is_not_told_to_go_back() {
+    for (place, keys) in [("golf-figure-8/goal", "→ H t → →"), ("one-decides/cable", "3 t → → x h")]
+    {
+        for language in Language::all() {
+            let player = after_in(language, place, keys);
+            assert_fair(&player);
+            assert!(!player.is_lost() && !player.says("way.hint-passed"), "{}", player.screen);
+        }
+    }
+}
+
+#[test]
+fn obeying_the_hint_gets_the_reported_name_chosen() {
+    let mut player = after("paxos-adopt/half-accepted", "space space k d d 5 c enter → h h");
+    assert!(player.shows("deliver the Promise that reports Momo first"), "{}", player.screen);
+
+    player.press("↓ ↓ space →*3");
+    assert!(player.says("mission.one-ending") && player.shows("Momo is chosen"), "{}", player.screen);
+}
+
+#[test]
+fn the_first_key_that_an_exercise_names_does_not_lose_it() {
+    let mut player = after("raft-figure-8/goal", "");
+    assert!(player.shows("t starts an election, and r restarts a node."), "{}", player.screen);
+    player.press("t");
+    assert!(!player.is_lost(), "{}", player.screen);
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_new_deposit_does_not_look_like_the_one_that_a_goal_names() {
+    let player = after("raft-log-repair/save", "3 t → → c →");
+    assert!(player.screen.matches("+60").count() >= 4, "{}", player.screen);
 }
 
 #[test]
@@ -153,9 +199,15 @@ fn a_stray_move_after_the_win_unticks_no_goal() {
 }
 
 #[test]
-fn a_goal_that_came_true_too_late_says_that_it_does_not_count() {
-    let player = after("kill-a-leader/successor", "5 t → →");
-    assert!(player.shows("○ n5 is the leader. (does not count)"), "{}", player.screen);
+fn a_goal_that_does_not_count_says_why() {
+    for (place, keys, label) in [
+        ("kill-a-leader/successor", "5 t → →", "○ n5 is the leader. (too late)"),
+        ("broken-random-leader/prevent", "space space", "still in flight. (reached the wrong way)"),
+        ("raft-replicate/thief", "→ →", "○ n1 has confirmed the deposit. (too late)"),
+    ] {
+        let player = after(place, keys);
+        assert!(player.shows(label), "{}", player.screen);
+    }
 }
 
 #[test]
@@ -210,9 +262,14 @@ fn a_mistake_that_was_made_up_for_is_not_blamed() {
     // The new heartbeat replaces the dropped one.
     for (keys, can_win) in [("3 d", false), ("3 d 3 t ↓ →", true), ("3 d 3 t ↓ → 1 t", false)] {
         let player = after("mystery-d/again", keys);
-        assert_eq!(deliveries::win_after(&player, &player.moves()), can_win, "{keys}");
+        assert_eq!(win_after(&player, &player.moves(), THOROUGH), can_win, "{keys}");
     }
-    assert!(finish("mystery-d/again", "3 d 3 t ↓ → 1 t").outcome.has_lost);
+
+    for keys in ["3 d 3 t ↓ → 1 t", "d ↓ space space 3 t 1 t"] {
+        assert!(finish("mystery-d/again", keys).outcome.has_lost);
+        let player = after("mystery-d/again", keys);
+        assert!(player.shows("to make n1 time out."), "{}", player.screen);
+    }
 }
 
 #[test]

@@ -5,6 +5,7 @@ use super::rule::Rule;
 use synod::lesson::markup::plain;
 use synod::lesson::sheet::Tone;
 use synod::model::Event;
+use synod::tui::lab::mission::Stage;
 use synod::tui::lesson::update::refresh;
 
 /// The phrase for each move, and the key that makes it.
@@ -28,12 +29,19 @@ fn hint(player: &Player) -> Option<String> {
 }
 
 pub fn check_written(player: &mut Player) {
-    if !player.page().awaits_action() || hint(player).is_none() {
-        return;
-    }
     let goes_back = player.says("way.hint-passed");
-    player.require(Rule::WrittenHint, goes_back || !player.is_lost(), "the run has passed the hint");
-    player.require(Rule::WrittenHint, !goes_back || player.page().has_acted(), "there is no way back");
+    let is_missed = player.page().runner.why_missed(&player.page().runner.facts()).is_some();
+    let has_failed = player.stage().map_or(player.is_lost() || is_missed, |stage| stage == Stage::Missed);
+    player.require(Rule::WrittenHint, has_failed || !goes_back, "there is no need to go back");
+
+    let is_exercise = player.page().awaits_action();
+    let is_under_way = is_exercise && player.page().has_acted() && !has_failed;
+    let is_for_start = player.says("way.hint-for-start");
+    player.require(Rule::WrittenHint, is_under_way || !is_for_start, "the hint needs no label");
+
+    if is_exercise && hint(player).is_some() {
+        player.require(Rule::WrittenHint, goes_back || !has_failed, "the run has passed the hint");
+    }
 }
 
 /// Wins by the computed hints. Before the first move there are none, so that move is the author's.

@@ -1,7 +1,7 @@
 //! Presses keys in a lesson, and notes each rule that a key or a screen breaks.
 
 use super::rule::Rule;
-use super::{deliveries, hints, keys, mission_ways, visible};
+use super::{hints, keys, mission_ways, own_moves, visible};
 use crate::screen::course::lesson::{NORMAL, learn, screen};
 use crate::screen::course::lost_task::{moves, page};
 use crate::screen::course::true_labels;
@@ -167,8 +167,15 @@ impl Player {
         if self.page().runner.has_hint() {
             self.press("H");
         }
+        let lost_run = self.moves();
         self.press("←");
         let kept_moves = self.moves().len();
+        for length in kept_moves + 1..=lost_run.len() {
+            let has_win = own_moves::win_after(self, &lost_run[..length], own_moves::BRIEF);
+            let fault = format!("move {} is blamed, but there is a win after move {length}", kept_moves + 1);
+            self.require(Rule::Blame, !has_win, &fault);
+        }
+
         hints::follow(self);
         self.require(Rule::Blame, self.page().is_reached(), "no win from before the blamed move");
 
@@ -178,7 +185,7 @@ impl Player {
         let starts_round = |event: &Event| matches!(event, Event::Fire(..) | Event::Request(..));
         let has_new_round = self.moves()[kept_moves..].iter().any(starts_round);
         if offers_only_deliveries && has_new_round {
-            let has_way = deliveries::win_after(self, &self.moves()[..kept_moves]);
+            let has_way = own_moves::win_after(self, &lost_run[..kept_moves], own_moves::THOROUGH);
             self.require(
                 Rule::Blame,
                 has_way,

@@ -10,7 +10,8 @@ pub enum Rule {
     Key,
     /// A computed hint works now, and such hints lead to a win.
     ComputedHint,
-    /// A written hint says to go back first if the exercise is lost, and never before the first move.
+    /// A written hint says to go back first exactly if the exercise is lost or the goal is missed. Only an open exercise in
+    /// which the learner has moved says that a hint is written for its start.
     WrittenHint,
     /// The selected message is on the screen, `↓` reaches every other, and a blocked one is the default only if all are.
     Selection,
@@ -20,7 +21,8 @@ pub enum Rule {
     Question,
     /// A lesson says that it continues from its own solution exactly if a node then looks different.
     Continuation,
-    /// The task can be won from before the move that is blamed for its loss, with the moves that it offers.
+    /// The task can be won from before the move that is blamed for its loss, with the moves that it offers, and from no
+    /// later state of the learner's run.
     Blame,
     /// The marks of promises, the labels and the notes agree with the run; see `true_labels.rs`.
     Labels,
