@@ -12,13 +12,15 @@ use super::fields::{PROMISED, PROPOSER};
 use super::{ALL_SLOTS, Message, MultiPaxos, Out, PROFILE, Proposer, SlotValue, rules};
 use crate::model::{Ballot, Config, NodeId, NodeSet, Profile, ProtocolOption, Timer};
 use crate::protocol::paxos::Message::{Propose, Refuse};
+use crate::protocol::raft::settings::election_timeouts_ms;
 
 /// Enables heartbeats and election timeouts.
 pub(crate) static ELECTIONS: ProtocolOption = ProtocolOption::extra("elections", 0);
 
-/// How long a node waits for a leader, or for the promises that make it one. It has the random draws of Raft's timer.
+/// How long a node waits for a leader, or for the promises that make it one. It has the range and the random
+/// draws of Raft's timer. Multi-Paxos has no option for that range, but a comparison with Raft copies the setting.
 pub(crate) static ELECTION: Timer =
-    Timer { only: Some(&ELECTIONS), ..Timer::new("election", 1, 3, |_| 150..=300) };
+    Timer { only: Some(&ELECTIONS), ..Timer::new("election", 1, 3, election_timeouts_ms) };
 
 /// Shows the other nodes that the leader is up.
 pub(crate) static HEARTBEAT: Timer =

@@ -24,7 +24,7 @@ pub static QUORUM: Timer =
     Timer { only: Some(&CHECK_QUORUM), ..Timer::new("quorum", 2, 9, election_timeouts_ms) };
 
 /// The range that the option [`TIMEOUTS`] sets, by default 150 to 300 ms (§5.2, §9.3).
-fn election_timeouts_ms(config: &Config) -> RangeInclusive<u64> {
+pub(crate) fn election_timeouts_ms(config: &Config) -> RangeInclusive<u64> {
     match config.span(&TIMEOUTS) {
         Some(TimeRange(low, high)) => low..=high,
         None if config.is(&TIMEOUTS, "equal") => 200..=200,

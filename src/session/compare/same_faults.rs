@@ -92,7 +92,7 @@ impl Coupling {
     /// The coupling of two runs in their initial states.
     pub fn new(main: &dyn Simulation, twin: &dyn Simulation) -> Coupling {
         Coupling {
-            clock: Clock::START,
+            clock: Clock::new(twin),
             pace: Pace::at_start(main, twin),
             main: Observed::of(main),
             roles: Roles::default(),

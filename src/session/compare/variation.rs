@@ -22,10 +22,19 @@ pub enum Variation {
 }
 
 impl Variation {
-    /// The protocol that the user plays when a comparison of protocols begins with a new run.
+    /// The user's cluster when a comparison of protocols begins with a new run: the Raft that matches Multi-Paxos.
     #[cfg(feature = "screen")]
-    pub(crate) fn first_protocol() -> &'static str {
-        raft::PROFILE.name
+    pub(crate) fn first_setup(nodes: u8, seed: u64) -> Option<Setup> {
+        let mut paxos = Setup::new(catalog::protocol(multi_paxos::PROFILE.name).ok()?);
+        paxos.config.nodes = nodes;
+        paxos.config.seed = seed;
+        in_other_protocol(&paxos)
+    }
+
+    /// Whether a cluster executes a request again when its client retries it, as Raft does without serial numbers.
+    #[cfg(feature = "screen")]
+    pub(crate) fn repeats_retries(profile: &Profile, config: &Config) -> bool {
+        *profile == raft::PROFILE && !config.is(&raft::SERIALS, "on")
     }
 
     /// The option that differs, if one does.
@@ -95,6 +104,10 @@ fn in_other_protocol(main: &Setup) -> Option<Setup> {
     setup.latency = main.latency.clone();
     if other == &multi_paxos::PROFILE {
         ELECTIONS.set(&mut setup.config, "on")?;
+        raft::TIMEOUTS.set(&mut setup.config, &raft::TIMEOUTS.get(&main.config))?;
+    } else {
+        // Multi-Paxos always executes a retried request only once.
+        raft::SERIALS.set(&mut setup.config, "on")?;
     }
     Some(setup)
 }

@@ -3,7 +3,7 @@
 use super::cache::{map_diagram, map_show};
 use super::pane::Pane;
 use super::{Lab, Notice};
-use crate::catalog::{self, Setup};
+use crate::catalog::Setup;
 use crate::diagram::trail::Trail;
 use crate::diagram::trail::shown::{TrailRow, Viewpoint};
 use crate::diagram::{Diagram, overview};
@@ -40,10 +40,7 @@ pub(super) struct ComparedRun {
 
 /// The user's cluster in a new comparison of the protocols.
 fn first_setup() -> Result<Setup, Diagnostic> {
-    let mut setup = Setup::new(catalog::protocol(Variation::first_protocol())?);
-    setup.config.nodes = NODES;
-    setup.config.seed = SEED;
-    Ok(setup)
+    Variation::first_setup(NODES, SEED).ok_or_else(|| Diagnostic::plain("versus.impossible"))
 }
 
 /// Whether a run has neither violated a guarantee nor contradicted a client.

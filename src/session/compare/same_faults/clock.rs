@@ -1,7 +1,9 @@
 //! The twin's clock, which advances with that of the main run and may get ahead of it by a limited amount.
 
-/// How far the twin may catch up after each outside event or change of leader: two of the longest election timeouts.
-const CATCH_UP_MS: u64 = 600;
+use crate::sim::Simulation;
+
+/// Two of the longest election timeouts that a cluster has by default.
+const MIN_CATCH_UP_MS: u64 = 600;
 
 /// The time up to which the twin may run.
 #[derive(Clone, Copy, Debug)]
@@ -12,10 +14,16 @@ pub(super) struct Clock {
     lead_ms: u64,
     /// How much further it may get ahead.
     allowance_ms: u64,
+    /// How far it may catch up after each outside event or change of leader: two of its longest timeouts.
+    catch_up_ms: u64,
 }
 
 impl Clock {
-    pub const START: Clock = Clock { main_ms: 0, lead_ms: 0, allowance_ms: CATCH_UP_MS };
+    pub fn new(twin: &dyn Simulation) -> Clock {
+        let ranges = twin.profile().timers.iter().map(|timer| timer.timeout_range(twin.config()));
+        let catch_up_ms = ranges.map(|range| 2 * range.end()).fold(MIN_CATCH_UP_MS, u64::max);
+        Clock { main_ms: 0, lead_ms: 0, allowance_ms: catch_up_ms, catch_up_ms }
+    }
 
     pub fn now(self) -> u64 {
         self.main_ms + self.lead_ms
@@ -32,7 +40,7 @@ impl Clock {
     }
 
     pub fn renew_allowance(&mut self) {
-        self.allowance_ms = CATCH_UP_MS;
+        self.allowance_ms = self.catch_up_ms;
     }
 
     /// Advances to a time without the main run, and returns whether the allowance was enough for that.

@@ -3,7 +3,7 @@
 use crate::i18n::MessageCatalog;
 use crate::model::overview::NodeTable;
 use crate::model::text::join;
-use crate::model::{Activity, Facts, NodeSet, UiText};
+use crate::model::{Activity, Answer, Facts, NodeSet, UiText};
 use crate::session::OtherRun;
 use crate::session::clients::attempts::AttemptRow;
 use crate::session::compare::text::{describe_impossible, rules};
@@ -12,6 +12,9 @@ use crate::tui::lab::clients::knowledge;
 use crate::tui::lab::context::Context;
 use crate::tui::widgets::paint::Wording;
 use ratatui::text::{Line, Span};
+
+/// A read is explained while it is among this many of the last requests.
+const RECENT_REQUESTS: usize = 3;
 
 /// One of the two runs.
 pub(super) struct Side<'a> {
@@ -49,6 +52,9 @@ impl<'a> Side<'a> {
                 describe_impossible(refusal, catalog)
             }
         });
+        let has_other_protocol = other.kind == OtherRun::SameFaults(Variation::Protocol);
+        let retries = retry_remark(&lab.facts, catalog).filter(|_| has_other_protocol);
+        let reads = read_remark(&lab.cache.requests, &other.requests, catalog).filter(|_| has_other_protocol);
         Some([
             Side {
                 title,
@@ -56,7 +62,7 @@ impl<'a> Side<'a> {
                 facts: &lab.facts,
                 table: &lab.cache.overview.table,
                 requests: &lab.cache.requests,
-                remark: idle_remark(&lab.facts, catalog).filter(|_| has_same_faults),
+                remark: idle_remark(&lab.facts, catalog).filter(|_| has_same_faults).or(retries),
             },
             Side {
                 title: other_title,
@@ -64,7 +70,7 @@ impl<'a> Side<'a> {
                 facts: &other.facts,
                 table: &other.table,
                 requests: &other.requests,
-                remark: refusal.or_else(|| bug_remark(&other.facts, cx)),
+                remark: refusal.or_else(|| bug_remark(&other.facts, cx)).or(reads),
             },
         ])
     }
@@ -76,7 +82,11 @@ impl<'a> Side<'a> {
         for request in &self.requests[self.requests.len().saturating_sub(count)..] {
             let values = [("text", request.subject(catalog).into()), ("node", request.node().into())];
             let subject = Span::styled(catalog.fill("versus.request", &values) + "  ", theme.text);
-            let (known, style) = knowledge(request, cx);
+            let (known, style) = match request.attempt.answer {
+                // Whether a reply can still come depends on the protocol, and the client cannot tell.
+                Answer::Nothing => (catalog.get("fate.waiting").into(), theme.dim),
+                _ => knowledge(request, cx),
+            };
             let mut line = Line::from(vec![subject, Span::styled(known, style)]);
 
             if let Some(truth) = request.truth_text() {
@@ -146,6 +156,23 @@ fn bug_remark(other: &Facts, cx: Context<'_>) -> Option<String> {
     }
     (super::is_safe(other) && cx.lab.compared_bug().is_some())
         .then(|| cx.catalog.get("versus.bug-harmless").into())
+}
+
+/// Says why only the user's Raft may execute a retried write twice.
+fn retry_remark(facts: &Facts, catalog: &MessageCatalog) -> Option<String> {
+    let mut retried = facts.clients.retried.iter().filter_map(|number| facts.clients.get(*number));
+    let has_retried_write = retried.any(|request| request.mode.is_none());
+    (has_retried_write && Variation::repeats_retries(facts.profile, &facts.config))
+        .then(|| catalog.get("versus.repeats-retries").into())
+}
+
+/// Says why only the other run, which is then Multi-Paxos, logs a recent read.
+fn read_remark(own: &[AttemptRow], other: &[AttemptRow], catalog: &MessageCatalog) -> Option<String> {
+    let last_mode = |requests: &[AttemptRow]| {
+        requests.iter().rev().take(RECENT_REQUESTS).find_map(|row| row.request.mode)
+    };
+    let (own_mode, other_mode) = last_mode(own).zip(last_mode(other))?;
+    (own_mode != other_mode).then(|| catalog.get("versus.logs-reads").into())
 }
 
 /// Says why Multi-Paxos does not replace its leader although it could, if it has no elections.

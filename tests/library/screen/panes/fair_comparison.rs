@@ -56,6 +56,54 @@ fn a_deposed_leaders_surplus_entry_does_not_leave_multi_paxos_waiting() {
     assert_eq!(both(&app).map(|facts| answers(&facts)), [["confirmed", "unknown"]; 2]);
 }
 
+/// An increment is committed without a reply, and its client sends it again and then reads.
+const RETRY: &str = "c `x+=1` enter → k →*5 `:retry 2 n3` enter →*4 `:read n3 x` enter →*4";
+
+#[test]
+fn both_sides_of_a_new_comparison_apply_a_retried_write_once() {
+    let mut app = home_lab("raft", &format!("{START} {RETRY}"));
+    let text = screen(&mut app, (120, 36));
+    assert!(text.matches("got 2").count() >= 2 && !text.contains("got 3"), "{text}");
+    assert!(!text.contains("serials is off"), "{text}");
+}
+
+#[test]
+fn a_raft_without_serial_numbers_says_why_a_retry_counts_twice() {
+    let mut app = home_lab("raft", "v [Compare runs] [Multi-Paxos] →*4 c enter →*3");
+    assert!(!shown(&mut app).contains("serials"));
+    press(&mut app, RETRY);
+    assert_shows(&mut app, "may apply a retry twice");
+}
+
+#[test]
+fn a_read_that_only_one_side_logs_is_explained() {
+    for (mode, is_explained) in [("", true), ("log", false), ("local", false)] {
+        let mut app = home_lab("raft", &format!("{START} `:read n1 x {mode}` enter"));
+        assert_eq!(shown(&mut app).contains("Only this side logs reads"), is_explained, "{mode}");
+    }
+}
+
+#[test]
+fn multi_paxos_gets_the_timeouts_of_the_users_raft() {
+    let keys = "`:cluster option=timeouts=1000..2000` enter v [Compare runs] [Multi-Paxos] →*4 k";
+    let mut app = home_lab("raft", keys);
+    for facts in both(&app) {
+        let waits = facts.nodes.iter().flat_map(|node| &node.timers).map(|(_, due)| due - facts.time);
+        assert!(waits.min().is_some_and(|wait_ms| wait_ms > 900), "{}", facts.profile.name);
+    }
+
+    press(&mut app, "→*4");
+    let [raft, paxos] = both(&app).map(|facts| facts.newest_leader().map(|leader| leader.id));
+    assert!(raft.is_some() && raft == paxos);
+}
+
+#[test]
+fn a_client_of_a_leader_that_is_cut_off_waits_on_both_sides() {
+    let mut app = home_lab("raft", &format!("{START} x [in the minority] c enter →*6 c enter →*3"));
+    let text = screen(&mut app, (120, 36));
+    assert_eq!(text.matches("x=2 to n1  waiting").count(), 2, "{text}");
+}
+
 #[test]
 fn a_request_is_not_redirected_across_a_partition() {
     let keys = "→*4 c enter →*3 v [Compare runs] [CheckQuorum] x [in the minority] →*4 1 c enter →*3";
