@@ -60,7 +60,7 @@ impl Tally {
         self.runs > 0 && self.false_runs == 0 && self.untidy_runs <= tolerated
     }
 
-    /// Fails with the report of the findings, or prints it if they are tolerated.
+    /// Fails with the report of the findings, or prints it if they are tolerated. Each finding's headline begins with `* `.
     pub fn assert_passes(self, seed: Seed, report: &str) {
         let Tally { runs, false_runs, untidy_runs } = self;
         let summary =
@@ -68,6 +68,8 @@ impl Tally {
         assert!(self.passes(seed), "{summary}\n{report}");
 
         if untidy_runs > 0 {
+            // `.ci/stage` copies the lines that begin with this word into its summary.
+            let report = report.replace("\n* ", "\nTolerated: ");
             // The test harness would hide what `eprintln!` prints in a test that passes.
             writeln!(std::io::stderr().lock(), "\nTolerated with {summary}\n{report}").unwrap();
         }

@@ -16,6 +16,7 @@ use user::{Fault, User};
 mod algorithm;
 mod cases;
 mod findings;
+mod forgeries;
 mod frame;
 mod free_play;
 mod hints;

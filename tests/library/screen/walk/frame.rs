@@ -2,6 +2,7 @@
 //!
 //! What a step changed is read from the node's state before and after it, and never from an account or an overview.
 
+use crate::screen::course::fair_play::player::has_words_of;
 use crate::screen::harness::{App, lab, rows, unframed};
 use ratatui::buffer::{Buffer, CellWidth};
 use ratatui::layout::Rect;
@@ -288,6 +289,15 @@ impl<'a> Frame<'a> {
     pub fn shows(&self, area: Rect, text: &UiText) -> bool {
         let shown = letters(&self.text(area));
         self.forms(text).iter().any(|form| shown.contains(&letters(form)))
+    }
+
+    /// Whether a row of an area has the fixed words of a text, in either form and with any values.
+    pub fn has_row_like(&self, area: Rect, key: &str) -> bool {
+        let catalog = self.app.catalog();
+        let keys = [key.to_string(), format!("{key}-short")];
+        let mut templates = keys.iter().filter(|key| catalog.has(key)).map(|key| catalog.get(key));
+        let text = self.text(area);
+        templates.any(|template| text.lines().any(|row| has_words_of(template, row)))
     }
 
     pub fn whole_text(&self) -> String {

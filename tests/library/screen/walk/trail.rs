@@ -11,7 +11,8 @@ use synod::i18n::Language;
 use synod::model::{Event, NodeSet, UiText};
 
 pub const RULES: &[Rule] = &[
-    untidy("Trail: a change of the last key has no bright row", EVERYWHERE, changes_are_bright),
+    untidy("Trail: a change of the last key has no row", EVERYWHERE, changes_are_drawn),
+    rule("Trail: an older change is bright, or a new one is dim", EVERYWHERE, brightness_is_true),
     untidy(
         "Trail: a reply lacks its request",
         &[RAFT, PAXOS, MULTI_PAXOS, TWO_PHASE_COMMIT],
@@ -38,6 +39,7 @@ pub const RULES: &[Rule] = &[
     untidy("Result: it omits a node that did the same", EVERYWHERE, |frame| {
         each(results(frame), |result| result.is_complete())
     }),
+    rule("Result: it names a node that has not denied its vote", &[RAFT], denials_are_true),
     untidy("Result: a refusal hides a grant", EVERYWHERE, |frame| {
         each(results(frame), |result| result.prefers_grants())
     }),
@@ -73,13 +75,17 @@ fn is_out_of_reach(number: u64, frame: &Frame<'_>) -> bool {
     is_above_top || next.is_some_and(|row| row.earlier_timeouts > 0)
 }
 
-fn changes_are_bright(frame: &Frame<'_>) -> Verdict {
-    let trail = &frame.lab.cache.trail;
-    let changes = frame.new_steps().iter().filter(|raw| !raw.changes.is_empty()).map(|raw| raw.step.number);
-    let mut older = frame.steps[..frame.before.facts.step as usize].iter().skip(trail.recent_after as usize);
-    let is_bright =
-        |number| number > trail.recent_after && trail.rows.iter().any(|row| row.steps.contains(&number));
-    if older.all(|raw| raw.changes.is_empty()) { each(changes, is_bright) } else { Some(false) }
+fn changes_are_drawn(frame: &Frame<'_>) -> Verdict {
+    let places = places(frame);
+    let changes = frame.new_steps().iter().filter(|raw| !raw.changes.is_empty());
+    each(changes, |raw| places.contains_key(&raw.step.number))
+}
+
+/// The bright rows claim to be the work of the last key.
+pub fn brightness_is_true(frame: &Frame<'_>) -> Verdict {
+    let is_bright = |number| number > frame.lab.cache.trail.recent_after;
+    let changes = frame.steps.iter().filter(|raw| !raw.changes.is_empty());
+    each(changes, |raw| is_bright(raw.step.number) == (raw.step.number > frame.before.facts.step))
 }
 
 fn replies_have_requests(frame: &Frame<'_>) -> Verdict {
@@ -228,7 +234,8 @@ impl RowResult<'_> {
         };
 
         let senders: NodeSet = self.deliveries.iter().map(|raw| raw.message().unwrap().from()).collect();
-        let omits_denial = self.text.key.contains("vote-denied") && named(self.text, "from") != senders;
+        let omits_denial = self.text.key.contains("vote-denied")
+            && !senders.iter().all(|it| named(self.text, "from").contains(it));
         !omits_denial && !omitted.iter().any(|other| named_steps.iter().any(|one| did_the_same(one, other)))
     }
 
@@ -237,6 +244,14 @@ impl RowResult<'_> {
         !self.deliveries.iter().any(|raw| raw.is_grant())
             || named_steps.any(|raw| raw.is_grant() || raw.has_changed("role"))
     }
+}
+
+fn denials_are_true(frame: &Frame<'_>) -> Verdict {
+    each(results(frame).filter(|result| result.text.key.contains("vote-denied")), |result| {
+        let denials = result.deliveries.iter().filter_map(|raw| raw.message()).filter(|it| is_refusal(*it));
+        let deniers: NodeSet = denials.map(|denial| denial.from()).collect();
+        named(result.text, "from").iter().all(|node| deniers.contains(node))
+    })
 }
 
 /// A leader that steps down and a proposer that abandons its ballot end in the same state, but have not done the same.

@@ -26,6 +26,7 @@ pub const RULES: &[Rule] = &[
     untidy("Words: they lead with idle replies", EVERYWHERE, leads_with_effect),
     rule("Algorithm: its lines are not those of the words", EVERYWHERE, algorithm_follows_words),
     untidy("Algorithm: it does not show the node and its lines", EVERYWHERE, algorithm_names_node),
+    rule("Algorithm: its title names another node or step", EVERYWHERE, algorithm_title_is_true),
     rule("Causes: they begin at another step than the words", EVERYWHERE, causes_follow_words),
     untidy(
         "Why: the first question is about another step than the words",
@@ -37,9 +38,25 @@ pub const RULES: &[Rule] = &[
         &[RAFT, PAXOS, MULTI_PAXOS, TWO_PHASE_COMMIT, PASSIVE],
         cards_show_state,
     ),
+    rule(
+        "Card: it shows another value than its node has",
+        &[RAFT, PAXOS, MULTI_PAXOS, TWO_PHASE_COMMIT, PASSIVE],
+        cards_are_true,
+    ),
     rule("Marks: they are not the changes of the last key", EVERYWHERE, marks_follow_key),
     rule("Inspector: a decided node has no acceptances", &[PAXOS], decided_node_has_acceptances),
     untidy("Inspector: an old vote passes without a reason", &[RAFT], old_vote_has_reason),
+];
+
+/// The catalog keys with which a card can state each variable.
+const CARD_VARIABLES: [&[&str]; 7] = [
+    &["map.term", "map.stale-term"],
+    &["map.voted", "map.no-vote"],
+    &["map.promised", "map.no-promise"],
+    &["map.accepted", "map.no-value"],
+    &["map.decided"],
+    &["map.view", "map.stale-view"],
+    &["map.balance"],
 ];
 
 /// The steps of the last key that a sentence can be about: those in which one of its nodes applied its rule.
@@ -113,14 +130,23 @@ fn algorithm_follows_words(frame: &Frame<'_>) -> Verdict {
     }))
 }
 
-fn algorithm_names_node(frame: &Frame<'_>) -> Verdict {
-    let pane = frame.layout.algorithm;
-    if pane.is_empty() || frame.lab.listing().trace.marks.is_empty() {
+/// The title that the algorithm pane must have, if it is open and some lines have run.
+fn algorithm_title(frame: &Frame<'_>) -> Option<UiText> {
+    if frame.layout.algorithm.is_empty() || frame.lab.listing().trace.marks.is_empty() {
         return None;
     }
     let step = &frame.explained().step;
-    let title = UiText::plain("algorithm.step").with("node", step.node).with("step", step.number);
+    Some(UiText::plain("algorithm.step").with("node", step.node).with("step", step.number))
+}
+
+fn algorithm_names_node(frame: &Frame<'_>) -> Verdict {
+    let (pane, title) = (frame.layout.algorithm, algorithm_title(frame)?);
     Some(frame.text(pane).contains('✓') && frame.shows(pane, &title))
+}
+
+pub fn algorithm_title_is_true(frame: &Frame<'_>) -> Verdict {
+    let (pane, title) = (frame.layout.algorithm, algorithm_title(frame)?);
+    Some(frame.shows(pane, &title) || !frame.has_row_like(pane, &title.key))
 }
 
 fn causes_follow_words(frame: &Frame<'_>) -> Verdict {
@@ -179,8 +205,8 @@ fn card_lines(node: &NodeFacts, frame: &Frame<'_>) -> Vec<Vec<UiText>> {
     }
 }
 
-/// A card shows each line that it has the rows and the columns for.
-fn cards_show_state(frame: &Frame<'_>) -> Verdict {
+/// The lines for which the cards have the rows and the columns, each with the area of its card.
+fn lines_with_room(frame: &Frame<'_>) -> Vec<(Rect, Vec<UiText>)> {
     let mut lines = Vec::new();
     for (node, card) in &frame.app.hit_map.cards {
         let card = Rect::new(card.column, card.row, card.columns, card.rows);
@@ -189,7 +215,20 @@ fn cards_show_state(frame: &Frame<'_>) -> Verdict {
         let with_row = expected.into_iter().take(usize::from(card.height) - 1);
         lines.extend(with_row.filter(|texts| texts.iter().all(fits)).map(|texts| (card, texts)));
     }
-    each(lines, |(card, texts)| texts.iter().any(|text| frame.shows(card, text)))
+    lines
+}
+
+fn cards_show_state(frame: &Frame<'_>) -> Verdict {
+    each(lines_with_room(frame), |(card, texts)| texts.iter().any(|text| frame.shows(card, text)))
+}
+
+/// A line may be missing, but no other line about the same variable may take its place.
+pub fn cards_are_true(frame: &Frame<'_>) -> Verdict {
+    each(lines_with_room(frame), |(card, texts)| {
+        let variable = CARD_VARIABLES.iter().find(|keys| keys.contains(&&*texts[0].key)).unwrap();
+        texts.iter().any(|text| frame.shows(card, text))
+            || !variable.iter().any(|key| frame.has_row_like(card, key))
+    })
 }
 
 /// A line of a card is marked if it is new, and so is a tile of a log that has grown.
