@@ -152,6 +152,11 @@ pub trait Protocol: Sized + Clone + Debug + Eq + Hash + Send + Sync + 'static {
         nodes.is_majority_of(self.electorate().unwrap_or(config.acceptors()))
     }
 
+    /// Whether the node would still agree to what a leader sends, because it knows of no later one.
+    fn may_follow(&self, leader: &Self) -> bool {
+        self.status().epoch <= leader.status().epoch
+    }
+
     /// The highest term, round or view that the node has reached by itself.
     fn epoch(&self) -> u64 {
         self.status().epoch

@@ -48,6 +48,11 @@ pub trait Simulation: explore::Explorable + Debug + Send + Sync {
         false
     }
 
+    /// Returns whether the nodes replay a recorded run.
+    fn is_recorded(&self) -> bool {
+        false
+    }
+
     /// Returns the virtual time in milliseconds.
     fn time(&self) -> u64;
 

@@ -12,7 +12,7 @@
 //! A statement about the past names its step, and a prediction comes from running the real nodes on a copy of the
 //! cluster, as does the remedy that `why-not` names. A property test tries to refute both kinds in random runs.
 //!
-//! The scheduler's choices and the durations of timers are not explained.
+//! The scheduler's choices and the random durations of timers are not explained.
 
 mod causes;
 pub(crate) mod client;
@@ -33,6 +33,7 @@ pub mod past;
 #[doc(hidden)]
 pub mod question;
 mod remedy;
+mod silence;
 #[cfg(feature = "screen")]
 pub(crate) mod stall;
 mod standing;

@@ -163,9 +163,9 @@ impl Profile {
         self.max_epoch_option().trim_start_matches("max-")
     }
 
-    /// Returns whether the protocol records its leaders, which it then offers as the fact `led`.
+    /// Returns whether the protocol has leaders as Raft does: it offers the fact `led`, and does not lead by ballots.
     pub(crate) fn has_leaders(&self) -> bool {
-        self.facts.iter().any(|fact| fact.name.name == "led")
+        self.facts.iter().any(|fact| fact.name.name == "led") && self.epoch() != "round"
     }
 
     /// Returns whether a leader sends heartbeats in this configuration.
@@ -256,6 +256,16 @@ pub enum Reading {
 }
 
 impl Fact {
+    /// The leaderships so far.
+    pub(crate) const LED: Fact =
+        Fact::value("led", "list of {node, term, since, until}", |facts| facts.clients.service.facts());
+
+    /// The total time without a leader that could commit.
+    pub(crate) const DOWNTIME: Fact = Fact::value("downtime", "milliseconds", |facts| {
+        let (total_ms, _longest_ms) = facts.clients.service.lost(facts.time);
+        total_ms.into()
+    });
+
     /// Creates a fact that is computed from the current state.
     pub const fn value(name: &'static str, kind: &'static str, read: fn(&Facts) -> Datum) -> Fact {
         Fact { name: FactName::new(name, kind), read: Reading::Value(read), written: name }

@@ -78,6 +78,8 @@ pub static PROFILE: Profile = Profile {
         Fact::value("leaders", "list of node facts", |facts| {
             Datum::Servers(facts.leaders().map(|node| node.id).collect())
         }),
+        Fact::LED,
+        Fact::DOWNTIME,
     ],
     // Adds a step to the history that the guarantees are checked against.
     record: guarantees::record,
@@ -266,6 +268,10 @@ impl Protocol for MultiPaxos {
         } else {
             Status { doing: Activity::Asks, word: "role.prepare", epoch }
         }
+    }
+
+    fn may_follow(&self, leader: &MultiPaxos) -> bool {
+        self.disk.promised <= leader.proposer.as_ref().map(|proposer| proposer.ballot)
     }
 
     fn epoch(&self) -> u64 {

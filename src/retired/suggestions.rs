@@ -33,7 +33,7 @@ fn non_events(part: Part, facts: &Facts) -> Vec<NonEvent> {
         Part::Winners => {
             facts.config.all().filter_map(|node| NonEvent::named("win", vec![node.into()], facts)).collect()
         }
-        Part::Sentence(_) | Part::Deed { .. } | Part::Why(_) => Vec::new(),
+        Part::Sentence(_) | Part::Deed { .. } | Part::Why(_) | Part::Silence(_) => Vec::new(),
     }
 }
 

@@ -151,6 +151,10 @@ impl<P: Protocol> Simulation for Cluster<P> {
         self.program.is_some()
     }
 
+    fn is_recorded(&self) -> bool {
+        self.recording.is_some()
+    }
+
     fn time(&self) -> u64 {
         self.time
     }

@@ -9,7 +9,7 @@ use crate::catalog;
 use crate::i18n::MessageCatalog;
 use crate::model::overview::{RoundKind, Source};
 use crate::model::why_not::TrialStart;
-use crate::model::{Answer, Facts, NodeFacts, NodeId, NodeSet, Reading, UiText, Voters};
+use crate::model::{Answer, Facts, NodeFacts, NodeId, NodeSet, Profile, Reading, UiText, Voters};
 use crate::sim::Simulation;
 
 /// The health summary on one line, at a time after the last event.
@@ -105,8 +105,12 @@ fn describe_vacancy(facts: &Facts) -> UiText {
 
 /// A text that names the leading role as the protocol does.
 fn about_role(key: &'static str, facts: &Facts) -> UiText {
-    let role = if facts.profile.epoch() == "view" { "word.primary" } else { "word.leader" };
-    UiText::plain(key).with("role", role)
+    UiText::plain(key).with("role", leading_role(facts.profile))
+}
+
+/// The catalog key of the protocol's word for its leader.
+pub(super) fn leading_role(profile: &Profile) -> &'static str {
+    if profile.epoch() == "view" { "word.primary" } else { "word.leader" }
 }
 
 /// The largest number of nodes that one node can exchange messages with, unless that is all of them.

@@ -173,7 +173,9 @@ impl Inquiry<'_, '_> {
 
         // The answer for the whole cluster comes first, and then the candidates.
         let mut obstacles = Vec::new();
-        if question.word == "lead" {
+        if question.word == "lead" && !self.facts.has_leaders() {
+            obstacles.extend(self.facts.lost_majority().map(Obstacle::Says));
+        } else if question.word == "lead" {
             obstacles.extend(
                 health::explain_vacancy(self.past.present(), self.facts).into_iter().map(Obstacle::Says),
             );

@@ -50,6 +50,8 @@ pub enum Part {
     WhyNot(NonEvent),
     /// Which nodes can win an election with their logs.
     Winners,
+    /// Why a node heard from no leader before it began to campaign in the step with this number.
+    Silence(u64),
 }
 
 /// What the user is looking at.
@@ -76,7 +78,7 @@ impl Question {
 
         // Deeds come last, in the order of time.
         self.parts.sort_by_key(|part| match part {
-            Part::Deed { step, .. } => *step,
+            Part::Deed { step, .. } | Part::Silence(step) => *step,
             _ => 0,
         });
     }
@@ -99,13 +101,17 @@ impl Part {
             }
             Part::WhyNot(non_event) => non_event.answer_without_forecast(past, facts),
             Part::Winners => leaders::winners(past, facts),
+            Part::Silence(step) => past.explain_campaign(*step).unwrap_or_default(),
         }
     }
 }
 
 impl From<Deed> for Question {
     fn from(deed: Deed) -> Question {
-        Question::new(deed.question, Part::Deed { step: deed.step, answer: deed.answer })
+        let silence = deed.follows_timeout().then_some(Part::Silence(deed.step));
+        let mut question = Question::new(deed.question, Part::Deed { step: deed.step, answer: deed.answer });
+        question.parts.extend(silence);
+        question
     }
 }
 

@@ -129,6 +129,16 @@ impl Subject {
 
     /// Answers the question. Fails if the subject does not exist in this run.
     pub fn answer(&self, past: &mut Past<'_>, facts: &Facts) -> Result<Findings, Diagnostic> {
+        let answer = self.find_events(past, facts)?;
+
+        // No message leads to a timeout, so the chain of causes would end there.
+        let is_about_node = !matches!(self, Subject::Guarantee(_) | Subject::Answer(_) | Subject::Chosen);
+        let evidence = answer.moments.iter().filter(|_| is_about_node);
+        let timeout = evidence.copied().find_map(|step_number| past.explain_timeout(step_number));
+        Ok(answer.with(timeout.unwrap_or_default()))
+    }
+
+    fn find_events(&self, past: &mut Past<'_>, facts: &Facts) -> Result<Findings, Diagnostic> {
         let mut inquiry = Inquiry { past, facts };
         match *self {
             Subject::Moment(id) => {

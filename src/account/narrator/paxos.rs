@@ -256,13 +256,19 @@ fn add_multi_context(account: &mut Account, scene: &Scene<'_>) {
     }
 }
 
-/// Says so if a node resends only decisions that their receiver has learned since it asked.
+/// Says so if a node has no decision to resend, or only those that their receiver has learned since it asked.
 fn explain_outdated_catch_up(account: &mut Account, scene: &Scene<'_>) {
     let Some(answer) = account.action_mut(&multi::TELL) else { return };
     let is_known = |decision: &dyn AnyEnvelope| matches!(decision.field("slot"), Some(Datum::Number(slot)) if scene.cluster.node(decision.to()).is_final(slot));
 
     let sent = &scene.step.sent;
-    if !sent.is_empty() && sent.iter().all(|decision| is_known(&**decision)) {
+    if sent.is_empty()
+        && let (&Datum::Node(asker), &Datum::Number(applied)) = (answer.value("from"), answer.value("slot"))
+    {
+        let has_learned = scene.cluster.node(asker).is_final(applied + 1);
+        let key = if has_learned { "rule.multi-paxos.tell.nothing" } else { "rule.multi-paxos.tell.unknown" };
+        answer.set("hole", applied + 1).set_outcome(key).set_cause("rule.multi-paxos.tell.asked");
+    } else if sent.iter().all(|decision| is_known(&**decision)) {
         answer.set_outcome("rule.multi-paxos.tell.outdated").set_cause("rule.multi-paxos.tell.known");
     }
 }

@@ -1,5 +1,5 @@
-//! The questions for `why-not` in Multi-Paxos: why a command is not chosen, and why a node has not learned or applied
-//! a slot.
+//! The questions for `why-not` in Multi-Paxos: why a command is not chosen, why a node has not learned or applied
+//! a slot, and why it does not lead.
 //!
 //! Each question has two functions. One lists the arguments for which a node is waiting for it now, and the other,
 //! named `why_not_*`, returns the obstacles for given arguments.
@@ -18,7 +18,7 @@
 //! - `Trial` runs a copy of the cluster to see what it takes to reach a goal.
 //! - `First` uses the first of its alternatives that yields a sentence.
 
-use super::fields::{APPLIED, DECIDED};
+use super::fields::{APPLIED, DECIDED, PROPOSER};
 use super::guarantees::{chosen_slot, is_chosen, slots};
 use super::overview::tally;
 use super::{MultiPaxos, Proposer, SlotValue};
@@ -28,6 +28,7 @@ use crate::model::{
     AnyEnvelope, Ballot, Command, Datum, Earlier, Facts, MessageKind, NodeFacts, NodeId, Obstacle,
     SafetyHistory, UiText, WhyNot,
 };
+use crate::protocol::paxos::explain::status;
 use crate::protocol::paxos::message::{ACCEPTED, DECIDE, PROPOSE};
 use crate::protocol::paxos::why_not::Shortfall;
 
@@ -36,7 +37,41 @@ pub static WHY_NOT: &[&WhyNot] = &[
     &WhyNot::new("choose", &[Value], unchosen_commands, why_not_choose),
     &WhyNot::new("apply", &[Node, Index], unapplied_decisions, why_not_apply),
     &WhyNot::new("decide", &[Node, Index], |_| Vec::new(), why_not_decide),
+    &WhyNot::new("lead", &[Node], |_| Vec::new(), why_not_lead),
 ];
+
+/// Why a node is not the leader: it is stopped, lacks promises, follows another node, or has not started a ballot.
+fn why_not_lead(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle> {
+    let [Datum::Node(id)] = *arguments else { return Vec::new() };
+    let Some(node) = facts.node(id) else { return Vec::new() };
+    if !node.up || node.paused {
+        return vec![Obstacle::Stopped(id)];
+    }
+
+    let server = node.of::<MultiPaxos>();
+    let about_node = |key| UiText::plain(key).with("node", id);
+    match &server.proposer {
+        Some(proposer) if proposer.leads => {
+            let leads = |node: &NodeFacts| node.of::<MultiPaxos>().leader().is_some();
+            let election = Earlier::Became(id, PROPOSER.whole(), Box::new(leads));
+            vec![Obstacle::At(about_node("why-not.leads-ballot").with("ballot", proposer.ballot), election)]
+        }
+        Some(proposer) => {
+            let tally = status::promises(proposer.ballot, proposer.promises, facts);
+            vec![Obstacle::Says(tally.sentence()), Obstacle::Voters(tally.missing())]
+        }
+        None if !server.has_elections() => vec![Obstacle::Says(about_node("why-not.no-ballot"))],
+        None => {
+            let is_heard = |leader: &NodeId| {
+                facts.leaders().any(|it| it.id == *leader && !it.paused) && facts.arrives(*leader, id)
+            };
+            vec![Obstacle::Says(match server.known_leader().filter(is_heard) {
+                Some(leader) => about_node("why-not.follows-ballot").with("leader", leader),
+                None => about_node("why-not.awaits-timeout"),
+            })]
+        }
+    }
+}
 
 /// The requests whose clients are waiting, each with its node.
 fn waiting_requests(facts: &Facts) -> impl Iterator<Item = (NodeId, &SlotValue)> {

@@ -63,8 +63,8 @@ pub static PROFILE: Profile = Profile {
             let Datum::Number(term) = term else { return None };
             Some(leaders_of_term(*term, facts).into())
         }),
-        Fact::value("led", "list of {node, term, since, until}", |facts| facts.clients.service.facts()),
-        Fact::value("downtime", "milliseconds", downtime),
+        Fact::LED,
+        Fact::DOWNTIME,
         Fact::outcome("committed", "list of {term, index, command}", |history| {
             (&terms(history).committed).into()
         }),
@@ -111,12 +111,6 @@ fn leaders_of_term(term: u64, facts: &Facts) -> NodeSet {
 fn rejects_requests(node: &NodeFacts) -> bool {
     let is_leader = node.status.doing == Activity::Leads;
     !is_leader || node.of::<Raft>().extensions.transfer.transferee.is_some()
-}
-
-/// The total time without a leader that could commit.
-fn downtime(facts: &Facts) -> Datum {
-    let (total_ms, _longest_ms) = facts.clients.service.lost(facts.time);
-    total_ms.into()
 }
 
 old_names!(protocol::raft::explain);

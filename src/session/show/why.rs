@@ -41,7 +41,7 @@ impl Session {
             let subject = Subject::read(args, &self.grammar(), &past)?;
             subject.answer(&mut past, &self.facts()).map_err(|error| error.at(subject_words.column))?
         } else if current_step > 0 {
-            Findings::default().shown(current_step)
+            Subject::Moment(past.id(current_step)).answer(&mut past, &self.facts())?
         } else {
             return Ok(lines([catalog.get("show.start").into()]));
         };

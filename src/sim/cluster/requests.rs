@@ -120,7 +120,7 @@ impl<P: Protocol> Cluster<P> {
         for slot in self.nodes.iter().filter(|slot| slot.up) {
             let status = slot.node.status();
             if status.doing == Activity::Leads {
-                let followers = self.possible_followers(slot, status.epoch);
+                let followers = self.possible_followers(slot);
                 state.leaders.set(slot.id, status.epoch);
                 let can_commit = slot.node.is_quorum(followers, &self.config);
                 state.works |= can_commit;
@@ -133,11 +133,11 @@ impl<P: Protocol> Cluster<P> {
         }
     }
 
-    /// Returns the nodes that can exchange messages with the leader of this term, and have no higher term.
-    fn possible_followers(&self, leader: &Slot<P>, term: u64) -> NodeSet {
+    /// Returns the nodes that can exchange messages with a leader, and know of no later one.
+    fn possible_followers(&self, leader: &Slot<P>) -> NodeSet {
         let mut followers = NodeSet::default();
         for slot in &self.nodes {
-            if slot.node.status().epoch <= term
+            if slot.node.may_follow(&leader.node)
                 && self.delivery_blocker(leader.id, slot.id).is_none()
                 && self.delivery_blocker(slot.id, leader.id).is_none()
             {

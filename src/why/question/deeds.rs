@@ -45,9 +45,13 @@ impl Survey<'_> {
 
         // Other nodes may have done the same in this phase. Their reasons follow in the order of time.
         let main_part = Part::Deed { step: main.step, answer: main.answer.clone() };
+        let timeout_part = Part::Silence(main.step);
         let oldest_first = deeds.into_iter().rev().map(Question::from).collect();
         let mut groups = super::grouped(oldest_first);
-        groups.retain(|group| group.parts.contains(&main_part));
+
+        // If a timeout led to the main deed, as it does to a new ballot, the question about that timeout stays too.
+        let wanted = [main_part, timeout_part];
+        groups.retain(|group| wanted.iter().any(|part| group.parts.contains(part)));
         groups
     }
 

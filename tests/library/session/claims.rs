@@ -1,7 +1,7 @@
 //! Explanations are claims, and this test tries to refute them.
 //!
 //! It asks every question in random states of every protocol. Sentences about the past and the present are compared
-//! with the trace ([`past`], [`slots`], [`answers`], [`losses`]), and predictions with continuations ([`future`], [`trials`],
+//! with the trace ([`past`], [`slots`], [`answers`], [`losses`], [`timeouts`]), and predictions with continuations ([`future`], [`trials`],
 //! [`outlook`]). [`questions`] checks the premise of each question of the lab. A sentence without a check fails the test, so a new kind of sentence needs a new check. [`views`] checks
 //! what `show` prints, and that no sentence contains the signs of a table.
 
@@ -14,6 +14,7 @@ use synod::model::{Answer, Datum, NodeId, NodeSet, QuestionArgument, Request, Ui
 use synod::why::{NonEvent, Past, Subject, health};
 
 mod answers;
+mod ballots;
 mod committed;
 mod examples;
 mod future;
@@ -29,6 +30,7 @@ mod screen;
 mod slots;
 mod standings;
 mod steps;
+mod timeouts;
 mod trials;
 mod views;
 
@@ -223,10 +225,12 @@ impl Results {
                 let is_repeat = seen.contains(text);
                 let holds = questions::reason_holds(&claim)
                     .or_else(|| steps::quotation_holds(run, text))
+                    .or_else(|| timeouts::holds(&claim))
                     .or_else(|| obstacles::holds(&claim, random))
                     .or_else(|| standings::holds(&claim))
                     .or_else(|| answers::holds(&claim))
                     .or_else(|| slots::holds(&claim))
+                    .or_else(|| ballots::holds(&claim))
                     .or_else(|| trials::holds(&claim))
                     .or_else(|| losses::holds(&claim))
                     .or_else(|| past::holds(&claim))
@@ -347,7 +351,11 @@ fn explanations_of_multi_paxos_are_true() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn explanations_of_multi_paxos_with_elections_are_true() {
-    refute(runs::ELECTING_PAXOS, by_tier(4, 100), &["why.nobody-leads", "why-not.slot-open"]);
+    refute(
+        runs::ELECTING_PAXOS,
+        by_tier(4, 100),
+        &["why.nobody-leads", "why-not.slot-open", "why-not.leads-ballot", "why-not.follows-ballot"],
+    );
 }
 
 #[test]

@@ -49,3 +49,11 @@ fn a_leader_that_has_ignored_a_report_shows_the_bug_at_its_first_proposal() {
     let mut app = open("→*4 `:break own-value` enter c enter → k 2 t →*3 2 c enter");
     assert_shows(&mut app, "It should propose x=1");
 }
+
+#[test]
+fn a_leader_that_lacks_a_decision_does_not_claim_to_help() {
+    let mut app =
+        open("`:cluster nodes=3 seed=1` enter →*4 c enter →*3 c enter `:drop n3>n1,n2` enter c enter →*4");
+    assert_shows(&mut app, "n3 does not know the decision for slot 2 either");
+    assert!(!shown(&mut app).contains("catch up"));
+}

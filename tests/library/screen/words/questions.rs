@@ -88,3 +88,30 @@ fn the_answer_about_an_adopted_value_shows_who_had_accepted_it() {
     press(&mut app, "enter");
     assert!(words(&mut app, (120, 36)).contains("to select one of the steps"));
 }
+
+#[test]
+fn the_answer_about_a_timeout_names_the_fault_behind_it() {
+    let with_prevote = "`:cluster option=prevote=on` enter →*6 k `:run until nodes|map(attribute='current_term')|max == 2` enter \
+                        w [start an election]";
+    for (protocol, keys, cause) in [
+        ("raft", "→*4 k → w", "n1 was the leader until it crashed in step"),
+        ("raft", "→*4 x [in the minority] → w [start an election]", "The network was cut in step"),
+        ("raft", "→*4 3 t w", "n3's timer was fired early, by hand."),
+        ("raft", "→ w", "There was no leader yet"),
+        ("raft", with_prevote, "until it crashed"),
+        (
+            "multi-paxos",
+            "`:cluster option=elections=on` enter →*4 k → w [start a ballot]",
+            "until it crashed",
+        ),
+        ("passive", "1 k → w [take over]", "n1 was the primary until it crashed in step 1"),
+    ] {
+        let mut app = home_lab(protocol, keys);
+        if keys.ends_with('w') {
+            press(&mut app, "enter");
+        }
+        let answer: Vec<String> =
+            lab(&app).explained().answer.iter().map(|text| app.catalog().format(text)).collect();
+        assert!(answer.join(" ").contains(cause), "{keys}: {answer:?}");
+    }
+}

@@ -235,5 +235,6 @@ fn the_value_that_was_chosen_last_is_named() {
 fn a_step_has_its_number_on_the_current_branch() {
     let commands = format!("{LEADS}; back 9; fire n3 election; settle");
     assert_opens(&show("raft nodes=3", &commands, "why role n3"), "n3 has been the leader since step 4.\n4 ");
-    assert_opens(&show("raft nodes=3", &commands, "why step 1"), "1 n3");
+    assert_opens(&show("raft nodes=3", &commands, "why step 1"), "n3 timed out in step 1.");
+    assert_opens(&show("raft nodes=3", &commands, "why step 2"), "2 n1");
 }
