@@ -36,6 +36,7 @@ pub mod active;
 #[cfg(test)]
 pub(crate) mod by_hand;
 pub(crate) mod departures;
+mod election_timeouts;
 pub mod external;
 pub mod multi_paxos;
 pub(crate) mod news;

@@ -8,9 +8,8 @@
 
 use super::multi_paxos::message::{HEARTBEAT, LEARN};
 use super::multi_paxos::{MultiPaxos, elections};
-use super::passive::message::UPDATE;
-use super::paxos::message::{PROPOSE, REFUSE};
-use super::raft::message::{APPEND, PREVOTE_REPLY, SNAPSHOT, VOTE, VOTE_REPLY};
+use super::paxos::message::REFUSE;
+use super::raft::message::{PREVOTE_REPLY, VOTE, VOTE_REPLY};
 use super::two_phase_commit::message::NO;
 use crate::model::overview::Candidacy;
 use crate::model::{Activity, AnyEnvelope, Ballot, Config, Datum, Field, NodeFacts, Profile, Timer, UiText};
@@ -121,7 +120,7 @@ pub(crate) fn is_heartbeat(message: &dyn AnyEnvelope) -> bool {
 
 /// Whether a message shows that its sender leads, so that a node which follows it waits for a whole timeout again.
 pub(crate) fn shows_leader(message: &dyn AnyEnvelope) -> bool {
-    [&APPEND, &SNAPSHOT, &HEARTBEAT, &PROPOSE, &UPDATE].contains(&message.kind())
+    ["append", "snapshot", "heartbeat", "propose", "update"].contains(&message.kind().script_name())
 }
 
 /// Whether a message asks for decisions that its sender has missed.

@@ -146,7 +146,7 @@ impl Past<'_> {
         let role = leading_role(self.present().profile());
         for leadership in leaderships {
             for (cause, steps) in grouped(self.causes_of_silence(&leadership, wait)) {
-                let text = wait.text(cause.key()).with("leader", leadership.leader).with("role", role);
+                let text = wait.text(cause.key()).with("from", leadership.leader).with("role", role);
                 let step_number = cause.fault_step().unwrap_or(steps[0]);
                 answer = answer.with(self.cite(text.with("count", steps.len()), step_number));
             }

@@ -11,14 +11,14 @@
 use super::fields::{PROMISED, PROPOSER};
 use super::{ALL_SLOTS, Message, MultiPaxos, Out, PROFILE, Proposer, SlotValue, rules};
 use crate::model::{Ballot, Config, NodeId, NodeSet, Profile, ProtocolOption, Timer};
+use crate::protocol::election_timeouts::election_timeouts_ms;
 use crate::protocol::paxos::Message::{Propose, Refuse};
-use crate::protocol::raft::settings::election_timeouts_ms;
 
 /// Enables heartbeats and election timeouts.
 pub(crate) static ELECTIONS: ProtocolOption = ProtocolOption::extra("elections", 0);
 
 /// How long a node waits for a leader, or for the promises that make it one. It has the range and the random
-/// draws of Raft's timer. Multi-Paxos has no option for that range, but a comparison with Raft copies the setting.
+/// draws of Raft's timer.
 pub(crate) static ELECTION: Timer =
     Timer { only: Some(&ELECTIONS), ..Timer::new("election", 1, 3, election_timeouts_ms) };
 

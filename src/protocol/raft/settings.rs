@@ -9,8 +9,10 @@
 //! and with `spans` a range such as `150..300`. An `extra` option is an extension, which traces mention only if it is
 //! on. `ProtocolOption::extra(name, index)` declares one that is `on` or `off`, and off by default.
 
-use crate::model::{Config, ProtocolOption, TimeRange, Timer};
-use std::ops::RangeInclusive;
+use crate::model::{ProtocolOption, Timer};
+use crate::protocol::election_timeouts::election_timeouts_ms;
+
+pub use crate::protocol::election_timeouts::TIMEOUTS;
 
 /// How long a follower or candidate waits for a leader.
 pub static ELECTION: Timer = Timer::new("election", 0, 3, election_timeouts_ms);
@@ -23,25 +25,12 @@ pub static HEARTBEAT: Timer = Timer { beats: true, ..Timer::new("heartbeat", 1, 
 pub static QUORUM: Timer =
     Timer { only: Some(&CHECK_QUORUM), ..Timer::new("quorum", 2, 9, election_timeouts_ms) };
 
-/// The range that the option [`TIMEOUTS`] sets, by default 150 to 300 ms (§5.2, §9.3).
-pub(crate) fn election_timeouts_ms(config: &Config) -> RangeInclusive<u64> {
-    match config.span(&TIMEOUTS) {
-        Some(TimeRange(low, high)) => low..=high,
-        None if config.is(&TIMEOUTS, "equal") => 200..=200,
-        None => 150..=300,
-    }
-}
-
 /// Whether a new leader appends a no-op entry at once (§8).
 pub static LEADER_NOOP: ProtocolOption = ProtocolOption::new("leader_noop", 0, &["on", "off"], "off");
 
 /// The maximum number of entries in one AppendEntries.
 pub static BATCH: ProtocolOption =
     ProtocolOption { numbers: true, ..ProtocolOption::new("batch", 1, &["off"], "off") };
-
-/// The range of election timeouts.
-pub static TIMEOUTS: ProtocolOption =
-    ProtocolOption { spans: true, ..ProtocolOption::new("timeouts", 2, &["random", "equal"], "random") };
 
 /// Enables PreVote (dissertation §9.6).
 pub static PREVOTE: ProtocolOption = ProtocolOption::extra("prevote", 3);

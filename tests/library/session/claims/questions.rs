@@ -206,7 +206,8 @@ fn rule(claim: &Claim<'_>) -> String {
 /// Whether each node that a question names did that, in a step that the answer covers.
 fn did_it(claim: &Claim<'_>, question: &Question) -> Option<bool> {
     let mut doers = NodeSet::default();
-    for part in &question.parts {
+    // The causes of a timeout belong to the answer, and are no deed.
+    for part in question.parts.iter().filter(|part| !matches!(part, Part::Silence(_))) {
         let Part::Deed { step, .. } = part else { return Some(false) };
         let step = claim.run.step(*step)?;
         doers.insert(step.node?);

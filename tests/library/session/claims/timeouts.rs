@@ -55,7 +55,7 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
 
 /// Sentences about a leader, while a timer ran from the step `started` to the step `fired`.
 fn leader_holds(claim: &Claim<'_>, cause: &str, started: usize, fired: usize) -> Option<bool> {
-    let (run, node, leader) = (claim.run, claim.node("node"), claim.node("leader"));
+    let (run, node, leader) = (claim.run, claim.node("node"), claim.node("from"));
     let moment = claim.number("moment") as usize;
     let step = || &run.steps[moment - 1];
     let leads_after = |number: usize| leads(&run.states[number], leader);
