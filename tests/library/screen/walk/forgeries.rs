@@ -37,6 +37,7 @@ fn a_wrong_value_on_a_card_is_false() {
     assert_eq!(verdict(words::cards_are_true, "term 1", "term 7"), Some(false));
     assert_eq!(verdict(words::cards_are_true, "voted n1", "no vote "), Some(false));
     assert_eq!(verdict(words::cards_are_true, "voted n1", "        "), Some(true));
+    assert_eq!(verdict(words::cards_are_true, "voted n1", "voted…  "), Some(true));
 }
 
 #[test]

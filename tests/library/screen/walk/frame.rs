@@ -291,13 +291,14 @@ impl<'a> Frame<'a> {
         self.forms(text).iter().any(|form| shown.contains(&letters(form)))
     }
 
-    /// Whether a row of an area has the fixed words of a text, in either form and with any values.
+    /// Whether a row of an area has the fixed words of a text, in either form and with any values. A row that is
+    /// visibly cut off states no value.
     pub fn has_row_like(&self, area: Rect, key: &str) -> bool {
         let catalog = self.app.catalog();
         let keys = [key.to_string(), format!("{key}-short")];
         let mut templates = keys.iter().filter(|key| catalog.has(key)).map(|key| catalog.get(key));
         let text = self.text(area);
-        templates.any(|template| text.lines().any(|row| has_words_of(template, row)))
+        templates.any(|template| text.lines().any(|row| !row.contains('…') && has_words_of(template, row)))
     }
 
     pub fn whole_text(&self) -> String {
