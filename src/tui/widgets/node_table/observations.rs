@@ -77,11 +77,31 @@ impl Margin {
 }
 
 /// An observation that has found room.
-struct Placed {
+struct Placed<'a> {
+    observation: &'a Observation,
     block: Rect,
     lines: Vec<String>,
-    /// Whether a pointer stands before it, and in the other rows that it is about.
-    has_pointers: bool,
+    /// The rooms that begin with a pointer: before its text, and in the other rows that it is about.
+    pointers: Vec<Rect>,
+}
+
+impl Placed<'_> {
+    /// Whether it leaves nothing of a margin. Any other text after a pointer would seem to explain it.
+    fn takes(&self, margin: &Margin) -> bool {
+        let y = margin.area.y;
+        let has_text = (self.block.y..self.block.y + self.lines.len() as u16).contains(&y);
+        has_text || self.pointers.iter().any(|pointer| pointer.y == y)
+    }
+
+    fn draw(&self, painter: &mut Painter<'_>) {
+        let style = style(self.observation, painter.theme);
+        for (line, row) in self.lines.iter().zip(self.block.rows()) {
+            painter.put(row, row.as_position(), line, style);
+        }
+        for room in &self.pointers {
+            painter.put(*room, room.as_position(), painter.theme.glyphs.pointer, style);
+        }
+    }
 }
 
 pub(super) fn style(observation: &Observation, theme: Theme) -> Style {
@@ -93,79 +113,50 @@ pub(super) fn style(observation: &Observation, theme: Theme) -> Style {
 pub(super) fn draw_beside<'a>(
     painter: &mut Painter<'_>,
     grid: &Grid,
-    observations: Vec<&'a Observation>,
+    mut observations: Vec<&'a Observation>,
     mut margins: Vec<Margin>,
     spare_columns: u16,
 ) -> Vec<&'a Observation> {
-    let unplaced = draw_in_places(painter, grid, observations, &mut margins, &GOOD_PLACES);
+    let catalog = painter.catalog;
+    for places in [&GOOD_PLACES[..], &LAST_PLACES] {
+        observations.retain(|observation| {
+            let Some(placed) = find_room(observation, &margins, places, grid, catalog) else { return true };
+            placed.draw(painter);
+            margins.retain(|margin| !placed.takes(margin));
+            false
+        });
 
-    // A short wording may lose the point, so the full one in the spare row is better.
-    if let [only] = unplaced[..]
-        && width(&named(only, Wording::Full, grid, painter.catalog)) + GAP <= spare_columns.into()
-    {
-        return unplaced;
-    }
-    draw_in_places(painter, grid, unplaced, &mut margins, &LAST_PLACES)
-}
-
-/// Draws each observation in the first of these places that has room, and returns those that have found none.
-fn draw_in_places<'a>(
-    painter: &mut Painter<'_>,
-    grid: &Grid,
-    observations: Vec<&'a Observation>,
-    margins: &mut Vec<Margin>,
-    places: &[Place],
-) -> Vec<&'a Observation> {
-    let theme = painter.theme;
-    let mut unplaced = Vec::new();
-    for observation in observations {
-        let own: Vec<&Margin> =
-            margins.iter().filter(|margin| observation.nodes.contains(margin.node)).collect();
-        let Some(Placed { block, lines, has_pointers }) =
-            find_room(observation, &own, places, grid, painter.catalog)
-        else {
-            unplaced.push(observation);
-            continue;
-        };
-
-        let style = style(observation, theme);
-        for (line, row) in lines.iter().zip(block.rows()) {
-            painter.put(row, row.as_position(), line, style);
+        // A short wording may lose the point, so the full one in the spare row is better.
+        if let [only] = observations[..]
+            && width(&named(only, Wording::Full, grid, catalog)) + GAP <= spare_columns.into()
+        {
+            break;
         }
-        let mut taken_rows: Vec<u16> = (block.y..).take(lines.len()).collect();
-
-        if has_pointers {
-            for margin in own {
-                let room = margin.room(Site::Adjoining, observation.position);
-                painter.put(room, room.as_position(), theme.glyphs.pointer, style);
-                // Any other text after a pointer would seem to explain it.
-                taken_rows.push(room.y);
-            }
-        }
-        margins.retain(|margin| !taken_rows.contains(&margin.area.y));
     }
-    unplaced
+    observations
 }
 
 /// The first of these places that has room for an observation, in the margins of its nodes.
-fn find_room(
-    observation: &Observation,
-    margins: &[&Margin],
+fn find_room<'a>(
+    observation: &'a Observation,
+    margins: &[Margin],
     places: &[Place],
     grid: &Grid,
     catalog: &MessageCatalog,
-) -> Option<Placed> {
+) -> Option<Placed<'a>> {
+    let own = margins.iter().filter(|margin| observation.nodes.contains(margin.node));
     places.iter().find_map(|&Place { wording, site }| {
         let text = match site {
             Site::Adjoining => wording.format(&observation.text, catalog),
             Site::BeyondGrid | Site::Anywhere => named(observation, wording, grid, catalog),
         };
 
+        let rooms: Vec<Rect> = own.clone().map(|margin| margin.room(site, observation.position)).collect();
         let has_pointers = observation.is_overlap && site == Site::Adjoining;
-        let rooms = margins.iter().map(|margin| margin.room(site, observation.position));
-        let rooms: Vec<Rect> = rooms.map(|room| indented(room, has_pointers.into())).collect();
-        let (block, lines) = wrap_into(&text, &rooms)?;
-        Some(Placed { block, lines, has_pointers })
+        let text_rooms: Vec<Rect> = rooms.iter().map(|room| indented(*room, has_pointers.into())).collect();
+
+        let (block, lines) = wrap_into(&text, &text_rooms)?;
+        Some(Placed { observation, block, lines, pointers: if has_pointers { rooms } else { Vec::new() } })
     })
 }
 
