@@ -52,13 +52,6 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
     if let Screen::Lab(lab) = state.screens.top() {
         return footer::draw(painter, row, state, lab);
     }
-    // A framed menu has its keys in its border, and those of the lab stay in their places until it closes.
-    if let Screen::Overlay(overlay) = state.screens.top()
-        && overlay.shows_its_keys(painter.buffer.area)
-        && let Some(lab) = state.screens.lab()
-    {
-        return footer::draw_disabled(painter, row, state, lab);
-    }
 
     let right = right_keys(state, row.width);
     let end = draw_right_keys(painter, row, &right, state);

@@ -157,25 +157,10 @@ fn placed_keys(columns: usize, state: &State, lab: &Lab) -> Vec<ShownKey> {
 
 /// Draws the keys that fit into the row. Those that do nothing now are dimmed.
 pub fn draw(painter: &mut Painter<'_>, row: Rect, state: &State, lab: &Lab) {
-    draw_keys(painter, row, state, lab, |offer| offer.row.command(lab).ok());
-}
-
-/// Draws the same keys, all dimmed, while a menu takes the input.
-pub fn draw_disabled(painter: &mut Painter<'_>, row: Rect, state: &State, lab: &Lab) {
-    draw_keys(painter, row, state, lab, |_| None);
-}
-
-fn draw_keys(
-    painter: &mut Painter<'_>,
-    row: Rect,
-    state: &State,
-    lab: &Lab,
-    command_of: impl Fn(&FooterKey) -> Option<UiCommand>,
-) {
     let theme = painter.theme;
     for ShownKey { offer, label, text, column, .. } in placed_keys(row.width.into(), state, lab) {
         let x = row.x + column as u16;
-        let command = command_of(&offer);
+        let command = offer.row.command(lab).ok();
         let style = if command.is_some() { theme.key } else { theme.dim };
         let label_end = painter.write((x, row.y), &label, row.width, style);
         let end = painter.put(row, (label_end + 1, row.y), &text, theme.dim).min(row.right());

@@ -8,7 +8,6 @@ use super::layout::WindowKind;
 use crate::i18n::MessageCatalog;
 use crate::tui::action::{Action, Binding, LinkChoice, MenuKind, UiCommand, bind};
 use crate::tui::terminal::KeyCode;
-use crate::tui::widgets::frame::has_frames;
 use crate::tui::widgets::input::TextInput;
 use crate::tui::widgets::list::{inner_width, window_height};
 use crate::tui::widgets::paint::Painter;
@@ -80,11 +79,6 @@ impl Overlay {
             Overlay::Menu(menu) if menu.kind == MenuKind::BreakRule => &["g", "enter", "↓", "tab"],
             Overlay::Menu(_) | Overlay::Prompt(_) => &["enter", "1-9", "↓"],
         }
-    }
-
-    /// Whether it names its keys in its own frame on this screen, and so needs no footer.
-    pub(crate) fn shows_its_keys(&self, screen: Rect) -> bool {
-        matches!(self, Overlay::Menu(menu) if menu.kind != MenuKind::BreakRule) && has_frames(screen)
     }
 
     /// The selection or the typed text, for screen readers.

@@ -51,7 +51,7 @@ pub(crate) fn draw(painter: &mut Painter<'_>, terminal: Rect, screen: &Tradeoffs
 
     painter.click(area, Some(UiCommand::Close));
     let window = below(Rect { height: area.height, ..terminal }, rows_above);
-    list.draw_window(painter, window, &menu.title, "");
+    list.draw_window(painter, window, &menu.title);
 }
 
 fn is_roomy(picture: Rect) -> bool {

@@ -76,18 +76,6 @@ impl Painter<'_> {
         area.inner(WINDOW_FRAME)
     }
 
-    /// Writes a remark into the lower edge of a window, and at its right the keys, if they fit. Either may be empty.
-    pub(crate) fn window_edge(&mut self, window: Rect, remark: &str, keys: &str) {
-        let mut row = Rect { y: window.bottom() - 1, height: 1, ..window }.inner(SIDES);
-        if !remark.is_empty() {
-            let end = self.write(row.as_position(), &format!(" {remark} "), row.width, self.theme.strong);
-            row = Rect { x: end, width: row.right() - end, ..row };
-        }
-        if !keys.is_empty() && self.note_width(keys) < row.width {
-            self.note(row, keys);
-        }
-    }
-
     /// Draws the frame of a pane, if the screen has frames, with a gap before its title.
     pub fn frame(&mut self, area: Rect, style: Style) {
         if has_frames(self.buffer.area) {

@@ -7,10 +7,11 @@
 //! │  2 ◆Another label    detail               ↓│
 //! │                                            │
 //! │ The description of the selected item.      │
-//! ╰ ↓ 3 more ───────────────────── esc close ──╯
+//! ╰ ↓ 3 more ──────────────────────────────────╯
 //! ```
 //! The description has a fixed place, so the items stay where they are while the selection moves.
 
+use super::frame::SIDES;
 use super::paint::{Painter, below, cut_top, widest};
 use crate::i18n::text_layout::{cut, pad, width, wrap};
 use crate::tui::action::UiCommand;
@@ -106,11 +107,11 @@ impl List {
         rows + usize::from(rows > 0)
     }
 
-    /// Draws the list in a window. `keys` are named in the lower edge, and a word in backticks is a key.
-    pub fn draw_window(&self, painter: &mut Painter<'_>, window: Rect, title: &str, keys: &str) {
+    /// Draws the list in a window.
+    pub fn draw_window(&self, painter: &mut Painter<'_>, window: Rect, title: &str) {
         let inner = painter.window(window, title);
         let hidden = self.draw(painter, inner);
-        painter.window_edge(window, &hidden.text(painter), keys);
+        hidden.draw(painter, window);
     }
 
     /// Draws the items that fit, and below them the description of the selected one.
@@ -185,16 +186,24 @@ impl List {
 }
 
 impl Hidden {
-    /// Says how many items are out of view, and on which side. It is empty if none is.
-    pub fn text(self, painter: &Painter<'_>) -> String {
+    /// Says in the lower edge of a window how many items are out of view, and on which side.
+    pub fn draw(self, painter: &mut Painter<'_>, window: Rect) {
         let count = self.above + self.below;
         if count == 0 {
-            return String::new();
+            return;
         }
         let (up, down) = painter.theme.glyphs.scroll;
         let above = if self.above > 0 { up } else { "" };
         let below = if self.below > 0 { down } else { "" };
-        format!("{above}{below} {}", painter.catalog.fill("lanes.hidden", &[("count", count.into())]))
+        let count = painter.catalog.fill("lanes.hidden", &[("count", count.into())]);
+
+        let edge = Rect { y: window.bottom() - 1, height: 1, ..window }.inner(SIDES);
+        painter.write(
+            edge.as_position(),
+            &format!(" {above}{below} {count} "),
+            edge.width,
+            painter.theme.strong,
+        );
     }
 }
 

@@ -319,7 +319,12 @@ fn group_action(groups: &[usize], lab: &Lab, code: KeyCode) -> Option<KeyEffect>
         KeyCode::Char(digit @ '1'..='9') if digit_index(digit) < groups.len() => {
             Some(KeyEffect::choose("group", LinkChoice::Group(digit_index(digit))))
         }
-        KeyCode::Enter => Some(KeyEffect { name: "split", action: run(partition(groups, &lab.facts)) }),
+        KeyCode::Enter => {
+            let event = partition(groups, &lab.facts);
+            let changes_nothing =
+                event == Event::Heal(None) && lab.facts.cuts.iter().all(|cut| cut.is_empty());
+            (!changes_nothing).then(|| KeyEffect { name: "split", action: run(event) })
+        }
         KeyCode::Char('g') => Some(KeyEffect::choose("groups", LinkChoice::Groups)),
         _ => None,
     }

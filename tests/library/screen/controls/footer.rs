@@ -91,3 +91,13 @@ fn the_footer_names_the_selected_node() {
         assert!(footer.contains(expected) && footer.contains("x network"), "{footer}");
     }
 }
+
+#[test]
+fn below_a_menu_the_footer_names_its_keys_on_every_screen() {
+    for size in [NARROW, WIDE, (200, 50)] {
+        for keys in ["x", "f"] {
+            let footer = footer_cells(&home_lab("raft", keys), size).concat();
+            assert!(footer.contains("enter confirm") && !footer.contains("kill"), "{footer}");
+        }
+    }
+}

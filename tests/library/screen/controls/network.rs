@@ -248,3 +248,12 @@ fn a_reopened_run_explains_the_loss_at_which_it_was_left() {
         assert_eq!(reopened.explanation_texts(), open.explanation_texts());
     }
 }
+
+#[test]
+fn one_group_in_a_whole_network_adds_no_step() {
+    let mut app = home_lab("raft", "x [Choose groups] enter");
+    assert_eq!(lab(&app).facts.step, 0);
+
+    press(&mut app, "1 enter");
+    assert_eq!(lab(&app).facts.step, 1);
+}

@@ -5,7 +5,6 @@ use crate::i18n::text_layout::width;
 use crate::model::text::join;
 use crate::tui::action::UiCommand;
 use crate::tui::lab::context::Context;
-use crate::tui::widgets::frame::has_frames;
 use crate::tui::widgets::list::{FILTERED_ROWS, List, ListItem, WINDOW_FRAME};
 use crate::tui::widgets::paint::Painter;
 use ratatui::layout::Rect;
@@ -30,11 +29,9 @@ impl Menu {
         let field_width = inner.right().saturating_sub(field_x);
         let field = self.input.as_ref().map(|input| input.visible(field_width.into(), cx.theme.glyphs.more));
         let title = field.as_ref().map_or(name.into(), |field| format!("{name} {}", field.text));
-        // On a small screen, the footer has the keys.
-        let keys = if has_frames(painter.buffer.area) { self.keys(cx) } else { String::new() };
 
         let list = self.list_of(self.visible_items().into_iter(), cx);
-        list.draw_window(painter, window, &title, &keys);
+        list.draw_window(painter, window, &title);
 
         if list.items.is_empty() {
             painter.paragraph(inner, catalog.get("palette.none"), cx.theme.text);
@@ -46,27 +43,6 @@ impl Menu {
     pub(super) fn list_of<'a>(&self, items: impl Iterator<Item = &'a MenuItem>, cx: Context<'_>) -> List {
         let items = items.enumerate().map(|(index, item)| list_item(item, index, cx));
         List { items: items.collect(), selected: Some(self.selected), is_filtered: self.input.is_some() }
-    }
-
-    /// The keys for the lower edge.
-    fn keys(&self, cx: Context<'_>) -> String {
-        let catalog = cx.catalog;
-        let choose = if self.input.is_none()
-            && let Some((lowest, highest)) = self.digit_range()
-        {
-            format!("`{lowest}-{highest}` {}", catalog.get("keys.pick"))
-        } else {
-            format!("`↑↓` {}  `enter` {}", catalog.get("keys.choose"), catalog.get("keys.confirm"))
-        };
-        let leave = if self.parent.is_some() { "keys.return" } else { "keys.close" };
-        format!("{choose}  `esc` {}", catalog.get(leave))
-    }
-
-    /// The lowest and the highest digit that chooses an item, if there are several.
-    fn digit_range(&self) -> Option<(u8, u8)> {
-        let digits = self.items.iter().filter_map(|item| item.key.parse::<u8>().ok());
-        let (lowest, highest) = (digits.clone().min()?, digits.max()?);
-        (lowest < highest).then_some((lowest, highest))
     }
 }
 

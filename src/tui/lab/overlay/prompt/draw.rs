@@ -63,7 +63,7 @@ impl Prompt {
             }
             Above::List(list) => {
                 let title = cx.catalog.get(if self.is_search() { "keys.search" } else { "keys.line" });
-                list.draw_window(painter, window, &capitalized(title), "");
+                list.draw_window(painter, window, &capitalized(title));
             }
         }
 

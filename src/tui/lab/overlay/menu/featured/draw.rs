@@ -54,7 +54,7 @@ impl Menu {
         let parts = self.parts(&list, inner.width, cx);
         let (list_area, change_area) = parts.divide(inner);
         let hidden = list.draw_items(painter, list_area);
-        painter.window_edge(window, &hidden.text(painter), "");
+        hidden.draw(painter, window);
         draw_change(painter, change_area, &self.items[self.selected], cx);
     }
 
