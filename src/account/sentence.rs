@@ -92,7 +92,11 @@ impl Sentence {
             }
         }
         let named = catalog.format(&text);
-        let predicate = NODE_ARGUMENTS.iter().find_map(|subject| catalog.format_after(subject, &text));
+        let predicate = NODE_ARGUMENTS.iter().find_map(|subject| {
+            // An arrow shows a single node, but a plural verb without its subject would look like a fault.
+            let mark = if nodes(&text.values, subject).len() > 1 { "… " } else { "" };
+            Some(format!("{mark}{}", catalog.format_after(subject, &text)?))
+        });
         let count = |clause: &str| with_count_of_nodes(clause, &text.values, catalog);
         let clauses = std::iter::once(&named).chain(&predicate);
         let mut shorter = clauses.flat_map(|clause| [clause.clone(), count(clause)]);

@@ -9,10 +9,12 @@ use super::screens::Screen;
 use crate::i18n::text_layout::cut;
 use crate::model::text::grouped;
 use crate::tui::action::{Binding, UiCommand, bind};
+use crate::tui::lab::context::Context;
+use crate::tui::lab::layout::LabLayout;
 use crate::tui::lab::{Lab, footer, marks};
 use crate::tui::list::{step_clamped, step_of};
 use crate::tui::terminal::KeyCode;
-use crate::tui::widgets::list::WINDOW_FRAME;
+use crate::tui::widgets::frame::WINDOW_FRAME;
 use crate::tui::widgets::paint::{HelpRow, Painter, widest};
 use ratatui::layout::{Rect, Size};
 
@@ -254,6 +256,13 @@ pub(super) fn draw(painter: &mut Painter<'_>, area: Rect, state: &State, index: 
     let Some(page) = pages.get(index).or(pages.last()) else { return };
 
     let window = window(area, state, page.size());
+    if let Some(lab) = state.screens.lab().filter(|_| window.width == area.width) {
+        // What is left of a region above or below the help would lack its heading or its frame.
+        let layout = LabLayout::of_lab(area, Context { theme, catalog: painter.catalog, lab });
+        for region in layout.regions().into_iter().filter(|region| region.intersects(window)) {
+            painter.clear(Rect { y: region.y, height: region.height, ..area }, theme.background);
+        }
+    }
     painter.clear(window, theme.raised);
     painter.click(window, None);
     painter.window_frame(window, theme.dim);
@@ -272,7 +281,7 @@ fn window(screen: Rect, state: &State, text: Size) -> Rect {
     let room = screen.height.saturating_sub(1);
     let mut width = (text.width + 2 * WINDOW_FRAME.horizontal).min(screen.width);
     // A sliver of the screen behind the help would only distract.
-    if screen.width - width < screen.width / 5 && state.screens.lab().is_some() {
+    if screen.width - width < screen.width / 5 {
         width = screen.width;
     }
     let height = (text.height + 2 * WINDOW_FRAME.vertical).min(room);

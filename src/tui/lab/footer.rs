@@ -8,7 +8,6 @@ use super::keys::{self, DIGITS, FooterKey, Group, LabAction, Place};
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::width;
 use crate::model::UiText;
-use crate::tui::action::UiCommand;
 use crate::tui::app::State;
 use crate::tui::app::screen_keys::screen_binding;
 use crate::tui::terminal::IN_BROWSER;

@@ -162,6 +162,23 @@ impl LabLayout {
         layout
     }
 
+    /// The regions of several rows, which have a heading, a frame or a paragraph.
+    pub(crate) fn regions(&self) -> [Rect; 9] {
+        let LabLayout {
+            cluster,
+            sequence,
+            comparison,
+            inspector,
+            panel,
+            logs,
+            timeline,
+            violation,
+            explanation,
+            ..
+        } = *self;
+        [cluster, sequence, comparison, inspector, panel, logs, timeline, violation, explanation]
+    }
+
     /// The width that the inspector would have; `None` if it is not shown.
     pub(super) fn inspector_width(&self, screen: Rect, panes: &Panes) -> Option<u16> {
         if !self.algorithm.is_empty() {

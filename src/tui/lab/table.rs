@@ -107,6 +107,14 @@ pub(super) fn draw(painter: &mut Painter<'_>, area: Rect, cards: &Cards, cx: Con
     } else {
         let areas = view.draw(painter, area);
         record_table_clicks(painter, areas, cx);
+
+        // Above the names, an ellipsis says that the other nodes are left out.
+        let corner = (area.x + 1, area.y);
+        if view.nodes.is_some_and(|nodes| nodes.len() < table.rows.len())
+            && painter.buffer[corner].symbol() == " "
+        {
+            painter.put(area, corner, cx.theme.glyphs.more, cx.theme.dim);
+        }
     }
     record_pane(painter, area, Pane::Servers, table.grid.len as usize);
 }

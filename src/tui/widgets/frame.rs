@@ -8,7 +8,6 @@
 //! On a small screen, where a frame would cost contents, a pane has only the rule with its title. A *window*, such as a
 //! menu, has its frame on every screen.
 
-use super::list::WINDOW_FRAME;
 use super::paint::{Painter, below};
 
 use crate::i18n::text_layout::{cut, width};
@@ -20,6 +19,8 @@ use ratatui::symbols::border;
 const FRAMED_SCREEN: (u16, u16) = (120, 30);
 /// One column on each side.
 pub const SIDES: Margin = Margin::new(1, 0);
+/// What the frame of a window takes from each side.
+pub(crate) const WINDOW_FRAME: Margin = Margin::new(2, 1);
 
 /// Whether the panes on this screen have frames.
 pub fn has_frames(screen: Rect) -> bool {

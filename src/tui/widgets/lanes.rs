@@ -13,7 +13,6 @@
 //!
 //! As in a sequence diagram, each node has a vertical line, its *lane*, and time runs downward. The cards are those of
 //! the [ring](crate::tui::widgets::map). [`rows`] divides the height, and [`past`] and [`pending`] fill the two parts.
-//! [`folding`] saves rows among too many messages in flight.
 //! [`arrows`] draws the messages of a row, [`labels`] words them, and [`texts`] finds room for the words. [`notes`]
 //! names the faults of the network below the lanes.
 
@@ -38,7 +37,6 @@ use std::sync::Arc;
 
 mod arrows;
 pub(crate) mod figure;
-mod folding;
 mod labels;
 mod notes;
 mod past;

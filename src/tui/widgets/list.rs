@@ -11,14 +11,12 @@
 //! ```
 //! The description has a fixed place, so the items stay where they are while the selection moves.
 
-use super::frame::SIDES;
+use super::frame::{SIDES, WINDOW_FRAME};
 use super::paint::{Painter, below, cut_top, widest};
 use crate::i18n::text_layout::{cut, pad, width, wrap};
 use crate::tui::action::UiCommand;
-use ratatui::layout::{Margin, Rect};
+use ratatui::layout::Rect;
 
-/// What the frame of a window takes from each side.
-pub(crate) const WINDOW_FRAME: Margin = Margin::new(2, 1);
 /// The rows for the items of a list that is filtered by typing.
 pub(crate) const FILTERED_ROWS: usize = 8;
 /// The least width of the last row of a wrapped label.

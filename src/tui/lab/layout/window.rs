@@ -157,6 +157,11 @@ impl LabLayout {
             region.height = if rows < *least_rows { 0 } else { rows };
         }
 
+        // A pane beside the window takes the rows that the window has cleared.
+        if !self.panel.is_empty() && self.panel.x >= window.right() {
+            self.panel.height = self.panel.height.max(window.bottom() - self.panel.y);
+        }
+
         self.window = window;
         let map = map_inside(self.cluster, screen);
         if !self.cluster.is_empty() && map != self.map {

@@ -10,7 +10,7 @@
 //! The form shows the `given` command that it produces, so that users learn it.
 
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::{cut, pad, wrap};
+use crate::i18n::text_layout::{pad, wrap};
 use crate::model::text::{join, number};
 use crate::model::{Facts, MAX_NODES, NodeId};
 use crate::session::Session;
@@ -357,8 +357,12 @@ impl LogForm {
         let mut words = below(rest, 2);
         let about_rows = words.height.saturating_sub(1);
         painter.paragraph(cut_top(&mut words, about_rows), catalog.get("menu.form-about"), theme.dim);
-        let script = cut(&self.given_command(), area.width.into(), theme.glyphs.more);
-        painter.put(words, words.as_position(), &script, theme.accent);
+
+        // Without its arguments, the command would look like a heading.
+        let command = self.given_command();
+        if command.trim().contains(' ') {
+            painter.put(words, words.as_position(), &command, theme.accent);
+        }
     }
 
     /// Draws the name and the cells of one node.

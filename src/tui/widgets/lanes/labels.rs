@@ -46,6 +46,12 @@ impl Lanes<'_, '_> {
         let mut forms =
             if is_explained { self.explained_forms(message) } else { self.usual_forms(message, qualifiers) };
 
+        // The count of a folded row matters more than its values.
+        if fan.folded.rows > 0 {
+            let text = self.lane_text(message.label());
+            forms.extend(text.split_whitespace().next().map(|name| self.form(name, &[], None)));
+        }
+
         let ending = self.ending(fan) + &fan.folded.ending();
         for form in &mut forms {
             if message.class().is_rejection {

@@ -5,9 +5,8 @@
 //!
 //! The lab [prefers its trail](LaneScene::prefers_trail): it gives up separate rows before the divider, and before the
 //! last rows of the current round. Where it has eight rows, messages in flight never take the divider or the last three
-//! rows of the trail. They are [folded](super::folding) instead, and then scroll.
+//! rows of the trail. They are [folded](folding) instead, and then scroll.
 
-use super::folding::{Folded, fold};
 use super::{LaneScene, NextEvent};
 use crate::account::Weight;
 use crate::diagram::contents::ShownMessage;
@@ -18,7 +17,10 @@ use crate::diagram::trail::shown::TrailRow;
 use crate::model::NodeId;
 use crate::model::overview::Rival;
 use crate::tui::widgets::map::Flight;
+use folding::{Folded, fold};
 use std::sync::Arc;
+
+mod folding;
 
 /// More events than this share rows rather than push any of the trail out of view.
 const MAX_SEPARATE_ROWS: usize = 8;

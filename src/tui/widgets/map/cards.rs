@@ -206,8 +206,10 @@ impl<'a> CardPainter<'a, '_> {
         }
 
         // The texts in the edges make way for the letter of a side.
-        let tag = letter.map_or(Rect::ZERO, |letter| self.draw_tag(area, &look, letter));
-        if let Some((text, style)) = lines.get(inner_rows) {
+        let edge_line = lines.get(inner_rows);
+        let edge_columns = edge_line.map_or(0, |(text, _)| width(text) as u16);
+        let tag = letter.map_or(Rect::ZERO, |letter| self.draw_tag(area, &look, letter, edge_columns));
+        if let Some((text, style)) = edge_line {
             let lower_edge = Rect { x: area.x + 1, y: area.bottom() - 1, width: area.width - 2, height: 1 };
             self.draw_in_lower_edge(left_of(lower_edge, tag), text, *style);
         }
@@ -243,15 +245,19 @@ impl<'a> CardPainter<'a, '_> {
         }
     }
 
-    /// Draws the letter of a node's side in a partition, at the right of an edge. Returns its cells.
-    fn draw_tag(&mut self, area: Rect, look: &Look, letter: char) -> Rect {
-        // A narrow card has no blanks around the letter, and needs its upper edge for the title.
-        let text = if area.width > 3 * LETTER_WIDTH { format!(" {letter} ") } else { letter.into() };
-        let columns = text.len() as u16;
-        let y = if area.width < ROOMY_WIDTH { area.bottom() - 1 } else { area.y };
+    /// Draws the letter of a node's side in a partition, at the right of an edge. It leaves `edge_columns` of the lower
+    /// edge to the text there. Returns its cells.
+    fn draw_tag(&mut self, area: Rect, look: &Look, letter: char, edge_columns: u16) -> Rect {
+        // A narrow card needs its upper edge for the title.
+        let is_below = area.width < ROOMY_WIDTH;
+        let y = if is_below { area.bottom() - 1 } else { area.y };
 
-        // Only the narrowest card gives up its right edge for the tag.
-        let x = area.right() - columns - u16::from(area.width > MIN_EDGED_WIDTH);
+        // Where room is short, the letter has no blanks around it, and then it takes the corner.
+        let is_crowded = is_below && edge_columns > 0 && edge_columns + LETTER_WIDTH + 2 > area.width;
+        let text =
+            if area.width > 3 * LETTER_WIDTH && !is_crowded { format!(" {letter} ") } else { letter.into() };
+        let columns = text.len() as u16;
+        let x = area.right() - columns - u16::from(area.width > MIN_EDGED_WIDTH && !is_crowded);
 
         let theme = self.painter.theme;
         let is_on_fill = self.painter.buffer[(x, y)].symbol() != HALF_BLOCK && look.border.is_none();

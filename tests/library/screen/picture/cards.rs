@@ -64,3 +64,10 @@ fn every_value_that_a_phase_has_changed_is_bold() {
     let is_vote_bold = |card: u16| buffer[(16 * card + 1, 6)].modifier.contains(Modifier::BOLD);
     assert_eq!([0, 1, 2, 3, 4].map(is_vote_bold), [false, true, true, true, true]);
 }
+
+#[test]
+fn on_a_narrow_card_the_letter_of_a_partition_takes_the_corner() {
+    let mut app = played("cluster paxos nodes=6; propose n1 X; settle; partition n1,n3 | n2,n4,n5,n6", "");
+    let seen = words(&mut app, (120, 30));
+    assert_eq!(seen.matches("decided X A").count() + seen.matches("decided X B").count(), 6, "{seen}");
+}

@@ -145,7 +145,7 @@ fn nine_nodes_have_a_column_for_each_ballot() {
         script,
         &[
             "n6 2.n9 X in 1.n1 – accepted X reported X ◂",
-            "n7 2.n9 X in 1.n1 – accepted X in flight: X",
+            "n7 2.n9 X in 1.n1 – accepted X reporting X",
             "in both",
             "1.n1: X",
         ],

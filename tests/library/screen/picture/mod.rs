@@ -11,6 +11,7 @@ mod labels;
 mod lanes;
 mod logs_and_ballots;
 pub mod overview;
+mod partly_shown;
 mod remarks;
 mod rivals;
 mod round_status;

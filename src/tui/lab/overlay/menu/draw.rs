@@ -5,7 +5,8 @@ use crate::i18n::text_layout::width;
 use crate::model::text::join;
 use crate::tui::action::UiCommand;
 use crate::tui::lab::context::Context;
-use crate::tui::widgets::list::{FILTERED_ROWS, List, ListItem, WINDOW_FRAME};
+use crate::tui::widgets::frame::WINDOW_FRAME;
+use crate::tui::widgets::list::{FILTERED_ROWS, List, ListItem};
 use crate::tui::widgets::paint::Painter;
 use ratatui::layout::Rect;
 

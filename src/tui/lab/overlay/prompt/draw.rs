@@ -96,7 +96,7 @@ impl Prompt {
         }
 
         // The last line is selected, which scrolls the list to its end.
-        let items = self.pasted.iter().map(|line| ListItem::new(line.clone(), None));
+        let items = self.pasted.iter().map(|line| ListItem::new(format!(":{line}"), None));
         Above::List(List {
             items: items.collect(),
             selected: Some(self.pasted.len() - 1),
@@ -149,7 +149,9 @@ impl Prompt {
         let (pointer_x, label_x) = if fits_right { (x + 1, x + 3) } else { (x + columns - 2, x + 1) };
         painter.put(row, (pointer_x, row.y), theme.glyphs.client, theme.key);
         let field_x = painter.put(row, (label_x, row.y), label, theme.key);
-        painter.put(row, (field_x, row.y), &field, theme.highlight);
+        // Without colors, a highlighted field would merge with the leader's card.
+        let style = if theme.has_backgrounds() { theme.highlight } else { theme.strong.underlined() };
+        painter.put(row, (field_x, row.y), &field, style);
         painter.hit_map.cursor = Some((field_x + 1 + visible.cursor, row.y));
     }
 

@@ -167,6 +167,7 @@ impl Excerpt {
         let last = self.lines.iter().rposition(is_changed).unwrap_or(0);
         let context_above = room.saturating_sub(last + 1 - first).div_ceil(2);
         let top = first.saturating_sub(context_above).min(self.lines.len().saturating_sub(room));
+        painter.scroll_marks(body, top > first, last >= top + room);
 
         for ((edit, text), row) in self.lines[top..].iter().zip(body.rows()) {
             let (style, remark, remark_style) = match edit {

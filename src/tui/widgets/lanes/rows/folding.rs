@@ -8,13 +8,13 @@
 //! ```
 //! A folded message that is selected takes the place of the one that is shown, so the arrow keys still reach each.
 
-use super::rows::{Fan, Row};
+use super::{Fan, Row};
 use crate::model::{NodeId, NodeSet};
 use crate::protocol::news::have_same_contents;
 
 /// What a row stands for besides its own messages.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Folded {
+pub(in crate::tui::widgets::lanes) struct Folded {
     pub rows: usize,
     /// Whether those rows do not all repeat it.
     differs: bool,
