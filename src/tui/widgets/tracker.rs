@@ -209,7 +209,7 @@ impl Writer<'_> {
                 theme.bad.not_bold(),
             )]);
         }
-        parts.join(&Span::styled(format!(" {} ", theme.glyphs.selected), theme.faint))
+        parts.join(&Span::styled(format!(" {} ", theme.glyphs.selected), theme.dim))
     }
 
     /// The phase with this index, in a style that says whether it is over, current or yet to come.

@@ -8,7 +8,6 @@ use super::{LabLayout, LaneRows, map_inside};
 use crate::tui::lab::pane::{Pane, Panes};
 use crate::tui::widgets::frame::has_frames;
 use ratatui::layout::Rect;
-use std::ops::Range;
 
 /// The rows that a comparison or a sequence diagram needs to show its nodes.
 const OTHER_PICTURE_ROWS: u16 = 4;
@@ -71,22 +70,17 @@ impl LabLayout {
         }
 
         let below_cards = self.rows_of_cards(self.lanes.cards, screen).bottom();
-        let mut spans = vec![below_cards..self.picture().bottom()];
+        let mut spans = vec![rows_between(below_cards, self.picture().bottom(), all)];
         // A menu is often about the table, and rather takes the rows of the cards.
         if kind == WindowKind::Menu && !self.logs.is_empty() {
-            spans.push(self.status.bottom()..self.logs.y);
+            spans.push(rows_between(self.status.bottom(), self.logs.y, all));
         }
-        spans.extend([self.logs, self.explanation, all].map(|last| below_cards..last.bottom()));
+        spans.extend(
+            [self.logs, self.explanation, all].map(|last| rows_between(below_cards, last.bottom(), all)),
+        );
 
         for width in widths {
-            for Range { start, end } in spans.iter().cloned() {
-                rooms.push(Rect {
-                    y: start,
-                    width,
-                    height: end.min(all.bottom()).saturating_sub(start),
-                    ..all
-                });
-            }
+            rooms.extend(spans.iter().map(|span| Rect { width, ..*span }));
         }
         rooms.retain(|room| !room.is_empty());
         rooms
@@ -171,6 +165,11 @@ impl LabLayout {
         }
         self.map = map;
     }
+}
+
+/// The rows of an area from `top` to before `bottom`.
+fn rows_between(top: u16, bottom: u16, area: Rect) -> Rect {
+    Rect { y: top, height: bottom.min(area.bottom()).saturating_sub(top), ..area }
 }
 
 /// The last rows of an area, as far as it has them.

@@ -396,6 +396,7 @@ fn a_verdict_can_be_read_again_and_the_same_question_follows_it() {
         let question = screen(&mut state, (80, 24));
 
         press(&mut state, "← 1 2");
+        assert!(state.notice.take().is_some(), "a digit says that it does nothing here");
         assert_eq!(screen(&mut state, (80, 24)), verdict);
         next(&mut state);
         assert_eq!(screen(&mut state, (80, 24)), question);

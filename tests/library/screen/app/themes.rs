@@ -307,6 +307,7 @@ fn is_line(cell: &Cell) -> bool {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn all_drawn_text_is_readable() {
+    let mut faults = BTreeSet::new();
     for (scene, mut app) in scenes() {
         for (name, theme) in themes() {
             app.theme = theme;
@@ -322,17 +323,21 @@ fn all_drawn_text_is_readable() {
                     let is_frame = theme.name != ThemeName::Contrast && Some(cell.fg) == theme.border.fg;
                     let least_of_line = if is_frame { FRAMES } else { LINES };
                     let least_of_mark = if is_text(cell) { least(theme) } else { TEXT };
-                    let least = if is_line(cell) { least_of_line } else { least_of_mark };
+                    let least = if is_line(cell) || (is_frame && !is_text(cell)) {
+                        least_of_line
+                    } else {
+                        least_of_mark
+                    };
                     let what = cell.symbol();
                     let (ink, ground) = (cell.fg, cell.bg);
-                    assert!(
-                        contrast >= least,
-                        "{scene}, {name}, {size:?}: {what} is {ink} on {ground}: {contrast:.2}"
-                    );
+                    if contrast < least {
+                        faults.insert(format!("{scene}, {name}: {what} is {ink} on {ground}: {contrast:.2}"));
+                    }
                 }
             }
         }
     }
+    assert!(faults.is_empty(), "{faults:#?}");
 }
 
 #[test]
