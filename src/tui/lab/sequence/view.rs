@@ -189,11 +189,14 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     record_click(painter, area, Pane::Next, None);
     record_pane(painter, area, Pane::Next, 0);
 
+    let (up, down) = theme.glyphs.scroll;
     let has_legend = area.height >= LEGEND_HEIGHT;
     let body = Rect { height: area.height.saturating_sub(1 + u16::from(has_legend)), ..below(area, 1) };
     let window = Window::of(cx, body.height.into());
     let columns = Columns::fit(area.width.into(), cx.lab.facts.nodes.len(), &window.rows);
-    draw_headings(painter, area, columns, cx);
+    let heading_row =
+        draw_hidden_count(painter, Rect { height: 1, ..area }, columns, up, window.hidden_above);
+    draw_headings(painter, heading_row, columns, cx);
 
     let marks = cause_marks(cx, &window.rows);
     for (index, (row, line)) in window.rows.iter().zip(body.rows()).enumerate() {
@@ -203,29 +206,37 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
             painter.put(line, (line.x, line.y), theme.glyphs.selected, theme.text);
         }
         painter.put(line, (line.x + 1, line.y), marks[index], theme.accent);
-        draw_row(painter, line, columns, row);
+        // Without a legend, the last row shares its line with the count of those below it.
+        let hidden = if line.bottom() == area.bottom() { window.hidden_below } else { 0 };
+        let rest = draw_hidden_count(painter, line, columns, down, hidden);
+        draw_row(painter, rest, columns, row);
         record_click(painter, line, Pane::Next, target);
     }
 
-    draw_hidden_counts(painter, area, columns, &window);
     if has_legend {
         let line =
-            Rect { width: area.width.saturating_sub(HIDDEN_COUNT_WIDTH), ..below(area, area.height - 1) };
+            draw_hidden_count(painter, below(area, area.height - 1), columns, down, window.hidden_below);
+        let line = Rect { width: line.width.min(area.width.saturating_sub(HIDDEN_COUNT_WIDTH)), ..line };
         let has_causes = marks.iter().any(|mark| !mark.is_empty());
         draw_legend(painter, line, columns, &window.rows, has_causes);
     }
 }
 
-/// Says in the right corners how many rows are out of view above and below.
-fn draw_hidden_counts(painter: &mut Painter<'_>, area: Rect, columns: Columns, window: &Window) {
-    let (up, down) = painter.theme.glyphs.scroll;
-    let corners = [(window.hidden_above, up, area.y), (window.hidden_below, down, area.bottom() - 1)];
-    for (count, arrow, y) in corners {
-        let text = format!(" {arrow}{count}");
-        if count > 0 && usize::from(area.width) >= columns.label + width(&text) {
-            painter.write((area.right() - width(&text) as u16, y), &text, area.width, painter.theme.dim);
-        }
+/// Says at the right of a line how many rows are out of view in the direction of an arrow. Returns the rest of the line.
+fn draw_hidden_count(
+    painter: &mut Painter<'_>,
+    line: Rect,
+    columns: Columns,
+    arrow: &str,
+    count: usize,
+) -> Rect {
+    let text = format!(" {arrow}{count}");
+    if count == 0 || usize::from(line.width) < columns.label + width(&text) {
+        return line;
     }
+    let rest = Rect { width: line.width - width(&text) as u16, ..line };
+    painter.write((rest.right(), line.y), &text, line.width, painter.theme.dim);
+    rest
 }
 
 /// Draws the headings of the columns, and the name of each node above its lane.

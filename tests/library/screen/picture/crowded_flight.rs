@@ -54,7 +54,7 @@ fn different_messages_for_a_dead_node_share_a_row_if_they_must() {
         Language::En,
     );
     let shown = screen(&mut state, (120, 30)).join("\n");
-    assert!(shown.contains("in flight") && shown.contains(" +"), "{shown}");
+    assert!(shown.contains("in flight") && shown.contains(",… ×"), "{shown}");
 }
 
 #[test]

@@ -75,6 +75,12 @@ fn has_route(text: &str, message: &ShownMessage) -> bool {
     })
 }
 
+/// The number of rows that a row stands for, which ends its label if there are several.
+fn folded_rows(text: &str) -> usize {
+    let Some((_, after)) = text.split_once(" ×").or(text.split_once(" *")) else { return 1 };
+    after.split(|ch: char| !ch.is_ascii_digit()).next().unwrap().parse().unwrap()
+}
+
 /// How often the checks have met each way of saving room.
 #[derive(Debug, Default)]
 pub struct Seen {
@@ -99,7 +105,7 @@ pub fn check(app: &App, map: &Map, seen: &mut Seen, case: &str) {
     let mut hidden = lab(app).facts.messages.len();
     for (y, messages) in messages_by_row(app, map) {
         let text = map.text(Rect { y, height: 1, ..map.area });
-        hidden -= messages.len();
+        hidden -= messages.len() * folded_rows(&text);
 
         // Of two copies with one number, only one may be delayed.
         let copies = |id: u64| lab(app).cache.diagram.notes.iter().filter(move |copy| copy.id == id);

@@ -4,7 +4,7 @@
 //!
 //! ```text
 //! ● Append x=2 ×5 ▷···············▷       five such rows
-//! ╳··· heartbeat +2 ●                     and two other rows for a node that is down
+//! ╳· heartbeat,… ×3 ●                     three different rows for a node that is down
 //! ```
 //! A folded message that is selected takes the place of the one that is shown, so the arrow keys still reach each.
 
@@ -25,7 +25,7 @@ impl Folded {
     pub fn ending(self) -> String {
         match self {
             Folded { rows: 0, .. } => String::new(),
-            Folded { rows, differs: true } => format!(" +{rows}"),
+            Folded { rows, differs: true } => format!(",… ×{}", rows + 1),
             Folded { rows, differs: false } => format!(" ×{}", rows + 1),
         }
     }
