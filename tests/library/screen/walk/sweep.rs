@@ -233,9 +233,8 @@ fn whatever_the_sweep_opens_is_drawn_whole() {
     }
 
     findings.assert_none("sweep");
-    for (fault, _) in rules::RULES {
-        for language in LANGUAGES {
-            assert!(findings.has_applied((fault, language.code())), "this rule never applied: {fault}");
-        }
-    }
+    let places =
+        rules::RULES.iter().flat_map(|(fault, _)| LANGUAGES.map(|language| (*fault, language.code())));
+    let unused: Vec<_> = places.filter(|place| !findings.has_applied(*place)).collect();
+    assert!(unused.is_empty(), "these rules never applied: {unused:#?}");
 }

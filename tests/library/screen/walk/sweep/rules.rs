@@ -4,6 +4,7 @@ use super::picture::Picture;
 use crate::screen::harness::is_cut;
 use crate::screen::walk::rule::{Verdict, each};
 use ratatui::layout::{Margin, Rect};
+use ratatui::style::Color;
 use synod::model::overview::{Grid, Observation};
 use synod::model::{NodeSet, UiText};
 use synod::tui::action::{Action, UiCommand};
@@ -77,9 +78,11 @@ fn has_heading(picture: &Picture<'_>, headings: &str, position: u64) -> bool {
 
 /// What stands after the last tile of each row, as one text. A tile has a background of its own.
 fn margin_text(picture: &Picture<'_>, rows: &[Rect]) -> String {
+    // The second cell of a wide character has no color.
+    let outside_tiles = [picture.app.theme.background.bg, Some(Color::Reset)];
     let mut text = String::new();
     for row in rows {
-        let is_tile = |x: &u16| Some(picture.buffer[(*x, row.y)].bg) != picture.app.theme.background.bg;
+        let is_tile = |x: &u16| !outside_tiles.contains(&Some(picture.buffer[(*x, row.y)].bg));
         let x = (row.x..row.right()).rfind(is_tile).map_or(row.x, |x| x + 1);
         text += &picture.text(Rect { x, width: row.right() - x, ..*row });
     }
