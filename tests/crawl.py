@@ -464,15 +464,21 @@ def links(reader: Reader) -> None:
 
 
 def back_button(reader: Reader) -> None:
-    """Back returns to the home screen from search, practice and the lab, and the history does not grow."""
+    """Back returns from search, practice and the lab to the list that opened them, and the history does not grow."""
     thumb = Thumb(reader)
     entries = reader.browser.run("history.length")
-    for taps in [["find"], [r"practice-\d+", r"round-\d+"], [r"paxos-\d+", "next"]]:
+
+    def returns_to(button: str, *taps: str) -> None:
         for pattern in taps:
             thumb.tap(pattern)
         reader.has_address(".")
         reader.back()
-        until(lambda: thumb.look()["screen"] == "home" and thumb.find("find"), "Back does not lead to the home screen")
+        until(lambda: thumb.look()["screen"] == "home" and thumb.find(button), f"Back does not lead to {button}")
+
+    returns_to("find", "find")
+    returns_to(r"round-\d+", r"practice-\d+", r"round-\d+")
+    thumb.tap("leave")
+    returns_to("find", r"paxos-\d+", "next")
     assert reader.browser.run("history.length") == entries + 1
 
 
