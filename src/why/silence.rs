@@ -247,7 +247,10 @@ impl Past<'_> {
     fn messages_in_flight(&mut self, leadership: &Leadership, wait: &Wait) -> Vec<(Cause, u64)> {
         let facts = self.cluster_after(wait.fired - 1).facts();
         let link = (leadership.leader, wait.node);
-        let sets_latency = |event: &Event| matches!(event, Event::Slow(ends, _) if ends.directions(facts.config.nodes).any(|it| it == link));
+        let sets_latency = |event: &Event| {
+            let Event::Slow(ends, _) = event else { return false };
+            ends.directions(facts.config.nodes).any(|direction| direction == link)
+        };
 
         let mut causes = Vec::new();
         for flight in &facts.messages {
