@@ -112,6 +112,11 @@ impl LaneRows {
     }
 }
 
+/// The rows of an area from `top` to before `bottom`.
+fn rows_between(top: u16, bottom: u16, area: Rect) -> Rect {
+    Rect { y: top, height: bottom.min(area.bottom()).saturating_sub(top), ..area }
+}
+
 /// The whole width from below the status line down to the table. If the table begins within the first `min_rows` rows
 /// of the screen, the area covers it and ends above the footer.
 fn full_width_area(screen: Rect, middle: Rect, min_rows: u16) -> Rect {
@@ -202,16 +207,15 @@ impl LabLayout {
     /// The trail gets shorter. Then the table shrinks to the inspected nodes, and then the lanes
     /// shrink. On a low screen, the blank row above the cards goes too, and then the tracker and the explanation.
     fn place_inspector_below_lanes(&mut self, wanted: u16, nodes: usize, screen: Rect) {
-        let rows_between = |top: u16, bottom: u16| Rect { y: top, height: bottom - top, ..screen };
         let least_lanes = 2 + self.cluster.height - self.map.height;
         let least_room = LANES_INSPECTOR_ROWS + INSPECTED_TABLE_ROWS + least_lanes;
 
-        let mut room = rows_between(self.cluster.y, self.logs.bottom());
+        let mut room = rows_between(self.cluster.y, self.logs.bottom(), screen);
         if room.height < least_room {
-            room = rows_between(self.tracker.bottom(), self.logs.bottom());
+            room = rows_between(self.tracker.bottom(), self.logs.bottom(), screen);
         }
         if room.height < least_room {
-            room = rows_between(self.tracker.y, self.explanation.bottom());
+            room = rows_between(self.tracker.y, self.explanation.bottom(), screen);
             for covered in [&mut self.tracker, &mut self.timeline, &mut self.violation, &mut self.explanation]
             {
                 *covered = Rect::ZERO;

@@ -23,7 +23,7 @@ use crate::i18n::text_layout::{width, wrap};
 use crate::model::NodeId;
 use crate::tui::action::UiCommand;
 use crate::tui::widgets::frame::{SIDES, has_frames};
-use crate::tui::widgets::paint::{Painter, TextRow, Wording, below};
+use crate::tui::widgets::paint::{Painter, TextRow, Wording, below, left_of};
 use crate::tui::widgets::tracker::describe_round;
 use crate::why::health;
 use ratatui::layout::Rect;
@@ -231,12 +231,6 @@ fn draw_violation(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
 
 /// A function that draws one region of the lab.
 type DrawRegion = fn(&mut Painter<'_>, Rect, Context<'_>);
-
-/// What is left of a region beside an open pane. Nothing is left of a region behind it.
-fn left_of(region: Rect, pane: Rect) -> Rect {
-    let is_covered = !pane.is_empty() && region.intersects(pane);
-    if is_covered { Rect { width: pane.x.saturating_sub(region.x), ..region } } else { region }
-}
 
 /// Draws the picture in its frame.
 fn draw_cluster(painter: &mut Painter<'_>, area: Rect, layout: &LabLayout, cx: Context<'_>) {

@@ -347,6 +347,12 @@ pub fn cut_top(area: &mut Rect, rows: u16) -> Rect {
     top
 }
 
+/// The part of an area to the left of what covers it, or all of it if the two do not meet.
+pub(crate) fn left_of(area: Rect, cover: Rect) -> Rect {
+    let is_covered = !cover.is_empty() && area.intersects(cover);
+    if is_covered { Rect { width: cover.x.saturating_sub(area.x), ..area } } else { area }
+}
+
 /// The part of an area below its first rows.
 pub fn below(area: Rect, rows: u16) -> Rect {
     Rect { y: area.y + rows, height: area.height.saturating_sub(rows), ..area }

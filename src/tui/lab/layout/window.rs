@@ -4,7 +4,7 @@
 //! picture and the panes get shorter above it, and keep their frames. Any other region that it touches is left out, and
 //! the window takes its rows.
 
-use super::{LabLayout, LaneRows, map_inside};
+use super::{LabLayout, LaneRows, map_inside, rows_between};
 use crate::tui::lab::pane::{Pane, Panes};
 use crate::tui::widgets::frame::has_frames;
 use ratatui::layout::Rect;
@@ -165,11 +165,6 @@ impl LabLayout {
         }
         self.map = map;
     }
-}
-
-/// The rows of an area from `top` to before `bottom`.
-fn rows_between(top: u16, bottom: u16, area: Rect) -> Rect {
-    Rect { y: top, height: bottom.min(area.bottom()).saturating_sub(top), ..area }
 }
 
 /// The last rows of an area, as far as it has them.

@@ -20,7 +20,7 @@ use crate::model::overview::{CardKind, Count, NodeRow, StateCell, Tone};
 use crate::model::text::join;
 use crate::model::{Activity, NodeId, UiText};
 use crate::tui::theme::Theme;
-use crate::tui::widgets::paint::{Painter, Wording};
+use crate::tui::widgets::paint::{Painter, Wording, left_of};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::symbols::border;
@@ -144,11 +144,6 @@ impl Look {
 /// A style for text on an edge. Where there are no shades, the cells of an edge are dim.
 pub fn over_edge(style: Style) -> Style {
     Style::new().not_dim().patch(style)
-}
-
-/// The part of a row before a tag, which may be in another row.
-fn left_of(row: Rect, tag: Rect) -> Rect {
-    if row.intersects(tag) { Rect { width: tag.x - row.x, ..row } } else { row }
 }
 
 /// The first text that fits, or else the last one, cut.
