@@ -38,6 +38,7 @@ const TEXT_ONLY_AREA: Rect = Rect { x: 0, y: 0, width: 240, height: 60 };
 /// Draws the regions of the lab, then an open pane over them, the notice or the hint, and the overlay.
 pub fn draw(painter: &mut Painter<'_>, overlay: Option<&Overlay>, cx: Context<'_>) {
     let layout = LabLayout::with_overlay(painter.buffer.area, overlay, cx);
+    painter.names_pane_keys = overlay.is_none();
     draw_regions(painter, &layout, cx);
     draw_notice(painter, &layout, cx);
     if let Some(overlay) = overlay {

@@ -142,7 +142,7 @@ impl Painter<'_> {
             row.width -= title_width;
         }
 
-        if self.note_width(keys) < row.width {
+        if self.names_pane_keys && self.note_width(keys) < row.width {
             self.note(row, keys);
         }
     }

@@ -25,6 +25,8 @@ pub struct Painter<'a> {
     pub theme: Theme,
     pub catalog: &'static MessageCatalog,
     pub hit_map: HitMap,
+    /// Whether panes name their keys. They do not while a menu or a prompt takes the keys.
+    pub(crate) names_pane_keys: bool,
     /// The cell after the last text.
     pen: Position,
     /// What has been written, if a test has asked for the [guard](super::torn).
@@ -39,6 +41,7 @@ impl<'a> Painter<'a> {
             theme,
             catalog,
             hit_map: HitMap::default(),
+            names_pane_keys: true,
             pen: Position::ORIGIN,
             ledger: Ledger::if_wanted(),
         }

@@ -255,6 +255,18 @@ fn a_menu_hides_the_logs_only_if_it_needs_their_rows() {
 }
 
 #[test]
+fn a_pane_names_no_keys_while_a_menu_or_a_prompt_takes_them() {
+    let mut app = home_lab("raft", "<elect-leader> c enter i");
+    for key in ["x", "N", "c", ":"] {
+        assert!(screen(&mut app, (200, 50)).contains("↑↓ message"));
+        press(&mut app, key);
+        let covered = screen(&mut app, (200, 50));
+        assert!(covered.contains("In the message") && !covered.contains("↑↓ message"), "{key}\n{covered}");
+        press(&mut app, "esc");
+    }
+}
+
+#[test]
 fn esc_closes_the_timeline_before_it_leaves_the_lab() {
     let mut app = home_lab("raft", "→ v");
     press(&mut app, "[Timeline]");
