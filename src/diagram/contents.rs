@@ -314,6 +314,13 @@ impl ShownMessage {
             && other.class().is_reply == is_fellow_reply
     }
 
+    /// Whether a row of like messages has room for this one. A row has each route only once.
+    pub(crate) fn can_join<'a>(&self, row: impl IntoIterator<Item = &'a ShownMessage>) -> bool {
+        let mut row = row.into_iter().peekable();
+        row.peek().is_some_and(|first| first.can_share_row(self))
+            && row.all(|other| (other.from, other.to) != (self.from, self.to))
+    }
+
     /// Describes the message and its receiver.
     pub fn description(&self, catalog: &MessageCatalog) -> String {
         let message = catalog.format(self.label()).into();

@@ -82,8 +82,5 @@ pub(crate) fn by_row<'a, T>(events: Vec<T>, message_of: impl Fn(&T) -> Option<&'
 
 /// Whether a row has room for a message. Replies share one arrowhead, so either all of them arrive or none does.
 fn can_join(row: &[&ShownMessage], new: &ShownMessage) -> bool {
-    let Some(first) = row.first() else { return false };
-    first.can_share_row(new)
-        && (first.from == new.from || first.arrives == new.arrives)
-        && row.iter().all(|other| (other.from, other.to) != (new.from, new.to))
+    new.can_join(row.iter().copied()) && (row[0].from == new.from || row[0].arrives == new.arrives)
 }

@@ -112,10 +112,9 @@ impl<'a> Fan<'a> {
 
     /// Whether a message can share the row. Replies share one arrowhead, so they must also have the same fate.
     fn admits(&self, arrow: &Arrow<'_>) -> bool {
-        let (first, new) = (self.first().message, arrow.message);
-        first.can_share_row(new)
-            && (first.from == new.from || self.first().fate == arrow.fate)
-            && self.arrows.iter().all(|other| (other.message.from, other.message.to) != (new.from, new.to))
+        let first = self.first();
+        arrow.message.can_join(self.arrows.iter().map(|other| other.message))
+            && (first.message.from == arrow.message.from || first.fate == arrow.fate)
     }
 }
 
