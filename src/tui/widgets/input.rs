@@ -57,11 +57,6 @@ impl TextInput {
         self.input.value().chars().take(self.input.cursor()).map(char::len_utf8).sum()
     }
 
-    /// The position of the cursor in columns.
-    pub fn column(&self) -> usize {
-        self.input.visual_cursor()
-    }
-
     /// The text in a field of this width, scrolled so that the cursor is inside. An ellipsis marks where it is cut.
     pub(crate) fn visible(&self, columns: usize, ellipsis: &str) -> VisibleText {
         let text = self.input.value();

@@ -36,9 +36,9 @@ fn a_line_is_edited_at_its_cursor() {
         &mut input,
         &[KeyCode::Home, KeyCode::Delete, KeyCode::Char('c'), KeyCode::End, KeyCode::Backspace],
     );
-    assert_eq!((input.text().as_str(), input.column()), ("crop n", 6));
+    assert_eq!(input.text(), "crop n");
     input.insert("领\u{7}导");
-    assert_eq!((input.text().as_str(), input.column()), ("crop n领导", 10));
+    assert_eq!(input.text(), "crop n领导");
     input.handle_key(KeyEvent::new(KeyCode::Char('w'), KeyModifiers::CONTROL));
     assert_eq!(input.text(), "crop ");
     input.handle_key(KeyEvent::new(KeyCode::Char('u'), KeyModifiers::CONTROL));
