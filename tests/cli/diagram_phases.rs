@@ -155,6 +155,16 @@ fn in_random_runs_every_row_keeps_its_arrows_and_has_its_label_above_them() {
     assert!(arrows > 20, "{arrows}");
 }
 
+#[test]
+fn a_long_message_of_an_isolated_node_to_itself_stays_between_its_walls() {
+    let figure = diagram(include_str!("../fixtures/isolated-proposer.synod"), &["--phases"]);
+    assert!(!figure.contains(" ─▶ n"), "a row is written out:\n{figure}");
+
+    let row = figure.lines().find(|row| row.trim_start().starts_with("84 ")).unwrap();
+    let between_walls = row.split('┃').nth(1).unwrap();
+    assert!(between_walls.contains('↺') && between_walls.contains("Propose x=7"), "{figure}");
+}
+
 /// The pixels that a label covers from left to right, at 6 for a character, and its baseline.
 fn extent_of(label: &str) -> (Range<f32>, f32) {
     let text = label.split(['>', '<']).nth(2).unwrap();

@@ -43,16 +43,40 @@ pub(crate) fn of(scene: LaneScene<'_>, ascii: bool, catalog: &'static MessageCat
         groups: &[],
         walls: Vec::new(),
     };
-    let pitch = lanes.figure_pitch(&names);
-    lanes.spread(pitch as u16);
+    let pitch = lanes.spread_for_labels(&names);
 
     let rows = scene.trail.iter().map(|row| lanes.figure_row(row)).collect();
     PhaseFigure { names, roles: Vec::new(), pitch, rows, logs: None, ascii }
 }
 
 impl<'a> Lanes<'a, '_> {
-    /// An even distance between the lanes at which the names fit, and some form of every label. So no row is written out.
-    fn figure_pitch(&self, names: &[String]) -> usize {
+    /// Spreads the lanes until some form of every label fits, so that no row is written out. Returns their distance.
+    fn spread_for_labels(&mut self, names: &[String]) -> usize {
+        let least = self.least_pitch(names);
+        let mut pitch = least;
+        self.spread(pitch as u16);
+
+        // Beside a wall, a label may have only half of that distance.
+        let scene = self.scene;
+        for row in scene.trail.iter().filter(|row| !row.arrows.is_empty() && row.groups.len() > 1) {
+            while pitch < 2 * least && !self.has_room_for_label(row) {
+                pitch += 2;
+                self.spread(pitch as u16);
+            }
+        }
+        pitch
+    }
+
+    fn has_room_for_label(&mut self, row: &'a TrailRow) -> bool {
+        self.set_groups(&row.groups);
+        let fan = fan_of(row);
+        let spans = self.spans(&fan);
+        let mut gaps = self.gaps(&self.points(&fan, &spans, &self.mark_points(row)), &spans);
+        gaps.place_label(&self.label(&fan, row.qualifiers), self.lane(fan.hub()), None, true).is_some()
+    }
+
+    /// An even distance between the lanes at which the names fit, and some form of every label fits between two lanes.
+    fn least_pitch(&self, names: &[String]) -> usize {
         let for_names = names.iter().map(|name| width(name) + NAME_GAP);
         let for_labels = self.scene.trail.iter().filter(|row| !row.arrows.is_empty()).filter_map(|row| {
             let label = self.label(&fan_of(row), row.qualifiers);
@@ -69,6 +93,8 @@ impl<'a> Lanes<'a, '_> {
         self.seats = self.scene.nodes.iter().copied().zip((0..).map(seat)).collect();
         self.area = Rect::new(0, 0, pitch * self.seats.len() as u16, 1);
         self.painter.buffer.resize(self.area);
+        // The walls stood between the old seats.
+        self.set_groups(&[]);
     }
 
     fn figure_row(&mut self, row: &'a TrailRow) -> FigureRow {
