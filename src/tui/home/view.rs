@@ -13,6 +13,7 @@ use crate::tui::widgets::input::TextInput;
 use crate::tui::widgets::paint::{Painter, below, to_area};
 use ratatui::layout::{Rect, Size};
 use ratatui::style::Style;
+use std::ops::Range;
 
 /// The minimum height at which there are empty rows around the list.
 const ROOMY_HEIGHT: u16 = 18;
@@ -60,8 +61,8 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
         return draw_items(painter, list, &lines, home.selected);
     }
 
-    painter.put(area, (1, 0), "synod", painter.theme.dim);
-    draw_settings(painter, area);
+    let name_end = painter.put(area, (1, 0), "synod", painter.theme.dim);
+    draw_settings(painter, name_end + 1..area.right().saturating_sub(1));
     let columns = list_columns(area, &lines, home);
     let header = header_rows(state, columns);
 
@@ -283,25 +284,21 @@ pub fn screen_reader_lines(state: &State) -> Vec<String> {
     texts
 }
 
-/// Draws the language and detail settings at the right of the first row.
-fn draw_settings(painter: &mut Painter<'_>, area: Rect) {
-    let end = area.right().saturating_sub(1);
-    let start = draw_setting(painter, area, end, "L", "keys.language", UiCommand::Language);
-    draw_setting(painter, area, start.saturating_sub(2), "F", "keys.words", UiCommand::ToggleDetail);
-}
+/// Draws the language and detail settings at the right of these columns of the first row, as far as they fit.
+fn draw_settings(painter: &mut Painter<'_>, columns: Range<u16>) {
+    let settings =
+        [("L", "keys.language", UiCommand::Language), ("F", "keys.words", UiCommand::ToggleDetail)];
+    let mut end = columns.end;
+    for (key, name, command) in settings {
+        let text = format!("{key} {}", painter.catalog.get(name));
+        let start = end.saturating_sub(width(&text) as u16);
+        if start < columns.start {
+            return;
+        }
 
-/// Draws a key and its name so that they end at the column `end`. Returns the column at which they start.
-fn draw_setting(
-    painter: &mut Painter<'_>,
-    area: Rect,
-    end: u16,
-    key: &str,
-    name: &str,
-    command: UiCommand,
-) -> u16 {
-    let text = format!("{key} {}", painter.catalog.get(name));
-    let start = end.saturating_sub(width(&text) as u16);
-    painter.put(area, (start, 0), &text, painter.theme.dim);
-    painter.click(Rect::new(start, 0, end - start, 1), Some(command));
-    start
+        let area = Rect::new(start, 0, end - start, 1);
+        painter.put(area, area.as_position(), &text, painter.theme.dim);
+        painter.click(area, Some(command));
+        end = start.saturating_sub(2);
+    }
 }

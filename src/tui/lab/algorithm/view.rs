@@ -22,7 +22,7 @@ use crate::tui::lab::context::{Context, record_click, record_pane, with_keys};
 use crate::tui::lab::pane::{CodeRow, Pane, Target};
 use crate::tui::lab::verdicts;
 use crate::tui::theme::Theme;
-use crate::tui::widgets::frame::SIDES;
+use crate::tui::widgets::frame::{SIDES, title_row};
 use crate::tui::widgets::paint::{Painter, TextRows, below};
 use entries::{Diff, Effect, Entry};
 use ratatui::layout::Rect;
@@ -47,14 +47,14 @@ const INDENT: &str = "  ";
 pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     let listing = cx.lab.listing();
     let theme = cx.theme;
-    let inner = painter.titled(area, &theme.spell_arrows(&entries::title(&listing, cx)));
+    let step = entries::step_label(&listing, cx).map(|step| format!(" {step} ")).unwrap_or_default();
+    let title_room = usize::from(title_row(area, painter.buffer.area).width).saturating_sub(width(&step) + 1);
+    let title = cut(&theme.spell_arrows(&entries::title(&listing, cx)), title_room, theme.glyphs.more);
+
+    let inner = painter.titled(area, &title);
     let columns = usize::from(inner.width);
     let height = usize::from(inner.height);
-    if let Some(step) = entries::step_label(&listing, cx) {
-        let step = format!(" {step} ");
-        let column = inner.right().saturating_sub(width(&step) as u16);
-        painter.put(area, (column, area.y), &step, theme.accent);
-    }
+    painter.put(area, (inner.right().saturating_sub(width(&step) as u16), area.y), &step, theme.accent);
 
     let bottom = bottom_lines(&listing, cx, columns, height);
     let room = height - bottom.len();

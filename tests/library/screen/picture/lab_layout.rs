@@ -267,6 +267,22 @@ fn a_pane_names_no_keys_while_a_menu_or_a_prompt_takes_them() {
 }
 
 #[test]
+fn a_long_title_of_the_algorithm_ends_before_its_step() {
+    let mut app = home_lab("active", "→ a");
+    let shown = screen(&mut app, (40, 12));
+    let title = shown.lines().nth(1).unwrap();
+    assert!(title.contains("Active replication, with…") && title.contains(" n1, step 1"), "{shown}");
+}
+
+#[test]
+fn a_narrow_home_screen_names_only_the_settings_that_fit() {
+    let mut app = App(new_state(Language::En, Settings::default()));
+    let shown = screen(&mut app, (22, 40));
+    let words: Vec<&str> = shown.lines().next().unwrap().split_whitespace().take(2).collect();
+    assert_eq!(words, ["synod", "L"], "{shown}");
+}
+
+#[test]
 fn esc_closes_the_timeline_before_it_leaves_the_lab() {
     let mut app = home_lab("raft", "→ v");
     press(&mut app, "[Timeline]");
