@@ -240,7 +240,9 @@ impl LabLayout {
 
         self.cluster = cut_top(&mut room, lanes);
         self.map = map_inside(self.cluster, screen);
-        self.lanes = LaneRows { is_shortened: true, ..self.lanes.within(self.map, nodes) };
+        // The inspected message needs a row more than the clients do.
+        let clients = self.lanes.clients.min(self.map.height.saturating_sub(2));
+        self.lanes = LaneRows { clients, is_shortened: true, ..self.lanes }.within(self.map, nodes);
         self.inspector = cut_top(&mut room, inspector);
         let keeps_frame = has_frames(screen) && table >= self.logs.height;
         self.table = if keeps_frame { inside(room, screen) } else { room };

@@ -283,6 +283,19 @@ fn a_narrow_home_screen_names_only_the_settings_that_fit() {
 }
 
 #[test]
+fn the_lanes_above_the_inspector_keep_a_row_for_its_message() {
+    let mut app = home_lab("paxos", "→ i");
+    app.screens.lab_mut().unwrap().panes.show_timeline(true);
+
+    let layouts = (12..=30).map(|rows| busy_map::layout(&app, Rect::new(0, 0, 80, rows)));
+    let with_lanes: Vec<_> = layouts.filter(|layout| !layout.map.is_empty()).collect();
+    assert!(with_lanes.iter().any(|layout| layout.map.height == 2));
+    for layout in with_lanes {
+        assert!(layout.map.height > layout.lanes.clients + layout.lanes.cards, "{layout:?}");
+    }
+}
+
+#[test]
 fn esc_closes_the_timeline_before_it_leaves_the_lab() {
     let mut app = home_lab("raft", "→ v");
     press(&mut app, "[Timeline]");

@@ -63,6 +63,8 @@ fn has_name(app: &App, text: &str, message: &ShownMessage) -> bool {
     ["lane", "gist"].iter().any(|form| {
         let label = app.catalog().fill(&format!("{}-{form}", message.word.key), &message.word.values);
         let name = label.split(['(', '[', ':', '：']).next().unwrap().trim();
+        // A folded row gives up its values before its count.
+        let name = if folded_rows(text) > 1 { name.split(' ').next().unwrap() } else { name };
         text.contains(&*app.theme.ascii_fallback(name))
     })
 }
