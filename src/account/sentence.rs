@@ -74,7 +74,8 @@ impl Sentence {
     }
 
     /// The clause without details. While it is wider than `columns`, it gives up its addition, the members in a change of
-    /// members, the names in a list of nodes, its subject, and at last both.
+    /// members, the names in a list of nodes, its subject, and then both. At last it takes the wording whose key ends
+    /// in `-narrow`, if there is one.
     #[cfg(feature = "screen")]
     pub fn fitted(&self, columns: usize, catalog: &MessageCatalog) -> String {
         let catalog = catalog.language.with_detail(false).catalog();
@@ -100,7 +101,10 @@ impl Sentence {
         let count = |clause: &str| with_count_of_nodes(clause, &text.values, catalog);
         let clauses = std::iter::once(&named).chain(&predicate);
         let mut shorter = clauses.flat_map(|clause| [clause.clone(), count(clause)]);
-        shorter.find(fits).unwrap_or_else(|| count(&named))
+        shorter.find(fits).unwrap_or_else(|| {
+            let narrow = format!("{}-narrow", text.key);
+            count(&if catalog.has(&narrow) { catalog.fill(&narrow, &text.values) } else { named.clone() })
+        })
     }
 
     /// The clause without its subject, if it begins with the acting node.

@@ -26,9 +26,9 @@ pub fn of_lab() -> Vec<String> {
     keys.extend(["", "-raft"].map(|protocol| format!("given.too-small{protocol}")));
 
     let catalog = Language::En.catalog();
-    // A variant for a touch screen, a search or an early lesson is used wherever its text is.
+    // A variant for a touch screen, a narrow column, a search or an early lesson is used wherever its text is.
     let has_text = |key: &String| {
-        ["-touch", "-keywords", "-label", "-without-log", "-without-ballot", "-without-commit"]
+        ["-touch", "-narrow", "-keywords", "-label", "-without-log", "-without-ballot", "-without-commit"]
             .iter()
             .filter_map(|end| key.strip_suffix(end))
             .any(|text| catalog.has(text))

@@ -296,6 +296,17 @@ fn the_lanes_above_the_inspector_keep_a_row_for_its_message() {
 }
 
 #[test]
+fn a_result_takes_its_narrow_wording_before_it_is_cut() {
+    let mut app = home_lab("paxos", "→ → → space space k k c ctrl-u `Wolfgang` enter → →");
+    let shown = screen(&mut app, (200, 50));
+    let result = shown.lines().find(|row| row.contains("n5 must propose")).unwrap();
+    assert!(result.contains("n5 must propose X  "), "{shown}");
+
+    let roomy = screen(&mut app, (160, 45));
+    assert!(roomy.lines().any(|row| row.contains('▶') && row.contains("X instead of Wolfgang")), "{roomy}");
+}
+
+#[test]
 fn esc_closes_the_timeline_before_it_leaves_the_lab() {
     let mut app = home_lab("raft", "→ v");
     press(&mut app, "[Timeline]");
