@@ -90,6 +90,16 @@ fn acceptor(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
                 !step.sent.is_empty() && step.sent.iter().all(|it| is_known(&**it))
             })
         }),
+        ("tell", "unknown" | "unknown-short" | "nothing" | "nothing-short" | "asked") => {
+            let hole = claim.number("hole");
+            let lacks_it = claim.each_step(|step, _, after| step.sent.is_empty() && !after.is_final(hole));
+            // "Either" and "too" say that the node that has asked still lacks it.
+            let askers_lack_it = claim.each("from", |asker| {
+                let mut states = claim.steps().iter().map(|step| &claim.trace.states[step.number as usize]);
+                states.any(|state| !state.nodes[asker.index()].is_final(hole))
+            });
+            lacks_it && (askers_lack_it || !part.starts_with("unknown"))
+        }
         ("accept", "again") => {
             claim.each_step(|_, before, after| before.field("accepted") == after.field("accepted"))
         }
