@@ -102,6 +102,14 @@ fn leader_holds(claim: &Claim<'_>, cause: &str, started: usize, fired: usize) ->
         "in-flight" => flights().any(|flight| !flight.held && flight.letter.step() as usize == moment),
         "ignored" => moment > started && matches!(step().event, Event::Deliver(_)) && meets_message(step()),
         "unsent" => {
+            // A message from the node's own leader resets its timer, even if the deadline stays the same by chance.
+            let epoch = |id: NodeId| run.states[moment].node(id).unwrap().epoch;
+            let is_reset = moment > started
+                && matches!(step().event, Event::Deliver(_))
+                && meets_message(step())
+                && epoch(node) == epoch(leader);
+            let wait = if is_reset { &run.steps[moment..fired - 1] } else { wait };
+
             let mut sent = wait.iter().flat_map(|step| &step.sent).filter(|it| is_on_link(&***it));
             leads_after(fired - 1)
                 && !sent.any(|it| ["append", "heartbeat", "update"].contains(&it.kind().line))
