@@ -2,6 +2,7 @@
 
 use super::cache::{ShownTrail, map_show};
 use super::{Lab, map};
+use crate::account::Effect;
 use crate::diagram::trail::Trail;
 use crate::diagram::trail::shown::Viewpoint;
 use crate::history::timeline::Timeline;
@@ -53,17 +54,17 @@ impl Lab {
     fn leading_steps(&self) -> Vec<u64> {
         // Beside another run, a heartbeat that only this side draws would pass for a difference.
         let lead = self.cache.narration.account().filter(|_| self.session.twin().is_none());
-        let Some(lead) = lead.map(|account| account.step.number) else { return Vec::new() };
+        let Some(lead) = lead else { return Vec::new() };
 
-        // The denials of a phase appear together, or a rival candidate would seem to have had none.
+        // Denials that change nothing appear together, or a rival candidate would seem to have had none.
         let timeline = Timeline::of(self.session.history());
         let is_denial =
             |step: &u64| timeline.message(*step).is_some_and(|reply| news::is_denied_vote(&**reply));
         match self.shown_explanation() {
-            Some(words) if is_denial(&lead) => {
+            Some(words) if is_denial(&lead.step.number) && lead.effect != Effect::Change => {
                 (words.first_step..=self.facts.step).filter(is_denial).collect()
             }
-            _ => vec![lead],
+            _ => vec![lead.step.number],
         }
     }
 

@@ -175,6 +175,7 @@ fn a_sample_of_free_play_leaves_the_screen_consistent() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn rare_runs_of_free_play_leave_the_screen_consistent() {
     let seeds = [
+        560,
         736,
         807,
         1184,
