@@ -180,6 +180,7 @@ fn rare_runs_of_free_play_leave_the_screen_consistent() {
         807,
         1184,
         1384,
+        1971,
         2108,
         2216,
         2245,
