@@ -192,6 +192,11 @@ fn has_effect(step: &Step) -> bool {
     ChangedFields::of(before, after) != ChangedFields::default()
 }
 
+/// Whether a step delivers a message that has no effect and is no news.
+fn is_idle_delivery(step: &Step) -> bool {
+    matches!(step.event, Event::Deliver(_)) && !has_effect(step) && !account::is_news(step)
+}
+
 /// The step that sent a message.
 struct Cause<'a> {
     event: &'a Event,
@@ -217,7 +222,7 @@ struct Planner<'a> {
     sim: Box<dyn Simulation>,
     /// The steps that the copy has taken.
     steps: Vec<Step>,
-    /// The index of the first step of the last phase that went unnoticed.
+    /// The index of the first step of the last phase that went unnoticed. Idle replies count with the phase before them.
     last_phase_start: Option<usize>,
     /// The number of steps after which the network was [empty](Planner::is_network_empty) for the first time.
     steps_to_empty_network: Option<usize>,
@@ -263,7 +268,9 @@ impl<'a> Planner<'a> {
             if PlayedPhase::new(self, steps, &before).is_noticed() {
                 return Some(phase_start);
             }
-            self.last_phase_start = Some(phase_start);
+            if self.last_phase_start.is_none() || !steps.iter().all(is_idle_delivery) {
+                self.last_phase_start = Some(phase_start);
+            }
         }
         None
     }
@@ -280,9 +287,7 @@ impl<'a> Planner<'a> {
 
         let phase_end = self.steps.len();
         self.play_phase(&facts);
-        let are_all_idle = self.steps[phase_end..].iter().all(|step| {
-            matches!(step.event, Event::Deliver(_)) && !has_effect(step) && !account::is_news(step)
-        });
+        let are_all_idle = self.steps[phase_end..].iter().all(is_idle_delivery);
         if !are_all_idle || self.sim.in_flight() > 0 {
             self.steps.truncate(phase_end);
         }

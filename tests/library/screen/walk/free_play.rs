@@ -177,6 +177,7 @@ fn rare_runs_of_free_play_leave_the_screen_consistent() {
     let seeds = [
         560,
         736,
+        800,
         807,
         1184,
         1384,
@@ -184,6 +185,7 @@ fn rare_runs_of_free_play_leave_the_screen_consistent() {
         2108,
         2216,
         2245,
+        2360,
         2371,
         990_362,
         3_000_285,
