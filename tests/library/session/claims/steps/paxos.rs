@@ -95,8 +95,11 @@ fn acceptor(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
             let lacks_it = claim.each_step(|step, _, after| step.sent.is_empty() && !after.is_final(hole));
             // "Either" and "too" say that the node that has asked still lacks it.
             let askers_lack_it = claim.each("from", |asker| {
-                let mut states = claim.steps().iter().map(|step| &claim.trace.states[step.number as usize]);
-                states.any(|state| !state.nodes[asker.index()].is_final(hole))
+                claim.each_step(|step, _, _| {
+                    let is_answer =
+                        step.sent.is_empty() && step.letter.as_ref().is_some_and(|it| it.from() == asker);
+                    is_answer && !claim.trace.states[step.number as usize].nodes[asker.index()].is_final(hole)
+                })
             });
             lacks_it && (askers_lack_it || !part.starts_with("unknown"))
         }
