@@ -105,6 +105,16 @@ fn obeying_the_hint_gets_the_reported_name_chosen() {
 }
 
 #[test]
+fn the_hint_for_a_second_ending_says_to_go_back_until_the_learner_has_rewound() {
+    let mut player = after("raft-figure-8/mid-write", "space space → k d k space 2 t →*3 c enter →*6 H");
+    assert!(player.says("mission.one-ending") && player.says("way.hint-passed"), "{}", player.screen);
+
+    player.press("R H");
+    assert!(player.shows("drop both messages") && !player.says("way.hint-passed"), "{}", player.screen);
+    assert_fair(&player);
+}
+
+#[test]
 fn the_first_key_that_an_exercise_names_does_not_lose_it() {
     let mut player = after("raft-figure-8/goal", "");
     assert!(player.shows("t starts an election, and r restarts a node."), "{}", player.screen);

@@ -31,7 +31,11 @@ fn hint(player: &Player) -> Option<String> {
 pub fn check_written(player: &mut Player) {
     let goes_back = player.says("way.hint-passed");
     let is_missed = player.page().runner.why_missed(&player.page().runner.facts()).is_some();
-    let has_failed = player.stage().map_or(player.is_lost() || is_missed, |stage| stage == Stage::Missed);
+    let has_failed = match player.stage() {
+        // After one ending, the other one needs a new run.
+        Some(stage) => matches!(stage, Stage::Missed | Stage::Ended),
+        None => player.is_lost() || is_missed,
+    };
     player.require(Rule::WrittenHint, has_failed || !goes_back, "there is no need to go back");
 
     let is_exercise = player.page().awaits_action();
