@@ -12,6 +12,8 @@ use crate::sim::tasks::pause;
 
 /// The events of all attempts together.
 const MAX_EVENTS: usize = 2_500;
+/// Two exchanges of a request and a reply.
+const MAX_PRELUDE_PHASES: usize = 4;
 
 /// An event of the author's solution, in a form that fits other runs.
 enum PlannedMove {
@@ -51,7 +53,8 @@ impl Finder<'_> {
 
         // The learner may have played the beginning of the plan with other nodes.
         let continuations = entry_points(&plan).map(|first| (Vec::new(), &plan[first..]));
-        let repetitions = self.preludes(from).into_iter().map(|prelude| (prelude, &plan[..]));
+        let preludes = [self.preludes(from), self.preludes_without_one_node(from)].concat();
+        let repetitions = preludes.into_iter().map(|prelude| (prelude, &plan[..]));
         let attempts: Vec<_> = continuations.chain(repetitions).collect();
 
         for (prelude, moves) in attempts {
@@ -114,6 +117,23 @@ impl Finder<'_> {
         preludes
     }
 
+    /// The round that is under way continues without one node, and stops after any of its phases.
+    fn preludes_without_one_node(&self, from: &dyn Simulation) -> Vec<Vec<ScriptCommand>> {
+        let mut preludes = Vec::new();
+        for left_out in from.config().all() {
+            let mut trial = Trial::new(self.exercise, from);
+            for _ in 0..MAX_PRELUDE_PHASES {
+                let events_before = trial.events.len();
+                deliver_phase_without(left_out, &mut trial);
+                if trial.events.len() == events_before {
+                    break;
+                }
+                preludes.push(self.to_script(from, &trial.events));
+            }
+        }
+        preludes
+    }
+
     /// Plays the plan with `cast[i]` in place of the node with the index `i`, and skips the moves that are impossible.
     async fn attempt(&self, plan: &[PlannedMove], cast: &[NodeId], from: &dyn Simulation) -> Trial<'_> {
         let mut trial = Trial::new(self.exercise, from);
@@ -143,6 +163,15 @@ impl Finder<'_> {
             ),
             PlannedMove::Act(other) => other.clone(),
         })
+    }
+}
+
+/// Delivers the messages that are in flight now, except those to one node.
+fn deliver_phase_without(left_out: NodeId, trial: &mut Trial<'_>) {
+    for flight in trial.sim.flights() {
+        if flight.message().to() != left_out {
+            trial.apply(Event::Deliver(flight.message().id()), trial.sim.time());
+        }
     }
 }
 

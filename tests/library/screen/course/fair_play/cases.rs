@@ -180,6 +180,14 @@ fn a_missed_chance_is_no_loss_if_the_same_idea_works_again() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_missed_chance_is_no_loss_if_the_round_in_flight_can_go_on_without_one_node() {
+    for keys in ["1 t ↓ →", "1 t → →", "1 t → 1 t → →", "1 t 1 t ↓ → ↓ →"] {
+        assert!(!finish("mystery-e/again", keys).outcome.has_lost, "{keys}");
+    }
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_way_with_other_leaders_or_another_bug_is_found() {
     let runs = [
         ("golf-vanished/goal", "3 t →*3 ↓ space 2 c 2 t"),
