@@ -53,17 +53,18 @@ impl Lab {
     /// The steps whose messages are drawn because the words lead with them.
     fn leading_steps(&self) -> Vec<u64> {
         // Beside another run, a heartbeat that only this side draws would pass for a difference.
-        let lead = self.cache.narration.account().filter(|_| self.session.twin().is_none());
-        let Some(lead) = lead else { return Vec::new() };
+        if self.session.twin().is_some() {
+            return Vec::new();
+        }
+        let Some(lead) = self.cache.narration.account() else { return Vec::new() };
 
         // Denials that change nothing appear together, or a rival candidate would seem to have had none.
         let timeline = Timeline::of(self.session.history());
         let is_denial =
             |step: &u64| timeline.message(*step).is_some_and(|reply| news::is_denied_vote(&**reply));
+        let is_idle_denial = is_denial(&lead.step.number) && lead.effect != Effect::Change;
         match self.shown_explanation() {
-            Some(words) if is_denial(&lead.step.number) && lead.effect != Effect::Change => {
-                (words.first_step..=self.facts.step).filter(is_denial).collect()
-            }
+            Some(words) if is_idle_denial => (words.first_step..=self.facts.step).filter(is_denial).collect(),
             _ => vec![lead.step.number],
         }
     }
