@@ -11,6 +11,7 @@
 use super::{Fan, Row};
 use crate::model::{NodeId, NodeSet};
 use crate::protocol::news::have_same_contents;
+use std::collections::BTreeMap;
 
 /// What a row stands for besides its own messages.
 #[derive(Clone, Copy, Default)]
@@ -34,6 +35,8 @@ impl Folded {
 /// The rows that remain after folding.
 pub(super) fn fold(rows: Vec<Row<'_>>, down: NodeSet) -> Vec<Row<'_>> {
     let mut kept: Vec<Row<'_>> = Vec::new();
+    // The indexes of the kept rows with each set of links. A node that catches up may be sent a thousand messages at once.
+    let mut indexes_by_links: BTreeMap<[NodeSet; 2], Vec<usize>> = BTreeMap::new();
     for row in rows {
         let Row::Messages(fan) = row else {
             kept.push(row);
@@ -41,15 +44,13 @@ pub(super) fn fold(rows: Vec<Row<'_>>, down: NodeSet) -> Vec<Row<'_>> {
         };
 
         let is_futile = fan.arrows.iter().all(|arrow| down.contains(arrow.message.to));
-        let earlier = kept.iter_mut().find_map(|row| match row {
-            Row::Messages(earlier)
-                if links(earlier) == links(&fan) && (is_futile || repeats(earlier, &fan)) =>
-            {
-                Some(earlier)
-            }
-            _ => None,
+        let indexes = indexes_by_links.entry(links(&fan)).or_default();
+        let found = indexes.iter().find(|index| match &kept[**index] {
+            Row::Messages(earlier) => is_futile || repeats(earlier, &fan),
+            _ => false,
         });
-        let Some(earlier) = earlier else {
+        let Some(Row::Messages(earlier)) = found.map(|index| &mut kept[*index]) else {
+            indexes.push(kept.len());
             kept.push(Row::Messages(fan));
             continue;
         };
@@ -73,14 +74,17 @@ fn links(fan: &Fan<'_>) -> [NodeSet; 2] {
 /// Whether two rows with the same links have the same messages, with the same fates.
 fn repeats(earlier: &Fan<'_>, later: &Fan<'_>) -> bool {
     let (first, second) = (earlier.first().message, later.first().message);
-    let has_same_fates = later.arrows.iter().all(|arrow| {
+    first.is_of_kind(second)
+        && first.hue == second.hue
+        && have_same_contents(&first.label().values, &second.label().values)
+        && have_same_fates(earlier, later)
+}
+
+fn have_same_fates(earlier: &Fan<'_>, later: &Fan<'_>) -> bool {
+    later.arrows.iter().all(|arrow| {
         earlier
             .arrows
             .iter()
             .any(|other| earlier.peer(other) == later.peer(arrow) && other.fate == arrow.fate)
-    });
-    first.is_of_kind(second)
-        && first.hue == second.hue
-        && have_same_contents(&first.label().values, &second.label().values)
-        && has_same_fates
+    })
 }
