@@ -59,11 +59,13 @@ impl Finder<'_> {
 
         for (prelude, moves) in attempts {
             let prepared = Trial::new(self.exercise, from).play(&prelude).await;
-            if prepared.outcome == Outcome::Solved {
-                return prepared.way();
+            match prepared.outcome {
+                Outcome::Solved => return prepared.way(),
+                Outcome::Spoiled => continue,
+                Outcome::Open => {}
             }
 
-            for cast in casts.iter().filter(|_| prepared.outcome == Outcome::Open) {
+            for cast in &casts {
                 let attempt = self.attempt(moves, cast, &*prepared.sim).await;
                 if attempt.outcome == Outcome::Solved {
                     return Some([prepared.events.clone(), attempt.events].concat());
