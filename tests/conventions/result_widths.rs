@@ -19,7 +19,8 @@ fn shortest_clauses(protocol: &str) -> Vec<String> {
     let clauses = entries.filter(|(key, entry)| {
         let short =
             key.strip_suffix(".outcome").map_or(format!("{key}-short"), |name| format!("{name}.short"));
-        !entry.ends_with('.') && !english.has(&short) && !OTHER_PARTS.iter().any(|part| key.ends_with(part))
+        let has_shorter_form = english.has(&short) || english.has(&format!("{key}-narrow"));
+        !entry.ends_with('.') && !has_shorter_form && !OTHER_PARTS.iter().any(|part| key.ends_with(part))
     });
     clauses.map(|(key, _)| key).collect()
 }

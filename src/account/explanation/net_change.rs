@@ -101,7 +101,7 @@ fn join_series(series: Vec<Statement>, narrator: &Narrator) -> Vec<Statement> {
     let Some(latest) = latest.filter(|_| series.len() > 1) else { return series };
     let mut joined = latest.for_series(&series);
 
-    // A wording such as "commits up to index 3" needs no list, and the cause of the last step still fits it.
+    // A wording such as "appends up to index 3" needs no list, and the cause of the last step still fits it.
     if !joined.outcome(Form::Full).mentions("span") {
         let others = series.iter().filter(|statement| !std::ptr::eq(*statement, latest));
         joined.occurrences.extend(others.flat_map(|statement| &statement.occurrences));
