@@ -1,7 +1,7 @@
 //! Files of versions 0.2.0 (commit `bf05e922`), 0.6.0 (`164cae70`), 0.7.0 (`96775ffb`), 0.8.0 (`a71dec76`), 0.9.0
-//! (`fd04b106`), 0.10.0 (`153b8d8f`), 0.11.0 (`f0160313`) and 0.12.0 (`ec828720`), and the names of 0.2.0: they can still be
-//! opened, and mean the same. Those releases wrote the files in `tests/fixtures`. Never regenerate them, because users have
-//! such files.
+//! (`fd04b106`), 0.10.0 (`153b8d8f`), 0.11.0 (`f0160313`), 0.12.0 (`ec828720`) and 0.13.0 (`179d67c8`), and the names of
+//! 0.2.0: they can still be opened, and mean the same. Those releases wrote the files in `tests/fixtures`. Never regenerate
+//! them, because users have such files.
 
 use crate::commands::Place;
 use crate::common::tier::in_parallel;
@@ -300,6 +300,28 @@ fn half_done_missions_of_0_11_need_only_their_remaining_moves() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn half_done_missions_of_0_12_need_only_their_remaining_moves() {
     assert_missions_end(&stored("0.12.0", "mission-endings.txt"), || learner("0.12.0"));
+}
+
+#[test]
+fn answers_and_exercises_of_0_13_keep_their_score_although_their_lessons_were_reworded() {
+    let place = course_of("0.13.0", "course-progress.toml");
+    place.synod(&["learn", "--plain", "raft-one-way", "--task", "one-direction"]).good();
+    assert!(line(&place, "raft-one-way").unwrap().contains("0 of 2 answers correct"));
+
+    let place = course_of("0.13.0", "course-progress.toml");
+    place.synod(&["learn", "--plain", "quorum"]).good();
+    assert_has_progress(&place, &stored("0.13.0", "course-progress.json"));
+    for task in ["successor", "twice", "last-copy", "save"] {
+        assert!(place.read("state/progress.toml").contains(&format!("exercise-{task} = true")), "{task}");
+    }
+}
+
+/// The mission about Figure 8 was stored while the deposit was on a majority, but could still be lost.
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn half_done_missions_of_0_13_need_only_their_remaining_moves() {
+    let endings = stored("0.13.0", "course-mission-endings.txt");
+    assert_missions_end(&endings, || course_of("0.13.0", "course-progress.toml"));
 }
 
 /// Wins of 0.11 that the built-in exercises no longer accept. Its stored progress has them.

@@ -24,7 +24,7 @@ pub fn released(mission: &str) -> Arc<Lesson> {
 }
 
 /// A mission of the course without the rest of its lesson, which would be played again for every variation.
-fn alone(card: &LessonCard, mission: &str) -> Arc<Lesson> {
+pub fn alone(card: &LessonCard, mission: &str) -> Arc<Lesson> {
     let path = format!("{}/lessons/{}/{}.toml", env!("CARGO_MANIFEST_DIR"), card.chapter, card.id);
     let mut file: toml::Table = std::fs::read_to_string(path).unwrap().parse().unwrap();
     file.retain(|key, _| !["goal", "exam", "explore"].contains(&key));

@@ -8,6 +8,7 @@ mod conclusions;
 pub mod course;
 mod edits;
 mod exercises;
+mod figure_8;
 mod fixed_words;
 mod glossary;
 mod index;
