@@ -4,7 +4,7 @@
 //! phrase, such as `n1>n2 vote #2` or `n1 election`. In an expression, one path (`n1.role`, `leaders|length`)
 //! is completed at a time. Free-form client commands, new branch names and file names are not completed.
 
-use super::Session;
+use super::{Session, describe};
 use crate::expr::fact_table;
 use crate::expr::tokens;
 use crate::model::{FactName, Facts, NodeId, UiText};
@@ -268,7 +268,7 @@ impl Completer<'_> {
         // While the rules hold, each of these searches would be in vain.
         let can_fail = !self.facts.rules_hold() || !is_futile(self.session.present(), ANY_VIOLATION);
         for guarantee in profile.guarantees.iter().filter(|_| can_fail) {
-            let about = UiText::plain(format!("guarantee.{}.asked", guarantee.id));
+            let about = UiText::plain(describe::guarantee_key(profile, guarantee.id, "asked"));
             queries.push(Suggestion::new(format!("'{}' in violated", guarantee.id), about));
         }
         queries

@@ -4,9 +4,9 @@
 
 use crate::account::{Account, event};
 use crate::history::MomentId;
-use crate::i18n::MessageCatalog;
+use crate::i18n::{Language, MessageCatalog};
 use crate::model::text::join;
-use crate::model::{AnyEnvelope, Diagnostic, Event, Rule, Violation};
+use crate::model::{AnyEnvelope, Diagnostic, Event, Profile, Rule, Violation};
 use crate::session::{FailedExpectation, Stop};
 use crate::sim::Step;
 
@@ -71,6 +71,14 @@ pub fn broken(violation: &Violation, catalog: &MessageCatalog) -> String {
     let name = catalog.get(&event::guarantee(violation)).to_string();
     let witness = catalog.format(&violation.text());
     catalog.fill("event.broken", &[("guarantee", name.into()), ("witness", witness.into())])
+}
+
+/// The catalog key for a part of a guarantee's wording, such as its `statement`. A protocol that shares a guarantee can
+/// word that part in its own way, as Multi-Paxos does to speak of slots.
+pub(crate) fn guarantee_key(profile: &Profile, id: &str, part: &str) -> String {
+    let shared = format!("guarantee.{id}.{part}");
+    let own = format!("{shared}-{}", profile.name);
+    if Language::En.catalog().has(&own) { own } else { shared }
 }
 
 /// The address of a message in a command, such as `n1>n2 vote`.

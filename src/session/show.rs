@@ -211,9 +211,10 @@ impl Session {
         let mut output = Vec::from_iter(self.warning(catalog));
         for guarantee in facts.profile.guarantees {
             let id = guarantee.id;
+            let statement = describe::guarantee_key(facts.profile, id, "statement");
             let line = match facts.safety().violations.iter().find(|violation| violation.guarantee == id) {
                 Some(violation) => format!("✗ {id} {}", describe::broken(violation, catalog)),
-                None => format!("✓ {id} {}", catalog.get(&format!("guarantee.{id}.statement"))),
+                None => format!("✓ {id} {}", catalog.get(&statement)),
             };
             output.push(line);
         }

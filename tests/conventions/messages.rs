@@ -319,6 +319,7 @@ fn made_keys() -> Vec<String> {
                 .map(|part| format!("guarantee.{}.{part}", guarantee.id)),
         );
     }
+    keys.extend(own_guarantee_keys());
     keys.extend(action_keys());
     keys.extend(crate::computed_keys::of_lab());
     keys.extend(ALL_VERBS.iter().map(|verb| format!("line.{verb}")));
@@ -514,4 +515,17 @@ fn every_rule_is_in_one_row_of_the_card() {
             assert_eq!(rows, 1, "{} stands in {rows} rows of the card of {}", rule.name, entry.profile.name);
         }
     }
+}
+
+/// The texts in which a protocol words a shared guarantee in its own way.
+fn own_guarantee_keys() -> Vec<String> {
+    let mut keys = Vec::new();
+    for profile in synod::catalog::PROTOCOLS.iter().map(|entry| entry.profile) {
+        for guarantee in profile.guarantees {
+            let key = |part| format!("guarantee.{}.{part}-{}", guarantee.id, profile.name);
+            keys.extend(["statement", "asked"].map(key));
+        }
+    }
+    keys.retain(|key| Language::En.catalog().has(key));
+    keys
 }

@@ -65,6 +65,6 @@ fn add_guarantees(cx: Context<'_>, rows: &mut TextRows) {
         } else {
             rows.push(Line::styled(format!("{} {name}", theme.glyphs.yes), theme.strong));
         }
-        rows.paragraph(catalog.get(&format!("guarantee.{id}.statement")), theme.dim);
+        rows.paragraph(catalog.get(&describe::guarantee_key(lab.facts.profile, id, "statement")), theme.dim);
     }
 }

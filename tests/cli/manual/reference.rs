@@ -100,10 +100,11 @@ fn protocol(profile: &'static Profile) -> String {
         ]
     });
     let bugs = profile.bugs().map(|bug| [code(bug.name), text(format!("bug.{}.title", bug.name))]);
-    let guarantees = profile
-        .guarantees
-        .iter()
-        .map(|guarantee| [code(guarantee.id), text(format!("guarantee.{}.statement", guarantee.id))]);
+    let guarantees = profile.guarantees.iter().map(|guarantee| {
+        let shared = format!("guarantee.{}.statement", guarantee.id);
+        let own = format!("{shared}-{}", profile.name);
+        [code(guarantee.id), text(if english().has(&own) { own } else { shared })]
+    });
     let tables = [
         table(["Guarantee", "Statement"], guarantees),
         table(["Option", "Values", "Default", "Meaning"], options),

@@ -14,6 +14,7 @@ mod expression_limits;
 mod expressions;
 mod fates;
 mod given;
+mod guarantees;
 mod history;
 mod linearizability;
 mod lookalikes;
