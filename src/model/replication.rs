@@ -1,6 +1,6 @@
 //! Which log entries are committed, whether or not any node knows it.
 //!
-//! An entry is committed once the leader that created it has replicated it on a majority (Raft, §5.3). The logs alone
+//! An entry is committed as soon as a majority stores it within its own term (Raft, §5.3). The logs alone
 //! do not tell: copies that a later leader has made look the same, and do not count (Figure 8). So each copy is noted
 //! when it is made.
 

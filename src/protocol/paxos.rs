@@ -98,9 +98,8 @@ pub static REFUSALS: ProtocolOption = ProtocolOption::new("refusals", 0, &["on",
 pub static ACCEPTED_TO: ProtocolOption =
     ProtocolOption::new("accepted_to", 1, &["proposer", "everyone"], "proposer");
 
-/// Everything that survives a crash (§2.5: "an acceptor records its intended response in stable storage before actually
-/// sending the response", and a proposer "remembers (in stable storage) the highest-numbered proposal it has tried to
-/// issue").
+/// Everything that survives a crash (§2.5). An acceptor writes to it before it answers, so that it keeps its word after a
+/// restart. A proposer notes its highest round here, so that it never uses a ballot twice.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Disk {
     /// The highest ballot promised or accepted.

@@ -31,7 +31,7 @@ pub static ALL: &[&Guarantee] = &[
     &Guarantee::new("same_order", "Paxos Made Simple §3", same_order),
 ];
 
-/// Only a single value is chosen in each slot, and no two learners announce different values for it.
+/// No slot has two chosen values, and no two learners announce different values for it.
 fn agreement(change: &Change<'_>, history: &SafetyHistory) -> Option<Witness> {
     check_changed_slots(change, history, |_, ballots| ballots.conflict())
 }

@@ -6,8 +6,8 @@ use super::{Out, Raft, Role, rules};
 use crate::model::{Command, CommandResult, Datum, Entry, NodeId, NodeSet, PerNode, Rule, Ticket};
 
 impl Raft {
-    /// Rules for Servers, Leaders: if there is an N > commitIndex such that a majority has matchIndex ≥ N and
-    /// `log[N].term` is currentTerm, set commitIndex = N (§5.3, §5.4.2). Called through [`Raft::advance_commit`].
+    /// Rules for Servers, Leaders: commit up to the highest index N that a majority has (matchIndex ≥ N), provided
+    /// that `log[N].term` is currentTerm (§5.3, §5.4.2). Called through [`Raft::advance_commit`].
     pub(super) fn update_leader_commit(&mut self, out: &mut Out) {
         // 1. Find the highest N that a majority has.
         let (index, holders) = self.highest_on_majority(&self.match_index, &out.world);

@@ -29,7 +29,7 @@ impl Role {
 }
 
 impl Raft {
-    /// Rules for Servers, Followers and Candidates: "If election timeout elapses: start new election" (§5.2).
+    /// Rules for Servers, Followers and Candidates: a server that has waited too long for a leader starts an election (§5.2).
     pub(super) fn handle_election_timeout(&mut self, appointed: Option<NodeId>, out: &mut Out) {
         self.expire_leader_contact();
         if !self.intercepts_election_timeout(appointed, out) {
@@ -37,7 +37,7 @@ impl Raft {
         }
     }
 
-    /// Rules for Servers, Candidates: "On conversion to candidate, start election" (§5.2).
+    /// Rules for Servers, Candidates: the four steps that begin an election (§5.2).
     ///
     /// `is_transfer` is true if the leader asked for this election, and false after an election timeout.
     pub(super) fn start_election(&mut self, is_transfer: bool, out: &mut Out) {
@@ -47,19 +47,19 @@ impl Raft {
         self.role = Role::Candidate;
         self.leader = None;
 
-        // 1. Increment currentTerm.
+        // 1. Move on to the next term.
         self.disk.current_term += 1;
 
-        // 2. Vote for self.
+        // 2. The first vote is its own.
         self.disk.voted_for = Some(self.id);
         self.votes_granted.insert(self.id);
         out.persist(&self.disk);
 
-        // 3. Reset the election timer.
+        // 3. Give this election a full timeout.
         out.arm(&ELECTION);
         self.explain_campaign(is_transfer, out);
 
-        // 4. Send RequestVote to all other servers.
+        // 4. Ask every peer for its vote.
         let request = RequestVote { called: is_transfer, ..self.vote_request(self.term()) };
         out.send_each(self.voters(), &Message::Vote(request));
 
@@ -75,16 +75,16 @@ impl Raft {
 
     /// RequestVote RPC, receiver implementation.
     pub(super) fn handle_request_vote(&mut self, from: NodeId, request: &RequestVote, out: &mut Out) {
-        // 1. Reply false if term < currentTerm (§5.1).
+        // 1. Deny a candidate that is out of date: term < currentTerm (§5.1).
         if request.term < self.term() {
             return self.deny_vote(from, request, &rules::STALE_VOTE, out);
         }
 
-        // 2. Grant the vote if votedFor is null or candidateId (§5.2) ...
+        // 2. The vote must not have gone to another candidate (§5.2) ...
         if self.disk.voted_for.is_some_and(|candidate| candidate != from) {
             return self.deny_vote(from, request, &rules::ONE_VOTE, out);
         }
-        // ... and the candidate's log is at least as up-to-date as this one (§5.4.1).
+        // ... and this log must not be more up-to-date than the candidate's (§5.4.1).
         if self.is_ahead_of(request) {
             return self.deny_vote(from, request, &rules::UP_TO_DATE, out);
         }
@@ -141,7 +141,7 @@ impl Raft {
         }
     }
 
-    /// Rules for Servers, Candidates: "If votes received from majority of servers: become leader" (§5.2).
+    /// Rules for Servers, Candidates: a majority of the votes wins the election (§5.2).
     fn become_leader_if_elected(&mut self, out: &mut Out) {
         let votes = self.votes_granted.among(self.extensions.members.voters);
         let elected = self.has_majority(votes, &out.world);
@@ -151,7 +151,7 @@ impl Raft {
         }
     }
 
-    /// Rules for Servers, Leaders: upon election, send an empty AppendEntries to each server (§5.2).
+    /// Rules for Servers, Leaders: a new leader announces itself with a round of heartbeats (§5.2).
     pub(super) fn become_leader(&mut self, out: &mut Out) {
         self.init_leader_state(out);
         self.start_round(&out.world);
@@ -161,7 +161,7 @@ impl Raft {
         self.append_initial_noop(out);
     }
 
-    /// State, "Volatile state on leaders": reinitialized after each election.
+    /// State: what a leader knows about its followers is in memory, and starts afresh in each term that it wins.
     pub(crate) fn init_leader_state(&mut self, out: &mut Out) {
         self.role = Role::Leader;
         self.leader = Some(self.id);

@@ -33,7 +33,7 @@ impl Raft {
         Ticket { epoch: term, index: self.last_index() }
     }
 
-    /// Rules for Servers, Leaders: repeat AppendEntries while idle, to prevent election timeouts (§5.2).
+    /// Rules for Servers, Leaders: heartbeats keep the followers of an idle leader from starting an election (§5.2).
     pub(crate) fn heartbeat(&mut self, out: &mut Out) {
         out.arm(&HEARTBEAT);
         self.explain_term(&rules::HEARTBEAT, out);
@@ -74,7 +74,7 @@ impl Raft {
 
     /// AppendEntries RPC, receiver implementation.
     pub(super) fn handle_append_entries(&mut self, from: NodeId, request: &AppendEntries, out: &mut Out) {
-        // 1. Reply false if term < currentTerm (§5.1).
+        // 1. Reject a leader that is out of date: term < currentTerm (§5.1).
         if request.term < self.term() {
             return self.reject_stale_leader(from, request.term, out);
         }
@@ -85,18 +85,18 @@ impl Raft {
             return self.append_overlapping_snapshot(from, request, out); // §7
         }
 
-        // 2. Reply false if the log has no entry at prevLogIndex with term prevLogTerm (§5.3).
+        // 2. Reject entries that would not continue this log: it must hold (prevLogIndex, prevLogTerm) (§5.3).
         if !self.has_previous_entry(request) {
             return self.reject_log_mismatch(from, request, out);
         }
 
-        // 3. If an existing entry conflicts with a new one, delete it and all that follow it (§5.3).
+        // 3. Cut the log off at its first conflict with the request (§5.3).
         self.truncate_conflicting_entries(request, out);
 
-        // 4. Append any new entries not already in the log.
+        // 4. Add the part of the request that the log still lacks.
         self.append_new_entries(request, out);
 
-        // 5. If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new entry).
+        // 5. Follow the leader's commits, as far as this request has verified the log: min(leaderCommit, its last index).
         self.update_follower_commit(request, out);
 
         self.send_append_reply(from, Some(request.entries.last_index()), request.round, out);
@@ -168,12 +168,12 @@ impl Raft {
             return;
         }
         if reply.success {
-            // If successful: update nextIndex and matchIndex for the follower.
+            // A success moves the follower's nextIndex and matchIndex forward.
             self.update_progress(from, reply.match_index, out);
             self.advance_commit(out);
             self.send_remaining_entries(from, reply.match_index, out);
         } else {
-            // If it failed because of log inconsistency: decrement nextIndex and retry.
+            // A rejection means that the logs differ there, so try again from an earlier entry.
             self.back_up(from, out);
         }
         self.after_append_reply(from, reply.round, out);

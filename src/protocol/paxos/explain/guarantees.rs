@@ -22,7 +22,7 @@ pub static ALL: &[&Guarantee] = &[
         .against(|violation| violation.wrote("node", PROMISED.whole())),
 ];
 
-/// Only a single value is chosen, and no two learners announce different values.
+/// No second value is ever chosen, and no two learners announce different values.
 fn agreement(_: &Change<'_>, history: &SafetyHistory) -> Option<Witness> {
     ballots(history).conflict()
 }

@@ -31,7 +31,7 @@ impl Raft {
             return self.append_as_in_old_format(from, request, wrong_log, out);
         }
 
-        // 1. Reply false if term < currentTerm.
+        // 1. Reject a leader that is out of date.
         if request.term < self.term() {
             return self.buggy_reject_stale_leader(from, request.term, out);
         }

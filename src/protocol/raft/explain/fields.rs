@@ -121,7 +121,7 @@ fields! {
         read: |raft| raft.next_index,
     }
 
-    /// matchIndex: on a leader, the highest entry known to be replicated on each server.
+    /// matchIndex: on a leader, how far each server has confirmed that its log matches.
     MATCH {
         name: "match_index",
         fact_type: "{node: number}",

@@ -35,7 +35,7 @@ pub static ALL: &[&Guarantee] = &[
     .against(|violation| violation.wrote("node", COMMIT.whole())),
 ];
 
-/// Election Safety: at most one leader can be elected in a given term.
+/// Election Safety: no term has two leaders.
 fn one_leader_per_term(change: &Change<'_>, history: &SafetyHistory) -> Option<Witness> {
     let term = change.after.of::<Raft>().term();
     let leaders = terms(history).leaders.get(term).copied().unwrap_or_default();
@@ -45,7 +45,7 @@ fn one_leader_per_term(change: &Change<'_>, history: &SafetyHistory) -> Option<W
     Some(vec![("term", term.into()), ("leaders", leaders.into())])
 }
 
-/// Leader Append-Only: a leader never overwrites or deletes entries in its log.
+/// Leader Append-Only: while a server leads, its log only grows at the end.
 fn leader_only_appends(change: &Change<'_>, _: &SafetyHistory) -> Option<Witness> {
     let (before, after) = change.of::<Raft>();
     let term = after.term();
