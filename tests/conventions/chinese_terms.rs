@@ -6,8 +6,14 @@ use std::path::Path;
 use synod::i18n::Language;
 
 /// A rejected spelling, and the one to use.
-const REJECTED: [(&str, &str); 4] =
-    [("计时器", "定时器"), ("空缺", "空洞"), ("已知已提交", "已得知提交"), ("一致同意", "协定性")];
+const REJECTED: [(&str, &str); 6] = [
+    ("末尾条目", "最后一个条目"),
+    ("更新的任期", "更高的任期"),
+    ("计时器", "定时器"),
+    ("空缺", "空洞"),
+    ("已知已提交", "已得知提交"),
+    ("一致同意", "协定性"),
+];
 
 fn check(path: &Path) {
     if path.is_dir() {

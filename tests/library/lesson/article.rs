@@ -131,7 +131,7 @@ fn steps_are_marked_as_they_are_taken() {
 #[test]
 fn each_statement_is_reported_in_every_language_with_its_source_and_a_lesson_that_is_there() {
     assert_eq!(statements().len(), 41);
-    assert_eq!(StatementVerdict::ALL.map(|(_, verdict)| verdict.count()), [17, 11, 10, 3]);
+    assert_eq!(StatementVerdict::ALL.map(|(_, verdict)| verdict.count()), [16, 12, 10, 3]);
     for statement in statements() {
         for language in Language::all().take(2) {
             let (key, fact) = (statement.text(language), statement.fact(language));

@@ -9,6 +9,7 @@ mod bugs;
 mod bugs_paxos;
 mod bugs_raft;
 mod catch_up;
+mod check_quorum;
 mod client_liveness;
 mod counterexamples;
 mod custom_protocol;
