@@ -3,6 +3,9 @@
 //! Seeded keys play each built-in exercise until it is won or lost. The search runs on this thread, and is timed from
 //! the key to the notice, and on to the blamed move. An argument selects the lessons whose id contains it. The yardstick
 //! is the model checker on a new Raft cluster. Nothing here passes or fails.
+//!
+//! In each mission, seeded keys lead to a position, and every search on the way to the win is timed from `H` to its
+//! offer. The argument `missions` selects only these.
 
 #![allow(
     clippy::unwrap_used,
@@ -30,11 +33,15 @@ use synod::search::{Bounds, Search, default_bounds_from};
 use synod::session::Session;
 use synod::storage::settings::Settings;
 use synod::tui::app::{State, update};
+use synod::tui::home::missions;
+use synod::tui::lab::Notice;
 use synod::tui::lesson::{self, LessonScreen};
 use synod::tui::theme::{Depth, Theme, ThemeName};
 
 const GOAL: Duration = Duration::from_secs(3);
 const RUNS: u64 = 5;
+const MISSION_RUNS: u64 = 16;
+const MAX_HINTS: usize = 50;
 const MOVES_PER_RUN: usize = 8;
 const YARDSTICK_STATES: u64 = 20_000;
 
@@ -66,6 +73,20 @@ fn main() {
 
     report("announced", losses.iter().map(|loss| loss.announced).collect());
     report("blamed", losses.iter().map(|loss| loss.blamed).collect());
+
+    let mut waits = Vec::new();
+    for mission in missions().iter().filter(|mission| only == "missions" || mission.lesson.id.contains(&only))
+    {
+        let lesson = mission.lesson.lesson();
+        for seed in 0..MISSION_RUNS {
+            let (mut state, keys) = stray_in_mission(&lesson, lesson.task(&mission.task).unwrap(), seed);
+            for wait in follow_hints(&mut state) {
+                println!("{wait:>9.2?}  {}/{}:{keys}", mission.lesson.id, mission.task);
+                waits.push(wait);
+            }
+        }
+    }
+    report("offered", waits);
 }
 
 fn report(name: &str, mut times: Vec<Duration>) {
@@ -90,11 +111,15 @@ fn page(state: &State) -> &LessonScreen {
     state.screens.lesson().unwrap()
 }
 
-fn play(lesson: &Arc<Lesson>, task: usize, seed: u64) -> Option<Loss> {
+fn open(lesson: &Arc<Lesson>, task: usize) -> State {
     let mut state =
         State::new(Theme::new(ThemeName::Dark, Depth::True, false), Language::En, Settings::default());
     lesson::update::open(&mut state, lesson.clone(), Some(task)).unwrap();
+    state
+}
 
+fn play(lesson: &Arc<Lesson>, task: usize, seed: u64) -> Option<Loss> {
+    let mut state = open(lesson, task);
     let mut random = Numbers(seed);
     let mut keys = String::new();
     for _ in 0..MOVES_PER_RUN {
@@ -132,4 +157,49 @@ fn wait_for_loss(state: &mut State, stopwatch: &Stopwatch) -> Option<Duration> {
         }
     }
     announced
+}
+
+/// The lab of a mission after seeded keys, and those keys.
+fn stray_in_mission(lesson: &Arc<Lesson>, task: usize, seed: u64) -> (State, String) {
+    let mut state = State { reduced_motion: true, ..open(lesson, task) };
+    update::key(&mut state, KeyCode::Tab.into());
+
+    let mut random = Numbers(seed);
+    let mut keys = String::new();
+    for _ in 0..=random.below(2 * MOVES_PER_RUN) {
+        let mut pressed = random_move(page(&state), &mut random);
+        if pressed.contains(&KeyCode::Char('c')) {
+            pressed.push(KeyCode::Enter);
+        }
+        for key in pressed {
+            if !page(&state).is_reached() {
+                keys += &format!(" {key}");
+                update::key(&mut state, key.into());
+            }
+        }
+    }
+    (state, keys)
+}
+
+/// Accepts every offer until the mission is solved. Returns the waits for those that needed a search.
+fn follow_hints(state: &mut State) -> Vec<Duration> {
+    let mut waits = Vec::new();
+    for _ in 0..MAX_HINTS {
+        if page(state).is_reached() {
+            break;
+        }
+
+        let stopwatch = Stopwatch::start();
+        update::key(state, KeyCode::Char('H').into());
+        if update::wake_in(state).is_some() {
+            while update::wake_in(state).is_some() {
+                update::tick(state, Duration::ZERO);
+            }
+            waits.push(stopwatch.used());
+        }
+        if matches!(state.screens.lab().unwrap().notice, Some(Notice::Offer(_))) {
+            update::key(state, KeyCode::Enter.into());
+        }
+    }
+    waits
 }

@@ -584,6 +584,24 @@ def mission_by_mouse(reader: Reader) -> None:
     reader.place("Start the course")
 
 
+def mission_hints_by_mouse(reader: Reader) -> None:
+    """After the written hint, the page searches for a move, and a button plays it."""
+    reader.open(size=LAPTOP)
+    reader.click("Missions", "○○○", "Write on both sides", "[Play in the lab]", "H hint")
+    reader.place("Hint: ")
+    reader.click("H hint", "[Play it]")
+    reader.place("Goal 1 reached")
+
+
+def mission_hints_by_thumb(reader: Reader) -> None:
+    """The same on a phone."""
+    thumb = Thumb(reader, "#raft-commit/both-sides/lab")
+    thumb.tap("hint")
+    thumb.tap("hint")
+    thumb.tap("offer")
+    reader.reads("Goal 1 reached")
+
+
 def labs_by_mouse(reader: Reader) -> None:
     """An option, a kill and a partition in each lab. Pointing at an item describes it and does not move it."""
     for lab, option, role in [("Raft lab", "prevote", "follower"), ("Paxos lab", "refusals", "acceptor")]:
@@ -720,7 +738,7 @@ def lesson_text_stays_text(reader: Reader) -> None:
 TESTS: list[Callable[[Reader], None]] = [
     home_by_thumb, lab_by_thumb, break_a_rule_by_thumb, tradeoffs_by_thumb, practice_by_thumb, back_button, zoom,
     keyboard, mouse, links, address_limit, missing_features, search, trace, progress,
-    first_lesson_by_mouse, mission_by_mouse, labs_by_mouse, comparison, homework,
+    first_lesson_by_mouse, mission_by_mouse, mission_hints_by_mouse, mission_hints_by_thumb, labs_by_mouse, comparison, homework,
     released_lesson_link, bad_lesson_links, lesson_text_stays_text,
 ]
 

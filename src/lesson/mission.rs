@@ -9,6 +9,7 @@ use super::format::{Lesson, TaskKind};
 
 mod progress;
 pub(crate) mod saved;
+pub(crate) mod way;
 
 pub(crate) use progress::MissionProgress;
 

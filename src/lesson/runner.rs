@@ -42,6 +42,7 @@ mod known_terms;
 mod layout;
 mod learner_run;
 mod mission;
+mod mission_hints;
 mod page_text;
 mod phases;
 mod replay;
@@ -60,6 +61,7 @@ pub(super) use layout::overflow::TextMeasurer;
 #[cfg(feature = "screen")]
 pub(crate) use layout::{TaskLayout, frame::TextRows, frame::text_columns};
 pub use learner_run::Turn;
+pub(crate) use mission_hints::Suggestion;
 pub use page_text::{Paragraph, ParagraphKind};
 
 /// A page of a task.
@@ -118,6 +120,7 @@ struct TaskProgress {
     replay_end: Option<Account>,
     /// How often the mission had been completed when the lesson was opened.
     mission_play: u32,
+    mission_hints: mission_hints::MissionHints,
 }
 
 /// Leads a learner through the pages of a lesson.
@@ -338,7 +341,7 @@ impl Runner {
             return Err(UiText::plain("lesson.your-turn"));
         }
 
-        if self.page == Page::Answer {
+        if matches!(pages.get(index + 1), None | Some(Page::Exam)) {
             self.complete_mission();
         }
         match pages.get(index + 1) {

@@ -130,6 +130,8 @@ pub enum Action {
     StartOver,
     /// Show a hint for the mission's current goal.
     GoalHint,
+    /// Do what that hint offers.
+    AcceptOffer,
     /// Go back to the start of the mission.
     RewindMission,
     /// Go to the start of the run.

@@ -88,6 +88,7 @@ pub enum Notice {
     GoalReached(String),
     /// A hint for the current goal, in the same notation.
     GoalHint(String),
+    Offer(mission::Offer),
     /// A command failed, or an `expect` is false.
     Stopped(Stop),
     /// The output of `show`.

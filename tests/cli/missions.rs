@@ -99,6 +99,37 @@ fn play_both_sides(place: &Place, input: &str) -> String {
 }
 
 #[test]
+fn a_hint_in_plain_text_names_a_move_only_after_the_learner_has_moved() {
+    let play = |input: &str| synod(&example(), &["learn", "--plain"], input).out;
+    let unmoved = play("hint\nhint\n");
+    assert!(!unmoved.contains("Your next move") && unmoved.contains("steps down"), "{unmoved}");
+
+    let asked_twice = play("isolate n1\nhint\nhint\nhint\n");
+    let (_, rest) = asked_twice.split_once("Your next move could be to make n2 time out.").unwrap();
+    assert!(rest.contains("steps down") && !rest.contains("Solved!"), "{asked_twice}");
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn typing_what_the_hints_say_wins_in_plain_text_and_earns_credit() {
+    for language in ["en", "zh"] {
+        let mut input = String::from("phase\nphase\nphase\n");
+        let is_won = (0..30).any(|_| {
+            let folder = tempfile::tempdir().unwrap();
+            input += "hint\n";
+            let arguments = ["learn", "--plain", "raft-figure-8", "--task", "mid-write"];
+            let out = run(folder.path(), folder.path(), language, &arguments, &input).out;
+
+            // The last line says where the input has ended, and the one before it is the hint.
+            let hint = out.trim_end().lines().nth_back(1).unwrap();
+            input += &format!("{}\n", hint.split('`').nth(1).unwrap_or_default());
+            std::fs::read_to_string(folder.path().join("progress.toml")).unwrap().contains("solved-mid-write")
+        });
+        assert!(is_won, "{input}");
+    }
+}
+
+#[test]
 fn a_long_run_resumes_in_plain_text_and_can_be_undone() {
     let place = Place::new();
     play_both_sides(&place, "step 2100\nisolate n1\nrequest n1 mine=1\n");

@@ -4,10 +4,13 @@ use super::{Flow, Hint, PlainLesson};
 use crate::cli::report::Failure;
 use crate::history::MomentId;
 use crate::lesson::markup::plain;
+use crate::lesson::runner::Suggestion;
 use crate::model::UiText;
 use crate::model::lookalike::fold;
 use crate::session::{Session, Stop, describe};
 use crate::sim::script::ScriptCommand;
+use crate::sim::tasks::finish;
+use std::mem::take;
 
 impl PlainLesson {
     /// Lets the learner type commands until all goals are reached or the solution is shown.
@@ -17,21 +20,52 @@ impl PlainLesson {
         self.print_current_goal();
 
         let mut undo_stack = Vec::new();
+        // As in an exercise, a hint names a move only once after each of the learner's own.
+        let mut has_moved = self.runner.goals_reached() > 0;
         while self.is_task_open() {
             let Some(line) = self.read_input()? else { return Ok(Flow::Stop) };
             match fold(&line).trim() {
                 "" => {}
                 "?" | "help" => self.print_possible_commands(),
                 "hint" => {
-                    let hint = self.give_hint();
-                    if hint == Hint::ShowsSolution {
+                    let has_suggested =
+                        !self.runner.has_hint() && take(&mut has_moved) && self.suggest_move();
+                    if !has_suggested && self.give_hint() == Hint::ShowsSolution {
                         break;
                     }
                 }
-                command => self.report_move(command, &mut undo_stack),
+                command => {
+                    let before = self.moment();
+                    self.report_move(command, &mut undo_stack);
+                    has_moved |= self.moment() != before;
+                }
             }
         }
         Ok(Flow::NextPage)
+    }
+
+    /// Prints the next command of a way. Returns false if no way is known.
+    fn suggest_move(&mut self) -> bool {
+        let left_run = self.runner.turn().map(|turn| &turn.run).filter(|run| !self.runner.follows_way(run));
+        if let Some(search) = left_run.and_then(|run| self.runner.search_for_way(run)) {
+            self.runner.keep_way(finish(search));
+        }
+
+        let Some(turn) = self.runner.turn() else { return false };
+        let text = match self.runner.suggestion(&turn.run) {
+            Some(Suggestion::Move(command, phrase)) => {
+                UiText::plain("mission.move-plain").with("move", phrase).with("command", command.to_string())
+            }
+            Some(Suggestion::GoBack(moment)) => {
+                let history = turn.run.history();
+                let steps = history.depth(history.cursor()) - history.depth(moment);
+                UiText::plain("mission.back-plain").with("count", steps)
+            }
+            None => return false,
+        };
+        self.runner.count_hint();
+        self.print_message(&text);
+        true
     }
 
     /// Says what has changed since the start, if the mission was resumed.
@@ -113,7 +147,9 @@ impl PlainLesson {
         let goals = self.runner.aims();
         let index = self.runner.goal_index();
         let Some((goal, _)) = goals.get(index) else {
-            return self.print_message(&UiText::plain("mission.solved-plain"));
+            let is_played = self.runner.has_played_ending();
+            let key = if is_played { "mission.solved-played-plain" } else { "mission.solved-plain" };
+            return self.print_message(&UiText::plain(key));
         };
 
         let line = UiText::plain("mission.goal").with("number", index + 1).with("count", goals.len());

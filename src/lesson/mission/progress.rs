@@ -6,6 +6,8 @@
 //!
 //! Such a goal asks for a second *ending*. If the mission allows any order, that ending is watched from the start, and
 //! may be reached *early*.
+//!
+//! A *played* move is one that synod made for the learner. A win earns no credit if one has led to any of its endings.
 
 use crate::expr::Past;
 use crate::history::{HistoryReader, MomentId};
@@ -38,8 +40,10 @@ pub(crate) struct MissionProgress {
     is_diverted: bool,
     /// The step at which the path has reached one ending, while the other one is left.
     ending_step: Option<u64>,
-    /// How often the learner has asked for a hint about the current goal.
-    pub hints_asked: usize,
+    /// The first step of each played move, on any path.
+    pub played_moves: Vec<MomentId>,
+    /// Whether a played move has led to an ending.
+    pub has_played_ending: bool,
 }
 
 /// What the conditions of one goal remember of the run.
@@ -106,7 +110,8 @@ impl MissionProgress {
             has_early_ending: false,
             is_diverted: false,
             ending_step: None,
-            hints_asked: 0,
+            played_moves: Vec::new(),
+            has_played_ending: false,
         };
         progress.open_goal(0, &start_facts, conditions);
         Some(progress)
@@ -143,6 +148,13 @@ impl MissionProgress {
         (0..self.mission.goals.len()).filter(|goal| self.is_reached(*goal)).count()
     }
 
+    /// The number of goals that stay reached when the run goes back. It grows with each ending.
+    pub fn kept_goals(&self) -> usize {
+        let Some(opened) = self.mission.goals.get(..=self.reached) else { return self.reached };
+        let in_order = opened.iter().rposition(|goal| goal.keeps_earlier);
+        in_order.unwrap_or(0) + usize::from(self.has_early_ending)
+    }
+
     /// The index of the goal that the learner is working on.
     pub fn current_goal(&self) -> usize {
         self.early_stretch.as_ref().filter(|_| self.is_diverted).map_or(self.reached, |stretch| stretch.goal)
@@ -173,14 +185,14 @@ impl MissionProgress {
     pub fn rewind(&mut self) {
         self.go_back(self.start_facts.step);
         self.followed = self.start;
-        self.set_diverted(false);
+        self.is_diverted = false;
+        self.played_moves.clear();
     }
 
     /// Forgets the states after a step, and reopens the goals that were reached in them.
     pub fn go_back(&mut self, step: u64) {
         while self.stretches.pop_if(|stretch| stretch.first_step > step).is_some() {
             self.reached -= 1;
-            self.hints_asked = 0;
         }
         for stretch in self.stretches.last_mut().into_iter().chain(&mut self.early_stretch) {
             stretch.go_back(step);
@@ -197,6 +209,7 @@ impl MissionProgress {
             return;
         }
 
+        let kept_before = self.kept_goals();
         let (fork, _) = history.route(self.followed, cursor);
         self.go_back(history.depth(fork));
 
@@ -211,6 +224,11 @@ impl MissionProgress {
             reader.sim().facts()
         });
         self.followed = cursor;
+
+        if self.kept_goals() > kept_before {
+            self.has_played_ending |=
+                self.played_moves.iter().any(|moment| history.leads_to(*moment, cursor));
+        }
     }
 
     /// Checks the new states of a path, and its last one in any case. `facts_at` returns the state after a step.
@@ -221,20 +239,33 @@ impl MissionProgress {
         mut facts_at: impl FnMut(u64) -> Facts,
     ) {
         self.next_step = self.next_step.min(last_step);
-        while self.next_step <= last_step
-            && let Some(stretch) = self.stretches.last_mut()
-        {
-            let facts = facts_at(self.next_step);
-            let reach = &conditions[stretch.goal];
-            stretch.observe(reach, &self.mission.goals[stretch.goal], &facts);
+        while self.next_step <= last_step && !self.stretches.is_empty() {
+            self.check_state(&facts_at(self.next_step), conditions);
+        }
+    }
 
-            if stretch.reach.holds(reach.compiled(), &facts) {
-                // The same state may reach the next goal too.
-                self.open_goal(self.reached + 1, &Arc::new(facts), conditions);
-            } else {
-                self.check_early_ending(&facts, conditions);
-                self.next_step += 1;
-            }
+    /// Checks the state that follows the last one, and returns whether it reaches an ending. The check stops there,
+    /// because the next goal may need the earlier states again.
+    pub fn reaches_ending(&mut self, facts: &Facts, conditions: &[SpannedExpr]) -> bool {
+        let kept_before = self.kept_goals();
+        while self.next_step <= facts.step && !self.stretches.is_empty() && self.kept_goals() == kept_before {
+            self.check_state(facts, conditions);
+        }
+        self.kept_goals() > kept_before
+    }
+
+    /// Checks the state after `next_step` against the current goal.
+    fn check_state(&mut self, facts: &Facts, conditions: &[SpannedExpr]) {
+        let Some(stretch) = self.stretches.last_mut() else { return };
+        let reach = &conditions[stretch.goal];
+        stretch.observe(reach, &self.mission.goals[stretch.goal], facts);
+
+        if stretch.reach.holds(reach.compiled(), facts) {
+            // The same state may reach the next goal too.
+            self.open_goal(self.reached + 1, &Arc::new(facts.clone()), conditions);
+        } else {
+            self.check_early_ending(facts, conditions);
+            self.next_step += 1;
         }
     }
 
@@ -247,14 +278,7 @@ impl MissionProgress {
             self.has_early_ending = true;
             self.ending_step.get_or_insert(facts.step);
         }
-        self.set_diverted(self.miss_in_order(facts).is_some() && self.can_end_early(facts));
-    }
-
-    fn set_diverted(&mut self, is_diverted: bool) {
-        if self.is_diverted != is_diverted {
-            self.is_diverted = is_diverted;
-            self.hints_asked = 0;
-        }
+        self.is_diverted = self.miss_in_order(facts).is_some() && self.can_end_early(facts);
     }
 
     fn can_end_early(&self, facts: &Facts) -> bool {
@@ -265,7 +289,6 @@ impl MissionProgress {
     /// Makes the goal with this index the current one, in the state that has reached the one before it.
     fn open_goal(&mut self, index: usize, facts: &Arc<Facts>, conditions: &[SpannedExpr]) {
         self.reached = index;
-        self.hints_asked = 0;
         if self.early_stretch.take_if(|stretch| stretch.goal == index).is_some() && self.has_early_ending {
             self.reached += 1;
         }

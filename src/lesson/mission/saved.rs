@@ -18,6 +18,12 @@ pub(crate) struct SavedMission {
     pub early: bool,
     /// The commands since the start of the mission.
     pub moves: Vec<String>,
+    /// How many steps of those come before the first move that synod played, if it played any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub played_after: Option<usize>,
+    /// Whether a move that synod played has led to an ending, in this run or an earlier one.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub played_ending: bool,
 }
 
 impl SavedMission {

@@ -296,7 +296,7 @@ impl Runner {
     }
 
     /// A move as an instruction, in the words of the diagram.
-    fn move_phrase(&self, event: &Event, before: &dyn Simulation) -> String {
+    pub(super) fn move_phrase(&self, event: &Event, before: &dyn Simulation) -> String {
         let text = match event {
             Event::Crash(node) => UiText::plain("way.crash").with("node", *node),
             Event::Restart(node) => UiText::plain("way.restart").with("node", *node),

@@ -34,7 +34,7 @@ impl Runner {
     /// Whether the task has a hint that has not been shown.
     pub fn has_hint(&self) -> bool {
         if self.is_mission() {
-            return self.has_goal_hint();
+            return self.turn().is_some_and(|turn| self.has_goal_hint(&turn.run));
         }
         !self.is_solved() && (self.has_written_hint() || self.offers_next_move())
     }
@@ -69,7 +69,7 @@ impl Runner {
     /// The hint on the page: the next move if the learner has asked for it, or else the last of the author's.
     pub(super) fn newest_hint(&self) -> Option<Vec<Block>> {
         if self.is_mission() && !self.is_measuring_layout {
-            return self.goal_hint(&self.facts());
+            return self.goal_hint(&self.turn()?.run);
         }
         if let Some(hint) = self.next_move_hint() {
             return Some(paragraph(hint));
@@ -81,17 +81,12 @@ impl Runner {
 
         let hint = self.every_hint().into_iter().take(self.hints_seen()).next_back()?;
         Some(if self.lost_moves().is_some() {
-            self.after_going_back(hint)
+            self.with_preface("way.hint-passed", hint)
         } else if self.has_left_authors_solution() {
             self.with_preface("way.hint-for-start", hint)
         } else {
             hint
         })
-    }
-
-    /// A hint for an exercise that is lost or a goal that is missed, after the sentence that says to go back.
-    pub(super) fn after_going_back(&self, hint: Vec<Block>) -> Vec<Block> {
-        self.with_preface("way.hint-passed", hint)
     }
 
     fn with_preface(&self, key: &str, mut hint: Vec<Block>) -> Vec<Block> {

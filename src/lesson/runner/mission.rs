@@ -1,14 +1,14 @@
-//! The learner's turn in a [mission](crate::lesson::mission): its goals, the hints for the current one, and the way
-//! back to its start.
+//! The learner's turn in a [mission](crate::lesson::mission): its goals, its misses, and the way back to its start.
 
 use super::{Page, Runner};
+use crate::history::MomentId;
 use crate::lesson::file::{Mission, MissionGoal};
 use crate::lesson::markup::{Block, plain};
 use crate::lesson::mission::MissionProgress;
 use crate::model::Facts;
 
 impl Runner {
-    fn mission(&self) -> Option<&Mission> {
+    pub(super) fn mission(&self) -> Option<&Mission> {
         self.lesson.mission(self.task_index)
     }
 
@@ -30,7 +30,7 @@ impl Runner {
         self.mission_progress().map_or(0, MissionProgress::current_goal)
     }
 
-    fn current_goal(&self) -> Option<&MissionGoal> {
+    pub(super) fn current_goal(&self) -> Option<&MissionGoal> {
         self.mission()?.goals.get(self.mission_progress()?.current_goal())
     }
 
@@ -80,48 +80,24 @@ impl Runner {
         Some(plain(&self.fill(&miss.why, self.initial_facts())).join(" "))
     }
 
-    fn hints_of(&self, goal: &MissionGoal) -> Vec<Vec<Block>> {
-        let hints = goal.hints.get(self.language).into_iter().flatten();
-        hints.map(|hint| self.fill_prose(hint, self.initial_facts())).collect()
-    }
-
-    /// The hints of all goals. `None` outside a mission.
-    pub(super) fn mission_hints(&self) -> Option<Vec<Vec<Block>>> {
-        Some(self.mission()?.goals.iter().flat_map(|goal| self.hints_of(goal)).collect())
-    }
-
-    /// Whether the current goal has a hint that has not been shown.
-    pub(super) fn has_goal_hint(&self) -> bool {
-        let (Some(goal), Some(progress)) = (self.current_goal(), self.mission_progress()) else {
-            return false;
-        };
-        progress.hints_asked < self.hints_of(goal).len()
-    }
-
-    /// Moves on to the next hint for the current goal.
-    pub(crate) fn ask_for_goal_hint(&mut self) {
-        if self.has_goal_hint() {
-            let task_id = self.task().id.get_ref().clone();
-            *self.record.hints.entry(task_id).or_default() += 1;
-        }
+    /// Notes the first step of a move that synod has played for the learner.
+    pub(crate) fn note_played_move(&mut self, moment: MomentId) {
         if let Some(progress) = self.mission_progress_mut() {
-            progress.hints_asked += 1;
+            progress.played_moves.push(moment);
         }
     }
 
-    /// The hint that was asked for last, in this state of the run. After the last one comes `None`, and then the first one
-    /// again.
-    pub(crate) fn goal_hint(&self, facts: &Facts) -> Option<Vec<Block>> {
-        let hints = self.hints_of(self.current_goal()?);
-        let index = self.mission_progress()?.hints_asked.checked_sub(1)? % (hints.len() + 1);
-        let hint = hints.into_iter().nth(index)?;
-        Some(if self.why_missed(facts).is_some() { self.after_going_back(hint) } else { hint })
+    /// Whether such a move has led to an ending, so that the win earns no credit.
+    pub(crate) fn has_played_ending(&self) -> bool {
+        self.mission_progress().is_some_and(|progress| progress.has_played_ending)
     }
 
     /// Gives the learner a new run from the start of the mission.
     pub(crate) fn rewind_mission(&mut self) {
         let Some(progress) = self.mission_progress_mut() else { return };
         progress.rewind();
+        // The new run numbers its states anew.
+        self.progress_mut().mission_hints.way = None;
         self.take_over(self.playthrough.run.past(self.played().begin.moment));
     }
 }

@@ -34,10 +34,11 @@ impl Runner {
         self.playthrough.scenes[self.task_index] = played;
     }
 
-    /// The moves of the winning run, including the first in which a bug acted. `None` if there is no such move.
+    /// The moves of the winning run, including the first in which a bug acted. `None` if there is no such move,
+    /// or if the moves are not all the learner's own.
     fn moves_until_bug(&self, mission: usize) -> Option<Vec<Move>> {
         let turn = self.progress[mission].turn.as_ref()?;
-        let progress = turn.attempt.mission.as_ref()?;
+        let progress = turn.attempt.mission.as_ref().filter(|progress| !progress.has_played_ending)?;
         let history = turn.run.history();
         let (_, path) = history.route(progress.start, progress.solved_at()?);
 

@@ -32,21 +32,28 @@ impl Runner {
             reached: progress.reached,
             early: progress.has_early_ending,
             moves,
+            played_after: path.iter().position(|moment| progress.played_moves.contains(moment)),
+            played_ending: progress.has_played_ending,
         };
         let task_id = self.lesson.tasks[self.task_index].id.get_ref();
         saved.write(&mut self.record, task_id);
-        if self.is_solved() {
-            self.record.others.insert(solved_key(task_id), true.into());
+        self.record_credit();
+    }
+
+    /// Marks the mission as solved if the learner has made every move of the win.
+    fn record_credit(&mut self) {
+        if self.is_solved() && !self.has_played_ending() {
+            self.record.others.insert(solved_key(self.task().id.get_ref()), true.into());
         }
     }
 
-    /// Lets a solved mission start over the next time it is opened. The learner has read its conclusion.
+    /// Lets a solved mission start over the next time it is opened. The learner has read its last page.
     pub(super) fn complete_mission(&mut self) {
         if self.lesson.is_mission(self.task_index) && self.is_solved() {
             let task_id = self.lesson.tasks[self.task_index].id.get_ref();
             let play = self.progress().mission_play.saturating_add(1);
             SavedMission { play, ..SavedMission::default() }.write(&mut self.record, task_id);
-            self.record.others.insert(solved_key(task_id), true.into());
+            self.record_credit();
         }
     }
 
@@ -62,7 +69,8 @@ impl Runner {
             // Only the learner's own moves can solve a mission.
             let unsolved = saved.reached.min(task.expect.len() - 1);
             let turn = self.saved_turn(index, &saved).or_else(|| self.turn_of_solution(index, unsolved));
-            let turn = turn.unwrap_or_else(|| self.new_turn(index));
+            let mut turn = turn.unwrap_or_else(|| self.new_turn(index));
+            turn.restore_played_moves(&saved);
             if turn.goals_reached() < saved.reached {
                 // Otherwise the outdated record would count as further along than the next one.
                 self.progress[index].mission_play = saved.play.saturating_add(1);
@@ -125,6 +133,16 @@ impl Runner {
 }
 
 impl Turn {
+    /// If the author's solution has replaced the saved moves, its last step may stand for the played one.
+    fn restore_played_moves(&mut self, saved: &SavedMission) {
+        let Some(progress) = &mut self.attempt.mission else { return };
+        let history = self.run.history();
+        let (_, path) = history.route(progress.start, history.cursor());
+
+        progress.played_moves.extend(saved.played_after.and_then(|steps| path.get(steps).or(path.last())));
+        progress.has_played_ending = saved.played_ending && progress.kept_goals() > 0;
+    }
+
     fn goals_reached(&self) -> usize {
         self.attempt.mission.as_ref().map_or(0, MissionProgress::reached_count)
     }

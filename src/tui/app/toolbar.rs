@@ -38,8 +38,9 @@ impl Toolbar {
             left.push(key_button(state, "leave", "esc", "keys.close"));
         }
         if let Screen::Lab(lab) = state.screens.below_help() {
-            let actions = [(LabAction::Deliver, "browser.deliver"), (LabAction::Drop, "keys.drop")];
-            left.extend(actions.map(|(action, label)| view::touch::button(lab, action, catalog.get(label))));
+            let deliver = view::touch::button(lab, LabAction::Deliver, catalog.get("browser.deliver"));
+            left.push(view::touch::offer_button(lab, catalog).unwrap_or(deliver));
+            left.push(view::touch::button(lab, LabAction::Drop, catalog.get("keys.drop")));
         }
         Toolbar { left, middle: back_and_forward(state), right: other_actions(state) }
     }

@@ -59,7 +59,10 @@ pub fn key(state: &mut State, key: KeyEvent) {
 
     match command {
         Some(command) => perform(state, command),
-        None => unbound::answer(state, ascii_key),
+        None => {
+            cancel_offer(state);
+            unbound::answer(state, ascii_key);
+        }
     }
 }
 
@@ -92,6 +95,13 @@ fn interrupt_command(state: &mut State) -> bool {
     lab.stop()
 }
 
+/// Ends what a mission's hint offers, or the search for it.
+fn cancel_offer(state: &mut State) {
+    if let Some(lab) = state.screens.lab_mut().filter(|lab| lab.has_offer()) {
+        lab.notice = None;
+    }
+}
+
 /// Inserts pasted text into the open text field, if there is one.
 pub fn paste(state: &mut State, text: &str) {
     match state.screens.top() {
@@ -105,6 +115,10 @@ pub fn paste(state: &mut State, text: &str) {
 
 /// Performs a command, whether it came from a key, a click or a button.
 pub fn perform(state: &mut State, command: UiCommand) {
+    if !matches!(command, UiCommand::Action(Action::AcceptOffer) | UiCommand::Press(_)) {
+        cancel_offer(state);
+    }
+
     match command {
         UiCommand::Quit => state.flow = Flow::Quit,
         UiCommand::Suspend => state.flow = Flow::Suspend,
@@ -209,7 +223,8 @@ pub fn tick(state: &mut State, time: Duration) -> bool {
                 return true;
             }
             mission::update::follow(state);
-            must_redraw
+            let has_found_hint = mission::hints::poll_search(state);
+            must_redraw || has_found_hint
         }
         Some(Screen::Lesson(_)) => lesson::update::tick(state, time),
         Some(Screen::Practice(practice)) => {

@@ -28,7 +28,7 @@ impl Lab {
     pub fn next_poll_in(&self) -> Option<Duration> {
         if self.is_running() {
             Some(SLICE_PAUSE)
-        } else if self.is_searching() {
+        } else if self.is_searching() || self.is_seeking_way() {
             Some(SEARCH_POLL)
         } else {
             None

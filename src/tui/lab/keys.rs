@@ -366,6 +366,7 @@ fn bound_rows() -> &'static [(Key, &'static KeyAction)] {
 pub fn action_label(lab: &Lab, action: LabAction) -> UiText {
     let key: String = match action {
         LabAction::Drop => "keys.drop-this".into(),
+        LabAction::AcceptOffer => lab.offer_label().unwrap_or("keys.offer").into(),
         LabAction::ChangeLine => {
             lab.listing().selected_action().map_or("keys.change-line", |(label, _)| label).into()
         }

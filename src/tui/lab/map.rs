@@ -96,7 +96,8 @@ pub(super) fn draw_lanes(painter: &mut Painter<'_>, area: Rect, rows: LaneRows, 
         above_cards::draw(painter, row, &cards, cx);
         painter.hit_map.client_row = Some(to_area(row));
     }
-    if let Some(cell) = drawn.beside_selection.filter(|_| !lab.has_open_pane() && !lab.panes.is_covered()) {
+    let enter_delivers = !lab.has_open_pane() && !lab.panes.is_covered() && !lab.has_offer();
+    if let Some(cell) = drawn.beside_selection.filter(|_| enter_delivers) {
         // In ASCII, the names of the arrow keys take more room.
         let is_ascii = !cx.theme.glyphs.is_unicode;
         painter.hit_map.has_message_keys = painter

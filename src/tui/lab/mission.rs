@@ -1,9 +1,14 @@
 //! What the lab shows of a [mission](crate::lesson::mission). The lesson below the lab keeps track of its goals.
 
-use super::Lab;
+use super::{Lab, Notice};
+use crate::history::MomentId;
+use crate::lesson::mission::way::Way;
+use crate::lesson::runner::Suggestion;
 use crate::model::Event;
+use crate::search::Background;
 use crate::sim::script::ScriptCommand;
 
+pub(crate) mod hints;
 pub mod update;
 
 /// The state of the open mission.
@@ -26,7 +31,52 @@ pub enum Stage {
     Solved,
 }
 
+/// A hint that `enter` accepts, or the search for one.
+#[derive(Debug)]
+pub struct Offer {
+    /// Keys are between backticks.
+    pub(super) text: String,
+    state: OfferState,
+}
+
+#[derive(Debug)]
+enum OfferState {
+    Searching(Background<Option<Option<Way>>>),
+    Ready(Suggestion),
+}
+
 impl Lab {
+    fn offer_state(&self) -> Option<&OfferState> {
+        match &self.notice {
+            Some(Notice::Offer(offer)) => Some(&offer.state),
+            _ => None,
+        }
+    }
+
+    /// Whether `enter` belongs to an offer or to the search for one.
+    pub(crate) fn has_offer(&self) -> bool {
+        self.offer_state().is_some()
+    }
+
+    pub(crate) fn is_seeking_way(&self) -> bool {
+        matches!(self.offer_state(), Some(OfferState::Searching(_)))
+    }
+
+    /// The catalog key of the words for accepting the offer, once there is one to accept.
+    pub(crate) fn offer_label(&self) -> Option<&'static str> {
+        match self.offer_state()? {
+            OfferState::Searching(_) => None,
+            OfferState::Ready(Suggestion::Move(..)) => Some("keys.offer"),
+            OfferState::Ready(Suggestion::GoBack(_)) => Some("mission.go-back"),
+        }
+    }
+
+    /// Goes back to a state. A new branch keeps the later steps from being replayed.
+    fn branch_off_at(&mut self, moment: MomentId) {
+        self.run(ScriptCommand::Goto(moment as u64));
+        self.run(ScriptCommand::Branch(self.session.history().default_branch_name()));
+    }
+
     /// In a mission, the first value of its solution, or else of its lesson, that no client has sent yet. A story
     /// about deposits then continues with other amounts.
     pub(super) fn unused_story_value(&self) -> Option<String> {

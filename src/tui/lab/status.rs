@@ -10,7 +10,7 @@
 use super::context::{Context, with_keys};
 use super::hints;
 use super::layout::LabLayout;
-use super::mission::Stage;
+use super::mission::{Offer, Stage};
 use super::pane::Pane;
 use super::timeline::{MAX_NAME_WIDTH, legend};
 use super::{Notice, events, story};
@@ -299,7 +299,9 @@ pub fn notice(cx: Context<'_>) -> Option<(String, Style)> {
         Notice::GoalReached(text) => {
             (format!("{} {}", theme.glyphs.yes, theme.spell_arrows(text).replace('`', "")), theme.good())
         }
-        Notice::GoalHint(text) => (theme.spell_arrows(text).replace('`', ""), theme.accent),
+        Notice::GoalHint(text) | Notice::Offer(Offer { text, .. }) => {
+            (theme.spell_arrows(text).replace('`', ""), theme.accent)
+        }
         Notice::Text(_) => return None,
     })
 }

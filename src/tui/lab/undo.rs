@@ -81,6 +81,11 @@ impl Lab {
         !self.undo_stack.checkpoints.is_empty()
     }
 
+    /// The [intervention](Checkpoint::intervention) of the key that `u` would undo.
+    pub(super) fn last_intervention(&self) -> Option<MomentId> {
+        self.undo_stack.checkpoints.last()?.intervention
+    }
+
     /// Keeps the commands of a run that the current key is about to replace.
     pub(super) fn keep_run_for_undo(&mut self) {
         self.undo_stack.replaced_run.get_or_insert_with(|| self.session.commands());

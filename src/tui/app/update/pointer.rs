@@ -3,7 +3,7 @@
 //! In a menu, pointing at an item selects it, which shows its description, and one click opens it. In the picture of the
 //! lab, the first click selects and the second one opens.
 
-use super::{interrupt_command, perform};
+use super::{cancel_offer, interrupt_command, perform};
 use crate::tui::action::{Action, LinkChoice, UiCommand};
 use crate::tui::app::State;
 use crate::tui::app::bindings::binding;
@@ -33,16 +33,16 @@ pub fn mouse(state: &mut State, mouse: MouseEvent) {
     match mouse.kind {
         MouseEventKind::ScrollUp => turn_wheel(state, mouse, -1),
         MouseEventKind::ScrollDown => turn_wheel(state, mouse, 1),
-        _ => {
-            if let Some(command) = state.hit_map.at(mouse.column, mouse.row).cloned() {
-                click(state, previous_click, command);
-            }
-        }
+        _ => match state.hit_map.at(mouse.column, mouse.row).cloned() {
+            Some(command) => click(state, previous_click, command),
+            None => cancel_offer(state),
+        },
     }
 }
 
 /// In the lab, the wheel scrolls the pane under the pointer. Elsewhere it acts like the arrow keys.
 fn turn_wheel(state: &mut State, mouse: MouseEvent, by: isize) {
+    cancel_offer(state);
     if !matches!(state.screens.top(), Screen::Lab(_)) {
         press(state, if by < 0 { KeyCode::Up } else { KeyCode::Down });
     } else if let Some(pane) = state.hit_map.pane_at(mouse.column, mouse.row) {

@@ -66,7 +66,8 @@ pub fn footer_keys(lab: &Lab) -> Vec<FooterKey> {
         } else {
             place
         };
-        let place = place.only_if(row.is_listed_in(Mode::of(lab)));
+        let has_to_wait = lab.is_seeking_way() && row.label() == Some("enter");
+        let place = place.only_if(row.is_listed_in(Mode::of(lab)) && !has_to_wait);
         let is_offered = match place {
             Place::Main(_) | Place::Last | Place::Spare => true,
             Place::Urgent(_) | Place::Extra(_) => row.command(lab).is_ok(),

@@ -36,6 +36,7 @@ lab_actions! {
     TimeOut = "time-out",
     Down = "down",
     Up = "up",
+    AcceptOffer = "offer",
     PlayFound = "play-found",
     ChangeLine = "change-line",
     FollowLink = "walk",

@@ -131,7 +131,11 @@ pub static ROWS: &[KeyAction] = &[
     row(LabAction::Up, |_| Ok(Action::MoveSelection(-1)))
         .unlisted_key("↑")
         .in_exercises(ExerciseKey::SelectMessage(-1)),
-    // The meanings of `enter`. Each belongs to a pane, and the last one delivers the selected message.
+    // The meanings of `enter`. The first belongs to a hint, the next ones to a pane, and the last one delivers a message.
+    row(LabAction::AcceptOffer, |lab| allow_if(lab.has_offer(), Action::AcceptOffer, "notice.unknown-key"))
+        .unlisted_key("enter")
+        .listed_in(Mode::Mission)
+        .footer(|_| Urgent(2)),
     row(LabAction::PlayFound, play_found).unlisted_key("enter").footer(|_| Urgent(2)),
     row(LabAction::ChangeLine, change_line).unlisted_key("enter").footer(|_| Urgent(2)),
     row(LabAction::FollowLink, follow_link).unlisted_key("enter").footer(|_| Urgent(2)),

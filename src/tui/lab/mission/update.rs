@@ -1,4 +1,4 @@
-//! Follows a [mission](crate::lesson::mission) in the lab: ticks off its goals, gives hints and returns to its start.
+//! Follows a [mission](crate::lesson::mission) in the lab: ticks off its goals, and undoes a miss.
 
 use super::{MissionStatus, Stage};
 use crate::i18n::MessageCatalog;
@@ -56,7 +56,7 @@ fn status(runner: &Runner, lab: &Lab) -> MissionStatus {
     let goals = runner.task().expect.len();
     let why = runner.why_missed(&lab.facts);
     let (stage, key) = if current == goals {
-        (Stage::Solved, "mission.solved")
+        (Stage::Solved, if runner.has_played_ending() { "mission.solved-played" } else { "mission.solved" })
     } else if why.is_some() && runner.mission_progress().is_some_and(MissionProgress::is_past_ending) {
         (Stage::Ended, "mission.ended")
     } else if why.is_some() {
@@ -80,7 +80,7 @@ fn goal_text(runner: &Runner) -> String {
 }
 
 /// A text of the lesson in the notation of the lab's hints, which have their keys between backticks.
-fn with_backticks(blocks: &[Block]) -> String {
+pub(super) fn with_backticks(blocks: &[Block]) -> String {
     let mut paragraphs = Vec::new();
     for block in blocks {
         let spans = block.spans.iter().map(|span| {
@@ -108,27 +108,13 @@ pub(crate) fn play_phase(lab: &mut Lab, catalog: &MessageCatalog) {
     }
 }
 
-/// Shows the next hint for the current goal. After the last one, says where the solution is.
-pub(crate) fn show_hint(state: &mut State) {
-    let catalog = state.catalog();
-    let Some((screen, lab)) = state.screens.lesson_and_lab() else { return };
-    screen.runner.ask_for_goal_hint();
-
-    lab.pause();
-    lab.notice = Some(match screen.runner.goal_hint(&lab.facts) {
-        Some(hint) => {
-            Notice::GoalHint(catalog.fill("mission.hint", &[("text", with_backticks(&hint).into())]))
-        }
-        None => Notice::GoalHint(catalog.get("mission.no-hint").into()),
-    });
-    save_progress(state);
-}
-
-/// Undoes the last key. From a missed goal, goes back until it is open again.
+/// Undoes the last key. From a missed goal, goes back until it is open again, unless that key accepted an offer.
 pub(crate) fn undo(state: &mut State) {
     let Some((screen, lab)) = state.screens.lesson_and_lab() else { return };
     let runner = &mut screen.runner;
-    if runner.why_missed(&lab.facts).is_none() {
+    let played_moves = runner.mission_progress().map_or(&[][..], |progress| &progress.played_moves);
+    let was_played = lab.last_intervention().is_some_and(|moment| played_moves.contains(&moment));
+    if was_played || runner.why_missed(&lab.facts).is_none() {
         return lab.undo();
     }
 
@@ -140,10 +126,9 @@ pub(crate) fn undo(state: &mut State) {
         }
     }
 
-    // The mistake was made before the lab was opened. A new branch keeps it from being replayed.
+    // The mistake was made before the lab was opened.
     if let Some(progress) = runner.mission_progress().filter(|progress| progress.miss(&lab.facts).is_some()) {
-        lab.run(ScriptCommand::Goto(progress.last_chance(&lab.session) as u64));
-        lab.run(ScriptCommand::Branch(lab.session.history().default_branch_name()));
+        lab.branch_off_at(progress.last_chance(&lab.session));
     }
 
     // The goal is open again, and a notice would describe only one of the keys.

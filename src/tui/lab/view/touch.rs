@@ -252,7 +252,7 @@ fn show_story(panel: &mut Panel, cx: Context<'_>) {
     ];
 }
 
-/// The current goal of a mission, with the buttons for a hint and for going back to its start.
+/// The current goal of a mission, with the buttons for a hint, for going back to its start and for accepting an offer.
 fn add_mission(panel: &mut Panel, cx: Context<'_>) {
     let Context { lab, catalog, .. } = cx;
     let Some(mission) = lab.mode.mission() else { return };
@@ -267,8 +267,15 @@ fn add_mission(panel: &mut Panel, cx: Context<'_>) {
 
     if lab.has_open_goal() {
         let hint = button(lab, LabAction::Hint, catalog.get("keys.hint"));
-        panel.body.push(vec![hint, button(lab, LabAction::Rewind, catalog.get("keys.rewind"))]);
+        let mut row = vec![hint, button(lab, LabAction::Rewind, catalog.get("keys.rewind"))];
+        row.extend(offer_button(lab, catalog));
+        panel.body.push(row);
     }
+}
+
+/// The button that accepts what a hint offers.
+pub(crate) fn offer_button(lab: &Lab, catalog: &MessageCatalog) -> Option<Item> {
+    Some(button(lab, LabAction::AcceptOffer, catalog.get(lab.offer_label()?)))
 }
 
 fn close_button(catalog: &MessageCatalog) -> Item {
@@ -280,7 +287,7 @@ fn enter_button(lab: &Lab, catalog: &MessageCatalog) -> Option<Item> {
     let (enter, _) = keys::key("enter");
     let (action, command) = keys::resolve(lab, enter)?;
     // Each message has its own button that delivers it.
-    if action == LabAction::Deliver {
+    if action == LabAction::Deliver || lab.is_seeking_way() {
         return None;
     }
     let label = catalog.format(&keys::action_label(lab, action));
@@ -307,6 +314,10 @@ pub fn notice(cx: Context<'_>) -> Option<Item> {
         Notice::Success(text) => Item::text(Look::Right, text::reworded(text, cx.catalog)),
         Notice::GoalReached(text) => item_with_keys(Look::Right, text, cx.catalog),
         Notice::GoalHint(text) => item_with_keys(Look::Hint, text, cx.catalog),
+        Notice::Offer(offer) => {
+            let accept = capitalized(&cx.catalog.format(&keys::action_label(cx.lab, LabAction::AcceptOffer)));
+            item_with_keys(Look::Hint, &offer.text.replace("`enter`", &format!("`{accept}`")), cx.catalog)
+        }
         Notice::Stopped(_) | Notice::Text(_) => {
             let (text, _) = status::notice(cx)?;
             Item::text(Look::Warning, text)
@@ -396,7 +407,8 @@ fn add_sequence(panel: &mut Panel, cx: Context<'_>) {
     let mut row = vec![button(lab, LabAction::Sequence, catalog.get(label))];
     if lab.panes.has_sequence() {
         row.extend(scroll_buttons(lab, catalog));
-        row.extend(enter_button(lab, catalog));
+        // An offer has its button beside that for the hint.
+        row.extend(enter_button(lab, catalog).filter(|_| !lab.has_offer()));
     }
     panel.body.push(row);
     panel.add(sequence::view::selected_text(cx).map(|text| Item::text(Look::Heading, text)));

@@ -68,7 +68,7 @@ fn an_acceptance_counts_even_if_another_has_replaced_it() {
     assert_shows(&mut app, "`:settle` enter", "Solved!");
 }
 
-fn open_released(task: &str) -> App {
+pub fn open_released(task: &str) -> App {
     let mut app = App(home(Language::En));
     (app.size, app.reduced_motion) = (NORMAL, true);
     update::open(&mut app, released(task), None).unwrap();
@@ -143,7 +143,7 @@ fn a_solved_mission_stays_solved_until_its_conclusion_is_read_and_can_then_be_pl
 }
 
 /// A new window in the lab of a mission, with the progress in this folder.
-fn reopen(folder: &Path, id: &str, task: &str) -> App {
+pub fn reopen(folder: &Path, id: &str, task: &str) -> App {
     let mut app = home_with_progress(folder);
     let lesson = lesson(id).unwrap();
     update::open(&mut app, lesson.clone(), lesson.task(task)).unwrap();

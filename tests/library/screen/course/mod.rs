@@ -13,6 +13,7 @@ mod lesson_pages;
 pub mod lost_task;
 mod milestones;
 mod mission_goals;
+mod mission_hints;
 pub mod missions;
 mod one_picture;
 mod outages;

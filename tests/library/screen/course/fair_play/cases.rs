@@ -105,11 +105,11 @@ fn obeying_the_hint_gets_the_reported_name_chosen() {
 }
 
 #[test]
-fn the_hint_for_a_second_ending_says_to_go_back_until_the_learner_has_rewound() {
+fn the_written_hints_for_a_second_ending_wait_until_the_learner_has_rewound() {
     let mut player = after("raft-figure-8/mid-write", "space space → k d k space 2 t →*3 c enter →*6 H");
-    assert!(player.says("mission.one-ending") && player.says("way.hint-passed"), "{}", player.screen);
+    assert!(player.says("mission.one-ending") && player.says("mission.searching"), "{}", player.screen);
 
-    player.press("R H");
+    player.press("R H H");
     assert!(player.shows("drop both messages") && !player.says("way.hint-passed"), "{}", player.screen);
     assert_fair(&player);
 }
@@ -229,13 +229,13 @@ fn a_goal_that_does_not_count_says_why() {
 }
 
 #[test]
-fn the_hint_for_a_missed_goal_says_to_go_back_and_the_goal_can_then_be_reached() {
+fn the_written_hint_for_a_missed_goal_waits_until_the_goal_can_be_reached_again() {
     let mut player = after("paxos-four-messages/one-down", "space 4 c enter →*3");
     player.undo_missed_goal();
     assert!(player.outcome.has_lost);
     assert_fair(&player);
 
-    player.press("H H");
+    player.press("H");
     assert!(player.shows("Any of the three") && !player.says("way.hint-passed"), "{}", player.screen);
 }
 

@@ -1,4 +1,4 @@
-//! Tries to reach a goal of a mission from the learner's state. Missions have no computed hints that a test could follow.
+//! Tries to reach a goal of a mission from the learner's state. Unlike the hints, it may not go back.
 
 use crate::common::random::Numbers;
 use crate::screen::driver::{parse, send};

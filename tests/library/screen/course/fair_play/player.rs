@@ -198,8 +198,7 @@ impl Player {
         if self.stage() == Some(Stage::Missed) {
             self.outcome.has_lost = true;
             self.press("H");
-            let goes_back = self.says("way.hint-passed") || self.says("mission.no-hint");
-            self.require(Rule::WrittenHint, goes_back, "the run has passed the hint");
+            self.require(Rule::WrittenHint, !self.says("mission.hint"), "the run has passed the hint");
 
             self.press("u");
             self.require(Rule::Blame, self.stage() != Some(Stage::Missed), "the goal is still missed");

@@ -1,0 +1,122 @@
+//! The hints of a mission. Each written hint of a goal is shown once. After those, and while the goal is missed, a hint
+//! names the next move of a [`Way`], or the earlier state in which that begins.
+//!
+//! The way is kept while the learner follows it. Each move shortens it, so the hints cannot lead in a circle.
+//! The learner's run may be lent to the lab, so the methods take it as an argument.
+
+use super::Runner;
+use crate::history::MomentId;
+use crate::lesson::file::MissionGoal;
+use crate::lesson::markup::Block;
+use crate::lesson::mission::way::{self, Way};
+use crate::model::Event;
+use crate::session::Session;
+use crate::sim::script::ScriptCommand;
+use std::collections::BTreeMap;
+
+#[derive(Debug, Default)]
+pub(super) struct MissionHints {
+    /// How many written hints were shown, by the index of their goal.
+    shown: BTreeMap<usize, usize>,
+    pub way: Option<Way>,
+    /// Whether the last search found no way, not even from the start. The written hints are then all that there is.
+    has_search_failed: bool,
+}
+
+/// What a way asks of the learner next.
+#[derive(Clone, Debug)]
+pub(crate) enum Suggestion {
+    /// A command, and the words for it.
+    Move(ScriptCommand, String),
+    GoBack(MomentId),
+}
+
+impl Runner {
+    fn hints_of(&self, goal: &MissionGoal) -> Vec<Vec<Block>> {
+        let hints = goal.hints.get(self.language).into_iter().flatten();
+        hints.map(|hint| self.fill_prose(hint, self.initial_facts())).collect()
+    }
+
+    /// The hints of all goals. `None` outside a mission.
+    pub(super) fn mission_hints(&self) -> Option<Vec<Vec<Block>>> {
+        Some(self.mission()?.goals.iter().flat_map(|goal| self.hints_of(goal)).collect())
+    }
+
+    fn shown_goal_hints(&self) -> usize {
+        self.progress().mission_hints.shown.get(&self.goal_index()).copied().unwrap_or(0)
+    }
+
+    /// The written hints of the current goal, unless they would mislead in this state of the run.
+    fn fitting_goal_hints(&self, run: &Session) -> Vec<Vec<Block>> {
+        let needs_way =
+            self.why_missed(&run.facts()).is_some() && !self.progress().mission_hints.has_search_failed;
+        match self.current_goal() {
+            Some(goal) if !needs_way && !self.follows_way(run) => self.hints_of(goal),
+            _ => Vec::new(),
+        }
+    }
+
+    /// Whether the next hint is a written one.
+    pub(crate) fn has_goal_hint(&self, run: &Session) -> bool {
+        self.shown_goal_hints() < self.fitting_goal_hints(run).len()
+    }
+
+    /// Moves on to the next written hint for the current goal.
+    pub(crate) fn ask_for_goal_hint(&mut self) {
+        let goal = self.goal_index();
+        *self.progress_mut().mission_hints.shown.entry(goal).or_default() += 1;
+        self.count_hint();
+    }
+
+    /// The written hint that was asked for last.
+    pub(crate) fn goal_hint(&self, run: &Session) -> Option<Vec<Block>> {
+        self.fitting_goal_hints(run).into_iter().nth(self.shown_goal_hints().checked_sub(1)?)
+    }
+
+    /// Lets the written hints of the current goal be shown again.
+    pub(crate) fn repeat_goal_hints(&mut self) {
+        let goal = self.goal_index();
+        self.progress_mut().mission_hints.shown.remove(&goal);
+    }
+
+    fn next_move_of_way(&self, run: &Session) -> Option<&(Event, ScriptCommand)> {
+        self.progress().mission_hints.way.as_ref()?.next_move(run.history(), self.mission_progress()?)
+    }
+
+    /// Whether the run is on the kept way, so that a hint needs no search.
+    pub(crate) fn follows_way(&self, run: &Session) -> bool {
+        self.next_move_of_way(run).is_some()
+    }
+
+    /// The search for a way, whose result is for [`Runner::keep_way`]. `None` outside a mission.
+    pub(crate) fn search_for_way(&self, run: &Session) -> Option<impl Future<Output = Option<Way>> + use<>> {
+        let progress = self.mission_progress()?;
+        let new_run = self.playthrough.run.past(self.played().begin.moment);
+        Some(way::find(self.lesson.clone(), self.task_index, new_run, run, progress))
+    }
+
+    pub(crate) fn keep_way(&mut self, way: Option<Way>) {
+        let hints = &mut self.progress_mut().mission_hints;
+        hints.has_search_failed = way.is_none();
+        hints.way = way;
+    }
+
+    /// What to do next, on a way that the run follows or that has just been found for it.
+    pub(crate) fn suggestion(&self, run: &Session) -> Option<Suggestion> {
+        let way = self.progress().mission_hints.way.as_ref()?;
+        let Some((event, command)) = self.next_move_of_way(run) else {
+            return Some(Suggestion::GoBack(way.from));
+        };
+
+        let phrase = match command {
+            ScriptCommand::Settle => self.language.catalog().get("mission.settle").into(),
+            _ => self.move_phrase(event, run.present()),
+        };
+        Some(Suggestion::Move(command.clone(), phrase))
+    }
+
+    pub(crate) fn count_hint(&mut self) {
+        let task_id = self.task().id.get_ref().clone();
+        *self.record.hints.entry(task_id).or_default() += 1;
+    }
+}
