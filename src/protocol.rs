@@ -35,6 +35,7 @@ mod world;
 pub mod active;
 #[cfg(test)]
 pub(crate) mod by_hand;
+pub(crate) mod campaign;
 pub(crate) mod departures;
 mod election_timeouts;
 pub mod external;
@@ -67,6 +68,10 @@ pub(crate) const PAPER_NAMES: [(&str, &str); 6] = [
     ("matchindex", "match_index"),
     ("minproposal", "promised"),
 ];
+
+/// The facts of a node that have no `why` question of their own, each with the word of the field that it follows from.
+pub(crate) const DERIVED_FACTS: [(&str, &str); 3] =
+    [("last_applied", "commit"), ("accepted_ballot", "accepted"), ("accepted_value", "accepted")];
 
 /// One node of a consensus protocol.
 #[allow(unused_variables, reason = "the default methods ignore their arguments")]

@@ -14,6 +14,7 @@
 //!
 //! The scheduler's choices and the random durations of timers are not explained.
 
+mod attempt;
 mod causes;
 pub(crate) mod client;
 mod command;

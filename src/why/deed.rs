@@ -32,9 +32,9 @@ impl Deed {
         ["majority-of-votes", "lead", "take-over"].contains(&self.reason.rule.name)
     }
 
-    /// Whether the node may have acted because it heard from no leader.
+    /// Whether the node may have acted because it heard from no leader, or its ballot had failed.
     pub(super) fn follows_timeout(&self) -> bool {
-        ["election-timeout", "ask-first", "take-over"].contains(&self.reason.rule.name)
+        ["election-timeout", "ask-first", "take-over", "retry"].contains(&self.reason.rule.name)
     }
 
     /// The answer as a part of another one, with its step as evidence. It begins with the injected bug, if one acted.

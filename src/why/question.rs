@@ -50,7 +50,7 @@ pub enum Part {
     WhyNot(NonEvent),
     /// Which nodes can win an election with their logs.
     Winners,
-    /// Why a node heard from no leader before it began to campaign in the step with this number.
+    /// Why a node timed out before it began to campaign in the step with this number.
     Silence(u64),
 }
 

@@ -3,13 +3,18 @@
 //! The answer lists every [`Cause`] that acted during that [`Wait`], each with its step, and ranks none of them. A fault of
 //! the network counts only if it met a message that would have reset the timer. The sentences are in the past tense, so
 //! they stay true after a repair.
+//!
+//! If the timer began with a candidacy or a vote, older leaders could not have reset it. Unless that election was won, the
+//! answer says what became of it, as it does of the ballot before a Paxos retry; see [`super::attempt`].
 
 use super::health::leading_role;
 use super::{Findings, Past, Place};
 use crate::account::event::Obstacle;
 use crate::model::text::grouped;
 use crate::model::{Activity, AnyEnvelope, Event, NodeFacts, NodeId, Timer, UiText};
+use crate::protocol::campaign::Campaign;
 use crate::protocol::news::{Reply, shows_leader};
+use std::cmp::Ordering;
 
 /// The steps during which a node's timer ran.
 struct Wait {
@@ -83,13 +88,13 @@ impl Leadership {
 }
 
 impl Past<'_> {
-    /// Says that a node timed out in this step, and why. Returns `None` unless it was waiting for a leader.
+    /// Says that a node timed out in this step, and why. Returns `None` unless it was waiting for a leader, or retries a ballot.
     pub(super) fn explain_timeout(&mut self, step_number: u64) -> Option<Findings> {
         let wait = self.wait_until(step_number)?;
         Some(self.cite(wait.text("why.timed-out"), step_number).with(self.explain_wait(&wait)))
     }
 
-    /// Why a node heard from no leader before it began to campaign in this step. With PreVote, it has timed out earlier.
+    /// Why a node timed out before it began to campaign in this step. With PreVote, that was in an earlier step.
     pub(super) fn explain_campaign(&mut self, step_number: u64) -> Option<Findings> {
         if let Some(wait) = self.wait_until(step_number) {
             return Some(self.explain_wait(&wait));
@@ -102,17 +107,25 @@ impl Past<'_> {
         self.explain_timeout(timeout)
     }
 
-    /// The wait for a leader that this step ends, if it ends one. A recorded run does not show its timers.
+    /// The wait for a leader or a ballot that this step ends, if it ends one. A recorded run does not show its timers.
     fn wait_until(&mut self, fired: u64) -> Option<Wait> {
         let Event::Fire(node, timer, _) = self.timeline().moment(fired)?.event else { return None };
-        let has_heartbeats = self.present().profile().has_heartbeats(self.present().config());
-        if !has_heartbeats || self.leads_after(fired - 1, node) || self.cluster_after(0).is_recorded() {
+        let was_waiting = if self.has_heartbeats() {
+            !self.leads_after(fired - 1, node)
+        } else {
+            self.campaign_begun_in(fired).is_some()
+        };
+        if !was_waiting || self.cluster_after(0).is_recorded() {
             return None;
         }
 
         let mut wait = Wait { node, timer, started: 0, fired };
         wait.started = (1..fired).rev().find(|number| self.sets_timer(*number, &wait)).unwrap_or(0);
         Some(wait)
+    }
+
+    fn has_heartbeats(&self) -> bool {
+        self.present().profile().has_heartbeats(self.present().config())
     }
 
     fn sets_timer(&mut self, step_number: u64, wait: &Wait) -> bool {
@@ -133,25 +146,57 @@ impl Past<'_> {
 
     fn explain_wait(&mut self, wait: &Wait) -> Findings {
         let due = wait.due_at(&self.cluster_after(wait.fired - 1).node(wait.node));
+        let mut leaderships = self.leaderships_before(wait.fired);
+        let failure = self.explain_failure(wait, &mut leaderships);
         if due > Some(self.time_of(wait.fired)) {
-            return Findings::new(wait.text("why.silence-forced"));
+            return Findings::new(wait.text("why.silence-forced")).with(failure);
         }
 
-        let leaderships = self.awaited_leaderships(wait);
+        let mut answer = failure;
+        if self.has_heartbeats() {
+            self.keep_awaited(&mut leaderships, wait);
+            if leaderships.is_empty() && !answer.has_sentences() {
+                answer.add_sentence(wait.text("why.silence-no-leader"));
+            }
+            answer = answer.with(self.explain_silence(&leaderships, wait));
+        }
+        answer.with(self.explain_short_timer(wait, due.unwrap_or(0)).unwrap_or_default())
+    }
+
+    /// What became of the election or ballot that the node was waiting for, if there was one and it has failed. Removes the
+    /// leaderships that are older than that election.
+    fn explain_failure(&mut self, wait: &Wait, leaderships: &mut Vec<Leadership>) -> Findings {
+        if !self.has_heartbeats() {
+            let previous = self.previous_attempt(wait.node, wait.fired);
+            return previous.map(|attempt| self.explain_previous_ballot(&attempt)).unwrap_or_default();
+        }
+        let Some(attempt) = self.attempt_joined_in(wait.started, wait.fired) else {
+            return Findings::default();
+        };
+
+        // A PreVote round that succeeds starts an election, which sets the timer again.
+        let can_be_won = !matches!(attempt.campaign, Campaign::PreVote { .. });
+        let mut is_won = false;
+        leaderships.retain(|it| {
+            let rank = attempt.campaign.rank_of(&self.cluster_after(it.began).node(it.leader));
+            is_won |= can_be_won && rank == Ordering::Equal;
+            rank != Ordering::Less
+        });
+        if is_won { Findings::default() } else { self.explain_failed_election(&attempt) }
+    }
+
+    /// What kept these leaders from resetting the timer.
+    fn explain_silence(&mut self, leaderships: &[Leadership], wait: &Wait) -> Findings {
         let mut answer = Findings::default();
-        if leaderships.is_empty() {
-            answer.add_sentence(wait.text("why.silence-no-leader"));
-        }
-
         let role = leading_role(self.present().profile());
         for leadership in leaderships {
-            for (cause, steps) in grouped(self.causes_of_silence(&leadership, wait)) {
+            for (cause, steps) in grouped(self.causes_of_silence(leadership, wait)) {
                 let text = wait.text(cause.key()).with("from", leadership.leader).with("role", role);
                 let step_number = cause.fault_step().unwrap_or(steps[0]);
                 answer = answer.with(self.cite(text.with("count", steps.len()), step_number));
             }
         }
-        answer.with(self.explain_short_timer(wait, due.unwrap_or(0)).unwrap_or_default())
+        answer
     }
 
     /// Says so if a command has made the timer shorter than it could otherwise be.
@@ -164,10 +209,9 @@ impl Past<'_> {
         is_short.then(|| self.cite(wait.text("why.silence-short-timer"), step_number))
     }
 
-    /// The leaderships that could have reset the timer: the newest when it was set, any later one, and the one that set it.
-    fn awaited_leaderships(&self, wait: &Wait) -> Vec<Leadership> {
+    fn leaderships_before(&self, step_number: u64) -> Vec<Leadership> {
         let mut all: Vec<Leadership> = Vec::new();
-        for number in 0..wait.fired {
+        for number in 0..step_number {
             for node in self.present().config().all() {
                 let open = all.iter_mut().rfind(|it| it.leader == node).filter(|it| it.ended.is_none());
                 match (open, self.leads_after(number, node)) {
@@ -177,13 +221,17 @@ impl Past<'_> {
                 }
             }
         }
+        all
+    }
 
+    /// Keeps the leaderships that could have reset the timer: the newest when it was set, any later one, and the one that
+    /// set it.
+    fn keep_awaited(&self, all: &mut Vec<Leadership>, wait: &Wait) {
         let newest = all.iter().map(|it| it.began).filter(|began| *began <= wait.started).max();
         let last_heard = self.timeline().message(wait.started);
         all.retain(|it| {
             Some(it.began) >= newest || last_heard.is_some_and(|message| it.has_sent(&**message))
         });
-        all
     }
 
     /// What kept one leader from resetting the timer, each time with the step in which it did.

@@ -48,6 +48,7 @@ pub(super) enum Transit {
 }
 
 impl Standing {
+    /// Where a node stands at the step of these facts, which may be an earlier one.
     pub(super) fn of(node: NodeId, exchange: &Exchange, past: &Past<'_>, facts: &Facts) -> Standing {
         let is_reply_cut = exchange.grant.is_some() && facts.is_cut(node, exchange.owner);
 
@@ -65,23 +66,25 @@ impl Standing {
             Some(Blockage::Cut) => Standing::Cut(Leg::Request),
             None if is_reply_cut => Standing::Cut(Leg::Reply),
             None => in_flight(Leg::Request, facts, |message| exchange.is_request(message, node))
-                .unwrap_or_else(|| Standing::after_last_request(node, exchange, past)),
+                .unwrap_or_else(|| Standing::after_last_request(node, exchange, past, facts.step)),
         }
     }
 
     /// The standing of a reachable node for which nothing is in flight.
-    fn after_last_request(node: NodeId, exchange: &Exchange, past: &Past<'_>) -> Standing {
-        let Some((_, request)) = sent(past, |message| exchange.is_request(message, node)) else {
-            return Standing::NotAsked;
-        };
+    fn after_last_request(node: NodeId, exchange: &Exchange, past: &Past<'_>, until: u64) -> Standing {
+        let is_request =
+            |message: &dyn AnyEnvelope| message.step() <= until && exchange.is_request(message, node);
+        let Some((_, request)) = sent(past, is_request) else { return Standing::NotAsked };
+
+        let has_arrived = |fate: MessageFate| fate.arrived() && fate.shown() <= until;
         let fate = fate_of(&*request, past);
-        if !fate.arrived() {
+        if !has_arrived(fate) {
             return Standing::Undelivered(Leg::Request, Transit::Lost, request);
         }
 
         let replies = sent_in(fate.shown(), past);
         match replies.iter().find(|reply| exchange.is_grant(reply.as_ref(), node)) {
-            Some(grant) if fate_of(&**grant, past).arrived() => Standing::Uncounted,
+            Some(grant) if has_arrived(fate_of(&**grant, past)) => Standing::Uncounted,
             Some(grant) => Standing::Undelivered(Leg::Reply, Transit::Lost, Arc::clone(grant)),
             None if replies.iter().any(|reply| is_rejection(&**reply)) => Standing::Refused,
             None => Standing::Unconfirmed,
@@ -106,6 +109,27 @@ impl Standing {
             Standing::Unconfirmed => "round.unconfirmed",
             Standing::Uncounted => "round.uncounted",
             Standing::NotAsked => "round.not-asked",
+        }
+    }
+
+    /// The same in the past tense, about the round of `owner`.
+    pub(super) fn past_key(&self) -> &'static str {
+        match self {
+            Standing::Down => "attempt.down",
+            Standing::Paused => "attempt.paused",
+            Standing::CutOff => "attempt.cut-off",
+            Standing::Cut(Leg::Request) => "attempt.request-cut",
+            Standing::Cut(Leg::Reply) => "attempt.reply-cut",
+            Standing::Undelivered(Leg::Request, Transit::InFlight, _) => "attempt.request-in-flight",
+            Standing::Undelivered(Leg::Request, Transit::Delayed, _) => "attempt.request-delayed",
+            Standing::Undelivered(Leg::Request, Transit::Lost, _) => "attempt.request-lost",
+            Standing::Undelivered(Leg::Reply, Transit::InFlight, _) => "attempt.reply-in-flight",
+            Standing::Undelivered(Leg::Reply, Transit::Delayed, _) => "attempt.reply-delayed",
+            Standing::Undelivered(Leg::Reply, Transit::Lost, _) => "attempt.reply-lost",
+            Standing::Refused => "attempt.refused",
+            Standing::Unconfirmed => "attempt.unconfirmed",
+            Standing::Uncounted => "attempt.uncounted",
+            Standing::NotAsked => "attempt.not-asked",
         }
     }
 }
@@ -179,8 +203,9 @@ impl Inquiry<'_, '_> {
     }
 
     /// The reason that a node recorded, if it did not agree to the last request that reached it.
-    fn explain_refusal(&mut self, node: NodeId, exchange: &Exchange) -> Option<Findings> {
-        let step_number = self.past.last_delivery(&|message| exchange.is_request(message, node))?;
+    pub(super) fn explain_refusal(&mut self, node: NodeId, exchange: &Exchange) -> Option<Findings> {
+        let is_request = |message: &dyn AnyEnvelope| exchange.is_request(message, node);
+        let step_number = self.past.deliveries(&is_request).find(|number| *number <= self.facts.step)?;
         let has_agreed =
             sent_in(step_number, self.past).iter().any(|reply| exchange.is_grant(&**reply, node));
         if has_agreed { None } else { self.past.explain_step(step_number) }

@@ -7,12 +7,14 @@
 use super::inquiry::Inquiry;
 use super::past::{MessageFate, Past, about_message, sent};
 use super::{Findings, given};
+use crate::expr::fact_table;
 use crate::history::MomentId;
 use crate::model::text::number;
 use crate::model::{
-    Datum, Diagnostic, Earlier, Facts, FieldPart, MessageId, NodeId, Profile, Reading, SafetyHistory, UiText,
-    Verb,
+    Datum, Diagnostic, Earlier, Facts, Field, FieldPart, MessageId, NodeId, Profile, Reading, SafetyHistory,
+    UiText, Verb,
 };
+use crate::protocol::DERIVED_FACTS;
 use crate::sim::parse::{CommandWords, Grammar, Word, need_number, wrong};
 use crate::sim::script::{Address, ScriptCommand};
 
@@ -76,6 +78,13 @@ impl Subject {
             return Ok(Subject::Node(node));
         }
 
+        // An expression writes a node's field as `n2.commitIndex`.
+        if let Some((node, name)) = first.text.split_once('.') {
+            let name = Word { text: name, column: first.column + node.chars().count() + 1 };
+            let node = grammar.node(Word { text: node, ..first })?;
+            return Subject::of_field(node, field_named(name, profile)?, words, past);
+        }
+
         // A message is given by its number, such as `m3`, or by its route, such as `n1>n2`.
         let is_message_number = first.text.strip_prefix('m').and_then(number).is_some();
         if is_message_number || first.text.contains('>') {
@@ -103,23 +112,20 @@ impl Subject {
                 let number = need_number(words)?;
                 Ok(Subject::Moment(past.timeline().id(number).unwrap_or(moment_id(number))))
             }
-            _ => Subject::parse_field(first, words, grammar, past),
+            _ => {
+                let field = field_named(first, profile)?;
+                Subject::of_field(grammar.need_node(words)?, field, words, past)
+            }
         }
     }
 
-    /// Parses a field and its node. A numeric field may be followed by a value that it has reached.
-    fn parse_field(
-        name: Word<'_>,
+    /// The question about a node's field. A numeric field may be followed by a value that it has reached.
+    fn of_field(
+        node: NodeId,
+        field: &'static Field,
         words: &mut CommandWords<'_>,
-        grammar: &Grammar,
         past: &Past<'_>,
     ) -> Result<Subject, Diagnostic> {
-        let Some(field) = grammar.profile.questions().find(|field| field.word == name.text) else {
-            let unknown = Diagnostic::unknown("error.subject", name.text, Subject::words(grammar.profile));
-            return Err(unknown.at(name.column));
-        };
-        let node = grammar.need_node(words)?;
-
         let is_numeric = matches!(past.present().node(node).read(field.whole()), Datum::Number(_));
         if is_numeric && let Some(value) = words.next() {
             return Ok(Subject::Reached(node, field.whole(), parse_index(value)?));
@@ -219,6 +225,20 @@ impl Inquiry<'_, '_> {
             Findings::default().with_evidence(violation.step).with(cause).and(violation.text()).and(when);
         Ok(answer.with_evidence_from(self.past.contradicted_steps(violation)))
     }
+}
+
+/// The field that a question names by its word, or as the screen or an expression does.
+fn field_named(name: Word<'_>, profile: &'static Profile) -> Result<&'static Field, Diagnostic> {
+    let with_word = |word: &str| profile.questions().find(|field| field.word == word);
+    let by_other_name = || {
+        let names: Vec<&str> = profile.fields.iter().map(|field| field.name).collect();
+        let stored = fact_table::field_named(name.text, &names)?;
+        let field = profile.questions().find(|field| field.name == stored);
+        field.or_else(|| with_word(DERIVED_FACTS.iter().find(|(fact, _)| *fact == stored)?.1))
+    };
+
+    let unknown = || Diagnostic::unknown("error.subject", name.text, Subject::words(profile)).at(name.column);
+    with_word(name.text).or_else(by_other_name).ok_or_else(unknown)
 }
 
 /// The value of a choice, which in a log comes with its slot.

@@ -241,6 +241,7 @@ fn every_protocol_is_in_its_list() {
     };
     let shared = [
         "by_hand",
+        "campaign",
         "departures",
         "election_timeouts",
         "external",

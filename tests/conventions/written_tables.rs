@@ -6,6 +6,7 @@ pub const WRITTEN: &[&str] = &[
     "account",
     "health",
     "round",
+    "attempt",
     "refusal",
     "way",
     "placement",

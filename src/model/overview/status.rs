@@ -203,6 +203,19 @@ impl Tally {
         Count { key, parts: parts.collect() }
     }
 
+    /// Says how many replies the owner of a campaign had, if it needed one ordinary majority.
+    pub fn past_sentence(&self) -> Option<UiText> {
+        let key = match self.wanted {
+            _ if self.voters.sets.len() > 1 || self.is_rule_changed => return None,
+            Wanted::PreVotes => "attempt.had-pre-votes",
+            Wanted::Votes => "attempt.had-votes",
+            Wanted::Promises => "attempt.had-promises",
+            Wanted::Acceptances => "attempt.had-acceptances",
+            Wanted::Copies | Wanted::Confirmations | Wanted::Acks | Wanted::YesVotes => return None,
+        };
+        Some(self.count(key).text())
+    }
+
     /// Says how many replies the owner has, and how many it needs.
     pub fn sentence(&self) -> UiText {
         let key = match self.wanted {

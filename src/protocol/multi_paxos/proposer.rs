@@ -26,6 +26,10 @@ pub struct Proposer {
 }
 
 impl MultiPaxos {
+    pub(crate) fn proposer(&self) -> Option<&Proposer> {
+        self.proposer.as_ref()
+    }
+
     /// A client asks this node to execute a command. A leader proposes it at once, and any other node needs promises
     /// first or, with elections, rejects it.
     pub(super) fn handle_request(&mut self, value: SlotValue, out: &mut Out) {

@@ -100,6 +100,10 @@ impl Paxos {
         is_idle
     }
 
+    pub(crate) fn proposer(&self) -> Option<&Proposer> {
+        self.proposer.as_ref()
+    }
+
     /// The client's value, if this node is proposing.
     pub(super) fn client_value(&self) -> Option<Command> {
         self.proposer.as_ref().map(|proposer| proposer.wish.clone())

@@ -1,7 +1,7 @@
 //! Explanations are claims, and this test tries to refute them.
 //!
 //! It asks every question in random states of every protocol. Sentences about the past and the present are compared
-//! with the trace ([`past`], [`slots`], [`answers`], [`losses`], [`timeouts`]), and predictions with continuations ([`future`], [`trials`],
+//! with the trace ([`past`], [`slots`], [`answers`], [`losses`], [`timeouts`], [`attempts`]), and predictions with continuations ([`future`], [`trials`],
 //! [`outlook`]). [`questions`] checks the premise of each question of the lab. A sentence without a check fails the test, so a new kind of sentence needs a new check. [`views`] checks
 //! what `show` prints, and that no sentence contains the signs of a table.
 
@@ -14,6 +14,7 @@ use synod::model::{Answer, Datum, NodeId, NodeSet, QuestionArgument, Request, Ui
 use synod::why::{NonEvent, Past, Subject, health};
 
 mod answers;
+mod attempts;
 mod ballots;
 mod committed;
 mod examples;
@@ -226,6 +227,7 @@ impl Results {
                 let holds = questions::reason_holds(&claim)
                     .or_else(|| steps::quotation_holds(run, text))
                     .or_else(|| timeouts::holds(&claim))
+                    .or_else(|| attempts::holds(&claim))
                     .or_else(|| obstacles::holds(&claim, random))
                     .or_else(|| standings::holds(&claim))
                     .or_else(|| answers::holds(&claim))
@@ -379,7 +381,8 @@ fn explanations_of_simple_replication_are_true() {
 fn every_prediction_in_the_catalog_has_a_check() {
     let modal = ["can", "cannot", "can't", "never", "will", "won't", "would", "must", "always"];
     for (key, text) in Language::En.with_detail(true).catalog().all() {
-        let is_answer = ["why.", "why-not.", "health."].iter().any(|section| key.starts_with(section));
+        let is_answer =
+            ["why.", "why-not.", "health.", "attempt."].iter().any(|section| key.starts_with(section));
         let mut words = text.split(|ch: char| !ch.is_alphabetic() && ch != '\'');
         let predicts = !text.ends_with('?') && words.any(|word| modal.contains(&&*word.to_lowercase()));
         assert!(!is_answer || !predicts || future::PREDICTIONS.contains(&&*key), "{key}: {text}");

@@ -300,3 +300,42 @@ fn a_proposal_is_as_old_as_its_value_and_names_its_origin() {
     assert_eq!(answer.says[0].key, "rule.because.paxos.adopt-highest");
     assert_eq!(rules(&mut past, answer.moments[0]), ["adopt-highest"]);
 }
+
+#[test]
+fn a_field_can_be_asked_about_by_the_names_of_the_screen_and_of_expressions() {
+    let answer = |session: &mut Session, question: &str| {
+        let command = session.parse(&format!("show why {question}")).unwrap().unwrap();
+        let synod::sim::script::ScriptCommand::Show(view) = command else { panic!("{question}") };
+        session.show(view.as_ref(), Language::En.catalog()).map_err(|error| error.what.key)
+    };
+
+    for entry in synod::catalog::PROTOCOLS.iter() {
+        let mut session = session(entry.profile.name, &[]);
+        for field in entry.profile.questions() {
+            let expected = answer(&mut session, &format!("{} n2", field.word));
+            for question in
+                [format!("{} n2", field.name), format!("n2.{}", field.name), format!("n2.{}", field.word)]
+            {
+                assert_eq!(answer(&mut session, &question), expected, "{}: {question}", entry.profile.name);
+            }
+        }
+    }
+
+    let mut raft = run(["cluster raft", "timeout n2", "settle", "write n2 x=1", "settle"]);
+    let mut paxos = run(["cluster paxos", "propose n1 A", "settle"]);
+    for (question, word) in [
+        ("n2.commitIndex", "commit n2"),
+        ("commitIndex n2", "commit n2"),
+        ("S2.commitIndex 1", "commit n2 1"),
+        ("n2.lastApplied", "commit n2"),
+        ("votedFor n1", "vote n1"),
+        ("n2.currentTerm", "term n2"),
+        ("n2.nextIndex", "next n2"),
+        ("data n2", "store n2"),
+    ] {
+        assert_eq!(answer(&mut raft, question).unwrap(), answer(&mut raft, word).unwrap(), "{question}");
+    }
+    assert_eq!(answer(&mut paxos, "n2.accepted_value").unwrap(), answer(&mut paxos, "accepted n2").unwrap());
+    assert_eq!(answer(&mut raft, "n2.colour").unwrap_err(), "error.subject");
+    assert!(answer(&mut raft, "n9.term").is_err());
+}

@@ -15,7 +15,7 @@ pub(super) fn voters(raft: &Raft) -> Voters {
 }
 
 /// The pre-votes or votes that a server has counted, if it is asking for any.
-pub(super) fn election(raft: &Raft, facts: &Facts) -> Option<Tally> {
+pub(crate) fn election(raft: &Raft, facts: &Facts) -> Option<Tally> {
     if raft.is_prevoting() {
         return Some(prevotes(raft, facts));
     }

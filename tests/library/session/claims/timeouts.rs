@@ -1,11 +1,11 @@
 //! Checks the causes that an answer gives for a timeout against the trace, and that each kind of fault is named.
 
 use super::runs::Run;
-use super::{Claim, Question};
+use super::{Claim, Question, attempts, questions, steps};
 use crate::common::random::Numbers;
 use crate::common::sessions::played;
 use crate::common::tier::by_tier;
-use synod::model::{Activity, AnyEnvelope, Event, Facts, NodeId, UiText};
+use synod::model::{Activity, AnyEnvelope, Event, Facts, NodeId, Timer, UiText};
 use synod::sim::Step;
 use synod::why::{Past, Subject};
 
@@ -20,6 +20,22 @@ fn leads(facts: &Facts, node: NodeId) -> bool {
     facts.node(node).unwrap().status.doing == Activity::Leads
 }
 
+fn due(facts: &Facts, node: NodeId, timer: &Timer) -> Option<u64> {
+    facts.node(node).unwrap().timers.iter().find(|(other, _)| *other == timer).map(|(_, due)| *due)
+}
+
+/// The last step that moved the deadline of the timer which fires in this step.
+pub fn timer_start(run: &Run, fired: usize) -> usize {
+    let Event::Fire(node, timer, _) = run.steps[fired - 1].event else {
+        panic!("no timeout in step {fired}")
+    };
+    let has_moved_timer = |number: &usize| {
+        due(&run.states[*number], node, timer) != due(&run.states[number - 1], node, timer)
+            && run.steps[number - 1].event != Event::Resume(node)
+    };
+    (1..fired).rfind(has_moved_timer).unwrap_or(0)
+}
+
 /// Whether the sentence is true; `None` if it is of another kind.
 pub fn holds(claim: &Claim<'_>) -> Option<bool> {
     let key = &*claim.text.key;
@@ -28,16 +44,8 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
     let timeout = &run.steps[fired - 1];
     let Event::Fire(owner, timer, _) = timeout.event else { return Some(false) };
 
-    let due = |facts: &Facts| {
-        facts.node(node).unwrap().timers.iter().find(|(other, _)| *other == timer).map(|(_, due)| *due)
-    };
-    let before = &run.states[fired - 1];
-    let is_forced = due(before) > Some(timeout.time);
-    let has_moved_timer = |number: &usize| {
-        due(&run.states[*number]) != due(&run.states[number - 1])
-            && run.steps[number - 1].event != Event::Resume(node)
-    };
-    let started = (1..fired).rfind(has_moved_timer).unwrap_or(0);
+    let is_forced = due(&run.states[fired - 1], node, timer) > Some(timeout.time);
+    let started = timer_start(run, fired);
 
     let holds = match cause {
         "why.timed-out" => claim.number("moment") as usize == fired,
@@ -48,7 +56,7 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
             let step = run.step(claim.number("moment"))?;
             matches!(step.event, Event::Timeouts(own, Some(range)) if own == node && range.0 < 150)
         }
-        _ => leader_holds(claim, cause, started, fired)?,
+        _ => leader_holds(claim, cause, started, fired)? && !attempts::blames_older_leader(claim, started),
     };
     Some(owner == node && holds)
 }
@@ -118,18 +126,24 @@ fn leader_holds(claim: &Claim<'_>, cause: &str, started: usize, fired: usize) ->
     })
 }
 
-/// The causes of the timeout in a step, each of which must be true.
+/// The causes of the timeout in a step, each of which must be true. Those that quote a deed are left out.
 #[track_caller]
-fn checked_causes(run: &Run, step: u64) -> Vec<String> {
+pub fn checked_causes(run: &Run, step: u64) -> Vec<String> {
     let mut past = Past::new(run.session.history());
     let subject = Subject::Moment(past.id(step));
     let sentences = subject.answer(&mut past, &run.session.facts()).unwrap().says;
 
     for text in &sentences {
         let claim = Claim { run, question: &Question::Offered, text };
-        assert_eq!(holds(&claim), Some(true), "{text:?}\n{}", run.session.script());
+        let holds = holds(&claim)
+            .or_else(|| attempts::holds(&claim))
+            .or_else(|| questions::reason_holds(&claim))
+            .or_else(|| steps::quotation_holds(run, text));
+        assert!(holds == Some(true) && questions::is_complete(text), "{text:?}\n{}", run.session.script());
     }
-    let cause = |text: &UiText| text.key.strip_prefix("why.silence-").map(String::from);
+    let cause = |text: &UiText| {
+        text.key.strip_prefix("why.silence-").or(text.key.strip_prefix("attempt.")).map(String::from)
+    };
     sentences.iter().filter_map(cause).collect()
 }
 
@@ -137,7 +151,7 @@ fn is_timeout(step: &Step) -> bool {
     matches!(step.event, Event::Fire(_, timer, _) if ["election", "takeover"].contains(&timer.name))
 }
 
-fn play(script: &str) -> Run {
+pub fn play(script: &str) -> Run {
     Run::of(played(&script.replace("; ", "\n")), false)
 }
 
@@ -197,8 +211,8 @@ fn a_cause_stays_the_same_after_its_repair() {
     }
 }
 
-#[test]
-fn every_timeout_under_random_faults_has_a_true_cause() {
+/// A run in which six random faults hit the first three nodes.
+pub fn under_random_faults(setup: &str, seed: u64) -> Run {
     let faults = [
         "crash N",
         "restart all",
@@ -215,20 +229,22 @@ fn every_timeout_under_random_faults_has_a_true_cause() {
         "request N x=1",
     ];
 
+    let mut random = Numbers(seed);
+    let mut session = play(&setup.replace("nodes=", &format!("seed={seed} nodes="))).session;
+    for _ in 0..6 {
+        let fault = random.one_of(&faults).replace('N', random.one_of(&["n1", "n2", "n3"]));
+        // A fault that is impossible now is left out.
+        _ = session.read(&fault, &mut |_| {});
+        session.read(&format!("run {}ms", 1 + random.below(250)), &mut |_| {}).unwrap();
+    }
+    Run::of(session, false)
+}
+
+#[test]
+fn every_timeout_under_random_faults_has_a_true_cause() {
     let mut timeouts = 0;
     for seed in 0..by_tier(3, 300) {
-        let mut random = Numbers(seed);
-        let setup =
-            CLUSTERS[seed as usize % CLUSTERS.len()].replace("nodes=3", &format!("nodes=3 seed={seed}"));
-        let mut session = play(&setup).session;
-        for _ in 0..6 {
-            let fault = random.one_of(&faults).replace('N', random.one_of(&["n1", "n2", "n3"]));
-            // A fault that is impossible now is left out.
-            _ = session.read(&fault, &mut |_| {});
-            session.read(&format!("run {}ms", 1 + random.below(250)), &mut |_| {}).unwrap();
-        }
-
-        let run = Run::of(session, false);
+        let run = under_random_faults(CLUSTERS[seed as usize % CLUSTERS.len()], seed);
         for step in run.steps.iter().filter(|step| is_timeout(step)) {
             assert!(!checked_causes(&run, step.number).is_empty(), "{}", run.session.script());
             timeouts += 1;
