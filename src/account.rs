@@ -335,6 +335,18 @@ impl Account {
         self.actions.iter_mut().find(|action| action.has_usual_wording(rule))
     }
 
+    /// Like [`Account::action_mut`], if the step has sent no message, as in a cluster of one.
+    fn silent_action_mut(&mut self, rule: &Rule) -> Option<&mut Statement> {
+        if self.step.sent.is_empty() { self.action_mut(rule) } else { None }
+    }
+
+    /// Rewords the heartbeat of a leader that has nobody to send it to.
+    fn refine_unsent_heartbeat(&mut self, rule: &Rule) {
+        if let Some(heartbeat) = self.silent_action_mut(rule) {
+            heartbeat.set_outcome("account.no-heartbeat.outcome").omit_details();
+        }
+    }
+
     /// Changes the weight of each action that follows one of these rules.
     fn set_weight(&mut self, rules: &[&Rule], weight: Weight) {
         for action in self.actions.iter_mut().filter(|action| action.follows_any(rules)) {

@@ -37,6 +37,7 @@ mod missions;
 mod mistakes;
 mod moved_tasks;
 mod page;
+mod play_sentences;
 mod practice;
 mod printed_commands;
 mod progress;

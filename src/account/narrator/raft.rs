@@ -71,6 +71,7 @@ fn refine(account: &mut Account) {
 
     election::refine(account, before);
     log::refine(account, before, after);
+    reads::refine(account);
 
     // CheckQuorum notes who has replied, which does not make news of a reply that has none.
     let mut changed = PROFILE.fields.iter().filter(|field| (field.differs)(before, after));

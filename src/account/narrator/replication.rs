@@ -80,6 +80,11 @@ fn explain_active_restart(account: &mut Account, scene: &Scene<'_>) {
 fn refine_passive(account: &mut Account) {
     let Some((before, after)) = account.step.change.clone() else { return };
 
+    account.refine_unsent_heartbeat(&HEARTBEAT);
+    if let Some(write) = account.silent_action_mut(&EXECUTE) {
+        write.set_cause("rule.passive.execute.alone").set_answer("rule.because.passive.execute");
+    }
+
     // Another node may be the primary of a later view.
     if before.status.doing == Activity::Leads && matches!(account.step.event, Event::Crash(_)) {
         account.event.set("epoch", before.epoch).set_outcome("event.crash.in-view");

@@ -2,10 +2,12 @@
 
 use crate::account::{Account, Weight};
 use crate::protocol::multi_paxos::MultiPaxos;
-use crate::protocol::multi_paxos::rules::{BEHIND, HEAR_LEADER};
+use crate::protocol::multi_paxos::rules::{BEHIND, HEAR_LEADER, HEARTBEAT};
 
 /// Keeps a heartbeat quiet unless it announces a new leader.
 pub(super) fn refine(account: &mut Account) {
+    account.refine_unsent_heartbeat(&HEARTBEAT);
+
     let step = account.step.clone();
     let Some((before, after)) = Account::states::<MultiPaxos>(&step) else { return };
     if account.action_mut(&BEHIND).is_some() {

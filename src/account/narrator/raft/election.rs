@@ -11,7 +11,7 @@ use crate::account::{Account, Scene, Sentence, Statement, Weight, event, nodes_w
 use crate::model::{AnyEnvelope, Datum, Event, NodeId, NodeSet, UiText, safety};
 use crate::protocol::news::is_rejection;
 use crate::protocol::raft::explain::status::can_still_win;
-use crate::protocol::raft::message::{APPEND, VOTE, VOTE_REPLY};
+use crate::protocol::raft::message::{APPEND, PREVOTE, VOTE, VOTE_REPLY};
 #[allow(clippy::wildcard_imports, reason = "a narrator names most rules of its protocol")]
 use crate::protocol::raft::rules::*;
 use crate::protocol::raft::{Raft, Role, terms};
@@ -39,6 +39,8 @@ pub(super) fn refine(account: &mut Account, before: &Raft) {
         count.set_cause("rule.raft.votes-missing.own");
     }
 
+    refine_only_voter(account);
+
     // The only message that starts an election by this rule is the deciding pre-vote.
     if account.step.message().is_some()
         && let Some(election) = account.action_mut(&ELECTION_TIMEOUT)
@@ -56,6 +58,21 @@ pub(super) fn refine(account: &mut Account, before: &Raft) {
     refine_reply_with_newer_term(account);
     refine_second_vote(account);
     refine_log_comparison(account);
+}
+
+/// The only voter asks nobody. It may still send heartbeats to learners in the same step.
+fn refine_only_voter(account: &mut Account) {
+    if account.step.sent.iter().any(|message| [&VOTE, &PREVOTE].contains(&message.kind())) {
+        return;
+    }
+    if let Some(election) = account.action_mut(&ELECTION_TIMEOUT) {
+        election
+            .set_cause("rule.raft.election-timeout.alone")
+            .set_answer("rule.because.raft.election-timeout");
+    }
+    if let Some(round) = account.action_mut(&ASK_FIRST) {
+        round.set_outcome("rule.raft.ask-first.alone");
+    }
 }
 
 /// A pre-vote that is denied is counted by the same rule as one that is granted.

@@ -7,10 +7,10 @@
 
 use crate::account::statement::Detail;
 use crate::account::{Account, Scene, Statement, Weight, nodes_where};
-use crate::model::{Command, Datum, Log, NodeId, NodeSet};
+use crate::model::{AnyEnvelope, Command, Datum, Log, NodeId, NodeSet};
 use crate::protocol::raft::explain::safety_history::committed_log;
 use crate::protocol::raft::rules::{
-    ALREADY_THERE, APPEND_ENTRIES, APPEND_REQUEST, COMMIT_BY_MAJORITY, COMMIT_OWN_TERM, COVERED,
+    ALREADY_THERE, APPEND_ENTRIES, APPEND_REQUEST, BACK_UP, COMMIT_BY_MAJORITY, COMMIT_OWN_TERM, COVERED,
     DELETE_CONFLICT, HEARTBEAT, MATCH, NOTHING_NEW, STEP_DOWN,
 };
 use crate::protocol::raft::{Raft, Role, terms};
@@ -24,6 +24,10 @@ pub(super) fn refine(account: &mut Account, before: &Raft, after: &Raft) {
     refine_kept_entries(account, &after.disk.log);
 
     // What a leader does.
+    account.refine_unsent_heartbeat(&HEARTBEAT);
+    if let Some(append) = account.silent_action_mut(&APPEND_REQUEST) {
+        append.set_cause("rule.raft.append-request.alone");
+    }
     refine_resending(account);
     refine_match(account, before);
     refine_commit(account, &after.disk.log);
@@ -180,6 +184,23 @@ pub(super) fn add_context(account: &mut Account, scene: &Scene<'_>) {
         repetition.set_outcome("rule.raft.already-there.late");
     }
     explain_committed_deletion(account, scene);
+    explain_outdated_rejection(account, scene);
+}
+
+/// Says so if a leader backs up over an entry that the follower has confirmed.
+fn explain_outdated_rejection(account: &mut Account, scene: &Scene<'_>) {
+    let Some((leader, _)) = Account::states::<Raft>(scene.step) else { return };
+    let Some(follower) = scene.step.message().map(AnyEnvelope::from) else { return };
+    let Some(retry) = account.action_mut(&BACK_UP) else { return };
+
+    // A follower that has lost its disk rejects what it once confirmed, and means it.
+    let confirmed = leader.match_index.get(follower);
+    let still_matches =
+        scene.cluster.node(follower).of::<Raft>().disk.log.common(&leader.disk.log) >= confirmed;
+    if retry.number("lower") <= confirmed && still_matches {
+        retry.set("match", confirmed).set_cause("rule.raft.back-up.outdated");
+        retry.set_answer("rule.because.raft.back-up-outdated");
+    }
 }
 
 /// Says so if a follower deletes an entry that another node has committed, which only a fault makes possible.

@@ -1,9 +1,16 @@
-//! The wordings of Raft's reads: what keeps a leader from answering by its lease.
+//! The wordings of Raft's reads: whom a leader asks, and what keeps it from answering by its lease.
 
 use crate::account::{Account, Scene};
 use crate::model::Event;
 use crate::protocol::raft::rules::READ_ASKS;
 use crate::protocol::raft::{LEASE, Raft};
+
+/// A leader without followers sends no round of heartbeats.
+pub(super) fn refine(account: &mut Account) {
+    if let Some(read) = account.silent_action_mut(&READ_ASKS) {
+        read.set_cause("rule.raft.read-asks.alone").set_answer("rule.because.raft.read-asks");
+    }
+}
 
 /// Says why a lease read falls back to a round of heartbeats.
 pub(super) fn explain_unused_lease(account: &mut Account, scene: &Scene<'_>) {
@@ -18,5 +25,7 @@ pub(super) fn explain_unused_lease(account: &mut Account, scene: &Scene<'_>) {
     } else {
         "rule.raft.read-asks.lease-expired"
     };
-    fallback.set_cause(cause).set_consequence("rule.raft.read-asks.cause");
+    let round =
+        if scene.step.sent.is_empty() { "rule.raft.read-asks.alone" } else { "rule.raft.read-asks.cause" };
+    fallback.set_cause(cause).set_consequence(round);
 }

@@ -306,6 +306,7 @@ pub fn reason_holds(claim: &Claim<'_>) -> Option<bool> {
             let is_free = before.epoch < claim.number("term") || before.vote() == Some(Datum::Nothing);
             is_free && end("last_term", "last_index") >= end("own_term", "own_index")
         }
+        "back-up-outdated" => super::steps::has_confirmed(before, claim.node("from"), claim.number("match")),
         "one-vote" | "one-vote-own" => before.vote() == Some(claim.value("vote")),
         "up-to-date" => claim.number("own_term") > claim.number("last_term"),
         "up-to-date-empty" | "up-to-date-longer" => claim.number("own_index") > claim.number("last_index"),

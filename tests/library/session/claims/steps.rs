@@ -150,6 +150,15 @@ fn is_refusal(message: &dyn AnyEnvelope) -> bool {
     ["refuse", "no"].contains(&message.kind().line) || is_false("vote_granted") || is_false("success")
 }
 
+/// Whether a leader knows that a follower's log matches up to this index, and has no later entry to check.
+pub fn has_confirmed(leader: &NodeFacts, follower: NodeId, index: u64) -> bool {
+    let of_follower = |field| match leader.field(field) {
+        Some(Datum::PerNode(numbers)) => numbers.get(follower),
+        other => panic!("{other:?}"),
+    };
+    of_follower("match_index") == index && of_follower("next_index") <= index + 1
+}
+
 fn has_bug(step: &Step) -> bool {
     step.reasons.iter().any(|reason| reason.broken.is_some())
 }
@@ -164,6 +173,15 @@ fn holds(claim: Claim<'_>) -> Option<bool> {
         ["rule", _, rule, part] if part.ends_with("span") || part == "summary" => {
             series::holds(claim, rule, part)
         }
+        ["rule", _, _, "alone" | "alone-short"] | ["account", "no-heartbeat", _] => {
+            // The only voter may send heartbeats to learners once it has won.
+            let is_silent = |step: &Step| step.sent.iter().all(|it| it.kind().line == "append");
+            let is_campaign = ["election-timeout", "ask-first"].contains(&path[2]);
+            Some(claim.each_step(|step, _, _| step.sent.is_empty() || (is_campaign && is_silent(step))))
+        }
+        ["rule", "raft", "back-up", "outdated"] => Some(
+            claim.each_step(|_, before, _| has_confirmed(before, claim.node("from"), claim.number("match"))),
+        ),
         ["rule", _, _, "late"] => Some(series::is_late(claim)),
         ["rule", "raft", rule, part] => raft::holds(claim, rule, part).or_else(|| usual(claim, rule, part)),
         ["rule", "paxos" | "multi-paxos", rule, part] => {
