@@ -404,9 +404,8 @@ impl PlainLesson {
         let text = if let Some(events) = self.runner.turn().and_then(|turn| turn.attempt.reached) {
             UiText::plain("learn.act-done").with("count", events)
         } else if let Some(moves) = self.runner.lost_moves() {
-            UiText::plain("way.notice-plain")
-                .with("statement", self.runner.loss_statement())
-                .with("count", moves)
+            let key = if self.runner.may_play_on() { "way.notice-open-plain" } else { "way.notice-plain" };
+            UiText::plain(key).with("statement", self.runner.loss_statement()).with("count", moves)
         } else {
             UiText::plain("learn.not-yet")
         };

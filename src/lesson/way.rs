@@ -59,6 +59,8 @@ pub(crate) struct Loss {
     pub moves: Vec<Event>,
     /// Whether it is established that the task's moves have no way. Otherwise a bounded search found none.
     pub is_proved: bool,
+    /// Whether that is established at least after the learner's last move.
+    pub is_final: bool,
     /// A run that begins with those moves, and has no way from there to its end. It is empty until the earlier moves
     /// have been examined, any of which may have lost the task.
     examined: Vec<Event>,
@@ -91,12 +93,13 @@ pub(crate) async fn assess(
         Finding::Inconclusive => false,
     };
     let Some(loss) = earlier_loss else {
-        let loss = Loss { moves: events_of(&path), is_proved: is_impossible, examined: Vec::new() };
+        let moves = events_of(&path);
+        let loss = Loss { moves, is_proved: is_impossible, is_final: is_impossible, examined: Vec::new() };
         return Assessment::Lost(loss);
     };
 
     // Moves that were not assessed one by one may have made up for the earlier loss, and then lost again.
-    let loss = Loss { is_proved: loss.is_proved && is_impossible, ..loss };
+    let loss = Loss { is_proved: loss.is_proved && is_impossible, is_final: is_impossible, ..loss };
     find_losing_move(exercise.clone(), path, known_solution.clone(), loss).await
 }
 
@@ -135,7 +138,7 @@ pub(crate) async fn find_losing_move(
         }
         lost_moves -= 1;
     }
-    Assessment::Lost(Loss { moves: examined[..lost_moves].to_vec(), is_proved, examined })
+    Assessment::Lost(Loss { moves: examined[..lost_moves].to_vec(), is_proved, examined, ..loss })
 }
 
 fn events_of(path: &[Moment]) -> Vec<Event> {

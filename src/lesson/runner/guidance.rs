@@ -205,9 +205,18 @@ impl Runner {
         let losing_move = self.moves_to_assess()[loss.moves.len() - 1];
         let (before, _) = self.turn()?.run.history().replay(losing_move.parent);
 
-        let key = if loss.is_proved { "way.lost" } else { "way.none-found" };
+        let key = match (loss.is_proved, loss.is_final) {
+            (true, _) => "way.lost",
+            (false, true) => "way.lost-somewhere",
+            (false, false) => "way.none-found",
+        };
         let text = UiText::plain(key).with("move", self.move_phrase(&losing_move.event, &*before));
         Some(self.language.catalog().format(&text))
+    }
+
+    /// Whether only a limited search speaks for the loss, so that the learner may still win.
+    pub(crate) fn may_play_on(&self) -> bool {
+        self.loss().is_some_and(|loss| !loss.is_final)
     }
 
     /// The [statement](Runner::loss_statement), and the key that goes back.
@@ -217,7 +226,8 @@ impl Runner {
         }
 
         let statement = self.loss_statement()?;
-        let notice = self.language.catalog().get("way.notice");
+        let notice =
+            self.language.catalog().get(if self.may_play_on() { "way.notice-open" } else { "way.notice" });
         let (before, after) = notice.split_once("{{ key }}")?;
 
         let before = before.replace("{{ statement }}", &statement);

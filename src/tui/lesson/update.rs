@@ -282,7 +282,7 @@ pub fn perform(state: &mut State, command: UiCommand) {
             enter_page(screen, reduced_motion);
         }
         UiCommand::Rewind => {
-            screen.runner.start_over();
+            undo_and_select(screen, Runner::start_over);
             enter_page(screen, reduced_motion);
         }
         UiCommand::Exam => {
@@ -394,13 +394,22 @@ fn select_message(screen: &mut LessonScreen, id: u64) {
 }
 
 fn take_back(screen: &mut LessonScreen, undo: fn(&mut Runner) -> bool) {
-    undo(&mut screen.runner);
+    undo_and_select(screen, |runner| _ = undo(runner));
     screen.message = None;
     screen.close_explanation();
     refresh(screen);
 
     let newest = newest_message(screen);
     screen.first_caused.retain(|id| Some(*id) <= newest);
+}
+
+/// Undoes moves. If that revives a node, it is selected again, because killing it has moved the selection.
+fn undo_and_select(screen: &mut LessonScreen, undo: impl FnOnce(&mut Runner)) {
+    let were_down = screen.runner.facts().down();
+    undo(&mut screen.runner);
+
+    let revived = were_down.without(screen.runner.facts().down()).among(screen.show.nodes);
+    screen.node = revived.iter().next().unwrap_or(screen.node);
 }
 
 fn newest_message(screen: &LessonScreen) -> Option<u64> {

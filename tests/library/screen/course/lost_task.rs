@@ -14,8 +14,8 @@ use synod::tui::app::{State, update};
 use synod::tui::lesson::LessonScreen;
 
 const PROVED: &str = "with this task’s moves. The mistake was to ";
-const UNPROVED: &str = "The goal seems to be out of reach. If so, the mistake was probably to ";
-const OFFER: &str = "Press u to go back to before that move.";
+const UNPROVED: &str = "synod found no way to the goal after this move: ";
+const OFFER: &str = "Press u to go back to before that move";
 const HINT: &str = "Your next move could be to ";
 
 pub fn open(id: &str, task: &str) -> State {
@@ -152,7 +152,7 @@ fn heavy_random_moves_in_every_task_of_the_route_always_leave_a_way_on() {
 fn the_notice_names_the_losing_move_and_one_key_goes_back_to_before_it() {
     let mut state = open("one-server", "you-decide");
     let text = after(&mut state, "space*4");
-    assert!(text.contains(&format!("{PROVED}deliver “×2” from n3 to n2. {OFFER}")), "{text}");
+    assert!(text.contains(&format!("{PROVED}deliver “×2” from n3 to n2. {OFFER}.")), "{text}");
     assert!(!after(&mut state, "←").contains(OFFER));
     assert_eq!(moves(&state), 1);
 }
@@ -191,9 +191,49 @@ fn a_condition_on_a_node_that_stays_down_is_proved_impossible() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_move_after_which_the_search_fails_is_not_called_a_mistake_and_can_still_win() {
+    let index = lesson("mystery-f").unwrap().task("again").unwrap();
+    for (language, offer, blame) in
+        [(Language::En, "or play on.", "mistake"), (Language::Zh, "继续尝试", "问题")]
+    {
+        let mut state = learn("mystery-f", index, "", language);
+        let text = after(&mut state, "↓*4 space").replace(' ', "");
+        assert!(text.contains(&offer.replace(' ', "")) && !text.contains(blame), "{text}");
+
+        press(&mut state, "space ↑*2 space 1 t space ↓ space*3 →");
+        assert!(page(&state).is_reached(), "{}", after(&mut state, ""));
+    }
+}
+
+#[test]
+fn undoing_a_kill_selects_that_node_again() {
+    let down_after = |keys: &str| {
+        let mut state = open("all-or-nothing", "worst-moment");
+        press(&mut state, keys);
+        page(&state).runner.facts().down().among(page(&state).show.nodes).to_string()
+    };
+    for undo in ["u", "←", "R"] {
+        assert_eq!(down_after(&format!("→ k {undo} → k")), "n1", "{undo}");
+    }
+    assert_eq!(down_after("3 k u k"), "n3");
+}
+
+#[test]
+fn playing_on_is_no_longer_offered_once_the_loss_is_proved() {
+    let mut state = goal_allowing(WITHOUT_RESTART);
+    after(&mut state, "1 k 3 k");
+    let text = after(&mut state, "2 k");
+    assert!(
+        text.contains(&format!("moves. synod found no way after this move: kill n3. {OFFER}.")),
+        "{text}"
+    );
+}
+
+#[test]
 fn a_search_that_proves_nothing_says_so() {
     let text = after(&mut goal_allowing(WITHOUT_RESTART), "1 k 3 k");
-    assert!(text.contains(&format!("{UNPROVED}kill n3. {OFFER}")), "{text}");
+    assert!(text.contains(&format!("{UNPROVED}kill n3. {OFFER}, or play on.")), "{text}");
     assert!(!text.contains("Act on a node"), "{text}");
 }
 
@@ -229,7 +269,7 @@ fn a_late_loss_is_blamed_on_the_move_after_which_only_other_keys_could_win() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_repair_counts_even_if_the_keys_leave_no_time_to_assess_it() {
     let text = after(&mut open("mystery-d", "again"), "d ↓ space space 3 t 1 t");
-    assert!(text.contains(&format!("{PROVED}make n1 time out. {OFFER}")), "{text}");
+    assert!(text.contains(&format!("{PROVED}make n1 time out. {OFFER}.")), "{text}");
 }
 
 #[test]

@@ -88,7 +88,7 @@ impl Player {
     }
 
     pub fn is_lost(&self) -> bool {
-        self.says("way.lost") || self.says("way.none-found")
+        ["way.lost", "way.lost-somewhere", "way.none-found"].iter().any(|key| self.says(key))
     }
 
     pub fn require(&mut self, rule: Rule, holds: bool, fault: &str) {
