@@ -26,6 +26,13 @@ fn examine(topic: &str, count: usize) {
     for line in questions.lines() {
         let json: Value = serde_json::from_str(line).unwrap();
         let (shown, answers) = (Shown::of_json(&json), json["answers"].as_array().unwrap());
+        let has_leading_number =
+            |answer: &Value| answer["says"].as_str().unwrap().starts_with(char::is_numeric);
+        assert!(
+            !answers.iter().any(has_leading_number),
+            "a digit would seem to choose its number: {answers:#?}"
+        );
+
         let truths = true_answers(&shown);
         let is_true =
             |answer: &&Value| truths.iter().any(|it| answer["says"].as_str().unwrap().starts_with(it));
@@ -50,6 +57,22 @@ fn heavy_paxos_keys_follow_from_what_is_shown() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_learner_counts_its_own_acceptance() {
     examine("counts", by_tier(3, 90));
+}
+
+#[test]
+fn no_text_of_practice_that_could_be_an_option_begins_with_a_number() {
+    let tables = ["raft", "paxos", "multi-paxos", "two-phase-commit", "cluster"]
+        .map(|name| format!("practice.{name}."));
+    for language in synod::i18n::Language::all() {
+        for (key, text) in
+            language.catalog().all().filter(|(key, _)| tables.iter().any(|it| key.starts_with(it)))
+        {
+            let first_argument = text.strip_prefix("{{ ").and_then(|rest| rest.split(' ').next());
+            let is_name =
+                first_argument.is_none_or(|name| ["node", "nodes", "names", "from"].contains(&name));
+            assert!(is_name && !text.starts_with(char::is_numeric), "{key}: {text}");
+        }
+    }
 }
 
 #[test]

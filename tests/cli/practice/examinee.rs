@@ -93,7 +93,12 @@ fn append_entries(shown: &Shown, own: u64, term: u64) -> Truths {
     if shown.asks.contains("leaderCommit") {
         let (leader, old) = (numbers(&shown.asks)[1], own_number(shown, "commitIndex"));
         let new = if accepts { leader.min(sent.len() as u64).max(old) } else { old };
-        return truths([(&format!("{new},"), true), ("It stays the same", new == old)]);
+        let sender = shown.asks.split('\'').next().unwrap();
+        return truths([
+            (&format!("The same as {sender}'s: {new}."), true),
+            (&format!("The last index that this message covers: {new}."), true),
+            ("It stays the same", new == old),
+        ]);
     }
     let conflicts = log.iter().zip(&sent).skip(previous as usize).any(|(own, new)| own != new);
     truths([
