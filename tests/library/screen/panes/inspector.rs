@@ -135,6 +135,18 @@ fn every_protocol_can_be_inspected_in_both_languages() {
 }
 
 #[test]
+fn a_chinese_line_joins_the_receiver_and_its_value_grammatically() {
+    let paxos = ["request n1 A"];
+    for (protocol, lines, expected) in
+        [("raft", &MISMATCH[..], "n3 的最后索引：2"), ("paxos", &paxos[..], "n2 已承诺：无")]
+    {
+        let mut app = app(session(protocol, &[], lines), Language::Zh);
+        press(&mut app, "i");
+        assert_has(&spoken(&app), &[expected]);
+    }
+}
+
+#[test]
 fn a_tap_opens_a_message_or_a_node() {
     let mut state = touch::open("lab=cluster raft nodes=3\nfire n1 election", Language::En);
     for (button, expected) in [
