@@ -212,18 +212,25 @@ impl Plan {
         let mut trials = (0..self.runs.min(TRIAL_RUNS) as u64).flat_map(|seed_offset| {
             scripts.iter().map(move |script| script.run(seed_offset, self.most_events))
         });
-        let can_finish = trials.any(|result| result.is_ok());
+        // An error without a line is one of the measured expression, so the script has finished.
+        let can_finish = trials.any(|result| result.err().is_none_or(|stopped| stopped.line.is_none()));
 
-        // An error without a line is one of the measured expression.
         let is_fatal = |stopped: &Stopped| !can_finish || stopped.line.is_none();
-        let results = self.run_all(&scripts, threads, done, is_fatal);
-        let has_failed = results.iter().any(|result| result.as_ref().is_err_and(|stopped| is_fatal(stopped)));
+        let mut results = self.run_all(&scripts, threads, done, is_fatal);
+        let failure =
+            results.iter().position(|result| result.as_ref().is_err_and(|stopped| is_fatal(stopped)));
 
-        let mut measurement = self.collect(results, expression);
-        match measurement.first_stop.take_if(|_| has_failed) {
-            Some(error) => Err(error),
-            None => Ok(measurement),
+        if let Some(index) = failure
+            && let Err(stopped) = results.swap_remove(index)
+        {
+            return Err(self.in_variant(index, stopped));
         }
+        Ok(self.collect(results, expression))
+    }
+
+    /// Names the variant of the run with this index.
+    fn in_variant(&self, index: usize, stopped: Box<Stopped>) -> StoppedVariant {
+        StoppedVariant { settings: self.settings(&self.variants()[index / self.runs]), stopped }
     }
 
     /// Parses the script and the expression for each variant.
@@ -278,9 +285,7 @@ impl Plan {
         let mut first_stop = None;
         for (index, result) in results.into_iter().enumerate() {
             samples.push(result.unwrap_or_else(|stopped| {
-                let variant = &self.variants()[index / self.runs];
-                first_stop
-                    .get_or_insert_with(|| StoppedVariant { settings: self.settings(variant), stopped });
+                first_stop.get_or_insert_with(|| self.in_variant(index, stopped));
                 unfinished.insert(index);
                 None
             }));

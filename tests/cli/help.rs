@@ -255,3 +255,26 @@ fn paxos_and_multi_paxos_each_have_their_own_question_about_deciding() {
     assert!(help.contains("Why has NODE not learned the chosen value?"), "{help}");
     assert!(help.contains("Why has NODE not learned the value of slot"), "{help}");
 }
+
+#[test]
+fn every_command_that_takes_a_link_says_which_direction_it_means() {
+    let session = crate::common::sessions::played("cluster raft");
+    let mut verbs = BTreeSet::new();
+    for (verb, forms) in synod::sim::script::ALL_FORMS.iter() {
+        // Only a link can also be written with a hyphen.
+        let takes_link =
+            |form: &str| form.contains("n1>n2") && session.parse(&form.replace('>', "-")).is_ok();
+        if forms.split(" · ").any(takes_link) {
+            verbs.insert(*verb);
+        }
+    }
+    assert_eq!(verbs, ["cut", "heal", "slow"].into());
+
+    for verb in verbs {
+        for (language, one_way) in [("en", "`n1>n2` is one direction"), ("zh", "`n1>n2` 表示单向")] {
+            let help = crate::common::program::synod(language, &["help", verb], "").out;
+            let squeezed = |text: &str| text.replace([' ', '\n'], "");
+            assert!(squeezed(&help).contains(&squeezed(one_way)), "{help}");
+        }
+    }
+}

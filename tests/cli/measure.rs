@@ -167,3 +167,13 @@ fn a_run_that_stops_early_is_named_by_its_settings_and_its_seed() {
     let error = crate::common::program::synod("en", &Vec::from_iter(line.split(' ')), script).err;
     assert!(error.contains("`latency=400..500 nodes=3` and `--seed 1`"), "{error}");
 }
+
+#[test]
+fn a_value_that_is_no_number_is_reported_although_other_runs_stop_early() {
+    // With most seeds, there is no leader yet.
+    for seed in ["1", "2", "3"] {
+        let arguments = ["--value", "n1.role", "--runs", "30", "--seed", seed];
+        let done = measured("cluster raft\nrun 190ms\nkill leader\n", &arguments);
+        assert!(done.err.contains("must be a number") && !done.err.contains("leader"), "{}", done.err);
+    }
+}

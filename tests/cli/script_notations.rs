@@ -60,3 +60,20 @@ fn utf16_on_standard_input_plays_as_the_file_does() {
         assert!(output.status.success());
     }
 }
+
+#[test]
+fn a_log_without_commas_plays_as_one_entry_and_gets_a_note() {
+    let play = |language, given: &str| {
+        let script = format!("cluster raft\ngiven {given}\nexpect n1.log|length == 1\n");
+        let done = crate::common::program::synod(language, &["play", "-"], &script);
+        assert_eq!(done.code, Some(0), "{}", done.err);
+        done.err
+    };
+    for language in ["en", "zh"] {
+        assert!(play(language, "n1 2255; n2 2235; n3 2235").contains("`2,2,5,5`"));
+        assert!(play(language, "n1 1; S2: [11]").contains("`1,1`"));
+    }
+    for intended in ["n1 2", "n1 10", "n1 12 term=12", "n1 12:tea", "n1 1; n2 11,12"] {
+        assert_eq!(play("en", intended), "", "{intended}");
+    }
+}

@@ -1,11 +1,13 @@
-//! Notices script syntax inside a client's value.
+//! Notices commands that are valid, but probably do not mean what their author meant.
 //!
 //! A request takes the rest of its line as the value, so `propose n1 plum ballot=7` and `write n1 x=1; settle` are
-//! each one request. Stored scripts may rely on that. The command therefore runs as it is, and the user gets a note.
+//! each one request, and `given n1 2255` is one entry. Stored scripts may rely on that. The command therefore runs as it
+//! is, and the user gets a note.
 
-use super::ScriptCommand;
 use super::parse::{Grammar, first_word, parse, stored_verb};
+use super::{InitialFields, ScriptCommand, terms_of};
 use crate::model::lookalike::fold;
+use crate::model::text::join;
 use crate::model::{Event, NodeId, UiText};
 
 /// What separates commands in a shell.
@@ -15,8 +17,13 @@ const QUOTES: [char; 2] = ['\'', '"'];
 const BALLOT_NAMES: [&str; 6] = ["ballot", "round", "number", "n", "id", "proposal"];
 
 impl Grammar {
-    /// A note for a request whose value seems to include another command, a ballot number or quotes around it.
+    /// A note for a request whose value seems to include another command, a ballot number or quotes around it, and for
+    /// a given log that seems to lack its commas.
     pub(crate) fn misplaced_syntax(&self, command: &ScriptCommand) -> Option<UiText> {
+        if let ScriptCommand::Given(nodes) = command {
+            return nodes.iter().find_map(|(node, fields)| terms_without_commas(*node, fields));
+        }
+
         let ScriptCommand::Event(Event::Request(node, value)) = command else { return None };
         let text = fold(value);
         let note =
@@ -41,6 +48,19 @@ impl Grammar {
             arguments.find_map(|pair| parse(&format!("ballot {node} {}", pair[1]), self).ok()?)?;
         Some(UiText::plain("error.ballot-in-value").with("line", command.to_string()))
     }
+}
+
+/// Finds a log that is one number whose digits could each be a term, unless the node's own term confirms that number.
+fn terms_without_commas(node: NodeId, fields: &InitialFields) -> Option<UiText> {
+    let value_of = |name: &str| fields.iter().find(|(field, ..)| field == name).map(|(_, value, _)| value);
+    let digits = terms_of(value_of("log")?);
+    let could_be_terms = digits.len() > 1 && digits.chars().all(|digit| matches!(digit, '1'..='9'));
+    if !could_be_terms || value_of("term").is_some() {
+        return None;
+    }
+
+    let note = UiText::plain("given.no-commas").with("node", node).with("right", join(digits.chars(), ","));
+    Some(note.with("word", digits))
 }
 
 /// Finds a verb after a separator.

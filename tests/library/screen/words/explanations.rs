@@ -97,7 +97,11 @@ fn nodes_that_act_alike_share_the_sentences_of_a_phase() {
             "n2, n3, n4 and n5 append x=1 at index 1. n1 sent its log from the beginning",
         ),
         ("raft", "N [Figure 8] →*8", "n2 and n3 replace "),
-        ("raft", "<elect-leader> <commit-write> →", "n2, n3, n4 and n5 mark entries up to index 1 committed."),
+        (
+            "raft",
+            "<elect-leader> <commit-write> →",
+            "n2, n3, n4 and n5 mark entries up to index 1 committed.",
+        ),
         (
             "multi-paxos",
             "→ →",
@@ -133,7 +137,10 @@ fn a_phase_that_commits_an_old_entry_does_not_say_that_it_cannot() {
         "fire n1 election; settle; request n1 x=1; deliver n1>n2; deliver n1>n3; crash n1; fire n2 election";
     let shown =
         after_commands("raft", &format!("{commands}; run until leaders|length == 1; request n2 x=2"), "→ →");
-    assert!(shown.contains("n2 marks entries up to index 2 committed") && !shown.contains("cannot commit"), "{shown}");
+    assert!(
+        shown.contains("n2 marks entries up to index 2 committed") && !shown.contains("cannot commit"),
+        "{shown}"
+    );
 }
 
 #[test]
