@@ -24,8 +24,8 @@ use crate::account::event::Obstacle;
 use crate::account::is_refusal;
 use crate::history::timeline::Timeline;
 use crate::history::{History, HistoryReader, MomentId};
-use crate::model::{AnyEnvelope, Event, MAX_NODES, NodeId, NodeSet, Voters};
-use crate::protocol::news::{self, Qualifiers, is_reply};
+use crate::model::{Activity, AnyEnvelope, Event, MAX_NODES, NodeId, NodeSet, Voters};
+use crate::protocol::news::{self, Qualifiers, hub, is_reply};
 use crate::sim::{Simulation, Step};
 use relevance::Futility;
 use rivals::Elections;
@@ -37,7 +37,7 @@ mod relevance;
 mod rivals;
 pub(crate) mod shown;
 
-pub(super) use relevance::belongs_to_heartbeat;
+pub(crate) use relevance::belongs_to_heartbeat;
 
 /// How many rows a message looks back for one to join. This bounds the cost of a step.
 const MAX_JOIN_DISTANCE: usize = 16;
@@ -132,15 +132,18 @@ struct Passage {
     message: Arc<dyn AnyEnvelope>,
     end: End,
     is_sent_earlier: bool,
-    /// Whether it is a request to a node that was down. A lane that is not drawn needs no mark for that.
+    /// Whether it is a request to a node that was down when it was sent, and when it was lost. A lane that is not drawn
+    /// needs no mark for that.
     is_to_dead_node: bool,
+    /// Whether it is such a request, and the running nodes were sent something else. The row of the cause is for theirs.
+    is_aside: bool,
     /// Whether the message had a higher term than its receiver.
     is_ahead: bool,
     qualifiers: Qualifiers,
 }
 
 /// What has become of a message.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum End {
     Received,
     /// Its receiver has refused it, with a reply or in silence.
@@ -264,7 +267,7 @@ impl Trail {
             _ => cause.and_then(|cause| cause.futility).filter(|futility| futility.lasts_through(step)),
         };
 
-        let placed = if let Some(mut passage) = Passage::of(step, cluster) {
+        let placed = if let Some(mut passage) = Passage::of(step, cluster, timeline) {
             if self.wanted.binary_search(&moment).is_ok() {
                 passage.is_to_dead_node = false;
                 is_drawn = true;
@@ -418,7 +421,7 @@ impl Row {
     fn is_like(&self, passage: &Passage) -> bool {
         let message = &*passage.message;
         let Some(first) = self.passages().next() else {
-            return self.entries.last().is_some_and(|mark| mark.step == message.step());
+            return !passage.is_aside && self.entries.last().is_some_and(|mark| mark.step == message.step());
         };
 
         // Replies share one arrowhead, which cannot show that only some of them were lost.
@@ -450,7 +453,7 @@ impl Entry {
 
 impl Passage {
     /// `None` unless the step delivers or drops a message.
-    fn of(step: &Step, cluster: &dyn Simulation) -> Option<Passage> {
+    fn of(step: &Step, cluster: &dyn Simulation, timeline: &Timeline<'_>) -> Option<Passage> {
         let message = step.shared_message()?;
         let end = match step.event {
             Event::Drop(_) => End::Lost,
@@ -466,10 +469,15 @@ impl Passage {
             qualifiers.is_outdated |= Qualifiers::of(&*message, &cluster.node(message.from())).is_outdated;
         }
 
+        let is_to_dead_node = Obstacle::of(step) == Some(Obstacle::ReceiverDown)
+            && !is_reply(&*message)
+            && was_sent_to_dead_node(&*message, timeline);
+
         Some(Passage {
             end,
             is_sent_earlier: false,
-            is_to_dead_node: Obstacle::of(step) == Some(Obstacle::ReceiverDown) && !is_reply(&*message),
+            is_to_dead_node,
+            is_aside: is_to_dead_node && differs_from_live_ones(&*message, timeline),
             is_ahead: receiver.is_some_and(|receiver| message.epoch() > receiver.epoch),
             qualifiers,
             message,
@@ -491,7 +499,20 @@ impl Passage {
     }
 }
 
+fn was_sent_to_dead_node(message: &dyn AnyEnvelope, timeline: &Timeline<'_>) -> bool {
+    timeline.activities(message.step())[message.to().index()] == Activity::Down
+}
+
+/// Whether the step that sent a message also sent some to running nodes, and none of those is like it.
+fn differs_from_live_ones(message: &dyn AnyEnvelope, timeline: &Timeline<'_>) -> bool {
+    let sent = timeline.mark(message.step()).into_iter().flat_map(|cause| &cause.sent);
+    let mut live =
+        sent.map(|other| &**other).filter(|other| !was_sent_to_dead_node(*other, timeline)).peekable();
+    live.peek().is_some() && !live.any(|other| are_alike(other, message))
+}
+
 fn are_alike(one: &dyn AnyEnvelope, other: &dyn AnyEnvelope) -> bool {
-    let has_same_hub = || if is_reply(one) { one.to() == other.to() } else { one.from() == other.from() };
-    one.kind() == other.kind() && has_same_hub() && news::have_same_contents(&one.fields(), &other.fields())
+    one.kind() == other.kind()
+        && hub(one) == hub(other)
+        && news::have_same_contents(&one.fields(), &other.fields())
 }

@@ -12,7 +12,9 @@ use super::paxos::message::REFUSE;
 use super::raft::message::{PREVOTE_REPLY, VOTE, VOTE_REPLY};
 use super::two_phase_commit::message::NO;
 use crate::model::overview::Candidacy;
-use crate::model::{Activity, AnyEnvelope, Ballot, Config, Datum, Field, NodeFacts, Profile, Timer, UiText};
+use crate::model::{
+    Activity, AnyEnvelope, Ballot, Config, Datum, Field, NodeFacts, NodeId, Profile, Timer, UiText,
+};
 #[cfg(feature = "screen")]
 use crate::model::{Facts, Log};
 
@@ -69,6 +71,11 @@ impl MessageClass {
 /// Whether a message is a [`Reply`].
 pub(crate) fn is_reply(message: &dyn AnyEnvelope) -> bool {
     Reply::of(message).is_some()
+}
+
+/// The node that a broadcast and its replies have in common: a request's sender, or a reply's receiver.
+pub(crate) fn hub(message: &dyn AnyEnvelope) -> NodeId {
+    if is_reply(message) { message.to() } else { message.from() }
 }
 
 /// Whether a message only confirms that entries, a state or a heartbeat have arrived.
@@ -154,10 +161,15 @@ pub(crate) fn acknowledges_only_committed(reply: &dyn AnyEnvelope, leader: &Node
     matches!(reply.field("match_index"), Some(Datum::Number(index)) if index == 0 || leader.is_final(index))
 }
 
-/// Whether two messages of one type have the same fields. leaderCommit only travels along, and does not count.
+/// Whether two messages of one type have the same fields, apart from one that [only travels along](only_travels_along).
 pub(crate) fn have_same_contents(one: &[(&str, Datum)], other: &[(&str, Datum)]) -> bool {
     one.len() == other.len()
-        && one.iter().zip(other).all(|(ours, theirs)| ours == theirs || ours.0 == "leader_commit")
+        && one.iter().zip(other).all(|(ours, theirs)| ours == theirs || only_travels_along(ours.0))
+}
+
+/// Whether a field of a message does not count as its contents.
+pub(crate) fn only_travels_along(field: &str) -> bool {
+    field == "leader_commit"
 }
 
 /// The ballot that an acceptor has promised, and the round of the node's own latest ballot.

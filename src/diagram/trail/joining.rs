@@ -3,8 +3,12 @@
 //! A message may join a higher row only if every lane keeps its true order, even after hidden rows have appeared. A hidden
 //! row of replies does not stand in the way: it appears only when another reply joins it, so it takes none once a message
 //! has been placed as if it were not there.
+//!
+//! People act in the middle of a round to see what happens afterward. So no arrival passes a fault or a repair, even on
+//! another lane.
 
-use super::{Entry, MAX_JOIN_DISTANCE, Passage, Row, Subject, Trail, are_alike};
+use super::{End, Entry, MAX_JOIN_DISTANCE, Passage, Row, Subject, Trail, are_alike};
+use crate::diagram::sequence::NodeEvent;
 use crate::model::AnyEnvelope;
 
 impl Trail {
@@ -93,7 +97,8 @@ impl Trail {
     }
 
     /// Whether a plain tail in this row would suggest that a message was sent later than it was: it is older than the trail,
-    /// its broadcast began in a higher row, a later message of its sender is there, or its sender has moved on.
+    /// its broadcast began in a higher row, a later message of its sender is there, its sender has moved on, or a node
+    /// has had a fault or a repair since.
     fn is_sent_above(&self, row: usize, message: &dyn AnyEnvelope) -> bool {
         let horizon = self.horizon();
         let is_above_horizon = horizon > 0
@@ -110,7 +115,8 @@ impl Trail {
         let higher = self.rows[horizon..row].iter().filter(|row| !row.has_hidden_replies());
         higher.flat_map(|row| &row.entries).filter(|entry| entry.step > message.step()).any(|entry| {
             let has_moved_on = entry.is_turning_point && entry.node() == Some(message.from());
-            has_moved_on || entry.passage().is_some_and(is_ahead)
+            let has_hit_node = entry.is_intervention() && entry.node().is_some();
+            has_moved_on || has_hit_node || entry.passage().is_some_and(is_ahead)
         })
     }
 }
@@ -129,9 +135,21 @@ impl Entry {
         let is_on_receiver = self.node() == Some(message.to())
             || self.passage().is_some_and(|other| other.message.from() == message.to());
 
-        // Nothing happens at a dead receiver, so the loss stays with its broadcast.
-        may_be_cause
-            || (is_on_receiver && !passage.is_to_dead_node)
-            || matches!(self.subject, Subject::Cluster)
+        // A loss changes no node, so it may pass what has happened to another one than its receiver.
+        let is_barrier = self.is_intervention()
+            && (passage.end != End::Lost || self.node().is_none_or(|node| node == message.to()));
+
+        // Nothing else happens at a dead receiver, so the loss stays with its broadcast.
+        may_be_cause || is_barrier || (is_on_receiver && !passage.is_to_dead_node)
+    }
+
+    /// Whether it is a fault or a repair. Requests and timeouts are not, so that each keeps the row of its own broadcast.
+    fn is_intervention(&self) -> bool {
+        match self.subject {
+            Subject::Message(_) | Subject::Mark(_, NodeEvent::Client | NodeEvent::Timer) => false,
+            Subject::Mark(_, NodeEvent::Crash | NodeEvent::Restart | NodeEvent::Other) | Subject::Cluster => {
+                true
+            }
+        }
     }
 }
