@@ -9,6 +9,9 @@
 //! Many phases, such as a round of heartbeats, teach nothing. So a [`Planner`] plays phases on a copy of the cluster
 //! until it finds one that a learner would notice, and the resulting [`Plan`] includes the phases before that one.
 //!
+//! In plain text, the messages of a phase arrive in the order in which they are due. The screen finishes one broadcast
+//! before the next unless they [race](is_race), and passes over repeated [`rejections`].
+//!
 //! A step has *news* if its [`account`] reports something worth telling. A *round* is an exchange that the screen
 //! tracks, such as an election or a ballot. A message is *routine* if it is a heartbeat or was caused by one.
 
@@ -17,10 +20,15 @@ use crate::account::{self, event::Obstacle};
 use crate::catalog;
 use crate::history::timeline::{ChangedFields, Timeline};
 use crate::model::overview::{Round, Source};
-use crate::model::{AnyEnvelope, AnyInFlight, Event, Facts, MessageId, Timer, UiText};
+use crate::model::{AnyEnvelope, AnyInFlight, Datum, Event, Facts, MessageId, Timer, UiText};
+use crate::protocol::news::{hub, is_reply};
 use crate::sim::{Simulation, Step};
+use rejections::Rejection;
 use std::cell::OnceCell;
 use std::iter::successors;
+use std::ops::Range;
+
+pub(crate) mod rejections;
 
 /// The number of events after which the search for a phase with news ends.
 const MAX_EVENTS: usize = 400;
@@ -41,19 +49,20 @@ pub(crate) struct Plan {
 impl Session {
     /// Plans the next phase. If `recorded` is not 0, it follows the recorded future for at most that many steps.
     pub(crate) fn plan_phase(&self, recorded: u64) -> Plan {
-        let mut planner = Planner { recorded, ..Planner::new(self) };
-        match planner.play_until_noticed() {
-            Some(phase_start) => {
-                planner.add_idle_replies();
-                Plan { steps: planner.steps, phase: Some(phase_start) }
-            }
-            None => planner.into_fallback_plan(),
-        }
+        Planner { recorded, ..Planner::new(self) }.into_plan()
     }
 
-    /// Plans the very next phase, for a caller who knows that nobody would notice it.
+    /// Like [`Session::plan_phase`], in the screen's order. Unless it is a replay, it stops only for the last of a series
+    /// of `familiar` rejections.
+    #[cfg(feature = "screen")]
+    pub(crate) fn plan_shown_phase(&self, recorded: u64, familiar: &[Rejection]) -> Plan {
+        Planner { recorded, familiar, finishes_broadcasts: true, ..Planner::new(self) }.into_plan()
+    }
+
+    /// Plans the very next phase for the screen, which knows that nobody would notice it.
+    #[cfg(feature = "screen")]
     pub(crate) fn plan_quiet_phase(&self) -> Plan {
-        let mut planner = Planner::new(self);
+        let mut planner = Planner { finishes_broadcasts: true, ..Planner::new(self) };
         planner.play_phase(&self.facts());
         Plan { steps: planner.steps, phase: None }
     }
@@ -163,6 +172,16 @@ fn is_slowed(flight: &AnyInFlight, facts: &Facts) -> bool {
     facts.slow.iter().any(|(link, _)| *link == route)
 }
 
+/// Whether the order of a phase's messages may be the point: they belong to rival nodes, one is on a slowed link, a rule is
+/// broken, or the protocol has neither terms nor slots by which to put them in order.
+fn is_race(phase: &[&AnyInFlight], facts: &Facts) -> bool {
+    let Some(first) = phase.first().map(|flight| flight.message()) else { return false };
+    let is_ordered = first.field("term").is_some() || first.field("slot").is_some();
+    let has_rivals = phase.iter().any(|flight| hub(flight.message()) != hub(first));
+
+    has_rivals || !is_ordered || !facts.rules_hold() || phase.iter().any(|flight| is_slowed(flight, facts))
+}
+
 /// The timers of the nodes that are neither down nor paused, each with its due time.
 fn running_timers(facts: &Facts) -> impl Iterator<Item = (&'static Timer, u64)> {
     let running = facts.nodes.iter().filter(|node| node.up && !node.paused);
@@ -218,6 +237,12 @@ struct Planner<'a> {
     timeline: Timeline<'a>,
     /// The number of steps of the recorded future to follow.
     recorded: u64,
+    /// Whether one broadcast is finished before the next begins.
+    finishes_broadcasts: bool,
+    /// The rejections that are no reason to stop.
+    familiar: &'a [Rejection],
+    /// The indexes of the steps of the last phase that only those have made unnoticed.
+    passed_rejections: Option<Range<usize>>,
     /// The copy of the cluster.
     sim: Box<dyn Simulation>,
     /// The steps that the copy has taken.
@@ -234,11 +259,30 @@ impl<'a> Planner<'a> {
             session,
             timeline: Timeline::of(session.history()),
             recorded: 0,
+            finishes_broadcasts: false,
+            familiar: &[],
+            passed_rejections: None,
             sim: session.present().fork(),
             steps: Vec::new(),
             last_phase_start: None,
             steps_to_empty_network: None,
         }
+    }
+
+    fn into_plan(mut self) -> Plan {
+        let noticed = self.play_until_noticed();
+
+        // The last rejection shows where the series has led, before something else changes that.
+        if let Some(phase) = self.passed_rejections {
+            self.steps.truncate(phase.end);
+            return Plan { steps: self.steps, phase: Some(phase.start) };
+        }
+        if noticed.is_none() {
+            return self.into_fallback_plan();
+        }
+
+        self.add_idle_replies();
+        Plan { steps: self.steps, phase: noticed }
     }
 
     /// Plays phases until a learner would notice one, and returns the index of its first step. `None` if the run ends,
@@ -265,8 +309,10 @@ impl<'a> Planner<'a> {
             if steps.is_empty() {
                 return None;
             }
-            if PlayedPhase::new(self, steps, &before).is_noticed() {
-                return Some(phase_start);
+            match PlayedPhase::new(self, steps, &before).interest() {
+                Interest::Noticed => return Some(phase_start),
+                Interest::Familiar => self.passed_rejections = Some(phase_start..self.steps.len()),
+                Interest::Unnoticed => {}
             }
             if self.last_phase_start.is_none() || !steps.iter().all(is_idle_delivery) {
                 self.last_phase_start = Some(phase_start);
@@ -408,9 +454,13 @@ impl<'a> Planner<'a> {
         self.sim.time().max(self.session.now())
     }
 
-    /// Delivers or drops the messages of one phase: `first`, and then the others in the order in which they are due.
+    /// Delivers or drops the messages of one phase: `first`, and then the others in the order in which they are due, or
+    /// else broadcast by broadcast.
     fn play_arrivals(&mut self, mut phase: Vec<&AnyInFlight>, first: Option<MessageId>, facts: &Facts) {
         phase.sort_by_key(|flight| (Some(flight.message().id()) != first, flight.due, flight.message().id()));
+        if self.finishes_broadcasts && !is_race(&phase, facts) {
+            phase.sort_by_cached_key(|flight| self.broadcast_of(flight.message()));
+        }
 
         for flight in phase {
             let message = flight.message();
@@ -472,6 +522,14 @@ impl<'a> Planner<'a> {
         Some(Cause { event, handled: self.timeline.message(sent_in).map(|handled| &**handled) })
     }
 
+    /// The step that sent a message or the request that it answers, and its slot.
+    fn broadcast_of(&self, message: &dyn AnyEnvelope) -> (u64, u64) {
+        let request =
+            if is_reply(message) { self.cause(message).and_then(|cause| cause.handled) } else { None };
+        let slot = if let Some(Datum::Number(slot)) = message.field("slot") { slot } else { 0 };
+        (request.unwrap_or(message).step(), slot)
+    }
+
     /// The type of the request that a message answers.
     fn answered_request(&self, message: &dyn AnyEnvelope) -> Option<&'static str> {
         let request = self.cause(message)?.handled?;
@@ -499,6 +557,14 @@ impl<'a> Planner<'a> {
     }
 }
 
+/// What a phase means to a learner.
+enum Interest {
+    Noticed,
+    /// All that would be noticed are familiar rejections.
+    Familiar,
+    Unnoticed,
+}
+
 /// The phase that a planner has just played.
 struct PlayedPhase<'a> {
     planner: &'a Planner<'a>,
@@ -516,10 +582,24 @@ impl<'a> PlayedPhase<'a> {
         PlayedPhase { planner, steps, before, rounds: OnceCell::new(), has_more_arrivals: OnceCell::new() }
     }
 
-    /// Whether a learner would notice the phase: it has news, or it is more than routine traffic.
-    fn is_noticed(&self) -> bool {
-        let has_news = self.steps.iter().any(account::is_news);
-        has_news || self.steps.iter().any(|step| self.is_more_than_routine(step))
+    fn interest(&self) -> Interest {
+        let familiar = if self.planner.is_replaying() { &[] } else { self.planner.familiar };
+        let (repeated, fresh): (Vec<&Step>, Vec<&Step>) =
+            self.steps.iter().partition(|step| Rejection::is_repeated_by(familiar, step));
+
+        if self.is_noticed(&fresh) {
+            Interest::Noticed
+        } else if self.is_noticed(&repeated) {
+            Interest::Familiar
+        } else {
+            Interest::Unnoticed
+        }
+    }
+
+    /// Whether a learner would notice some of the phase's steps: they have news, or are more than routine traffic.
+    fn is_noticed(&self, steps: &[&Step]) -> bool {
+        let has_news = steps.iter().any(|step| account::is_news(step));
+        has_news || steps.iter().any(|step| self.is_more_than_routine(step))
     }
 
     fn is_more_than_routine(&self, step: &Step) -> bool {
@@ -550,5 +630,30 @@ impl<'a> PlayedPhase<'a> {
         }
         let rounds = self.rounds.get_or_init(|| catalog::overview(&Source::new(self.before)).rounds);
         is_in_open_round(message, rounds)
+    }
+}
+
+#[cfg(all(test, feature = "screen"))]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_screen_finishes_one_broadcast_before_the_next() {
+        let script =
+            "cluster raft nodes=5\nfire n1 election\nsettle\nrequest n1 a\nrequest n1 b\nrequest n1 c";
+        let (session, _) = Session::from_script(script).unwrap();
+        let facts = session.facts();
+        let delivered = |plan: Plan| -> Vec<&AnyInFlight> {
+            let ids = plan.steps.iter().filter_map(|step| step.event.message());
+            ids.filter_map(|id| facts.messages.iter().find(|flight| flight.message().id() == id)).collect()
+        };
+
+        let plain = delivered(session.plan_phase(0));
+        assert!(plain.is_sorted_by_key(|flight| flight.due));
+        assert!(!plain.is_sorted_by_key(|flight| flight.message().step()));
+
+        let shown = delivered(session.plan_shown_phase(0, &[]));
+        assert_eq!(shown.len(), plain.len());
+        assert!(shown.is_sorted_by_key(|flight| (flight.message().step(), flight.due)));
     }
 }

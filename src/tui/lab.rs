@@ -82,6 +82,8 @@ pub enum Notice {
     /// A hint that answers a key. Its backticks mark keys, and are not shown.
     Hint(UiText),
     Stall(Stall),
+    /// What a key has played without showing it. Unlike advice, it also belongs in a mission.
+    Report(UiText),
     /// The learner has met the conditions of the lesson's task.
     Success(UiText),
     /// Announces the next goal of a mission. Keys are between backticks.

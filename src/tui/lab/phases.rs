@@ -12,10 +12,12 @@ use crate::history::MomentId;
 use crate::model::{Event, UiText};
 use crate::session::Stop;
 use crate::session::phase::Plan;
+use crate::session::phase::rejections::Rejection;
 use crate::session::situations::Situation;
 use crate::sim::Step;
 use crate::sim::script::ScriptCommand;
 use std::collections::BTreeMap;
+use std::iter::successors;
 use std::sync::Arc;
 
 /// A phase that `→` has played.
@@ -76,7 +78,9 @@ impl Lab {
         let from = self.cache.moment;
         let chosen = self.plan_for_selection();
         let is_chosen = chosen.is_some();
-        let plan = chosen.unwrap_or_else(|| self.session.plan_phase(self.steps_in_caption()));
+        let familiar = self.familiar_rejections();
+        let plan =
+            chosen.unwrap_or_else(|| self.session.plan_shown_phase(self.steps_in_caption(), &familiar));
         let result = if is_chosen { self.take_new_steps(&plan) } else { self.apply_plan(&plan) };
         self.clock.playing = false;
         self.clock.motion = Motion::default();
@@ -107,6 +111,22 @@ impl Lab {
         } else if self.notice.is_none() {
             self.notice = self.stall_after(&steps).or_else(|| self.overtaken_by(&steps).map(Notice::Info));
         }
+
+        if let Some(count) = plan.rejections_at_once(&familiar) {
+            self.notice
+                .get_or_insert(Notice::Report(UiText::plain("notice.rejections").with("count", count)));
+        }
+    }
+
+    /// The rejections that `→` has shown often enough since the user last did anything else. A prepared situation
+    /// shows each one.
+    fn familiar_rejections(&self) -> Vec<Rejection> {
+        if self.phases.situation.is_some() {
+            return Vec::new();
+        }
+        let played = &self.phases.played;
+        let newest_first = successors(played.get(&self.cache.moment), |phase| played.get(&phase.from));
+        Rejection::familiar(newest_first.flat_map(|phase| phase.steps.iter().rev()))
     }
 
     /// The plan for a message that the user has selected. A story and a captioned script keep their own order.

@@ -288,7 +288,7 @@ fn setup(cx: Context<'_>, squeeze: Squeeze) -> String {
 pub fn notice(cx: Context<'_>) -> Option<(String, Style)> {
     let Context { theme, catalog, .. } = cx;
     Some(match cx.lab.notice.as_ref()? {
-        Notice::Info(text) => (catalog.format(text), theme.warn),
+        Notice::Info(text) | Notice::Report(text) => (catalog.format(text), theme.warn),
         Notice::Hint(text) => (catalog.format(text).replace('`', ""), theme.warn),
         Notice::Stall(stall) => (stall::whole(stall, catalog), theme.warn),
         Notice::Success(text) => (format!("{} {}", theme.glyphs.yes, catalog.format(text)), theme.good()),

@@ -263,3 +263,23 @@ pub fn wait_for_failing_run(app: &mut App, verdict: &str) {
         app.pass(Duration::ZERO);
     }
 }
+
+/// The first row of a picture whose messages are written as text, such as `n1 ·▷ n2 n3`, instead of drawn as arrows.
+pub fn written_row(picture: &str) -> Option<&str> {
+    let has_route = |row: &str, arrow: &str| {
+        let mut parts = row.split(arrow).skip(1);
+        parts.any(|rest| rest.trim_start_matches('[').starts_with('n') && rest.contains(char::is_numeric))
+    };
+    picture.lines().find(|row| has_route(row, " ·▷ ") || has_route(row, " ─▶ "))
+}
+
+/// Records these deliveries, separated by commas, as the future of the run. `→` then replays them in this order.
+pub fn record_deliveries(app: &mut App, deliveries: &str) {
+    let lab = app.screens.lab_mut().unwrap();
+    let deliveries: Vec<&str> = deliveries.split(',').collect();
+    for message in &deliveries {
+        lab.session.read(&format!("deliver {message}"), &mut |_| {}).unwrap();
+    }
+    lab.session.read(&format!("back {}", deliveries.len()), &mut |_| {}).unwrap();
+    lab.refresh();
+}

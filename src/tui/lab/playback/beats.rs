@@ -49,7 +49,7 @@ impl Lab {
     }
 
     fn phase_beat(&self) -> BeatKind {
-        let mut plan = self.session.plan_phase(self.steps_to_replay());
+        let mut plan = self.session.plan_shown_phase(self.steps_to_replay(), &[]);
         let Some(phase_start) = plan.phase else { return self.quiet_beat(QUIET_PHASES) };
 
         if let Some(last) = plan.steps.iter().position(|step| self.stops_playback(step)) {

@@ -304,7 +304,9 @@ fn scroll_buttons(lab: &Lab, catalog: &MessageCatalog) -> [Item; 2] {
 /// The answer to the last tap, if there is one.
 pub fn notice(cx: Context<'_>) -> Option<Item> {
     let item = match cx.lab.notice.as_ref()? {
-        Notice::Info(text) => Item::text(Look::Warning, text::reworded(text, cx.catalog)),
+        Notice::Info(text) | Notice::Report(text) => {
+            Item::text(Look::Warning, text::reworded(text, cx.catalog))
+        }
         Notice::Hint(text) => item_with_keys(Look::Warning, &text::reworded(text, cx.catalog), cx.catalog),
         Notice::Stall(stall) => {
             let sentences = describe::sentences(stall.texts().map(|text| text::reworded(text, cx.catalog)));

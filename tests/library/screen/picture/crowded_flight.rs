@@ -12,7 +12,7 @@ use synod::tui::lab::pane::{Pane, Target};
 
 /// A slow leader has sent the same entry again and again.
 fn resent() -> App {
-    App(from_home(&format!("{RAFT_WRITE} x [Slow down] c enter →*8"), WIDE, Language::En))
+    App(from_home(&format!("{RAFT_WRITE} x [Slow down] c enter →*7"), WIDE, Language::En))
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use crate::common::sessions::session;
 use crate::screen::driver::press;
-use crate::screen::harness::{App, NARROW, app, home_lab, lab, words};
+use crate::screen::harness::{App, NARROW, app, home_lab, lab, record_deliveries, words};
 use synod::i18n::Language;
 
 const WRITE: &str = "→*4 c enter";
@@ -30,7 +30,9 @@ fn ticked_lines(app: &App) -> Vec<String> {
 
 #[test]
 fn two_quick_writes_reach_all_four_followers() {
-    let mut app = home_lab("raft", &format!("{WRITE} c enter →"));
+    let mut app = home_lab("raft", &format!("{WRITE} c enter"));
+    record_deliveries(&mut app, "n1>n2, n1>n2, n1>n5, n1>n4 #2, n1>n5, n1>n3 #2, n1>n3, n1>n4");
+    press(&mut app, "→");
     assert_says(&mut app, NARROW, &["n2, n3, n4 and n5 append entries 1–2."], &[]);
     assert_says(&mut app, WITH_RESULTS, &["n3 and n4 receive n1's message late"], &["append nothing"]);
 }
@@ -129,10 +131,8 @@ fn a_crash_of_the_coordinator_does_not_advance_its_transaction() {
 
 #[test]
 fn a_request_to_catch_up_that_its_decisions_have_overtaken_is_called_outdated() {
-    assert_says(
-        &mut lab_of("multi-paxos", &[], "→ c enter →*6"),
-        NARROW,
-        &["outdated"],
-        &["helps", "to help"],
-    );
+    let mut app = lab_of("multi-paxos", &[], "→ c enter →*4");
+    record_deliveries(&mut app, "n1>n3 #2, n1>n2 #2, n1>n2, n1>n3");
+    press(&mut app, "→ →");
+    assert_says(&mut app, NARROW, &["outdated"], &["helps", "to help"]);
 }

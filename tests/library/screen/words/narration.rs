@@ -1,7 +1,7 @@
 //! Moments at which the usual sentence of a rule would mislead.
 
 use crate::screen::driver::press;
-use crate::screen::harness::{app, five_node_lab, home_lab, lab, screen, session};
+use crate::screen::harness::{app, five_node_lab, home_lab, lab, record_deliveries, screen, session};
 use synod::i18n::Language;
 use synod::why::Past;
 use synod::why::question::{self, Focus};
@@ -46,7 +46,12 @@ fn a_different_order_is_explained_by_the_other_command() {
 #[test]
 fn a_reply_is_not_attached_to_the_earlier_slot_that_held_it_up() {
     let mut app = app(session("multi-paxos", &[], &[]), Language::En);
-    press(&mut app, "→*6 c enter space k k 2 c enter →*5 1 r 1 c enter →*8");
+    press(&mut app, "→*6 c enter space k k 2 c enter →*5 1 r 1 c enter →*5");
+    let proposals = "n1>n1, n1>n1, n1>n1, n1>n3, n1>n3 #2, n1>n2 #2, n1>n2 #2, n1>n2, n1>n3";
+    let replies = "n1>n1, n1>n1 #2, n3>n1, n3>n1, n1>n1 accepted, n2>n1, n2>n1, n2>n1, n3>n1";
+    let decisions = "n1>n3, n1>n3, n1>n2, n1>n2, n1>n3, n1>n2";
+    record_deliveries(&mut app, &[proposals, replies, decisions].join(","));
+    press(&mut app, "→*3");
     press(&mut app, "w [How did n1 learn the value of slot 2?]");
     let seen = screen(&mut app, (250, 45));
     assert!(seen.contains("n1 learns that x=3 is chosen in slot 2."), "{seen}");
