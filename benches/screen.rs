@@ -49,6 +49,7 @@ fn main() {
     frames();
     keys();
     trail();
+    unanswered_writes();
     phase_motion(SIZE);
     phase_motion(SMALL_SIZE);
     motion(SIZE);
@@ -247,6 +248,42 @@ fn trail() {
             &yardstick,
         );
     }
+}
+
+/// `↓` with its frame, while the messages of many writes are in flight.
+fn unanswered_writes() {
+    for (name, protocol, first_round) in
+        [("Multi-Paxos", "multi-paxos", "request n1 y=0"), ("Raft", "raft", "fire n1 election")]
+    {
+        let [few, many] = [100, 1_000].map(|writes| {
+            let mut script = format!("cluster {protocol} nodes=3\n{first_round}\nsettle\n");
+            script.extend((0..writes).map(|number| format!("request n1 x={number}\n")));
+            milliseconds(selection_key(&script))
+        });
+
+        row(
+            &format!("a key with 1,000 unanswered {name} writes"),
+            &format!("{many:.2} ms"),
+            "15 × 100 writes",
+            &format!("{:.1} × the same with 100 ({few:.2} ms)", many / few),
+        );
+    }
+}
+
+/// The median time of `↓` and its frame after a script.
+fn selection_key(script: &str) -> Duration {
+    let mut state =
+        State::new(Theme::new(ThemeName::Dark, Depth::True, false), Language::En, Settings::default());
+    lab::update::open_session(&mut state, Session::from_script(script).unwrap().0, None);
+
+    let mut buffer = Buffer::empty(Rect::new(0, 0, SIZE.0, SIZE.1));
+    let times = (0..51).map(|_| {
+        let start = Instant::now();
+        update::key(&mut state, KeyCode::Down.into());
+        view::render(&mut state, &mut buffer);
+        start.elapsed()
+    });
+    median(times.collect())
 }
 
 /// A run with 1,000 entries, in which the leader is cut off and 20 requests have no reply.

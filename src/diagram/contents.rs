@@ -10,12 +10,13 @@ use super::hue;
 use super::show::Show;
 use crate::i18n::MessageCatalog;
 use crate::model::{
-    Activity, AnyEnvelope, Distribution, Facts, Field, MAX_NODES, MessageId, NodeFacts, NodeId, NodeSet,
+    Activity, AnyEnvelope, Datum, Distribution, Facts, Field, MessageId, NodeFacts, NodeId, NodeSet,
     PictureSlot, Status, UiText,
 };
-use crate::protocol::news::{MessageClass, has_misleading_term, have_same_contents};
+use crate::protocol::news::{MessageClass, has_misleading_term};
 
 pub(super) mod clients;
+pub(crate) mod likeness;
 mod quorum;
 mod table;
 
@@ -273,11 +274,18 @@ impl ShownMessage {
             Some((field.word, show.brief(&value)))
         });
 
+        let mut label = show.short_label(message, facts.profile, is_later);
+        if let Some(Datum::Entries(entries)) = message.field("entries")
+            && entries.len() > 1
+        {
+            label = label.with(LAST_ENTRY_ARGUMENT, show.brief_in_label(&entries.into()));
+        }
+
         ShownMessage {
             id: message.id().0,
             from: message.from(),
             to: message.to(),
-            word: with_class(show.short_label(message, facts.profile, is_later), MessageClass::of(message)),
+            word: with_class(label, MessageClass::of(message)),
             from_term: from_term.filter(|_| !has_misleading_term(message)),
             arrives: true,
             hue: hue::of_message(message, facts, show),
@@ -300,27 +308,6 @@ impl ShownMessage {
         MessageClass { is_reply: has(REPLY_ARGUMENT), is_rejection: has(REJECTION_ARGUMENT) }
     }
 
-    /// Whether two messages can share a row of the lanes, as parts of one broadcast or as like replies to one node.
-    pub(crate) fn can_share_row(&self, other: &ShownMessage) -> bool {
-        // Every message is compared with every row, so the cheap tests come first.
-        let is_same_broadcast = self.from == other.from
-            && self.to != other.to
-            && self.id.abs_diff(other.id) < u64::from(MAX_NODES);
-        let is_fellow_reply = self.from != other.from && self.to == other.to;
-
-        (is_same_broadcast || is_fellow_reply)
-            && self.is_of_kind(other)
-            && have_same_contents(&self.label().values, &other.label().values)
-            && other.class().is_reply == is_fellow_reply
-    }
-
-    /// Whether a row of like messages has room for this one. A row has each route only once.
-    pub(crate) fn can_join<'a>(&self, row: impl IntoIterator<Item = &'a ShownMessage>) -> bool {
-        let mut row = row.into_iter().peekable();
-        row.peek().is_some_and(|first| first.can_share_row(self))
-            && row.all(|other| (other.from, other.to) != (self.from, self.to))
-    }
-
     /// Describes the message and its receiver.
     pub fn description(&self, catalog: &MessageCatalog) -> String {
         let message = catalog.format(self.label()).into();
@@ -334,6 +321,8 @@ impl ShownMessage {
     }
 }
 
+/// The argument with the last of several entries, for a label that has no room for more.
+pub(crate) const LAST_ENTRY_ARGUMENT: &str = "last_entry";
 const REPLY_ARGUMENT: &str = "is_reply";
 const REJECTION_ARGUMENT: &str = "is_rejection";
 

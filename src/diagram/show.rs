@@ -126,7 +126,7 @@ impl Show {
     }
 
     /// Like [`Show::brief`], but an entry is written as in the node table: `t1 +50` instead of `1:+50`.
-    fn brief_in_label(&self, value: &Datum) -> String {
+    pub(super) fn brief_in_label(&self, value: &Datum) -> String {
         if let Datum::Slots(slots) = value
             && !slots.is_empty()
         {

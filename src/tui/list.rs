@@ -1,7 +1,7 @@
 //! Moving in a list: the keys that do it, and where they lead. Every list, menu and question uses these, and so do the
 //! pages of the help. The messages in flight are a list too, in the order of their rows.
 
-use crate::diagram::contents::ShownMessage;
+use crate::diagram::contents::{ShownMessage, likeness};
 use crate::tui::action::{Binding, UiCommand, bind};
 use crate::tui::terminal::KeyCode;
 
@@ -65,22 +65,19 @@ pub(crate) fn step_into(by: isize, count: usize) -> usize {
 
 /// Orders pending events as they are drawn: messages that can share a row follow the first of them.
 pub(crate) fn by_row<'a, T>(events: Vec<T>, message_of: impl Fn(&T) -> Option<&'a ShownMessage>) -> Vec<T> {
-    let mut rows: Vec<Vec<&ShownMessage>> = Vec::new();
-    let mut row_of = |message: Option<&'a ShownMessage>| {
-        let shared = message.and_then(|new| rows.iter().position(|row| can_join(row, new)));
-        let index = shared.unwrap_or(rows.len());
-        rows.resize(rows.len().max(index + 1), Vec::new());
-        rows[index].extend(message);
-        index
-    };
+    let messages: Vec<Option<&ShownMessage>> = events.iter().map(message_of).collect();
+    let fates: Vec<_> = messages.iter().flatten().map(|message| (*message, message.arrives)).collect();
+    let mut likenesses = likeness::of_messages(&fates).into_iter();
 
-    let mut numbered: Vec<(usize, T)> =
-        events.into_iter().map(|event| (row_of(message_of(&event)), event)).collect();
-    numbered.sort_by_key(|(row, _)| *row);
-    numbered.into_iter().map(|(_, event)| event).collect()
-}
+    // A row is where its first event is.
+    let mut first_positions = vec![None; fates.len()];
+    let mut placed = Vec::with_capacity(events.len());
+    for (position, event) in events.into_iter().enumerate() {
+        let row = messages[position].and_then(|_| likenesses.next()).map(|likeness| likeness.row);
+        let place = row.map_or(position, |row| *first_positions[row].get_or_insert(position));
+        placed.push((place, event));
+    }
 
-/// Whether a row has room for a message. Replies share one arrowhead, so either all of them arrive or none does.
-fn can_join(row: &[&ShownMessage], new: &ShownMessage) -> bool {
-    new.can_join(row.iter().copied()) && (row[0].from == new.from || row[0].arrives == new.arrives)
+    placed.sort_by_key(|(place, _)| *place);
+    placed.into_iter().map(|(_, event)| event).collect()
 }

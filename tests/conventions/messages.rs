@@ -87,7 +87,7 @@ fn message_labels_use_only_fields_of_their_protocol() {
     for catalog in Language::all().map(|language| language.with_detail(true).catalog()) {
         for profile in PROTOCOLS.iter().map(|entry| entry.profile) {
             let fields = profile.message_fields.iter().map(|field| field.name);
-            let known: BTreeSet<&str> = fields.chain(["from", "all"]).collect();
+            let known: BTreeSet<&str> = fields.chain(["from", "all", "last_entry"]).collect();
             let section = format!("message.{}.", profile.name);
             for (key, label) in catalog.all().filter(|(key, _)| key.starts_with(&section)) {
                 assert!(values(label).is_subset(&known), "{key}: {label}");
@@ -475,10 +475,18 @@ fn every_sentence_is_used() {
     let is_other = |key: &String| others.iter().any(|table| key.starts_with(table));
     // The other forms of a message label are used wherever the label is.
     let all = all.map(|key| {
-        let label =
-            ["-whole", "-whole-indefinite", "-gist", "-lane", "-field", "-deciding", "-deciding-short"]
-                .iter()
-                .find_map(|form| key.strip_suffix(form));
+        let label = [
+            "-whole",
+            "-whole-indefinite",
+            "-gist",
+            "-last",
+            "-lane",
+            "-field",
+            "-deciding",
+            "-deciding-short",
+        ]
+        .iter()
+        .find_map(|form| key.strip_suffix(form));
         label.filter(|_| key.starts_with("message.")).map_or(key.clone(), String::from)
     });
     // A result's form for an exported figure is used wherever the result is.

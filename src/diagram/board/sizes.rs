@@ -7,13 +7,14 @@ use super::{BoardState, Parts, cards};
 use crate::diagram::Diagram;
 use crate::diagram::areas::Area;
 use crate::diagram::contents::Card;
-use crate::diagram::contents::ShownMessage;
+use crate::diagram::contents::likeness;
 use crate::diagram::links;
 use crate::diagram::map;
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::width;
 use crate::model::overview::{CardKind, GridColumn, NodeTable, RoundState, StateColumn};
 use crate::model::{Facts, NodeId, NodeSet};
+use std::collections::BTreeSet;
 
 const MAX_TRACKER_ROWS: u16 = 2;
 /// More messages than this share rows, or scroll.
@@ -75,12 +76,9 @@ impl LaneRows {
     const USUAL: LaneRows = LaneRows { least: 2, recent: 4, separate: 4, all: 7 };
 
     fn of(diagram: &Diagram, state: &BoardState) -> LaneRows {
-        let mut shared: Vec<&ShownMessage> = Vec::new();
-        for message in state.in_flight(diagram) {
-            if !shared.iter().any(|first| first.can_share_row(message)) {
-                shared.push(message);
-            }
-        }
+        let messages: Vec<_> = state.in_flight(diagram).map(|message| (message, ())).collect();
+        let shared: BTreeSet<usize> =
+            likeness::of_messages(&messages).iter().map(|found| found.row).collect();
 
         let has_faulty_links = !diagram.cuts.is_empty() || !diagram.slow.is_empty();
         let notes = usize::from(diagram.groups().len() > 1)
@@ -90,7 +88,7 @@ impl LaneRows {
         let older = state.trail.iter().take_while(|row| !row.is_after(state.recent_after)).count();
         let recent = state.trail.len() - older;
         let divider = usize::from(!shared.is_empty() && !state.trail.is_empty());
-        let separate = notes + recent + divider + state.in_flight(diagram).count();
+        let separate = notes + recent + divider + messages.len();
 
         let limited = |rows: usize| rows.min(MAX_LANE_ROWS.into()) as u16;
         LaneRows {

@@ -57,6 +57,8 @@ pub struct ShownTrail {
     pub rows: Vec<Arc<TrailRow>>,
     /// The messages of rival candidates that were in flight at that step.
     pub(super) rivals_in_flight: BTreeMap<MessageId, Rival>,
+    /// The [background](super::trail::background_messages) among those messages.
+    pub(super) background: Vec<u64>,
     /// The step at which the last key began.
     pub recent_after: u64,
     /// The rows below the cards that the last key and the messages in flight need.

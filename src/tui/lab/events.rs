@@ -8,11 +8,10 @@
 use super::Lab;
 use super::pane::{Pane, Target};
 use crate::history::timeline::Timeline;
-use crate::model::text::distinct;
 use crate::model::{AnyInFlight, Event, Facts, MessageId, NodeFacts, NodeId, UiText};
 use crate::sim::{Simulation, Step};
 use crate::tui::list::{by_row, step_wrapping};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) mod view;
 
@@ -108,14 +107,25 @@ impl Lab {
         arriving.min_by_key(|flight| flight.due).map(|flight| Target::Message(flight.message().id()))
     }
 
-    /// If the message that is due next cannot arrive, the first one that can. A message must not escape a slow or lossy
-    /// link that way.
+    /// The message that `space` delivers in place of the event that is due next: a heartbeat timer, or a message that cannot
+    /// arrive. A message must not escape a slow or lossy link that way.
     pub(crate) fn overtaking_message(&self) -> Option<Target> {
-        if !self.is_blocked(self.next_scheduled()?) {
-            return None;
+        let (next, _) = self.session.present().next()?;
+        if matches!(next, Event::Fire(_, timer, _) if timer.is_heartbeat()) {
+            let mut messages = self.pending_events().into_iter();
+            return messages.find(|target| self.can_arrive(*target) && !self.is_hindered(*target));
         }
 
+        if !self.is_blocked(self.target_of(&next)?) {
+            return None;
+        }
         self.first_arriving().filter(|target| !self.is_hindered(*target))
+    }
+
+    /// Whether this is a message that is neither held nor blocked.
+    fn can_arrive(&self, target: Target) -> bool {
+        let Target::Message(id) = target else { return false };
+        self.in_flight(id).is_some_and(|flight| self.arrives(flight))
     }
 
     /// Whether this is a message that the network will delay or lose, unless the user picks it.
@@ -158,7 +168,9 @@ impl Lab {
     }
 
     pub fn in_flight(&self, id: MessageId) -> Option<&AnyInFlight> {
-        self.facts.messages.iter().find(|flight| flight.message().id() == id)
+        // The messages are in the order of their numbers.
+        let position = self.facts.messages.partition_point(|flight| flight.message().id() < id);
+        self.facts.messages.get(position).filter(|flight| flight.message().id() == id)
     }
 
     /// The selected message. If a timer is selected, the first message that can arrive.
@@ -201,7 +213,10 @@ impl Lab {
         self.panes.reset_scroll(Pane::Inspector);
 
         // A duplicated message is listed twice, and the selection could never pass its second copy.
-        let pending = distinct(self.events_by_row());
+        let mut listed = BTreeSet::new();
+        let mut pending = self.events_by_row();
+        pending.retain(|target| if let Target::Message(id) = target { listed.insert(*id) } else { true });
+
         let current = self.current_event();
         let index = pending.iter().position(|target| Some(*target) == current).unwrap_or(0);
         let next = pending.get(step_wrapping(index, by, pending.len())).copied();

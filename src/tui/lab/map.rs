@@ -55,6 +55,7 @@ fn lane_scene<'a>(map: &'a MapScene<'a>, lab: &'a Lab) -> LaneScene<'a> {
     LaneScene {
         trail: &lab.cache.trail.rows,
         recent_after: lab.cache.trail.recent_after,
+        background: &lab.cache.trail.background,
         has_results: true,
         // A learner who must pick a message needs a row for each.
         prefers_trail: !lab.is_exercise(),

@@ -3,10 +3,11 @@
 use super::cache::{ShownTrail, map_show};
 use super::{Lab, map};
 use crate::account::Effect;
-use crate::diagram::trail::Trail;
 use crate::diagram::trail::shown::Viewpoint;
+use crate::diagram::trail::{Trail, belongs_to_heartbeat};
 use crate::history::timeline::Timeline;
 use crate::history::{History, MomentId};
+use crate::model::Facts;
 use crate::protocol::news;
 use std::sync::Arc;
 
@@ -14,6 +15,18 @@ use std::sync::Arc;
 pub(super) fn story_trail(history: &History, end: MomentId, marked_step: Option<u64>) -> Trail {
     let marked = marked_step.and_then(|step| history.moment_at(history.branch_of(end), step));
     Trail::after(history, 0).including(Vec::from_iter(marked)).showing_at_least(history.depth(end) as usize)
+}
+
+/// The numbers of the heartbeats in flight and of the replies to them, unless no other message can arrive.
+pub(super) fn background_messages(history: &History, facts: &Facts) -> Vec<u64> {
+    let timeline = Timeline::of(history);
+    let (heartbeats, others): (Vec<_>, Vec<_>) =
+        facts.messages.iter().partition(|flight| belongs_to_heartbeat(flight.message(), &timeline));
+
+    if !others.iter().any(|flight| facts.can_arrive(flight)) {
+        return Vec::new();
+    }
+    heartbeats.iter().map(|flight| flight.message().id().0).collect()
 }
 
 impl Lab {
@@ -47,6 +60,7 @@ impl Lab {
         self.cache.trail.recent_after = recent_after;
         self.trail.elections.mark_rows(&mut self.cache.trail.rows, self.facts.step);
         self.cache.trail.rivals_in_flight = self.trail.elections.rivals_in_flight(&self.facts);
+        self.cache.trail.background = background_messages(history, &self.facts);
         self.cache.trail.least_height = map::least_lane_rows(self);
     }
 

@@ -86,8 +86,8 @@ pub struct LaneScene<'a> {
     pub has_notes: bool,
     /// The fields that the labels of messages spell out.
     pub message_fields: &'a [&'static str],
-    /// Whether a label without room loses the end of a long value. Otherwise its row is written out.
-    pub(crate) cuts_values: bool,
+    /// The numbers, in ascending order, of the heartbeats and their replies that are in flight among other messages.
+    pub(crate) background: &'a [u64],
     /// The rows above the cards, which stay empty except for the walls.
     pub top_margin: u16,
     /// The rows at the bottom that stay empty unless messages need them.
@@ -119,7 +119,7 @@ impl<'a> LaneScene<'a> {
             has_wall_between_cards: false,
             has_notes: true,
             message_fields: &[],
-            cuts_values: false,
+            background: &[],
             top_margin: 0,
             bottom_margin: 0,
             story: None,

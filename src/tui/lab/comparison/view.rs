@@ -150,6 +150,7 @@ fn draw_other_picture(painter: &mut Painter<'_>, area: Rect, card_rows: u16, lab
         card_rows,
         trail: &other.rows,
         recent_after: twin.history().depth(before_key),
+        background: &other.background,
         has_results: true,
         prefers_trail: true,
         has_wall_between_cards: true,

@@ -9,11 +9,14 @@
 //! | `-field` | A detail that always matters, such as a Promise's report |
 //! | `-deciding` | A detail that matters only if the receiver's state differs, such as a candidate's last entry |
 //! | `-gist` | A label for a short arrow |
+//! | `-last` | The label with only the last of several entries |
+//!
+//! Before a row turns into text, its label keeps only its last entry, then loses the ends of its values, and then the values.
 
 use super::Lanes;
 use super::rows::{Arrow, Fan, Fate};
 use super::texts::Label;
-use crate::diagram::contents::ShownMessage;
+use crate::diagram::contents::{LAST_ENTRY_ARGUMENT, ShownMessage};
 use crate::diagram::sequence::lanes::Symbol;
 use crate::i18n::text_layout::{cut, width};
 use crate::model::text::camel_case;
@@ -25,7 +28,7 @@ use crate::tui::widgets::map::message_name;
 /// The room that a written row keeps for its hub and its label. To keep it, all peers but one are only counted.
 const HUB_AND_LABEL_COLUMNS: usize = 12;
 /// The widths to which a long value is cut, if its label would otherwise have no room beside the arrows.
-const VALUE_COLUMNS: [usize; 4] = [24, 12, 9, 6];
+const VALUE_COLUMNS: [usize; 5] = [24, 12, 9, 8, 6];
 
 struct LabelForm {
     text: String,
@@ -46,10 +49,17 @@ impl Lanes<'_, '_> {
         let mut forms =
             if is_explained { self.explained_forms(message) } else { self.usual_forms(message, qualifiers) };
 
-        // The count of a folded row matters more than its values.
+        if message.class().is_reply && fan.arrows.iter().all(|arrow| arrow.is_background) {
+            forms.insert(0, self.form(self.painter.catalog.get("lanes.heartbeat-reply"), &[], None));
+        }
+
+        // The count of a folded row matters more than its values. The details of one row would seem to hold for all.
         if fan.folded.rows > 0 {
             let text = self.lane_text(message.label());
             forms.extend(text.split_whitespace().next().map(|name| self.form(name, &[], None)));
+        }
+        if fan.folded.differs {
+            forms.retain(|form| form.details.is_empty());
         }
 
         let ending = self.ending(fan) + &fan.folded.ending();
@@ -95,28 +105,37 @@ impl Lanes<'_, '_> {
         forms
     }
 
-    /// What can stand for a label's text: its name if the rest is in brackets, and otherwise the text with shorter values.
+    /// What can stand for a label's text, from the longest to the shortest, which is its name.
     fn shortened_texts(&self, label: &UiText, text: &str) -> Vec<String> {
         // A bracket or a colon may also be part of a value.
+        let without_values = self.lane_text(&self.with_values_cut(label, 0));
         let name = message_name(text);
-        if name != text && !name.is_empty() && name == message_name(&self.with_values_cut(label, 0)) {
+        if name != text && !name.is_empty() && name == message_name(&without_values) {
             return vec![name.into()];
         }
 
-        if !self.scene.cuts_values {
-            return Vec::new();
-        }
+        let has_several_entries = label.values.iter().any(|(name, _)| *name == LAST_ENTRY_ARGUMENT);
+        let short_text = |label: &UiText| {
+            let last = if has_several_entries { self.variant(label, "last") } else { None };
+            last.unwrap_or_else(|| self.lane_text(label))
+        };
         let longest = label.values.iter().map(|(_, value)| width(&value.to_string())).max().unwrap_or(0);
         let limits = VALUE_COLUMNS.into_iter().filter(|columns| *columns < longest);
-        limits.map(|columns| self.with_values_cut(label, columns)).collect()
+
+        let mut texts = vec![short_text(label)];
+        texts.extend(limits.map(|columns| short_text(&self.with_values_cut(label, columns))));
+        if without_values != text {
+            texts.extend(without_values.split_whitespace().next().map(String::from));
+        }
+        texts
     }
 
-    fn with_values_cut(&self, label: &UiText, columns: usize) -> String {
+    fn with_values_cut(&self, label: &UiText, columns: usize) -> UiText {
         let mut label = label.clone();
         for (_, value) in &mut label.values {
             *value = cut(&value.to_string(), columns, self.painter.theme.glyphs.more).into();
         }
-        self.lane_text(&label)
+        label
     }
 
     /// The forms that have every field that a lesson explains. If none of them fits, the row is written out.

@@ -4,6 +4,7 @@ use super::arrows::Look;
 use super::rows::{Arrow, Fan, Fate};
 use super::texts::{Gaps, Point};
 use super::{Lanes, Tag};
+use crate::diagram::contents::likeness::Likeness;
 use crate::diagram::sequence::NodeEvent;
 use crate::diagram::sequence::lanes::{Symbol, node_symbol};
 use crate::diagram::trail::shown::{TrailMark, TrailRow};
@@ -180,7 +181,9 @@ pub(super) fn fan_of(row: &TrailRow) -> Fan<'_> {
         fate: Fate::Past(arrow.end),
         is_sent_earlier: arrow.is_sent_earlier,
         is_selected: false,
+        is_background: false,
         rival: row.rival,
+        likeness: Likeness::default(),
     });
     Fan::new(arrows.collect())
 }

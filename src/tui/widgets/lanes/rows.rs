@@ -5,22 +5,24 @@
 //!
 //! The lab [prefers its trail](LaneScene::prefers_trail): it gives up separate rows before the divider, and before the
 //! last rows of the current round. Where it has eight rows, messages in flight never take the divider or the last three
-//! rows of the trail. They are [folded](folding) instead, and then scroll.
+//! rows of the trail. They are [folded](folding) instead, and then scroll. With fewer rows, they are folded just as early.
 
 use super::{LaneScene, NextEvent};
 use crate::account::Weight;
 use crate::diagram::contents::ShownMessage;
+use crate::diagram::contents::likeness::Likeness;
 use crate::diagram::links::{self, FaultyLinks};
 use crate::diagram::sequence::lanes::Symbol;
 use crate::diagram::trail::End;
 use crate::diagram::trail::shown::TrailRow;
 use crate::model::NodeId;
 use crate::model::overview::Rival;
-use crate::tui::widgets::map::Flight;
-use folding::{Folded, fold};
+use folding::Folded;
+use sharing::{Density, InFlight};
 use std::sync::Arc;
 
 mod folding;
+mod sharing;
 
 /// More events than this share rows rather than push any of the trail out of view.
 const MAX_SEPARATE_ROWS: usize = 8;
@@ -35,7 +37,7 @@ const RESERVING_HEIGHT: usize = 8;
 const SHORT_HEIGHT: usize = 12;
 
 /// What becomes of a message, or has become of it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Fate {
     Arrives,
     /// It is delayed, or its receiver is paused.
@@ -74,7 +76,11 @@ pub(super) struct Arrow<'a> {
     pub fate: Fate,
     pub is_sent_earlier: bool,
     pub is_selected: bool,
+    /// Whether it is in the [background](LaneScene::background).
+    pub is_background: bool,
     pub rival: Option<Rival>,
+    /// Only a message in flight has one.
+    pub likeness: Likeness,
 }
 
 /// The like messages of one row. All have the same sender, or all have the same receiver. There is at least one.
@@ -108,13 +114,6 @@ impl<'a> Fan<'a> {
 
     pub fn selected(&self) -> Option<&Arrow<'a>> {
         self.arrows.iter().find(|arrow| arrow.is_selected)
-    }
-
-    /// Whether a message can share the row. Replies share one arrowhead, so they must also have the same fate.
-    fn admits(&self, arrow: &Arrow<'_>) -> bool {
-        let first = self.first();
-        arrow.message.can_join(self.arrows.iter().map(|other| other.message))
-            && (first.message.from == arrow.message.from || first.fate == arrow.fate)
     }
 }
 
@@ -158,17 +157,10 @@ pub(super) enum Note {
     OnlyCount,
 }
 
-/// Whether like messages in flight share a row.
-#[derive(Clone, Copy, PartialEq)]
-enum Density {
-    Separate,
-    Shared,
-}
-
-impl<'a> LaneScene<'a> {
+impl LaneScene<'_> {
     /// The rows below the cards with which no recent row, pending event or note is left out.
     pub fn least_rows(&self) -> usize {
-        self.recent_rows() + self.pending_rows(Density::Shared).len() + self.notes().len()
+        self.recent_rows() + InFlight::of(self).rows(Density::Shared).len() + self.notes().len()
     }
 
     /// The number of rows from the first recent one to the end of the trail.
@@ -236,61 +228,6 @@ impl<'a> LaneScene<'a> {
         let is_lab = self.has_results && !self.map.messages.is_empty();
         (is_lab && height >= RESERVING_HEIGHT).then(|| self.worthwhile_rows(height).min(RESERVED_TRAIL_ROWS))
     }
-
-    /// The pending rows in this density, or else closer together until they fit into `room` rows.
-    fn fitting_rows(&self, density: Density, room: usize) -> Vec<Row<'_>> {
-        let mut rows = self.pending_rows(density);
-        if rows.len() > room && density == Density::Separate {
-            rows = self.pending_rows(Density::Shared);
-        }
-        // A typed command needs the number of each message.
-        if rows.len() > room && !self.has_numbers { fold(rows, self.down()) } else { rows }
-    }
-
-    /// The rows of the messages in flight and of the timer, in the order of their first events.
-    fn pending_rows(&self, density: Density) -> Vec<Row<'_>> {
-        let flights = &self.map.messages;
-        // The copies of a duplicated message have one number, and only the first is marked.
-        let selected = flights.iter().position(|flight| Some(flight.message.id) == self.map.selected_message);
-
-        let mut rows = Vec::new();
-        let mut timer = self.next.as_ref();
-        for (position, flight) in flights.iter().enumerate() {
-            rows.extend(timer.take_if(|timer| timer.position == position).map(Row::Timer));
-            let arrow = Arrow {
-                message: flight.message,
-                progress: flight.progress,
-                fate: self.fate_of(flight),
-                is_sent_earlier: false,
-                is_selected: selected == Some(position),
-                rival: flight.rival,
-            };
-
-            let like_row = rows.iter_mut().find_map(|row| match row {
-                Row::Messages(fan) if density == Density::Shared && fan.admits(&arrow) => Some(fan),
-                _ => None,
-            });
-            match like_row {
-                Some(fan) => fan.arrows.push(arrow),
-                None => rows.push(Row::Messages(Fan::new(vec![arrow]))),
-            }
-        }
-        rows.extend(timer.map(Row::Timer));
-        rows
-    }
-
-    fn fate_of(&self, flight: &Flight<'a>) -> Fate {
-        let ShownMessage { from, to, arrives, .. } = *flight.message;
-        if arrives && !flight.is_lost {
-            return Fate::Arrives;
-        }
-
-        let diagram = self.map.diagram;
-        let crosses_partition =
-            diagram.groups().iter().any(|group| group.contains(from) != group.contains(to));
-        let is_cut = crosses_partition || diagram.cuts.contains(&(from, to));
-        if flight.is_lost || is_cut || self.down().contains(to) { Fate::Blocked } else { Fate::Waits }
-    }
 }
 
 /// The line between the past and what is pending.
@@ -317,7 +254,8 @@ pub(super) struct Plan<'a> {
 impl<'a> Plan<'a> {
     pub fn of(scene: &'a LaneScene<'a>, height: usize) -> Plan<'a> {
         // Notes leave at least one row for what is pending.
-        let events = scene.map.messages.len() + usize::from(scene.next.is_some());
+        let in_flight = InFlight::of(scene);
+        let events = in_flight.rows(Density::Separate).len();
         let mut notes = scene.notes();
         notes.truncate(height.saturating_sub(events.min(1)));
 
@@ -341,8 +279,13 @@ impl<'a> Plan<'a> {
             if is_crowded || (is_short && !scene.has_numbers) { Density::Shared } else { Density::Separate };
         let reserved = scene.reserved_trail_rows(height);
         let room = height - reserved.map_or(0, |rows| rows + 1) - notes.len();
-        let pending =
-            if reserved.is_some() { scene.fitting_rows(density, room) } else { scene.pending_rows(density) };
+        let pending = match reserved {
+            Some(_) => in_flight.fitting_rows(density, room),
+            None if scene.prefers_trail => {
+                in_flight.fitting_rows(density, room.saturating_sub(RESERVED_TRAIL_ROWS + 1))
+            }
+            None => in_flight.rows(density),
+        };
         let pending_rows = pending.len().min(room);
         if notes.is_empty() && pending.len() > room && room > 1 {
             notes.push(Note::OnlyCount);

@@ -1,8 +1,9 @@
 //! Lessons, practice and the home screen use the lab's picture, and it keeps its place throughout a lesson.
 
-use crate::common::tier::sample;
+use crate::common::tier::{in_parallel, sample};
 use crate::screen::course::lesson::{home, learn, screen};
 use crate::screen::driver::press;
+use crate::screen::harness::written_row;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use synod::diagram::placement::Form;
@@ -421,4 +422,31 @@ fn a_balance_keeps_its_name_during_a_membership_change() {
 #[test]
 fn an_aborted_transaction_is_not_called_finished() {
     assert_shows(&mut at("all-or-nothing", "veto", Page::Film(0)), &["Aborted"]);
+}
+
+/// The pages of a lesson on which a row of messages is written as text.
+fn pages_with_written_rows(id: &str, language: Language) -> Vec<String> {
+    let mut state = learn(id, 0, "", language);
+    let mut pages = Vec::new();
+    loop {
+        for size in [(80, 24), (120, 36)] {
+            let shown = screen(&mut state, size).join("\n");
+            if written_row(&shown).is_some() {
+                let task = state.screens.lesson().unwrap().runner.task().id.get_ref();
+                pages.push(format!("{id}/{task}\n{shown}"));
+            }
+        }
+        if !turn_page(&mut state) {
+            return pages;
+        }
+    }
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn no_page_of_a_lesson_writes_its_messages_as_text() {
+    let readings = library().iter().flat_map(|card| [(card, Language::En), (card, Language::Zh)]);
+    let pages =
+        in_parallel(readings, |(card, language)| pages_with_written_rows(&card.id, language)).concat();
+    assert!(pages.is_empty(), "{}", pages.join("\n"));
 }

@@ -60,12 +60,23 @@ fn has_arrow(app: &App, map: &Map, y: u16, message: &ShownMessage) -> bool {
 }
 
 fn has_name(app: &App, text: &str, message: &ShownMessage) -> bool {
+    let has = |part: &str| text.contains(&*app.theme.ascii_fallback(part));
+    let is_acknowledgment = message.word.key == "message.raft.append-reply-yes";
+    if is_acknowledgment && has(app.catalog().get("lanes.heartbeat-reply")) {
+        return true;
+    }
+
     ["lane", "gist"].iter().any(|form| {
         let label = app.catalog().fill(&format!("{}-{form}", message.word.key), &message.word.values);
         let name = label.split(['(', '[', ':', '：']).next().unwrap().trim();
-        // A folded row gives up its values before its count.
-        let name = if folded_rows(text) > 1 { name.split(' ').next().unwrap() } else { name };
-        text.contains(&*app.theme.ascii_fallback(name))
+        let first_word = app.theme.ascii_fallback(name.split(' ').next().unwrap());
+
+        // A label without room visibly shortens its values, or gives them up. So does a folded row.
+        let is_shortened = text.split_once(&*first_word).is_some_and(|(_, rest)| {
+            let values = rest.trim_start().split(' ').next().unwrap();
+            has("…") || !values.starts_with(char::is_alphanumeric) || folded_rows(text) > 1
+        });
+        has(name) || is_shortened
     })
 }
 

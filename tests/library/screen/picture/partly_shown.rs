@@ -50,7 +50,8 @@ fn a_result_that_has_lost_several_nodes_begins_with_an_ellipsis() {
 
 #[test]
 fn a_folded_row_keeps_its_arrows_rather_than_its_values() {
-    let shown = rows_after("↓ ↓ enter →*4 x [Slow down] c enter c enter →*5", (120, 30)).join("\n");
+    let shown =
+        rows_after("↓ ↓ enter →*4 x [Slow down] c enter c `name=alexandria` enter →*5", (120, 30)).join("\n");
     assert!(shown.contains("● Append ×") && !shown.contains("n1 ·▷"), "{shown}");
 }
 

@@ -1,6 +1,6 @@
-//! Folds the rows of messages in flight when they are too many for the picture.
+//! Folds rows of messages in flight into one.
 //!
-//! A row is folded into an earlier one with the same links if it repeats that row, or if its receivers are down.
+//! A row can be folded into an earlier one with the same links if it repeats that row, or if its receivers are down.
 //!
 //! ```text
 //! ● Append x=2 ×5 ▷···············▷       five such rows
@@ -8,9 +8,8 @@
 //! ```
 //! A folded message that is selected takes the place of the one that is shown, so the arrow keys still reach each.
 
-use super::{Fan, Row};
-use crate::model::{NodeId, NodeSet};
-use crate::protocol::news::have_same_contents;
+use super::{Fan, Fate, Row};
+use crate::model::NodeSet;
 use std::collections::BTreeMap;
 
 /// What a row stands for besides its own messages.
@@ -18,7 +17,7 @@ use std::collections::BTreeMap;
 pub(in crate::tui::widgets::lanes) struct Folded {
     pub rows: usize,
     /// Whether those rows do not all repeat it.
-    differs: bool,
+    pub differs: bool,
 }
 
 impl Folded {
@@ -32,31 +31,54 @@ impl Folded {
     }
 }
 
+/// Which rows are folded.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Folding {
+    /// Those whose receivers are down.
+    Futile,
+    All,
+}
+
+/// The senders and the receivers of a row. One of the two is a single node.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+struct Links {
+    senders: NodeSet,
+    receivers: NodeSet,
+}
+
+/// What two rows with the same links have in common if one repeats the other.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Appearance {
+    contents: usize,
+    hue: u64,
+    arriving: NodeSet,
+    waiting: NodeSet,
+}
+
 /// The rows that remain after folding.
-pub(super) fn fold(rows: Vec<Row<'_>>, down: NodeSet) -> Vec<Row<'_>> {
+pub(super) fn fold(rows: Vec<Row<'_>>, down: NodeSet, folding: Folding) -> Vec<Row<'_>> {
     let mut kept: Vec<Row<'_>> = Vec::new();
-    // The indexes of the kept rows with each set of links. A node that catches up may be sent a thousand messages at once.
-    let mut indexes_by_links: BTreeMap<[NodeSet; 2], Vec<usize>> = BTreeMap::new();
+    let mut indexes = BTreeMap::new();
     for row in rows {
         let Row::Messages(fan) = row else {
             kept.push(row);
             continue;
         };
-
         let is_futile = fan.arrows.iter().all(|arrow| down.contains(arrow.message.to));
-        let indexes = indexes_by_links.entry(links(&fan)).or_default();
-        let found = indexes.iter().find(|index| match &kept[**index] {
-            Row::Messages(earlier) => is_futile || repeats(earlier, &fan),
-            _ => false,
-        });
-        let Some(Row::Messages(earlier)) = found.map(|index| &mut kept[*index]) else {
-            indexes.push(kept.len());
+        if !is_futile && folding == Folding::Futile {
+            kept.push(Row::Messages(fan));
+            continue;
+        }
+
+        let key = (links(&fan), if is_futile { None } else { Some(appearance(&fan)) });
+        let index = *indexes.entry(key).or_insert(kept.len());
+        let Some(Row::Messages(earlier)) = kept.get_mut(index) else {
             kept.push(Row::Messages(fan));
             continue;
         };
 
         earlier.folded.rows += 1;
-        earlier.folded.differs |= !repeats(earlier, &fan);
+        earlier.folded.differs |= appearance(earlier) != appearance(&fan);
         if fan.selected().is_some() {
             earlier.arrows = fan.arrows;
         }
@@ -64,27 +86,23 @@ pub(super) fn fold(rows: Vec<Row<'_>>, down: NodeSet) -> Vec<Row<'_>> {
     kept
 }
 
-/// The senders and the receivers of a row. One of the two is a single node.
-fn links(fan: &Fan<'_>) -> [NodeSet; 2] {
-    let ends = fan.arrows.iter().map(|arrow| (arrow.message.from, arrow.message.to));
-    let (senders, receivers): (Vec<NodeId>, Vec<NodeId>) = ends.unzip();
-    [senders, receivers].map(NodeSet::from_iter)
+fn links(fan: &Fan<'_>) -> Links {
+    let mut links = Links::default();
+    for arrow in &fan.arrows {
+        links.senders.insert(arrow.message.from);
+        links.receivers.insert(arrow.message.to);
+    }
+    links
 }
 
-/// Whether two rows with the same links have the same messages, with the same fates.
-fn repeats(earlier: &Fan<'_>, later: &Fan<'_>) -> bool {
-    let (first, second) = (earlier.first().message, later.first().message);
-    first.is_of_kind(second)
-        && first.hue == second.hue
-        && have_same_contents(&first.label().values, &second.label().values)
-        && have_same_fates(earlier, later)
-}
-
-fn have_same_fates(earlier: &Fan<'_>, later: &Fan<'_>) -> bool {
-    later.arrows.iter().all(|arrow| {
-        earlier
-            .arrows
-            .iter()
-            .any(|other| earlier.peer(other) == later.peer(arrow) && other.fate == arrow.fate)
-    })
+fn appearance(fan: &Fan<'_>) -> Appearance {
+    let peers_with = |fate: Fate| {
+        fan.arrows.iter().filter(|arrow| arrow.fate == fate).map(|arrow| fan.peer(arrow)).collect()
+    };
+    Appearance {
+        contents: fan.first().likeness.contents,
+        hue: fan.first().message.hue,
+        arriving: peers_with(Fate::Arrives),
+        waiting: peers_with(Fate::Waits),
+    }
 }
