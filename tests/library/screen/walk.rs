@@ -2,8 +2,8 @@
 //!
 //! A user follows the hints from a home lab, or else presses `→`. At every point of that *tour*, and one or two steps
 //! into each phase, the walk branches into each fault, and then plays on. [`frame`] replays the raw steps behind each
-//! screen, and each [`rule`] compares the screen with them. [`free_play`] leaves the tour. No case is excused,
-//! but a [new seed](crate::common::seeds) may find a few untidy screens.
+//! screen, and each [`rule`] compares the screen with them. [`free_play`] and [`impatience`] leave the tour. No
+//! case is excused, but a [new seed](crate::common::seeds) may find a few untidy screens.
 
 use crate::common::random::Numbers;
 use crate::common::seeds::Seed;
@@ -20,6 +20,7 @@ mod forgeries;
 mod frame;
 mod free_play;
 mod hints;
+mod impatience;
 pub mod omissions;
 mod phases;
 mod rounds;

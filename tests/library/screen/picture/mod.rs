@@ -10,6 +10,7 @@ mod lab_screen;
 mod labels;
 mod lanes;
 mod logs_and_ballots;
+mod mid_round;
 pub mod overview;
 mod partly_shown;
 mod remarks;

@@ -150,13 +150,16 @@ fn number(variable: &str) -> Option<u64> {
     std::env::var(variable).ok().map(|text| text.parse().unwrap())
 }
 
-/// Plays these seeds, unless the environment asks for others.
 fn play(seeds: Range<u64>) -> Findings {
+    play_each(seeds, |seed| Player::new(seed).play())
+}
+
+/// Plays a run for each of these seeds, unless the environment asks for others.
+pub fn play_each(seeds: Range<u64>, play_run: fn(u64) -> Findings) -> Findings {
     let first = number("SYNOD_WALK_SEED").unwrap_or(seeds.start);
     let runs = number("SYNOD_WALK_RUNS").unwrap_or(seeds.end - seeds.start);
-    let play_one = |seed| {
-        std::panic::catch_unwind(|| Player::new(seed).play()).unwrap_or_else(|_| panic!("seed {seed} panics"))
-    };
+    let play_one =
+        |seed| std::panic::catch_unwind(|| play_run(seed)).unwrap_or_else(|_| panic!("seed {seed} panics"));
 
     let mut findings = Findings::default();
     for found in in_parallel(first..first + runs, play_one) {

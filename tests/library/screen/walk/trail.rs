@@ -6,9 +6,11 @@ use super::rule::{
     EVERYWHERE, MULTI_PAXOS, PASSIVE, PAXOS, RAFT, Rule, TWO_PHASE_COMMIT, Verdict, each, rule, untidy,
 };
 use super::words::steps_behind;
+use crate::screen::harness::written_row;
 use std::collections::BTreeMap;
+use synod::history::timeline::Timeline;
 use synod::i18n::Language;
-use synod::model::{Event, NodeSet, UiText};
+use synod::model::{Event, NodeId, NodeSet, UiText};
 
 pub const RULES: &[Rule] = &[
     untidy("Trail: a change of the last key has no row", EVERYWHERE, changes_are_drawn),
@@ -20,6 +22,7 @@ pub const RULES: &[Rule] = &[
     ),
     rule("Trail: a broadcast skips a live lane", EVERYWHERE, broadcasts_are_whole),
     rule("Trail: a lane is out of order", EVERYWHERE, lanes_are_in_order),
+    rule("Trail: a message ends above an earlier fault or repair", EVERYWHERE, faults_keep_their_place),
     rule(
         "Trail: a message that was sent earlier has a solid tail",
         &[RAFT, PAXOS, MULTI_PAXOS],
@@ -35,6 +38,8 @@ pub const RULES: &[Rule] = &[
         EVERYWHERE,
         picture_is_legible,
     ),
+    untidy("Picture: a row of messages has turned into text", &[RAFT, PAXOS], arrows_stay_arrows),
+    untidy("In flight: a heartbeat timer is selected before a message", &[RAFT], heartbeat_timer_waits),
     untidy("Wall: the sides are not in the order of the lanes", EVERYWHERE, sides_are_in_order),
     untidy("Result: it omits a node that did the same", EVERYWHERE, |frame| {
         each(results(frame), |result| result.is_complete())
@@ -112,8 +117,42 @@ fn broadcasts_are_whole(frame: &Frame<'_>) -> Verdict {
     });
     each(parts, |(raw, message, indexes)| {
         let has_mark = |index: &usize| rows[*index].arrows.iter().any(|it| it.message.id == message.id().0);
-        let is_dead = |index: &usize| raw.delivered().is_none() && rows[*index].down.contains(message.to());
+        let was_down = || was_down_at(message.to(), message.step(), frame);
+        let is_dead = |index: &usize| {
+            raw.delivered().is_none() && rows[*index].down.contains(message.to()) && was_down()
+        };
         indexes.iter().any(has_mark) || indexes.iter().any(is_dead) || is_out_of_reach(raw.step.number, frame)
+    })
+}
+
+fn was_down_at(node: NodeId, step: u64, frame: &Frame<'_>) -> bool {
+    let changes = frame.steps[..step as usize].iter().filter_map(|raw| raw.step.change.as_ref());
+    let latest = changes.map(|(_, after)| after).rfind(|after| after.id == node);
+    latest.is_none_or(|node| !node.up)
+}
+
+/// Whether a step is a fault or a repair: anything but the end of a message, a timeout and a client's request.
+fn is_intervention(raw: &RawStep) -> bool {
+    let is_request = matches!(raw.step.event, Event::Request(..) | Event::Read(..) | Event::Again(..));
+    raw.message().is_none() && !is_request && !matches!(raw.step.event, Event::Fire(..))
+}
+
+/// Every fault and repair has a row. No later arrival is above it, and no later loss at its own node.
+fn faults_keep_their_place(frame: &Frame<'_>) -> Verdict {
+    let places = places(frame);
+    let drawn = drawn(frame);
+    let interventions = frame.steps.iter().filter(|raw| is_intervention(raw));
+
+    each(interventions, |fault| {
+        let Some(fault_row) = places.get(&fault.step.number) else {
+            return is_out_of_reach(fault.step.number, frame);
+        };
+        let mut later_above =
+            drawn.iter().filter(|(raw, row)| raw.step.number > fault.step.number && row < fault_row);
+        later_above.all(|(raw, _)| {
+            let receiver = raw.message().map(|message| message.to());
+            raw.delivered().is_none() && receiver != fault.step.event.node()
+        })
     })
 }
 
@@ -137,7 +176,8 @@ fn late_tails_are_hollow(frame: &Frame<'_>) -> Verdict {
                 ["role", "current_term", "promised"].iter().any(|name| other.has_changed(name));
             let overtakes =
                 other.message().is_some_and(|it| it.from() == message.from() && it.step() > message.step());
-            overtakes || (has_moved_on && other.node() == Some(message.from()))
+            let has_hit_node = is_intervention(other) && other.step.event.node().is_some();
+            overtakes || has_hit_node || (has_moved_on && other.node() == Some(message.from()))
         });
 
         let mut arrows = frame.lab.cache.trail.rows[*row].arrows.iter();
@@ -182,6 +222,24 @@ fn picture_is_legible(frame: &Frame<'_>) -> Verdict {
     let is_cut_off = frame.buffer.area.width >= 120
         && picture.lines().any(|line| line.trim_end().ends_with('…') && !line.contains('▾'));
     (!area.is_empty()).then(|| !is_cut_off && !picture.contains("╳┃──") && !picture.contains("──┃╳"))
+}
+
+/// The lanes of more than five nodes may be too close for any label.
+fn arrows_stay_arrows(frame: &Frame<'_>) -> Verdict {
+    (frame.lab.facts.nodes.len() <= 5).then(|| written_row(&frame.text(frame.layout.map)).is_none())
+}
+
+fn heartbeat_timer_waits(frame: &Frame<'_>) -> Verdict {
+    let lab = frame.lab;
+    let is_unhindered = lab.facts.slow.is_empty() && lab.session.present().loss() == 0;
+    let has_message = lab.facts.messages.iter().any(|flight| lab.arrives(flight));
+    let has_recorded_future = Timeline::of(lab.session.history()).moment(lab.facts.step + 1).is_some();
+    if !is_unhindered || !has_message || lab.selection.event.is_some() || has_recorded_future {
+        return None;
+    }
+
+    let selected = lab.event(lab.current_event()?)?;
+    Some(!matches!(selected, Event::Fire(_, timer, _) if timer.beats))
 }
 
 fn sides_are_in_order(frame: &Frame<'_>) -> Verdict {
