@@ -52,6 +52,7 @@ pub(crate) use parse::line::parse as parse_line;
 pub(crate) use parse::read::LinePreview;
 pub use parse::read::{SCHEMA, TraceReader};
 pub(crate) use parse::rename::Renames;
+pub(crate) use parse::timestamps::TraceClock;
 pub(crate) use replay::{IrregularStep, Replay};
 
 /// The length of the longest node name that fits in a diagram.

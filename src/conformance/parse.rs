@@ -28,5 +28,5 @@ mod runs;
 pub(crate) mod spellings;
 mod states;
 mod steps;
-mod timestamps;
+pub(crate) mod timestamps;
 mod values;

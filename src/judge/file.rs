@@ -6,7 +6,7 @@
 
 use super::lines::{Lines, MAX_LINE_BYTES};
 use crate::catalog::{SCHEMA, TraceReader};
-use crate::conformance::{LinePreview, Renames};
+use crate::conformance::{LinePreview, Renames, TraceClock};
 use crate::i18n::Language;
 use crate::model::Diagnostic;
 use crate::session::describe;
@@ -140,7 +140,8 @@ struct ReorderBuffer {
     /// By the bits of the time, and the line number.
     lines: BTreeMap<(u64, usize), JsonLine>,
     /// The latest timestamp that was read. A line without one gets this, and so keeps its position.
-    last_time: Option<f64>,
+    last_time: f64,
+    clock: TraceClock,
     /// A header that follows the lines. No later line may move before it, so reading pauses there.
     header: Option<JsonLine>,
 }
@@ -156,12 +157,12 @@ impl ReorderBuffer {
             return;
         }
 
-        let time = LinePreview::of(&line.text, self.last_time).time;
+        let time = LinePreview::of(&line.text, &mut self.clock).time;
         if time > 0.0 {
-            self.last_time = Some(time);
+            self.last_time = time;
         }
         // The bits of floating-point numbers that are not negative have the same order as the numbers.
-        self.lines.insert((self.last_time.unwrap_or(0.0).to_bits(), line.number), line);
+        self.lines.insert((self.last_time.to_bits(), line.number), line);
     }
 
     /// Removes the earliest line.

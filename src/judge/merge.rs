@@ -8,7 +8,7 @@
 
 use super::file::{JsonLine, TraceFile, TraceNote};
 use crate::catalog::{TraceReader, parse_line};
-use crate::conformance::{LinePreview, Location};
+use crate::conformance::{LinePreview, Location, TraceClock};
 use crate::sim::threads::{for_each_parallel, processors};
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
@@ -83,8 +83,8 @@ struct MergedLines<'a> {
     files: &'a mut [TraceFile],
     /// The next line of each file, or `None` at its end.
     heads: Vec<Option<Head>>,
-    /// The time of the last line that was read and had one.
-    last_time: Option<f64>,
+    /// The clock of each file.
+    clocks: Vec<TraceClock>,
     /// Whether any line that was read sends a message. Until then, no line waits for one.
     has_sends: bool,
     /// The keys of the messages that the merged lines have sent.
@@ -99,12 +99,13 @@ impl<'a> MergedLines<'a> {
         let mut lines = MergedLines {
             files,
             heads,
-            last_time: None,
+            clocks: Vec::new(),
             has_sends: false,
             sent: BTreeSet::new(),
             error: None,
         };
         for file in 0..lines.files.len() {
+            lines.clocks.push(lines.clocks.last().copied().unwrap_or_default().for_other_file());
             lines.read_head(file);
         }
         lines
@@ -116,13 +117,10 @@ impl<'a> MergedLines<'a> {
             Ok(Some(line)) => {
                 // A preview parses the line, and a single file does not need one.
                 let preview = if self.files.len() > 1 {
-                    LinePreview::of(&line.text, self.last_time)
+                    LinePreview::of(&line.text, &mut self.clocks[file])
                 } else {
                     LinePreview::default()
                 };
-                if preview.time != 0.0 {
-                    self.last_time = Some(preview.time);
-                }
                 self.has_sends |= !preview.sent.is_empty();
                 self.heads[file] = Some(Head { line, preview });
             }

@@ -1,6 +1,7 @@
 //! Single methods of types that are still in use.
 
 use crate::conformance::parse::read::{LinePreview, TraceReader};
+use crate::conformance::parse::timestamps::TraceClock;
 use crate::diagram::Show;
 use crate::diagram::animation::{AnimatedMessage, Animation};
 use crate::diagram::contents::{Card, Diagram, ShownMessage};
@@ -140,7 +141,7 @@ impl TraceReader {
     /// Returns a line's timestamp, the key of the message it receives, and the keys of those it sends, for merging
     /// files.
     pub fn peek(line: &str) -> (f64, Option<u64>, Vec<u64>) {
-        let LinePreview { time, received, sent } = LinePreview::of(line, None);
+        let LinePreview { time, received, sent } = LinePreview::of(line, &mut TraceClock::default());
         (time, received, sent)
     }
 }

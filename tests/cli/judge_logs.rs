@@ -93,8 +93,10 @@ fn two_parts_with_a_fraction_are_minutes_and_seconds() {
     }
 }
 
-/// The trace of a correct run whose leader is replaced, with the times of a clock that starts over at `wrap_ms`.
-fn trace_with_clock(wrap_ms: u64, has_hours: bool) -> Vec<serde_json::Value> {
+const HOUR_MS: u64 = 3_600_000;
+
+/// The trace of a correct run whose leader is replaced. `clock` turns a time of the run into one since a midnight.
+fn trace_with_clock(clock: impl Fn(u64) -> u64, has_hours: bool) -> Vec<serde_json::Value> {
     let place = Place::new();
     let script = "cluster raft seed=3\nrun 700ms\nkill leader\nrun 400ms\n";
     place.play(script, &["--quiet", "--trace", "t"]).good();
@@ -102,8 +104,8 @@ fn trace_with_clock(wrap_ms: u64, has_hours: bool) -> Vec<serde_json::Value> {
     let mut lines: Vec<serde_json::Value> =
         place.read("t").lines().map(|line| serde_json::from_str(line).unwrap()).collect();
     for line in &mut lines[1..] {
-        let ms = (line["time"].as_u64().unwrap() + 86_400_000 - wrap_ms) % 86_400_000;
-        let hours = if has_hours { format!("{:02}:", ms / 3_600_000) } else { String::new() };
+        let ms = clock(line["time"].as_u64().unwrap()) % (24 * HOUR_MS);
+        let hours = if has_hours { format!("{:02}:", ms / HOUR_MS) } else { String::new() };
         line["time"] =
             format!("{hours}{:02}:{:02}.{:03}", ms / 60_000 % 60, ms / 1000 % 60, ms % 1000).into();
 
@@ -113,22 +115,53 @@ fn trace_with_clock(wrap_ms: u64, has_hours: bool) -> Vec<serde_json::Value> {
     lines
 }
 
+/// Judges a trace as one file and as a file for each node.
+fn assert_passes_in_order(lines: &[serde_json::Value]) {
+    let file_of = |node: Option<&'static str>| {
+        let own = lines[1..].iter().filter(|line| node.is_none_or(|node| line["node"] == node));
+        let text: Vec<String> = lines[..1].iter().chain(own).map(ToString::to_string).collect();
+        (node.unwrap_or("run"), text.join("\n"))
+    };
+
+    let one_file = judge(&[file_of(None)], &[]);
+    let three_files = judge(&["n1", "n2", "n3"].map(Some).map(file_of), &[]);
+    for done in [one_file, three_files] {
+        assert!(done.code == Some(0) && !done.out.contains("earlier timestamp"), "{}: {done:?}", lines[1]);
+    }
+}
+
 #[test]
 fn a_clock_without_a_date_may_start_over() {
     for (wrap_ms, has_hours) in [(500, true), (500, false), (800, true)] {
-        let lines = trace_with_clock(wrap_ms, has_hours);
-        let file_of = |node: Option<&'static str>| {
-            let own = lines[1..].iter().filter(|line| node.is_none_or(|node| line["node"] == node));
-            let text: Vec<String> = lines[..1].iter().chain(own).map(ToString::to_string).collect();
-            (node.unwrap_or("run"), text.join("\n"))
-        };
-
-        let one_file = judge(&[file_of(None)], &[]);
-        let three_files = judge(&["n1", "n2", "n3"].map(Some).map(file_of), &[]);
-        for done in [one_file, three_files] {
-            assert!(done.code == Some(0) && !done.out.contains("earlier timestamp"), "{wrap_ms}: {done:?}");
-        }
+        assert_passes_in_order(&trace_with_clock(|ms| ms + 24 * HOUR_MS - wrap_ms, has_hours));
     }
+}
+
+#[test]
+fn a_long_pause_is_not_a_step_back() {
+    for (start_ms, pause_ms, has_hours) in [
+        (8 * HOUR_MS, 13 * HOUR_MS, true),
+        (HOUR_MS, 22 * HOUR_MS, true),
+        (19 * HOUR_MS, 13 * HOUR_MS, true),
+        (21 * HOUR_MS, 11 * HOUR_MS, true),
+        (24 * HOUR_MS - 300, 13 * HOUR_MS, true),
+        (HOUR_MS / 6, 2 * HOUR_MS / 3, false),
+    ] {
+        let clock = |ms| start_ms + ms + if ms >= 400 { pause_ms } else { 0 };
+        assert_passes_in_order(&trace_with_clock(clock, has_hours));
+    }
+}
+
+#[test]
+fn lines_may_be_out_of_order_across_midnight() {
+    let mut lines = trace_with_clock(|ms| ms + 24 * HOUR_MS - 500, true);
+    let first_of_day =
+        lines.iter().position(|line| line["time"].as_str().is_some_and(|time| time < "01")).unwrap();
+    lines.swap(first_of_day - 1, first_of_day);
+
+    let text: Vec<String> = lines.iter().map(ToString::to_string).collect();
+    let done = judge(&[("run", text.join("\n"))], &[]);
+    assert_eq!(done.code, Some(0), "{done:?}");
 }
 
 #[test]

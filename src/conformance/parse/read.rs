@@ -13,6 +13,7 @@ use super::line::{Row, TraceMessage, parse};
 pub use super::reader::TraceReader;
 use super::rename::Renames;
 use super::steps::NodeLine;
+use super::timestamps::TraceClock;
 use crate::conformance::{Location, Recording};
 use crate::model::text::normalize_text;
 use crate::model::{Diagnostic, MAX_NODES, NodeId};
@@ -36,12 +37,12 @@ pub(crate) struct LinePreview {
 }
 
 impl LinePreview {
-    /// The preview of an invalid line is empty. An earlier time of the trace tells whether its clock has started over.
-    pub fn of(line: &str, earlier_ms: Option<f64>) -> LinePreview {
+    /// The preview of an invalid line is empty. The clock has followed the lines above it.
+    pub fn of(line: &str, clock: &mut TraceClock) -> LinePreview {
         let row = parse::<Row<'_>>(line).unwrap_or_default();
         let received = if row.kind() == "deliver" { row.message.as_ref() } else { None };
         LinePreview {
-            time: row.time.value.map_or(0.0, |timestamp| timestamp.near(earlier_ms)),
+            time: row.time.value.map_or(0.0, |timestamp| clock.advance(timestamp)),
             received: received.map(TraceMessage::key),
             sent: row.sent_messages().map(TraceMessage::key).collect(),
         }
@@ -186,7 +187,8 @@ impl TraceReader {
         self.audit.location = location;
         self.check_step_number(location.file, row.step.get());
         if let Some(timestamp) = row.time.value {
-            self.advance_clock(location.file, timestamp.near(self.last_time));
+            let time = self.clock.advance(timestamp);
+            self.advance_clock(location.file, time);
         }
 
         let node = self.node_of_line(row)?;
@@ -258,7 +260,6 @@ impl TraceReader {
 
     /// Moves the clock forward to the time of a line, and warns if the line before it in this file had a later time.
     fn advance_clock(&mut self, file: u16, time: f64) {
-        self.last_time = Some(time);
         let previous = self.last_times.insert(file, time);
         if previous.is_some_and(|previous| time < previous) {
             self.audit.warn(Warning::OutOfOrder);

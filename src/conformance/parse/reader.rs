@@ -8,6 +8,7 @@
 use super::audit::Audit;
 use super::indexes::{IndexMap, IndexSurvey, Placeholders};
 use super::line::Row;
+use super::timestamps::TraceClock;
 use super::values::JsonText;
 use crate::conformance::{Fields, LogExtent, RecordedState, Recording};
 use crate::model::{Diagnostic, Log, MessageId, NodeId, NodeSet, Store};
@@ -125,8 +126,7 @@ pub struct TraceReader {
     pub(super) start_time: Option<f64>,
     /// The latest time so far, in milliseconds since the start.
     pub(super) now: u64,
-    /// The time of the last line that had one.
-    pub(super) last_time: Option<f64>,
+    pub(super) clock: TraceClock,
     /// The time of the last line of each file.
     pub(super) last_times: BTreeMap<u16, f64>,
     /// The step number of the last line of each file.

@@ -306,7 +306,7 @@ impl TraceReader {
     /// When the election timer fires next, if the line says so.
     fn read_election_due(&mut self, row: &Row<'_>) -> Option<u64> {
         let due = row.timers.as_ref()?.get(ELECTION.name)?.value?;
-        Some(self.time_since_start(due.near(self.last_time)))
+        Some(self.time_since_start(self.clock.time_of(due)))
     }
 
     /// Completes the step that was just added with the state of its line.

@@ -5,6 +5,10 @@ use jiff::civil::Date;
 
 const HOUR_MS: f64 = 3_600_000.0;
 const DAY_MS: f64 = 24.0 * HOUR_MS;
+/// How far a line that is out of order may lie before all earlier ones, as a share of the clock's period: six hours
+/// within a day, and one hour across midnight.
+const MAX_DISORDER_WITHIN: f64 = 1.0 / 4.0;
+const MAX_DISORDER_ACROSS: f64 = 1.0 / 24.0;
 
 /// A reading of a clock, which may start over.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -19,12 +23,42 @@ impl Timestamp {
     pub(super) fn absolute(ms: f64) -> Timestamp {
         Timestamp { ms, period_ms: None }
     }
+}
 
-    /// Of all the times that the reading may stand for, the nearest to an earlier time of the trace, in milliseconds.
-    pub fn near(self, earlier_ms: Option<f64>) -> f64 {
-        let Some((earlier_ms, period_ms)) = earlier_ms.zip(self.period_ms) else { return self.ms };
-        let periods = ((earlier_ms - self.ms) / period_ms).round();
-        self.ms + periods * period_ms
+/// Follows a clock that may start over, through the lines of a trace.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct TraceClock {
+    /// Both count from the beginning of the period that the first line is in.
+    earliest_ms: Option<f64>,
+    last_ms: Option<f64>,
+}
+
+impl TraceClock {
+    /// The clock for another file of the same run, which may begin at any time of the first period.
+    pub(crate) fn for_other_file(self) -> TraceClock {
+        TraceClock { earliest_ms: None, ..self }
+    }
+
+    /// Of all the times that a reading may stand for, the nearest to the last one, in milliseconds. If that lies well
+    /// before the trace began, the trace has paused instead.
+    pub(super) fn time_of(self, Timestamp { ms, period_ms }: Timestamp) -> f64 {
+        let Some((last_ms, period_ms)) = self.last_ms.zip(period_ms) else { return ms };
+        let periods = ((last_ms - ms) / period_ms).round();
+        let nearest_ms = ms + periods * period_ms;
+
+        let is_in_earlier_period = periods < (last_ms / period_ms).floor();
+        let disorder_ms =
+            period_ms * if is_in_earlier_period { MAX_DISORDER_ACROSS } else { MAX_DISORDER_WITHIN };
+        let has_paused = nearest_ms < self.earliest_ms.unwrap_or(0.0) - disorder_ms;
+        if has_paused { nearest_ms + period_ms } else { nearest_ms }
+    }
+
+    /// Moves on to the reading of the next line, and returns its time.
+    pub(super) fn advance(&mut self, timestamp: Timestamp) -> f64 {
+        let ms = self.time_of(timestamp);
+        self.earliest_ms = Some(self.earliest_ms.map_or(ms, |earliest_ms| earliest_ms.min(ms)));
+        self.last_ms = Some(ms);
+        ms
     }
 }
 
