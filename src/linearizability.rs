@@ -31,7 +31,9 @@ pub(crate) use {
         Column, Doubt, History, MAX_OPERATIONS, Outcome, Override, Overrides, ReadingNotes, Status,
         initial_values, parse, resolve_placeholders,
     },
-    self::reads::{OpenRead, Unwritten, open_reads, overwriter, reconsider_spellings, unwritten},
+    self::reads::{
+        OpenRead, Unwritten, open_reads, overwriter, reconsider_spellings, repeats_values, unwritten,
+    },
     self::rivals::{Dispute, check_rivals},
     self::sequential::{MAX_SEQUENTIAL, MAX_UNTIMED, sequential_order},
     self::timeline::{abbreviate, ascii_symbol, timeline},

@@ -10,7 +10,7 @@ use crate::i18n::MessageCatalog;
 use crate::linearizability::{
     Dispute, Doubt, FailingPrefix, History, Initial, InitialValue, Limit, MAX_SEQUENTIAL, MAX_UNTIMED,
     OpenRead, Operation, Override, Overrides, Unwritten, Verdict, check, check_rivals, open_reads,
-    reconsider_spellings, sequential_order, unwritten,
+    reconsider_spellings, repeats_values, sequential_order, unwritten,
 };
 use crate::model::Diagnostic;
 use source::Source;
@@ -74,9 +74,7 @@ impl Findings {
         }
 
         let rivals = match verdict.as_ref().and_then(Verdict::passes) {
-            Some(passes)
-                if !history.notes.doubt.as_ref().is_some_and(|doubt| doubt.can_change(Some(passes))) =>
-            {
+            Some(passes) if history.notes.doubt_about(Some(passes)).is_none() => {
                 let read = |overrides: &Overrides| source.read(overrides).ok();
                 check_rivals(&history, passes, &source.overrides, &read, is_expired)
             }
@@ -107,8 +105,7 @@ impl Findings {
     }
 
     fn conclusion(&self) -> Conclusion<'_> {
-        if let Some(doubt) = &self.history.notes.doubt
-            && doubt.can_change(self.verdict.as_ref().and_then(Verdict::passes))
+        if let Some(doubt) = &self.history.notes.doubt_about(self.verdict.as_ref().and_then(Verdict::passes))
         {
             return Conclusion::Ambiguous(doubt);
         }
@@ -176,7 +173,8 @@ fn find_order(
 /// Tries the values that were read but never written as initial ones: one for all keys, or else each for its key.
 fn initial_hint(history: &History, is_expired: &dyn Fn() -> bool) -> Option<Vec<InitialValue>> {
     let reads: Vec<_> = unwritten(history).collect();
-    let read = reads.first().filter(|read| read.later_write.is_none())?;
+    // Where every write has a value of its own, a later write is the likelier source.
+    let read = reads.first().filter(|read| read.later_write.is_none() || repeats_values(history))?;
     let for_all = vec![InitialValue { key: None, value: read.value.clone() }];
     let for_each =
         reads.iter().map(|read| InitialValue { key: Some(read.key.into()), value: read.value.clone() });

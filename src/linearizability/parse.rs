@@ -32,6 +32,7 @@ mod separators;
 mod statuses;
 mod table;
 mod times;
+mod twelve_hours;
 mod typed;
 mod words;
 

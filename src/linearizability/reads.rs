@@ -223,21 +223,33 @@ pub(crate) struct Unwritten<'a> {
 }
 
 impl Unwritten<'_> {
-    /// An operation that is marked as failed, and would have written the value. The last one above the reader is preferred.
+    /// An operation that is marked as failed, and would have written the value in time. The last one above the reader
+    /// is preferred.
     pub(crate) fn failed_write<'h>(&self, history: &'h History) -> Option<&'h Operation> {
-        let writes_value = |action: &Action| match action {
-            Action::Write(new) | Action::Cas { new, .. } => new == self.value,
-            Action::Append(text) => self.value.as_ref() == Some(text),
-            _ => false,
-        };
-        let candidates = history
-            .failed_writes
-            .iter()
-            .filter(|write| write.steps().any(|(key, action)| key == self.key && writes_value(action)));
+        let candidates = history.failed_writes.iter().filter(|write| {
+            let is_in_time = self.operation.end.is_none_or(|end| write.start <= end);
+            is_in_time && sent_values(write).any(|sent| sent == (self.key, self.value.as_deref()))
+        });
 
         let reader = self.operation.line;
         candidates.min_by_key(|write| (write.line > reader, write.line.abs_diff(reader)))
     }
+}
+
+/// Each key that an operation tries to change, with the value that it sends.
+fn sent_values(operation: &Operation) -> impl Iterator<Item = (&str, Option<&str>)> {
+    operation.steps().filter_map(|(key, action)| match action {
+        Action::Write(new) | Action::Cas { new, .. } => Some((key, new.as_deref())),
+        Action::Append(text) => Some((key, Some(text.as_str()))),
+        _ => None,
+    })
+}
+
+/// Whether clients send a key the same value more than once, so that a value does not identify its write.
+pub(crate) fn repeats_values(history: &History) -> bool {
+    let mut seen = BTreeSet::new();
+    let mut values = history.operations.iter().chain(&history.failed_writes).flat_map(sent_values);
+    values.any(|value| !seen.insert(value))
 }
 
 /// For each key, the first operation that found an [`Unwritten`] value, in the order of their ends. On a key with

@@ -28,8 +28,8 @@ pub(crate) struct WallTime {
     /// Since 1970. A leap second repeats the second before it.
     pub nanoseconds: i64,
     pub is_leap: bool,
-    /// Whether the hour has one digit, as in `9:07`, which ISO 8601 does not allow.
-    pub has_short_hour: bool,
+    /// Whether a 12-hour clock could show it: its hour is from 1 to 12, and it has neither a `T` nor a zone.
+    pub fits_twelve_hours: bool,
     pub clock: Clock,
 }
 
@@ -56,6 +56,7 @@ pub(crate) fn read(word: &str) -> Option<WallTime> {
         return None;
     }
 
+    // ISO 8601 does not allow an hour of one digit, as in `9:07`.
     let has_short_hour = matches!(time.as_bytes(), [_, b':', _, _, ..]);
     let time = if has_short_hour { &format!("0{time}") } else { time };
 
@@ -80,7 +81,9 @@ pub(crate) fn read(word: &str) -> Option<WallTime> {
     Some(WallTime {
         nanoseconds: seconds.checked_mul(1_000_000_000)?.checked_add(fraction)?,
         is_leap: digits.get(4..) == Some("60"),
-        has_short_hour,
+        fits_twelve_hours: (1..=12).contains(&pieces.time()?.hour())
+            && offset.is_none()
+            && !word.contains(['T', 't']),
         clock: Clock::Wall { has_date: !date.is_empty(), has_zone: offset.is_some() },
     })
 }

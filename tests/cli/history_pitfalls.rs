@@ -51,7 +51,7 @@ fn minutes_that_may_cross_the_hour_get_no_verdict() {
 #[test]
 fn a_twelve_hour_clock_that_starts_over_gets_no_verdict() {
     let (status, text) = judge(&old_read("latency_ms", ["12:59:58;100", "12:59:59;100", "1:00:01;100"]));
-    assert!(status == 2 && text.contains(":4:") && text.contains("12-hour clock"), "{text}");
+    assert!(status == 3 && text.contains("lines 3 and 4") && text.contains("12-hour clock"), "{text}");
 }
 
 #[test]
@@ -129,6 +129,25 @@ fn a_read_of_a_failed_write_names_it_and_passes_once_it_is_unknown() {
 
     assert!(judge(table).1.contains("--initial 6"));
     assert!(judge(&table.replace("put,x,6", "put,x,7")).1.contains("nobody had written"));
+}
+
+#[test]
+fn a_failed_write_that_began_after_the_read_is_not_blamed() {
+    let jepsen = "1 :invoke :read nil\n1 :ok :read 5\n2 :invoke :cas [8 5]\n2 :fail :cas [8 5]\n\
+                  2 :invoke :write 5\n2 :ok :write 5";
+    let (status, text) = judge(jepsen);
+    assert!(status == 1 && text.contains("`--initial 5`") && !text.contains("tried to write"), "{text}");
+
+    for (failed, read, is_blamed) in [
+        ("4.5,6", "4,4.25", false),
+        ("4.25,6", "4,4.25", true),
+        ("09:00:02,09:00:03", "09:00:00,09:00:01", false),
+        ("08:59:59,09:00:03", "09:00:00,09:00:01", true),
+    ] {
+        let (_, text) =
+            judge(&format!("client,start,end,op,value,status\nA,{failed},put,5,fail\nB,{read},get,5,ok"));
+        assert!(text.contains("`--initial 5`") && text.contains("tried to write") == is_blamed, "{text}");
+    }
 }
 
 #[test]

@@ -20,6 +20,7 @@ mod history_logs;
 mod history_notations;
 mod history_pitfalls;
 mod history_shapes;
+mod history_times;
 mod history_verdicts;
 mod homework;
 mod judge;

@@ -31,6 +31,7 @@ struct Report<'a> {
     choices: Option<Vec<Choice>>,
     unchecked_columns: &'a [String],
     rounded_times: bool,
+    twelve_hour_clock: bool,
 }
 
 /// How a column was read.
@@ -57,6 +58,7 @@ enum Ambiguity<'a> {
     Status(&'a str),
     Columns(Vec<&'a String>),
     Values([&'a String; 2]),
+    Lines([usize; 2]),
 }
 
 impl Ambiguity<'_> {
@@ -66,6 +68,7 @@ impl Ambiguity<'_> {
             Doubt::DurationUnit { heading, .. } => Ambiguity::Columns(vec![heading]),
             Doubt::NoResults(headings) => Ambiguity::Columns(headings.iter().collect()),
             Doubt::Spellings { read, written } => Ambiguity::Values([read, written]),
+            Doubt::TwelveHours(lines) => Ambiguity::Lines(*lines),
             Doubt::MixedUnits(first, second) => Ambiguity::Columns(vec![first, second]),
         }
     }
@@ -133,6 +136,7 @@ pub(super) fn render(findings: &Findings) -> String {
         statuses: status_counts(&history.notes),
         unchecked_columns: &history.notes.unchecked_columns,
         rounded_times: history.notes.has_rounded_times && !history.is_untimed,
+        twelve_hour_clock: history.notes.clock_doubt.is_some(),
         ..Report::default()
     };
 

@@ -25,6 +25,9 @@ pub(super) fn describe(findings: &Findings, lists_all: bool, catalog: &MessageCa
     if notes.has_rounded_times && (passes || has_durations) {
         texts.push(UiText::plain("linearizable.rounded-times"));
     }
+    if passes && let Some(Doubt::TwelveHours(lines)) = notes.clock_doubt {
+        texts.push(about_lines("linearizable.twelve-hours", lines));
+    }
     if passes && !notes.unchecked_columns.is_empty() {
         texts.push(about_columns("linearizable.unchecked", notes.unchecked_columns.iter()));
     }
@@ -182,7 +185,12 @@ pub(super) fn describe_doubt(doubt: &Doubt) -> UiText {
         Doubt::MixedUnits(first, second) => UiText::plain("linearizable.doubt-units")
             .with("name", quoted(first))
             .with("other", quoted(second)),
+        Doubt::TwelveHours(lines) => about_lines("linearizable.doubt-clock", *lines),
     }
+}
+
+fn about_lines(key: &'static str, [above, below]: [usize; 2]) -> UiText {
+    UiText::plain(key).with("line", above).with("other", below)
 }
 
 /// What another reading gives.

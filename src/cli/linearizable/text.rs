@@ -194,13 +194,10 @@ impl Printer<'_> {
             arguments.extend([("found", quoted_value.clone().into()), ("reader", operation.line.into())]);
             self.paragraph(key, &arguments);
         }
-        if later_write.is_some() {
-            return;
-        }
 
         let is_string = value.as_ref().is_some_and(|value| value.starts_with('"'));
         let hint = findings.initial_hint.as_ref().filter(|_| !is_string);
-        let key = match (failed_write, hint) {
+        let key = match (later_write.or(failed_write), hint) {
             (Some(_), None) => return,
             (Some(_), Some(_)) => "linearizable.or-initial",
             (None, Some(_)) => "linearizable.unwritten-initial",

@@ -3,12 +3,14 @@
 //! A failed operation had no effect, so it is set aside.
 
 use super::call::{Call, Kind, Reply};
+use super::columns::Column;
 use super::history::{History, MAX_OPERATIONS, Status};
 use super::input::{Parsed, Problem};
 use super::layout::Layout;
 use super::outcome::{Outcome, truth};
 use super::questions;
 use super::times::{Span, align, count_from_first_start, look_rounded};
+use super::twelve_hours::TwelveHours;
 use super::words::is_one_of;
 use crate::linearizability::operation::{Action, Operation};
 use crate::model::dates::Clock;
@@ -95,10 +97,13 @@ pub(super) struct Entries {
     pub history: History,
     /// The exact times of each operation.
     spans: Vec<Span>,
+    /// The same for each of the history's failed writes.
+    failed_spans: Vec<Span>,
     /// The kind of the times so far.
     clock: Option<Clock>,
     /// Whether some time has had only minutes and seconds.
     lacks_hours: bool,
+    twelve_hours: TwelveHours,
     /// How often each status occurs, and the kinds of the operations whose outcome it has decided.
     statuses: BTreeMap<Status, (usize, BTreeSet<Kind>)>,
     read_from: BTreeSet<usize>,
@@ -119,6 +124,7 @@ impl Entries {
             return Err(Problem { key: "linearizable.some-keys", at: source });
         }
         let span = self.on_common_clock(span, source)?;
+        self.twelve_hours.add(&span, line);
 
         let outcome = evidence.outcome();
         for status in evidence.statuses {
@@ -132,6 +138,8 @@ impl Entries {
 
         if outcome == Some(Outcome::Failed) {
             self.history.add_failure(Some(Operation { line, ..operation }));
+            // Not every failure is kept.
+            self.failed_spans.resize(self.history.failed_writes.len(), span);
         } else {
             self.spans.push(Span { end: operation.end.and(span.end), ..span });
             self.history.operations.push(Operation { line, ..operation });
@@ -147,7 +155,7 @@ impl Entries {
 
         if span.lacks_hours() && !self.lacks_hours {
             self.lacks_hours = true;
-            self.spans.iter_mut().for_each(Span::reread_as_minutes);
+            self.spans.iter_mut().chain(&mut self.failed_spans).for_each(Span::reread_as_minutes);
         }
         if self.lacks_hours {
             span.reread_as_minutes();
@@ -157,9 +165,6 @@ impl Entries {
             |other: Option<&Span>| other.map_or(0, |other| other.start.whole.abs_diff(span.start.whole));
         if self.lacks_hours && distance(self.spans.last()) > HALF_AN_HOUR {
             return Err(Problem { key: "linearizable.full-hour", at: source });
-        }
-        if self.spans.last().is_some_and(|previous| span.may_follow_twelve(previous)) {
-            return Err(Problem { key: "linearizable.twelve-hours", at: source });
         }
         if matches!(span.clock, Clock::Wall { has_date: false, .. })
             && distance(self.spans.first()) > HALF_A_DAY
@@ -177,6 +182,10 @@ impl Entries {
         }
 
         align(&mut history.operations, &mut self.spans, text)?;
+        let decimals = history.operations.first().map_or(0, |operation| operation.decimals);
+        for (failed, span) in history.failed_writes.iter_mut().zip(self.failed_spans) {
+            failed.start = span.start.rounded_down(decimals);
+        }
 
         let notes = &mut history.notes;
         notes.columns.clone_from(&layout.columns);
@@ -188,9 +197,10 @@ impl Entries {
         notes.statuses = self.statuses.into_iter().map(|(status, (count, _))| (status, count)).collect();
 
         notes.has_rounded_times = look_rounded(&self.spans);
+        notes.clock_doubt = self.twelve_hours.doubt(layout.has(Column::Duration));
         notes.has_dates = self.clock != Some(Clock::Number);
         if notes.has_dates {
-            count_from_first_start(&mut history.operations);
+            count_from_first_start(&mut history.operations, &mut history.failed_writes);
         }
         history.has_untyped_values = true;
         Ok(history)

@@ -18,7 +18,7 @@ pub(crate) struct History {
     pub is_untimed: bool,
     /// The number of operations that are marked as failed. They are not in `operations`.
     pub failed: usize,
-    /// Those of them that are not reads, to explain a verdict. Their times cannot be compared with the others.
+    /// Those of them that are not reads, to explain a verdict. Of their times, only the start is on the others' scale.
     pub failed_writes: Vec<Operation>,
     /// Whether the format lets a word such as `None` replace a value, as all but Jepsen's do.
     pub has_untyped_values: bool,
@@ -72,9 +72,16 @@ pub(crate) struct ReadingNotes {
     /// Other plausible ways to read a column or a status, each as the option that selects it.
     pub rivals: Vec<Override>,
     pub doubt: Option<Doubt>,
+    /// A [`Doubt::TwelveHours`], which may come on top of another doubt.
+    pub clock_doubt: Option<Doubt>,
 }
 
 impl ReadingNotes {
+    /// The doubt that keeps this verdict from being given, if any.
+    pub(crate) fn doubt_about(&self, verdict: Option<bool>) -> Option<&Doubt> {
+        self.doubt.iter().chain(&self.clock_doubt).find(|doubt| doubt.can_change(verdict))
+    }
+
     /// Whether a status says how some operation ended.
     pub(crate) fn has_outcomes(&self) -> bool {
         !self.statuses.is_empty()
@@ -114,14 +121,17 @@ pub(crate) enum Doubt {
     NoResults(Vec<String>),
     /// The read that no order explains may have returned a written value in another spelling.
     Spellings { read: String, written: String },
+    /// A 12-hour clock may have started over between these lines. A history that passes only gets a warning.
+    TwelveHours([usize; 2]),
 }
 
 impl Doubt {
-    pub(crate) fn can_change(&self, verdict: Option<bool>) -> bool {
+    fn can_change(&self, verdict: Option<bool>) -> bool {
         match self {
             // An unknown outcome allows everything that any other one does, so a violation stands.
             Doubt::UnknownStatuses(_) => verdict != Some(false),
             Doubt::DurationUnit { passes, .. } => verdict != Some(!passes),
+            Doubt::TwelveHours(_) => verdict == Some(false),
             Doubt::MixedUnits(..) | Doubt::NoResults(_) | Doubt::Spellings { .. } => true,
         }
     }

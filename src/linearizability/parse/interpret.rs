@@ -27,7 +27,7 @@ pub(super) struct Interpreter<'a, 'l> {
     ignored: IgnoredColumns,
     /// Those of the first row that has a duration.
     units: Option<Units>,
-    separators: Separators<'a>,
+    pub separators: Separators<'a>,
 }
 
 impl<'a, 'l> Interpreter<'a, 'l> {
@@ -70,8 +70,8 @@ impl<'a, 'l> Interpreter<'a, 'l> {
         }
 
         let units = self.units.unwrap_or_default();
-        let is_same_unit = units.start.zip(units.duration).is_none_or(|(start, duration)| start == duration);
-        self.separators.add(start.content.at, duration.content.at, is_same_unit);
+        let units = Units { duration: named_unit(duration.content.at).or(units.duration), ..units };
+        self.separators.add(start.content.at, duration.content.at, units);
     }
 
     /// Returns the history. `text` is where the rows were read.

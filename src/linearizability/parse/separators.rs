@@ -4,10 +4,15 @@
 //! there a doubt matters only beside plain numbers. A duration is added to its start, so its scale always matters.
 
 use super::input::{Parsed, Problem, is_number};
+use super::times::Units;
 use crate::model::lookalike::fold;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The most digits before a first thousands separator, and the number of those after it.
 const GROUP_DIGITS: usize = 3;
+
+/// One of the [`Units`], or `None` if the log does not show it.
+type Unit = Option<u32>;
 
 /// What stands around the separator of a time.
 enum Shape {
@@ -26,13 +31,13 @@ struct Separator<'a> {
     is_decimal: bool,
     /// Whether it probably begins the fraction of a start. That is not enough beside whole durations.
     is_likely_decimal: bool,
-    /// The first number in which it may separate thousands.
-    doubtful: Option<&'a str>,
+    /// For each unit, the first number in which it may separate thousands.
+    doubtful: BTreeMap<Unit, &'a str>,
 }
 
 impl<'a> Separator<'a> {
-    fn doubt(&mut self, number: &'a str) {
-        self.doubtful.get_or_insert(number);
+    fn doubt(&mut self, number: &'a str, unit: Unit) {
+        self.doubtful.entry(unit).or_insert(number);
     }
 }
 
@@ -41,8 +46,12 @@ impl<'a> Separator<'a> {
 pub(super) struct Separators<'a> {
     point: Separator<'a>,
     comma: Separator<'a>,
-    /// Whether some duration is a whole number that is too small for a thousands separator.
-    has_small_duration: bool,
+    /// The units in which some duration is a whole number that is too small for a thousands separator.
+    small_units: BTreeSet<Unit>,
+    /// Whether the starts are times of day.
+    has_clock: bool,
+    /// Whether the log is a table with semicolons, as spreadsheets write where the comma is the decimal separator.
+    pub has_semicolons: bool,
     /// Whether some start is beyond doubt, so that the verdict changes if all doubtful numbers are thousands.
     has_certain_start: bool,
 }
@@ -53,22 +62,31 @@ impl<'a> Separators<'a> {
         self.point.is_decimal = true;
     }
 
-    /// Notes the times of an operation. `is_same_unit` is false if they are known to have different units.
-    pub(super) fn add(&mut self, start: &'a str, duration: &'a str, is_same_unit: bool) {
+    /// Notes the times of an operation, which have these units.
+    pub(super) fn add(&mut self, start: &'a str, duration: &'a str, units: Units) {
         let duration = duration.trim_end_matches(char::is_alphabetic).trim_end();
-        self.has_small_duration |= is_first_group(&fold(duration));
+        if is_first_group(&fold(duration)) {
+            self.small_units.insert(units.duration);
+        }
         match self.separator_of(duration) {
-            Some((separator, Shape::Grouped)) => separator.doubt(duration),
+            Some((separator, Shape::Grouped)) => separator.doubt(duration, units.duration),
             Some((separator, _)) => separator.is_decimal = true,
             None => {}
         }
 
         // Starts such as `1.000` are usually seconds, even beside whole durations.
+        let is_same_unit = units.start.zip(units.duration).is_none_or(|(start, duration)| start == duration);
         let may_be_grouped = is_same_unit && fold(start).contains(',');
         match self.separator_of(start) {
-            Some((separator, Shape::Grouped)) if may_be_grouped => return separator.doubt(start),
+            Some((separator, Shape::Grouped)) if may_be_grouped => {
+                return separator.doubt(start, units.duration);
+            }
             Some((separator, Shape::Fraction)) => separator.is_decimal = true,
-            Some((separator, _)) => separator.is_likely_decimal = true,
+            Some((separator, Shape::Grouped)) => separator.is_likely_decimal = true,
+            Some((separator, Shape::Clock)) => {
+                separator.is_likely_decimal = true;
+                self.has_clock = true;
+            }
             None => {}
         }
         self.has_certain_start = true;
@@ -92,13 +110,17 @@ impl<'a> Separators<'a> {
 
     /// Fails if a number may have a thousands separator. A point counts as decimal unless the log suggests otherwise.
     pub(super) fn check(&self) -> Parsed<'a, ()> {
-        let has_decimal_comma = self.comma.is_decimal || self.comma.is_likely_decimal;
+        // Python's logger writes a comma in its clock, and a point in its numbers.
+        let starts_show_locale = !self.has_clock || self.has_semicolons;
+        let has_decimal_comma = self.comma.is_decimal || (self.comma.is_likely_decimal && starts_show_locale);
 
         for (separator, is_unusual) in
             [(&self.comma, self.has_certain_start), (&self.point, has_decimal_comma)]
         {
-            let may_group = self.has_small_duration || (is_unusual && !separator.is_likely_decimal);
-            if let Some(at) = separator.doubtful.filter(|_| may_group && !separator.is_decimal) {
+            let may_group =
+                |unit| self.small_units.contains(unit) || (is_unusual && !separator.is_likely_decimal);
+            let doubtful = separator.doubtful.iter().find(|(unit, _)| may_group(*unit));
+            if let Some((_, &at)) = doubtful.filter(|_| !separator.is_decimal) {
                 return Err(Problem { key: "linearizable.thousands", at });
             }
         }

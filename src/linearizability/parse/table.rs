@@ -54,6 +54,10 @@ impl Header {
         Some(Header { separator: Separator::Delimiter(delimiter), layout: Layout::implied(client_index) })
     }
 
+    pub(super) fn has_semicolons(&self) -> bool {
+        matches!(self.separator, Separator::Delimiter(';'))
+    }
+
     /// Extends a line of `text` to the end of its row. A quoted cell, such as an error message, may have line breaks.
     pub(super) fn whole_row<'a>(&self, text: &'a str, line: &'a str) -> &'a str {
         if !self.ends_in_open_quote(line) {

@@ -61,8 +61,6 @@ enum Spelling {
     MinutesAndSeconds,
     /// Two parts without one, such as `07:02`: this many minutes since midnight, or seconds if the log has the above.
     TwoParts(u16),
-    /// An hour of one digit, as in `1:07:02`, which may come from a 12-hour clock.
-    ShortHour,
     /// An exponent stands for its last digits, as in `1.77262E+12`.
     Abbreviated,
     Other,
@@ -77,11 +75,13 @@ pub(super) struct ExactTime {
     /// The number of decimal places that were written.
     decimals: u32,
     spelling: Spelling,
+    /// Whether a 12-hour clock could have written it.
+    fits_twelve_hours: bool,
 }
 
 impl From<u64> for ExactTime {
     fn from(whole: u64) -> ExactTime {
-        ExactTime { whole, fraction: 0, decimals: 0, spelling: Spelling::Other }
+        ExactTime { whole, fraction: 0, decimals: 0, spelling: Spelling::Other, fits_twelve_hours: false }
     }
 }
 
@@ -91,7 +91,7 @@ impl ExactTime {
         let padding = 10_u128.pow(EXACT_DECIMALS.checked_sub(decimals)?);
         let unit = 10_u128.pow(decimals);
         let whole = u64::try_from(digits / unit).ok().filter(|whole| *whole <= MAX_TIME)?;
-        Some(ExactTime { whole, fraction: digits % unit * padding, decimals, spelling: Spelling::Other })
+        Some(ExactTime { fraction: digits % unit * padding, decimals, ..whole.into() })
     }
 
     /// What times are compared by.
@@ -104,7 +104,7 @@ impl ExactTime {
         let whole = self.whole + other.whole + (fraction / ONE) as u64;
         // Three decimal places would suggest a thousands separator, which `Separators` rules out for a duration.
         let decimals = self.decimals.max(if other.decimals == 3 { 4 } else { other.decimals });
-        ExactTime { whole, fraction: fraction % ONE, decimals, spelling: self.spelling }
+        ExactTime { whole, fraction: fraction % ONE, decimals, ..self }
     }
 
     /// Takes two parts for minutes and seconds, instead of hours and minutes.
@@ -120,6 +120,11 @@ impl ExactTime {
     fn digits(self, decimals: u32) -> u128 {
         u128::from(self.whole) * 10_u128.pow(decimals)
             + self.fraction / 10_u128.pow(EXACT_DECIMALS - decimals)
+    }
+
+    /// Like [`digits`](Self::digits), for a time that had no say in the decimal places, and so may not fit.
+    pub(super) fn rounded_down(self, decimals: u32) -> u64 {
+        self.digits(decimals).try_into().unwrap_or(u64::MAX)
     }
 
     /// Whether a time such as `4.000` or `4,000` could also be four thousand.
@@ -147,10 +152,9 @@ impl Span {
         self.end.iter_mut().chain([&mut self.start]).for_each(ExactTime::reread_as_minutes);
     }
 
-    /// Whether it begins at one o'clock after an earlier row at twelve, so that a 12-hour clock may have started over.
-    pub(super) fn may_follow_twelve(&self, previous: &Span) -> bool {
-        let hour = |span: &Span| span.start.whole / 3600 % 24;
-        self.start.spelling == Spelling::ShortHour && hour(self) == 1 && hour(previous) == 12
+    /// Whether a 12-hour clock could have written its times.
+    pub(super) fn fits_twelve_hours(&self) -> bool {
+        !self.lacks_hours() && self.end.iter().chain([&self.start]).all(|time| time.fits_twelve_hours)
     }
 
     fn may_be_rounded(&self) -> bool {
@@ -333,9 +337,7 @@ fn read_iso_time(word: &str) -> Option<(ExactTime, Clock)> {
     let written = dates::read(word)?;
     let mut time = ExactTime::new(written.nanoseconds.try_into().ok()?, 9)?;
     time.fraction += ONE * u128::from(written.is_leap);
-    if written.has_short_hour {
-        time.spelling = Spelling::ShortHour;
-    }
+    time.fits_twelve_hours = written.fits_twelve_hours;
     Some((time, written.clock))
 }
 
@@ -353,11 +355,14 @@ fn insert_leap_seconds(spans: &mut [Span]) {
 }
 
 /// Makes aligned times count from the earliest start, because seconds since 1970 are too long to read.
-pub(super) fn count_from_first_start(operations: &mut [Operation]) {
+pub(super) fn count_from_first_start(operations: &mut [Operation], failed: &mut [Operation]) {
     let first = operations.iter().map(|operation| operation.start).min().unwrap_or(0);
     for operation in operations {
         operation.start -= first;
         operation.end = operation.end.map(|end| end - first);
+    }
+    for operation in failed {
+        operation.start = operation.start.saturating_sub(first);
     }
 }
 

@@ -112,6 +112,8 @@ fn read_table<'a>(
     overrides: &Overrides,
 ) -> Parsed<'a, History> {
     let mut interpreter = Interpreter::new(&header.layout, overrides);
+    interpreter.separators.has_semicolons = header.has_semicolons();
+
     // A row may extend over several lines.
     let mut row_end = 0;
     for line in lines_with_content(text) {
