@@ -223,11 +223,13 @@ enum Excuse {
     EndBeforeStart,
     Thousands,
     TwelveHours,
+    /// A whole number may be a Unix time, or an uptime in the smaller unit of the durations.
+    UnknownUnit,
 }
 
 impl Excuse {
-    const REFUSALS: [Excuse; 4] =
-        [Excuse::Midnight, Excuse::FullHour, Excuse::EndBeforeStart, Excuse::Thousands];
+    const REFUSALS: [Excuse; 5] =
+        [Excuse::Midnight, Excuse::FullHour, Excuse::EndBeforeStart, Excuse::Thousands, Excuse::UnknownUnit];
 
     /// What the program and the reference both say.
     fn words(self) -> &'static str {
@@ -237,6 +239,7 @@ impl Excuse {
             Excuse::EndBeforeStart => "before the start",
             Excuse::Thousands => "thousands separator",
             Excuse::TwelveHours => "12-hour clock",
+            Excuse::UnknownUnit => "`start_",
         }
     }
 }
@@ -322,6 +325,11 @@ impl Case {
             (Excuse::TwelveHours, Clock::Wall { date, hours: 12, .. }) => {
                 time == 13 * HOUR || (time == DAY && date != Date::Absent && self.durations.is_some())
             }
+            (Excuse::UnknownUnit, Clock::Whole { is_unix: true, unit: "ms", .. }) => {
+                self.durations.is_some_and(|it| {
+                    it.heading.ends_with("_us") || it.heading.ends_with("_ns") || it.read.ends_with("ns")
+                })
+            }
             (Excuse::EndBeforeStart, _) => {
                 let starts_over =
                     [Excuse::Midnight, Excuse::FullHour, Excuse::TwelveHours].map(|it| self.has(it));
@@ -347,6 +355,7 @@ impl Case {
 
         let is_right = match output.code {
             Some(2) => Excuse::REFUSALS.into_iter().any(|excuse| self.has(excuse) && names(excuse)),
+            Some(3) if self.has(Excuse::UnknownUnit) => names(Excuse::UnknownUnit),
             Some(0 | 3) if self.has(Excuse::TwelveHours) => names(Excuse::TwelveHours),
             code => {
                 let is_sure = !self.has(Excuse::TwelveHours) && !names(Excuse::TwelveHours);
@@ -372,6 +381,13 @@ fn a_sample_of_the_spellings_of_times_is_judged_rightly() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn heavy_every_spelling_of_times_is_judged_rightly() {
     assert_judged_rightly(1);
+}
+
+#[test]
+fn a_unix_time_beside_a_smaller_unit_gets_no_wrong_verdict() {
+    let cases =
+        Case::all().into_iter().filter(|case| case.has(Excuse::UnknownUnit) && case.format == Format::Pairs);
+    assert_eq!(cases.map(Case::fault).collect::<Vec<_>>(), vec![None; 6]);
 }
 
 #[test]

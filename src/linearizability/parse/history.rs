@@ -113,8 +113,8 @@ pub(crate) struct Status {
 pub(crate) enum Doubt {
     /// There are too many unknown statuses to test, such as this one.
     UnknownStatuses(String),
-    /// This column of durations may have another unit, which matters if the history `passes`, or else if it does not.
-    DurationUnit { heading: String, passes: bool },
+    /// This column of durations may have another unit, which matters for the verdict in `passes`, or with `None` for both.
+    DurationUnit { heading: String, passes: Option<bool> },
     /// These columns of times have different units.
     MixedUnits(String, String),
     /// No read has a result, while these columns are ignored.
@@ -130,7 +130,7 @@ impl Doubt {
         match self {
             // An unknown outcome allows everything that any other one does, so a violation stands.
             Doubt::UnknownStatuses(_) => verdict != Some(false),
-            Doubt::DurationUnit { passes, .. } => verdict != Some(!passes),
+            Doubt::DurationUnit { passes, .. } => passes.is_none_or(|passes| verdict != Some(!passes)),
             Doubt::TwelveHours(_) => verdict == Some(false),
             Doubt::MixedUnits(..) | Doubt::NoResults(_) | Doubt::Spellings { .. } => true,
         }

@@ -7,7 +7,7 @@ use super::history::{Doubt, History, ReadingNotes, Status};
 use super::layout::Layout;
 use super::outcome::{Outcome, truth};
 use super::overrides::Override;
-use super::times::{Units, named_unit};
+use super::times::{Units, named_unit, unit_since_1970};
 use crate::linearizability::operation::Operation;
 use std::collections::BTreeSet;
 
@@ -128,8 +128,22 @@ pub(super) fn about_duration(heading: &str, units: Units, History { notes, opera
     let may_be_too_long = !clients_wait(operations, |operation| operation.end);
     let may_be_too_short = units.duration.is_some() || units.start > Some(0);
     if may_be_too_long || may_be_too_short {
-        notes.doubt.get_or_insert(Doubt::DurationUnit { heading: heading.into(), passes: may_be_too_long });
+        // A start that looks like a time since 1970 would have a larger unit, with which there may be no overlap.
+        let looks_like_date =
+            |first: &Operation| unit_since_1970(first.start / 10_u64.pow(first.decimals)).is_some();
+        let may_be_either = units.duration.is_some()
+            && operations.first().is_some_and(looks_like_date)
+            && has_overlap(operations);
+        let passes = if may_be_either && !may_be_too_long { None } else { Some(may_be_too_long) };
+        notes.doubt.get_or_insert(Doubt::DurationUnit { heading: heading.into(), passes });
     }
+}
+
+/// Whether some operation starts between the start and the reply of another.
+fn has_overlap(operations: &[Operation]) -> bool {
+    let mut times: Vec<_> = operations.iter().map(|operation| (operation.start, operation.end)).collect();
+    times.sort_unstable();
+    !times.is_sorted_by(|(_, end), (next_start, _)| *end < Some(*next_start))
 }
 
 /// Whether each client waits for the `end` of one operation before it starts the next.

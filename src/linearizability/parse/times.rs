@@ -42,14 +42,19 @@ pub(super) fn named_unit(text: &str) -> Option<u32> {
     UNITS.iter().find(|(_, names)| names.split(' ').any(|name| name == word)).map(|(unit, _)| *unit)
 }
 
-/// The unit of a start under a heading. The size of a time since 1970 shows its unit, between 2017 and 2049.
+/// The unit in which a number would be a time since 1970, between 2017 and 2049.
+pub(super) fn unit_since_1970(whole: u64) -> Option<u32> {
+    let is_recent = |unit: &u32| (1_500_000_000..2_500_000_000).contains(&(whole / 10_u64.pow(*unit)));
+    UNITS.iter().map(|(unit, _)| *unit).find(is_recent)
+}
+
+/// The unit of a start under a heading. The size of a time since 1970 shows its unit.
 pub(super) fn unit_of_start(word: &str, heading: &str, duration: Option<u32>) -> Option<u32> {
     let (time, clock) = read_time(word, "linearizable.start").ok()?;
     if clock != Clock::Number {
         return Some(0);
     }
-    let is_recent = |unit: &u32| (1_500_000_000..2_500_000_000).contains(&(time.whole / 10_u64.pow(*unit)));
-    let by_size = UNITS.iter().map(|(unit, _)| *unit).find(is_recent);
+    let by_size = unit_since_1970(time.whole);
     // Beside a finer duration, a whole number may just as well be an uptime in that unit.
     named_unit(heading).or(by_size.filter(|_| time.decimals > 0 || by_size >= duration))
 }
