@@ -136,6 +136,25 @@ fn menus_cut_links_and_inject_bugs() {
 }
 
 #[test]
+fn a_key_that_arrives_together_with_esc_only_closes_the_menu() {
+    let state = folder();
+    let mut terminal = Terminal::lab(state.path(), &["raft", "--nodes", "3"]);
+    for rest in [" ", "\r", "\x1b[B", "\x1bOB", "\x1b[6~"] {
+        terminal.get("x", "Single links");
+        terminal.press(&format!("\x1b{rest}"));
+        terminal.miss("Single links");
+        terminal.rest();
+
+        // Any key that had got through would have taken a step, or left a notice.
+        let screen = terminal.text();
+        assert!(
+            screen.contains("step 0") && !screen.contains("branch") && !screen.contains("nothing"),
+            "{screen}"
+        );
+    }
+}
+
+#[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn playback_continues_until_it_is_stopped() {
     let state = folder();

@@ -14,7 +14,7 @@ use crate::progress::status::rules_of_lesson;
 use crate::tui::action::{Action, UiCommand};
 use crate::tui::home;
 use crate::tui::lab::{self, Notice, mission};
-use crate::tui::terminal::{KeyCode, KeyEvent, KeyModifiers};
+use crate::tui::terminal::{IN_BROWSER, KeyCode, KeyEvent, KeyModifiers};
 use crate::tui::{lesson, practice, tradeoffs};
 use std::time::Duration;
 
@@ -30,7 +30,12 @@ pub fn key(state: &mut State, key: KeyEvent) {
     state.notice = None;
     state.clicked = None;
 
-    let typed_key = without_alt_gr(key);
+    let is_alt_enter = key.code == KeyCode::Enter && key.modifiers.contains(KeyModifiers::ALT);
+    if is_alt_enter && state.screens.lab().is_some_and(lab::Lab::has_offer) {
+        return cancel_offer(state);
+    }
+
+    let typed_key = if is_merged_escape(state, key) { KeyCode::Esc.into() } else { without_alt_gr(key) };
     let ascii_key = as_ascii(typed_key);
     let command = binding(state, ascii_key).map(|(_, command)| command);
 
@@ -63,6 +68,27 @@ pub fn key(state: &mut State, key: KeyEvent) {
             cancel_offer(state);
             unbound::answer(state, ascii_key);
         }
+    }
+}
+
+/// Whether a key with Alt must only cancel what is open. tmux sends `esc` and a key that follows within half a second
+/// as Alt with that key, which would confirm what the user has just cancelled.
+fn is_merged_escape(state: &State, key: KeyEvent) -> bool {
+    if !key.modifiers.contains(KeyModifiers::ALT) || key.modifiers.contains(KeyModifiers::CONTROL) {
+        return false;
+    }
+
+    // Elsewhere, Alt is a key of its own, which may type a symbol.
+    let is_unix_terminal = cfg!(unix) && !IN_BROWSER;
+    let is_enter = key.code == KeyCode::Enter;
+    let closes_menu = is_unix_terminal && (is_enter || matches!(key.code, KeyCode::Char(_)));
+    match state.screens.top() {
+        Screen::Overlay(overlay) if overlay.has_text_field() => is_enter,
+        Screen::Home if state.home.filter.is_some() => is_enter,
+        Screen::Help(_) | Screen::Overlay(_) => closes_menu,
+        Screen::Home => closes_menu && state.home.open.is_some(),
+        Screen::Tradeoffs(screen) => closes_menu && screen.menu.is_some(),
+        Screen::Lab(_) | Screen::Lesson(_) | Screen::Practice(_) => false,
     }
 }
 

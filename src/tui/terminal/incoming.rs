@@ -26,6 +26,8 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
 const MAX_WAIT_FOR_BYTES: Duration = Duration::from_millis(20);
 /// While answers are due, how long an ESC is held back to see whether it begins one.
 const ESCAPE_WAIT: Duration = Duration::from_millis(300);
+/// Nobody types two keys within this time, so a character that follows an `esc` so soon was sent with it.
+const SEQUENCE_WAIT: Duration = Duration::from_millis(5);
 /// The longest delay of quitting while answers are due.
 const QUIT_WAIT: Duration = Duration::from_millis(500);
 /// The length of the shortest answer. Fewer bytes without an event are a key that crossterm does not know, such as keypad 5.
@@ -121,9 +123,36 @@ impl Reader {
     /// Reads events until something is ready or none is left. It waits only for the first.
     fn read(&mut self, mut timeout: Duration) -> io::Result<()> {
         while self.ready.is_empty() && event::poll(timeout.max(MIN_WAIT))? {
-            self.accept(event::read()?);
+            let event = event::read()?;
+            let is_escape = event == Event::Key(KeyCode::Esc.into());
+            self.accept(event);
+            if is_escape && cfg!(unix) {
+                self.skip_rest_of_sequence()?;
+            }
             timeout = Duration::ZERO;
         }
+        Ok(())
+    }
+
+    /// Discards a key such as an arrow that has arrived together with an `esc`, as tmux sends them. crossterm takes both
+    /// ESC bytes for that `esc`, and the rest of the key's sequence for typed characters.
+    fn skip_rest_of_sequence(&mut self) -> io::Result<()> {
+        let mut events = Vec::new();
+        let mut text = String::new();
+        while event::poll(SEQUENCE_WAIT)? {
+            let event = event::read()?;
+            let character = event.as_key_event().and_then(|key| key.code.as_char());
+            events.push(event);
+
+            let Some(character) = character else { break };
+            match (text.as_bytes(), character) {
+                ([], '[' | 'O') | ([b'[', ..], '0'..='9' | ';') => text.push(character),
+                ([b'[', ..] | [b'O'], 'A'..='Z' | '~') => return Ok(()),
+                _ => break,
+            }
+        }
+
+        events.into_iter().for_each(|event| self.accept(event));
         Ok(())
     }
 

@@ -93,7 +93,9 @@ fn enclosed(text: &str, open: char, close: char) -> Option<(&str, &str)> {
 
 /// The key with this name.
 pub fn key(name: &str) -> Option<KeyEvent> {
-    for (prefix, modifier) in [("ctrl-", KeyModifiers::CONTROL), ("shift-", KeyModifiers::SHIFT)] {
+    for (prefix, modifier) in
+        [("ctrl-", KeyModifiers::CONTROL), ("shift-", KeyModifiers::SHIFT), ("alt-", KeyModifiers::ALT)]
+    {
         if let Some(rest) = name.strip_prefix(prefix) {
             return Some(KeyEvent::new(key(rest)?.code, modifier));
         }

@@ -2,6 +2,7 @@
 
 use crate::model::UiText;
 use crate::tui::action::MenuKind;
+use crate::tui::app::bindings::binding;
 use crate::tui::app::screens::Screen;
 use crate::tui::app::{State, notify};
 use crate::tui::lab::overlay::Overlay;
@@ -17,7 +18,11 @@ pub(super) fn answer(state: &mut State, key: KeyEvent) {
         return notify(state, UiText::plain("input.key").with("character", ch.to_string()));
     }
 
-    let reason = reason(state, key).unwrap_or_else(|| "notice.unknown-key".into());
+    let mut reason = reason(state, key).unwrap_or_else(|| "notice.unknown-key".into());
+    if small_letter_acts(state, key) {
+        reason = UiText::plain("notice.caps-lock").with("text", state.catalog().format(&reason));
+    }
+
     // The help and the form may cover the lab's own notice.
     let is_lab_covered =
         state.screens.help().is_some() || matches!(state.screens.overlay(), Some(Overlay::Form(_)));
@@ -46,6 +51,13 @@ fn reason(state: &State, key: KeyEvent) -> Option<UiText> {
         Screen::Tradeoffs(screen) if screen.menu.is_some() => Some("notice.menu-key".into()),
         Screen::Home | Screen::Practice(_) | Screen::Tradeoffs(_) => None,
     }
+}
+
+/// Whether the key is a capital letter that would do something without Caps Lock.
+fn small_letter_acts(state: &State, key: KeyEvent) -> bool {
+    let KeyCode::Char(letter @ 'A'..='Z') = key.code else { return false };
+    let small_letter = KeyCode::Char(letter.to_ascii_lowercase());
+    !key.modifiers.contains(KeyModifiers::CONTROL) && binding(state, small_letter.into()).is_some()
 }
 
 fn kills_with_k(state: &State) -> bool {

@@ -337,6 +337,11 @@ fn enter_waits_for_the_search_and_any_other_input_cancels_the_offer() {
     click_on_nothing(&mut app);
     assert!(lab(&app).notice.is_none());
 
+    // tmux sends `esc` and a quick `enter` as this key.
+    assert_eq!(ask(&mut app), Some(MOVE));
+    press(&mut app, "alt-enter");
+    assert!(lab(&app).notice.is_none() && lab(&app).facts.step == start);
+
     assert_shows(&mut app, "d H", "Looking for a way");
     assert_shows(&mut app, "space", "accepts Momo");
     assert_eq!(app.wake_in(), None);

@@ -1,6 +1,6 @@
 //! Presses the keys that users of less, vim and lazygit try, in every [context](super::contexts).
 
-use super::contexts::{CONTEXTS, Context, Habits, Kind, play, rows_for};
+use super::contexts::{CONTEXTS, Context, Habits, Kind, after, play, rows_for};
 use crate::common::tier::in_parallel;
 use crate::screen::driver::key;
 use crate::screen::harness::{render, rows};
@@ -187,6 +187,25 @@ impl Trial {
         }
     }
 
+    /// tmux turns `esc` and a quick second key into Alt with that key.
+    fn check_merged_escape(&mut self) {
+        let state = self.take_state();
+        let is_menu = matches!(Kind::of(&state), Kind::LabMenu(_) | Kind::Links | Kind::Tradeoffs(Some(_)));
+        self.state = Some(state);
+
+        let keys: &[&str] = match self.context.habits {
+            Habits::Field | Habits::Filter => &["alt-enter"],
+            habits if cfg!(unix) && (is_menu || habits == Habits::Pager) => {
+                &["alt-enter", "alt-space", "alt-1"]
+            }
+            _ => &[],
+        };
+        for name in keys {
+            let is_same = self.press(name).0 == self.press("esc").0;
+            self.require(is_same, &format!("{name} differs from esc"));
+        }
+    }
+
     fn check_way_back(&mut self) {
         let mut state = self.context.outside(self.language);
         let left = place(&state);
@@ -228,6 +247,7 @@ fn check(cases: Vec<(&'static Context, Language)>) {
         trial.check_that_keys_act_or_answer();
         trial.check_footer();
         trial.check_habits();
+        trial.check_merged_escape();
         if !trial.faults.is_empty() {
             trial.faults.push(trial.before.text());
         }
@@ -253,4 +273,20 @@ fn the_common_keys_work_in_every_context_in_english() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_common_keys_work_in_every_context_in_chinese() {
     check(CONTEXTS.iter().map(|context| (context, Language::Zh)).collect());
+}
+
+#[test]
+fn a_capital_letter_mentions_caps_lock_if_the_small_one_would_act() {
+    for (keys, is_mentioned) in [
+        ("↓ ↓ enter K", true),
+        ("↓ ↓ enter x J", true),
+        ("@golf-two-leaders t K", true),
+        ("J", true),
+        ("Z", false),
+        ("↓ ↓ enter x Z", false),
+    ] {
+        let mut state = after(keys, Language::En);
+        let screen = Sight::of(&mut state).text();
+        assert_eq!(screen.contains("Caps Lock"), is_mentioned, "{keys}:\n{screen}");
+    }
 }
