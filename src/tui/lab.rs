@@ -117,6 +117,8 @@ pub struct Lab {
     pub(crate) opening_question: Option<(Question, usize)>,
     /// Whether it was opened without a run that the user has brought, such as a file.
     is_stock: bool,
+    /// Whether another screen has opened it without a journal, so that the user's last run can still be resumed.
+    is_unrecorded: bool,
     stories: story::Stories,
     /// The protocols between which `tab` switches in the list of bugs. That replaces the lab, so only *Break a rule* has any.
     bug_tabs: Vec<&'static ProtocolEntry>,
@@ -130,6 +132,11 @@ pub struct Lab {
 }
 
 impl Lab {
+    /// Opens a lab that leaves the user's last run as it is.
+    pub(crate) fn unrecorded(session: Session) -> Lab {
+        Lab { is_unrecorded: true, ..Lab::new(session, Journal::default()) }
+    }
+
     /// Opens a lab at the current step of a session.
     pub fn new(session: Session, journal: Journal) -> Lab {
         let facts = Arc::new(session.facts());
@@ -145,6 +152,7 @@ impl Lab {
             trail: Trail::of_lab(session.history(), 0),
             opening_question: None,
             is_stock: false,
+            is_unrecorded: false,
             stories: story::Stories::default(),
             bug_tabs: Vec::new(),
             compared_run: None,

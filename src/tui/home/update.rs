@@ -11,7 +11,6 @@ use crate::lesson::lesson;
 use crate::model::{Diagnostic, UiText};
 use crate::practice::all_rules;
 use crate::session::Session;
-use crate::storage::journal::Journal;
 use crate::tui::action::{Action, UiCommand};
 use crate::tui::app::preferences::set_theme;
 use crate::tui::app::screens::Screen;
@@ -233,7 +232,7 @@ fn open_claim_run(state: &mut State) {
         unreachable!("a test opens every run: {script}")
     };
 
-    let mut lab = Lab::new(session, Journal::default());
+    let mut lab = Lab::unrecorded(session);
     lab.mode = Mode::FactCheck;
     lab.show_captions(captions);
     state.screens.open(Screen::Lab(Box::new(lab)));

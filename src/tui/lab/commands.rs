@@ -130,6 +130,11 @@ impl Lab {
         self.commands.journal.set_looking(was_looking);
     }
 
+    /// Whether the user has taken steps that end with this lab, unless they are saved. A task keeps its own progress.
+    pub(super) fn has_unrecorded_steps(&self) -> bool {
+        self.is_unrecorded && self.commands.journal.has_changes() && self.mode.task().is_none()
+    }
+
     /// Whether it takes the place of the last lab when it is left.
     pub(crate) fn is_worth_resuming(&self) -> bool {
         self.has_run() && (!self.is_stock || self.commands.journal.has_changes())
@@ -240,6 +245,7 @@ impl Lab {
             self.keep_run_for_undo();
         }
 
+        let begins_run = matches!(command, ScriptCommand::Cluster(_) | ScriptCommand::Reset);
         let result = match self.session.start_multi_step(&command) {
             Ok(Some(running)) => {
                 self.commands.running = Some((running, before));
@@ -249,8 +255,12 @@ impl Lab {
             Ok(None) => self.session.run(command, &mut |_| {}),
             Err(stop) => Err(stop),
         };
-        if let Ok(Outcome::Done) = result {
-            self.record(&before.line, &mut before.saved);
+        match result {
+            Ok(Outcome::Done) if begins_run => {
+                self.look_around(|lab| lab.record(&before.line, &mut before.saved))
+            }
+            Ok(Outcome::Done) => self.record(&before.line, &mut before.saved),
+            Ok(Outcome::Show(_)) | Err(_) => {}
         }
         self.finish(result, &before, source);
     }

@@ -14,7 +14,6 @@ use crate::search::exact::fate::Fates;
 use crate::session::clients::attempts::{self, AttemptRow};
 use crate::session::compare::Variation;
 use crate::session::{OtherRun, Session};
-use crate::storage::journal::Journal;
 use crate::tui::home::{NODES, SEED};
 use std::sync::Arc;
 
@@ -52,7 +51,7 @@ pub(super) fn is_safe(facts: &Facts) -> bool {
 impl Lab {
     /// A lab with Raft beside Multi-Paxos. It has no journal, so the user's last run can still be resumed.
     pub(crate) fn comparing_protocols() -> Result<Lab, Diagnostic> {
-        let mut lab = Lab::new(Session::new(first_setup()?)?, Journal::default());
+        let mut lab = Lab::unrecorded(Session::new(first_setup()?)?);
         lab.compare(Some(OtherRun::SameFaults(Variation::Protocol)));
         Ok(lab)
     }

@@ -92,8 +92,8 @@ pub fn perform(state: &mut State, action: Action) {
         Action::Speed(by) => lab.change_speed(by),
         Action::ToggleWrites => lab.toggle_writes(),
         Action::Rewind => lab.rewind(),
-        Action::StartOver => lab.start_over(),
-        Action::Situation(situation) => lab.open_situation(situation),
+        Action::StartOver => lab.look_around(Lab::start_over),
+        Action::Situation(situation) => lab.look_around(|lab| lab.open_situation(situation)),
         Action::ToggleBug(bug) => lab.toggle_bug(bug),
         Action::Run(command) => {
             lab.run(command);
@@ -203,7 +203,9 @@ fn perform_in_panes(lab: &mut Lab, action: Action, hit_map: &HitMap) {
         Action::Explain => lab.explain(),
         Action::Ask(question) => lab.ask(question),
         Action::Compare(other) => lab.compare(other),
-        Action::CompareProtocols => lab.compare_protocols().unwrap_or_else(|error| lab.refuse(error)),
+        Action::CompareProtocols => {
+            lab.look_around(|lab| lab.compare_protocols().unwrap_or_else(|error| lab.refuse(error)))
+        }
         other => debug_assert!(false, "nothing performs {other:?}"),
     }
     // What `enter` does, which a hint may name, depends on the focus.
@@ -371,7 +373,7 @@ pub fn after_action(state: &mut State) {
     check_task(state);
 }
 
-/// During the learner's turn, says so as soon as the conditions of the task are met.
+/// During the learner's turn, announces and stores a win as soon as the conditions of the task are met.
 fn check_task(state: &mut State) {
     let Some((screen, lab)) = state.screens.lesson_and_lab() else { return };
     if screen.page() != Page::Turn {
@@ -382,11 +384,14 @@ fn check_task(state: &mut State) {
         return mission::update::follow(state);
     }
 
-    let was_reached = screen.is_reached();
+    let (was_reached, earlier_record) = (screen.is_reached(), screen.runner.record());
     screen.runner.judge(&lab.session);
     lab.mode = Mode::Exercise(Task::of(&screen.runner));
     if screen.is_reached() && !was_reached {
         lab.notice = Some(Notice::Success(UiText::plain("lab.reached")));
+    }
+    if screen.runner.record() != earlier_record {
+        lesson::update::save_progress(state);
     }
 }
 
@@ -399,9 +404,11 @@ pub fn open_from_lesson(state: &mut State) {
     let is_turn = screen.page() == Page::Turn;
     let learners_run = if is_turn { screen.runner.lend() } else { None };
     let session = learners_run.unwrap_or_else(|| screen.runner.past());
-    let mut lab = Lab::new(session, Journal::default());
+    let mut lab = Lab::unrecorded(session);
     if is_turn {
         lab.mode = Mode::Exercise(Task::of(&screen.runner));
+    } else {
+        lab.notice = Some(Notice::Info(UiText::plain("notice.unrecorded")));
     }
 
     // The lab keeps the lesson's selection, unless that message has been dropped since.

@@ -18,7 +18,6 @@ use crate::practice::{
 use crate::search::background::{IS_OPTIMIZED, run_or_spawn, spawn};
 use crate::session::Session;
 use crate::sim::script::ScriptCommand;
-use crate::storage::journal::Journal;
 use crate::tui::action::UiCommand;
 use crate::tui::app::screens::Screen;
 use crate::tui::app::{State, store};
@@ -354,7 +353,7 @@ fn open_lab(state: &mut State) {
     debug_assert!(result.is_ok(), "the run has been there");
 
     let heading = UiText::plain("round.lab").with("node", mistake.node);
-    let mut lab = Lab::new(session, Journal::default());
+    let mut lab = Lab::unrecorded(session);
     lab.selection.node = mistake.node;
     lab.mode = Mode::Free { title: vec![heading, mistake.answer.clone()] };
     lab.notice = Some(Notice::Info(UiText::plain("round.lab-keys")));

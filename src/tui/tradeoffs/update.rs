@@ -3,7 +3,6 @@
 use super::Tradeoffs;
 use super::command::Command;
 use crate::model::Diagnostic;
-use crate::storage::journal::Journal;
 use crate::tradeoffs::Question;
 use crate::tui::action::UiCommand;
 use crate::tui::app::State;
@@ -104,7 +103,7 @@ fn open_lab_if_ready(state: &mut State) {
     let design = &screen.experiment.designs[screen.design];
     let why_lost = screen.at_cursor().and_then(|moment| moment.record.why_lost(moment.lost_write()?, design));
 
-    let mut lab = Lab::new(session, Journal::default());
+    let mut lab = Lab::unrecorded(session);
     lab.opening_question = why_lost.map(|question| (question, lab.session.history().len()));
     lab.mode = Mode::Timed;
     lab.notice = Some(Notice::Info("tradeoffs.lab-keys".into()));

@@ -17,6 +17,8 @@ impl Lab {
         let mut facts = Vec::new();
         if self.commands.journal.is_behind() {
             facts.push(UiText::plain("kept.not-saved"));
+        } else if self.has_unrecorded_steps() {
+            facts.push(UiText::plain("kept.unrecorded"));
         }
 
         // The main fact is who leads, which a comparison says in its titles.

@@ -9,7 +9,6 @@ use crate::lesson::course::Next;
 use crate::lesson::library::LessonCard;
 use crate::lesson::runner::{Page, Runner};
 use crate::session::Session;
-use crate::storage::journal::Journal;
 use crate::tui::app::screens::Screen;
 use crate::tui::app::{State, store};
 use crate::tui::home::navigation::{go_home, show_home};
@@ -66,9 +65,9 @@ pub(super) fn break_rule(state: &mut State) {
     let protocol = catalog::protocol(screen.runner.lesson().setup.profile().name);
     match protocol.map(Setup::new).and_then(Session::new) {
         Ok(session) => {
-            let mut lab = Lab::new(session, Journal::default());
+            let mut lab = Lab::unrecorded(session);
             lab.mode = Mode::AfterLesson;
-            lab.watch_bug(bug);
+            lab.look_around(|lab| lab.watch_bug(bug));
             state.screens.open(Screen::Lab(Box::new(lab)));
         }
         Err(error) => state.notice = Some(error.what),

@@ -2,7 +2,7 @@
 
 use super::contexts::{after, play};
 use crate::screen::course::lost_task::{moves, page};
-use crate::screen::harness::new_state;
+use crate::screen::harness::{new_state, render, rows};
 use std::time::Duration;
 use synod::i18n::Language;
 use synod::storage::journal;
@@ -75,6 +75,74 @@ fn opening_a_lab_keeps_the_run_to_resume() {
     }
 }
 
+#[track_caller]
+fn assert_shows(state: &mut State, text: &str) {
+    let screen = rows(&render(state)).join("\n");
+    assert!(screen.contains(text), "{screen}");
+}
+
+/// The keys that begin a new run in the lab.
+const NEW_RUNS: [&str; 8] = [
+    "N ↓ enter ↓ enter",
+    "N ↓ ↓ enter enter",
+    "N end enter enter",
+    "N [Start over]",
+    "N v",
+    "N 7",
+    "N 7 N ↓ enter ↓ enter",
+    "`:cluster raft nodes=7` enter",
+];
+
+#[test]
+fn another_size_replaces_the_last_run_only_with_its_first_step() {
+    assert_replace_with_first_step(&NEW_RUNS[..1]);
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn any_new_run_replaces_the_last_one_only_with_its_first_step() {
+    assert_replace_with_first_step(&NEW_RUNS);
+}
+
+fn assert_replace_with_first_step(new_runs: &[&str]) {
+    for keys in new_runs {
+        let mut program = Program::with_own_run();
+        play(&mut program.state, &format!("esc ↓ enter {keys}"));
+        assert!(program.state.screens.overlay().is_none(), "{keys}");
+        program.assert_keeps_own_run(keys);
+
+        let mut program = Program::with_own_run();
+        play(&mut program.state, keys);
+        assert_eq!(program.own_run.clone(), program.last(), "{keys} in the same lab");
+
+        let mut program = Program::with_own_run();
+        play(&mut program.state, &format!("{keys} →"));
+        let run = program.state.screens.lab().unwrap().session.script();
+        assert_eq!(program.last(), run, "{keys} with a step");
+    }
+}
+
+#[test]
+fn a_lab_says_that_it_does_not_record_a_lessons_run() {
+    let mut state = after("@raft-replicate tab", Language::En);
+    assert_shows(&mut state, "This run is not recorded");
+    play(&mut state, "k");
+    assert_shows(&mut state, "not recorded (:save)");
+}
+
+#[test]
+fn a_win_in_the_lab_is_stored_when_it_is_shown() {
+    let mut program = Program::with_own_run();
+    play(&mut program.state, "@paxos-crash/two-names tab `:deliver n1>n2 propose` enter");
+    let progress_file = program.folder.path().join("progress.toml");
+    let is_stored = || std::fs::read_to_string(&progress_file).unwrap().contains("exercise-two-names");
+    assert!(!is_stored());
+
+    play(&mut program.state, "`:deliver n3>n2 propose` enter");
+    assert_shows(&mut program.state, "Solved!");
+    assert!(is_stored());
+}
+
 fn watch_story(protocol_key: &str, index: usize) {
     let mut program = Program::with_own_run();
     play(&mut program.state, &format!("esc ↓ ↓ enter {protocol_key} ↓*{index} g"));
@@ -112,9 +180,14 @@ fn a_story_over_the_own_run_does_not_become_the_last_run() {
 
 #[test]
 fn any_other_step_replaces_the_run_to_resume() {
-    for keys in
-        ["↓ enter →", "↓ ↓ enter esc k", "↓ ↓ enter enter", "↓ ↓ enter g p k", "/ `split vote raft` enter →"]
-    {
+    for keys in [
+        "↓ enter →",
+        "↓ ↓ enter esc k",
+        "↓ ↓ enter enter",
+        "↓ ↓ enter g p k",
+        "↓ ↓ enter esc N [given logs] `1 2` enter",
+        "/ `split vote raft` enter →",
+    ] {
         let mut program = Program::with_own_run();
         play(&mut program.state, &format!("esc {keys}"));
         let run = program.state.screens.lab().unwrap().session.script();
