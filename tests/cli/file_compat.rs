@@ -577,11 +577,30 @@ fn old_names_and_commands_are_recognized() {
     }
 }
 
+/// The words in the strings of the table `LATER_NAMES` in a source file.
+fn later_names(source: &str) -> Vec<String> {
+    let table = source
+        .lines()
+        .skip_while(|line| !line.starts_with("const LATER_NAMES"))
+        .take_while(|line| *line != "];");
+    let code: String = table.map(|line| line.split_once("//").map_or(line, |(code, _)| code)).collect();
+    let strings = code.split('"').skip(1).step_by(2);
+    strings.flat_map(str::split_whitespace).map(String::from).collect()
+}
+
+#[test]
+fn a_word_in_a_comment_is_not_a_later_name() {
+    let source =
+        "// \"above\"\nconst LATER_NAMES = [\n    (V2, \"one two\"), // \"beside\"\n];\nfn f() { \"below\" }";
+    assert_eq!(later_names(source), ["one", "two"]);
+}
+
 #[test]
 fn the_first_format_of_every_later_option_and_bug_is_known() {
     // These came after the list of names, but before format 2.
     let late_in_0_2 = "count-learners transfer-keeps-serving vote-by-list witness-votes-blind witnesses";
-    let lists = [kept!("names.txt"), late_in_0_2, include_str!("../../src/session/migrate.rs")];
+    let later = later_names(include_str!("../../src/session/migrate.rs")).join(" ");
+    let lists = [kept!("names.txt"), late_in_0_2, &later];
     let known: BTreeSet<&str> = lists.iter().flat_map(|list| list.split([' ', '\n', '=', '"'])).collect();
 
     for entry in PROTOCOLS {

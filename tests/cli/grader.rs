@@ -342,8 +342,9 @@ fn left(folder: &Path) -> BTreeSet<String> {
 #[cfg(target_os = "linux")]
 #[test]
 fn an_interrupt_stops_all_processes() {
+    use crate::common::program::send_signal;
     use std::os::unix::process::ExitStatusExt;
-    use std::process::{Command, Stdio};
+    use std::process::Stdio;
 
     if !is_installed(PYTHON) {
         return;
@@ -361,7 +362,7 @@ fn an_interrupt_stops_all_processes() {
         assert_eq!(child.try_wait().unwrap(), None, "synod ended before its server started");
         std::thread::sleep(std::time::Duration::from_millis(10));
     }
-    Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap();
+    send_signal("INT", child.id());
     assert_eq!(child.wait().unwrap().signal(), Some(signal_hook::consts::SIGINT));
 
     // A killed process may stay in the list for a moment.

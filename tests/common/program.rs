@@ -79,6 +79,13 @@ pub fn is_installed(program: &str) -> bool {
     is_installed
 }
 
+/// Sends a signal such as `INT` to a process. A minimal system has `kill` only as a command of its shell.
+#[cfg(unix)]
+pub fn send_signal(name: &str, pid: u32) {
+    let sent = Command::new("sh").args(["-c", &format!("kill -{name} {pid}")]).status();
+    assert!(sent.unwrap().success());
+}
+
 /// A path as one word for `sh` or `cmd`.
 pub fn quoted(path: &Path) -> String {
     format!("\"{}\"", path.display())

@@ -293,9 +293,7 @@ impl Terminal {
     }
 
     pub fn signal(&self, name: &str) {
-        let sent =
-            std::process::Command::new("sh").args(["-c", &format!("kill -{name} {}", self.pid())]).status();
-        assert!(sent.unwrap().success());
+        super::program::send_signal(name, self.pid());
     }
 
     /// The device name of the terminal.

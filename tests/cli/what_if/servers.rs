@@ -4,7 +4,7 @@ use super::changes::{CHANGES, Change, Harm};
 use super::{report, verdicts};
 use crate::commands::Place;
 #[cfg(unix)]
-use crate::common::program::ProcessOutput;
+use crate::common::program::{ProcessOutput, send_signal};
 use crate::common::tier::{by_tier, in_parallel};
 #[cfg(unix)]
 use std::process::Command;
@@ -63,12 +63,20 @@ fn with_fault(fault: &str) -> Place {
     place
 }
 
+/// Whether a process exists and is not a zombie. A minimal Linux has no `ps`, and macOS has no `/proc`.
+#[cfg(unix)]
+fn is_running(pid: &str) -> bool {
+    let state = if cfg!(target_os = "linux") {
+        let stat = std::fs::read_to_string(format!("/proc/{pid}/stat")).unwrap_or_default();
+        stat.rsplit_once(") ").map_or("", |(_, after_name)| after_name).into()
+    } else {
+        ProcessOutput::of(Command::new("ps").args(["-o", "stat=", "-p", pid]).output().unwrap()).out
+    };
+    !state.is_empty() && !state.starts_with('Z')
+}
+
 #[cfg(unix)]
 fn assert_no_server_is_left(place: &Place) {
-    let is_running = |pid: &str| {
-        let state = Command::new("ps").args(["-o", "stat=", "-p", pid]).output().unwrap().stdout;
-        state.first().is_some_and(|state| *state != b'Z')
-    };
     let start = Instant::now();
     while place.read("pids").lines().any(is_running) {
         assert!(start.elapsed() < Duration::from_secs(20), "a server is still running");
@@ -139,7 +147,7 @@ fn ctrl_c_reports_what_is_known() {
     while !place.path("searching").exists() && start.elapsed() < Duration::from_secs(60) {
         std::thread::sleep(Duration::from_millis(20));
     }
-    Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap();
+    send_signal("INT", child.id());
     let output = ProcessOutput::of(child.wait_with_output().unwrap());
     assert_eq!((output.code, output.err.as_str()), (Some(130), ""), "{output:?}");
     assert!(
@@ -166,7 +174,7 @@ fn nothing_counts_as_checked_before_the_first_response() {
     while !place.path("started").exists() && start.elapsed() < Duration::from_secs(60) {
         std::thread::sleep(Duration::from_millis(20));
     }
-    Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap();
+    send_signal("INT", child.id());
 
     let output = ProcessOutput::of(child.wait_with_output().unwrap());
     assert!(output.out.starts_with("Safety    not checked\nProgress  not checked"), "{output:?}");

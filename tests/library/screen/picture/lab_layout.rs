@@ -232,23 +232,26 @@ fn a_client_that_still_waits_is_named_when_nothing_changes() {
 
 #[test]
 fn a_menu_hides_the_logs_only_if_it_needs_their_rows() {
-    for (nodes, size) in
-        [(5, NARROW), (9, NARROW), (5, (120, 36)), (9, (120, 30)), (3, (40, 12)), (5, (40, 12))]
-    {
+    // The last column has the keys of the menus that are taller than the rows above the logs.
+    for (nodes, size, too_tall) in [
+        (5, NARROW, "N"),
+        (9, NARROW, "Nxv"),
+        (5, (120, 36), ""),
+        (9, (120, 30), "N"),
+        (3, (40, 12), "Nxwv"),
+        (5, (40, 12), "Nxwv"),
+    ] {
         let mut app =
             home_lab("raft", &format!("`:cluster nodes={nodes}` enter <elect-leader> <commit-write>"));
         let plain = screen(&mut app, size);
         let is_row = |row: &&str| row.contains("t1 x=1");
         let table: Vec<&str> = plain.lines().rev().filter(is_row).take(nodes - 1).collect();
         assert_eq!(table.len(), nodes - 1, "{plain}");
-        let area = Rect::new(0, 0, size.0, size.1);
-        let rows_above_logs = busy_map::layout(&app, area).logs.y - 1;
         for key in ["N", "x", "w", "v"] {
             press(&mut app, key);
             let covered = screen(&mut app, size);
             let shown = covered.lines().filter(is_row).count().min(table.len());
-            let fits_above = busy_map::layout(&app, area).window.height <= rows_above_logs;
-            assert_eq!(shown, if fits_above { table.len() } else { 0 }, "{key}\n{covered}");
+            assert_eq!(shown, if too_tall.contains(key) { 0 } else { table.len() }, "{key}\n{covered}");
             press(&mut app, "esc");
         }
     }

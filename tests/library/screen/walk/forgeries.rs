@@ -35,6 +35,7 @@ fn verdict(check: fn(&Frame<'_>) -> Verdict, old: &str, new: &str) -> Verdict {
 #[test]
 fn a_wrong_value_on_a_card_is_false() {
     assert_eq!(verdict(words::cards_are_true, "term 1", "term 7"), Some(false));
+    assert_eq!(verdict(words::cards_are_true, "term 1", "term 12"), Some(false));
     assert_eq!(verdict(words::cards_are_true, "voted n1", "no vote "), Some(false));
     assert_eq!(verdict(words::cards_are_true, "voted n1", "        "), Some(true));
     assert_eq!(verdict(words::cards_are_true, "voted n1", "voted…  "), Some(true));

@@ -219,14 +219,24 @@ fn lines_with_room(frame: &Frame<'_>) -> Vec<(Rect, Vec<UiText>)> {
 }
 
 fn cards_show_state(frame: &Frame<'_>) -> Verdict {
-    each(lines_with_room(frame), |(card, texts)| texts.iter().any(|text| frame.shows(card, text)))
+    each(lines_with_room(frame), |(card, texts)| texts.iter().any(|text| card_shows(frame, card, text)))
+}
+
+/// Whether a card has a text, and no further digit changes its numbers.
+fn card_shows(frame: &Frame<'_>, card: Rect, text: &UiText) -> bool {
+    let shown = frame.text(card);
+    let is_digit = |ch: char| ch.is_ascii_digit();
+    let is_whole = |(at, form): (usize, &str)| {
+        !shown[..at].ends_with(is_digit) && !shown[at + form.len()..].starts_with(is_digit)
+    };
+    frame.forms(text).iter().any(|form| shown.match_indices(form.as_str()).any(is_whole))
 }
 
 /// A line may be missing, but no other line about the same variable may take its place.
 pub fn cards_are_true(frame: &Frame<'_>) -> Verdict {
     each(lines_with_room(frame), |(card, texts)| {
         let variable = CARD_VARIABLES.iter().find(|keys| keys.contains(&&*texts[0].key)).unwrap();
-        texts.iter().any(|text| frame.shows(card, text))
+        texts.iter().any(|text| card_shows(frame, card, text))
             || !variable.iter().any(|key| frame.has_row_like(card, key))
     })
 }
