@@ -1,7 +1,8 @@
 //! The lab's footer and the rows of its help. The main keys keep their places, even while they are disabled.
 //!
 //! The table of [`keys`] offers more keys than fit. The main ones fill the row from the left, and `?` ends it. Keys that
-//! come and go stand before `?` and cover the last main ones, so that no key ever pushes another aside.
+//! come and go stand before `?` and cover the last main ones, so that they push no key aside. The exception is `r`
+//! beside `k`, for which the other keys shorten their texts.
 
 use super::Lab;
 use super::keys::{self, DIGITS, FooterKey, Group, LabAction, Place};
@@ -16,12 +17,16 @@ use ratatui::layout::Rect;
 
 /// The blank columns at each end of the footer.
 const MARGIN: usize = 1;
+/// The width from which other keys make room for `esc`.
+const WAY_OUT_WIDTH: usize = 120;
 
 /// How much room the footer has for the words of a key.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Room {
     /// Every text has its short form.
     Tight,
+    /// The same for some keys of a wider row, which then reserve no room for another text either.
+    Squeezed,
     Narrow,
     /// There is room for more of the keys that come and go.
     Wide,
@@ -60,18 +65,20 @@ struct ShownKey {
 impl ShownKey {
     fn new(offer: FooterKey, room: Room, state: &State, lab: &Lab) -> ShownKey {
         let (key, key_label) = offer.key;
-        let format = |word: UiText| state.catalog().format_as(&word, room == Room::Tight);
+        let is_short = matches!(room, Room::Tight | Room::Squeezed);
+        let format = |word: UiText| state.catalog().format_as(&word, is_short);
         let text = match offer.row.action {
             // Where `esc` leads depends on the screens below the lab.
             LabAction::Close => {
                 screen_binding(state, key).map(|(description, _)| format(description)).unwrap_or_default()
             }
-            LabAction::Help if room == Room::Tight => String::new(),
+            LabAction::Help if is_short => String::new(),
             _ => format(offer.word(lab)),
         };
 
         let label = label(state, lab, key_label);
-        let reserved = offer.reserved_word(lab).map_or(0, |word| width(&format(word)));
+        let reserved_word = offer.reserved_word(lab).filter(|_| room != Room::Squeezed);
+        let reserved = reserved_word.map_or(0, |word| width(&format(word)));
         let width = width(&label) + usize::from(!text.is_empty()) + width(&text).max(reserved);
         ShownKey { offer, label, text, width, column: 0 }
     }
@@ -99,6 +106,7 @@ fn right_keys(offers: &[FooterKey], columns: usize, state: &State, lab: &Lab) ->
         let is_shown = match offer.place {
             Place::Last => true,
             Place::Spare => false,
+            Place::Needed => room != Room::Tight,
             Place::Urgent(_) if items.len() < always_shown => true,
             _ => room == Room::Wide && used + item.width <= columns / 3,
         };
@@ -112,44 +120,85 @@ fn right_keys(offers: &[FooterKey], columns: usize, state: &State, lab: &Lab) ->
 
 /// The keys that fit into a row, each with its column.
 fn placed_keys(columns: usize, state: &State, lab: &Lab) -> Vec<ShownKey> {
-    let gap = usual_gap(columns);
     let offers = keys::footer_keys(lab);
+    let usual = arrange(&offers, Place::Hidden, columns, state, lab);
+    if usual.iter().all(|item| item.offer.place != Place::Needed) {
+        return usual;
+    }
+
+    // Texts are shortened from the right, as far as that brings back a basic key or, in a wide row, `esc`.
+    let is_basic = |offer: &FooterKey| offer.place <= Place::LAST_BASIC;
+    let is_wanted = |offer: &FooterKey| is_basic(offer) || (is_close(offer) && columns >= WAY_OUT_WIDTH);
+    let wanted = offers.iter().filter(|offer| is_wanted(offer)).count();
+    let count = |items: &[ShownKey]| items.iter().filter(|item| is_wanted(&item.offer)).count();
+
+    let mut best = usual;
+    for offer in offers.iter().rev().filter(|offer| is_basic(offer) || offer.place >= Place::Needed) {
+        if count(&best) == wanted {
+            break;
+        }
+        let shortened = arrange(&offers, offer.place, columns, state, lab);
+        if count(&shortened) > count(&best) {
+            best = shortened;
+        }
+    }
+    best
+}
+
+fn is_close(offer: &FooterKey) -> bool {
+    offer.row.action == LabAction::Close
+}
+
+/// Places as many keys as fit. From the place `short_from` on, they have their short texts.
+fn arrange(
+    offers: &[FooterKey],
+    short_from: Place,
+    columns: usize,
+    state: &State,
+    lab: &Lab,
+) -> Vec<ShownKey> {
+    let gap = usual_gap(columns);
+    let room = Room::for_width(columns);
+    let room_of = |offer: &FooterKey| if offer.place < short_from { room } else { Room::Squeezed };
     let (main, others) =
         offers.split_at(offers.partition_point(|offer| matches!(offer.place, Place::Main(_))));
 
     let mut right = right_keys(others, columns, state, lab);
     // At 80 columns, the main keys may need the last one too.
-    let mut end = if Room::for_width(columns) == Room::Wide { columns - MARGIN } else { columns };
+    let mut end = if room == Room::Wide { columns - MARGIN } else { columns };
     for item in right.iter_mut().rev() {
+        if item.offer.place >= short_from {
+            *item = ShownKey::new(item.offer, Room::Squeezed, state, lab);
+        }
         item.column = end.saturating_sub(item.width);
         end = item.column.saturating_sub(gap);
     }
 
+    // `esc` takes the room that more important keys leave, also if it has lost its place among those that come and go.
+    let close =
+        others.iter().find(|offer| is_close(offer) && !right.iter().any(|item| is_close(&item.offer)));
+    let close = close.map(|offer| ShownKey::new(*offer, room, state, lab));
+    let close_columns =
+        close.as_ref().filter(|_| columns >= WAY_OUT_WIDTH).map_or(0, |item| gap + item.width);
+
     let mut items = Vec::new();
     // In ASCII, the arrow of the first key takes the margin.
     let mut column = if state.theme.glyphs.is_unicode { MARGIN } else { 0 };
-    let room = Room::for_width(columns);
     // In a tight row, the digits would push out the keys that act.
     for offer in main.iter().filter(|offer| room != Room::Tight || offer.row.label() != Some(DIGITS)) {
-        let mut forms = [room, Room::Tight].into_iter().map(|room| ShownKey::new(*offer, room, state, lab));
-        let Some(item) = forms.find(|item| column + item.width <= end) else { break };
+        let reserved = if offer.place >= Place::AFTER_WAY_OUT { close_columns } else { 0 };
+        let mut forms =
+            [room_of(offer), Room::Tight].into_iter().map(|room| ShownKey::new(*offer, room, state, lab));
+        let Some(item) = forms.find(|item| column + item.width + reserved <= end) else { break };
         let item = ShownKey { column, ..item };
         column += item.width + gap;
         right.retain(|other| other.offer.key != offer.key);
         items.push(item);
     }
 
-    // `esc` takes any room that is left, also if it has lost its place among the keys that come and go.
-    let is_close = |offer: &FooterKey| offer.row.action == LabAction::Close;
-    if let Some(close) = others.iter().find(|offer| is_close(offer))
-        && !right.iter().any(|item| is_close(&item.offer))
-    {
-        let item = ShownKey::new(*close, room, state, lab);
-        if column + item.width <= end {
-            items.push(ShownKey { column: end - item.width, ..item });
-        }
+    if let Some(item) = close.filter(|item| column + item.width <= end) {
+        items.push(ShownKey { column: end - item.width, ..item });
     }
-
     items.extend(right);
     items
 }

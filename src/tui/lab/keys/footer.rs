@@ -14,6 +14,8 @@ pub enum Place {
     Urgent(u8),
     /// Like `Urgent`, but only in a wide footer.
     Extra(u8),
+    /// Like `Urgent`, but the other keys shorten their texts before it covers a basic one.
+    Needed,
     /// Always at the right edge.
     Last,
     /// Shown in the room that all other keys leave.
@@ -22,6 +24,11 @@ pub enum Place {
 }
 
 impl Place {
+    /// The last of the keys that a beginner needs.
+    pub(crate) const LAST_BASIC: Place = Place::Main(7);
+    /// The first of the keys that give way to `esc` in a wide footer.
+    pub(crate) const AFTER_WAY_OUT: Place = Place::Main(12);
+
     /// Hides the key unless the condition holds.
     pub(super) fn only_if(self, condition: bool) -> Place {
         if condition { self } else { Place::Hidden }
@@ -70,7 +77,7 @@ pub fn footer_keys(lab: &Lab) -> Vec<FooterKey> {
         let place = place.only_if(row.is_listed_in(Mode::of(lab)) && !has_to_wait);
         let is_offered = match place {
             Place::Main(_) | Place::Last | Place::Spare => true,
-            Place::Urgent(_) | Place::Extra(_) => row.command(lab).is_ok(),
+            Place::Urgent(_) | Place::Extra(_) | Place::Needed => row.command(lab).is_ok(),
             Place::Hidden => false,
         };
         if is_offered {

@@ -28,7 +28,7 @@ use super::actions::{
     on_selected_message, other_branch, phase, read, request, restart, run_admin_command, run_if_possible,
     run_if_up, select_node, step, time_out, transfer, unless_at_start, unless_in_exercise, unless_in_mission,
 };
-use super::footer::Place::{Extra, Last, Main, Spare, Urgent};
+use super::footer::Place::{Extra, Last, Main, Needed, Spare, Urgent};
 use super::{DIGITS, Effect, ExerciseKey, Group, KeyAction, LabAction, Mode};
 use crate::model::{AdminCommand, Event, Profile, UiText};
 use crate::sim::script::{MemberChange, ScriptCommand, Verb};
@@ -109,7 +109,7 @@ pub static ROWS: &[KeyAction] = &[
         .exercise_move("crash"),
     row(LabAction::Restart, restart)
         .key("r", Group::First)
-        .footer(|lab| if lab.is_selected_up() { Extra(3) } else { Main(5) })
+        .footer(|lab| if lab.is_selected_up() { Needed } else { Main(5) })
         .footer_text(|_| "footer.restart")
         .room_for(|_| "footer.crash")
         .exercise_move("restart"),

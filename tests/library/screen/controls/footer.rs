@@ -1,8 +1,9 @@
 //! The keys in the lab's footer, and the answer to a key that does nothing.
 
 use crate::common::tier::sample;
+use crate::screen::course::missions;
 use crate::screen::driver::press;
-use crate::screen::harness::{App, NARROW, WIDE, drawn, home_lab, screen, words};
+use crate::screen::harness::{App, NARROW, WIDE, drawn, home_lab, lab, screen, words};
 use std::collections::BTreeMap;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
@@ -45,7 +46,7 @@ pub fn footer_cells(app: &App, (columns, rows): (u16, u16)) -> Vec<String> {
 }
 
 #[test]
-fn the_keys_of_the_footer_never_move() {
+fn the_keys_of_the_footer_move_only_to_make_room_for_restarting() {
     for entry in sample(PROTOCOLS, 2) {
         let mut app = home_lab(entry.profile.name, "");
         let mut columns = BTreeMap::new();
@@ -58,9 +59,15 @@ fn the_keys_of_the_footer_never_move() {
                     let footer = footer_cells(&app, size);
                     assert!(column_of("u", &footer).is_some() || size.0 < 80, "{}", footer.concat());
 
+                    let has_both =
+                        column_of("k", &footer).zip(column_of("r", &footer)).is_some_and(|(k, r)| k < r);
                     for key in ["→", "u", "c", "x", "i", "b", "w", "?"] {
+                        // Beside `r`, the keys after `k` may have other columns, and at 120 columns only `?`.
+                        let is_squeezed =
+                            has_both && (key == "?" || (size == NARROW && ["c", "x"].contains(&key)));
                         let Some(column) = column_of(key, &footer) else { continue };
-                        let first = *columns.entry((language.code(), size, key)).or_insert(column);
+                        let first =
+                            *columns.entry((language.code(), size, key, is_squeezed)).or_insert(column);
                         assert_eq!(column, first, "{key} after {keys:?}: {}", footer.concat());
                     }
                 }
@@ -99,5 +106,51 @@ fn below_a_menu_the_footer_names_its_keys_on_every_screen() {
             let footer = footer_cells(&home_lab("raft", keys), size).concat();
             assert!(footer.contains("enter confirm") && !footer.contains("kill"), "{footer}");
         }
+    }
+}
+
+/// Asserts that the footer has these keys in both languages, at each of these widths.
+#[track_caller]
+fn assert_footer_has(app: &mut App, widths: &[u16], keys: &[&str]) {
+    for language in [Language::En, Language::Zh] {
+        app.language = language;
+        for columns in widths {
+            let footer = footer_cells(app, (*columns, 24)).concat();
+            let words: Vec<&str> = footer.split_whitespace().collect();
+            assert!(keys.iter().all(|key| words.contains(key)), "{keys:?} at {columns}: {footer}");
+        }
+    }
+}
+
+#[test]
+fn the_footer_offers_a_restart_while_any_node_is_down() {
+    for (protocol, keys) in [("raft", "→*4 k →*3"), ("paxos", "→ 1 k 4")] {
+        let mut app = home_lab(protocol, keys);
+        assert_footer_has(
+            &mut app,
+            &[80, 99, 100, 120],
+            &["→", "space", "u", "1-5", "k", "c", "x", "r", "?"],
+        );
+        assert_footer_has(&mut app, &[60, 70], &["1-5", "r", "?"]);
+        press(&mut app, "p");
+        assert_footer_has(&mut app, &[80, 100, 120], &["1-5", "p", "r", "?"]);
+    }
+}
+
+#[test]
+fn in_a_mission_the_restart_leaves_the_hint_and_the_digits() {
+    let mut app = missions::open("stop-writes", Language::En);
+    press(&mut app, "2 k 1");
+    let digits = format!("1-{}", lab(&app).facts.nodes.len());
+    assert_footer_has(&mut app, &[80, 100, 120], &[&digits, "r", "H", "?"]);
+}
+
+#[test]
+fn from_120_columns_the_footer_names_the_way_out() {
+    for protocol in ["raft", "paxos"] {
+        for keys in ["", "1 k", "1 k 2"] {
+            assert_footer_has(&mut home_lab(protocol, keys), &[120, 130, 140, 200], &["w", "esc"]);
+        }
+        assert_footer_has(&mut home_lab(protocol, ""), &[120], &["p", "esc"]);
     }
 }
