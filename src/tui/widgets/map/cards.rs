@@ -1,7 +1,7 @@
 //! The cards of a map. Their shape shows a node's state, so that it can be seen without colors.
 //!
 //! ```text
-//! ╭n2 follower──╮ ╭[n4] candidate ╭n1 ⊗ crashed╌╮ ╔n3 acceptor══╗
+//! ╭n2 follower──╮ ╭[n4]candidate╮ ╭n1 ⊗ crashed╌╮ ╔n3 acceptor══╗
 //! │term 2       │ │term 2       │ ╎term 1       ╎ ║promised 1.n1║
 //! │voted n4     │ │voted n4     │ ╎voted n1     ╎ ║has X in 1.n1║
 //! ╰━━━━━━━━━────╯ ╰━━━━━━───────╯ ╰╌╌╌╌╌╌╌╌╌╌╌╌╌╯ ╚═ decided X ═╝
@@ -389,7 +389,11 @@ impl<'a> CardPainter<'a, '_> {
         if !card.up || card.paused {
             titles.push(format!("{with_symbol} {}", roles[0]));
         }
-        titles.extend(roles.map(|role| format!("{name} {role}")));
+        titles.extend(roles.iter().map(|role| format!("{name} {role}")));
+        if node.is_selected && height == CardHeight::Framed {
+            // The bracket separates the name from the role, so the blank goes before a corner does.
+            titles.push(format!("{name}{}", roles[1]));
+        }
         titles.push(with_symbol);
 
         // A lesson may show no roles.

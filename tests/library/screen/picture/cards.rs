@@ -71,3 +71,19 @@ fn on_a_narrow_card_the_letter_of_a_partition_takes_the_corner() {
     let seen = words(&mut app, (120, 30));
     assert_eq!(seen.matches("decided X A").count() + seen.matches("decided X B").count(), 6, "{seen}");
 }
+
+#[test]
+fn a_selected_card_keeps_its_corners_and_its_role() {
+    for (protocol, keys, title) in [
+        ("raft", "→", "╭[n1]candidate╮"),
+        ("raft", "→ L", "╭[n1]Candidate╮"),
+        ("raft", "→ 2", "╭[n2] follower╮"),
+        ("multi-paxos", "→", "╭[n1]preparing╮"),
+    ] {
+        let mut app = home_lab(protocol, keys);
+        for size in [NARROW, WIDE] {
+            let seen = words(&mut app, size);
+            assert!(seen.contains(title), "{title}: {seen}");
+        }
+    }
+}
