@@ -198,7 +198,8 @@ impl<'a> Selection<'a> {
 
         // A reply to a client joins the outcome if it can, and then needs no sentence of its own.
         let mut outcome = main.outcome(if is_crowded { Form::Brief } else { Form::Full });
-        let mut replies = replies_to_clients(accounts);
+        let mut replies =
+            replies_to_clients(accounts, std::iter::once(main).chain(self.news.iter().copied()));
         if has_caused_reply(main, accounts) && outcome.can_take_addition() {
             outcome.mention_reply();
             replies = None;
@@ -352,8 +353,11 @@ fn has_caused_reply(main: &Statement, accounts: &[Account]) -> bool {
     only.has_reply_to(main) && only.main().outcome(Form::Full).says_the_same(&main.outcome(Form::Full))
 }
 
-/// Names the nodes that replied to a client, if any did.
-fn replies_to_clients(accounts: &[Account]) -> Option<TimedSentence> {
+/// Names the nodes that replied to a client, if any did. `statements` are the others that will be told.
+fn replies_to_clients<'a>(
+    accounts: &[Account],
+    statements: impl Iterator<Item = &'a Statement>,
+) -> Option<TimedSentence> {
     let replying: Vec<&Account> = accounts.iter().filter(|account| !account.replies.is_empty()).collect();
     let nodes: NodeSet = replying.iter().filter_map(|account| account.step.node).collect();
 
@@ -370,8 +374,19 @@ fn replies_to_clients(accounts: &[Account]) -> Option<TimedSentence> {
     };
     let sentence = Sentence::clause_of(text.with("node", nodes), Weight::Success);
 
-    // A reply is the last thing that a node does in its step.
-    let occurrences = replying.iter().map(|account| Occurrence::in_account(account, usize::MAX)).collect();
+    // A reply is the last thing that a node does in its step. It also follows the whole of a series that has led to it.
+    let mut occurrences: Vec<Occurrence> =
+        replying.iter().map(|account| Occurrence::in_account(account, usize::MAX)).collect();
+    let steps: BTreeSet<u64> = replying.iter().map(|account| account.step.number).collect();
+    let causes =
+        statements.filter(|statement| statement.occurrences.iter().any(|at| steps.contains(&at.step)));
+    for occurrence in causes.flat_map(|statement| &statement.occurrences) {
+        if occurrence.node.is_some_and(|node| nodes.contains(node)) {
+            occurrences.push(Occurrence { index: usize::MAX, ..*occurrence });
+        }
+    }
+    // The first one at each node decides the order of the sentences.
+    occurrences.sort_unstable_by_key(|occurrence| Reverse(*occurrence));
     Some(TimedSentence { sentence, occurrences, rank: Rank::of(Weight::Change, Effect::Change) })
 }
 

@@ -278,6 +278,7 @@ fn explain_old_entry(wait: &mut Statement, scene: &Scene<'_>) {
     // A faulty node may have applied an entry that was never committed.
     if is_committed && !wait.is_minor && scene.cluster.facts().rules_hold() {
         wait.set_outcome("rule.raft.commit-own-term.unaware").set_cause("rule.raft.commit-own-term.earlier");
+        wait.consequence = Detail::Omitted;
     }
 }
 

@@ -39,7 +39,7 @@ fn an_explanation_never_repeats_a_sentence() {
 fn an_entry_that_an_earlier_leader_committed_is_not_in_doubt() {
     let mut app =
         home_lab("raft", "<elect-leader> <commit-write> x [in the minority] c enter →*5 x [Heal] → →");
-    assert_shows(&mut app, "The entry is already committed, but n4 does not know that.");
+    assert_shows(&mut app, "The entry is already committed, but to know that, n4 must first commit an entry");
     press(&mut app, "c enter");
     assert!(screen_reader_lines(&app)[0].starts_with("n4 appends x=3 at index 2."));
 
@@ -159,4 +159,37 @@ fn a_stale_leader_is_not_credited_with_the_slot_of_its_successor() {
     let decided = "deliver n2>n2; deliver n2>n3; deliver n2>n4; drop n2>n1; settle";
     let shown = after_commands("multi-paxos", &format!("{commands}; {decided}"), "");
     assert!(shown.contains("n2's slot 3") && !shown.contains("n1's slot 3"), "{shown}");
+}
+
+#[test]
+fn replies_are_told_after_the_commits_that_led_to_them() {
+    for (language, commit, reply) in [("", "n1 marks", "n1 replies"), ("L", "标记为已提交", "回复")] {
+        let mut app = home_lab("raft", &format!("{language} →*4 c enter c enter c enter → →"));
+        let shown = screen(&mut app, (120, 36));
+        let explanation = shown.lines().skip(32).collect::<String>();
+        let places = explanation.find(commit).zip(explanation.find(reply));
+        assert!(places.is_some_and(|(commit, reply)| commit < reply), "{shown}");
+    }
+}
+
+#[test]
+fn a_leader_marks_an_entry_that_is_already_committed() {
+    let mut app = home_lab("raft", "→*4 c enter →");
+    assert_shows(&mut app, "committed, but no node knows it");
+    press(&mut app, "→");
+    assert_shows(&mut app, "n1 marks x=1 committed and replies to its client.");
+    press(&mut app, "L");
+    assert_shows(&mut app, "n1 将 x=1 标记为已提交");
+}
+
+#[test]
+fn a_new_leader_that_cannot_apply_an_old_entry_says_what_it_must_do_first() {
+    let mut app = home_lab("raft", "→*3 c enter → → k →*4");
+    for reason in ["n4mustfirstcommitanentryfromitsownterm", "n4必须先提交一个当前任期的条目"] {
+        for size in [(80, 24), (120, 36)] {
+            let shown = screen(&mut app, size);
+            assert!(shown.replace([' ', '\n'], "").contains(reason), "{shown}");
+        }
+        press(&mut app, "L");
+    }
 }

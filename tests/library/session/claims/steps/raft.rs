@@ -198,12 +198,13 @@ fn replication(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
                 .any(|step| matches!(step.event, Event::Wipe(_) | Event::Restore(..) | Event::Break(_)));
             rival.is_some() && claim.now().broken.is_empty() && (!is_ever_committed || has_later_fault)
         }
-        ("commit-own-term", "outcome" | "brief" | "unaware") => {
+        ("commit-own-term", "outcome" | "brief" | "unaware" | "unaware-brief") => {
             commit_index(claim.now().node(claim.node("node"))?) < claim.number("index")
         }
         ("commit-own-term", "earlier") => {
             let log = claim.now().node(claim.node("node"))?.log()?;
-            is_committed_after(&log, claim.number("index"), &claim.trace.states[..=claim.shown.to])
+            log.term_at(claim.number("index"))? < claim.number("term")
+                && is_committed_after(&log, claim.number("index"), &claim.trace.states[..=claim.shown.to])
         }
         _ => return None,
     })
