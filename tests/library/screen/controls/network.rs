@@ -1,5 +1,6 @@
 //! The network menu: partitions, slow and lossy links, and healing them.
 
+use crate::common::options;
 use crate::common::random::Numbers;
 use crate::common::tier::by_tier;
 use crate::screen::app::touch::tap;
@@ -256,4 +257,29 @@ fn one_group_in_a_whole_network_adds_no_step() {
 
     press(&mut app, "1 enter");
     assert_eq!(lab(&app).facts.step, 1);
+}
+
+#[test]
+fn a_ready_made_partition_leaves_a_running_majority_if_enough_nodes_are_up() {
+    let raft = ["2 k", "3 k", "4 k", "5 k"].map(|keys| ("raft", keys));
+    let paxos = ["1 k", "2 k", "3 k"].map(|keys| ("paxos", keys));
+    for (protocol, keys) in raft.into_iter().chain(paxos) {
+        let mut app = home_lab(protocol, &format!("→*3 {keys}"));
+        let driver = node(if protocol == "raft" { 1 } else { 4 });
+        for (item, has_driver) in [("in the minority", false), ("in the majority", true)] {
+            press(&mut app, &format!("x [{item}]"));
+            let facts = &lab(&app).facts;
+            let is_majority =
+                |side: &NodeSet| side.among(options::acceptors(facts)).len() >= facts.config.quorum();
+            let running = facts.nodes.iter().filter(|node| node.up);
+            let majority = running.map(|node| facts.connected_to(node.id)).find(is_majority);
+            let majority = majority.filter(|side| side.among(facts.down()).is_empty());
+            assert_eq!(
+                majority.map(|side| side.contains(driver)),
+                Some(has_driver),
+                "{protocol}: {keys}, {item}"
+            );
+            press(&mut app, "u");
+        }
+    }
 }

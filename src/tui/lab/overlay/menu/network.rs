@@ -125,12 +125,22 @@ fn partitions(lab: &Lab) -> Vec<MenuItem> {
     let node = driver.map_or(lab.selection.node, |driver| driver.id);
     let role = driver.map_or("network.node", |driver| role_key(driver, lab));
 
-    // Nodes that are down go into the minority, so that the majority can work.
-    let mut arcs = ring_arcs(lab, node, voters, minority_size);
-    arcs.sort_by_key(|arc| (Reverse(arc.among(lab.facts.down()).len()), walls(*arc, nodes)));
+    // Nodes that are down go into the minority, or else it shrinks, so that the majority can work.
+    let running: NodeSet =
+        lab.facts.nodes.iter().filter(|node| node.up && !node.paused).map(|node| node.id).collect();
+    let leaves_too_few = |arc: NodeSet| !running.without(arc).is_majority_of(voters);
+    let mut arcs: Vec<NodeSet> =
+        (0..=minority_size).flat_map(|size| ring_arcs(lab, node, voters, size)).collect();
+    arcs.sort_by_key(|arc| {
+        let sizes = (arc.among(voters).len(), arc.without(running).len());
+        (leaves_too_few(*arc), Reverse(sizes), walls(*arc, nodes))
+    });
     // A separate proposer leaves its rivals on the other side, where they can still get a value chosen.
     let rivals = nodes.without(lab.facts.config.acceptors());
-    let with_driver = arcs.iter().filter(|arc| arc.contains(node)).min_by_key(|arc| arc.among(rivals).len());
+    let with_driver = arcs
+        .iter()
+        .filter(|arc| arc.contains(node))
+        .min_by_key(|arc| (leaves_too_few(**arc), arc.among(rivals).len()));
     let without_driver = arcs.iter().find(|arc| !arc.contains(node));
 
     let mut items = Vec::new();
