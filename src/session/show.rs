@@ -322,7 +322,8 @@ fn logs(facts: &Facts, catalog: &MessageCatalog) -> String {
     }))
 }
 
-/// The entries that compaction has left in a log, with a mark on those that are final.
+/// The entries that compaction has left in a log, with a mark on those that are final. A value that has lost its
+/// slot is followed by the chosen one.
 fn log_entries(node: &NodeFacts, log: &Log) -> String {
     let entries = log.slice(node.compacted().saturating_sub(1), log.last_index()).to_vec();
     if entries.is_empty() {
@@ -330,7 +331,11 @@ fn log_entries(node: &NodeFacts, log: &Log) -> String {
     }
 
     let labels = entries.iter().map(|(index, entry)| {
-        let mark = if node.is_final(*index) { "✓" } else { "" };
+        let mark = match node.other_decision(*index) {
+            Some(chosen) => format!(" ({chosen}✓)"),
+            None if node.is_final(*index) => "✓".into(),
+            None => String::new(),
+        };
         format!("{index}={}{mark}", node.format_entry(*index, entry))
     });
     join(labels, " ")

@@ -129,7 +129,8 @@ pub(super) fn fill(
                 let index = column.index as u64;
                 let text = if column.is_gap { OMITTED.into() } else { row.text(column.index, show) };
                 let hue = cell_hue(node, field, index, &text, facts);
-                card.row.push(Cell { done: shows_commits && node.is_final(index), hue, text });
+                let done = shows_commits && node.is_final(index) && node.other_decision(index).is_none();
+                card.row.push(Cell { done, hue, text });
             }
         }
     }

@@ -144,7 +144,7 @@ pub struct Grid {
     pub(crate) name: Option<UiText>,
     /// What the mark of a committed tile means, in a few words.
     pub(crate) mark_meaning: Option<UiText>,
-    /// The ballots before `columns` that were the first to choose a value.
+    /// The ballots before `columns` that were the first to choose a value, or the last to have one accepted.
     pub(crate) earlier_choices: Vec<GridColumn>,
     /// Each node that has a snapshot, with the last index that it replaces, and its tile.
     pub(crate) snapshots: Vec<(NodeId, u64, Tile)>,
@@ -353,6 +353,12 @@ impl Tile {
         !self.prefix.is_empty() && matches!(self.brief, Brief::Number(_))
     }
 
+    /// Whether both tiles name a term or ballot, and not the same one.
+    #[cfg(feature = "screen")]
+    pub(crate) fn has_other_prefix(&self, other: &Tile) -> bool {
+        !self.prefix.is_empty() && !other.prefix.is_empty() && self.prefix != other.prefix
+    }
+
     /// The short form of an entry's command.
     pub(crate) fn label(command: Option<&str>) -> String {
         let label = command.map_or_else(|| "no-op".into(), crate::model::labels::command);
@@ -473,7 +479,7 @@ impl Grid {
     /// Returns a tile at the focus, or else the closest one before it, as an example for a legend.
     pub(crate) fn example(&self) -> Option<&Tile> {
         let mut columns = self.columns.iter().rev().filter(|column| column.position <= self.focus);
-        columns.find_map(|column| column.tiles.iter().flatten().next())
+        columns.find_map(|column| column.tiles.iter().flatten().min_by_key(|tile| tile.prefix.is_empty()))
     }
 }
 

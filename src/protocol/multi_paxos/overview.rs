@@ -266,7 +266,8 @@ fn voters_of_highest_ballot(ballots: &Ballots<SlotValue>) -> NodeSet {
     highest.and_then(|ballot| ballots.most_accepted(ballot)).map(|(_, voters)| voters).unwrap_or_default()
 }
 
-/// The decision that a node knows for a slot, or else the proposal that it has accepted there.
+/// The decision that a node knows for a slot, or else the proposal that it has accepted there. Only a value that it has
+/// accepted has a ballot.
 fn tile(node: &NodeFacts, slot: u64) -> Option<Tile> {
     let server = node.of::<MultiPaxos>();
     let decided = server.decided.get(&slot);
@@ -276,8 +277,11 @@ fn tile(node: &NodeFacts, slot: u64) -> Option<Tile> {
     let agreeing = accepted.filter(|(_, value)| decided.is_none_or(|(_, decision)| decision == value));
     let (ballot, value) = agreeing.or(decided)?;
 
-    let tile = Tile::entry(ballot.to_string(), Some(&label(value)), ballot.hue(), decided.is_some());
-    Some(Tile { brief: Brief::Number(ballot.round), ..tile })
+    let (prefix, brief) = match agreeing {
+        Some(_) => (ballot.to_string(), Brief::Number(ballot.round)),
+        None => (String::new(), Brief::Letter(' ')),
+    };
+    Some(Tile { brief, ..Tile::entry(prefix, Some(&label(value)), ballot.hue(), decided.is_some()) })
 }
 
 /// A node's row shows it as a proposer while it has a ballot, and otherwise as an acceptor.

@@ -164,7 +164,13 @@ fn choose<'a>(view: &TableView<'a>, usual: u16, most: u16) -> Vec<(&'a GridColum
     };
     let needed = bands.iter().filter(|(column, band)| merits(column, band).contains(&true)).count();
 
-    bands.sort_by_key(|(column, band)| Reverse((merits(column, band), band.ballot)));
+    // A later proposer may have to adopt what an ended ballot has left behind, so those without an acceptance go first.
+    let leaves_value = |column: &GridColumn, band: &Band| {
+        !band.is_active && column.tiles.iter().flatten().any(|tile| tile.strong)
+    };
+    bands.sort_by_key(|(column, band)| {
+        Reverse((merits(column, band), leaves_value(column, band), band.ballot))
+    });
     bands.truncate(needed.max(usual.into()).min(most.into()));
     bands.sort_by_key(|(_, band)| band.ballot);
     bands

@@ -95,7 +95,11 @@ impl<'a> Fitting<'a, '_> {
         let grid = &self.view.table.grid;
         let is_current = column.position == grid.focus || column.position + NEWEST_WHOLE > grid.len;
         let is_doomed = column.tiles.iter().flatten().any(|tile| tile.is_doomed);
-        is_current || is_doomed || !column.failed.is_empty() || self.entries(column).len() > 1
+        let entries = self.entries(column);
+        let has_rival = |tile: &&Tile| {
+            entries.iter().any(|other| other.text != tile.text || other.has_other_prefix(tile))
+        };
+        is_current || is_doomed || !column.failed.is_empty() || entries.iter().any(has_rival)
     }
 
     /// The tiles of a column, without repetitions and without snapshots.

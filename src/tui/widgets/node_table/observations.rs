@@ -200,7 +200,7 @@ pub(super) fn with_column(
     let name = if let Some(column) = columns.find(|column| column.position == position) {
         let heading = catalog.format(&column.heading);
         let own = nodes.iter().find_map(|node| column.tiles[node.index()].as_ref());
-        match own.filter(|own| column.tiles.iter().flatten().any(|tile| tile.prefix != own.prefix)) {
+        match own.filter(|own| column.tiles.iter().flatten().any(|tile| tile.has_other_prefix(own))) {
             Some(own) => format!("{heading} ({})", own.prefix),
             None => heading,
         }

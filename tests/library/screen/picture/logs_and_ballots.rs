@@ -6,6 +6,7 @@ use crate::screen::driver::press;
 use crate::screen::harness::{App, NARROW, app, home_lab, lab, screen, session, words};
 use synod::i18n::Language;
 use synod::model::overview::Tone;
+use synod::sim::script::Placed;
 use synod::tui::theme::{Depth, Theme, ThemeName};
 
 const ELECTED: &str = "cluster raft nodes=5; timeout n1; settle";
@@ -291,4 +292,44 @@ fn a_lost_request_is_told_apart_from_a_confirmed_one_with_the_same_command() {
         "{ELECTED}; isolate n1; write n1 x=1; settle; timeout n2; settle; write n2 x=1; settle; heal; run 200ms"
     );
     assert_shows_once(&script, &["x=1 to n1 is lost"]);
+}
+
+#[test]
+fn futile_ballots_are_hidden_before_one_with_an_acceptance() {
+    for timeouts in [2, 40] {
+        let mut app = home_lab("paxos", &format!("→*3 space d d d t*{timeouts}"));
+        for size in [NARROW, (120, 36)] {
+            let seen = words(&mut app, size);
+            let newest = format!("{}.n4 wants X", timeouts + 1);
+            assert!(seen.contains("accepted X 1.n4 proposes X") && seen.contains(&newest), "{seen}");
+        }
+    }
+}
+
+/// n1 has accepted tea=1 in slot 2, and has then learned that jam=1 is chosen there.
+const LOSING_VALUE: &str = "cluster multi-paxos option=elections=on; timeout n1; settle; write n1 a=1; settle; \
+                            isolate n1; write n1 tea=1; settle; timeout n2; settle; write n2 jam=1; settle; heal; \
+                            run until n1.last_applied == 2";
+
+#[test]
+fn a_value_that_is_only_learned_has_no_ballot_and_replaces_nothing() {
+    for (language, replaced) in [(Language::En, "replaced"), (Language::Zh, "覆盖")] {
+        let mut app = open(LOSING_VALUE, language);
+        press(&mut app, "← space");
+        let seen = words(&mut app, NARROW);
+        assert!(seen.contains("n1 1.n1 a=1 ✓ jam=1 ✓ n2 1.n1 a=1 ✓ 2.n2 jam=1 ✓"), "{seen}");
+        assert!(!seen.contains(replaced), "{seen}");
+
+        press(&mut app, "1 k");
+        assert!(words(&mut app, NARROW).contains("n1 1.n1 a=1 1.n1 tea=1"));
+    }
+}
+
+#[test]
+fn the_printed_logs_tick_only_the_chosen_value() {
+    let session = session("raft", &[], &LOSING_VALUE.split("; ").collect::<Vec<_>>());
+    let view = Placed { text: "logs".into(), column: 1 };
+    let logs = session.show(Some(&view), Language::En.catalog()).unwrap();
+    let expected = ["n1 1=1.n1:a=1✓ 2=1.n1:tea=1 (jam=1✓)", "n2 1=1.n1:a=1✓ 2=2.n2:jam=1✓"];
+    assert_eq!(logs.lines().take(2).collect::<Vec<_>>(), expected);
 }

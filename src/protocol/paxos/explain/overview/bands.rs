@@ -42,6 +42,16 @@ pub(super) fn add(grid: &mut Grid, all_ballots: &[Ballot], replies: &Replies, so
         }
     }
 
+    // Futile ballots must not push out the last one with an acceptance either.
+    let has_acceptance = |ballot: &Ballot| !ballots(facts.safety()).voters(*ballot).is_empty();
+    if let Some(index) = all_ballots.iter().rposition(has_acceptance)
+        && let position = index as u64 + 1
+        && grid.columns.first().is_some_and(|first| position < first.position)
+        && grid.earlier_choices.iter().all(|column| column.position != position)
+    {
+        grid.earlier_choices.push(column(position, all_ballots[index], replies, facts));
+    }
+
     for column in grid.earlier_choices.iter_mut().chain(&mut grid.columns) {
         let ballot = ballot_in(column);
         column.band = Some(Band {
