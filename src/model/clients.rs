@@ -217,9 +217,18 @@ impl Clients {
         }
     }
 
-    /// Records that a client retries a request at `node`. The request keeps its number.
-    pub(crate) fn record_retry(&mut self, number: u64, node: NodeId, sent: EventTime, admission: Admission) {
+    /// Records that a client retries a request at `node`. The request keeps its number. `was_executed` tells whether a
+    /// request took effect before this step.
+    pub(crate) fn record_retry(
+        &mut self,
+        number: u64,
+        node: NodeId,
+        sent: EventTime,
+        admission: Admission,
+        was_executed: impl Fn(&Request) -> bool,
+    ) {
         let Some(mut request) = self.get(number).cloned() else { return };
+        let has_taken_effect = request.without_refused_attempts().is_some_and(|only| was_executed(&only));
 
         let mut replaced = request.last_attempt();
         if request.is_pending() {
@@ -227,6 +236,9 @@ impl Clients {
             replaced.answer = Answer::Unknown;
         }
         request.earlier.push(replaced);
+        if let Some(first) = request.earlier.iter_mut().find(|attempt| !attempt.is_refused()) {
+            first.has_taken_effect |= has_taken_effect;
+        }
         request.node = node;
         request.last_sent = sent;
         request.is_aborted = false;

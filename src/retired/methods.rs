@@ -150,7 +150,7 @@ impl Clients {
     /// Records that a client retries a request at `node`. The request keeps its number.
     pub fn retry_request(&mut self, number: u64, node: NodeId, admission: Admission) {
         if let Some(request) = self.get(number) {
-            self.record_retry(number, node, request.last_sent, admission);
+            self.record_retry(number, node, request.last_sent, admission, |_| false);
         }
     }
 }

@@ -139,6 +139,8 @@ pub(crate) struct Attempt {
     pub sent: EventTime,
     pub ticket: Ticket,
     pub answer: Answer,
+    /// Whether the request is known to have taken effect before any other attempt was admitted.
+    pub has_taken_effect: bool,
 }
 
 impl Attempt {
@@ -171,7 +173,18 @@ impl Request {
 
     /// Returns the newest attempt.
     pub(crate) fn last_attempt(&self) -> Attempt {
-        Attempt { node: self.node, sent: self.last_sent, ticket: self.ticket, answer: self.answer.clone() }
+        let Request { node, last_sent: sent, ticket, .. } = *self;
+        Attempt { node, sent, ticket, answer: self.answer.clone(), has_taken_effect: false }
+    }
+
+    /// If nodes have refused all attempts but one, the request as it would be with only that one.
+    pub(crate) fn without_refused_attempts(&self) -> Option<Request> {
+        let attempts = self.earlier.iter().cloned().chain([self.last_attempt()]);
+        let mut admitted = attempts.filter(|attempt| !attempt.is_refused());
+        let (Some(Attempt { node, ticket, answer, .. }), None) = (admitted.next(), admitted.next()) else {
+            return None;
+        };
+        Some(Request { node, ticket, answer, earlier: Vec::new(), ..self.clone() })
     }
 
     /// Iterates over the tickets of the earlier attempts that a node accepted, oldest first.

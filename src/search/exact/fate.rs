@@ -112,9 +112,12 @@ impl<'a> Fates<'a> {
             return entries::at_primary(facts, request, attempt);
         }
 
-        // In the other protocols, the effect of one attempt cannot be distinguished from that of its retry.
+        // In the other protocols, the effect of one attempt cannot be distinguished from that of an admitted retry.
         if is_retried {
-            return None;
+            return match request.without_refused_attempts() {
+                Some(only) => self.without_reply(&only, attempt, false),
+                None => attempt.has_taken_effect.then_some(Fate::Committed),
+            };
         }
 
         let is_committed = facts.profile.was_executed(request, facts.safety());

@@ -65,7 +65,8 @@ pub(crate) fn latest(facts: &Facts, fates: &Fates<'_>, count: usize) -> Vec<Atte
 
     // Fates take time to work out, so that is done only for the rows that remain.
     for row in &mut rows {
-        row.fate = fates.of(&row.request, &row.attempt, row.is_retried);
+        let with_all_attempts = clients.get(row.number - 1);
+        row.fate = with_all_attempts.and_then(|request| fates.of(request, &row.attempt, row.is_retried));
     }
     rows
 }

@@ -104,7 +104,8 @@ impl<P: Protocol> Cluster<P> {
         let clients = Arc::make_mut(&mut self.clients);
 
         if let Some(number) = request.retry_of {
-            clients.record_retry(number, id, now, admission);
+            let was_executed = |request: &_| P::PROFILE.was_executed(request, &self.safety);
+            clients.record_retry(number, id, now, admission, was_executed);
             return;
         }
 

@@ -343,3 +343,17 @@ fn a_change_of_members_is_not_lost_because_it_is_stored_in_another_form() {
         assert!(changed.iter().all(|fate| !fate.contains('/')), "{changed:?}");
     }
 }
+
+#[test]
+fn an_attempt_that_was_chosen_before_its_retry_stays_chosen() {
+    for protocol in ["paxos", "multi-paxos"] {
+        let asked = format!("cluster {protocol} nodes=3; request n1 X");
+        let accepted = "run until chosen|length > 0; crash n1; restart n1";
+        for node in ["n1", "n2"] {
+            let first = |lines: &str| fates(&format!("{asked}; {lines}; again 1 {node}; settle")).remove(0);
+            assert_eq!(first(accepted), "no reply / chosen", "{protocol} at {node}");
+            // Here it is the retry that gets the value chosen.
+            assert_eq!(first("crash n1; settle; restart n1"), "no reply", "{protocol} at {node}");
+        }
+    }
+}

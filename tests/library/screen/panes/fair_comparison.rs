@@ -410,3 +410,13 @@ fn compare_with_itself(seed: u64) {
     assert_eq!(twin.facts().config, session.facts().config);
     assert_eq!(answers(&twin.facts()), answers(&session.facts()), "{}", player.keys);
 }
+
+#[test]
+fn both_sides_keep_the_fate_of_a_first_attempt_after_a_retry() {
+    let crashed = "N [beside Multi-Paxos] →*4 c `x+=1` enter → k";
+    // The second retry goes to a node that is no leader, and is refused.
+    for keys in ["→*4 `:retry 1 n4` enter →*3", "`:retry 1 n2` enter →*5"] {
+        let mut app = home_lab("raft", &format!("{crashed} {keys}"));
+        assert_shows(&mut app, "x+=1 to n1 no reply · committed x+=1 to n1 no reply · chosen");
+    }
+}
