@@ -3,7 +3,7 @@
 use crate::screen::app::touch;
 use crate::screen::course::lesson;
 use crate::screen::driver::press;
-use crate::screen::harness::{App, app, lab, screen, session, unframed};
+use crate::screen::harness::{App, app, home_lab, lab, screen, session, unframed};
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::lesson::library::library;
@@ -199,4 +199,12 @@ fn a_question_in_a_lesson_shows_only_the_fields_even_in_the_lab() {
     press(&mut app, "i tab");
     assert!(!lab(&app).facts.messages.is_empty());
     assert_adds_only_fields(&mut app);
+}
+
+#[test]
+fn the_round_that_a_proposer_has_received_is_not_called_its_highest() {
+    let mut app = home_lab("paxos", "→ → 4 t");
+    assert_has(&screen(&mut app, (200, 50)), &["own ballot 2.n4", "max round received 0"]);
+    press(&mut app, "`:deliver n1>n4 promise` enter 4");
+    assert_has(&screen(&mut app, (200, 50)), &["max round received 1"]);
 }
