@@ -2,7 +2,7 @@
 
 use super::arrows::Look;
 use super::rows::{Arrow, Fan, Fate};
-use super::texts::{Gaps, Point};
+use super::texts::{Gaps, Label, Point};
 use super::{Lanes, Tag};
 use crate::diagram::contents::likeness::Likeness;
 use crate::diagram::sequence::NodeEvent;
@@ -12,12 +12,14 @@ use crate::i18n::text_layout::{cut, width};
 use crate::model::overview::Tone;
 use crate::model::text::join;
 use crate::model::{NodeId, UiText};
-use crate::tui::widgets::paint::Wording;
+use crate::tui::widgets::paint::{Painter, Wording};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 
 /// The blanks around the word of a tag, and the one after it.
 const TAG_BLANKS: usize = 3;
+/// The least width at which the label of a mark can still be recognized.
+const MIN_CUT_LABEL: usize = 6;
 
 impl<'a> Lanes<'a, '_> {
     pub(super) fn draw_past_row(&mut self, line: Rect, row: &'a TrailRow) {
@@ -79,12 +81,39 @@ impl<'a> Lanes<'a, '_> {
 
         let points = self.mark_points(row);
         let mut gaps = self.gaps(&points, &[]);
-        let Some(label) = gaps.place_beside(&text, self.lane(last.node)) else {
-            return self.draw_text(line, &format!("{} {text}", last.node), look.label);
+        let anchor = self.lane(last.node);
+        let on_own_side =
+            self.mark_labels(row).iter().find_map(|label| gaps.place_label(label, anchor, None, false));
+
+        // Anywhere else, the label would seem to be about another node.
+        let named = format!("{} {text}", last.node);
+        let Some(parts) = on_own_side.or_else(|| Some(vec![gaps.place_beside(&named, anchor)?])) else {
+            return self.draw_text(line, &named, look.label);
         };
         self.draw_points(line, &points, look);
-        self.write(label.columns.start, line, &label.text, look.label);
+        for part in parts {
+            self.write(part.columns.start, line, &part.text, look.label);
+        }
         gaps
+    }
+
+    /// The labels of a row's marks, the best first: in one piece, on both sides of the marks, or as much of the last
+    /// one as fits between walls.
+    fn mark_labels(&self, row: &TrailRow) -> [Label; 2] {
+        let Painter { theme, catalog, .. } = *self.painter;
+        let text = self.marks_text(row);
+        let words: Vec<String> = row.marks.iter().map(|mark| catalog.format(&mark.label)).collect();
+        let halves =
+            (1..words.len()).map(|at| [&words[..at], &words[at..]].map(|half| half.join(&catalog.comma())));
+
+        // The symbols of the earlier marks have to speak for themselves.
+        let last = &words[words.len() - 1];
+        let widths = (MIN_CUT_LABEL.min(width(last))..=width(last)).rev().filter(|_| !self.walls.is_empty());
+        let cuts = widths.map(|columns| cut(last, columns, theme.glyphs.more)).collect();
+        [
+            Label { forms: vec![text], explained: halves.collect() },
+            Label { forms: cuts, explained: Vec::new() },
+        ]
     }
 
     /// Draws a line across all lanes, with the sentence about the event in its middle.

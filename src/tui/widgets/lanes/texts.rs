@@ -27,7 +27,7 @@ pub(super) type Point = (u16, Symbol);
 /// The forms of a row's label, from the best to the shortest. There is at least one.
 pub(super) struct Label {
     pub forms: Vec<String>,
-    /// The forms that a lesson needs with their fields, each as its text and its parenthesis.
+    /// The forms that may take two adjoining gaps, such as a text and the fields that a lesson needs with it.
     pub explained: Vec<[String; 2]>,
 }
 

@@ -1,7 +1,8 @@
 //! The marks, labels and results of the trail in scripted runs, which the walk's keys do not reach.
 
+use crate::screen::course::{lesson, lost_task};
 use crate::screen::driver::press;
-use crate::screen::harness::{App, WIDE, app, home_lab, lab, screen, until_quiet};
+use crate::screen::harness::{App, NARROW, WIDE, app, home_lab, lab, screen, until_quiet};
 use synod::diagram::Show;
 use synod::diagram::contents::ShownMessage;
 use synod::i18n::Language;
@@ -142,4 +143,35 @@ fn two_elections_that_cannot_be_won_are_called_a_split_vote() {
 fn a_short_trail_does_not_begin_with_lost_replies() {
     let shown = screen(&mut home_lab("raft", "→*4 c enter space*2 k k →*3"), (80, 24));
     assert!(shown.contains("vote granted") && !shown.contains("success"), "{shown}");
+}
+
+/// The part of the row with this symbol that lies between the same walls.
+fn side_with(symbol: char, shown: &str) -> &str {
+    let mut sides = shown.lines().flat_map(|row| row.split('┃'));
+    sides.find(|side| side.contains(symbol)).unwrap_or_else(|| panic!("{symbol}\n{shown}"))
+}
+
+#[test]
+fn the_label_of_a_mark_stays_on_its_side_of_a_partition() {
+    for (script, labels) in [
+        ("raft nodes=3; cut n3 | n1,n2; crash n3; restart n3; timeout n3", ["restart", "重启"]),
+        ("raft nodes=5; isolate n5; crash n5; restart n5", ["resta", "重启"]),
+        ("raft nodes=5; isolate n3; crash n3; restart n3", ["resta", "重启"]),
+    ] {
+        let mut app = open(script);
+        for (language, label) in [Language::En, Language::Zh].into_iter().zip(labels) {
+            app.language = language;
+            let shown = screen(&mut app, NARROW);
+            assert!(side_with('⊕', &shown).contains(label), "{shown}");
+        }
+    }
+}
+
+#[test]
+fn the_page_that_forces_a_configuration_has_room_for_its_labels() {
+    let mut state = lost_task::open("last-resort", "force");
+    press(&mut state, "space");
+    let shown = lesson::screen(&mut state, NARROW).join("\n");
+    assert!(side_with('⊕', &shown).contains("restarted, timeout"), "{shown}");
+    assert!(side_with('■', &shown).contains("members forced to n3"), "{shown}");
 }
