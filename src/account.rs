@@ -244,13 +244,17 @@ impl Account {
         result
     }
 
-    /// Other true sentences, by which a result about several nodes can include this step's node. The first one says the
-    /// main statement with less detail.
+    /// Other true sentences, by which a result about several nodes can include this step's node. The first two say the
+    /// main statement: in its short form, and with less detail.
     pub fn other_results(&self) -> Vec<Sentence> {
         let main = self.main();
         let general = main.part("general").unwrap_or_else(|| main.outcome(Form::Full));
         let short_forms = self.main_actions().map(|action| action.outcome(Form::Short));
-        std::iter::once(general).chain(short_forms).map(Sentence::without_addition).collect()
+        [main.outcome(Form::Short), general]
+            .into_iter()
+            .chain(short_forms)
+            .map(Sentence::without_addition)
+            .collect()
     }
 
     /// Adds the replies to the lines of the history. A single one joins the last line if that names its command.

@@ -3,6 +3,7 @@
 //! This measures the shortest form that the column can make: without the subject, and with a count in place of a list of
 //! nodes. Numbers have one digit, and commands are those that the lab suggests. A user's longer text is cut.
 
+use std::collections::BTreeSet;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::text_layout::width;
 use synod::i18n::{Language, MessageCatalog};
@@ -11,18 +12,43 @@ const NARROWEST_COLUMN: usize = 28;
 /// The parts of a wording that are never a result in the lab.
 const OTHER_PARTS: [&str; 6] = ["about", "brief", "figure", "refused", "span", "summary"];
 
-/// The keys of the clauses that have no shorter form.
+fn short_key(key: &str) -> String {
+    key.strip_suffix(".outcome").map_or(format!("{key}-short"), |name| format!("{name}.short"))
+}
+
+fn arguments(entry: &str) -> BTreeSet<&str> {
+    entry.split("{{").skip(1).filter_map(|placeholder| placeholder.split_whitespace().next()).collect()
+}
+
+/// Whether several nodes can share a clause although they cannot share its shorter form: that has further values, or
+/// another wording has the same clause with another shorter form.
+fn is_shared_in_full(key: &str, entry: &str, clauses: &[(String, &str)], english: &MessageCatalog) -> bool {
+    let shorter_form = |key: &str| {
+        let general = key.rsplit_once('.').map(|(name, _)| format!("{name}.general"));
+        let found = general.into_iter().chain([short_key(key)]).find(|form| english.has(form));
+        found.map(|form| english.get(&form).to_string())
+    };
+    let Some(shorter) = shorter_form(key).filter(|_| entry.contains("| and }}")) else { return false };
+
+    let mut twins = clauses.iter().filter(|(_, text)| *text == entry);
+    twins.any(|(twin, _)| shorter_form(twin).as_ref() != Some(&shorter))
+        || !arguments(&shorter).is_subset(&arguments(entry))
+}
+
+/// The keys of the clauses that have no shorter form, for one node or for several.
 fn shortest_clauses(protocol: &str) -> Vec<String> {
     let english = Language::En.with_detail(false).catalog();
     let section = format!("rule.{protocol}.");
-    let entries = english.all().filter(|(key, _)| key.starts_with(&section));
-    let clauses = entries.filter(|(key, entry)| {
-        let short =
-            key.strip_suffix(".outcome").map_or(format!("{key}-short"), |name| format!("{name}.short"));
-        let has_shorter_form = english.has(&short) || english.has(&format!("{key}-narrow"));
-        !entry.ends_with('.') && !has_shorter_form && !OTHER_PARTS.iter().any(|part| key.ends_with(part))
+    let mut clauses: Vec<(String, &str)> =
+        english.all().filter(|(key, _)| key.starts_with(&section)).collect();
+    clauses
+        .retain(|(key, entry)| !entry.ends_with('.') && !OTHER_PARTS.iter().any(|part| key.ends_with(part)));
+
+    let shortest = clauses.iter().filter(|(key, entry)| {
+        let is_needed = !english.has(&short_key(key)) || is_shared_in_full(key, entry, &clauses, english);
+        is_needed && !english.has(&format!("{key}-narrow"))
     });
-    clauses.map(|(key, _)| key).collect()
+    shortest.map(|(key, _)| key.clone()).collect()
 }
 
 fn typical_value(placeholder: &str, protocol: &str, catalog: &MessageCatalog) -> String {
@@ -39,8 +65,11 @@ fn typical_value(placeholder: &str, protocol: &str, catalog: &MessageCatalog) ->
 
 fn shortest_text(key: &str, protocol: &str, catalog: &MessageCatalog) -> String {
     let entry = catalog.get(key);
-    let subjects = ["{{ node }} ", "{{ node | and }} ", "{{ from | and }} "];
-    let predicate = subjects.iter().find_map(|subject| entry.strip_prefix(subject)).unwrap_or(entry);
+    // An ellipsis stands for several nodes. A narrow form keeps its subject.
+    let subjects = [("{{ node }} ", ""), ("{{ node | and }} ", "… "), ("{{ from | and }} ", "… ")];
+    let predicate =
+        subjects.iter().find_map(|(subject, mark)| Some(format!("{mark}{}", entry.strip_prefix(subject)?)));
+    let predicate = predicate.filter(|_| !key.ends_with("-narrow")).unwrap_or(entry.into());
 
     let pieces = predicate.split("{{").map(|piece| match piece.split_once("}}") {
         Some((placeholder, rest)) => typical_value(placeholder, protocol, catalog) + rest,

@@ -322,13 +322,16 @@ fn result(entries: &[Entry]) -> Option<Sentence> {
 
     let fellows = outcomes.filter(|(passage, other)| passage.is_some() && !std::ptr::eq(*other, main));
     let fellows: Vec<&Outcome> = fellows.map(|(_, other)| other).collect();
-    let (specific, covered) = shared_with(specific, &fellows);
-    let general = main
-        .others
-        .first()
-        .filter(|_| covered < fellows.len())
-        .map(|general| shared_with(general.clone(), &fellows));
-    Some(general.filter(|(_, count)| *count > covered).map_or(specific, |(general, _)| general))
+    let (mut best, mut covered) = shared_with(specific, &fellows);
+    for form in main.others.iter().take(2) {
+        if covered < fellows.len()
+            && let (shared, count) = shared_with(form.clone(), &fellows)
+            && count > covered
+        {
+            (best, covered) = (shared, count);
+        }
+    }
+    Some(best)
 }
 
 /// Extends a sentence to the nodes of those outcomes that say the same, and counts them.

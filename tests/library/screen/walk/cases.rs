@@ -321,3 +321,10 @@ fn words_about_ignored_replies_lead_with_one_that_is_drawn() {
     let run = "→,→,→,c,→,1 c,→,4 k,k,→,→,4 r,→,→,→,space,→";
     check_free_play("paxos", "--nodes 7 --seed 231", super::LARGE, run);
 }
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_result_that_several_learners_share_is_not_cut() {
+    let run = "→,→,→,x 1,space,c,→,→,→,2 k,2 r,5 c,→,x,3 c,→,→,space,→,→,→,→,→";
+    check_free_play("multi-paxos", "--nodes 5 --seed 662", (120, 30), run);
+}
