@@ -14,6 +14,8 @@ const PROPOSED: &str = "cluster paxos nodes=5 option=acceptors=3; propose n4 X";
 #[track_caller]
 fn assert_says(app: &mut App, right: &[&str], wrong: &str) {
     let seen = words(app, NARROW);
+    // The footer offers keys, and gives no advice.
+    let seen = seen.rsplit_once("→ phase").map_or(&*seen, |(above_footer, _)| above_footer);
     assert!(right.iter().all(|text| seen.contains(text)) && !seen.contains(wrong), "{seen}");
 }
 
