@@ -7,6 +7,7 @@ use crate::screen::course::lesson::home;
 use crate::screen::driver::press;
 use crate::screen::harness::{App, NARROW, assert_shows, home_lab, shown};
 use crate::screen::picture::overview::voter_sets;
+use crate::screen::picture::whole::played;
 use std::sync::Arc;
 use synod::diagram::show;
 use synod::i18n::Language;
@@ -290,7 +291,14 @@ fn a_retry_at_another_node_uncovers_no_older_request() {
 #[test]
 fn a_side_counts_no_crashed_member() {
     assert_true("raft-joint-consensus/crash", "space", "partition old 0 of 3");
-    assert_true("last-resort/force", "", "all down partition all down");
+    assert_true("last-resort/remove", "", "all down partition");
+
+    let mut app = played(
+        "cluster raft nodes=3 option=members=3; cut n3 | n1,n2; crash n1,n2,n3; force n3 members=n3",
+        "",
+    );
+    assert_eq!(faults(&mut app), [""; 0]);
+    assert_shows(&mut app, "all down partition all down");
 }
 
 #[test]
