@@ -1,9 +1,10 @@
 //! Checks what an answer says about the election or ballot before a repeated timeout against the trace, and that it is said.
 
-use super::Claim;
-use super::runs::Run;
-use super::timeouts::{checked_causes, play, timer_start, under_random_faults};
+use super::runs::{self, Run};
+use super::timeouts::{self, checked_causes, play, timer_start, under_random_faults};
+use super::{Claim, Question, Results};
 use crate::common::options;
+use crate::common::random::Numbers;
 use crate::common::tier::by_tier;
 use crate::screen::driver::press;
 use crate::screen::harness::{app, screen};
@@ -12,6 +13,7 @@ use std::collections::BTreeSet;
 use synod::i18n::Language;
 use synod::model::{Activity, AnyEnvelope, Ballot, Datum, Event, NodeId, NodeSet};
 use synod::sim::Step;
+use synod::why::{Past, Subject};
 
 fn is_refusal(message: &dyn AnyEnvelope) -> bool {
     message.kind().line == "refuse" || message.field("vote_granted") == Some(Datum::Flag(false))
@@ -316,4 +318,34 @@ fn every_timeout_after_a_failed_attempt_is_explained_by_it() {
     {
         assert!(seen.contains(cause), "{cause} did not occur: {seen:?}");
     }
+}
+
+/// These runs have injected bugs, lost disks, duplicates, changes of the members and given states.
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn heavy_what_is_said_about_any_timeout_of_a_messy_run_is_true() {
+    let mut results = Results::default();
+    for protocol in
+        ["raft", runs::JOINT_RAFT, "paxos", runs::SEPARATE_PAXOS, "multi-paxos", runs::ELECTING_PAXOS]
+    {
+        for seed in runs::seeds(250) {
+            let run = Run::random(protocol, seed, &mut Numbers(seed));
+            let mut past = Past::new(run.session.history());
+            for step in run.steps.iter().filter(|step| is_repeatable(step)) {
+                let answer = Subject::Moment(past.id(step.number)).answer(&mut past, run.now()).unwrap();
+                for text in &answer.says {
+                    let claim = Claim { run: &run, question: &Question::Offered, text };
+                    // Other tests check the deeds that an answer quotes.
+                    if text.key.starts_with("attempt.") || text.key.starts_with("why.silence-") {
+                        let is_true = holds(&claim).or_else(|| timeouts::holds(&claim)) == Some(true);
+                        results.record(&text.key, is_true, || format!("{text:?}\n{}", run.session.script()));
+                    }
+                }
+            }
+        }
+    }
+
+    let reports: Vec<&str> = results.refuted.values().map(String::as_str).collect();
+    assert!(reports.is_empty(), "\n{}", reports.join("\n"));
+    assert!(results.checked.len() > 20, "{:?}", results.checked);
 }
