@@ -39,6 +39,8 @@ pub(crate) mod campaign;
 pub(crate) mod departures;
 mod election_timeouts;
 pub mod external;
+pub(crate) mod leaders;
+mod leadership;
 pub mod multi_paxos;
 pub(crate) mod news;
 pub mod passive;

@@ -1,19 +1,18 @@
-//! The range of election timeouts, which Raft and Multi-Paxos with elections share.
-//!
-//! Only Raft offers the option. A comparison copies it to Multi-Paxos, which therefore has no option with its index.
+//! The range of election timeouts, for which Raft and Multi-Paxos with elections each have an option.
 
 use crate::model::{Config, ProtocolOption, TimeRange};
 use std::ops::RangeInclusive;
 
-/// The range of election timeouts.
-pub static TIMEOUTS: ProtocolOption =
-    ProtocolOption { spans: true, ..ProtocolOption::new("timeouts", 2, &["random", "equal"], "random") };
+/// The option that sets the range, with this index among a protocol's options.
+pub(super) const fn timeouts_option(index: usize) -> ProtocolOption {
+    ProtocolOption { spans: true, ..ProtocolOption::new("timeouts", index, &["random", "equal"], "random") }
+}
 
-/// The range that the option [`TIMEOUTS`] sets, by default 150 to 300 ms (Raft §5.2, §9.3).
-pub(super) fn election_timeouts_ms(config: &Config) -> RangeInclusive<u64> {
-    match config.span(&TIMEOUTS) {
+/// The range that such an option sets, by default 150 to 300 ms (Raft §5.2, §9.3).
+pub(super) fn timeouts_ms(option: &ProtocolOption, config: &Config) -> RangeInclusive<u64> {
+    match config.span(option) {
         Some(TimeRange(low, high)) => low..=high,
-        None if config.is(&TIMEOUTS, "equal") => 200..=200,
+        None if config.is(option, "equal") => 200..=200,
         None => 150..=300,
     }
 }

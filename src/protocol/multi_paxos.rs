@@ -18,6 +18,7 @@ use crate::model::overview::{Overview, Source};
 use crate::model::{
     Activity, Ballot, Command, Datum, Fact, Log, NodeId, NodeSet, Profile, Status, Store, Ticket,
 };
+use crate::protocol::leadership::Leadership;
 use crate::protocol::ordered_map::OrderedMap;
 use crate::protocol::paxos::message::{ACCEPTED, DECIDE, PREPARE, PROPOSE, REFUSE};
 use crate::protocol::paxos::{self, RETRY};
@@ -43,6 +44,12 @@ mod why_not;
 
 pub use message::Message;
 pub use proposer::Proposer;
+
+pub(super) static LEADERSHIP: Leadership = Leadership {
+    signs: &[&message::HEARTBEAT, &PROPOSE],
+    timeouts: &[&rules::ELECTION_TIMEOUT, &paxos::rules::RETRY],
+    victory: &rules::LEAD,
+};
 
 /// The description of Multi-Paxos for the layers above.
 pub static PROFILE: Profile = Profile {

@@ -4,7 +4,8 @@
 //! arrive without their types, so their fields are read by name, as [`Datum`]s. The functions about proposers and
 //! acceptors return `None` for a protocol that has none.
 //!
-//! This is the only place that classifies messages. A new type of reply needs a row in [`Reply::of`].
+//! Apart from [`leaders`](super::leaders), this is the only place that classifies messages. A new type of reply needs a
+//! row in [`Reply::of`].
 
 use super::multi_paxos::message::{HEARTBEAT, LEARN};
 use super::multi_paxos::{MultiPaxos, elections};
@@ -123,11 +124,6 @@ pub(crate) fn candidacy(message: &dyn AnyEnvelope) -> Option<Candidacy> {
 pub(crate) fn is_heartbeat(message: &dyn AnyEnvelope) -> bool {
     matches!(message.field("entries"), Some(Datum::Entries(entries)) if entries.is_empty())
         || *message.kind() == HEARTBEAT
-}
-
-/// Whether a message shows that its sender leads, so that a node which follows it waits for a whole timeout again.
-pub(crate) fn shows_leader(message: &dyn AnyEnvelope) -> bool {
-    ["append", "snapshot", "heartbeat", "propose", "update"].contains(&message.kind().script_name())
 }
 
 /// Whether a message asks for decisions that its sender has missed.

@@ -23,6 +23,7 @@ use crate::model::{
     NodeSet, PerNode, Poll, PollAnswer, Profile, ProgressSpec, ProtocolOption, Query, RandomSource,
     ReadResult, Status, Store, StoreValue, Ticket, Timer, UiText,
 };
+use crate::protocol::leadership::Leadership;
 use crate::protocol::raft::{commit::nth_highest, poll::reaches, terms};
 use crate::protocol::{Effects, Input, Protocol};
 use fields::{HEARD, NUMBER, VIEW};
@@ -45,6 +46,9 @@ pub static HEARTBEAT: Timer = Timer { beats: true, ..Timer::new("heartbeat", 1, 
 
 /// The nodes that must have a write before its client is told: the primary alone, a majority, or all.
 pub static ACK: ProtocolOption = ProtocolOption::new("ack", 0, &["none", "majority", "all"], "all");
+
+pub(super) static LEADERSHIP: Leadership =
+    Leadership { signs: &[&UPDATE], timeouts: &[&rules::TAKE_OVER], victory: &rules::TAKE_OVER };
 
 /// The description of passive replication for the layers above.
 pub static PROFILE: Profile = Profile {

@@ -6,6 +6,7 @@
 use super::{Findings, Past};
 use crate::model::rule::{RECORDED, SUSPECTED};
 use crate::model::{InjectedBug, Reason, UiText};
+use crate::protocol::leaders;
 
 /// One thing that a node did.
 #[derive(Clone, Debug)]
@@ -29,12 +30,12 @@ impl Deed {
 
     /// Whether the node became leader or primary.
     pub(crate) fn becomes_leader(&self) -> bool {
-        ["majority-of-votes", "lead", "take-over"].contains(&self.reason.rule.name)
+        leaders::makes_leader(self.reason.rule)
     }
 
     /// Whether the node may have acted because it heard from no leader, or its ballot had failed.
     pub(super) fn follows_timeout(&self) -> bool {
-        ["election-timeout", "ask-first", "take-over", "retry"].contains(&self.reason.rule.name)
+        leaders::follows_timeout(self.reason.rule)
     }
 
     /// The answer as a part of another one, with its step as evidence. It begins with the injected bug, if one acted.

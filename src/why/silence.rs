@@ -13,7 +13,8 @@ use crate::account::event::Obstacle;
 use crate::model::text::grouped;
 use crate::model::{Activity, AnyEnvelope, Event, NodeFacts, NodeId, Timer, UiText};
 use crate::protocol::campaign::Campaign;
-use crate::protocol::news::{Reply, shows_leader};
+use crate::protocol::leaders::shows_leader;
+use crate::protocol::news::Reply;
 use std::cmp::Ordering;
 
 /// The steps during which a node's timer ran.

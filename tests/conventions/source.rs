@@ -245,6 +245,8 @@ fn every_protocol_is_in_its_list() {
         "departures",
         "election_timeouts",
         "external",
+        "leaders",
+        "leadership",
         "macros",
         "message",
         "news",

@@ -11,16 +11,19 @@
 use super::fields::{PROMISED, PROPOSER};
 use super::{ALL_SLOTS, Message, MultiPaxos, Out, PROFILE, Proposer, SlotValue, rules};
 use crate::model::{Ballot, Config, NodeId, NodeSet, Profile, ProtocolOption, Timer};
-use crate::protocol::election_timeouts::election_timeouts_ms;
+use crate::protocol::election_timeouts::{timeouts_ms, timeouts_option};
 use crate::protocol::paxos::Message::{Propose, Refuse};
 
 /// Enables heartbeats and election timeouts.
 pub(crate) static ELECTIONS: ProtocolOption = ProtocolOption::extra("elections", 0);
 
+/// The range of election timeouts. Only a comparison with Raft sets it, so the profile does not list it.
+pub(crate) static TIMEOUTS: ProtocolOption = timeouts_option(2);
+
 /// How long a node waits for a leader, or for the promises that make it one. It has the range and the random
 /// draws of Raft's timer.
 pub(crate) static ELECTION: Timer =
-    Timer { only: Some(&ELECTIONS), ..Timer::new("election", 1, 3, election_timeouts_ms) };
+    Timer { only: Some(&ELECTIONS), ..Timer::new("election", 1, 3, |config| timeouts_ms(&TIMEOUTS, config)) };
 
 /// Shows the other nodes that the leader is up.
 pub(crate) static HEARTBEAT: Timer =

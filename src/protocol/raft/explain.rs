@@ -1,6 +1,7 @@
 //! Descriptions of Raft apart from the algorithm: its rules, state and guarantees, and the questions about a run.
 
 use crate::model::{Activity, Datum, Fact, Facts, NodeFacts, NodeSet, Profile};
+use crate::protocol::leadership::Leadership;
 use crate::protocol::raft::{
     BATCH, CHECK_QUORUM, ELECTION, HEARTBEAT, JOINT, LEADER_NOOP, LEASE, PREVOTE, QUORUM, Raft, SERIALS,
     SIZE, TIMEOUTS, WITNESSES, extensions::read_index, message,
@@ -30,6 +31,12 @@ pub mod shortest {
 
 use fields::{LOG, ROLE, TERM, VOTE};
 use safety_history::terms;
+
+pub(in crate::protocol) static LEADERSHIP: Leadership = Leadership {
+    signs: &[&message::APPEND, &message::SNAPSHOT],
+    timeouts: &[&rules::ELECTION_TIMEOUT, &rules::ASK_FIRST],
+    victory: &rules::MAJORITY_OF_VOTES,
+};
 
 /// Everything that the simulator and the front ends need to know about Raft.
 pub static PROFILE: Profile = Profile {

@@ -10,20 +10,23 @@
 //! on. `ProtocolOption::extra(name, index)` declares one that is `on` or `off`, and off by default.
 
 use crate::model::{ProtocolOption, Timer};
-use crate::protocol::election_timeouts::election_timeouts_ms;
+use crate::protocol::election_timeouts::{timeouts_ms, timeouts_option};
 
-pub use crate::protocol::election_timeouts::TIMEOUTS;
+/// The range of election timeouts.
+pub static TIMEOUTS: ProtocolOption = timeouts_option(2);
 
 /// How long a follower or candidate waits for a leader.
-pub static ELECTION: Timer = Timer::new("election", 0, 3, election_timeouts_ms);
+pub static ELECTION: Timer = Timer::new("election", 0, 3, |config| timeouts_ms(&TIMEOUTS, config));
 
 /// Shows the followers that the leader is up. It fires again and again, which `beats` says.
 pub static HEARTBEAT: Timer = Timer { beats: true, ..Timer::new("heartbeat", 1, 4, |_| 50..=50) };
 
 /// How long a leader waits for answers of a majority: the same as a follower for a leader (dissertation, §6.2). It runs
 /// only with [`CHECK_QUORUM`].
-pub static QUORUM: Timer =
-    Timer { only: Some(&CHECK_QUORUM), ..Timer::new("quorum", 2, 9, election_timeouts_ms) };
+pub static QUORUM: Timer = Timer {
+    only: Some(&CHECK_QUORUM),
+    ..Timer::new("quorum", 2, 9, |config| timeouts_ms(&TIMEOUTS, config))
+};
 
 /// Whether a new leader appends a no-op entry at once (§8).
 pub static LEADER_NOOP: ProtocolOption = ProtocolOption::new("leader_noop", 0, &["on", "off"], "off");

@@ -2,7 +2,7 @@
 
 use crate::catalog::{self, Setup};
 use crate::model::{Config, Profile, ProtocolOption, UiText};
-use crate::protocol::multi_paxos::elections::ELECTIONS;
+use crate::protocol::multi_paxos::elections::{self, ELECTIONS};
 use crate::protocol::{multi_paxos, raft};
 
 /// The one respect in which a twin differs from the main run. The twin has whichever alternative the main run has not.
@@ -104,7 +104,7 @@ fn in_other_protocol(main: &Setup) -> Option<Setup> {
     setup.latency = main.latency.clone();
     if other == &multi_paxos::PROFILE {
         ELECTIONS.set(&mut setup.config, "on")?;
-        raft::TIMEOUTS.set(&mut setup.config, &raft::TIMEOUTS.get(&main.config))?;
+        elections::TIMEOUTS.set(&mut setup.config, &raft::TIMEOUTS.get(&main.config))?;
     } else {
         // Multi-Paxos always executes a retried request only once.
         raft::SERIALS.set(&mut setup.config, "on")?;

@@ -1,0 +1,26 @@
+//! Looks messages and rules up in the [`Leadership`] of each protocol.
+//!
+//! It compares names, so a protocol outside this crate gets the same answers if it uses the same names.
+
+use super::leadership::Leadership;
+use super::{multi_paxos, passive, raft};
+use crate::model::{AnyEnvelope, Rule};
+
+static LEADERSHIPS: [&Leadership; 3] =
+    [&raft::explain::LEADERSHIP, &multi_paxos::LEADERSHIP, &passive::LEADERSHIP];
+
+/// Whether a message shows that its sender leads.
+pub(crate) fn shows_leader(message: &dyn AnyEnvelope) -> bool {
+    let mut signs = LEADERSHIPS.iter().flat_map(|leadership| leadership.signs);
+    signs.any(|kind| kind.script_name() == message.kind().script_name())
+}
+
+/// Whether a node that follows this rule may have heard from no leader, or have lost a ballot.
+pub(crate) fn follows_timeout(rule: &Rule) -> bool {
+    LEADERSHIPS.iter().flat_map(|leadership| leadership.timeouts).any(|timeout| timeout.name == rule.name)
+}
+
+/// Whether a node becomes leader or primary by this rule.
+pub(crate) fn makes_leader(rule: &Rule) -> bool {
+    LEADERSHIPS.iter().any(|leadership| leadership.victory.name == rule.name)
+}
