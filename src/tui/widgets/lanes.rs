@@ -86,6 +86,8 @@ pub struct LaneScene<'a> {
     pub has_notes: bool,
     /// The fields that the labels of messages spell out.
     pub message_fields: &'a [&'static str],
+    /// Whether the lanes spread as far as their labels need. No label then gives up its values.
+    pub(crate) can_spread: bool,
     /// The numbers, in ascending order, of the heartbeats and their replies that are in flight among other messages.
     pub(crate) background: &'a [u64],
     /// The rows above the cards, which stay empty except for the walls.
@@ -119,6 +121,7 @@ impl<'a> LaneScene<'a> {
             has_wall_between_cards: false,
             has_notes: true,
             message_fields: &[],
+            can_spread: false,
             background: &[],
             top_margin: 0,
             bottom_margin: 0,

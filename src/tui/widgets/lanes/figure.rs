@@ -29,7 +29,7 @@ const MARK_COLUMNS: usize = 4;
 
 /// All rows of a scene's trail.
 pub(crate) fn of(scene: LaneScene<'_>, ascii: bool, catalog: &'static MessageCatalog) -> PhaseFigure {
-    let scene = LaneScene { retrospect: Some(Retrospect::default()), ..scene };
+    let scene = LaneScene { retrospect: Some(Retrospect::default()), can_spread: true, ..scene };
     let names: Vec<String> = scene.nodes.iter().map(ToString::to_string).collect();
 
     let mut buffer = Buffer::default();

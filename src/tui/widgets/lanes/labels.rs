@@ -124,7 +124,7 @@ impl Lanes<'_, '_> {
 
         let mut texts = vec![short_text(label)];
         texts.extend(limits.map(|columns| short_text(&self.with_values_cut(label, columns))));
-        if without_values != text {
+        if without_values != text && !self.scene.can_spread {
             texts.extend(without_values.split_whitespace().next().map(String::from));
         }
         texts
