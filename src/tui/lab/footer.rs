@@ -2,7 +2,7 @@
 //!
 //! The table of [`keys`] offers more keys than fit. The main ones fill the row from the left, and `?` ends it. Keys that
 //! come and go stand before `?` and cover the last main ones, so that they push no key aside. The exception is `r`
-//! beside `k`, for which the other keys shorten their texts.
+//! while a node is down, for which the other keys shorten their texts.
 
 use super::Lab;
 use super::keys::{self, DIGITS, FooterKey, Group, LabAction, Place};
@@ -122,7 +122,9 @@ fn right_keys(offers: &[FooterKey], columns: usize, state: &State, lab: &Lab) ->
 fn placed_keys(columns: usize, state: &State, lab: &Lab) -> Vec<ShownKey> {
     let offers = keys::footer_keys(lab);
     let usual = arrange(&offers, Place::Hidden, columns, state, lab);
-    if usual.iter().all(|item| item.offer.place != Place::Needed) {
+    let has_restart = |item: &ShownKey| item.offer.row.action == LabAction::Restart;
+    let lacks_restart = !lab.facts.down().is_empty() && !usual.iter().any(has_restart);
+    if !lacks_restart && usual.iter().all(|item| item.offer.place != Place::Needed) {
         return usual;
     }
 

@@ -3,10 +3,11 @@
 use crate::common::tier::sample;
 use crate::screen::course::missions;
 use crate::screen::driver::press;
-use crate::screen::harness::{App, NARROW, WIDE, drawn, home_lab, lab, screen, words};
+use crate::screen::harness::{App, NARROW, WIDE, drawn, home_lab, lab, screen, until_quiet, words};
 use std::collections::BTreeMap;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
+use synod::tui::lab::Notice;
 use synod::tui::theme::{Depth, Theme, ThemeName};
 
 #[test]
@@ -143,6 +144,19 @@ fn in_a_mission_the_restart_leaves_the_hint_and_the_digits() {
     press(&mut app, "2 k 1");
     let digits = format!("1-{}", lab(&app).facts.nodes.len());
     assert_footer_has(&mut app, &[80, 100, 120], &[&digits, "r", "H", "?"]);
+}
+
+#[test]
+fn the_offer_of_a_hint_leaves_the_restart() {
+    for keys in ["→*3 1 k 2 k 4 k", "→*3 1 k 2 k 4 k 3"] {
+        let mut app = missions::open("stop-writes", Language::En);
+        press(&mut app, keys);
+        while !matches!(lab(&app).notice, Some(Notice::Offer(_))) {
+            press(&mut app, "H");
+        }
+        until_quiet(&mut app);
+        assert_footer_has(&mut app, &[80, 100, 120], &["1-5", "r", "enter", "H", "?"]);
+    }
 }
 
 #[test]
