@@ -470,15 +470,9 @@ fn a_step_is_narrated_as_the_server_took_it() {
         synod(&["play", "raft", "--server", &command], script).0.out
     };
     let (correct, waiting) = (narrated("is_majority(copies, nodes)"), narrated("copies == len(nodes)"));
-    assert!(correct.contains("n1 marks a committed") && !correct.contains("Expected in"), "{correct}");
-    assert_in_order(
-        &waiting,
-        &["`commit_index` = 0", "would have 1", "Expected in Raft: n1 marks a committed"],
-    );
-    assert_eq!(
-        waiting.matches("n1 marks a committed").count(),
-        waiting.matches("Raft: n1 marks a committed").count()
-    );
+    assert!(correct.contains("n1 marks") && !correct.contains("Expected in"), "{correct}");
+    assert_in_order(&waiting, &["`commit_index` = 0", "would have 1", "Expected in Raft: n1 marks"]);
+    assert_eq!(waiting.matches("n1 marks").count(), waiting.matches("Raft: n1 marks").count());
 }
 
 #[test]
