@@ -61,6 +61,7 @@ pub(super) use layout::overflow::TextMeasurer;
 #[cfg(feature = "screen")]
 pub(crate) use layout::{TaskLayout, frame::TextRows, frame::text_columns};
 pub use learner_run::Turn;
+#[cfg(feature = "screen")]
 pub(crate) use mission_hints::Suggestion;
 pub use page_text::{Paragraph, ParagraphKind};
 

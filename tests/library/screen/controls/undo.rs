@@ -121,6 +121,8 @@ fn random_keys_are_undone_one_by_one_and_the_saved_run_and_the_journal_replay() 
                 }
             }
 
+            // A new run replaces the recorded one only with its first step.
+            act(&mut app, "`:loss 10%` enter");
             let expected = state(&lab(&app).session);
             let (saved, stop) = Session::from_script(&lab(&app).session.script()).unwrap();
             assert!(stop.is_none(), "{context:?}: {stop:?}");

@@ -79,14 +79,9 @@ fn the_proposals_of_several_slots_arrive_with_the_one_append_that_stands_for_the
     assert!(ending.has_same_answers, "{}", ending.report);
 }
 
+/// A smaller sample would pass or fail by chance.
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn a_sample_of_experiments_ends_alike() {
-    check(0..20);
-}
-
-#[test]
-#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn heavy_clients_get_the_same_answers_in_95_percent_of_200_experiments() {
+fn clients_get_the_same_answers_in_95_percent_of_200_experiments() {
     check(0..200);
 }

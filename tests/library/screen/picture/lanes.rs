@@ -74,7 +74,9 @@ fn has_name(app: &App, text: &str, message: &ShownMessage) -> bool {
         // A label without room visibly shortens its values, or gives them up. So does a folded row.
         let is_shortened = text.split_once(&*first_word).is_some_and(|(_, rest)| {
             let values = rest.trim_start().split(' ').next().unwrap();
-            has("…") || !values.starts_with(char::is_alphanumeric) || folded_rows(text) > 1
+            let has_no_values = !values.starts_with(char::is_alphanumeric)
+                || app.catalog().get("lanes.to").split(' ').next() == Some(values);
+            has("…") || has_no_values || folded_rows(text) > 1
         });
         has(name) || is_shortened
     })

@@ -227,7 +227,13 @@ fn tells_of(raw: &RawStep, text: &UiText, frame: &Frame<'_>) -> bool {
 fn refusals_are_told(frame: &Frame<'_>) -> Verdict {
     let sentences = sentences(frame);
     let refusals = steps_to_tell(frame).iter().filter(|raw| raw.sends_refusal);
-    each(refusals, |raw| sentences.iter().any(|text| tells_of(raw, text, frame)))
+
+    // The notice counts the repeated ones that `→` has played on its way to the phase.
+    let has_count =
+        matches!(&frame.lab.notice, Some(Notice::Report(count)) if frame.shows(frame.buffer.area, count));
+    let phase = frame.lab.phases.played.get(&frame.lab.cache.moment).filter(|_| has_count);
+    let is_counted = |raw: &RawStep| phase.is_some_and(|phase| raw.step.number < phase.steps[0].number);
+    each(refusals, |raw| is_counted(raw) || sentences.iter().any(|text| tells_of(raw, text, frame)))
 }
 
 fn counts_have_refusals(frame: &Frame<'_>) -> Verdict {

@@ -10,6 +10,7 @@ use crate::screen::harness::written_row;
 use std::collections::BTreeMap;
 use synod::history::timeline::Timeline;
 use synod::i18n::Language;
+use synod::i18n::text_layout::width;
 use synod::model::{Event, NodeId, NodeSet, UiText};
 
 pub const RULES: &[Rule] = &[
@@ -60,6 +61,8 @@ pub const RULES: &[Rule] = &[
 
 /// How many of the last rows even a small screen has.
 const ROWS_IN_VIEW: usize = 6;
+/// No column of results is narrower.
+const LEAST_RESULT_COLUMNS: usize = 29;
 
 /// The index of each drawn step's row.
 fn places(frame: &Frame<'_>) -> BTreeMap<u64, usize> {
@@ -218,15 +221,21 @@ fn picture_is_legible(frame: &Frame<'_>) -> Verdict {
     let mut area = frame.layout.map;
     area.height = area.height.min(frame.lab.cache.trail.rows.len() as u16 + 8);
     let picture = frame.text(area);
-    // A line with `▾` has the clients.
+    // A line with `▾` has the clients. A result is cut at the right edge, far from the label of a mark beside a wall.
+    let ends_in_results = |line: &str| width(line) + LEAST_RESULT_COLUMNS > usize::from(area.width);
     let is_cut_off = frame.buffer.area.width >= 120
-        && picture.lines().any(|line| line.trim_end().ends_with('…') && !line.contains('▾'));
+        && picture
+            .lines()
+            .map(str::trim_end)
+            .any(|line| line.ends_with('…') && ends_in_results(line) && !line.contains('▾'));
     (!area.is_empty()).then(|| !is_cut_off && !picture.contains("╳┃──") && !picture.contains("──┃╳"))
 }
 
-/// The lanes of more than five nodes may be too close for any label.
+/// The lanes of more than five nodes may be too close for any label, and so may the walls of a partition.
 fn arrows_stay_arrows(frame: &Frame<'_>) -> Verdict {
-    (frame.lab.facts.nodes.len() <= 5).then(|| written_row(&frame.text(frame.layout.map)).is_none())
+    let has_wall = frame.lab.cache.trail.rows.iter().any(|row| row.groups.len() > 1);
+    let has_room = frame.lab.facts.nodes.len() <= 5 && !has_wall;
+    has_room.then(|| written_row(&frame.text(frame.layout.map)).is_none())
 }
 
 fn heartbeat_timer_waits(frame: &Frame<'_>) -> Verdict {

@@ -81,9 +81,9 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
                 && !was_won(run, &rank?, fired)
         }
         "previous" => {
-            let own =
+            let mut own =
                 run.steps[..fired - 1].iter().flat_map(|step| &step.sent).filter(|it| it.from() == node);
-            let last = own.filter(|it| ["prepare", "propose"].contains(&it.kind().line)).next_back()?;
+            let last = own.rfind(|it| ["prepare", "propose"].contains(&it.kind().line))?;
             step.node == Some(node)
                 && Some(rank_of(&**last)) == rank
                 && step.sent.iter().any(|it| Some(rank_of(&**it)) == rank)
@@ -135,7 +135,7 @@ fn round_holds(claim: &Claim<'_>, kind: &str, steps: &[std::sync::Arc<Step>]) ->
     let is_request = |it: &&dyn AnyEnvelope| {
         it.from() == owner && ["prevote", "vote", "prepare", "propose"].contains(&it.kind().line)
     };
-    let phase = sent().filter(is_request).next_back()?.kind();
+    let phase = sent().rfind(is_request)?.kind();
     let requests =
         |voter| sent().filter(move |it| it.kind() == phase && (it.from(), it.to()) == (owner, voter));
     let replies = |voter| {
