@@ -264,7 +264,7 @@ fn a_slide_names_the_injected_bug() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn no_slide_before_the_last_gives_the_lessons_rule_away() {
-    const RULE: &str = "no lower ballot can choose another";
+    const RULE: &str = "no lower ballot can choose a different value";
     assert!(include_str!("../../lessons/paxos/paxos-adopt.toml").contains(RULE));
 
     let page = Place::new().synod(&["page", "paxos-adopt"]).good();

@@ -30,8 +30,11 @@ pub fn timer_start(run: &Run, fired: usize) -> usize {
         panic!("no timeout in step {fired}")
     };
     let has_moved_timer = |number: &usize| {
-        due(&run.states[*number], node, timer) != due(&run.states[number - 1], node, timer)
-            && run.steps[number - 1].event != Event::Resume(node)
+        let event = &run.steps[number - 1].event;
+        // A new range sets the timer anew, even if that gives the old deadline.
+        let is_rearmed = matches!(event, Event::Timeouts(changed, _) if *changed == node);
+        let has_moved = due(&run.states[*number], node, timer) != due(&run.states[number - 1], node, timer);
+        is_rearmed || (has_moved && *event != Event::Resume(node))
     };
     (1..fired).rfind(has_moved_timer).unwrap_or(0)
 }
