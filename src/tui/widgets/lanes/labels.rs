@@ -21,7 +21,7 @@ use crate::diagram::sequence::lanes::Symbol;
 use crate::i18n::text_layout::{cut, width};
 use crate::model::text::camel_case;
 use crate::model::text::join;
-use crate::model::{MessageId, NodeSet, UiText};
+use crate::model::{Datum, MessageId, NodeSet, UiText};
 use crate::protocol::news::{Qualifiers, have_same_contents};
 use crate::tui::widgets::map::message_name;
 
@@ -108,24 +108,33 @@ impl Lanes<'_, '_> {
     /// What can stand for a label's text, from the longest to the shortest, which is its name.
     fn shortened_texts(&self, label: &UiText, text: &str) -> Vec<String> {
         // A bracket or a colon may also be part of a value.
-        let without_values = self.lane_text(&self.with_values_cut(label, 0));
         let name = message_name(text);
-        if name != text && !name.is_empty() && name == message_name(&without_values) {
+        if name != text
+            && !name.is_empty()
+            && name == message_name(&self.lane_text(&self.with_values_cut(label, 0)))
+        {
             return vec![name.into()];
         }
 
         let has_several_entries = label.values.iter().any(|(name, _)| *name == LAST_ENTRY_ARGUMENT);
-        let short_text = |label: &UiText| {
-            let last = if has_several_entries { self.variant(label, "last") } else { None };
-            last.unwrap_or_else(|| self.lane_text(label))
-        };
-        let longest = label.values.iter().map(|(_, value)| width(&value.to_string())).max().unwrap_or(0);
-        let limits = VALUE_COLUMNS.into_iter().filter(|columns| *columns < longest);
+        let with_last_entry =
+            |label: &UiText| if has_several_entries { self.variant(label, "last") } else { None };
+        let mut texts = Vec::from_iter(with_last_entry(label));
 
-        let mut texts = vec![short_text(label)];
-        texts.extend(limits.map(|columns| short_text(&self.with_values_cut(label, columns))));
-        if without_values != text && !self.scene.can_spread {
-            texts.extend(without_values.split_whitespace().next().map(String::from));
+        // A label has each field as a text.
+        let values = label.values.iter().filter_map(|(_, value)| match value {
+            Datum::Text(value) if !value.is_empty() => Some(&**value),
+            _ => None,
+        });
+        let longest = values.clone().map(width).max().unwrap_or(0);
+        for columns in VALUE_COLUMNS.into_iter().filter(|columns| *columns < longest) {
+            let label = self.with_values_cut(label, columns);
+            texts.push(with_last_entry(&label).unwrap_or_else(|| self.lane_text(&label)));
+        }
+
+        let ends_with_value = values.clone().any(|value| text != value && text.ends_with(value));
+        if ends_with_value && !self.scene.can_spread {
+            texts.extend(text.split_whitespace().next().map(String::from));
         }
         texts
     }
