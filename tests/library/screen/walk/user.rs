@@ -112,6 +112,9 @@ impl User {
     }
 
     fn check(&mut self, known_fault: Option<&'static str>) {
+        // Even without a screen to check, the second cluster must notice an undo.
+        self.run.follow(lab(&self.app).session.history());
+
         // A violation stops a phase. The key that finishes it tells of the whole phase.
         let began = lab(&self.app).cache.trail.recent_after;
         let is_interruption = |shown: &&Shown| {
@@ -120,7 +123,6 @@ impl User {
         };
         let Some(before) = self.earlier.iter().rfind(|shown| !is_interruption(shown)) else { return };
         let buffer = render(&mut self.app);
-        self.run.follow(lab(&self.app).session.history());
         let frame = Frame::new(&self.app, buffer, &self.run, before);
 
         let protocol = frame.lab.facts.profile.name;
