@@ -6,7 +6,7 @@ use super::user::User;
 use crate::common::sessions::session;
 use crate::common::tier::sample;
 use crate::screen::course::missions;
-use crate::screen::harness::NARROW;
+use crate::screen::harness::{NARROW, record_deliveries};
 use synod::i18n::Language;
 
 const WRITE: &str = "→,→,→,→,c";
@@ -265,7 +265,8 @@ fn no_hint_explains_a_bar_that_small_cards_lack() {
     check_free_play("paxos", "--nodes 7 --seed 4", NARROW, "→,→");
 }
 
-/// Screens that seeded keys seldom reach: the rejected slots of a stale leader, and two followers with extra entries.
+/// Screens that seeded keys seldom reach: the rejected slots of a stale leader, two followers with extra entries, and an
+/// Append that a later one has overtaken.
 pub fn rare_screens() -> Findings {
     let mut findings = Findings::default();
     for language in [Language::En, Language::Zh] {
@@ -274,13 +275,20 @@ pub fn rare_screens() -> Findings {
 
         let user = User::after(Setting { language, ..Setting::large("raft") }, &[]);
         findings.merge(check_keys(user, "→,→,→,→,x,c,→,→,→,→,→,→,x,→,→,→,→"));
+
+        let mut user =
+            User::after(Setting { language, ..Setting::large("raft") }, &["→*4 c enter c enter".into()]);
+        record_deliveries(&mut user.app, "n1>n2, n1>n2, n1>n5, n1>n4 #2, n1>n5, n1>n3 #2, n1>n3, n1>n4");
+        findings.merge(check_keys(user, "→"));
     }
     findings
 }
 
 #[test]
 fn a_stale_leaders_slots_and_extra_entries_are_told_consistently() {
-    rare_screens().assert_none("rare screens");
+    let findings = rare_screens();
+    findings.assert_none("rare screens");
+    assert!(findings.has_applied(("Result: it does not say that a message came too late to matter", "raft")));
 }
 
 #[test]
