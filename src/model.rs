@@ -71,6 +71,7 @@ pub(crate) use id::{NodeNamesGuard, majority};
 pub(crate) use joint::JointConfiguration;
 pub use log::{Command, Entries, Entry, Log};
 pub use poll::{Poll, PollAnswer};
+pub(crate) use profile::Epoch;
 pub use profile::{Column, Conclusion, Fact, FactName, Profile, ProgressSpec, Prospect, Query, Reading};
 pub use program::Program;
 pub(crate) use reachability::Blockage;

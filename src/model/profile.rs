@@ -163,9 +163,14 @@ impl Profile {
         self.max_epoch_option().trim_start_matches("max-")
     }
 
+    /// Returns whether the protocol has declared this kind of epoch.
+    pub(crate) fn counts(&self, epoch: Epoch) -> bool {
+        epoch.max_option().strip_prefix("max-") == Some(self.epoch())
+    }
+
     /// Returns whether the protocol has leaders as Raft does: it offers the fact `led`, and does not lead by ballots.
     pub(crate) fn has_leaders(&self) -> bool {
-        self.facts.iter().any(|fact| fact.name.name == "led") && self.epoch() != "round"
+        self.facts.iter().any(|fact| fact.name.name == "led") && !self.counts(Epoch::Round)
     }
 
     /// Returns whether a leader sends heartbeats in this configuration.
@@ -224,6 +229,30 @@ impl Profile {
     pub fn rule_index(&self, rule: &Rule) -> Option<usize> {
         // Comparing the addresses first is only a shortcut.
         self.rules.iter().position(|other| std::ptr::eq(*other, rule) || other.name == rule.name)
+    }
+}
+
+/// What a protocol counts to tell a newer leader from an older one.
+///
+/// It declares that in [`Profile::highest`], because a new field would break the profiles of other crates.
+#[derive(Clone, Copy)]
+pub(crate) enum Epoch {
+    /// It has at most one leader, which a majority elects.
+    Term,
+    /// Each proposer can have a ballot in it.
+    Round,
+    /// Its leader is called the primary.
+    View,
+}
+
+impl Epoch {
+    /// Returns the search option that limits it.
+    pub(crate) const fn max_option(self) -> &'static str {
+        match self {
+            Epoch::Term => "max-term",
+            Epoch::Round => "max-round",
+            Epoch::View => "max-view",
+        }
     }
 }
 

@@ -16,7 +16,7 @@
 
 use crate::model::overview::{Overview, Source};
 use crate::model::{
-    Activity, Ballot, Command, Datum, Fact, Log, NodeId, NodeSet, Profile, Status, Store, Ticket,
+    Activity, Ballot, Command, Datum, Epoch, Fact, Log, NodeId, NodeSet, Profile, Status, Store, Ticket,
 };
 use crate::protocol::leadership::Leadership;
 use crate::protocol::ordered_map::OrderedMap;
@@ -92,7 +92,7 @@ pub static PROFILE: Profile = Profile {
     record: guarantees::record,
     guarantees: guarantees::ALL,
     // The search bound that limits rounds.
-    highest: "max-round",
+    highest: Epoch::Round.max_option(),
     columns: fields::COLUMNS,
     // The replies that a node is waiting for.
     poll: liveness::poll,

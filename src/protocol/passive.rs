@@ -19,7 +19,7 @@
 
 use crate::model::overview::{Overview, Source};
 use crate::model::{
-    Activity, AnyInFlight, Command, CommandResult, Config, Entry, Fact, Facts, Log, NodeFacts, NodeId,
+    Activity, AnyInFlight, Command, CommandResult, Config, Entry, Epoch, Fact, Facts, Log, NodeFacts, NodeId,
     NodeSet, PerNode, Poll, PollAnswer, Profile, ProgressSpec, ProtocolOption, Query, RandomSource,
     ReadResult, Status, Store, StoreValue, Ticket, Timer, UiText,
 };
@@ -68,7 +68,7 @@ pub static PROFILE: Profile = Profile {
     record: durability::record,
     guarantees: &[&durability::GUARANTEE],
     // The search bound that limits views.
-    highest: "max-view",
+    highest: Epoch::View.max_option(),
     // The read modes, with the default first.
     reads: &["leader", "local"],
     // The replies that a node is waiting for.

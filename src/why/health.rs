@@ -9,7 +9,7 @@ use crate::catalog;
 use crate::i18n::MessageCatalog;
 use crate::model::overview::{RoundKind, Source};
 use crate::model::why_not::TrialStart;
-use crate::model::{Answer, Facts, NodeFacts, NodeId, NodeSet, Profile, Reading, UiText, Voters};
+use crate::model::{Answer, Epoch, Facts, NodeFacts, NodeId, NodeSet, Profile, Reading, UiText, Voters};
 use crate::sim::Simulation;
 
 /// The health summary on one line, at a time after the last event.
@@ -110,7 +110,7 @@ fn about_role(key: &'static str, facts: &Facts) -> UiText {
 
 /// The catalog key of the protocol's word for its leader.
 pub(super) fn leading_role(profile: &Profile) -> &'static str {
-    if profile.epoch() == "view" { "word.primary" } else { "word.leader" }
+    if profile.counts(Epoch::View) { "word.primary" } else { "word.leader" }
 }
 
 /// The largest number of nodes that one node can exchange messages with, unless that is all of them.

@@ -1,7 +1,7 @@
 //! Descriptions of Paxos apart from the algorithm: its rules, state and guarantees, and the questions about a run.
 
 use crate::model::config::ACCEPTORS;
-use crate::model::{Activity, Ballot, Command, Datum, Fact, NodeId, Profile};
+use crate::model::{Activity, Ballot, Command, Datum, Epoch, Fact, NodeId, Profile};
 use crate::protocol::paxos::roles::Role;
 use crate::protocol::paxos::{ACCEPTED_TO, Disk, REFUSALS, RETRY, message};
 use crate::protocol::plant::{self, PlantError};
@@ -45,7 +45,7 @@ pub static PROFILE: Profile = Profile {
     record: safety_history::record,
     guarantees: guarantees::ALL,
     // The search bound that limits rounds.
-    highest: "max-round",
+    highest: Epoch::Round.max_option(),
     // The default command of the nth client.
     wish: default_value,
     columns: fields::COLUMNS,

@@ -1,6 +1,6 @@
 //! Descriptions of Raft apart from the algorithm: its rules, state and guarantees, and the questions about a run.
 
-use crate::model::{Activity, Datum, Fact, Facts, NodeFacts, NodeSet, Profile};
+use crate::model::{Activity, Datum, Epoch, Fact, Facts, NodeFacts, NodeSet, Profile};
 use crate::protocol::leadership::Leadership;
 use crate::protocol::raft::{
     BATCH, CHECK_QUORUM, ELECTION, HEARTBEAT, JOINT, LEADER_NOOP, LEASE, PREVOTE, QUORUM, Raft, SERIALS,
@@ -82,7 +82,7 @@ pub static PROFILE: Profile = Profile {
     // The read modes, with the default first.
     reads: read_index::MODES,
     // The search bound that limits terms.
-    highest: "max-term",
+    highest: Epoch::Term.max_option(),
     columns: fields::COLUMNS,
     committed: Some(&fields::COMMIT),
     // A leader's progress for each follower.

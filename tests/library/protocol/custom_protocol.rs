@@ -5,7 +5,7 @@ use std::process::ExitCode;
 use synod::catalog::{self, ProtocolEntry, Setup};
 use synod::cli;
 use synod::i18n::Language;
-use synod::model::{Activity, Datum, MessageKind, NodeId, Profile, Status};
+use synod::model::{Activity, Datum, Fact, MessageKind, NodeId, Profile, Status};
 use synod::protocol::{self, Effects, Input, Protocol};
 use synod::session::Session;
 use synod::session::show::VIEW_NAMES;
@@ -90,5 +90,24 @@ fn an_external_protocol_works_in_every_command_and_pane() {
                 "{pane}: {shown:?}"
             );
         }
+    }
+}
+
+#[test]
+fn an_external_protocol_has_leaders_if_it_records_them_and_counts_no_rounds() {
+    static LED: [Fact; 1] = [Fact::value("led", "list", |_| Datum::Nothing)];
+    let session = Session::new(Setup::new(&ENTRY)).unwrap();
+    let has_leaders = |facts: &'static [Fact], highest| {
+        let mut state = session.facts();
+        state.profile = Box::leak(Box::new(Profile { facts, highest, ..Profile::PLAIN }));
+        state.has_leaders()
+    };
+
+    for highest in ["max-term", "max-view", "max-generation", ""] {
+        assert!(has_leaders(&LED, highest), "{highest}");
+        assert!(!has_leaders(&[], highest), "{highest}");
+    }
+    for highest in ["max-round", "round"] {
+        assert!(!has_leaders(&LED, highest), "{highest}");
     }
 }
