@@ -297,6 +297,14 @@ impl ShownMessage {
         &self.word
     }
 
+    /// The fields of the message by name, as its label prints them.
+    pub(crate) fn fields(&self) -> impl Iterator<Item = (&'static str, &str)> + Clone {
+        self.word.values.iter().filter_map(|(name, value)| match value {
+            Datum::Text(text) => Some((*name, &**text)),
+            _ => None,
+        })
+    }
+
     /// Whether the labels of two messages differ only in their values.
     pub(crate) fn is_of_kind(&self, other: &ShownMessage) -> bool {
         self.word.key == other.word.key

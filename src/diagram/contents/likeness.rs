@@ -5,7 +5,7 @@
 //! There may be thousands of messages, so each is looked up in an index, and not compared with every row.
 
 use super::ShownMessage;
-use crate::model::{Datum, NodeId};
+use crate::model::NodeId;
 use crate::protocol::news::only_travels_along;
 use std::collections::BTreeMap;
 
@@ -28,11 +28,7 @@ struct Contents<'a> {
 
 impl Contents<'_> {
     fn of(message: &ShownMessage, hub: NodeId) -> Contents<'_> {
-        // A label has each field as a text.
-        let fields = message.label().values.iter().filter_map(|(name, value)| match value {
-            Datum::Text(text) if !only_travels_along(name) => Some(&**text),
-            _ => None,
-        });
+        let fields = message.fields().filter(|(name, _)| !only_travels_along(name)).map(|(_, text)| text);
         Contents { hub, fields: fields.collect(), kind: &message.label().key }
     }
 }

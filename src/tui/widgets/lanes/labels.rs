@@ -21,7 +21,7 @@ use crate::diagram::sequence::lanes::Symbol;
 use crate::i18n::text_layout::{cut, width};
 use crate::model::text::camel_case;
 use crate::model::text::join;
-use crate::model::{Datum, MessageId, NodeSet, UiText};
+use crate::model::{MessageId, NodeSet, UiText};
 use crate::protocol::news::{Qualifiers, have_same_contents};
 use crate::tui::widgets::map::message_name;
 
@@ -100,13 +100,15 @@ impl Lanes<'_, '_> {
         // A gist that is longer than the plain text has a detail in it.
         let mut plain = Vec::from_iter(self.variant(label, "gist"));
         plain.insert(usize::from(plain.iter().any(|gist| width(gist) > width(&text))), text.clone());
-        plain.extend(self.shortened_texts(label, &text));
+        plain.extend(self.shortened_texts(message, &text));
         forms.extend(plain.iter().map(|text| self.form(text, &[], None)));
         forms
     }
 
     /// What can stand for a label's text, from the longest to the shortest, which is its name.
-    fn shortened_texts(&self, label: &UiText, text: &str) -> Vec<String> {
+    fn shortened_texts(&self, message: &ShownMessage, text: &str) -> Vec<String> {
+        let label = message.label();
+
         // A bracket or a colon may also be part of a value.
         let name = message_name(text);
         if name != text
@@ -121,11 +123,7 @@ impl Lanes<'_, '_> {
             |label: &UiText| if has_several_entries { self.variant(label, "last") } else { None };
         let mut texts = Vec::from_iter(with_last_entry(label));
 
-        // A label has each field as a text.
-        let values = label.values.iter().filter_map(|(_, value)| match value {
-            Datum::Text(value) if !value.is_empty() => Some(&**value),
-            _ => None,
-        });
+        let values = message.fields().map(|(_, value)| value).filter(|value| !value.is_empty());
         let longest = values.clone().map(width).max().unwrap_or(0);
         for columns in VALUE_COLUMNS.into_iter().filter(|columns| *columns < longest) {
             let label = self.with_values_cut(label, columns);
