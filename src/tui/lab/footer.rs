@@ -122,13 +122,21 @@ fn right_keys(offers: &[FooterKey], columns: usize, state: &State, lab: &Lab) ->
 fn placed_keys(columns: usize, state: &State, lab: &Lab) -> Vec<ShownKey> {
     let offers = keys::footer_keys(lab);
     let usual = arrange(&offers, Place::Hidden, columns, state, lab);
+
     let has_restart = |item: &ShownKey| item.offer.row.action == LabAction::Restart;
     let lacks_restart = !lab.facts.down().is_empty() && !usual.iter().any(has_restart);
-    if !lacks_restart && usual.iter().all(|item| item.offer.place != Place::Needed) {
-        return usual;
-    }
+    let has_needed_key = usual.iter().any(|item| item.offer.place == Place::Needed);
+    if lacks_restart || has_needed_key { squeeze(usual, &offers, columns, state, lab) } else { usual }
+}
 
-    // Texts are shortened from the right, as far as that brings back a basic key or, in a wide row, `esc`.
+/// Shortens texts from the right, as far as that brings back a basic key or, in a wide row, `esc`.
+fn squeeze(
+    usual: Vec<ShownKey>,
+    offers: &[FooterKey],
+    columns: usize,
+    state: &State,
+    lab: &Lab,
+) -> Vec<ShownKey> {
     let is_basic = |offer: &FooterKey| offer.place <= Place::LAST_BASIC;
     let is_wanted = |offer: &FooterKey| is_basic(offer) || (is_close(offer) && columns >= WAY_OUT_WIDTH);
     let wanted = offers.iter().filter(|offer| is_wanted(offer)).count();
@@ -139,7 +147,7 @@ fn placed_keys(columns: usize, state: &State, lab: &Lab) -> Vec<ShownKey> {
         if count(&best) == wanted {
             break;
         }
-        let shortened = arrange(&offers, offer.place, columns, state, lab);
+        let shortened = arrange(offers, offer.place, columns, state, lab);
         if count(&shortened) > count(&best) {
             best = shortened;
         }

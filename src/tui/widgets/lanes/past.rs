@@ -12,7 +12,7 @@ use crate::i18n::text_layout::{cut, width};
 use crate::model::overview::Tone;
 use crate::model::text::join;
 use crate::model::{NodeId, UiText};
-use crate::tui::widgets::paint::{Painter, Wording};
+use crate::tui::widgets::paint::Wording;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 
@@ -82,8 +82,10 @@ impl<'a> Lanes<'a, '_> {
         let points = self.mark_points(row);
         let mut gaps = self.gaps(&points, &[]);
         let anchor = self.lane(last.node);
-        let on_own_side =
-            self.mark_labels(row).iter().find_map(|label| gaps.place_label(label, anchor, None, false));
+        let mut on_own_side = gaps.place_label(&self.whole_label(row), anchor, None, false);
+        if on_own_side.is_none() && !self.walls.is_empty() {
+            on_own_side = gaps.place_label(&self.cut_label(last), anchor, None, false);
+        }
 
         // Anywhere else, the label would seem to be about another node.
         let named = format!("{} {text}", last.node);
@@ -97,23 +99,22 @@ impl<'a> Lanes<'a, '_> {
         gaps
     }
 
-    /// The labels of a row's marks, the best first: in one piece, on both sides of the marks, or as much of the last
-    /// one as fits between walls.
-    fn mark_labels(&self, row: &TrailRow) -> [Label; 2] {
-        let Painter { theme, catalog, .. } = *self.painter;
-        let text = self.marks_text(row);
+    /// The label of all marks of a row: in one piece, or on both sides of the marks.
+    fn whole_label(&self, row: &TrailRow) -> Label {
+        let catalog = self.painter.catalog;
         let words: Vec<String> = row.marks.iter().map(|mark| catalog.format(&mark.label)).collect();
-        let halves =
-            (1..words.len()).map(|at| [&words[..at], &words[at..]].map(|half| half.join(&catalog.comma())));
+        let halves_at = |at: usize| [&words[..at], &words[at..]].map(|half| half.join(&catalog.comma()));
 
-        // The symbols of the earlier marks have to speak for themselves.
-        let last = &words[words.len() - 1];
-        let widths = (MIN_CUT_LABEL.min(width(last))..=width(last)).rev().filter(|_| !self.walls.is_empty());
-        let cuts = widths.map(|columns| cut(last, columns, theme.glyphs.more)).collect();
-        [
-            Label { forms: vec![text], explained: halves.collect() },
-            Label { forms: cuts, explained: Vec::new() },
-        ]
+        Label { forms: vec![self.marks_text(row)], explained: (1..words.len()).map(halves_at).collect() }
+    }
+
+    /// As much of one mark's label as fits beside a wall. The other marks of its row then have only their symbols.
+    fn cut_label(&self, mark: &TrailMark) -> Label {
+        let text = self.painter.catalog.format(&mark.label);
+        let widths = MIN_CUT_LABEL.min(width(&text))..=width(&text);
+        let forms = widths.rev().map(|columns| cut(&text, columns, self.painter.theme.glyphs.more));
+
+        Label { forms: forms.collect(), explained: Vec::new() }
     }
 
     /// Draws a line across all lanes, with the sentence about the event in its middle.
