@@ -93,7 +93,7 @@ fn missions_written_for_version_0_7_play_as_before() {
     assert_shows(&mut app, "→ → u space k u R", "Goal 2/3");
 }
 
-fn home_with_progress(folder: &Path) -> App {
+pub fn home_with_progress(folder: &Path) -> App {
     let mut app = App(home(Language::En));
     (app.size, app.reduced_motion) = (NORMAL, true);
     app.store = Some(Progress::open(Some(folder)).0);

@@ -6,7 +6,7 @@ use crate::common::tier::in_parallel;
 use crate::screen::app::touch::{panel, tap, text};
 use crate::screen::course::fair_play::player::has_words_of;
 use crate::screen::course::lesson::{NORMAL, home};
-use crate::screen::course::mission_goals::{open_released, reopen};
+use crate::screen::course::mission_goals::{home_with_progress, open_released, reopen};
 use crate::screen::course::missions::{assert_shows, is_solved, open, solutions};
 use crate::screen::driver::{parse, press, press_without_frames, send};
 use crate::screen::harness::{App, WIDE, lab, screen, until_quiet};
@@ -440,4 +440,26 @@ fn a_played_move_in_a_kept_ending_outlasts_the_rewind() {
     ] {
         assert_eq!(earns_credit("mid-write", parts), is_own, "{parts:?}");
     }
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_mission_without_a_conclusion_can_be_tried_again_after_a_played_win() {
+    let source = include_str!("../../../fixtures/v0.7.0/missions/duel.toml").replace("\nso.en", "\n# so.en");
+    let lesson = Arc::new(Lesson::read(source.as_bytes()).unwrap());
+    let folder = tempfile::tempdir().unwrap();
+    let open_window = || {
+        let mut app = home_with_progress(folder.path());
+        update::open(&mut app, lesson.clone(), lesson.task("duel")).unwrap();
+        press(&mut app, "tab");
+        app
+    };
+
+    let mut app = open_window();
+    let start = lab(&app).facts.step;
+    follow_hints(&mut app, "duel");
+    press(&mut app, "space space");
+
+    let app = open_window();
+    assert_eq!((stage(&app), lab(&app).facts.step), (Stage::Open, start));
 }
