@@ -136,7 +136,8 @@ impl Trail {
         let temporary: Vec<RowPart> =
             parts.iter().copied().filter(|part| !self.is_drawn_at(part.index, step)).collect();
 
-        let rows = parts.into_iter().rev().map(|part| {
+        let rows = parts.iter().rev().map(|part| {
+            let part = self.without_lone_losses(*part, &parts, view);
             let moment = self.entries(part)[part.entries - 1].moment;
             let unchanged = known.iter().find(|row| row.moment == moment).cloned();
             let mut row = unchanged.unwrap_or_else(|| Arc::new(self.describe(part, view)));
@@ -144,6 +145,24 @@ impl Trail {
             row
         });
         rows.collect()
+    }
+
+    /// A client's request or a timeout would itself seem lost if its row had only messages to dead nodes. They are left
+    /// out once the rest of their broadcast has a lower row, whose missing lanes stand for them.
+    fn without_lone_losses(&self, part: RowPart, shown: &[RowPart], view: Viewpoint<'_>) -> RowPart {
+        let passages = |part: RowPart| self.entries(part).iter().filter_map(Entry::passage);
+        let marks = self.mark_count(part);
+        if marks == 0 || !passages(part).all(|passage| passage.is_to_dead_node) {
+            return part;
+        }
+
+        let stands_for = |other: RowPart, lost: &Passage| {
+            passages(other).any(|passage| passage.is_broadcast_with(&*lost.message))
+                && self.down_in(other, view).contains(lost.message.to())
+        };
+        let mut lower = shown.iter().filter(|other| other.index > part.index);
+        let are_implied = lower.any(|other| passages(part).all(|lost| stands_for(*other, lost)));
+        if are_implied { RowPart { entries: marks, ..part } } else { part }
     }
 
     /// A row that is drawn only while the words lead with it can overtake the messages below it. Their tails are hollow
@@ -239,18 +258,26 @@ impl Trail {
         &self.rows[part.index].entries[..part.entries]
     }
 
+    /// The marks of a row come before its messages.
+    fn mark_count(&self, part: RowPart) -> usize {
+        self.entries(part).iter().take_while(|entry| matches!(entry.subject, Subject::Mark(..))).count()
+    }
+
+    /// The nodes that are down after a row's marks. A loss may have joined it after a crash that is drawn below it.
+    fn down_in(&self, part: RowPart, view: Viewpoint<'_>) -> NodeSet {
+        let step = self.entries(part)[self.mark_count(part).saturating_sub(1)].step;
+        let activities = Timeline::through(view.history, view.moment).activities(step);
+        view.facts.config.all().filter(|node| activities[node.index()] == Activity::Down).collect()
+    }
+
     fn describe(&self, part: RowPart, view: Viewpoint<'_>) -> TrailRow {
         let row = &self.rows[part.index];
         let entries = self.entries(part);
         let mut outcomes = entries.iter().filter_map(|entry| entry.outcome.as_deref());
 
-        // A message may have joined the row after a crash that is drawn below it.
         let marks: Vec<TrailMark> =
             entries.iter().filter_map(|entry| TrailMark::of(entry, view.history)).collect();
-        let step_of_lanes = entries[marks.len().saturating_sub(1)].step;
-        let activities = Timeline::through(view.history, view.moment).activities(step_of_lanes);
-        let down: NodeSet =
-            view.facts.config.all().filter(|node| activities[node.index()] == Activity::Down).collect();
+        let down = self.down_in(part, view);
 
         // The missing lane says what became of such a request, unless the row would have no other message.
         let is_implied = |entry: &Entry| {

@@ -144,9 +144,11 @@ fn a_label_without_room_keeps_its_last_entry_and_then_the_start_of_its_value() {
 
 #[test]
 fn a_request_is_not_drawn_on_the_message_to_a_dead_node() {
-    let mut app = after("R →*4 5 k 1 W → → W → W → → W →*3", (120, 60));
-    let shown = shown(&mut app);
-    assert!(!shown.lines().any(|row| row.contains('◆') && row.contains('╳')), "{shown}");
+    // The running nodes get other entries in the first run, and the same Prepare in a lower row in the second.
+    for keys in ["R →*4 5 k 1 W → → W → W → → W →*3", "P → 1 k space 2 k → 1 r 5 W →*3"] {
+        let shown = shown(&mut after(keys, (120, 60)));
+        assert!(!shown.lines().any(|row| row.contains('◆') && row.contains('╳')), "{shown}");
+    }
 }
 
 #[test]

@@ -22,6 +22,11 @@ pub const RULES: &[Rule] = &[
         replies_have_requests,
     ),
     rule("Trail: a broadcast skips a live lane", EVERYWHERE, broadcasts_are_whole),
+    untidy(
+        "Trail: a request or a timeout seems lost, although it has reached a node",
+        &[PAXOS],
+        causes_do_not_seem_lost,
+    ),
     rule("Trail: a lane is out of order", EVERYWHERE, lanes_are_in_order),
     rule("Trail: a message ends above an earlier fault or repair", EVERYWHERE, faults_keep_their_place),
     rule(
@@ -126,6 +131,24 @@ fn broadcasts_are_whole(frame: &Frame<'_>) -> Verdict {
         };
         indexes.iter().any(has_mark) || indexes.iter().any(is_dead) || is_out_of_reach(raw.step.number, frame)
     })
+}
+
+/// A mark's row has more than messages to dead nodes, if the rest of their broadcast is drawn while those are still down.
+fn causes_do_not_seem_lost(frame: &Frame<'_>) -> Verdict {
+    let rows = &frame.lab.cache.trail.rows;
+    let places = places(frame);
+    let verdicts = drawn(frame).into_iter().filter_map(|(raw, row)| {
+        let cause = raw.delivered()?.step();
+        let cause_row = &rows[*places.get(&cause)?];
+        let down = cause_row.down.among(rows[row].down);
+        if frame.step(cause).message().is_some() || down.is_empty() {
+            return None;
+        }
+
+        let mut receivers = cause_row.arrows.iter().map(|arrow| arrow.message.to);
+        Some(cause_row.arrows.is_empty() || receivers.any(|node| !down.contains(node)))
+    });
+    each(verdicts, |is_clear| is_clear)
 }
 
 fn was_down_at(node: NodeId, step: u64, frame: &Frame<'_>) -> bool {
