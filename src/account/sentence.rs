@@ -176,7 +176,7 @@ impl Sentence {
     }
 
     pub fn says_the_same(&self, other: &Sentence) -> bool {
-        self.meaning() == other.meaning()
+        self == other || self.meaning() == other.meaning()
     }
 
     /// Whether the wording prints this argument, alone or as a list.

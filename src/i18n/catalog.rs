@@ -111,7 +111,8 @@ impl MessageCatalog {
             return Some(entry);
         }
 
-        let (prefix, base_protocol) = section.split_once(".multi-")?;
+        let (prefix, protocol) = section.rsplit_once('.')?;
+        let base_protocol = protocol.strip_prefix("multi-")?;
         self.entry_in(&[prefix, base_protocol].join("."), name)
     }
 
