@@ -30,6 +30,7 @@ pub(super) fn refine(account: &mut Account, before: &Raft, after: &Raft) {
     }
     refine_resending(account);
     refine_match(account, before);
+    refine_retry(account, before);
     refine_commit(account, &after.disk.log);
 }
 
@@ -187,6 +188,15 @@ pub(super) fn add_context(account: &mut Account, scene: &Scene<'_>) {
     explain_outdated_rejection(account, scene);
 }
 
+/// Notes up to which index a follower had confirmed the log before its rejection arrived.
+fn refine_retry(account: &mut Account, leader: &Raft) {
+    if let Some(follower) = account.step.message().map(AnyEnvelope::from)
+        && let Some(retry) = account.action_mut(&BACK_UP)
+    {
+        retry.set("match", leader.match_index.get(follower));
+    }
+}
+
 /// Says so if a leader backs up over an entry that the follower has confirmed.
 fn explain_outdated_rejection(account: &mut Account, scene: &Scene<'_>) {
     let Some((leader, _)) = Account::states::<Raft>(scene.step) else { return };
@@ -194,11 +204,11 @@ fn explain_outdated_rejection(account: &mut Account, scene: &Scene<'_>) {
     let Some(retry) = account.action_mut(&BACK_UP) else { return };
 
     // A follower that has lost its disk rejects what it once confirmed, and means it.
-    let confirmed = leader.match_index.get(follower);
+    let confirmed = retry.number("match");
     let still_matches =
         scene.cluster.node(follower).of::<Raft>().disk.log.common(&leader.disk.log) >= confirmed;
     if retry.number("lower") <= confirmed && still_matches {
-        retry.set("match", confirmed).set_cause("rule.raft.back-up.outdated");
+        retry.set_cause("rule.raft.back-up.outdated");
         retry.set_answer("rule.because.raft.back-up-outdated");
     }
 }
