@@ -305,6 +305,12 @@ impl ShownMessage {
         })
     }
 
+    /// Whether it is beside the point: its receiver is down, or its id is in the sorted list of background messages.
+    #[cfg(feature = "screen")]
+    pub(crate) fn is_minor(&self, background: &[u64], down: NodeSet) -> bool {
+        down.contains(self.to) || background.binary_search(&self.id).is_ok()
+    }
+
     /// Whether the labels of two messages differ only in their values.
     pub(crate) fn is_of_kind(&self, other: &ShownMessage) -> bool {
         self.word.key == other.word.key

@@ -296,7 +296,7 @@ impl LessonScreen {
     pub(crate) fn selectable(&self) -> impl Iterator<Item = &ShownMessage> {
         let blocked = self.overview.in_flight(&self.diagram).filter(|message| !message.arrives);
         let groups: [Vec<&ShownMessage>; 2] = [self.deliverable().collect(), blocked.collect()];
-        groups.into_iter().flat_map(|messages| by_row(messages, |message| Some(*message)))
+        groups.into_iter().flat_map(|messages| by_row(messages, |message| Some(*message), |_| false))
     }
 
     /// The message that the keys act on. By default it is the oldest that can arrive, preferably of those that the

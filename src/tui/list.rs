@@ -63,19 +63,29 @@ pub(crate) fn step_into(by: isize, count: usize) -> usize {
     step_clamped(0, by.saturating_sub(1), count)
 }
 
-/// Orders pending events as they are drawn: messages that can share a row follow the first of them.
-pub(crate) fn by_row<'a, T>(events: Vec<T>, message_of: impl Fn(&T) -> Option<&'a ShownMessage>) -> Vec<T> {
+/// Orders pending events as they are drawn: messages that can share a row follow the first of them. Among those, the
+/// minor ones stay together, because they share a row even where the others have one each.
+pub(crate) fn by_row<'a, T>(
+    events: Vec<T>,
+    message_of: impl Fn(&T) -> Option<&'a ShownMessage>,
+    is_minor: impl Fn(&ShownMessage) -> bool,
+) -> Vec<T> {
     let messages: Vec<Option<&ShownMessage>> = events.iter().map(message_of).collect();
     let fates: Vec<_> = messages.iter().flatten().map(|message| (*message, message.arrives)).collect();
     let mut likenesses = likeness::of_messages(&fates).into_iter();
 
     // A row is where its first event is.
     let mut first_positions = vec![None; fates.len()];
+    let mut first_minor_positions = vec![None; fates.len()];
     let mut placed = Vec::with_capacity(events.len());
     for (position, event) in events.into_iter().enumerate() {
         let row = messages[position].and_then(|_| likenesses.next()).map(|likeness| likeness.row);
+        let minor_row = row.filter(|_| messages[position].is_some_and(&is_minor));
+
         let place = row.map_or(position, |row| *first_positions[row].get_or_insert(position));
-        placed.push((place, event));
+        let place_within =
+            minor_row.map_or(position, |row| *first_minor_positions[row].get_or_insert(position));
+        placed.push(((place, place_within), event));
     }
 
     placed.sort_by_key(|(place, _)| *place);

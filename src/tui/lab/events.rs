@@ -57,9 +57,14 @@ impl Lab {
     pub(super) fn events_by_row(&self) -> Vec<Target> {
         let shown: BTreeMap<_, _> =
             self.cache.diagram.messages().iter().map(|message| (message.id, message)).collect();
-        by_row(self.pending_events(), |target| match target {
+        let message_of = |target: &Target| match target {
             Target::Message(MessageId(number)) => shown.get(number).copied(),
             _ => None,
+        };
+
+        let down = self.facts.down();
+        by_row(self.pending_events(), message_of, |message| {
+            !self.is_exercise() && message.is_minor(&self.cache.trail.background, down)
         })
     }
 

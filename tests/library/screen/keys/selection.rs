@@ -176,6 +176,11 @@ fn the_arrows_visit_the_rows_from_top_to_bottom() {
     let mut duel = after("@paxos-duel/duel space → → 3 c enter", Language::En);
     assert!(visited_rows(&mut duel).unwrap().is_sorted());
 
+    // Two Prepares to dead nodes share a row, and the third is due between them.
+    let mut crashed = home_lab("paxos", "→ → 1 c enter 1 x 1 1 k 3 x 1 4 c enter 2 k");
+    crashed.size = (120, 30);
+    assert!(visited_rows(&mut crashed).unwrap().is_sorted());
+
     let mut shared_rows = 0;
     for seed in 0..by_tier(4, 200) {
         let mut random = Numbers(seed);

@@ -85,7 +85,7 @@ impl<'a> InFlight<'a> {
         for (position, &arrow) in self.arrows.iter().enumerate() {
             rows.extend(timer.take_if(|timer| timer.position == position).map(Row::Timer));
 
-            let is_minor = arrow.is_background || self.down.contains(arrow.message.to);
+            let is_minor = arrow.message.is_minor(self.scene.background, self.down);
             let shares = density == Density::Shared || (is_minor && self.is_compact());
             let index =
                 if shares { *indexes[arrow.likeness.row].get_or_insert(rows.len()) } else { rows.len() };
