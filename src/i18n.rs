@@ -40,7 +40,7 @@
 //! | Suffix | Use |
 //! |---|---|
 //! | `-short` | Where the text does not fit |
-//! | `-narrow` | For a result in the trail that would otherwise be cut |
+//! | `-narrow` | For a result or a mark in the trail that would otherwise be cut |
 //! | `-brief`, `-span` | For a particular case, as the parts with those names |
 //! | `-touch` | On a touch screen, for a text that names keys |
 //! | `-raft`, `-paxos`, … | In that protocol only |

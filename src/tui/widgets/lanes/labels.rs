@@ -204,7 +204,7 @@ impl Lanes<'_, '_> {
     }
 
     /// The form of a label whose key has this ending, if the catalog has one.
-    fn variant(&self, label: &UiText, ending: &str) -> Option<String> {
+    pub(super) fn variant(&self, label: &UiText, ending: &str) -> Option<String> {
         let catalog = self.painter.catalog;
         let key = format!("{}-{ending}", label.key);
         catalog.has(&key).then(|| catalog.fill(&key, &label.values))
@@ -309,7 +309,9 @@ impl Lanes<'_, '_> {
         let mut arrows = fan.arrows.clone();
         arrows.sort_by_key(|arrow| fan.peer(arrow));
         let mut peers = join(arrows.iter().map(|arrow| self.peer_text(fan, arrow)), " ");
-        if arrows.len() > 2 && !self.scene.has_numbers && width(&peers) + HUB_AND_LABEL_COLUMNS > columns {
+        let count = fan.folded.ending();
+        let is_crowded = width(&peers) + width(&count) + HUB_AND_LABEL_COLUMNS > columns;
+        if arrows.len() > 2 && !self.scene.has_numbers && is_crowded {
             let named = fan.selected().unwrap_or(&arrows[0]);
             peers = format!("{} +{}", self.peer_text(fan, named), arrows.len() - 1);
         }
@@ -328,8 +330,13 @@ impl Lanes<'_, '_> {
 
         let room = columns.saturating_sub(width(&route) + 1);
         let texts = &label.forms;
-        let text = texts.iter().find(|text| width(text) <= room).unwrap_or(&texts[texts.len() - 1]);
-        format!("{route} {}", cut(text, room, glyphs.more))
+        if let Some(text) = texts.iter().find(|text| width(text) <= room) {
+            return format!("{route} {text}");
+        }
+
+        // The count of a folded row stays, because nothing else tells of its other messages.
+        let shortest = texts[texts.len() - 1].replacen(&count, "", 1);
+        format!("{route} {}{count}", cut(&shortest, room.saturating_sub(width(&count)), glyphs.more))
     }
 
     /// The node that stands for a message in a written row.

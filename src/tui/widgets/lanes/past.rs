@@ -110,7 +110,8 @@ impl<'a> Lanes<'a, '_> {
 
     /// As much of one mark's label as fits beside a wall. The other marks of its row then have only their symbols.
     fn cut_label(&self, mark: &TrailMark) -> Label {
-        let text = self.painter.catalog.format(&mark.label);
+        let text =
+            self.variant(&mark.label, "narrow").unwrap_or_else(|| self.painter.catalog.format(&mark.label));
         let widths = MIN_CUT_LABEL.min(width(&text))..=width(&text);
         let forms = widths.rev().map(|columns| cut(&text, columns, self.painter.theme.glyphs.more));
 

@@ -168,6 +168,16 @@ fn the_label_of_a_mark_stays_on_its_side_of_a_partition() {
 }
 
 #[test]
+fn a_request_without_room_beside_a_wall_keeps_its_command() {
+    let mut app = open("raft nodes=5; timeout n5; settle; isolate n5; write n5 x=7");
+    for language in [Language::En, Language::Zh] {
+        app.language = language;
+        let shown = screen(&mut app, NARROW);
+        assert_eq!(side_with('◆', &shown).trim(), "◆ x=7", "{shown}");
+    }
+}
+
+#[test]
 fn the_page_that_forces_a_configuration_has_room_for_its_labels() {
     let mut state = lost_task::open("last-resort", "force");
     press(&mut state, "space");
