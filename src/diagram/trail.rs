@@ -493,11 +493,6 @@ impl Passage {
         is_reply(&*self.message)
     }
 
-    /// Whether one step sent it and another message, and the two are alike.
-    fn is_broadcast_with(&self, other: &dyn AnyEnvelope) -> bool {
-        self.message.step() == other.step() && are_alike(&*self.message, other)
-    }
-
     /// Whether its sender sent it after another message.
     fn overtakes(&self, earlier: &dyn AnyEnvelope) -> bool {
         self.message.from() == earlier.from() && self.message.step() > earlier.step()

@@ -7,7 +7,7 @@
 //! People act in the middle of a round to see what happens afterward. So no arrival passes a fault or a repair, even on
 //! another lane.
 
-use super::{End, Entry, MAX_JOIN_DISTANCE, Passage, Row, Subject, Trail};
+use super::{End, Entry, MAX_JOIN_DISTANCE, Passage, Row, Subject, Trail, are_alike};
 use crate::diagram::sequence::NodeEvent;
 use crate::model::AnyEnvelope;
 
@@ -107,7 +107,11 @@ impl Trail {
             return true;
         }
 
-        let is_ahead = |other: &Passage| other.is_broadcast_with(message) || other.overtakes(message);
+        let is_ahead = |other: &Passage| {
+            let is_same_broadcast =
+                other.message.step() == message.step() && are_alike(&*other.message, message);
+            is_same_broadcast || other.overtakes(message)
+        };
         let higher = self.rows[horizon..row].iter().filter(|row| !row.has_hidden_replies());
         higher.flat_map(|row| &row.entries).filter(|entry| entry.step > message.step()).any(|entry| {
             let has_moved_on = entry.is_turning_point && entry.node() == Some(message.from());

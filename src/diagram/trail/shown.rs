@@ -148,7 +148,7 @@ impl Trail {
     }
 
     /// A client's request or a timeout would itself seem lost if its row had only messages to dead nodes. They are left
-    /// out once the rest of their broadcast has a lower row, whose missing lanes stand for them.
+    /// out once another of its messages has a lower row, whose missing lanes stand for them.
     fn without_lone_losses(&self, part: RowPart, shown: &[RowPart], view: Viewpoint<'_>) -> RowPart {
         let passages = |part: RowPart| self.entries(part).iter().filter_map(Entry::passage);
         let marks = self.mark_count(part);
@@ -157,7 +157,8 @@ impl Trail {
         }
 
         let stands_for = |other: RowPart, lost: &Passage| {
-            passages(other).any(|passage| passage.is_broadcast_with(&*lost.message))
+            let mut live = passages(other).filter(|passage| !passage.is_to_dead_node);
+            live.any(|passage| passage.message.step() == lost.message.step())
                 && self.down_in(other, view).contains(lost.message.to())
         };
         let mut lower = shown.iter().filter(|other| other.index > part.index);
