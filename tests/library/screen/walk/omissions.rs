@@ -228,9 +228,13 @@ fn refusals_are_told(frame: &Frame<'_>) -> Verdict {
     let sentences = sentences(frame);
     let refusals = steps_to_tell(frame).iter().filter(|raw| raw.sends_refusal);
 
-    // The notice counts the repeated ones that `→` has played on its way to the phase.
-    let has_count =
-        matches!(&frame.lab.notice, Some(Notice::Report(count)) if frame.shows(frame.buffer.area, count));
+    // The notice counts the repeated ones that `→` has played on its way to the phase. An undo returns to a screen
+    // that had this notice, and says instead what it has taken back.
+    let has_count = match &frame.lab.notice {
+        Some(Notice::Report(count)) => frame.shows(frame.buffer.area, count),
+        Some(Notice::Info(text)) => text.key.starts_with("notice.undone"),
+        _ => false,
+    };
     let phase = frame.lab.phases.played.get(&frame.lab.cache.moment).filter(|_| has_count);
     let is_counted = |raw: &RawStep| phase.is_some_and(|phase| raw.step.number < phase.steps[0].number);
     each(refusals, |raw| is_counted(raw) || sentences.iter().any(|text| tells_of(raw, text, frame)))

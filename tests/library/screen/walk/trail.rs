@@ -10,7 +10,6 @@ use crate::screen::harness::written_row;
 use std::collections::BTreeMap;
 use synod::history::timeline::Timeline;
 use synod::i18n::Language;
-use synod::i18n::text_layout::width;
 use synod::model::{Event, NodeId, NodeSet, UiText};
 
 pub const RULES: &[Rule] = &[
@@ -66,8 +65,6 @@ pub const RULES: &[Rule] = &[
 
 /// How many of the last rows even a small screen has.
 const ROWS_IN_VIEW: usize = 6;
-/// No column of results is narrower.
-const LEAST_RESULT_COLUMNS: usize = 29;
 
 /// The index of each drawn step's row.
 fn places(frame: &Frame<'_>) -> BTreeMap<u64, usize> {
@@ -133,7 +130,7 @@ fn broadcasts_are_whole(frame: &Frame<'_>) -> Verdict {
     })
 }
 
-/// A mark's row has more than messages to dead nodes, if the rest of their broadcast is drawn while those are still down.
+/// A mark's row has more than messages to dead nodes, if another of its messages arrives while those are still down.
 fn causes_do_not_seem_lost(frame: &Frame<'_>) -> Verdict {
     let rows = &frame.lab.cache.trail.rows;
     let places = places(frame);
@@ -244,13 +241,13 @@ fn picture_is_legible(frame: &Frame<'_>) -> Verdict {
     let mut area = frame.layout.map;
     area.height = area.height.min(frame.lab.cache.trail.rows.len() as u16 + 8);
     let picture = frame.text(area);
-    // A line with `▾` has the clients. A result is cut at the right edge, far from the label of a mark beside a wall.
-    let ends_in_results = |line: &str| width(line) + LEAST_RESULT_COLUMNS > usize::from(area.width);
+    // A line with `▾` has the clients. The label of a mark, which may be cut beside a wall, is no result.
+    let ends_in_label = |line: &str| line.rsplit("  ").next().unwrap().contains(['◆', '◷', '⊗', '⊕', '■']);
     let is_cut_off = frame.buffer.area.width >= 120
         && picture
             .lines()
             .map(str::trim_end)
-            .any(|line| line.ends_with('…') && ends_in_results(line) && !line.contains('▾'));
+            .any(|line| line.ends_with('…') && !ends_in_label(line) && !line.contains('▾'));
     (!area.is_empty()).then(|| !is_cut_off && !picture.contains("╳┃──") && !picture.contains("──┃╳"))
 }
 
