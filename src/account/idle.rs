@@ -5,7 +5,7 @@
 
 use crate::history::timeline::{ChangedFields, Timeline};
 use crate::model::{AnyEnvelope, Event};
-use crate::protocol::news::{is_catch_up, is_rejection};
+use crate::protocol::news::{is_acknowledgment, is_catch_up, is_heartbeat, is_rejection};
 
 /// A round of heartbeats is a chain of three steps: the timer fires, the heartbeat arrives, and its reply arrives.
 const ROUND_STEPS: usize = 3;
@@ -35,6 +35,15 @@ pub(crate) fn is_idle(timeline: &Timeline<'_>, step: u64) -> bool {
 
 fn reports_trouble(message: &dyn AnyEnvelope) -> bool {
     is_rejection(message) || is_catch_up(message)
+}
+
+/// Whether a message is a heartbeat, or acknowledges one.
+pub(crate) fn belongs_to_heartbeat(message: &dyn AnyEnvelope, timeline: &Timeline<'_>) -> bool {
+    if is_acknowledgment(message) {
+        timeline.message(message.step()).is_some_and(|request| is_heartbeat(&**request))
+    } else {
+        is_heartbeat(message)
+    }
 }
 
 /// Whether a step is a heartbeat timer, or acts on a heartbeat or on the reply to one.

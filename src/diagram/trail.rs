@@ -37,8 +37,6 @@ mod relevance;
 mod rivals;
 pub(crate) mod shown;
 
-pub(crate) use relevance::belongs_to_heartbeat;
-
 /// How many rows a message looks back for one to join. This bounds the cost of a step.
 const MAX_JOIN_DISTANCE: usize = 16;
 /// The most marks that share a row.
@@ -72,6 +70,8 @@ pub(crate) struct Trail {
     shown_rows: usize,
     /// Whether a denied vote is hidden if it only repeats the mark of its request.
     hides_denials: bool,
+    /// Whether its picture has the rows that concern the whole cluster, such as that of a partition.
+    has_cluster_rows: bool,
     /// The steps that the words on the screen lead with. Their rows are drawn for that long, even if they are hidden.
     lead: Vec<u64>,
     pub elections: Elections,
@@ -166,9 +166,15 @@ impl Trail {
             wanted: Vec::new(),
             shown_rows: USUAL_SHOWN_ROWS,
             hides_denials: false,
+            has_cluster_rows: true,
             lead: Vec::new(),
             elections: Elections::default(),
         }
+    }
+
+    /// An empty trail for a board, which has other places for what concerns the whole cluster.
+    pub fn of_board(history: &History, start: MomentId) -> Trail {
+        Trail { has_cluster_rows: false, ..Trail::after(history, start) }
     }
 
     /// An empty trail with the rows that the lab shows.

@@ -7,15 +7,17 @@
 
 use crate::account::order::Occurrence;
 use crate::account::statement::Detail;
-use crate::account::{Account, Form, Narrator, Rank, Scene, Statement, Weight};
+use crate::account::{Account, Form, Narrator, Rank, Scene, Statement, Weight, belongs_to_heartbeat};
+use crate::history::timeline::Timeline;
 use crate::model::text::join;
 use crate::model::{Datum, Event};
+use crate::protocol::news::is_acknowledgment;
 use std::collections::BTreeSet;
 
 /// The net change of consecutive steps, the last of which has led to this scene.
 pub(super) fn net_change(accounts: &[Account], scene: &Scene<'_>) -> Vec<Statement> {
     let narrator = Narrator::of(scene.cluster.profile());
-    let mut statements = current_statements(accounts, narrator);
+    let mut statements = current_statements(&without_lost_heartbeat_replies(accounts, scene), narrator);
     (narrator.update)(&mut statements, scene);
 
     let series = into_series(statements, accounts);
@@ -24,11 +26,26 @@ pub(super) fn net_change(accounts: &[Account], scene: &Scene<'_>) -> Vec<Stateme
     statements
 }
 
+/// Beside an acknowledgment of entries, a lost one of a heartbeat would be taken for another of those.
+fn without_lost_heartbeat_replies<'a>(accounts: &'a [Account], scene: &Scene<'_>) -> Vec<&'a Account> {
+    let timeline = Timeline::through(scene.history, scene.previous);
+    let answers_heartbeat = |account: &Account| {
+        let reply = account.step.message().filter(|message| is_acknowledgment(*message))?;
+        Some(belongs_to_heartbeat(reply, &timeline))
+    };
+
+    let mut kept = Vec::from_iter(accounts);
+    if accounts.iter().any(|account| answers_heartbeat(account) == Some(false)) {
+        kept.retain(|account| account.step.lost.is_none() || answers_heartbeat(account) != Some(true));
+    }
+    kept
+}
+
 /// The statements of the steps in order, without the counts that a later one has made outdated.
-fn current_statements(accounts: &[Account], narrator: &Narrator) -> Vec<Statement> {
+fn current_statements(accounts: &[&Account], narrator: &Narrator) -> Vec<Statement> {
     let mut statements: Vec<Statement> = Vec::new();
     let mut counts: Vec<Statement> = Vec::new();
-    for statement in accounts.iter().flat_map(statements_of) {
+    for statement in accounts.iter().copied().flat_map(statements_of) {
         if statement.rule.is_some() && statement.weight >= Weight::Tally {
             counts.retain(|count| !is_outdated(count, &statement, narrator));
         }

@@ -2,7 +2,7 @@
 //!
 //! A *leftover* is a message in flight that the page has not sent, and that its task will not deliver or drop.
 
-use crate::diagram::trail::belongs_to_heartbeat;
+use crate::account::belongs_to_heartbeat;
 use crate::history::timeline::Timeline;
 use crate::model::{AnyEnvelope, MessageId};
 

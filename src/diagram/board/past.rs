@@ -2,10 +2,11 @@
 
 use super::focus::Part;
 use super::{BoardState, Parts};
+use crate::account::belongs_to_heartbeat;
 use crate::diagram::animation::AnimatedMessage;
 use crate::diagram::sequence::NodeEvent;
+use crate::diagram::trail::Trail;
 use crate::diagram::trail::shown::{TrailRow, Viewpoint};
-use crate::diagram::trail::{Trail, belongs_to_heartbeat};
 use crate::history::timeline::Timeline;
 use crate::history::{History, MomentId};
 use crate::model::{Event, Facts};
@@ -74,7 +75,7 @@ impl Parts {
             .collect();
         // Rows that the page hides must not push the others out.
         let mut trail =
-            Trail::after(history, start).including(wanted).showing_at_least(MAX_PAST_STEPS as usize);
+            Trail::of_board(history, start).including(wanted).showing_at_least(MAX_PAST_STEPS as usize);
 
         // One replay then serves all states.
         trail.follow(history, last);

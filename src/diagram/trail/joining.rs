@@ -97,8 +97,8 @@ impl Trail {
     }
 
     /// Whether a plain tail in this row would suggest that a message was sent later than it was: it is older than the trail,
-    /// its broadcast began in a higher row, a later message of its sender is there, its sender has moved on, or a node
-    /// has had a fault or a repair since.
+    /// its broadcast began in a higher row, a later message of its sender is there, its sender has moved on, or the
+    /// picture has a fault or a repair in between.
     fn is_sent_above(&self, row: usize, message: &dyn AnyEnvelope) -> bool {
         let horizon = self.horizon();
         let is_above_horizon = horizon > 0
@@ -115,8 +115,9 @@ impl Trail {
         let higher = self.rows[horizon..row].iter().filter(|row| !row.has_hidden_replies());
         higher.flat_map(|row| &row.entries).filter(|entry| entry.step > message.step()).any(|entry| {
             let has_moved_on = entry.is_turning_point && entry.node() == Some(message.from());
-            let has_hit_node = entry.is_intervention() && entry.node().is_some();
-            has_moved_on || has_hit_node || entry.passage().is_some_and(is_ahead)
+            let is_visible_fault =
+                entry.is_intervention() && (self.has_cluster_rows || entry.node().is_some());
+            has_moved_on || is_visible_fault || entry.passage().is_some_and(is_ahead)
         })
     }
 }

@@ -5,7 +5,7 @@
 //! shows the last and counts the others.
 
 use crate::account::event::Obstacle;
-use crate::account::{Weight, has_bug_acted, is_idle, weight_of_rules};
+use crate::account::{Weight, belongs_to_heartbeat, has_bug_acted, is_idle, weight_of_rules};
 use crate::history::timeline::Timeline;
 use crate::model::{Activity, AnyEnvelope, Event};
 use crate::protocol::news::{self, Qualifiers, is_acknowledgment, is_rejection, is_reply};
@@ -67,15 +67,6 @@ pub(super) fn is_idle_denial(step: &Step) -> bool {
 fn answers_read(reply: &dyn AnyEnvelope, timeline: &Timeline<'_>) -> bool {
     let origin = timeline.message(reply.step()).and_then(|request| timeline.moment(request.step()));
     origin.is_some_and(|origin| matches!(origin.event, Event::Read(..)))
-}
-
-/// Whether a message is a heartbeat, or acknowledges one.
-pub(crate) fn belongs_to_heartbeat(message: &dyn AnyEnvelope, timeline: &Timeline<'_>) -> bool {
-    if is_acknowledgment(message) {
-        timeline.message(message.step()).is_some_and(|request| news::is_heartbeat(&**request))
-    } else {
-        news::is_heartbeat(message)
-    }
 }
 
 /// Whether a step answers a client, violates a guarantee, or is that of a bug that is no secret.

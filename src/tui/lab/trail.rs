@@ -2,9 +2,9 @@
 
 use super::cache::{ShownTrail, map_show};
 use super::{Lab, map};
-use crate::account::Effect;
+use crate::account::{Effect, belongs_to_heartbeat};
+use crate::diagram::trail::Trail;
 use crate::diagram::trail::shown::Viewpoint;
-use crate::diagram::trail::{Trail, belongs_to_heartbeat};
 use crate::history::timeline::Timeline;
 use crate::history::{History, MomentId};
 use crate::model::Facts;

@@ -73,6 +73,20 @@ fn a_message_that_was_sent_before_its_receiver_crashed_is_lost_below_the_crash()
 }
 
 #[test]
+fn a_message_that_was_sent_before_a_partition_has_a_hollow_tail_below_it() {
+    let mut app = five_nodes("raft", "→*3 W → space x enter →");
+    app.size = WIDE;
+    assert_rows(&mut app, &["●─ success ─────▶", "Partition", "◀───── success ─○"]);
+}
+
+#[test]
+fn a_lost_reply_to_a_heartbeat_is_not_counted_among_the_lost_acknowledgments_of_an_entry() {
+    let mut app = five_nodes("raft", "→*3 W → space x enter →");
+    app.size = WIDE;
+    assert_rows(&mut app, &["on a majority (n2, n3 and n4)", " n1's and n5's acknowledgments are lost"]);
+}
+
+#[test]
 fn an_exported_trail_keeps_the_crash_in_its_place() {
     let app = after("P →*3 space k →", WIDE);
     let folder = tempfile::tempdir().unwrap();

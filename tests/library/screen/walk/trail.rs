@@ -199,8 +199,7 @@ fn late_tails_are_hollow(frame: &Frame<'_>) -> Verdict {
                 ["role", "current_term", "promised"].iter().any(|name| other.has_changed(name));
             let overtakes =
                 other.message().is_some_and(|it| it.from() == message.from() && it.step() > message.step());
-            let has_hit_node = is_intervention(other) && other.step.event.node().is_some();
-            overtakes || has_hit_node || (has_moved_on && other.node() == Some(message.from()))
+            overtakes || is_intervention(other) || (has_moved_on && other.node() == Some(message.from()))
         });
 
         let mut arrows = frame.lab.cache.trail.rows[*row].arrows.iter();
