@@ -39,11 +39,12 @@ fn reports_trouble(message: &dyn AnyEnvelope) -> bool {
 
 /// Whether a message is a heartbeat, or acknowledges one.
 pub(crate) fn belongs_to_heartbeat(message: &dyn AnyEnvelope, timeline: &Timeline<'_>) -> bool {
-    if is_acknowledgment(message) {
-        timeline.message(message.step()).is_some_and(|request| is_heartbeat(&**request))
-    } else {
-        is_heartbeat(message)
-    }
+    if is_acknowledgment(message) { acknowledges_heartbeat(message, timeline) } else { is_heartbeat(message) }
+}
+
+pub(crate) fn acknowledges_heartbeat(message: &dyn AnyEnvelope, timeline: &Timeline<'_>) -> bool {
+    is_acknowledgment(message)
+        && timeline.message(message.step()).is_some_and(|request| is_heartbeat(&**request))
 }
 
 /// Whether a step is a heartbeat timer, or acts on a heartbeat or on the reply to one.

@@ -7,7 +7,7 @@
 
 use crate::account::order::Occurrence;
 use crate::account::statement::Detail;
-use crate::account::{Account, Form, Narrator, Rank, Scene, Statement, Weight, belongs_to_heartbeat};
+use crate::account::{Account, Form, Narrator, Rank, Scene, Statement, Weight, acknowledges_heartbeat};
 use crate::history::timeline::Timeline;
 use crate::model::text::join;
 use crate::model::{Datum, Event};
@@ -30,13 +30,15 @@ pub(super) fn net_change(accounts: &[Account], scene: &Scene<'_>) -> Vec<Stateme
 fn without_lost_heartbeat_replies<'a>(accounts: &'a [Account], scene: &Scene<'_>) -> Vec<&'a Account> {
     let timeline = Timeline::through(scene.history, scene.previous);
     let answers_heartbeat = |account: &Account| {
-        let reply = account.step.message().filter(|message| is_acknowledgment(*message))?;
-        Some(belongs_to_heartbeat(reply, &timeline))
+        account.step.message().is_some_and(|message| acknowledges_heartbeat(message, &timeline))
+    };
+    let answers_entries = |account: &Account| {
+        account.step.message().is_some_and(is_acknowledgment) && !answers_heartbeat(account)
     };
 
     let mut kept = Vec::from_iter(accounts);
-    if accounts.iter().any(|account| answers_heartbeat(account) == Some(false)) {
-        kept.retain(|account| account.step.lost.is_none() || answers_heartbeat(account) != Some(true));
+    if accounts.iter().any(answers_entries) {
+        kept.retain(|account| account.step.lost.is_none() || !answers_heartbeat(account));
     }
     kept
 }

@@ -2,7 +2,7 @@
 
 use super::focus::Part;
 use super::{BoardState, Parts};
-use crate::account::belongs_to_heartbeat;
+use crate::account::acknowledges_heartbeat;
 use crate::diagram::animation::AnimatedMessage;
 use crate::diagram::sequence::NodeEvent;
 use crate::diagram::trail::Trail;
@@ -10,7 +10,7 @@ use crate::diagram::trail::shown::{TrailRow, Viewpoint};
 use crate::history::timeline::Timeline;
 use crate::history::{History, MomentId};
 use crate::model::{Event, Facts};
-use crate::protocol::news::{is_acknowledgment, is_rejection};
+use crate::protocol::news::is_rejection;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -100,9 +100,8 @@ impl Parts {
             return true;
         }
 
-        let is_routine = timeline.message(step).is_some_and(|message| {
-            is_acknowledgment(&**message) && belongs_to_heartbeat(&**message, timeline)
-        });
+        let is_routine =
+            timeline.message(step).is_some_and(|message| acknowledges_heartbeat(&**message, timeline));
         let is_chosen = timeline.moment(step).is_some_and(|moment| !moment.scheduled);
         !is_routine && (is_chosen || self.timeouts)
     }
