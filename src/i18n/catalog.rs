@@ -20,6 +20,8 @@ pub struct MessageCatalog {
     /// The language that was asked for, which may be one that falls back to another's catalog.
     pub language: Language,
     sections: FxHashMap<&'static str, Section>,
+    /// The separator of a list, which a frame needs many times.
+    comma: OnceLock<String>,
 }
 
 /// A TOML table, which may be spread over several files.
@@ -80,7 +82,7 @@ impl MessageCatalog {
         for (name, body) in sources.iter().copied().flat_map(split_sections) {
             sections.entry(name).or_default().sources.push(body);
         }
-        MessageCatalog { language, sections }
+        MessageCatalog { language, sections, comma: OnceLock::new() }
     }
 
     /// The entries of a section, which is parsed on the first call.
@@ -199,6 +201,13 @@ impl MessageCatalog {
     pub(crate) fn inflects(&self, key: &str, argument: &str) -> bool {
         let mut placeholders = template::placeholders(self.find(key).unwrap_or_default());
         placeholders.any(|(name, format)| name == argument && matches!(format, Format::Plural { .. }))
+    }
+
+    /// The separator of a list.
+    pub fn comma(&self) -> String {
+        // It is what remains of a list of two empty items.
+        let empty_list = || self.fill("list.two", &[("one", "".into()), ("other", "".into())]);
+        self.comma.get_or_init(empty_list).clone()
     }
 
     /// The sign that ends a sentence.

@@ -52,13 +52,14 @@ impl MessageCatalog {
 
     /// Formats a text, or if `short` is set its short form, which falls back to the text itself.
     pub(crate) fn format_as(&self, text: &UiText, short: bool) -> String {
-        if short {
-            let short_key = [&text.key, "-short"].concat();
-            if self.has(&short_key) {
-                return self.fill(&short_key, &text.values);
-            }
-        }
-        self.format(text)
+        let short_form = if short { self.variant(text, "short") } else { None };
+        short_form.unwrap_or_else(|| self.format(text))
+    }
+
+    /// Formats the form of a text whose key has this ending after a hyphen, if the catalog has one.
+    pub(crate) fn variant(&self, text: &UiText, ending: &str) -> Option<String> {
+        let key = [&text.key, "-", ending].concat();
+        Some(self.fill_entry(&key, self.find(&key)?, &text.values))
     }
 
     /// Formats the entry with this key. If there is none, returns the key followed by the arguments.
@@ -225,12 +226,6 @@ impl MessageCatalog {
                 self.format(&label)
             }
         }
-    }
-
-    /// The separator of a list.
-    pub fn comma(&self) -> String {
-        // It is what remains of a list of two empty items.
-        self.fill("list.two", &[("one", "".into()), ("other", "".into())])
     }
 
     /// The sentence that explains why a node of this protocol acted as it did.

@@ -19,9 +19,8 @@ use super::texts::Label;
 use crate::diagram::contents::{LAST_ENTRY_ARGUMENT, ShownMessage};
 use crate::diagram::sequence::lanes::Symbol;
 use crate::i18n::text_layout::{cut, width};
-use crate::model::text::camel_case;
-use crate::model::text::join;
-use crate::model::{MessageId, NodeSet, UiText};
+use crate::model::text::{camel_case, join, plain};
+use crate::model::{Datum, MessageId, NodeSet, UiText};
 use crate::protocol::news::{Qualifiers, have_same_contents};
 use crate::tui::widgets::map::message_name;
 
@@ -140,7 +139,11 @@ impl Lanes<'_, '_> {
     fn with_values_cut(&self, label: &UiText, columns: usize) -> UiText {
         let mut label = label.clone();
         for (_, value) in &mut label.values {
-            *value = cut(&value.to_string(), columns, self.painter.theme.glyphs.more).into();
+            let Datum::Text(text) = value else { continue };
+            let text = plain(text);
+            if width(&text) > columns {
+                *value = cut(&text, columns, self.painter.theme.glyphs.more).into();
+            }
         }
         label
     }
@@ -205,9 +208,7 @@ impl Lanes<'_, '_> {
 
     /// The form of a label whose key has this ending, if the catalog has one.
     pub(super) fn variant(&self, label: &UiText, ending: &str) -> Option<String> {
-        let catalog = self.painter.catalog;
-        let key = format!("{}-{ending}", label.key);
-        catalog.has(&key).then(|| catalog.fill(&key, &label.values))
+        self.painter.catalog.variant(label, ending)
     }
 
     /// The fields of a message that the page spells out, as in `leaderCommit 1`.
