@@ -143,7 +143,7 @@ struct Passage {
 }
 
 /// What has become of a message.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum End {
     Received,
     /// Its receiver has refused it, with a reply or in silence.

@@ -37,6 +37,8 @@ use std::fmt::Debug;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
+pub(crate) use hash_tables::Memo;
+
 mod bfs;
 mod cache;
 mod digest;

@@ -7,7 +7,8 @@
 use super::ShownMessage;
 use crate::model::NodeId;
 use crate::protocol::news::only_travels_along;
-use std::collections::BTreeMap;
+use crate::sim::explore::Memo;
+use std::hash::{Hash, Hasher};
 
 /// Where a message belongs. Both numbers are below the number of messages, and mean nothing but equality.
 #[derive(Clone, Copy, Debug, Default)]
@@ -19,38 +20,50 @@ pub(crate) struct Likeness {
 }
 
 /// What like messages have in common.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Contents<'a> {
     hub: NodeId,
-    fields: Vec<&'a str>,
-    kind: &'a str,
+    message: &'a ShownMessage,
 }
 
 impl Contents<'_> {
-    fn of(message: &ShownMessage, hub: NodeId) -> Contents<'_> {
-        let fields = message.fields().filter(|(name, _)| !only_travels_along(name)).map(|(_, text)| text);
-        Contents { hub, fields: fields.collect(), kind: &message.label().key }
+    fn fields(&self) -> impl Iterator<Item = &str> {
+        self.message.fields().filter(|(name, _)| !only_travels_along(name)).map(|(_, text)| text)
+    }
+}
+
+impl PartialEq for Contents<'_> {
+    fn eq(&self, other: &Self) -> bool {
+        self.hub == other.hub && self.message.is_of_kind(other.message) && self.fields().eq(other.fields())
+    }
+}
+
+impl Eq for Contents<'_> {}
+
+impl Hash for Contents<'_> {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.hub.hash(state);
+        self.fields().for_each(|text| text.hash(state));
     }
 }
 
 /// The likeness of each message. Replies share one arrowhead, so those of a row also have the same `fate`.
-pub(crate) fn of_messages<Fate: Copy + Ord>(messages: &[(&ShownMessage, Fate)]) -> Vec<Likeness> {
+pub(crate) fn of_messages<Fate: Copy + Eq + Hash>(messages: &[(&ShownMessage, Fate)]) -> Vec<Likeness> {
     let mut oldest_first: Vec<usize> = (0..messages.len()).collect();
     oldest_first.sort_by_key(|index| messages[*index].0.id);
 
-    let mut numbers = BTreeMap::new();
-    let mut copies = BTreeMap::new();
-    let mut rows = BTreeMap::new();
+    let mut numbers = Memo::with_capacity(messages.len());
+    let mut copies = Memo::with_capacity(messages.len());
+    let mut rows = Memo::with_capacity(messages.len());
     let mut found = vec![Likeness::default(); messages.len()];
     for index in oldest_first {
         let (message, fate) = messages[index];
         let is_reply = message.class().is_reply;
         let (hub, peer) = if is_reply { (message.to, message.from) } else { (message.from, message.to) };
-        let contents = *numbers.entry(Contents::of(message, hub)).or_insert(index);
+        let contents = *numbers.get_or_insert(Contents { hub, message }, index);
 
         let series = (contents, is_reply.then_some(fate));
-        let copy: &mut usize = copies.entry((series, peer)).or_default();
-        let row = *rows.entry((series, *copy)).or_insert(index);
+        let copy: &mut usize = copies.get_or_insert((series, peer), 0);
+        let row = *rows.get_or_insert((series, *copy), index);
         *copy += 1;
 
         found[index] = Likeness { contents, row };

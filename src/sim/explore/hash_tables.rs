@@ -12,6 +12,10 @@ use std::hash::{Hash, Hasher};
 pub struct Memo<K, V>(HashTable<(K, V)>);
 
 impl<K: Hash + Eq, V: Clone> Memo<K, V> {
+    pub fn with_capacity(entries: usize) -> Self {
+        Memo(HashTable::with_capacity(entries))
+    }
+
     #[inline]
     pub fn get(&self, key: &K) -> Option<V> {
         let (_, value) = self.0.find(hash_of(key), |(other, _)| *other == *key)?;
@@ -22,6 +26,13 @@ impl<K: Hash + Eq, V: Clone> Memo<K, V> {
     pub fn insert(&mut self, key: K, value: V) -> V {
         let entry = self.0.entry(hash_of(&key), |(other, _)| *other == key, |(other, _)| hash_of(other));
         entry.insert((key, value.clone()));
+        value
+    }
+
+    /// The value of a key, which is `default` if the key is new.
+    pub fn get_or_insert(&mut self, key: K, default: V) -> &mut V {
+        let entry = self.0.entry(hash_of(&key), |(other, _)| *other == key, |(other, _)| hash_of(other));
+        let (_, value) = entry.or_insert((key, default)).into_mut();
         value
     }
 

@@ -37,7 +37,7 @@ const RESERVING_HEIGHT: usize = 8;
 const SHORT_HEIGHT: usize = 12;
 
 /// What becomes of a message, or has become of it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Fate {
     Arrives,
     /// It is delayed, or its receiver is paused.
