@@ -14,6 +14,7 @@ use crate::tui::app::screen_keys::screen_binding;
 use crate::tui::terminal::IN_BROWSER;
 use crate::tui::widgets::paint::{HelpRow, Painter};
 use ratatui::layout::Rect;
+use std::ops::Range;
 
 /// The blank columns at each end of the footer.
 const MARGIN: usize = 1;
@@ -51,21 +52,19 @@ fn usual_gap(columns: usize) -> usize {
     }
 }
 
-/// A key in the footer.
-struct ShownKey {
-    offer: FooterKey,
+/// What the footer writes for a key.
+struct Words {
     label: String,
     text: String,
-    /// The columns that it takes, including any that are reserved for another text.
+    /// The columns of the two, with the blank between them.
     width: usize,
-    /// Its distance from the left edge.
-    column: usize,
+    /// The same, including any that are reserved for another text.
+    reserved_width: usize,
 }
 
-impl ShownKey {
-    fn new(offer: FooterKey, room: Room, state: &State, lab: &Lab) -> ShownKey {
+impl Words {
+    fn of(offer: FooterKey, is_short: bool, state: &State, lab: &Lab) -> Words {
         let (key, key_label) = offer.key;
-        let is_short = matches!(room, Room::Tight | Room::Squeezed);
         let format = |word: UiText| state.catalog().format_as(&word, is_short);
         let text = match offer.row.action {
             // Where `esc` leads depends on the screens below the lab.
@@ -77,10 +76,15 @@ impl ShownKey {
         };
 
         let label = label(state, lab, key_label);
-        let reserved_word = offer.reserved_word(lab).filter(|_| room != Room::Squeezed);
-        let reserved = reserved_word.map_or(0, |word| width(&format(word)));
-        let width = width(&label) + usize::from(!text.is_empty()) + width(&text).max(reserved);
-        ShownKey { offer, label, text, width, column: 0 }
+        let before_text = width(&label) + usize::from(!text.is_empty());
+        let text_width = width(&text);
+        let reserved = offer.reserved_word(lab).map_or(0, |word| width(&format(word)));
+        Words {
+            label,
+            text,
+            width: before_text + text_width,
+            reserved_width: before_text + text_width.max(reserved),
+        }
     }
 }
 
@@ -94,134 +98,166 @@ fn label(state: &State, lab: &Lab, label: &str) -> String {
     }
 }
 
-/// The keys that come and go, followed by `?`. Beyond the most urgent ones, they get at most a third of the row.
-fn right_keys(offers: &[FooterKey], columns: usize, state: &State, lab: &Lab) -> Vec<ShownKey> {
-    let room = Room::for_width(columns);
-    let always_shown = if room == Room::Tight { 1 } else { 2 };
-
-    let mut items = Vec::new();
-    let mut used = 0;
-    for offer in offers {
-        let item = ShownKey::new(*offer, room, state, lab);
-        let is_shown = match offer.place {
-            Place::Last => true,
-            Place::Spare => false,
-            Place::Needed => room != Room::Tight,
-            Place::Urgent(_) if items.len() < always_shown => true,
-            _ => room == Room::Wide && used + item.width <= columns / 3,
-        };
-        if is_shown {
-            used += item.width;
-            items.push(item);
-        }
-    }
-    items
+/// A key in the footer.
+#[derive(Clone, Copy)]
+struct ShownKey {
+    /// Its position among the offers.
+    index: usize,
+    offer: FooterKey,
+    room: Room,
+    width: usize,
+    /// Its distance from the left edge.
+    column: usize,
 }
 
-/// The keys that fit into a row, each with its column.
-fn placed_keys(columns: usize, state: &State, lab: &Lab) -> Vec<ShownKey> {
-    let offers = keys::footer_keys(lab);
-    let usual = arrange(&offers, Place::Hidden, columns, state, lab);
-
-    let has_restart = |item: &ShownKey| item.offer.row.action == LabAction::Restart;
-    let lacks_restart = !lab.facts.down().is_empty() && !usual.iter().any(has_restart);
-    let has_needed_key = usual.iter().any(|item| item.offer.place == Place::Needed);
-    if lacks_restart || has_needed_key { squeeze(usual, &offers, columns, state, lab) } else { usual }
-}
-
-/// Shortens texts from the right, as far as that brings back a basic key or, in a wide row, `esc`.
-fn squeeze(
-    usual: Vec<ShownKey>,
-    offers: &[FooterKey],
+/// The footer while its keys are placed.
+struct Footer<'a> {
+    state: &'a State,
+    lab: &'a Lab,
     columns: usize,
-    state: &State,
-    lab: &Lab,
-) -> Vec<ShownKey> {
-    let is_basic = |offer: &FooterKey| offer.place <= Place::LAST_BASIC;
-    let is_wanted = |offer: &FooterKey| is_basic(offer) || (is_close(offer) && columns >= WAY_OUT_WIDTH);
-    let wanted = offers.iter().filter(|offer| is_wanted(offer)).count();
-    let count = |items: &[ShownKey]| items.iter().filter(|item| is_wanted(&item.offer)).count();
+    offers: &'a [FooterKey],
+    /// The long and the short words of each offer. Several arrangements may be tried, and each needs most of them.
+    words: Vec<[Option<Words>; 2]>,
+}
 
-    let mut best = usual;
-    for offer in offers.iter().rev().filter(|offer| is_basic(offer) || offer.place >= Place::Needed) {
-        if count(&best) == wanted {
-            break;
-        }
-        let shortened = arrange(offers, offer.place, columns, state, lab);
-        if count(&shortened) > count(&best) {
-            best = shortened;
-        }
+impl Footer<'_> {
+    fn words(&mut self, index: usize, room: Room) -> &Words {
+        let is_short = matches!(room, Room::Tight | Room::Squeezed);
+        let [long, short] = &mut self.words[index];
+        let words = if is_short { short } else { long };
+        words.get_or_insert_with(|| Words::of(self.offers[index], is_short, self.state, self.lab))
     }
-    best
+
+    fn key(&mut self, index: usize, room: Room) -> ShownKey {
+        let words = self.words(index, room);
+        let width = if room == Room::Squeezed { words.width } else { words.reserved_width };
+        ShownKey { index, offer: self.offers[index], room, width, column: 0 }
+    }
+
+    /// The keys that fit into the row, each with its column.
+    fn placed_keys(&mut self) -> Vec<ShownKey> {
+        let usual = self.arrange(Place::Hidden);
+
+        let has_restart = |item: &ShownKey| item.offer.row.action == LabAction::Restart;
+        let lacks_restart = !self.lab.facts.down().is_empty() && !usual.iter().any(has_restart);
+        let has_needed_key = usual.iter().any(|item| item.offer.place == Place::Needed);
+        if lacks_restart || has_needed_key { self.squeeze(usual) } else { usual }
+    }
+
+    /// Shortens texts from the right, as far as that brings back a basic key or, in a wide row, `esc`.
+    fn squeeze(&mut self, usual: Vec<ShownKey>) -> Vec<ShownKey> {
+        let Footer { offers, columns, .. } = *self;
+        let is_basic = |offer: &FooterKey| offer.place <= Place::LAST_BASIC;
+        let is_wanted = |offer: &FooterKey| is_basic(offer) || (is_close(offer) && columns >= WAY_OUT_WIDTH);
+        let wanted = offers.iter().filter(|offer| is_wanted(offer)).count();
+        let count = |items: &[ShownKey]| items.iter().filter(|item| is_wanted(&item.offer)).count();
+
+        let mut best = usual;
+        for offer in offers.iter().rev().filter(|offer| is_basic(offer) || offer.place >= Place::Needed) {
+            if count(&best) == wanted {
+                break;
+            }
+            let shortened = self.arrange(offer.place);
+            if count(&shortened) > count(&best) {
+                best = shortened;
+            }
+        }
+        best
+    }
+
+    /// Places as many keys as fit. From the place `short_from` on, they have their short texts.
+    fn arrange(&mut self, short_from: Place) -> Vec<ShownKey> {
+        let Footer { offers, columns, .. } = *self;
+        let gap = usual_gap(columns);
+        let room = Room::for_width(columns);
+        let main_keys = offers.partition_point(|offer| matches!(offer.place, Place::Main(_)));
+        let others = main_keys..offers.len();
+
+        let mut right = self.right_keys(others.clone());
+        // At 80 columns, the main keys may need the last one too.
+        let mut end = if room == Room::Wide { columns - MARGIN } else { columns };
+        for item in right.iter_mut().rev() {
+            if item.offer.place >= short_from {
+                *item = self.key(item.index, Room::Squeezed);
+            }
+            item.column = end.saturating_sub(item.width);
+            end = item.column.saturating_sub(gap);
+        }
+
+        // `esc` takes the room that more important keys leave, also if it has lost its place among those that come and go.
+        let has_close = right.iter().any(|item| is_close(&item.offer));
+        let close = others.into_iter().find(|index| is_close(&offers[*index]) && !has_close);
+        let close = close.map(|index| self.key(index, room));
+        let close_columns = close.filter(|_| columns >= WAY_OUT_WIDTH).map_or(0, |item| gap + item.width);
+
+        let mut items = Vec::with_capacity(offers.len());
+        // In ASCII, the arrow of the first key takes the margin.
+        let mut column = if self.state.theme.glyphs.is_unicode { MARGIN } else { 0 };
+        for (index, offer) in offers[..main_keys].iter().enumerate() {
+            // In a tight row, the digits would push out the keys that act.
+            if room == Room::Tight && offer.row.label() == Some(DIGITS) {
+                continue;
+            }
+
+            let reserved = if offer.place >= Place::AFTER_WAY_OUT { close_columns } else { 0 };
+            let best_room = if offer.place < short_from { room } else { Room::Squeezed };
+            let mut forms = [best_room, Room::Tight].into_iter().map(|room| self.key(index, room));
+            let Some(item) = forms.find(|item| column + item.width + reserved <= end) else { break };
+            items.push(ShownKey { column, ..item });
+            column += item.width + gap;
+            right.retain(|other| other.offer.key != offer.key);
+        }
+
+        if let Some(item) = close.filter(|item| column + item.width <= end) {
+            items.push(ShownKey { column: end - item.width, ..item });
+        }
+        items.extend(right);
+        items
+    }
+
+    /// The keys that come and go, followed by `?`. Beyond the most urgent ones, they get at most a third of the row.
+    fn right_keys(&mut self, indexes: Range<usize>) -> Vec<ShownKey> {
+        let room = Room::for_width(self.columns);
+        let always_shown = if room == Room::Tight { 1 } else { 2 };
+
+        let mut items = Vec::new();
+        let mut used = 0;
+        for index in indexes {
+            let item = self.key(index, room);
+            let is_shown = match item.offer.place {
+                Place::Last => true,
+                Place::Spare => false,
+                Place::Needed => room != Room::Tight,
+                Place::Urgent(_) if items.len() < always_shown => true,
+                _ => room == Room::Wide && used + item.width <= self.columns / 3,
+            };
+            if is_shown {
+                used += item.width;
+                items.push(item);
+            }
+        }
+        items
+    }
 }
 
 fn is_close(offer: &FooterKey) -> bool {
     offer.row.action == LabAction::Close
 }
 
-/// Places as many keys as fit. From the place `short_from` on, they have their short texts.
-fn arrange(
-    offers: &[FooterKey],
-    short_from: Place,
-    columns: usize,
-    state: &State,
-    lab: &Lab,
-) -> Vec<ShownKey> {
-    let gap = usual_gap(columns);
-    let room = Room::for_width(columns);
-    let room_of = |offer: &FooterKey| if offer.place < short_from { room } else { Room::Squeezed };
-    let (main, others) =
-        offers.split_at(offers.partition_point(|offer| matches!(offer.place, Place::Main(_))));
-
-    let mut right = right_keys(others, columns, state, lab);
-    // At 80 columns, the main keys may need the last one too.
-    let mut end = if room == Room::Wide { columns - MARGIN } else { columns };
-    for item in right.iter_mut().rev() {
-        if item.offer.place >= short_from {
-            *item = ShownKey::new(item.offer, Room::Squeezed, state, lab);
-        }
-        item.column = end.saturating_sub(item.width);
-        end = item.column.saturating_sub(gap);
-    }
-
-    // `esc` takes the room that more important keys leave, also if it has lost its place among those that come and go.
-    let close =
-        others.iter().find(|offer| is_close(offer) && !right.iter().any(|item| is_close(&item.offer)));
-    let close = close.map(|offer| ShownKey::new(*offer, room, state, lab));
-    let close_columns =
-        close.as_ref().filter(|_| columns >= WAY_OUT_WIDTH).map_or(0, |item| gap + item.width);
-
-    let mut items = Vec::new();
-    // In ASCII, the arrow of the first key takes the margin.
-    let mut column = if state.theme.glyphs.is_unicode { MARGIN } else { 0 };
-    // In a tight row, the digits would push out the keys that act.
-    for offer in main.iter().filter(|offer| room != Room::Tight || offer.row.label() != Some(DIGITS)) {
-        let reserved = if offer.place >= Place::AFTER_WAY_OUT { close_columns } else { 0 };
-        let mut forms =
-            [room_of(offer), Room::Tight].into_iter().map(|room| ShownKey::new(*offer, room, state, lab));
-        let Some(item) = forms.find(|item| column + item.width + reserved <= end) else { break };
-        let item = ShownKey { column, ..item };
-        column += item.width + gap;
-        right.retain(|other| other.offer.key != offer.key);
-        items.push(item);
-    }
-
-    if let Some(item) = close.filter(|item| column + item.width <= end) {
-        items.push(ShownKey { column: end - item.width, ..item });
-    }
-    items.extend(right);
-    items
-}
-
 /// Draws the keys that fit into the row. Those that do nothing now are dimmed.
 pub fn draw(painter: &mut Painter<'_>, row: Rect, state: &State, lab: &Lab) {
     let theme = painter.theme;
-    for ShownKey { offer, label, text, column, .. } in placed_keys(row.width.into(), state, lab) {
+    let offers = &keys::footer_keys(lab);
+    let words = offers.iter().map(|_| [None, None]).collect();
+    let mut footer = Footer { state, lab, columns: row.width.into(), offers, words };
+
+    for ShownKey { index, offer, room, column, .. } in footer.placed_keys() {
+        let Words { label, text, .. } = footer.words(index, room);
         let x = row.x + column as u16;
         let command = offer.row.command(lab).ok();
         let style = if command.is_some() { theme.key } else { theme.dim };
-        let label_end = painter.write((x, row.y), &label, row.width, style);
-        let end = painter.put(row, (label_end + 1, row.y), &text, theme.dim).min(row.right());
+        let label_end = painter.write((x, row.y), label, row.width, style);
+        let end = painter.put(row, (label_end + 1, row.y), text, theme.dim).min(row.right());
         painter.click(Rect { x, width: end.saturating_sub(x), ..row }, command);
     }
 }
