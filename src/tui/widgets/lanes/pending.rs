@@ -22,7 +22,7 @@ impl Lanes<'_, '_> {
         let (theme, catalog) = (self.painter.theme, self.painter.catalog);
         let has_messages = !self.scene.map.messages.is_empty();
         let title = format!(" {} ", catalog.get(if has_messages { "lanes.in-flight" } else { "lanes.next" }));
-        if has_messages || self.fits_on_divider(line.x, line, &title) {
+        if has_messages || self.fits_on_divider(line.x, line, width(&title) as u16) {
             self.write(line.x, line, &title, theme.dim);
         }
 
@@ -37,9 +37,11 @@ impl Lanes<'_, '_> {
         // Beside a wall, only the short form may have room near the mark.
         let places = [Wording::Full, Wording::Short].into_iter().filter_map(|wording| {
             let name = format!(" {} ", wording.format(&route, catalog));
-            let half = width(&name) as u16 / 2;
-            let starts = (line.x..line.right()).filter(|x| self.fits_on_divider(*x, line, &name));
-            let x = starts.min_by_key(|x| (x + half).abs_diff(mark))?;
+            let columns = width(&name) as u16;
+            let half = columns / 2;
+            let mut starts = Vec::from_iter(line.x..line.right());
+            starts.sort_by_key(|x| (x + half).abs_diff(mark));
+            let x = starts.into_iter().find(|x| self.fits_on_divider(*x, line, columns))?;
             Some(((x + half).abs_diff(mark).saturating_sub(half), x, name))
         });
         if let Some((_, x, name)) = places.min_by_key(|(distance, ..)| *distance) {
@@ -47,10 +49,10 @@ impl Lanes<'_, '_> {
         }
     }
 
-    /// Whether a text that begins in this column would cover nothing but the divider's dashes.
-    fn fits_on_divider(&self, x: u16, line: Rect, text: &str) -> bool {
+    /// Whether a text of this width that begins in column `x` would cover nothing but the divider's dashes.
+    fn fits_on_divider(&self, x: u16, line: Rect, columns: u16) -> bool {
         let dash = self.character(Symbol::Delayed);
-        let end = x + width(text) as u16;
+        let end = x + columns;
         end <= line.right() && (x..end).all(|x| self.painter.buffer[(x, line.y)].symbol().starts_with(dash))
     }
 
