@@ -237,7 +237,12 @@ fn playback_stops_at_every_rejection() {
     let mut app = after(&format!("{EIGHT_BEHIND} f `automatic writes off` enter →*4 p"), NARROW);
     let mut seen = std::collections::BTreeSet::new();
     while !holds(&app, "n5.log|length == 9") {
-        app.pass(Duration::from_millis(200));
+        // `holds` replays the run, so it is asked only once about each step that playback stops at.
+        let shown_step = lab(&app).facts.step;
+        while lab(&app).facts.step == shown_step {
+            assert!(lab(&app).clock.playing);
+            app.pass(Duration::from_millis(200));
+        }
         seen.extend((2..=8).filter(|index| holds(&app, &format!("n2.next_index.n5 == {index}"))));
     }
     assert_eq!(seen.len(), 7);
