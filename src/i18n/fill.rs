@@ -79,7 +79,7 @@ impl MessageCatalog {
     /// Returns `None` unless the entry begins with that argument as a word of its own.
     pub(crate) fn format_after(&self, subject: &str, text: &UiText) -> Option<String> {
         let entry = self.find(&text.key)?.strip_prefix("{{")?;
-        let (first_placeholder, rest) = template::split_at_pair(entry, '}')?;
+        let (first_placeholder, rest) = template::split_at_pair(entry, b'}')?;
         let predicate = rest.strip_prefix(' ')?;
         let (name, _) = template::placeholder(first_placeholder);
 
@@ -97,8 +97,8 @@ impl MessageCatalog {
 
         let mut text = String::with_capacity(entry.len());
         let mut rest = entry;
-        while let Some((literal, opened)) = template::split_at_pair(rest, '{') {
-            let (placeholder, after) = template::split_at_pair(opened, '}').unwrap_or((opened, ""));
+        while let Some((literal, opened)) = template::split_at_pair(rest, b'{') {
+            let (placeholder, after) = template::split_at_pair(opened, b'}').unwrap_or((opened, ""));
             text.push_str(literal);
             match self.fill_placeholder(placeholder, &sentence) {
                 Some(value) => text.push_str(&value),

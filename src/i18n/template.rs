@@ -21,20 +21,22 @@ pub(super) enum Format<'a> {
 }
 
 /// Returns the text before and after the first doubled `brace`, such as `{{`.
-pub(super) fn split_at_pair(text: &str, brace: char) -> Option<(&str, &str)> {
+pub(super) fn split_at_pair(text: &str, brace: u8) -> Option<(&str, &str)> {
     // `split_once` with a string would be simpler, but it has to set up its search on every call.
-    let (index, _) = text.match_indices(brace).find(|(index, _)| text[index + 1..].starts_with(brace))?;
+    let bytes = text.as_bytes();
+    let index = memchr::memchr_iter(brace, bytes).find(|index| bytes.get(index + 1) == Some(&brace))?;
     Some((&text[..index], &text[index + 2..]))
 }
 
 /// Splits the text between `{{` and `}}` into the name of an argument and its format.
 pub(super) fn placeholder(text: &str) -> (&str, Format<'_>) {
     // Most placeholders are only a name.
-    if !text.trim().contains(' ') {
-        return (text.trim(), Format::Value);
+    let trimmed = text.trim_ascii();
+    if !trimmed.as_bytes().contains(&b' ') {
+        return (trimmed, Format::Value);
     }
 
-    let mut parts = text.split(" | ").map(str::trim);
+    let mut parts = text.split(" | ").map(str::trim_ascii);
     let name = parts.next().unwrap_or_default();
     match (parts.next(), parts.next()) {
         (Some(one), Some(other)) => (name, Format::Plural { one, other }),
@@ -52,7 +54,7 @@ pub(super) fn placeholder(text: &str) -> (&str, Format<'_>) {
 pub(super) fn placeholders(entry: &str) -> impl Iterator<Item = (&str, Format<'_>)> {
     let after_openings = entry.split("{{").skip(1);
     after_openings.filter_map(|rest| {
-        let (inside, _) = split_at_pair(rest, '}')?;
+        let (inside, _) = split_at_pair(rest, b'}')?;
         Some(placeholder(inside))
     })
 }
