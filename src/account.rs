@@ -30,7 +30,7 @@ mod sentence;
 mod statement;
 
 pub(crate) use explanation::Explanation;
-pub(crate) use idle::{acknowledges_heartbeat, belongs_to_heartbeat, is_idle};
+pub(crate) use idle::{acknowledges_heartbeat, answers_heartbeat, belongs_to_heartbeat, is_idle};
 pub(crate) use rank::{Effect, Rank, is_refusal};
 pub(crate) use scene::{AccountReader, Scene, has_bug_acted};
 pub(crate) use sentence::Sentence;

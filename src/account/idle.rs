@@ -5,7 +5,7 @@
 
 use crate::history::timeline::{ChangedFields, Timeline};
 use crate::model::{AnyEnvelope, Event};
-use crate::protocol::news::{is_acknowledgment, is_catch_up, is_heartbeat, is_rejection};
+use crate::protocol::news::{is_acknowledgment, is_catch_up, is_heartbeat, is_rejection, is_reply};
 
 /// A round of heartbeats is a chain of three steps: the timer fires, the heartbeat arrives, and its reply arrives.
 const ROUND_STEPS: usize = 3;
@@ -43,8 +43,12 @@ pub(crate) fn belongs_to_heartbeat(message: &dyn AnyEnvelope, timeline: &Timelin
 }
 
 pub(crate) fn acknowledges_heartbeat(message: &dyn AnyEnvelope, timeline: &Timeline<'_>) -> bool {
-    is_acknowledgment(message)
-        && timeline.message(message.step()).is_some_and(|request| is_heartbeat(&**request))
+    is_acknowledgment(message) && answers_heartbeat(message, timeline)
+}
+
+/// Whether a message acknowledges or rejects a heartbeat.
+pub(crate) fn answers_heartbeat(message: &dyn AnyEnvelope, timeline: &Timeline<'_>) -> bool {
+    is_reply(message) && timeline.message(message.step()).is_some_and(|request| is_heartbeat(&**request))
 }
 
 /// Whether a step is a heartbeat timer, or acts on a heartbeat or on the reply to one.

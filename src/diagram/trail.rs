@@ -22,7 +22,7 @@
 use super::contents::connected_groups;
 use super::sequence::NodeEvent;
 use crate::account::event::Obstacle;
-use crate::account::is_refusal;
+use crate::account::{answers_heartbeat, is_refusal};
 use crate::history::timeline::Timeline;
 use crate::history::{History, HistoryReader, MomentId};
 use crate::model::{Activity, AnyEnvelope, Event, MAX_NODES, NodeId, NodeSet, Voters};
@@ -526,12 +526,6 @@ impl Passage {
     fn overtakes(&self, earlier: &dyn AnyEnvelope) -> bool {
         self.message.from() == earlier.from() && self.message.step() > earlier.step()
     }
-}
-
-/// Whether a message acknowledges or rejects a heartbeat.
-fn answers_heartbeat(message: &dyn AnyEnvelope, timeline: &Timeline<'_>) -> bool {
-    is_reply(message)
-        && timeline.message(message.step()).is_some_and(|request| news::is_heartbeat(&**request))
 }
 
 fn was_sent_to_dead_node(message: &dyn AnyEnvelope, timeline: &Timeline<'_>) -> bool {
