@@ -507,10 +507,12 @@ def missing_features(reader: Reader) -> None:
     with reader.with_browser_fault("WebAssembly.instantiateStreaming = () => Promise.reject(new RangeError('out of memory'))"):
         reader.browser.open(reader.page)
     reader.reads("stopped because of an error", "out of memory")
-    incomplete = reader.folder / "incomplete.html"
-    incomplete.write_bytes(pathlib.Path(sys.argv[1]).read_bytes()[:100_000])
-    reader.browser.open(incomplete.as_uri())
-    reader.reads("the file is incomplete")
+    whole = pathlib.Path(sys.argv[1]).read_bytes()
+    for length in [20_000, len(whole) // 2]:  # in a release's license notices, and in the program
+        incomplete = reader.folder / f"incomplete-{length}.html"
+        incomplete.write_bytes(whole[:length])
+        reader.browser.open(incomplete.as_uri())
+        reader.reads("the file is incomplete")
 
 
 def search(reader: Reader) -> None:
