@@ -20,8 +20,14 @@ fn a_draft_has_a_title_and_the_notes_of_its_version() {
         .current_dir(root)
         .output()
         .unwrap();
+    let call = String::from_utf8_lossy(&output.stdout);
+    let (changes, advice) = call.split_once("\n\n").unwrap();
     assert_eq!(
-        String::from_utf8_lossy(&output.stdout),
-        "<release><create><v1.2.3><--draft><--verify-tag><--title><synod 1.2.3><--notes><New.>"
+        changes,
+        "<release><create><v1.2.3><--draft><--verify-tag><--title><synod 1.2.3><--notes><New."
+    );
+    assert!(
+        advice.ends_with("`xattr -d com.apple.quarantine synod`.>") && !advice.contains("Old."),
+        "{advice}"
     );
 }
