@@ -156,6 +156,16 @@ fn a_key_that_arrives_together_with_esc_only_closes_the_menu() {
 }
 
 #[test]
+fn option_with_an_arrow_moves_by_a_word_and_keeps_the_command() {
+    let state = folder();
+    let mut terminal = Terminal::lab(state.path(), &["raft", "--nodes", "3"]);
+    terminal.get(":ill n", ":ill n");
+    terminal.get("\x1b\x1b[D\x1b\x1b[Dk", ":kill n");
+    terminal.get("\x1b\x1b[C\x1b\x1b[C2", ":kill n2");
+    terminal.get("\r", "step 1");
+}
+
+#[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn playback_continues_until_it_is_stopped() {
     let state = folder();

@@ -79,7 +79,9 @@ pub fn key(state: &mut State, key: KeyEvent) {
 /// Whether a key with Alt must only cancel what is open. tmux before 3.5 sends `esc` and a key that follows within half
 /// a second as Alt with that key, which would confirm what the user has just cancelled.
 fn is_merged_escape(state: &State, key: KeyEvent) -> bool {
-    if !has_alt(key) {
+    // A Mac sends these two for Option with an arrow.
+    let may_be_arrow = matches!(key.code, KeyCode::Char('b' | 'f'));
+    if !has_alt(key) || (may_be_arrow && awaits_answer(state)) {
         return false;
     }
 

@@ -125,37 +125,13 @@ impl Reader {
         while self.ready.is_empty() && event::poll(timeout.max(MIN_WAIT))? {
             let event = event::read()?;
             let is_escape = event == Event::Key(KeyCode::Esc.into());
-            self.accept(event);
             if is_escape && cfg!(unix) {
-                self.skip_rest_of_sequence()?;
+                read_after_escape()?.into_iter().for_each(|event| self.accept(event));
+            } else {
+                self.accept(event);
             }
             timeout = Duration::ZERO;
         }
-        Ok(())
-    }
-
-    /// Discards a key such as an arrow, or a report of the mouse, that has arrived together with an `esc`, as tmux sends
-    /// them. crossterm takes both ESC bytes for that `esc`, and the rest of the sequence for typed characters.
-    fn skip_rest_of_sequence(&mut self) -> io::Result<()> {
-        let mut events = Vec::new();
-        let mut text = String::new();
-        while event::poll(SEQUENCE_WAIT)? {
-            let event = event::read()?;
-            let character = event.as_key_event().and_then(|key| key.code.as_char());
-            events.push(event);
-
-            let Some(character) = character else { break };
-            match (text.as_bytes(), character) {
-                // The oldest form of a mouse report has three characters after its `M`.
-                ([b'['], 'M') => return skip_events(3),
-                // A control sequence has parameters, and then a final character.
-                ([], '[' | 'O') | ([b'[', ..], '0'..='?') => text.push(character),
-                ([b'[', ..] | [b'O'], '@'..='~') => return Ok(()),
-                _ => break,
-            }
-        }
-
-        events.into_iter().for_each(|event| self.accept(event));
         Ok(())
     }
 
@@ -206,6 +182,37 @@ impl Reader {
             self.ready.extend(self.held.drain(..).map(|key| Incoming::Input(Event::Key(key))));
         }
     }
+}
+
+/// The events for an `esc` and what has arrived together with it. Of two ESC bytes, crossterm makes one `esc`, and it takes
+/// the rest of the second one's sequence for typed characters.
+///
+/// A Mac sends Option with `←` or `→` that way. Any other such key, or report of the mouse, has followed `esc` in tmux,
+/// and is discarded.
+fn read_after_escape() -> io::Result<Vec<Event>> {
+    let escape = Event::Key(KeyCode::Esc.into());
+    let with_alt = |code| Event::Key(KeyEvent::new(code, KeyModifiers::ALT));
+
+    let mut events = vec![escape.clone()];
+    let mut text = String::new();
+    while event::poll(SEQUENCE_WAIT)? {
+        let event = event::read()?;
+        let character = event.as_key_event().and_then(|key| key.code.as_char());
+        events.push(event);
+
+        let Some(character) = character else { break };
+        match (text.as_bytes(), character) {
+            ([b'['], 'D') => return Ok(vec![with_alt(KeyCode::Left)]),
+            ([b'['], 'C') => return Ok(vec![with_alt(KeyCode::Right)]),
+            // The oldest form of a mouse report has three characters after its `M`.
+            ([b'['], 'M') => return skip_events(3).map(|()| vec![escape]),
+            // A control sequence has parameters, and then a final character.
+            ([], '[' | 'O') | ([b'[', ..], '0'..='?') => text.push(character),
+            ([b'[', ..] | [b'O'], '@'..='~') => return Ok(vec![escape]),
+            _ => break,
+        }
+    }
+    Ok(events)
 }
 
 /// Discards up to this many events, as long as they follow at once.

@@ -207,6 +207,13 @@ impl Trial {
             let is_same = self.press(name).0 == self.press("esc").0;
             self.require(is_same, &format!("{name} differs from esc"));
         }
+
+        // A Mac sends `esc` with these too, but for Option.
+        let has_choice_to_lose = is_menu || matches!(self.context.habits, Habits::Field | Habits::Filter);
+        for name in ["alt-←", "alt-→"].into_iter().filter(|_| has_choice_to_lose) {
+            let is_same = self.press(name).0 == self.press("esc").0;
+            self.require(!is_same, &format!("{name} acts like esc"));
+        }
     }
 
     fn check_way_back(&mut self) {
@@ -295,7 +302,9 @@ fn no_key_with_alt_answers_a_question() {
         for key in ["alt-1", "alt-space", "alt-enter"] {
             assert_eq!(sight_after(key), cancelled, "{question} {key}");
         }
-        assert_eq!(sight_after("alt-→"), asking, "{question}");
+        for key in ["alt-→", "alt-←", "alt-b", "alt-f"] {
+            assert_eq!(sight_after(key), asking, "{question} {key}");
+        }
     }
 }
 
